@@ -17,7 +17,7 @@ use locks::{Key, LeaseId};
 use serde_json::{Value, json};
 
 use crate::clock::Clock;
-use crate::processes::{Program, free_addresses};
+use crate::processes::{Program, reserve_address};
 use crate::record::Held;
 use crate::role::{Answers, Role};
 
@@ -386,12 +386,9 @@ impl Observer {
 /// Starts the members of a cluster, and returns their addresses.
 pub(crate) fn start(lock: &model::Etcd, programs: &mut Vec<Program>) -> Result<Vec<(String, String)>> {
     let program = crate::processes::find("etcd", "https://etcd.io/docs/latest/install")?;
-    let mut addresses = free_addresses(2 * lock.nodes.len())?.into_iter();
     let mut members = Vec::new();
-    while let (Some(name), Some(client), Some(peer)) =
-        (lock.nodes.get(members.len()), addresses.next(), addresses.next())
-    {
-        members.push((name, client, peer));
+    for name in &lock.nodes {
+        members.push((name, reserve_address()?, reserve_address()?));
     }
     let cluster: Vec<String> =
         members.iter().map(|(name, _, peer)| format!("{name}=http://{peer}")).collect();
@@ -413,5 +410,5 @@ pub(crate) fn start(lock: &model::Etcd, programs: &mut Vec<Program>) -> Result<V
             format!("--election-timeout={election}"),
         ]));
     }
-    Ok(members.into_iter().map(|(name, client, _)| (name.clone(), client)).collect())
+    Ok(members.into_iter().map(|(name, client, _)| (name.clone(), client.to_string())).collect())
 }

@@ -15,7 +15,7 @@ use tokio::sync::Mutex;
 use tokio_postgres::{Client, NoTls};
 
 use crate::clock::Clock;
-use crate::processes::{Program, free_addresses};
+use crate::processes::{Program, reserve_address};
 use crate::record::{Held, fingerprint, own_grant};
 use crate::role::{Answers, Role};
 
@@ -279,8 +279,8 @@ impl Observer {
 /// Starts a server, and returns its address.
 pub(crate) fn start(name: &str, programs: &mut Vec<Program>) -> Result<String> {
     let program = crate::processes::find("postgres", "https://www.postgresql.org/download")?;
-    let (address, data) = (free_addresses(1)?.remove(0), crate::processes::folder(name)?);
-    let port = address.rsplit(':').next().unwrap_or_default();
+    let (address, data) = (reserve_address()?, crate::processes::folder(name)?);
+    let port = address.port().to_string();
     // Other users of the machine must not get in: a superuser can run programs.
     let (password, file) = (format!("{:x}", RandomState::new().hash_one(name)), data.join("password"));
     let mut options = std::fs::File::options();
@@ -291,6 +291,6 @@ pub(crate) fn start(name: &str, programs: &mut Vec<Program>) -> Result<String> {
     create.args(["--pgdata", &folder, "--no-sync"]).args(access).complete()?;
     let server = Program::new(name, &program, &data).without_root();
     let access = ["--listen-addresses=127.0.0.1", "--unix-socket-directories=", "--max-connections=1000"];
-    programs.push(server.args(["-D", &folder, "-p", port]).args(access));
+    programs.push(server.args(["-D", &folder, "-p", &port]).args(access));
     Ok(format!("postgres://postgres:{password}@{address}/postgres"))
 }

@@ -3,7 +3,7 @@
 use std::ffi::OsString;
 use std::fs::{self, File};
 use std::hash::{BuildHasher as _, RandomState};
-use std::net::TcpListener;
+use std::net::{SocketAddr, TcpListener, TcpStream};
 use std::path::{Path, PathBuf};
 use std::process::{ExitStatus, Stdio};
 use std::sync::{LazyLock, OnceLock};
@@ -31,13 +31,16 @@ pub(crate) fn find(program: &str, install: &str) -> Result<PathBuf> {
     })
 }
 
-/// Returns different addresses of this machine at which no program listens.
-pub(crate) fn free_addresses(count: usize) -> Result<Vec<String>> {
-    // All ports stay open until the last one is chosen.
-    let listeners: std::io::Result<Vec<TcpListener>> =
-        (0..count).map(|_| TcpListener::bind("127.0.0.1:0")).collect();
-    let addresses = listeners.context("no free port")?;
-    addresses.iter().map(|listener| Ok(listener.local_addr()?.to_string())).collect()
+/// Returns a loopback address for a server that starts soon.
+///
+/// A closed connection keeps the port in the state `TIME_WAIT`, for a minute on Linux. Meanwhile the system
+/// does not choose the port for another socket. The servers can bind it, because they set `SO_REUSEADDR`.
+pub(crate) fn reserve_address() -> Result<SocketAddr> {
+    let listener = TcpListener::bind("127.0.0.1:0").context("no free port")?;
+    let address = listener.local_addr()?;
+    let _client = TcpStream::connect(address)?;
+    drop(listener.accept()?); // The side that closes first enters TIME_WAIT.
+    Ok(address)
 }
 
 /// Returns the folder for the data of the run, which [`delete_data`] deletes.
@@ -223,5 +226,22 @@ impl Program {
 impl Drop for Program {
     fn drop(&mut self) {
         self.signal(Signal::SIGKILL);
+    }
+}
+
+#[cfg(all(test, target_os = "linux"))]
+mod tests {
+    use std::collections::BTreeSet;
+
+    use super::*;
+
+    /// Linux chooses from about 7,000 ports. Without the reservation, about 17 of 500 are chosen twice.
+    #[test]
+    fn reserved_addresses_differ_and_can_be_bound() {
+        let addresses: BTreeSet<SocketAddr> = (0..500).map(|_| reserve_address().unwrap()).collect();
+        assert_eq!(addresses.len(), 500);
+        for address in addresses {
+            TcpListener::bind(address).unwrap();
+        }
     }
 }

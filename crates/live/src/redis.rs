@@ -11,7 +11,7 @@ use redis::aio::MultiplexedConnection;
 use tokio::sync::Mutex;
 
 use crate::clock::Clock;
-use crate::processes::{Program, free_addresses};
+use crate::processes::{Program, reserve_address};
 use crate::record::{Held, fingerprint, own_grant};
 use crate::role::Role;
 
@@ -198,15 +198,15 @@ pub(crate) fn start(lock: &model::Redis, programs: &mut Vec<Program>) -> Result<
     let program = crate::processes::find("redis-server", install)
         .or_else(|missing| crate::processes::find("valkey-server", install).map_err(|_| missing))?;
     let name = lock.nodes.first().context("no server")?;
-    let (address, data) = (free_addresses(1)?.remove(0), crate::processes::folder(name)?);
-    let port = address.rsplit(':').next().unwrap_or_default();
+    let (address, data) = (reserve_address()?, crate::processes::folder(name)?);
+    let port = address.port().to_string();
     let (file, sync) = match lock.persistence {
         Persistence::None => ("no", "no"),
         Persistence::Everysec => ("yes", "everysec"),
         Persistence::Always => ("yes", "always"),
     };
-    let arguments = ["--port", port, "--bind", "127.0.0.1", "--save", "", "--appendonly", file];
+    let arguments = ["--port", &port, "--bind", "127.0.0.1", "--save", "", "--appendonly", file];
     let arguments = arguments.into_iter().chain(["--appendfsync", sync]);
     programs.push(Program::new(name, &program, &data).args(arguments));
-    Ok(vec![(name.clone(), address)])
+    Ok(vec![(name.clone(), address.to_string())])
 }

@@ -11,7 +11,7 @@ use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::TcpStream;
 use zookeeper_client::{Acls, Client as Session, CreateMode, Error};
 
-use crate::processes::{Program, free_addresses};
+use crate::processes::{Program, reserve_address};
 use crate::record::Held;
 use crate::role::{Answers, Role};
 
@@ -221,21 +221,18 @@ impl Observer {
 /// Starts the servers, and returns their addresses.
 pub(crate) fn start(lock: &model::Zookeeper, programs: &mut Vec<Program>) -> Result<Vec<(String, String)>> {
     let program = crate::processes::find("zkServer.sh", "https://zookeeper.apache.org/releases.html")?;
-    let mut addresses = free_addresses(3 * lock.nodes.len())?;
     let mut servers = Vec::new();
     for name in &lock.nodes {
-        let [client, peer, election] = [(); 3].map(|()| addresses.pop().unwrap_or_default());
-        servers.push((name, client, peer, election));
+        servers.push((name, reserve_address()?, reserve_address()?, reserve_address()?));
     }
-    let port = |address: &str| address.rsplit(':').next().unwrap_or_default().to_owned();
     let mut cluster = String::new();
     for (number, (_, _, peer, election)) in servers.iter().enumerate().filter(|_| servers.len() > 1) {
-        cluster.push_str(&format!("server.{}={peer}:{}\n", number + 1, port(election)));
+        cluster.push_str(&format!("server.{}={peer}:{}\n", number + 1, election.port()));
     }
     let tick = lock.tick.0.as_micros() / 1_000;
     for (number, (name, client, ..)) in servers.iter().enumerate() {
         let folder = crate::processes::folder(name)?;
-        let (port, data) = (port(client), folder.display());
+        let (port, data) = (client.port(), folder.display());
         let settings = format!(
             "tickTime={tick}\ninitLimit=10\nsyncLimit=5\nadmin.enableServer=false\ndataDir={data}\n\
              clientPort={port}\nclientPortAddress=127.0.0.1\n{cluster}"
@@ -249,5 +246,5 @@ pub(crate) fn start(lock: &model::Zookeeper, programs: &mut Vec<Program>) -> Res
         let server = Program::new(name, &program, &folder).variables(variables);
         programs.push(server.args(["start-foreground", &file]));
     }
-    Ok(servers.into_iter().map(|(name, client, ..)| (name.clone(), client)).collect())
+    Ok(servers.into_iter().map(|(name, client, ..)| (name.clone(), client.to_string())).collect())
 }
