@@ -2,6 +2,7 @@
 
 #![allow(clippy::disallowed_methods, reason = "real processes need real time")]
 
+use std::ffi::{OsStr, OsString};
 use std::fs;
 use std::net::TcpListener;
 use std::path::{Path, PathBuf};
@@ -50,21 +51,29 @@ impl Live {
     }
 }
 
-fn command(arguments: &[&str], folder: &Path) -> Command {
+/// Returns a value for `PATH` with all servers.
+fn path() -> OsString {
     let own = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/servers");
     let system = std::env::var_os("PATH").unwrap_or_default();
     let programs = PROGRAMS.iter().map(|folder| servers().join(folder)).chain([own]);
-    let path = std::env::join_paths(programs.chain(std::env::split_paths(&system))).unwrap();
+    std::env::join_paths(programs.chain(std::env::split_paths(&system))).unwrap()
+}
+
+fn command(arguments: &[&str], path: &OsStr, folder: &Path) -> Command {
     let mut command = Command::new(env!("CARGO_BIN_EXE_fencepost-live"));
     command.args(arguments).env("PATH", path).env("TMPDIR", folder).stdin(Stdio::null());
     command
 }
 
-/// Runs the program, and checks that it leaves no process and no data.
 fn live(arguments: &[&str]) -> Live {
+    live_with_path(arguments, &path())
+}
+
+/// Runs the program, and checks that it leaves no process and no data.
+fn live_with_path(arguments: &[&str], path: &OsStr) -> Live {
     let folder = tempfile::tempdir().unwrap();
     let file = folder.path().join("recorded.toml");
-    let output = command(arguments, folder.path()).arg("--output").arg(&file).output().unwrap();
+    let output = command(arguments, path, folder.path()).arg("--output").arg(&file).output().unwrap();
     let text =
         [output.stdout, output.stderr].map(|text| String::from_utf8_lossy(&text).into_owned()).join("\n");
     let runs = fs::read_to_string(&file).ok().map(|text| {
@@ -78,12 +87,17 @@ fn live(arguments: &[&str]) -> Live {
     Live { text, code: output.status.code(), runs }
 }
 
-/// Returns the processes whose command names this folder.
+/// Returns the commands of the processes that run in this folder or have it in their environment. Redis and
+/// PostgreSQL overwrite their environment, and a user's command runs in another folder.
 fn processes_in(folder: &Path) -> Vec<String> {
-    let folder = folder.display().to_string();
-    let processes = fs::read_dir("/proc").unwrap().flatten();
-    let commands = processes.filter_map(|process| fs::read_to_string(process.path().join("cmdline")).ok());
-    commands.filter(|command| command.contains(&folder)).collect()
+    let text = |file: PathBuf| String::from_utf8_lossy(&fs::read(file).unwrap_or_default()).into_owned();
+    let uses_folder = |process: &PathBuf| {
+        fs::read_link(process.join("cwd")).is_ok_and(|current| current.starts_with(folder))
+            || text(process.join("environ")).contains(folder.to_str().unwrap())
+    };
+    let processes = fs::read_dir("/proc").unwrap().flatten().map(|process| process.path());
+    let commands = processes.filter(uses_folder).map(|process| text(process.join("cmdline")));
+    commands.map(|command| command.trim_end_matches('\0').replace('\0', " ")).collect()
 }
 
 /// Checks that these processes end soon.
@@ -264,48 +278,63 @@ fn what_prevents_a_run_is_named() {
     refused(&["billing", "--endpoint", "http://127.0.0.1:9"], "127.0.0.1:9");
 }
 
-/// Runs with only these programs in PATH.
-fn with_path(path: &Path, arguments: &[&str]) -> (Option<i32>, String, tempfile::TempDir) {
-    let folder = tempfile::tempdir().unwrap();
-    let output = command(arguments, folder.path()).env("PATH", path).output().unwrap();
-    (output.status.code(), String::from_utf8_lossy(&output.stderr).into_owned(), folder)
-}
-
-#[test]
-fn a_missing_or_broken_server_is_named_and_leaves_nothing() {
+/// Returns a folder with the programs that the scenario `billing` needs, except etcd.
+fn programs_without_etcd() -> tempfile::TempDir {
     let programs = tempfile::tempdir().unwrap();
     for name in ["postgres", "initdb", "setpriv", "unshare", "sh"] {
         let target = which::which(name).unwrap_or_else(|_| program(name).into());
         std::os::unix::fs::symlink(target, programs.path().join(name)).unwrap();
     }
-    let (code, text, folder) = with_path(programs.path(), &["billing"]);
-    assert_eq!(code, Some(2));
-    assert!(text.contains("`etcd` is not installed") && text.contains("--endpoint"), "{text}");
-    nothing_runs_in(folder.path());
+    programs
+}
 
-    // A server whose port is in use ends with such a message.
-    let etcd = programs.path().join("etcd");
-    fs::write(&etcd, "#!/bin/sh\necho 'listen tcp 127.0.0.1:2380: bind: address already in use'\nexit 1\n")
-        .unwrap();
-    fs::set_permissions(&etcd, std::os::unix::fs::PermissionsExt::from_mode(0o755)).unwrap();
-    let (code, text, folder) = with_path(programs.path(), &["billing"]);
-    assert_eq!(code, Some(2));
-    assert!(text.contains("n1 has ended") && text.contains("bind: address already in use"), "{text}");
-    nothing_runs_in(folder.path());
+#[test]
+fn a_missing_server_is_named() {
+    let live = live_with_path(&["billing"], programs_without_etcd().path().as_os_str());
+    assert_eq!(live.code, Some(2), "{}", live.text);
+    live.says("`etcd` is not installed");
+    live.says("--endpoint");
+}
+
+/// Only n2 gets a port that is in use. If all members failed, the error could name any of them.
+#[test]
+fn a_port_in_use_is_named_with_its_server() {
+    let listener = TcpListener::bind("127.0.0.1:0").unwrap();
+    let (address, etcd) = (listener.local_addr().unwrap(), program("etcd"));
+    let script = format!(
+        r#"#!/bin/sh
+        [ "$1" = --name=n2 ] && set -- "$@" --listen-client-urls=http://{address}
+        exec "{etcd}" "$@""#
+    );
+    let programs = programs_without_etcd();
+    let file = programs.path().join("etcd");
+    fs::write(&file, script).unwrap();
+    fs::set_permissions(&file, std::os::unix::fs::PermissionsExt::from_mode(0o755)).unwrap();
+    let live = live_with_path(&["billing"], programs.path().as_os_str());
+    assert_eq!(live.code, Some(2), "{}", live.text);
+    live.says("n2 has ended");
+    live.says(&format!("{address}: bind: address already in use"));
 }
 
 /// Nothing survives the program, even if it is killed.
 #[test]
 fn servers_and_workers_end_with_the_program() {
     let folder = tempfile::tempdir().unwrap();
-    let mut program = command(&["billing"], folder.path()).stderr(Stdio::piped()).spawn().unwrap();
+    let mut program = command(&["billing"], &path(), folder.path()).stderr(Stdio::piped()).spawn().unwrap();
     let mut text = std::io::BufReader::new(program.stderr.take().unwrap());
     let mut line = String::new();
     while !line.starts_with("Running") {
         line.clear();
         assert!(std::io::BufRead::read_line(&mut text, &mut line).unwrap() > 0);
     }
-    assert!(!processes_in(folder.path()).is_empty());
+    let processes = processes_in(folder.path());
+    let count = |name| processes.iter().filter(|command| command.contains(name)).count();
+    assert_eq!(count("bin/etcd"), 3, "{processes:?}");
+    assert_eq!(
+        count("fencepost-live role"),
+        5,
+        "A, B, C, the sweeper and the background writes: {processes:?}"
+    );
     program.kill().unwrap();
     program.wait().unwrap();
     nothing_runs_in(folder.path());
