@@ -1,7 +1,7 @@
 //! Measures how fast an idle cluster of five servers is simulated: `cargo run --release -p
 //! fencepost-raft --example idle [off|recorded]`.
 
-#[path = "../tests/bare/mod.rs"]
+#[path = "../tests/all/bare/mod.rs"]
 mod bare;
 
 #[allow(clippy::disallowed_methods, reason = "this is a measurement")]

@@ -1,0 +1,82 @@
+//! Tests of `fencepost fix` and `fencepost search`.
+
+use crate::common::{bad, fencepost, good};
+use scenario::link::Link;
+use serde_json::Value;
+
+fn json(text: &str) -> Value {
+    serde_json::from_str(text).expect("the output is JSON")
+}
+
+#[test]
+fn the_first_fix_prevents_the_harm() {
+    let vary = ["--vary", "fault.a-pause.at=0s..6s"];
+    let args = [["fix", "billing", "--variant", "unfenced"].as_slice(), &vary].concat();
+    let fixes = json(&good(&[args.as_slice(), &["--json"]].concat()));
+    assert!(fixes["harm"].as_f64().expect("a number") > 0.0);
+    let first = &fixes["fixes"][0];
+    assert_eq!((&first["harm"], &first["limit"]), (&Value::from(0.0), &Value::Null));
+    let table = good(&args);
+    assert!(table.contains(first["name"].as_str().expect("a name")), "{table}");
+    let set = first["set"].as_object().expect("the changes").iter();
+    let set: Vec<String> = set
+        .flat_map(|(path, value)| ["--set".to_owned(), format!("{path}={}", value.as_str().expect("text"))])
+        .collect();
+    assert!(table.contains(&set.join(" ")), "{table}");
+    let mut args = vec!["odds", "billing", "--variant", "unfenced", "--json"];
+    args.extend(vary);
+    args.extend(set.iter().map(String::as_str));
+    assert_eq!(json(&good(&args))["harm"], 0.0);
+}
+
+#[test]
+fn a_scenario_without_harm_needs_no_fix() {
+    let told = good(&["fix", "lab", "--vary", "fault.a-pause.at=3s..5s"]);
+    assert!(told.contains("There is nothing to fix: no harm in "), "{told}");
+    let error = bad(&["fix", "lab"]);
+    assert_eq!(error, "error: choose a fault to fix: --vary fault.a-pause.at=0s..40s\n");
+}
+
+#[test]
+fn a_counterexample_can_be_opened() {
+    let args = ["search", "billing", "--variant", "unfenced", "--set", "worker.A.margin=1s"];
+    let ran = fencepost(&[args.as_slice(), &["--json"]].concat());
+    assert_eq!((ran.code, ran.stderr.as_str()), (Some(1), ""));
+    let found = json(&ran.stdout);
+    assert_eq!(found["found"], true);
+    let fault = &found["faults"][0];
+    let link = found["link"].as_str().expect("a link").strip_prefix('#').expect("a fragment");
+    assert!(link.starts_with("v=1&story=billing&variant=unfenced&"), "{link}");
+    let link = Link::parse(link).expect("a valid link");
+    assert_eq!(link.fault.as_deref(), fault["id"].as_str());
+    let opened = link.document().expect("a valid document");
+    assert_eq!(opened.get("worker.A.margin").as_deref(), Some("1s"));
+    let run = scenario::simulate(&opened.scenario().expect("a valid scenario"));
+    assert_eq!(found["verdict"]["duplicates"], run.verdict.duplicates);
+    assert_eq!(found["verdict"]["corrupting"], run.verdict.corrupting);
+    let text = fencepost(&args);
+    assert_eq!(text.code, Some(1));
+    assert!(text.stdout.contains(fault["id"].as_str().expect("an id")), "{}", text.stdout);
+}
+
+#[test]
+fn a_search_without_result_says_what_it_covered() {
+    let args = ["search", "lab", "--faults", "1", "--kinds", "clock-jump", "--budget", "200"];
+    let told = good(&args);
+    assert!(told.contains("No harm found in ") && told.contains("Examined "), "{told}");
+    let result = json(&good(&[args.as_slice(), &["--json"]].concat()));
+    assert_eq!((&result["found"], &result["link"]), (&Value::Bool(false), &Value::Null));
+    assert!(result["covered"]["single_faults"].as_u64().expect("a number") > 0);
+}
+
+#[test]
+fn wrong_bounds_are_explained() {
+    for (args, message) in [
+        (["--kinds", "pase"], "unknown kind of fault; did you mean `pause`?"),
+        (["--faults", "0"], "0 is not in 1..=8"),
+        (["--budget", "0"], "0 is not in 1.."),
+    ] {
+        let error = bad(&[["search", "lab"], args].concat());
+        assert!(error.contains(message), "{error}");
+    }
+}

@@ -1,0 +1,27 @@
+//! Tests of `fencepost lint`.
+
+use crate::common::{bad, fencepost, good};
+use serde_json::{Value, json};
+
+#[test]
+fn errors_fail_the_command_and_have_a_fix() {
+    let ran = fencepost(&["lint", "redis"]);
+    assert_eq!((ran.code, ran.stderr.as_str()), (Some(1), ""));
+    assert!(ran.stdout.contains("store.billing.kind: unchecked-writes\n  billing accepts every write."));
+    assert!(ran.stdout.contains("\n  fix: --set 'lock.persistence=always'\n"), "{}", ran.stdout);
+    assert!(ran.stdout.ends_with("errors, 2 warnings\n"), "{}", ran.stdout);
+
+    let ran = fencepost(&["lint", "redis", "--json"]);
+    let findings: Value = serde_json::from_str(&ran.stdout).expect("the output is JSON");
+    let first = findings[0].as_object().expect("a finding");
+    let keys: Vec<&str> = first.keys().map(String::as_str).collect();
+    assert_eq!(keys, ["rule", "level", "variant", "path", "line", "text", "hint", "fix", "document"]);
+    assert_eq!(first["fix"], json!({ "store.billing.kind": "fenced-row", "lock.token": "counter" }));
+}
+
+#[test]
+fn warnings_do_not_fail_the_command() {
+    assert!(good(&["lint", "sidecar"]).contains("renewed-by-sidecar"));
+    assert_eq!(good(&["lint", "stream"]), "0 errors, 0 warnings\n");
+    assert!(bad(&["lint", "biling"]).contains("did you mean `billing`?"));
+}

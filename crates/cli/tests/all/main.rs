@@ -1,0 +1,12 @@
+//! Tests of the command line, in one binary so that it is linked only once.
+//! `cargo test -p fencepost-cli --test all shards::` runs a single module.
+
+mod check;
+mod common;
+mod fixes;
+mod formats;
+mod lint;
+mod odds;
+mod run;
+mod schema;
+mod shards;

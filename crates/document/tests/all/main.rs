@@ -1,0 +1,11 @@
+//! Tests of reading, checking and editing documents, in one binary so that it is linked only once.
+//! `cargo test -p fencepost-document --test all structure::` runs a single module.
+
+mod changes;
+mod check;
+mod edit;
+mod form;
+mod lesson;
+mod random;
+mod read;
+mod structure;

@@ -1,0 +1,7 @@
+//! Tests of the searches, in one binary so that it is linked only once.
+//! `cargo test -p fencepost-explore --test all sound_scenarios::` runs a single module.
+
+mod counterexamples;
+mod fixes;
+mod longest_safe;
+mod sound_scenarios;

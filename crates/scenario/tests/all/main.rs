@@ -1,0 +1,17 @@
+//! Tests of runs, verdicts and reports, in one binary so that it is linked only once.
+//! `cargo test -p fencepost-scenario --test all why::` runs a single module.
+
+mod budget;
+mod causes;
+mod document_played;
+mod expectations;
+mod items;
+mod links;
+mod lint;
+mod missed;
+mod offers;
+mod recording;
+mod series;
+mod settings;
+mod verdict;
+mod why;

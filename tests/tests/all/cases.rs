@@ -1,0 +1,197 @@
+//! Checks the incidents in `tests/cases`, and the page that is generated from them. `UPDATE=1 cargo test -p
+//! fencepost-tests --test all cases::` rewrites it.
+
+use std::fmt::Write as _;
+use std::fs;
+use std::path::PathBuf;
+
+use document::Document;
+use document::lint::{Finding, Level};
+use scenario::link::Link;
+use scenario::{Run, simulate};
+
+/// Incidents, each with the rule of `fencepost lint` that names its cause. `None`: there is none, because
+/// no setting is to blame.
+const CASES: &[(&str, Option<&str>)] = &[
+    ("k8s-hung-renew", Some("late-stop")),
+    ("k8s-compare-renewtime", Some("clock-margin")),
+    ("k8s-clock-rate-ratio", Some("slow-clock")),
+    ("k8s-release-before-drain", Some("early-release")),
+    ("k8s-identity-collision", Some("same-identity")),
+    ("etcd-stalled-leader", Some("no-quorum")),
+    ("etcd-ttl-reset-on-election", None),
+    ("etcd-lock-on-dead-lease", Some("queue-not-rechecked")),
+    ("etcd-lease-wall-clock", Some("wall-clock-expiry")),
+    ("etcd-restore-token-regression", Some("token-restarts")),
+    ("curator-206-not-interrupted", Some("loss-ignored")),
+    ("curator-lost-event-late", Some("late-stop")),
+    ("zk-unlock-not-owner", Some("unchecked-release")),
+    ("consul-loss-unnoticed", Some("late-stop")),
+    ("kleppmann-gc-pause", Some("unchecked-writes")),
+    ("redlock-node-clock-or-restart", Some("wall-clock-expiry")),
+    ("redis-wall-clock-expiry", Some("wall-clock-expiry")),
+    ("redisson-watchdog", Some("loss-ignored")),
+    ("horizon-setnx-expire", Some("claim-in-steps")),
+    ("redis-py-release", Some("unchecked-release")),
+    ("redis-async-failover", Some("lock-lost-on-failover")),
+    ("bull-stalled-job-twice", Some("unchecked-writes")),
+    ("solid-queue-pruned-worker", Some("heartbeat-lock")),
+    ("quartz-late-retry", Some("rare-renewals")),
+    ("quartz-clock-set-back", Some("wall-clock-lease")),
+    ("celery-visibility-timeout", Some("loss-ignored")),
+    ("ddb-skew-bound", Some("clock-margin")),
+    ("deltars-late-copy", Some("unchecked-writes")),
+    ("shedlock-node-clocks", Some("clock-margin")),
+    ("shedlock-pause-before-update", Some("clock-margin")),
+    ("hazelcast-split-brain", Some("lock-lost-on-failover")),
+    ("wolverine-terminated-backend", Some("loss-ignored")),
+    ("greptimedb-leaked-lock", Some("slow-detection")),
+    ("liquibase-killed-pod", Some("slow-detection")),
+    ("pgbouncer-session-lock", Some("pooled-session-lock")),
+    ("patroni-starved-agent", Some("renewed-by-sidecar")),
+    ("ttl-inequality-lint", Some("patroni-ttl")),
+    ("kafka-late-produce", Some("unverified-transactions")),
+    ("bookkeeper-fence-race", Some("check-then-write")),
+    ("slatedb-fence-collected", Some("fence-expires")),
+    ("github-2012-stonith", Some("loss-ignored")),
+    ("crdb-liveness-backward", Some("clock-margin")),
+    ("tikv-check-then-pause", None),
+    ("jraft-step-down-timer", Some("clocked-reads")),
+    ("cadence-rangeid", Some("rejection-ignored")),
+    ("chubby-lock-delay", Some("unchecked-writes")),
+];
+
+fn root() -> PathBuf {
+    PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("..")
+}
+
+fn text(name: &str) -> String {
+    let path = root().join(format!("tests/cases/{name}.toml"));
+    fs::read_to_string(&path).unwrap_or_else(|error| panic!("{}: {error}", path.display()))
+}
+
+/// The two forms of an incident: as reported, and fixed.
+fn forms(name: &str) -> [Document; 2] {
+    let written = Document::parse(&text(name)).unwrap_or_else(|problems| panic!("{name}: {problems}"));
+    let fixed = written.with_variant("fixed").unwrap_or_else(|problems| panic!("{name}: {problems}"));
+    [written, fixed]
+}
+
+fn findings(document: &Document) -> Vec<Finding> {
+    document.lint(&document.scenario().unwrap_or_else(|problems| panic!("{problems}")))
+}
+
+#[test]
+fn every_incident_is_listed() {
+    let files = fs::read_dir(root().join("tests/cases")).expect("read the folder");
+    let mut found: Vec<String> = files
+        .map(|entry| entry.expect("read the folder").file_name().to_string_lossy().replace(".toml", ""))
+        .collect();
+    found.sort();
+    let mut listed: Vec<&str> = CASES.iter().map(|(name, _)| *name).collect();
+    listed.sort_unstable();
+    assert_eq!(found, listed);
+}
+
+#[test]
+fn the_figures_of_the_reports_are_met() {
+    for (name, _) in CASES {
+        let [written, _] = forms(name);
+        let variants = written.variants().into_iter().map(|(variant, _)| {
+            (variant.clone(), written.with_variant(&variant).unwrap_or_else(|problems| panic!("{problems}")))
+        });
+        for (variant, document) in variants.chain([("as reported".to_owned(), written.clone())]) {
+            let run = simulate(&document.scenario().expect("a valid scenario"));
+            let outcomes = scenario::expect::check_expectations(&run);
+            let failed: Vec<_> = outcomes.iter().filter(|outcome| !outcome.ok).collect();
+            assert!(failed.is_empty() && !outcomes.is_empty(), "{name}, {variant}: {failed:?}");
+        }
+    }
+}
+
+/// The expectations tell the two forms apart.
+#[test]
+fn the_fix_makes_a_difference() {
+    for (name, _) in CASES {
+        let [reported, fixed] = forms(name).map(|document| document.scenario().expect("a valid scenario"));
+        let crossed = simulate(&document::model::Scenario { expect: fixed.expect, ..reported });
+        let outcomes = scenario::expect::check_expectations(&crossed);
+        assert!(outcomes.iter().any(|outcome| !outcome.ok), "{name}: the reported form looks fixed");
+    }
+}
+
+#[test]
+fn lint_finds_the_cause_and_accepts_the_fix() {
+    for (name, cause) in CASES {
+        let [reported, fixed] = forms(name);
+        let rules: Vec<_> = findings(&reported).iter().map(|finding| finding.rule.name()).collect();
+        assert!(cause.is_none_or(|cause| rules.contains(&cause)), "{name}: {rules:?}");
+        let errors = findings(&fixed).into_iter().filter(|finding| finding.rule.level() == Level::Error);
+        assert_eq!(errors.collect::<Vec<_>>(), [], "{name}");
+    }
+}
+
+/// Returns the document without comments and alignment, so that its link is shorter.
+fn short_text(name: &str) -> String {
+    let text = text(name);
+    let lines = text.lines().filter(|line| !line.is_empty() && !line.starts_with('#'));
+    lines.map(|line| line.split_whitespace().collect::<Vec<_>>().join(" ") + "\n").collect()
+}
+
+/// Returns the first sentences of the verdict.
+fn outcome(run: &Run) -> String {
+    format!("{} {}", run.headline.sentence, run.headline.because).trim_end().replace('|', "\\|")
+}
+
+fn section(name: &str, cause: Option<&str>, links: &mut String) -> String {
+    let [reported, fixed] = forms(name);
+    let [before, after] =
+        [&reported, &fixed].map(|form| simulate(&form.scenario().expect("a valid scenario")));
+    let scenario = &before.scenario;
+    let about = reported.variants().into_iter().find(|(variant, _)| variant == "fixed").expect("a fix").1;
+    let link = Link { text: Some(short_text(name)), ..Link::default() };
+    writeln!(links, "[{name}]: ../#{}", link.fragment()).expect("write to a string");
+    let lint = findings(&reported).into_iter().find(|finding| Some(finding.rule.name()) == cause);
+    let lint = lint.map_or("finds no risky setting".to_owned(), |finding| {
+        let rule = finding.rule.name();
+        format!("[{rule}](lint.md#{rule}): {}", finding.problem.message.replace('|', "\\|"))
+    });
+    format!(
+        "### {}\n\n{} ([report]({}))\n\n| | |\n|---|---|\n| [as reported][{name}] | {} |\n| fixed | {} {} |\n| lint | {lint} |\n\n{}\n\n",
+        scenario.title,
+        scenario.about,
+        scenario.source,
+        outcome(&before),
+        about,
+        outcome(&after),
+        scenario.takeaway,
+    )
+}
+
+#[test]
+fn the_page_about_incidents_is_up_to_date() {
+    let path = root().join("docs/cases.md");
+    let mut page = "# Incidents\n\n<!-- made from tests/cases by `UPDATE=1 cargo test -p fencepost-tests --test all cases::` -->\n\nThese are public reports about locks, leases and leader election, rebuilt as scenarios. Each opens on the page,\nwhere the variant `fixed` is the form without the defect. Comments in the documents (`tests/cases`) say which\nfigures are from the report.\n\n".to_owned();
+    let mut subjects: Vec<String> = Vec::new();
+    for (name, _) in CASES {
+        let subject = forms(name)[0].scenario().expect("a valid scenario").subject;
+        if !subjects.contains(&subject) {
+            subjects.push(subject);
+        }
+    }
+    let mut links = String::new();
+    for subject in subjects {
+        writeln!(page, "## {subject}\n").expect("write to a string");
+        for (name, cause) in CASES {
+            if forms(name)[0].scenario().expect("a valid scenario").subject == subject {
+                page.push_str(&section(name, *cause, &mut links));
+            }
+        }
+    }
+    page.push_str(&links);
+    if std::env::var_os("UPDATE").is_some() {
+        return fs::write(path, page).expect("write the page");
+    }
+    let found = fs::read_to_string(path).expect("read the page");
+    assert!(found == page, "outdated: run UPDATE=1 cargo test -p fencepost-tests --test all cases::");
+}

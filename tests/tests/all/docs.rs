@@ -1,0 +1,300 @@
+//! Checks the documentation. Each lock service has a page that starts with a table of the same
+//! rows. The table in README.md is generated from these, the diagram in docs/exports.md from its
+//! scenario, and the table in docs/every-run.md from all scenarios. `UPDATE=1 cargo test -p
+//! fencepost-tests --test all docs::` rewrites them.
+
+use std::fs;
+use std::path::PathBuf;
+
+use document::lint::{Level, Rule};
+use document::model::{KINDS, Library};
+use document::text::length;
+use document::{Document, Dur};
+use explore::{OddsSearch, Outcome};
+
+const ROWS: [&str; 6] = ["decided by", "clock", "token", "lost on failover", "waiting", "defaults"];
+const BEGIN: &str =
+    "<!-- locks: made from docs/locks by `UPDATE=1 cargo test -p fencepost-tests --test all docs::` -->";
+const END: &str = "<!-- end of locks -->";
+
+fn root() -> PathBuf {
+    PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("..")
+}
+
+fn page(kind: &str) -> String {
+    let path = root().join("docs/locks").join(format!("{kind}.md"));
+    fs::read_to_string(&path)
+        .unwrap_or_else(|error| panic!("no page for {kind}: {}: {error}", path.display()))
+}
+
+/// Returns the cells of a page's table in the order of [`ROWS`]. Panics if the page does not start
+/// with the table.
+fn cells(kind: &str) -> Vec<String> {
+    let text = page(kind);
+    let lines: Vec<&str> = text.lines().collect();
+    let heading = lines.first().copied().unwrap_or_default();
+    assert!(
+        heading.starts_with("# ") && heading.ends_with(&format!("`lock.kind = \"{kind}\"`")),
+        "docs/locks/{kind}.md: its heading is {heading:?}"
+    );
+    assert_eq!(lines.get(1..4), Some(["", "| | |", "|---|---|"].as_slice()), "docs/locks/{kind}.md");
+    let table: Vec<&str> = lines[4..].iter().take_while(|line| line.starts_with('|')).copied().collect();
+    assert_eq!(table.len(), ROWS.len(), "docs/locks/{kind}.md: the rows of its table");
+    let cell = |(line, row): (&&str, &str)| {
+        let of_row = line.strip_prefix(&format!("| {row} | ")).and_then(|rest| rest.strip_suffix(" |"));
+        let cell = of_row.unwrap_or_else(|| panic!("docs/locks/{kind}.md: a row {row:?}, not {line:?}"));
+        assert!(!cell.is_empty() && !cell.contains('|'), "docs/locks/{kind}.md: {line:?}");
+        cell.to_owned()
+    };
+    table.iter().zip(ROWS).map(cell).collect()
+}
+
+fn table() -> String {
+    let mut table = format!("| kind | {} |\n|---|{}\n", ROWS.join(" | "), "---|".repeat(ROWS.len()));
+    for kind in KINDS {
+        let name = kind.name;
+        table.push_str(&format!("| [{name}](docs/locks/{name}.md) | {} |\n", cells(name).join(" | ")));
+    }
+    table
+}
+
+/// Compares the text between two markers of a file with `wanted`, or rewrites it if `UPDATE` is
+/// set.
+fn check_generated(file: &str, [begin, end]: [&str; 2], wanted: &str) {
+    let path = root().join(file);
+    let text = fs::read_to_string(&path).unwrap_or_else(|error| panic!("{file}: {error}"));
+    let (before, rest) = text.split_once(begin).unwrap_or_else(|| panic!("{file} has no {begin}"));
+    let (found, after) = rest.split_once(end).unwrap_or_else(|| panic!("{file} has no {end}"));
+    let wanted = format!("\n{wanted}");
+    if std::env::var_os("UPDATE").is_some() {
+        fs::write(&path, format!("{before}{begin}{wanted}{end}{after}")).expect("write the file");
+        return;
+    }
+    assert_eq!(found, wanted, "outdated: run UPDATE=1 cargo test -p fencepost-tests --test all docs::");
+}
+
+#[test]
+fn the_table_in_the_readme_is_that_of_the_pages() {
+    check_generated("README.md", [BEGIN, END], &table());
+}
+
+/// The page about exports shows the output of `fencepost run --format mermaid`.
+#[test]
+fn the_diagram_in_the_docs_is_the_story_s() {
+    let diagram = scenario::report::mermaid(&fencepost_tests::played("kleppmann-gc-pause", None, &[]));
+    let marks = [
+        "<!-- mermaid: made by `UPDATE=1 cargo test -p fencepost-tests --test all docs::` -->",
+        "<!-- end of mermaid -->",
+    ];
+    check_generated("docs/exports.md", marks, &format!("```mermaid\n{diagram}```\n"));
+}
+
+/// Scenarios whose rows in the table of `docs/every-run.md` are checked without `UPDATE`. To find
+/// the outcomes of all scenarios takes minutes.
+const CHECKED: [&str; 2] = ["kleppmann-gc-pause", "lab"];
+const ODDS: [&str; 2] = [
+    "<!-- odds: made by `UPDATE=1 cargo test -p fencepost-tests --test all docs::` -->",
+    "<!-- end of odds -->",
+];
+
+/// The page about every run has a table of the built-in scenarios in which a fault has a start and a
+/// length, with and without a fence.
+#[test]
+fn the_odds_in_the_docs_are_those_of_the_stories() {
+    let is_update = std::env::var_os("UPDATE").is_some();
+    let text = fs::read_to_string(root().join("docs/every-run.md")).expect("read the page");
+    let mut table =
+        "| scenario | fault | store | harmful starts | longest safe length |\n|---|---|---|---|---|\n"
+            .to_owned();
+    for case in fencepost_tests::cases().into_iter().filter(|case| case.variant.is_none()) {
+        for (document, fault) in timed_faults(&case.document) {
+            let start = row_start(case.story, &document, &fault);
+            let known = text.lines().find(|line| line.starts_with(&start));
+            match known.filter(|_| !is_update && !CHECKED.contains(&case.story)) {
+                Some(known) => table.push_str(known),
+                None => table.push_str(&(start + &odds_cells(&document, &fault))),
+            }
+            table.push('\n');
+        }
+    }
+    check_generated("docs/every-run.md", ODDS, &table);
+}
+
+/// Returns the enabled faults with a length, each with the document without a fence and with one, if
+/// the fence can be switched.
+fn timed_faults(document: &Document) -> Vec<(Document, String)> {
+    let mut documents = vec![document.clone()];
+    if let Some(switch) = document.fence_switch() {
+        let mut other = document.clone();
+        other.switch(&switch.path, &switch.value).expect("the fence can be switched");
+        documents.insert(usize::from(switch.value == "fenced-row"), other);
+    }
+    let scenario = document.scenario().expect("a valid scenario");
+    let faults = scenario.fault.iter().filter(|fault| fault.enabled() && fault.span().is_some());
+    let ids = faults.map(|fault| fault.id().to_owned());
+    ids.flat_map(|id| documents.clone().into_iter().map(move |document| (document, id.clone()))).collect()
+}
+
+/// Returns the first cells of a row: the scenario, the fault with its length, and the store.
+fn row_start(story: &str, document: &Document, fault: &str) -> String {
+    let run = scenario::simulate(&document.scenario().expect("a valid scenario"));
+    let planned = run.topology.faults.iter().find(|planned| &*planned.id == fault).expect("the fault");
+    let mut stores: Vec<&str> = run.scenario.store.iter().map(|store| store.kind.name()).collect();
+    stores.dedup();
+    let stores = if stores.is_empty() { "none".to_owned() } else { stores.join(", ") };
+    let span: Dur = document.get(&format!("fault.{fault}.for")).expect("a length").parse().expect("a length");
+    format!("| `{story}` | {}, {} | {stores} | ", planned.noun(), length(span.0))
+}
+
+/// Returns the last cells of a row: the share of harmful starts, and the longest safe length.
+fn odds_cells(document: &Document, fault: &str) -> String {
+    let end = document.get("duration").expect("a duration");
+    let vary = format!("fault.{fault}.at=0s..{end}").parse().expect("a range");
+    let mut search = OddsSearch::new(document, &vary, None).expect("a duration that can vary");
+    search.finish();
+    let odds = search.odds().expect("a valid scenario");
+    let safe = odds.longest_safe.as_ref().map(|safe| (safe.length(), safe.harmful));
+    let safe = match safe {
+        None => "unknown: harm without this fault".to_owned(),
+        Some((None, _)) => "none".to_owned(),
+        Some((Some(safe), None)) => format!("no harm up to {}", length(safe)),
+        Some((Some(safe), Some(_))) => length(safe),
+    };
+    let harm = match odds.share(Outcome::Harm) {
+        0.0 => "none".to_owned(),
+        share if share < 0.001 => "less than 0.1 %".to_owned(),
+        share => format!("{:.1} %", 100.0 * share),
+    };
+    format!("{harm} | {safe} |")
+}
+
+#[test]
+fn every_page_is_of_a_kind() {
+    for entry in fs::read_dir(root().join("docs/locks")).expect("read docs/locks") {
+        let name =
+            entry.expect("read the folder").file_name().into_string().expect("the name is valid UTF-8");
+        let kind = name.strip_suffix(".md").unwrap_or(&name);
+        assert!(KINDS.iter().any(|known| known.name == kind), "docs/locks/{name}: no such lock service");
+    }
+}
+
+#[test]
+fn every_page_has_the_same_sections() {
+    for kind in KINDS {
+        let text = page(kind.name);
+        for section in [
+            "How it works",
+            "Clock",
+            "Fencing token",
+            "Failover",
+            "Client library",
+            "Not modelled",
+            "Scenarios",
+            "Sources",
+        ] {
+            let heading = format!("\n## {section}\n\n");
+            assert!(text.contains(&heading), "docs/locks/{}.md has no section {section:?}", kind.name);
+        }
+    }
+}
+
+/// Pages must name only existing scenarios and variants.
+#[test]
+fn every_story_that_a_page_names_is_there() {
+    let cases = fencepost_tests::cases();
+    for kind in KINDS {
+        let text = page(kind.name);
+        let (_, stories) = text.split_once("\n## Scenarios\n\n").expect("a page names its scenarios");
+        let stories = stories.split("\n\n").next().unwrap_or_default();
+        let names: Vec<&str> = stories.split('`').skip(1).step_by(2).collect();
+        assert!(!names.is_empty(), "docs/locks/{}.md names no scenario", kind.name);
+        for name in names {
+            let is_known =
+                cases.iter().any(|case| case.story == name || case.variant.as_deref() == Some(name));
+            assert!(is_known, "docs/locks/{}.md: unknown scenario or variant `{name}`", kind.name);
+        }
+    }
+}
+
+/// The pages about the format and the model must link to the page of each lock service.
+#[test]
+fn the_pages_are_linked() {
+    for file in ["docs/scenario.md", "docs/model.md"] {
+        let text = fs::read_to_string(root().join(file)).expect("read the page");
+        for kind in KINDS {
+            let link = format!("(locks/{}.md)", kind.name);
+            assert!(text.contains(&link), "{file} does not link to {link}");
+        }
+    }
+}
+
+/// Returns all files in a folder and its subfolders whose names end with `end`.
+fn files(folder: &str, end: &str) -> Vec<PathBuf> {
+    let mut found = Vec::new();
+    let mut folders = vec![root().join(folder)];
+    while let Some(folder) = folders.pop() {
+        for entry in fs::read_dir(&folder).unwrap_or_else(|error| panic!("{}: {error}", folder.display())) {
+            let path = entry.expect("read the folder").path();
+            if path.is_dir() {
+                folders.push(path);
+            } else if path.to_string_lossy().ends_with(end) {
+                found.push(path);
+            }
+        }
+    }
+    found.sort();
+    found
+}
+
+/// Figures in the book and in the examples must show valid documents.
+#[test]
+fn every_figure_opens() {
+    const FENCE: &str = "```fencepost\n";
+    let mut figures = 0;
+    for path in files("docs", ".md").into_iter().chain(files("npm/examples", ".md")) {
+        let text = fs::read_to_string(&path).expect("read the page");
+        for block in text.split(FENCE).skip(1) {
+            let block = block.split("```").next().unwrap_or_default();
+            let opened = scenario::link::Link::from_embed(block).and_then(|link| link.document());
+            let played = opened.and_then(|document| document.scenario().map_err(|why| why.to_string()));
+            assert!(played.is_ok(), "{}: {block}\n{}", path.display(), played.err().unwrap_or_default());
+            figures += 1;
+        }
+    }
+    assert!(figures > KINDS.len(), "only {figures} figures, less than one per lock service");
+}
+
+/// Compares the order, too: errors first, then as in the code.
+#[test]
+fn every_rule_has_a_section() {
+    let page = fs::read_to_string(root().join("docs/lint.md")).expect("the page exists");
+    let (errors, warnings) = page.split_once("\n## Warnings\n").expect("errors, then warnings");
+    for (level, part) in [(Level::Error, errors), (Level::Warning, warnings)] {
+        let sections: Vec<&str> = part.lines().filter_map(|line| line.strip_prefix("### ")).collect();
+        let rules = Rule::ALL.iter().filter(|rule| rule.level() == level).map(|rule| rule.name());
+        assert_eq!(sections, rules.collect::<Vec<_>>());
+    }
+}
+
+/// The page about client libraries names each one with its source.
+#[test]
+fn every_client_library_has_a_source() {
+    let page = fs::read_to_string(root().join("docs/clients.md")).expect("the page exists");
+    let rows: Vec<&str> = page.lines().filter(|line| line.starts_with("| `")).collect();
+    for library in Library::ALL {
+        let row = rows.iter().find(|row| row.starts_with(&format!("| `{}` |", library.name())));
+        let row = row.unwrap_or_else(|| panic!("no row for {}", library.name())).replace('`', "");
+        assert!(row.ends_with(&format!("| {} |", library.source())), "{row}");
+        assert!(row.contains(&format!("| {} |", library.services().join(", "))), "{row}");
+    }
+}
+
+#[test]
+fn the_book_has_every_page() {
+    let contents = fs::read_to_string(root().join("docs/SUMMARY.md")).expect("read the table of contents");
+    for path in files("docs", ".md") {
+        let path = path.strip_prefix(root().join("docs")).expect("a path in docs");
+        let link = format!("({})", path.display());
+        assert!(path.ends_with("SUMMARY.md") || contents.contains(&link), "docs/SUMMARY.md lacks {link}");
+    }
+}

@@ -1,0 +1,16 @@
+//! Tests of all crates together, in one binary so that it is linked only once.
+//! `cargo test -p fencepost-tests --test all worlds::` runs a single module.
+#![cfg(not(target_arch = "wasm32"))]
+
+mod cases;
+mod conformance;
+mod determinism;
+mod docs;
+mod golden;
+mod links;
+mod new_documents;
+mod pictures;
+mod proven;
+mod sentences;
+mod stories;
+mod worlds;
