@@ -116,6 +116,7 @@ impl Page {
             Browser::Chromium => self.asked("Accessibility.getFullAXTree", json!({})).await.to_string(),
             Browser::Firefox => {
                 // Firefox starts its accessibility service on the first request.
+                self.has_changed_browser.set(true);
                 let read = async || self.firefox(READ_OUT, vec![]).await;
                 self.wait_for("the accessibility tree", &true, async || !read().await.is_null()).await;
                 read().await.as_str().unwrap_or_default().to_owned()
@@ -167,6 +168,7 @@ impl Page {
 
     /// Sets a preference of Firefox.
     async fn set(&self, name: &str, value: Value) {
+        self.has_changed_browser.set(true);
         let script = "const [name, value] = arguments;
             const kinds = { number: 'setIntPref', boolean: 'setBoolPref', string: 'setStringPref' };
             Services.prefs[kinds[typeof value]](name, value);";

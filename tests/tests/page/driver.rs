@@ -1,32 +1,26 @@
-//! Starts a driver and a browser for each test, and always stops both.
+//! Runs a test in a browser.
 
 use std::env;
 use std::path::{Path, PathBuf};
-use std::process::Stdio;
+use std::rc::Rc;
 use std::time::Duration;
 
-use fantoccini::{Client, ClientBuilder};
-use hyper_util::client::legacy::connect::HttpConnector;
-use tokio::io::{AsyncBufReadExt as _, BufReader};
-use tokio::process::Child;
 use tokio::task::LocalSet;
 use tokio::time::timeout;
 
 use crate::browser::Browser;
 use crate::page::Page;
+use crate::pool::Slot;
+use crate::session::Session;
 use crate::site::{self, Site};
 
-/// Timeout for the start of a driver or a browser. Long, for busy machines.
-const STARTS_WITHIN: Duration = Duration::from_secs(60);
-/// Number of attempts to start a driver or a browser.
-const START_ATTEMPTS: u32 = 3;
 /// Timeout of a test.
 const TEST_WITHIN: Duration = Duration::from_secs(300);
 
 /// Link to the scenario that most tests use.
 pub(crate) const BILLING: &str = "#v=1&story=billing";
 
-/// Runs a test on the page in a new browser, with the scenario `billing`. Fails if the browser's console has
+/// Runs a test on the page in a new tab, with the scenario `billing`. Fails if the browser's console has
 /// errors. A failed test saves a screenshot.
 pub(crate) fn on_page<Done: Future<Output = ()> + 'static>(
     name: &'static str,
@@ -44,30 +38,27 @@ pub(crate) fn in_browser<Done: Future<Output = ()> + 'static>(
     site: Site,
     test: impl FnOnce(Page) -> Done + 'static,
 ) {
-    let runtime =
-        tokio::runtime::Builder::new_current_thread().enable_all().build().expect("the runtime starts");
-    LocalSet::new().block_on(&runtime, async {
+    let browser = Browser::chosen();
+    let mut slot = Slot::wait();
+    let session = slot.session.take().unwrap_or_else(|| Session::start(browser));
+    let is_reusable = LocalSet::new().block_on(&session.runtime, async {
         let address = site::serve(site).await;
-        let browser = Browser::chosen();
-        let driver = Driver::start(browser).await;
-        let page = Page { client: driver.client().await, browser, address };
+        let page =
+            Page { client: session.client.clone(), browser, address, has_changed_browser: Rc::default() };
         let steps = page.clone();
         let run = tokio::task::spawn_local(async move {
             timeout(TEST_WITHIN, test(steps.clone())).await.expect("the test ends in time");
             assert_eq!(steps.console_errors().await, [""; 0], "the console has errors");
         });
-        let ended = run.await;
-        if ended.is_err() {
+        if let Err(failure) = run.await {
             let screenshot = page.screenshot(&format!("failed-{name}")).await;
             eprintln!("{name}: the browser showed {}", screenshot.display());
-        }
-        // This closes the browser. Killing only the driver would leave it running.
-        timeout(STARTS_WITHIN, page.client.close()).await.ok();
-        drop(driver);
-        if let Err(failure) = ended {
             std::panic::resume_unwind(failure.into_panic());
         }
+        // Errors from closing this page must not fail the next test.
+        !page.has_changed_browser.get() && session.reset().await && page.console_errors().await.is_empty()
     });
+    slot.session = is_reusable.then_some(session);
 }
 
 /// Returns the workspace's folder.
@@ -78,70 +69,4 @@ pub(crate) fn workspace() -> PathBuf {
 /// Returns the folder of the built page.
 pub(crate) fn dist() -> PathBuf {
     env::var_os("FENCEPOST_DIST").map_or_else(|| workspace().join("dist"), PathBuf::from)
-}
-
-/// A running driver. Killed when dropped.
-struct Driver {
-    browser: Browser,
-    port: u16,
-    _process: Child,
-}
-
-impl Driver {
-    /// Starts a driver. Chromium's sometimes ends at once, because another program has just taken the
-    /// port that it chose.
-    async fn start(browser: Browser) -> Self {
-        for _ in 1..START_ATTEMPTS {
-            if let Some(driver) = Self::try_start(browser).await {
-                return driver;
-            }
-            eprintln!("retrying, the driver of {browser:?} did not start");
-        }
-        Self::try_start(browser)
-            .await
-            .unwrap_or_else(|| panic!("the driver of {browser:?} ended without having started"))
-    }
-
-    /// Returns `None` if the driver ends before it listens.
-    async fn try_start(browser: Browser) -> Option<Self> {
-        let mut process = browser
-            .driver()
-            .stdout(Stdio::piped())
-            .stderr(Stdio::null())
-            .kill_on_drop(true)
-            .spawn()
-            .unwrap_or_else(|error| panic!("the driver of {browser:?} cannot be started: {error}"));
-        let stdout = process.stdout.take().expect("stdout is piped");
-        let mut says = BufReader::new(stdout).lines();
-        let port = timeout(STARTS_WITHIN, async {
-            while let Some(line) = says.next_line().await.expect("the driver's output is UTF-8") {
-                if let Some(port) = browser.port_in(&line) {
-                    return Some(port);
-                }
-            }
-            None
-        });
-        let port = port.await.expect("the driver starts in time")?;
-        // Read the rest of the output: a full pipe would block the driver.
-        tokio::task::spawn_local(async move { while let Ok(Some(_)) = says.next_line().await {} });
-        Some(Self { browser, port, _process: process })
-    }
-
-    /// Starts a browser.
-    async fn client(&self) -> Client {
-        let address = format!("http://127.0.0.1:{}", self.port);
-        // On a very busy machine the driver sometimes gives up too early.
-        let mut left = START_ATTEMPTS;
-        loop {
-            left -= 1;
-            let mut builder = ClientBuilder::new(HttpConnector::new());
-            let connects = builder.capabilities(self.browser.capabilities()).connect(&address);
-            match timeout(STARTS_WITHIN, connects).await {
-                Ok(Ok(client)) => return client,
-                Ok(Err(error)) if left == 0 => panic!("the browser does not start: {error}"),
-                Ok(Err(error)) => eprintln!("retrying, the browser did not start: {error}"),
-                Err(_) => panic!("the browser did not start within {STARTS_WITHIN:?}"),
-            }
-        }
-    }
 }

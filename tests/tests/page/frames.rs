@@ -196,7 +196,6 @@ fn the_first_visit_is_measured() {
 
 /// The memory for 10,000 edits is bounded.
 #[test]
-#[ignore = "a measure: cargo xtask bench"]
 fn the_memory_of_ten_thousand_edits_is_measured() {
     on_page("memory-measured", async |page| {
         page.open(&format!("?measure{BILLING}")).await;

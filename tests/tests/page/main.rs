@@ -18,6 +18,8 @@ mod browser_commands;
 mod driver;
 mod input;
 mod page;
+mod pool;
+mod session;
 mod site;
 
 mod accessibility;

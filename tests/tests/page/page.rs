@@ -1,6 +1,8 @@
 //! Basic access to the page: reading elements, clicking, typing, and waiting.
 
+use std::cell::Cell;
 use std::path::PathBuf;
+use std::rc::Rc;
 use std::time::Duration;
 
 use fantoccini::elements::Element;
@@ -26,6 +28,8 @@ pub(crate) struct Page {
     pub(crate) client: Client,
     pub(crate) browser: Browser,
     pub(crate) address: String,
+    /// Set if the test has changed more than its tab, so that the next test needs a new browser.
+    pub(crate) has_changed_browser: Rc<Cell<bool>>,
 }
 
 /// Position and size of an element in the window, in CSS pixels.

@@ -1,6 +1,8 @@
 //! Web server for the built page, or for a page that embeds figures.
 
+use std::collections::BTreeSet;
 use std::path::{Component, Path, PathBuf};
+use std::sync::Mutex;
 
 use tokio::io::{AsyncBufReadExt as _, AsyncWriteExt as _, BufReader};
 use tokio::net::{TcpListener, TcpStream};
@@ -28,8 +30,7 @@ pub(crate) async fn serve(site: Site) -> String {
         "there is no built page in {}: build it with `cargo xtask test page book`",
         site.root.display()
     );
-    let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port is free");
-    let port = listener.local_addr().expect("the listener is bound").port();
+    let (listener, port) = listen().await;
     tokio::task::spawn_local(async move {
         while let Ok((stream, _)) = listener.accept().await {
             let site = site.clone();
@@ -38,6 +39,18 @@ pub(crate) async fn serve(site: Site) -> String {
         }
     });
     format!("http://127.0.0.1:{port}/")
+}
+
+/// Listens on a port that no other test has used, so that a shared browser has nothing stored for the site.
+async fn listen() -> (TcpListener, u16) {
+    static USED: Mutex<BTreeSet<u16>> = Mutex::new(BTreeSet::new());
+    loop {
+        let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port is free");
+        let port = listener.local_addr().expect("the listener is bound").port();
+        if USED.lock().expect("no test panics with the lock").insert(port) {
+            return (listener, port);
+        }
+    }
 }
 
 async fn answer(mut stream: TcpStream, site: &Site) -> std::io::Result<()> {

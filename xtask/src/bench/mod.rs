@@ -71,7 +71,7 @@ fn frames(project: &Project) -> Result<Vec<String>> {
     let driver = toolbox.var(CHROMEDRIVER_VARIABLE).context("chromedriver was not found")?;
     let text = Program::new("cargo")
         .args(["test", "--package", "fencepost-tests", "--features", "browser", "--test", "page"])
-        .args(["--", "--ignored", "--nocapture", "--test-threads=1", "measured"])
+        .args(["--", "--include-ignored", "--nocapture", "--test-threads=1", "measured"])
         .dir(&project.root)
         .env("FENCEPOST_DIST", project.dist())
         .env("FENCEPOST_CHROMEDRIVER", driver)

@@ -1,0 +1,123 @@
+//! Starts a driver and a browser, and always stops both.
+
+use std::process::Stdio;
+use std::time::Duration;
+
+use fantoccini::{Client, ClientBuilder};
+use hyper_util::client::legacy::connect::HttpConnector;
+use tokio::io::{AsyncBufReadExt as _, BufReader};
+use tokio::process::Child;
+use tokio::runtime::{Builder, Runtime};
+use tokio::time::timeout;
+
+use crate::browser::Browser;
+
+/// Timeout for the start of a driver or a browser. Long, for busy machines.
+const STARTS_WITHIN: Duration = Duration::from_secs(60);
+/// Number of attempts to start a driver or a browser.
+const START_ATTEMPTS: u32 = 3;
+
+/// A running browser. Closed when dropped.
+pub(crate) struct Session {
+    pub(crate) client: Client,
+    _driver: Driver,
+    /// Runtime of the client's connection.
+    pub(crate) runtime: Runtime,
+}
+
+impl Session {
+    pub(crate) fn start(browser: Browser) -> Self {
+        let runtime = Builder::new_current_thread().enable_all().build().expect("the runtime starts");
+        let driver = runtime.block_on(Driver::start(browser));
+        Self { client: runtime.block_on(driver.client()), _driver: driver, runtime }
+    }
+
+    /// Releases keys and buttons, and replaces all tabs by a new one, which has no history and no emulation.
+    /// Returns false if that fails.
+    pub(crate) async fn reset(&self) -> bool {
+        let reset = async {
+            self.client.release_actions().await?;
+            let used = self.client.windows().await?;
+            let new = self.client.new_window(true).await?.handle;
+            for tab in used {
+                self.client.switch_to_window(tab).await?;
+                self.client.close_window().await?;
+            }
+            self.client.switch_to_window(new).await
+        };
+        matches!(timeout(STARTS_WITHIN, reset).await, Ok(Ok(())))
+    }
+}
+
+impl Drop for Session {
+    fn drop(&mut self) {
+        // Killing only the driver would leave the browser running.
+        self.runtime.block_on(async { timeout(STARTS_WITHIN, self.client.clone().close()).await.ok() });
+    }
+}
+
+/// A running driver. Killed when dropped.
+struct Driver {
+    browser: Browser,
+    port: u16,
+    _process: Child,
+}
+
+impl Driver {
+    /// Starts a driver. Chromium's sometimes ends at once, because another program has just taken the
+    /// port that it chose.
+    async fn start(browser: Browser) -> Self {
+        for _ in 1..START_ATTEMPTS {
+            if let Some(driver) = Self::try_start(browser).await {
+                return driver;
+            }
+            eprintln!("retrying, the driver of {browser:?} did not start");
+        }
+        Self::try_start(browser)
+            .await
+            .unwrap_or_else(|| panic!("the driver of {browser:?} ended without having started"))
+    }
+
+    /// Returns `None` if the driver ends before it listens.
+    async fn try_start(browser: Browser) -> Option<Self> {
+        let mut process = browser
+            .driver()
+            .stdout(Stdio::piped())
+            .stderr(Stdio::null())
+            .kill_on_drop(true)
+            .spawn()
+            .unwrap_or_else(|error| panic!("the driver of {browser:?} cannot be started: {error}"));
+        let stdout = process.stdout.take().expect("stdout is piped");
+        let mut says = BufReader::new(stdout).lines();
+        let port = timeout(STARTS_WITHIN, async {
+            while let Some(line) = says.next_line().await.expect("the driver's output is UTF-8") {
+                if let Some(port) = browser.port_in(&line) {
+                    return Some(port);
+                }
+            }
+            None
+        });
+        let port = port.await.expect("the driver starts in time")?;
+        // Read the rest of the output: a full pipe would block the driver.
+        tokio::spawn(async move { while let Ok(Some(_)) = says.next_line().await {} });
+        Some(Self { browser, port, _process: process })
+    }
+
+    /// Starts a browser.
+    async fn client(&self) -> Client {
+        let address = format!("http://127.0.0.1:{}", self.port);
+        // On a very busy machine the driver sometimes gives up too early.
+        let mut left = START_ATTEMPTS;
+        loop {
+            left -= 1;
+            let mut builder = ClientBuilder::new(HttpConnector::new());
+            let connects = builder.capabilities(self.browser.capabilities()).connect(&address);
+            match timeout(STARTS_WITHIN, connects).await {
+                Ok(Ok(client)) => return client,
+                Ok(Err(error)) if left == 0 => panic!("the browser does not start: {error}"),
+                Ok(Err(error)) => eprintln!("retrying, the browser did not start: {error}"),
+                Err(_) => panic!("the browser did not start within {STARTS_WITHIN:?}"),
+            }
+        }
+    }
+}
