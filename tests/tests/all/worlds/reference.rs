@@ -371,23 +371,7 @@ fn unfinished(run: &Run) -> u64 {
         let Some(items) = jobs.iter().map(|job| job.items).max() else { continue };
         let row = facts.rows.iter().rfind(|row| row.store == *store);
         let (state, done) = row.map_or((RowState::Queued, 0), |row| (row.state, row.done));
-        let mut claims =
-            facts.writes.iter().filter(|it| it.store == *store && it.accepted && it.kind == WriteKind::Raise);
-        let is_abandoned = state == RowState::Running
-            && claims.next_back().is_some_and(|claim| {
-                let next = facts.incidents.iter().find(|incident| {
-                    incident.process == claim.worker
-                        && incident.record > claim.record
-                        && matches!(
-                            incident.what,
-                            IncidentKind::Finished
-                                | IncidentKind::Stopped { .. }
-                                | IncidentKind::Restarts { .. }
-                                | IncidentKind::Restarted
-                        )
-                });
-                next.map_or(is_over(claim.worker), |next| next.what != IncidentKind::Finished)
-            });
+        let is_abandoned = state == RowState::Running && is_claim_abandoned(run, *store, is_over);
         let is_continued = jobs.iter().any(|job| {
             let is_blocked = job.needs_queued_row && is_abandoned;
             !is_over(job.worker) && !is_stuck(job.worker) && !is_blocked
@@ -398,4 +382,28 @@ fn unfinished(run: &Run) -> u64 {
         }
     }
     unfinished
+}
+
+/// Replays claims and incidents in the order of the trace. Returns true if the program that holds the last
+/// claim of a store's row will not reach its end.
+fn is_claim_abandoned(run: &Run, store: ProcessId, is_over: impl Fn(ProcessId) -> bool) -> bool {
+    let claims =
+        run.facts.writes.iter().filter(|it| it.store == store && it.accepted && it.kind == WriteKind::Raise);
+    let mut history: Vec<_> =
+        run.facts.incidents.iter().map(|it| (it.record, it.process, Some(&it.what))).collect();
+    history.extend(claims.map(|claim| (claim.record, claim.worker, None)));
+    history.sort_by_key(|(record, ..)| *record);
+    let (mut working, mut has_left) = (None, false);
+    for (_, process, incident) in history {
+        (working, has_left) = match incident {
+            None => (Some(process), false),
+            Some(_) if working != Some(process) => continue,
+            Some(IncidentKind::Finished) => (None, false),
+            Some(IncidentKind::Stopped { .. } | IncidentKind::Restarts { .. } | IncidentKind::Restarted) => {
+                (None, true)
+            }
+            Some(_) => continue,
+        };
+    }
+    has_left || working.is_some_and(is_over)
 }
