@@ -26,7 +26,7 @@ const PROGRAM: Wasm = Wasm {
 };
 
 /// Parts of the style sheet, in order.
-const STYLES: [&str; 5] = ["figure.css", "tokens.css", "page.css", "parts.css", "legend.css"];
+const STYLES: [&str; 6] = ["figure.css", "tokens.css", "page.css", "parts.css", "tabs.css", "legend.css"];
 /// Files of `npm/` that a page with figures requests.
 const SCRIPTS: [&str; 5] = ["fence-post.js", "blocks.js", "frame.html", "frame.css", "frame.js"];
 

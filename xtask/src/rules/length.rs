@@ -10,7 +10,7 @@ const LINES_MAX: usize = 1000;
 
 pub(super) fn check(root: &Path) -> Result<Vec<Violation>> {
     let mut violations = Vec::new();
-    for dir in ["crates", "npm", "web", "xtask", "tests"] {
+    for dir in ["assets", "crates", "npm", "web", "xtask", "tests"] {
         for source in sources::below(root, dir, &["rs", "css", "js", "html", "toml"])? {
             violations.extend(violations_in(source.path, &source.text));
         }
