@@ -1,16 +1,30 @@
 name: CI
-on: [push, pull_request]
+on:
+  push:
+    branches: [main]
+  pull_request:
 permissions:
   contents: read
 
 jobs:
-  test:
+  quick:
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [ubuntu-latest, macos-latest, windows-latest]
+    runs-on: ${{ matrix.os }}
+    steps:
+      - uses: actions/checkout@v6
+      - run: cargo xtask test
+      - run: cargo build
+
+  rest:
     runs-on: ubuntu-latest
     steps:
       - uses: actions/checkout@v6
-      # Tools that xtask builds from source.
+      # Tools that xtask builds from source, and servers.
       - uses: actions/cache@v5
         with:
           path: ~/.cache/fencepost
-          key: tools-${{ hashFiles('xtask/src/setup/**') }}
-      - run: .ci/run
+          key: tools-${{ hashFiles('xtask/src/setup/**', 'xtask/src/servers.rs') }}
+      - run: .ci/run rest

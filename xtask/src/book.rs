@@ -1,9 +1,10 @@
 //! Builds the project's book, and the examples of figures in other pages.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, Result};
 
+use crate::artifacts;
 use crate::folder::{self, copy};
 use crate::log::{self, Stopwatch};
 use crate::process::{Output, Program};
@@ -14,31 +15,29 @@ use crate::setup::{ELEVENTY_VARIABLE, Toolbox};
 const PACKAGE: &str = "fencepost";
 
 /// Builds the book into `target/book`, with a copy of the package.
-pub(crate) fn build(project: &Project, toolbox: &Toolbox, package: &Path) -> Result<()> {
+pub(crate) fn build(project: &Project, toolbox: &Toolbox, package: &Path, command: &Path) -> Result<()> {
     log::line("Building the book");
     let watch = Stopwatch::start();
-    command(project)?;
-    mdbook(project, toolbox, &project.root, &project.book())?;
+    mdbook(project, toolbox, command, &project.root, &project.book())?;
     copy(package, &project.book().join(PACKAGE))?;
     log::line(format!("      built in {}", log::duration(watch.elapsed())));
     Ok(())
 }
 
 /// Builds each example of `npm/examples` into its own folder in `target/examples`, ready to serve.
-pub(crate) fn examples(project: &Project, toolbox: &Toolbox, package: &Path) -> Result<()> {
+pub(crate) fn examples(project: &Project, toolbox: &Toolbox, package: &Path, command: &Path) -> Result<()> {
     log::line("Building the examples of embedded figures: plain HTML, mdBook, Eleventy");
     let (from, into) = (project.root.join("npm/examples"), project.examples());
     folder::empty(&into)?;
     copy(&from.join("html"), &into.join("html"))?;
     copy(package, &into.join("html").join(PACKAGE))?;
-    command(project)?;
-    Program::new(project.root.join("target/debug/fencepost"))
+    Program::new(command)
         .args(["run", "billing", "--format", "svg", "--output"])
         .arg(into.join("html/billing.svg"))
         .succeed()
         .context("cannot draw the static picture of the example")?;
 
-    mdbook(project, toolbox, &from.join("mdbook"), &into.join("mdbook"))?;
+    mdbook(project, toolbox, command, &from.join("mdbook"), &into.join("mdbook"))?;
     copy(package, &into.join("mdbook").join(PACKAGE))?;
 
     let eleventy = toolbox.var(ELEVENTY_VARIABLE).context("Eleventy was not found")?;
@@ -57,19 +56,12 @@ pub(crate) fn examples(project: &Project, toolbox: &Toolbox, package: &Path) -> 
 }
 
 /// Builds the command line, which mdBook calls to draw the figures.
-fn command(project: &Project) -> Result<()> {
-    Program::new("cargo")
-        .args(["build", "--quiet", "--package", "fencepost-cli"])
-        .dir(&project.root)
-        .deadline_secs(1800)
-        .output(Output::Heartbeat)
-        .succeed()
-        .context("cannot build the command line")?;
-    Ok(())
+pub(crate) fn command(project: &Project) -> Result<PathBuf> {
+    artifacts::command_line(project, &["--package", "fencepost-cli"])
 }
 
-fn mdbook(project: &Project, toolbox: &Toolbox, book: &Path, into: &Path) -> Result<()> {
-    let command = project.root.join("target/debug");
+fn mdbook(project: &Project, toolbox: &Toolbox, command: &Path, book: &Path, into: &Path) -> Result<()> {
+    let command = command.parent().context("the command line has no folder")?.to_owned();
     let path = toolbox.var("PATH").cloned().unwrap_or_default();
     let path = std::env::join_paths(std::iter::once(command).chain(std::env::split_paths(&path)))?;
     toolbox

@@ -1,9 +1,23 @@
-//! Creating and copying folders.
+//! Creating, listing and copying folders.
 
+use std::collections::BTreeSet;
 use std::fs;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, Result};
+
+use crate::process::Program;
+
+/// Returns the tracked and untracked files of a repository, except ignored ones, relative to its root.
+pub(crate) fn repository_files(root: &Path) -> Result<BTreeSet<PathBuf>> {
+    let listed = Program::new("git")
+        .args(["ls-files", "--cached", "--others", "--exclude-standard", "-z"])
+        .dir(root)
+        .succeed()
+        .context("cannot list the files of the repository")?;
+    // Files deleted in the working tree, and nested repositories, are not files.
+    Ok(listed.split('\0').map(PathBuf::from).filter(|name| root.join(name).is_file()).collect())
+}
 
 /// Creates an empty folder. Removes an existing one with its content.
 pub(crate) fn empty(folder: &Path) -> Result<()> {

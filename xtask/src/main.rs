@@ -1,5 +1,6 @@
 //! Development tasks: setup, builds, and all checks of CI. See `cargo xtask --help`.
 
+mod artifacts;
 mod bench;
 mod book;
 mod conformance;
@@ -14,6 +15,7 @@ mod process;
 mod project;
 mod release;
 mod rules;
+mod scripts;
 mod serve;
 mod servers;
 mod setup;
@@ -35,25 +37,25 @@ use crate::setup::Tool;
 struct Arguments {
     #[command(subcommand)]
     task: Task,
+    /// Install missing browsers with apt, and Debian's Rust if rustup cannot add the WebAssembly
+    /// target; needs root
+    #[arg(long, global = true)]
+    install_system_packages: bool,
 }
 
 #[derive(Subcommand)]
 enum Task {
-    /// Build the page and serve it locally; install missing tools first
+    /// Build the page and serve it locally, and again after each edit; install missing tools first
     Serve {
         /// Port to listen on; if it is in use, the next free port
         #[arg(long, default_value_t = 8080)]
         port: u16,
+        /// Serve the optimized page of a release, without watching for edits
+        #[arg(long)]
+        release: bool,
     },
-    /// Run all checks of CI, or the given steps
-    Test {
-        /// Step to skip, or `browser` for all steps that need a browser; can be repeated
-        #[arg(long, value_name = "STEP")]
-        skip: Vec<String>,
-        /// Steps to run [default: all]
-        #[arg(value_name = "STEP")]
-        steps: Vec<String>,
-    },
+    /// Run the checks that need only Rust, or the given steps
+    Test(steps::Selection),
     /// Run mutation tests: break the protocols' rules one by one in a copy of the sources, and
     /// check that a test fails
     Mutants {
@@ -115,14 +117,18 @@ fn main() -> ExitCode {
 
 fn run() -> Result<ExitCode> {
     process::end_all_on_interrupt()?;
-    let project = Project::here()?;
-    match Arguments::parse().task {
-        Task::Serve { port } => {
+    let arguments = Arguments::parse();
+    let project = Project::here(arguments.install_system_packages)?;
+    match arguments.task {
+        Task::Serve { port, release: false } => {
+            page::watch(&project, &setup::ensure(&project, &Tool::WATCH)?, port)?;
+        }
+        Task::Serve { port, release: true } => {
             let toolbox = setup::ensure(&project, &Tool::PAGE)?;
             page::build(&project, &toolbox)?;
             serve::serve(&project.dist(), port)?;
         }
-        Task::Test { skip, steps } => return Ok(code(steps::run(&project, &steps, &skip)?)),
+        Task::Test(selection) => return Ok(code(steps::run(&project, &selection)?)),
         Task::Mutants { names } => return Ok(code(mutants::run(&project, &names)?)),
         Task::Bench => bench::run(&project)?,
         Task::Conformance { systems } => conformance::run(&project, &systems)?,
@@ -135,7 +141,7 @@ fn run() -> Result<ExitCode> {
         Task::Docs { serve } => {
             let toolbox = setup::ensure(&project, &Tool::BOOK)?;
             dist::figure(&project, &toolbox, &project.figure())?;
-            book::build(&project, &toolbox, &project.figure())?;
+            book::build(&project, &toolbox, &project.figure(), &book::command(&project)?)?;
             if serve {
                 serve::serve(&project.book(), 8080)?;
             }

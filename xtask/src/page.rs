@@ -2,13 +2,16 @@
 
 use std::fs;
 use std::path::Path;
+use std::thread;
+use std::time::Duration;
 
 use anyhow::{Context as _, Result};
 
 use crate::dist::Wasm;
 use crate::log::{self, Stopwatch};
-use crate::process::Output;
+use crate::process::{Output, Program};
 use crate::project::Project;
+use crate::serve;
 use crate::setup::{Tool, Toolbox};
 
 const PREVIEW: Wasm = Wasm {
@@ -30,14 +33,9 @@ pub(crate) fn build(project: &Project, toolbox: &Toolbox) -> Result<()> {
     if !release {
         log::line("      wasm-opt not found: the page works, but is larger");
     }
-    toolbox
-        .program(project, "trunk")
-        .arg("build")
+    trunk(project, toolbox, "build")
         .arg(format!("--release={release}"))
         .args(["--cargo-profile", "web"])
-        .env("NO_COLOR", "true")
-        // Trunk's backtrace would hide the compiler's errors.
-        .env("RUST_BACKTRACE", "0")
         .deadline_secs(3600)
         .output(Output::Heartbeat)
         .succeed()
@@ -47,6 +45,42 @@ pub(crate) fn build(project: &Project, toolbox: &Toolbox) -> Result<()> {
     add_preview(project, &dist.join("index.html"))?;
     log::line(format!("      built in {}", log::duration(watch.elapsed())));
     Ok(())
+}
+
+/// Serves the page until the program is interrupted. Trunk builds it again after each edit, and reloads it in
+/// the browser. Leaves out the work that only shortens the download: LTO, wasm-opt and the preview's program.
+pub(crate) fn watch(project: &Project, toolbox: &Toolbox, port: u16) -> Result<()> {
+    log::line("Building the page (on two cores: about two minutes the first time, seconds after an edit)");
+    let watch = Stopwatch::start();
+    let trunk = |command| {
+        trunk(project, toolbox, command)
+            .args(["--release=false", "--cargo-profile", "web-dev", "--dist"])
+            .arg(project.target().join("serve"))
+    };
+    // `trunk serve` would continue after a failed build, without a page.
+    trunk("build")
+        .deadline_secs(3600)
+        .output(Output::Heartbeat)
+        .succeed()
+        .context("cannot build the page")?;
+    log::line(format!("      built in {}", log::duration(watch.elapsed())));
+    let port = serve::listen(port)?.local_addr()?.port();
+    let server = trunk("serve")
+        .args(["--address", "127.0.0.1", "--port", &port.to_string(), "--serve-base", "/", "--no-spa"])
+        .deadline_secs(u64::MAX / 2)
+        .output(Output::Inherited);
+    thread::scope(|scope| {
+        let server = scope.spawn(|| server.succeed());
+        while !server.is_finished() && !serve::announce(port) {
+            thread::sleep(Duration::from_millis(100));
+        }
+        server.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic)).map(drop)
+    })
+}
+
+fn trunk(project: &Project, toolbox: &Toolbox, command: &str) -> Program {
+    // Trunk's backtrace would hide the compiler's errors.
+    toolbox.program(project, "trunk").arg(command).env("NO_COLOR", "true").env("RUST_BACKTRACE", "0")
 }
 
 /// Replaces Trunk's start script with `assets/start.js`, which loads the preview's program first, and the page's

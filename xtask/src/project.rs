@@ -12,17 +12,19 @@ pub(crate) const VERSION: &str = env!("CARGO_PKG_VERSION");
 pub(crate) struct Project {
     pub(crate) root: PathBuf,
     cache: PathBuf,
+    /// True if missing tools may be installed outside the cache, with apt.
+    pub(crate) may_install_system_packages: bool,
 }
 
 impl Project {
-    pub(crate) fn here() -> Result<Self> {
+    pub(crate) fn here(may_install_system_packages: bool) -> Result<Self> {
         let manifest = Path::new(env!("CARGO_MANIFEST_DIR"));
         let root = manifest.parent().context("xtask is not in a workspace")?.to_owned();
         let cache = match env::var_os("XDG_CACHE_HOME").filter(|dir| !dir.is_empty()) {
             Some(dir) => PathBuf::from(dir),
             None => env::home_dir().context("no home directory: set HOME or XDG_CACHE_HOME")?.join(".cache"),
         };
-        Ok(Self { root, cache: cache.join("fencepost") })
+        Ok(Self { root, cache: cache.join("fencepost"), may_install_system_packages })
     }
 
     /// Returns the folder of tools at pinned versions. All clones share them, and the user's own

@@ -1,5 +1,16 @@
 //! Parses the summaries of test programs, because a run without any test succeeds too.
 
+use anyhow::{Result, ensure};
+
+use crate::process::{Output, Program};
+
+/// Runs tests and prints their output. Fails if a test fails, or if none runs.
+pub(crate) fn run(tests: Program) -> Result<()> {
+    let text = tests.output(Output::CapturedAndPrinted).succeed()?;
+    ensure!(passed(&text) > 0, "no test ran");
+    Ok(())
+}
+
 /// Returns the number of passed tests in all summaries of an output.
 pub(crate) fn passed(text: &str) -> usize {
     text.lines()

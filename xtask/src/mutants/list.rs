@@ -66,6 +66,29 @@ impl Arguments {
             Self::List(words) => words.clone(),
         }
     }
+
+    /// Separates the arguments for cargo from those for the test program.
+    pub(super) fn parse(&self) -> Result<Test> {
+        let words = self.words();
+        let (package, target, filters) = match words.as_slice() {
+            [p, package, test, target, filters @ ..] if p == "-p" && test == "--test" => {
+                (package, format!("--test={target}"), filters)
+            }
+            [p, package, filters @ ..] if p == "-p" => (package, "--tests".to_owned(), filters),
+            _ => bail!("expected `-p PACKAGE [--test TARGET] [FILTER]...`, found `{}`", words.join(" ")),
+        };
+        let filters = filters.iter().filter(|word| *word != "--").cloned().collect();
+        Ok(Test { package: package.clone(), target, filters })
+    }
+}
+
+/// The tests that must catch a mutant.
+#[derive(Debug, PartialEq, Eq)]
+pub(super) struct Test {
+    pub(super) package: String,
+    /// Option of cargo that selects the test programs.
+    pub(super) target: String,
+    pub(super) filters: Vec<String>,
 }
 
 /// Reads all lists in a folder, sorted by file name.
@@ -99,6 +122,19 @@ fn check_unique_names(mutants: &[Mutant]) -> Result<()> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn filters_are_for_the_test_program() {
+        let parse = |line: &str| Arguments::Line(line.into()).parse();
+        let expected = Test {
+            package: "x".into(),
+            target: "--test=all".into(),
+            filters: vec!["a::".into(), "b::".into()],
+        };
+        assert_eq!(parse("-p x --test all -- a:: b::").unwrap(), expected);
+        assert_eq!(parse("-p x").unwrap().target, "--tests");
+        assert!(parse("a::").is_err());
+    }
 
     #[test]
     fn tests_are_a_line_or_a_list() {

@@ -12,6 +12,7 @@ use std::fs;
 use std::path::Path;
 
 use anyhow::{Result, bail};
+use rayon::prelude::*;
 
 use crate::log::{self, Stopwatch};
 use crate::project::Project;
@@ -48,25 +49,22 @@ pub(crate) fn run(project: &Project, wanted: &[String]) -> Result<bool> {
     log::line(format!("{} mutants; running their tests without mutants first", mutants.len()));
     trials.prepare(&mutants)?;
 
-    let mut caught = 0;
     // Mutants that need their own build are last, because they would force the others to be
     // rebuilt.
     let (built, alone): (Vec<_>, Vec<_>) =
         mutants.iter().enumerate().partition(|(number, _)| trials.is_built(*number));
-    for (i, (number, mutant)) in built.into_iter().chain(alone).enumerate() {
+    let is_caught = |&(number, mutant): &(usize, &Mutant)| {
         let watch = Stopwatch::start();
         let verdict =
             trials.run_mutant(number, mutant).unwrap_or_else(|error| Verdict::Broken(format!("{error:#}")));
-        let n = i + 1;
-        let of = mutants.len();
-        let took = log::duration(watch.elapsed());
-        log::line(format!("[{n}/{of}] {} {verdict} ({took})", mutant.name));
-        match verdict {
-            Verdict::Caught | Verdict::Hung => caught += 1,
-            Verdict::Survived => log::line(format!("      no test covers this rule: {}", mutant.why)),
-            Verdict::Broken(_) => {}
+        log::line(format!("mutant {} {verdict} ({})", mutant.name, log::duration(watch.elapsed())));
+        if verdict == Verdict::Survived {
+            log::line(format!("      no test covers this rule: {}", mutant.why));
         }
-    }
+        verdict == Verdict::Caught
+    };
+    let caught =
+        built.into_par_iter().filter(is_caught).count() + alone.into_iter().filter(is_caught).count();
     log::line(format!("{caught} of {} mutants caught", mutants.len()));
     Ok(caught == mutants.len())
 }

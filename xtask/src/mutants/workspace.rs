@@ -6,26 +6,16 @@ use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, Result};
 
-use crate::process::Program;
+use crate::folder;
 
 /// Synchronizes `to` with the tracked and untracked files of the repository at `from`, except
 /// ignored ones. Unchanged files keep their modification time, so that cargo does not rebuild them.
 pub(super) fn copy(from: &Path, to: &Path) -> Result<PathBuf> {
-    let listed = Program::new("git")
-        .args(["ls-files", "--cached", "--others", "--exclude-standard", "-z"])
-        .dir(from)
-        .succeed()
-        .context("cannot list the files of the repository")?;
-    let names: BTreeSet<PathBuf> =
-        listed.split('\0').filter(|name| !name.is_empty()).map(PathBuf::from).collect();
+    let names = folder::repository_files(from)?;
     for name in &names {
-        let source = from.join(name);
-        // Files deleted in the working tree, and nested repositories, are not files.
-        if source.is_file() {
-            copy_if_different(&source, &to.join(name))?;
-        }
+        copy_if_different(&from.join(name), &to.join(name))?;
     }
-    remove_others(from, to, Path::new(""), &names)?;
+    remove_others(to, Path::new(""), &names)?;
     Ok(to.to_owned())
 }
 
@@ -40,13 +30,13 @@ fn copy_if_different(source: &Path, target: &Path) -> Result<()> {
     fs::write(target, bytes).with_context(|| format!("cannot write {}", target.display()))
 }
 
-fn remove_others(from: &Path, to: &Path, dir: &Path, names: &BTreeSet<PathBuf>) -> Result<()> {
+fn remove_others(to: &Path, dir: &Path, names: &BTreeSet<PathBuf>) -> Result<()> {
     for entry in fs::read_dir(to.join(dir))? {
         let name = dir.join(entry?.file_name());
         let path = to.join(&name);
         if path.is_dir() {
-            remove_others(from, to, &name, names)?;
-        } else if !names.contains(&name) || !from.join(&name).is_file() {
+            remove_others(to, &name, names)?;
+        } else if !names.contains(&name) {
             fs::remove_file(path)?;
         }
     }
@@ -56,6 +46,7 @@ fn remove_others(from: &Path, to: &Path, dir: &Path, names: &BTreeSet<PathBuf>) 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::process::Program;
 
     #[test]
     fn the_copy_follows_the_clone_and_leaves_what_is_the_same() {

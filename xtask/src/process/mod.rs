@@ -149,5 +149,6 @@ fn base_name(program: &OsStr) -> String {
     Path::new(program).file_name().unwrap_or(program).to_string_lossy().into_owned()
 }
 
-#[cfg(test)]
+// The tests use a POSIX shell.
+#[cfg(all(test, unix))]
 mod tests;

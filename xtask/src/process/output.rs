@@ -43,7 +43,8 @@ pub(super) fn run(program: Program) -> io::Result<ProgramResult> {
             break None;
         }
         if output == Output::Heartbeat && elapsed >= next_beat {
-            let last = text.lines().rev().find(|line| !line.trim().is_empty());
+            // Lines of JSON are for programs.
+            let last = text.lines().rev().find(|line| !line.trim().is_empty() && !line.starts_with('{'));
             log::heartbeat(&label, elapsed, last.unwrap_or_default().trim());
             next_beat = elapsed + HEARTBEAT;
         }

@@ -61,7 +61,7 @@ fn site_and_npm_package(project: &Project, into: &Path) -> Result<()> {
     let toolbox = setup::ensure(project, &Tool::SITE)?;
     dist::run(project, &toolbox)?;
     add(&dist::packed(project), &into.join(format!("fencepost-npm-{VERSION}.tgz")))?;
-    book::build(project, &toolbox, &project.package())?;
+    book::build(project, &toolbox, &project.package(), &book::command(project)?)?;
     page::build(project, &toolbox)?;
     download_size::report(&project.dist())?;
     let site = into.join("site");

@@ -4,7 +4,7 @@
 mod banned;
 mod dependencies;
 mod length;
-pub(crate) mod sources;
+mod sources;
 mod vocabulary;
 
 use std::fmt;

@@ -37,7 +37,7 @@ fn collect(root: &Path, dir: &Path, extensions: &[&str], found: &mut Vec<Source>
         if extension.is_some_and(|extension| extensions.contains(&extension)) {
             let text =
                 fs::read_to_string(&path).with_context(|| format!("cannot read {}", path.display()))?;
-            let path = path.strip_prefix(root).unwrap_or(&path).display().to_string();
+            let path = path.strip_prefix(root).unwrap_or(&path).display().to_string().replace('\\', "/");
             found.push(Source { path, text });
         }
     }

@@ -22,9 +22,6 @@ const PORTS: u16 = 50;
 pub(crate) fn serve(dist: &Path, port: u16) -> Result<()> {
     let listener = listen(port)?;
     let got = listener.local_addr()?.port();
-    if port != 0 && got != port {
-        log::line(format!("Port {port} is in use; using {got}."));
-    }
     let server = Server::from_listener(listener, None).map_err(|error| anyhow::anyhow!("{error}"))?;
     std::thread::scope(|scope| {
         for _ in 0..WORKERS {
@@ -35,8 +32,7 @@ pub(crate) fn serve(dist: &Path, port: u16) -> Result<()> {
                 }
             });
         }
-        if responds(got) {
-            log::line(format!("Serving at http://127.0.0.1:{got}/ (press Ctrl-C to stop)"));
+        if announce(got) {
             Ok(())
         } else {
             server.unblock();
@@ -46,18 +42,32 @@ pub(crate) fn serve(dist: &Path, port: u16) -> Result<()> {
 }
 
 /// Listens on `wished`, or on the next free port.
-fn listen(wished: u16) -> Result<TcpListener> {
+pub(crate) fn listen(wished: u16) -> Result<TcpListener> {
     let last = if wished == 0 { 0 } else { wished.saturating_add(PORTS) };
     let mut error = None;
     for port in wished..=last {
         match TcpListener::bind((Ipv4Addr::LOCALHOST, port)) {
-            Ok(listener) => return Ok(listener),
+            Ok(listener) => {
+                if port != wished {
+                    log::line(format!("Port {wished} is in use; using {port}."));
+                }
+                return Ok(listener);
+            }
             Err(taken) if taken.kind() == io::ErrorKind::AddrInUse => error = Some(taken),
             Err(other) => return Err(other).with_context(|| format!("cannot listen on port {port}")),
         }
     }
     Err(error.unwrap_or_else(|| io::ErrorKind::AddrInUse.into()))
         .with_context(|| format!("no port from {wished} to {last} is free; choose one with --port"))
+}
+
+/// Prints the address of the page if its server responds. Returns false otherwise.
+pub(crate) fn announce(port: u16) -> bool {
+    let is_ready = responds(port);
+    if is_ready {
+        log::line(format!("Serving at http://127.0.0.1:{port}/ (press Ctrl-C to stop)"));
+    }
+    is_ready
 }
 
 /// Returns true if the server responds to a request for the page.

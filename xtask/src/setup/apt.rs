@@ -1,4 +1,4 @@
-//! Installs packages with apt. Requires root; never asks for a password.
+//! Installs packages with apt. Requires `--install-system-packages` and root; never asks for a password.
 
 use std::sync::OnceLock;
 
@@ -6,16 +6,17 @@ use anyhow::{Result, bail};
 
 use super::Step;
 use crate::process::{Output, Program};
+use crate::project::Project;
 
-/// Installs packages. If that needs root, the error contains the command to run.
-pub(super) fn install(step: &Step, packages: &[&str]) -> Result<()> {
+/// Installs packages. Without permission for that, the error contains the command to run.
+pub(super) fn install(project: &Project, step: &Step, packages: &[&str]) -> Result<()> {
     let names = packages.join(" ");
     if which::which("apt-get").is_err() {
         bail!("apt-get not found (packages on Debian: {names})");
     }
-    if Program::new("id").arg("-u").succeed()?.trim() != "0" {
+    if !project.may_install_system_packages || Program::new("id").arg("-u").succeed()?.trim() != "0" {
         bail!(
-            "apt needs root; run this command, then try again:\n    sudo apt-get update && sudo apt-get install --no-install-recommends {names}"
+            "system packages are missing; pass --install-system-packages as root, or run this command:\n    sudo apt-get update && sudo apt-get install --no-install-recommends {names}"
         );
     }
     update()?;

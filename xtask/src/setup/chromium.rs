@@ -4,8 +4,9 @@ use anyhow::{Context as _, Result};
 
 use super::toolbox::Installation;
 use super::{Step, application, apt};
+use crate::project::Project;
 
-/// Variable with the path of chromedriver, for the tests and for wasm-pack's test runner.
+/// Variable with the path of chromedriver, for the tests.
 pub(crate) const CHROMEDRIVER_VARIABLE: &str = "CHROMEDRIVER";
 /// Variable with the path of the browser, for the tests.
 const CHROMIUM_VARIABLE: &str = "FENCEPOST_CHROMIUM";
@@ -22,8 +23,8 @@ pub(super) fn find() -> Option<Installation> {
     )
 }
 
-pub(super) fn install(step: &Step) -> Result<Installation> {
-    apt::install(step, &["chromium", "chromium-driver"]).context(
+pub(super) fn install(project: &Project, step: &Step) -> Result<Installation> {
+    apt::install(project, step, &["chromium", "chromium-driver"]).context(
         "install Chromium or Chrome and the matching version of chromedriver, and add both to PATH",
     )?;
     find().context("apt installed the packages, but chromium and chromedriver are not on PATH")

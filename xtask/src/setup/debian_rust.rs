@@ -39,8 +39,8 @@ pub(super) fn install(project: &Project, step: &Step) -> Result<Installation> {
     }
     let there = [RUSTC, CARGO].iter().all(|program| Path::new(program).exists()) && source().is_dir();
     if !there {
-        step.log("installing Debian's compiler for builds of the page (under /usr, next to your toolchain)");
-        apt::install(step, &PACKAGES)?;
+        step.log("builds of the page need Debian's compiler (under /usr, next to your toolchain)");
+        apt::install(project, step, &PACKAGES)?;
     }
     step.log("building the standard library for wasm (about 40 s)");
     let home = home(project);

@@ -4,6 +4,7 @@ use anyhow::{Context as _, Result};
 
 use super::toolbox::Installation;
 use super::{Step, application, apt};
+use crate::project::Project;
 
 /// Variable with the path of the browser, for the tests.
 pub(crate) const FIREFOX_VARIABLE: &str = "FENCEPOST_FIREFOX";
@@ -16,7 +17,7 @@ pub(super) fn find() -> Option<Installation> {
 }
 
 /// Installs Firefox ESR, the version that Debian has.
-pub(super) fn install(step: &Step) -> Result<Installation> {
-    apt::install(step, &["firefox-esr"]).context("install Firefox and add it to PATH")?;
+pub(super) fn install(project: &Project, step: &Step) -> Result<Installation> {
+    apt::install(project, step, &["firefox-esr"]).context("install Firefox and add it to PATH")?;
     find().context("apt installed the package, but firefox-esr is not on PATH")
 }

@@ -3,7 +3,7 @@
 use anyhow::Result;
 
 use super::toolbox::Installation;
-use super::{Step, axe, cargo_tool, chromium, eleventy, firefox, wasm_opt, wasm_target};
+use super::{Step, axe, cargo_tool, chromium, eleventy, firefox, linters, wasm_opt, wasm_target};
 use crate::project::Project;
 
 /// A required tool beyond the Rust toolchain. In the order of installation.
@@ -13,6 +13,7 @@ pub(crate) enum Tool {
     WasmOpt,
     Axe,
     Eleventy,
+    Linters,
     Chromium,
     Firefox,
     WasmBindgen,
@@ -23,6 +24,8 @@ pub(crate) enum Tool {
 }
 
 impl Tool {
+    /// Tools for building the page during development.
+    pub(crate) const WATCH: [Self; 3] = [Self::WasmTarget, Self::WasmBindgen, Self::Trunk];
     /// Tools for building the page.
     pub(crate) const PAGE: [Self; 4] = [Self::WasmTarget, Self::WasmOpt, Self::WasmBindgen, Self::Trunk];
     /// Tools for building the npm package.
@@ -33,11 +36,12 @@ impl Tool {
     pub(crate) const SITE: [Self; 5] =
         [Self::WasmTarget, Self::WasmOpt, Self::WasmBindgen, Self::Trunk, Self::MdBook];
     /// All tools.
-    pub(crate) const ALL: [Self; 11] = [
+    pub(crate) const ALL: [Self; 12] = [
         Self::WasmTarget,
         Self::WasmOpt,
         Self::Axe,
         Self::Eleventy,
+        Self::Linters,
         Self::Chromium,
         Self::Firefox,
         Self::WasmBindgen,
@@ -60,6 +64,7 @@ impl Tool {
             Self::MdBook => "mdBook",
             Self::Geckodriver => "geckodriver",
             Self::Eleventy => "Eleventy",
+            Self::Linters => "linters",
         }
     }
 
@@ -71,7 +76,13 @@ impl Tool {
     pub(super) fn is_download(self) -> bool {
         matches!(
             self,
-            Self::WasmTarget | Self::WasmOpt | Self::Axe | Self::Eleventy | Self::Chromium | Self::Firefox
+            Self::WasmTarget
+                | Self::WasmOpt
+                | Self::Axe
+                | Self::Eleventy
+                | Self::Linters
+                | Self::Chromium
+                | Self::Firefox
         )
     }
 
@@ -81,7 +92,7 @@ impl Tool {
         match self {
             Self::WasmTarget => 120,
             Self::WasmOpt | Self::Axe => 5,
-            Self::Chromium => 40,
+            Self::Chromium | Self::Linters => 40,
             Self::Firefox => 75,
             Self::WasmBindgen => 100,
             Self::Trunk => 200,
@@ -105,6 +116,7 @@ impl Tool {
             Self::MdBook => cargo_tool::MDBOOK.find(project),
             Self::Geckodriver => cargo_tool::GECKODRIVER.find(project),
             Self::Eleventy => eleventy::find(project),
+            Self::Linters => linters::find(project),
         }
     }
 
@@ -113,14 +125,15 @@ impl Tool {
             Self::WasmTarget => wasm_target::install(project, step),
             Self::WasmOpt => wasm_opt::install(project, step),
             Self::Axe => axe::install(project, step),
-            Self::Chromium => chromium::install(step),
-            Self::Firefox => firefox::install(step),
+            Self::Chromium => chromium::install(project, step),
+            Self::Firefox => firefox::install(project, step),
             Self::WasmBindgen => cargo_tool::WASM_BINDGEN.install(project, step),
             Self::Trunk => cargo_tool::TRUNK.install(project, step),
             Self::WasmPack => cargo_tool::WASM_PACK.install(project, step),
             Self::MdBook => cargo_tool::MDBOOK.install(project, step),
             Self::Geckodriver => cargo_tool::GECKODRIVER.install(project, step),
             Self::Eleventy => eleventy::install(project, step),
+            Self::Linters => linters::install(project, step),
         }
     }
 }

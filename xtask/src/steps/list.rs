@@ -3,15 +3,18 @@
 use super::{Step, native, wasm};
 use crate::setup::Tool;
 
-pub(super) const STEPS: [Step; 19] = [
-    Step::new("fmt", native::fmt),
-    Step::new("rules", native::rules),
+pub(super) const STEPS: [Step; 22] = [
+    Step::new("fmt", native::fmt).quick(),
+    Step::new("rules", native::rules).quick(),
+    Step::new("native", native::tests).quick(),
+    Step::new("doctest", native::doctests).quick(),
+    Step::new("stories", native::stories).quick(),
     Step::new("clippy", native::clippy),
-    Step::new("native", native::tests),
-    Step::new("doctest", native::doctests),
-    Step::new("stories", native::stories),
+    Step::new("scripts", native::scripts).needs(&[Tool::Linters]),
+    Step::new("system", native::system),
+    Step::new("odds", native::odds),
     Step::new("live", native::live),
-    // Runs in parallel with the next steps, because it leaves a core half idle.
+    // Runs in parallel with the next steps, because LTO and wasm-opt leave a core idle.
     Step::new("mutants", native::mutants).parallel(),
     Step::new("docs", native::docs),
     Step::new("package", native::package),

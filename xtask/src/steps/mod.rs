@@ -2,23 +2,26 @@
 
 mod list;
 mod native;
+mod selection;
 mod summary;
 mod wasm;
 
 use std::thread::{self, ScopedJoinHandle};
 use std::time::Duration;
 
-use anyhow::{Result, bail};
+use anyhow::Result;
 
 use crate::log::{self, Stopwatch};
 use crate::project::Project;
 use crate::setup::{self, Setup, Tool, Toolbox};
-use list::STEPS;
+pub(crate) use selection::Selection;
 use summary::{Outcome, Row};
 
 /// A named part of `cargo xtask test`.
 struct Step {
     name: &'static str,
+    /// True if the step needs only Rust, and runs when no step is named.
+    is_quick: bool,
     needs: &'static [Tool],
     /// Steps that must pass first.
     after: &'static [&'static str],
@@ -30,7 +33,10 @@ struct Step {
 
 impl Step {
     const fn new(name: &'static str, run: fn(&Context<'_>) -> Result<()>) -> Self {
-        Self { name, needs: &[], after: &[], parallel: false, run }
+        Self { name, is_quick: false, needs: &[], after: &[], parallel: false, run }
+    }
+    const fn quick(self) -> Self {
+        Self { is_quick: true, ..self }
     }
     const fn needs(self, needs: &'static [Tool]) -> Self {
         Self { needs, ..self }
@@ -66,17 +72,13 @@ struct Context<'a> {
     toolbox: &'a Toolbox,
 }
 
-/// Runs the steps in `wanted` (all if it is empty) except those in `skip`. Returns true if none
-/// failed.
+/// Runs the selected steps. Returns true if none failed.
 ///
 /// # Errors
 /// If a name is unknown.
-pub(crate) fn run(project: &Project, wanted: &[String], skip: &[String]) -> Result<bool> {
-    let steps = select_steps(wanted)?;
-    let skipped = |step: &Step| skip.iter().any(|name| is_named(name, step));
-    if let Some(unknown) = skip.iter().find(|name| !STEPS.iter().any(|step| is_named(name, step))) {
-        bail!("unknown step `{unknown}`; use one of: browser, {}", all_names());
-    }
+pub(crate) fn run(project: &Project, selection: &Selection) -> Result<bool> {
+    let steps = selection.steps()?;
+    let skipped = |step: &Step| selection.skips(step);
 
     let whole = Stopwatch::start();
     let needs: Vec<Tool> =
@@ -120,7 +122,7 @@ pub(crate) fn run(project: &Project, wanted: &[String], skip: &[String]) -> Resu
         rows.extend(join_parallel(&mut parallel));
     });
     rows.sort_by_key(|row| steps.iter().position(|step| step.name == row.step));
-    summary::print(&rows, skip, whole.elapsed());
+    summary::print(&rows, &selection.skip, whole.elapsed());
     Ok(!rows.iter().any(|row| matches!(row.outcome, Outcome::Failed(_))))
 }
 
@@ -133,47 +135,9 @@ fn join_parallel(parallel: &mut Vec<ParallelStep<'_>>) -> Vec<Row> {
     parallel.drain(..).map(|(name, step)| step.join().unwrap_or_else(|_| broke_off(name))).collect()
 }
 
-/// Returns the wanted steps and those that must pass first, in order.
-fn select_steps(wanted: &[String]) -> Result<Vec<&'static Step>> {
-    if let Some(unknown) = wanted.iter().find(|name| !STEPS.iter().any(|step| is_named(name, step))) {
-        bail!("unknown step `{unknown}`; use one of: browser, {}", all_names());
-    }
-    let is_wanted = |step: &Step| wanted.is_empty() || wanted.iter().any(|name| is_named(name, step));
-    // A step is always after its prerequisites in the list.
-    let mut chosen: Vec<&Step> = Vec::new();
-    for step in STEPS.iter().rev() {
-        if is_wanted(step) || chosen.iter().any(|later| later.after.contains(&step.name)) {
-            chosen.insert(0, step);
-        }
-    }
-    Ok(chosen)
-}
-
-/// Returns true if `name` selects the step. `browser` selects all steps that need a browser.
-fn is_named(name: &str, step: &Step) -> bool {
-    step.name == name || (name == "browser" && step.needs_browser())
-}
-
-fn all_names() -> String {
-    STEPS.iter().map(|step| step.name).collect::<Vec<_>>().join(", ")
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    fn chosen(wanted: &[&str]) -> Vec<&'static str> {
-        let wanted: Vec<String> = wanted.iter().map(|name| (*name).to_owned()).collect();
-        select_steps(&wanted).unwrap().iter().map(|step| step.name).collect()
-    }
-
-    #[test]
-    fn a_step_brings_those_before_it() {
-        assert_eq!(chosen(&["e2e"]), ["dist", "book", "page", "e2e"]);
-        assert_eq!(chosen(&["rules", "fmt"]), ["fmt", "rules"]);
-        assert_eq!(chosen(&[]).len(), STEPS.len());
-        assert!(select_steps(&["no-such-step".into()]).is_err());
-    }
 
     #[test]
     fn a_step_beside_others_that_breaks_off_has_failed() {
@@ -188,12 +152,5 @@ mod tests {
             join_parallel(&mut parallel)
         });
         assert!(!summary::failed(&rows, "good") && summary::failed(&rows, "bad"));
-    }
-
-    #[test]
-    fn browser_means_every_step_that_needs_one() {
-        let of_browser: Vec<_> =
-            STEPS.iter().filter(|step| is_named("browser", step)).map(|step| step.name).collect();
-        assert_eq!(of_browser, ["wasm-chrome", "wasm-firefox", "e2e", "firefox", "embeds"]);
     }
 }

@@ -1,13 +1,21 @@
-//! Steps that need only a Rust toolchain.
+//! Steps that need neither WebAssembly nor a browser.
+
+use std::fs;
+use std::path::PathBuf;
 
 use anyhow::{Result, bail};
 
 use super::Context;
 use crate::process::{Output, Program};
-use crate::{crates, mutants, rules, servers};
+use crate::{artifacts, crates, mutants, rules, scripts, servers, test_report};
 
 /// Stops a step that hangs. No step normally takes this long.
 const DEADLINE_SECS: u64 = 2400;
+
+/// Selects the packages that work on every system. Steps share this selection, because another one would
+/// change the features of dependencies, and cargo would compile everything again.
+pub(super) const PORTABLE: [&str; 5] =
+    ["--workspace", "--exclude", "fencepost-live", "--exclude", "fencepost-conformance"];
 
 pub(super) fn fmt(context: &Context<'_>) -> Result<()> {
     cargo(context, &["fmt", "--all", "--check"])
@@ -27,24 +35,56 @@ pub(super) fn clippy(context: &Context<'_>) -> Result<()> {
     )
 }
 
+pub(super) fn scripts(context: &Context<'_>) -> Result<()> {
+    scripts::check(context.project, context.toolbox)
+}
+
 /// Runs the tests with cargo-nextest if it is installed, because it is faster.
 pub(super) fn tests(context: &Context<'_>) -> Result<()> {
-    if which::which("cargo-nextest").is_ok() {
-        cargo(context, &["nextest", "run", "--workspace", "--no-fail-fast", "--status-level", "fail"])
-    } else {
-        cargo(context, &["test", "--quiet", "--workspace", "--all-targets", "--no-fail-fast"])
-    }
+    let run: &[&str] = match which::which("cargo-nextest") {
+        Ok(_) => &["nextest", "run", "--status-level", "fail"],
+        Err(_) => &["test"],
+    };
+    cargo(context, &[run, &PORTABLE, &["--tests", "--no-fail-fast"]].concat())
 }
 
 pub(super) fn doctests(context: &Context<'_>) -> Result<()> {
-    cargo(context, &["test", "--quiet", "--workspace", "--doc", "--no-fail-fast"])
+    test_report::run(cargo_program(context, &["test", "--quiet", "--doc", "--no-fail-fast"]).args(PORTABLE))
 }
 
 /// Checks the expectations of all built-in scenarios and incidents, and of their variants.
 pub(super) fn stories(context: &Context<'_>) -> Result<()> {
-    let run = ["run", "--quiet", "--package", "fencepost-cli", "--"];
-    let check = ["check", "crates/scenario/stories", "tests/cases", "--junit", "target/junit.xml"];
-    cargo(context, &[&run[..], &check[..]].concat())
+    Program::new(command_line(context)?)
+        .args(["check", "crates/scenario/stories", "tests/cases", "--junit"])
+        .arg(context.project.target().join("junit.xml"))
+        .dir(&context.project.root)
+        .deadline_secs(DEADLINE_SECS)
+        .output(Output::Inherited)
+        .succeed()?;
+    Ok(())
+}
+
+/// Builds the command line as the step `native` does, and returns its path.
+pub(super) fn command_line(context: &Context<'_>) -> Result<PathBuf> {
+    fs::create_dir_all(context.project.target())?;
+    // Any test target turns on the features of the development dependencies. This one is small.
+    artifacts::command_line(context.project, &[&PORTABLE[..], &["--test", "memory"]].concat())
+}
+
+/// Runs the tests of the command line that need Python or a font.
+pub(super) fn system(context: &Context<'_>) -> Result<()> {
+    ignored_test(context, "the_dask_example_examines_everything")?;
+    ignored_test(context, "a_png_is_the_picture_in_pixels")
+}
+
+/// Computes the table in `docs/every-run.md`.
+pub(super) fn odds(context: &Context<'_>) -> Result<()> {
+    ignored_test(context, "every_row_of_the_odds_table_is_computed")
+}
+
+fn ignored_test(context: &Context<'_>, name: &str) -> Result<()> {
+    let test = cargo_program(context, &["test", "--quiet", "--test", "all"]).args(PORTABLE);
+    test_report::run(test.args(["--", "--ignored", name]))
 }
 
 /// Runs scenarios on real servers, and installs these first.
@@ -54,8 +94,7 @@ pub(super) fn live(context: &Context<'_>) -> Result<()> {
     // The tests wait most of the time, but the servers should not slow each other down.
     let args =
         ["test", "--quiet", "--package", "fencepost-live", "--features", "servers", "--", "--test-threads=3"];
-    cargo_program(context, &args).env("FENCEPOST_SERVERS", context.project.servers()).succeed()?;
-    Ok(())
+    test_report::run(cargo_program(context, &args).env("FENCEPOST_SERVERS", context.project.servers()))
 }
 
 pub(super) fn docs(context: &Context<'_>) -> Result<()> {

@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use super::list::STEPS;
 use crate::log;
 
 pub(super) enum Outcome {
@@ -34,6 +35,12 @@ pub(super) fn print(rows: &[Row], skip: &[String], whole: Duration) {
     log::line(format!("{:<12} {:<8} {:>12}", "", "", log::duration(whole)).trim_end());
     if !skip.is_empty() {
         log::line(format!("Incomplete test: --skip {}", skip.join(" --skip ")));
+    }
+    let left_out: Vec<&str> =
+        STEPS.iter().map(|step| step.name).filter(|name| rows.iter().all(|row| row.step != *name)).collect();
+    if !left_out.is_empty() {
+        log::line(format!("Left out: {}.", left_out.join(", ")));
+        log::line("`cargo xtask test --all` runs every step; docs/testing.md lists what each needs.");
     }
     log::line(closing(rows));
 }

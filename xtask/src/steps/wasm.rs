@@ -1,71 +1,34 @@
 //! Steps that build or test WebAssembly and the page.
 
-use anyhow::{Context as _, Result, bail};
+use anyhow::{Context as _, Result};
 
 use super::{Context, native};
-use crate::process::{Output, Program};
+use crate::process::Program;
 use crate::setup::{AXE_VARIABLE, CHROMEDRIVER_VARIABLE, FIREFOX_VARIABLE};
 use crate::{book, dist, download_size, log, page, test_report, trials};
 
-/// Crate and file of the `#[wasm_bindgen_test]` tests.
-const TESTS_CRATE: &str = "tests";
-const TESTS: &str = "wasm";
 const GECKODRIVER: &str = "geckodriver";
 
 pub(super) fn in_node(context: &Context<'_>) -> Result<()> {
     which::which("node").context("node not found; install Node.js")?;
-    some_passed(&wasm_pack(context, &["--node"])?.succeed()?)
+    wasm_pack(context, &["test", "--node", "tests"])
 }
 
 pub(super) fn in_chrome(context: &Context<'_>) -> Result<()> {
-    let driver = context.toolbox.var(CHROMEDRIVER_VARIABLE).context("chromedriver was not found")?;
-    in_browser(
-        wasm_pack(context, &["--headless", "--chrome", "--chromedriver", &driver.to_string_lossy()])?
-            .env("WASM_BINDGEN_TEST_WEBDRIVER_JSON", context.project.root.join("web/webdriver.json")),
-    )
+    wasm_pack(context, &["test", "--headless", "--chrome", "tests"])
 }
 
 pub(super) fn in_firefox(context: &Context<'_>) -> Result<()> {
-    let driver = context.toolbox.path(context.project, GECKODRIVER).context("geckodriver was not found")?;
-    let browser = context.toolbox.var(FIREFOX_VARIABLE).context("Firefox was not found")?;
-    in_browser(
-        wasm_pack(context, &["--headless", "--firefox", "--geckodriver", &driver.to_string_lossy()])?
-            .env("GECKODRIVER_ARGS", format!("--binary '{}'", browser.to_string_lossy())),
+    wasm_pack(context, &["test", "--headless", "--firefox", "tests"])
+}
+
+/// Runs wasm-pack as the README does: with the tools on PATH, and without other variables.
+fn wasm_pack(context: &Context<'_>, args: &[&str]) -> Result<()> {
+    let program = context.toolbox.path(context.project, "wasm-pack").context("wasm-pack was not found")?;
+    let path = context.toolbox.var("PATH").context("the tools have no PATH")?;
+    test_report::run(
+        Program::new(program).args(args).dir(&context.project.root).env("PATH", path).deadline_secs(1800),
     )
-}
-
-fn in_browser(wasm_pack: Program) -> Result<()> {
-    let text = wasm_pack
-        // By default, tests without a configuration run in Node. These run in both.
-        .env("WASM_BINDGEN_USE_BROWSER", "1")
-        .env("WASM_BINDGEN_TEST_TIMEOUT", "300")
-        .succeed()?;
-    some_passed(&text)
-}
-
-fn some_passed(text: &str) -> Result<()> {
-    match test_report::passed(text) {
-        0 => bail!("no test ran"),
-        _ => Ok(()),
-    }
-}
-
-fn wasm_pack(context: &Context<'_>, how: &[&str]) -> Result<Program> {
-    let file = format!("{TESTS_CRATE}/tests/{TESTS}.rs");
-    if !context.project.root.join(&file).exists() {
-        bail!("{file} is missing");
-    }
-    Ok(context
-        .toolbox
-        .program(context.project, "wasm-pack")
-        .arg("test")
-        .args(how)
-        // The setup has installed the tools that wasm-pack would download.
-        .args(["--mode", "no-install", TESTS_CRATE, "--test", TESTS])
-        // The runner's backtrace contains nothing about a failed test.
-        .env("RUST_BACKTRACE", "0")
-        .deadline_secs(1800)
-        .output(Output::CapturedAndPrinted))
 }
 
 /// Builds the npm package, and tests it as installed.
@@ -81,8 +44,9 @@ pub(super) fn page(context: &Context<'_>) -> Result<()> {
 /// Builds the book, and the examples of embedded figures.
 pub(super) fn book(context: &Context<'_>) -> Result<()> {
     let package = context.project.package();
-    book::build(context.project, context.toolbox, &package)?;
-    book::examples(context.project, context.toolbox, &package)
+    let command = native::command_line(context)?;
+    book::build(context.project, context.toolbox, &package, &command)?;
+    book::examples(context.project, context.toolbox, &package, &command)
 }
 
 /// Tests the npm package in projects of other tools.
@@ -93,8 +57,7 @@ pub(super) fn trials(context: &Context<'_>) -> Result<()> {
 /// Tests the built page in Chromium.
 pub(super) fn e2e(context: &Context<'_>) -> Result<()> {
     let driver = context.toolbox.var(CHROMEDRIVER_VARIABLE).context("chromedriver was not found")?;
-    page_tests(context, &[])?.env("FENCEPOST_CHROMEDRIVER", driver).succeed()?;
-    Ok(())
+    test_report::run(page_tests(context)?.env("FENCEPOST_CHROMEDRIVER", driver))
 }
 
 /// Tests that are skipped in Firefox, where the tests take more than twice as long as in Chromium.
@@ -109,18 +72,21 @@ pub(super) fn e2e_firefox(context: &Context<'_>) -> Result<()> {
     let browser = context.toolbox.var(FIREFOX_VARIABLE).context("Firefox was not found")?;
     log::line(format!("Skipped in Firefox to save time: {}", NOT_IN_FIREFOX.join(", ")));
     let skip = NOT_IN_FIREFOX.iter().flat_map(|tests| ["--skip", tests]);
-    page_tests(context, &std::iter::once("--").chain(skip).collect::<Vec<_>>())?
+    let tests = page_tests(context)?
+        .args(skip)
         .env("FENCEPOST_BROWSER", "firefox")
         .env("FENCEPOST_GECKODRIVER", driver)
-        .env(FIREFOX_VARIABLE, browser)
-        .succeed()?;
-    Ok(())
+        .env(FIREFOX_VARIABLE, browser);
+    test_report::run(tests)
 }
 
-fn page_tests(context: &Context<'_>, more: &[&str]) -> Result<Program> {
+fn page_tests(context: &Context<'_>) -> Result<Program> {
     let axe = context.toolbox.var(AXE_VARIABLE).context("axe was not found")?;
-    let test = ["test", "--package", "fencepost-tests", "--features", "browser", "--test", "page"];
-    Ok(native::cargo_program(context, &[&test, more].concat())
+    // A browser is reused only if a test waits for it (`tests/tests/page/pool.rs`).
+    let threads = 2 * std::thread::available_parallelism()?.get();
+    Ok(native::cargo_program(context, &["test", "--features", "fencepost-tests/browser", "--test", "page"])
+        .args(native::PORTABLE)
+        .args(["--", &format!("--test-threads={threads}")])
         .env("FENCEPOST_DIST", context.project.dist())
         .env("FENCEPOST_EXAMPLES", context.project.examples())
         .env("FENCEPOST_BOOK", context.project.book())

@@ -1,8 +1,6 @@
 //! Tests of `fencepost run` with `--format` and `--output`.
 
 use std::fs;
-use std::path::Path;
-use std::process::Command;
 
 use crate::common::{bad, good, root};
 
@@ -89,6 +87,7 @@ fn what_does_not_go_together_is_told() {
 /// A PNG has two pixels for each CSS pixel, and is not empty.
 #[cfg(feature = "png")]
 #[test]
+#[ignore = "needs a font: `cargo xtask test system` runs it"]
 fn a_png_is_the_picture_in_pixels() {
     let height = |svg: String| -> u32 {
         let (_, rest) = svg.split_once(" height=\"").expect("the SVG has a height");
@@ -105,21 +104,17 @@ fn a_png_is_the_picture_in_pixels() {
     }
 }
 
-/// Runs the command in a pseudo-terminal, which `script` provides.
+/// Runs the command in a pseudo-terminal.
 #[cfg(all(unix, feature = "png"))]
 #[test]
 fn a_png_is_not_for_a_terminal() {
-    if !Path::new("/usr/bin/script").exists() {
-        eprintln!("skipped: `script` is not installed");
-        return;
-    }
-    let command = format!("{} run billing --format png", env!("CARGO_BIN_EXE_fencepost"));
-    let ran = Command::new("script")
-        .args(["--quiet", "--return", "--command", &command, "/dev/null"])
-        .current_dir(root())
+    let terminal = nix::pty::openpty(None, None).expect("open a pseudo-terminal");
+    let ran = std::process::Command::new(env!("CARGO_BIN_EXE_fencepost"))
+        .args(["run", "billing", "--format", "png"])
+        .stdout(terminal.slave)
         .output()
-        .expect("run `script`");
-    let told = String::from_utf8_lossy(&ran.stdout);
+        .expect("run the command");
+    let told = String::from_utf8_lossy(&ran.stderr);
     assert!(told.contains("error: cannot write a PNG to a terminal; use --output FILE"), "{told}");
     assert_eq!(ran.status.code(), Some(2));
 }

@@ -93,6 +93,7 @@ fn the_kubernetes_job_examines_everything() {
 /// Runs the example with a replacement for Dask that has one worker.
 #[cfg(unix)]
 #[test]
+#[ignore = "needs Python: `cargo xtask test system` runs it"]
 fn the_dask_example_examines_everything() {
     const DASK: &str = "class Client:
     def __enter__(self): return self

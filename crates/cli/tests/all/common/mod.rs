@@ -1,26 +1,24 @@
 //! Runs the `fencepost` program as a subprocess.
 
-#![allow(dead_code, unreachable_pub, reason = "no test file uses all of it")]
-
 use std::io::Write as _;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
 /// Exit code and output of a command.
 #[derive(Debug)]
-pub struct Ran {
-    pub code: Option<i32>,
-    pub stdout: String,
-    pub stderr: String,
+pub(crate) struct Ran {
+    pub(crate) code: Option<i32>,
+    pub(crate) stdout: String,
+    pub(crate) stderr: String,
 }
 
 /// Runs `fencepost` in the root of the repository.
-pub fn fencepost(args: &[&str]) -> Ran {
+pub(crate) fn fencepost(args: &[&str]) -> Ran {
     with_input(args, "")
 }
 
 /// Runs `fencepost` with `input` on its standard input.
-pub fn with_input(args: &[&str], input: &str) -> Ran {
+pub(crate) fn with_input(args: &[&str], input: &str) -> Ran {
     let mut child = Command::new(env!("CARGO_BIN_EXE_fencepost"))
         .args(args)
         .current_dir(root())
@@ -37,19 +35,19 @@ pub fn with_input(args: &[&str], input: &str) -> Ran {
 }
 
 /// Returns the root of the repository.
-pub fn root() -> PathBuf {
+pub(crate) fn root() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../..")
 }
 
 /// Returns the output of a command that must succeed.
-pub fn good(args: &[&str]) -> String {
+pub(crate) fn good(args: &[&str]) -> String {
     let ran = fencepost(args);
     assert_eq!((ran.code, ran.stderr.as_str()), (Some(0), ""), "{args:?}");
     ran.stdout
 }
 
 /// Returns the errors of a command that must fail with exit code 2 and no output.
-pub fn bad(args: &[&str]) -> String {
+pub(crate) fn bad(args: &[&str]) -> String {
     let ran = fencepost(args);
     assert_eq!((ran.code, ran.stdout.as_str()), (Some(2), ""), "{args:?}: {}", ran.stderr);
     ran.stderr

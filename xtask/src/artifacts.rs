@@ -1,0 +1,51 @@
+//! Builds native programs with cargo, and learns their paths from its JSON messages.
+
+use std::path::PathBuf;
+
+use anyhow::{Context as _, Result, ensure};
+use serde::Deserialize;
+
+use crate::process::{Output, Program};
+use crate::project::Project;
+
+/// A program or test program that cargo has built.
+#[derive(Deserialize)]
+pub(crate) struct Artifact {
+    package_id: String,
+    pub(crate) manifest_path: PathBuf,
+    pub(crate) executable: PathBuf,
+    profile: Profile,
+}
+
+#[derive(Deserialize)]
+struct Profile {
+    test: bool,
+}
+
+impl Artifact {
+    pub(crate) fn is_test(&self) -> bool {
+        self.profile.test
+    }
+
+    pub(crate) fn is_of(&self, package: &str) -> bool {
+        self.package_id.contains(&format!("#{package}@"))
+    }
+}
+
+/// Runs a command of cargo, and returns the programs that it has built or found up to date.
+pub(crate) fn build(cargo: Program) -> Result<Vec<Artifact>> {
+    let cargo = cargo.arg("--message-format=json-render-diagnostics");
+    let ended = cargo.deadline_secs(1800).output(Output::Heartbeat).run()?;
+    let (messages, diagnostics): (Vec<&str>, Vec<&str>) =
+        ended.text.lines().partition(|line| line.starts_with('{'));
+    ensure!(ended.success(), "the build failed:\n{}", diagnostics.join("\n"));
+    Ok(messages.into_iter().filter_map(|line| serde_json::from_str(line).ok()).collect())
+}
+
+/// Builds the command `fencepost` with this selection of packages, and returns its path.
+pub(crate) fn command_line(project: &Project, selection: &[&str]) -> Result<PathBuf> {
+    let cargo =
+        Program::new("cargo").args(["build", "--bin", "fencepost"]).args(selection).dir(&project.root);
+    let program = build(cargo)?.into_iter().find(|artifact| artifact.is_of("fencepost-cli"));
+    Ok(program.context("cargo did not build the command line")?.executable)
+}

@@ -1,0 +1,23 @@
+//! Packages of conda-forge, which need no administrator.
+
+use std::path::Path;
+
+use anyhow::{Result, bail};
+
+use crate::process::{Output, Program};
+
+/// Creates a folder with these packages.
+pub(crate) fn install(folder: &Path, packages: &[&str]) -> Result<()> {
+    let programs = ["micromamba", "mamba", "conda"];
+    let Some(conda) = programs.into_iter().find_map(|name| which::which(name).ok()) else {
+        bail!("micromamba not found; install it from https://mamba.readthedocs.io");
+    };
+    Program::new(conda)
+        .args(["create", "--yes", "--quiet", "--channel", "conda-forge", "--prefix"])
+        .arg(folder)
+        .args(packages)
+        .deadline_secs(600)
+        .output(Output::Heartbeat)
+        .succeed()
+        .map(drop)
+}
