@@ -6,6 +6,7 @@ mod common;
 mod fixes;
 mod formats;
 mod lint;
+mod manual;
 mod odds;
 mod run;
 mod schema;
