@@ -2,6 +2,8 @@
 
 #![allow(clippy::disallowed_methods, reason = "real processes need real time")]
 
+mod code;
+
 use std::ffi::{OsStr, OsString};
 use std::fs;
 use std::net::TcpListener;
@@ -338,4 +340,20 @@ fn servers_and_workers_end_with_the_program() {
     program.kill().unwrap();
     program.wait().unwrap();
     nothing_runs_in(folder.path());
+}
+
+#[test]
+fn the_manual_has_every_option() {
+    let page = fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs/cli.md")).unwrap();
+    let section = page.split("\n## ").find(|section| section.starts_with("`live`")).unwrap();
+    let help = Command::new(env!("CARGO_BIN_EXE_fencepost-live")).arg("--help").output().unwrap();
+    let options = |text: &str| -> Vec<String> {
+        let words = text.split(|letter: char| !letter.is_alphanumeric() && letter != '-');
+        words.filter(|word| word.starts_with("--") && *word != "--help").map(str::to_owned).collect()
+    };
+    let (wanted, found) = (options(&String::from_utf8_lossy(&help.stdout)), options(section));
+    assert!(
+        !wanted.is_empty() && wanted.iter().all(|option| found.contains(option)),
+        "{wanted:?}, {found:?}"
+    );
 }

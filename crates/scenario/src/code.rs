@@ -146,6 +146,14 @@ mod tests {
         }
     }
 
+    /// The model stops a leader at its renew deadline. client-go does so only without this setting.
+    #[test]
+    fn a_kubernetes_leader_does_not_wait_for_a_release() {
+        let text = of("kubernetes", &[]).remove(0).text;
+        let settings = text.lines().filter_map(|line| line.trim().strip_prefix("ReleaseOnCancel:"));
+        assert_eq!(settings.collect::<Vec<_>>(), [" false,"]);
+    }
+
     #[test]
     fn no_placeholder_remains() {
         let snippets = crate::stories().iter().flat_map(|story| of(story.name, &[]));

@@ -139,8 +139,7 @@ fn prints(text: &str, runs: &[(&str, &str)]) -> Result<Observed> {
     fs::write(&file, text)?;
     for (token, line) in runs {
         let mut psql = Command::new(system.program("psql"));
-        psql.args([&address, "-At", "-v", "ON_ERROR_STOP=1", "-v", &format!("token={token}"), "-f"])
-            .arg(&file);
+        psql.args([&address, "-At", "-v", &format!("token={token}"), "-f"]).arg(&file);
         let output = psql.output()?;
         let said = String::from_utf8_lossy(&output.stdout);
         ensure!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));

@@ -10,10 +10,12 @@ func lead(ctx context.Context, client kubernetes.Interface,
 			Client:     client.CoordinationV1(),
 			LockConfig: resourcelock.ResourceLockConfig{Identity: id},
 		},
+		// With ReleaseOnCancel, a leader that cannot renew first tries to release, for up
+		// to another RenewDeadline. Its work would continue after the lease has expired.
+		ReleaseOnCancel: false,
 		LeaseDuration:   {{ttl_s}} * time.Second,
 		RenewDeadline:   {{renew_deadline_s}} * time.Second,
 		RetryPeriod:     {{retry_s}} * time.Second,
-		ReleaseOnCancel: true, // cancel ctx only after the work has ended
 		Callbacks: leaderelection.LeaderCallbacks{
 			OnStartedLeading: func(ctx context.Context) {
 				leases := client.CoordinationV1().Leases(meta.Namespace)

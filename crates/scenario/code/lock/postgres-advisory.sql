@@ -1,14 +1,17 @@
--- Lock "{{lock}}" in PostgreSQL: an advisory lock that belongs to the connection
+-- Lock "{{lock}}" in PostgreSQL: an advisory lock that belongs to the connection (psql)
 -- Not behind a pooler in transaction mode: there, the next client on the same server
 -- connection gets the lock too. Use pg_try_advisory_xact_lock() instead.
+
+-- Run this with psql -f. It then ends at an error, and when \gset gets no row.
+\set ON_ERROR_STOP on
 
 -- Notice a lost client after 1 minute. By default, this takes more than 2 hours.
 SET tcp_keepalives_idle = 30;
 SET tcp_keepalives_interval = 10;
 SET tcp_keepalives_count = 3;
 
--- t: acquired. f: another connection holds the lock.
-SELECT pg_try_advisory_lock(hashtextextended('{{lock}}', 0));
+-- Acquire. No row: another connection holds the lock.
+SELECT true AS acquired WHERE pg_try_advisory_lock(hashtextextended('{{lock}}', 0)) \gset
 
 -- Run this regularly during the work. An error means that the connection is closed and
 -- the lock is lost. There is no token: the store cannot recognize a late write.

@@ -1,4 +1,7 @@
 -- Lock "{{lock}}" in PostgreSQL: a row with an expiry time and a token (psql)
+-- Run this with psql -f. It then ends at an error, and when \gset gets no row.
+\set ON_ERROR_STOP on
+
 CREATE TABLE IF NOT EXISTS locks (
   name text PRIMARY KEY, holder text,
   expires_at timestamptz NOT NULL, token bigint NOT NULL
@@ -15,9 +18,10 @@ ON CONFLICT (name) DO UPDATE
   WHERE l.expires_at < clock_timestamp()
 RETURNING token \gset
 
--- Renew every {{renew_s}} s during the work. UPDATE 0: the lock is lost, stop the work.
+-- Renew every {{renew_s}} s during the work. No row: the lock is lost, stop the work.
 UPDATE locks SET expires_at = clock_timestamp() + interval '{{ttl_ms}} ms'
-WHERE name = '{{lock}}' AND token = :'token' AND expires_at >= clock_timestamp();
+WHERE name = '{{lock}}' AND token = :'token' AND expires_at >= clock_timestamp()
+RETURNING token \gset
 
 -- Release. Keep the row: without it, the next token would be 1 again.
 UPDATE locks SET holder = NULL, expires_at = '-infinity'

@@ -7,7 +7,10 @@ token=$(redis-cli EVAL '
     return redis.call("INCR", KEYS[2])
   end
   return false' 2 "lock:{{lock}}" "token:{{lock}}" "$value" {{ttl_ms}})
-[ -n "$token" ] || exit 1
+# redis-cli prints the server's errors like answers, so accept only a number.
+case $token in
+  '' | *[!0-9]*) echo "not acquired. $token" >&2; exit 1 ;;
+esac
 
 # Renew every {{renew_s}} s during the work. 0: the lock is lost, stop the work.
 renewed=$(redis-cli EVAL '

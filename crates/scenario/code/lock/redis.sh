@@ -1,7 +1,7 @@
 # Lock "{{lock}}" in Redis: a key with a random value and an expiry time
 value="{{worker}}-$(openssl rand -hex 16)"
 
-# Acquire. Any answer but OK: another worker holds the lock.
+# Acquire. Any answer but OK: another worker holds the lock, or Redis has failed.
 [ "$(redis-cli SET "lock:{{lock}}" "$value" NX PX {{ttl_ms}})" = OK ] || exit 1
 
 # Renew every {{renew_s}} s during the work. 0: the lock is lost, stop the work.

@@ -1,5 +1,6 @@
 -- Store "{{store}}" with a fence: the row keeps the highest token it has seen (psql)
 -- The token comes from the lock: psql -v token=...
+\set ON_ERROR_STOP on
 CREATE TABLE IF NOT EXISTS "{{store}}" (
   id bigint PRIMARY KEY, state text NOT NULL, fence bigint NOT NULL DEFAULT 0
 );

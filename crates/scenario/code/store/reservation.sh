@@ -6,10 +6,11 @@ key=1$(openssl rand -hex 7)
 sg_persist --out --register-ignore --param-sark="$key" "$disk" || exit 1
 
 # Remove the other hosts. The disk rejects their late writes (reservation conflict).
-for other in $(sg_persist --in --read-keys "$disk" | sed -n 's/^ *0x//p'); do
+keys=$(sg_persist --in --read-keys "$disk") || exit 1
+for other in $(echo "$keys" | sed -n 's/^ *0x//p' | sort -u); do
   if [ "$other" != "$key" ]; then
     sg_persist --out --preempt --param-rk="$key" --param-sark="$other" \
-      --prout-type=5 "$disk"
+      --prout-type=5 "$disk" || exit 1
   fi
 done
 

@@ -15,9 +15,9 @@ etag=$(aws s3api get-object --bucket "$bucket" --key "{{store}}/manifest.json" \
 
 # Add the result. Equal bytes have equal ETags: a random value makes them differ.
 jq --arg nonce "$(openssl rand -hex 16)" '.results += ["part-1"] | .nonce = $nonce' \
-  manifest.json > new.json && mv new.json manifest.json
+  manifest.json > new.json && mv new.json manifest.json || exit 1
 
 # Write. 412: rejected, the manifest has changed since then. Do not just read it again
 # and repeat the write: first check that this worker still holds the lock.
-# 409 (ConditionalRequestConflict): another write was in progress. Read the ETag again.
+# 409 (ConditionalRequestConflict): another write was in progress. Treat it like 412.
 put --if-match "$etag" || exit 1

@@ -1,5 +1,6 @@
 -- Store "{{store}}" with a fence that each transaction locks and checks (psql)
 -- The token comes from the lock: psql -v token=...
+\set ON_ERROR_STOP on
 CREATE TABLE IF NOT EXISTS fences (store text PRIMARY KEY, token bigint NOT NULL);
 INSERT INTO fences VALUES ('{{store}}', 0) ON CONFLICT DO NOTHING;
 CREATE TABLE IF NOT EXISTS "{{store}}" (id bigint PRIMARY KEY, state text NOT NULL);

@@ -5,6 +5,7 @@ s2 create-stream "$stream"
 
 # Read the end of the stream before the work: the next sequence number.
 next=$(s2 check-tail "$stream" | cut -d ' ' -f 1)
+[ -n "$next" ] || exit 1
 
 # Write. Status 412: rejected, another worker has written since then. Do not just read
 # the end again and repeat the write: first check that this worker still holds the lock.

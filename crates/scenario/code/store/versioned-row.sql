@@ -1,4 +1,5 @@
 -- Store "{{store}}" with a version that each write compares and increments (psql)
+\set ON_ERROR_STOP on
 CREATE TABLE IF NOT EXISTS "{{store}}" (
   id bigint PRIMARY KEY, state text NOT NULL, version bigint NOT NULL DEFAULT 1
 );

@@ -1,0 +1,149 @@
+//! Runs the scripts of the tab *Code* as users copy them. They must not work without the lock, or
+//! continue after an error.
+
+mod servers;
+
+use document::Document;
+use servers::{Ran, Server, shell};
+
+const REDIS: &str = "kind = 'redis', ttl = '10m'";
+const REDIS_TOKEN: &str = "kind = 'redis', ttl = '10m', token = 'counter'";
+
+/// Returns the code for the lock service, or for the store if the service has none.
+fn sample(lock: &str, store: &str) -> String {
+    let text = format!(
+        "version = 1\ntitle = 'Code'\nduration = '1m'\nlock = {{ {lock} }}\n\
+         store = [{{ name = 'billing', kind = '{store}' }}]\n\
+         worker = [{{ name = 'A', program = [{{ acquire = 'job' }}] }}]\n"
+    );
+    scenario::code::code(&Document::parse(&text).unwrap().scenario().unwrap()).remove(0).text
+}
+
+fn lock(settings: &str) -> String {
+    sample(settings, "unfenced")
+}
+
+fn store(kind: &str) -> String {
+    sample("kind = 'lab'", kind)
+}
+
+/// Inserts a line before a comment of a script.
+fn before(script: &str, comment: &str, line: &str) -> String {
+    let (start, end) = script.split_once(comment).unwrap_or_else(|| panic!("no `{comment}` in {script}"));
+    format!("{start}{line}\n{comment}{end}")
+}
+
+#[track_caller]
+fn prints(ran: &Ran, line: &str) {
+    assert!(ran.succeeded && ran.text.lines().any(|found| found == line), "no `{line}`: {ran:?}");
+}
+
+/// Checks that a script fails before it prints `working`.
+#[track_caller]
+fn stops(ran: &Ran, reason: &str) {
+    assert!(!ran.succeeded && !ran.text.contains("working") && ran.text.contains(reason), "{ran:?}");
+}
+
+#[test]
+fn redis_scripts_work_only_with_the_lock() {
+    for (settings, lines) in [(REDIS, ["working"; 2]), (REDIS_TOKEN, ["working 1", "working 2"])] {
+        let redis = Server::redis();
+        let script = before(&lock(settings), "# Renew", "echo working $token");
+        for line in lines {
+            prints(&redis.run(&script), line);
+        }
+        // B takes over before the renewal, and then holds the lock.
+        let lost = before(&lock(settings), "# Renew", "redis-cli SET lock:job B");
+        stops(&redis.run(&before(&lost, "# Release", "echo working")), "OK");
+        stops(&redis.run(&script), "");
+        prints(&redis.run("redis-cli GET lock:job"), "B");
+    }
+}
+
+#[test]
+fn an_error_of_redis_is_no_grant() {
+    for (command, error) in [
+        ("CONFIG SET min-replicas-to-write 1", "NOREPLICAS"),
+        ("CONFIG SET maxmemory 1", "OOM"),
+        ("CONFIG SET requirepass secret", "NOAUTH"),
+        ("SHUTDOWN", "Could not connect"),
+    ] {
+        let redis = Server::redis();
+        assert!(redis.run(&format!("redis-cli {command}")).succeeded, "{command}");
+        stops(&redis.run(&before(&lock(REDIS_TOKEN), "# Renew", "echo working")), error);
+        stops(&redis.run(&before(&lock(REDIS), "# Renew", "echo working")), "");
+    }
+}
+
+#[test]
+fn the_script_for_a_row_works_only_with_the_lock() {
+    let postgres = Server::postgres();
+    let sample = lock("kind = 'postgres-row', ttl = '10m'");
+    let script = before(&sample, "-- Renew", "\\echo working :token");
+    prints(&postgres.run(&script), "working 1");
+    prints(&postgres.run(&script), "working 2");
+    let read_only = before(&script, "-- Acquire", "SET default_transaction_read_only = on;");
+    stops(&postgres.run(&read_only), "read-only transaction");
+    for loss in ["expires_at = '-infinity'", "holder = 'B', token = token + 1"] {
+        let lost = before(&sample, "-- Renew", &format!("UPDATE locks SET {loss};"));
+        stops(&postgres.run(&before(&lost, "-- Release", "\\echo working")), "no rows");
+    }
+    stops(&postgres.run(&script), "no rows");
+    prints(&postgres.run("SELECT holder, token FROM locks"), "B|5");
+}
+
+#[test]
+fn the_script_for_an_advisory_lock_works_only_with_the_lock() {
+    const WORK: &str = "-- Run this regularly";
+    let postgres = Server::postgres();
+    let sample = lock("kind = 'postgres-advisory'");
+    let script = before(&sample, WORK, "\\echo working");
+    let free = postgres.run(&format!("{script}SELECT count(*) FROM pg_locks WHERE locktype = 'advisory'"));
+    prints(&free, "working");
+    prints(&free, "0");
+
+    // The holder starts the same script in a second connection.
+    let second = "\\if :{?second}\n\\echo working\n\\else\n\
+                  \\! psql -X -v second=1 -f script.sql; echo exit $?\n\\endif";
+    let held = postgres.run(&before(&sample, WORK, second));
+    prints(&held, "exit 3");
+    assert!(!held.text.contains("working"), "{held:?}");
+
+    let forbid =
+        "REVOKE ALL ON FUNCTION pg_try_advisory_lock(bigint) FROM PUBLIC; CREATE ROLE b; SET ROLE b;";
+    stops(&postgres.run(&format!("{forbid}\n{script}")), "permission denied");
+}
+
+#[test]
+fn sql_scripts_of_stores_stop_at_an_error() {
+    let postgres = Server::postgres();
+    for kind in ["fenced-row", "sql", "versioned-row"] {
+        let script = format!("\\set token 5\n{}\\echo working\n", store(kind));
+        prints(&postgres.run(&format!("DROP TABLE IF EXISTS billing;\n{script}")), "working");
+        prints(&postgres.run("SELECT state FROM billing WHERE id = 1"), "done");
+        stops(&postgres.run(&format!("SET default_transaction_read_only = on;\n{script}")), "read-only");
+    }
+}
+
+/// Shell functions replace the programs, and fail for one argument.
+#[test]
+fn shell_scripts_of_stores_stop_at_an_error() {
+    const PROGRAMS: &str = r#"
+        answer() { case " $* " in *" $fails "*) echo failed >&2; return 1 ;; esac; echo "$1"; }
+        sg_persist() { answer '  0x2a' "$@"; }
+        s2() { answer 7 "$@"; }
+        aws() { answer etag "$@"; }
+        jq() { answer '{}' "$@"; }"#;
+    let folder = tempfile::tempdir().unwrap();
+    for (kind, argument) in [
+        ("reservation", "--read-keys"),
+        ("reservation", "--preempt"),
+        ("stream", "check-tail"),
+        ("s3-manifest", "nonce"),
+    ] {
+        let run =
+            |fails| shell(folder.path(), &format!("fails={fails}{PROGRAMS}\n{}echo working", store(kind)));
+        prints(&run("nothing"), "working");
+        stops(&run(argument), "failed");
+    }
+}

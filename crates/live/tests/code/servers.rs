@@ -1,0 +1,109 @@
+//! Servers for one test. Each listens only on a socket file in a folder of its own.
+
+use std::fs::{self, Permissions};
+use std::os::unix::fs::PermissionsExt as _;
+use std::path::Path;
+use std::process::{Child, Command, Stdio};
+use std::time::{Duration, Instant};
+
+use nix::sys::signal::{Signal, kill};
+use nix::unistd::{Pid, geteuid};
+use tempfile::TempDir;
+
+use crate::{path, program};
+
+/// Result of a script.
+#[derive(Debug)]
+pub(super) struct Ran {
+    pub(super) succeeded: bool,
+    /// Standard output and standard error.
+    pub(super) text: String,
+}
+
+fn finish(command: &mut Command) -> Ran {
+    let output = command.env("PATH", path()).env("LC_ALL", "C").output().unwrap();
+    let text = String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned();
+    Ran { succeeded: output.status.success(), text }
+}
+
+pub(super) fn shell(folder: &Path, script: &str) -> Ran {
+    finish(Command::new("bash").args(["-c", script]).current_dir(folder))
+}
+
+fn shell_with_redis(folder: &Path, script: &str) -> Ran {
+    shell(folder, &format!("redis-cli() {{ command redis-cli -s socket \"$@\"; }}\n{script}"))
+}
+
+/// Runs a script with the defaults of psql. Its environment has the address, for a second client.
+fn psql(folder: &Path, script: &str) -> Ran {
+    fs::write(folder.join("script.sql"), script).unwrap();
+    let mut psql = Command::new(program("psql"));
+    psql.env_clear().env("PGHOST", folder).env("PGUSER", "postgres");
+    finish(psql.args(["-XAt", "-f", "script.sql"]).current_dir(folder))
+}
+
+/// Returns a command of PostgreSQL, which refuses to run as root.
+fn without_root(name: &str) -> Command {
+    if !geteuid().is_root() {
+        return Command::new(program(name));
+    }
+    let mut command = Command::new("unshare");
+    command.args(["--user", "--map-user=1000", "--map-group=1000", "--", &program(name)]);
+    command
+}
+
+fn private_folder() -> TempDir {
+    tempfile::Builder::new().permissions(Permissions::from_mode(0o700)).tempdir().unwrap()
+}
+
+pub(super) struct Server {
+    process: Child,
+    folder: TempDir,
+    client: fn(&Path, &str) -> Ran,
+}
+
+impl Server {
+    pub(super) fn redis() -> Self {
+        let folder = private_folder();
+        let mut server = Command::new(program("redis-server"));
+        server.args(["--port", "0", "--unixsocket", "socket", "--save", ""]);
+        let process = server.current_dir(&folder).stdout(Stdio::null()).spawn().unwrap();
+        Self { process, folder, client: shell_with_redis }.wait_for("redis-cli PING")
+    }
+
+    pub(super) fn postgres() -> Self {
+        let folder = private_folder();
+        let settings = ["--pgdata=data", "--no-sync", "--username=postgres", "--auth=trust"];
+        let created = finish(without_root("initdb").args(settings).current_dir(&folder));
+        assert!(created.succeeded, "{created:?}");
+        let mut server = without_root("postgres");
+        server
+            .env_remove("PGPORT")
+            .args(["-D", "data", "-F", "--listen-addresses=", "-k"])
+            .arg(folder.path());
+        let process = server.current_dir(&folder).stderr(Stdio::null()).spawn().unwrap();
+        Self { process, folder, client: psql }.wait_for("SELECT 1")
+    }
+
+    fn wait_for(self, script: &str) -> Self {
+        let start = Instant::now();
+        while !self.run(script).succeeded {
+            assert!(start.elapsed() < Duration::from_secs(60), "{:?}", self.run(script));
+            std::thread::sleep(Duration::from_millis(50));
+        }
+        self
+    }
+
+    /// Runs a shell script for Redis, or an SQL script for PostgreSQL.
+    pub(super) fn run(&self, script: &str) -> Ran {
+        (self.client)(self.folder.path(), script)
+    }
+}
+
+impl Drop for Server {
+    fn drop(&mut self) {
+        // After SIGKILL, PostgreSQL would leave its shared memory behind.
+        let _ = kill(Pid::from_raw(self.process.id().cast_signed()), Signal::SIGINT);
+        let _ = self.process.wait();
+    }
+}
