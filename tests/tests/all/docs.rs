@@ -1,10 +1,13 @@
 //! Checks the documentation. Each lock service has a page that starts with a table of the same
-//! rows. The table in README.md is generated from these, the diagram in docs/exports.md from its
-//! scenario, and the table in docs/every-run.md from all scenarios. `UPDATE=1 cargo test -p
-//! fencepost-tests --test all docs::` rewrites them.
+//! rows. The table in docs/locks/README.md is generated from these, and the diagram in docs/exports.md
+//! from its scenario. `UPDATE=1 cargo test -p fencepost-tests --test all docs::` rewrites them.
+//! `UPDATE=1 cargo xtask test odds` rewrites the table in docs/every-run.md.
 
 use std::fs;
 use std::path::PathBuf;
+use std::sync::OnceLock;
+use std::sync::atomic::{AtomicUsize, Ordering};
+use std::thread;
 
 use document::lint::{Level, Rule};
 use document::model::{KINDS, Library};
@@ -53,7 +56,7 @@ fn table() -> String {
     let mut table = format!("| kind | {} |\n|---|{}\n", ROWS.join(" | "), "---|".repeat(ROWS.len()));
     for kind in KINDS {
         let name = kind.name;
-        table.push_str(&format!("| [{name}](docs/locks/{name}.md) | {} |\n", cells(name).join(" | ")));
+        table.push_str(&format!("| [{name}]({name}.md) | {} |\n", cells(name).join(" | ")));
     }
     table
 }
@@ -70,12 +73,12 @@ fn check_generated(file: &str, [begin, end]: [&str; 2], wanted: &str) {
         fs::write(&path, format!("{before}{begin}{wanted}{end}{after}")).expect("write the file");
         return;
     }
-    assert_eq!(found, wanted, "outdated: run UPDATE=1 cargo test -p fencepost-tests --test all docs::");
+    assert_eq!(found, wanted, "{file} is outdated: {begin}");
 }
 
 #[test]
-fn the_table_in_the_readme_is_that_of_the_pages() {
-    check_generated("README.md", [BEGIN, END], &table());
+fn the_table_of_lock_services_is_that_of_the_pages() {
+    check_generated("docs/locks/README.md", [BEGIN, END], &table());
 }
 
 /// The page about exports shows the output of `fencepost run --format mermaid`.
@@ -89,35 +92,84 @@ fn the_diagram_in_the_docs_is_the_story_s() {
     check_generated("docs/exports.md", marks, &format!("```mermaid\n{diagram}```\n"));
 }
 
-/// Scenarios whose rows in the table of `docs/every-run.md` are checked without `UPDATE`. To find
-/// the outcomes of all scenarios takes minutes.
-const CHECKED: [&str; 2] = ["kleppmann-gc-pause", "lab"];
-const ODDS: [&str; 2] = [
-    "<!-- odds: made by `UPDATE=1 cargo test -p fencepost-tests --test all docs::` -->",
-    "<!-- end of odds -->",
-];
+/// Scenarios whose rows in `docs/every-run.md` are quick to compute. All rows take minutes.
+const QUICK: [&str; 2] = ["kleppmann-gc-pause", "lab"];
+const ODDS: [&str; 2] = ["<!-- odds: made by `UPDATE=1 cargo xtask test odds` -->", "<!-- end of odds -->"];
+const ODDS_HEADER: &str =
+    "| scenario | fault | store | harmful starts | longest safe length |\n|---|---|---|---|---|\n";
 
-/// The page about every run has a table of the built-in scenarios in which a fault has a start and a
-/// length, with and without a fence.
-#[test]
-fn the_odds_in_the_docs_are_those_of_the_stories() {
-    let is_update = std::env::var_os("UPDATE").is_some();
-    let text = fs::read_to_string(root().join("docs/every-run.md")).expect("read the page");
-    let mut table =
-        "| scenario | fault | store | harmful starts | longest safe length |\n|---|---|---|---|---|\n"
-            .to_owned();
-    for case in fencepost_tests::cases().into_iter().filter(|case| case.variant.is_none()) {
-        for (document, fault) in timed_faults(&case.document) {
-            let start = row_start(case.story, &document, &fault);
-            let known = text.lines().find(|line| line.starts_with(&start));
-            match known.filter(|_| !is_update && !CHECKED.contains(&case.story)) {
-                Some(known) => table.push_str(known),
-                None => table.push_str(&(start + &odds_cells(&document, &fault))),
-            }
-            table.push('\n');
-        }
+/// A row of the table in `docs/every-run.md`: a fault with a start and a length.
+struct OddsRow {
+    story: &'static str,
+    document: Document,
+    fault: String,
+}
+
+impl OddsRow {
+    fn all() -> Vec<Self> {
+        let cases = fencepost_tests::cases().into_iter().filter(|case| case.variant.is_none());
+        let rows = cases.flat_map(|case| {
+            let faults = timed_faults(&case.document).into_iter();
+            faults.map(move |(document, fault)| Self { story: case.story, document, fault })
+        });
+        rows.collect()
     }
-    check_generated("docs/every-run.md", ODDS, &table);
+
+    fn start(&self) -> String {
+        row_start(self.story, &self.document, &self.fault)
+    }
+
+    fn compute(&self) -> String {
+        self.start() + &odds_cells(&self.document, &self.fault)
+    }
+}
+
+/// Returns the rows that `docs/every-run.md` shows.
+fn documented_odds() -> Vec<String> {
+    let text = fs::read_to_string(root().join("docs/every-run.md")).expect("read the page");
+    let table = text.lines().skip_while(|line| *line != ODDS[0]).skip(1).take_while(|line| *line != ODDS[1]);
+    table.skip(ODDS_HEADER.lines().count()).map(str::to_owned).collect()
+}
+
+/// Compares the scenario, the fault and the store of each row, but no results.
+#[test]
+fn the_odds_table_has_a_row_for_each_timed_fault() {
+    let start = |row: &String| row.split_inclusive(" | ").take(3).collect();
+    let found: Vec<String> = documented_odds().iter().map(start).collect();
+    let wanted: Vec<String> = OddsRow::all().iter().map(OddsRow::start).collect();
+    assert_eq!(found, wanted, "docs/every-run.md is outdated: {}", ODDS[0]);
+}
+
+#[test]
+fn the_quick_rows_of_the_odds_table_are_computed() {
+    let rows = OddsRow::all();
+    for story in QUICK {
+        let wanted: Vec<String> =
+            rows.iter().filter(|row| row.story == story).map(OddsRow::compute).collect();
+        assert!(!wanted.is_empty(), "{story} has no fault with a length");
+        let mut found = documented_odds();
+        found.retain(|row| row.starts_with(&format!("| `{story}` |")));
+        assert_eq!(found, wanted, "docs/every-run.md is outdated: {}", ODDS[0]);
+    }
+}
+
+#[test]
+#[ignore = "slow: `cargo xtask test odds` runs it"]
+fn every_row_of_the_odds_table_is_computed() {
+    let rows: Vec<_> = OddsRow::all().into_iter().map(|row| (row, OnceLock::new())).collect();
+    let next = AtomicUsize::new(0);
+    thread::scope(|scope| {
+        for _ in 0..thread::available_parallelism().map_or(1, usize::from) {
+            scope.spawn(|| {
+                while let Some((row, line)) = rows.get(next.fetch_add(1, Ordering::Relaxed)) {
+                    line.set(row.compute() + "\n").expect("one thread computes a row");
+                }
+            });
+        }
+    });
+    let lines: String =
+        rows.into_iter().map(|(_, line)| line.into_inner().expect("a computed row")).collect();
+    check_generated("docs/every-run.md", ODDS, &format!("{ODDS_HEADER}{lines}"));
 }
 
 /// Returns the enabled faults with a length, each with the document without a fence and with one, if
@@ -174,7 +226,8 @@ fn every_page_is_of_a_kind() {
         let name =
             entry.expect("read the folder").file_name().into_string().expect("the name is valid UTF-8");
         let kind = name.strip_suffix(".md").unwrap_or(&name);
-        assert!(KINDS.iter().any(|known| known.name == kind), "docs/locks/{name}: no such lock service");
+        let is_known = kind == "README" || KINDS.iter().any(|known| known.name == kind);
+        assert!(is_known, "docs/locks/{name}: no such lock service");
     }
 }
 
@@ -294,7 +347,17 @@ fn the_book_has_every_page() {
     let contents = fs::read_to_string(root().join("docs/SUMMARY.md")).expect("read the table of contents");
     for path in files("docs", ".md") {
         let path = path.strip_prefix(root().join("docs")).expect("a path in docs");
-        let link = format!("({})", path.display());
+        let link = format!("({})", path.display()).replace('\\', "/");
         assert!(path.ends_with("SUMMARY.md") || contents.contains(&link), "docs/SUMMARY.md lacks {link}");
     }
+}
+
+/// The scenario that a new user copies first.
+#[test]
+fn the_scenario_of_the_tour_meets_its_expectations() {
+    let page = fs::read_to_string(root().join("docs/tour.md")).expect("read the page");
+    let text = page.split("```").find_map(|block| block.strip_prefix("toml")).expect("a document");
+    let scenario = Document::parse(text).expect("a document").scenario().expect("a valid scenario");
+    let outcomes = scenario::expect::check_expectations(&scenario::simulate(&scenario));
+    assert!(!outcomes.is_empty() && outcomes.iter().all(|outcome| outcome.ok), "{outcomes:?}");
 }
