@@ -125,9 +125,7 @@ pub enum Note {
     },
     /// A server without a replicated log restarted. It knows the grants under the listed leases,
     /// and no others.
-    Restarted {
-        leases: Vec<LeaseId>,
-    },
+    Restarted { leases: Vec<LeaseId> },
     /// A grant ended.
     Freed {
         lock: Key,
@@ -137,10 +135,7 @@ pub enum Note {
         revision: Option<u64>,
     },
     /// A client wrote a plain key. Such writes advance the service's revision between grants.
-    KeyWritten {
-        client: ProcessId,
-        revision: u64,
-    },
+    KeyWritten { client: ProcessId, revision: u64 },
     /// A server answered a read.
     ReadServed {
         /// Client that asked.
@@ -153,13 +148,9 @@ pub enum Note {
 
     // --- the holder's belief ---
     /// A client started to acquire the lock.
-    AcquireStarted {
-        /// A client stopped trying to acquire the lock.
-        lock: Key,
-    },
-    AcquireCanceled {
-        lock: Key,
-    },
+    AcquireStarted { lock: Key },
+    /// A client stopped trying to acquire the lock.
+    AcquireCanceled { lock: Key },
     /// A client believes that it holds the lock.
     Acquired(Box<Acquired>),
     /// A holder learned that its lease was renewed.

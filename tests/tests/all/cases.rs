@@ -157,7 +157,7 @@ fn section(name: &str, cause: Option<&str>, links: &mut String) -> String {
         format!("[{rule}](lint.md#{rule}): {}", finding.problem.message.replace('|', "\\|"))
     });
     format!(
-        "### {}\n\n{} ([report]({}))\n\n| | |\n|---|---|\n| [as reported][{name}] | {} |\n| fixed | {} {} |\n| lint | {lint} |\n\n{}\n\n",
+        "### {}\n\n{} ([report]({}), `tests/cases/{name}.toml`)\n\n| | |\n|---|---|\n| [as reported][{name}] | {} |\n| fixed | {} {} |\n| lint | {lint} |\n\n{}\n\n",
         scenario.title,
         scenario.about,
         scenario.source,
@@ -171,7 +171,7 @@ fn section(name: &str, cause: Option<&str>, links: &mut String) -> String {
 #[test]
 fn the_page_about_incidents_is_up_to_date() {
     let path = root().join("docs/cases.md");
-    let mut page = "# Incidents\n\n<!-- made from tests/cases by `UPDATE=1 cargo test -p fencepost-tests --test all cases::` -->\n\nThese are public reports about locks, leases and leader election, rebuilt as scenarios. Each opens on the page,\nwhere the variant `fixed` is the form without the defect. Comments in the documents (`tests/cases`) say which\nfigures are from the report.\n\n".to_owned();
+    let mut page = "# Incidents\n\n<!-- made from tests/cases by `UPDATE=1 cargo test -p fencepost-tests --test all cases::` -->\n\nThese are public reports about locks, leases and leader election, rebuilt as scenarios. Each names its document,\nwhose comments say which figures are from the report. Run it with `fencepost run FILE`, or open it in the tab\n*Document* of the page. The variant `fixed` is the form without the defect.\n\nThe links \"as reported\" open the page in the folder above this book. They work only in the site that\n`cargo xtask release` builds.\n\n".to_owned();
     let mut subjects: Vec<String> = Vec::new();
     for (name, _) in CASES {
         let subject = forms(name)[0].scenario().expect("a valid scenario").subject;

@@ -36,7 +36,7 @@
 //! - watches that deliver puts
 //! - compaction
 //!
-//! Source: Felix documentation, "Leases, Locks and Idempotency".
+//! `docs/locks/felix.md` states the behaviour that the model assumes.
 
 mod broker;
 mod cache;

@@ -6,9 +6,6 @@
 //! margin on its own monotonic clock, and checks that the flag still names it. Only then does it
 //! start, with an epoch above the old one, which it raises in the store before its first write. Two
 //! writers never overlap; the price is a gap between them.
-//!
-//! Source: "Leases, fencing tokens and distributed locks", part 7, "Single writers across a
-//! failover".
 
 mod client;
 mod server;

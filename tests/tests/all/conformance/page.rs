@@ -30,9 +30,9 @@ without a change:
 
 /// Files that are not run, with the reason.
 const NOT_RUN: &[(&str, &[&str])] = &[
-    ("need packages from Go's module proxy", &["lock/etcd-mutex.go", "lock/kubernetes.go"]),
+    ("are Go fragments that no test compiles", &["lock/etcd-mutex.go", "lock/kubernetes.go"]),
     (
-        "need packages from Maven Central",
+        "are Java fragments that no test compiles",
         &[
             "lock/dynamodb-lock-client.java",
             "lock/hazelcast.java",
@@ -82,7 +82,7 @@ fn page(recordings: &[Recording], compared: &[Compared]) -> String {
         );
     }
     page +=
-        "\nHazelcast and Kafka are missing: no package registry that the recorder uses has their servers.\n";
+        "\nThe models of other systems, such as Hazelcast and Kafka, are not compared with real servers.\n";
     differences(&mut page, compared);
     let mut last = "";
     for recording in &recordings {
