@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use crate::common::{bad, good, root};
+use crate::common::{bad, good};
 
 /// Returns the file written with `--output`. Nothing must be printed.
 fn written(args: &[&str]) -> Vec<u8> {
