@@ -9,7 +9,7 @@ pub struct Rate(u32);
 impl Rate {
     /// Same rate as true time.
     pub const NOMINAL: Self = Self(1_000_000);
-    /// Highest allowed rate. Readings then fit into 64 bits for a whole day.
+    /// Highest allowed rate. Readings then stay in range until [`crate::HORIZON_MAX`].
     pub const FASTEST: Self = Self(100_000_000);
 
     /// Creates a rate from millionths of true time. Panics if `millionths` is 0 or above

@@ -79,7 +79,7 @@ pub use machine::{
     Outbox, StartReason,
 };
 pub use map::Map;
-pub use plan::{HostId, HostSpec, Plan, ProcessId, ProcessSpec};
+pub use plan::{HORIZON_MAX, HostId, HostSpec, MEMBERS_MAX, Plan, ProcessId, ProcessSpec};
 pub use process::Health;
 pub use random::{Ratio, Rng, Stream};
 pub use text::{TraceText, write_fields};

@@ -5,6 +5,11 @@ use std::rc::Rc;
 use crate::link::LinkSpec;
 use crate::{Fault, Machine, MachineTypes, Mono, Rate, SimTime, Span, Wall};
 
+/// Maximum duration of a simulation: a week.
+pub const HORIZON_MAX: Span = Span::from_secs(7 * 24 * 60 * 60);
+/// Maximum number of hosts, and maximum number of processes.
+pub const MEMBERS_MAX: usize = 256;
+
 /// Index of a host. A host has its own clocks and network address.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Hash)]
 pub struct HostId(pub u16);
@@ -82,16 +87,15 @@ pub struct Plan<M: Machine> {
 }
 
 impl<M: Machine> Plan<M> {
-    /// Maximum duration of a simulation. Even the fastest clock's readings then stay far below 64
-    /// bits.
-    pub const HORIZON_MAX: SimTime = SimTime::from_secs(24 * 60 * 60);
+    /// Latest end of a simulation: see [`HORIZON_MAX`].
+    pub const HORIZON_MAX: SimTime = SimTime::from_micros(HORIZON_MAX.display_micros() as u64);
     /// Maximum number of hosts, and maximum number of processes.
-    pub const MEMBERS_MAX: usize = 256;
+    pub const MEMBERS_MAX: usize = MEMBERS_MAX;
 
     /// Creates an empty plan that ends at `horizon`. Panics if `horizon` is later than
     /// [`Plan::HORIZON_MAX`].
     pub fn new(seed: u64, horizon: SimTime) -> Self {
-        assert!(horizon <= Self::HORIZON_MAX, "a simulation lasts at most one day");
+        assert!(horizon <= Self::HORIZON_MAX, "a simulation lasts at most one week");
         Self {
             seed,
             horizon,

@@ -94,10 +94,9 @@ impl Scale {
     /// Returns ticks at round instants, at least `apart` pixels from one another.
     pub fn ticks(&self, apart: f64) -> Vec<Tick> {
         let step = round_step(apart.max(1.0) / self.width * self.span.as_micros() as f64);
-        let first = self.from.as_micros().div_ceil(step) * step;
-        (first..=self.to().as_micros())
-            .step_by(step as usize)
-            .map(SimTime::from_micros)
+        // A step of two hours does not fit into the `usize` of WebAssembly, which `step_by` takes.
+        (self.from.as_micros().div_ceil(step)..=self.to().as_micros() / step)
+            .map(|nth| SimTime::from_micros(nth * step))
             .map(|at| Tick { at, x: self.x(at) })
             .collect()
     }
