@@ -1,6 +1,7 @@
 //! Formats times for columns and fields, and pixels for styles. Uses integers only: float
 //! formatting would add to the size of the program.
 
+use document::SignedDur;
 use document::text::seconds;
 use kernel::SimTime;
 
@@ -29,7 +30,9 @@ pub(crate) fn millis(at: SimTime) -> u64 {
 pub(crate) fn normalize_duration(text: &str) -> String {
     let text = text.trim();
     let bare = !text.is_empty() && text.chars().all(|c| c.is_ascii_digit() || c == '.');
-    if bare { format!("{text}s") } else { text.replace(' ', "") }
+    // A number of ten digits is a Unix time, and timestamps need their spaces.
+    let duration = if bare { format!("{text}s") } else { text.to_owned() };
+    if duration.parse::<SignedDur>().is_ok() { duration.replace(' ', "") } else { text.to_owned() }
 }
 
 /// Formats pixels for a style, rounded to a tenth.
@@ -58,6 +61,9 @@ mod tests {
             [("4.2", "4.2s"), (" 4.2s ", "4.2s"), ("250 ms", "250ms"), ("soon", "soon"), ("", "")]
         {
             assert_eq!(normalize_duration(text), value);
+        }
+        for text in ["2026-03-02 14:03:23", "1772460203", "1 5s"] {
+            assert_eq!(normalize_duration(text), text);
         }
     }
 

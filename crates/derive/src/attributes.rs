@@ -29,6 +29,8 @@ impl MissingValue {
 pub(crate) struct Attributes {
     pub(crate) rename: Option<String>,
     pub(crate) missing_value: MissingValue,
+    /// Set for a field that is no key of the document.
+    pub(crate) skip: bool,
     pub(crate) choice: ChoiceRule,
     /// The doc comment on one line.
     pub(crate) comment: String,
@@ -59,6 +61,8 @@ impl Attributes {
                 } else if meta.path.is_ident("default") {
                     let function = meta.input.peek(syn::Token![=]).then(|| text()?.parse()).transpose()?;
                     read.missing_value = function.map_or(MissingValue::Default, MissingValue::Function);
+                } else if meta.path.is_ident("skip") {
+                    read.skip = true;
                 } else if meta.path.is_ident("rename_all") {
                     if text()?.value() != "kebab-case" {
                         return Err(meta.error("expected \"kebab-case\""));

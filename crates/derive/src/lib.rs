@@ -6,8 +6,8 @@
 //!
 //! The attributes are a subset of serde's and are written `#[serde(..)]`, because the schema's
 //! derive reads them as well: `default` and `default = "function"` on fields, `default` on structs,
-//! `rename` on fields, and `rename_all = "kebab-case"` on enums. Unknown keys are always rejected,
-//! with or without `deny_unknown_fields`.
+//! `rename` and `skip` on fields, and `rename_all = "kebab-case"` on enums. Unknown keys are always
+//! rejected, with or without `deny_unknown_fields`.
 //!
 //! An enum without values gets a constant `ALL` and a function `name` as well. `#[read(..)]` on an
 //! enum sets the rule by which its variant is chosen.
@@ -64,7 +64,7 @@ fn help(input: &DeriveInput) -> Result<Option<Tokens>> {
     let Data::Struct(DataStruct { fields: Fields::Named(fields), .. }) = &input.data else { return Ok(None) };
     let mut entries = Vec::new();
     for field in &fields.named {
-        let Attributes { rename, comment, .. } = Attributes::of(&field.attrs)?;
+        let Attributes { rename, comment, skip: false, .. } = Attributes::of(&field.attrs)? else { continue };
         let key = rename.or_else(|| field.ident.as_ref().map(ToString::to_string)).unwrap_or_default();
         entries.push(quote! { (#key, #comment) });
     }
@@ -105,6 +105,10 @@ fn of_struct(fields: &FieldsNamed, missing_value: MissingValue) -> Result<Tokens
     for field in &fields.named {
         let name = field.ident.as_ref();
         let attributes = Attributes::of(&field.attrs)?;
+        if attributes.skip {
+            reads.push(quote! { #name: Default::default() });
+            continue;
+        }
         let key = attributes.rename.or_else(|| name.map(ToString::to_string)).unwrap_or_default();
         reads.push(match attributes.missing_value.or(&missing_value) {
             MissingValue::None => quote! { #name: fields.required(#key) },

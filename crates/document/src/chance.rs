@@ -5,6 +5,7 @@ use std::str::FromStr;
 
 use kernel::Ratio;
 
+use super::duration::comma_error;
 use super::read::{Read, Reader, text};
 
 /// A probability: "1/100", "1%", "0.5%", "0".
@@ -21,7 +22,11 @@ impl FromStr for Chance {
     type Err = String;
     fn from_str(text: &str) -> Result<Self, String> {
         let text = text.trim();
-        let wrong = || format!("{text:?} is not a probability such as \"1/100\", \"10%\" or \"0\"");
+        let wrong = || {
+            comma_error(text).unwrap_or_else(|| {
+                format!("{text:?} is not a probability such as \"1/100\", \"10%\" or \"0\"")
+            })
+        };
         let (times, of) = if let Some((times, of)) = text.split_once('/') {
             (whole(times).ok_or_else(wrong)?, whole(of).ok_or_else(wrong)?)
         } else {

@@ -5,20 +5,25 @@ use std::str::FromStr;
 
 use kernel::Span;
 
-use super::read::{Read, Reader, text};
+use super::limits::DURATION_MAX;
+use super::read::{Read, Reader, text, text_with};
+use super::text::{SMART_QUOTES, count};
+use super::timestamp::is_timestamp;
 
-/// Maximum duration in microseconds: 10,000 hours, so that sums of a few durations cannot overflow.
-const LONGEST: u64 = 10_000 * 3_600 * 1_000_000;
+const SECOND: u64 = 1_000_000_000;
+const HOUR: u64 = 3_600 * SECOND;
 
-/// Units from longest to shortest, in microseconds. Unicode has two characters for the micro sign.
-const UNITS: [(&str, u64); 7] = [
-    ("h", 3_600_000_000),
-    ("m", 60_000_000),
-    ("s", 1_000_000),
-    ("ms", 1_000),
-    ("us", 1),
-    ("µs", 1),
-    ("μs", 1),
+/// Spellings of the units from longest to shortest, and their lengths in nanoseconds. Unicode has two
+/// characters for the micro sign.
+pub(crate) const UNITS: [(&str, u64); 8] = [
+    ("w week weeks", 168 * HOUR),
+    ("d day days", 24 * HOUR),
+    ("h hr hrs hour hours", HOUR),
+    ("m min mins minute minutes", 60 * SECOND),
+    ("s sec secs second seconds", SECOND),
+    ("ms msec msecs millis millisecond milliseconds", 1_000_000),
+    ("us µs μs usec usecs micros microsecond microseconds", 1_000),
+    ("ns nsec nanos nanosecond nanoseconds", 1),
 ];
 
 /// A duration, or an instant counted from the start of the simulation: "10s", "1.5s", "250ms",
@@ -54,7 +59,7 @@ impl Dur {
 impl FromStr for Dur {
     type Err = String;
     fn from_str(text: &str) -> Result<Self, String> {
-        micros(text.trim()).map(Self::from_micros)
+        micros(text.trim(), text.trim()).map(Self::from_micros)
     }
 }
 
@@ -66,71 +71,146 @@ impl FromStr for SignedDur {
             Some(length) => (-1, length),
             None => (1, text.strip_prefix('+').unwrap_or(text)),
         };
-        // The cast cannot overflow: the value is at most `LONGEST`.
-        micros(length).map(|micros| Self(sign * micros as i64))
+        // The cast cannot overflow: the value is at most `DURATION_MAX`.
+        micros(length.trim_start(), text).map(|micros| Self(sign * micros as i64))
     }
 }
 
-/// Parses an unsigned duration into microseconds.
-fn micros(text: &str) -> Result<u64, String> {
-    if text == "0" {
+/// Parses an unsigned duration into microseconds. Messages quote `text`, which includes the sign.
+fn micros(length: &str, text: &str) -> Result<u64, String> {
+    if length == "0" {
         return Ok(0);
     }
     if text.is_empty() {
         return Err("expected a duration such as \"10s\" or \"250ms\", found an empty string".to_owned());
     }
-    if text.starts_with(['-', '−']) {
+    if length.starts_with(['-', '−']) {
         return Err(format!("{text:?} is negative: durations must be 0 or more"));
     }
-    let mut rest = text;
-    let mut total: u64 = 0;
-    let mut last = u64::MAX;
-    while !rest.is_empty() {
-        let digits = rest.len() - rest.trim_start_matches(|c: char| c.is_ascii_digit() || c == '.').len();
-        let (number, tail) = rest.split_at(digits);
-        let letters = tail.len() - tail.trim_start_matches(char::is_alphabetic).len();
-        let (unit, tail) = tail.split_at(letters);
-        if number.is_empty() {
-            return Err(format!("{text:?} is not a duration such as \"10s\", \"250ms\" or \"1m30s\""));
+    let why = match nanos(from_iso(length).as_deref().unwrap_or(length)) {
+        Ok(nanos) if nanos / 1_000 > DURATION_MAX.as_micros() => {
+            format!("is longer than {} hours", count(DURATION_MAX.as_micros() * 1_000 / HOUR))
         }
-        if unit.is_empty() {
-            return Err(format!("{text:?} has no unit: write \"{number}s\" or \"{number}ms\""));
+        Ok(nanos) if nanos.is_multiple_of(1_000) => return Ok(nanos / 1_000),
+        Ok(_) => TOO_PRECISE.to_owned(),
+        Err(_) if is_timestamp(length) => {
+            "looks like a clock time: expected a duration with units".to_owned()
         }
-        let Some((_, scale)) = UNITS.iter().find(|(name, _)| *name == unit) else {
-            return Err(format!("{text:?} has the unknown unit `{unit}`: use h, m, s, ms or us"));
-        };
-        if *scale >= last {
-            return Err(format!(
-                "{text:?} has units out of order: write longer units first, each at most once"
-            ));
-        }
-        last = *scale;
-        let part = scaled(number, *scale).map_err(|why| format!("{text:?} {why}"))?;
-        total = total.saturating_add(part);
-        rest = tail;
-    }
-    if total > LONGEST { Err(format!("{text:?} is longer than 10,000 hours")) } else { Ok(total) }
+        Err(_) if scaled(length, SECOND).is_ok() => format!("has no unit: write \"{text}s\" or \"{text}ms\""),
+        Err(_) if length.contains(SMART_QUOTES) => "contains smart quotes: remove them".to_owned(),
+        Err(why) => return Err(comma_error(text).unwrap_or_else(|| format!("{text:?} {why}"))),
+    };
+    Err(format!("{text:?} {why}"))
 }
 
-/// Returns `number` times `scale`, exactly.
-fn scaled(number: &str, scale: u64) -> Result<u64, String> {
-    let (whole, decimals) = number.split_once('.').unwrap_or((number, ""));
-    if whole.is_empty() || decimals.contains('.') || (decimals.is_empty() && number.contains('.')) {
-        return Err(format!("contains an invalid number: {number:?}"));
-    }
-    let decimals = decimals.trim_end_matches('0');
-    let whole: u64 = whole.parse().map_err(|_| "is longer than 10,000 hours".to_owned())?;
-    let mut fraction: u64 = 0;
-    let mut location = scale;
-    for digit in decimals.bytes() {
-        // A decimal is possible while the unit is divisible by ten: "1.5h", but not "1.5us".
-        if !location.is_multiple_of(10) {
-            return Err("is more precise than a microsecond".to_owned());
+const TOO_PRECISE: &str = "is more precise than a microsecond";
+
+/// Rewrites a duration of ISO 8601, such as "P1DT12H", with our units. Returns `None` for other texts.
+fn from_iso(text: &str) -> Option<String> {
+    let text = text.strip_prefix(['P', 'p'])?.to_ascii_lowercase();
+    let (date, time) = text.split_once('t').unwrap_or((&text, ""));
+    let has_only = |part: &str, units: &str| {
+        let is_number = |c: char| c.is_ascii_digit() || c == '.';
+        !part.ends_with(is_number) && part.chars().all(|c| is_number(c) || units.contains(c))
+    };
+    (has_only(date, "ymwd") && has_only(time, "hms")).then(|| date.replace('m', "months") + time)
+}
+
+/// Adds up numbers with units. The error continues a sentence about the text.
+fn nanos(text: &str) -> Result<u64, String> {
+    let (mut rest, mut total, mut last) = (text, 0_u64, u64::MAX);
+    loop {
+        let is_first = last == u64::MAX;
+        let is_in_number = |c: char| c.is_ascii_digit() || c == '.' || is_separator(c);
+        let (number, tail) = rest.split_at(rest.len() - rest.trim_start_matches(is_in_number).len());
+        let (unit, tail) = tail.split_at(tail.len() - tail.trim_start_matches(char::is_alphabetic).len());
+        let number = number.trim();
+        if number.is_empty() || (unit.is_empty() && !tail.is_empty()) {
+            return Err("is not a duration such as \"10s\", \"250ms\" or \"1m30s\"".to_owned());
         }
-        location /= 10;
-        fraction += u64::from(digit - b'0') * location;
+        if unit.is_empty() {
+            return Err(format!("has no unit after {number}"));
+        }
+        if unit == "M" && is_first && tail.is_empty() {
+            return Err("can be minutes or months: use the unit m or d".to_owned());
+        }
+        let is_unit = |name: &str| name.eq_ignore_ascii_case(unit);
+        let Some(&(_, scale)) = UNITS.iter().find(|(names, _)| names.split(' ').any(is_unit)) else {
+            return Err(format!("has the unknown unit `{unit}`: use d, h, m, s, ms or us"));
+        };
+        total = total.saturating_add(match scaled(number, scale) {
+            // A point after a unit can also end an abbreviation.
+            Ok(part) if is_first || !number.starts_with('.') => part,
+            Err(NumberError::TooPrecise) => return Err(TOO_PRECISE.to_owned()),
+            Ok(_) | Err(NumberError::Invalid) => {
+                return Err(format!("contains an invalid number: {number:?}"));
+            }
+        });
+        if scale >= last {
+            return Err("has units out of order: write longer units first, each at most once".to_owned());
+        }
+        if tail.is_empty() {
+            return Ok(total);
+        }
+        (rest, last) = (tail, scale);
     }
-    Ok(whole.saturating_mul(scale).saturating_add(fraction))
+}
+
+/// Returns true for a character that can separate groups of three digits.
+fn is_separator(c: char) -> bool {
+    c == '_' || c.is_whitespace()
+}
+
+/// Reason for which [`scaled`] rejects a number.
+pub(crate) enum NumberError {
+    Invalid,
+    /// The product is no integer.
+    TooPrecise,
+}
+
+/// Returns a decimal number times `scale`, exactly; `u64::MAX` if the product is higher.
+pub(crate) fn scaled(number: &str, scale: u64) -> Result<u64, NumberError> {
+    let (whole, decimals) = number.split_once('.').unwrap_or((number, ""));
+    if !number.ends_with(|c: char| c.is_ascii_digit())
+        || whole.starts_with(is_separator)
+        || whole.split(is_separator).skip(1).any(|group| group.len() != 3)
+    {
+        return Err(NumberError::Invalid);
+    }
+    let digit = |c: char| c.to_digit(10).map(u64::from).ok_or(NumberError::Invalid);
+    let mut product: u64 = 0;
+    for c in whole.chars().filter(|c| !is_separator(*c)) {
+        product = product.saturating_mul(10).saturating_add(digit(c)? * scale);
+    }
+    let mut place = scale;
+    for c in decimals.trim_end_matches('0').chars() {
+        product = product.saturating_add(digit(c)? * (place / 10));
+        if !place.is_multiple_of(10) {
+            return Err(NumberError::TooPrecise);
+        }
+        place /= 10;
+    }
+    Ok(product)
+}
+
+/// Explains a comma between digits. Proposes a value only if the comma cannot separate thousands.
+pub(crate) fn comma_error(text: &str) -> Option<String> {
+    let is_digit = |c: char| c.is_ascii_digit();
+    let (before, after) = text.split_once(',').filter(|(before, _)| before.ends_with(is_digit))?;
+    let digits = after.len() - after.trim_start_matches(is_digit).len();
+    let advice = match digits {
+        0 => return None,
+        _ if digits == 3 || after.contains(',') || text.contains('.') => {
+            "an ambiguous comma: use a point for decimals, and no comma for thousands".to_owned()
+        }
+        _ => format!("a decimal comma: write \"{before}.{after}\""),
+    };
+    Some(format!("{text:?} has {advice}"))
+}
+
+/// Splits a range at its two dots. Three dots are no range: "0s...5s" can end at 5 s or at 0.5 s.
+pub(crate) fn split_range(text: &str) -> Option<(&str, &str)> {
+    text.split_once("..").filter(|(_, to)| !to.starts_with('.'))
 }
 
 /// Writes microseconds in the largest unit that is not longer than the duration.
@@ -168,13 +248,17 @@ impl fmt::Display for SignedDur {
 fn without_unit<T: Default>(number: i64) -> Result<T, String> {
     match number {
         0 => Ok(T::default()),
+        number if is_timestamp(&number.to_string()) => {
+            Err(format!("{number} has no unit: add one, or write a Unix time in quotes"))
+        }
         number => Err(format!("{number} has no unit: write \"{number}s\" or \"{number}ms\"")),
     }
 }
 
 impl Read for Dur {
     fn read(from: &Reader<'_>) -> Self {
-        let duration: Self = text(from, "a duration such as \"10s\"", without_unit);
+        let duration =
+            text_with(from, "a duration such as \"10s\"", &|text| from.duration(text), without_unit);
         if from.is_varied() { Self(duration.0.varied()) } else { duration }
     }
 }
@@ -207,7 +291,7 @@ mod tests {
             ("1.0s", 1_000_000, "1s"),
             ("1s500ms", 1_500_000, "1.5s"),
             (" 2s ", 2_000_000, "2s"),
-            ("10000h", LONGEST, "36000000s"),
+            ("10000h", DURATION_MAX.as_micros(), "36000000s"),
         ] {
             let read: Dur = text.parse().unwrap_or_else(|why| panic!("{why}"));
             assert_eq!((read.as_micros(), read.to_string().as_str()), (micros, written), "{text}");
@@ -222,13 +306,12 @@ mod tests {
             ("", "empty"),
             ("s", "not a duration"),
             ("ten seconds", "not a duration"),
-            ("10 s", "no unit"),
-            ("10sec", "unknown unit `sec`"),
+            ("10sek", "unknown unit `sek`"),
             ("1s1m", "out of order"),
             ("1s1s", "out of order"),
             ("-1s", "negative"),
             ("1.2.3s", "invalid number"),
-            (".5s", "invalid number"),
+            ("1m.5s", "invalid number"),
             ("5.s", "invalid number"),
             ("1.5us", "more precise than a microsecond"),
             ("0.0000001s", "more precise than a microsecond"),

@@ -2,8 +2,8 @@
 
 use std::str::FromStr;
 
-use super::duration::Dur;
-use super::read::{Read, Reader, text};
+use super::duration::{Dur, split_range};
+use super::read::{Read, Reader, text, text_with};
 
 /// Values that an expectation accepts. Documents write "15s", "about 15s", "at least 15s", "at most
 /// 15s" and "10s..20s".
@@ -35,7 +35,7 @@ impl<T> Expected<T> {
         T: PartialOrd,
     {
         let text = text.trim();
-        if let Some((from, to)) = text.split_once("..") {
+        if let Some((from, to)) = split_range(text) {
             let (from, to) = (value(from)?, value(to)?);
             return if from > to {
                 Err(format!("{text:?} is empty: the first value is higher than the second"))
@@ -106,9 +106,9 @@ impl FromStr for Expected<u64> {
 
 impl Read for Expected<Dur> {
     fn read(from: &Reader<'_>) -> Self {
-        text(from, "a duration such as \"10s\" or \"about 10s\"", |number| {
-            number.to_string().parse().map(Self::Exactly)
-        })
+        let wanted = "a duration such as \"10s\" or \"about 10s\"";
+        let parse = |text: &str| Self::parse(text, |text| from.duration(text));
+        text_with(from, wanted, &parse, |number| number.to_string().parse().map(Self::Exactly))
     }
 }
 

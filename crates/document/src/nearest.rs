@@ -23,6 +23,21 @@ const ALIASES: [(&str, &str); 14] = [
     ("heartbeatinterval", "heartbeat"),
 ];
 
+/// Beginnings and ends that turn a word into its opposite.
+const OPPOSITES: [(&str, &str); 11] = [
+    ("un", ""),
+    ("no", ""),
+    ("non", ""),
+    ("not", ""),
+    ("dis", ""),
+    ("dis", "en"),
+    ("dis", "re"),
+    ("de", "pro"),
+    ("async", "sync"),
+    ("min", "max"),
+    ("on", "off"),
+];
+
 /// Returns the word in `known` that the author of `word` most likely meant.
 pub fn nearest<'a>(word: &str, known: impl IntoIterator<Item = &'a str>) -> Option<&'a str> {
     let plain = plain(word);
@@ -43,7 +58,11 @@ pub fn nearest<'a>(word: &str, known: impl IntoIterator<Item = &'a str>) -> Opti
 pub fn hint<'a>(word: &str, known: impl IntoIterator<Item = &'a str>) -> Option<String> {
     let known: Vec<&str> = known.into_iter().collect();
     if let Some(near) = nearest(word, known.iter().copied()) {
-        return Some(format!("did you mean `{near}`?"));
+        // Such words can look the same.
+        let has_mark = |word: &str| word.contains(|c| matches!(c, '\u{300}'..='\u{36f}'));
+        let note =
+            if has_mark(word) == has_mark(near) { "" } else { " Only one of them has a combining accent" };
+        return Some(format!("did you mean `{near}`?{note}"));
     }
     match known.len() {
         0 => None,
@@ -63,8 +82,18 @@ fn plain(word: &str) -> String {
     word.chars().take(64).filter(|c| !matches!(c, '-' | '_' | ' ')).flat_map(char::to_lowercase).collect()
 }
 
+fn is_opposite(word: &str, other: &str) -> bool {
+    OPPOSITES.iter().any(|(one, opposite)| {
+        word.strip_prefix(one).is_some_and(|stem| other.strip_prefix(opposite) == Some(stem))
+            || word.strip_suffix(one).is_some_and(|stem| other.strip_suffix(opposite) == Some(stem))
+    })
+}
+
 /// Returns the edit distance of two words; `None` if they are not similar.
 fn distance(word: &str, candidate: &str) -> Option<usize> {
+    if is_opposite(word, candidate) || is_opposite(candidate, word) {
+        return None;
+    }
     let (length, other) = (word.chars().count(), candidate.chars().count());
     let distance = strsim::osa_distance(word, candidate);
     let longest = length.max(other);
@@ -105,6 +134,20 @@ mod tests {
         assert_eq!(nearest("leaseDuration", words), Some("ttl"));
         assert_eq!(nearest("session_timeout", ["election_timeout"]), Some("election_timeout"));
         assert_eq!(nearest("k8s", ["etcd", "kubernetes"]), Some("kubernetes"));
+    }
+
+    #[test]
+    fn the_opposite_is_not_proposed() {
+        for (word, opposite) in [
+            ("disabled", "enabled"),
+            ("unpause", "pause"),
+            ("fenced", "unfenced"),
+            ("power-on", "power-off"),
+            ("max_ttl", "min_ttl"),
+            ("reconnect", "disconnect"),
+        ] {
+            assert_eq!(nearest(word, [opposite]), None, "{word}");
+        }
     }
 
     #[test]

@@ -1,5 +1,7 @@
 //! Parses TOML or JSON into the tree of values.
 
+mod causes;
+
 use std::fmt;
 use std::str::FromStr;
 use std::sync::Arc;
@@ -26,7 +28,8 @@ pub(crate) fn parse(text: &str) -> Result<Document, Problems> {
         let what = "expected a JSON object with `version`, `title` and other keys";
         return Err(Problem::of_line(1, what).into());
     }
-    let root = if is_json { from_json(text)? } else { text.parse()? };
+    let root = if is_json { from_json(text) } else { text.parse() };
+    let root = root.map_err(|problems| causes::explained(text, problems))?;
     let source = Source { text: Arc::from(text), is_json };
     Ok(Document { root: Value::Table(root), source, edits: Vec::new(), items_removed: false })
 }

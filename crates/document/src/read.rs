@@ -12,9 +12,12 @@ mod values;
 use std::cell::{Cell, RefCell};
 
 use self::fields::Fields;
-pub(crate) use self::values::text;
-use super::clock_time::ClockTime;
+pub(crate) use self::values::{text, text_with};
+use super::clock_time::Start;
+use super::duration::{Dur, SignedDur};
 use super::location::{Finding, Location, Segment};
+use super::model::Scenario;
+use super::timestamp::is_timestamp;
 use super::value::Value;
 
 /// Maximum nesting depth of a document.
@@ -32,17 +35,19 @@ pub(crate) trait Read {
     fn read(from: &Reader<'_>) -> Self;
 }
 
-/// Reads a tree as a `T`, or returns all problems in document order. Marks the duration at `varied`
+/// Reads a tree as a scenario, or returns all problems in document order. Marks the duration at `varied`
 /// as varied.
-pub(crate) fn read<T: Read>(root: &Value, varied: Option<Location>) -> Result<T, Vec<Finding>> {
-    let start = match root.get("starts") {
-        Some(Value::String(text) | Value::Datetime(text)) => text.parse().ok(),
+pub(crate) fn read(root: &Value, varied: Option<Location>) -> Result<Scenario, Vec<Finding>> {
+    let start = root.get("starts").map(|starts| match starts {
+        Value::String(text) | Value::Datetime(text) => text.parse::<Start>().ok(),
         _ => None,
-    };
-    let diagnostics = Diagnostics { start, varied, ..Diagnostics::default() };
-    let read = T::read(&Reader::new(Some(root), PathRef::Root, &diagnostics));
+    });
+    let (start, start_is_invalid) = (start.flatten(), matches!(start, Some(None)));
+    let diagnostics = Diagnostics { start, start_is_invalid, varied, ..Diagnostics::default() };
+    let mut read = Scenario::read(&Reader::new(Some(root), PathRef::Root, &diagnostics));
     let mut findings = diagnostics.findings.into_inner();
     if findings.is_empty() {
+        read.utc_offset = SignedDur(start.map_or(0, |start| start.zone));
         return Ok(read);
     }
     kernel::order::by_key(&mut findings, |finding| order(root, &finding.location));
@@ -97,7 +102,9 @@ fn order(root: &Value, location: &Location) -> Vec<usize> {
 struct Diagnostics {
     findings: RefCell<Vec<Finding>>,
     /// Clock time at which the simulation starts.
-    start: Option<ClockTime>,
+    start: Option<Start>,
+    /// Set if the document has `starts` with an invalid value.
+    start_is_invalid: bool,
     /// Place of the varied duration.
     varied: Option<Location>,
     /// Set after a duration was read at that place.
@@ -193,9 +200,20 @@ impl<'r> Reader<'r> {
         let path = if let PathRef::Item(list, ..) = self.path { *list } else { self.path };
         matches!(path, PathRef::Key(_, key) if INSTANTS.contains(&key))
     }
-    /// Returns the clock time at which the simulation starts, if the document has it.
-    fn start(&self) -> Option<ClockTime> {
-        self.diagnostics.start
+    /// Parses a duration. If this value is an instant, the text can also be a clock time.
+    pub(crate) fn duration(&self, text: &str) -> Result<Dur, String> {
+        let text = text.trim();
+        if !self.is_instant() || !is_timestamp(text) {
+            return text.parse();
+        }
+        match self.diagnostics.start {
+            Some(start) => start.until(text).map_err(|why| format!("{text:?} {why}")),
+            // The problem is reported once, at `starts`.
+            None if self.diagnostics.start_is_invalid => Ok(Dur::default()),
+            None => Err(format!(
+                "{text:?} is a clock time: set `starts` to the time at which the simulation starts"
+            )),
+        }
     }
     /// Reports if this value is the varied duration.
     pub(crate) fn is_varied(&self) -> bool {

@@ -132,7 +132,7 @@ fn moved(path: &str, old: &str, new: &str) -> Option<String> {
 
 /// Replaces whole words in a text. Returns `None` if the word does not occur.
 fn replace_word(text: &str, word: &str, new: &str) -> Option<String> {
-    let is_letter = |c: char| c.is_alphanumeric() || matches!(c, '-' | '_');
+    let is_letter = |c: char| unicode_ident::is_xid_continue(c) || c == '-';
     let mut out = String::new();
     let mut rest = text;
     while let Some(at) = rest.find(word) {

@@ -26,6 +26,8 @@ pub fn schema() -> Value {
         }
     }
     let mut schema = Value::Object(schema);
+    schema["properties"]["$schema"] =
+        json!({ "type": "string", "description": "Address of this schema, for editors. It has no effect." });
     tidy(&mut schema);
     for (owner, property, limits) in all_limits() {
         limit(&mut schema, owner, property, &limits);
@@ -70,10 +72,10 @@ type Limits = (&'static str, &'static str, Value);
 /// Returns the limits of properties: the definition (empty for the document itself), the property,
 /// and its limits.
 fn all_limits() -> Vec<Limits> {
-    let pattern = format!("^[A-Za-z0-9_.-]{{1,{NAME_CHARS_MAX}}}$");
+    let pattern = texts::name("_.-");
     let name = json!({ "pattern": pattern });
     let names = json!({ "type": "string", "pattern": pattern });
-    let ppm = json!({ "minimum": PPM_MIN, "maximum": PPM_MAX });
+    let ppm = texts::drift();
     let counter = json!({ "minimum": 1, "maximum": COUNTER_MAX - 1 });
     let times = json!({ "minimum": 1, "maximum": REPEAT_MAX });
     let at_most = |count: usize| json!({ "maxItems": count });
@@ -117,11 +119,17 @@ fn all_limits() -> Vec<Limits> {
         ("Lock", "revision", counter.clone()),
         ("Lock", "snapshot_every", counter),
         ("Lock", "background_writes", at_most(BACKGROUND_WRITES_MAX)),
+        ("Lock", "sync_limit", json!({ "minimum": 1, "maximum": SYNC_LIMIT_MAX })),
+        ("Lock", "pool_size", json!({ "minimum": 1, "maximum": POOL_SIZE_MAX })),
+        ("Lock", "keepalives_count", json!({ "minimum": 1, "maximum": KEEPALIVES_MAX })),
         ("Store", "name", name.clone()),
+        ("Store", "nodes", at_most(JOURNAL_NODES_MAX)),
+        ("Store", "partitions", json!({ "minimum": 1, "maximum": PARTITIONS_MAX })),
+        ("Sweeper", "max_requeues", json!({ "minimum": 1, "maximum": REQUEUES_MAX })),
         ("Worker", "name", name.clone()),
         ("Worker", "program", json!({ "minItems": 1, "maxItems": STEPS_MAX })),
         ("Sweeper", "name", name.clone()),
-        ("Acquire", "acquire", name.clone()),
+        ("Acquire", "acquire", json!({ "pattern": texts::name("_.:/-") })),
         ("Put", "put", json!({ "minLength": 1, "maxLength": NAME_CHARS_MAX })),
         ("Write", "effects", json!({ "maximum": EFFECTS_MAX })),
         ("Repeat", "repeat", times.clone()),

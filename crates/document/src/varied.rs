@@ -4,7 +4,7 @@ use std::fmt;
 use std::str::FromStr;
 
 use super::Document;
-use super::duration::Dur;
+use super::duration::{Dur, split_range};
 use super::edit::put;
 use super::location::{Location, Segment};
 use super::model::Scenario;
@@ -23,7 +23,7 @@ pub struct DurRange {
 impl FromStr for DurRange {
     type Err = String;
     fn from_str(text: &str) -> Result<Self, String> {
-        let parts = text.split_once("..");
+        let parts = split_range(text);
         let (from, to) =
             parts.ok_or_else(|| format!("{text:?} is not a range of durations such as \"0s..60s\""))?;
         let range = Self { from: from.parse()?, to: to.parse()? };

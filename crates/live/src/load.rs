@@ -7,7 +7,7 @@ use std::io::Read as _;
 use anyhow::{Context as _, Result, anyhow, bail, ensure};
 use document::lint::Rule;
 use document::model::{At, Fault, Lock, Scenario};
-use document::{Document, Dur, Problem, Problems, Value, hint};
+use document::{Document, Dur, Problem, Problems, Value, decode, hint};
 
 use crate::args::Args;
 use crate::check::{faults_of_servers, obstacles};
@@ -18,19 +18,20 @@ use crate::servers::Endpoints;
 /// Loads the scenario with all changes that the arguments ask for.
 pub(crate) fn load(args: &Args) -> Result<(Document, Setup)> {
     let name = &args.scenario;
-    let text = match scenario::story(name) {
-        Some(story) => story.text.to_owned(),
+    let bytes = match scenario::story(name) {
+        Some(story) => story.text.into(),
         None if name == "-" => {
-            let mut text = String::new();
-            std::io::stdin().read_to_string(&mut text).context("cannot read standard input")?;
-            text
+            let mut bytes = Vec::new();
+            std::io::stdin().read_to_end(&mut bytes).context("cannot read standard input")?;
+            bytes
         }
-        None => fs::read_to_string(name).with_context(|| {
+        None => fs::read(name).with_context(|| {
             let known = hint(name, scenario::stories().iter().map(|story| story.name));
             format!("cannot read {name}{}", known.map_or_else(String::new, |hint| format!("; {hint}")))
         })?,
     };
     let invalid = |problems: Problems| anyhow!("{name}, {problems}");
+    let text = decode(&bytes).map_err(|problem| invalid(problem.into()))?;
     let mut document = Document::parse(&text).map_err(invalid)?;
     if let Some(variant) = &args.variant {
         document = document.with_variant(variant).map_err(invalid)?;

@@ -13,6 +13,9 @@ use crate::layout::{Hue, Lane, Layout, Mark, MarkKind};
 use crate::options::{Captions, Options, Sizes};
 use crate::{Point, Rect, Scale, View, bars, blocks, marks, stores, timing_handles};
 
+/// First instant whose label on the axis needs as much room as a time of day.
+const SIX_DIGITS: SimTime = SimTime::from_secs(100_000);
+
 /// Input of a layout.
 #[derive(Clone, Copy, Debug)]
 pub struct Scene<'a> {
@@ -24,7 +27,7 @@ pub struct Scene<'a> {
     pub horizon: SimTime,
     /// Actual end of the run: earlier than `horizon` if the run reached its limit of events.
     pub end: SimTime,
-    /// Clock time at which the simulation starts, if the scenario has one.
+    /// Clock time at which the simulation starts, in the zone of the document, if the scenario has one.
     pub starts: Option<ClockTime>,
     /// Processes that have a lane; `None` for all.
     pub shown: Option<&'a [ProcessId]>,
@@ -37,7 +40,7 @@ impl<'a> Scene<'a> {
             facts: &run.facts,
             horizon: run.horizon(),
             end: run.end(),
-            starts: run.scenario.starts,
+            starts: run.scenario.local_start(),
             shown: None,
         }
     }
@@ -93,7 +96,7 @@ impl<'a> LayoutBuilder<'a> {
             height: lanes.height,
             axis,
             plot: Rect::span(scale.left(), sizes.axis, scale.right(), lanes.height),
-            ticks: scale.ticks(if scene.starts.is_some() { 80.0 } else { 52.0 }),
+            ticks: scale.ticks(if scene.starts.is_some() || scale.to() >= SIX_DIGITS { 80.0 } else { 52.0 }),
             starts: scene.starts,
             headings: Vec::new(),
             lanes: Vec::new(),

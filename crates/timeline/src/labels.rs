@@ -100,6 +100,9 @@ pub(crate) fn width(text: &str, size: f64, bold: bool) -> f64 {
         .chars()
         .map(|c| match (c as usize).checked_sub(32) {
             Some(index) if index < WIDTHS.len() => u32::from(WIDTHS[index]),
+            // Combining accents; then the square characters of Chinese, Japanese and Korean.
+            _ if matches!(c, '\u{300}'..='\u{36f}') => 0,
+            _ if matches!(c, '\u{2e80}'..='\u{d7a3}' | '\u{ff01}'..='\u{ff60}' | '\u{20000}'..) => 100,
             Some(_) | None => 58,
         })
         .sum();

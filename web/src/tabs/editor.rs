@@ -1,7 +1,7 @@
 //! Text editor for the document. Valid text is simulated as the user types. Invalid text stays here
 //! as a draft with its errors, and the page shows the last valid version.
 
-use document::Problem;
+use document::{Problem, decode};
 use leptos::ev::{Event, FocusEvent, MouseEvent};
 use leptos::html;
 use leptos::prelude::*;
@@ -9,7 +9,20 @@ use leptos::task::spawn_local;
 use wasm_bindgen_futures::JsFuture;
 
 use crate::reactive::{Memo, State, flag, memo, on, rows, text};
-use crate::session::Session;
+use crate::session::{Draft, Session};
+
+/// Opens the content of a file. If it cannot be decoded, its readable parts become a draft.
+fn open_file(session: Session, bytes: &[u8]) {
+    match decode(bytes) {
+        Ok(text) => {
+            session.edit_text(&text, true);
+        }
+        Err(problem) => {
+            let text = String::from_utf8_lossy(bytes).into_owned();
+            session.draft.set(Some(Draft { text, problems: vec![problem] }));
+        }
+    }
+}
 
 #[component]
 pub(super) fn Editor(shown: Memo<bool>) -> impl IntoView {
@@ -56,9 +69,8 @@ pub(super) fn Editor(shown: Memo<bool>) -> impl IntoView {
         let input: web_sys::HtmlInputElement = event_target(&event);
         let Some(file) = input.files().and_then(|files| files.get(0)) else { return };
         spawn_local(async move {
-            let text = JsFuture::from(file.text()).await.ok().and_then(|text| text.as_string());
-            if let Some(text) = text {
-                session.edit_text(&text, true);
+            if let Ok(buffer) = JsFuture::from(file.array_buffer()).await {
+                open_file(session, &js_sys::Uint8Array::new(&buffer).to_vec());
             }
             input.set_value("");
         });

@@ -24,7 +24,7 @@ pub(super) fn Playhead(main: bool) -> impl IntoView {
         ctx.layout.with(|layout| at < layout.scale.from() || at > layout.scale.to())
     };
     let shown = text(move || {
-        let starts = ctx.run.with(|run| run.scenario.starts);
+        let starts = ctx.run.with(|run| run.scenario.local_start());
         starts.map_or_else(|| fixed_seconds(at.get()), |starts| starts.time_of_day(at.get()))
     });
     let horizon = move || ctx.run.with(|run| run.horizon());

@@ -1,6 +1,6 @@
 //! Checks the targets and instants of faults.
 
-use kernel::Span;
+use kernel::{SimTime, Span};
 
 use super::super::anchor::{self, ProcessKind};
 use super::super::limits::NTH_MAX;
@@ -35,9 +35,15 @@ impl Checker<'_> {
         let horizon = self.raw.duration;
         match fault.at() {
             At::Instant(at) if *at > horizon && fault.enabled() => {
-                self.report(
+                let hint = self.raw.local_start().map(|start| {
+                    let (from, to) =
+                        (start.time_of_day(SimTime::ZERO), start.time_of_day(SimTime::ZERO + horizon.0));
+                    format!("it runs from {from} to {to} in the zone of `starts`")
+                });
+                self.report_with_hint(
                     location.key("at"),
                     format!("{at} is after the end of the simulation at {horizon}"),
+                    hint,
                 );
             }
             At::Instant(_) => {}

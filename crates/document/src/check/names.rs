@@ -1,5 +1,7 @@
 //! Checks that names are valid and unique.
 
+use unicode_ident::{is_xid_continue, is_xid_start};
+
 use super::super::limits::NAME_CHARS_MAX;
 use super::super::location::{Location, Segment};
 use super::super::nearest::hint;
@@ -20,12 +22,16 @@ pub(super) fn lock_name_error(name: &str) -> Option<String> {
 }
 
 fn invalid_characters(name: &str, signs: &[char], listed: &str) -> Option<String> {
+    // A combining mark at the start would join the text before the name.
+    let can_begin = |c: char| is_xid_start(c) || c.is_numeric() || signs.contains(&c);
     match name {
         "" => Some("the name is empty".to_owned()),
         _ if name.chars().count() > NAME_CHARS_MAX => {
             Some(format!("the name is too long: the maximum is {NAME_CHARS_MAX} characters"))
         }
-        _ if !name.chars().all(|c| c.is_ascii_alphanumeric() || signs.contains(&c)) => {
+        _ if !name.starts_with(can_begin)
+            || !name.chars().all(|c| is_xid_continue(c) || signs.contains(&c)) =>
+        {
             Some(format!("invalid name {name:?}: use letters, digits, {listed}"))
         }
         _ => None,

@@ -172,7 +172,7 @@ faults! {
         /// The host, or a process on it.
         on: String,
         /// Deviation from true time in parts per million, -900,000 to 99,000,000. Positive values
-        /// make the clocks fast: 1000000 doubles their speed.
+        /// make the clocks fast: 1000000 or "100 %" doubles their speed.
         ppm: i32,
     }
     /// Partitions the network: links deliver no messages.

@@ -33,7 +33,7 @@ pub use self::recording::*;
 pub use self::store::*;
 pub use self::worker::*;
 use super::clock_time::ClockTime;
-use super::duration::Dur;
+use super::duration::{Dur, SignedDur};
 
 /// A scenario: a lock service, the workers that use it, the stores that the locks protect, and the
 /// faults that occur. Durations and instants are strings such as "10s", "250ms", "50us" or "1m30s".
@@ -64,9 +64,12 @@ pub struct Scenario {
     /// Simulated duration. More than "0s", at most "168h".
     pub duration: Dur,
     /// Date and time at which the simulation starts, such as "2026-03-02T14:03:22Z". Instants can then be
-    /// clock times, such as "14:03:31". Default: none.
+    /// clock times, such as "14:03:31", in the same time zone. Default: none.
     #[serde(default)]
     pub starts: Option<ClockTime>,
+    /// Time by which the zone of `starts` is ahead of UTC. Documents have no such key.
+    #[serde(skip)]
+    pub utc_offset: SignedDur,
     /// Seed of the random number generator, which decides jitter, packet loss and election
     /// timeouts. Default: 1. Below 2^53.
     #[serde(default = "one")]
@@ -109,6 +112,11 @@ pub struct Scenario {
 }
 
 impl Scenario {
+    /// Returns the start as the clocks in the zone of `starts` show it.
+    pub fn local_start(&self) -> Option<ClockTime> {
+        self.starts.map(|starts| ClockTime(starts.0 + self.utc_offset.0))
+    }
+
     /// Returns the locks that workers acquire, in the order in which the document first names them.
     pub fn locks(&self) -> Vec<&str> {
         let mut locks = Vec::new();

@@ -90,7 +90,7 @@ pub struct Host {
     #[serde(default)]
     pub wall_offset: SignedDur,
     /// Deviation of both clocks from true time in parts per million, -900,000 to 99,000,000.
-    /// Positive values make them fast. Default: 0.
+    /// Positive values make them fast. A percentage such as "10 %" is possible, too. Default: 0.
     #[serde(default)]
     pub drift_ppm: i32,
 }

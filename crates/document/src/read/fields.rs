@@ -20,8 +20,10 @@ impl<'r> Fields<'r> {
     pub(super) fn new(parent: &'r Reader<'_>, keys: &[&'static str]) -> Self {
         let table = parent.table();
         parent.diagnostics.at(&parent.path, |wanted| wanted.keys = keys.to_vec());
-        for key in table.into_iter().flat_map(Table::keys) {
-            if parent.tag_key != Some(key) && !keys.contains(&key) {
+        for (key, value) in table.into_iter().flat_map(Table::iter) {
+            // Editors find the JSON Schema with this key.
+            let is_schema = matches!((parent.path, key, value), (PathRef::Root, "$schema", Value::String(_)));
+            if !is_schema && parent.tag_key != Some(key) && !keys.contains(&key) {
                 let hint = nearest::hint(key, keys.iter().copied());
                 let location = PathRef::Key(&parent.path, key).location();
                 parent.diagnostics.push(location.finding("unknown key").hint(hint));
@@ -55,7 +57,10 @@ impl<'r> Fields<'r> {
         }
         self.is_incomplete = true;
         if is_missing && self.table.is_some() {
-            self.parent.report(format!("missing key `{key}`"), None);
+            let is_empty =
+                matches!(self.parent.path, PathRef::Root) && self.table.is_some_and(Table::is_empty);
+            self.parent
+                .report(format!("missing key `{key}`"), is_empty.then(|| "the document is empty".to_owned()));
         }
         self.parent.invalid.set(true);
     }

@@ -3,6 +3,7 @@
 use std::str::FromStr;
 
 use super::super::clock_time::ClockTime;
+use super::super::drift;
 use super::super::value::{Table, Value};
 use super::{Read, Reader};
 
@@ -43,7 +44,16 @@ macro_rules! whole_numbers {
 whole_numbers! {
     u32: "an integer from 0 to 4294967295",
     u64: "an integer of 0 or more",
-    i32: "an integer from -2147483648 to 2147483647",
+}
+
+/// Reads a drift in parts per million, which is the only signed integer of the model.
+impl Read for i32 {
+    fn read(from: &Reader<'_>) -> Self {
+        let wanted = "an integer in parts per million, or a string such as \"10 %\"";
+        text_with(from, wanted, &drift::ppm, |number| {
+            number.try_into().map_err(|_| format!("{number} is too large for a drift"))
+        })
+    }
 }
 
 impl<T: Read> Read for Option<T> {
@@ -73,11 +83,19 @@ pub(crate) fn text<T: FromStr<Err = String> + Default>(
     wanted: &str,
     number: fn(i64) -> Result<T, String>,
 ) -> T {
+    text_with(from, wanted, &str::parse, number)
+}
+
+/// Reads a string like [`text`], with another parser.
+pub(crate) fn text_with<T: Default>(
+    from: &Reader<'_>,
+    wanted: &str,
+    parse: &dyn Fn(&str) -> Result<T, String>,
+    number: fn(i64) -> Result<T, String>,
+) -> T {
     let read = match from.value {
-        Some(Value::String(text) | Value::Datetime(text)) if from.is_instant() && text.contains(':') => {
-            ClockTime::relative(from.start(), text).and_then(|text| text.parse())
-        }
-        Some(Value::String(text)) => text.parse(),
+        Some(Value::Datetime(text)) if from.is_instant() && text.contains(':') => parse(text),
+        Some(Value::String(text)) => parse(text),
         Some(Value::Integer(whole)) => number(*whole),
         _ => return from.mismatch(wanted),
     };

@@ -279,8 +279,8 @@ fn json_says_the_same_with_lines_of_its_own() {
 
 #[test]
 fn an_empty_document_is_told_what_it_lacks() {
-    assert_eq!(complaint(""), "line 1: missing key `version`");
-    assert_eq!(complaint("{}"), "line 1: missing key `version`");
+    assert_eq!(complaint(""), "line 1: missing key `version`; the document is empty");
+    assert_eq!(complaint("{}"), "line 1: missing key `version`; the document is empty");
 }
 
 #[test]

@@ -6,6 +6,7 @@ use super::{column, writes};
 use crate::numbers;
 use crate::run::Run;
 use document::text::length;
+use unicode_width::UnicodeWidthStr as _;
 
 /// Returns the verdict, the grants, the writes and the events as aligned columns. Times are in
 /// seconds, with three decimals.
@@ -103,9 +104,8 @@ impl Columns {
         let count = self.rows.iter().map(Vec::len).max().unwrap_or(0);
         let all = || std::iter::once(&self.head).filter(|head| !head.is_empty()).chain(&self.rows);
         let cell = |row: &Vec<String>, column: usize| row.get(column).cloned().unwrap_or_default();
-        let widths: Vec<usize> = (0..count)
-            .map(|column| all().map(|row| cell(row, column).chars().count()).max().unwrap_or(0))
-            .collect();
+        let widths: Vec<usize> =
+            (0..count).map(|column| all().map(|row| cell(row, column).width()).max().unwrap_or(0)).collect();
         let are_numbers: Vec<bool> = (0..count)
             .map(|column| self.rows.iter().all(|row| starts_with_digit(&cell(row, column))))
             .collect();
@@ -113,10 +113,11 @@ impl Columns {
             let mut line = String::new();
             for (column, (width, is_number)) in widths.iter().zip(&are_numbers).enumerate() {
                 let text = cell(row, column);
+                let padding = " ".repeat(width - text.width());
                 let _ = if *is_number {
-                    write!(line, "  {text:>width$}")
+                    write!(line, "  {padding}{text}")
                 } else {
-                    write!(line, "  {text:<width$}")
+                    write!(line, "  {text}{padding}")
                 };
             }
             let _ = writeln!(out, "{}", line.trim_end());

@@ -4,6 +4,7 @@ use super::LockSection;
 use super::kind::{Kind, MILLI, SECOND, WaitSupport};
 use super::phrases::KEY;
 use crate::check::Checker;
+use crate::limits::NODES_MAX;
 use crate::location::Location;
 use derive::Read;
 use kernel::Span;
@@ -138,7 +139,7 @@ pub(super) static REDIS_REPLICATED: Kind = Kind {
     name: "redis-replicated",
     about: "A primary that answers before its replicas have the data. A failover loses all changes that had not reached the promoted replica.",
     nodes_min: 2,
-    nodes_max: 9,
+    nodes_max: NODES_MAX,
     ttl_min: MILLI,
     ttl_max: None,
     wait_support: WaitSupport::Poll(Dur(Span::from_millis(200))),
@@ -256,7 +257,7 @@ pub(super) static REDLOCK: Kind = Kind {
     name: "redlock",
     about: "Several independent Redis servers. A client with the key on a majority holds the lock. Keys expire by each server's wall clock. No token.",
     nodes_min: 1,
-    nodes_max: 9,
+    nodes_max: NODES_MAX,
     ttl_min: MILLI,
     ttl_max: None,
     wait_support: WaitSupport::Poll(Dur(Span::from_millis(200))),
@@ -465,7 +466,7 @@ pub(super) static HANDOVER: Kind = Kind {
     name: "handover",
     about: "A flag in several copies names the single writer. The next writer waits for the length of the lease plus a margin, on its own monotonic clock. The token is the epoch.",
     nodes_min: 1,
-    nodes_max: 9,
+    nodes_max: NODES_MAX,
     ttl_min: MILLI,
     ttl_max: None,
     wait_support: WaitSupport::Poll(SECOND),

@@ -4,6 +4,7 @@ use super::kind::{Kind, WaitSupport};
 use super::phrases::KEY;
 use super::{ClientDefaults, LockSection, default_client};
 use crate::check::Checker;
+use crate::limits::{KEEPALIVES_MAX, POOL_SIZE_MAX};
 use crate::location::Location;
 use derive::Read;
 use kernel::Span;
@@ -84,9 +85,12 @@ impl LockSection for PostgresAdvisory {
         check.interval(at.key("server_idle_timeout"), Some(self.server_idle_timeout));
         check.interval(at.key("keepalives_idle"), Some(self.keepalives_idle));
         check.interval(at.key("keepalives_interval"), Some(self.keepalives_interval));
-        for (key, count) in [("pool_size", self.pool_size), ("keepalives_count", self.keepalives_count)] {
-            if !(1..=100).contains(&count) {
-                check.report(at.key(key), format!("{count} is out of range: expected 1 to 100"));
+        for (key, count, most) in [
+            ("pool_size", self.pool_size, POOL_SIZE_MAX),
+            ("keepalives_count", self.keepalives_count, KEEPALIVES_MAX),
+        ] {
+            if !(1..=most).contains(&count) {
+                check.report(at.key(key), format!("{count} is out of range: expected 1 to {most}"));
             }
         }
     }

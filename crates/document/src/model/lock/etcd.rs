@@ -4,6 +4,7 @@ use super::LockSection;
 use super::kind::{Kind, MILLI, WaitSupport};
 use super::phrases::KEY;
 use crate::check::Checker;
+use crate::limits::NODES_MAX;
 use crate::location::Location;
 use derive::Read;
 use kernel::Span;
@@ -113,7 +114,7 @@ pub(super) static ETCD: Kind = Kind {
     name: "etcd",
     about: "Leases and keys in a replicated log. Leases expire by the leader's monotonic clock. The token is the key's create revision.",
     nodes_min: 1,
-    nodes_max: 9,
+    nodes_max: NODES_MAX,
     ttl_min: MILLI,
     ttl_max: None,
     wait_support: WaitSupport::Queue,

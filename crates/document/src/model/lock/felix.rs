@@ -4,6 +4,7 @@ use super::LockSection;
 use super::kind::{Kind, MILLI, SECOND, WaitSupport};
 use super::phrases::KEY;
 use crate::check::Checker;
+use crate::limits::NODES_MAX;
 use crate::location::Location;
 use derive::Read;
 use kernel::Span;
@@ -62,7 +63,7 @@ pub(super) static FELIX: Kind = Kind {
     name: "felix",
     about: "A cache key with a TTL, written with conditional puts. It expires by the wall clock of the broker that owns it. The token is the log offset of the last put and grows with each renewal.",
     nodes_min: 1,
-    nodes_max: 9,
+    nodes_max: NODES_MAX,
     ttl_min: MILLI,
     ttl_max: None,
     wait_support: WaitSupport::Watch,

@@ -4,7 +4,7 @@ use super::kind::{Kind, MILLI, SECOND, WaitSupport};
 use super::phrases::{LINE, LOCK, NODE, SESSIONS_DELETED_KEY, SESSIONS_KEY};
 use super::{ClientDefaults, LockSection, default_client};
 use crate::check::Checker;
-use crate::limits::COUNTER_MAX;
+use crate::limits::{EPOCH_MAX, NODES_MAX, SYNC_LIMIT_MAX};
 use crate::location::Location;
 use derive::Read;
 use kernel::Span;
@@ -60,7 +60,7 @@ pub(super) static CONSUL: Kind = Kind {
     name: "consul",
     about: "Sessions that last up to twice their TTL. After a session ends, a lock-delay blocks its keys. The token is the LockIndex.",
     nodes_min: 1,
-    nodes_max: 9,
+    nodes_max: NODES_MAX,
     ttl_min: Dur(Span::from_secs(10)),
     ttl_max: Some(Dur(Span::from_secs(86_400))),
     wait_support: WaitSupport::Watch,
@@ -127,7 +127,7 @@ pub(super) static HAZELCAST: Kind = Kind {
     name: "hazelcast",
     about: "Sessions and a FencedLock in a replicated log. Sessions expire by the leader's wall clock. The token is the log index of the owner's request.",
     nodes_min: 1,
-    nodes_max: 9,
+    nodes_max: NODES_MAX,
     ttl_min: SECOND,
     ttl_max: None,
     wait_support: WaitSupport::Queue,
@@ -215,7 +215,7 @@ pub(super) static CHUBBY: Kind = Kind {
     name: "chubby",
     about: "Sessions with delayed KeepAlive answers and a grace period for clients. The token is the lock's generation. After a holder fails, a lock-delay blocks the lock.",
     nodes_min: 1,
-    nodes_max: 9,
+    nodes_max: NODES_MAX,
     ttl_min: SECOND,
     ttl_max: Some(Dur(Span::from_secs(60))),
     wait_support: WaitSupport::Watch,
@@ -330,7 +330,7 @@ pub(super) static ZOOKEEPER: Kind = Kind {
     name: "zookeeper",
     about: "Sessions and ephemeral sequential nodes in a replicated log. The leader expires sessions once per tick. The token is the node's czxid.",
     nodes_min: 1,
-    nodes_max: 9,
+    nodes_max: NODES_MAX,
     ttl_min: MILLI,
     ttl_max: None,
     wait_support: WaitSupport::Queue,
@@ -364,8 +364,8 @@ impl LockSection for Zookeeper {
     fn check(&self, check: &mut Checker<'_>, at: &Location) {
         check.interval(at.key("tick"), Some(self.tick));
         check.delay(at.key("container_check"), Some(self.container_check));
-        if !(1..=1_000).contains(&self.sync_limit) {
-            let message = format!("{} is out of range: expected 1 to 1000", self.sync_limit);
+        if !(1..=SYNC_LIMIT_MAX).contains(&self.sync_limit) {
+            let message = format!("{} is out of range: expected 1 to {SYNC_LIMIT_MAX}", self.sync_limit);
             check.report(at.key("sync_limit"), message);
         }
         check.counter(at.key("epoch"), self.epoch, 1);
@@ -373,9 +373,8 @@ impl LockSection for Zookeeper {
         check.elections(at, Some(heartbeat), Some(election));
         check.leader(at, self.leader.as_deref());
         // The epoch must fit into the upper half of a czxid.
-        if self.epoch >= COUNTER_MAX >> 32 {
-            let message =
-                format!("{} is out of range: it must be less than {}", self.epoch, COUNTER_MAX >> 32);
+        if self.epoch >= EPOCH_MAX {
+            let message = format!("{} is out of range: it must be less than {EPOCH_MAX}", self.epoch);
             check.report(at.key("epoch"), message);
         }
     }
@@ -419,7 +418,7 @@ pub(super) static RAFT: Kind = Kind {
     name: "raft",
     about: "Raft leadership as the lock. Each worker asks its own node whether that node is the leader. The token is the term.",
     nodes_min: 1,
-    nodes_max: 9,
+    nodes_max: NODES_MAX,
     ttl_min: MILLI,
     ttl_max: None,
     wait_support: WaitSupport::Poll(Dur(Span::from_millis(500))),
