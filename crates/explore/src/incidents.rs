@@ -19,12 +19,12 @@
 //! ```
 
 use std::fmt;
-use std::str::FromStr;
 
 use document::text::{capitalised, count};
-use document::{Chance, Document, Dur, Problems};
+use document::{Document, Problems};
 use kernel::Span;
 
+use crate::lengths::{FaultLengths, LengthRange};
 use crate::timed_fault::{TimedFault, span};
 use crate::{LongestSafeSearch, Outcome, StripSearch};
 
@@ -38,61 +38,6 @@ pub struct Exposure {
     /// Number of workers with such a job.
     pub workers: u64,
     pub lengths: FaultLengths,
-}
-
-/// Distribution of the lengths of a fault.
-///
-/// Parses a fixed length ("15s"), a range ("1s..20s"), or percentiles as monitoring shows them ("p50
-/// 20 ms, p99 800 ms, p99.9 12 s"). Lengths between two percentiles are equally likely. Those above
-/// the last one count as equal to it.
-#[derive(Clone, PartialEq, Debug)]
-pub struct FaultLengths(Vec<LengthRange>);
-
-/// Range of equally likely lengths.
-#[derive(Clone, Copy, PartialEq, Debug)]
-struct LengthRange {
-    /// Share of the faults with such a length.
-    share: f64,
-    from: Span,
-    to: Span,
-}
-
-impl FromStr for FaultLengths {
-    type Err = String;
-    fn from_str(text: &str) -> Result<Self, String> {
-        let length = |text: &str| text.replace(' ', "").parse::<Dur>().map(|length| length.0);
-        if let Some((from, to)) = text.split_once("..") {
-            let (from, to) = (length(from)?, length(to)?);
-            let range = LengthRange { share: 1.0, from, to };
-            return if from <= to {
-                Ok(Self(vec![range]))
-            } else {
-                Err(format!("{text:?} is empty: exchange the lengths"))
-            };
-        }
-        if !text.trim_start().starts_with('p') {
-            let length = length(text)?;
-            return Ok(Self(vec![LengthRange { share: 1.0, from: length, to: length }]));
-        }
-        let (mut below, mut from, mut ranges) = (0.0, Span::ZERO, Vec::new());
-        for part in text.split(',').map(str::trim) {
-            let example = "expected a percentile and a length, such as \"p99 800 ms\"";
-            let parts = part.strip_prefix('p').and_then(|part| part.split_once(' '));
-            let (percent, to) = parts.ok_or_else(|| format!("{part:?} is no percentile: {example}"))?;
-            // `Chance` is also used by the page, and smaller there than a parser of floats.
-            let chance = format!("{percent}%").parse::<Chance>();
-            let Chance(ratio) = chance.map_err(|_| format!("{part:?} is no percentile: {example}"))?;
-            let share = f64::from(ratio.times) / f64::from(ratio.of);
-            let to = length(to)?;
-            if share <= below || to < from {
-                return Err(format!("{part:?} must be above the percentile before it, and not shorter"));
-            }
-            ranges.push(LengthRange { share: share - below, from, to });
-            (below, from) = (share, to);
-        }
-        ranges.push(LengthRange { share: 1.0 - below, from, to: from });
-        Ok(Self(ranges))
-    }
 }
 
 /// Time in which the start of a fault does harm, for several lengths of the fault.
@@ -267,6 +212,8 @@ impl HarmfulTimeSearch {
 
 #[cfg(test)]
 mod tests {
+    use document::Dur;
+
     use super::*;
 
     fn incidents(harmful: &str, exposure: (f64, f64, u64, &str)) -> Incidents {
@@ -302,16 +249,5 @@ mod tests {
         near(per_year("0s..20s"), 0.5);
         near(per_year("p50 5 s, p90 15 s"), 0.1 + 0.4 * 0.5);
         near(per_year("p100 20s"), 0.5);
-    }
-
-    #[test]
-    fn wrong_lengths_are_explained() {
-        let error = |text: &str| text.parse::<FaultLengths>().unwrap_err();
-        assert!(error("p99").contains("such as \"p99 800 ms\""));
-        assert!(error("p101 1s").contains("no percentile"));
-        assert!(error("p50 1s, p40 2s").contains("above the percentile before it"));
-        assert!(error("p50 2s, p90 1s").contains("not shorter"));
-        assert!(error("5s..1s").contains("is empty"));
-        assert!(error("fifteen").contains("fifteen"));
     }
 }

@@ -24,6 +24,7 @@ mod counterexample;
 mod fault_choice;
 mod fixes;
 mod incidents;
+mod lengths;
 mod longest_safe;
 mod odds;
 mod outcome;
@@ -41,7 +42,8 @@ mod vary;
 
 pub use counterexample::{Bounds, Counterexample, CounterexampleSearch, Coverage, SearchResult};
 pub use fixes::{Cost, Fix, FixSearch, Fixes};
-pub use incidents::{Exposure, FaultLengths, HarmfulTime, HarmfulTimeSearch, Incidents};
+pub use incidents::{Exposure, HarmfulTime, HarmfulTimeSearch, Incidents};
+pub use lengths::FaultLengths;
 pub use longest_safe::{ExaminedLength, HarmfulFault, LongestSafe, LongestSafeSearch};
 pub use odds::{Odds, OddsSearch};
 pub use outcome::Outcome;
