@@ -7,7 +7,7 @@ use document::{Document, Problem, Problems};
 use crate::expect::{self, Outcome};
 use crate::run::{Run, simulate};
 use crate::topology::PlannedFault;
-use crate::{events, lesson};
+use crate::{events, lesson, recording};
 
 /// A document with one of its variants applied, or as written.
 #[derive(Clone, Debug)]
@@ -34,6 +34,8 @@ pub fn cases(document: &Document) -> Result<Vec<Case>, Vec<(Option<String>, Prob
         Ok::<_, Problems>(Case { variant, document, scenario, unused })
     };
     let written = case(document.clone(), None).map_err(|problems| vec![(None, problems)])?;
+    // A variant can lack processes and faults of the recording.
+    recording::check(&written.scenario).map_err(|invalid| vec![(None, invalid.problem(document).into())])?;
     let (mut cases, mut unplayable) = (vec![written], Vec::new());
     for (variant, _) in document.variants() {
         let changed = document.with_variant(&variant);

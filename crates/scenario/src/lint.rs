@@ -31,6 +31,9 @@ pub fn lint(document: &Document) -> Vec<VariantFinding> {
         let found: Vec<_> = found.into_iter().filter(is_new).collect();
         findings.extend(found.into_iter().map(|finding| (variant.clone(), finding)));
     }
+    if let Ok(Err(line)) = document.scenario().map(|scenario| crate::recording::check(&scenario)) {
+        findings.extend(invalid(line.problem(document).into()).into_iter().map(|finding| (None, finding)));
+    }
     findings
 }
 

@@ -4,11 +4,14 @@
 //! stands for a missing value. `docs/live.md` lists the events. Documents keep recordings for years,
 //! so the meaning of a line must not change.
 
+mod invalid;
+
 use std::fmt::Display;
 use std::str::SplitWhitespace;
 
 use actors::types::{Note, SimTypes};
 use actors::{SweeperNote, WorkerNote};
+use document::limits::DURATION_MAX;
 use kernel::{
     ClockSegment, Delivery, FaultEvent, FaultId, HostId, InputKind, Mono, Phase, ProcessId, Rate, Record,
     RecordId, RecordKind, SimTime, Span, Trace, Wall,
@@ -19,7 +22,9 @@ use locks::{
 use stores::{Admission, Claim, Decision, Item, Op, Owner, Precondition, Rejection, Row, StoreState};
 use stores::{Token, Version};
 
-use crate::topology::Topology;
+use self::invalid::Defect;
+pub use self::invalid::{InvalidLine, check};
+use crate::topology::{Group, Topology};
 use actors::StopReason;
 
 /// Words for the reasons for which a service ends a grant.
@@ -49,6 +54,18 @@ const PHASES: [(&str, Phase); 3] =
 
 /// Reasons for a failed renewal. A client reports them as they are.
 const FAILURES: [&str; 2] = ["connection refused", "no answer in time"];
+
+/// Returns the events that the processes of a group can have.
+fn verbs(group: Group) -> &'static str {
+    match group {
+        Group::LockService => "leads grants extends frees takes-over recovers",
+        Group::Stores => "accepts rejects answers",
+        Group::Workers | Group::Sweepers | Group::Others => {
+            "requests waits wakes cancels acquires renews postpones fails loses checks sends shuts-down \
+             stops restarts finishes finds confirms skips"
+        }
+    }
+}
 
 fn word_of<T: PartialEq>(words: &[(&'static str, T)], value: &T) -> Option<&'static str> {
     words.iter().find(|(_, known)| known == value).map(|(word, _)| *word)
@@ -231,6 +248,8 @@ pub struct Reader<'a> {
     asked: Vec<(ProcessId, u32, Op)>,
     /// Row of each store, in the order of the topology.
     rows: Vec<Row>,
+    /// Locks that lines may name; all if it is empty.
+    locks: Vec<&'a str>,
 }
 
 /// Values of one line. A missing or invalid value is replaced, and makes the line invalid. So the many
@@ -238,41 +257,63 @@ pub struct Reader<'a> {
 struct Values<'a, 'l> {
     topology: &'a Topology,
     words: SplitWhitespace<'l>,
-    is_valid: bool,
+    /// The word that was read last.
+    last: &'l str,
+    /// The first defect of the line.
+    defect: Option<Defect>,
 }
 
 impl<'l> Values<'_, 'l> {
     fn word(&mut self) -> &'l str {
-        self.words.next().unwrap_or_default()
+        self.last = self.words.next().unwrap_or_default();
+        self.last
     }
-    fn valid<T>(&mut self, value: Option<T>, otherwise: T) -> T {
-        self.is_valid &= value.is_some();
+    fn has_more(&self) -> bool {
+        self.words.clone().next().is_some()
+    }
+    /// Checks the last word.
+    fn require(&mut self, is_valid: bool, expected: &'static str) {
+        if !is_valid && self.defect.is_none() {
+            self.defect = Some(Defect::Unexpected(self.last.to_owned(), expected));
+        }
+    }
+    fn valid<T>(&mut self, value: Option<T>, otherwise: T, expected: &'static str) -> T {
+        self.require(value.is_some(), expected);
         value.unwrap_or(otherwise)
+    }
+    /// Checks that the scenario has something of this name.
+    fn require_name(&mut self, is_known: bool, name: &str, kind: &'static str) {
+        self.require(!name.is_empty(), "a name");
+        if !is_known && self.defect.is_none() {
+            self.defect = Some(Defect::UnknownName(name.to_owned(), kind));
+        }
     }
     fn signed(&mut self) -> i64 {
         let value = self.word().parse().ok();
-        self.valid(value, 0)
+        self.valid(value, 0, "a number")
     }
     fn number(&mut self) -> u64 {
+        self.at_most(u64::MAX, "a number")
+    }
+    fn at_most(&mut self, most: u64, expected: &'static str) -> u64 {
         let value = self.word().parse().ok();
-        self.valid(value, 0)
+        self.valid(value.filter(|value| *value <= most), 0, expected)
     }
     fn small(&mut self) -> u32 {
-        let value = u32::try_from(self.number()).ok();
-        self.valid(value, 0)
+        self.at_most(u32::MAX.into(), "a number of 32 bits") as u32
     }
     /// Returns the next value; `None` for `-`.
     fn optional(&mut self) -> Option<u64> {
         let word = self.word();
         let value = word.parse().ok();
-        self.is_valid &= value.is_some() || word == "-";
+        self.require(value.is_some() || word == "-", "a number or `-`");
         value
     }
     fn reading(&mut self) -> Option<ClockReading> {
         let word = self.word();
         let (digits, is_wall) = word.strip_prefix('w').map_or((word, false), |digits| (digits, true));
         let value: Option<i64> = digits.parse().ok();
-        self.is_valid &= value.is_some() || word == "-";
+        self.require(value.is_some() || word == "-", "a clock reading");
         value.map(|micros| match is_wall {
             true => ClockReading::Wall(Wall::from_micros(micros)),
             false => ClockReading::Mono(Mono::from_micros(micros as u64)),
@@ -281,16 +322,31 @@ impl<'l> Values<'_, 'l> {
     /// Returns a reading that must not be missing.
     fn deadline(&mut self) -> ClockReading {
         let reading = self.reading();
-        self.valid(reading, ClockReading::Mono(Mono::default()))
+        self.valid(reading, ClockReading::Mono(Mono::default()), "a clock reading")
     }
     fn process(&mut self) -> ProcessId {
-        let process = self.topology.process(self.word());
-        self.valid(process, ProcessId::NONE)
+        let name = self.word();
+        self.process_named(name)
     }
-    fn one_of<T: Copy>(&mut self, words: &[(&str, T)]) -> T {
+    fn process_named(&mut self, name: &str) -> ProcessId {
+        let process = self.topology.process(name);
+        self.require_name(process.is_some(), name, "process");
+        process.unwrap_or(ProcessId::NONE)
+    }
+    fn host_named(&mut self, name: &str) -> HostId {
+        let host = self.topology.host(name);
+        self.require_name(host.is_some(), name, "host");
+        host.unwrap_or(HostId(0))
+    }
+    fn store(&mut self) -> ProcessId {
+        let store = self.process();
+        self.require(self.topology.kind_of(store).is_some(), "a store");
+        store
+    }
+    fn one_of<T: Copy>(&mut self, words: &[(&str, T)], expected: &'static str) -> T {
         let word = self.word();
         let value = words.iter().find(|(known, _)| *known == word).map(|(_, value)| *value);
-        self.valid(value, words[0].1)
+        self.valid(value, words[0].1, expected)
     }
     fn token(&mut self) -> Option<Token> {
         self.optional().map(Token)
@@ -309,8 +365,15 @@ impl<'l> Values<'_, 'l> {
         match verb {
             "claim" => Op::Raise(sent),
             "finish" => Op::Finish(sent),
-            "write" => Op::Write(sent, Item { number: self.small(), effects: self.small(), first: 0 }),
-            _ => self.valid(None, Op::Scan),
+            "write" => {
+                // The row counts the items up to this one.
+                let number = self.at_most((u32::MAX - 1).into(), "the number of an item") as u32;
+                Op::Write(sent, Item { number, effects: self.small(), first: 0 })
+            }
+            _ => {
+                self.last = verb;
+                self.valid(None, Op::Scan, "an operation")
+            }
         }
     }
     fn reason(&mut self) -> StopReason {
@@ -322,7 +385,7 @@ impl<'l> Values<'_, 'l> {
             "taken" => StopReason::Taken,
             word => {
                 let lost = ENDED.iter().find(|(known, _)| *known == word).map(|(_, why)| *why);
-                StopReason::LostLock(self.valid(lost, EndReason::LeaseGone))
+                StopReason::LostLock(self.valid(lost, EndReason::LeaseGone, "a reason"))
             }
         }
     }
@@ -333,7 +396,14 @@ impl<'a> Reader<'a> {
     pub fn new(topology: &'a Topology) -> Self {
         let start = |host| (HostId(host), segment(SimTime::ZERO, 0));
         let clocks = (0..topology.hosts.len() as u16).map(start).collect();
-        let mut reader = Self { topology, records: Vec::new(), clocks, asked: Vec::new(), rows: Vec::new() };
+        let mut reader = Self {
+            topology,
+            records: Vec::new(),
+            clocks,
+            asked: Vec::new(),
+            rows: Vec::new(),
+            locks: Vec::new(),
+        };
         for (store, kind) in &topology.stores {
             let row = Row { fence: kind.guard().initial_fence(), ..Row::default() };
             reader.rows.push(row);
@@ -345,9 +415,8 @@ impl<'a> Reader<'a> {
     /// Reads one more line, and returns its process and its note, if it has one.
     pub fn follow(&mut self, line: &str) -> Option<(ProcessId, &Note)> {
         let before = self.records.len();
-        if !self.line(line) {
-            return None;
-        }
+        // Lines of different processes arrive in any order.
+        self.line(line, SimTime::ZERO).ok()?;
         match self.records.get(before) {
             Some(Record { process, what: RecordKind::Noted(note), .. }) => Some((*process, note)),
             Some(_) | None => None,
@@ -356,10 +425,16 @@ impl<'a> Reader<'a> {
 
     /// Reads a recording and returns its trace.
     pub fn read(mut self, events: &[String]) -> Result<Trace<SimTypes>, String> {
-        match events.iter().position(|line| !self.line(line)) {
-            Some(index) => Err(format!("recording.events[{index}] is invalid: {}", events[index])),
-            None => Ok(Trace::from_records(self.records, self.clocks)),
+        self.lines(events).map_err(|invalid| invalid.to_string())?;
+        Ok(Trace::from_records(self.records, self.clocks))
+    }
+
+    fn lines(&mut self, events: &[String]) -> Result<(), InvalidLine> {
+        for (index, line) in events.iter().enumerate() {
+            let earliest = self.records.last().map_or(SimTime::ZERO, |record| record.at);
+            self.line(line, earliest).map_err(|defect| InvalidLine { index, line: line.clone(), defect })?;
         }
+        Ok(())
     }
 
     fn push(&mut self, at: SimTime, process: ProcessId, what: RecordKind<SimTypes>) {
@@ -380,32 +455,40 @@ impl<'a> Reader<'a> {
         self.push_caused(at, process, answer, RecordKind::Input(InputKind::Message));
     }
 
-    /// Reads a line. Returns false if it is invalid.
-    fn line(&mut self, line: &str) -> bool {
-        let mut values = Values { topology: self.topology, words: line.split_whitespace(), is_valid: true };
-        let at = SimTime::from_micros(values.number());
+    /// Reads a line, whose time must not be before `earliest`.
+    fn line(&mut self, line: &str, earliest: SimTime) -> Result<(), Defect> {
+        let mut values =
+            Values { topology: self.topology, words: line.split_whitespace(), last: "", defect: None };
+        let at = SimTime::from_micros(values.at_most(DURATION_MAX.as_micros(), "a time in microseconds"));
+        values.require(at >= earliest, "a time that is not before that of the previous event");
+        self.event(at, &mut values);
+        let rest = values.word();
+        values.require(rest.is_empty(), "the end of the line");
+        values.defect.map_or(Ok(()), Err)
+    }
+
+    /// Reads the rest of a line after its time.
+    fn event(&mut self, at: SimTime, values: &mut Values<'_, '_>) {
         let subject = values.word();
         if let Some(fault) = subject.strip_prefix('!') {
-            let event = fault_event(fault, &mut values);
+            let event = fault_event(fault, values);
             let process = event.processes.first().copied().unwrap_or(ProcessId::NONE);
-            self.push(at, process, RecordKind::Fault(event));
-            return values.is_valid;
+            return self.push(at, process, RecordKind::Fault(event));
         }
         let verb = values.word();
         if verb == "clock" {
-            let (host, offset) = (self.topology.host(subject), values.signed());
-            self.clocks.push((host.unwrap_or(HostId(0)), segment(at, offset)));
-            return values.is_valid && host.is_some();
+            return self.clocks.push((values.host_named(subject), segment(at, values.signed())));
         }
-        let Some(process) = self.topology.process(subject) else { return false };
+        let process = values.process_named(subject);
+        let Some(member) = self.topology.members.get(process.index()) else { return };
+        values.require(verbs(member.group).split(' ').any(|known| known == verb), "an event of this process");
         if verb == "waits" {
             self.push_lock_held(at, process);
-        } else if let Some(note) = self.note(process, verb, &mut values) {
+        } else if let Some(note) = self.note(process, verb, values) {
             self.push(at, process, RecordKind::Noted(note));
         } else {
-            return false;
+            values.require(false, "an event of this process");
         }
-        values.is_valid && values.words.next().is_none()
     }
 
     fn note(&mut self, process: ProcessId, verb: &str, values: &mut Values<'_, '_>) -> Option<Note> {
@@ -413,16 +496,18 @@ impl<'a> Reader<'a> {
             "leads" => return Some(Note::Raft(raft::Note::BecameLeader { term: values.number() })),
             "accepts" | "rejects" | "answers" => return self.decision(process, verb, values),
             "finds" | "confirms" | "skips" => {
-                let (store, owner) = (values.process(), Owner(values.token()));
+                let (store, owner) = (values.store(), Owner(values.token()));
                 return Some(Note::Sweep(match verb {
                     "finds" => SweeperNote::OrphanSeen(store, owner),
                     "confirms" => SweeperNote::OrphanConfirmed(store, owner),
                     _ => SweeperNote::Skipped(store, owner),
                 }));
             }
-            "checks" => WorkerNote::Checked { passed: values.number() == 1, stop: values.reading() },
+            "checks" => {
+                WorkerNote::Checked { passed: values.at_most(1, "0 or 1") == 1, stop: values.reading() }
+            }
             "sends" => {
-                let (store, id) = (values.process(), values.small());
+                let (store, id) = (values.store(), values.small());
                 let (under, op) = (values.optional().map(GrantId), values.operation());
                 self.asked.push((process, id, op));
                 WorkerNote::Requested { store, id, op, under }
@@ -431,7 +516,7 @@ impl<'a> Reader<'a> {
             "stops" => WorkerNote::Stopped { why: values.reason() },
             "restarts" => WorkerNote::Restarts { why: values.reason() },
             "finishes" => WorkerNote::Finished,
-            _ => return lock_note(verb, values).map(Note::Lock),
+            _ => return lock_note(verb, &self.locks, values).map(Note::Lock),
         };
         Some(Note::Worker(work))
     }
@@ -445,8 +530,9 @@ impl<'a> Reader<'a> {
         if verb == "answers" {
             return Some(stores::Note::Answered { to: from, id, version: row.version }.into());
         }
-        let fence = values.token();
-        let op = self.asked.iter().rfind(|asked| (asked.0, asked.1) == (from, id))?.2;
+        let asked = self.asked.iter().rfind(|asked| (asked.0, asked.1) == (from, id));
+        values.require(asked.is_some(), "the ID of an earlier request");
+        let (op, fence) = (asked?.2, values.token());
         let before = *row;
         let rejection = (verb == "rejects").then(|| {
             match self.topology.stores[index].1.guard().admit(&StoreState::new(before), op) {
@@ -464,22 +550,24 @@ impl<'a> Reader<'a> {
     }
 }
 
-fn lock_note(verb: &str, values: &mut Values<'_, '_>) -> Option<LockNote> {
+fn lock_note(verb: &str, known_locks: &[&str], values: &mut Values<'_, '_>) -> Option<LockNote> {
     if verb == "extends" {
         return Some(LockNote::Renewed { lease: LeaseId(values.number()), deadline: values.deadline() });
     }
     if verb == "takes-over" {
         let (term, mut leases) = (values.number(), Vec::new());
-        while let Some(lease) = values.words.next() {
-            leases.push((LeaseId(lease.parse().ok()?), values.deadline(), DeadlineBasis::Full));
+        while values.has_more() {
+            leases.push((LeaseId(values.number()), values.deadline(), DeadlineBasis::Full));
         }
         return Some(LockNote::TookOver { term, leases });
     }
     if verb == "recovers" {
-        let leases = values.words.by_ref().map_while(|lease| lease.parse().ok().map(LeaseId));
+        let leases = std::iter::from_fn(|| values.has_more().then(|| LeaseId(values.number())));
         return Some(LockNote::Restarted { leases: leases.collect() });
     }
-    let lock: locks::Key = values.word().into();
+    let lock = values.word();
+    values.require_name(known_locks.is_empty() || known_locks.contains(&lock), lock, "lock");
+    let lock: locks::Key = lock.into();
     Some(match verb {
         "requests" => LockNote::AcquireStarted { lock },
         "cancels" => LockNote::AcquireCanceled { lock },
@@ -499,13 +587,13 @@ fn lock_note(verb: &str, values: &mut Values<'_, '_>) -> Option<LockNote> {
             let grant = GrantId(values.number());
             match verb {
                 "frees" => {
-                    let how = match values.one_of(&FREED) {
+                    let how = match values.one_of(&FREED, "a reason") {
                         Freed::Deleted(_) => Freed::Deleted(values.process()),
                         how => how,
                     };
                     LockNote::Freed { lock, grant, how, revision: None }
                 }
-                "loses" => LockNote::HoldEnded { lock, grant, why: values.one_of(&ENDED) },
+                "loses" => LockNote::HoldEnded { lock, grant, why: values.one_of(&ENDED, "a reason") },
                 "acquires" => {
                     let token = values.optional().map(locks::Token);
                     let (sent, stop) = (Mono::from_micros(values.number()), values.reading());
@@ -529,21 +617,17 @@ fn lock_note(verb: &str, values: &mut Values<'_, '_>) -> Option<LockNote> {
 fn fault_event(fault: &str, values: &mut Values<'_, '_>) -> FaultEvent {
     let topology = values.topology;
     let index = topology.faults.iter().position(|known| &*known.id == fault);
-    let fault = FaultId(values.valid(index, 0) as u16);
-    let phase = values.one_of(&PHASES);
+    values.require_name(index.is_some(), fault, "fault");
+    let fault = FaultId(index.unwrap_or(0) as u16);
+    let phase = values.one_of(&PHASES, "the phase of a fault");
     let (mut processes, mut host, mut links) = (Vec::new(), None, Vec::new());
     while let Some(target) = values.words.next() {
-        let mut host_named = |name| {
-            let host = topology.host(name);
-            values.valid(host, HostId(0))
-        };
         if let Some(of) = target.strip_prefix('@') {
-            host = Some(host_named(of));
+            host = Some(values.host_named(of));
         } else if let Some((from, to)) = target.split_once('>') {
-            links.push((host_named(from), host_named(to)));
+            links.push((values.host_named(from), values.host_named(to)));
         } else {
-            let process = topology.process(target);
-            processes.push(values.valid(process, ProcessId::NONE));
+            processes.push(values.process_named(target));
         }
     }
     FaultEvent { fault, phase, processes: processes.into(), host, links: links.into() }
@@ -556,7 +640,7 @@ fn segment(from: SimTime, offset: i64) -> ClockSegment {
     ClockSegment {
         from,
         mono: Mono::from_micros(micros),
-        wall: Wall::from_micros(micros as i64 + offset),
+        wall: Wall::from_micros(micros as i64).shifted_by(offset),
         rate: Some(Rate::NOMINAL),
     }
 }

@@ -141,26 +141,60 @@ fn real_servers_agree_with_the_simulation() {
     }
 }
 
+/// Replaces each word of a recording in turn. The result is an error for this or a later line, or a run.
+#[test]
+fn a_damaged_word_causes_no_panic() {
+    let story = scenario::story("redis").unwrap().text;
+    let text = format!("{story}\n{}", include_str!("../../../../assets/recorded/redis.toml"));
+    let scenario = Document::parse(&text).unwrap().scenario().unwrap();
+    let intact = scenario.recording.as_ref().unwrap();
+    for (index, line) in intact.events.iter().enumerate() {
+        for place in 0..line.split(' ').count() {
+            for other in
+                ["", "-", "0", "w5", "B", "n1", "billing", "4294967294", "4294967295", "18446744073709551615"]
+            {
+                let (mut damaged, mut words) = (intact.clone(), line.split(' ').collect::<Vec<_>>());
+                words[place] = other;
+                damaged.events[index] = words.join(" ");
+                match Run::recorded(&scenario, &damaged) {
+                    Ok(run) => assert!(!run.events.is_empty()),
+                    Err(error) => {
+                        let named: usize = error.split(['[', ']']).nth(1).unwrap().parse().unwrap();
+                        assert!(named >= index, "{error}");
+                    }
+                }
+            }
+        }
+    }
+}
+
 #[test]
 fn an_invalid_line_is_named() {
     let document = Document::parse(scenario::story("billing").unwrap().text).unwrap();
     let scenario = document.scenario().unwrap();
-    for line in [
-        "",
-        "A requests job",
-        "5 A",
-        "5 Z requests job",
-        "5 A believes job",
-        "5 A acquires job seven - 0 -",
-        "5 n1 grants job Z 7 7 -",
-        "5 billing accepts A 99 -",
-        "5 !nothing begins A",
-        "5 !a-pause begins Z",
-        "5 A sends billing 1 - erase - 0",
-        "5 Z clock 3",
+    for (line, why) in [
+        ("", "expected a time in microseconds, but the line ends"),
+        ("A requests job", "expected a time in microseconds, found \"A\""),
+        ("1 A requests job", "expected a time that is not before that of the previous event, found \"1\""),
+        ("5 A", "expected an event of this process, but the line ends"),
+        ("5 A requests", "expected a name, but the line ends"),
+        ("5 Z requests job", "the scenario has no process \"Z\""),
+        ("5 A believes job", "expected an event of this process, found \"believes\""),
+        ("5 A grants job A 7 7 -", "expected an event of this process, found \"grants\""),
+        ("5 A acquires job seven - 0 -", "expected a number, found \"seven\""),
+        ("5 A checks 2 -", "expected 0 or 1, found \"2\""),
+        ("5 n1 grants job Z 7 7 -", "the scenario has no process \"Z\""),
+        ("5 n1 recovers 7 x", "expected a number, found \"x\""),
+        ("5 billing accepts A 99 -", "expected the ID of an earlier request, found \"99\""),
+        ("5 !nothing begins A", "the scenario has no fault \"nothing\""),
+        ("5 !a-pause begins Z", "the scenario has no process \"Z\""),
+        ("5 A sends billing 1 - erase - 0", "expected an operation, found \"erase\""),
+        ("5 A sends B 1 - read", "expected a store, found \"B\""),
+        ("5 Z clock 3", "the scenario has no host \"Z\""),
+        ("5 A clock 3 4", "expected the end of the line, found \"4\""),
     ] {
-        let events = vec!["0 n1 leads 1".to_owned(), line.to_owned()];
+        let events = vec!["2 n1 leads 1".to_owned(), line.to_owned()];
         let error = Run::recorded(&scenario, &Recording { on: String::new(), events }).unwrap_err();
-        assert_eq!(error, format!("recording.events[1] is invalid: {line}"));
+        assert_eq!(error, format!("recording.events[1] is invalid: {line} ({why})"));
     }
 }
