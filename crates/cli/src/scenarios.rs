@@ -6,7 +6,8 @@ use std::io::Read as _;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Result, anyhow, bail};
-use document::{Document, Problems, Value, hint, limits};
+use document::{Document, Problems, Value, decode, hint, limits};
+use scenario::recording;
 
 use crate::args::ScenarioArgs;
 
@@ -53,6 +54,15 @@ fn load_one(argument: &str) -> Result<NamedDocument> {
 /// Loads a scenario and applies `--variant`, then `--set`, then `--seed`.
 pub(crate) fn load_changed(args: &ScenarioArgs) -> Result<NamedDocument> {
     let NamedDocument { name, document } = load_one(&args.scenario)?;
+    match document.scenario().map(|scenario| recording::check(&scenario)) {
+        // An edit of the scenario can leave an intact recording behind, and a simulation does not need it.
+        Ok(Err(invalid)) if invalid.is_unknown_name() => {
+            eprintln!("warning: {name}, {}", invalid.problem(&document))
+        }
+        Ok(Err(invalid)) => bail!("{name}, {}", invalid.problem(&document)),
+        // `--set` can still correct an invalid scenario.
+        Ok(Ok(())) | Err(_) => {}
+    }
     let mut document = match &args.variant {
         Some(variant) => {
             document.with_variant(variant).map_err(|problems| problems_error(&name, &problems))?
@@ -126,7 +136,9 @@ fn content(path: &Path) -> Content {
 
 /// Returns true if a file is valid JSON, but not an object.
 fn is_json_without_keys(path: &Path) -> bool {
-    let json = fs::read(path).ok().and_then(|bytes| serde_json::from_slice::<serde_json::Value>(&bytes).ok());
+    let json = fs::read(path)
+        .ok()
+        .and_then(|bytes| serde_json::from_str::<serde_json::Value>(&decode(&bytes).ok()?).ok());
     json.is_some_and(|json| !json.is_object())
 }
 
@@ -134,37 +146,30 @@ fn from_stdin() -> Result<NamedDocument> {
     let mut bytes = Vec::new();
     std::io::stdin()
         .lock()
-        .take(limits::TEXT_BYTES_MAX as u64 + 1)
+        .take(limits::FILE_BYTES_MAX as u64 + 1)
         .read_to_end(&mut bytes)
         .map_err(|error| anyhow!("cannot read standard input: {error}"))?;
-    parse_bytes("standard input".to_owned(), bytes)
+    parse_bytes("standard input".to_owned(), &bytes)
 }
 
 fn from_file(path: &Path) -> Result<NamedDocument> {
     let name = path.display().to_string();
     let open = || -> std::io::Result<Vec<u8>> {
         let mut bytes = Vec::new();
-        // One byte more than the limit is enough for the parser to reject the text.
-        fs::File::open(path)?.take(limits::TEXT_BYTES_MAX as u64 + 1).read_to_end(&mut bytes)?;
+        // One byte more than the limit is enough to reject the file.
+        fs::File::open(path)?.take(limits::FILE_BYTES_MAX as u64 + 1).read_to_end(&mut bytes)?;
         Ok(bytes)
     };
     let bytes = open().map_err(|error| anyhow!("cannot read {name}: {error}"))?;
-    parse_bytes(name, bytes)
+    parse_bytes(name, &bytes)
 }
 
-fn parse_bytes(name: String, bytes: Vec<u8>) -> Result<NamedDocument> {
-    match String::from_utf8(bytes) {
-        Ok(text) => NamedDocument::read(name, &text),
-        Err(error) => {
-            let before = &error.as_bytes()[..error.utf8_error().valid_up_to()];
-            let line = before.iter().filter(|byte| **byte == b'\n').count() + 1;
-            // The limit can cut a character in half. Then the text is too long, not invalid.
-            match error.as_bytes().len() > limits::TEXT_BYTES_MAX {
-                true => bail!("{name}: the document is larger than {} kB", limits::TEXT_BYTES_MAX / 1024),
-                false => bail!("{name}, line {line}: invalid UTF-8"),
-            }
-        }
+fn parse_bytes(name: String, bytes: &[u8]) -> Result<NamedDocument> {
+    if bytes.len() > limits::FILE_BYTES_MAX {
+        bail!("{name}: the document is larger than {} kB", limits::TEXT_BYTES_MAX / 1024);
     }
+    let text = decode(bytes).map_err(|problem| anyhow!("{name}, {problem}"))?;
+    NamedDocument::read(name, &text)
 }
 
 /// Adds all documents in a directory and its subdirectories, sorted by name. `seen` contains the

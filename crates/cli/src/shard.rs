@@ -1,12 +1,13 @@
 //! `fencepost odds --shard` and `fencepost merge`: examine the parts of a search in several processes,
 //! for example on several machines.
 
+use std::fmt::Display;
 use std::fs;
 use std::path::Path;
 use std::str::FromStr;
 
 use anyhow::{Context as _, Result, anyhow, bail};
-use document::Document;
+use document::{Document, decode};
 use explore::{OddsSearch, Vary};
 use serde_json::{Value, json};
 
@@ -54,16 +55,27 @@ impl Shard {
             bail!("a shard must be complete: run it again");
         }
         let results = search.save().into_iter().enumerate().filter(|(index, _)| self.has(*index));
-        let piece = json!({
+        let mut piece = json!({
             "version": env!("CARGO_PKG_VERSION"),
             "scenario": document.to_toml(),
             "vary": vary.iter().map(Vary::to_string).collect::<Vec<_>>(),
             "shard": [self.number, self.count],
             "results": results.collect::<Vec<_>>(),
         });
+        piece["checksum"] = checksum(&piece).into();
         write_output(format!("{piece}\n").as_bytes(), None)?;
         Ok(CommandOutcome::Done)
     }
+}
+
+/// Returns the checksum of a shard's result. It does not depend on the layout or the encoding of the file.
+fn checksum(piece: &Value) -> String {
+    let content = json!(["version", "scenario", "vary", "shard", "results"].map(|key| &piece[key]));
+    format!("{:08x}", crc32fast::hash(content.to_string().as_bytes()))
+}
+
+fn damaged(name: &str, why: impl Display) -> anyhow::Error {
+    anyhow!("{name} is damaged: run this shard again ({why})")
 }
 
 /// Result of a shard.
@@ -76,12 +88,43 @@ struct Piece {
 impl Piece {
     fn read(path: &Path) -> Result<Self> {
         let name = path.display().to_string();
-        let text = fs::read_to_string(path).map_err(|error| anyhow!("cannot read {name}: {error}"))?;
-        let value: Value = serde_json::from_str(&text).unwrap_or_default();
+        let bytes = fs::read(path).map_err(|error| anyhow!("cannot read {name}: {error}"))?;
+        let text = decode(&bytes).map_err(|problem| damaged(&name, problem.message))?;
+        let value: Value = match serde_json::from_str(&text) {
+            Ok(value) => value,
+            Err(error) if error.is_eof() => return Err(damaged(&name, "the file is empty or cut off")),
+            Err(error) if text.contains("\"shard\"") => {
+                return Err(damaged(&name, format!("invalid JSON: {error}")));
+            }
+            Err(_) => Value::Null,
+        };
+        // Results of earlier releases have no checksum.
+        if value.get("results").and(value.get("checksum")).is_some_and(|sum| *sum != checksum(&value)) {
+            return Err(damaged(&name, "its content does not match its checksum"));
+        }
         let shard = serde_json::from_value::<(usize, usize)>(value["shard"].clone()).ok();
         let shard = shard.and_then(|(number, count)| format!("{number}/{count}").parse().ok());
         let shard = shard.ok_or_else(|| anyhow!("{name} is not an output of `fencepost odds --shard`"))?;
         Ok(Self { name, value, shard })
+    }
+
+    /// Adds the results to the search, and checks that they complete the part of this shard.
+    fn restore(&self, search: &mut OddsSearch) -> Result<()> {
+        let results: Vec<(usize, Value)> = serde_json::from_value(self.value["results"].clone())
+            .map_err(|_| damaged(&self.name, "it has no list of results"))?;
+        let own = (0..search.searches().count()).filter(|index| self.shard.has(*index));
+        if !own.eq(results.iter().map(|(index, _)| *index)) {
+            return Err(damaged(&self.name, "results are missing, or belong to another shard"));
+        }
+        for (index, result) in results {
+            if search.restore(index, &result).is_none() {
+                return Err(damaged(&self.name, format!("result {index} has impossible values")));
+            }
+            if !search.searches().nth(index).is_some_and(|search| search.advance(0)) {
+                return Err(damaged(&self.name, format!("result {index} is incomplete")));
+            }
+        }
+        Ok(())
     }
 }
 
@@ -110,7 +153,7 @@ pub(crate) fn merge(args: &MergeArgs) -> Result<CommandOutcome> {
     if let Some(missing) = missing {
         bail!("shard {missing}/{count} is missing: run `fencepost odds` with `--shard {missing}/{count}`");
     }
-    let invalid = || format!("{} is damaged", first.name);
+    let invalid = || damaged(&first.name, "its `scenario` or `vary` is invalid");
     let document = first.value["scenario"].as_str().with_context(invalid)?;
     let wrong = |problems| problems_error(&first.name, &problems);
     let document = Document::parse(document).map_err(wrong)?;
@@ -120,16 +163,20 @@ pub(crate) fn merge(args: &MergeArgs) -> Result<CommandOutcome> {
         .iter()
         .map(|vary| vary.parse())
         .collect::<Result<Vec<Vary>, String>>()
-        .map_err(|why| anyhow!(why))?;
+        .map_err(|why| damaged(&first.name, why))?;
     let varied = vary.first().with_context(invalid)?;
     let mut search = OddsSearch::new(&document, varied, vary.get(1)).map_err(wrong)?;
     for piece in &pieces {
-        let damaged = || format!("{} is damaged: run this shard again", piece.name);
-        let results: Vec<(usize, Value)> =
-            serde_json::from_value(piece.value["results"].clone()).with_context(damaged)?;
-        for (index, result) in results {
-            search.restore(index, &result).with_context(damaged)?;
+        let differs =
+            |other: &&Piece| other.shard == piece.shard && other.value["results"] != piece.value["results"];
+        if let Some(other) = pieces.iter().find(differs) {
+            bail!(
+                "{} and {} have different results for the same shard: run it again",
+                piece.name,
+                other.name
+            );
         }
+        piece.restore(&mut search)?;
     }
     report(&scenario, varied, &search.odds().map_err(wrong)?, None, args.json, args.csv)
 }

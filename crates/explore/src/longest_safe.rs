@@ -18,6 +18,7 @@
 
 use std::fmt;
 
+use document::limits::DURATION_MAX;
 use document::model::FaultKind;
 use document::text::{instant, length as text_of};
 use document::{Document, Problems};
@@ -210,6 +211,13 @@ impl LongestSafeSearch {
         type Result = (u64, Option<(u64, u64)>, Vec<(u64, u64)>);
         let (runs, harmful, harmless): Result = serde_json::from_value(result.clone()).ok()?;
         let harmless = harmless.into_iter().map(|(length, proven)| (length, f64::from_bits(proven)));
+        let is_time = |steps: u64| steps <= DURATION_MAX.as_micros() / kernel::STEP_MICROS;
+        if u32::try_from(runs).is_err()
+            || harmful.is_some_and(|(start, length)| !is_time(start) || !is_time(length))
+            || harmless.clone().any(|(length, proven)| !is_time(length) || !(0.0..=1.0).contains(&proven))
+        {
+            return None;
+        }
         *self = Self { stage: Stage::Over, harmless: harmless.collect(), harmful, runs, ..self.clone() };
         Some(())
     }

@@ -250,12 +250,21 @@ impl StripSearch {
         let interval = |(steps, outcome, proven, least, most): IntervalState| {
             let outcome = Outcome::ALL.into_iter().find(|known| known.name() == outcome)?;
             let (least, most) = (Verdict::from_integers(&least)?, Verdict::from_integers(&most)?);
-            (steps.0 <= steps.1).then_some(Interval { steps, outcome, proven, least, most })
+            let fits_verdict =
+                matches!(outcome, Outcome::Invalid | Outcome::Unknown) || outcome == Outcome::of(&most);
+            (steps.0 <= steps.1 && least.max(most) == most && fits_verdict).then_some(Interval {
+                steps,
+                outcome,
+                proven,
+                least,
+                most,
+            })
         };
         let intervals = intervals.into_iter().map(interval).collect::<Option<Vec<_>>>()?;
         let ends = |intervals: &[Interval]| Some((intervals.first()?.steps.0, intervals.last()?.steps.1));
-        let fits = ends(&intervals)? == ends(&self.intervals)?
-            && intervals.is_sorted_by(|one, next| one.steps.1 + 1 == next.steps.0);
+        let fits = runs <= Self::RUNS_MAX_IN_ALL
+            && ends(&intervals)? == ends(&self.intervals)?
+            && intervals.is_sorted_by(|one, next| one.steps.1.checked_add(1) == Some(next.steps.0));
         fits.then(|| (self.runs, self.intervals) = (runs, intervals))
     }
 

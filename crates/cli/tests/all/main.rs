@@ -3,6 +3,7 @@
 
 mod check;
 mod common;
+mod files;
 mod fixes;
 mod formats;
 mod lint;
@@ -11,3 +12,4 @@ mod odds;
 mod run;
 mod schema;
 mod shards;
+mod spellings;

@@ -212,7 +212,10 @@ fn every_line_that_is_wrong_is_told_with_its_file() {
         )
     );
     std::fs::write(path, b"title = \"\xff\xfe\"").expect("write the file");
-    assert_eq!(bad(&["run", path]), format!("error: {path}, line 1: invalid UTF-8\n"));
+    assert_eq!(
+        bad(&["run", path]),
+        format!("error: {path}, line 1: invalid UTF-8; save the file as UTF-8\n")
+    );
     std::fs::write(path, "# x\n".repeat(100_000)).expect("write the file");
     assert_eq!(
         bad(&["run", path]),
