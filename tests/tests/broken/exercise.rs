@@ -55,7 +55,7 @@ pub(crate) fn assert_located(problems: &Problems) {
 }
 
 /// Creates all reports, views and pictures of a run.
-fn report_all(document: &Document, run: &Run, variant: Option<&str>) {
+pub(crate) fn report_all(document: &Document, run: &Run, variant: Option<&str>) {
     assert!(run.inputs_taken <= Simulation::STEPS_MAX, "{} inputs", run.inputs_taken);
     let half = SimTime::from_micros(run.end().as_micros() / 2);
     for at in [SimTime::ZERO, half, run.horizon()] {

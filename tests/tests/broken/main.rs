@@ -9,6 +9,7 @@
 
 mod edits;
 mod exercise;
+mod limits;
 mod values;
 
 use std::alloc::System;
@@ -35,6 +36,8 @@ const BYTES_MAX: usize = 500_000_000;
 /// Number of different panics after which the test stops.
 const PANICS_MAX: usize = 20;
 
+/// Held by each test, because the panic hook and the count of memory belong to the whole process.
+static ALONE: Mutex<()> = Mutex::new(());
 /// Seed of the current document.
 static CURRENT: AtomicU64 = AtomicU64::new(0);
 /// Source location and message of the last panic.
@@ -42,6 +45,7 @@ static PANICKED_AT: Mutex<String> = Mutex::new(String::new());
 
 #[test]
 fn broken_documents_do_no_harm() {
+    let _alone = ALONE.lock();
     let (first, cases) = (number("SEED"), number("CASES"));
     let cases = cases.unwrap_or(if first.is_some() { 1 } else { CASES });
     let first = first.unwrap_or(0);
