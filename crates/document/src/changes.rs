@@ -65,7 +65,8 @@ impl Document {
             Change::Add { list, item } => self.add(list, item.clone()),
             Change::Set { path, value } => {
                 let location = self.resolve(path)?;
-                put(&mut self.root, &location.0, value.clone())
+                let value = self.upgraded_value(&location, value)?;
+                put(&mut self.root, &location.0, value)
                     .map_err(|message| Problem::of_path(path, message, None))?;
                 self.edits.retain(|edit| !edit.location.is_within(&location));
                 self.edits.push(Edit { location, origin: None });

@@ -88,6 +88,7 @@ impl Document {
             let message = "unknown list";
             return Err(Problem::of_path(list, message, hint(list, LISTS)));
         }
+        let item = self.upgraded_value(&Location::root().key(list), &item)?;
         let Value::Table(root) = &mut self.root else {
             return Err(Problem::of_path(list, "the document is not a table", None));
         };
@@ -108,6 +109,7 @@ impl Document {
         origin: Option<Location>,
     ) -> Result<(), Problem> {
         let location = self.resolve(path)?;
+        let value = self.upgraded_value(&location, &value)?;
         if path == "lock.kind" {
             self.adapt_to_lock_kind(&value);
         }
@@ -154,7 +156,8 @@ impl Document {
     pub(super) fn resolve(&self, path: &str) -> Result<Location, Problem> {
         let mut location = Location::root();
         let mut here = Some(&self.root);
-        let mut rest = path;
+        let upgraded = self.upgraded_path(path);
+        let mut rest = upgraded.as_str();
         loop {
             let problem = |message: String, hint| Problem::of_path(path, message, hint);
             let (step, after) = match here {
@@ -247,7 +250,7 @@ fn no_item(location: &Location, items: &[Value], first: &str, is_number: bool) -
 }
 
 /// Returns whether the first part of a path is `name`.
-fn starts_with_name(path: &str, name: &str) -> bool {
+pub(super) fn starts_with_name(path: &str, name: &str) -> bool {
     path.strip_prefix(name).is_some_and(|after| after.is_empty() || after.starts_with('.'))
 }
 

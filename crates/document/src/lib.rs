@@ -58,6 +58,7 @@ mod structure;
 pub mod text;
 mod timestamp;
 mod unused;
+mod upgrade;
 mod value;
 mod variant;
 mod varied;
@@ -88,6 +89,8 @@ pub struct Document {
     /// The root, always a table.
     root: Value,
     source: Source,
+    /// The text as it was written, if it has old names. `source` then has the current ones.
+    old_text: Option<std::sync::Arc<str>>,
     /// Changes since the text was parsed.
     edits: Vec<Edit>,
     /// Set after an item was removed from a list, which can change the indices of others.
@@ -111,9 +114,9 @@ impl PartialEq for Document {
 
 impl Document {
     /// Parses TOML, or JSON if the first non-blank character is `{`. Checks only the syntax;
-    /// [`Document::scenario`] checks everything else.
+    /// [`Document::scenario`] checks everything else. Translates the names of earlier releases.
     pub fn parse(text: &str) -> Result<Self, Problems> {
-        parse::parse(text)
+        parse::parse(text)?.upgraded()
     }
 
     /// Parses the TOML of a built-in scenario. A program that uses only this function and
@@ -121,7 +124,7 @@ impl Document {
     pub fn parse_built_in(text: &str) -> Option<Self> {
         let root = Value::Table(text.parse().ok()?);
         let source = Source { text: text.into(), is_json: false };
-        Some(Self { root, source, edits: Vec::new(), items_removed: false })
+        Some(Self { root, source, old_text: None, edits: Vec::new(), items_removed: false })
     }
 
     /// Reads the scenario without checks, for a built-in scenario whose faults were moved.
@@ -148,13 +151,14 @@ impl Document {
             let unclear = check::names(&raw);
             self.problems(if unclear.is_empty() { findings } else { unclear })
         })?;
-        let findings = check::check(&raw, &scenario);
+        let mut findings = check::check(&raw, &scenario);
+        self.waive_later_limits(&mut findings);
         if findings.is_empty() { Ok(scenario) } else { Err(self.problems(findings)) }
     }
 
     /// Returns the text from which the document was parsed.
     pub fn text(&self) -> &str {
-        &self.source.text
+        self.old_text.as_ref().unwrap_or(&self.source.text)
     }
 
     /// Creates a problem at a path, with its line in the text.

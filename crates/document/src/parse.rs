@@ -31,7 +31,7 @@ pub(crate) fn parse(text: &str) -> Result<Document, Problems> {
     let root = if is_json { from_json(text) } else { text.parse() };
     let root = root.map_err(|problems| causes::explained(text, problems))?;
     let source = Source { text: Arc::from(text), is_json };
-    Ok(Document { root: Value::Table(root), source, edits: Vec::new(), items_removed: false })
+    Ok(Document { root: Value::Table(root), source, old_text: None, edits: Vec::new(), items_removed: false })
 }
 
 /// Parses TOML.

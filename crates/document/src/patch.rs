@@ -20,14 +20,14 @@ struct Patch<'t> {
 
 /// Returns the text with the document's changes. `None` if the text cannot be patched.
 pub(crate) fn patched(document: &Document) -> Option<String> {
-    let text = document.text();
+    let text = document.upgraded_text();
     let (root, errors) = DeTable::parse_recoverable(text);
     if document.source.is_json || !errors.is_empty() {
         return None;
     }
     let mut patch = Patch { text, changes: Vec::new() };
     patch.table(root.get_ref(), document.table(), 0..0, "")?;
-    let patched = patch.apply();
+    let patched = replaced(text, patch.changes);
     Document::parse(&patched).ok().filter(|again| again == document)?;
     Some(patched)
 }
@@ -169,19 +169,20 @@ impl Patch<'_> {
         let rest = self.text.get(at..).and_then(|rest| rest.find('\n'));
         rest.map_or(self.text.len(), |length| at + length + 1)
     }
+}
 
-    fn apply(mut self) -> String {
-        kernel::order::by_key(&mut self.changes, |(range, _)| range.start);
-        let mut out = String::with_capacity(self.text.len());
-        let mut at = 0;
-        for (range, new) in self.changes {
-            out.push_str(self.text.get(at..range.start).unwrap_or_default());
-            out.push_str(&new);
-            at = at.max(range.end);
-        }
-        out.push_str(self.text.get(at..).unwrap_or_default());
-        out
+/// Returns a text in which these ranges are replaced.
+pub(crate) fn replaced(text: &str, mut changes: Vec<(Range<usize>, String)>) -> String {
+    kernel::order::by_key(&mut changes, |(range, _)| range.start);
+    let mut out = String::with_capacity(text.len());
+    let mut at = 0;
+    for (range, new) in changes {
+        out.push_str(text.get(at..range.start).unwrap_or_default());
+        out.push_str(&new);
+        at = at.max(range.end);
     }
+    out.push_str(text.get(at..).unwrap_or_default());
+    out
 }
 
 /// Returns the name of an item in the original text.

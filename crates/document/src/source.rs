@@ -64,9 +64,11 @@ fn json_offset(text: &str, location: &Location) -> usize {
     let Ok(mut here) = serde_json::from_str::<&RawValue>(text) else { return 0 };
     for step in &location.0 {
         let next = match step {
-            Segment::Key(key) => {
-                entries(here).into_iter().rev().find(|(name, _)| name == key).map(|(_, value)| value)
-            }
+            Segment::Key(key) => entries(here)
+                .into_iter()
+                .rev()
+                .find(|(name, _)| key_text(name) == *key)
+                .map(|(_, value)| value),
             Segment::Item { index, name } => {
                 let items = serde_json::from_str::<Vec<&RawValue>>(here.get()).unwrap_or_default();
                 let names: Vec<Option<String>> = items.iter().map(|item| json_name(item)).collect();
@@ -77,13 +79,22 @@ fn json_offset(text: &str, location: &Location) -> usize {
         let Some(next) = next else { break };
         here = next;
     }
-    // A borrowed `RawValue` is a slice of the text.
-    (here.get().as_ptr() as usize).saturating_sub(text.as_ptr() as usize)
+    offset_in(text, here)
+}
+
+/// Returns the offset of a value that borrows from `text`.
+pub(crate) fn offset_in(text: &str, value: &RawValue) -> usize {
+    (value.get().as_ptr() as usize).saturating_sub(text.as_ptr() as usize)
+}
+
+/// Returns a JSON key without quotes and escapes.
+pub(crate) fn key_text(key: &RawValue) -> String {
+    serde_json::from_str(key.get()).unwrap_or_default()
 }
 
 fn json_name(item: &RawValue) -> Option<String> {
     let entries = entries(item);
-    let named = |key: &str| entries.iter().find(|(name, _)| name == key);
+    let named = |key: &str| entries.iter().find(|(name, _)| key_text(name) == key);
     serde_json::from_str(named("name").or_else(|| named("id"))?.1.get()).ok()
 }
 
@@ -103,10 +114,10 @@ fn index_of<'a>(
 }
 
 /// Returns the entries of a JSON object in order; none for other values.
-fn entries(object: &RawValue) -> Vec<(String, &RawValue)> {
+pub(crate) fn entries(object: &RawValue) -> Vec<(&RawValue, &RawValue)> {
     struct Entries;
     impl<'de> Visitor<'de> for Entries {
-        type Value = Vec<(String, &'de RawValue)>;
+        type Value = Vec<(&'de RawValue, &'de RawValue)>;
         fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
             f.write_str("an object")
         }

@@ -22,6 +22,10 @@ impl Checker<'_> {
         } else if for_every.is_some() && has_no_verdict_only {
             self.report(location.key("for_every"), "only a `verdict` can hold for a range of values");
         }
+        if for_every.is_some() && verdict.as_ref().is_some_and(|verdict| verdict.orphans.is_some()) {
+            let message = "`orphans` is not available for a range of values: use `unfinished`";
+            self.report(location.key("verdict").key("orphans"), message);
+        }
         if let Some(ranges) = for_every.as_ref().filter(|ranges| ranges.len() != 1) {
             let message = format!("expected one duration, found {}", ranges.len());
             let hint = (ranges.len() > 1).then(|| "write an expectation for each of them".to_owned());

@@ -72,6 +72,10 @@ pub struct ExpectVerdict {
     /// Number of items that no worker has written or will write. A job without a number of items
     /// counts as one.
     pub unfinished: Option<Expected<u64>>,
+    /// Deprecated: use `unfinished`, which counts items. Number of claims that are left on a store
+    /// with no worker to finish them. Not available with `for_every`.
+    #[cfg_attr(feature = "schema", schemars(extend("deprecated" = true)))]
+    pub orphans: Option<Expected<u64>>,
 }
 
 /// Expected lock grants. Keys that are left out match any value.

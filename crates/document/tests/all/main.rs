@@ -9,3 +9,4 @@ mod lesson;
 mod random;
 mod read;
 mod structure;
+mod upgrade;
