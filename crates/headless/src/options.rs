@@ -82,9 +82,11 @@ impl Options {
             Some(variant) => document.with_variant(variant)?,
             None => document,
         };
+        let original = document.clone();
         for (path, value) in &self.set {
             document.set(path, value)?;
         }
+        document.remove_outdated(&original);
         if let Some(seed) = self.seed {
             document.set_value("seed", document::Value::Integer(seed))?;
         }

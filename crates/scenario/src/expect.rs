@@ -47,29 +47,33 @@ pub fn check_expectations(run: &Run) -> Vec<Outcome> {
 
 pub(crate) fn check_one(run: &Run, expect: &Expect) -> Vec<Outcome> {
     let Expect { for_every: _, verdict, grant, write, event } = expect;
+    let orphans = verdict.as_ref().and_then(|verdict| verdict.orphans);
+    let orphans = orphans
+        .map(|wanted| number_outcome("orphans", wanted.map(Amount::Count), Amount::Count(run.orphans())));
     let verdict = verdict.iter().flat_map(|verdict| check_verdict(&run.verdict, verdict));
     verdict
+        .chain(orphans)
         .chain(grant.iter().map(|grant| grant_outcome(run, grant)))
         .chain(write.iter().map(|write| write_outcome(run, write)))
         .chain(event.iter().map(|event| event_outcome(run, event)))
         .collect()
 }
 
-/// Compares a verdict with the expected numbers. Each number gives its own result.
+/// Compares a verdict with the expected numbers. Each number gives its own result. The deprecated
+/// `orphans` is not part of a verdict; [`check_expectations`] checks it.
 pub fn check_verdict(verdict: &Verdict, expect: &ExpectVerdict) -> Vec<Outcome> {
     let expected = numbers(verdict).filter_map(|(number, got)| Some((number, number.expected(expect)?, got)));
-    expected
-        .map(|(number, wanted, got)| {
-            let compared = |amount: Amount| match amount {
-                Amount::Time(time) => millis(time),
-                Amount::Count(count) => count,
-            };
-            let name = number.name();
-            let what = format!("{name} = {}", wanted.map(Amount::text).describe("more", "less"));
-            let is_met = wanted.map(compared).accepts(compared(got));
-            outcome(what, is_met, || format!("{name} = {}", got.text()))
-        })
-        .collect()
+    expected.map(|(number, wanted, got)| number_outcome(number.name(), wanted, got)).collect()
+}
+
+fn number_outcome(name: &str, wanted: Expected<Amount>, got: Amount) -> Outcome {
+    let compared = |amount: Amount| match amount {
+        Amount::Time(time) => millis(time),
+        Amount::Count(count) => count,
+    };
+    let what = format!("{name} = {}", wanted.map(Amount::text).describe("more", "less"));
+    let is_met = wanted.map(compared).accepts(compared(got));
+    outcome(what, is_met, || format!("{name} = {}", got.text()))
 }
 
 fn grant_outcome(run: &Run, expect: &ExpectGrant) -> Outcome {
@@ -170,7 +174,13 @@ fn event_outcome(run: &Run, expect: &ExpectEvent) -> Outcome {
             event.text
         )
     };
-    best_match((what, *times), "no events", run.events.iter(), mismatches, describe)
+    // Among equally near events, those that share the most words with the expected text come first. So
+    // the result shows the current wording of an event whose text has changed.
+    let words = || contains.as_deref().unwrap_or_default().split_whitespace();
+    let missing = |event: &Event| words().filter(|word| !event.text.contains(word)).count();
+    let mut events: Vec<_> = run.events.iter().map(|event| (missing(event), event)).collect();
+    kernel::order::by_key(&mut events, |(distance, _)| *distance);
+    best_match((what, *times), "no events", events.into_iter().map(|(_, event)| event), mismatches, describe)
 }
 
 /// Looks for entries that match all fields: at least one, or the expected number. If the number is wrong,

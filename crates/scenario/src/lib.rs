@@ -23,6 +23,7 @@
 pub mod check;
 pub mod code;
 pub mod compare;
+mod deprecated;
 pub mod events;
 pub mod expect;
 pub mod facts;
@@ -41,6 +42,7 @@ mod verdict_number;
 mod view;
 pub mod why;
 
+pub use deprecated::*;
 pub use events::{Event, Headline, Tone};
 pub use facts::Facts;
 pub use run::{Run, Simulation, View, simulate};

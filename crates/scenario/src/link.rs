@@ -112,11 +112,13 @@ impl Link {
         if let Some(text) = self.text.as_ref().filter(|_| !is_variant_of_text) {
             return Document::parse(text).map_err(|problems: Problems| problems.to_string());
         }
-        let mut document = self.original()?.ok_or("the link names neither a story nor a document")?;
+        let original = self.original()?.ok_or("the link names neither a story nor a document")?;
+        let mut document = original.clone();
         for change in &self.changes {
             let undone = |problem| format!("a change in the link does not apply: {problem}");
             document.apply(change).map_err(undone)?;
         }
+        document.remove_outdated(&original);
         Ok(document)
     }
 

@@ -88,5 +88,7 @@ fn finding_json(variant: Option<&str>, finding: &Finding) -> Value {
         "text": message,
         "hint": hint,
         "fix": Some(fix).filter(|fix| !fix.is_empty()),
+        // Deprecated name of `text`.
+        "message": message,
     })
 }

@@ -1,6 +1,7 @@
 //! Computes the verdict from the facts.
 
 mod activity;
+mod orphans;
 mod times;
 mod work;
 

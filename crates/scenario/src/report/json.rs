@@ -11,7 +11,7 @@ use crate::{Amount, VerdictNumber, numbers};
 /// Returns the report with the fields `scenario`, `seed`, `headline`, `verdict`, `grants`, `writes`, `events`,
 /// `load`, `why` and `counterfactuals`. With the trace, also `digest` and `trace`, an array of lines.
 /// Times are true time in microseconds. If the simulation stopped early, `stopped_at_us` has the
-/// time.
+/// time. Deprecated fields come last.
 pub fn json(run: &Run, otherwise: &[Counterfactual], with_trace: bool) -> Value {
     let mut out = Map::new();
     let mut add = |key: &str, value: Value| {
@@ -34,7 +34,9 @@ pub fn json(run: &Run, otherwise: &[Counterfactual], with_trace: bool) -> Value 
         add("digest", run.digest().into());
         add("trace", run.trace_lines().map(Value::from).collect());
     }
-    Value::Object(out)
+    let mut report = Value::Object(out);
+    super::deprecated::add_fields(&mut report, run, otherwise);
+    report
 }
 
 /// Returns the report as indented text.

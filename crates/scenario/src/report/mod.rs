@@ -1,5 +1,6 @@
 //! Reports of a run: JSON, Markdown, a sequence diagram, and plain text for a terminal.
 
+mod deprecated;
 mod json;
 mod load;
 mod markdown;

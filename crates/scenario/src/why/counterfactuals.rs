@@ -17,6 +17,8 @@ pub struct Counterfactual {
     pub headline: Headline,
     /// Numbers of the verdict that differ; `None` if the simulation stopped before its end.
     pub differs: Option<Vec<Difference>>,
+    /// [`Run::orphans`] of the changed scenario, if it differs.
+    pub orphans: Option<u64>,
 }
 
 /// A number of the verdict that differs.
@@ -61,7 +63,8 @@ fn outcome(
     });
     let differs = numbers.filter(|difference| difference.now != difference.then).collect();
     let differs = then.stopped_at.is_none().then_some(differs);
-    Some(Counterfactual { what, edits, headline: then.headline, differs })
+    let orphans = Some(then.orphans()).filter(|count| differs.is_some() && *count != baseline.orphans());
+    Some(Counterfactual { what, edits, headline: then.headline, differs, orphans })
 }
 
 fn faults(run: &Run) -> impl Iterator<Item = Change> {
