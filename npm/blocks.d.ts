@@ -5,3 +5,6 @@ import type { FencePost } from "./fence-post.js";
  * new figures. The module does this by itself when it loads and whenever the page changes.
  */
 export function createFigures(root?: ParentNode): FencePost[];
+
+/** @deprecated Use `createFigures`. */
+export const enliven: typeof createFigures;

@@ -4,7 +4,7 @@
 // Each figure is inserted before its block. The block is hidden but never moved, because frameworks
 // such as React keep references to their elements.
 
-import "./fence-post.js";
+import { DEPRECATED } from "./fence-post.js";
 
 /** Elements that contain the code, as documentation tools mark them. */
 const CODE = [
@@ -22,7 +22,7 @@ const CODE = [
 /** Elements around the code that belong to the block, with its border, language and buttons. */
 const FRAMES = "[class~=language-fencepost], [class~=highlight-fencepost], .highlight";
 /** Attributes of the figure that a block can set as `data-` attributes. */
-const OPTIONS = ["app", "theme", "loading", "height"];
+const OPTIONS = ["app", "theme", "loading", "height", DEPRECATED.app];
 
 /** The figure of each block, with the text from which it was created. */
 const figures = new Map();
@@ -50,6 +50,9 @@ export function createFigures(root = document) {
   }
   return created;
 }
+
+/** @deprecated Use `createFigures`. */
+export const enliven = createFigures;
 
 /** Returns the outermost element that belongs to the block. */
 function frameOf(pre) {

@@ -15,12 +15,13 @@ addEventListener("message", ({ source, data }) => {
   if (source === parent && data?.fencepost !== undefined) receive(data);
 });
 
-function send(type, detail) {
+function post(type, detail) {
   // Any page may receive the messages: they contain no secrets.
   if (parent !== window) parent.postMessage({ fencepost: VERSION, type, ...detail }, "*");
 }
 
-const { linkOf } = await import("./fence-post.js");
+const { DEPRECATED, linkOf, sendWithDeprecated } = await import("./fence-post.js");
+const send = (type, detail) => sendWithDeprecated(post, type, detail);
 const figure = document.createElement("fence-post");
 figure.setAttribute("loading", "eager");
 
@@ -74,8 +75,9 @@ new ResizeObserver(() => send("height", { height: Math.ceil(figure.getBoundingCl
 
 const options = new URLSearchParams(location.search);
 setTheme(options.get("theme"));
-if (options.has("app")) figure.setAttribute("app", options.get("app"));
-if (options.has("hide-after")) figure.setAttribute("hide-after", options.get("hide-after"));
+for (const name of ["app", DEPRECATED.app, "hide-after"]) {
+  if (options.has(name)) figure.setAttribute(name, options.get(name));
+}
 openHash();
 addEventListener("hashchange", openHash);
 

@@ -132,6 +132,7 @@ test("`lint` returns findings with their position and a fix", async () => {
     variant: null,
     path: "lock.tll",
     text: "unknown key",
+    message: "unknown key",
     hint: "did you mean `ttl`?",
     fix: null,
   };

@@ -12,11 +12,12 @@ async function interfaces(file) {
   const code = text.replace(/\/\*\*.*?\*\//gs, "");
   const found = {};
   for (const [, name, body] of code.matchAll(/^export interface (\w+) \{(.*?)^\}/gms)) {
-    found[name] = [...body.matchAll(/^  (\w+)(\??): (.+);$/gm)].map(([, key, optional, type]) => ({
+    const fields = [...body.matchAll(/^  (\w+)(\??): (.+);$/gm)].map(([, key, optional, type]) => ({
       key,
       optional: optional === "?",
       type,
     }));
+    found[name] = [...(found[name] ?? []), ...fields];
   }
   return found;
 }
@@ -37,7 +38,7 @@ function checkType(types, seen, value, type, where) {
     const keys = types.Verdict.map(({ key }) => key);
     Object.keys(value).forEach((key) => assert.ok(keys.includes(key), `${where}.${key}`));
   } else if (type === "VerdictRange") {
-    const keys = types.Verdict.map(({ key }) => key);
+    const keys = types.Verdict.map(({ key }) => key).filter((key) => key !== "orphans");
     assert.deepEqual(Object.keys(value), keys, where);
     Object.entries(value).forEach(([key, item]) => {
       assert.ok([item, item.min + item.max].some(Number.isInteger), `${where}.${key}`);
@@ -82,7 +83,7 @@ test("the JSON of every scenario matches its type", async () => {
   // No built-in scenario has too many events.
   assert.deepEqual(
     all.filter((key) => !seen.has(key)),
-    ["Report.stopped_at_us"],
+    ["Report.stopped_at_us", "Report.broken_off_us"],
   );
 });
 

@@ -79,8 +79,10 @@ fn verdict(run: &Run) -> Vec<(&'static str, JsValue)> {
             Amount::Time(span) => (format!("{}_us", number.name()), (span.as_micros() as f64).into()),
         })
         .collect();
-    let named: Vec<(&str, JsValue)> =
+    let mut named: Vec<(&str, JsValue)> =
         named.iter().map(|(name, value)| (name.as_str(), value.clone())).collect();
+    // Deprecated.
+    named.push(("orphans", (run.orphans() as f64).into()));
     fields.push(("numbers", object(&named)));
     fields
 }
