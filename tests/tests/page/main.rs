@@ -46,4 +46,5 @@ mod loading;
 mod long_runs;
 mod outcomes;
 mod playhead;
+mod released;
 mod stories;
