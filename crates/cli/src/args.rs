@@ -49,6 +49,8 @@ pub(crate) enum Command {
     Live(LiveArgs),
     /// Judge scenarios before they run: risky settings, settings without effect, invalid values
     Lint(LintArgs),
+    /// Replace the keys and values of earlier releases in files; keeps comments and layout
+    Upgrade(UpgradeArgs),
     /// Print the JSON Schema of scenario documents
     Schema,
     /// Turn `fencepost` code blocks into figures (called by mdBook as a preprocessor)
@@ -85,6 +87,13 @@ pub(crate) struct LintArgs {
     /// Print a JSON array
     #[arg(long)]
     pub(crate) json: bool,
+}
+
+#[derive(Debug, Arguments)]
+pub(crate) struct UpgradeArgs {
+    /// Files to rewrite, or directories (searched recursively for .toml and .json files)
+    #[arg(required = true, value_name = "FILE")]
+    pub(crate) files: Vec<String>,
 }
 
 /// A scenario and changes to it.

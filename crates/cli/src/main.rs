@@ -2,7 +2,8 @@
 //! expectations.
 //!
 //! Exit codes: 0 success, 1 failed expectation, harm found by `search` or error found by `lint`, 2 invalid input. Invalid input is reported on
-//! stderr, with nothing on stdout; only `check` lists invalid documents among its results.
+//! stderr, with nothing on stdout; only `check` lists invalid documents among its results,
+//! and `upgrade` continues with the other files.
 
 mod all_cores;
 mod args;
@@ -22,6 +23,7 @@ mod schema;
 mod search;
 mod shard;
 mod stories;
+mod upgrade;
 
 use std::process::ExitCode;
 
@@ -36,7 +38,7 @@ enum CommandOutcome {
     Done,
     /// An expectation failed, `search` found harm, `lint` found an error, or `book` does not support the renderer.
     Failed,
-    /// Some documents are invalid; the remaining ones were checked.
+    /// Some documents are invalid; the remaining ones were processed.
     Invalid,
 }
 
@@ -56,6 +58,7 @@ fn main() -> ExitCode {
         Command::Check(args) => check::check(&args),
         Command::Live(args) => live::live(&args.arguments),
         Command::Lint(args) => lint::lint(&args),
+        Command::Upgrade(args) => upgrade::upgrade(&args),
         Command::Schema => schema::schema(),
         Command::Book(args) => book::book(&args),
     };

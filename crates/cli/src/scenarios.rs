@@ -69,10 +69,12 @@ pub(crate) fn load_changed(args: &ScenarioArgs) -> Result<NamedDocument> {
         }
         None => document,
     };
+    let original = document.clone();
     for setting in &args.sets {
         let told = document.set(&setting.path, &setting.value);
         told.map_err(|problem| anyhow!("--set {}={}: {problem}", setting.path, setting.value))?;
     }
+    document.remove_outdated(&original);
     if let Some(seed) = args.seed {
         let seed = i64::try_from(seed).map_err(|_| anyhow!("--seed {seed} is too large"))?;
         let told = document.set_value("seed", Value::Integer(seed));

@@ -28,11 +28,12 @@ fn json_has_its_fields_in_their_order() {
             "events",
             "load",
             "why",
-            "counterfactuals"
+            "counterfactuals",
+            "otherwise"
         ]
     );
-    assert_eq!(keys(&run["why"][0]), ["numbers", "more_cases", "chain"]);
-    assert_eq!(keys(&run["why"][0]["chain"][0]), ["n", "at_us", "process", "text", "observable"]);
+    assert_eq!(keys(&run["why"][0]), ["numbers", "more_cases", "chain", "lines", "others"]);
+    assert_eq!(keys(&run["why"][0]["chain"][0]), ["n", "at_us", "process", "text", "observable", "known"]);
     assert_eq!(keys(&run["counterfactuals"][0]), ["what", "set", "sentence", "verdict"]);
     assert_eq!(
         keys(&run["verdict"]),
@@ -51,7 +52,8 @@ fn json_has_its_fields_in_their_order() {
             "gap_us",
             "longest_takeover_us",
             "spurious_losses",
-            "unfinished"
+            "unfinished",
+            "orphans"
         ]
     );
     assert_eq!(keys(&run["grants"][0]), ["at_us", "lock", "worker", "token", "until_us", "stops_us"]);
@@ -113,7 +115,7 @@ fn a_write_without_a_token_has_none() {
 #[test]
 fn the_trace_comes_when_it_is_asked_for() {
     let run = run_json(&["billing", "--trace"]);
-    assert_eq!(keys(&run)[6..], ["events", "load", "why", "counterfactuals", "digest", "trace"]);
+    assert_eq!(keys(&run)[6..], ["events", "load", "why", "counterfactuals", "digest", "trace", "otherwise"]);
     assert!(run["digest"].as_str().is_some_and(|digest| digest.len() == 64));
     let lines = run["trace"].as_array().expect("lines");
     assert!(lines.len() > 100 && lines.iter().all(Value::is_string));
@@ -233,7 +235,7 @@ fn stories_are_listed() {
     assert!(table.contains(&format!("\n{:width$}  etcd: a nightly billing job\n", "billing")), "{table}");
     assert!(table.contains("\n  --variant unfenced "), "{table}");
     let list: Value = serde_json::from_str(&good(&["stories", "--format", "json"])).expect("a JSON array");
-    assert_eq!(keys(&list[0]), ["name", "title", "about", "takeaway", "variants"]);
+    assert_eq!(keys(&list[0]), ["name", "title", "about", "takeaway", "variants", "moral"]);
     assert_eq!(list[0]["name"], "kleppmann-gc-pause");
     assert_eq!(keys(&list[0]["variants"][0]), ["name", "about"]);
 }

@@ -1,0 +1,83 @@
+//! `fencepost upgrade`: replaces the names of earlier releases in files.
+
+use std::fs;
+use std::io::Write as _;
+use std::path::Path;
+
+use anyhow::{Context as _, Result, ensure};
+use document::Document;
+use tempfile::NamedTempFile;
+
+use crate::CommandOutcome;
+use crate::args::UpgradeArgs;
+use crate::output::{print, print_error};
+use crate::scenarios::{Candidate, Content, all, problems_error};
+
+/// UTF-8, and UTF-16 in both byte orders.
+const ENCODINGS: [fn(&str) -> Vec<u8>; 3] = [
+    |text| text.as_bytes().to_vec(),
+    |text| text.encode_utf16().flat_map(u16::to_le_bytes).collect(),
+    |text| text.encode_utf16().flat_map(u16::to_be_bytes).collect(),
+];
+
+pub(crate) fn upgrade(args: &UpgradeArgs) -> Result<CommandOutcome> {
+    let mut outcome = CommandOutcome::Done;
+    for Candidate { name, content } in args.files.iter().flat_map(|argument| files(argument)) {
+        let result = match content {
+            Content::Scenario(document) => upgrade_file(&name, &document),
+            Content::NotAScenario => continue,
+            Content::Unreadable(error) => Err(error),
+        };
+        match result {
+            Ok(true) => print(&format!("{name}: upgraded\n"))?,
+            Ok(false) => print(&format!("{name}: up to date\n"))?,
+            Err(error) => {
+                print_error(&error);
+                outcome = CommandOutcome::Invalid;
+            }
+        }
+    }
+    Ok(outcome)
+}
+
+/// Loads a file or a directory, also if it has the name of a built-in scenario.
+fn files(argument: &str) -> Vec<Candidate> {
+    let is_reserved = argument == "-" || scenario::story(argument).is_some();
+    let name = if is_reserved { format!("./{argument}") } else { argument.to_owned() };
+    let found = fs::metadata(&name).with_context(|| format!("cannot read {name}")).and_then(|_| all(&name));
+    found.unwrap_or_else(|error| vec![Candidate { name, content: Content::Unreadable(error) }])
+}
+
+/// Returns true if the file had old names. Changes it only if the result is a valid scenario.
+fn upgrade_file(name: &str, document: &Document) -> Result<bool> {
+    let text = document.upgraded_text();
+    let invalid = |problems| problems_error(name, &problems);
+    let upgraded = Document::parse(text).map_err(invalid)?;
+    upgraded.scenario().map_err(invalid)?;
+    ensure!(upgraded == *document, "cannot upgrade {name} without changing its meaning");
+    let has_old_names = text != document.text();
+    if has_old_names {
+        replace(Path::new(name), document.text(), text).with_context(|| format!("cannot write {name}"))?;
+    }
+    Ok(has_old_names)
+}
+
+/// Replaces the text of a file in one step. Keeps its encoding, its permissions and symbolic links to it.
+fn replace(path: &Path, old: &str, new: &str) -> Result<()> {
+    let path = fs::canonicalize(path)?;
+    let metadata = fs::metadata(&path)?;
+    ensure!(metadata.is_file(), "it is not a regular file");
+    ensure!(!metadata.permissions().readonly(), "the file is read-only");
+    let bytes = fs::read(&path)?;
+    let encoded = ENCODINGS.iter().find_map(|encode| {
+        let byte_order_mark = bytes.strip_suffix(encode(old).as_slice())?;
+        Some([byte_order_mark, &encode(new)].concat())
+    });
+    let encoded = encoded.context("the file has changed since it was read")?;
+    let mut file = NamedTempFile::new_in(path.parent().context("the file has no directory")?)?;
+    file.write_all(&encoded)?;
+    file.as_file().set_permissions(metadata.permissions())?;
+    file.as_file().sync_all()?;
+    file.persist(&path)?;
+    Ok(())
+}

@@ -1,0 +1,217 @@
+//! Loads and runs the files of each release. `tests/released/README.md` describes them.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use document::Document;
+use scenario::check::{Case, cases};
+use scenario::link::Link;
+use scenario::{Run, report, simulate};
+use serde_json::Value;
+use sha2::{Digest as _, Sha256};
+
+use crate::common::{fencepost, root};
+
+fn releases() -> [PathBuf; 2] {
+    ["b2d82aa", "f2a0024"].map(|commit| root().join("tests/released").join(commit))
+}
+
+fn read(release: &Path, file: &str) -> String {
+    fs::read_to_string(release.join(file)).unwrap_or_else(|error| panic!("{file}: {error}"))
+}
+
+/// Returns the names of the fields that each command of a release printed.
+fn released_fields(release: &Path) -> BTreeMap<String, Vec<String>> {
+    serde_json::from_str(&read(release, "fields.json")).unwrap()
+}
+
+fn count_files(folder: &Path) -> usize {
+    let entries = fs::read_dir(folder).unwrap().map(Result::unwrap);
+    let visible = entries.filter(|entry| !entry.file_name().to_string_lossy().starts_with('.'));
+    visible.map(|entry| if entry.path().is_dir() { count_files(&entry.path()) } else { 1 }).sum()
+}
+
+#[test]
+fn no_file_is_edited() {
+    for release in releases() {
+        let sums = read(&release, "SHA256SUMS");
+        for (sum, file) in sums.lines().map(|line| line.split_once("  ").unwrap()) {
+            let found = format!("{:x}", Sha256::digest(read(&release, file)));
+            assert_eq!(found, sum, "restore {file}, and list a corrected result in corrected.txt");
+        }
+        assert_eq!(
+            count_files(&release),
+            sums.lines().count() + 2,
+            "only SHA256SUMS and corrected.txt have no checksum"
+        );
+    }
+}
+
+/// Returns the numbers of a release's verdict that are different now.
+fn changed_numbers(document: &Document, released: &str, names: &BTreeSet<&str>) -> Vec<String> {
+    let report = report::json(&simulate(&document.scenario().unwrap()), &[], false);
+    let released: BTreeMap<_, _> = released.split(' ').filter_map(|number| number.split_once('=')).collect();
+    let changed = names.iter().filter_map(|name| {
+        let now = report["verdict"][name].to_string();
+        (now != *released.get(name).unwrap_or(&"0")).then(|| format!("{name}={now}"))
+    });
+    changed.collect()
+}
+
+/// Returns the expectations that fail for another reason than the wording of an event.
+fn failures(mut case: Case) -> Vec<String> {
+    let questions = case.scenario.step.iter_mut().filter_map(|step| step.ask.as_mut());
+    let expectations = questions.flat_map(|ask| &mut ask.expect).chain(&mut case.scenario.expect);
+    for event in expectations.filter_map(|expect| expect.event.as_mut()) {
+        if event.contains.take().is_some() {
+            event.times = None;
+        }
+    }
+    let failed = case.check_expectations().into_iter().filter(|outcome| !outcome.ok);
+    failed.map(|outcome| format!("fails: {}", outcome.what)).collect()
+}
+
+#[test]
+fn documents_and_links_have_their_released_or_corrected_results() {
+    for release in releases() {
+        let fields = released_fields(&release);
+        let names = fields.values().flatten().filter_map(|field| field.strip_prefix(".verdict.")).collect();
+        let mut found = BTreeSet::new();
+        let mut add = |name: &str, changes: Vec<String>| {
+            found.extend(changes.iter().map(|change| format!("{name}\t{change}")))
+        };
+        for (name, numbers) in
+            read(&release, "results.txt").lines().map(|line| line.split_once('\t').unwrap())
+        {
+            let (file, variant) =
+                name.split_once('/').map_or((name, None), |(file, variant)| (file, Some(variant)));
+            let document = Document::parse(&read(&release.join("documents"), file)).expect(name);
+            let case = cases(&document)
+                .expect(name)
+                .into_iter()
+                .find(|case| case.variant.as_deref() == variant)
+                .expect(name);
+            add(name, changed_numbers(&case.document, numbers, &names));
+            add(name, failures(case));
+        }
+        for (index, line) in read(&release, "links.txt").lines().enumerate() {
+            let (fragment, numbers) = line.split_once('\t').unwrap();
+            let document = Link::parse(fragment).and_then(|link| link.document()).expect(fragment);
+            add(&format!("links.txt:{}", index + 1), changed_numbers(&document, numbers, &names));
+        }
+        let corrected = read(&release, "corrected.txt");
+        let listed = corrected.lines().filter(|line| !line.is_empty() && !line.starts_with('#'));
+        let listed: BTreeSet<String> = listed.map(str::to_owned).collect();
+        let added = found.difference(&listed).map(|line| format!("+ {line}"));
+        let differences: Vec<_> =
+            added.chain(listed.difference(&found).map(|line| format!("- {line}"))).collect();
+        assert!(
+            differences.is_empty(),
+            "results differ from corrected.txt in {}:\n{}",
+            release.display(),
+            differences.join("\n")
+        );
+    }
+}
+
+#[test]
+fn an_upgrade_keeps_the_meaning_and_the_lines_of_each_document() {
+    for release in releases() {
+        for file in fs::read_dir(release.join("documents")).unwrap() {
+            let path = file.unwrap().path();
+            let text = fs::read_to_string(&path).unwrap();
+            let written = Document::parse(&text).unwrap();
+            let upgraded = Document::parse(written.upgraded_text()).unwrap();
+            assert_eq!(upgraded, written, "{path:?}");
+            assert_eq!(upgraded.upgraded_text(), upgraded.text(), "{path:?}");
+            assert_eq!(upgraded.text().lines().count(), text.lines().count(), "{path:?}");
+            assert_eq!(upgraded.text() != text, release.ends_with("b2d82aa"), "{path:?}");
+        }
+    }
+}
+
+fn collect_fields(value: &Value, path: &str, found: &mut BTreeSet<String>) {
+    found.insert(path.to_owned());
+    for item in value.as_array().into_iter().flatten() {
+        collect_fields(item, &format!("{path}[]"), found);
+    }
+    for (key, value) in value.as_object().into_iter().flatten() {
+        collect_fields(value, &format!("{path}.{key}"), found);
+    }
+}
+
+#[test]
+fn json_outputs_keep_their_fields() {
+    for (command, fields) in releases().iter().flat_map(|release| released_fields(release)) {
+        let ran = fencepost(&command.split(' ').collect::<Vec<_>>());
+        let mut found = BTreeSet::new();
+        collect_fields(&serde_json::from_str(&ran.stdout).expect(&ran.stderr), "", &mut found);
+        let missing: Vec<_> = fields.iter().filter(|field| !found.contains(*field)).collect();
+        assert!(missing.is_empty(), "{command}: {missing:?}");
+    }
+}
+
+#[test]
+fn a_run_that_stops_early_has_the_time_under_both_names() {
+    let document = Document::parse(scenario::story("billing").unwrap().text).unwrap();
+    let mut simulation = scenario::Simulation::with_budget(&document.scenario().unwrap(), 100);
+    simulation.advance(u64::MAX);
+    let report = report::json(&simulation.finish(), &[], false);
+    assert!(report["broken_off_us"].is_u64());
+    assert_eq!(report["broken_off_us"], report["stopped_at_us"]);
+}
+
+#[test]
+fn the_document_that_a_browser_saved_runs() {
+    for release in releases() {
+        let saved: BTreeMap<String, String> =
+            serde_json::from_str(&read(&release, "local-storage.json")).unwrap();
+        let scenario = Document::parse(&saved["fencepost-document"]).unwrap().scenario().unwrap();
+        assert!(!simulate(&scenario).facts.leases.is_empty());
+        assert!(scenario::story(&saved["fencepost-story"]).is_some());
+    }
+}
+
+#[test]
+fn the_recording_shows_its_stale_write() {
+    let text = read(&root(), "tests/released/f2a0024/recording.toml");
+    let scenario = Document::parse(&text).unwrap().scenario().unwrap();
+    let run = Run::recorded(&scenario, scenario.recording.as_ref().unwrap()).unwrap();
+    assert_eq!((run.verdict.stale_accepted, run.verdict.duplicates), (1, 5_000));
+}
+
+/// Runs programs, which have their own assertions. `include!` keeps rustfmt away from them.
+macro_rules! programs {
+    ($($name:ident $file:literal,)*) => {$(
+        #[allow(deprecated, clippy::all, reason = "released programs are never edited")]
+        mod $name {
+            include!(concat!("../../../../tests/released/", $file));
+
+            #[test]
+            fn runs() -> impl std::process::Termination {
+                main()
+            }
+        }
+    )*};
+}
+
+programs! {
+    document_of_b2d82aa "b2d82aa/programs/document.rs",
+    raft_of_b2d82aa "b2d82aa/programs/raft.rs",
+    scenario_of_b2d82aa "b2d82aa/programs/scenario.rs",
+    document_of_f2a0024 "f2a0024/programs/document.rs",
+    kernel_of_f2a0024 "f2a0024/programs/kernel.rs",
+    raft_of_f2a0024 "f2a0024/programs/raft.rs",
+    scenario_of_f2a0024 "f2a0024/programs/scenario.rs",
+}
+
+#[test]
+#[allow(deprecated, reason = "this tests the deprecated names")]
+fn the_kernel_has_its_old_names() {
+    fn is_dropped<D: kernel::Dialect>(what: &kernel::What<D>) -> bool {
+        matches!(what, kernel::What::Dropped)
+    }
+    assert!(is_dropped::<scenario::actors::types::SimTypes>(&kernel::RecordKind::Dropped));
+    assert_eq!(kernel::Start::Again, kernel::StartReason::Restart);
+}
