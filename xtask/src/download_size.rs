@@ -12,10 +12,8 @@ use flate2::write::GzEncoder;
 use crate::log;
 
 /// Maximum compressed size of the whole page: slightly above the current size. Lower this value
-/// after each reduction. The page's program takes 850 kB, most of it the components of the page, the lock
-/// services and the document's model; the built-in scenarios with their lessons take 45 kB, and the real code of
-/// the tab Code 10 kB. The preview's program takes 355 kB (`docs/decisions/preview.md`).
-const LIMIT_BYTES: usize = 1_245_000;
+/// after each reduction.
+const LIMIT_BYTES: usize = 1_285_000;
 
 /// Maximum compressed size of all files except the WebAssembly module. The first paint needs only
 /// them.

@@ -25,7 +25,7 @@ const PREVIEW: Wasm = Wasm {
 
 /// Builds the page into `dist/` with optimizations.
 pub(crate) fn build(project: &Project, toolbox: &Toolbox) -> Result<()> {
-    log::line("Building the page (about two minutes the first time, seconds when little has changed)");
+    log::line("Building the page (on two cores: about five minutes the first time, two after an edit)");
     let watch = Stopwatch::start();
     // Trunk runs wasm-opt only in release mode. Without wasm-opt, the same cargo profile is built
     // in its debug mode.
