@@ -33,6 +33,15 @@ impl Page {
         }
     }
 
+    /// Gives the focus to the page, which a new tab does not do. Returns true if the page has it.
+    pub(crate) async fn focus_tab(&self) -> bool {
+        match self.browser {
+            Browser::Chromium => self.asked("Page.bringToFront", json!({})).await,
+            Browser::Firefox => self.firefox("window.gBrowser.selectedBrowser.focus()", vec![]).await,
+        };
+        self.run("return document.hasFocus()", vec![]).await == true
+    }
+
     /// Resizes the page's viewport to exactly this size, in CSS pixels.
     pub(crate) async fn resize(&self, width: u32, height: u32) {
         match self.browser {

@@ -56,7 +56,10 @@ pub(crate) fn in_browser<Done: Future<Output = ()> + 'static>(
             std::panic::resume_unwind(failure.into_panic());
         }
         // Errors from closing this page must not fail the next test.
-        !page.has_changed_browser.get() && session.reset().await && page.console_errors().await.is_empty()
+        !page.has_changed_browser.get()
+            && session.reset().await
+            && page.focus_tab().await
+            && page.console_errors().await.is_empty()
     });
     slot.session = is_reusable.then_some(session);
 }

@@ -209,7 +209,10 @@ fn the_memory_of_ten_thousand_edits_is_measured() {
             performance.clearMeasures();";
         let mut seen = Vec::new();
         for done in (0..EDITS).step_by(1_000) {
-            page.run(edit, vec![PAUSE.into(), Value::from(1_000)]).await;
+            // The driver stops a script after 30 s.
+            for _ in 0..10 {
+                page.run(edit, vec![PAUSE.into(), Value::from(100)]).await;
+            }
             let (_, heap) = counted(&page).await;
             seen.push(page.number(memory).await);
             println!(
