@@ -23,64 +23,41 @@
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 
-pub mod anchor;
-mod chance;
-mod changes;
+mod advice;
 pub(crate) mod check;
-mod clock_time;
-mod completions;
-mod decode;
-mod drift;
-mod duration;
 mod edit;
-mod expected;
-pub mod fault_text;
-pub mod help;
-mod inherit;
-mod libraries;
-pub mod limits;
-pub mod lint;
-mod location;
 pub mod model;
-mod nearest;
-pub mod new_document;
-mod offers;
-mod parse;
-mod patch;
-mod problem;
-mod protections;
 mod read;
-mod rename;
 #[cfg(feature = "schema")]
 mod schema;
-mod source;
-mod structure;
+mod syntax;
 pub mod text;
-mod timestamp;
-mod unused;
 mod upgrade;
-mod value;
-mod variant;
-mod varied;
-mod write;
+mod values;
 
-pub use self::chance::Chance;
-pub use self::changes::Change;
-pub use self::clock_time::ClockTime;
-pub use self::decode::decode;
-pub use self::duration::{Dur, SignedDur};
-pub use self::expected::Expected;
-use self::location::{Finding, Location};
+pub use self::advice::lint;
+pub use self::advice::new_document;
+pub use self::advice::offers::ValueChange;
+pub use self::advice::protections::{Protection, ProtectionEffect};
+pub use self::check::limits;
+pub use self::check::nearest::{hint, nearest};
+pub use self::check::problem::{Problem, Problems};
+pub use self::edit::changes::Change;
 use self::model::Scenario;
-pub use self::nearest::{hint, nearest};
-pub use self::offers::ValueChange;
-pub use self::problem::{Problem, Problems};
-pub use self::protections::{Protection, ProtectionEffect};
 #[cfg(feature = "schema")]
 pub use self::schema::schema;
-use self::source::Source;
-pub use self::value::{Table, Value};
-pub use self::varied::DurRange;
+pub use self::syntax::decode::decode;
+use self::syntax::location::{Finding, Location};
+use self::syntax::source::Source;
+pub use self::syntax::value::{Table, Value};
+pub use self::text::fault_text;
+pub use self::text::help;
+pub use self::values::anchor;
+pub use self::values::chance::Chance;
+pub use self::values::clock_time::ClockTime;
+pub use self::values::duration::{Dur, SignedDur};
+pub use self::values::expected::Expected;
+pub use self::values::varied::DurRange;
 
 /// A scenario document: its values, and the text from which they were read. Equality compares the
 /// values only.
@@ -116,7 +93,7 @@ impl Document {
     /// Parses TOML, or JSON if the first non-blank character is `{`. Checks only the syntax;
     /// [`Document::scenario`] checks everything else. Translates the names of earlier releases.
     pub fn parse(text: &str) -> Result<Self, Problems> {
-        parse::parse(text)?.upgraded()
+        syntax::parse::parse(text)?.upgraded()
     }
 
     /// Parses the TOML of a built-in scenario. A program that uses only this function and
@@ -129,7 +106,7 @@ impl Document {
 
     /// Reads the scenario without checks, for a built-in scenario whose faults were moved.
     pub fn built_in_scenario(&self) -> Option<Scenario> {
-        inherit::resolve(read::read(&self.root, None).ok()?).ok()
+        read::inherit::resolve(read::read(&self.root, None).ok()?).ok()
     }
 
     /// Reads and checks the scenario, and resolves the settings that workers inherit. Returns all
@@ -146,7 +123,7 @@ impl Document {
 
     fn read(&self, varied: Option<Location>) -> Result<Scenario, Problems> {
         let raw: Scenario = read::read(&self.root, varied).map_err(|findings| self.problems(findings))?;
-        let scenario = inherit::resolve(raw.clone()).map_err(|findings| {
+        let scenario = read::inherit::resolve(raw.clone()).map_err(|findings| {
             // Problems with names come first: they can be the cause of the others.
             let unclear = check::names(&raw);
             self.problems(if unclear.is_empty() { findings } else { unclear })

@@ -21,34 +21,32 @@
 //! ```
 
 pub mod check;
-pub mod code;
-pub mod compare;
 mod deprecated;
 pub mod events;
-pub mod expect;
 pub mod facts;
-pub mod lesson;
-pub mod link;
-pub mod lint;
-pub mod recording;
 pub mod report;
 mod run;
 pub mod series;
 mod stories;
 pub mod topology;
-mod trial;
 pub mod verdict;
-mod verdict_number;
 mod view;
 pub mod why;
 
+pub use check::expect;
+pub use check::lint;
 pub use deprecated::*;
 pub use events::{Event, Headline, Tone};
 pub use facts::Facts;
+pub use report::code;
+pub use report::compare;
+pub use run::recording;
+pub use run::trial::Trial;
 pub use run::{Run, Simulation, View, simulate};
+pub use stories::lesson;
+pub use stories::link;
 pub use stories::{COURSE, FIRST_STORY, Story as BuiltInScenario, stories, story};
 pub use topology::{Group, Member, PlannedFault, Topology};
-pub use trial::Trial;
 pub use verdict::Verdict;
-pub use verdict_number::{Amount, VerdictNumber, numbers};
+pub use verdict::verdict_number::{Amount, VerdictNumber, numbers};
 pub use view::ProcessView;

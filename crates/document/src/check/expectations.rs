@@ -1,10 +1,10 @@
 //! Checks that expectations are not empty and refer to existing processes.
 
 use super::super::anchor::ProcessKind;
-use super::super::location::Location;
 use super::super::model::Expect;
-use super::super::nearest::hint;
 use super::Checker;
+use crate::check::nearest::hint;
+use crate::syntax::location::Location;
 
 impl Checker<'_> {
     pub(super) fn expectations(&mut self) {

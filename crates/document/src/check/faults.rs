@@ -4,11 +4,11 @@ use kernel::{SimTime, Span};
 
 use super::super::anchor::{self, ProcessKind};
 use super::super::limits::NTH_MAX;
-use super::super::location::Location;
 use super::super::model::{After, At, ClaimMethod, Fault, Lock, Names, Store, StoreKind};
-use super::super::nearest::hint;
 use super::Checker;
 use super::processes::ROLES;
+use crate::check::nearest::hint;
+use crate::syntax::location::Location;
 
 /// Kind of target.
 #[derive(Clone, Copy, PartialEq, Eq)]

@@ -2,11 +2,11 @@
 
 use super::super::anchor;
 use super::super::limits::OPTIONS_MAX;
-use super::super::location::Location;
 use super::super::model::{Ask, At, Expect, LessonStep, Task};
-use super::super::nearest::hint;
 use super::Checker;
 use super::processes::ROLES;
+use crate::check::nearest::hint;
+use crate::syntax::location::Location;
 
 impl Checker<'_> {
     pub(super) fn lesson(&mut self) {

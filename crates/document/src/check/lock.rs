@@ -3,12 +3,12 @@
 use kernel::Span;
 
 use super::super::anchor::ProcessKind;
-use super::super::duration::Dur;
 use super::super::limits::{COUNTER_MAX, INTERVAL_MIN, LOCK_DELAY_MAX};
-use super::super::location::Location;
 use super::super::model::Etcd;
-use super::super::nearest::hint;
 use super::Checker;
+use crate::check::nearest::hint;
+use crate::syntax::location::Location;
+use crate::values::duration::Dur;
 
 /// etcd's defaults (`server/embed/config.go`).
 const HEARTBEAT: Dur = Dur(Span::from_millis(100));

@@ -4,22 +4,26 @@
 mod expectations;
 mod faults;
 mod lesson;
+pub mod limits;
 mod lock;
 mod names;
+pub(crate) mod nearest;
 mod network;
+pub(crate) mod problem;
 mod processes;
 mod programs;
 mod stores;
 mod texts;
+pub(crate) mod unused;
 mod workers;
 
 use kernel::Span;
 
 use self::processes::Processes;
-use super::duration::Dur;
 use super::limits::*;
-use super::location::{Finding, Location};
 use super::model::Scenario;
+use crate::syntax::location::{Finding, Location};
+use crate::values::duration::Dur;
 
 /// Returns all problems of a scenario. `raw` is the scenario as written; `resolved` includes
 /// inherited settings.

@@ -1,11 +1,11 @@
 //! Checks links and clocks.
 
 use super::super::limits::{PPM_MAX, PPM_MIN};
-use super::super::location::Location;
 use super::super::model::Names;
-use super::super::nearest::hint;
 use super::Checker;
 use super::processes::{GROUPS, ROLES};
+use crate::check::nearest::hint;
+use crate::syntax::location::Location;
 
 impl Checker<'_> {
     pub(super) fn network(&mut self) {

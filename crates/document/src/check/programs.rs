@@ -4,11 +4,11 @@ use super::super::anchor::ProcessKind;
 use super::super::limits::{
     EFFECTS_MAX, LOCKS_PER_WORKER_MAX, NAME_CHARS_MAX, NESTING_MAX, REPEAT_MAX, STEPS_MAX,
 };
-use super::super::location::Location;
 use super::super::model::{Lock, Step, nested_steps, visit};
-use super::super::nearest::hint;
 use super::Checker;
 use super::names::lock_name_error;
+use crate::check::nearest::hint;
+use crate::syntax::location::Location;
 
 impl Checker<'_> {
     pub(super) fn programs(&mut self) {

@@ -3,10 +3,10 @@
 use kernel::Span;
 
 use super::super::limits::{JOURNAL_NODES_MAX, PARTITIONS_MAX};
-use super::super::location::Location;
 use super::super::model::{ClaimMethod, Store, StoreKind};
-use super::super::nearest::list;
 use super::Checker;
+use crate::check::nearest::list;
+use crate::syntax::location::Location;
 use StoreKind::{
     Dynamodb, ExternalApi, FencedRow, IdGenerator, Journal, Kafka, Reservation, S3Manifest, SessionChecked,
     Sql, Unfenced, VersionedRow,

@@ -1,8 +1,8 @@
 //! Checks the length of texts.
 
 use super::super::limits::{EFFECT_CHARS_MAX, TEXT_CHARS_MAX, TITLE_CHARS_MAX, VARIANT_CHARS_MAX};
-use super::super::location::Location;
 use super::Checker;
+use crate::syntax::location::Location;
 
 impl Checker<'_> {
     pub(super) fn texts(&mut self) {

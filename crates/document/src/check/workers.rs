@@ -4,13 +4,13 @@ use kernel::Span;
 
 use super::super::anchor::ProcessKind;
 use super::super::limits::REQUEUES_MAX;
-use super::super::location::Location;
 use super::super::model::{
     GiveUp, Lock, Names, Renew, Store, StoreKind, TimeoutAction, Wait, WaitSupport, Worker, visit,
     written_store,
 };
-use super::super::nearest::{hint, list};
 use super::Checker;
+use crate::check::nearest::{hint, list};
+use crate::syntax::location::Location;
 
 /// Lock services whose locks a sweeper can delete.
 const HEARTBEAT_KINDS: [&str; 4] = ["redis", "postgres-row", "dynamodb-item", "lab"];

@@ -6,9 +6,9 @@ use kernel::Map;
 use schemars::JsonSchema;
 
 use super::EventKind;
-use crate::duration::Dur;
-use crate::expected::Expected;
-use crate::varied::DurRange;
+use crate::values::duration::Dur;
+use crate::values::expected::Expected;
+use crate::values::varied::DurRange;
 
 /// An expected result: a table with at least one of `verdict`, `grant`, `write` and `event`. Instants and durations are compared
 /// to the millisecond.

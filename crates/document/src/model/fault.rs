@@ -5,9 +5,9 @@ use derive::Read;
 use schemars::JsonSchema;
 
 use super::{Names, yes};
-use crate::chance::Chance;
-use crate::duration::{Dur, SignedDur};
 use crate::help::Keys as _;
+use crate::values::chance::Chance;
+use crate::values::duration::{Dur, SignedDur};
 
 /// An instant such as "4s", or an event and a delay.
 #[derive(Clone, Debug, PartialEq, Read)]

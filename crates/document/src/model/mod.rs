@@ -32,8 +32,8 @@ pub use self::program::*;
 pub use self::recording::*;
 pub use self::store::*;
 pub use self::worker::*;
-use super::clock_time::ClockTime;
-use super::duration::{Dur, SignedDur};
+use crate::values::clock_time::ClockTime;
+use crate::values::duration::{Dur, SignedDur};
 
 /// A scenario: a lock service, the workers that use it, the stores that the locks protect, and the
 /// faults that occur. Durations and instants are strings such as "10s", "250ms", "50us" or "1m30s".

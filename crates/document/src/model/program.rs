@@ -4,7 +4,7 @@ use derive::Read;
 #[cfg(feature = "schema")]
 use schemars::JsonSchema;
 
-use crate::duration::Dur;
+use crate::values::duration::Dur;
 
 /// A step of a program: a table with one of these keys.
 #[derive(Clone, Debug, PartialEq, Read)]

@@ -5,8 +5,8 @@ use derive::Read;
 use schemars::JsonSchema;
 
 use super::Names;
-use crate::chance::Chance;
-use crate::duration::Dur;
+use crate::values::chance::Chance;
+use crate::values::duration::Dur;
 
 /// A store that a lock protects.
 #[derive(Clone, Debug, PartialEq, Read)]

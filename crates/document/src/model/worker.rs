@@ -5,7 +5,7 @@ use derive::Read;
 use schemars::JsonSchema;
 
 use super::{Step, visit, written_store};
-use crate::duration::Dur;
+use crate::values::duration::Dur;
 
 /// An application that acquires locks and works under them.
 #[derive(Clone, Debug, PartialEq, Read)]

@@ -1,8 +1,8 @@
 //! Chooses the variant of an enum for a value.
 
-use super::super::nearest::{hint, list, nearest};
-use super::super::value::{Table, Value};
 use super::{PathRef, Read, Reader, is_compound};
+use crate::check::nearest::{hint, list, nearest};
+use crate::syntax::value::{Table, Value};
 
 /// Keys of steps that are not the action of a step.
 const STEP_OPTIONS: [&str; 3] = ["every", "effects", "steps"];

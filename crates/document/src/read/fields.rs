@@ -2,10 +2,10 @@
 
 use kernel::Map;
 
-use super::super::location::name_of;
-use super::super::nearest;
-use super::super::value::{Table, Value};
 use super::{PathRef, Read, Reader};
+use crate::check::nearest;
+use crate::syntax::location::name_of;
+use crate::syntax::value::{Table, Value};
 
 /// Fields of a struct, read from the entries of a table.
 pub(crate) struct Fields<'r> {

@@ -2,10 +2,10 @@
 
 use std::str::FromStr;
 
-use super::super::clock_time::ClockTime;
-use super::super::drift;
-use super::super::value::{Table, Value};
 use super::{Read, Reader};
+use crate::syntax::value::{Table, Value};
+use crate::values::clock_time::ClockTime;
+use crate::values::drift;
 
 impl Read for String {
     fn read(from: &Reader<'_>) -> Self {

@@ -1,9 +1,10 @@
 //! Exempts documents of release b2d82aa from the limits that were added later.
 
 use crate::limits::{COUNTER_MAX, EFFECT_CHARS_MAX, EXACT_MAX, TEXT_CHARS_MAX};
-use crate::location::Segment::{Item, Key};
-use crate::location::{Finding, Location};
-use crate::{Document, Value, parse};
+use crate::syntax::location::Segment::{Item, Key};
+use crate::syntax::location::{Finding, Location};
+use crate::syntax::parse;
+use crate::{Document, Value};
 
 /// Keys of `lock` whose limit was [`EXACT_MAX`].
 const COUNTERS: [&str; 8] = [

@@ -10,7 +10,7 @@ mod text;
 
 use self::names::Place;
 use crate::edit::starts_with_name;
-use crate::location::{Finding, Location, Segment, name_of};
+use crate::syntax::location::{Finding, Location, Segment, name_of};
 use crate::{Document, Problem, Problems, Table, Value};
 
 impl Document {

@@ -7,7 +7,7 @@ use toml::Spanned;
 use toml::de::{DeTable, DeValue};
 
 use crate::Value;
-use crate::source::{Source, entries, key_text, offset_in};
+use crate::syntax::source::{Source, entries, key_text, offset_in};
 
 /// Returns the text of `old` with the names of `new`. Both trees have the same shape and order.
 pub(super) fn renamed(source: &Source, old: &Value, new: &Value) -> String {
@@ -18,7 +18,7 @@ pub(super) fn renamed(source: &Source, old: &Value, new: &Value) -> String {
     } else if let Ok(root) = serde_json::from_str(renamer.text) {
         renamer.json(root, old, new);
     }
-    crate::patch::replaced(renamer.text, renamer.changes)
+    crate::syntax::patch::replaced(renamer.text, renamer.changes)
 }
 
 struct Renamer<'t> {

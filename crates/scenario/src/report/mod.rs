@@ -1,5 +1,7 @@
 //! Reports of a run: JSON, Markdown, a sequence diagram, and plain text for a terminal.
 
+pub mod code;
+pub mod compare;
 mod deprecated;
 mod json;
 mod load;

@@ -5,7 +5,7 @@ use super::kind::{Kind, MILLI, SECOND, WaitSupport};
 use super::phrases::KEY;
 use crate::check::Checker;
 use crate::limits::NODES_MAX;
-use crate::location::Location;
+use crate::syntax::location::Location;
 use derive::Read;
 use kernel::Span;
 #[cfg(feature = "schema")]
@@ -13,7 +13,7 @@ use schemars::JsonSchema;
 
 use super::super::ClockKind;
 use super::{alone, five, three};
-use crate::duration::Dur;
+use crate::values::duration::Dur;
 
 /// A single Redis server.
 #[derive(Clone, Debug, PartialEq, Read)]

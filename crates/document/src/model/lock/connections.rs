@@ -5,14 +5,14 @@ use super::phrases::KEY;
 use super::{ClientDefaults, LockSection, default_client};
 use crate::check::Checker;
 use crate::limits::{KEEPALIVES_MAX, POOL_SIZE_MAX};
-use crate::location::Location;
+use crate::syntax::location::Location;
 use derive::Read;
 use kernel::Span;
 #[cfg(feature = "schema")]
 use schemars::JsonSchema;
 
 use super::alone;
-use crate::duration::Dur;
+use crate::values::duration::Dur;
 
 /// PostgreSQL advisory locks. They have no `ttl`: a lock lasts as long as its connection.
 #[derive(Clone, Debug, PartialEq, Read)]

@@ -44,9 +44,9 @@ pub use self::records::*;
 pub use self::sessions::*;
 use super::{Anchor, GiveUp, LossAction, Worker};
 use crate::check::Checker;
-use crate::duration::Dur;
 use crate::help::Keys;
-use crate::location::Location;
+use crate::syntax::location::Location;
+use crate::values::duration::Dur;
 
 /// Registers the lock services. Each line names the variant, its section in a document and its
 /// [`Kind`].

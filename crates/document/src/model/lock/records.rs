@@ -6,14 +6,14 @@ use super::kind::{Kind, MILLI, SECOND, WaitSupport};
 use super::phrases::KEY;
 use super::{ClientDefaults, LockSection, default_client};
 use crate::check::Checker;
-use crate::location::Location;
+use crate::syntax::location::Location;
 use derive::Read;
 use kernel::Span;
 #[cfg(feature = "schema")]
 use schemars::JsonSchema;
 
 use super::alone;
-use crate::duration::Dur;
+use crate::values::duration::Dur;
 
 /// A Kubernetes Lease object with client-go's leader election.
 #[derive(Clone, Debug, PartialEq, Read)]

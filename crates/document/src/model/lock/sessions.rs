@@ -5,7 +5,7 @@ use super::phrases::{LINE, LOCK, NODE, SESSIONS_DELETED_KEY, SESSIONS_KEY};
 use super::{ClientDefaults, LockSection, default_client};
 use crate::check::Checker;
 use crate::limits::{EPOCH_MAX, NODES_MAX, SYNC_LIMIT_MAX};
-use crate::location::Location;
+use crate::syntax::location::Location;
 use derive::Read;
 use kernel::Span;
 #[cfg(feature = "schema")]
@@ -13,7 +13,7 @@ use schemars::JsonSchema;
 
 use super::super::{Anchor, one};
 use super::{Reads, five, three};
-use crate::duration::Dur;
+use crate::values::duration::Dur;
 
 /// The servers of a Consul datacenter.
 #[derive(Clone, Debug, PartialEq, Read)]

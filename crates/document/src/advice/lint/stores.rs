@@ -1,0 +1,249 @@
+//! Rules about stores, and about the tokens that they check.
+
+use kernel::Span;
+
+use super::{Linter, Rule, requires_tokens};
+use crate::model::{
+    Equal, FailureAction, Lock, Step, Store, StoreKind, Worker, nested_steps, visit, written_store,
+};
+use crate::text::length;
+use crate::values::duration::Dur;
+
+/// Lifetime of a fence that outlasts any pause of a worker.
+const FENCE_TTL_MIN: Span = Span::from_secs(86_400);
+
+impl<'a> Linter<'a> {
+    pub(super) fn stores(&mut self) {
+        let scenario = self.scenario;
+        for store in &scenario.store {
+            let holders = self.holders(store);
+            if let [holder, _, ..] = holders.as_slice() {
+                self.unchecked_writes(store, holder);
+                if requires_tokens(store) {
+                    self.tokens(store, &holders);
+                }
+                self.rejections(store, &holders);
+                self.starts_over(store, &holders);
+            }
+            self.writes_without_lock(store, !holders.is_empty());
+            self.settings(store);
+        }
+    }
+
+    fn unchecked_writes(&mut self, store: &Store, holder: &Worker) {
+        let (name, worker) = (&store.name, &holder.name);
+        let kind = format!("store.{name}.kind");
+        let fence = (kind.as_str(), StoreKind::FencedRow.name());
+        let (fence, counter) =
+            match (&self.scenario.lock, self.document.tokens_from_lock_service(self.scenario)) {
+                (_, None) => (fence, None),
+                (Lock::Redis(_) | Lock::RedisReplicated(_), Some(_)) => {
+                    (fence, Some(("lock.token", "counter")))
+                }
+                // Without tokens, only a version can tell the writers apart.
+                (_, Some(_)) => ((kind.as_str(), StoreKind::VersionedRow.name()), None),
+            };
+        let fence: Vec<_> = [Some(fence), counter].into_iter().flatten().collect();
+        match store.kind {
+            StoreKind::Unfenced => {
+                let ttl = self.scenario.lock.granted_ttl().0;
+                let event = match &self.scenario.lock {
+                    Lock::None(_) => {
+                        "Without a lock service, several workers write at the same time.".to_owned()
+                    }
+                    _ if ttl > Span::ZERO => format!(
+                        "If {worker} is paused for longer than its lease ({}), another worker takes over, and {worker}'s next write is accepted as well.",
+                        length(ttl)
+                    ),
+                    _ => format!(
+                        "If {worker} loses its connection to the lock service, another worker takes over, and {worker}'s next write is accepted as well."
+                    ),
+                };
+                let text = format!("{name} accepts every write. {event}");
+                self.find(Rule::UncheckedWrites, &kind, text, &fence);
+            }
+            StoreKind::SessionChecked => {
+                let text = format!(
+                    "{name} asks the lock service if {worker} holds the lock, and writes afterwards. If {worker} loses the lock in between, the write is accepted."
+                );
+                self.find(Rule::CheckThenWrite, &kind, text, &fence);
+            }
+            _ => {}
+        }
+    }
+
+    /// Checks that tokens are issued, sent and obeyed.
+    fn tokens(&mut self, store: &Store, holders: &[&Worker]) {
+        let name = &store.name;
+        if let Some(service) = self.document.tokens_from_lock_service(self.scenario) {
+            let kind = self.scenario.lock.kind().name;
+            let text = match &self.scenario.lock {
+                Lock::None(_) => format!(
+                    "{name} requires tokens and rejects every write, because there is no lock service."
+                ),
+                _ => format!("{name} requires tokens and rejects every write, because {kind} issues none."),
+            };
+            let counter = [("lock.token", "counter")];
+            let changes: Vec<_> =
+                service.changes.iter().map(|change| (change.path.as_str(), change.value.as_str())).collect();
+            let has_counter = kind == "redis" || kind == "redis-replicated";
+            self.find(Rule::NoToken, "lock.kind", text, if has_counter { &counter } else { &changes });
+        }
+        for worker in holders {
+            let worker_name = &worker.name;
+            if worker.send_token == Some(false) {
+                let path = format!("worker.{worker_name}.send_token");
+                let text = format!("{name} rejects every write of {worker_name}, which sends no token.");
+                self.find(Rule::TokenNotSent, &path, text, &[(&path, "true")]);
+            }
+            if reads_before_claim(worker, name) {
+                let path = format!("worker.{worker_name}.program");
+                let text = format!(
+                    "{worker_name} reads {name} before it raises the fence. The previous holder can still write after the read. Use `claim` instead of `read`."
+                );
+                self.find(Rule::ReadBeforeClaim, &path, text, &[]);
+            }
+        }
+    }
+
+    fn rejections(&mut self, store: &Store, holders: &[&Worker]) {
+        let ignore = |worker: &&&Worker| worker.on_rejected_write == Some(FailureAction::Ignore);
+        for worker in holders.iter().filter(ignore) {
+            let path = format!("worker.{}.on_rejected_write", worker.name);
+            let text = format!(
+                "{0} continues after {1} has rejected its write, although another worker can hold the lock.",
+                worker.name, store.name
+            );
+            self.find(Rule::RejectionIgnored, &path, text, &[(&path, FailureAction::Stop.name())]);
+        }
+    }
+
+    /// Finds workers that write without the lock that others acquire.
+    fn writes_without_lock(&mut self, store: &'a Store, has_holders: bool) {
+        let Some(lock) = self.lock_of(store).filter(|_| has_holders) else { return };
+        let others: Vec<&Worker> =
+            self.writers(store).filter(|worker| !worker.locks().contains(&lock)).collect();
+        for worker in others {
+            let text = format!(
+                "{0} writes to {1} without the lock `{lock}`, which other workers acquire for it.",
+                worker.name, store.name
+            );
+            self.find(Rule::WritesWithoutLock, &format!("worker.{}.program", worker.name), text, &[]);
+        }
+    }
+
+    /// Finds a worker that does not learn from the store how many items are done.
+    fn starts_over(&mut self, store: &Store, holders: &[&Worker]) {
+        let name = &store.name;
+        let starts_over = |worker: &&&Worker| {
+            let program = worker.program.as_deref().unwrap_or_default();
+            let (mut learns, mut repeats) = (false, false);
+            visit(program, &mut |step| match step {
+                Step::Claim(step) => learns |= step.claim == *name,
+                Step::Read(step) => learns |= step.read == *name,
+                Step::Take(step) => learns |= step.take == *name,
+                _ => {}
+            });
+            for steps in program.iter().filter_map(nested_steps) {
+                visit(steps, &mut |step| repeats |= written_store(step) == Some(name));
+            }
+            repeats && !learns
+        };
+        if let Some(worker) = holders.iter().find(starts_over).filter(|_| holders.len() > 1) {
+            let text = format!(
+                "{0} writes to {name} without reading or claiming it first. After a takeover, {0} starts with item 1 and repeats what others have done.",
+                worker.name
+            );
+            self.find(Rule::StartsOver, &format!("worker.{}.program", worker.name), text, &[]);
+        }
+    }
+
+    /// Checks the keys of a single store.
+    fn settings(&mut self, store: &Store) {
+        let name = &store.name;
+        let path = |key: &str| format!("store.{name}.{key}");
+        if let Some(gap) =
+            store.check_gap.filter(|gap| gap.0 > Span::ZERO && store.kind != StoreKind::Unfenced)
+        {
+            let text = format!(
+                "{name} checks a write and executes it {} later. A newer holder that arrives in between goes unnoticed.",
+                length(gap.0)
+            );
+            self.find(Rule::CheckThenWrite, &path("check_gap"), text, &[(&path("check_gap"), "0s")]);
+        }
+        if let Some(ttl) =
+            store.fence_ttl.filter(|ttl| store.kind == StoreKind::FencedRow && ttl.0 < FENCE_TTL_MIN)
+        {
+            let text = format!(
+                "{name} deletes its fence {} after the last write, and then accepts old tokens. Remove this key, or keep the fence for a day.",
+                length(ttl.0)
+            );
+            self.find(Rule::FenceExpires, &path("fence_ttl"), text, &[]);
+        }
+        if store.equal_token == Some(Equal::Rejected) && requires_tokens(store) {
+            let text = format!("{name} rejects every write of a holder that has raised the fence itself.");
+            let path = path("equal_token");
+            self.find(Rule::EqualTokenRejected, &path, text, &[(&path, Equal::Accepted.name())]);
+        }
+        if store.kind == StoreKind::ExternalApi {
+            self.idempotency(store);
+        }
+        if store.nonce == Some(false) {
+            let text = format!(
+                "Two versions of {name} with the same content have the same ETag, so a stale write can match."
+            );
+            self.find(Rule::EqualEtags, &path("nonce"), text, &[(&path("nonce"), "true")]);
+        }
+        if store.keep_last_timestamp == Some(false) {
+            let path = path("keep_last_timestamp");
+            let text = format!(
+                "{name} forgets the last timestamp. If a clock is behind, the next worker repeats IDs of the previous one."
+            );
+            self.find(Rule::ForgottenTimestamp, &path, text, &[(&path, "true")]);
+        }
+        if store.kind == StoreKind::Kafka && store.verify_transactions != Some(true) {
+            let path = path("verify_transactions");
+            let text = format!(
+                "{name} accepts a request that arrives after its transaction was aborted, and adds it to the next one."
+            );
+            self.find(Rule::UnverifiedTransactions, &path, text, &[(&path, "true")]);
+        }
+    }
+
+    fn idempotency(&mut self, store: &Store) {
+        let (name, path) = (&store.name, format!("store.{}.idempotency", store.name));
+        let Some(keys) = &store.idempotency else {
+            let text = format!(
+                "{name} executes every request, so a repeated request and a request of an old holder take effect twice."
+            );
+            let fix = [(path.as_str(), "{ retention = \"24h\" }")];
+            return self.find(Rule::NoIdempotencyKey, &path, text, &fix);
+        };
+        let in_progress = keys.in_progress_timeout.map_or(Span::from_secs(60), |timeout| timeout.0);
+        let delay = store.response_delay.map_or(Span::ZERO, |delay| delay.0);
+        if delay >= in_progress {
+            let path = format!("{path}.in_progress_timeout");
+            let text = format!(
+                "A call takes {}, but counts as in progress for {}. {name} executes a retry after that again.",
+                length(delay),
+                length(in_progress)
+            );
+            let longer = Dur(delay.times(2)).to_string();
+            self.find(Rule::NoIdempotencyKey, &path, text, &[(&path, &longer)]);
+        }
+    }
+}
+
+/// Reports if the first access of a worker to a store is a read that does not raise the fence.
+fn reads_before_claim(worker: &Worker, store: &str) -> bool {
+    let mut first = None;
+    visit(worker.program.as_deref().unwrap_or_default(), &mut |step| {
+        let reads = match step {
+            Step::Read(step) if step.read == store => true,
+            Step::Claim(step) if step.claim == store => false,
+            _ => return,
+        };
+        first.get_or_insert(reads);
+    });
+    first == Some(true)
+}

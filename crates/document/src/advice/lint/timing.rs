@@ -1,0 +1,231 @@
+//! Rules about the durations of leases, and the clocks that measure them.
+
+use kernel::Span;
+
+use super::{Linter, Rule};
+use crate::model::{
+    Anchor, ClockKind, DynamodbLockClient, FailureAction, Fault, GiveUp, Kubernetes, Lock, Store, StoreKind,
+    Takeover, Timestamps, Worker,
+};
+use crate::text::length;
+use crate::values::duration::Dur;
+
+/// Time that a client waits for the answer to a renewal, unless the document says otherwise.
+const RENEW_TIMEOUT: Span = Span::from_secs(1);
+
+/// The key with the allowance for clock offsets.
+const CLOCK_MARGIN: (&str, &str) = ("lock.clock_margin", "");
+
+impl Linter<'_> {
+    pub(super) fn timing(&mut self) {
+        let scenario = self.scenario;
+        let (ttl, requested) = (scenario.lock.granted_ttl().0, scenario.lock.ttl().0);
+        if ttl == Span::ZERO {
+            return;
+        }
+        if ttl != requested {
+            let text = format!(
+                "{} grants a lease of {} instead of {}.",
+                scenario.lock.kind().name,
+                length(ttl),
+                length(requested)
+            );
+            self.find(Rule::AdjustedLease, "lock.ttl", text, &[("lock.ttl", &Dur(ttl).to_string())]);
+        }
+        for worker in scenario.worker.iter().filter(|worker| !worker.locks().is_empty()) {
+            let ttl = self.scenario.lock.for_worker(worker).granted_ttl().0;
+            self.clock(worker);
+            self.loss(worker);
+            self.slow_clock(worker, ttl);
+            self.renewal(worker, ttl);
+        }
+        match &scenario.lock {
+            Lock::DynamodbItem(item) => {
+                self.clock_margin(item.clock_margin.0, item.keep_latest_expiry, CLOCK_MARGIN);
+            }
+            Lock::Kubernetes(lease) if lease.takeover == Takeover::Timestamp => {
+                self.clock_margin(lease.clock_margin.0, false, ("lock.takeover", Takeover::Unchanged.name()));
+            }
+            Lock::DynamodbLockClient(client) if client.takeover == Takeover::Timestamp => {
+                self.clock_margin(client.clock_margin.0, false, CLOCK_MARGIN);
+            }
+            Lock::PostgresRow(row) if row.timestamps == Timestamps::Client => {
+                self.clock_margin(Span::ZERO, false, ("lock.timestamps", Timestamps::Server.name()));
+            }
+            _ => {}
+        }
+    }
+
+    fn margin(&self, worker: &Worker) -> Span {
+        worker
+            .margin
+            .map_or_else(|| self.scenario.lock.for_worker(worker).client_defaults().margin, |margin| margin.0)
+    }
+
+    fn clock(&mut self, worker: &Worker) {
+        let (name, margin) = (&worker.name, self.margin(worker));
+        let renew = worker.renew.clone().unwrap_or_default();
+        if renew.clock == Some(ClockKind::Wall) {
+            let path = format!("worker.{name}.renew.clock");
+            let text = format!(
+                "{name} measures its lease with its wall clock. If the clock is set back by more than {}, {name} outlives its lease.",
+                length(margin)
+            );
+            self.find(Rule::WallClockLease, &path, text, &[(&path, ClockKind::Monotonic.name())]);
+        }
+        if renew.schedule == Some(ClockKind::Wall) {
+            let path = format!("worker.{name}.renew.schedule");
+            let text = format!(
+                "{name} calculates the time of its next renewal with its wall clock. If the clock is set back, the renewal comes too late."
+            );
+            self.find(Rule::WallClockLease, &path, text, &[(&path, ClockKind::Monotonic.name())]);
+        }
+        let late = renew.timeout.map_or(RENEW_TIMEOUT, |timeout| timeout.0).saturating_sub(margin);
+        if renew.anchor == Some(Anchor::Received) && late > Span::ZERO {
+            let path = format!("worker.{name}.renew.anchor");
+            let text = format!(
+                "{name} counts its lease from the answer, which can be slow. {name} may work for up to {} after its lease has expired.",
+                length(late)
+            );
+            self.find(Rule::LateAnchor, &path, text, &[(&path, Anchor::Sent.name())]);
+        }
+    }
+
+    /// Finds workers that continue without a valid lease. Stores that compare versions do not need it.
+    fn loss(&mut self, worker: &Worker) {
+        let (name, margin) = (&worker.name, self.margin(worker));
+        let has_versions = |store: &Store| {
+            matches!(store.kind, StoreKind::VersionedRow | StoreKind::S3Manifest | StoreKind::Stream)
+        };
+        let mut stores =
+            self.scenario.store.iter().filter(|store| self.writers(store).any(|of| of == worker));
+        if stores.all(has_versions) {
+            return;
+        }
+        let give_up = worker.renew.as_ref().and_then(|renew| renew.give_up);
+        let text = match give_up {
+            Some(GiveUp::Never) => format!("{name} continues to work when it cannot renew its lease."),
+            Some(GiveUp::Deadline) if margin > Span::ZERO => {
+                format!("{name} works until its lease expires, and ignores its margin of {}.", length(margin))
+            }
+            _ => String::new(),
+        };
+        if !text.is_empty() {
+            let path = format!("worker.{name}.renew.give_up");
+            self.find(Rule::LossIgnored, &path, text, &[(&path, "stop-time")]);
+        }
+        if worker.on_lock_loss == Some(FailureAction::Ignore) {
+            let path = format!("worker.{name}.on_lock_loss");
+            let text = format!(
+                "{name} continues to work after its client library has reported the loss of the lock."
+            );
+            self.find(Rule::LossIgnored, &path, text, &[(&path, FailureAction::Stop.name())]);
+        }
+    }
+
+    /// Finds workers whose clock is so slow that they outlive their leases. The service measures a lease, or
+    /// the candidate that waits for it.
+    fn slow_clock(&mut self, worker: &Worker, ttl: Span) {
+        let (name, margin) = (&worker.name, self.margin(worker));
+        let speed = |worker: &Worker| {
+            let host = worker.host.as_deref().unwrap_or(&worker.name);
+            let drift =
+                self.scenario.host.iter().find(|known| known.name == host).map_or(0, |host| host.drift_ppm);
+            (1_000_000 + i64::from(drift)).unsigned_abs().max(1)
+        };
+        let candidate = match &*self.scenario.lock.for_worker(worker) {
+            Lock::Kubernetes(Kubernetes { takeover: Takeover::Unchanged, .. })
+            | Lock::DynamodbLockClient(DynamodbLockClient { takeover: Takeover::Unchanged, .. }) => {
+                let others = self.scenario.worker.iter().filter(|other| other.name != *name);
+                others.filter(|other| !other.locks().is_empty()).max_by_key(|other| speed(other))
+            }
+            _ => None,
+        };
+        let (slow, fast) = (speed(worker), candidate.map_or(1_000_000, speed));
+        let needed = ttl.scaled(fast.saturating_sub(slow), fast).rounded_up_to(Span::from_millis(1));
+        if needed > margin {
+            let path = format!("worker.{name}.margin");
+            let (than, event) = match candidate {
+                Some(other) => (
+                    format!("slower than that of {}", other.name),
+                    format!("{} takes over its lease", other.name),
+                ),
+                None => ("slow".to_owned(), "its lease has expired".to_owned()),
+            };
+            let text = format!(
+                "The clock of {name} is {than}. {name} may still work when {event}, because its margin is {} and must be at least {}.",
+                length(margin),
+                length(needed)
+            );
+            self.find(Rule::SlowClock, &path, text, &[(&path, &Dur(needed).to_string())]);
+        }
+    }
+
+    /// Checks that a second attempt to renew ends before the stop time.
+    fn renewal(&mut self, worker: &Worker, ttl: Span) {
+        // These clients renew by other rules.
+        if matches!(
+            self.scenario.lock,
+            Lock::Kubernetes(_) | Lock::Chubby(_) | Lock::Raft(_) | Lock::Handover(_)
+        ) {
+            return;
+        }
+        let (name, margin) = (&worker.name, self.margin(worker));
+        let defaults = self.scenario.lock.for_worker(worker).client_defaults();
+        let renew = worker.renew.clone().unwrap_or_default();
+        if renew.automatic == Some(false) {
+            return;
+        }
+        let every = renew.every.map_or(defaults.renew_every, |every| every.0);
+        let timeout = renew.timeout.map_or(RENEW_TIMEOUT, |timeout| timeout.0);
+        let retry = renew.retry.map_or(defaults.retry, |retry| retry.0);
+        let stop = ttl.saturating_sub(margin);
+        let second = Span::from_micros([every, timeout, retry].map(Span::as_micros).iter().sum());
+        if second >= stop {
+            let path = format!("worker.{name}.renew.every");
+            let text = format!(
+                "One lost renewal is enough to lose the lock: {name} sends the next one {} after its last success, and stops after {}.",
+                length(second),
+                length(stop)
+            );
+            let left = stop.saturating_sub(timeout).saturating_sub(retry);
+            let shorter = Dur(Span::from_micros(left.as_micros() / 2_000 * 1_000)).to_string();
+            let fix = [(path.as_str(), shorter.as_str())];
+            self.find(Rule::RareRenewals, &path, text, if left > Span::from_millis(2) { &fix } else { &[] });
+        }
+    }
+
+    /// Compares the allowance for clock offsets with the offsets in the document. Clocks that are behind do
+    /// no harm if expiry times never move back. `fix` has a path and a value; an empty value stands for a
+    /// sufficient margin.
+    fn clock_margin(&mut self, margin: Span, keeps_latest: bool, (path, value): (&str, &str)) {
+        let host = |worker: &Worker| worker.host.clone().unwrap_or_else(|| worker.name.clone());
+        let hosts: Vec<String> = self.scenario.worker.iter().map(host).collect();
+        let is_worker = |name: &str| hosts.iter().any(|host| host == name);
+        let offsets =
+            self.scenario.host.iter().filter(|host| is_worker(&host.name)).map(|host| host.wall_offset.0);
+        let jumps =
+            self.scenario.fault.iter().filter(|fault| fault.enabled()).filter_map(|fault| match fault {
+                Fault::ClockJump(jump) if is_worker(&jump.on) => Some(jump.by.0),
+                _ => None,
+            });
+        let (low, high) =
+            offsets.chain(jumps).fold((0, 0), |(low, high): (i64, i64), by| (low.min(by), high.max(by)));
+        let low = if keeps_latest { 0 } else { low };
+        let most = Span::from_micros(high.abs_diff(low));
+        if most < margin || (most == margin && margin > Span::ZERO) {
+            return;
+        }
+        let text = if most == Span::ZERO {
+            "Workers compare the expiry time of a lease with their own wall clocks. Without a margin, leases overlap as soon as the clocks differ.".to_owned()
+        } else {
+            format!(
+                "The wall clocks of the workers differ by up to {}, but the margin is {}. A worker can take over while the previous lease is valid.",
+                length(most),
+                length(margin)
+            )
+        };
+        let enough = Dur(most.times(2).max(Span::from_secs(1))).to_string();
+        self.find(Rule::ClockMargin, path, text, &[(path, if value.is_empty() { &enough } else { value })]);
+    }
+}

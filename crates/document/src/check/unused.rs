@@ -1,0 +1,71 @@
+//! Finds keys that have no effect in combination with the others.
+//!
+//! They are warnings, not errors: a user who switches the lock service or a mode can switch back
+//! without losing them.
+
+use crate::Document;
+use crate::check::problem::Problem;
+use crate::model::{Lock, Pooler, Scenario};
+use crate::syntax::value::{Table, Value};
+
+/// Keys that only a pooler in transaction mode uses.
+const OF_POOLER: [&str; 3] = ["pool_size", "server_lifetime", "round_robin"];
+/// Keys of workers that only matter with a lease.
+const OF_LEASE: [&str; 4] = ["margin", "renew.anchor", "renew.clock", "renew.give_up"];
+/// Keys of workers that only matter with a lock service.
+const OF_SERVICE: [&str; 3] = ["margin", "renew", "wait"];
+
+/// Returns whether a key of `lock` or of a worker has no effect with this lock service.
+pub(crate) fn is_unused(scenario: &Scenario, section: &str, key: &str) -> bool {
+    match (&scenario.lock, section) {
+        (Lock::PostgresAdvisory(lock), "lock") => {
+            lock.pooler != Pooler::Transaction && OF_POOLER.contains(&key)
+        }
+        (Lock::PostgresAdvisory(_), "worker") => OF_LEASE.contains(&key),
+        (Lock::None(_), "worker") => OF_SERVICE.contains(&key),
+        _ => false,
+    }
+}
+
+impl Document {
+    /// Returns the keys that have no effect, with the reason. `scenario` is the result of reading
+    /// this document.
+    pub fn unused(&self, scenario: &Scenario) -> Vec<Problem> {
+        let mut problems = Vec::new();
+        if let Lock::PostgresAdvisory(lock) = &scenario.lock {
+            if lock.pooler != Pooler::Transaction {
+                let hint = "remove it, or set `lock.pooler = \"transaction\"`";
+                let reason = "only a pooler in transaction mode uses it";
+                self.unused_in("lock", &OF_POOLER, reason, hint, &mut problems);
+            }
+            let reason = "an advisory lock has no lease, it lasts as long as its connection";
+            self.unused_of_workers(&OF_LEASE, reason, &mut problems);
+        }
+        if let Lock::None(_) = &scenario.lock {
+            self.unused_of_workers(&OF_SERVICE, "there is no lock service", &mut problems);
+        }
+        problems
+    }
+
+    fn unused_of_workers(&self, keys: &[&str], reason: &str, problems: &mut Vec<Problem>) {
+        let workers = self.at("worker").and_then(Value::as_array).unwrap_or_default();
+        let names = workers.iter().filter_map(|worker| worker.as_table()?.get("name")?.as_str());
+        for name in names {
+            self.unused_in(&format!("worker.{name}"), keys, reason, "remove it", problems);
+        }
+    }
+
+    fn unused_in(&self, table: &str, keys: &[&str], reason: &str, hint: &str, problems: &mut Vec<Problem>) {
+        for key in keys {
+            let path = format!("{table}.{key}");
+            // These two values of `renew.give_up` have an effect without a lease as well.
+            let by_connection =
+                matches!(self.at(&path).and_then(Value::as_str), Some("first-error" | "never"));
+            let is_empty = self.at(&path).and_then(Value::as_table).is_some_and(Table::is_empty);
+            if self.at(&path).is_some() && !by_connection && !is_empty {
+                let message = format!("this key has no effect: {reason}");
+                problems.push(self.problem_at(&path, message, Some(hint.to_owned())));
+            }
+        }
+    }
+}

@@ -1,0 +1,147 @@
+//! Renames processes and faults, together with everything that refers to them.
+
+use crate::anchor;
+use crate::check::problem::Problem;
+use crate::syntax::location::Location;
+use crate::syntax::value::{Table, Value};
+use crate::{Document, Edit};
+
+/// Keys whose values name a process or a host, or an event of a process.
+const REFERENCES: [&str; 21] = [
+    "name",
+    "extends",
+    "host",
+    "sidecar",
+    "nodes",
+    "leader",
+    "address",
+    "identity",
+    "store",
+    "worker",
+    "process",
+    "on",
+    "from",
+    "to",
+    "backup_of",
+    "after",
+    "claim",
+    "read",
+    "take",
+    "write",
+    "finish",
+];
+
+/// Keys of tables whose own keys are paths.
+const TABLES_OF_PATHS: [&str; 3] = ["set", "for_every", "solution"];
+
+/// A change of names.
+struct Renaming<'a> {
+    /// Returns the new text for a key and its value; `None` if it stays.
+    text: &'a dyn Fn(&str, &str) -> Option<String>,
+    /// Starts of the old and new paths.
+    paths: Vec<[String; 2]>,
+    /// Places of the changed values.
+    changed: Vec<Location>,
+}
+
+impl Document {
+    /// Renames a worker, a store, a sweeper, a lock server or a sidecar.
+    pub fn rename_process(&mut self, name: &str, new: &str) -> Result<(), Problem> {
+        if name != new && self.is_name_taken(new) {
+            return Err(Problem::of_path(name, format!("another process is already called `{new}`"), None));
+        }
+        // The servers can have default names, which the document does not contain.
+        let nodes = self.scenario().map_or_else(|_| Vec::new(), |scenario| scenario.lock.nodes().to_vec());
+        if self.at("lock.nodes").is_none() && nodes.iter().any(|node| node == name) {
+            self.set_value("lock.nodes", Value::Array(nodes.into_iter().map(Value::String).collect()))?;
+        }
+        let text = |key: &str, text: &str| match anchor::parse(text) {
+            _ if key == "contains" => replace_word(text, name, new),
+            _ if !REFERENCES.contains(&key) => None,
+            Ok(event) if event.subject == name => Some(format!("{new} {}", event.verb.name())),
+            _ => (text == name).then(|| new.to_owned()),
+        };
+        let path = |list: &str| [format!("{list}.{name}"), format!("{list}.{new}")];
+        self.rename(
+            Renaming {
+                text: &text,
+                paths: ["worker", "store", "sweeper", "host"].map(path).into(),
+                changed: Vec::new(),
+            },
+            name,
+        )
+    }
+
+    /// Renames a fault.
+    pub fn rename_fault(&mut self, id: &str, new: &str) -> Result<(), Problem> {
+        let text =
+            |key: &str, text: &str| (matches!(key, "id" | "fault") && text == id).then(|| new.to_owned());
+        let paths = vec![[format!("fault.{id}"), format!("fault.{new}")]];
+        self.rename(Renaming { text: &text, paths, changed: Vec::new() }, id)
+    }
+
+    fn rename(&mut self, mut renaming: Renaming<'_>, name: &str) -> Result<(), Problem> {
+        renaming.value(&mut self.root, "", &Location::root());
+        if renaming.changed.is_empty() {
+            return Err(Problem::of_path(name, "this name cannot be changed by itself", None));
+        }
+        self.edits.extend(renaming.changed.into_iter().map(|location| Edit { location, origin: None }));
+        Ok(())
+    }
+}
+
+impl Renaming<'_> {
+    fn value(&mut self, value: &mut Value, key: &str, location: &Location) {
+        match value {
+            Value::String(text) => {
+                if let Some(new) = (self.text)(key, text) {
+                    *text = new;
+                    self.changed.push(location.clone());
+                }
+            }
+            Value::Array(items) => {
+                for (index, item) in items.iter_mut().enumerate() {
+                    self.value(item, key, &location.item(index, None));
+                }
+            }
+            Value::Table(table) => self.table(table, key, location),
+            _ => {}
+        }
+    }
+
+    fn table(&mut self, table: &mut Table, key: &str, location: &Location) {
+        if TABLES_OF_PATHS.contains(&key) {
+            table.rename_keys(&|path| self.paths.iter().find_map(|[old, new]| moved(path, old, new)));
+        }
+        // `claim` is also a setting of lock services and stores.
+        let has_kind = table.get("kind").is_some();
+        for (name, value) in table.iter_mut() {
+            let key = name.rsplit('.').next().unwrap_or(name);
+            if !(has_kind && key == "claim") {
+                self.value(value, key, &location.key(name));
+            }
+        }
+    }
+}
+
+/// Returns a path in which `old`, its start, is replaced by `new`.
+fn moved(path: &str, old: &str, new: &str) -> Option<String> {
+    let rest = path.strip_prefix(old).filter(|rest| rest.is_empty() || rest.starts_with('.'))?;
+    Some(format!("{new}{rest}"))
+}
+
+/// Replaces whole words in a text. Returns `None` if the word does not occur.
+fn replace_word(text: &str, word: &str, new: &str) -> Option<String> {
+    let is_letter = |c: char| unicode_ident::is_xid_continue(c) || c == '-';
+    let mut out = String::new();
+    let mut rest = text;
+    while let Some(at) = rest.find(word) {
+        let (before, after) = (rest.get(..at)?, rest.get(at + word.len()..)?);
+        let is_whole = !before.ends_with(is_letter) && !after.starts_with(is_letter);
+        out.push_str(before);
+        out.push_str(if is_whole { new } else { word });
+        rest = after;
+    }
+    out.push_str(rest);
+    (out != text).then_some(out)
+}

@@ -1,0 +1,107 @@
+//! Resolves inherited settings of workers, and defaults that depend on other values.
+
+use crate::check::nearest::hint;
+use crate::model::{Renew, Scenario, StoreKind, Worker};
+use crate::read::libraries;
+use crate::syntax::location::{Finding, Location};
+
+/// Fills in the settings that workers inherit, and the default names of a journal's nodes.
+pub(crate) fn resolve(mut scenario: Scenario) -> Result<Scenario, Vec<Finding>> {
+    let outcomes: Vec<Result<Worker, Finding>> =
+        (0..scenario.worker.len()).map(|index| resolved(&scenario.worker, index)).collect();
+    let mut findings = Vec::new();
+    let mut workers = Vec::new();
+    for outcome in outcomes {
+        match outcome {
+            Ok(worker) => workers.push(worker),
+            Err(finding) => findings.push(finding),
+        }
+    }
+    if !findings.is_empty() {
+        return Err(findings);
+    }
+    workers.iter_mut().for_each(|worker| libraries::fill(worker, &scenario.lock));
+    scenario.worker = workers;
+    for store in scenario.store.iter_mut().filter(|store| store.kind == StoreKind::Journal) {
+        let default_nodes = ['b', 'c'].map(|letter| format!("{}-{letter}", store.name));
+        store.nodes.get_or_insert_with(|| default_nodes.to_vec());
+    }
+    Ok(scenario)
+}
+
+fn resolved(workers: &[Worker], index: usize) -> Result<Worker, Finding> {
+    let mut worker = workers[index].clone();
+    let location = Location::root().key("worker").item(index, Some(&worker.name)).key("extends");
+    let mut seen = vec![worker.name.clone()];
+    let mut next = worker.extends.clone();
+    while let Some(name) = next.take() {
+        let Some(model) = workers.iter().find(|other| other.name == name) else {
+            let names = workers
+                .iter()
+                .map(|other| other.name.as_str())
+                .filter(|other| !seen.iter().any(|s| s == other));
+            return Err(location.finding(format!("unknown worker `{name}`")).hint(hint(&name, names)));
+        };
+        if seen.contains(&name) {
+            let way = seen.iter().map(|name| format!("`{name}`")).collect::<Vec<_>>().join(" -> ");
+            return Err(location.finding(format!("circular inheritance: {way} -> `{name}`")));
+        }
+        fill(&mut worker, model);
+        next = model.extends.clone();
+        seen.push(name);
+    }
+    Ok(worker)
+}
+
+/// Copies the settings that `worker` lacks from `model`. Name, host, address, sidecar, identity and `extends` are
+/// not inherited.
+fn fill(worker: &mut Worker, model: &Worker) {
+    let Worker {
+        name: _,
+        extends: _,
+        host: _,
+        sidecar: _,
+        identity: _,
+        address: _,
+        renew,
+        shutdown,
+        program,
+        ..
+    } = model;
+    /// Copies the keys that are missing.
+    macro_rules! fill {
+        ($($key:ident),*) => {$( worker.$key = worker.$key.or(model.$key); )*};
+    }
+    fill!(start, client, ttl, margin, wait, send_token, store_timeout, on_store_timeout);
+    fill!(on_rejected_write, on_lock_loss, on_lost_claim);
+    worker.renew = match (worker.renew.take(), renew) {
+        (Some(own), Some(model)) => Some(own.or(model)),
+        (own, model) => own.or_else(|| model.clone()),
+    };
+    if worker.shutdown.is_none() {
+        worker.shutdown.clone_from(shutdown);
+    }
+    if worker.program.is_none() {
+        worker.program.clone_from(program);
+    }
+}
+
+impl Renew {
+    /// Returns these settings, with the missing ones from `others`.
+    pub(crate) fn or(self, others: &Self) -> Self {
+        Self {
+            every: self.every.or(others.every),
+            timeout: self.timeout.or(others.timeout),
+            retry: self.retry.or(others.retry),
+            anchor: self.anchor.or(others.anchor),
+            clock: self.clock.or(others.clock),
+            give_up: self.give_up.or(others.give_up),
+            automatic: self.automatic.or(others.automatic),
+            schedule: self.schedule.or(others.schedule),
+            blocking: self.blocking.or(others.blocking),
+            max_failures: self.max_failures.or(others.max_failures),
+            check_every: self.check_every.or(others.check_every),
+            on_loss: self.on_loss.or(others.on_loss),
+        }
+    }
+}

@@ -1,0 +1,94 @@
+//! Paths to the values of a document.
+
+use std::fmt;
+
+use crate::syntax::value::{Table, Value};
+
+/// Path from the document's root to a value, which need not exist yet.
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Location(pub(crate) Vec<Segment>);
+
+/// One step of a path.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Segment {
+    /// The value of a key in a table.
+    Key(String),
+    /// An item of a list.
+    Item {
+        /// Index of the item.
+        index: usize,
+        /// Name or id of the item, if it has one.
+        name: Option<String>,
+    },
+}
+
+/// A problem at a place.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct Finding {
+    pub(crate) location: Location,
+    pub(crate) message: String,
+    pub(crate) hint: Option<String>,
+}
+
+impl Location {
+    /// Returns the place of the root.
+    pub(crate) fn root() -> Self {
+        Self::default()
+    }
+    /// Returns the place of a key in this table.
+    pub(crate) fn key(&self, key: &str) -> Self {
+        self.then(Segment::Key(key.to_owned()))
+    }
+    /// Returns the place of an item in this list.
+    pub(crate) fn item(&self, index: usize, name: Option<&str>) -> Self {
+        self.then(Segment::Item { index, name: name.filter(|name| !name.is_empty()).map(str::to_owned) })
+    }
+    fn then(&self, step: Segment) -> Self {
+        let mut segments = self.0.clone();
+        segments.push(step);
+        Self(segments)
+    }
+    /// Returns whether this place is `other` or inside it.
+    pub(crate) fn is_within(&self, other: &Self) -> bool {
+        self.0.starts_with(&other.0)
+    }
+    /// Returns whether the path contains an item without a name.
+    pub(crate) fn is_numbered(&self) -> bool {
+        self.0.iter().any(|step| matches!(step, Segment::Item { name: None, .. }))
+    }
+    /// Creates a problem at this place.
+    pub(crate) fn finding(self, message: impl Into<String>) -> Finding {
+        Finding { location: self, message: message.into(), hint: None }
+    }
+}
+
+impl Finding {
+    /// Adds a suggested correction.
+    pub(crate) fn hint(self, hint: Option<String>) -> Self {
+        Self { hint, ..self }
+    }
+}
+
+impl fmt::Display for Location {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        for (i, step) in self.0.iter().enumerate() {
+            if i > 0 {
+                f.write_str(".")?;
+            }
+            match step {
+                Segment::Key(key) | Segment::Item { name: Some(key), .. } => f.write_str(key)?,
+                Segment::Item { index, name: None } => write!(f, "{index}")?,
+            }
+        }
+        Ok(())
+    }
+}
+
+/// Returns the name by which paths address a list's item.
+pub(crate) fn name_of(item: &Value) -> Option<&str> {
+    name_in(item.as_table()?)
+}
+
+fn name_in(item: &Table) -> Option<&str> {
+    item.get("name").or_else(|| item.get("id"))?.as_str().filter(|name| !name.is_empty())
+}

@@ -1,0 +1,139 @@
+//! Explains the keys of a document for the page's forms. The texts are the comments of the [model](crate::model),
+//! which the JSON Schema contains as well. These forms have a meaning:
+//!
+//! - "The setting RetryPeriod: ..." is the name of the key in the real product.
+//! - "Default: "2s"" is the default.
+//! - "For `sql` and `kafka`." is the list of the kinds of store that have the key.
+
+use crate::check::unused;
+use crate::model::{Network, Scenario, Store, Sweeper, Worker};
+
+/// Comments of the keys of a table.
+pub(crate) trait Keys {
+    /// Each key with its comment on one line.
+    const KEYS: &'static [(&'static str, &'static str)];
+}
+
+/// Explanation of a key.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct KeyHelp {
+    /// Name of the setting in the real product.
+    pub setting: Option<&'static str>,
+    /// Meaning in one sentence or more. If there is a setting, it begins with a small letter.
+    pub about: &'static str,
+    /// The default, or how it is determined.
+    pub default: Option<&'static str>,
+    /// True if the key has no effect with this kind of lock service or store.
+    pub is_unused: bool,
+}
+
+/// Explains a key of a table such as `lock`, `worker.A` or `fault.gc`. The path of the root is empty.
+pub fn key_help(scenario: &Scenario, path: &str, key: &str) -> Option<KeyHelp> {
+    let (section, name) = path.split_once('.').unwrap_or((path, ""));
+    let keys = match section {
+        "" => Scenario::KEYS,
+        "lock" => scenario.lock.keys(),
+        "store" => Store::KEYS,
+        "worker" => Worker::KEYS,
+        "sweeper" => Sweeper::KEYS,
+        "network" => Network::KEYS,
+        "fault" => scenario.fault.iter().find(|fault| fault.id() == name)?.keys(),
+        _ => return None,
+    };
+    let comment = keys.iter().find(|(other, _)| *other == key)?.1;
+    if unused::is_unused(scenario, section, key) {
+        return Some(KeyHelp { is_unused: true, ..KeyHelp::of(comment, None) });
+    }
+    let kind = scenario.store.iter().find(|store| section == "store" && store.name == name);
+    Some(KeyHelp::of(comment, kind.map(|store| store.kind.name())))
+}
+
+impl KeyHelp {
+    fn of(comment: &'static str, kind: Option<&str>) -> Self {
+        let (about, rest) = comment.split_once("Default: ").unwrap_or((comment, ""));
+        let setting =
+            about.strip_prefix("The setting ").and_then(|about| about.split([' ', ':', ',', '.']).next());
+        let about = setting.and_then(|_| about.split_once(": ")).map_or(about, |(_, about)| about);
+        let default = rest.split([';', ',']).next().unwrap_or_default();
+        let default = default.split(". ").next().unwrap_or_default().trim_end_matches('.').trim_matches('"');
+        let kinds = comment.rsplit_once("For `").map(|(_, kinds)| kinds);
+        Self {
+            setting,
+            about: about.split(" For `").next().unwrap_or_default().trim(),
+            default: Some(default).filter(|default| !default.is_empty()),
+            is_unused: kind
+                .is_some_and(|kind| kinds.is_some_and(|kinds| !kinds.split('`').any(|word| word == kind))),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::model::{FaultKind, KINDS, StoreKind};
+    use crate::{Document, Dur};
+
+    #[test]
+    fn comments_become_names_defaults_and_kinds() {
+        let help = |comment, kind| KeyHelp::of(comment, kind);
+        let deadline = help(
+            "The setting RenewDeadline: time to keep trying. Default: two thirds of `ttl`, such as \"10s\".",
+            None,
+        );
+        assert_eq!(
+            (deadline.setting, deadline.default),
+            (Some("RenewDeadline"), Some("two thirds of `ttl`"))
+        );
+        let nodes = help("Names. Default: \"5ms\". For `sql` and\n `kafka`.", Some("kafka"));
+        assert_eq!((nodes.setting, nodes.default, nodes.is_unused), (None, Some("5ms"), false));
+        assert!(help("Names. For `sql` and `kafka`.", Some("stream")).is_unused);
+    }
+
+    /// Every key that a form can show has a text, and each kind of store has fewer keys than all together.
+    #[test]
+    fn every_key_is_explained() {
+        let mut document = Document::parse(
+            r#"version = 1
+title = "All"
+duration = "30s"
+lock = { kind = "etcd" }
+store = [{ name = "data", kind = "unfenced" }]
+worker = [{ name = "A", program = [{ acquire = "job" }, { write = "data" }, { release = "job" }] }]
+"#,
+        )
+        .expect("a document");
+        let check = |document: &Document, path: &str| {
+            let scenario = document.scenario().unwrap_or_else(|problems| panic!("{path}: {problems}"));
+            for key in document.keys(path) {
+                let help = key_help(&scenario, path, key).unwrap_or_else(|| panic!("{path}.{key}"));
+                assert!(
+                    help.setting.is_none_or(|_| !help.about.starts_with("The ")),
+                    "{path}.{key}: {help:?}"
+                );
+                assert!(!help.about.is_empty() && !help.about.contains("Default:"), "{path}.{key}: {help:?}");
+            }
+        };
+        for path in ["", "network", "worker.A"] {
+            check(&document, path);
+        }
+        for kind in KINDS {
+            document.switch("lock.kind", kind.name).expect("the document fits every kind");
+            check(&document, "lock");
+        }
+        document.switch("lock.kind", "etcd").expect("a valid document");
+        for kind in StoreKind::ALL {
+            if document.switch("store.data.kind", kind.name()).is_ok() {
+                check(&document, "store.data");
+            }
+        }
+        for kind in FaultKind::ALL {
+            if let Ok(id) = document.clone().add_fault(kind, "A", Dur::secs(1), Dur::secs(1)) {
+                let mut document = document.clone();
+                document.add_fault(kind, "A", Dur::secs(1), Dur::secs(1)).expect("as before");
+                if document.scenario().is_ok() {
+                    check(&document, &format!("fault.{id}"));
+                }
+            }
+        }
+    }
+}

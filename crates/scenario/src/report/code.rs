@@ -1,0 +1,170 @@
+//! Real code for the lock service and the stores of a scenario, with the scenario's names and durations.
+//!
+//! The folder `code` contains one file for each lock service, client library and kind of store. In a file,
+//! `{{ttl_ms}}` and similar words stand for values of the scenario.
+
+use document::model::{Library, Lock, RedisToken, Scenario, Store, StoreKind, Timestamps, Worker};
+use kernel::Span;
+
+/// Code for a part of a scenario.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Snippet {
+    /// Name of the file, such as "redis.sh".
+    pub file: &'static str,
+    pub text: String,
+}
+
+type Template = (&'static str, &'static str);
+
+macro_rules! template {
+    ($path:literal) => {
+        ($path, include_str!(concat!("../../code/", $path)))
+    };
+}
+
+/// Returns the code for the lock service, then for each kind of store. Services that cannot be installed have
+/// none.
+pub fn code(scenario: &Scenario) -> Vec<Snippet> {
+    let worker = scenario.worker.first();
+    let lock = worker.and_then(|worker| lock_template(&scenario.lock, worker.client));
+    let mut templates: Vec<(Template, &str)> = lock.into_iter().map(|template| (template, "")).collect();
+    for store in &scenario.store {
+        let template =
+            store_template(store).filter(|template| templates.iter().all(|(other, _)| other != template));
+        templates.extend(template.map(|template| (template, store.name.as_str())));
+    }
+    let fill = |((path, text), store): (Template, &str)| Snippet {
+        file: path.rsplit('/').next().unwrap_or(path),
+        text: filled(text, scenario, worker, store),
+    };
+    templates.into_iter().map(fill).collect()
+}
+
+fn lock_template(lock: &Lock, client: Option<Library>) -> Option<Template> {
+    Some(match (client, lock) {
+        (Some(Library::EtcdMutex), _) => template!("lock/etcd-mutex.go"),
+        (Some(Library::Patroni), _) => template!("lock/patroni.yml"),
+        (Some(Library::Redisson), _) => template!("lock/redisson.java"),
+        (Some(Library::NodeRedlock), _) | (_, Lock::Redlock(_)) => template!("lock/node-redlock.js"),
+        (Some(Library::CuratorLatch), _) => template!("lock/curator-latch.java"),
+        (Some(Library::Curator), _) | (_, Lock::Zookeeper(_)) => template!("lock/curator.java"),
+        (Some(Library::Shedlock), _) => template!("lock/shedlock.java"),
+        (Some(Library::ConsulLock), _) | (_, Lock::Consul(_)) => template!("lock/consul.sh"),
+        (_, Lock::Etcd(_)) => template!("lock/etcd.sh"),
+        (_, Lock::Redis(redis)) if redis.token == RedisToken::Counter => template!("lock/redis-token.sh"),
+        (_, Lock::RedisReplicated(redis)) if redis.token == RedisToken::Counter => {
+            template!("lock/redis-token.sh")
+        }
+        (_, Lock::Redis(_) | Lock::RedisReplicated(_)) => template!("lock/redis.sh"),
+        (_, Lock::Kubernetes(_)) => template!("lock/kubernetes.go"),
+        (_, Lock::Hazelcast(_)) => template!("lock/hazelcast.java"),
+        (_, Lock::PostgresRow(_)) => template!("lock/postgres-row.sql"),
+        (_, Lock::PostgresAdvisory(_)) => template!("lock/postgres-advisory.sql"),
+        (_, Lock::DynamodbItem(_)) => template!("lock/dynamodb-item.sh"),
+        (_, Lock::DynamodbLockClient(_)) => template!("lock/dynamodb-lock-client.java"),
+        (
+            _,
+            Lock::Chubby(_)
+            | Lock::Raft(_)
+            | Lock::Felix(_)
+            | Lock::Handover(_)
+            | Lock::Lab(_)
+            | Lock::None(_),
+        ) => {
+            return None;
+        }
+    })
+}
+
+fn store_template(store: &Store) -> Option<Template> {
+    Some(match store.kind {
+        StoreKind::Unfenced => template!("store/unfenced.sql"),
+        StoreKind::FencedRow => template!("store/fenced-row.sql"),
+        StoreKind::VersionedRow => template!("store/versioned-row.sql"),
+        StoreKind::Sql => template!("store/sql.sql"),
+        StoreKind::Dynamodb => template!("store/dynamodb.sh"),
+        StoreKind::S3Manifest => template!("store/s3-manifest.sh"),
+        StoreKind::Stream => template!("store/stream.sh"),
+        StoreKind::Kafka => template!("store/kafka.java"),
+        StoreKind::ExternalApi => template!("store/external-api.sh"),
+        StoreKind::Reservation => template!("store/reservation.sh"),
+        StoreKind::Journal | StoreKind::SessionChecked | StoreKind::IdGenerator => return None,
+    })
+}
+
+/// Replaces the placeholders. Durations in seconds are rounded up, because most products need whole ones.
+fn filled(text: &str, scenario: &Scenario, worker: Option<&Worker>, store: &str) -> String {
+    let millis = |span: Span| (span.as_micros().div_ceil(1_000)).to_string();
+    let seconds = |span: Span| (span.as_micros().div_ceil(1_000_000)).to_string();
+    let lock =
+        worker.map_or_else(|| scenario.lock.clone(), |worker| scenario.lock.for_worker(worker).into_owned());
+    let renew = worker.and_then(|worker| worker.renew.as_ref()?.every).map(|every| every.0);
+    let renew = renew.unwrap_or(lock.client_defaults().renew_every);
+    let (ttl, retry) = (lock.ttl().0, lock.client_defaults().retry);
+    let deadline = if let Lock::Kubernetes(lease) = &lock { lease.effective_renew_deadline() } else { ttl };
+    let clock = match &lock {
+        Lock::PostgresRow(row) if row.timestamps == Timestamps::Server => ".usingDbTime()",
+        _ => "// Without usingDbTime(), the workers' clocks decide when the lock expires.",
+    };
+    let name = scenario.locks().first().copied().unwrap_or("job");
+    text.replace("{{lock}}", name)
+        .replace("{{worker}}", worker.map_or("A", |worker| &worker.name))
+        .replace("{{store}}", store)
+        .replace("{{clock}}", clock)
+        .replace("{{ttl_ms}}", &millis(ttl))
+        .replace("{{ttl_s}}", &seconds(ttl))
+        .replace("{{renew_ms}}", &millis(renew))
+        .replace("{{renew_s}}", &seconds(renew))
+        .replace("{{renew_deadline_s}}", &seconds(deadline))
+        .replace("{{retry_s}}", &seconds(retry))
+        .replace("{{lock_delay_s}}", &seconds(lock.delay().0))
+}
+
+#[cfg(test)]
+mod tests {
+    use document::Document;
+
+    use super::*;
+
+    fn of(story: &str, edits: &[(&str, &str)]) -> Vec<Snippet> {
+        let mut document = Document::parse(crate::story(story).expect("a story").text).expect("a document");
+        edits.iter().for_each(|(path, value)| document.switch(path, value).expect("a valid value"));
+        code(&document.scenario().expect("a scenario"))
+    }
+
+    #[test]
+    fn the_scenario_s_values_are_filled_in() {
+        let redis = of("redis", &[("lock.ttl", "2500ms")]);
+        assert_eq!(
+            redis.iter().map(|snippet| snippet.file).collect::<Vec<_>>(),
+            ["redis.sh", "unfenced.sql"]
+        );
+        assert!(redis[0].text.contains("lock:job") && redis[0].text.contains("PX 2500"), "{}", redis[0].text);
+        let kubernetes = of("kubernetes", &[("lock.ttl", "30s")]);
+        for setting in ["LeaseDuration:   30 ", "RenewDeadline:   20 ", "RetryPeriod:     2 "] {
+            assert!(kubernetes[0].text.contains(setting), "{setting}");
+        }
+    }
+
+    /// The model stops a leader at its renew deadline. client-go does so only without this setting.
+    #[test]
+    fn a_kubernetes_leader_does_not_wait_for_a_release() {
+        let text = of("kubernetes", &[]).remove(0).text;
+        let settings = text.lines().filter_map(|line| line.trim().strip_prefix("ReleaseOnCancel:"));
+        assert_eq!(settings.collect::<Vec<_>>(), [" false,"]);
+    }
+
+    #[test]
+    fn no_placeholder_remains() {
+        let snippets = crate::stories().iter().flat_map(|story| of(story.name, &[]));
+        let mut files: Vec<&str> = snippets
+            .map(|snippet| {
+                assert!(!snippet.text.contains("{{"), "{}: {}", snippet.file, snippet.text);
+                snippet.file
+            })
+            .collect();
+        files.sort_unstable();
+        files.dedup();
+        assert!(files.len() > 12, "{files:?}");
+    }
+}

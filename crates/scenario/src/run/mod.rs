@@ -1,0 +1,319 @@
+//! Runs a scenario: simulates its world, records the trace and derives facts, verdict and events.
+
+pub mod recording;
+pub(crate) mod trial;
+
+use kernel::{Mono, ProcessId, Record, RecordKind, SimTime, Trace, Wall, World};
+use sha2::{Digest, Sha256};
+
+use crate::events::{self, Event, Headline};
+use crate::facts::{Facts, fold};
+use crate::recording::Reader;
+use crate::topology::{Topology, plan};
+use crate::verdict::{Verdict, verdict};
+use crate::view::{ProcessView, process_view};
+use actors::Actor;
+use actors::types::{Note, SimTypes};
+use document::model::{Recording, Scenario};
+
+/// Result of a simulation.
+#[derive(Clone, Debug)]
+pub struct Run {
+    pub scenario: Scenario,
+    /// Processes, hosts and faults by name.
+    pub topology: Topology,
+    /// Every record of the simulation.
+    pub trace: Trace<SimTypes>,
+    /// Leases, beliefs, writes and faults, derived from the trace.
+    pub facts: Facts,
+    /// Numbers of the verdict.
+    pub verdict: Verdict,
+    /// Verdict in words.
+    pub headline: Headline,
+    /// Events in words, in order.
+    pub events: Vec<Event>,
+    /// Time at which the simulation stopped because its budget was spent; `None` if it reached its
+    /// horizon.
+    pub stopped_at: Option<SimTime>,
+    /// Number of inputs that processes received.
+    pub inputs_taken: u64,
+    /// Snapshots from which any instant is reached quickly. `None` for a recording.
+    snapshots: Option<Snapshots>,
+}
+
+/// State of every process at one instant.
+#[derive(Clone, Debug, PartialEq)]
+pub struct View {
+    pub at: SimTime,
+    /// Processes in order of their ids.
+    pub processes: Vec<ProcessView>,
+}
+
+/// Simulates a scenario. The same scenario gives the same result on every platform.
+pub fn simulate(scenario: &Scenario) -> Run {
+    let mut simulation = Simulation::new(scenario);
+    simulation.advance(u64::MAX);
+    simulation.finish()
+}
+
+/// A simulation in progress. [`simulate`] runs one to its end at once; the page advances it in slices,
+/// to stay responsive.
+#[derive(Debug)]
+pub struct Simulation {
+    scenario: Scenario,
+    topology: Topology,
+    world: World<Actor>,
+    trace: Trace<SimTypes>,
+    snapshots: Snapshots,
+    /// Remaining steps.
+    budget: u64,
+    stopped_at: Option<SimTime>,
+}
+
+impl Simulation {
+    /// Maximum number of steps of one simulation. Everything that is computed from a run takes time
+    /// and memory in proportion to its steps: about one second natively and 500 MB at this limit.
+    pub const STEPS_MAX: u64 = 2_000_000;
+
+    /// Creates a simulation that has not started.
+    pub fn new(scenario: &Scenario) -> Self {
+        Self::with_budget(scenario, Self::STEPS_MAX)
+    }
+
+    /// Creates a simulation that stops after `budget` steps.
+    pub fn with_budget(scenario: &Scenario, budget: u64) -> Self {
+        let (topology, plan) = plan(scenario);
+        let world = World::new(plan);
+        Self {
+            scenario: scenario.clone(),
+            topology,
+            snapshots: Snapshots::new(&world),
+            world,
+            trace: Trace::recording(),
+            budget,
+            stopped_at: None,
+        }
+    }
+
+    /// Advances by about `steps` steps. Returns true when the simulation is over: at its horizon,
+    /// or when its budget is spent.
+    pub fn advance(&mut self, steps: u64) -> bool {
+        let left = self.budget.saturating_sub(steps);
+        while self.budget > left {
+            let Some(taken) = step(&mut self.world, SimTime::NEVER, &mut self.trace) else { return true };
+            self.budget = self.budget.saturating_sub(taken);
+            self.snapshots.take(&self.world);
+        }
+        if self.budget == 0 {
+            self.stopped_at = Some(self.world.now());
+        }
+        self.stopped_at.is_some()
+    }
+
+    /// Returns the remaining steps.
+    pub fn budget(&self) -> u64 {
+        self.budget
+    }
+
+    /// Returns the simulated fraction of the scenario's time, from 0 to 1.
+    pub fn progress(&self) -> f64 {
+        self.world.now().as_micros() as f64 / (self.scenario.duration.as_micros().max(1)) as f64
+    }
+
+    /// Ends the simulation and derives the result from the records so far.
+    pub fn finish(self) -> Run {
+        let Self { scenario, topology, world, trace, snapshots, stopped_at, .. } = self;
+        let run = Run::of(scenario, topology, trace, stopped_at);
+        Run { inputs_taken: world.inputs_taken(), snapshots: Some(snapshots), ..run }
+    }
+}
+
+impl Run {
+    /// Returns what happened when the scenario ran on real servers.
+    ///
+    /// # Errors
+    /// If a line of the recording is invalid, or names a process or a fault that the scenario does not
+    /// have.
+    pub fn recorded(scenario: &Scenario, recording: &Recording) -> Result<Self, String> {
+        let (topology, _) = plan(scenario);
+        let trace = Reader::new(&topology).read(&recording.events)?;
+        Ok(Self::of(scenario.clone(), topology, trace, None))
+    }
+
+    /// Returns true for a recording.
+    pub fn is_recorded(&self) -> bool {
+        self.snapshots.is_none()
+    }
+
+    /// Derives the facts, the verdict and the events from a trace.
+    fn of(
+        scenario: Scenario,
+        topology: Topology,
+        trace: Trace<SimTypes>,
+        stopped_at: Option<SimTime>,
+    ) -> Self {
+        let end = stopped_at.unwrap_or(SimTime::ZERO + scenario.duration.0);
+        let facts = fold(&trace, &topology);
+        let verdict = verdict(&facts, &topology, end);
+        let events = events::events(&facts, &topology, &scenario, end);
+        let headline = match stopped_at {
+            Some(at) => events::stopped_headline(&trace, &topology, at),
+            None => events::headline(&facts, &verdict, &topology, &scenario),
+        };
+        Self {
+            scenario,
+            topology,
+            trace,
+            facts,
+            verdict,
+            headline,
+            events,
+            stopped_at,
+            inputs_taken: 0,
+            snapshots: None,
+        }
+    }
+}
+
+/// Number of deadlines that a server can scan in the time of one step.
+const DEADLINES_PER_STEP: u64 = 64;
+
+/// Handles the next event that is due up to and including `until`. Returns its cost in steps, or
+/// `None` if there is no such event.
+pub(crate) fn step(world: &mut World<Actor>, until: SimTime, trace: &mut Trace<SimTypes>) -> Option<u64> {
+    let (kept, count) = (trace.records().len(), trace.count());
+    if !actors::step(world, until, trace) {
+        return None;
+    }
+    // Notes other than Raft's become facts, events and marks, so they cost eight steps.
+    let is_costly = |record: &&Record<SimTypes>| matches!(&record.what, RecordKind::Noted(note) if !matches!(note, Note::Raft(_)));
+    let costly = trace.records()[kept..].iter().filter(is_costly).count() as u64;
+    // An input of a server with tens of thousands of sessions takes as long as many other inputs.
+    let deadlines = world.machine(world.latest_taker()).deadline_count() as u64;
+    Some(trace.count() - count + 7 * costly + deadlines / DEADLINES_PER_STEP)
+}
+
+/// Snapshots of the world in order, at regular numbers of inputs. When the snapshots become too
+/// many, or contain too many pending messages, every second one is dropped and the interval
+/// doubles.
+#[derive(Clone, Debug)]
+struct Snapshots {
+    worlds: Vec<World<Actor>>,
+    snapshot_interval: u64,
+    /// Pending messages, effects and inputs in all snapshots together.
+    waiting: usize,
+}
+
+impl Snapshots {
+    const FIRST_INTERVAL: u64 = 640;
+    const WORLDS_MAX: usize = 64;
+    const WAITING_MAX: usize = 200_000;
+
+    fn new(world: &World<Actor>) -> Self {
+        Self {
+            worlds: vec![world.clone()],
+            snapshot_interval: Self::FIRST_INTERVAL,
+            waiting: world.pending_count(),
+        }
+    }
+
+    fn last(&self) -> &World<Actor> {
+        self.worlds.last().expect("the first snapshot is always kept")
+    }
+
+    /// Takes a snapshot if the interval has passed.
+    fn take(&mut self, world: &World<Actor>) {
+        if world.inputs_taken() < self.last().inputs_taken() + self.snapshot_interval {
+            return;
+        }
+        self.worlds.push(world.clone());
+        self.waiting += world.pending_count();
+        while self.worlds.len() > Self::WORLDS_MAX
+            || (self.waiting > Self::WAITING_MAX && self.worlds.len() > 1)
+        {
+            let mut keep = false;
+            self.worlds.retain(|_| {
+                keep = !keep;
+                keep
+            });
+            self.waiting = self.worlds.iter().map(World::pending_count).sum();
+            self.snapshot_interval *= 2;
+        }
+    }
+
+    /// Returns the last snapshot at or before an instant.
+    fn before(&self, at: SimTime) -> &World<Actor> {
+        let index = self.worlds.partition_point(|world| world.now() <= at);
+        &self.worlds[index.saturating_sub(1)]
+    }
+}
+
+impl Run {
+    /// Returns the end of the scenario's simulated time.
+    pub fn horizon(&self) -> SimTime {
+        SimTime::ZERO + self.scenario.duration.0
+    }
+
+    /// Returns the time at which the simulation ended: the horizon, or earlier if its budget was
+    /// spent.
+    pub fn end(&self) -> SimTime {
+        self.stopped_at.unwrap_or_else(|| self.horizon())
+    }
+
+    pub fn name(&self, process: ProcessId) -> &str {
+        self.topology.name(process)
+    }
+
+    /// Returns the world at an instant, after all inputs of that instant. Returns `None` for a
+    /// recording, which has events but no states.
+    pub fn world_at(&self, at: SimTime) -> Option<World<Actor>> {
+        let at = at.min(self.end());
+        let mut world = self.snapshots.as_ref()?.before(at).clone();
+        // If the budget was spent, the last instant may have endlessly many inputs.
+        let inputs = self.stopped_at.map_or(u64::MAX, |_| self.inputs_taken);
+        actors::run_until(&mut world, at, inputs);
+        Some(world)
+    }
+
+    /// Returns the state of every process at an instant.
+    pub fn view(&self, at: SimTime) -> View {
+        let world = self.world_at(at);
+        let view = |world| {
+            self.topology.members.iter().map(|member| process_view(world, member, &self.topology)).collect()
+        };
+        View { at, processes: world.as_ref().map_or_else(Vec::new, view) }
+    }
+
+    /// Returns the readings of a host's clocks at an instant.
+    pub fn clocks_at(&self, host: kernel::HostId, at: SimTime) -> (Mono, Wall) {
+        self.trace
+            .clock(host, at)
+            .map_or((Mono::default(), Wall::default()), |line| (line.mono_at(at), line.wall_at(at)))
+    }
+
+    /// Returns the trace as text, one line per record. The text is the same on every platform.
+    pub fn trace_lines(&self) -> impl Iterator<Item = String> {
+        self.trace.records().iter().enumerate().map(|(index, record)| {
+            let mut line = format!("{index} ");
+            record.write_line(self.name(record.process), &mut line);
+            line
+        })
+    }
+
+    /// Returns the SHA-256 digest of the trace's text, in hexadecimal.
+    pub fn digest(&self) -> String {
+        let mut hash = Sha256::new();
+        for line in self.trace_lines() {
+            hash.update(line.as_bytes());
+            hash.update(b"\n");
+        }
+        hash.finalize().iter().map(|byte| format!("{byte:02x}")).collect()
+    }
+
+    /// Returns the approximate memory of the run, in bytes: records and snapshots.
+    pub fn bytes(&self) -> usize {
+        let world = size_of::<World<Actor>>() + self.topology.members.len() * (size_of::<Actor>() + 512);
+        self.trace.record_bytes()
+            + self.snapshots.as_ref().map_or(0, |snapshots| snapshots.worlds.len()) * world
+    }
+}

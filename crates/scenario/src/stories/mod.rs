@@ -1,0 +1,84 @@
+//! Built-in stories.
+
+pub mod lesson;
+pub mod link;
+
+/// A built-in scenario document.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Story {
+    /// Name on the command line and in links.
+    pub name: &'static str,
+    /// The document as TOML.
+    pub text: &'static str,
+}
+
+macro_rules! stories {
+    ($($name:literal),* $(,)?) => {
+        &[$(Story { name: $name, text: include_str!(concat!("../../stories/", $name, ".toml")) }),*]
+    };
+}
+
+/// The story with which the page opens. Programs that use only this constant do not contain the others.
+pub const FIRST_STORY: Story = stories!["kleppmann-gc-pause"][0];
+
+/// Returns the built-in stories in display order, beginning with [`FIRST_STORY`].
+pub const fn stories() -> &'static [Story] {
+    stories![
+        "kleppmann-gc-pause",
+        "billing",
+        "restored-backup",
+        "etcd-line",
+        "zookeeper",
+        "consul",
+        "hazelcast",
+        "chubby",
+        "raft",
+        "redis",
+        "redis-failover",
+        "operator",
+        "redlock",
+        "kubernetes",
+        "dynamodb-item",
+        "dynamodb-lock-client",
+        "postgres-row",
+        "felix",
+        "postgres-advisory",
+        "handover",
+        "lab",
+        "none",
+        "sweeper-storm",
+        "sidecar",
+        "fence-options",
+        "versioned-row",
+        "session-checked",
+        "s3-manifest",
+        "external-api",
+        "dynamodb",
+        "stream",
+        "id-generator",
+        "kafka",
+        "journal",
+        "sql",
+        "row-lock",
+    ]
+}
+
+/// Stories whose lessons form the course, in order.
+pub const COURSE: [&str; 11] = [
+    "kleppmann-gc-pause",
+    "billing",
+    "redis",
+    "external-api",
+    "redis-failover",
+    "restored-backup",
+    "dynamodb-item",
+    "kubernetes",
+    "sidecar",
+    "sweeper-storm",
+    "none",
+];
+
+/// Returns the story with this name.
+pub fn story(name: &str) -> Option<&'static Story> {
+    stories().iter().find(|story| story.name == name)
+}
