@@ -12,7 +12,7 @@
 //!
 //! let document = Document::parse(scenario::story("redis").ok_or("no such story")?.text)?;
 //! let pauses = LongestSafe::of(&document, "a-pause")?;
-//! assert_eq!(pauses.to_string(), "Safe for pauses up to 7.55 s, whenever they start.");
+//! assert!(pauses.to_string().starts_with("Safe for pauses up to 7.55 s, whenever they start"));
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 
@@ -23,12 +23,13 @@ use document::model::FaultKind;
 use document::text::{instant, length as text_of};
 use document::{Document, Problems};
 use kernel::{SimTime, Span};
+use scenario::{Data, Trial, Unsettled};
 use serde_json::json;
 
 use crate::shortest::ShortestHarm;
 use crate::timed_fault::{TimedFault, span};
-use crate::trial::{outcome, sample};
-use crate::{Outcome, StripSearch, snapshots};
+use crate::trial::{is_unsafe, sample};
+use crate::{Outcome, STEPS_MAX, StripSearch, snapshots};
 
 /// Longest length of a fault for which no start does harm.
 #[derive(Clone, PartialEq, Debug)]
@@ -42,6 +43,10 @@ pub struct LongestSafe {
     pub harmful: Option<HarmfulFault>,
     /// Number of simulations.
     pub runs: u64,
+    /// Reason for which runs with the next length did not settle, so that it is not known to be safe.
+    pub unsettled: Option<Unsettled>,
+    /// False if the scenario has no store. Two workers that work at once then count as harm.
+    pub has_store: bool,
 }
 
 /// Length of a fault for which no start does harm.
@@ -81,19 +86,28 @@ impl LongestSafe {
 impl fmt::Display for LongestSafe {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let faults = self.kind.text().plural;
-        match (self.length(), self.harmful) {
-            (Some(safe), Some(_)) => {
-                write!(f, "Safe for {faults} up to {}, whenever they start.", text_of(safe))
+        match (self.examined.last(), self.harmful, self.unsettled) {
+            (Some(safe), harmful, _) => {
+                let claim = if self.has_store { "Safe for" } else { "No two workers work at once with" };
+                let starts = if safe.proven < 1.0 {
+                    "at the sampled start times"
+                } else {
+                    "whenever they start in this run"
+                };
+                write!(f, "{claim} {faults} up to {}, {starts}. ", text_of(safe.length))?;
+                f.write_str(match harmful {
+                    Some(_) => "The limit depends on when the other workers start and poll.",
+                    None => "Longer ones were not examined.",
+                })
             }
-            (Some(safe), None) => write!(
-                f,
-                "Safe for {faults} up to {}, whenever they start. Longer ones were not examined.",
-                text_of(safe)
-            ),
-            (None, Some(HarmfulFault { at, length })) => {
-                write!(f, "Not safe for {faults} of {}: one at {} does harm.", text_of(length), instant(at))
+            (None, Some(HarmfulFault { at, length }), _) => {
+                let harm = if self.has_store { "does harm" } else { "lets two workers work at once" };
+                write!(f, "Not safe for {faults} of {}: one at {} {harm}.", text_of(length), instant(at))
             }
-            (None, None) => write!(f, "No length of {faults} was examined completely."),
+            (None, None, Some(why)) => {
+                write!(f, "No length of {faults} is known to be safe: {}.", why.text())
+            }
+            (None, None, None) => write!(f, "No length of {faults} was examined completely."),
         }
     }
 }
@@ -110,6 +124,11 @@ pub struct LongestSafeSearch {
     /// Number of examined lengths with harm.
     harmful_lengths: u32,
     runs: u64,
+    unsettled: Option<Unsettled>,
+    has_store: bool,
+    /// Simulation steps of all runs so far, and their maximum.
+    cost: u64,
+    budget: u64,
 }
 
 #[derive(Clone, Debug)]
@@ -149,7 +168,8 @@ impl LongestSafeSearch {
     /// scenario does harm without the fault.
     pub fn new(document: &Document, fault: &str) -> Result<Self, Problems> {
         let fault = TimedFault::new(document, fault)?;
-        if outcome(&fault.without()?)? == Outcome::Harm {
+        let without = Trial::new(&fault.without()?.scenario()?).settle();
+        if is_unsafe(Outcome::of_settled(&without), Some(without.assessment)) {
             let path = format!("fault.{}", fault.id);
             let problem = document.problem_at(&path, "the scenario does harm without this fault", None);
             return Err(problem.into());
@@ -161,9 +181,24 @@ impl LongestSafeSearch {
             harmful: None,
             harmful_lengths: 0,
             runs: 1,
+            unsettled: None,
+            has_store: without.assessment.data != Data::NotModelled,
+            cost: without.steps,
+            budget: STEPS_MAX,
         };
         search.examine_next_length();
         Ok(search)
+    }
+
+    /// Ends the search when its runs have taken this number of simulation steps.
+    #[must_use]
+    pub fn with_budget(self, budget: u64) -> Self {
+        Self { budget, ..self }
+    }
+
+    /// Returns the number of simulation steps of all runs so far.
+    pub const fn cost(&self) -> u64 {
+        self.cost
     }
 
     /// Runs at most `runs` simulations. Returns true if the search is over.
@@ -174,6 +209,9 @@ impl LongestSafeSearch {
             }
             self.examine();
             self.runs += 1;
+            if self.cost >= self.budget {
+                self.stage = Stage::Over;
+            }
         }
         let is_over = matches!(self.stage, Stage::Over);
         if is_over {
@@ -195,6 +233,8 @@ impl LongestSafeSearch {
             examined: harmless.into_iter().map(examined).collect(),
             harmful: self.harmful.map(harmful),
             runs: self.runs,
+            unsettled: self.unsettled,
+            has_store: self.has_store,
         }
     }
 
@@ -202,14 +242,14 @@ impl LongestSafeSearch {
     pub(crate) fn save(&self) -> serde_json::Value {
         // The bits keep the share exact.
         let harmless = self.harmless.iter().map(|(length, proven)| (*length, proven.to_bits()));
-        json!((self.runs, self.harmful, harmless.collect::<Vec<_>>()))
+        json!((self.runs, self.harmful, harmless.collect::<Vec<_>>(), self.unsettled.map(|why| why as usize)))
     }
 
     /// Ends the search with the result that [`LongestSafeSearch::save`] returned for the same search.
     /// Returns `None` if the result is invalid.
     pub(crate) fn restore(&mut self, result: &serde_json::Value) -> Option<()> {
-        type Result = (u64, Option<(u64, u64)>, Vec<(u64, u64)>);
-        let (runs, harmful, harmless): Result = serde_json::from_value(result.clone()).ok()?;
+        type Result = (u64, Option<(u64, u64)>, Vec<(u64, u64)>, Option<usize>);
+        let (runs, harmful, harmless, unsettled): Result = serde_json::from_value(result.clone()).ok()?;
         let harmless = harmless.into_iter().map(|(length, proven)| (length, f64::from_bits(proven)));
         let is_time = |steps: u64| steps <= DURATION_MAX.as_micros() / kernel::STEP_MICROS;
         if u32::try_from(runs).is_err()
@@ -217,6 +257,9 @@ impl LongestSafeSearch {
             || harmless.clone().any(|(length, proven)| !is_time(length) || !(0.0..=1.0).contains(&proven))
         {
             return None;
+        }
+        if let Some(why) = unsettled {
+            self.unsettled = Some(*Unsettled::ALL.get(why)?);
         }
         *self = Self { stage: Stage::Over, harmless: harmless.collect(), harmful, runs, ..self.clone() };
         Some(())
@@ -227,18 +270,30 @@ impl LongestSafeSearch {
         match &mut self.stage {
             Stage::Starts { length, search, runs_left } => {
                 *runs_left -= 1;
+                let cost = search.cost();
                 let over = search.advance(1) || *runs_left == 0;
+                self.cost += search.cost() - cost;
                 if let Some((_, last)) = search.harm() {
                     let length = *length;
                     self.shorten(last, length);
                 } else if over {
-                    self.harmless.push((*length, search.strip().proven()));
-                    self.examine_next_length();
+                    let strip = search.strip();
+                    self.unsettled = strip.unsettled();
+                    if self.unsettled.is_some() {
+                        // A length that is unknown makes a claim about longer ones false.
+                        self.harmless.retain(|(known, _)| known < length);
+                        self.stage = Stage::Over;
+                    } else {
+                        self.harmless.push((*length, strip.proven()));
+                        self.examine_next_length();
+                    }
                 }
             }
             Stage::Lengths { start, search } => {
-                if search.examine() {
-                    self.harmful = Some((*start, search.harmful));
+                let is_over = search.examine();
+                self.cost += std::mem::take(&mut search.cost);
+                self.harmful = Some((*start, search.harmful));
+                if is_over {
                     self.stage = Stage::Neighbor { later: true };
                 }
             }
@@ -257,6 +312,9 @@ impl LongestSafeSearch {
     /// Looks for the shortest length that does harm at `start`, where `length` does.
     fn shorten(&mut self, start: u64, length: u64) {
         self.harmful_lengths += 1;
+        self.harmful = Some((start, length));
+        // These lengths were only sampled, or are no longer below the shortest harmful one.
+        self.harmless.clear();
         let document = self.fault.with_start(start);
         let search = document.map(|document| ShortestHarm::new(document, self.fault.span(), length));
         // The start comes from a simulation, so the document is valid with it.
@@ -265,7 +323,7 @@ impl LongestSafeSearch {
 
     /// Returns a start next to that of the shortest harmful fault, and a shorter length, if they do
     /// harm. Of all starts with the same decisions, returns the farthest.
-    fn neighbor(&self, later: bool) -> Option<(u64, u64)> {
+    fn neighbor(&mut self, later: bool) -> Option<(u64, u64)> {
         let (start, length) = self.harmful.filter(|_| self.harmful_lengths <= Self::SMALL_DECREASES)?;
         let shorter = length.checked_sub(1).filter(|length| *length > 0)?;
         let next = if later { start + 1 } else { start.checked_sub(1)? };
@@ -273,7 +331,8 @@ impl LongestSafeSearch {
         let document = self.fault.with_length(shorter).ok().filter(|_| next <= self.fault.duration)?;
         let sample = sample(&document, &self.fault.at(), next, limits);
         let farthest = if later { sample.steps.1 } else { sample.steps.0 };
-        (sample.outcome == Outcome::Harm).then_some((farthest, shorter))
+        self.cost += sample.cost;
+        sample.is_unsafe().then_some((farthest, shorter))
     }
 
     /// Returns how much shorter than the shortest harmful length the next one is: one step at first,

@@ -5,7 +5,7 @@ use kernel::{STEP_MICROS, Span};
 use serde_json::Value;
 
 use crate::trial::with_step;
-use crate::{LongestSafe, LongestSafeSearch, Outcome, Search, Strip, StripSearch, Vary};
+use crate::{LongestSafe, LongestSafeSearch, Outcome, STEPS_MAX, Search, Strip, StripSearch, Vary};
 
 /// Number of searches into which a single range is divided. It does not depend on the machine, so
 /// that the result does not either.
@@ -70,7 +70,9 @@ impl OddsSearch {
     pub fn new(document: &Document, first: &Vary, second: Option<&Vary>) -> Result<Self, Problems> {
         let Some(second) = second else {
             let pieces = first.split(PIECES);
-            let searches = pieces.iter().map(|piece| StripSearch::new(document, piece));
+            let searches = pieces.iter().map(|piece| {
+                StripSearch::new(document, piece).map(|search| search.with_budget(STEPS_MAX / 2 / PIECES))
+            });
             let rows = vec![(None, searches.collect::<Result<_, _>>()?)];
             return Ok(Self { second: None, rows, longest_safe: longest_safe(document, first) });
         };
@@ -81,7 +83,7 @@ impl OddsSearch {
         }
         let row = |value: Span| {
             let document = with_step(document, &second.path, value.as_micros() / STEP_MICROS)?;
-            Ok((Some(value), vec![StripSearch::new(&document, first)?]))
+            Ok((Some(value), vec![StripSearch::new(&document, first)?.with_budget(STEPS_MAX / (ROWS + 2))]))
         };
         let rows = second.round_samples(ROWS).into_iter().map(row).collect::<Result<_, Problems>>()?;
         Ok(Self { second: Some(second.clone()), rows, longest_safe: None })
@@ -159,5 +161,7 @@ fn longest_safe(document: &Document, vary: &Vary) -> Option<LongestSafeSearch> {
     // With a value of the range, a fault that starts after an event gets a start, and a fault that
     // lasts until the end gets a length.
     let document = with_step(document, &vary.path, vary.steps().1).ok()?;
-    ["at", "for"].contains(&key).then(|| LongestSafeSearch::new(&document, id).ok())?
+    ["at", "for"]
+        .contains(&key)
+        .then(|| Some(LongestSafeSearch::new(&document, id).ok()?.with_budget(STEPS_MAX / 2)))?
 }

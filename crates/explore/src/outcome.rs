@@ -1,6 +1,6 @@
 //! Outcomes of a run, from the numbers of its verdict.
 
-use scenario::{Verdict, VerdictNumber};
+use scenario::{Assessment, Judged, Verdict, VerdictNumber};
 
 /// Outcome of a run, in one word.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -14,7 +14,7 @@ pub enum Outcome {
     Harm,
     /// The document does not allow this value.
     Invalid,
-    /// Not examined yet.
+    /// Not examined, or the run did no harm but did not settle.
     Unknown,
 }
 
@@ -25,6 +25,19 @@ impl Outcome {
     pub fn of(verdict: &Verdict) -> Self {
         let is_given = |outcome: &Self| outcome.numbers().iter().any(|number| !number.of(verdict).is_zero());
         [Self::Harm, Self::Stalled].into_iter().find(is_given).unwrap_or(Self::Safe)
+    }
+
+    /// Returns the outcome of a run that a search has continued.
+    pub fn of_settled(judged: &Judged) -> Self {
+        Self::of_assessed(&judged.verdict, judged.assessment)
+    }
+
+    pub(crate) fn of_assessed(verdict: &Verdict, assessment: Assessment) -> Self {
+        match Self::of(verdict) {
+            Self::Harm => Self::Harm,
+            _ if assessment.unsettled.is_some() => Self::Unknown,
+            outcome => outcome,
+        }
     }
 
     /// Returns the numbers of the verdict that mean this outcome if one of them is not zero.

@@ -2,6 +2,9 @@
 
 use crate::{CounterexampleSearch, FixSearch, HarmfulTimeSearch, LongestSafeSearch, StripSearch};
 
+/// Budget of a search: the number of simulation steps of all its runs together.
+pub const STEPS_MAX: u64 = 1_000_000_000;
+
 /// A search that can be interrupted after any step.
 pub trait Search: Send {
     /// Runs about `runs` simulations. Returns true if the search is over.

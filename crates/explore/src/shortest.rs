@@ -2,7 +2,6 @@
 
 use document::Document;
 
-use crate::Outcome;
 use crate::trial::sample;
 
 /// Search for the length at which a fault begins to do harm. Each simulation halves the range at
@@ -16,12 +15,14 @@ pub(crate) struct ShortestHarm {
     harmless: u64,
     /// Shortest length with harm that is known, in steps.
     pub(crate) harmful: u64,
+    /// Number of simulation steps so far.
+    pub(crate) cost: u64,
 }
 
 impl ShortestHarm {
     /// Starts a search below a harmful length.
     pub(crate) fn new(document: Document, path: String, harmful: u64) -> Self {
-        Self { document, path, harmless: 0, harmful }
+        Self { document, path, harmless: 0, harmful, cost: 0 }
     }
 
     /// Runs at most one simulation. Returns true if the search is over.
@@ -29,7 +30,8 @@ impl ShortestHarm {
         if self.harmless + 1 < self.harmful {
             let limits = (self.harmless + 1, self.harmful - 1);
             let sample = sample(&self.document, &self.path, limits.0.midpoint(limits.1), limits);
-            if sample.outcome == Outcome::Harm {
+            self.cost += sample.cost;
+            if sample.is_unsafe() {
                 self.harmful = sample.steps.0;
             } else {
                 self.harmless = sample.steps.1;

@@ -88,7 +88,7 @@ impl Snapshots {
         let limits = (limits.0.max(self.starts.0), limits.1.min(self.starts.1));
         observed(step, limits, || {
             trial.move_fault(self.fault, SimTime::ZERO + span(step).varied());
-            Some(trial.verdict())
+            Some(trial.settle())
         })
     }
 }

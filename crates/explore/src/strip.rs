@@ -4,14 +4,14 @@ use std::sync::Arc;
 
 use document::{Document, Problems};
 use kernel::{STEP_MICROS, Span};
-use scenario::{Amount, Verdict, VerdictNumber};
+use scenario::{Amount, Assessment, Availability, Data, Unsettled, Verdict, VerdictNumber};
 use serde_json::json;
 
 use crate::snapshots::{self, sample_from_snapshot};
-use crate::trial::{Sample, sample, with_step};
-use crate::{Outcome, Vary};
+use crate::trial::{Sample, is_unsafe, sample, with_step};
+use crate::{Outcome, STEPS_MAX, Vary};
 
-/// Range of values with the same outcome and the same counts in the verdict.
+/// Range of values with the same outcome, the same assessment and the same counts in the verdict.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Interval {
     /// First and last value, in milliseconds. Between the whole milliseconds, the outcome changes
@@ -25,12 +25,26 @@ pub struct Interval {
     pub least: Verdict,
     /// Highest value of each number of the verdict.
     pub most: Verdict,
+    /// Judgement of the settled runs; the worst one after [`Strip::outcomes`]. `None` for values that
+    /// are invalid or not examined.
+    pub assessment: Option<Assessment>,
 }
 
 impl Interval {
     fn unknown(steps: (u64, u64)) -> Self {
         let (least, most) = Default::default();
-        Self { steps, outcome: Outcome::Unknown, proven: false, least, most }
+        Self { steps, outcome: Outcome::Unknown, proven: false, least, most, assessment: None }
+    }
+
+    /// Returns true if no value was simulated. An unknown outcome can also be that of a run that did
+    /// not settle.
+    pub fn is_unexamined(&self) -> bool {
+        self.outcome == Outcome::Unknown && self.assessment.is_none()
+    }
+
+    /// Returns the reason for which examined values have an unknown outcome.
+    pub fn unsettled(&self) -> Option<Unsettled> {
+        self.assessment.filter(|_| self.outcome == Outcome::Unknown)?.unsettled
     }
 
     /// Returns the first value.
@@ -60,7 +74,7 @@ impl Interval {
             (Amount::Count(one), Amount::Count(another)) => one == another,
             (Amount::Time(_), _) | (_, Amount::Time(_)) => true,
         };
-        (self.outcome, self.proven) == (other.outcome, other.proven)
+        (self.outcome, self.proven, self.assessment) == (other.outcome, other.proven, other.assessment)
             && (!self.proven || VerdictNumber::ALL.iter().all(same))
     }
 
@@ -70,6 +84,7 @@ impl Interval {
         self.proven &= next.proven;
         self.least = self.least.min(next.least);
         self.most = self.most.max(next.most);
+        self.assessment = self.assessment.into_iter().chain(next.assessment).reduce(Assessment::worst);
     }
 }
 
@@ -140,7 +155,24 @@ impl Strip {
         self.share_of(|interval| interval.proven)
     }
 
-    pub(crate) fn share_of(&self, counts: impl Fn(&Interval) -> bool) -> f64 {
+    /// Returns the share of values that were examined, from 0 to 1.
+    pub fn examined(&self) -> f64 {
+        self.share_of(|interval| !interval.is_unexamined())
+    }
+
+    /// Returns a reason for which runs have not settled.
+    pub fn unsettled(&self) -> Option<Unsettled> {
+        self.intervals.iter().find_map(Interval::unsettled)
+    }
+
+    /// Returns the longest ranges of values that have a property.
+    pub fn ranges(&self, has: impl Fn(&Interval) -> bool) -> Vec<Interval> {
+        let those: Vec<Interval> = self.intervals.iter().copied().filter(has).collect();
+        joined(&those, |one, next| one.steps.1 + 1 == next.steps.0)
+    }
+
+    /// Returns the share of values that have a property, from 0 to 1.
+    pub fn share_of(&self, counts: impl Fn(&Interval) -> bool) -> f64 {
         let all: u64 = self.intervals.iter().map(Interval::count).sum();
         let these: u64 = self.intervals.iter().filter(|interval| counts(interval)).map(Interval::count).sum();
         these as f64 / all as f64
@@ -154,8 +186,27 @@ impl Strip {
     }
 }
 
-/// Steps, outcome, `proven`, and the lowest and highest numbers of the verdict.
-type IntervalState = ((u64, u64), String, bool, Vec<u64>, Vec<u64>);
+/// Steps, outcome, `proven`, the lowest and highest numbers of the verdict, and the assessment.
+type IntervalState = ((u64, u64), String, bool, Vec<u64>, Vec<u64>, Option<AssessmentState>);
+/// Fields of an assessment, with the indices of their values.
+type AssessmentState = (usize, usize, bool, Option<usize>);
+
+fn saved(Assessment { data, availability, is_unsafe, unsettled }: Assessment) -> AssessmentState {
+    (data as usize, availability as usize, is_unsafe, unsettled.map(|why| why as usize))
+}
+
+fn restored((data, availability, is_unsafe, unsettled): AssessmentState) -> Option<Assessment> {
+    let unsettled = match unsettled {
+        Some(why) => Some(*Unsettled::ALL.get(why)?),
+        None => None,
+    };
+    Some(Assessment {
+        data: *Data::ALL.get(data)?,
+        availability: *Availability::ALL.get(availability)?,
+        is_unsafe,
+        unsettled,
+    })
+}
 
 /// Search for a [`Strip`], which can be interrupted at any time.
 #[derive(Clone, Debug)]
@@ -167,6 +218,9 @@ pub struct StripSearch {
     runs: u64,
     /// Gaps between intervals with the same outcome get that outcome without a simulation.
     closes_gaps: bool,
+    /// Simulation steps of all runs so far, and their maximum.
+    cost: u64,
+    budget: u64,
 }
 
 impl StripSearch {
@@ -191,7 +245,21 @@ impl StripSearch {
             intervals: vec![Interval::unknown(steps)],
             runs: 0,
             closes_gaps: false,
+            cost: 0,
+            budget: STEPS_MAX,
         })
+    }
+
+    /// Ends the search when its runs have taken this number of simulation steps. Values that are left
+    /// stay unknown.
+    #[must_use]
+    pub fn with_budget(self, budget: u64) -> Self {
+        Self { budget, ..self }
+    }
+
+    /// Returns the number of simulation steps of all runs so far.
+    pub const fn cost(&self) -> u64 {
+        self.cost
     }
 
     /// Runs at most `runs` simulations. Returns true if the search is over.
@@ -219,7 +287,7 @@ impl StripSearch {
     pub(crate) fn examine_at(&mut self, step: u64) -> Option<Interval> {
         let place = self.intervals.partition_point(|interval| interval.steps.1 < step);
         let gap = self.intervals.get(place).filter(|interval| interval.steps.0 <= step)?;
-        let steps = (gap.outcome == Outcome::Unknown).then_some(gap.steps)?;
+        let steps = gap.is_unexamined().then_some(gap.steps)?;
         let sample = sample(&self.document, &self.vary.path, step, steps);
         Some(self.insert(place, &sample))
     }
@@ -237,8 +305,15 @@ impl StripSearch {
     /// Returns the number of simulations and the intervals as JSON.
     pub(crate) fn save(&self) -> serde_json::Value {
         let state = |interval: &Interval| -> IntervalState {
-            let Interval { steps, outcome, proven, least, most } = interval;
-            (*steps, outcome.name().to_owned(), *proven, least.to_integers(), most.to_integers())
+            let Interval { steps, outcome, proven, least, most, assessment } = interval;
+            (
+                *steps,
+                outcome.name().to_owned(),
+                *proven,
+                least.to_integers(),
+                most.to_integers(),
+                assessment.map(saved),
+            )
         };
         json!((self.runs, self.intervals.iter().map(state).collect::<Vec<_>>()))
     }
@@ -247,17 +322,24 @@ impl StripSearch {
     /// if the state is invalid.
     pub(crate) fn restore(&mut self, state: &serde_json::Value) -> Option<()> {
         let (runs, intervals): (u64, Vec<IntervalState>) = serde_json::from_value(state.clone()).ok()?;
-        let interval = |(steps, outcome, proven, least, most): IntervalState| {
+        let interval = |(steps, outcome, proven, least, most, assessment): IntervalState| {
             let outcome = Outcome::ALL.into_iter().find(|known| known.name() == outcome)?;
             let (least, most) = (Verdict::from_integers(&least)?, Verdict::from_integers(&most)?);
-            let fits_verdict =
-                matches!(outcome, Outcome::Invalid | Outcome::Unknown) || outcome == Outcome::of(&most);
+            let assessment = match assessment {
+                Some(state) => Some(restored(state)?),
+                None => None,
+            };
+            let fits_verdict = match assessment {
+                Some(assessment) => outcome == Outcome::of_assessed(&most, assessment),
+                None => matches!(outcome, Outcome::Invalid | Outcome::Unknown),
+            };
             (steps.0 <= steps.1 && least.max(most) == most && fits_verdict).then_some(Interval {
                 steps,
                 outcome,
                 proven,
                 least,
                 most,
+                assessment,
             })
         };
         let intervals = intervals.into_iter().map(interval).collect::<Option<Vec<_>>>()?;
@@ -279,21 +361,21 @@ impl StripSearch {
         Strip { vary: self.vary.clone(), intervals, runs: self.runs }
     }
 
-    /// Returns the first and last step of an interval with harm, if one is known.
+    /// Returns the first and last step of a known interval with harm, or in which two workers work at once
+    /// without a store.
     pub(crate) fn harm(&self) -> Option<(u64, u64)> {
         self.intervals
             .iter()
-            .find(|interval| interval.outcome == Outcome::Harm)
+            .find(|interval| is_unsafe(interval.outcome, interval.assessment))
             .map(|interval| interval.steps)
     }
 
     /// Returns the longest gap, so that the strip is first complete and then precise.
     fn next_gap(&self) -> Option<usize> {
-        if self.runs >= Self::RUNS_MAX_IN_ALL {
+        if self.runs >= Self::RUNS_MAX_IN_ALL || self.cost >= self.budget {
             return None;
         }
-        let gaps =
-            self.intervals.iter().enumerate().filter(|(_, interval)| interval.outcome == Outcome::Unknown);
+        let gaps = self.intervals.iter().enumerate().filter(|(_, interval)| interval.is_unexamined());
         gaps.max_by_key(|(place, gap)| (gap.count(), std::cmp::Reverse(*place))).map(|(place, _)| place)
     }
 
@@ -308,13 +390,14 @@ impl StripSearch {
     fn insert(&mut self, place: usize, sample: &Sample) -> Interval {
         let gap = self.intervals[place].steps;
         self.runs += 1;
-        let (least, most) = sample.verdicts;
-        let known = Interval { steps: sample.steps, outcome: sample.outcome, proven: true, least, most };
+        self.cost += sample.cost;
+        let Sample { steps, outcome, verdicts: (least, most), assessment, .. } = *sample;
+        let known = Interval { steps, outcome, proven: outcome != Outcome::Unknown, least, most, assessment };
         let before = (gap.0 < known.steps.0).then(|| Interval::unknown((gap.0, known.steps.0 - 1)));
         let after = (known.steps.1 < gap.1).then(|| Interval::unknown((known.steps.1 + 1, gap.1)));
         self.intervals.splice(place..=place, before.into_iter().chain([known]).chain(after));
         self.closes_gaps |= self.runs >= Self::RUNS_MAX
-            || (self.runs == Self::RUNS_MAX_UNPROVEN && self.strip().share(Outcome::Unknown) > 0.5);
+            || (self.runs == Self::RUNS_MAX_UNPROVEN && self.strip().examined() < 0.5);
         if self.closes_gaps {
             self.close_gaps();
         }
@@ -324,17 +407,16 @@ impl StripSearch {
     /// Gives gaps between intervals with the same outcome that outcome.
     fn close_gaps(&mut self) {
         for place in 0..self.intervals.len() {
-            if self.intervals[place].outcome != Outcome::Unknown {
+            if !self.intervals[place].is_unexamined() {
                 continue;
             }
             let before = place.checked_sub(1).map(|before| self.intervals[before]);
             let after = self.intervals.get(place + 1).copied();
             let (Some(before), Some(after)) = (before.or(after), after.or(before)) else { continue };
-            if before.outcome == after.outcome {
+            if (before.outcome, before.assessment) == (after.outcome, after.assessment) {
                 let (least, most) = (before.least.min(after.least), before.most.max(after.most));
                 let steps = self.intervals[place].steps;
-                self.intervals[place] =
-                    Interval { steps, outcome: before.outcome, proven: false, least, most };
+                self.intervals[place] = Interval { steps, proven: false, least, most, ..before };
             }
         }
         // A few proven values among sampled ones prove nothing that is worth showing.

@@ -20,6 +20,7 @@
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 
+mod assessment;
 pub mod check;
 mod deprecated;
 pub mod events;
@@ -33,6 +34,7 @@ pub mod verdict;
 mod view;
 pub mod why;
 
+pub use assessment::{Assessment, Availability, Data, Unsettled};
 pub use check::expect;
 pub use check::lint;
 pub use deprecated::*;
@@ -41,7 +43,7 @@ pub use facts::Facts;
 pub use report::code;
 pub use report::compare;
 pub use run::recording;
-pub use run::trial::Trial;
+pub use run::trial::{Judged, Trial};
 pub use run::{Run, Simulation, View, simulate};
 pub use stories::lesson;
 pub use stories::link;

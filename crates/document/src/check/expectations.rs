@@ -1,7 +1,7 @@
 //! Checks that expectations are not empty and refer to existing processes.
 
 use super::super::anchor::ProcessKind;
-use super::super::model::Expect;
+use super::super::model::{Availability, Data, Expect, ExpectAssessment};
 use super::Checker;
 use crate::check::nearest::hint;
 use crate::syntax::location::Location;
@@ -14,13 +14,39 @@ impl Checker<'_> {
         }
     }
 
+    fn assessment(&mut self, location: &Location, expect: &ExpectAssessment) {
+        if expect.data.is_none() && expect.availability.is_none() {
+            self.report(location.clone(), "expected `data` or `availability`");
+        }
+        for (key, names, known) in [
+            ("data", &expect.data, Data::ALL.map(Data::name)),
+            ("availability", &expect.availability, Availability::ALL.map(Availability::name)),
+        ] {
+            let Some(names) = names else { continue };
+            if names.iter().next().is_none() {
+                self.report(location.key(key), "the list is empty");
+            }
+            for name in names.iter().filter(|name| !known.contains(name)) {
+                self.report_with_hint(
+                    location.key(key),
+                    format!("unknown value `{name}`"),
+                    hint(name, known),
+                );
+            }
+        }
+    }
+
     pub(super) fn expectation(&mut self, location: &Location, expect: &Expect) {
-        let Expect { for_every, verdict, grant, write, event } = expect;
-        let has_no_verdict_only = verdict.is_none() || grant.is_some() || write.is_some() || event.is_some();
-        if verdict.is_none() && grant.is_none() && write.is_none() && event.is_none() {
-            self.report(location.clone(), "expected a `verdict`, `grant`, `write` or `event`");
-        } else if for_every.is_some() && has_no_verdict_only {
-            self.report(location.key("for_every"), "only a `verdict` can hold for a range of values");
+        let Expect { for_every, assessment, verdict, grant, write, event } = expect;
+        let is_of_one_run = grant.is_some() || write.is_some() || event.is_some();
+        if assessment.is_none() && verdict.is_none() && !is_of_one_run {
+            self.report(location.clone(), "expected an `assessment`, `verdict`, `grant`, `write` or `event`");
+        } else if for_every.is_some() && is_of_one_run {
+            let message = "only an `assessment` or a `verdict` can hold for a range of values";
+            self.report(location.key("for_every"), message);
+        }
+        if let Some(assessment) = assessment {
+            self.assessment(&location.key("assessment"), assessment);
         }
         if for_every.is_some() && verdict.as_ref().is_some_and(|verdict| verdict.orphans.is_some()) {
             let message = "`orphans` is not available for a range of values: use `unfinished`";

@@ -5,21 +5,24 @@ use kernel::Map;
 #[cfg(feature = "schema")]
 use schemars::JsonSchema;
 
-use super::EventKind;
+use super::{EventKind, Names};
 use crate::values::duration::Dur;
 use crate::values::expected::Expected;
 use crate::values::varied::DurRange;
 
-/// An expected result: a table with at least one of `verdict`, `grant`, `write` and `event`. Instants and durations are compared
-/// to the millisecond.
+/// An expected result: a table with at least one of `assessment`, `verdict`, `grant`, `write` and
+/// `event`. Instants and durations are compared to the millisecond.
 #[derive(Clone, Debug, Default, PartialEq, Read)]
 #[cfg_attr(feature = "schema", derive(JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct Expect {
     /// Path of a duration and a range of its values, for example `{ "fault.a-pause.at" = "0s..60s"
-    /// }`. The simulation must have the expected `verdict` with every value in whole milliseconds.
+    /// }`. The simulation must have the expected `assessment` and `verdict` with every value in whole
+    /// milliseconds. Each of these runs continues until it has settled.
     #[cfg_attr(feature = "schema", schemars(with = "Option<std::collections::BTreeMap<String, DurRange>>"))]
     pub for_every: Option<Map<String, DurRange>>,
+    /// Expected judgement of data and availability.
+    pub assessment: Option<ExpectAssessment>,
     /// Expected numbers of the verdict.
     pub verdict: Option<ExpectVerdict>,
     /// Expected lock grants.
@@ -28,6 +31,44 @@ pub struct Expect {
     pub write: Option<ExpectWrite>,
     /// Expected events.
     pub event: Option<ExpectEvent>,
+}
+
+/// Expected judgement of a run. Each key has one value, or a list of the values that are accepted.
+#[derive(Clone, Debug, Default, PartialEq, Read)]
+#[cfg_attr(feature = "schema", derive(JsonSchema))]
+#[serde(deny_unknown_fields, default)]
+pub struct ExpectAssessment {
+    /// State of the data: "intact", "damaged", "open" or "not-modelled".
+    pub data: Option<Names>,
+    /// Availability of the lock: "ok", "lost", "stuck" or "no-progress".
+    pub availability: Option<Names>,
+}
+
+/// State of the data at the end of a run, from the best to the worst.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Read)]
+pub enum Data {
+    /// The run has settled without damage.
+    Intact,
+    /// The scenario has no store.
+    NotModelled,
+    /// No damage so far, but the run ended before it had settled.
+    Open,
+    /// An effect was applied twice, a stale or unlocked write changed data that the holder uses, or
+    /// an acknowledged write was lost.
+    Damaged,
+}
+
+/// Availability of the locks in a run, from the best to the worst.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Read)]
+pub enum Availability {
+    /// None of the others.
+    Ok,
+    /// A holder that had not crashed, stopped or finished lost its lock or gave it up.
+    Lost,
+    /// Nobody worked under a wanted lock for longer than `takeover_goal`.
+    Stuck,
+    /// Work is abandoned, or the lock is granted again and again and nothing is completed.
+    NoProgress,
 }
 
 /// Expected numbers of the verdict. Numbers that are left out are not compared.
@@ -72,6 +113,9 @@ pub struct ExpectVerdict {
     /// Number of items that no worker has written or will write. A job without a number of items
     /// counts as one.
     pub unfinished: Option<Expected<u64>>,
+    /// Total time during which two running workers both worked under the same lock, whatever they
+    /// believed.
+    pub concurrent_work: Option<Expected<Dur>>,
     /// Deprecated: use `unfinished`, which counts items. Number of claims that are left on a store
     /// with no worker to finish them. Not available with `for_every`.
     #[cfg_attr(feature = "schema", schemars(extend("deprecated" = true)))]

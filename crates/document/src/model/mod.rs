@@ -18,7 +18,7 @@ mod store;
 mod worker;
 
 use derive::Read;
-use kernel::Map;
+use kernel::{Map, Span};
 #[cfg(feature = "schema")]
 use schemars::JsonSchema;
 
@@ -63,6 +63,10 @@ pub struct Scenario {
     pub source: String,
     /// Simulated duration. More than "0s", at most "168h".
     pub duration: Dur,
+    /// Longest acceptable time in which nobody works under a lock that a worker wants. After it, the
+    /// lock counts as stuck. Default: "60s", or half of `duration` if that is less.
+    #[serde(default)]
+    pub takeover_goal: Option<Dur>,
     /// Date and time at which the simulation starts, such as "2026-03-02T14:03:22Z". Instants can then be
     /// clock times, such as "14:03:31", in the same time zone. Default: none.
     #[serde(default)]
@@ -112,6 +116,12 @@ pub struct Scenario {
 }
 
 impl Scenario {
+    /// Returns `takeover_goal` or its default.
+    pub fn takeover_goal(&self) -> Span {
+        let default = || self.duration.0.min(Span::from_secs(120)).scaled(1, 2);
+        self.takeover_goal.map_or_else(default, |goal| goal.0)
+    }
+
     /// Returns the start as the clocks in the zone of `starts` show it.
     pub fn local_start(&self) -> Option<ClockTime> {
         self.starts.map(|starts| ClockTime(starts.0 + self.utc_offset.0))

@@ -148,6 +148,17 @@ impl Items {
     }
 }
 
+/// Returns the highest number of claims, writes and completions in one pass through the steps.
+pub fn writes_in(steps: &[Step]) -> u64 {
+    let of_step = |step: &Step| match step {
+        Step::Repeat(Repeat { repeat: times, steps }) | Step::Items(Items { items: times, steps }) => {
+            writes_in(steps).saturating_mul(u64::from(*times))
+        }
+        step => u64::from(written_store(step).is_some()),
+    };
+    steps.iter().map(of_step).fold(0, u64::saturating_add)
+}
+
 const fn one_effect() -> u32 {
     1
 }

@@ -178,6 +178,12 @@ impl StoreKind {
 }
 
 impl Store {
+    /// Returns true if the store carries out every write, whoever sends it and however often.
+    pub fn checks_nothing(&self) -> bool {
+        self.kind == StoreKind::Unfenced
+            || (self.kind == StoreKind::ExternalApi && self.idempotency.is_none())
+    }
+
     /// Returns the further nodes of a journal. The list is empty for other kinds, and for documents
     /// whose defaults are not resolved yet.
     pub fn journal_nodes(&self) -> &[String] {

@@ -91,6 +91,11 @@ pub struct Worker {
 }
 
 impl Worker {
+    /// Returns `store_timeout` or its default.
+    pub fn store_timeout(&self) -> kernel::Span {
+        self.store_timeout.map_or(kernel::Span::from_secs(1), |timeout| timeout.0)
+    }
+
     /// Returns the locks that the program acquires, without duplicates, in program order.
     pub fn locks(&self) -> Vec<&str> {
         let mut locks = Vec::new();

@@ -38,6 +38,23 @@ pub fn length(span: Span) -> String {
     offset(span.display_micros())
 }
 
+/// Formats a rounded duration for a sentence, in larger units if it is long: "14.9 s", "59 min",
+/// "23 h 59 min".
+pub fn rounded_length(span: Span) -> String {
+    let micros = span.display_micros();
+    let rounded = |unit: i64| (micros + unit / 2) / unit;
+    let (parts, large, small) = match rounded(1_000_000) {
+        _ if micros < 1_000_000 => return length(span),
+        ..300 => return offset(rounded(10_000) * 10_000),
+        seconds @ ..3_600 => (seconds, "min", "s"),
+        _ => (rounded(60_000_000), "h", "min"),
+    };
+    match (parts / 60, parts % 60) {
+        (whole, 0) => format!("{whole} {large}"),
+        (whole, rest) => format!("{whole} {large} {rest} {small}"),
+    }
+}
+
 /// Formats a signed duration in microseconds: "−3 s". Rounded to the millisecond from 10 ms on,
 /// exact below.
 pub fn offset(micros: i64) -> String {

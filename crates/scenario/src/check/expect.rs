@@ -7,8 +7,10 @@ use crate::events::Event;
 use crate::facts::{Lease, Write};
 use crate::report::writes;
 use crate::run::Run;
-use crate::{Amount, Verdict, numbers};
-use document::model::{Expect, ExpectEvent, ExpectGrant, ExpectVerdict, ExpectWrite};
+use crate::{Amount, Assessment, Verdict, numbers};
+use document::model::{
+    Expect, ExpectAssessment, ExpectEvent, ExpectGrant, ExpectVerdict, ExpectWrite, Names,
+};
 use document::text::{self, instant, length};
 use document::{Dur, Expected, ValueChange};
 
@@ -46,17 +48,34 @@ pub fn check_expectations(run: &Run) -> Vec<Outcome> {
 }
 
 pub(crate) fn check_one(run: &Run, expect: &Expect) -> Vec<Outcome> {
-    let Expect { for_every: _, verdict, grant, write, event } = expect;
+    let Expect { for_every: _, assessment, verdict, grant, write, event } = expect;
     let orphans = verdict.as_ref().and_then(|verdict| verdict.orphans);
     let orphans = orphans
         .map(|wanted| number_outcome("orphans", wanted.map(Amount::Count), Amount::Count(run.orphans())));
     let verdict = verdict.iter().flat_map(|verdict| check_verdict(&run.verdict, verdict));
-    verdict
+    assessment
+        .iter()
+        .flat_map(|expect| check_assessment(run.assessment, expect))
+        .chain(verdict)
         .chain(orphans)
         .chain(grant.iter().map(|grant| grant_outcome(run, grant)))
         .chain(write.iter().map(|write| write_outcome(run, write)))
         .chain(event.iter().map(|event| event_outcome(run, event)))
         .collect()
+}
+
+/// Compares an assessment with the expected one. Each of its two parts gives its own result.
+pub fn check_assessment(assessment: Assessment, expect: &ExpectAssessment) -> Vec<Outcome> {
+    let parts = [
+        ("data", &expect.data, assessment.data.name()),
+        ("availability", &expect.availability, assessment.availability.name()),
+    ];
+    let check = |(key, wanted, got): (&str, &Option<Names>, &str)| {
+        let wanted: Vec<&str> = wanted.as_ref()?.iter().collect();
+        let what = format!("{key} = {}", text::join_words(&wanted, "or"));
+        Some(outcome(what, wanted.contains(&got), || format!("{key} = {got}")))
+    };
+    parts.into_iter().filter_map(check).collect()
 }
 
 /// Compares a verdict with the expected numbers. Each number gives its own result. The deprecated

@@ -1,12 +1,13 @@
 //! The events of a run as short sentences: some tens of them, selected from thousands of trace
 //! records.
 
+mod explanation;
 mod faults;
 mod headline;
 mod lock_waits;
 mod locks;
 mod missed_faults;
-mod phrases;
+pub(crate) mod phrases;
 mod stores;
 mod write_groups;
 
@@ -14,8 +15,9 @@ use kernel::{ProcessId, RecordId, SimTime};
 
 use crate::facts::Facts;
 use crate::topology::Topology;
-use document::model::{EventKind, Lock, Scenario};
+use document::model::{EventKind, Scenario};
 
+pub(crate) use headline::explained;
 pub use headline::{headline, stopped_headline};
 pub use missed_faults::missed;
 
@@ -53,16 +55,37 @@ pub struct Event {
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Headline {
     pub tone: Tone,
-    /// Outcome in one sentence: "1 stale write accepted: 5,000 invoices charged twice."
+    /// The more important one of `data` and `availability`: "1 stale write accepted: 5,000 invoices
+    /// charged twice."
     pub sentence: String,
     /// Causes of the outcome; may be empty.
     pub because: String,
+    /// State of the data.
+    pub data: String,
+    /// Lost and stuck locks, and the longest time in which nobody worked.
+    pub availability: String,
+}
+
+impl Headline {
+    /// Returns the one of `data` and `availability` that is not the first sentence.
+    pub fn second(&self) -> &str {
+        if self.sentence == self.data { &self.availability } else { &self.data }
+    }
+
+    /// Returns the first sentence, its causes and the second sentence, unless they are empty.
+    pub fn lines(&self) -> impl Iterator<Item = &str> {
+        [&self.sentence, &self.because, self.second()].into_iter().filter(|line| !line.is_empty())
+    }
+
+    /// Returns all [lines](Self::lines) as one paragraph.
+    pub fn text(&self) -> String {
+        self.lines().collect::<Vec<_>>().join(" ")
+    }
 }
 
 /// Returns all events of a run, in order.
 pub fn events(facts: &Facts, topology: &Topology, scenario: &Scenario, end: SimTime) -> Vec<Event> {
-    let has_several_locks = scenario.locks().len() > 1;
-    let mut writer = EventWriter { facts, topology, scenario, end, has_several_locks, events: Vec::new() };
+    let mut writer = EventWriter { facts, topology, scenario, end, events: Vec::new() };
     writer.grants();
     writer.lock_waits();
     writer.claims_read();
@@ -91,7 +114,6 @@ struct EventWriter<'a> {
     topology: &'a Topology,
     scenario: &'a Scenario,
     end: SimTime,
-    has_several_locks: bool,
     events: Vec<Event>,
 }
 
@@ -112,15 +134,8 @@ impl EventWriter<'_> {
         self.topology.name(process)
     }
 
-    /// Names a lock within a sentence: "the lock", or "lock job2" if the scenario has several.
     fn lock_name(&self, lock: &str) -> String {
-        if self.has_several_locks {
-            format!("lock {lock}")
-        } else if matches!(self.scenario.lock, Lock::Kubernetes(_) | Lock::Raft(_)) {
-            "leadership".into()
-        } else {
-            "the lock".into()
-        }
+        phrases::lock_name(self.scenario, lock)
     }
 
     /// Returns true if a fault that stops this process began between two instants.

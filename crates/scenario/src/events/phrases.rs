@@ -3,28 +3,28 @@
 use kernel::{ProcessId, SimTime, Span};
 
 use crate::topology::Topology;
-use document::model::Scenario;
+use document::model::{Lock, Scenario};
 use document::text::{self, count, singular};
 
 /// Words for the effects of a store's writes.
-pub(super) struct EffectWords<'a> {
+pub(crate) struct EffectWords<'a> {
     /// Plural noun: "invoices".
-    pub(super) many: &'a str,
+    pub(crate) many: &'a str,
     /// Past participle: "charged".
-    pub(super) done: &'a str,
+    pub(crate) done: &'a str,
     /// Noun for one write: "chunk".
-    pub(super) item: &'a str,
+    pub(crate) item: &'a str,
 }
 
 impl EffectWords<'_> {
     /// Returns the plural of `item`: "chunks", "batches".
-    pub(super) fn items(&self) -> String {
+    pub(crate) fn items(&self) -> String {
         let takes_e = ["ch", "sh", "s", "x"].iter().any(|end| self.item.ends_with(end));
         format!("{}{}", self.item, if takes_e { "es" } else { "s" })
     }
 }
 
-pub(super) fn effect_words<'a>(
+pub(crate) fn effect_words<'a>(
     scenario: &'a Scenario,
     topology: &Topology,
     store: ProcessId,
@@ -39,7 +39,7 @@ pub(super) fn effect_words<'a>(
 }
 
 /// Formats a number with its noun: "5,000 invoices", "1 effect".
-pub(super) fn quantity(number: u64, many: &str) -> String {
+pub(crate) fn quantity(number: u64, many: &str) -> String {
     match number {
         1 => format!("1 {}", singular(many)),
         _ => format!("{} {many}", count(number)),
@@ -56,16 +56,31 @@ fn rounded(micros: i64) -> i64 {
 }
 
 /// Formats a rounded instant: "28.26 s" for 28.263 s.
-pub(super) fn instant(at: SimTime) -> String {
+pub(crate) fn instant(at: SimTime) -> String {
     if at == SimTime::NEVER { text::instant(at) } else { reading(at.as_micros() as i64) }
 }
 
 /// Formats a rounded clock reading, in microseconds.
-pub(super) fn reading(micros: i64) -> String {
+pub(crate) fn reading(micros: i64) -> String {
     text::reading(rounded(micros))
 }
 
 /// Formats a rounded length of time.
-pub(super) fn length(span: Span) -> String {
+pub(crate) fn length(span: Span) -> String {
     text::offset(rounded(span.as_micros() as i64))
+}
+
+pub(crate) fn plural(number: u64, one: &str, many: &str) -> String {
+    if number == 1 { format!("1 {one}") } else { format!("{} {many}", count(number)) }
+}
+
+/// Names a lock within a sentence: "the lock", or "lock job2" if the scenario has several.
+pub(crate) fn lock_name(scenario: &Scenario, lock: &str) -> String {
+    if scenario.locks().len() > 1 {
+        format!("lock {lock}")
+    } else if matches!(scenario.lock, Lock::Kubernetes(_) | Lock::Raft(_)) {
+        "leadership".into()
+    } else {
+        "the lock".into()
+    }
 }

@@ -133,3 +133,15 @@ pub enum IncidentKind {
     /// The process resumed after a pause or suspension.
     Woke,
 }
+
+impl IncidentKind {
+    /// Reason of a worker that stops because an operator asked it to.
+    pub(crate) const TERMINATED: &str = "it was asked to stop";
+    /// Reason of a worker that stops because it does not wait for a held lock.
+    pub(crate) const SKIPPED: &str = "another worker holds the lock";
+
+    /// Returns true if the worker leaves the current pass through its program.
+    pub(crate) fn ends_pass(&self) -> bool {
+        matches!(self, Self::Finished | Self::Stopped { .. } | Self::Restarts { .. } | Self::Restarted)
+    }
+}

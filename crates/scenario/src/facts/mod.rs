@@ -21,7 +21,7 @@ pub use fold::fold;
 pub(crate) use fold::needed_for_verdict;
 pub use incidents::{Incident, IncidentKind, Sweep, SweepKind};
 pub use leases::{Deadline, DeadlineBy, Ending, LeaderTerm, Lease};
-pub use writes::{EntryKind, ExpiredEntry, Part, RowStep, Write, WriteKind};
+pub use writes::{EntryKind, ExpiredEntry, Part, RowStep, SentWrite, Write, WriteKind};
 
 /// All facts from which the verdict, the events and the timeline are made.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -36,6 +36,8 @@ pub struct Facts {
     pub lock_waits: Vec<LockWait>,
     /// Writes in the order in which the stores decided them.
     pub writes: Vec<Write>,
+    /// Writes in the order in which the workers sent them.
+    pub sent_writes: Vec<SentWrite>,
     /// Every change of a store's fence or row.
     pub rows: Vec<RowStep>,
     /// Fences and idempotency keys that had expired when a write needed them, in order.

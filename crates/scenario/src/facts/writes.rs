@@ -50,7 +50,7 @@ pub struct Write {
     /// True if a newer grant of the lock had been issued by then.
     pub stale: bool,
     /// True if the write was stale and accepted, and the newer holder had accessed the store
-    /// before.
+    /// before. False if an idempotency key made sure that the effect happened only once.
     pub corrupting: bool,
     /// True if the worker had no grant of the store's lock while another worker had one. A write
     /// under an older grant is stale instead.
@@ -62,6 +62,14 @@ pub struct Write {
     /// Reason for the decision, in words.
     pub reason: String,
     pub record: RecordId,
+}
+
+/// A write as a worker sent it. The store may never decide it.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct SentWrite {
+    pub at: SimTime,
+    pub worker: ProcessId,
+    pub store: ProcessId,
 }
 
 /// Entry of a store that had expired when a write needed it.

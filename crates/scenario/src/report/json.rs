@@ -9,7 +9,8 @@ use crate::why::{Counterfactual, Link, Why, why};
 use crate::{Amount, VerdictNumber, numbers};
 
 /// Returns the report with the fields `scenario`, `seed`, `headline`, `verdict`, `grants`, `writes`, `events`,
-/// `load`, `why` and `counterfactuals`. With the trace, also `digest` and `trace`, an array of lines.
+/// `load`, `why`, `counterfactuals` and `assessment`.
+/// With the trace, also `digest` and `trace`, an array of lines.
 /// Times are true time in microseconds. If the simulation stopped early, `stopped_at_us` has the
 /// time. Deprecated fields come last.
 pub fn json(run: &Run, otherwise: &[Counterfactual], with_trace: bool) -> Value {
@@ -30,6 +31,7 @@ pub fn json(run: &Run, otherwise: &[Counterfactual], with_trace: bool) -> Value 
     add("load", load(run));
     add("why", why(run).iter().map(|why| why_json(run, why)).collect());
     add("counterfactuals", otherwise.iter().map(counterfactual_json).collect());
+    add("assessment", assessment_json(run));
     if with_trace {
         add("digest", run.digest().into());
         add("trace", run.trace_lines().map(Value::from).collect());
@@ -42,6 +44,16 @@ pub fn json(run: &Run, otherwise: &[Counterfactual], with_trace: bool) -> Value 
 /// Returns the report as indented text.
 pub fn json_text(run: &Run, otherwise: &[Counterfactual], with_trace: bool) -> String {
     format!("{:#}\n", json(run, otherwise, with_trace))
+}
+
+/// Returns an object with the fields `data`, `availability`, `data_text` and `availability_text`.
+pub fn assessment_json(run: &Run) -> Value {
+    json!({
+        "data": run.assessment.data.name(),
+        "availability": run.assessment.availability.name(),
+        "data_text": run.headline.data,
+        "availability_text": run.headline.availability,
+    })
 }
 
 fn verdict(run: &Run) -> Value {

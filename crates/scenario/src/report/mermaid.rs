@@ -75,8 +75,7 @@ pub fn mermaid(run: &Run) -> String {
             None => writeln!(out, "    Note over {}: {text}", id(event.process)),
         };
     }
-    let headline = &run.headline;
-    let verdict = wrapped(format!("{} {}", headline.sentence, headline.because).trim_end());
+    let verdict = wrapped(&run.headline.text());
     let _ = writeln!(out, "    Note over {everybody}: {verdict}");
     out
 }

@@ -15,7 +15,7 @@ use crate::facts::{Write, WriteKind};
 use crate::run::Run;
 use document::text::seconds;
 
-pub use self::json::{json, json_text};
+pub use self::json::{assessment_json, json, json_text};
 pub use self::load::{Load, load};
 pub use self::markdown::markdown;
 pub use self::mermaid::mermaid;

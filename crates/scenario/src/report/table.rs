@@ -13,9 +13,8 @@ use unicode_width::UnicodeWidthStr as _;
 pub fn table(run: &Run) -> String {
     let scenario = &run.scenario;
     let mut out = format!("{} (seed {}, {})\n\n", scenario.title, scenario.seed, length(scenario.duration.0));
-    let _ = writeln!(out, "{}", run.headline.sentence);
-    if !run.headline.because.is_empty() {
-        let _ = writeln!(out, "{}", run.headline.because);
+    for line in run.headline.lines() {
+        let _ = writeln!(out, "{line}");
     }
     let mut verdict = Columns::new("Verdict", &[]);
     for (number, amount) in numbers(&run.verdict) {

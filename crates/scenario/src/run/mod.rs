@@ -6,11 +6,12 @@ pub(crate) mod trial;
 use kernel::{Mono, ProcessId, Record, RecordKind, SimTime, Trace, Wall, World};
 use sha2::{Digest, Sha256};
 
+use crate::assessment::{Assessment, Assessor};
 use crate::events::{self, Event, Headline};
 use crate::facts::{Facts, fold};
 use crate::recording::Reader;
 use crate::topology::{Topology, plan};
-use crate::verdict::{Verdict, verdict};
+use crate::verdict::{Activity, Verdict};
 use crate::view::{ProcessView, process_view};
 use actors::Actor;
 use actors::types::{Note, SimTypes};
@@ -28,6 +29,8 @@ pub struct Run {
     pub facts: Facts,
     /// Numbers of the verdict.
     pub verdict: Verdict,
+    /// Judgement of data and availability.
+    pub assessment: Assessment,
     /// Verdict in words.
     pub headline: Headline,
     /// Events in words, in order.
@@ -154,11 +157,15 @@ impl Run {
     ) -> Self {
         let end = stopped_at.unwrap_or(SimTime::ZERO + scenario.duration.0);
         let facts = fold(&trace, &topology);
-        let verdict = verdict(&facts, &topology, end);
+        let assessor = Assessor::new(Activity::new(&facts, &topology, end), &scenario, stopped_at.is_some());
+        let (verdict, assessment) = (assessor.verdict, assessor.assessment());
         let events = events::events(&facts, &topology, &scenario, end);
         let headline = match stopped_at {
-            Some(at) => events::stopped_headline(&trace, &topology, at),
-            None => events::headline(&facts, &verdict, &topology, &scenario),
+            Some(at) => {
+                let Headline { data, availability, .. } = assessor.headline();
+                Headline { data, availability, ..events::stopped_headline(&trace, &topology, at) }
+            }
+            None => events::explained(&assessor, &scenario),
         };
         Self {
             scenario,
@@ -166,6 +173,7 @@ impl Run {
             trace,
             facts,
             verdict,
+            assessment,
             headline,
             events,
             stopped_at,

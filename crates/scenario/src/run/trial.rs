@@ -4,14 +4,39 @@ use std::rc::Rc;
 
 use actors::Actor;
 use actors::types::SimTypes;
-use document::model::Scenario;
-use kernel::{FaultId, SimTime, Trace, World};
+use document::model::{Fault, Scenario};
+use kernel::{FaultId, Plan, SimTime, Span, Trace, World};
 
 use crate::Simulation;
+use crate::assessment::{Assessment, Assessor};
+use crate::facts::IncidentKind;
 use crate::facts::{fold, needed_for_verdict};
 use crate::run::step;
-use crate::topology::{Topology, plan};
-use crate::verdict::{Verdict, verdict};
+use crate::topology::{Topology, plan_until};
+use crate::verdict::{Activity, Verdict, verdict};
+
+/// Result of a [`Trial`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Judged {
+    /// Counts at `end`, and times at the scenario's duration.
+    pub verdict: Verdict,
+    /// Judgement at `end`.
+    pub assessment: Assessment,
+    /// Longest time in which nobody worked under a wanted lock.
+    pub longest_idle: Span,
+    /// True if nobody works under a wanted lock at `end`, so that `longest_idle` can still grow.
+    pub ends_idle: bool,
+    /// Number of locks that holders lost or gave up.
+    pub losses: u64,
+    /// Number of items that all stores have.
+    pub items_done: u64,
+    /// Number of programs that reached their end.
+    pub programs_finished: u64,
+    /// Time at which the simulation ended.
+    pub end: SimTime,
+    /// Number of steps since the start of the simulation.
+    pub steps: u64,
+}
 
 /// Simulation without events and snapshots, which records only what the verdict needs.
 ///
@@ -19,24 +44,36 @@ use crate::verdict::{Verdict, verdict};
 /// can continue copies of the same trial.
 #[derive(Clone, Debug)]
 pub struct Trial {
+    scenario: Rc<Scenario>,
     topology: Rc<Topology>,
     world: World<Actor>,
     trace: Trace<SimTypes>,
     horizon: SimTime,
-    /// Remaining steps.
+    /// Steps so far, and their maximum.
+    steps: u64,
     budget: u64,
 }
 
 impl Trial {
+    /// Factor by which a run that can still do damage is continued, at least.
+    pub const LONGER: u64 = 10;
+
     /// Creates a trial that has not started.
     pub fn new(scenario: &Scenario) -> Self {
-        let (topology, plan) = plan(scenario);
+        Self::with_budget(scenario, Simulation::STEPS_MAX)
+    }
+
+    /// Creates a trial that stops after `budget` steps.
+    pub fn with_budget(scenario: &Scenario, budget: u64) -> Self {
+        let (topology, plan) = plan_until(scenario, Plan::<Actor>::HORIZON_MAX);
         Self {
+            scenario: Rc::new(scenario.clone()),
             topology: Rc::new(topology),
             world: World::new(plan),
             trace: Trace::filtered(needed_for_verdict),
             horizon: SimTime::ZERO + scenario.duration.0,
-            budget: Simulation::STEPS_MAX,
+            steps: 0,
+            budget,
         }
     }
 
@@ -45,13 +82,26 @@ impl Trial {
         self.world.now()
     }
 
-    /// Handles all events up to and including `until`.
+    /// Returns the number of steps so far.
+    pub fn steps(&self) -> u64 {
+        self.steps
+    }
+
+    /// Handles all events up to and including `until`, but none after the scenario's duration.
     pub fn run_until(&mut self, until: SimTime) {
-        while self.budget > 0
+        self.advance(until.min(self.horizon));
+    }
+
+    fn advance(&mut self, until: SimTime) {
+        while !self.is_spent()
             && let Some(taken) = step(&mut self.world, until, &mut self.trace)
         {
-            self.budget = self.budget.saturating_sub(taken);
+            self.steps += taken;
         }
+    }
+
+    fn is_spent(&self) -> bool {
+        self.steps >= self.budget
     }
 
     /// Finds an enabled fault by its name in the document.
@@ -70,7 +120,81 @@ impl Trial {
     /// [`simulate`](crate::simulate).
     pub fn verdict(mut self) -> Verdict {
         self.run_until(SimTime::NEVER);
-        let end = if self.budget == 0 { self.world.now() } else { self.horizon };
-        verdict(&fold(&self.trace, &self.topology), &self.topology, end)
+        verdict(&fold(&self.trace, &self.topology), &self.topology, self.now())
+    }
+
+    /// Runs to the scenario's duration. Verdict and assessment are the same as those of
+    /// [`simulate`](crate::simulate).
+    pub fn judge(mut self) -> Judged {
+        self.run_until(SimTime::NEVER);
+        self.judge_now(self.is_spent(), false).0
+    }
+
+    /// Continues past the scenario's duration until the run has settled, no worker can write any more,
+    /// and no worker waits for a lock under which nobody works. Ends at the latest after
+    /// [`Trial::LONGER`] times the duration, or after four times the leases and faults if that is later.
+    pub fn settle(mut self) -> Judged {
+        self.run_until(SimTime::NEVER);
+        let (first, mut is_over) = self.judge_now(self.is_spent(), false);
+        let (mut last, mut further) =
+            (first, self.scenario.duration.0.scaled(1, 2).max(Span::from_millis(1)));
+        while !is_over && !self.is_spent() {
+            // Times that do not depend on a varied duration keep the regions of `kernel::observe` large.
+            let longer = SimTime::ZERO + self.scenario.duration.0.times(Self::LONGER);
+            let latest = if self.now() < longer { longer } else { SimTime::NEVER };
+            let until = (self.horizon + further).min(latest).min(Plan::<Actor>::HORIZON_MAX);
+            self.advance(until);
+            let is_at_limit =
+                until == Plan::<Actor>::HORIZON_MAX || (until >= longer && until >= self.limit());
+            (last, is_over) = self.judge_now(false, is_at_limit);
+            is_over |= is_at_limit;
+            further = further.times(3);
+        }
+        Judged { verdict: last.verdict.with_times_of(first.verdict), ..last }
+    }
+
+    /// Returns a time by which all faults have ended and all leases have been taken over.
+    fn limit(&self) -> SimTime {
+        let Scenario { lock, worker, fault, .. } = &*self.scenario;
+        let lease = worker
+            .iter()
+            .filter_map(|worker| worker.ttl)
+            .fold(lock.granted_ttl().0, |most, ttl| most.max(ttl.0));
+        let delays = fault.iter().filter_map(|fault| match fault {
+            Fault::Delay(delay) if delay.enabled => Some(delay.extra.0),
+            _ => None,
+        });
+        let lengths = self
+            .topology
+            .faults
+            .iter()
+            .flat_map(|fault| [fault.span, fault.after.as_ref().map(|(_, plus)| *plus)]);
+        let all = lengths.flatten().chain(delays).fold(lease + lock.delay().0, |sum, length| sum + length);
+        self.horizon + all.times(4)
+    }
+
+    /// Returns the result so far, and whether a longer run would have the same.
+    fn judge_now(&self, is_cut_short: bool, is_at_limit: bool) -> (Judged, bool) {
+        let facts = fold(&self.trace, &self.topology);
+        let assessor =
+            Assessor::new(Activity::new(&facts, &self.topology, self.now()), &self.scenario, is_cut_short);
+        let rows = self
+            .topology
+            .stores
+            .iter()
+            .filter_map(|(store, _)| facts.rows.iter().rfind(|row| row.store == *store));
+        let judged = Judged {
+            verdict: assessor.verdict,
+            assessment: if is_at_limit { assessor.assessment_at_limit() } else { assessor.assessment() },
+            longest_idle: assessor.longest_idle(),
+            ends_idle: assessor.ends_idle(),
+            losses: assessor.losses().count() as u64,
+            items_done: rows.map(|row| u64::from(row.done)).sum(),
+            programs_finished: facts.incidents.iter().filter(|end| end.what == IncidentKind::Finished).count()
+                as u64,
+            end: self.now(),
+            steps: self.steps,
+        };
+        (judged, judged.assessment.unsettled.is_none() && !judged.ends_idle && !assessor.may_write())
     }
 }

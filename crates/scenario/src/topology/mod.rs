@@ -140,8 +140,13 @@ pub const OTHER_USERS: &str = "other users";
 
 /// Assigns process and host ids and creates the simulation plan. The scenario must be valid.
 pub fn plan(scenario: &Scenario) -> (Topology, Plan<Actor>) {
+    plan_until(scenario, SimTime::ZERO + scenario.duration.0)
+}
+
+/// Does the same as [`plan`], for a simulation that can continue until `horizon`.
+pub(crate) fn plan_until(scenario: &Scenario, horizon: SimTime) -> (Topology, Plan<Actor>) {
     let mut topology = add_processes(scenario);
-    let mut plan = Plan::new(scenario.seed, SimTime::ZERO + scenario.duration.0);
+    let mut plan = Plan::new(scenario.seed, horizon);
     for name in &topology.hosts {
         plan.host(host_spec(scenario, name));
     }

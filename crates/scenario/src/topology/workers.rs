@@ -108,7 +108,7 @@ pub(super) fn worker(
         start: worker.start.map_or(Span::ZERO, |start| start.0),
         address: address(scenario, worker),
         send_token: worker.send_token.unwrap_or(true),
-        store_timeout: worker.store_timeout.map_or(Span::from_secs(1), |timeout| timeout.0),
+        store_timeout: worker.store_timeout(),
         on_store_timeout: match worker.on_store_timeout {
             Some(model::TimeoutAction::ReadFirst) => TimeoutAction::Look,
             Some(model::TimeoutAction::Resend) | None => TimeoutAction::Resend,

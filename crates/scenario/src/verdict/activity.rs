@@ -1,20 +1,20 @@
 //! Determines when workers run their programs.
 
-use kernel::{Map, ProcessId, RecordId, SimTime};
+use kernel::{Map, ProcessId, RecordId, SimTime, Span};
 
 use crate::facts::{Facts, FaultTarget, IncidentKind};
 use crate::topology::Topology;
 
 /// Start and end of a period.
-pub(super) type Period = (SimTime, SimTime);
+pub(crate) type Period = (SimTime, SimTime);
 
 /// Periods in which a process does not act, in order.
 #[derive(Default)]
 pub(crate) struct Absences {
     /// Periods in which a worker has no use for a lock: it has crashed, or its program is over.
-    pub(super) gone: Vec<Period>,
+    pub(crate) gone: Vec<Period>,
     /// All periods of `gone`, and those in which the process is paused.
-    pub(super) inactive: Vec<Period>,
+    pub(crate) inactive: Vec<Period>,
     /// Record in which the worker's program ended; `None` if it has not.
     pub(crate) over: Option<RecordId>,
     /// Record in which a crash or a pause began from which the process never returns.
@@ -22,8 +22,13 @@ pub(crate) struct Absences {
 }
 
 impl Absences {
+    /// Returns true if the worker has crashed at this instant, or its program is over.
+    pub(crate) fn is_gone_at(&self, at: SimTime) -> bool {
+        self.gone.iter().any(|(from, until)| *from <= at && at <= *until)
+    }
+
     /// Returns true if the worker will do nothing more, even after the end of the simulation.
-    pub(super) fn is_final(&self) -> bool {
+    pub(crate) fn is_final(&self) -> bool {
         self.over.is_some() || self.halted.is_some()
     }
 }
@@ -89,7 +94,7 @@ pub(crate) fn absences(facts: &Facts, topology: &Topology, end: SimTime) -> Map<
 
 /// Returns the periods during which at least `least` of the given periods overlap, in order.
 /// Adjacent periods are joined.
-pub(super) fn covered(periods: &[Period], least: usize) -> Vec<Period> {
+pub(crate) fn covered(periods: &[Period], least: usize) -> Vec<Period> {
     let mut edges: Vec<(SimTime, i32)> = Vec::with_capacity(periods.len() * 2);
     for &(from, until) in periods.iter().filter(|(from, until)| from < until) {
         edges.push((from, 1));
@@ -119,8 +124,13 @@ pub(super) fn covered(periods: &[Period], least: usize) -> Vec<Period> {
     found
 }
 
+/// Returns the sum of the periods' lengths.
+pub(super) fn total(periods: &[Period]) -> Span {
+    periods.iter().fold(Span::ZERO, |sum, (from, until)| sum + until.since(*from))
+}
+
 /// Returns the parts of `periods` that are not in `removed`. Both are in order and do not overlap.
-pub(super) fn without(periods: &[Period], removed: &[Period]) -> Vec<Period> {
+pub(crate) fn without(periods: &[Period], removed: &[Period]) -> Vec<Period> {
     let mut left = Vec::with_capacity(periods.len());
     for &(from, until) in periods {
         let mut at = from;

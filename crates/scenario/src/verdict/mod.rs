@@ -1,14 +1,16 @@
 //! Computes the verdict from the facts.
 
 mod activity;
+mod holds;
 mod orphans;
 mod times;
 pub(crate) mod verdict_number;
 mod work;
 
-use kernel::{Map, SimTime, Span};
+use kernel::{Map, ProcessId, SimTime, Span};
 
-pub(crate) use self::activity::{Absences, absences};
+pub(crate) use self::activity::{Absences, Period, absences, covered, without};
+pub(crate) use self::holds::{Hold, LostBy};
 use self::times::{Times, times};
 pub(crate) use self::work::{UnfinishedJob, last_claim, unfinished_jobs};
 use crate::facts::{Belief, Ending, Facts, Incident, IncidentKind, Lease, Loss, Write, WriteKind};
@@ -53,16 +55,51 @@ pub struct Verdict {
     pub spurious_losses: u64,
     /// Items that the workers' programs have not written and that no worker will write. A job of
     /// which only the completion is missing, or whose programs do not give a number of items, counts
-    /// as one. Work that a worker continues after the end of the simulation does not count.
+    /// as one. Work that a worker continues after the end of the simulation does not count,
+    /// unless every attempt loses the lock before it completes anything.
     pub unfinished: u64,
+    /// Time during which two running workers both worked under the same lock, whatever they
+    /// believed. Includes the shutdown steps of a worker that has lost the lock.
+    pub concurrent_work: Span,
+}
+
+/// Facts of a run, with the periods in which its workers ran and worked. The verdict and the
+/// assessment are computed from it.
+pub(crate) struct Activity<'a> {
+    pub(crate) facts: &'a Facts,
+    pub(crate) topology: &'a Topology,
+    pub(crate) end: SimTime,
+    pub(crate) absences: Map<ProcessId, Absences>,
+    pub(crate) holds: Vec<Hold<'a>>,
+    /// Periods in which running workers work under each lock.
+    pub(crate) working: Map<&'a str, Vec<Period>>,
+}
+
+impl<'a> Activity<'a> {
+    pub(crate) fn new(facts: &'a Facts, topology: &'a Topology, end: SimTime) -> Self {
+        let absences = absences(facts, topology, end);
+        let holds = holds::holds(facts, &absences);
+        let working = holds::working(&holds, &absences, end);
+        Self { facts, topology, end, absences, holds, working }
+    }
+
+    /// Returns true if the worker will do nothing more, even after the end of the simulation.
+    pub(crate) fn is_final(&self, worker: ProcessId) -> bool {
+        self.absences.get(&worker).is_some_and(Absences::is_final)
+    }
 }
 
 /// Computes the verdict.
 pub fn verdict(facts: &Facts, topology: &Topology, horizon: SimTime) -> Verdict {
+    verdict_of(&Activity::new(facts, topology, horizon))
+}
+
+pub(crate) fn verdict_of(activity: &Activity<'_>) -> Verdict {
+    let Activity { facts, topology, end, absences, working, .. } = activity;
     let writes = || facts.writes.iter().filter(|write| write.kind != WriteKind::Requeue);
     let count = |holds: &dyn Fn(&Write) -> bool| writes().filter(|write| holds(write)).count() as u64;
-    let absences = absences(facts, topology, horizon);
-    let Times { overlap, concurrent_holders, gap, longest_takeover } = times(facts, &absences, horizon);
+    let Times { overlap, concurrent_holders, gap, longest_takeover } = times(facts, absences, *end);
+    let concurrent: Vec<Period> = working.values().flat_map(|periods| covered(periods, 2)).collect();
     Verdict {
         overlap,
         concurrent_holders,
@@ -77,8 +114,9 @@ pub fn verdict(facts: &Facts, topology: &Topology, horizon: SimTime) -> Verdict 
         stale_reads: stale_reads(facts),
         gap,
         longest_takeover,
-        spurious_losses: spurious_losses(facts, topology),
-        unfinished: unfinished_jobs(facts, topology, &absences).map(UnfinishedJob::missing).sum(),
+        spurious_losses: spurious_losses(activity),
+        unfinished: unfinished_jobs(activity).map(UnfinishedJob::missing).sum(),
+        concurrent_work: activity::total(&concurrent),
     }
 }
 
@@ -136,24 +174,23 @@ fn stale_reads(facts: &Facts) -> u64 {
 }
 
 /// Counts the holders that lost their lease although no fault affected them or their links since
-/// the last renewal.
-fn spurious_losses(facts: &Facts, topology: &Topology) -> u64 {
-    let lost = |belief: &&Belief| {
-        matches!(
-            belief.ended,
-            Some((_, Loss::StopTime | Loss::LeaseGone | Loss::RenewalFailed | Loss::Expired))
-        )
+/// the last renewal, whether they were told or not.
+fn spurious_losses<'a>(activity: &Activity<'a>) -> u64 {
+    let Activity { facts, topology, holds, .. } = activity;
+    let lost = |hold: &Hold<'a>| match (hold.belief.ended, hold.lost) {
+        (Some((at, Loss::StopTime | Loss::LeaseGone | Loss::RenewalFailed | Loss::Expired)), _)
+        | (_, Some((at, LostBy::Service(_)))) => Some((hold.belief, at)),
+        (_, _) => None,
     };
     // A fault at the sidecar that holds the lock counts as well.
     let holders = |worker| std::iter::once(worker).chain(topology.sidecar_of(worker));
-    let undisturbed = |belief: &&Belief| {
+    let undisturbed = |&(belief, until): &(&Belief, SimTime)| {
         let from = belief.last_renewal().map_or(belief.from, |stop| stop.set);
-        let until = belief.ended.map_or(from, |(at, _)| at);
         !facts.blocks.iter().any(|block| {
             block.from <= until
                 && block.until.is_none_or(|end| end >= from)
                 && holders(belief.worker).any(|holder| block.affects(holder, topology.host_of(holder)))
         })
     };
-    facts.beliefs.iter().filter(lost).filter(undisturbed).count() as u64
+    holds.iter().filter_map(lost).filter(undisturbed).count() as u64
 }

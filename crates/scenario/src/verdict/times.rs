@@ -3,7 +3,7 @@
 
 use kernel::{Map, ProcessId, SimTime, Span};
 
-use super::activity::{Absences, Period, covered, without};
+use super::activity::{Absences, Period, covered, total, without};
 use crate::facts::Facts;
 
 /// Durations of the verdict.
@@ -57,8 +57,4 @@ pub(super) fn times(facts: &Facts, absences: &Map<ProcessId, Absences>, end: Sim
         times.longest_takeover = times.longest_takeover.max(longest.unwrap_or_default());
     }
     times
-}
-
-fn total(periods: &[Period]) -> Span {
-    periods.iter().fold(Span::ZERO, |sum, (from, until)| sum + until.since(*from))
 }

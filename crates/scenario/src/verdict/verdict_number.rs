@@ -129,6 +129,13 @@ macro_rules! numbers {
                 Self { $($name: changed_time!($unit self.$name, change)),* }
             }
 
+            /// Returns the verdict with the durations of another one.
+            #[must_use]
+            pub fn with_times_of(self, other: Self) -> Self {
+                let is_time = |number: VerdictNumber| matches!(number.of(&self), Amount::Time(_));
+                Self { $($name: if is_time(VerdictNumber::$number) { other.$name } else { self.$name }),* }
+            }
+
             /// Returns the lower value of each number.
             #[must_use]
             pub fn min(self, other: Self) -> Self {
@@ -160,6 +167,7 @@ numbers! {
     LongestTakeover longest_takeover Time "longest takeover" "a takeover took long",
     SpuriousLosses spurious_losses Count "spurious losses" "a healthy holder lost its lease",
     Unfinished unfinished Count "unfinished work" "work was left unfinished",
+    ConcurrentWork concurrent_work Time "concurrent work" "two workers worked at once",
 }
 
 /// Returns all numbers of a verdict with their values.

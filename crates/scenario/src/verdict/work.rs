@@ -2,6 +2,7 @@
 
 use kernel::{Map, ProcessId};
 
+use super::Activity;
 use super::activity::Absences;
 use crate::facts::{Facts, IncidentKind, RowState, Write, WriteKind};
 use crate::topology::Topology;
@@ -24,15 +25,15 @@ impl UnfinishedJob {
 }
 
 /// Returns the jobs that are not done and that no worker will finish, in the order of their stores.
-pub(crate) fn unfinished_jobs<'a>(
-    facts: &'a Facts,
-    topology: &'a Topology,
-    absences: &'a Map<ProcessId, Absences>,
-) -> impl Iterator<Item = UnfinishedJob> + 'a {
+pub(crate) fn unfinished_jobs<'a>(activity: &'a Activity<'a>) -> impl Iterator<Item = UnfinishedJob> + 'a {
+    let Activity { facts, topology, absences, .. } = activity;
     topology.stores.iter().filter_map(move |&(store, _)| {
+        let fails_again =
+            topology.lock_of(store).is_some_and(|lock| activity.failed_attempts(lock).is_some());
         let jobs = || topology.jobs.iter().filter(move |job| job.store == store);
-        let may_continue =
-            |worker| !is_final(absences, worker) && !waits_forever(facts, topology, absences, worker);
+        let may_continue = |worker| {
+            !fails_again && !is_final(absences, worker) && !waits_forever(facts, topology, absences, worker)
+        };
         if jobs().any(|job| !job.needs_queued_row && may_continue(job.worker)) {
             return None;
         }
@@ -44,7 +45,11 @@ pub(crate) fn unfinished_jobs<'a>(
         }
         let items = jobs().map(|job| job.items).max()?;
         let is_done = done >= items && (state == RowState::Done || jobs().all(|job| !job.finishes));
-        (is_abandoned || !is_done).then_some(UnfinishedJob { store, done, items })
+        (is_abandoned || !is_done || (fails_again && done == 0)).then_some(UnfinishedJob {
+            store,
+            done,
+            items,
+        })
     })
 }
 
@@ -75,15 +80,7 @@ fn waits_forever(
 fn is_claim_abandoned(facts: &Facts, absences: &Map<ProcessId, Absences>, store: ProcessId) -> bool {
     let Some(claim) = last_claim(facts, store) else { return false };
     let next = facts.incidents.iter().find(|incident| {
-        incident.process == claim.worker
-            && incident.record > claim.record
-            && matches!(
-                incident.what,
-                IncidentKind::Finished
-                    | IncidentKind::Stopped { .. }
-                    | IncidentKind::Restarts { .. }
-                    | IncidentKind::Restarted
-            )
+        incident.process == claim.worker && incident.record > claim.record && incident.what.ends_pass()
     });
     next.map_or_else(|| is_final(absences, claim.worker), |next| next.what != IncidentKind::Finished)
 }

@@ -15,7 +15,7 @@ use crate::facts::{
 };
 use crate::run::Run;
 use crate::topology::{Group, Topology};
-use crate::verdict::{absences, last_claim, regressions, unfinished_jobs, valid_rejections};
+use crate::verdict::{Activity, absences, last_claim, regressions, unfinished_jobs, valid_rejections};
 use document::model::{EventKind, FaultKind};
 
 /// Explanation of one or more nonzero numbers of the verdict.
@@ -459,7 +459,7 @@ impl ChainBuilder<'_> {
     /// Explains unfinished work: the last claim, and why each worker does nothing more.
     fn of_unfinished(&self) -> Option<Explanation> {
         let absences = absences(self.facts, self.topology, self.run.end());
-        let store = unfinished_jobs(self.facts, self.topology, &absences).next()?.store;
+        let store = unfinished_jobs(&Activity::new(self.facts, self.topology, self.run.end())).next()?.store;
         let jobs = self.topology.jobs.iter().filter(|job| job.store == store);
         let ends = jobs.filter_map(|job| absences.get(&job.worker)).flat_map(|end| [end.over, end.halted]);
         let claim = last_claim(self.facts, store).map(|claim| claim.record);

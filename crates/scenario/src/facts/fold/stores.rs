@@ -133,11 +133,15 @@ impl Fold<'_> {
         let accepted = decision.rejection.is_none();
         let grant = self.grant_of(store, worker, under);
         let stale = self.is_stale(store, grant);
+        let duplicates = if accepted { self.apply(store, decision.op) } else { 0 };
+        let kind_of_store = self.topology.kind_of(store);
+        let has_keys =
+            matches!(kind_of_store, Some(stores::Kind::ExternalApi(api)) if api.idempotency.is_some());
         let corrupting = stale
             && accepted
+            && (!has_keys || duplicates > 0)
             && grant.is_some_and(|grant| self.touched.get(&store).is_some_and(|&touched| touched > grant));
         let unlocked = !stale && self.is_unlocked(store, worker);
-        let duplicates = if accepted { self.apply(store, decision.op) } else { 0 };
         if let Some(grant) = grant {
             self.touch(store, grant);
         }
@@ -145,7 +149,6 @@ impl Fold<'_> {
             self.row(at, store, &decision.row);
         }
         let fence = decision.fence.map(|token| token.0);
-        let kind_of_store = self.topology.kind_of(store);
         let reason = match (&decision.rejection, kind) {
             (Some(rejection), _) => rejection.to_string(),
             (None, WriteKind::Requeue) => "the claim has not changed".into(),

@@ -6,7 +6,7 @@ use stores::Op;
 
 use super::locks::micros;
 use super::{Fold, SentRequest};
-use crate::facts::{IncidentKind, Sweep, SweepKind};
+use crate::facts::{IncidentKind, SentWrite, Sweep, SweepKind};
 use actors::types::SimTypes;
 use actors::{HeldBack, StopReason, SweeperNote, WorkerNote};
 
@@ -24,6 +24,8 @@ impl Fold<'_> {
                 if matches!(op, Op::Read) {
                     let acked = self.acked.get(store).copied().unwrap_or(0);
                     self.acked_when_sent.insert(process, u64::from(*asked), acked);
+                } else {
+                    self.facts.sent_writes.push(SentWrite { at, worker: process, store: *store });
                 }
             }
             WorkerNote::ShutsDown { why } => {
@@ -75,8 +77,8 @@ fn postpone_reason(why: HeldBack) -> String {
 
 fn stop_reason(why: &StopReason) -> String {
     match why {
-        StopReason::Terminated => "it was asked to stop".into(),
-        StopReason::Taken => "another worker holds the lock".into(),
+        StopReason::Terminated => IncidentKind::TERMINATED.into(),
+        StopReason::Taken => IncidentKind::SKIPPED.into(),
         StopReason::LostLock(EndReason::StopTime) => "stop time reached".into(),
         StopReason::LostLock(EndReason::LeaseGone) => "it lost the lock".into(),
         StopReason::LostLock(EndReason::RenewalFailed) => "a renewal failed".into(),

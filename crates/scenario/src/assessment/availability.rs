@@ -1,0 +1,140 @@
+//! Finds lost locks, stuck locks and work without progress.
+
+use document::model::{Availability, Scenario};
+use kernel::{ProcessId, SimTime, Span};
+
+use super::Assessor;
+use crate::facts::{Incident, IncidentKind, RowState, WriteKind};
+use crate::topology::Group;
+use crate::verdict::{Activity, Hold, Period, covered, valid_rejections, without};
+
+/// Period in which nobody works under a lock that a worker wants.
+#[derive(Clone, Copy)]
+pub(super) struct Idle<'a> {
+    pub(super) lock: &'a str,
+    pub(super) from: SimTime,
+    pub(super) until: SimTime,
+}
+
+impl Idle<'_> {
+    pub(super) fn length(&self) -> Span {
+        self.until.since(self.from)
+    }
+}
+
+pub(super) fn idle<'a>(activity: &Activity<'_>, scenario: &'a Scenario) -> Vec<Idle<'a>> {
+    // Programs stand for a leader with work that outlasts the run, and have no release after it. A
+    // search that continues the run must not take the end of that work for a stuck lock.
+    let duration = SimTime::ZERO + scenario.duration.0;
+    let finishes = activity.facts.incidents.iter().filter(|end| end.what == IncidentKind::Finished);
+    let late: Vec<SimTime> = finishes.map(|end| end.at).filter(|at| *at >= duration).collect();
+    let mut idle = Vec::new();
+    for lock in scenario.locks() {
+        let working = activity.working.get(&lock).map_or_else(Vec::new, |periods| covered(periods, 1));
+        let periods = without(&covered(&wanted(activity, scenario, lock), 1), &working);
+        let counted =
+            periods.into_iter().filter(|(from, until)| *until < activity.end || !late.contains(from));
+        idle.extend(counted.map(|(from, until)| Idle { lock, from, until }));
+    }
+    idle
+}
+
+/// Returns the periods in which workers wait for a lock, wait for the row that it protects, or have
+/// skipped their turn because of its current grant.
+fn wanted(activity: &Activity<'_>, scenario: &Scenario, lock: &str) -> Vec<Period> {
+    let Activity { facts, topology, absences, end, .. } = activity;
+    let present = |worker: ProcessId, period: Period| {
+        without(&[period], absences.get(&worker).map_or(&[][..], |absences| &absences.gone))
+    };
+    let mut wanted = Vec::new();
+    let waits = || facts.lock_waits.iter().filter(|wait| *wait.lock == *lock);
+    for wait in waits() {
+        wanted.extend(present(wait.worker, (wait.from, wait.until.unwrap_or(*end))));
+    }
+    for skip in facts.incidents.iter().filter(|incident| is_skip(incident)) {
+        if waits().any(|wait| wait.worker == skip.process && wait.until == Some(skip.at))
+            && let Some(lease) = facts.newest_lease(lock, skip.at).map(|newest| &facts.leases[newest])
+        {
+            // Some services record an expiry only when the next worker asks.
+            let expiry = lease.deadlines.last().map_or(*end, |deadline| deadline.until);
+            wanted.push((skip.at, lease.ended.map_or(*end, |(at, _)| at).min(expiry)));
+        }
+    }
+    for (member, worker) in topology.group(Group::Workers).zip(&scenario.worker) {
+        let taken = topology
+            .protects
+            .iter()
+            .filter(|(store, of)| **of == *lock && worker.takes(topology.name(*store)));
+        for (store, _) in taken {
+            let first_read = facts.incidents.iter().find(|read| {
+                read.process == member.process
+                    && matches!(read.what, IncidentKind::Read { from, .. } if from == *store)
+            });
+            let asks = waits().find(|wait| wait.worker == member.process).map_or(*end, |wait| wait.from);
+            let done = facts.rows.iter().find(|row| row.store == *store && row.state == RowState::Done);
+            let until = done.map_or(asks, |done| done.at.min(asks));
+            wanted.extend(first_read.into_iter().flat_map(|read| present(member.process, (read.at, until))));
+        }
+    }
+    wanted
+}
+
+fn is_skip(incident: &Incident) -> bool {
+    matches!(&incident.what, IncidentKind::Stopped { why } if why == IncidentKind::SKIPPED)
+}
+
+impl<'a> Assessor<'a> {
+    pub(super) fn availability(&self) -> Availability {
+        if self.verdict.unfinished > 0 || self.failed_attempts().is_some() || self.abandoned_store().is_some()
+        {
+            Availability::NoProgress
+        } else if self.longest_idle() > self.scenario.takeover_goal() {
+            Availability::Stuck
+        } else if self.losses().next().is_some() {
+            Availability::Lost
+        } else {
+            Availability::Ok
+        }
+    }
+
+    /// Returns the longest time in which nobody worked under a wanted lock.
+    pub(crate) fn longest_idle(&self) -> Span {
+        self.idle.iter().map(Idle::length).max().unwrap_or_default()
+    }
+
+    /// Returns true if nobody works under a wanted lock at the end of the run.
+    pub(crate) fn ends_idle(&self) -> bool {
+        self.idle.iter().any(|idle| idle.until == self.activity.end)
+    }
+
+    pub(crate) fn losses(&self) -> impl Iterator<Item = &Hold<'a>> {
+        self.activity.holds.iter().filter(|hold| hold.lost.is_some())
+    }
+
+    pub(super) fn failed_attempts(&self) -> Option<u64> {
+        self.activity.working.iter().find_map(|(lock, _)| self.activity.failed_attempts(lock))
+    }
+
+    /// Returns a store whose work is abandoned, although no program says how many items it has: the
+    /// store rejects every item, or all of its workers have ended with writes left.
+    pub(super) fn abandoned_store(&self) -> Option<ProcessId> {
+        let Activity { facts, topology, .. } = &self.activity;
+        topology.jobs.iter().map(|job| job.store).find(|store| {
+            let mut jobs = topology.jobs.iter().filter(|job| job.store == *store);
+            let mut items = facts
+                .writes
+                .iter()
+                .filter(|write| write.store == *store && matches!(write.kind, WriteKind::Item { .. }));
+            let rejects_all = !items.any(|write| write.accepted)
+                && valid_rejections(facts, topology).any(|write| write.store == *store);
+            let has_finished = |worker| {
+                facts.incidents.iter().any(|end| end.process == worker && end.what == IncidentKind::Finished)
+            };
+            jobs.all(|job| {
+                let has_left_work =
+                    || job.items == 0 && !has_finished(job.worker) && self.has_writes_left(job.worker);
+                self.activity.is_final(job.worker) && (rejects_all || has_left_work())
+            })
+        })
+    }
+}

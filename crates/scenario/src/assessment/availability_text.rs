@@ -1,0 +1,202 @@
+//! Says whether the work went on.
+
+use document::model::Availability;
+use document::text::{capitalised, count, possessive, rounded_length};
+use kernel::{ProcessId, SimTime, Span};
+
+use super::Assessor;
+use super::availability::Idle;
+use crate::events::phrases::{effect_words, instant, lock_name, plural};
+use crate::facts::{Block, DeadlineBy, Ending, IncidentKind, Loss};
+use crate::verdict::{Activity, Hold, LostBy, UnfinishedJob, unfinished_jobs};
+
+impl Assessor<'_> {
+    pub(super) fn availability_text(&self, availability: Availability) -> String {
+        // `max_by_key` returns the last one of several.
+        let longest = self.idle.iter().rev().max_by_key(|idle| idle.length());
+        let idle = longest.map(|idle| self.idle_text(idle));
+        let is_stuck = self.longest_idle() > self.scenario.takeover_goal();
+        let sentences = match availability {
+            Availability::NoProgress if is_stuck => [Some(self.no_progress()), idle],
+            Availability::NoProgress => [Some(self.no_progress()), self.without_successor().or(idle)],
+            Availability::Stuck => [idle, self.loss()],
+            Availability::Lost => [self.loss(), self.without_successor().or(idle)],
+            Availability::Ok => [Some(self.takeover(longest)), self.without_successor().or(idle)],
+        };
+        sentences.into_iter().flatten().collect::<Vec<_>>().join(" ")
+    }
+
+    fn no_progress(&self) -> String {
+        let Activity { facts, topology, .. } = &self.activity;
+        if let Some(attempts) = self.failed_attempts() {
+            let has_items = facts.rows.iter().any(|row| row.done > 0);
+            let result = match topology.jobs.first() {
+                Some(job) if !has_items => {
+                    format!("no {} was written", effect_words(self.scenario, topology, job.store).item)
+                }
+                Some(_) | None => "no attempt completed the work".to_owned(),
+            };
+            return format!(
+                "The lock was granted and lost {} times in a row, and {result}.",
+                count(attempts)
+            );
+        }
+        format!("{}: no worker is left to finish the work.", capitalised(&self.undone()))
+    }
+
+    /// Says how much of the abandoned work was done.
+    fn undone(&self) -> String {
+        let jobs: Vec<_> = unfinished_jobs(&self.activity).collect();
+        let Some(first) = jobs.first().filter(|_| jobs.iter().all(|job| job.done < job.items)) else {
+            return format!("{} not finished", plural(jobs.len().max(1) as u64, "job was", "jobs were"));
+        };
+        let sum = |of: fn(&UnfinishedJob) -> u32| jobs.iter().map(|job| u64::from(of(job))).sum();
+        let words = effect_words(self.scenario, self.activity.topology, first.store);
+        let items = format!("{} {}", count(sum(|job| job.items)), words.items());
+        match sum(|job| job.done) {
+            0 if sum(|job| job.items) == 1 => format!("the {} was not written", words.item),
+            0 => format!("none of the {items} was written"),
+            1 => format!("only 1 of {items} was written"),
+            done => format!("only {} of {items} were written", count(done)),
+        }
+    }
+
+    /// Describes the first loss of a lock, and counts the others.
+    fn loss(&self) -> Option<String> {
+        let lost = self.losses().filter_map(|hold| Some((hold, hold.lost?)));
+        let (hold, (at, by)) = lost.min_by_key(|(_, (at, _))| *at)?;
+        let (name, lock) = (self.name(hold.belief.worker), lock_name(self.scenario, &hold.belief.lock));
+        let (verb, at, how) = match by {
+            LostBy::Holder(Loss::StopTime) if !self.renews(hold) => {
+                ("gave up", at, ": it does not renew its lease".to_owned())
+            }
+            LostBy::Holder(Loss::StopTime | Loss::Expired) => {
+                ("gave up", at, ": it could not renew in time".to_owned())
+            }
+            LostBy::Holder(Loss::RenewalFailed) => ("gave up", at, ": a renewal failed".to_owned()),
+            LostBy::Holder(Loss::WriteRefused) => ("gave up", at, ": its write was rejected".to_owned()),
+            LostBy::SecondGrant(next) => {
+                ("lost", at, format!(": {} was granted it, too", self.name(next.worker)))
+            }
+            LostBy::Service(Ending::Expired) => {
+                // Some services record an expiry only when the next worker asks.
+                let deadline =
+                    self.activity.facts.lease_of(hold.belief).and_then(|lease| lease.deadlines.last());
+                ("lost", deadline.map_or(at, |deadline| deadline.until.min(at)), String::new())
+            }
+            LostBy::Holder(_) | LostBy::Service(_) => ("lost", at, String::new()),
+        };
+        let more = match self.losses().count() as u64 - 1 {
+            0 => String::new(),
+            more => format!(" {} followed.", plural(more, "more loss", "more losses")),
+        };
+        Some(format!("{name} {verb} {lock} at {}{how}.{more}", instant(at)))
+    }
+
+    fn renews(&self, hold: &Hold<'_>) -> bool {
+        let renew = self.worker(hold.belief.worker).and_then(|worker| worker.renew.as_ref());
+        renew.is_none_or(|renew| renew.automatic != Some(false))
+    }
+
+    /// Says who took over from a crashed or stopped holder.
+    fn takeover(&self, idle: Option<&Idle<'_>>) -> String {
+        let Activity { facts, topology, holds, .. } = &self.activity;
+        let takeover = || {
+            let idle = idle?;
+            let next = holds
+                .iter()
+                .position(|next| *next.belief.lock == *idle.lock && next.belief.from == idle.until)?;
+            let before = holds[..next].iter().rfind(|before| *before.belief.lock == *idle.lock)?;
+            let fault = self.crash_of(before.belief.worker, before.belief.from, idle.until)?;
+            Some(format!(
+                "{} took over {} after {}.",
+                self.name(holds[next].belief.worker),
+                rounded_length(idle.until.since(fault.from)),
+                topology.faults[usize::from(fault.fault.0)].noun()
+            ))
+        };
+        let otherwise = if facts.beliefs.is_empty() {
+            "No worker held a lock."
+        } else {
+            "No running holder lost its lock."
+        };
+        takeover().unwrap_or_else(|| otherwise.to_owned())
+    }
+
+    fn crash_of(&self, worker: ProcessId, from: SimTime, until: SimTime) -> Option<&Block> {
+        let Activity { facts, topology, .. } = &self.activity;
+        facts.blocks.iter().find(|block| {
+            topology.faults[usize::from(block.fault.0)].kind.is_crash()
+                && block.affects(worker, topology.host_of(worker))
+                && (from..=until).contains(&block.from)
+        })
+    }
+
+    /// Says that the last holder failed and that nobody followed it, if that is the longest time without work.
+    fn without_successor(&self) -> Option<String> {
+        let Activity { facts, holds, working, end, .. } = &self.activity;
+        let last = holds
+            .last()
+            .filter(|last| last.lost.is_some() || matches!(last.belief.ended, Some((_, Loss::Crashed))))?;
+        let worked = working.get(&&*last.belief.lock)?.iter().map(|(_, until)| *until).max()?;
+        let is_done =
+            facts.incidents.iter().any(|end| end.what == IncidentKind::Finished && end.at >= worked);
+        let rest = end.since(worked);
+        (!is_done && rest > self.longest_idle())
+            .then(|| format!("Nobody worked for the last {} of the run.", rounded_length(rest)))
+    }
+
+    fn idle_text(&self, idle: &Idle<'_>) -> String {
+        let length = rounded_length(idle.length());
+        let why = self.obstacle(idle).filter(|_| idle.length() > self.scenario.takeover_goal());
+        let why = why.map_or_else(String::new, |why| format!(": {why}"));
+        if idle.until == self.activity.end {
+            format!("Nobody worked for the last {length} of the run{why}.")
+        } else if why.is_empty() && idle.length() < Span::from_secs(1) {
+            format!("The longest time without work was {length}.")
+        } else {
+            format!("Nobody worked for {length}{why}.")
+        }
+    }
+
+    /// Describes the grant that kept the workers out for most of an idle period.
+    fn obstacle(&self, idle: &Idle<'_>) -> Option<String> {
+        let facts = self.activity.facts;
+        let middle = idle.from + idle.length().scaled(1, 2);
+        let lease = &facts.leases[facts.newest_lease(idle.lock, middle)?];
+        let deadline = lease.deadlines.last();
+        if lease.ended.is_some_and(|(at, _)| at <= middle)
+            || deadline.is_some_and(|last| last.until <= middle)
+        {
+            return None;
+        }
+        let (name, absent) = (self.name(lease.worker), self.activity.absences.get(&lease.worker));
+        let lasts = match deadline {
+            Some(last) if last.set > middle && last.by == DeadlineBy::Renewal => {
+                "is still renewed".to_owned()
+            }
+            Some(last) if last.set > middle => "is extended by each new leader".to_owned(),
+            Some(last) => format!("lasts {}", rounded_length(last.until.since(last.set))),
+            None => "has no expiry".to_owned(),
+        };
+        let is_inactive = absent.is_some_and(|absent| {
+            absent.inactive.iter().any(|(from, until)| (*from..*until).contains(&middle))
+        });
+        let lock = match lease.beliefs.last().map(|last| facts.beliefs[*last].ended) {
+            None => format!("{} lock, of which {name} never learned,", possessive(name)),
+            _ if self.crash_of(lease.worker, lease.granted, middle).is_some() => {
+                format!("the lock of the crashed {name}")
+            }
+            Some(Some((at, Loss::Released))) if at <= middle => {
+                format!("the lock that {name} tried to release")
+            }
+            Some(Some((at, _))) if at <= middle => format!("the lock that {name} gave up"),
+            _ if absent.is_some_and(|absent| absent.is_gone_at(middle)) => {
+                format!("the lock that {name} did not release")
+            }
+            _ if is_inactive => format!("the lock of the paused {name}"),
+            _ => format!("{} lock", possessive(name)),
+        };
+        Some(format!("{lock} {lasts}"))
+    }
+}

@@ -1,0 +1,121 @@
+//! The judgement of a run: the state of its data, and the availability of its locks. Every report,
+//! search and colour derives from it.
+
+mod availability;
+mod availability_text;
+mod data_text;
+mod settled;
+
+use document::model::Scenario;
+pub use document::model::{Availability, Data};
+use kernel::{ProcessId, Span};
+
+use self::availability::Idle;
+pub use self::settled::Unsettled;
+use crate::events::{Headline, Tone};
+use crate::verdict::{Activity, Verdict, verdict_of};
+
+/// Judgement of a run.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Assessment {
+    pub data: Data,
+    pub availability: Availability,
+    /// True if the data is damaged, or if the scenario has no store and two workers worked at once.
+    pub is_unsafe: bool,
+    /// Reason for which the run has not settled; `None` if it has.
+    pub unsettled: Option<Unsettled>,
+}
+
+impl Assessment {
+    /// Returns the worse value of each part.
+    #[must_use]
+    pub fn worst(self, other: Self) -> Self {
+        Self {
+            data: self.data.max(other.data),
+            availability: self.availability.max(other.availability),
+            is_unsafe: self.is_unsafe || other.is_unsafe,
+            unsettled: self.unsettled.or(other.unsettled),
+        }
+    }
+
+    /// Returns the tone that this judgement alone gives. It is never [`Tone::Good`]: only a search
+    /// over other faults can show that the data is protected.
+    pub fn tone(self) -> Tone {
+        // A paused holder should lose its lock. Without a store, the loss is all there is to report.
+        let least = if self.data == Data::NotModelled { Availability::Lost } else { Availability::Stuck };
+        match self.availability >= least {
+            _ if self.is_unsafe => Tone::Bad,
+            true => Tone::Fault,
+            false => Tone::Plain,
+        }
+    }
+}
+
+/// Judges a run, in values and in words.
+pub(crate) struct Assessor<'a> {
+    pub(crate) activity: Activity<'a>,
+    scenario: &'a Scenario,
+    pub(crate) verdict: Verdict,
+    /// Periods in which nobody worked under a wanted lock.
+    idle: Vec<Idle<'a>>,
+    /// True if the simulation spent its budget before the scenario's duration.
+    is_cut_short: bool,
+}
+
+impl<'a> Assessor<'a> {
+    pub(crate) fn new(activity: Activity<'a>, scenario: &'a Scenario, is_cut_short: bool) -> Self {
+        let (verdict, idle) = (verdict_of(&activity), availability::idle(&activity, scenario));
+        Self { activity, scenario, verdict, idle, is_cut_short }
+    }
+
+    pub(crate) fn assessment(&self) -> Assessment {
+        self.assessment_with(self.unsettled().map(|(why, _)| why))
+    }
+
+    /// Returns the assessment of a run that a search has continued to its limit. The event of a fault
+    /// that has not occurred by then is taken never to occur.
+    pub(crate) fn assessment_at_limit(&self) -> Assessment {
+        self.assessment_with(self.unsettled().map(|(why, _)| why).filter(|why| *why != Unsettled::FaultWaits))
+    }
+
+    fn assessment_with(&self, unsettled: Option<Unsettled>) -> Assessment {
+        let Verdict { duplicates, corrupting, unlocked_accepted, concurrent_work, .. } = self.verdict;
+        let data = if self.scenario.store.is_empty() {
+            Data::NotModelled
+        } else if [duplicates, corrupting, unlocked_accepted, self.activity.facts.lost_writes] != [0; 4] {
+            Data::Damaged
+        } else if unsettled.is_some() {
+            Data::Open
+        } else {
+            Data::Intact
+        };
+        let is_unsafe = data == Data::Damaged || (data == Data::NotModelled && concurrent_work > Span::ZERO);
+        Assessment { data, availability: self.availability(), is_unsafe, unsettled }
+    }
+
+    /// Returns the judgement in words, without its causes.
+    pub(crate) fn headline(&self) -> Headline {
+        let assessment = self.assessment();
+        let (data, availability) =
+            (self.data_text(assessment), self.availability_text(assessment.availability));
+        let sentence = if assessment.tone() == Tone::Fault { &availability } else { &data }.clone();
+        let is_at_risk = !self.anomalies().is_empty() || self.unchecked_store().is_some();
+        let tone = match assessment.tone() {
+            Tone::Plain if is_at_risk => Tone::Fault,
+            tone => tone,
+        };
+        Headline { tone, sentence, because: String::new(), data, availability }
+    }
+
+    /// Returns the name of a store that checks nothing, and to which a worker writes.
+    fn unchecked_store(&self) -> Option<&str> {
+        let is_used = |name: &str| self.activity.topology.jobs.iter().any(|job| self.name(job.store) == name);
+        let store =
+            self.scenario.store.iter().find(|store| store.checks_nothing() && is_used(&store.name))?;
+        Some(&store.name)
+    }
+
+    fn name(&self, process: ProcessId) -> &str {
+        self.activity.topology.name(process)
+    }
+}
