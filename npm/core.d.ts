@@ -120,10 +120,27 @@ export interface Report {
   load: Load;
   why: Why[];
   counterfactuals: Counterfactual[];
+  assessment: Assessment;
   /** SHA-256 of the trace in hexadecimal. Requires the option `trace`. */
   digest?: string;
   /** Lines of the trace. Requires the option `trace`. */
   trace?: string[];
+}
+
+/** Judgement of a run. docs/verdicts.md defines the values. */
+export interface Judgement {
+  /** `intact`, `damaged`, `open` (the run ended before it had settled) or `not-modelled` (there is no store). */
+  data: string;
+  /** `ok`, `lost`, `stuck` or `no-progress`. */
+  availability: string;
+}
+
+/** A `Judgement` with a text for each part. */
+export interface Assessment {
+  data: string;
+  availability: string;
+  data_text: string;
+  availability_text: string;
 }
 
 /** The outcome of a run in words. */
@@ -171,6 +188,8 @@ export interface Verdict {
   spurious_losses: number;
   /** Items that no worker has written or will write. A job without a number of items counts as one. */
   unfinished: number;
+  /** Time during which two running workers worked under the same lock, whatever they believed. */
+  concurrent_work_us: number;
 }
 
 /** A lock that the service granted to a worker. */
@@ -274,6 +293,8 @@ export interface Odds {
   intervals?: Interval[];
   /** A row for each of about 20 values of the second duration. Missing if one duration varies. */
   rows?: OddsRow[];
+  /** Share of the values whose outcome is unknown, from 0 to 1. They may do harm. */
+  unknown: number;
 }
 
 /** Outcomes for one value of the second duration. */
@@ -293,13 +314,17 @@ export interface Interval {
   to_us: number;
   /**
    * `safe`, `stalled` (work remains that no worker can do), `harm` (data is damaged), `invalid` (the scenario cannot
-   * have this value) or `unknown` (not examined).
+   * have this value) or `unknown` (not examined, or the run did not settle).
    */
   outcome: string;
   /** True if every value has this outcome. False if only some were simulated. */
   proven: boolean;
   /** Numbers of the verdict. Null if the outcome is `invalid` or `unknown`. */
   verdict: VerdictRange | null;
+  /** Null if the values are invalid or were not examined. */
+  assessment: Judgement | null;
+  /** Reason for which the runs did not settle, if that makes the outcome `unknown`. */
+  unsettled: string | null;
 }
 
 /** The numbers of a `Verdict`. Times, and numbers that change within the interval, have a lowest and a highest value. */

@@ -1,11 +1,18 @@
 /** The verdict of a run. */
 export interface FigureVerdict {
   title: string;
+  /** "good" only after a search has found no damage from other faults. The figure then sends the verdict again. */
   tone: "good" | "bad" | "warn" | "plain";
-  /** What happened to the data, in one or two sentences. */
+  /** What happened to the data or to the lock, in one or two sentences. */
   sentence: string;
   /** Why it happened. Can be empty. */
   explanation: string;
+  assessment: {
+    data: "intact" | "damaged" | "open" | "not-modelled";
+    availability: "ok" | "lost" | "stuck" | "no-progress";
+    data_text: string;
+    availability_text: string;
+  };
   /** Numbers of the verdict by name. Names that end in `_us` are times in microseconds. */
   numbers: Record<string, number>;
 }

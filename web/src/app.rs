@@ -5,6 +5,7 @@ use leptos::prelude::*;
 
 use crate::address;
 use crate::compare::{Compare, Compared};
+use crate::conclusion::Conclusion;
 use crate::events::Events;
 use crate::faults::FaultsPanel;
 use crate::fixes::{FixFinder, FixPanel};
@@ -55,6 +56,8 @@ fn page(session: Session) -> impl IntoView {
     provide_context(timeline);
     let outcomes = Outcomes::new(session, timeline.timing_path());
     provide_context(outcomes);
+    let conclusion = Conclusion::new(session);
+    provide_context(conclusion);
     provide_context(FixFinder::new(session, outcomes));
     let open = OpenTab::new();
     provide_context(open);
@@ -65,8 +68,7 @@ fn page(session: Session) -> impl IntoView {
     address::sync(session, open, lesson);
     let _ = window_event_listener(ev::keydown, move |event| keys::pressed(&event, session, playback, zoom));
     let takeaway = text(move || session.document.with(|checked| checked.scenario.takeaway.clone()));
-    let verdict =
-        text(move || session.run.with(|run| format!("{} {}", run.headline.sentence, run.headline.because)));
+    let verdict = text(move || conclusion.headline.with(scenario::Headline::text));
     effect(move || {
         let title = session.document.with(|checked| checked.scenario.title.clone());
         document().set_title(&format!("{title} · Fencepost"));

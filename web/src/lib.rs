@@ -11,6 +11,7 @@ mod canvas;
 mod catalog;
 mod charts;
 mod compare;
+mod conclusion;
 mod crash;
 mod durations;
 mod events;

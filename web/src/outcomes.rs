@@ -5,15 +5,15 @@ use std::cell::RefCell;
 
 use document::Value;
 use document::model::At;
-use explore::{Outcome, Strip, StripSearch, Vary};
+use explore::{Strip, StripSearch, Vary};
 use kernel::{SimTime, Span};
 use leptos::prelude::expect_context;
-use scenario::{Headline, Tone};
+use scenario::Tone;
 use timeline::{Edit, Scale, duration};
 
 use crate::lesson::Lesson;
 use crate::reactive::{Memo, State, effect, memo};
-use crate::search::{SHOW_EVERY_MS, run_slice};
+use crate::search::{INPUTS_MAX, SHOW_EVERY_MS, run_slice};
 use crate::session::{Session, ValidDocument};
 use crate::shared::Shared;
 use crate::timeline::FaultInfo;
@@ -21,9 +21,6 @@ use crate::timer::{Debounce, after, now};
 
 /// Time without a change of the document after which all faults are examined.
 const IDLE_MS: u32 = 1_200;
-/// Maximum number of simulation steps of a run. A slice cannot interrupt a run, and a strip needs
-/// hundreds of them.
-const STEPS_MAX: u64 = 20_000;
 /// Number of finished strips that are kept.
 const KEPT: usize = 16;
 /// Share of unknown values below which a strip replaces the one of the document before the edit.
@@ -84,13 +81,13 @@ pub(crate) struct ShownStrip {
     pub(crate) is_outdated: bool,
 }
 
-/// Outcome of other start times of the faults, for a run without damage.
+/// Other start times of a fault that do damage, for a run without damage.
 #[derive(Clone, PartialEq)]
-pub(crate) enum OtherStarts {
-    /// Other start times of a fault do damage.
-    Harmful { headline: Headline, fault: String, edit: Edit },
-    /// No start time of any fault does damage. False if some were only tried.
-    Harmless(bool),
+pub(crate) struct OtherStarts {
+    pub(crate) sentence: String,
+    pub(crate) fault: String,
+    /// Edit that moves the fault to such a time.
+    pub(crate) edit: Edit,
 }
 
 #[derive(Default)]
@@ -128,7 +125,7 @@ impl Outcomes {
     pub(crate) fn new(session: Session, timing: Memo<Option<String>>) -> Self {
         let subject = memo(move || {
             let (timing, fault) = (timing.get(), session.selected_fault.get());
-            if timing.is_none() && fault.is_none() || session.run.with(|run| run.inputs_taken > STEPS_MAX) {
+            if timing.is_none() && fault.is_none() || session.run.with(|run| run.inputs_taken > INPUTS_MAX) {
                 return None;
             }
             session.document.with(|checked| match timing {
@@ -178,7 +175,7 @@ impl Outcomes {
         (shown.strip.vary.path == start_of(fault)).then_some(shown.strip)
     }
 
-    /// Returns what other start times do. `None` until all faults are examined.
+    /// Returns other start times that do damage, once they are found.
     pub(crate) fn other_starts(self) -> Option<OtherStarts> {
         let (of, other_starts) = self.other_starts.get()?;
         (of == self.session.document.get()).then_some(other_starts)
@@ -256,7 +253,7 @@ impl Outcomes {
                 let strip = search.strip();
                 let replaces_other =
                     self.shown.with_untracked(|shown| shown.as_ref().is_some_and(|shown| shown.is_outdated));
-                if !replaces_other || strip.share(Outcome::Unknown) < COARSE {
+                if !replaces_other || 1.0 - strip.examined() < COARSE {
                     self.show(Shared::new(strip), false);
                 }
             }
@@ -270,10 +267,11 @@ impl Outcomes {
         if self.session.document.is_gone() {
             return;
         }
-        let is_worth_it = self
-            .session
-            .run
-            .with_untracked(|run| run.headline.tone == Tone::Good && run.inputs_taken <= STEPS_MAX);
+        let is_worth_it = self.session.run.with_untracked(|run| {
+            run.assessment.tone() == Tone::Plain
+                && run.assessment.unsettled.is_none()
+                && run.inputs_taken <= INPUTS_MAX
+        });
         if is_worth_it && self.session.progress.get_untracked().is_none() {
             let waiting = self.session.document.with_untracked(|checked| {
                 let starts = starts_of(checked).into_iter();
@@ -285,7 +283,7 @@ impl Outcomes {
         }
     }
 
-    /// Tells the verdict what other start times do, as soon as one does damage or all are examined.
+    /// Tells the verdict of other start times, as soon as one does damage.
     fn conclude(self) {
         let examined: Vec<(String, Option<Shared<Strip>>)> = self.with(|searches| {
             let waiting = searches.waiting.iter();
@@ -293,21 +291,14 @@ impl Outcomes {
         });
         let run = self.session.run.get_untracked();
         let harmful = examined.iter().find_map(|(fault, strip)| {
-            let strip = strip.as_ref().filter(|strip| strip.worst() == Outcome::Harm)?;
+            let strip = strip.as_ref()?;
             let info = FaultInfo::find(&run, fault)?;
             let start = info.times.map_or(SimTime::ZERO, |times| times.0);
             let edit = (start_of(fault), duration(middle_of_harm(strip, start)?.as_micros()));
             let sentence = strip.luck(&run.scenario, &info.text);
-            let headline = Headline { tone: Tone::Fault, sentence, because: run.headline.because.clone() };
-            Some(OtherStarts::Harmful { headline, fault: fault.clone(), edit })
+            Some(OtherStarts { sentence, fault: fault.clone(), edit })
         });
-        let harmless = || {
-            let strips: Option<Vec<_>> = examined.iter().map(|(_, strip)| strip.clone()).collect();
-            let strips = strips.filter(|strips| !strips.is_empty())?;
-            let is_proven = strips.iter().all(|strip| strip.proven() == 1.0);
-            Some(OtherStarts::Harmless(is_proven))
-        };
-        if let Some(other_starts) = harmful.or_else(harmless) {
+        if let Some(other_starts) = harmful {
             // One finding is enough.
             self.with(|searches| searches.waiting.clear());
             self.other_starts.set(Some((self.session.document.get_untracked(), other_starts)));
@@ -317,7 +308,7 @@ impl Outcomes {
 
 /// Returns the ranges of start times that do damage: the first and the last of each.
 fn harmful(strip: &Strip) -> impl Iterator<Item = (SimTime, SimTime)> {
-    let harmful = strip.intervals().iter().filter(|interval| interval.outcome == Outcome::Harm);
+    let harmful = strip.intervals().iter().filter(|interval| interval.is_unsafe());
     harmful.map(|interval| (SimTime::ZERO + interval.from(), SimTime::ZERO + interval.to()))
 }
 
@@ -346,7 +337,7 @@ pub(crate) fn nearest_harm(strip: &Strip, at: SimTime, near: Span) -> Option<Sim
 
 /// Returns the next or the previous start time from which on the outcome is another one.
 pub(crate) fn next_change(strip: &Strip, at: SimTime, forward: bool) -> Option<SimTime> {
-    let pairs = strip.intervals().windows(2).filter(|pair| pair[0].outcome != pair[1].outcome);
+    let pairs = strip.intervals().windows(2).filter(|pair| pair[0].tone() != pair[1].tone());
     let mut changes = pairs.map(|pair| SimTime::ZERO + pair[1].from());
     if forward { changes.find(|change| *change > at) } else { changes.rfind(|change| *change < at) }
 }

@@ -10,6 +10,10 @@ use crate::timer::{after, now};
 /// Maximum duration of a slice in milliseconds, unless a single simulation takes longer.
 const SLICE_MS: f64 = 5.0;
 
+/// Maximum number of inputs of a run for the searches that start by themselves. A slice cannot
+/// interrupt a run, and they need hundreds of them.
+pub(crate) const INPUTS_MAX: u64 = 20_000;
+
 /// Calls `advance` for some milliseconds, or until it returns true.
 pub(crate) fn run_slice(mut advance: impl FnMut() -> bool) -> bool {
     let start = now();

@@ -7,6 +7,7 @@ use leptos::prelude::*;
 use scenario::{Event, Headline, Run, Tone};
 pub(crate) use timeline::tone_style;
 
+use crate::conclusion::Conclusion;
 use crate::fixes::FixFinder;
 use crate::outcomes::{OtherStarts, Outcomes};
 use crate::playback::Playback;
@@ -21,6 +22,7 @@ use crate::terms;
 pub(crate) fn Verdict() -> impl IntoView {
     let session = Session::from_context();
     let outcomes = Outcomes::from_context();
+    let conclusion = Conclusion::from_context();
     let playing = Playback::from_context().playing;
     let other_starts =
         memo(move || outcomes.other_starts().filter(|_| !session.hides_result() && !playing.get()));
@@ -28,20 +30,20 @@ pub(crate) fn Verdict() -> impl IntoView {
         _ if playing.get() => session.run.with(|run| event_headline(run, session.at())),
         _ if session.hides_result() => question_headline(),
         Some(progress) => progress_headline(progress),
-        None => match other_starts.get() {
-            Some(OtherStarts::Harmful { headline, .. }) => headline,
-            Some(OtherStarts::Harmless(_)) | None => session.run.with(|run| run.headline.clone()),
+        None => match (other_starts.get(), conclusion.headline.get()) {
+            (Some(OtherStarts { sentence, .. }), headline) => {
+                // The document's own fault does damage, whatever other faults did.
+                let outlook = if headline.tone == Tone::Good { String::new() } else { headline.outlook };
+                Headline { tone: Tone::Fault, data: sentence.clone(), sentence, outlook, ..headline }
+            }
+            (None, headline) => headline,
         },
     });
-    let harmless = text(move || match other_starts.get() {
-        // Short, because the explanation leaves little room.
-        Some(OtherStarts::Harmless(true)) => "No start time does damage.".to_owned(),
-        Some(OtherStarts::Harmless(false)) => "No start time tried does damage.".to_owned(),
-        Some(OtherStarts::Harmful { .. }) | None => String::new(),
-    });
-    let is_harmless = flag(move || !matches!(other_starts.get(), Some(OtherStarts::Harmful { .. })));
+    let is_harmless = flag(move || other_starts.get().is_none());
+    let is_complete = flag(move || session.hides_result() || playing.get() || !conclusion.ends_early());
+    let run_longer = on(move |_: MouseEvent| conclusion.run_longer());
     let show = on(move |_: MouseEvent| {
-        if let Some(OtherStarts::Harmful { fault, edit, .. }) = other_starts.get_untracked() {
+        if let Some(OtherStarts { fault, edit, .. }) = other_starts.get_untracked() {
             session.selected_fault.set(Some(fault));
             session.commit(&[edit]);
         }
@@ -62,6 +64,8 @@ pub(crate) fn Verdict() -> impl IntoView {
     let tone_style = move || headline.with(|headline| tone_style(headline.tone));
     let sentence = text(move || headline.with(|headline| headline.sentence.clone()));
     let because = text(move || headline.with(|headline| headline.because.clone()));
+    let second = text(move || headline.with(|headline| headline.second().to_owned()));
+    let outlook = text(move || headline.with(|headline| headline.outlook.clone()));
     // On the full page, terms have definitions, and the verdict stays in view.
     let is_page = use_context::<OpenTab>().is_some();
     let words = |text: Signal<String>, before: Signal<String>| {
@@ -84,12 +88,14 @@ pub(crate) fn Verdict() -> impl IntoView {
             <div>
                 <div class="verdict-head">
                     <h2 class="verdict-sentence">{words(sentence, nothing)}</h2>
+                    <button id="run-longer" type="button" class="chip" hidden=is_complete on:click=run_longer>"Run longer"</button>
                     <button id="show-harm" type="button" class="chip" hidden=is_harmless on:click=show>"Show one"</button>
                     {find_fixes}
                 </div>
                 <div class="verdict-more">
-                    <p class="verdict-because">{words(because, sentence)}</p>
-                    <p class="verdict-harmless">{harmless}</p>
+                    <p class="verdict-because">{words(because, sentence)}</p>" "
+                    <p class="verdict-second">{second}</p>" "
+                    <p class="verdict-outlook">{outlook}</p>
                 </div>
                 {text_of_document}
             </div>
@@ -110,7 +116,7 @@ fn event_headline(run: &Run, at: SimTime) -> Headline {
         Some(event) => (event.tone, event.text.clone()),
         None => (Tone::Plain, "The simulation starts.".to_string()),
     };
-    Headline { tone, sentence, because: String::new() }
+    Headline { tone, sentence, ..Headline::default() }
 }
 
 /// Returns the headline while the result is hidden.
@@ -119,6 +125,7 @@ fn question_headline() -> Headline {
         tone: Tone::Plain,
         sentence: "What happens next?".to_string(),
         because: "Answer the question to see the result.".to_string(),
+        ..Headline::default()
     }
 }
 
@@ -129,5 +136,6 @@ fn progress_headline(progress: u32) -> Headline {
         tone: Tone::Plain,
         sentence: format!("Simulating: {} %", progress / 10 * 10),
         because: "This scenario takes a while. Meanwhile, the page shows the previous result.".to_string(),
+        ..Headline::default()
     }
 }

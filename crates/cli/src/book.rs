@@ -106,7 +106,8 @@ fn fence(line: &str) -> Option<(&str, &str)> {
 fn figure(block: &str, indent: &str) -> Result<String, String> {
     let document = Link::from_embed(block)?.document()?;
     let scenario = document.scenario().map_err(|problems| problems.to_string())?;
-    let run = simulate(&scenario);
+    let mut run = simulate(&scenario);
+    explore::conclude(&document, &mut run);
     let picture = svg(&run, &SvgOptions { width: WIDTH, ..SvgOptions::default() });
     let scene = Scene::of(&run);
     let height = layout(&scene, &Options::for_width(WIDTH)).height + CONTROLS_HEIGHT;

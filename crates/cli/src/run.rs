@@ -19,7 +19,11 @@ pub(crate) fn run(args: &RunArgs) -> Result<CommandOutcome> {
     validate_flags(args)?;
     let NamedDocument { name, document } = load_changed(&args.scenario)?;
     let scenario = document.scenario().map_err(|problems| problems_error(&name, &problems))?;
-    let report = told(&document, &simulate(&scenario), args)?;
+    let mut run = simulate(&scenario);
+    if args.format != RunFormat::Toml {
+        explore::conclude(&document, &mut run);
+    }
+    let report = told(&document, &run, args)?;
     match (args.format, &args.output) {
         (RunFormat::Table, None) => print(&String::from_utf8_lossy(&report))?,
         (_, output) => write_output(&report, output.as_deref())?,

@@ -20,6 +20,7 @@
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 
+mod conclusion;
 mod counterexample;
 mod fault_choice;
 mod fixes;
@@ -30,6 +31,7 @@ mod odds;
 mod outcome;
 mod promise;
 pub mod report;
+mod safety;
 mod search;
 mod sentence;
 mod shortest;
@@ -40,6 +42,7 @@ mod timed_fault;
 mod trial;
 mod vary;
 
+pub use conclusion::{LongerRun, conclude, examined, needs_safety, with_safety};
 pub use counterexample::{Bounds, Counterexample, CounterexampleSearch, Coverage, SearchResult};
 pub use fixes::{Cost, Fix, FixSearch, Fixes};
 pub use incidents::{Exposure, HarmfulTime, HarmfulTimeSearch, Incidents};
@@ -48,6 +51,7 @@ pub use longest_safe::{ExaminedLength, HarmfulFault, LongestSafe, LongestSafeSea
 pub use odds::{Odds, OddsSearch};
 pub use outcome::Outcome;
 pub use promise::check_expectations;
+pub use safety::{Safety, SafetySearch};
 pub use search::{STEPS_MAX, Search};
 pub use strip::{Interval, Strip, StripSearch};
 pub use vary::Vary;

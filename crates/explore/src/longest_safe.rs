@@ -196,6 +196,12 @@ impl LongestSafeSearch {
         Self { budget, ..self }
     }
 
+    /// Continues below a start and a length, in steps, that are known to do harm.
+    pub(crate) fn below(mut self, start: u64, length: u64) -> Self {
+        self.shorten(start, length);
+        self
+    }
+
     /// Returns the number of simulation steps of all runs so far.
     pub const fn cost(&self) -> u64 {
         self.cost

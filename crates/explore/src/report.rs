@@ -12,7 +12,7 @@ use crate::{Cost, Coverage, Fix, Fixes, Interval, LongestSafe, Odds, Outcome, Se
 
 /// Returns an object with the fields `runs`, `proven`, `harm`, `longest_safe_us` and `intervals`. If
 /// two durations vary, `rows` replaces the last two: each row has the `value_us` of the second
-/// duration, and `proven`, `harm` and `intervals` for this value.
+/// duration, and `proven`, `harm` and `intervals` for this value. The last field is `unknown`.
 pub fn json(odds: &Odds) -> Value {
     let mut out = Map::new();
     out.insert("runs".to_owned(), odds.runs().into());
@@ -36,6 +36,7 @@ pub fn json(odds: &Odds) -> Value {
             out.insert("rows".to_owned(), rows.iter().map(row).collect());
         }
     }
+    out.insert("unknown".to_owned(), odds.share(Outcome::Unknown).into());
     Value::Object(out)
 }
 
@@ -47,6 +48,10 @@ fn intervals(strip: &Strip) -> Value {
             "outcome": interval.outcome.name(),
             "proven": interval.proven,
             "verdict": verdict(interval),
+            "assessment": interval.assessment.map(|assessment| {
+                json!({ "data": assessment.data.name(), "availability": assessment.availability.name() })
+            }),
+            "unsettled": interval.unsettled().map(scenario::Unsettled::text),
         })
     };
     strip.intervals().iter().map(interval).collect()
@@ -75,7 +80,7 @@ pub fn csv(odds: &Odds) -> String {
     for number in VerdictNumber::ALL {
         let _ = write!(out, ",{0}_min,{0}_max", number.json_name());
     }
-    out.push('\n');
+    out.push_str(",data,availability\n");
     for (value, strip) in &odds.rows {
         for interval in strip.intervals() {
             if let Some(value) = value {
@@ -89,7 +94,11 @@ pub fn csv(odds: &Odds) -> String {
                     None => write!(out, ",,"),
                 };
             }
-            out.push('\n');
+            let names = interval
+                .assessment
+                .map(|assessment| (assessment.data.name(), assessment.availability.name()));
+            let (data, availability) = names.unwrap_or_default();
+            let _ = writeln!(out, ",{data},{availability}");
         }
     }
     out

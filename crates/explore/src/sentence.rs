@@ -2,7 +2,7 @@
 
 use document::model::Scenario;
 use document::text::{capitalised, count, length, singular};
-use scenario::Verdict;
+use scenario::{Availability, Tone, Verdict};
 
 use crate::{Fix, Fixes, Interval, Outcome, Strip};
 
@@ -16,8 +16,8 @@ impl Strip {
     pub fn sentence(&self, scenario: &Scenario) -> String {
         let (one, many) = names(&self.vary.path);
         let is_proven = self.intervals().iter().all(|interval| interval.proven);
-        let known = 1.0 - self.share(Outcome::Invalid) - self.share(Outcome::Unknown);
-        let share = |outcome| self.share(outcome) / known;
+        let examined = self.share_of(|interval| interval.assessment.is_some());
+        let share = |has: &dyn Fn(&Interval) -> bool| self.share_of(has) / examined;
         let range = |share: f64| match is_proven {
             _ if share < 1.0 - f64::EPSILON * 8.0 => {
                 let tried = if is_proven { many.to_owned() } else { format!("the {many} tried") };
@@ -26,26 +26,43 @@ impl Strip {
             true => format!(", whatever the {one}"),
             false => format!(" for all {many} tried"),
         };
-        match self.worst() {
-            Outcome::Harm => {
-                let (damage, share_of_damage) = self.damage(scenario);
-                let others = [
-                    ("Other damage", share(Outcome::Harm) - share_of_damage / known),
-                    ("Work is left unfinished", share(Outcome::Stalled)),
-                ];
-                let others = others.into_iter().filter(|(_, share)| *share > f64::EPSILON * 8.0);
-                let others = others.map(|(what, share)| format!(" {what} for {}.", percent(share)));
-                let sentence = format!("{}{}.", capitalised(&damage), range(share_of_damage / known));
-                sentence + &others.collect::<String>()
+        let (has_store, unknown) = (
+            !scenario.store.is_empty(),
+            share(&|interval| interval.tone().is_none() && interval.assessment.is_some()),
+        );
+        let none = if has_store { "No damage" } else { "No two workers work at once" };
+        let (mut out, other_damage) = match share(&Interval::is_unsafe) {
+            _ if self.worst() == Outcome::Invalid && examined == 0.0 => {
+                return format!("The scenario is invalid with every {one}.");
             }
-            Outcome::Stalled => {
-                format!("No damage, but work is left unfinished{}.", range(share(Outcome::Stalled)))
+            _ if examined == 0.0 => return String::new(),
+            0.0 if unknown > 0.0 => (String::new(), 0.0),
+            0.0 if is_proven => (format!("{none}, whatever the {one}."), 0.0),
+            0.0 => (format!("{none} for the {many} tried."), 0.0),
+            all if !has_store => (format!("Two workers work at once{}.", range(all)), 0.0),
+            all => {
+                let (damage, part) = self.damage(scenario);
+                (format!("{}{}.", capitalised(&damage), range(part / examined)), all - part / examined)
             }
-            Outcome::Safe if is_proven => format!("No damage, whatever the {one}."),
-            Outcome::Safe => format!("No damage for the {many} tried."),
-            Outcome::Invalid => format!("The scenario is invalid with every {one}."),
-            Outcome::Unknown => String::new(),
+        };
+        if let Some(why) = self.unsettled().filter(|_| unknown > 0.0) {
+            out += &format!(" The outcome is unknown{}: {}.", range(unknown), why.text());
         }
+        let of = |availability| {
+            share(&|interval| interval.tone() == Some(Tone::Fault) && interval.has(availability))
+        };
+        for (what, share) in [
+            ("Other damage", other_damage),
+            ("Work is left unfinished", of(Availability::NoProgress)),
+            ("The lock is stuck", of(Availability::Stuck)),
+            ("The lock is lost", of(Availability::Lost)),
+        ] {
+            if share > f64::EPSILON * 8.0 {
+                let share = if share < 1.0 - f64::EPSILON * 8.0 { percent(share) } else { "all".to_owned() };
+                out += &format!(" {what} for {share}.");
+            }
+        }
+        out.trim_start().to_owned()
     }
 
     /// Says that a run without damage was luck, because other values do damage. `whose` names the
@@ -53,6 +70,7 @@ impl Strip {
     pub fn luck(&self, scenario: &Scenario, whose: &str) -> String {
         let (_, many) = names(&self.vary.path);
         let nothing = match self.most(|verdict| verdict.duplicates) {
+            _ if scenario.store.is_empty() => "No two workers worked at once".to_owned(),
             0 => "No data was damaged".to_owned(),
             _ => format!("Nothing was {} twice", effect(scenario).1),
         };
@@ -74,7 +92,7 @@ impl Strip {
             return ("data is damaged".to_owned(), self.share(Outcome::Harm));
         };
         let most = self.most(number);
-        let is_so = |interval: &Interval| interval.outcome == Outcome::Harm && number(&interval.most) > 0;
+        let is_so = |interval: &Interval| interval.is_unsafe() && number(&interval.most) > 0;
         let all_alike =
             self.intervals().iter().filter(|one| is_so(one)).all(|one| number(&one.least) == most);
         let up_to = if all_alike { "" } else { "up to " };
@@ -86,7 +104,7 @@ impl Strip {
     }
 
     fn harmful(&self) -> impl Iterator<Item = &Interval> {
-        self.intervals().iter().filter(|interval| interval.outcome == Outcome::Harm)
+        self.intervals().iter().filter(|interval| interval.is_unsafe())
     }
 
     fn most(&self, number: Number) -> u64 {

@@ -33,7 +33,8 @@ pub fn run(document: &str, options: &str) -> Result<String, String> {
 fn report_of(document: &str, options: &str) -> Result<String, problems::VariantProblems> {
     let options = Options::read(options, &RUN_KEYS)?;
     let document = options.apply_to(Document::parse(document)?)?;
-    let run = simulate(&document.scenario()?);
+    let mut run = simulate(&document.scenario()?);
+    explore::conclude(&document, &mut run);
     Ok(match options.format {
         Format::Json => report::json(&run, &otherwise(&document, &run), options.trace).to_string(),
         Format::Markdown => report::markdown(&run, &otherwise(&document, &run)),

@@ -41,11 +41,8 @@ pub(crate) fn report(
 fn comparison(recorded: &Run, simulated: &Run, on: &str) -> String {
     let mut out = format!("{}\n", recorded.scenario.title);
     for (what, run) in [(format!("Recorded on {on}"), recorded), ("Simulated".to_owned(), simulated)] {
-        let words = &run.headline;
-        out.push_str(&format!("\n{what}\n  {}\n", words.sentence));
-        if !words.because.is_empty() {
-            out.push_str(&format!("  {}\n", words.because));
-        }
+        out.push_str(&format!("\n{what}\n"));
+        out.extend(run.headline.lines().map(|line| format!("  {line}\n")));
     }
     let mut verdict = Columns::new("Verdict", &["", "recorded", "simulated"]);
     for ((number, one), (_, other)) in numbers(&recorded.verdict).zip(numbers(&simulated.verdict)) {

@@ -12,7 +12,7 @@ use explore::{Interval, Outcome, StripSearch, Vary};
 use fencepost_tests::{ScenarioCase, cases};
 use kernel::{Rng, Span, Stream};
 use scenario::topology::plan;
-use scenario::{Verdict, VerdictNumber, simulate};
+use scenario::{Trial, VerdictNumber};
 
 /// Default number of faults, for CI.
 const CASES: u64 = 400;
@@ -141,7 +141,7 @@ fn compare(document: &Document, vary: &Vary, rng: &mut Rng) -> Result<u64, Strin
     search.advance(RUNS);
     let strip = search.strip();
     let proven: Vec<Interval> =
-        strip.intervals().iter().filter(|interval| interval.proven).copied().collect();
+        strip.intervals().iter().filter(|interval| !interval.is_unexamined()).copied().collect();
     for _ in 0..VALUES {
         check_value(document, vary, &proven, rng)?;
     }
@@ -164,14 +164,18 @@ fn check_value(
         let is_invalid = interval.outcome == Outcome::Invalid;
         return if is_invalid { Ok(()) } else { Err(format!("{value} is invalid")) };
     };
-    let verdict: Verdict = simulate(&scenario).verdict;
+    let judged = Trial::new(&scenario).settle();
+    let verdict = judged.verdict;
     let (least, most) = (interval.least.min(verdict), interval.most.max(verdict));
     let differs = |number: &&VerdictNumber| {
         number.of(&least) != number.of(&interval.least) || number.of(&most) != number.of(&interval.most)
     };
     match VerdictNumber::ALL.iter().find(differs) {
-        _ if Outcome::of(&verdict) != interval.outcome => {
-            Err(format!("{value} is {:?} instead of {:?}", Outcome::of(&verdict), interval.outcome))
+        _ if Outcome::of_settled(&judged) != interval.outcome => {
+            Err(format!("{value} is {:?} instead of {:?}", Outcome::of_settled(&judged), interval.outcome))
+        }
+        _ if Some(judged.assessment) != interval.assessment => {
+            Err(format!("{value} is {:?} instead of {:?}", judged.assessment, interval.assessment))
         }
         Some(number) => Err(format!(
             "{value}: {} is {:?}, not between {:?} and {:?}",

@@ -6,13 +6,13 @@ use std::rc::Rc;
 use document::model::At;
 use document::text::length;
 use document::{Document, Value};
-use explore::{Odds, OddsSearch, Outcome, Strip, Vary};
+use explore::{Interval, Odds, OddsSearch, Outcome, Strip, Vary};
 use kernel::{SimTime, Span};
 use leptos::ev::MouseEvent;
 use leptos::html;
 use leptos::prelude::*;
 use scenario::series::Point;
-use scenario::{Amount, VerdictNumber};
+use scenario::{Amount, Availability, Data, Tone, VerdictNumber};
 use timeline::{Edit, Hue, duration};
 
 use super::frame::{Frame, HorizontalAxis};
@@ -149,7 +149,7 @@ impl Shown {
 
     fn value(self, strip: &Strip) -> i64 {
         match self {
-            Self::Damage => (strip.share(Outcome::Harm) * 10_000.0).round() as i64,
+            Self::Damage => (strip.share_of(Interval::is_unsafe) * 10_000.0).round() as i64,
             Self::Number(number) => worst(strip, number).integer() as i64,
         }
     }
@@ -197,7 +197,8 @@ impl Found {
         picture.line(corners, Ink::Lane(Hue::Service), LineStyle::Solid);
         if self.every.is_none() || shown != Shown::Damage {
             let shade = |column: &Column<'_>| {
-                let ink = ink(column.strip.worst()).filter(|ink| *ink != Ink::Good)?;
+                let ink =
+                    column.strip.ranges(|_| true).first().and_then(ink).filter(|ink| *ink != Ink::Good)?;
                 Some(Shade { from: column.from, until: column.until, ink })
             };
             picture.shades = columns.iter().filter_map(shade).collect();
@@ -223,11 +224,11 @@ impl Found {
                     from: column.from,
                     until: column.until,
                     values: (interval.from().as_micros() as i64, interval.to().as_micros() as i64),
-                    ink: ink(interval.outcome)?,
+                    ink: ink(&interval)?,
                     is_proven: interval.proven,
                 })
             };
-            picture.cells.extend(column.strip.outcomes().into_iter().filter_map(cell));
+            picture.cells.extend(column.strip.tones().into_iter().filter_map(cell));
         }
         picture.cells.sort_by_key(|cell| cell.ink == Ink::Bad);
         picture
@@ -272,20 +273,35 @@ impl Found {
                 format!("{}: {up_to}{}", number.label(), worst(strip, number).text())
             }
             (Shown::Damage, _) if self.every.is_some() => strip.sentence(&checked.scenario),
-            (Shown::Damage, Outcome::Harm) => "Damage.".to_owned(),
-            (Shown::Damage, Outcome::Stalled) => "No damage, but work is left unfinished.".to_owned(),
-            (Shown::Damage, Outcome::Safe | Outcome::Unknown) => "No damage.".to_owned(),
+            (Shown::Damage, _) => {
+                let Some(assessment) = strip.intervals().first().and_then(|run| run.assessment) else {
+                    return String::new();
+                };
+                let data = match assessment.data {
+                    Data::Damaged => "Damage.",
+                    Data::Intact => "No damage.",
+                    Data::Open => "The run does not settle.",
+                    Data::NotModelled if assessment.is_unsafe => "Two workers work at once.",
+                    Data::NotModelled => "No two workers work at once.",
+                };
+                let availability = match assessment.availability {
+                    _ if assessment.tone() != Tone::Fault => "",
+                    Availability::NoProgress => " Work is left unfinished.",
+                    Availability::Stuck => " The lock is stuck.",
+                    Availability::Lost | Availability::Ok => " The lock is lost.",
+                };
+                format!("{data}{availability}")
+            }
         }
     }
 }
 
-fn ink(outcome: Outcome) -> Option<Ink> {
-    match outcome {
-        Outcome::Harm => Some(Ink::Bad),
-        Outcome::Stalled => Some(Ink::Warn),
-        Outcome::Safe => Some(Ink::Good),
-        Outcome::Invalid => Some(Ink::Soft),
-        Outcome::Unknown => None,
+fn ink(interval: &Interval) -> Option<Ink> {
+    match interval.tone() {
+        Some(Tone::Bad) => Some(Ink::Bad),
+        Some(Tone::Fault) => Some(Ink::Warn),
+        Some(Tone::Plain | Tone::Good) => Some(Ink::Good),
+        None => (interval.outcome == Outcome::Invalid).then_some(Ink::Soft),
     }
 }
 
@@ -464,7 +480,7 @@ pub(crate) fn Curves(is_open: Memo<bool>, theme: State<Theme>) -> impl IntoView 
             <Frame id="chart-curve" label="Curve" said="curves-said" picture=curve theme axis=axis(Rc::new(move |at, _| open(session, at))) />
             <div hidden=flag(move || map.with(Option::is_none))>
                 <p class="hint">
-                    "Each column shows the outcome for every value of the second duration: red for damage, yellow for work left unfinished,
+                    "Each column shows the outcome for every value of the second duration: red for damage, yellow for a stuck lock or unfinished work (without a store, also for a lost lock),
                     green for neither. Pale colours are sampled, strong ones are proven."
                 </p>
                 <Frame id="chart-map" label="Map of the outcomes" said="curves-said" picture=map theme axis=axis(Rc::new(open_cell)) />

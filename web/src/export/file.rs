@@ -89,14 +89,14 @@ pub(super) fn name(session: Session, file: File) -> String {
 
 /// Returns the visible part of the timeline as SVG.
 pub(super) fn picture(session: Session, zoom: Zoom, theme: svg::Theme) -> String {
-    let run = session.run.get_untracked();
+    let run = concluded(session);
     let view = untrack(|| zoom.of(run.horizon()));
     svg::svg(&run, &SvgOptions { theme, view, ..SvgOptions::default() })
 }
 
 /// Returns the file's text. For a PNG, returns the SVG. Fails if the browser cannot load a part of the page.
 pub(super) async fn text(session: Session, zoom: Zoom, file: File) -> Option<String> {
-    let (run, checked) = (session.run.get_untracked(), session.document.get_untracked());
+    let (run, checked) = (concluded(session), session.document.get_untracked());
     Some(match file {
         File::Html => return offline_page(session).await,
         File::Svg | File::Png => picture(session, zoom, svg::Theme::Both),
@@ -121,4 +121,11 @@ async fn offline_page(session: Session) -> Option<String> {
     let link = session.link().fragment();
     let page = function.call3(&JsValue::NULL, &title.into(), &about.into(), &link.into()).ok()?;
     JsFuture::from(page.dyn_into::<Promise>().ok()?).await.ok()?.as_string()
+}
+
+/// Returns the run with the verdict that the command line gives it.
+fn concluded(session: Session) -> scenario::Run {
+    let mut run = scenario::Run::clone(&session.run.get_untracked());
+    session.document.with_untracked(|checked| explore::conclude(&checked.document, &mut run));
+    run
 }

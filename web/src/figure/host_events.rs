@@ -5,9 +5,10 @@ use std::panic::PanicHookInfo;
 
 use js_sys::{Function, Object, Reflect};
 use scenario::Run;
-use scenario::{Amount, numbers};
+use scenario::{Amount, Headline, numbers};
 use wasm_bindgen::JsValue;
 
+use crate::conclusion::Conclusion;
 use crate::playback::Playback;
 use crate::reactive::{effect, memo};
 use crate::session::Session;
@@ -44,9 +45,9 @@ impl HostEvents {
     }
 
     /// Sends an event for each change of the session from now on.
-    pub(super) fn follow(&self, session: Session, playback: Playback) {
+    pub(super) fn follow(&self, session: Session, playback: Playback, conclusion: Conclusion) {
         let host_events = self.clone();
-        effect(move || session.run.with(|run| host_events.emit("verdict", &verdict(run))));
+        effect(move || host_events.emit("verdict", &verdict(&session.run.get(), &conclusion.headline.get())));
         let (host_events, at) = (self.clone(), memo(move || session.at()));
         effect(move || host_events.emit("playhead", &[("at_us", (at.get().as_micros() as f64).into())]));
         let host_events = self.clone();
@@ -66,12 +67,19 @@ impl HostEvents {
     }
 }
 
-fn verdict(run: &Run) -> Vec<(&'static str, JsValue)> {
+fn verdict(run: &Run, headline: &Headline) -> Vec<(&'static str, JsValue)> {
+    let assessment = [
+        ("data", run.assessment.data.name().into()),
+        ("availability", run.assessment.availability.name().into()),
+        ("data_text", headline.data_with_outlook().into()),
+        ("availability_text", headline.availability.as_str().into()),
+    ];
     let mut fields = vec![
         ("title", run.scenario.title.as_str().into()),
-        ("tone", tone_style(run.headline.tone).class.into()),
-        ("sentence", run.headline.sentence.as_str().into()),
-        ("explanation", run.headline.because.as_str().into()),
+        ("tone", tone_style(headline.tone).class.into()),
+        ("sentence", headline.sentence.as_str().into()),
+        ("explanation", headline.because.as_str().into()),
+        ("assessment", object(&assessment)),
     ];
     let named: Vec<(String, JsValue)> = numbers(&run.verdict)
         .map(|(number, amount)| match amount {

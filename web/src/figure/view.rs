@@ -5,6 +5,7 @@ use leptos::prelude::*;
 use web_sys::HtmlElement;
 
 use super::host_events::HostEvents;
+use crate::conclusion::Conclusion;
 use crate::events::Events;
 use crate::fence::FenceSwitch;
 use crate::keys;
@@ -52,7 +53,9 @@ pub(super) fn figure(
     let timeline = TimelineContext::new(source, zoom);
     provide_context(timeline);
     provide_context(Outcomes::new(session, timeline.timing_path()));
-    host_events.follow(session, playback);
+    let conclusion = Conclusion::new(session);
+    provide_context(conclusion);
+    host_events.follow(session, playback, conclusion);
     let pressed = on(move |event: ev::KeyboardEvent| keys::pressed(&event, session, playback, zoom));
     let seen = view! {
         <div class=text(move || if session.hides_result() { "figure-parts asking".into() } else { "figure-parts".into() }) on:keydown=pressed>

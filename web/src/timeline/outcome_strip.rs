@@ -1,13 +1,15 @@
 //! Strip with the outcome of every start time of the selected fault, or of every duration of a
 //! lease, and its description.
 
-use explore::{Interval, Outcome, Strip};
+use explore::{Interval, Strip};
 use kernel::{FaultId, SimTime, Span};
 use leptos::prelude::*;
+use scenario::Tone;
 use timeline::{Lane, Scale};
 
 use super::TimelineContext;
 use super::faults::FaultInfo;
+use crate::conclusion::Conclusion;
 use crate::format::px;
 use crate::outcomes::{Outcomes, start_of};
 use crate::reactive::{memo, text};
@@ -16,16 +18,12 @@ use crate::session::Session;
 /// Id of the description.
 pub(super) const DESCRIPTION: &str = "outcomes-text";
 
-/// Outcomes with their colours and the minimum width of a range in pixels, from front to back. The
-/// others have the strip's background.
-const COLORS: [(Outcome, &str, f64); 3] =
-    [(Outcome::Harm, "--bad", 2.0), (Outcome::Stalled, "--warn", 1.0), (Outcome::Safe, "--good", 0.0)];
-
 #[component]
 pub(super) fn OutcomeStrip() -> impl IntoView {
     let session = Session::from_context();
     let ctx = TimelineContext::from_context();
     let outcomes = Outcomes::from_context();
+    let conclusion = Conclusion::from_context();
     let axis = memo(move || ctx.axis_of(&outcomes.shown()?.strip.vary.path));
     let strip_style = text(move || {
         let (Some(shown), Some(axis)) = (outcomes.shown(), axis.get()) else { return HIDDEN.into() };
@@ -37,7 +35,7 @@ pub(super) fn OutcomeStrip() -> impl IntoView {
                 px(view.0),
                 px(view.1 - view.0),
                 px(lane.rect.bottom()),
-                colors(&shown.strip, axis, layout.scale)
+                colors(&shown.strip, axis, layout.scale, conclusion.is_protected())
             )
         })
     });
@@ -134,11 +132,14 @@ impl TimelineContext {
     }
 }
 
-/// Returns the colours of a strip as CSS gradients, one for each outcome.
-fn colors(strip: &Strip, axis: Axis, scale: Scale) -> String {
-    let gradients = COLORS.map(|(outcome, color, width_min)| {
+/// Returns the colours of a strip as CSS gradients, one for each tone, from front to back. Unknown
+/// outcomes have the strip's background.
+fn colors(strip: &Strip, axis: Axis, scale: Scale, is_protected: bool) -> String {
+    let plain = if is_protected { "--good" } else { "--ink-soft" };
+    let colors = [(Tone::Bad, "--bad", 2.0), (Tone::Fault, "--warn", 1.0), (Tone::Plain, plain, 0.0)];
+    let gradients = colors.map(|(tone, color, width_min)| {
         let mut stops = "linear-gradient(90deg,#0000 0".to_owned();
-        for (from, to) in ranges(strip, axis, scale, outcome, width_min) {
+        for (from, to) in ranges(strip, axis, scale, tone, width_min) {
             let (from, to) = (px(from), px(to));
             stops.push_str(&format!(" {from},var({color}) {from} {to},#0000 {to}"));
         }
@@ -147,9 +148,9 @@ fn colors(strip: &Strip, axis: Axis, scale: Scale) -> String {
     gradients.join(",")
 }
 
-/// Returns the ranges with an outcome in pixels from the left end of the strip. Each is at least
+/// Returns the ranges with a tone in pixels from the left end of the strip. Each is at least
 /// `width_min` wide. Ranges that touch are merged.
-fn ranges(strip: &Strip, axis: Axis, scale: Scale, outcome: Outcome, width_min: f64) -> Vec<(f64, f64)> {
+fn ranges(strip: &Strip, axis: Axis, scale: Scale, tone: Tone, width_min: f64) -> Vec<(f64, f64)> {
     let (left, right) = axis.view(strip, scale);
     let place = |interval: &Interval| {
         let ends = [interval.from(), interval.to() + Span::from_millis(1)].map(|value| axis.x(value, scale));
@@ -157,8 +158,8 @@ fn ranges(strip: &Strip, axis: Axis, scale: Scale, outcome: Outcome, width_min: 
         let missing = (width_min - (to - from)).max(0.0) / 2.0;
         ((from - missing).max(0.0), (to + missing).min(right - left))
     };
-    let with_outcome = strip.intervals().iter().filter(|interval| interval.outcome == outcome);
-    let mut places: Vec<(f64, f64)> = with_outcome.map(place).filter(|(from, to)| from < to).collect();
+    let with_tone = strip.intervals().iter().filter(|interval| interval.tone() == Some(tone));
+    let mut places: Vec<(f64, f64)> = with_tone.map(place).filter(|(from, to)| from < to).collect();
     places.sort_by(|one, other| one.0.total_cmp(&other.0));
     let mut ranges: Vec<(f64, f64)> = Vec::new();
     for (from, to) in places {
@@ -184,11 +185,11 @@ mod tests {
         let strip = Strip::of(&document, &"fault.a-pause.at=0s..10s".parse().unwrap()).unwrap();
         let scale = |from, to| Scale::new(SimTime::from_secs(from), SimTime::from_secs(to), 100.0, 300.0);
         let starts = Axis { lane: 0, zero: 0.0, factor: 1.0 };
-        let harm = ranges(&strip, starts, scale(0, 600), Outcome::Harm, 2.0);
+        let harm = ranges(&strip, starts, scale(0, 600), Tone::Bad, 2.0);
         assert!(!harm.is_empty());
         assert!(harm.iter().all(|(from, to)| to - from >= 2.0), "{harm:?}");
-        assert_eq!(ranges(&strip, starts, scale(20, 30), Outcome::Harm, 2.0), [], "out of view");
-        let whole = ranges(&strip, starts, scale(2, 3), Outcome::Safe, 0.0);
+        assert_eq!(ranges(&strip, starts, scale(20, 30), Tone::Bad, 2.0), [], "out of view");
+        let whole = ranges(&strip, starts, scale(2, 3), Tone::Plain, 0.0);
         assert_eq!(whole, [(0.0, 300.0)], "clipped to the view");
     }
 }

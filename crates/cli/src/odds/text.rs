@@ -6,16 +6,33 @@ use document::text::{count, join_words, length, seconds};
 use explore::{Interval, LongestSafe, Odds, Outcome, Strip, Vary};
 use kernel::Span;
 use scenario::report::Columns;
+use scenario::{Availability, Data};
 
 /// Number of characters in the picture of a strip.
 const WIDTH: u64 = 60;
-/// Outcomes from the worst to the best, with their characters in pictures.
-const SYMBOLS: [(Outcome, char, &str); 5] = [
-    (Outcome::Harm, '#', "harm"),
-    (Outcome::Stalled, '~', "unfinished work"),
-    (Outcome::Unknown, '?', "not examined"),
-    (Outcome::Invalid, 'x', "invalid"),
-    (Outcome::Safe, '.', "no harm"),
+/// Property of values, its character in pictures, the character's meaning, and the start of a sentence.
+type Symbol = (fn(&Interval) -> bool, char, &'static str, &'static str);
+/// From the worst to the best.
+const SYMBOLS: [Symbol; 9] = [
+    (|values| values.outcome == Outcome::Harm, '#', "harm", "Harm"),
+    (
+        |values| values.is_unsafe() && values.outcome != Outcome::Harm,
+        '2',
+        "two workers at once",
+        "Two workers work at once",
+    ),
+    (
+        |values| values.has(Availability::NoProgress),
+        '~',
+        "unfinished work",
+        "Unfinished work that no worker can do",
+    ),
+    (|values| values.unsettled().is_some(), '?', "unknown", "The outcome is unknown"),
+    (Interval::is_unexamined, '?', "not examined", "Not examined"),
+    (|values| values.has(Availability::Stuck), '=', "stuck lock", "The lock is stuck"),
+    (|values| values.has(Availability::Lost), '-', "lost lock", "A holder loses the lock"),
+    (|values| values.outcome == Outcome::Invalid, 'x', "invalid", "The scenario is invalid"),
+    (|values| values.outcome == Outcome::Safe, '.', "no harm", ""),
 ];
 /// Maximum number of ranges in a sentence.
 const RANGES_MAX: usize = 6;
@@ -39,11 +56,21 @@ fn one(out: &mut String, vary: &Vary, strip: &Strip, longest_safe: Option<&Longe
     let _ = writeln!(out, "{} from {} to {}", vary.path, length(vary.from), length(vary.to));
     let _ = writeln!(out, "\n  {}\n  {}\n", picture(strip), legend(&[strip]));
     let intervals = strip.outcomes();
-    for outcome in [Outcome::Harm, Outcome::Stalled, Outcome::Invalid, Outcome::Unknown] {
-        out.push_str(&sentence(outcome, vary, strip, &intervals));
+    for (has, _, _, start) in SYMBOLS.into_iter().filter(|(.., start)| !start.is_empty()) {
+        out.push_str(&sentence(start, has, strip));
     }
-    if strip.worst() == Outcome::Safe && strip.share(Outcome::Safe) == 1.0 {
-        let _ = writeln!(out, "No harm for any of the {}.", values(vary));
+    if let Some(why) = strip.unsettled() {
+        let _ = writeln!(out, "Runs with an unknown outcome did not settle: {}.", why.text());
+    }
+    if intervals
+        .iter()
+        .filter_map(|values| values.assessment)
+        .any(|assessment| assessment.data == Data::NotModelled)
+    {
+        out.push_str("The scenario has no store, so data is not judged.\n");
+    } else if strip.share(Outcome::Safe) == 1.0 {
+        let sampled = if strip.proven() < 1.0 { "sampled " } else { "" };
+        let _ = writeln!(out, "No harm for any of the {sampled}{}.", values(vary));
     }
     // Without harm, unfinished work is the news.
     if let Some(longest_safe) = longest_safe.filter(|_| strip.worst() != Outcome::Stalled) {
@@ -82,38 +109,33 @@ fn picture(strip: &Strip) -> String {
         let is_here = |interval: &&Interval| {
             interval.from().as_micros() <= to.max(from) && interval.to().as_micros() >= from
         };
-        let here: Vec<Outcome> =
-            strip.intervals().iter().filter(is_here).map(|interval| interval.outcome).collect();
-        SYMBOLS.iter().find(|(outcome, _, _)| here.contains(outcome))
+        SYMBOLS.iter().find(|(has, ..)| strip.intervals().iter().filter(is_here).any(has))
     };
-    (0..WIDTH).map(|part| worst(part).map_or(' ', |(_, symbol, _)| *symbol)).collect()
+    (0..WIDTH).map(|part| worst(part).map_or(' ', |(_, symbol, ..)| *symbol)).collect()
 }
 
 /// Explains the characters of pictures.
 fn legend(strips: &[&Strip]) -> String {
-    let occurs = |outcome| strips.iter().any(|strip| strip.share(outcome) > 0.0);
-    let used = SYMBOLS.iter().filter(|(outcome, _, _)| occurs(*outcome));
-    used.map(|(_, symbol, meaning)| format!("{symbol} {meaning}")).collect::<Vec<_>>().join("   ")
+    let pictures: String = strips.iter().map(|strip| picture(strip)).collect();
+    let occurs = |(has, symbol, ..): &&Symbol| {
+        pictures.contains(*symbol) && strips.iter().any(|strip| strip.share_of(has) > 0.0)
+    };
+    let used = SYMBOLS.iter().filter(occurs);
+    used.map(|(_, symbol, meaning, _)| format!("{symbol} {meaning}")).collect::<Vec<_>>().join("   ")
 }
 
-/// Returns a sentence about the values with an outcome, or nothing if there are none.
-fn sentence(outcome: Outcome, vary: &Vary, strip: &Strip, intervals: &[Interval]) -> String {
-    let start = match outcome {
-        _ if strip.share(outcome) == 0.0 => return String::new(),
-        Outcome::Harm => "Harm",
-        Outcome::Stalled => "Unfinished work that no worker can do",
-        Outcome::Invalid => "The scenario is invalid",
-        Outcome::Unknown => "Not examined",
-        Outcome::Safe => "No harm",
-    };
-    let those: Vec<&Interval> = intervals.iter().filter(|interval| interval.outcome == outcome).collect();
-    let mut ranges: Vec<String> = those.iter().map(|interval| range(interval)).collect();
+/// Returns a sentence about the values with a property, or nothing if there are none.
+fn sentence(start: &str, has: fn(&Interval) -> bool, strip: &Strip) -> String {
+    let mut ranges: Vec<String> = strip.ranges(has).iter().map(range).collect();
+    if ranges.is_empty() {
+        return String::new();
+    }
     if ranges.len() > RANGES_MAX {
         let more = ranges.split_off(RANGES_MAX - 1);
         ranges.push(format!("{} more ranges", more.len()));
     }
-    let share = percent(strip.share(outcome));
-    format!("{start} for {share} of the {}: {}.\n", values(vary), join_words(&ranges, "and"))
+    let share = percent(strip.share_of(has));
+    format!("{start} for {share} of the {}: {}.\n", values(&strip.vary), join_words(&ranges, "and"))
 }
 
 fn range(interval: &Interval) -> String {
@@ -150,10 +172,15 @@ fn proof(odds: &Odds) -> String {
     let runs = count(odds.runs());
     let values = odds.second.as_ref().map_or_else(String::new, |second| format!(" of {}", second.path));
     let (proven, rows) = (odds.proven(), odds.rows.len());
+    let others = match odds.share(Outcome::Unknown) {
+        0.0 => "sampled",
+        unknown if proven + unknown > 1.0 - 1e-12 => "unknown",
+        _ => "sampled or unknown",
+    };
     let mut out = match proven {
         1.0 => format!("{runs} runs prove the outcome for every value, in whole milliseconds.\n"),
         _ => format!(
-            "{runs} runs prove the outcome for {} of the values. The others are sampled.\n",
+            "{runs} runs prove the outcome for {} of the values. The others are {others}.\n",
             percent(proven)
         ),
     };

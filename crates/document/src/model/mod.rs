@@ -122,6 +122,12 @@ impl Scenario {
         self.takeover_goal.map_or_else(default, |goal| goal.0)
     }
 
+    /// Returns the longest lease that a worker gets.
+    pub fn longest_lease(&self) -> Span {
+        let leases = self.worker.iter().map(|worker| self.lock.for_worker(worker).granted_ttl().0);
+        leases.max().unwrap_or_default()
+    }
+
     /// Returns the start as the clocks in the zone of `starts` show it.
     pub fn local_start(&self) -> Option<ClockTime> {
         self.starts.map(|starts| ClockTime(starts.0 + self.utc_offset.0))

@@ -14,14 +14,22 @@ impl Assessor<'_> {
     pub(super) fn availability_text(&self, availability: Availability) -> String {
         // `max_by_key` returns the last one of several.
         let longest = self.idle.iter().rev().max_by_key(|idle| idle.length());
-        let idle = longest.map(|idle| self.idle_text(idle));
+        let never = || "The lock was never unused while a worker waited.".to_owned();
+        let has_waits = !self.activity.facts.lock_waits.is_empty();
+        let idle = longest.map(|idle| self.idle_text(idle)).or_else(|| has_waits.then(never));
         let is_stuck = self.longest_idle() > self.scenario.takeover_goal();
         let sentences = match availability {
             Availability::NoProgress if is_stuck => [Some(self.no_progress()), idle],
             Availability::NoProgress => [Some(self.no_progress()), self.without_successor().or(idle)],
             Availability::Stuck => [idle, self.loss()],
             Availability::Lost => [self.loss(), self.without_successor().or(idle)],
-            Availability::Ok => [Some(self.takeover(longest)), self.without_successor().or(idle)],
+            Availability::Ok => match longest.and_then(|idle| self.takeover(idle)) {
+                Some(takeover) => [Some(takeover), self.without_successor()],
+                None if self.activity.holds.is_empty() => [Some("No worker held a lock.".to_owned()), idle],
+                None => {
+                    [Some("No running holder lost its lock.".to_owned()), self.without_successor().or(idle)]
+                }
+            },
         };
         sentences.into_iter().flatten().collect::<Vec<_>>().join(" ")
     }
@@ -98,29 +106,24 @@ impl Assessor<'_> {
         renew.is_none_or(|renew| renew.automatic != Some(false))
     }
 
-    /// Says who took over from a crashed or stopped holder.
-    fn takeover(&self, idle: Option<&Idle<'_>>) -> String {
-        let Activity { facts, topology, holds, .. } = &self.activity;
-        let takeover = || {
-            let idle = idle?;
-            let next = holds
-                .iter()
-                .position(|next| *next.belief.lock == *idle.lock && next.belief.from == idle.until)?;
-            let before = holds[..next].iter().rfind(|before| *before.belief.lock == *idle.lock)?;
-            let fault = self.crash_of(before.belief.worker, before.belief.from, idle.until)?;
-            Some(format!(
-                "{} took over {} after {}.",
-                self.name(holds[next].belief.worker),
-                rounded_length(idle.until.since(fault.from)),
-                topology.faults[usize::from(fault.fault.0)].noun()
-            ))
-        };
-        let otherwise = if facts.beliefs.is_empty() {
-            "No worker held a lock."
-        } else {
-            "No running holder lost its lock."
-        };
-        takeover().unwrap_or_else(|| otherwise.to_owned())
+    /// Says who took over from a crashed holder.
+    fn takeover(&self, idle: &Idle<'_>) -> Option<String> {
+        let Activity { topology, holds, .. } = &self.activity;
+        let next = holds
+            .iter()
+            .position(|next| *next.belief.lock == *idle.lock && next.belief.from == idle.until)?;
+        let before = holds[..next].iter().rfind(|before| *before.belief.lock == *idle.lock)?;
+        let fault = self.crash_of(
+            before.belief.worker,
+            before.belief.from,
+            before.until.unwrap_or(idle.from).min(idle.from),
+        )?;
+        Some(format!(
+            "{} took over {} after {}.",
+            self.name(holds[next].belief.worker),
+            rounded_length(idle.until.since(fault.from)),
+            topology.faults[usize::from(fault.fault.0)].noun()
+        ))
     }
 
     fn crash_of(&self, worker: ProcessId, from: SimTime, until: SimTime) -> Option<&Block> {
@@ -152,8 +155,8 @@ impl Assessor<'_> {
         let why = why.map_or_else(String::new, |why| format!(": {why}"));
         if idle.until == self.activity.end {
             format!("Nobody worked for the last {length} of the run{why}.")
-        } else if why.is_empty() && idle.length() < Span::from_secs(1) {
-            format!("The longest time without work was {length}.")
+        } else if idle.length() < Span::from_secs(1).min(self.scenario.takeover_goal()) {
+            format!("The lock was unused for at most {length} while a worker waited.")
         } else {
             format!("Nobody worked for {length}{why}.")
         }
@@ -175,7 +178,9 @@ impl Assessor<'_> {
             Some(last) if last.set > middle && last.by == DeadlineBy::Renewal => {
                 "is still renewed".to_owned()
             }
-            Some(last) if last.set > middle => "is extended by each new leader".to_owned(),
+            Some(last) if !matches!(last.by, DeadlineBy::Grant | DeadlineBy::Renewal | DeadlineBy::Date) => {
+                "is extended by each new leader".to_owned()
+            }
             Some(last) => format!("lasts {}", rounded_length(last.until.since(last.set))),
             None => "has no expiry".to_owned(),
         };

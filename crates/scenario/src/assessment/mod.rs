@@ -104,7 +104,7 @@ impl<'a> Assessor<'a> {
             Tone::Plain if is_at_risk => Tone::Fault,
             tone => tone,
         };
-        Headline { tone, sentence, because: String::new(), data, availability }
+        Headline { tone, sentence, data, availability, ..Headline::default() }
     }
 
     /// Returns the name of a store that checks nothing, and to which a worker writes.

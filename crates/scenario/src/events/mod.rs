@@ -64,6 +64,9 @@ pub struct Headline {
     pub data: String,
     /// Lost and stuck locks, and the longest time in which nobody worked.
     pub availability: String,
+    /// Result of other runs: a fault that would do damage, the faults that did none, or the outcome of a
+    /// longer run. Empty until `explore` has examined them.
+    pub outlook: String,
 }
 
 impl Headline {
@@ -72,9 +75,16 @@ impl Headline {
         if self.sentence == self.data { &self.availability } else { &self.data }
     }
 
-    /// Returns the first sentence, its causes and the second sentence, unless they are empty.
+    /// Returns the first sentence, its causes, the second sentence and the outlook, unless they are empty.
     pub fn lines(&self) -> impl Iterator<Item = &str> {
-        [&self.sentence, &self.because, self.second()].into_iter().filter(|line| !line.is_empty())
+        [&self.sentence, &self.because, self.second(), &self.outlook]
+            .into_iter()
+            .filter(|line| !line.is_empty())
+    }
+
+    /// Returns everything that is known about the data.
+    pub fn data_with_outlook(&self) -> String {
+        format!("{} {}", self.data, self.outlook).trim_end().to_owned()
     }
 
     /// Returns all [lines](Self::lines) as one paragraph.

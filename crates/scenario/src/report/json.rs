@@ -51,7 +51,7 @@ pub fn assessment_json(run: &Run) -> Value {
     json!({
         "data": run.assessment.data.name(),
         "availability": run.assessment.availability.name(),
-        "data_text": run.headline.data,
+        "data_text": run.headline.data_with_outlook(),
         "availability_text": run.headline.availability,
     })
 }

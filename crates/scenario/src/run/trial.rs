@@ -4,6 +4,7 @@ use std::rc::Rc;
 
 use actors::Actor;
 use actors::types::SimTypes;
+use document::limits::HORIZON_MAX;
 use document::model::{Fault, Scenario};
 use kernel::{FaultId, Plan, SimTime, Span, Trace, World};
 
@@ -147,7 +148,10 @@ impl Trial {
             let is_at_limit =
                 until == Plan::<Actor>::HORIZON_MAX || (until >= longer && until >= self.limit());
             (last, is_over) = self.judge_now(false, is_at_limit);
-            is_over |= is_at_limit;
+            // A lease of a week or more stands for one without expiry.
+            let awaits_takeover = || last.ends_idle && self.scenario.longest_lease() < HORIZON_MAX;
+            let is_steady = until >= longer && last.assessment.unsettled.is_none() && !awaits_takeover();
+            is_over |= is_at_limit || is_steady;
             further = further.times(3);
         }
         Judged { verdict: last.verdict.with_times_of(first.verdict), ..last }
@@ -155,11 +159,7 @@ impl Trial {
 
     /// Returns a time by which all faults have ended and all leases have been taken over.
     fn limit(&self) -> SimTime {
-        let Scenario { lock, worker, fault, .. } = &*self.scenario;
-        let lease = worker
-            .iter()
-            .filter_map(|worker| worker.ttl)
-            .fold(lock.granted_ttl().0, |most, ttl| most.max(ttl.0));
+        let (Scenario { lock, fault, .. }, lease) = (&*self.scenario, self.scenario.longest_lease());
         let delays = fault.iter().filter_map(|fault| match fault {
             Fault::Delay(delay) if delay.enabled => Some(delay.extra.0),
             _ => None,

@@ -53,13 +53,16 @@ impl SvgImage {
         let tone = match headline.tone {
             Tone::Good => Tint::Good,
             Tone::Bad => Tint::Bad,
-            Tone::Plain | Tone::Fault => Tint::Ink,
+            Tone::Fault => Tint::Fault,
+            Tone::Plain => Tint::Ink,
         };
         self.words(&run.scenario.title, 15.0, true, Tint::Ink);
         self.height += 5.0;
         let top = self.height;
         self.words(&headline.sentence, 13.0, true, tone);
-        self.words(&headline.because, 12.0, false, Tint::InkSoft);
+        for line in headline.lines().skip(1) {
+            self.words(line, 12.0, false, Tint::InkSoft);
+        }
         let bar = Rect::span(MARGIN, top, MARGIN + 3.0, self.height);
         self.pen.fill_round(&bar, 1.5, tone);
         self.height += 6.0;
@@ -100,8 +103,7 @@ impl SvgImage {
             crate::builder::insert(&mut used, colour);
         }
         let title = escaped(&run.scenario.title);
-        let headline = &run.headline;
-        let description = escaped(format!("{} {}", headline.sentence, headline.because).trim_end());
+        let description = escaped(&run.headline.text());
         let shown = background.elements + &pen.elements;
         let id = format!("fencepost-{:08x}", content_hash(&[&title, &description, &shown]));
         let rules = rules(&id, &used, theme);

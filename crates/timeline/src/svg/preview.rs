@@ -31,12 +31,14 @@ fn verdict(run: &Run) -> String {
          <svg class=\"verdict-icon\" viewBox=\"0 0 24 24\" role=\"img\" aria-label=\"{}\">\
          <circle cx=\"12\" cy=\"12\" r=\"12\"/><path d=\"{}\"/></svg>\n\
          <div><div class=\"verdict-head\"><h2 class=\"verdict-sentence\">{}</h2></div>\
-         <div class=\"verdict-more\"><p class=\"verdict-because\">{}</p></div></div>\n</div>\n",
+         <div class=\"verdict-more\"><p class=\"verdict-because\">{}</p> \
+         <p class=\"verdict-second\">{}</p></div></div>\n</div>\n",
         tone_style.class,
         tone_style.word,
         tone_style.icon,
         escaped(&headline.sentence),
-        escaped(&headline.because)
+        escaped(&headline.because),
+        escaped(headline.second())
     )
 }
 

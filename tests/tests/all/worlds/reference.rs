@@ -22,7 +22,7 @@ pub(crate) fn verdict(run: &Run) -> Verdict {
         overlap: overlap(run, &|worker, at| !is_gone(run, worker, at)),
         concurrent_holders: overlap(run, &|worker, at| is_active(run, worker, at)),
         stale_accepted: count(&|write| is_stale(run, write) && write.accepted),
-        corrupting: count(&|write| write.accepted && is_corrupting(run, write)),
+        corrupting: count(&|write| write.accepted && is_corrupting(run, write) && !is_absorbed(run, write)),
         unlocked_accepted: count(&|write| write.accepted && is_unlocked(run, write)),
         stale_rejected: count(&|write| is_stale(run, write) && !write.accepted),
         valid_rejected: count(&|write| !write.accepted && is_rightful(run, write)),
@@ -34,6 +34,7 @@ pub(crate) fn verdict(run: &Run) -> Verdict {
         longest_takeover,
         spurious_losses: spurious_losses(run),
         unfinished: unfinished(run),
+        concurrent_work: concurrent_work(run),
     }
 }
 
@@ -88,6 +89,12 @@ fn is_corrupting(run: &Run, write: &Write) -> bool {
     touches(run, write)
         .into_iter()
         .any(|(worker, under)| newer.iter().any(|lease| lease.worker == worker && Some(lease.grant) == under))
+}
+
+/// Returns true if the store has idempotency keys, and applied the write only once.
+fn is_absorbed(run: &Run, write: &Write) -> bool {
+    let store = run.scenario.store.iter().find(|store| store.name == run.name(write.store)).unwrap();
+    store.kind.name() == "external-api" && store.idempotency.is_some() && duplicates(run, write) == 0
 }
 
 /// Returns the workers that accessed the store before a write, with their grants.
@@ -290,6 +297,38 @@ fn overlap(run: &Run, counts: &dyn Fn(ProcessId, SimTime) -> bool) -> Span {
     sum
 }
 
+/// Returns the time in which two running workers hold a lock, or go on after they have lost it.
+fn concurrent_work(run: &Run) -> Span {
+    let goes_on = |belief: &Belief, at: SimTime| {
+        let Some((lost, why)) = belief.ended.filter(|(lost, _)| *lost <= at) else {
+            return belief.from <= at;
+        };
+        let has_left = run.facts.incidents.iter().any(|turn| {
+            matches!(turn.what, IncidentKind::Restarts { .. } | IncidentKind::Restarted)
+                && turn.process == belief.worker
+                && (lost..=at).contains(&turn.at)
+        });
+        let has_asked = run.facts.lock_waits.iter().any(|wait| {
+            wait.worker == belief.worker && wait.lock == belief.lock && (lost..=at).contains(&wait.from)
+        });
+        !matches!(why, Loss::Released | Loss::Jeopardy | Loss::Expired) && !has_left && !has_asked
+    };
+    let mut sum = Span::ZERO;
+    for lock in locks(run) {
+        for stretch in instants(run).windows(2) {
+            let working = run.facts.beliefs.iter().filter(|belief| {
+                *belief.lock == *lock
+                    && goes_on(belief, stretch[0])
+                    && is_active(run, belief.worker, stretch[0])
+            });
+            if working.map(|belief| belief.worker).collect::<BTreeSet<_>>().len() > 1 {
+                sum += stretch[1].since(stretch[0]);
+            }
+        }
+    }
+    sum
+}
+
 /// Returns the total and the longest time in which a worker waited for a lock and no holder was
 /// active.
 fn gaps(run: &Run) -> (Span, Span) {
@@ -317,8 +356,16 @@ fn gaps(run: &Run) -> (Span, Span) {
 
 fn spurious_losses(run: &Run) -> u64 {
     let is_it = |belief: &&Belief| {
-        let Some((until, Loss::StopTime | Loss::LeaseGone | Loss::RenewalFailed)) = belief.ended else {
-            return false;
+        let until = match (belief.ended, run.facts.lease_of(belief).and_then(|lease| lease.ended)) {
+            (Some((until, Loss::StopTime | Loss::LeaseGone | Loss::RenewalFailed)), _) => until,
+            (told, Some((until, how)))
+                if how != Ending::Released
+                    && told.is_none_or(|(at, _)| until < at)
+                    && !is_gone(run, belief.worker, until) =>
+            {
+                until
+            }
+            _ => return false,
         };
         let since = belief.stops.last().map_or(belief.from, |stop| stop.set);
         let host = run.topology.members[belief.worker.index()].host;

@@ -1,0 +1,249 @@
+//! Whether the data is protected against pauses and partitions of a holder.
+//!
+//! [`SafetySearch`] leaves out the faults of the document. It pauses each holder, and cuts it off from
+//! the lock service, for longer than any takeover takes. It tries the starts around the holder's
+//! actions first. Where the fault causes a stale write, it also tries the shorter lengths, because some
+//! stores fail only if that write arrives during the takeover.
+
+use std::collections::VecDeque;
+
+use document::model::FaultKind;
+use document::text::{instant, length, rounded_length};
+use document::{Document, Dur, Problems};
+use kernel::{ProcessId, STEP_MICROS, SimTime, Span};
+use scenario::{Data, Run, Trial, simulate};
+
+use crate::timed_fault::span;
+use crate::trial::with_step;
+use crate::{HarmfulFault, Interval, LongestSafeSearch, StripSearch, Vary, snapshots};
+
+/// Result of a [`SafetySearch`].
+#[derive(Clone, PartialEq, Debug)]
+pub enum Safety {
+    /// The search has finished and found no damage, with faults up to this length.
+    Protected(Span),
+    /// This fault of a worker does damage. It is the shortest one that the search found.
+    Exposed { kind: FaultKind, worker: String, fault: HarmfulFault },
+    /// The scenario does damage without any fault.
+    Damaged,
+    /// The search has not finished, a run did not settle, or no two workers compete for a lock.
+    Unknown,
+}
+
+impl Safety {
+    /// Returns the result in a sentence; nothing if it is unknown.
+    pub fn text(&self) -> String {
+        match self {
+            Self::Protected(longest) => format!(
+                "No damage from sampled pauses of a holder or partitions from the lock service, up to {}.",
+                rounded_length(*longest)
+            ),
+            Self::Exposed { kind, worker, fault } => {
+                let (length, at) = (length(fault.length), instant(fault.at));
+                match kind {
+                    FaultKind::Pause => format!("A pause of {length} would do damage ({worker}, at {at})."),
+                    _ => format!(
+                        "A partition of {length} from the lock service would do damage ({worker}, at {at})."
+                    ),
+                }
+            }
+            Self::Damaged => "Without its faults, the scenario does damage.".to_owned(),
+            Self::Unknown => String::new(),
+        }
+    }
+}
+
+/// One fault of a holder, of which the start or the length varies.
+#[derive(Clone, Debug)]
+struct Probe {
+    document: Document,
+    id: String,
+    kind: FaultKind,
+    worker: String,
+    /// Start in steps, if the length varies.
+    start: Option<u64>,
+    /// Values to try first, in steps.
+    first: Vec<u64>,
+    search: StripSearch,
+}
+
+/// Search for the [`Safety`] of a document, which can be interrupted at any time.
+#[derive(Clone, Debug)]
+pub struct SafetySearch {
+    probes: VecDeque<Probe>,
+    /// Length of the faults whose start varies.
+    longest: Span,
+    /// Search for a shorter fault, once one does damage.
+    shorter: Option<LongestSafeSearch>,
+    result: Safety,
+    all_settled: bool,
+    /// Remaining simulation steps.
+    budget: u64,
+}
+
+impl SafetySearch {
+    /// Number of simulations of each probe.
+    const RUNS: u64 = 120;
+    /// Number of starts of each fault at which its length varies.
+    const STARTS: usize = 2;
+
+    /// Returns the part of a document on which the result depends.
+    pub fn subject(document: &Document) -> Document {
+        let mut subject = document.clone();
+        for key in ["fault", "expect", "step", "variant", "recording"] {
+            // The document need not have the key.
+            let _ = subject.remove(key);
+        }
+        subject
+    }
+
+    /// Starts a search whose runs may take `budget` simulation steps together.
+    ///
+    /// # Errors
+    /// If the document is invalid.
+    pub fn new(document: &Document, budget: u64) -> Result<Self, Problems> {
+        let document = Self::subject(document);
+        let run = simulate(&document.scenario()?);
+        let scenario = &run.scenario;
+        // Consul expires a session after twice its TTL, and the successor needs time to write.
+        let longest = (scenario.longest_lease() + scenario.lock.delay().0).times(3).max(scenario.duration.0);
+        let longest = longest.min(document::limits::HORIZON_MAX.scaled(1, 2));
+        let (probes, shorter, result) = (VecDeque::new(), None, Safety::Unknown);
+        let mut search = Self { probes, longest, shorter, result, all_settled: true, budget };
+        match Trial::new(scenario).settle().assessment.data {
+            Data::Damaged => search.result = Safety::Damaged,
+            Data::Intact if scenario.worker.len() > 1 => search.add_probes(&document, &run)?,
+            Data::Intact | Data::Open | Data::NotModelled => {}
+        }
+        Ok(search)
+    }
+
+    fn add_probes(&mut self, document: &Document, run: &Run) -> Result<(), Problems> {
+        let faults = [
+            (FaultKind::Pause, "point", "before-input"),
+            (FaultKind::Pause, "point", "before-send"),
+            (FaultKind::Partition, "to", "lock"),
+        ];
+        let has_servers = !run.scenario.lock.nodes().is_empty();
+        for (kind, key, value) in
+            faults.into_iter().filter(|(kind, ..)| has_servers || *kind == FaultKind::Pause)
+        {
+            for member in run.topology.group(scenario::Group::Workers) {
+                let first = starts_near_actions(run, member.process);
+                let Some(last) = first.first().copied() else { continue };
+                let mut document = document.clone();
+                let id = document.add_fault(kind, &member.name, Dur(Span::ZERO), Dur(self.longest))?;
+                document.set(&format!("fault.{id}.{key}"), value)?;
+                let vary = Vary {
+                    path: format!("fault.{id}.at"),
+                    from: Span::ZERO,
+                    to: span(last).min(run.scenario.duration.0),
+                };
+                let search = StripSearch::new(&document, &vary)?;
+                self.probes.push_back(Probe {
+                    document,
+                    id,
+                    kind,
+                    worker: member.name.to_string(),
+                    start: None,
+                    first,
+                    search,
+                });
+            }
+        }
+        Ok(())
+    }
+
+    /// Runs at most `runs` simulations. Returns true if the search is over.
+    pub fn advance(&mut self, runs: u64) -> bool {
+        for _ in 0..runs {
+            if let Some(shorter) = self.shorter.take() {
+                self.shorten(shorter);
+            } else if let Some(probe) = self.probes.pop_front().filter(|_| self.budget > 0) {
+                self.examine(probe);
+            } else {
+                snapshots::forget();
+                return true;
+            }
+        }
+        false
+    }
+
+    /// Returns the intermediate or final result.
+    pub fn result(&self) -> &Safety {
+        &self.result
+    }
+
+    fn examine(&mut self, mut probe: Probe) {
+        let cost = probe.search.cost();
+        let first = std::iter::from_fn(|| probe.first.pop()).find_map(|step| probe.search.examine_at(step));
+        let interval = first.or_else(|| probe.search.examine_next());
+        self.budget = self.budget.saturating_sub(probe.search.cost() - cost);
+        match interval.map(|interval| (interval, interval.assessment.map(|assessment| assessment.data))) {
+            Some((interval, Some(Data::Damaged))) => return self.expose(probe, &interval),
+            Some((_, data)) => self.all_settled &= data == Some(Data::Intact),
+            None => {}
+        }
+        if interval.is_some() && probe.search.runs() < Self::RUNS {
+            return self.probes.push_front(probe);
+        }
+        if probe.start.is_none() {
+            let strip = probe.search.strip();
+            let stale =
+                strip.ranges(|interval| interval.most.stale_rejected + interval.most.stale_accepted > 0);
+            let starts = stale.iter().rev().step_by(stale.len().div_ceil(Self::STARTS).max(1));
+            self.probes.extend(starts.filter_map(|range| probe.of_lengths(range.steps.1, self.longest).ok()));
+        }
+        if self.probes.is_empty() && self.all_settled {
+            self.result = Safety::Protected(self.longest);
+        }
+    }
+
+    fn expose(&mut self, probe: Probe, interval: &Interval) {
+        let (start, length) = match probe.start {
+            Some(start) => (start, interval.steps.0),
+            None => (interval.steps.1, self.longest.as_micros() / STEP_MICROS),
+        };
+        let shorter = LongestSafeSearch::new(&probe.document, &probe.id).ok();
+        self.shorter = shorter.map(|search| search.with_budget(self.budget).below(start, length));
+        let fault = HarmfulFault { at: SimTime::ZERO + span(start), length: span(length) };
+        self.result = Safety::Exposed { kind: probe.kind, worker: probe.worker, fault };
+        self.probes.clear();
+    }
+
+    fn shorten(&mut self, mut search: LongestSafeSearch) {
+        let is_over = search.advance(1);
+        let found = search.result();
+        if let (Safety::Exposed { fault, .. }, Some(harmful)) = (&mut self.result, found.harmful) {
+            *fault = harmful;
+        }
+        self.shorter = (!is_over && found.length().is_none()).then_some(search);
+    }
+}
+
+impl Probe {
+    /// Returns the probe of the same fault with a fixed start.
+    fn of_lengths(&self, start: u64, longest: Span) -> Result<Self, Problems> {
+        let document = with_step(&self.document, &format!("fault.{}.at", self.id), start)?;
+        let vary = Vary { path: format!("fault.{}.for", self.id), from: span(1), to: longest };
+        let search = StripSearch::new(&document, &vary)?;
+        Ok(Self { document, start: Some(start), first: Vec::new(), search, ..self.clone() })
+    }
+}
+
+/// Returns the steps just before and after a worker's grants and writes, the latest first. Of many
+/// writes, returns the first and the last ones.
+fn starts_near_actions(run: &Run, worker: ProcessId) -> Vec<u64> {
+    const AT_EACH_END: usize = 20;
+    let beliefs = run.facts.beliefs.iter().filter(|belief| belief.worker == worker);
+    let holds = beliefs.flat_map(|belief| [belief.from, belief.ended.map_or(run.end(), |(at, _)| at)]);
+    let writes = run.facts.sent_writes.iter().filter(|write| write.worker == worker).map(|write| write.at);
+    let steps = holds.chain(writes).map(|at| at.as_micros() / STEP_MICROS);
+    let mut steps: Vec<u64> = steps.flat_map(|step| [step.saturating_sub(1), step, step + 1]).collect();
+    kernel::order::by_key(&mut steps, |step| u64::MAX - step);
+    steps.dedup();
+    if steps.len() > 2 * AT_EACH_END {
+        steps.drain(AT_EACH_END..steps.len() - AT_EACH_END);
+    }
+    steps
+}

@@ -1,0 +1,172 @@
+//! Right answers for small documents.
+
+use document::Document;
+use explore::{LongestSafe, Outcome, Safety, SafetySearch, Strip, check_expectations, conclude, with_safety};
+use kernel::Span;
+use scenario::{Availability, Data, Run, Tone, Unsettled, simulate};
+
+use super::document;
+
+fn run(name: &str, changes: &[(&str, &str)]) -> Run {
+    let document = document(name, changes);
+    let mut run = simulate(&document.scenario().unwrap());
+    conclude(&document, &mut run);
+    run
+}
+
+fn safety(name: &str, changes: &[(&str, &str)], budget: u64) -> Safety {
+    let mut search = SafetySearch::new(&document(name, changes), budget).unwrap();
+    while !search.advance(u64::MAX) {}
+    search.result().clone()
+}
+
+/// Returns the actual values of the expectations that fail.
+fn failures(document: &Document) -> Vec<String> {
+    let cases = scenario::check::cases(document).unwrap();
+    check_expectations(&cases[0])
+        .into_iter()
+        .filter(|outcome| !outcome.ok)
+        .map(|outcome| outcome.got)
+        .collect()
+}
+
+#[test]
+fn a_lost_or_stuck_lock_comes_first_if_there_is_no_damage() {
+    for (name, availability, sentence) in [
+        ("k8s-api-restart", Availability::Lost, "A gave up leadership at 32 s"),
+        ("patroni-consul", Availability::Lost, "A gave up the lock at 30 s"),
+        ("headline-silent-on-outage", Availability::Stuck, "Nobody worked for 50 s"),
+        ("laravel-24h", Availability::Stuck, "23 h 59 min of the run: the lock of the crashed A lasts 24 h."),
+        ("kafka-advice-livelock", Availability::NoProgress, "20 times in a row, and no item was written."),
+        (
+            "terraform-orphan",
+            Availability::NoProgress,
+            "2 h of the run: the lock of the crashed A lasts 168 h.",
+        ),
+    ] {
+        let Run { assessment, headline, .. } = run(name, &[]);
+        assert_eq!((assessment.availability, headline.tone), (availability, Tone::Fault), "{name}");
+        assert!(headline.sentence.contains(sentence), "{name}: {}", headline.sentence);
+    }
+}
+
+#[test]
+fn the_takeover_goal_decides_what_is_stuck() {
+    let with = |goal| run("kubernetes", &[("takeover_goal", goal)]);
+    assert_eq!(with("14s").assessment.availability, Availability::Stuck);
+    assert_eq!(with("15s").assessment.availability, Availability::Ok);
+    assert_eq!(with("15s").headline.availability, "C took over 14.94 s after A's crash.");
+}
+
+#[test]
+fn numbers_do_not_depend_on_what_a_worker_is_told() {
+    for on_loss in ["retry", "report"] {
+        assert_eq!(
+            run("spurious-loss-not-counted", &[("worker.A.renew.on_loss", on_loss)]).verdict.spurious_losses,
+            1
+        );
+    }
+    let verdict = run("work-after-loss-not-measured", &[]).verdict;
+    assert_eq!((verdict.overlap, verdict.concurrent_work), (Span::ZERO, Span::from_secs(6)));
+    assert_eq!(run("kafka-advice-livelock", &[]).verdict.unfinished, 1);
+}
+
+#[test]
+fn two_workers_at_once_come_first_without_a_store() {
+    let changes =
+        [("lock.ttl", "1s"), ("worker.B.start", "3s"), ("fault.f.enabled", "false"), ("network.delay", "0s")];
+    let Run { assessment, headline, .. } = run("laravel-24h", &changes);
+    assert_eq!((assessment.data, headline.tone), (Data::NotModelled, Tone::Bad));
+    assert!(headline.sentence.starts_with("Two workers worked under the same lock for 2 s."), "{headline:?}");
+}
+
+#[test]
+fn an_effect_that_an_idempotency_key_absorbs_is_no_damage() {
+    let run = run("fix-omits-idempotency", &[("store.data.idempotency", "{retention=\"24h\"}")]);
+    assert_eq!((run.verdict.corrupting, run.assessment.data), (0, Data::Intact));
+}
+
+#[test]
+fn a_stale_write_that_overwrote_nothing_is_not_red() {
+    let mut document = fencepost_tests::case("kleppmann-gc-pause", Some("fenced")).document;
+    document.set("fault.gc.for", "10s").unwrap();
+    let headline = simulate(&document.scenario().unwrap()).headline;
+    assert_eq!(headline.tone, Tone::Fault);
+    assert!(headline.sentence.starts_with("1 stale write accepted, which overwrote nothing"), "{headline:?}");
+}
+
+#[test]
+fn a_run_that_ends_too_early_is_open() {
+    for (name, duration, why) in [
+        ("pause-outlasts-run", "30s", Unsettled::FaultLasts),
+        ("fix-ignores-client-preset", "5s", Unsettled::LeaseRunsOut),
+        ("servicebus-renew-cap", "1m", Unsettled::LeaseRunsOut),
+        ("servicebus-renew-cap", "6m", Unsettled::StaleHolder),
+    ] {
+        let Run { assessment, headline, .. } = run(name, &[("duration", duration)]);
+        assert_eq!((assessment.data, assessment.unsettled), (Data::Open, Some(why)), "{name}");
+        assert!(headline.outlook.ends_with("the run does damage."), "{name}: {headline:?}");
+    }
+}
+
+#[test]
+fn limits_do_not_depend_on_the_end_of_the_run() {
+    let longest = |name, changes| LongestSafe::of(&document(name, changes), "a-pause").unwrap().length();
+    assert_eq!(longest("external-api", &[]), Some(Span::from_millis(7_550)));
+    assert_eq!(longest("redis", &[("lock.ttl", "20s")]), Some(Span::from_millis(17_550)));
+}
+
+#[test]
+fn a_run_that_spends_its_budget_is_unknown() {
+    let expect = r#"[{ for_every = { "fault.gc.at" = "7h..7h2s" }, verdict = { duplicates = 0 } }]"#;
+    let document = document("stopped-run-is-safe", &[("expect", expect)]);
+    let strip = Strip::of(&document, &"worker.B.start=7h..7h2s".parse().unwrap()).unwrap();
+    assert_eq!((strip.share(Outcome::Unknown), strip.proven()), (1.0, 0.0));
+    assert_eq!(
+        strip.sentence(&document.scenario().unwrap()),
+        "The outcome is unknown for all values tried: the simulation has too many events."
+    );
+    assert!(failures(&document).last().unwrap().starts_with("an unknown outcome"));
+}
+
+#[test]
+fn expectations_name_the_assessment() {
+    let of =
+        |expect: &str| failures(&document("pause-outlasts-run", &[("expect", &format!("[{{ {expect} }}]"))]));
+    assert_eq!(of(r#"assessment = { data = "open", availability = ["lost", "stuck"] }"#), [""; 0]);
+    assert_eq!(
+        of(r#"assessment = { data = "intact", availability = "ok" }"#),
+        ["data = open", "availability = stuck"]
+    );
+    let every = r#"for_every = { "fault.gc.at" = "0s..30s" }"#;
+    let failed = of(&format!(r#"{every}, assessment = {{ data = "intact" }}"#));
+    assert!(
+        failed[0].starts_with("data = damaged with fault.gc.at = ") && failed[0].contains(" and duration = "),
+        "{failed:?}"
+    );
+    assert!(of(&format!("{every}, verdict = {{ duplicates = 0 }}"))[0].starts_with("duplicates = 1"));
+    let typo = document("redis", &[("expect", r#"[{ assessment = { data = "intakt" } }]"#)]);
+    assert!(typo.scenario().unwrap_err().to_string().ends_with("did you mean `intact`?"));
+}
+
+#[test]
+fn a_lucky_run_is_amber_and_names_the_shortest_pause() {
+    let headline = run("redis", &[("fault.a-pause.for", "1s")]).headline;
+    assert_eq!(headline.tone, Tone::Fault);
+    assert!(headline.outlook.starts_with("A pause of 7.551 s would do damage"), "{}", headline.outlook);
+}
+
+#[test]
+fn only_a_finished_search_makes_a_run_green() {
+    let run = run("lab", &[]);
+    let tone = |budget| with_safety(&run, run.headline.clone(), &safety("lab", &[], budget)).tone;
+    assert_eq!([run.headline.tone, tone(1_000), tone(u64::MAX)], [Tone::Plain, Tone::Plain, Tone::Good]);
+}
+
+/// These stores reject the stale write of their story, or of most pauses.
+#[test]
+fn stores_with_short_unprotected_times_are_not_green() {
+    for story in ["versioned-row", "s3-manifest", "stream", "kafka", "journal", "postgres-row"] {
+        assert!(matches!(safety(story, &[], 50_000_000), Safety::Exposed { .. }), "{story}");
+    }
+}
