@@ -7,11 +7,11 @@ import { check, fix, lint, odds, run, schema, search, ScenarioError } from "fenc
 import { stories } from "fencepost/stories";
 
 const root = process.env.FENCEPOST_ROOT;
+const command = process.env.FENCEPOST_COMMAND;
 const billing = stories.find((story) => story.name === "billing").document;
 
 function commandLine(...args) {
-  const cargo = ["run", "--quiet", "--package", "fencepost-cli", "--", ...args];
-  return execFileSync("cargo", cargo, { cwd: root, encoding: "utf8", maxBuffer: 1 << 28 });
+  return execFileSync(command, args, { cwd: root, encoding: "utf8", maxBuffer: 1 << 28 });
 }
 
 test("`run` returns the report of the command line", async () => {
@@ -114,8 +114,7 @@ test("`check` returns the value that contradicts an expectation for a range", as
 test("`lint` returns findings with their position and a fix", async () => {
   const findings = await lint(billing);
   // The command line exits with 1, because a variant has an error.
-  const cargo = ["run", "--quiet", "--package", "fencepost-cli", "--", "lint", "billing", "--json"];
-  const { status, stdout } = spawnSync("cargo", cargo, { cwd: root, encoding: "utf8" });
+  const { status, stdout } = spawnSync(command, ["lint", "billing", "--json"], { cwd: root, encoding: "utf8" });
   assert.equal(status, 1);
   assert.deepEqual(
     findings.map((finding) => ({ ...finding, document: "billing" })),

@@ -137,7 +137,11 @@ fn run() -> Result<ExitCode> {
             page::build(&project, &toolbox)?;
             download_size::report(&project.dist())?;
         }
-        Task::Dist => dist::run(&project, &setup::ensure(&project, &Tool::DIST)?)?,
+        Task::Dist => dist::run(
+            &project,
+            &setup::ensure(&project, &Tool::DIST)?,
+            &artifacts::command_line(&project, &["--package", "fencepost-cli"])?,
+        )?,
         Task::Docs { serve } => {
             let toolbox = setup::ensure(&project, &Tool::BOOK)?;
             dist::figure(&project, &toolbox, &project.figure())?;

@@ -50,7 +50,7 @@ pub(crate) fn build(project: &Project, toolbox: &Toolbox) -> Result<()> {
 /// Serves the page until the program is interrupted. Trunk builds it again after each edit, and reloads it in
 /// the browser. Leaves out the work that only shortens the download: LTO, wasm-opt and the preview's program.
 pub(crate) fn watch(project: &Project, toolbox: &Toolbox, port: u16) -> Result<()> {
-    log::line("Building the page (on two cores: several minutes the first time, 10 to 20 s after an edit)");
+    log::line("Building the page (on two cores: about 3 minutes the first time, 10 to 20 s after an edit)");
     let watch = Stopwatch::start();
     let trunk = |command| {
         trunk(project, toolbox, command)

@@ -20,8 +20,8 @@ use crate::project::Project;
 use crate::setup::Toolbox;
 
 /// Builds the package in `target/npm/fencepost/` and its archive in `target/npm/`; then installs
-/// the archive in a new project and tests it there.
-pub(crate) fn run(project: &Project, toolbox: &Toolbox) -> Result<()> {
+/// the archive in a new project and compares it there with the command line at `command`.
+pub(crate) fn run(project: &Project, toolbox: &Toolbox, command: &Path) -> Result<()> {
     let folder = package::empty(project)?;
     log::line("Building the headless module (about two minutes the first time)");
     let watch = Stopwatch::start();
@@ -33,7 +33,7 @@ pub(crate) fn run(project: &Project, toolbox: &Toolbox) -> Result<()> {
     let packed = package::pack(project, &folder)?;
     size::report(&folder)?;
     log::line(format!("Packed: {}", packed.display()));
-    trial::run(project, &packed)
+    trial::run(project, &packed, command)
 }
 
 /// Returns the path of the archive that [`run`] creates.

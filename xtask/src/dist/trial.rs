@@ -11,7 +11,7 @@ use crate::process::{Output, Program};
 use crate::project::Project;
 
 /// Installs the archive in a new project and runs `npm/test` there.
-pub(super) fn run(project: &Project, packed: &Path) -> Result<()> {
+pub(super) fn run(project: &Project, packed: &Path, command: &Path) -> Result<()> {
     let node = which::which("node").context("node not found; install Node.js")?;
     let folder = project.npm().join("trial");
     folder::empty(&folder)?;
@@ -26,6 +26,7 @@ pub(super) fn run(project: &Project, packed: &Path) -> Result<()> {
         .args(["--test", "--test-reporter=spec"])
         .dir(&folder)
         .env("FENCEPOST_ROOT", &project.root)
+        .env("FENCEPOST_COMMAND", command)
         .deadline_secs(1800)
         .output(Output::Inherited)
         .succeed()

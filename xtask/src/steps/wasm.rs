@@ -33,7 +33,7 @@ fn wasm_pack(context: &Context<'_>, args: &[&str]) -> Result<()> {
 
 /// Builds the npm package, and tests it as installed.
 pub(super) fn dist(context: &Context<'_>) -> Result<()> {
-    dist::run(context.project, context.toolbox)
+    dist::run(context.project, context.toolbox, &native::command_line(context)?)
 }
 
 pub(super) fn page(context: &Context<'_>) -> Result<()> {
@@ -57,11 +57,7 @@ pub(super) fn trials(context: &Context<'_>) -> Result<()> {
 /// Tests the built page in Chromium.
 pub(super) fn e2e(context: &Context<'_>) -> Result<()> {
     let driver = context.toolbox.var(CHROMEDRIVER_VARIABLE).context("chromedriver was not found")?;
-    // A browser is reused only if a test waits for it (`tests/tests/page/pool.rs`).
-    let threads = 2 * std::thread::available_parallelism()?.get();
-    test_report::run(
-        page_tests(context)?.arg(format!("--test-threads={threads}")).env("FENCEPOST_CHROMEDRIVER", driver),
-    )
+    test_report::run(page_tests(context)?.env("FENCEPOST_CHROMEDRIVER", driver))
 }
 
 /// Tests that are skipped in Firefox, where the tests take more than twice as long as in Chromium.
@@ -86,9 +82,11 @@ pub(super) fn e2e_firefox(context: &Context<'_>) -> Result<()> {
 
 fn page_tests(context: &Context<'_>) -> Result<Program> {
     let axe = context.toolbox.var(AXE_VARIABLE).context("axe was not found")?;
+    // A browser is reused only if a test waits for it (`tests/tests/page/pool.rs`).
+    let threads = 2 * std::thread::available_parallelism()?.get();
     Ok(native::cargo_program(context, &["test", "--features", "fencepost-tests/browser", "--test", "page"])
         .args(native::PORTABLE)
-        .arg("--")
+        .args(["--", &format!("--test-threads={threads}")])
         .env("FENCEPOST_DIST", context.project.dist())
         .env("FENCEPOST_EXAMPLES", context.project.examples())
         .env("FENCEPOST_BOOK", context.project.book())
