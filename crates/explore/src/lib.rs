@@ -51,7 +51,7 @@ pub use longest_safe::{ExaminedLength, HarmfulFault, LongestSafe, LongestSafeSea
 pub use odds::{Odds, OddsSearch};
 pub use outcome::Outcome;
 pub use promise::check_expectations;
-pub use safety::{Safety, SafetySearch};
+pub use safety::{HolderFault, Safety, SafetySearch};
 pub use search::{STEPS_MAX, Search};
 pub use strip::{Interval, Strip, StripSearch};
 pub use vary::Vary;

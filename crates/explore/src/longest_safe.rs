@@ -28,7 +28,7 @@ use serde_json::json;
 
 use crate::shortest::ShortestHarm;
 use crate::timed_fault::{TimedFault, span};
-use crate::trial::{is_unsafe, sample};
+use crate::trial::{is_unsafe, sample, with_step};
 use crate::{Outcome, STEPS_MAX, StripSearch, snapshots};
 
 /// Longest length of a fault for which no start does harm.
@@ -47,6 +47,8 @@ pub struct LongestSafe {
     pub unsettled: Option<Unsettled>,
     /// False if the scenario has no store. Two workers that work at once then count as harm.
     pub has_store: bool,
+    /// Last start that was examined. It is after the scenario's duration if the work goes on.
+    pub last_start: Span,
 }
 
 /// Length of a fault for which no start does harm.
@@ -89,12 +91,13 @@ impl fmt::Display for LongestSafe {
         match (self.examined.last(), self.harmful, self.unsettled) {
             (Some(safe), harmful, _) => {
                 let claim = if self.has_store { "Safe for" } else { "No two workers work at once with" };
-                let starts = if safe.proven < 1.0 {
-                    "at the sampled start times"
-                } else {
-                    "whenever they start in this run"
-                };
-                write!(f, "{claim} {faults} up to {}, {starts}. ", text_of(safe.length))?;
+                let starts = if safe.proven < 1.0 { "at sampled start times" } else { "whenever they start" };
+                write!(
+                    f,
+                    "{claim} {faults} up to {}, {starts} in the first {}. ",
+                    text_of(safe.length),
+                    text_of(self.last_start)
+                )?;
                 f.write_str(match harmful {
                     Some(_) => "The limit depends on when the other workers start and poll.",
                     None => "Longer ones were not examined.",
@@ -126,6 +129,8 @@ pub struct LongestSafeSearch {
     runs: u64,
     unsettled: Option<Unsettled>,
     has_store: bool,
+    /// First length to examine, in steps.
+    longest: u64,
     /// Simulation steps of all runs so far, and their maximum.
     cost: u64,
     budget: u64,
@@ -167,15 +172,23 @@ impl LongestSafeSearch {
     /// If the document is invalid, if the fault has no length or starts after an event, or if the
     /// scenario does harm without the fault.
     pub fn new(document: &Document, fault: &str) -> Result<Self, Problems> {
-        let fault = TimedFault::new(document, fault)?;
+        let mut fault = TimedFault::new(document, fault)?;
         let without = Trial::new(&fault.without()?.scenario()?).settle();
         if is_unsafe(Outcome::of_settled(&without), Some(without.assessment)) {
             let path = format!("fault.{}", fault.id);
             let problem = document.problem_at(&path, "the scenario does harm without this fault", None);
             return Err(problem.into());
         }
+        let longest = fault.length.max(fault.duration / 2);
+        // The worst start can be at a write that comes after the scenario's duration.
+        let last_write = without.last_write.map_or(0, |at| at.as_micros().div_ceil(1_000_000) * 1_000);
+        if last_write > fault.duration {
+            fault.duration = last_write.min(2 * fault.duration);
+            fault.document = with_step(&fault.document, "duration", fault.duration)?;
+        }
         let mut search = Self {
             fault,
+            longest,
             stage: Stage::Over,
             harmless: Vec::new(),
             harmful: None,
@@ -241,6 +254,7 @@ impl LongestSafeSearch {
             runs: self.runs,
             unsettled: self.unsettled,
             has_store: self.has_store,
+            last_start: span(self.fault.duration),
         }
     }
 
@@ -353,7 +367,7 @@ impl LongestSafeSearch {
         let is_new = |length: &u64| *length > 0 && !self.harmless.iter().any(|(known, _)| known == length);
         let longest = match self.harmful {
             Some((_, harmful)) => harmful - self.decrease(harmful),
-            None => self.fault.length.max(self.fault.duration / 2),
+            None => self.longest,
         };
         let parts = (1..=Self::SHORTER_LENGTHS).rev();
         let shorter = parts.map(|part| longest * part / (Self::SHORTER_LENGTHS + 1));

@@ -17,13 +17,23 @@ use crate::timed_fault::span;
 use crate::trial::with_step;
 use crate::{HarmfulFault, Interval, LongestSafeSearch, StripSearch, Vary, snapshots};
 
+/// Fault that a [`SafetySearch`] tries.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum HolderFault {
+    Pause,
+    /// A pause between the last check of the lease and the write.
+    PauseBeforeSend,
+    /// A partition between the worker and the lock service.
+    Partition,
+}
+
 /// Result of a [`SafetySearch`].
 #[derive(Clone, PartialEq, Debug)]
 pub enum Safety {
     /// The search has finished and found no damage, with faults up to this length.
     Protected(Span),
     /// This fault of a worker does damage. It is the shortest one that the search found.
-    Exposed { kind: FaultKind, worker: String, fault: HarmfulFault },
+    Exposed { kind: HolderFault, worker: String, fault: HarmfulFault },
     /// The scenario does damage without any fault.
     Damaged,
     /// The search has not finished, a run did not settle, or no two workers compete for a lock.
@@ -35,17 +45,19 @@ impl Safety {
     pub fn text(&self) -> String {
         match self {
             Self::Protected(longest) => format!(
-                "No damage from sampled pauses of a holder or partitions from the lock service, up to {}.",
+                "No stale write did damage in sampled pauses and partitions of up to {}.",
                 rounded_length(*longest)
             ),
             Self::Exposed { kind, worker, fault } => {
                 let (length, at) = (length(fault.length), instant(fault.at));
-                match kind {
-                    FaultKind::Pause => format!("A pause of {length} would do damage ({worker}, at {at})."),
-                    _ => format!(
-                        "A partition of {length} from the lock service would do damage ({worker}, at {at})."
-                    ),
-                }
+                let fault = match kind {
+                    HolderFault::Pause => format!("A pause of {length}"),
+                    HolderFault::PauseBeforeSend => {
+                        format!("A pause of {length} just before a message leaves")
+                    }
+                    HolderFault::Partition => format!("A partition of {length} from the lock service"),
+                };
+                format!("{fault} would do damage ({worker}, at {at}).")
             }
             Self::Damaged => "Without its faults, the scenario does damage.".to_owned(),
             Self::Unknown => String::new(),
@@ -58,7 +70,7 @@ impl Safety {
 struct Probe {
     document: Document,
     id: String,
-    kind: FaultKind,
+    kind: HolderFault,
     worker: String,
     /// Start in steps, if the length varies.
     start: Option<u64>,
@@ -120,20 +132,25 @@ impl SafetySearch {
 
     fn add_probes(&mut self, document: &Document, run: &Run) -> Result<(), Problems> {
         let faults = [
-            (FaultKind::Pause, "point", "before-input"),
-            (FaultKind::Pause, "point", "before-send"),
-            (FaultKind::Partition, "to", "lock"),
+            (HolderFault::Pause, FaultKind::Pause, "point", "before-input"),
+            (HolderFault::PauseBeforeSend, FaultKind::Pause, "point", "before-send"),
+            (HolderFault::Partition, FaultKind::Partition, "to", "lock"),
         ];
         let has_servers = !run.scenario.lock.nodes().is_empty();
-        for (kind, key, value) in
-            faults.into_iter().filter(|(kind, ..)| has_servers || *kind == FaultKind::Pause)
+        for (kind, fault, key, value) in
+            faults.into_iter().filter(|(kind, ..)| has_servers || *kind != HolderFault::Partition)
         {
             for member in run.topology.group(scenario::Group::Workers) {
                 let first = starts_near_actions(run, member.process);
                 let Some(last) = first.first().copied() else { continue };
                 let mut document = document.clone();
-                let id = document.add_fault(kind, &member.name, Dur(Span::ZERO), Dur(self.longest))?;
+                let id = document.add_fault(fault, &member.name, Dur(Span::ZERO), Dur(self.longest))?;
                 document.set(&format!("fault.{id}.{key}"), value)?;
+                if kind == HolderFault::PauseBeforeSend {
+                    // The worker would repeat its own write when it resumes, which no lock prevents.
+                    let timeout = Dur(self.longest.times(2)).to_string();
+                    document.set(&format!("worker.{}.store_timeout", member.name), &timeout)?;
+                }
                 let vary = Vary {
                     path: format!("fault.{id}.at"),
                     from: Span::ZERO,

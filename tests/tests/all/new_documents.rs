@@ -43,7 +43,10 @@ fn without_an_incident_nothing_goes_wrong() {
         let Ok(document) = answers.document() else { continue };
         assert_eq!(document.to_toml(), document.text());
         let run = simulate(&document.scenario().unwrap());
-        let is_good = run.headline.tone == Tone::Good || run.headline.tone == Tone::Plain;
+        let at_risk = run.scenario.store.iter().any(|store| store.checks_nothing());
+        let is_good = run.assessment.tone() == Tone::Plain
+            && run.verdict.stale_accepted == 0
+            && run.headline.tone == if at_risk { Tone::Fault } else { Tone::Plain };
         assert!(
             is_good || answers.lock.title == "No lock",
             "{} and {}: {}",

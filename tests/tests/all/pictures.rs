@@ -52,7 +52,7 @@ fn every_story_is_a_picture_whose_text_is_text() {
             assert_eq!(root.attribute("viewBox"), Some(format!("0 0 {width} {height}").as_str()), "{name}");
             let headline = &run.headline;
             assert_eq!(said(&xml, "title"), [run.scenario.title.as_str()], "{name}");
-            let verdict = format!("{} {}", headline.sentence, headline.because);
+            let verdict = headline.text();
             assert_eq!(said(&xml, "desc"), [verdict.trim_end()], "{name}");
             let texts = said(&xml, "text");
             assert!(

@@ -51,7 +51,7 @@ pub(crate) async fn shows_run_of(
     edits: &[(&str, &str)],
 ) {
     let run = played(story, variant, edits);
-    let expected = [run.headline.sentence, run.headline.because];
+    let expected = [run.headline.sentence.clone(), explore::examined(&run).because];
     let what = format!("figure {nth}, {story} {variant:?} {edits:?}");
     page.wait_for(&what, &expected, async || {
         [text_in(page, nth, ".verdict-sentence").await, text_in(page, nth, ".verdict-because").await]
@@ -88,7 +88,8 @@ fn a_figure_hides_its_result_until_the_page_reveals_it() {
         let hidden = "What happens next?".to_owned();
         page.wait_for("the question", &hidden, async || text_in(&page, 0, ".verdict-sentence").await).await;
         let state = format!("{figure} return [figure.verdict.tone, figure.at_us]");
-        assert_eq!(page.run(&state, vec![]).await, json!(["good", 4_000_000]));
+        page.wait_for("the search", &json!(["good", 4_000_000]), async || page.run(&state, vec![]).await)
+            .await;
         // The playhead cannot pass the instant.
         page.run(&format!("{figure} figure.seek(30_000_000)"), vec![]).await;
         assert_eq!(page.run(&state, vec![]).await, json!(["good", 4_000_000]));

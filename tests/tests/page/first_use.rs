@@ -142,7 +142,7 @@ fn an_engineer_tries_another_lease() {
         visitor.acts();
         visitor.page.keys("[data-duration='lock.ttl']", &format!("{}a", Key::Control)).await;
         visitor.page.keys("[data-duration='lock.ttl']", &format!("20s{}", Key::Enter)).await;
-        visitor.verdict_class("good").await;
+        visitor.verdict_class("warn").await;
         visitor.needs_at_most(3);
     });
 }
@@ -159,7 +159,7 @@ fn a_finger_moves_the_pause_on_a_phone() {
         visitor.page.press(Pointer::Finger, (x, y)).await;
         visitor.page.move_pointer(Pointer::Finger, (x, y), (x + pause.w / 3.0, y), 8).await;
         visitor.page.release(Pointer::Finger).await;
-        visitor.verdict_class("good").await;
+        visitor.verdict_class("warn").await;
         visitor.needs_at_most(1);
     });
 }

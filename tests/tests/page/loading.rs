@@ -27,7 +27,10 @@ fn the_page_opens_with_damage_that_the_fence_prevents() {
         page.screenshot("opens").await;
         page.click("#fence-switch").await;
         page.shows_run_of("kleppmann-gc-pause", None, &[("store.storage.kind", "fenced-row")]).await;
-        assert_eq!(page.attr("#verdict svg", "aria-label").await, "Safe:");
+        page.wait_for("the search", &"Safe:".to_owned(), async || {
+            page.attr("#verdict svg", "aria-label").await
+        })
+        .await;
     });
 }
 

@@ -113,14 +113,31 @@ fn a_lucky_run_is_called_so() {
     });
 }
 
-/// With a fence, no start time does damage, and the verdict says so after the page was idle.
+/// With a fence, the verdict turns green after a search. A moved fault keeps its result.
 #[test]
-fn a_fence_is_proven_for_every_start_time() {
-    on_page("proven", async |page| {
-        let sentence =
-            "return document.querySelector('.verdict-harmless').textContent.startsWith('No start time ')";
-        page.shown("the proof", sentence).await;
-        page.shows_run_of("billing", None, &[]).await;
+fn green_means_protected() {
+    on_page("protected", async |page| {
+        page.shown("green", "return document.querySelector('#verdict.good') !== null").await;
+        assert!(page.text(".verdict-outlook").await.starts_with("No stale write did damage in sampled "));
+        page.fill("[data-field='a-pause.for']", "1s").await;
+        page.shows_run_of("billing", None, &[("fault.a-pause.for", "1s")]).await;
+        assert_eq!(page.attr("#verdict", "class").await, "verdict good");
+
+        page.click("#fence-switch").await;
+        let pause = "return /^A pause of .* would do damage/.test(document.querySelector('.verdict-outlook').textContent)";
+        page.shown("the shortest pause", pause).await;
+        assert_eq!(page.attr("#verdict", "class").await, "verdict warn");
+    });
+}
+
+#[test]
+fn a_run_that_ends_too_early_offers_a_longer_one() {
+    on_page("longer", async |page| {
+        page.click("#fence-switch").await;
+        page.fill("[data-field='a-pause.for']", "70s").await;
+        page.says("No damage so far, but the run ends too early: A's pause is not over.").await;
+        page.click("#run-longer").await;
+        page.shown("damage", "return document.querySelector('#verdict.bad') !== null").await;
     });
 }
 

@@ -33,6 +33,8 @@ pub struct Judged {
     pub items_done: u64,
     /// Number of programs that reached their end.
     pub programs_finished: u64,
+    /// Time at which a worker sent the last write.
+    pub last_write: Option<SimTime>,
     /// Time at which the simulation ended.
     pub end: SimTime,
     /// Number of steps since the start of the simulation.
@@ -192,6 +194,7 @@ impl Trial {
             items_done: rows.map(|row| u64::from(row.done)).sum(),
             programs_finished: facts.incidents.iter().filter(|end| end.what == IncidentKind::Finished).count()
                 as u64,
+            last_write: facts.sent_writes.last().map(|write| write.at),
             end: self.now(),
             steps: self.steps,
         };

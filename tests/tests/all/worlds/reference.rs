@@ -424,7 +424,23 @@ fn unfinished(run: &Run) -> u64 {
             !is_over(job.worker) && !is_stuck(job.worker) && !is_blocked
         });
         let is_left = done < items || (state != RowState::Done && jobs.iter().any(|job| job.finishes));
-        if !is_continued && (is_abandoned || is_left) {
+        let fails_again = || {
+            let mut longer = run.scenario.clone();
+            longer.duration.0 = longer.duration.0.times(3);
+            let later = scenario::simulate(&longer).facts.rows;
+            later.iter().all(|row| row.store != *store || row.done <= done)
+        };
+        // A longer run must confirm that every attempt fails.
+        let lock = topology.lock_of(*store);
+        let ended = facts
+            .beliefs
+            .iter()
+            .rev()
+            .filter(|belief| Some(&belief.lock) == lock)
+            .filter_map(|belief| belief.ended);
+        let losses = ended.take_while(|(_, why)| !matches!(why, Loss::Released | Loss::Crashed)).count();
+        let is_in_vain = losses >= 3 && run.headline.availability.contains("times in a row") && fails_again();
+        if (!is_continued || is_in_vain) && (is_abandoned || is_left) {
             unfinished += u64::from(items.saturating_sub(done).max(1));
         }
     }
