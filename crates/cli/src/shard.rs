@@ -43,6 +43,15 @@ impl Shard {
         index % self.count == self.number - 1
     }
 
+    /// Runs the searches of this shard to their end.
+    fn finish(self, search: &mut OddsSearch) -> Result<()> {
+        let own = search.searches().enumerate().filter(|(index, _)| self.has(*index));
+        if !finish(own.map(|(_, search)| search))? {
+            bail!("a shard must be complete: run it again");
+        }
+        Ok(())
+    }
+
     /// Examines the searches of this shard and prints their results.
     pub(crate) fn examine(
         self,
@@ -50,16 +59,14 @@ impl Shard {
         vary: &[Vary],
         search: &mut OddsSearch,
     ) -> Result<CommandOutcome> {
-        let own = search.searches().enumerate().filter(|(index, _)| self.has(*index));
-        if !finish(own.map(|(_, search)| search))? {
-            bail!("a shard must be complete: run it again");
-        }
+        self.finish(search)?;
         let results = search.save().into_iter().enumerate().filter(|(index, _)| self.has(*index));
         let mut piece = json!({
             "version": env!("CARGO_PKG_VERSION"),
             "scenario": document.to_toml(),
             "vary": vary.iter().map(Vary::to_string).collect::<Vec<_>>(),
             "shard": [self.number, self.count],
+            "settled": true,
             "results": results.collect::<Vec<_>>(),
         });
         piece["checksum"] = checksum(&piece).into();
@@ -115,6 +122,11 @@ impl Piece {
         let own = (0..search.searches().count()).filter(|index| self.shard.has(*index));
         if !own.eq(results.iter().map(|(index, _)| *index)) {
             return Err(damaged(&self.name, "results are missing, or belong to another shard"));
+        }
+        if self.value["settled"] != true {
+            // Earlier releases called a run safe although it had not settled.
+            eprintln!("{} is from an earlier release: examining its part again", self.name);
+            return self.shard.finish(search);
         }
         for (index, result) in results {
             if search.restore(index, &result).is_none() {

@@ -261,7 +261,7 @@ fn a_range_names_an_existing_duration() {
         ),
         (
             "for_every = { \"fault.a-pause.at\" = \"0s..1s\" }, grant = { worker = \"A\" }",
-            "only a `verdict` can hold for a range of values",
+            "only an `assessment` or a `verdict` can hold for a range of values",
         ),
         ("for_every = {}, verdict = { gap = \"0s\" }", "expected one duration, found 0"),
         (

@@ -141,10 +141,23 @@ fn a_piece_can_be_formatted_but_not_changed() {
 
 #[test]
 fn a_piece_without_a_checksum_must_be_consistent() {
-    assert!(output(&["merge", "--csv"], OLD_PIECE).contains(",harm,true,"));
-    assert_refused("merge", OLD_PIECE.replacen("\"harm\"", "\"safe\"", 1), "impossible values");
-    assert_refused("merge", OLD_PIECE.replacen("\"harm\"", "\"unknown\"", 1), "is incomplete");
-    let mut piece: Value = serde_json::from_str(OLD_PIECE).expect("JSON");
+    let mut piece: Value = serde_json::from_str(&output(&["odds", VARY, "--shard=1/1"], JOB)).expect("JSON");
+    piece.as_object_mut().expect("an object").remove("checksum");
+    let text = piece.to_string();
+    assert!(output(&["merge", "--csv"], &text).contains(",harm,true,"));
+    assert_refused("merge", text.replacen("\"harm\"", "\"safe\"", 1), "impossible values");
+    let mut unexamined = piece.clone();
+    let interval = &mut unexamined["results"][1][1][1][0];
+    (interval[1], interval[5]) = ("unknown".into(), Value::Null);
+    assert_refused("merge", unexamined.to_string(), "is incomplete");
     piece["results"].as_array_mut().expect("a list").pop();
     assert_refused("merge", piece.to_string(), "results are missing");
+}
+
+/// Its runs were not continued until they had settled.
+#[test]
+fn a_piece_of_an_earlier_release_is_examined_again() {
+    let ran = on_file(&["merge", "--csv"], OLD_PIECE);
+    assert_eq!((ran.code, ran.stdout), (Some(0), output(&["odds", VARY, "--csv"], JOB)));
+    assert!(ran.stderr.contains("from an earlier release"), "{}", ran.stderr);
 }

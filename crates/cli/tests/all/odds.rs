@@ -17,10 +17,13 @@ fn keys(value: &Value) -> Vec<&str> {
 fn every_interval_has_the_outcome_of_its_runs() {
     let text = odds(&["--vary", "fault.a-pause.at=0s..6s", "--json"]);
     let odds: Value = serde_json::from_str(&text).expect("the output is JSON");
-    assert_eq!(keys(&odds), ["runs", "proven", "harm", "longest_safe_us", "intervals"]);
+    assert_eq!(keys(&odds), ["runs", "proven", "harm", "longest_safe_us", "intervals", "unknown"]);
     assert_eq!((&odds["proven"], &odds["longest_safe_us"]), (&json!(1.0), &json!(9_300_000)));
     let intervals = odds["intervals"].as_array().expect("intervals");
-    assert_eq!(keys(&intervals[0]), ["from_us", "to_us", "outcome", "proven", "verdict"]);
+    assert_eq!(
+        keys(&intervals[0]),
+        ["from_us", "to_us", "outcome", "proven", "verdict", "assessment", "unsettled"]
+    );
     let harmful: Vec<&Value> = intervals.iter().filter(|interval| interval["outcome"] == "harm").collect();
     assert!(harmful.len() > 1);
     for interval in harmful.into_iter().chain(intervals.last()) {
@@ -52,10 +55,20 @@ fn the_table_names_the_harmful_values() {
         "{table}"
     );
     assert!(table.contains("801 ms  950 ms  harm     duplicates = 5,000, corrupting = 1\n"), "{table}");
-    assert!(table.contains("Safe for pauses up to 9.3 s, whenever they start."), "{table}");
+    assert!(table.contains("Safe for pauses up to 9.3 s, whenever they start in the first 60 s."), "{table}");
     assert!(table.contains("prove the outcome for every value"), "{table}");
     let fenced = good(&["odds", "billing", "--vary", "fault.a-pause.at=0s..2s"]);
     assert!(fenced.contains("No harm for any of the start times."), "{fenced}");
+}
+
+#[test]
+fn without_a_store_the_table_names_the_outages_that_cost_the_lock() {
+    let file = concat!(env!("CARGO_MANIFEST_DIR"), "/../../tests/answers/k8s-api-restart.toml");
+    let table = good(&["odds", file, "--vary", "fault.f.for=1s..90s"]);
+    for words in ["A holder loses the lock for ", "The lock is stuck for ", "data is not judged"] {
+        assert!(table.contains(words), "{table}");
+    }
+    assert!(!table.contains("Safe for"), "{table}");
 }
 
 #[test]

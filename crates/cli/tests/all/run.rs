@@ -29,6 +29,7 @@ fn json_has_its_fields_in_their_order() {
             "load",
             "why",
             "counterfactuals",
+            "assessment",
             "otherwise"
         ]
     );
@@ -53,6 +54,7 @@ fn json_has_its_fields_in_their_order() {
             "longest_takeover_us",
             "spurious_losses",
             "unfinished",
+            "concurrent_work_us",
             "orphans"
         ]
     );
@@ -115,7 +117,10 @@ fn a_write_without_a_token_has_none() {
 #[test]
 fn the_trace_comes_when_it_is_asked_for() {
     let run = run_json(&["billing", "--trace"]);
-    assert_eq!(keys(&run)[6..], ["events", "load", "why", "counterfactuals", "digest", "trace", "otherwise"]);
+    assert_eq!(
+        keys(&run)[6..],
+        ["events", "load", "why", "counterfactuals", "assessment", "digest", "trace", "otherwise"]
+    );
     assert!(run["digest"].as_str().is_some_and(|digest| digest.len() == 64));
     let lines = run["trace"].as_array().expect("lines");
     assert!(lines.len() > 100 && lines.iter().all(Value::is_string));

@@ -419,7 +419,10 @@ fn everybody_who_is_named_is_there() {
         &[("expect.1.event", "{ kind = \"acquried\" }")],
         "expect.1.event.kind: unknown value `acquried`; did you mean `acquired`?",
     );
-    check(&[("expect", "[{}]")], "expect.0: expected a `verdict`, `grant`, `write` or `event`");
+    check(
+        &[("expect", "[{}]")],
+        "expect.0: expected an `assessment`, `verdict`, `grant`, `write` or `event`",
+    );
 }
 
 #[test]

@@ -127,7 +127,7 @@ impl StripSearch {
         self.next_gap().is_none()
     }
 
-    /// Returns the number of simulations and the intervals as JSON.
+    /// Returns the number of simulations, the intervals and the cost as JSON.
     pub(crate) fn save(&self) -> serde_json::Value {
         let state = |interval: &Interval| -> IntervalState {
             let Interval { steps, outcome, proven, least, most, assessment } = interval;
@@ -140,13 +140,14 @@ impl StripSearch {
                 assessment.map(saved),
             )
         };
-        json!((self.runs, self.intervals.iter().map(state).collect::<Vec<_>>()))
+        json!((self.runs, self.intervals.iter().map(state).collect::<Vec<_>>(), self.cost))
     }
 
     /// Continues with the state that [`StripSearch::save`] returned for the same search. Returns `None`
     /// if the state is invalid.
     pub(crate) fn restore(&mut self, state: &serde_json::Value) -> Option<()> {
-        let (runs, intervals): (u64, Vec<IntervalState>) = serde_json::from_value(state.clone()).ok()?;
+        let (runs, intervals, cost): (u64, Vec<IntervalState>, u64) =
+            serde_json::from_value(state.clone()).ok()?;
         let interval = |(steps, outcome, proven, least, most, assessment): IntervalState| {
             let outcome = Outcome::ALL.into_iter().find(|known| known.name() == outcome)?;
             let (least, most) = (Verdict::from_integers(&least)?, Verdict::from_integers(&most)?);
@@ -172,7 +173,7 @@ impl StripSearch {
         let fits = runs <= Self::RUNS_MAX_IN_ALL
             && ends(&intervals)? == ends(&self.intervals)?
             && intervals.is_sorted_by(|one, next| one.steps.1.checked_add(1) == Some(next.steps.0));
-        fits.then(|| (self.runs, self.intervals) = (runs, intervals))
+        fits.then(|| (self.runs, self.intervals, self.cost) = (runs, intervals, cost))
     }
 
     /// Checks the document with the first value of the range.

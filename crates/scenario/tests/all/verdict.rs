@@ -114,7 +114,7 @@ fn the_same_term_for_the_same_leader_is_no_regression() {
     let tokens: Vec<_> = alone.facts.leases.iter().map(|lease| lease.token).collect();
     assert_eq!((tokens.len(), alone.verdict.token_regressions), (3, 0), "{tokens:?}");
     assert!(tokens.iter().all(|token| *token == tokens[0]));
-    assert_eq!(alone.headline.tone, Tone::Good);
+    assert_eq!(alone.headline.tone, Tone::Plain);
     // No other service issues a token twice.
     for kind in document::model::KINDS {
         let run = run(&format!("kind = \"{}\"", kind.name), &format!("worker = [{}]", worker("A")));
@@ -146,7 +146,7 @@ fn work_that_no_worker_will_do_is_unfinished() {
     assert_eq!(left.verdict.unfinished, u64::from(10 - done));
     assert_eq!(left.headline.tone, Tone::Fault);
     let sentence = format!("Only {done} of 10 items were written: no worker is left to finish the work.");
-    assert_eq!(left.headline.sentence, sentence);
+    assert_eq!(left.headline.sentence, sentence + " Nobody worked for the last 48 s of the run.");
     // B takes over, or is still at work when the simulation ends.
     assert_eq!(run(ETCD, &two_workers("", DIES)).verdict.unfinished, 0);
     let slow = two_workers("", DIES).replace("work = \"1s\"", "work = \"20s\"");
