@@ -118,4 +118,6 @@ pub enum EventKind {
     FaultEnded,
     /// A fault has no effect: its event never occurred, or no process had the role that it targets.
     FaultSkipped,
+    /// A worker sends a write that the store decides only after the worker has stopped or given up the lock.
+    Sent,
 }

@@ -102,6 +102,11 @@ impl<'a> Assessor<'a> {
         self.idle.iter().map(Idle::length).max().unwrap_or_default()
     }
 
+    /// Returns the lock, the start and the end of the first such time.
+    pub(crate) fn longest_idle_period(&self) -> Option<(&str, SimTime, SimTime)> {
+        self.idle.iter().rev().max_by_key(|idle| idle.length()).map(|idle| (idle.lock, idle.from, idle.until))
+    }
+
     /// Returns true if nobody works under a wanted lock at the end of the run.
     pub(crate) fn ends_idle(&self) -> bool {
         self.idle.iter().any(|idle| idle.until == self.activity.end)
@@ -111,13 +116,13 @@ impl<'a> Assessor<'a> {
         self.activity.holds.iter().filter(|hold| hold.lost.is_some())
     }
 
-    pub(super) fn failed_attempts(&self) -> Option<u64> {
+    pub(crate) fn failed_attempts(&self) -> Option<u64> {
         self.activity.working.iter().find_map(|(lock, _)| self.activity.failed_attempts(lock))
     }
 
     /// Returns a store whose work is abandoned, although no program says how many items it has: the
     /// store rejects every item, or all of its workers have ended with writes left.
-    pub(super) fn abandoned_store(&self) -> Option<ProcessId> {
+    pub(crate) fn abandoned_store(&self) -> Option<ProcessId> {
         let Activity { facts, topology, .. } = &self.activity;
         topology.jobs.iter().map(|job| job.store).find(|store| {
             let mut jobs = topology.jobs.iter().filter(|job| job.store == *store);

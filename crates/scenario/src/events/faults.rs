@@ -3,11 +3,11 @@
 use kernel::{Map, ProcessId, RecordId, SimTime, Span};
 
 use super::missed_faults::{never_started, no_target_text};
+use super::phrases::fault_target;
 use super::{EventWriter, Tone};
 use crate::facts::{Block, Facts, FaultTarget, IncidentKind};
-use crate::topology::PlannedFault;
 use document::model::EventKind;
-use document::text::{drift, join_words, length, possessive, reading};
+use document::text::{drift, length, possessive, reading};
 
 impl EventWriter<'_> {
     pub(super) fn faults(&mut self) {
@@ -22,7 +22,7 @@ impl EventWriter<'_> {
                 self.add_event(block.from, process, EventKind::FaultSkipped, tone, record, text);
                 continue;
             }
-            let on = self.target_of(block, &fault);
+            let on = fault_target(self.topology, block);
             self.add_event(
                 block.from,
                 process,
@@ -62,19 +62,6 @@ impl EventWriter<'_> {
             let process = process.map_or(ProcessId::NONE, |member| member.process);
             let text = format!("{} from the start", wrong.join("; "));
             self.add_event(SimTime::ZERO, process, EventKind::ClockWrong, Tone::Fault, clock.record, text);
-        }
-    }
-
-    /// Names the target of a fault. If the document names a role, returns the process that had it.
-    fn target_of(&self, block: &Block, fault: &PlannedFault) -> String {
-        match &block.target {
-            FaultTarget::Processes(processes) => {
-                join_words(&processes.iter().map(|process| self.name(*process)).collect::<Vec<_>>(), "and")
-            }
-            FaultTarget::Host(host) if self.topology.process(&fault.details.on).is_none() => {
-                self.topology.hosts[usize::from(host.0)].to_string()
-            }
-            FaultTarget::Host(_) | FaultTarget::Links(_) | FaultTarget::NotFound => fault.details.on.clone(),
         }
     }
 

@@ -2,13 +2,13 @@
 
 use kernel::{SimTime, Trace};
 
-use super::explanation::because;
 use super::phrases::instant;
 use super::{Headline, Tone};
 use crate::assessment::Assessor;
 use crate::facts::Facts;
 use crate::topology::Topology;
 use crate::verdict::{Activity, Verdict};
+use crate::why::provisional;
 use actors::types::SimTypes;
 use document::model::Scenario;
 
@@ -22,7 +22,8 @@ pub fn headline(facts: &Facts, verdict: &Verdict, topology: &Topology, scenario:
 
 /// Returns the judgement in words, with its causes.
 pub(crate) fn explained(assessor: &Assessor<'_>, scenario: &Scenario) -> Headline {
-    Headline { because: because(assessor, scenario), ..assessor.headline() }
+    let headline = assessor.headline();
+    Headline { because: provisional(assessor, scenario, &headline), ..headline }
 }
 
 /// Returns the headline of a simulation that spent its budget. Names the process with the most

@@ -11,7 +11,7 @@ use document::model::{Anchor, EventKind, Kind, Lock};
 use document::text::{possessive, token};
 
 /// Delay from which on an event names both the time of a grant and the time at which the worker
-/// learned of it.
+/// learned of it, or both a deadline and the time at which the service acted on it.
 const NOTICEABLE: Span = Span::from_millis(100);
 
 impl EventWriter<'_> {
@@ -117,13 +117,7 @@ impl EventWriter<'_> {
                 let next_failure = failures.get(failures.partition_point(|at| *at < since));
                 let after_failure = next_failure.is_some_and(|at| *at <= deadline.set);
                 if last_with_this_leader || after_failure || kept_alive == Some(index) {
-                    let text = format!(
-                        "{} renews via {}: lease until {}{}",
-                        self.name(lease.worker),
-                        self.name(deadline.server),
-                        instant(deadline.until),
-                        self.stop_text(lease, deadline)
-                    );
+                    let text = self.renewal_text(lease, deadline);
                     self.add_event(
                         deadline.set,
                         lease.worker,
@@ -134,6 +128,20 @@ impl EventWriter<'_> {
                     );
                 }
             }
+        }
+    }
+
+    fn renewal_text(&self, lease: &Lease, deadline: &Deadline) -> String {
+        let (name, server, until) =
+            (self.name(lease.worker), self.name(deadline.server), instant(deadline.until));
+        let is_over = lease.beliefs.last().map(|last| &self.facts.beliefs[*last]).is_some_and(|belief| {
+            belief.ended.is_some_and(|(_, how)| !matches!(how, Loss::Jeopardy | Loss::Expired))
+                && belief.end_record < deadline.record
+        });
+        if is_over {
+            format!("{server} grants a renewal that {name} had sent earlier: lease until {until}")
+        } else {
+            format!("{name} renews via {server}: lease until {until}{}", self.stop_text(lease, deadline))
         }
     }
 
@@ -246,7 +254,13 @@ impl EventWriter<'_> {
                         Dur(delay) if delay == Span::ZERO => format!("{lock} is free"),
                         Dur(delay) => format!("{lock} stays blocked for {} (lock-delay)", length(delay)),
                     };
-                    let text = format!("{} lease expires: {does}{comes_of_it}", possessive(worker));
+                    let overdue = lease
+                        .deadlines
+                        .last()
+                        .filter(|last| last.until < at && at.since(last.until) >= NOTICEABLE);
+                    let due = overdue
+                        .map_or(String::new(), |last| format!("; the deadline was {}", instant(last.until)));
+                    let text = format!("{} lease expires: {does}{comes_of_it}{due}", possessive(worker));
                     (EventKind::Expired, Tone::Fault, text)
                 }
                 Ending::Released => {

@@ -1,13 +1,13 @@
 //! The events of a run as short sentences: some tens of them, selected from thousands of trace
 //! records.
 
-mod explanation;
 mod faults;
 mod headline;
 mod lock_waits;
 mod locks;
 mod missed_faults;
 pub(crate) mod phrases;
+mod sent_writes;
 mod stores;
 mod write_groups;
 
@@ -58,7 +58,8 @@ pub struct Headline {
     /// The more important one of `data` and `availability`: "1 stale write accepted: 5,000 invoices
     /// charged twice."
     pub sentence: String,
-    /// Causes of the outcome; may be empty.
+    /// Causes of `sentence`; may be empty. A simulation estimates them from its trace, and
+    /// [`why::causes`](crate::why::causes) returns the final text.
     pub because: String,
     /// State of the data.
     pub data: String,
@@ -110,6 +111,7 @@ pub fn events(facts: &Facts, topology: &Topology, scenario: &Scenario, end: SimT
     writer.wrong_clocks();
     writer.faults();
     writer.incidents();
+    writer.sent_writes();
     let mut events = writer.events;
     kernel::order::by_key(&mut events, |event| (event.at, event.record));
     for (index, event) in events.iter_mut().enumerate() {

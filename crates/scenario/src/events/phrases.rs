@@ -2,9 +2,10 @@
 
 use kernel::{ProcessId, SimTime, Span};
 
+use crate::facts::{Block, FaultTarget};
 use crate::topology::Topology;
 use document::model::{Lock, Scenario};
-use document::text::{self, count, singular};
+use document::text::{self, count, join_words, singular};
 
 /// Words for the effects of a store's writes.
 pub(crate) struct EffectWords<'a> {
@@ -82,5 +83,19 @@ pub(crate) fn lock_name(scenario: &Scenario, lock: &str) -> String {
         "leadership".into()
     } else {
         "the lock".into()
+    }
+}
+
+/// Names the target of a fault. If the document names a role, returns the process that had it.
+pub(crate) fn fault_target(topology: &Topology, block: &Block) -> String {
+    let fault = &topology.faults[usize::from(block.fault.0)];
+    match &block.target {
+        FaultTarget::Processes(processes) => {
+            join_words(&processes.iter().map(|process| topology.name(*process)).collect::<Vec<_>>(), "and")
+        }
+        FaultTarget::Host(host) if topology.process(&fault.details.on).is_none() => {
+            topology.hosts[usize::from(host.0)].to_string()
+        }
+        FaultTarget::Host(_) | FaultTarget::Links(_) | FaultTarget::NotFound => fault.details.on.clone(),
     }
 }

@@ -177,15 +177,20 @@ impl EventWriter<'_> {
         self.add_event(write.at, write.worker, kind, Tone::Bad, write.record, text);
     }
 
-    fn refusal(&mut self, write: &Write) {
+    /// Names a write: "chunk 2", "claim".
+    pub(super) fn write_name(&self, write: &Write) -> String {
         let effect_words = effect_words(self.scenario, self.topology, write.store);
-        let what = match write.kind {
+        match write.kind {
             WriteKind::Item { item, .. } => format!("{} {}", effect_words.item, item + 1),
             WriteKind::Raise => "claim".into(),
             WriteKind::Finish => "completion".into(),
             WriteKind::Requeue => "re-queue".into(),
-        };
-        let what = self.item_name(write.store, &what);
+        }
+    }
+
+    fn refusal(&mut self, write: &Write) {
+        let effect_words = effect_words(self.scenario, self.topology, write.store);
+        let what = self.item_name(write.store, &self.write_name(write));
         let name = possessive(self.name(write.worker));
         let (tone, stale) = if write.stale { (Tone::Good, "stale ") } else { (Tone::Bad, "") };
         let mut text = format!("{name} {stale}{what} is rejected: {}", write.reason);
@@ -324,6 +329,9 @@ impl EventWriter<'_> {
                     format!(
                         "the fence at {store} expires: the store forgets token {token} and accepts lower ones"
                     )
+                }
+                EntryKind::Reservation => {
+                    format!("the reservation at {store} expires: any address can write")
                 }
                 EntryKind::IdempotencyKey(item) => {
                     format!("idempotency key {} expires at {store}: a retry is carried out again", item + 1)

@@ -11,7 +11,7 @@ mod incidents;
 mod leases;
 mod writes;
 
-use kernel::{RecordId, SimTime};
+use kernel::{HostId, ProcessId, RecordId, SimTime};
 
 pub use ::stores::RowState;
 pub use beliefs::{Belief, LockWait, Loss, Stop};
@@ -64,7 +64,7 @@ impl Facts {
     pub fn expired_before(&self, write: &Write) -> Option<&ExpiredEntry> {
         let is_harmful = write.accepted && (write.stale || write.duplicates > 0);
         let is_of_write = |entry: &&ExpiredEntry| entry.store == write.store && entry.replaced == write.at;
-        self.expired_entries.iter().rfind(is_of_write).filter(|_| is_harmful)
+        is_harmful.then(|| self.expired_entries.iter().rfind(is_of_write)).flatten()
     }
 
     /// Returns the record in which a worker acquired a lock. If it never learned of the grant, returns
@@ -87,6 +87,19 @@ impl Facts {
                     && matches!(incident.what, IncidentKind::LockHeld { is_record: true, .. })
             },
         )
+    }
+
+    /// Returns the faults that affected a process, its host or its links between two instants.
+    pub(crate) fn blocks_at(
+        &self,
+        process: ProcessId,
+        host: HostId,
+        from: SimTime,
+        until: SimTime,
+    ) -> impl Iterator<Item = &Block> {
+        self.blocks.iter().filter(move |block| {
+            block.affects(process, host) && block.from <= until && block.until.is_none_or(|end| end >= from)
+        })
     }
 
     /// Returns the index of the newest lease of a lock at an instant.

@@ -70,6 +70,7 @@ pub struct SentWrite {
     pub at: SimTime,
     pub worker: ProcessId,
     pub store: ProcessId,
+    pub record: RecordId,
 }
 
 /// Entry of a store that had expired when a write needed it.
@@ -79,7 +80,7 @@ pub struct ExpiredEntry {
     pub at: SimTime,
     pub store: ProcessId,
     pub kind: EntryKind,
-    /// Time at which a write replaced the entry.
+    /// Time at which a write replaced the entry, or passed because of its expiry.
     pub replaced: SimTime,
     /// Record in which the entry was stored.
     pub record: RecordId,
@@ -92,6 +93,8 @@ pub enum EntryKind {
     Fence(u64),
     /// The idempotency key of the item with this index.
     IdempotencyKey(u32),
+    /// The reservation of a disk.
+    Reservation,
 }
 
 /// State of a store's row after a change.

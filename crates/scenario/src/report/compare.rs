@@ -27,9 +27,11 @@ const RECORDED_TOLERANCE_MICROS: u64 = 250_000;
 pub fn divergence(one: &Run, other: &Run) -> Divergence {
     let is_recorded = one.is_recorded() || other.is_recorded();
     let tolerance = if is_recorded { RECORDED_TOLERANCE_MICROS } else { TOLERANCE_MICROS };
-    let mut free: Vec<bool> = vec![true; other.events.len()];
+    // The sending of a write is listed only after a race. The event of its result is always compared.
+    let is_compared = |event: &Event| event.kind != document::model::EventKind::Sent;
+    let mut free: Vec<bool> = other.events.iter().map(is_compared).collect();
     let mut divergence = Divergence::default();
-    for (nth, event) in one.events.iter().enumerate() {
+    for (nth, event) in one.events.iter().enumerate().filter(|(_, event)| is_compared(event)) {
         let first = other
             .events
             .partition_point(|candidate| candidate.at.as_micros() + tolerance < event.at.as_micros());

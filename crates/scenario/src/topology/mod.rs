@@ -60,6 +60,8 @@ pub struct Topology {
     /// Number of servers that must have a grant for it to be valid: a majority for Redlock and
     /// handover, otherwise 1.
     pub grant_quorum: usize,
+    /// True if a grant consists of copies on several independent servers.
+    pub has_grant_copies: bool,
     /// True if the tokens are the terms of the lock service's leaders.
     pub tokens_are_terms: bool,
     /// Stores with the locks that protect them.
@@ -185,6 +187,8 @@ fn named<'a, T>(items: &'a [T], name_of: impl Fn(&T) -> &String, name: &str) -> 
 fn add_processes(scenario: &Scenario) -> Topology {
     let mut topology = Topology {
         grant_quorum: scenario.lock.grant_quorum(),
+        has_grant_copies: matches!(scenario.lock, Lock::Redlock(_) | Lock::Handover(_))
+            && scenario.lock.nodes().len() > 1,
         tokens_are_terms: matches!(scenario.lock, Lock::Raft(_)),
         ..Topology::default()
     };

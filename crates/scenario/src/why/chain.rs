@@ -4,14 +4,18 @@
 //! or delayed the worker, the check that let it continue, the end of its lease, the next grant, and
 //! the act itself. The worker could have known of an event if that event happened before the act in
 //! the causal order, along messages and its own steps. An earlier time alone is not enough.
+//!
+//! The chain of a number that the headline explains has the same faults as the headline.
 
 use kernel::{Map, ProcessId, RecordId, SimTime};
 
+use super::causes::HeadlineFaults;
+use super::clocks::{deciding_clocks, timestamp_clock};
+use super::overlaps::{first_concurrent_work, first_overlap};
 use crate::VerdictNumber;
 use crate::events::Event;
 use crate::facts::{
     Belief, Block, Ending, Facts, IncidentKind, Lease, LockWait, Stop, SweepKind, Write, WriteKind,
-    WrongClock,
 };
 use crate::run::Run;
 use crate::topology::{Group, Topology};
@@ -57,9 +61,15 @@ impl Why {
 pub fn why(run: &Run) -> Vec<Why> {
     let builder = ChainBuilder { run, facts: &run.facts, topology: &run.topology };
     let verdict = &run.verdict;
+    let faults = HeadlineFaults::of(run);
     let mut all: Vec<Why> = Vec::new();
     let mut tell = |number, count: u64, case: &dyn Fn() -> Option<Explanation>| {
-        let Some(case) = (count > 0).then(case).flatten() else { return };
+        let Some(mut case) = (count > 0).then(case).flatten() else { return };
+        if faults.numbers.contains(&number) {
+            case.records.retain(|record| !faults.others.contains(record));
+            case.records
+                .extend(faults.named.iter().filter(|fault| case.outcome.is_none_or(|write| **fault < write)));
+        }
         let chain = builder.chain(&case);
         // Overlapping beliefs without a lock service have no events.
         if chain.is_empty() {
@@ -67,7 +77,9 @@ pub fn why(run: &Run) -> Vec<Why> {
         }
         // One act can count several times: a stale write that is accepted, corrupts data and
         // charges twice.
-        let same = all.iter_mut().find(|known| known.chain.last() == chain.last() && case.act.is_some());
+        let same = all
+            .iter_mut()
+            .find(|known| known.chain == chain || (known.chain.last() == chain.last() && case.act.is_some()));
         match same {
             Some(known) => {
                 known.numbers.push(number);
@@ -102,6 +114,8 @@ pub fn why(run: &Run) -> Vec<Why> {
     tell(VerdictNumber::Overlap, u64::from(verdict.overlap.as_micros() > 0), &|| builder.of_overlap());
     let concurrent = u64::from(verdict.concurrent_holders.as_micros() > 0);
     tell(VerdictNumber::ConcurrentHolders, concurrent, &|| builder.of_overlap());
+    let at_once = u64::from(verdict.concurrent_work.as_micros() > 0);
+    tell(VerdictNumber::ConcurrentWork, at_once, &|| builder.of_concurrent_work());
     tell(VerdictNumber::TokenRegressions, verdict.token_regressions, &|| builder.of_regression());
     tell(VerdictNumber::LostAcks, verdict.lost_acks, &|| builder.of_forgotten());
     tell(VerdictNumber::StaleReads, verdict.stale_reads, &|| builder.of_stale_read());
@@ -157,10 +171,7 @@ impl ChainBuilder<'_> {
 
     /// Returns the faults that affected a process, its host or its links between two instants.
     fn blocks(&self, process: ProcessId, from: SimTime, until: SimTime) -> impl Iterator<Item = &Block> {
-        let host = self.topology.host_of(process);
-        self.facts.blocks.iter().filter(move |block| {
-            block.affects(process, host) && block.from <= until && block.until.is_none_or(|end| end >= from)
-        })
+        self.facts.blocks_at(process, self.topology.host_of(process), from, until)
     }
 
     /// Explains a write: how the worker came to send it, and which events happened in the meantime.
@@ -179,7 +190,7 @@ impl ChainBuilder<'_> {
             if lease.ended.is_some_and(|(at, _)| at <= write.at) {
                 records.push(lease.end_record);
             }
-            records.extend(self.wrong_clocks(lease, write.at));
+            records.extend(deciding_clocks(self.facts, self.topology, lease, write.at));
             records.extend(self.store_records(write, from));
         }
         if let Some(belief) = belief {
@@ -213,11 +224,7 @@ impl ChainBuilder<'_> {
                 records.extend(touched.map(|touch| touch.record));
             }
         }
-        let sends_timestamp =
-            self.topology.kind_of(write.store).is_some_and(|kind| kind.guard().uses_client_clock());
-        if sends_timestamp && (write.duplicates > 0 || !write.accepted) {
-            records.extend(self.wrong_clock(worker, true));
-        }
+        records.extend(timestamp_clock(self.facts, self.topology, write));
         records.extend(self.raise_before(write).map(|raise| raise.record));
         records.extend(self.rejection_elsewhere(write).map(|rejected| rejected.record));
         let checked = self.facts.incidents.iter().rfind(|incident| {
@@ -232,6 +239,12 @@ impl ChainBuilder<'_> {
                 && matches!(incident.what, IncidentKind::Read { from, .. } if from == write.store)
         });
         records.extend(read.map(|incident| incident.record));
+        let sent = self
+            .facts
+            .sent_writes
+            .iter()
+            .rfind(|sent| (sent.worker, sent.at) == (worker, write.sent) && sent.record < write.record);
+        records.extend(sent.map(|sent| sent.record));
         Explanation { records, act: self.sending(write), outcome: Some(write.record) }
     }
 
@@ -292,58 +305,6 @@ impl ChainBuilder<'_> {
         records
     }
 
-    /// Returns the record of a process's wrong clock. An offset matters only to the wall clock.
-    fn wrong_clock(&self, process: ProcessId, is_wall: bool) -> Option<RecordId> {
-        let host = self.topology.host_of(process);
-        let is_wrong = |clock: &&WrongClock| {
-            clock.host == host && (clock.drift_ppm != 0 || (is_wall && clock.offset != 0))
-        };
-        self.facts.wrong_clocks.iter().find(is_wrong).map(|clock| clock.record)
-    }
-
-    /// Returns records of wrong clocks and clock faults, if a comparison with one of these clocks
-    /// decided when a lease ended, or that its holder still believed in it at `until`.
-    fn wrong_clocks(&self, lease: &Lease, until: SimTime) -> Vec<RecordId> {
-        let mut records = Vec::new();
-        let mut add = |process, is_wall| {
-            records.extend(self.wrong_clock(process, is_wall));
-            let is_of_clock = |block: &&Block| match self.topology.faults[usize::from(block.fault.0)].kind {
-                FaultKind::ClockDrift => true,
-                FaultKind::ClockJump => is_wall,
-                _ => false,
-            };
-            let faults = self.blocks(process, lease.granted, until).filter(is_of_clock);
-            records.extend(faults.map(|block| block.record));
-        };
-        let Some((ended, ending)) = lease.ended.filter(|(at, _)| *at <= until) else { return records };
-        let Some(deadline) = lease.deadlines.iter().rfind(|deadline| deadline.set <= ended) else {
-            return records;
-        };
-        match ending {
-            // The copies of a grant expire by the clocks of all servers.
-            Ending::Expired if self.topology.grant_quorum > 1 => {
-                let servers = self.topology.group(Group::LockService);
-                servers.for_each(|server| add(server.process, deadline.on_wall));
-            }
-            Ending::Expired => add(deadline.server, deadline.on_wall),
-            // The next holder judged that the lease had expired, before it had.
-            Ending::Replaced if ended < deadline.until => {
-                let newer = self.facts.leases.iter().find(|newer| {
-                    newer.lock == lease.lock && newer.granted == ended && newer.record != lease.record
-                });
-                if let Some(newer) = newer {
-                    add(newer.worker, deadline.on_wall);
-                }
-            }
-            _ => {}
-        }
-        let mut stops = lease.beliefs.iter().filter_map(|&place| self.facts.beliefs[place].stops.last());
-        if let Some(stop) = stops.next_back().filter(|stop| stop.at > ended) {
-            add(lease.worker, stop.on_wall);
-        }
-        records
-    }
-
     /// Returns the record in which the worker decided to send a write.
     fn sending(&self, write: &Write) -> Option<RecordId> {
         let mut at = write.record;
@@ -374,16 +335,32 @@ impl ChainBuilder<'_> {
     /// Explains the first two overlapping beliefs in one lock: how the second began while the first
     /// lasted.
     fn of_overlap(&self) -> Option<Explanation> {
-        let beliefs = &self.facts.beliefs;
-        // Open beliefs, in order. A belief that has ended cannot overlap with a later one.
-        let mut open: Vec<&Belief> = Vec::new();
-        let (first, second) = beliefs.iter().find_map(|second| {
-            open.retain(|first| first.ended.is_none_or(|(at, _)| at > second.from));
-            let of_lock = |first: &&&Belief| first.lock == second.lock && first.worker != second.worker;
-            let first = open.iter().find(of_lock).copied();
-            open.push(second);
-            first.map(|first| (first, second))
-        })?;
+        let (first, second) = first_overlap(self.facts)?;
+        Some(self.of_beliefs(&self.facts.beliefs[first], &self.facts.beliefs[second]))
+    }
+
+    /// Explains the first time at which two workers worked at once, up to the stop of the earlier one.
+    fn of_concurrent_work(&self) -> Option<Explanation> {
+        let (first, second, at) =
+            first_concurrent_work(&Activity::new(self.facts, self.topology, self.run.end()))?;
+        let first = &self.facts.beliefs[first];
+        let mut case = self.of_beliefs(first, &self.facts.beliefs[second]);
+        if first.ended.is_some_and(|(ended, _)| ended <= at) {
+            // The worker knew of its loss and went on.
+            let mut later = self
+                .facts
+                .incidents
+                .iter()
+                .filter(|later| later.process == first.worker && later.record > first.record);
+            let shutdown = later.clone().find(|later| matches!(later.what, IncidentKind::ShutsDown { .. }));
+            let stop = later.find(|later| later.what.ends_pass());
+            case.records.extend(shutdown.into_iter().chain(stop).map(|incident| incident.record));
+            case.act = None;
+        }
+        Some(case)
+    }
+
+    fn of_beliefs(&self, first: &Belief, second: &Belief) -> Explanation {
         let mut records = vec![first.record, second.record, first.end_record];
         let until = first.ended.map_or(SimTime::NEVER, |(at, _)| at);
         let from = first.last_renewal().map_or(first.from, |stop| stop.set);
@@ -392,12 +369,12 @@ impl ChainBuilder<'_> {
             records.push(lease.end_record);
             let renewed = lease.deadlines.iter().rfind(|deadline| deadline.set <= second.from);
             records.extend(renewed.map(|deadline| deadline.record));
-            records.extend(self.wrong_clocks(lease, until));
+            records.extend(deciding_clocks(self.facts, self.topology, lease, until));
         }
         let read = second.lease.and_then(|place| self.facts.measured_from(place));
         records.extend(read.map(|incident| incident.record));
         let act = Some(first.end_record).filter(|record| record.index().is_some());
-        Some(Explanation { records, act, outcome: None })
+        Explanation { records, act, outcome: None }
     }
 
     /// Explains the first token that is not above all earlier ones, with the faults and new leaders

@@ -1,8 +1,13 @@
 //! Explanations of the verdict: the events behind each number, and the outcome without a fault or
 //! with another protection.
 
+mod causes;
 mod chain;
+mod clocks;
 mod counterfactuals;
+mod overlaps;
 
+pub use causes::causes;
+pub(crate) use causes::provisional;
 pub use chain::{Link, Why, why};
 pub use counterfactuals::{Counterfactual, Difference, otherwise};

@@ -93,7 +93,8 @@ fn every_line_that_is_not_zero_is_explained() {
             for (number, amount) in numbers(&run.verdict) {
                 let name = number.name();
                 // Overlaps without a lock service have no events to explain them.
-                let unasked = story.name == "none" && matches!(name, "overlap" | "concurrent_holders");
+                let unasked = story.name == "none"
+                    && matches!(name, "overlap" | "concurrent_holders" | "concurrent_work");
                 if amount.is_zero()
                     || unasked
                     || matches!(name, "longest_takeover" | "spurious_losses" | "gap" | "lost_acks")

@@ -28,7 +28,7 @@ impl GrantCopies {
 impl Fold<'_> {
     /// Returns true if grants consist of copies on several servers.
     pub(super) fn has_grant_copies(&self) -> bool {
-        self.topology.grant_quorum > 1
+        self.topology.has_grant_copies
     }
 
     pub(super) fn copy_granted(&mut self, id: RecordId, record: &Record<SimTypes>, granted: &Granted) {

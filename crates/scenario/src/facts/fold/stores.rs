@@ -25,13 +25,26 @@ impl Fold<'_> {
         let kind = match key {
             Key::Fence => EntryKind::Fence(change.row.fence.unwrap_or_default().0),
             Key::Item(item) => EntryKind::IdempotencyKey(item),
-            Key::Puts(_) | Key::Epoch | Key::EpochAt(_) | Key::Tail | Key::Timestamp | Key::Reservation => {
+            Key::Reservation => EntryKind::Reservation,
+            Key::Puts(_) | Key::Epoch | Key::EpochAt(_) | Key::Tail | Key::Timestamp => {
                 return;
             }
         };
         let until = self.clocks.when(self.host(store), at, ClockReading::Wall(expires_at));
         let before = self.entries.insert((store, key), StoredEntry { kind, until, record: id });
-        if let Some(StoredEntry { kind, until, record }) = before.filter(|before| before.until <= at) {
+        // A claim replaces a reservation, whether it has expired or not.
+        if let Some(StoredEntry { kind, until, record }) =
+            before.filter(|before| before.until <= at && kind != EntryKind::Reservation)
+        {
+            self.facts.expired_entries.push(ExpiredEntry { at: until, store, kind, replaced: at, record });
+        }
+    }
+
+    /// Records the reservation of a store, if it has expired at the time of a write.
+    fn expired_reservation(&mut self, store: ProcessId, at: SimTime) {
+        if let Some(&StoredEntry { kind, until, record }) = self.entries.get(&(store, Key::Reservation))
+            && until <= at
+        {
             self.facts.expired_entries.push(ExpiredEntry { at: until, store, kind, replaced: at, record });
         }
     }
@@ -147,6 +160,9 @@ impl Fold<'_> {
         }
         if accepted {
             self.row(at, store, &decision.row);
+        }
+        if accepted && stale && kind != WriteKind::Raise {
+            self.expired_reservation(store, at);
         }
         let fence = decision.fence.map(|token| token.0);
         let reason = match (&decision.rejection, kind) {

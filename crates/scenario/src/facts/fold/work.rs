@@ -25,7 +25,7 @@ impl Fold<'_> {
                     let acked = self.acked.get(store).copied().unwrap_or(0);
                     self.acked_when_sent.insert(process, u64::from(*asked), acked);
                 } else {
-                    self.facts.sent_writes.push(SentWrite { at, worker: process, store: *store });
+                    self.facts.sent_writes.push(SentWrite { at, worker: process, store: *store, record: id });
                 }
             }
             WorkerNote::ShutsDown { why } => {

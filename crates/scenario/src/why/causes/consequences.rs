@@ -1,0 +1,311 @@
+//! Describes the events that lead from the causes to the outcome.
+
+use document::model::{FaultKind, Lock};
+use document::text::{possessive, rounded_length};
+use kernel::{ProcessId, SimTime};
+use stores::Kind;
+
+use super::outcome::Outcome;
+use super::{Candidate, Clause, Explainer, Removal};
+use crate::assessment::Assessor;
+use crate::events::phrases::{effect_words, instant, lock_name, plural};
+use crate::facts::{Ending, Incident, IncidentKind, Lease, Loss, Write, WriteKind};
+use crate::verdict::{Activity, LostBy};
+
+/// Number of workers whose ends an explanation lists.
+const WORKERS_MAX: usize = 3;
+
+/// Says that a holder noticed its stop time and did not write.
+pub(super) fn stop_in_time(assessor: &Assessor<'_>) -> Option<String> {
+    let Activity { facts, topology, .. } = &assessor.activity;
+    let failed = facts
+        .incidents
+        .iter()
+        .find(|check| matches!(check.what, IncidentKind::Checked { passed: false, .. }))?;
+    let (name, at) = (topology.name(failed.process), instant(failed.at));
+    let writes = topology.jobs.iter().any(|job| job.worker == failed.process);
+    writes.then(|| format!("{name} found at {at} that its stop time had passed, and did not write."))
+}
+
+impl Explainer<'_> {
+    pub(super) fn consequences(&self, causes: &[Candidate]) -> Vec<Clause> {
+        let subject = &self.subject;
+        let last = |text| Some(Clause { at: subject.at, text });
+        let mut all = Vec::new();
+        let has_lock = !matches!(self.scenario.lock, Lock::None(_));
+        if !has_lock
+            && subject
+                .original
+                .zip(subject.write)
+                .map_or(self.is_late_work(), |(one, other)| one.worker != other.worker)
+        {
+            all.push(Clause { at: SimTime::ZERO, text: "no lock keeps the workers apart".to_owned() });
+        }
+        match (self.outcome, subject.write) {
+            (Outcome::Abandoned(store), _) => all.extend(self.ends_of_workers(store)),
+            (Outcome::Stuck, _) => all.extend(self.lock_delay().or_else(|| self.unreleased())),
+            (Outcome::Lost | Outcome::FailedAttempts, _) => {
+                all.extend(self.ending(causes).or_else(|| self.stop_time()))
+            }
+            (_, write) if self.is_late_work() && has_lock => {
+                let claim = write.and_then(|write| self.claim_before(write));
+                all.extend(self.ending(causes));
+                all.extend(self.takeover(claim.is_some()));
+                all.extend(claim);
+                all.extend(write.and_then(|write| last(self.acceptance(write)?)));
+            }
+            (_, Some(write)) => {
+                let (name, at) = (self.name(write.worker), instant(write.at));
+                if subject.original.is_some_and(|first| first.under != write.under)
+                    && subject.lost().is_some()
+                {
+                    all.extend(self.ending(causes));
+                }
+                all.extend(last(match subject.original {
+                    _ if !write.accepted => {
+                        format!("{} write at {at} was rejected: {}", possessive(name), write.reason)
+                    }
+                    _ if write.unlocked => {
+                        format!("{name} wrote at {at} without the lock, while another worker held it")
+                    }
+                    Some(first) => self.repetition(first, write),
+                    None => format!(
+                        "{} write at {at} repeated earlier {}",
+                        possessive(name),
+                        effect_words(self.scenario, self.topology, write.store).many
+                    ),
+                }));
+            }
+            (_, None) if matches!(subject.ended(), Some((_, Ending::Forgotten))) => {
+                all.extend(self.ending(causes))
+            }
+            (_, None) => {}
+        }
+        all
+    }
+
+    /// Returns the grant after that of the subject, unless it came after the outcome.
+    pub(super) fn successor(&self) -> Option<&Lease> {
+        let own = self.subject.lease?;
+        let next = self.facts.leases.iter().find(|next| next.lock == own.lock && next.record > own.record);
+        next.filter(|next| next.granted <= self.subject.at)
+    }
+
+    /// Says how the subject's grant ended.
+    fn ending(&self, causes: &[Candidate]) -> Option<Clause> {
+        let name = self.name(self.subject.worker?);
+        let Some(lease) = self.subject.lease else {
+            let at = self.subject.hold?.belief.from;
+            return Some(Clause {
+                at,
+                text: format!("{name} assumed at {} that it held the lock, without a grant", instant(at)),
+            });
+        };
+        let (mut at, ending) = self.subject.ended()?;
+        let (owner, next) = (possessive(name), self.successor());
+        if next.is_some_and(|next| next.granted < at) {
+            return None;
+        }
+        let disconnects = |cause: &Candidate| matches!(cause.removal, Removal::Fault(index) if self.topology.faults[index].kind == FaultKind::Disconnect);
+        let text = match ending {
+            Ending::Expired => {
+                // Some services record an expiry only when the next worker asks.
+                at = lease.deadlines.last().map_or(at, |deadline| deadline.until.min(at));
+                format!("{owner} lease expired")
+            }
+            Ending::Released if self.outcome == Outcome::Lost => return None,
+            Ending::Released => format!("{name} released the lock"),
+            Ending::Replaced => match next.filter(|next| next.worker != lease.worker) {
+                Some(next) => format!("{} took over", self.name(next.worker)),
+                None => format!("{owner} grant was replaced"),
+            },
+            Ending::Disconnected if causes.iter().any(disconnects) => return None,
+            Ending::Disconnected => format!("{owner} connection was closed"),
+            Ending::Deleted(by) => format!("{} deleted {owner} lock", self.name(by)),
+            Ending::Forgotten => format!("the lock service lost {owner} grant"),
+        };
+        // The sentence about a lost lock has the time.
+        let mut text =
+            if self.outcome == Outcome::Lost { text } else { format!("{text} at {}", instant(at)) };
+        if ending == Ending::Replaced && lease.deadlines.last().is_some_and(|deadline| deadline.until > at) {
+            text = format!("{text}, while {owner} lease was valid");
+        }
+        Some(Clause { at, text })
+    }
+
+    /// Says who acquired the lock next, unless the end of the grant or the successor's claim says so.
+    fn takeover(&self, has_claim: bool) -> Option<Clause> {
+        let (own, next) = (self.subject.lease?, self.successor()?);
+        let how = match own.ended.filter(|(at, _)| *at <= next.granted) {
+            _ if own.worker == next.worker => " again".to_owned(),
+            None => format!(" while {} still held it", self.name(own.worker)),
+            Some((_, ending)) if has_claim || ending == Ending::Replaced => return None,
+            Some(_) => String::new(),
+        };
+        let (name, lock) = (self.name(next.worker), lock_name(self.scenario, &next.lock));
+        Some(Clause {
+            at: next.granted,
+            text: format!("{name} acquired {lock} at {}{how}", instant(next.granted)),
+        })
+    }
+
+    fn checks_nothing(&self, store: ProcessId) -> bool {
+        self.scenario.store.iter().any(|known| known.name == self.name(store) && known.checks_nothing())
+    }
+
+    /// Says why a store accepted a stale write, unless a fault or a setting is the reason.
+    fn acceptance(&self, write: &Write) -> Option<String> {
+        let store = self.name(write.store);
+        let newer = self.successor().and_then(|next| next.token);
+        let has_seen = |token| {
+            let mut earlier = self.facts.writes.iter().take_while(|other| other.record < write.record);
+            earlier.any(|other| other.store == write.store && other.token >= Some(token))
+        };
+        match newer.filter(|_| write.fence.is_some() && write.token.is_some()) {
+            _ if !write.accepted => None,
+            _ if self.checks_nothing(write.store) => Some(format!("{store} accepts every write")),
+            Some(token) if Some(token) > write.token && !has_seen(token) => {
+                Some(format!("{store} had not seen token {token} yet"))
+            }
+            _ => None,
+        }
+    }
+
+    /// Describes the claim with which a newer holder meant to keep a stale write out.
+    fn claim_before(&self, write: &Write) -> Option<Clause> {
+        let since = self.subject.hold.filter(|_| !self.checks_nothing(write.store))?.belief.from;
+        let claim = self.facts.writes.iter().rfind(|claim| {
+            (claim.store, claim.kind) == (write.store, WriteKind::Raise)
+                && claim.accepted
+                && !claim.stale
+                && claim.at >= since
+                && claim.record < write.record
+                && claim.worker != write.worker
+        })?;
+        let what = match (claim.token, claim.fence) {
+            (Some(token), Some(fence)) if token > fence => format!("raised the fence to {token}"),
+            (Some(token), Some(_)) => format!("claimed the row with token {token}"),
+            (_, None) | (None, _) => match self.topology.kind_of(write.store)? {
+                Kind::Unfenced(_) | Kind::ExternalApi(_) | Kind::SessionChecked(_) => return None,
+                Kind::IdGenerator(_) => "took over the machine number",
+                Kind::Kafka(_) => "took over the transactional ID",
+                Kind::Journal(_) => "raised the epoch",
+                Kind::Reservation(_) => "reserved the disk",
+                Kind::Stream(_) => "appended its claim",
+                Kind::FencedRow(_) if claim.token.is_none() => "claimed the row without a token",
+                Kind::FencedRow(_)
+                | Kind::VersionedRow(_)
+                | Kind::S3Manifest(_)
+                | Kind::Dynamodb(_)
+                | Kind::Sql(_) => "claimed and changed the row",
+            }
+            .to_owned(),
+        };
+        Some(Clause {
+            at: claim.at,
+            text: format!("{} {what} at {}", self.name(claim.worker), instant(claim.at)),
+        })
+    }
+
+    /// Says how a write was repeated.
+    fn repetition(&self, first: &Write, second: &Write) -> String {
+        let [before, name, store] =
+            [first.worker, second.worker, second.store].map(|process| self.name(process));
+        let item = effect_words(self.scenario, self.topology, second.store).item;
+        let item = match second.kind {
+            WriteKind::Item { item: index, .. } => format!("{item} {}", index + 1),
+            WriteKind::Raise | WriteKind::Finish | WriteKind::Requeue => item.to_owned(),
+        };
+        let (earlier, later) = (first.sent.min(second.sent), first.sent.max(second.sent));
+        let (sent, again) = (instant(earlier), instant(later));
+        let restarts = |end: &Incident| {
+            end.process == first.worker && end.what.ends_pass() && (earlier..=later).contains(&end.at)
+        };
+        if first.worker != second.worker {
+            format!("{name} wrote {item} at {}, which {before} had already written", instant(second.at))
+        } else if earlier == later {
+            format!("{store} received {} {item} twice", possessive(name))
+        } else if self.facts.incidents.iter().any(restarts) {
+            format!("{name} wrote {item} at {sent}, restarted, and wrote it again at {again}")
+        } else if first.under == second.under {
+            format!(
+                "{name} sent {item} at {sent}, got no answer from {store} in time, and sent it again at {again}"
+            )
+        } else {
+            format!("{name} wrote {item} at {sent}, and again at {again}")
+        }
+    }
+
+    /// Says how long a holder that gave up may go without a renewal.
+    fn stop_time(&self) -> Option<Clause> {
+        let (at, LostBy::Holder(Loss::StopTime)) = self.subject.lost()? else { return None };
+        let belief = self.subject.hold?.belief;
+        let (name, allowed) =
+            (self.name(belief.worker), rounded_length(at.since(belief.last_renewal()?.sent)));
+        let worker = self.scenario.worker.iter().find(|worker| worker.name == name)?;
+        let renews = worker.renew.as_ref().is_none_or(|renew| renew.automatic != Some(false));
+        renews.then(|| Clause { at, text: format!("{name} went {allowed} without a confirmed renewal") })
+    }
+
+    fn lock_delay(&self) -> Option<Clause> {
+        let (at, Ending::Expired) = self.subject.ended()? else { return None };
+        let delay = Some(self.scenario.lock.delay().0).filter(|delay| delay.as_micros() > 0)?;
+        let (owner, delay) = (possessive(self.name(self.subject.worker?)), rounded_length(delay));
+        Some(Clause {
+            at,
+            text: format!("{owner} lease expired at {}, and a lock-delay of {delay} followed", instant(at)),
+        })
+    }
+
+    /// Says that a holder left its program and kept the lock.
+    fn unreleased(&self) -> Option<Clause> {
+        let belief = self.subject.hold?.belief;
+        self.end_of(belief.worker)
+            .filter(|end| end.at < self.subject.at && belief.ended.is_none_or(|(at, _)| at > end.at))
+    }
+
+    fn end_of(&self, worker: ProcessId) -> Option<Clause> {
+        let over = self.activity.absences.get(&worker)?.over?;
+        let end = self.facts.incidents.iter().find(|incident| incident.record == over)?;
+        let (name, at) = (self.name(worker), instant(end.at));
+        let text = match &end.what {
+            IncidentKind::Stopped { why } if why == IncidentKind::TERMINATED => return None,
+            IncidentKind::Stopped { why } if why == IncidentKind::SKIPPED => {
+                format!("{name} found the lock taken at {at} and does not wait")
+            }
+            IncidentKind::Stopped { why } => format!("{name} stopped at {at}: {why}"),
+            _ => format!("{name} finished its program at {at}"),
+        };
+        Some(Clause { at: end.at, text })
+    }
+
+    /// Says why the workers of a store will do nothing more, unless a fault has ended them.
+    fn ends_of_workers(&self, store: ProcessId) -> Vec<Clause> {
+        let at = self.subject.at;
+        let mut ends = Vec::new();
+        for job in self.topology.jobs.iter().filter(|job| job.store == store) {
+            let name = self.name(job.worker);
+            let waits =
+                self.facts.lock_waits.iter().any(|wait| wait.worker == job.worker && wait.until.is_none());
+            if self.activity.is_final(job.worker) {
+                ends.extend(self.end_of(job.worker));
+            } else if waits {
+                ends.push(Clause {
+                    at,
+                    text: format!("{name} waits for the lock, which is not released before the end"),
+                });
+            } else if job.needs_queued_row {
+                ends.push(Clause {
+                    at,
+                    text: format!("{name} waits for the row, which no process re-queues"),
+                });
+            }
+        }
+        if ends.len() > WORKERS_MAX {
+            let more = plural((ends.len() - WORKERS_MAX) as u64, "more worker", "more workers");
+            ends.truncate(WORKERS_MAX);
+            ends.push(Clause { at, text: format!("{more} cannot continue either") });
+        }
+        ends
+    }
+}

@@ -1,0 +1,185 @@
+//! Explains the first sentence of the headline.
+//!
+//! An explanation has causes (faults, wrong clocks and settings) and the consequences that lead from
+//! them to the outcome. The trace suggests which candidates are causes; runs without them decide.
+
+mod consequences;
+mod faults;
+mod lock_settings;
+mod outcome;
+mod reduce;
+mod settings;
+
+use document::model::{Scenario, Store, Worker};
+use document::text::{capitalised, possessive};
+use kernel::{ProcessId, RecordId, SimTime};
+
+use self::outcome::{Outcome, Subject};
+use crate::VerdictNumber;
+use crate::assessment::Assessor;
+use crate::events::Headline;
+use crate::facts::Facts;
+use crate::run::Run;
+use crate::topology::Topology;
+use crate::verdict::Activity;
+
+/// Returns the final text for [`Headline::because`]. It names the faults and settings without which the
+/// first sentence of the headline would be false.
+///
+/// Simulates the scenario without each of them. All these runs together take no more steps than one
+/// simulation may. A recording and a stopped run keep their explanation.
+pub fn causes(run: &Run) -> String {
+    let decide = |explainer: &Explainer<'_>| {
+        let mut candidates = explainer.candidates();
+        reduce::decide(run, explainer.outcome, &mut candidates);
+        explainer.text(candidates)
+    };
+    let decided = if run.is_recorded() { None } else { with_explainer(run, decide) };
+    decided.unwrap_or_else(|| run.headline.because.clone())
+}
+
+/// Returns the explanation that the trace alone suggests.
+pub(crate) fn provisional(assessor: &Assessor<'_>, scenario: &Scenario, headline: &Headline) -> String {
+    match Explainer::new(assessor, scenario, headline) {
+        Some(explainer) => explainer.text(explainer.candidates()),
+        None => consequences::stop_in_time(assessor).unwrap_or_default(),
+    }
+}
+
+/// Records of faults and wrong clocks, divided by whether the headline of a run names them.
+#[derive(Default)]
+pub(super) struct HeadlineFaults {
+    /// Numbers of the verdict that the headline explains.
+    pub(super) numbers: &'static [VerdictNumber],
+    pub(super) named: Vec<RecordId>,
+    pub(super) others: Vec<RecordId>,
+}
+
+impl HeadlineFaults {
+    /// Reads the explanation that the run has, provisional or final, so that nothing is simulated.
+    pub(super) fn of(run: &Run) -> Self {
+        let divide = |explainer: &Explainer<'_>| {
+            let mut faults = Self { numbers: explainer.numbers(), ..Self::default() };
+            for Candidate { clause, record, .. } in explainer.faults() {
+                let is_it = |part: &str| {
+                    part.starts_with(&clause.text) || part.starts_with(&capitalised(&clause.text))
+                };
+                let is_named = run.headline.because.split("; ").any(is_it);
+                if is_named { &mut faults.named } else { &mut faults.others }.push(record);
+            }
+            faults
+        };
+        with_explainer(run, divide).unwrap_or_default()
+    }
+}
+
+fn with_explainer<T>(run: &Run, explain: impl FnOnce(&Explainer<'_>) -> T) -> Option<T> {
+    if run.stopped_at.is_some() {
+        return None;
+    }
+    let assessor = Assessor::new(Activity::new(&run.facts, &run.topology, run.end()), &run.scenario, false);
+    Explainer::new(&assessor, &run.scenario, &run.headline).as_ref().map(explain)
+}
+
+/// Part of an explanation.
+struct Clause {
+    /// Time of the event, or at which the setting took effect.
+    at: SimTime,
+    text: String,
+}
+
+/// A fault, a wrong clock or a setting that may be a cause.
+struct Candidate {
+    clause: Clause,
+    removal: Removal,
+    /// Estimate from the trace, until [`reduce::decide`] replaces it.
+    is_cause: bool,
+    /// Record of the event of a fault or a wrong clock; [`RecordId::NONE`] for a setting.
+    record: RecordId,
+}
+
+/// Change that takes a candidate out of a scenario.
+#[derive(Clone, Copy)]
+enum Removal {
+    /// Removes the fault with this index in [`Topology::faults`].
+    Fault(usize),
+    /// Corrects the wall clock of the host with this index in [`Topology::hosts`].
+    Offset(usize),
+    /// Corrects the rate of that host's clocks.
+    Drift(usize),
+    /// Changes the worker with this index, or all workers.
+    Worker(Option<usize>, fn(&mut Worker)),
+    Store(usize, fn(&mut Store)),
+    Scenario(fn(&mut Scenario)),
+}
+
+struct Explainer<'a> {
+    activity: &'a Activity<'a>,
+    facts: &'a Facts,
+    topology: &'a Topology,
+    scenario: &'a Scenario,
+    outcome: Outcome,
+    subject: Subject<'a>,
+}
+
+impl<'a> Explainer<'a> {
+    /// Returns `None` if the first sentence reports nothing that has a cause.
+    fn new(assessor: &'a Assessor<'a>, scenario: &'a Scenario, headline: &Headline) -> Option<Self> {
+        let (outcome, subject) = outcome::of(assessor, headline)?;
+        let activity = &assessor.activity;
+        Some(Self {
+            activity,
+            facts: activity.facts,
+            topology: activity.topology,
+            scenario,
+            outcome,
+            subject,
+        })
+    }
+
+    fn candidates(&self) -> Vec<Candidate> {
+        let mut all = self.faults();
+        self.lock_settings(&mut all);
+        self.worker_settings(&mut all);
+        self.store_settings(&mut all);
+        self.network_settings(&mut all);
+        all
+    }
+
+    fn name(&self, process: ProcessId) -> &'a str {
+        self.topology.name(process)
+    }
+
+    /// Joins the causes and their consequences in order of time.
+    fn text(&self, mut causes: Vec<Candidate>) -> String {
+        causes.retain(|candidate| candidate.is_cause);
+        let consequences = self.consequences(&causes);
+        let causes = causes.iter().map(|cause| (&cause.clause, cause.record != RecordId::NONE));
+        let mut clauses: Vec<_> =
+            causes.chain(consequences.iter().map(|clause| (clause, false))).enumerate().collect();
+        kernel::order::by_key(&mut clauses, |(place, (clause, _))| (clause.at, *place));
+        clauses.dedup_by_key(|(_, (clause, _))| clause.text.as_str());
+
+        let name = self.subject.worker.map_or("", |worker| self.name(worker));
+        let (subject, owner) = (format!("{name} "), possessive(name));
+        let mut parts: Vec<String> = Vec::new();
+        // "it" is clear only after a clause whose subject is the same worker.
+        let mut follows_worker = false;
+        for (_, (Clause { text, .. }, is_fault)) in clauses {
+            parts.push(match (text.strip_prefix(&subject), text.strip_prefix(&owner)) {
+                (Some(rest), _) if follows_worker && !is_fault => format!("it {rest}"),
+                (_, Some(rest)) if follows_worker && !is_fault => format!("its{rest}"),
+                (_, _) => text.clone(),
+            });
+            follows_worker = text.starts_with(&subject);
+        }
+        let text = parts.join("; ");
+        // A name keeps its spelling at the beginning of a sentence.
+        let first = text.split([' ', '\'', ',']).next().unwrap_or_default();
+        match self.topology.process(first).is_some() || self.topology.host(first).is_some() {
+            _ if text.is_empty() => text,
+            true => text + ".",
+            false => capitalised(&text) + ".",
+        }
+    }
+}

@@ -1,0 +1,384 @@
+//! Settings of workers, stores and the network as candidates for causes.
+
+use document::model::{
+    Anchor, ClockKind, Equal, FailureAction, GiveUp, Lock, LossAction, LostClaim, Renew, Scenario, Store,
+    StoreKind, Worker,
+};
+use document::text::{possessive, rounded_length};
+use document::{Chance, Dur};
+use kernel::{RecordId, SimTime, Span};
+
+use super::outcome::Outcome;
+use super::{Candidate, Clause, Explainer, Removal};
+use crate::events::phrases::instant;
+use crate::facts::{EntryKind, IncidentKind, Loss};
+use crate::verdict::{LostBy, valid_rejections};
+
+/// Latency above which a link counts as slow.
+const SLOW: Span = Span::from_millis(100);
+
+impl Candidate {
+    pub(super) fn setting(at: SimTime, text: String, is_cause: bool, removal: Removal) -> Self {
+        Self { clause: Clause { at, text }, removal, is_cause, record: RecordId::NONE }
+    }
+}
+
+/// Setting of a worker.
+struct Setting {
+    /// Words after the name of the worker.
+    text: String,
+    at: SimTime,
+    /// True if the trace suggests the setting as a cause, given that the worker is the subject.
+    is_suspect: bool,
+    reset: fn(&mut Worker),
+}
+
+fn renew(worker: &mut Worker) -> &mut Renew {
+    worker.renew.get_or_insert_default()
+}
+
+impl Explainer<'_> {
+    /// Adds the settings of workers. One of the subject stands for the same key of all workers, because
+    /// they usually run the same code.
+    pub(super) fn worker_settings(&self, all: &mut Vec<Candidate>) {
+        let name = self.subject.worker.map(|worker| self.name(worker));
+        let subject = self.scenario.worker.iter().find(|worker| Some(&*worker.name) == name);
+        let own = subject.map_or_else(Vec::new, |worker| self.settings_of(worker));
+        for setting in own.iter().flatten() {
+            let text = format!("{} {}", name.unwrap_or_default(), setting.text);
+            all.push(Candidate::setting(
+                setting.at,
+                text,
+                setting.is_suspect,
+                Removal::Worker(None, setting.reset),
+            ));
+        }
+        for (index, worker) in
+            self.scenario.worker.iter().enumerate().filter(|(_, worker)| Some(&*worker.name) != name)
+        {
+            for (key, setting) in self.settings_of(worker).into_iter().enumerate() {
+                if let Some(setting) = setting.filter(|_| own.get(key).is_none_or(Option::is_none)) {
+                    let text = format!("{} {}", worker.name, setting.text);
+                    all.push(Candidate::setting(
+                        setting.at,
+                        text,
+                        false,
+                        Removal::Worker(Some(index), setting.reset),
+                    ));
+                }
+            }
+        }
+    }
+
+    /// Returns an entry for each key, always in the same order: `None` if the worker has the usual value.
+    fn settings_of(&self, worker: &Worker) -> Vec<Option<Setting>> {
+        let mut all = Vec::new();
+        if !matches!(self.scenario.lock, Lock::None(_)) {
+            self.renewal_settings(worker, &mut all);
+            self.loss_settings(worker, &mut all);
+        }
+        self.request_settings(worker, &mut all);
+        all
+    }
+
+    /// Adds the settings because of which a holder loses its lock.
+    fn renewal_settings(&self, worker: &Worker, all: &mut Vec<Option<Setting>>) {
+        let (set, lock) = (worker.renew.clone().unwrap_or_default(), self.scenario.lock.for_worker(worker));
+        let (usual, ttl) = (lock.client_defaults(), lock.granted_ttl().0);
+        let at = self.subject.lease.map_or(SimTime::ZERO, |lease| lease.granted);
+        let mut add = |text: Option<String>, is_suspect, reset: fn(&mut Worker)| {
+            all.push(text.map(|text| Setting { text, at, is_suspect, reset }));
+        };
+        let is_lost = (self.subject.lost().is_some() || self.subject.lease.is_none()) && !self.was_stopped();
+        let has_no_fault = self.facts.blocks.is_empty() && self.facts.wrong_clocks.is_empty();
+        let no_renewal = || match self.subject.lost() {
+            _ if ttl == Span::ZERO => "does not check its connection".to_owned(),
+            // The sentence about the loss says that the holder does not renew.
+            Some((_, LostBy::Holder(Loss::StopTime))) if self.outcome == Outcome::Lost => {
+                format!("needs the lock for longer than its lease of {} allows", rounded_length(ttl))
+            }
+            _ => format!("does not renew its lease of {}", rounded_length(ttl)),
+        };
+        add((set.automatic == Some(false)).then(no_renewal), is_lost, |worker| {
+            renew(worker).automatic = None
+        });
+        let rare = set.every.filter(|every| every.0 > usual.renew_every.max(ttl.scaled(1, 2)));
+        let verb = if ttl == Span::ZERO { "checks its connection" } else { "renews" };
+        add(
+            rare.map(|every| format!("{verb} only every {}", rounded_length(every.0))),
+            is_lost && has_no_fault,
+            |worker| renew(worker).every = None,
+        );
+        let late = set.retry.filter(|retry| retry.0 > usual.retry.max(usual.renew_every));
+        add(
+            late.map(|retry| format!("retries a renewal only after {}", rounded_length(retry.0))),
+            is_lost,
+            |worker| renew(worker).retry = None,
+        );
+        let short = set.timeout.filter(|timeout| timeout.0 < usual.timeout);
+        add(
+            short.map(|timeout| format!("waits only {} for the lock service", rounded_length(timeout.0))),
+            false,
+            |worker| renew(worker).timeout = None,
+        );
+        let early = worker.margin.filter(|margin| margin.0 > usual.margin && self.outcome == Outcome::Lost);
+        add(
+            early.map(|margin| format!("stops {} before its lease expires", rounded_length(margin.0))),
+            false,
+            |worker| worker.margin = None,
+        );
+        add(
+            set.max_failures.map(|most| format!("stops renewing at failure {most} in a row")),
+            is_lost,
+            |worker| renew(worker).max_failures = None,
+        );
+        add(
+            text_if(set.schedule == Some(ClockKind::Wall), "schedules renewals by its wall clock"),
+            is_lost,
+            |worker| renew(worker).schedule = None,
+        );
+        add(
+            text_if(set.clock == Some(ClockKind::Wall), "measures its lease with its wall clock"),
+            is_lost,
+            |worker| renew(worker).clock = None,
+        );
+    }
+
+    /// Adds the settings that decide when a holder stops.
+    fn loss_settings(&self, worker: &Worker, all: &mut Vec<Option<Setting>>) {
+        let subject = &self.subject;
+        let (set, usual) = (worker.renew.clone().unwrap_or_default(), self.scenario.lock.client_defaults());
+        let at = subject.lost().map_or(subject.at, |(at, _)| at);
+        let mut add = |text: Option<String>, is_suspect, reset: fn(&mut Worker)| {
+            all.push(text.map(|text| Setting { text, at, is_suspect, reset }));
+        };
+        let acted = subject.original.or(subject.write).map_or(subject.at, |write| write.sent);
+        let noticed =
+            subject.hold.and_then(|hold| hold.belief.ended).filter(|(at, _)| *at < acted).map(|(_, how)| how);
+        let is_overdue =
+            subject.lease.and_then(|lease| lease.deadlines.last()).is_some_and(|last| last.until <= acted);
+        let is_unaware = (self.is_late_work() || subject.original.is_some())
+            && is_overdue
+            && noticed.is_none()
+            && !self.was_stopped();
+        let is_early = matches!(subject.lost(), Some((_, LostBy::Holder(_)))) && !self.is_late_work();
+        let give_up = set.give_up.filter(|own| *own != usual.give_up).and_then(|own| match own {
+            GiveUp::Never => Some("never gives up the lock by itself".to_owned()),
+            GiveUp::Deadline => Some("works until the end of its lease".to_owned()),
+            GiveUp::FirstError => Some("gives up at the first error".to_owned()),
+            GiveUp::After(span) => {
+                Some(format!("gives up after {} without a renewal", rounded_length(span.0)))
+            }
+            GiveUp::StopTime => None,
+        });
+        add(give_up, is_unaware || is_early, |worker| renew(worker).give_up = None);
+        let anchor = set.anchor.filter(|own| *own != usual.anchor).and_then(|own| match own {
+            Anchor::Received => Some("the answer"),
+            Anchor::Attempt => Some("a late attempt to renew"),
+            Anchor::Failure => Some("the first failure"),
+            Anchor::Sent => None,
+        });
+        add(anchor.map(|from| format!("counts its lease from {from}")), is_unaware, |worker| {
+            renew(worker).anchor = None
+        });
+        let check = set.check_every.filter(|every| every.0 > Span::ZERO);
+        add(
+            check.map(|every| format!("checks its lease only every {}", rounded_length(every.0))),
+            is_unaware,
+            |worker| renew(worker).check_every = None,
+        );
+        add(
+            text_if(set.blocking == Some(true), "cannot give up while a renewal hangs"),
+            is_unaware,
+            |worker| renew(worker).blocking = None,
+        );
+        let retries = set.on_loss == Some(LossAction::Retry) && usual.on_loss != LossAction::Retry;
+        add(text_if(retries, "ignores the answer that its lease is gone"), false, |worker| {
+            renew(worker).on_loss = None
+        });
+        let goes_on = self.is_late_work() && noticed.is_some_and(|how| how != Loss::Released);
+        add(
+            text_if(worker.on_lock_loss == Some(FailureAction::Ignore), "ignores the loss of its lock"),
+            goes_on,
+            |worker| worker.on_lock_loss = None,
+        );
+        let process = worker.shutdown.as_ref().and_then(|_| self.topology.process(&worker.name));
+        let shutdown = process.and_then(|process| {
+            self.facts.incidents.iter().find(|start| {
+                start.process == process && matches!(start.what, IncidentKind::ShutsDown { .. })
+            })
+        });
+        all.push(shutdown.map(|start| Setting {
+            text: format!("began its shutdown steps at {}", instant(start.at)),
+            at: start.at,
+            is_suspect: self.is_late_work() && start.at <= acted,
+            reset: |worker| worker.shutdown = None,
+        }));
+    }
+
+    /// Adds the settings for claims and writes.
+    fn request_settings(&self, worker: &Worker, all: &mut Vec<Option<Setting>>) {
+        let subject = &self.subject;
+        let mut add = |text: Option<String>, at, is_suspect, reset: fn(&mut Worker)| {
+            all.push(text.map(|text| Setting { text, at, is_suspect, reset }));
+        };
+        let shared = |what: &str, of: fn(&Worker) -> &str| {
+            let other = self
+                .scenario
+                .worker
+                .iter()
+                .find(|other| other.name != worker.name && of(other) == of(worker))?;
+            Some(format!("has the same {what} as {}", other.name))
+        };
+        let is_accepted = subject.write.is_some_and(|write| write.stale && write.accepted);
+        let identity = shared("identity", |worker| worker.identity.as_ref().unwrap_or(&worker.name));
+        add(identity, SimTime::ZERO, self.is_late_work(), |worker| worker.identity = None);
+        let address = shared("address", |worker| worker.address.as_ref().unwrap_or(&worker.name));
+        add(address, SimTime::ZERO, is_accepted, |worker| worker.address = None);
+        let leaves = text_if(
+            worker.on_lost_claim == Some(LostClaim::Leave),
+            "does not release a claim whose answer was lost (on_lost_claim = \"leave\")",
+        );
+        add(leaves, subject.at, subject.hold.is_none(), |worker| worker.on_lost_claim = None);
+        let is_fenced = subject.write.is_some_and(|write| write.fence.is_some());
+        add(
+            text_if(worker.send_token == Some(false), "writes without its token"),
+            subject.at,
+            is_fenced,
+            |worker| worker.send_token = None,
+        );
+        let reaction = worker.on_rejected_write.and_then(|action| match action {
+            FailureAction::Ignore => Some("continues after a rejected write".to_owned()),
+            FailureAction::Restart => Some("restarts after a rejected write".to_owned()),
+            FailureAction::Stop | FailureAction::ShutDown => None,
+        });
+        let was_rejected = reaction.is_some()
+            && subject.write.is_some_and(|write| {
+                let mut earlier = self.facts.writes.iter().take_while(|other| other.record < write.record);
+                earlier.any(|other| other.worker == write.worker && !other.accepted)
+            });
+        add(reaction, subject.at, was_rejected, |worker| worker.on_rejected_write = None);
+    }
+
+    pub(super) fn store_settings(&self, all: &mut Vec<Candidate>) {
+        for (index, store) in self.scenario.store.iter().enumerate() {
+            let name = &store.name;
+            let write = self.subject.write.filter(|write| self.name(write.store) == name && write.accepted);
+            let is_stale = write.is_some_and(|write| write.stale) && !store.checks_nothing();
+            let expired = write.and_then(|write| self.facts.expired_before(write));
+            let expiry = expired.map(|entry| {
+                let what = match entry.kind {
+                    EntryKind::Fence(_) => "fence",
+                    EntryKind::Reservation => "reservation",
+                    EntryKind::IdempotencyKey(_) => "idempotency key",
+                };
+                let key = if store.fence_ttl.is_some() { " (fence_ttl)" } else { "" };
+                (entry.at, format!("{} {what} expired at {}{key}", possessive(name), instant(entry.at)))
+            });
+            let lifetime = store
+                .fence_ttl
+                .map(|ttl| (self.subject.at, format!("{name} has a fence_ttl of {}", rounded_length(ttl.0))));
+            if let Some((at, text)) = expiry.or(lifetime) {
+                all.push(Candidate::setting(
+                    at,
+                    text,
+                    expired.is_some(),
+                    Removal::Store(index, keep_entries),
+                ));
+            }
+            let mut add = |text: Option<String>, is_suspect, reset: fn(&mut Store)| {
+                let at = if self.subject.write.is_some() { self.subject.at } else { SimTime::ZERO };
+                all.extend(text.map(|text| {
+                    Candidate::setting(at, format!("{name} {text}"), is_suspect, Removal::Store(index, reset))
+                }));
+            };
+            let equal =
+                text_if(store.equal_token == Some(Equal::Rejected), "rejects a token that equals its fence");
+            let has_rejected =
+                equal.is_some() && valid_rejections(self.facts, self.topology).next().is_some();
+            add(equal, has_rejected, |store| store.equal_token = None);
+            let gap = store.check_gap.filter(|gap| gap.0 > Span::ZERO);
+            add(
+                gap.map(|gap| format!("writes {} after its check", rounded_length(gap.0))),
+                is_stale,
+                |store| store.check_gap = None,
+            );
+            add(
+                text_if(store.nonce == Some(false), "gives equal manifests the same ETag"),
+                is_stale,
+                |store| store.nonce = None,
+            );
+            add(
+                text_if(store.keep_last_timestamp == Some(false), "does not keep the last timestamp"),
+                write.is_some(),
+                |store| store.keep_last_timestamp = None,
+            );
+            let trusts =
+                store.kind == StoreKind::Kafka && store.verify_transactions != Some(true) && is_stale;
+            add(text_if(trusts, "does not verify transactions"), true, |store| {
+                store.verify_transactions = Some(true)
+            });
+            let latency =
+                [store.response_delay, store.upload_time, store.transaction_time, Some(store.disk_latency)];
+            let latency =
+                latency.into_iter().flatten().max().filter(|most| {
+                    self.scenario.worker.iter().any(|worker| most.0 >= worker.store_timeout())
+                });
+            add(
+                latency.map(|most| format!("needs {} for a write", rounded_length(most.0))),
+                self.subject.original.is_some(),
+                |store| {
+                    (store.response_delay, store.upload_time, store.transaction_time) = (None, None, None);
+                    store.disk_latency = Dur::default();
+                },
+            );
+        }
+    }
+
+    /// Adds the properties of links. They are suspected if nothing else is.
+    pub(super) fn network_settings(&self, all: &mut Vec<Candidate>) {
+        let (network, is_suspect) = (&self.scenario.network, all.iter().all(|other| !other.is_cause));
+        let mut add =
+            |text: Option<String>, reset: fn(&mut Scenario)| {
+                all.extend(text.map(|text| {
+                    Candidate::setting(SimTime::ZERO, text, is_suspect, Removal::Scenario(reset))
+                }));
+            };
+        let (links, never) = (|| network.link.iter(), Chance::default());
+        let loses = links().filter_map(|link| link.loss).chain([network.loss]).any(|loss| loss != never);
+        add(text_if(loses, "the network loses messages"), |Scenario { network, .. }| {
+            network.loss = Chance::default();
+            network.link.iter_mut().for_each(|link| link.loss = None);
+        });
+        let repeats =
+            links().filter_map(|link| link.duplicate).chain([network.duplicate]).any(|share| share != never);
+        add(text_if(repeats, "the network duplicates messages"), |Scenario { network, .. }| {
+            network.duplicate = Chance::default();
+            network.link.iter_mut().for_each(|link| link.duplicate = None);
+        });
+        let longest = |delay: Option<Dur>, jitter: Option<Dur>| {
+            delay.or(network.delay).unwrap_or_default().0 + jitter.unwrap_or(network.jitter).0
+        };
+        let delay = links().map(|link| longest(link.delay, link.jitter)).fold(longest(None, None), Span::max);
+        add(
+            (delay > SLOW).then(|| format!("messages take up to {}", rounded_length(delay))),
+            |Scenario { network, .. }| {
+                (network.delay, network.jitter) = (None, Dur::default());
+                network.link.iter_mut().for_each(|link| (link.delay, link.jitter) = (None, None));
+            },
+        );
+    }
+}
+
+fn text_if(is_set: bool, text: &str) -> Option<String> {
+    is_set.then(|| text.to_owned())
+}
+
+/// Makes a store keep its fence and its idempotency keys for longer than any run.
+fn keep_entries(store: &mut Store) {
+    store.fence_ttl = None;
+    if let Some(keys) = &mut store.idempotency {
+        keys.retention = Dur(Span::from_secs(10_000 * 3_600));
+        keys.in_progress_timeout = Some(keys.retention);
+    }
+}
