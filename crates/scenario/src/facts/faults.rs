@@ -30,6 +30,11 @@ pub struct Block {
 }
 
 impl Block {
+    /// Returns true if the fault was in force at some time between two instants.
+    pub(crate) fn overlaps(&self, from: SimTime, until: SimTime) -> bool {
+        self.from <= until && self.until.is_none_or(|end| end >= from)
+    }
+
     /// Returns true if the fault affects the process, its host or a link of that host.
     pub fn affects(&self, process: ProcessId, host: HostId) -> bool {
         match &self.target {

@@ -97,9 +97,7 @@ impl Facts {
         from: SimTime,
         until: SimTime,
     ) -> impl Iterator<Item = &Block> {
-        self.blocks.iter().filter(move |block| {
-            block.affects(process, host) && block.from <= until && block.until.is_none_or(|end| end >= from)
-        })
+        self.blocks.iter().filter(move |block| block.affects(process, host) && block.overlaps(from, until))
     }
 
     /// Returns the index of the newest lease of a lock at an instant.

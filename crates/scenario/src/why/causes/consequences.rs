@@ -1,6 +1,6 @@
 //! Describes the events that lead from the causes to the outcome.
 
-use document::model::{FaultKind, Lock};
+use document::model::{FaultKind, GiveUp, Lock};
 use document::text::{possessive, rounded_length};
 use kernel::{ProcessId, SimTime};
 use stores::Kind;
@@ -43,16 +43,15 @@ impl Explainer<'_> {
         }
         match (self.outcome, subject.write) {
             (Outcome::Abandoned(store), _) => all.extend(self.ends_of_workers(store)),
-            (Outcome::Stuck, _) => all.extend(self.lock_delay().or_else(|| self.unreleased())),
+            (Outcome::Stuck { .. }, _) => all.extend(self.unreleased().into_iter().chain(self.late_end())),
             (Outcome::Lost | Outcome::FailedAttempts, _) => {
-                all.extend(self.ending(causes).or_else(|| self.stop_time()))
+                all.extend(self.ending(causes).or_else(|| self.giving_up()))
             }
             (_, write) if self.is_late_work() && has_lock => {
                 let claim = write.and_then(|write| self.claim_before(write));
                 all.extend(self.ending(causes));
                 all.extend(self.takeover(claim.is_some()));
-                all.extend(claim);
-                all.extend(write.and_then(|write| last(self.acceptance(write)?)));
+                all.extend(claim.or_else(|| last(self.acceptance(write?)?)));
             }
             (_, Some(write)) => {
                 let (name, at) = (self.name(write.worker), instant(write.at));
@@ -111,14 +110,21 @@ impl Explainer<'_> {
             Ending::Expired => {
                 // Some services record an expiry only when the next worker asks.
                 at = lease.deadlines.last().map_or(at, |deadline| deadline.until.min(at));
-                format!("{owner} lease expired")
+                match lease
+                    .deadlines
+                    .last()
+                    .filter(|last| last.server != lease.ended_by && !self.topology.has_grant_copies)
+                {
+                    // A deposed leader still renews it.
+                    Some(_) => format!("{owner} lease expired on {}", self.name(lease.ended_by)),
+                    None => format!("{owner} lease expired"),
+                }
             }
             Ending::Released if self.outcome == Outcome::Lost => return None,
             Ending::Released => format!("{name} released the lock"),
-            Ending::Replaced => match next.filter(|next| next.worker != lease.worker) {
-                Some(next) => format!("{} took over", self.name(next.worker)),
-                None => format!("{owner} grant was replaced"),
-            },
+            Ending::Replaced => {
+                format!("{} took over", self.name(next.filter(|next| next.worker != lease.worker)?.worker))
+            }
             Ending::Disconnected if causes.iter().any(disconnects) => return None,
             Ending::Disconnected => format!("{owner} connection was closed"),
             Ending::Deleted(by) => format!("{} deleted {owner} lock", self.name(by)),
@@ -127,7 +133,10 @@ impl Explainer<'_> {
         // The sentence about a lost lock has the time.
         let mut text =
             if self.outcome == Outcome::Lost { text } else { format!("{text} at {}", instant(at)) };
-        if ending == Ending::Replaced && lease.deadlines.last().is_some_and(|deadline| deadline.until > at) {
+        if ending == Ending::Replaced
+            && !self.was_stopped()
+            && lease.deadlines.last().is_some_and(|deadline| deadline.until > at)
+        {
             text = format!("{text}, while {owner} lease was valid");
         }
         Some(Clause { at, text })
@@ -236,21 +245,43 @@ impl Explainer<'_> {
         }
     }
 
-    /// Says how long a holder that gave up may go without a renewal.
-    fn stop_time(&self) -> Option<Clause> {
-        let (at, LostBy::Holder(Loss::StopTime)) = self.subject.lost()? else { return None };
-        let belief = self.subject.hold?.belief;
-        let (name, allowed) =
-            (self.name(belief.worker), rounded_length(at.since(belief.last_renewal()?.sent)));
+    /// Says why a holder gave up a grant that had not ended.
+    fn giving_up(&self) -> Option<Clause> {
+        let (at, LostBy::Holder(loss)) = self.subject.lost()? else { return None };
+        let name = self.name(self.subject.worker?);
         let worker = self.scenario.worker.iter().find(|worker| worker.name == name)?;
-        let renews = worker.renew.as_ref().is_none_or(|renew| renew.automatic != Some(false));
-        renews.then(|| Clause { at, text: format!("{name} went {allowed} without a confirmed renewal") })
+        let renew = worker.renew.clone().unwrap_or_default();
+        let text = match loss {
+            Loss::LeaseGone => format!("{name} concluded from an answer that its lease was gone"),
+            _ if self.outcome == Outcome::FailedAttempts => {
+                format!("{name} gave up at {}, before the end of its work", instant(at))
+            }
+            // Each of these two settings has its own clause.
+            Loss::StopTime
+                if renew.automatic != Some(false) && !matches!(renew.give_up, Some(GiveUp::After(_))) =>
+            {
+                format!(
+                    "{name} went {} without a confirmed renewal",
+                    rounded_length(at.since(self.subject.renewed()))
+                )
+            }
+            _ => return None,
+        };
+        Some(Clause { at, text })
     }
 
-    fn lock_delay(&self) -> Option<Clause> {
-        let (at, Ending::Expired) = self.subject.ended()? else { return None };
-        let delay = Some(self.scenario.lock.delay().0).filter(|delay| delay.as_micros() > 0)?;
-        let (owner, delay) = (possessive(self.name(self.subject.worker?)), rounded_length(delay));
+    /// Says what kept a stuck lock taken, other than the length of its lease.
+    fn late_end(&self) -> Option<Clause> {
+        let ((at, ending), owner) = (self.subject.ended()?, possessive(self.name(self.subject.worker?)));
+        if ending == Ending::Disconnected {
+            return Some(Clause {
+                at,
+                text: format!("the connection with the lock stayed open until {}", instant(at)),
+            });
+        }
+        let delay = Some(self.scenario.lock.delay().0)
+            .filter(|delay| delay.as_micros() > 0 && ending == Ending::Expired)?;
+        let delay = rounded_length(delay);
         Some(Clause {
             at,
             text: format!("{owner} lease expired at {}, and a lock-delay of {delay} followed", instant(at)),
@@ -268,10 +299,17 @@ impl Explainer<'_> {
         let over = self.activity.absences.get(&worker)?.over?;
         let end = self.facts.incidents.iter().find(|incident| incident.record == over)?;
         let (name, at) = (self.name(worker), instant(end.at));
+        let last =
+            self.facts.writes.iter().rfind(|write| write.worker == worker && write.record < end.record);
+        let lacked_token =
+            last.is_some_and(|write| !write.accepted && write.token.is_none() && write.fence.is_some());
         let text = match &end.what {
             IncidentKind::Stopped { why } if why == IncidentKind::TERMINATED => return None,
             IncidentKind::Stopped { why } if why == IncidentKind::SKIPPED => {
                 format!("{name} found the lock taken at {at} and does not wait")
+            }
+            IncidentKind::Stopped { .. } if lacked_token => {
+                format!("{name} stopped at {at}: it had no token for the fence")
             }
             IncidentKind::Stopped { why } => format!("{name} stopped at {at}: {why}"),
             _ => format!("{name} finished its program at {at}"),

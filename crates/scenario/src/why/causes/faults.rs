@@ -50,9 +50,12 @@ impl Explainer<'_> {
 
     fn fault_text(&self, block: &Block) -> String {
         let fault = &self.topology.faults[usize::from(block.fault.0)];
-        let what = fault.details.fill_for(fault.kind.text().past, &fault_target(self.topology, block));
+        let are_several = matches!(&block.target, FaultTarget::Processes(processes) if processes.len() > 1);
+        let past =
+            fault.kind.text().past.replace("{on} was", if are_several { "{on} were" } else { "{on} was" });
+        let what = fault.details.fill_for(&past, &fault_target(self.topology, block));
         let from = instant(block.from);
-        let check = if self.follows_check(block) { ", after it had checked its lease" } else { "" };
+        let check = if self.follows_check(block) { ", after checking its lease" } else { "" };
         match block.until {
             _ if fault.kind.is_instant() => format!("{what} at {from}"),
             Some(until) => format!("{what} from {from} to {}{check}", instant(until)),
@@ -85,66 +88,120 @@ impl Explainer<'_> {
         block.affects(process, self.topology.host_of(process))
     }
 
-    /// Returns true if a fault kept the subject's worker from running when its grant ended.
+    /// Returns true if a fault kept the subject's client from running when its grant ended.
     pub(super) fn was_stopped(&self) -> bool {
         let at = self.subject.ended().map_or(self.subject.at, |(at, _)| at);
-        let absent = self.subject.worker.and_then(|worker| self.activity.absences.get(&worker));
+        let absent = self.subject.worker.and_then(|worker| {
+            self.activity.absences.get(&self.topology.sidecar_of(worker).unwrap_or(worker))
+        });
         absent.is_some_and(|absent| absent.inactive.iter().any(|(from, until)| *from < at && at <= *until))
+    }
+
+    fn affects_group(&self, block: &Block, group: Group) -> bool {
+        self.topology.group(group).any(|member| self.affects(block, member.process))
+    }
+
+    /// Returns true if a fault can keep a worker from renewing its lease.
+    fn affects_client(&self, block: &Block, worker: ProcessId) -> bool {
+        let is_of_stores = matches!(block.target, FaultTarget::Links(_))
+            && self.affects_group(block, Group::Stores)
+            && !self.affects_group(block, Group::LockService);
+        let sidecar = self.topology.sidecar_of(worker);
+        !is_of_stores
+            && (self.affects(block, worker) || sidecar.is_some_and(|sidecar| self.affects(block, sidecar)))
     }
 
     /// Returns the records of the faults and clocks that the trace suggests as causes.
     fn suspects(&self) -> Vec<RecordId> {
         let Self { facts, topology, subject, .. } = self;
-        let between = |from: SimTime, until: SimTime, is_target: &dyn Fn(&Block) -> bool| -> Vec<RecordId> {
-            let blocks = facts.blocks.iter().filter(|block| {
-                !matches!(self.kind(block), FaultKind::ClockJump | FaultKind::ClockDrift)
-                    && block.from <= until
-                    && block.until.is_none_or(|end| end >= from)
-                    && is_target(block)
-            });
-            blocks.map(|block| block.record).collect()
+        let records = |is_suspect: &dyn Fn(&Block) -> bool| -> Vec<RecordId> {
+            facts.blocks.iter().filter(|block| is_suspect(block)).map(|block| block.record).collect()
         };
-        let of_group =
-            |block: &Block, group| topology.group(group).any(|member| self.affects(block, member.process));
-        let of_worker = |block: &Block| {
-            let sidecar = subject.worker.and_then(|worker| topology.sidecar_of(worker));
-            subject.worker.into_iter().chain(sidecar).any(|process| self.affects(block, process))
-        };
-        let granted = subject.lease.map_or(SimTime::ZERO, |lease| lease.granted);
-        let (renewed, ended) = (subject.renewed(), subject.ended().map_or(subject.at, |(at, _)| at));
+        let ended = subject.ended().map_or(subject.at, |(at, _)| at);
         let is_of_service =
             self.outcome == Outcome::Anomaly && subject.write.is_none_or(|write| !write.accepted);
-        let mut suspects = if is_of_service { Vec::new() } else { between(renewed, ended, &of_worker) };
+        let mut suspects = records(&|block| !is_of_service && self.disturbs_holder(block, ended));
         if let Some(lease) = subject.lease.filter(|_| !self.was_stopped()) {
             suspects.extend(deciding_clocks(facts, topology, lease, subject.at));
         }
-        let is_forgotten = matches!(subject.ended(), Some((_, Ending::Forgotten)));
-        let is_granted_twice =
-            self.is_late_work() && self.successor().is_some_and(|next| next.granted < ended);
-        if suspects.is_empty() || is_forgotten || is_granted_twice || self.reports_regression() {
-            let from = if is_of_service { SimTime::ZERO } else { granted };
-            suspects.extend(between(from, subject.at, &|block| of_group(block, Group::LockService)));
-        }
-        if let Some(write) = subject.write {
-            let of_store = |block: &Block| self.affects(block, write.store);
-            let sent = subject.original.unwrap_or(write).sent;
-            suspects.extend(between(sent, write.at, &|block| of_store(block) && of_worker(block)));
-            if write.accepted {
-                suspects
-                    .extend(between(renewed.min(sent), write.at, &|block| of_group(block, Group::Stores)));
-            }
-            if !write.stale {
-                suspects.extend(timestamp_clock(facts, topology, write));
-            }
-        }
-        if let Outcome::Abandoned(store) = self.outcome {
-            let jobs = topology.jobs.iter().filter(|job| job.store == store);
-            suspects.extend(jobs.filter_map(|job| self.activity.absences.get(&job.worker)?.halted));
-        }
-        if suspects.is_empty() {
+        let has_regressed = self.has_regression();
+        let has_service_failed = suspects.is_empty()
+            || has_regressed
+            || matches!(subject.ended(), Some((_, Ending::Forgotten)))
+            || (self.is_late_work() && self.successor().is_some_and(|next| next.granted < ended));
+        let from = subject.lease.filter(|_| !is_of_service).map_or(SimTime::ZERO, |lease| lease.granted);
+        suspects.extend(records(&|block| {
+            let matters = if self.is_of_clock(block) {
+                has_regressed
+            } else {
+                has_service_failed || self.kind(block) == FaultKind::Promote
+            };
+            matters && block.overlaps(from, subject.at) && self.affects_group(block, Group::LockService)
+        }));
+        suspects.extend(records(&|block| self.disturbs_store(block) || self.ends_other_holder(block)));
+        suspects.extend(
+            subject
+                .write
+                .filter(|write| !write.stale)
+                .and_then(|write| timestamp_clock(facts, topology, write)),
+        );
+        if suspects.is_empty() && !matches!(self.outcome, Outcome::Abandoned(_)) {
+            records(&|block| block.from <= ended)
+        } else {
             suspects
-                .extend(facts.blocks.iter().filter(|block| block.from <= ended).map(|block| block.record));
         }
-        suspects
+    }
+
+    fn is_of_clock(&self, block: &Block) -> bool {
+        matches!(self.kind(block), FaultKind::ClockJump | FaultKind::ClockDrift)
+    }
+
+    /// Returns true for a fault of the subject between its last renewal and `until`.
+    fn disturbs_holder(&self, block: &Block, until: SimTime) -> bool {
+        !self.is_of_clock(block)
+            && block.overlaps(self.subject.renewed(), until)
+            && self.subject.worker.is_some_and(|worker| self.affects_client(block, worker))
+    }
+
+    /// Returns true for a fault that can have delayed the subject's write or changed the store's decision.
+    fn disturbs_store(&self, block: &Block) -> bool {
+        self.affects_group(block, Group::Stores)
+            && match self.subject.write {
+                None => matches!(self.outcome, Outcome::Abandoned(_)),
+                Some(write) if self.is_of_clock(block) => {
+                    block.from <= write.at && self.facts.expired_before(write).is_some()
+                }
+                Some(write) => {
+                    let sent = self.subject.original.unwrap_or(write).sent;
+                    if write.accepted {
+                        block.overlaps(self.subject.renewed().min(sent), write.at)
+                    } else {
+                        block.overlaps(sent, write.at) && self.affects(block, write.worker)
+                    }
+                }
+            }
+    }
+
+    /// Returns true for a fault that took a worker off the job, if the outcome is about the workers after it.
+    fn ends_other_holder(&self, block: &Block) -> bool {
+        let store = match (self.outcome, self.subject.write) {
+            (Outcome::Abandoned(store), _) => store,
+            (_, Some(write)) if !write.stale && block.from <= write.at => write.store,
+            (_, _) => return false,
+        };
+        self.topology
+            .jobs
+            .iter()
+            .filter(|job| job.store == store && self.affects_client(block, job.worker))
+            .any(|job| {
+                let last = self.activity.holds.iter().rfind(|hold| hold.belief.worker == job.worker);
+                last.and_then(|hold| hold.lost).is_some_and(|(at, _)| block.overlaps(at, at))
+                    || self.kind(block).is_crash()
+                    || self
+                        .activity
+                        .absences
+                        .get(&job.worker)
+                        .is_some_and(|absent| absent.halted == Some(block.record))
+            })
     }
 }

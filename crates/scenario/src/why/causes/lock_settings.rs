@@ -1,13 +1,17 @@
 //! Settings of the lock service as candidates for causes.
 
+use document::Dur;
 use document::model::{
     Behavior, Consistency, DurationOf, Lock, Persistence, Pooler, Reads, RedisClaim, RedisRelease, RowClaim,
     RowRelease, Takeover, Timestamps,
 };
-use kernel::SimTime;
+use kernel::{SimTime, Span};
 
 use super::{Candidate, Explainer, Removal};
 use crate::facts::Ending;
+
+/// Grace period of the real Chubby.
+const USUAL_GRACE: Dur = Dur(Span::from_secs(45));
 
 impl Explainer<'_> {
     pub(super) fn lock_settings(&self, all: &mut Vec<Candidate>) {
@@ -39,18 +43,18 @@ impl Explainer<'_> {
             self.successor().is_some_and(|next| deadline.is_none_or(|last| next.granted < last.until));
         let (forgotten, deleted) =
             (ending == Some(Ending::Forgotten), matches!(ending, Some(Ending::Deleted(_))));
-        let (regressed, late) = (self.reports_regression(), self.is_late_work() && !self.was_stopped());
+        let (regressed, late) = (self.has_regression(), self.is_late_work() && !self.was_stopped());
         let ungranted = subject.hold.is_some() && subject.lease.is_none();
 
-        let in_steps = "a claim reads and writes in two steps";
+        let in_steps = "claims read and write in two steps";
         setting!(Redis | RedisReplicated, claim: RedisClaim::CheckThenSet => RedisClaim::Atomic, early, in_steps);
         setting!(PostgresRow | DynamodbItem, claim: RowClaim::CheckThenWrite => RowClaim::Atomic, early, in_steps);
         setting!(Redis | RedisReplicated, claim: RedisClaim::SetThenExpire => RedisClaim::Atomic,
-            deadline.is_none(), "a claim sets the key and its expiry in two steps");
+            subject.hold.is_none(), "claims set the key and its expiry in two steps");
         setting!(Redis | RedisReplicated, release: RedisRelease::CheckThenDelete => RedisRelease::Atomic,
-            deleted, "a release checks and deletes in two steps");
+            deleted, "releases check and delete in two steps");
         setting!(Redis | RedisReplicated, release: RedisRelease::Delete => RedisRelease::Atomic,
-            deleted, "a release does not check the owner");
+            deleted, "releases do not check the owner");
         setting!(Redis | Redlock, persistence: Persistence::None => Persistence::Always,
             forgotten || regressed, "Redis keeps nothing on disk");
         setting!(Redis | Redlock, persistence: Persistence::Everysec => Persistence::Always,
@@ -65,21 +69,24 @@ impl Explainer<'_> {
         setting!(Kubernetes, duration_of: DurationOf::Candidate => DurationOf::Holder,
             early, "candidates apply their own lease duration");
         setting!(DynamodbLockClient, remember: false => true, !late, "each attempt measures the lease anew");
-        setting!(DynamodbItem, keep_latest_expiry: false => true, false, "a renewal can shorten the lease");
+        setting!(DynamodbItem, keep_latest_expiry: false => true, false, "renewals can shorten the lease");
         setting!(DynamodbItem, deleted_after: Some(_) => None, regressed, "DynamoDB's TTL deletes the epoch");
         setting!(PostgresRow, release: RowRelease::Delete => RowRelease::Keep,
-            regressed, "a release deletes the row with the token");
+            regressed, "releases delete the row with the token");
         setting!(Consul, behavior: Behavior::Delete => Behavior::Release,
             regressed, "an expiry deletes the key with its index");
         setting!(Zookeeper, delete_parent: true => false, regressed, "the empty parent node is deleted");
         setting!(PostgresAdvisory, pooler: Pooler::Transaction => Pooler::None,
             true, "the pooler shares server connections between workers");
-        setting!(Etcd, check_quorum: false => true, late, "a leader without a quorum does not step down");
-        setting!(Etcd, recheck_own_key: false => true, ungranted, "a waiting worker does not recheck its key");
+        setting!(Etcd, check_quorum: false => true, late, "leaders without a quorum do not step down");
+        setting!(Etcd, recheck_own_key: false => true, ungranted, "waiting workers do not recheck their key");
         setting!(Etcd | Raft, reads: Reads::CheckQuorum | Reads::Lease => Reads::ReadIndex,
             late, "the leader answers without asking a majority");
         if matches!(lock, Lock::Handover(flag) if flag.wait.is_some_and(|wait| wait <= flag.ttl)) {
             setting!(Handover, wait: Some(_) => None, late, "the next writer does not wait out the lease");
+        }
+        if matches!(lock, Lock::Chubby(chubby) if chubby.grace < USUAL_GRACE) {
+            setting!(Chubby, grace: Dur(_) => USUAL_GRACE, subject.lost().is_some(), "the grace period is too short");
         }
         let (quorum, servers) = (lock.grant_quorum(), lock.nodes().len());
         if quorum != servers / 2 + 1 {

@@ -8,7 +8,8 @@ mod faults;
 mod lock_settings;
 mod outcome;
 mod reduce;
-mod settings;
+mod store_settings;
+mod worker_settings;
 
 use document::model::{Scenario, Store, Worker};
 use document::text::{capitalised, possessive};
@@ -96,6 +97,16 @@ struct Candidate {
     is_cause: bool,
     /// Record of the event of a fault or a wrong clock; [`RecordId::NONE`] for a setting.
     record: RecordId,
+}
+
+impl Candidate {
+    fn setting(at: SimTime, text: String, is_cause: bool, removal: Removal) -> Self {
+        Self { clause: Clause { at, text }, removal, is_cause, record: RecordId::NONE }
+    }
+}
+
+fn text_if(is_set: bool, text: &str) -> Option<String> {
+    is_set.then(|| text.to_owned())
 }
 
 /// Change that takes a candidate out of a scenario.

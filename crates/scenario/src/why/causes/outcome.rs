@@ -10,7 +10,7 @@ use crate::facts::{Ending, IncidentKind, Lease, Write, WriteKind};
 use crate::run::Run;
 use crate::verdict::{Activity, Hold, LostBy, regressions, unfinished_jobs, valid_rejections};
 use crate::why::overlaps::{first_concurrent_work, first_overlap};
-use crate::{Judged, VerdictNumber};
+use crate::{Amount, Judged, VerdictNumber};
 
 /// Statement of the first sentence.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -23,7 +23,11 @@ pub(super) enum Outcome {
     /// A store answered a stale write with its stored result.
     StaleReplayed,
     Lost,
-    Stuck,
+    /// The fields are those of [`Judged`].
+    Stuck {
+        longest_idle: Span,
+        ends_idle: bool,
+    },
     /// The lock is granted and lost again and again.
     FailedAttempts,
     /// No worker is left to finish the work at this store.
@@ -45,21 +49,31 @@ const ANOMALIES: [VerdictNumber; 7] = {
 };
 
 impl Outcome {
-    /// Returns true if the statement about `run` is also true of a changed run, apart from its figures.
+    /// Returns true if the statement about `run` is also true of a changed run, with at least half of
+    /// each number.
     pub(super) fn remains(self, run: &Run, changed: &Judged) -> bool {
+        let size = |amount| match amount {
+            Amount::Count(count) => count,
+            Amount::Time(time) => time.as_micros(),
+        };
         let remains = |number: &VerdictNumber| {
-            number.of(&run.verdict).is_zero() || !number.of(&changed.verdict).is_zero()
+            size(number.of(&changed.verdict)) >= size(number.of(&run.verdict)).div_ceil(2)
         };
         match self {
             Self::Anomaly => {
                 ANOMALIES.iter().all(remains) && (changed.assessment.is_unsafe || !run.assessment.is_unsafe)
             }
-            Self::ConcurrentWork => changed.assessment.is_unsafe,
+            Self::ConcurrentWork => remains(&VerdictNumber::ConcurrentWork),
             Self::Overlap => remains(&VerdictNumber::Overlap),
             Self::StaleRejected => remains(&VerdictNumber::StaleRejected),
             // No number counts replays, so the loss that made the write stale stands for them.
             Self::Lost | Self::StaleReplayed => changed.losses > 0,
-            Self::Stuck => changed.longest_idle > run.scenario.takeover_goal(),
+            // A clearly different time is another outage, with other causes.
+            Self::Stuck { longest_idle: idle, ends_idle } => {
+                changed.ends_idle == ends_idle
+                    && changed.longest_idle > run.scenario.takeover_goal()
+                    && (idle.scaled(9, 10)..=idle.scaled(11, 10)).contains(&changed.longest_idle)
+            }
             Self::FailedAttempts | Self::Abandoned(_) => {
                 changed.assessment.availability == Availability::NoProgress
             }
@@ -200,7 +214,10 @@ fn of_availability<'a>(
         Availability::Lost => (Outcome::Lost, first_loss()?),
         Availability::Stuck => {
             let (lock, from, until) = assessor.longest_idle_period()?;
-            (Outcome::Stuck, holder(lock, from + until.since(from).scaled(1, 2), until))
+            (
+                Outcome::Stuck { longest_idle: until.since(from), ends_idle: assessor.ends_idle() },
+                holder(lock, from + until.since(from).scaled(1, 2), until),
+            )
         }
         Availability::NoProgress if assessor.failed_attempts().is_some() => {
             (Outcome::FailedAttempts, first_loss()?)
@@ -229,7 +246,7 @@ impl Explainer<'_> {
                 &[N::Overlap, N::ConcurrentHolders, N::ConcurrentWork]
             }
             (Outcome::StaleRejected, _) => &[N::StaleRejected],
-            (Outcome::Stuck, _) => &[N::Gap],
+            (Outcome::Stuck { .. }, _) => &[N::Gap],
             (Outcome::FailedAttempts | Outcome::Abandoned(_), _) => &[N::Unfinished],
             (Outcome::Lost | Outcome::StaleReplayed, _) => &[],
         }
@@ -241,8 +258,9 @@ impl Explainer<'_> {
             || self.subject.write.is_some_and(|write| write.stale)
     }
 
-    /// Returns true if the first sentence reports a token that is not above all earlier ones.
-    pub(super) fn reports_regression(&self) -> bool {
-        self.outcome == Outcome::Anomaly && regressions(self.facts, self.topology).next().is_some()
+    /// Returns true if a token that is not above all earlier ones can be part of the outcome.
+    pub(super) fn has_regression(&self) -> bool {
+        matches!(self.outcome, Outcome::Anomaly | Outcome::Abandoned(_))
+            && regressions(self.facts, self.topology).next().is_some()
     }
 }

@@ -1,34 +1,21 @@
-//! Settings of workers, stores and the network as candidates for causes.
+//! Settings of workers as candidates for causes.
 
-use document::model::{
-    Anchor, ClockKind, Equal, FailureAction, GiveUp, Lock, LossAction, LostClaim, Renew, Scenario, Store,
-    StoreKind, Worker,
-};
-use document::text::{possessive, rounded_length};
-use document::{Chance, Dur};
-use kernel::{RecordId, SimTime, Span};
+use document::model::{Anchor, ClockKind, FailureAction, GiveUp, Lock, LossAction, LostClaim, Renew, Worker};
+use document::text::rounded_length;
+use kernel::{SimTime, Span};
 
 use super::outcome::Outcome;
-use super::{Candidate, Clause, Explainer, Removal};
-use crate::events::phrases::instant;
-use crate::facts::{EntryKind, IncidentKind, Loss};
-use crate::verdict::{LostBy, valid_rejections};
-
-/// Latency above which a link counts as slow.
-const SLOW: Span = Span::from_millis(100);
-
-impl Candidate {
-    pub(super) fn setting(at: SimTime, text: String, is_cause: bool, removal: Removal) -> Self {
-        Self { clause: Clause { at, text }, removal, is_cause, record: RecordId::NONE }
-    }
-}
+use super::{Candidate, Explainer, Removal, text_if};
+use crate::events::phrases::{instant, plural};
+use crate::facts::{IncidentKind, Loss};
+use crate::verdict::LostBy;
 
 /// Setting of a worker.
 struct Setting {
     /// Words after the name of the worker.
     text: String,
     at: SimTime,
-    /// True if the trace suggests the setting as a cause, given that the worker is the subject.
+    /// True if the trace suggests the setting as a cause, given that the worker took part.
     is_suspect: bool,
     reset: fn(&mut Worker),
 }
@@ -43,6 +30,7 @@ impl Explainer<'_> {
     pub(super) fn worker_settings(&self, all: &mut Vec<Candidate>) {
         let name = self.subject.worker.map(|worker| self.name(worker));
         let subject = self.scenario.worker.iter().find(|worker| Some(&*worker.name) == name);
+        let writer = self.subject.write.map(|write| self.name(write.worker));
         let own = subject.map_or_else(Vec::new, |worker| self.settings_of(worker));
         for setting in own.iter().flatten() {
             let text = format!("{} {}", name.unwrap_or_default(), setting.text);
@@ -62,7 +50,7 @@ impl Explainer<'_> {
                     all.push(Candidate::setting(
                         setting.at,
                         text,
-                        false,
+                        setting.is_suspect && Some(&*worker.name) == writer,
                         Removal::Worker(Some(index), setting.reset),
                     ));
                 }
@@ -128,7 +116,8 @@ impl Explainer<'_> {
             |worker| worker.margin = None,
         );
         add(
-            set.max_failures.map(|most| format!("stops renewing at failure {most} in a row")),
+            set.max_failures
+                .map(|most| format!("stops renewing after {}", plural(most.into(), "failure", "failures"))),
             is_lost,
             |worker| renew(worker).max_failures = None,
         );
@@ -148,15 +137,17 @@ impl Explainer<'_> {
     fn loss_settings(&self, worker: &Worker, all: &mut Vec<Option<Setting>>) {
         let subject = &self.subject;
         let (set, usual) = (worker.renew.clone().unwrap_or_default(), self.scenario.lock.client_defaults());
-        let at = subject.lost().map_or(subject.at, |(at, _)| at);
+        let at = subject.at;
         let mut add = |text: Option<String>, is_suspect, reset: fn(&mut Worker)| {
             all.push(text.map(|text| Setting { text, at, is_suspect, reset }));
         };
         let acted = subject.original.or(subject.write).map_or(subject.at, |write| write.sent);
         let noticed =
             subject.hold.and_then(|hold| hold.belief.ended).filter(|(at, _)| *at < acted).map(|(_, how)| how);
-        let is_overdue =
-            subject.lease.and_then(|lease| lease.deadlines.last()).is_some_and(|last| last.until <= acted);
+        let is_overdue = subject
+            .lease
+            .and_then(|lease| lease.deadlines.last())
+            .map_or(subject.lease.is_none(), |last| last.until <= acted);
         let is_unaware = (self.is_late_work() || subject.original.is_some())
             && is_overdue
             && noticed.is_none()
@@ -172,15 +163,21 @@ impl Explainer<'_> {
             GiveUp::StopTime => None,
         });
         add(give_up, is_unaware || is_early, |worker| renew(worker).give_up = None);
-        let anchor = set.anchor.filter(|own| *own != usual.anchor).and_then(|own| match own {
-            Anchor::Received => Some("the answer"),
-            Anchor::Attempt => Some("a late attempt to renew"),
-            Anchor::Failure => Some("the first failure"),
-            Anchor::Sent => None,
-        });
-        add(anchor.map(|from| format!("counts its lease from {from}")), is_unaware, |worker| {
-            renew(worker).anchor = None
-        });
+        let anchor = set
+            .anchor
+            .or(Some(usual.anchor))
+            .filter(|own| *own != usual.anchor || *own == Anchor::Failure)
+            .and_then(|own| match own {
+                Anchor::Received => Some("the answer"),
+                Anchor::Attempt => Some("a late attempt to renew"),
+                Anchor::Failure => Some("the first failure"),
+                Anchor::Sent => None,
+            });
+        add(
+            anchor.map(|from| format!("counts its lease from {from}")),
+            is_unaware && set.give_up != Some(GiveUp::Never),
+            |worker| renew(worker).anchor = Some(Anchor::Sent),
+        );
         let check = set.check_every.filter(|every| every.0 > Span::ZERO);
         add(
             check.map(|every| format!("checks its lease only every {}", rounded_length(every.0))),
@@ -211,7 +208,7 @@ impl Explainer<'_> {
         all.push(shutdown.map(|start| Setting {
             text: format!("began its shutdown steps at {}", instant(start.at)),
             at: start.at,
-            is_suspect: self.is_late_work() && start.at <= acted,
+            is_suspect: start.at <= subject.at,
             reset: |worker| worker.shutdown = None,
         }));
     }
@@ -232,7 +229,7 @@ impl Explainer<'_> {
         };
         let is_accepted = subject.write.is_some_and(|write| write.stale && write.accepted);
         let identity = shared("identity", |worker| worker.identity.as_ref().unwrap_or(&worker.name));
-        add(identity, SimTime::ZERO, self.is_late_work(), |worker| worker.identity = None);
+        add(identity, SimTime::ZERO, true, |worker| worker.identity = None);
         let address = shared("address", |worker| worker.address.as_ref().unwrap_or(&worker.name));
         add(address, SimTime::ZERO, is_accepted, |worker| worker.address = None);
         let leaves = text_if(
@@ -258,127 +255,5 @@ impl Explainer<'_> {
                 earlier.any(|other| other.worker == write.worker && !other.accepted)
             });
         add(reaction, subject.at, was_rejected, |worker| worker.on_rejected_write = None);
-    }
-
-    pub(super) fn store_settings(&self, all: &mut Vec<Candidate>) {
-        for (index, store) in self.scenario.store.iter().enumerate() {
-            let name = &store.name;
-            let write = self.subject.write.filter(|write| self.name(write.store) == name && write.accepted);
-            let is_stale = write.is_some_and(|write| write.stale) && !store.checks_nothing();
-            let expired = write.and_then(|write| self.facts.expired_before(write));
-            let expiry = expired.map(|entry| {
-                let what = match entry.kind {
-                    EntryKind::Fence(_) => "fence",
-                    EntryKind::Reservation => "reservation",
-                    EntryKind::IdempotencyKey(_) => "idempotency key",
-                };
-                let key = if store.fence_ttl.is_some() { " (fence_ttl)" } else { "" };
-                (entry.at, format!("{} {what} expired at {}{key}", possessive(name), instant(entry.at)))
-            });
-            let lifetime = store
-                .fence_ttl
-                .map(|ttl| (self.subject.at, format!("{name} has a fence_ttl of {}", rounded_length(ttl.0))));
-            if let Some((at, text)) = expiry.or(lifetime) {
-                all.push(Candidate::setting(
-                    at,
-                    text,
-                    expired.is_some(),
-                    Removal::Store(index, keep_entries),
-                ));
-            }
-            let mut add = |text: Option<String>, is_suspect, reset: fn(&mut Store)| {
-                let at = if self.subject.write.is_some() { self.subject.at } else { SimTime::ZERO };
-                all.extend(text.map(|text| {
-                    Candidate::setting(at, format!("{name} {text}"), is_suspect, Removal::Store(index, reset))
-                }));
-            };
-            let equal =
-                text_if(store.equal_token == Some(Equal::Rejected), "rejects a token that equals its fence");
-            let has_rejected =
-                equal.is_some() && valid_rejections(self.facts, self.topology).next().is_some();
-            add(equal, has_rejected, |store| store.equal_token = None);
-            let gap = store.check_gap.filter(|gap| gap.0 > Span::ZERO);
-            add(
-                gap.map(|gap| format!("writes {} after its check", rounded_length(gap.0))),
-                is_stale,
-                |store| store.check_gap = None,
-            );
-            add(
-                text_if(store.nonce == Some(false), "gives equal manifests the same ETag"),
-                is_stale,
-                |store| store.nonce = None,
-            );
-            add(
-                text_if(store.keep_last_timestamp == Some(false), "does not keep the last timestamp"),
-                write.is_some(),
-                |store| store.keep_last_timestamp = None,
-            );
-            let trusts =
-                store.kind == StoreKind::Kafka && store.verify_transactions != Some(true) && is_stale;
-            add(text_if(trusts, "does not verify transactions"), true, |store| {
-                store.verify_transactions = Some(true)
-            });
-            let latency =
-                [store.response_delay, store.upload_time, store.transaction_time, Some(store.disk_latency)];
-            let latency =
-                latency.into_iter().flatten().max().filter(|most| {
-                    self.scenario.worker.iter().any(|worker| most.0 >= worker.store_timeout())
-                });
-            add(
-                latency.map(|most| format!("needs {} for a write", rounded_length(most.0))),
-                self.subject.original.is_some(),
-                |store| {
-                    (store.response_delay, store.upload_time, store.transaction_time) = (None, None, None);
-                    store.disk_latency = Dur::default();
-                },
-            );
-        }
-    }
-
-    /// Adds the properties of links. They are suspected if nothing else is.
-    pub(super) fn network_settings(&self, all: &mut Vec<Candidate>) {
-        let (network, is_suspect) = (&self.scenario.network, all.iter().all(|other| !other.is_cause));
-        let mut add =
-            |text: Option<String>, reset: fn(&mut Scenario)| {
-                all.extend(text.map(|text| {
-                    Candidate::setting(SimTime::ZERO, text, is_suspect, Removal::Scenario(reset))
-                }));
-            };
-        let (links, never) = (|| network.link.iter(), Chance::default());
-        let loses = links().filter_map(|link| link.loss).chain([network.loss]).any(|loss| loss != never);
-        add(text_if(loses, "the network loses messages"), |Scenario { network, .. }| {
-            network.loss = Chance::default();
-            network.link.iter_mut().for_each(|link| link.loss = None);
-        });
-        let repeats =
-            links().filter_map(|link| link.duplicate).chain([network.duplicate]).any(|share| share != never);
-        add(text_if(repeats, "the network duplicates messages"), |Scenario { network, .. }| {
-            network.duplicate = Chance::default();
-            network.link.iter_mut().for_each(|link| link.duplicate = None);
-        });
-        let longest = |delay: Option<Dur>, jitter: Option<Dur>| {
-            delay.or(network.delay).unwrap_or_default().0 + jitter.unwrap_or(network.jitter).0
-        };
-        let delay = links().map(|link| longest(link.delay, link.jitter)).fold(longest(None, None), Span::max);
-        add(
-            (delay > SLOW).then(|| format!("messages take up to {}", rounded_length(delay))),
-            |Scenario { network, .. }| {
-                (network.delay, network.jitter) = (None, Dur::default());
-                network.link.iter_mut().for_each(|link| (link.delay, link.jitter) = (None, None));
-            },
-        );
-    }
-}
-
-fn text_if(is_set: bool, text: &str) -> Option<String> {
-    is_set.then(|| text.to_owned())
-}
-
-/// Makes a store keep its fence and its idempotency keys for longer than any run.
-fn keep_entries(store: &mut Store) {
-    store.fence_ttl = None;
-    if let Some(keys) = &mut store.idempotency {
-        keys.retention = Dur(Span::from_secs(10_000 * 3_600));
-        keys.in_progress_timeout = Some(keys.retention);
     }
 }
