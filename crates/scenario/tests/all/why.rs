@@ -44,6 +44,7 @@ fn a_stale_write_is_explained_by_what_its_worker_could_not_know() {
             (13_500, "acquired", Some(false)),
             (13_600, "claimed", Some(false)),
             (14_000, "write-accepted", Some(false)),
+            (19_000, "sent", None),
             (19_000, "gave-up", None),
             (19_050, "stale-accepted", None),
         ]

@@ -12,7 +12,7 @@ use scenario::{Data, Tone, Trial, simulate};
 use super::document;
 use crate::worlds::draw::{Kind, draw};
 
-fn sample(quick: u64, all: u64) -> u64 {
+pub(super) fn sample(quick: u64, all: u64) -> u64 {
     if std::env::var("FENCEPOST_LAWS").is_ok_and(|laws| laws == "all") { all } else { quick }
 }
 
@@ -35,7 +35,7 @@ fn documents() -> Vec<(String, Document)> {
 }
 
 /// Returns documents with a further fault at a random time. Some end soon after their last fault begins.
-fn runs(count: u64) -> impl Iterator<Item = (String, Document, String)> {
+pub(super) fn runs(count: u64) -> impl Iterator<Item = (String, Document, String)> {
     let documents = documents();
     (0..count).filter_map(move |seed| {
         let mut rng = Rng::new(Stream::new(seed, 27_001, 0));

@@ -1,7 +1,9 @@
 //! The assessment of a run, and what searches conclude from it.
 
 mod answers;
+mod causes;
 mod laws;
+mod laws_of_causes;
 
 use std::path::Path;
 

@@ -1,51 +1,93 @@
 //! Decides which candidates are causes, by simulating the scenario without them.
 
+use std::cmp::Reverse;
+
 use document::model::Scenario;
 
 use super::outcome::Outcome;
 use super::{Candidate, Removal};
-use crate::Trial;
 use crate::run::{Run, Simulation};
 use crate::topology::Topology;
+use crate::{Judged, Trial};
 
 /// Marks each candidate without which the outcome disappears. If these alone do not bring it about,
 /// because several others each suffice, also marks enough of the others. A candidate that the budget
 /// leaves undecided keeps its estimate.
 pub(super) fn decide(run: &Run, outcome: Outcome, candidates: &mut [Candidate]) {
-    let removals: Vec<Removal> = candidates.iter().map(|candidate| candidate.removal).collect();
-    let mut budget = Simulation::STEPS_MAX;
-    let mut remains_without = |removed: &[usize]| {
-        let mut scenario = (budget > 0).then(|| run.scenario.clone())?;
-        for index in removed {
-            removals[*index].apply(&mut scenario, &run.topology);
+    let removals = candidates.iter().map(|candidate| candidate.removal).collect();
+    let mut trials =
+        Trials { run, removals, removed: Vec::new(), known: Vec::new(), budget: Simulation::STEPS_MAX };
+    // Of candidates that each suffice, the one remains that the trace suggests, and then the earliest.
+    let mut open: Vec<usize> = (0..candidates.len()).collect();
+    kernel::order::by_key(&mut open, |index| {
+        (candidates[*index].is_cause, Reverse((candidates[*index].clause.at, *index)))
+    });
+    let remains = |judged: &Judged| outcome.remains(run, judged);
+
+    // Faults without an effect go first, so that they cannot stand in for a cause that is removed.
+    let is_same = |judged: Judged| judged.verdict == run.verdict && remains(&judged);
+    open.retain(|index| {
+        let has_no_effect = matches!(candidates[*index].removal, Removal::Fault(_))
+            && trials.without(&[*index]).is_some_and(is_same);
+        if has_no_effect {
+            trials.removed.push(*index);
+            candidates[*index].is_cause = false;
         }
-        let judged = Trial::with_budget(&scenario, budget).judge();
-        budget = budget.saturating_sub(judged.steps);
-        (budget > 0).then(|| outcome.remains(run, &judged))
-    };
+        !has_no_effect
+    });
+
     let mut optional = Vec::new();
-    for (index, candidate) in candidates.iter_mut().enumerate() {
-        match remains_without(&[index]) {
+    for index in open {
+        match trials.without(&[index]).as_ref().map(remains) {
             Some(true) => optional.push(index),
-            Some(false) => candidate.is_cause = true,
+            Some(false) => candidates[index].is_cause = true,
             None => {}
         }
     }
-    let is_none_needed = optional.len() < 2 || remains_without(&optional) == Some(true);
-    // Of candidates that each suffice, the one remains that the trace suggests, and then the earliest.
-    kernel::order::by_key(&mut optional, |index| {
-        (candidates[*index].is_cause, std::cmp::Reverse((candidates[*index].clause.at, *index)))
-    });
-    let mut removed = Vec::new();
-    for index in optional {
-        removed.push(index);
-        let remains =
-            if is_none_needed || removed.len() == 1 { Some(true) } else { remains_without(&removed) };
-        let Some(remains) = remains else { return };
-        candidates[index].is_cause = !remains;
-        if !remains {
-            removed.pop();
+    if optional.is_empty() || trials.without(&optional).as_ref().is_some_and(remains) {
+        for index in optional {
+            candidates[index].is_cause = false;
         }
+        return;
+    }
+    for index in optional {
+        let Some(judged) = trials.without(&[index]) else { return };
+        candidates[index].is_cause = !remains(&judged);
+        if remains(&judged) {
+            trials.removed.push(index);
+        }
+    }
+}
+
+/// Runs of a scenario without some candidates, which share one budget.
+struct Trials<'a> {
+    run: &'a Run,
+    removals: Vec<Removal>,
+    /// Candidates that are left out of all further runs.
+    removed: Vec<usize>,
+    /// Results by the candidates that were left out.
+    known: Vec<(Vec<usize>, Judged)>,
+    budget: u64,
+}
+
+impl Trials<'_> {
+    /// Returns `None` if the budget is spent.
+    fn without(&mut self, candidates: &[usize]) -> Option<Judged> {
+        let all = [&self.removed, candidates].concat();
+        if let Some((_, judged)) = self.known.iter().find(|(known, _)| *known == all) {
+            return Some(*judged);
+        }
+        let mut scenario = (self.budget > 0).then(|| self.run.scenario.clone())?;
+        for index in &all {
+            self.removals[*index].apply(&mut scenario, &self.run.topology);
+        }
+        let judged = Trial::with_budget(&scenario, self.budget).judge();
+        self.budget = self.budget.saturating_sub(judged.steps);
+        if self.budget == 0 {
+            return None;
+        }
+        self.known.push((all, judged));
+        Some(judged)
     }
 }
 

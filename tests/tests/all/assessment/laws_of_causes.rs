@@ -1,0 +1,83 @@
+//! Properties of explanations, for documents with a further fault at a random time.
+
+use document::model::{EventKind, Scenario};
+use scenario::facts::Block;
+use scenario::why::causes;
+use scenario::{Run, Simulation, Trial};
+
+use super::laws::{runs, sample};
+
+/// Returns the run, unless it is so long that the runs without each candidate could spend their budget.
+fn short_run(scenario: &Scenario) -> Option<Run> {
+    let mut simulation = Simulation::with_budget(scenario, Simulation::STEPS_MAX / 50);
+    simulation.advance(u64::MAX);
+    Some(simulation.finish()).filter(|run| run.stopped_at.is_none())
+}
+
+fn without(scenario: &Scenario, id: &str) -> Scenario {
+    let mut scenario = scenario.clone();
+    scenario.fault.retain(|fault| fault.id() != id);
+    scenario
+}
+
+/// Returns true if a clause has the words and the start of a fault.
+fn names(because: &str, run: &Run, block: &Block) -> bool {
+    let past = run.topology.faults[usize::from(block.fault.0)].kind.text().past;
+    let words =
+        past.split(['{', '}']).step_by(2).flat_map(str::split_whitespace).filter(|word| *word != "was");
+    let start = block.from.as_micros() as f64 / 1e6;
+    because.to_lowercase().split("; ").any(|clause| {
+        words.clone().all(|word| clause.contains(word))
+            && clause
+                .split(' ')
+                .filter_map(|word| word.parse::<f64>().ok())
+                .any(|at| (at - start).abs() < 0.006)
+    })
+}
+
+#[test]
+fn a_fault_that_changes_nothing_does_not_change_the_explanation() {
+    let history = |run: &Run| {
+        let is_fault = |record| run.facts.blocks.iter().any(|block| block.record == record);
+        let events = run.events.iter().filter(|event| {
+            !is_fault(event.record) && !matches!(event.kind, EventKind::Resumed | EventKind::Started)
+        });
+        let events: Vec<_> = events.map(|event| (event.at, event.text.clone())).collect();
+        (run.verdict, run.assessment, run.headline.sentence.clone(), events)
+    };
+    let (mut compared, mut wrong) = (0, Vec::new());
+    for (name, document, id) in runs(sample(400, 8_000)) {
+        let scenario = document.scenario().unwrap();
+        let Some((with, plain)) = short_run(&scenario).zip(short_run(&without(&scenario, &id))) else {
+            continue;
+        };
+        if history(&with) == history(&plain) {
+            let (with, plain) = (causes(&with), causes(&plain));
+            compared += u32::from(!plain.is_empty());
+            if with != plain {
+                wrong.push(format!("{name}:\n  {plain}\n  {with}"));
+            }
+        }
+    }
+    assert!(wrong.is_empty(), "{} of {compared}:\n{}", wrong.len(), wrong.join("\n"));
+    assert!(compared >= 20, "only {compared} explanations were compared");
+}
+
+#[test]
+fn a_fault_without_which_the_damage_disappears_is_named() {
+    let mut needed = 0;
+    for (name, document, _) in runs(sample(400, 8_000)) {
+        let scenario = document.scenario().unwrap();
+        let Some(run) = short_run(&scenario).filter(|run| run.assessment.is_unsafe) else { continue };
+        let because = causes(&run);
+        assert!(!because.is_empty(), "{name}: {}", run.headline.sentence);
+        for block in &run.facts.blocks {
+            let id = &run.topology.faults[usize::from(block.fault.0)].id;
+            if !Trial::new(&without(&scenario, id)).judge().assessment.is_unsafe {
+                needed += 1;
+                assert!(names(&because, &run, block), "{name}: {id} is missing in: {because}");
+            }
+        }
+    }
+    assert!(needed >= 20, "only {needed} faults were needed");
+}
