@@ -85,7 +85,8 @@ fn findings(document: &Document) -> Vec<Finding> {
 fn every_incident_is_listed() {
     let files = fs::read_dir(root().join("tests/cases")).expect("read the folder");
     let mut found: Vec<String> = files
-        .map(|entry| entry.expect("read the folder").file_name().to_string_lossy().replace(".toml", ""))
+        .map(|entry| entry.expect("read the folder").file_name())
+        .filter_map(|name| Some(name.to_str()?.strip_suffix(".toml")?.to_owned()))
         .collect();
     found.sort();
     let mut listed: Vec<&str> = CASES.iter().map(|(name, _)| *name).collect();
