@@ -2,38 +2,48 @@
 //! Ctrl-C. Searches do not depend on each other, so the result is the same on every machine.
 
 use std::io::{self, IsTerminal as _, Write as _};
-use std::sync::Mutex;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering::Relaxed};
 use std::sync::mpsc::{self, RecvTimeoutError};
+use std::sync::{LazyLock, Mutex, Once};
 use std::thread;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, Result};
 use explore::Search;
 
-/// Number of simulations between two looks at [`INTERRUPTED`].
-const SLICE: u64 = 16;
-/// Interval of progress reports. A search that is over before reports nothing.
-const PROGRESS_EVERY: Duration = Duration::from_secs(1);
+/// Time before the first report of progress. A search that is over before reports nothing.
+const PROGRESS_AFTER: Duration = Duration::from_secs(1);
+const PROGRESS_EVERY: Duration = Duration::from_millis(250);
 
-/// Set by Ctrl-C.
+/// Set by Ctrl-C and SIGTERM.
 static INTERRUPTED: AtomicBool = AtomicBool::new(false);
+/// Number of simulations in all rounds.
+static RUNS: AtomicU64 = AtomicU64::new(0);
 
-/// Runs the parts of a search until all are over, or until Ctrl-C. Returns whether they are over.
+/// Runs independent parts of a search until all are over, or until Ctrl-C or SIGTERM. Returns whether
+/// they are over.
+///
+/// A search with several rounds calls this once for each. After a signal, every call returns false.
 pub(crate) fn finish<'s>(parts: impl IntoIterator<Item = &'s mut dyn Search>) -> Result<bool> {
-    ctrlc::set_handler(|| INTERRUPTED.store(true, Relaxed)).context("cannot wait for Ctrl-C")?;
+    static STARTED: LazyLock<Result<Instant, ctrlc::Error>> =
+        LazyLock::new(|| ctrlc::set_handler(|| INTERRUPTED.store(true, Relaxed)).map(|()| Instant::now()));
+    static REPORTED: Once = Once::new();
+    let started = *STARTED.as_ref().context("cannot wait for Ctrl-C")?;
     let parts: Vec<_> = parts.into_iter().collect();
-    let (count, runs) = (parts.len(), AtomicU64::new(0));
+    let count = parts.len();
     let parts = Mutex::new(parts.into_iter());
     let next = || parts.lock().ok()?.next();
     let (finished, reports) = mpsc::channel();
     thread::scope(|scope| {
         for _ in 0..thread::available_parallelism().map_or(1, usize::from).min(count) {
-            let (finished, next, runs) = (finished.clone(), &next, &runs);
+            let (finished, next) = (finished.clone(), &next);
             scope.spawn(move || {
                 while let Some(part) = next() {
-                    while !INTERRUPTED.load(Relaxed) && !part.advance(SLICE) {
-                        runs.fetch_add(SLICE, Relaxed);
+                    // One simulation has a limited number of steps, so a signal is seen soon.
+                    let mut is_over = false;
+                    while !is_over && !INTERRUPTED.load(Relaxed) {
+                        is_over = part.advance(1);
+                        RUNS.fetch_add(1, Relaxed);
                     }
                     // The receiver lives as long as all threads.
                     let _ = finished.send(());
@@ -41,27 +51,29 @@ pub(crate) fn finish<'s>(parts: impl IntoIterator<Item = &'s mut dyn Search>) ->
             });
         }
         drop(finished);
-        show_progress(&reports, count, &runs);
+        if io::stderr().is_terminal() {
+            show_progress(&reports, count, started);
+        }
     });
     let is_over = !INTERRUPTED.load(Relaxed);
     if !is_over {
-        eprintln!("interrupted: the result is incomplete");
+        REPORTED.call_once(|| eprintln!("interrupted: the result is incomplete"));
     }
     Ok(is_over)
 }
 
-/// Waits for the end of all parts, and shows the progress on a terminal.
-fn show_progress(reports: &mpsc::Receiver<()>, count: usize, runs: &AtomicU64) {
+/// Shows the progress until all parts have ended.
+fn show_progress(reports: &mpsc::Receiver<()>, count: usize, started: Instant) {
     let (mut done, mut is_shown) = (0, false);
     loop {
+        if started.elapsed() >= PROGRESS_AFTER {
+            let parts = if count > 1 { format!(", {done} of {count} parts done") } else { String::new() };
+            eprint!("\r{} runs{parts}", RUNS.load(Relaxed));
+            is_shown = true;
+        }
         match reports.recv_timeout(PROGRESS_EVERY) {
             Ok(()) => done += 1,
             Err(RecvTimeoutError::Disconnected) => break,
-            Err(RecvTimeoutError::Timeout) if io::stderr().is_terminal() => {
-                let parts = if count > 1 { format!(", {done} of {count} parts done") } else { String::new() };
-                eprint!("\r{} runs{parts}", runs.load(Relaxed));
-                is_shown = true;
-            }
             Err(RecvTimeoutError::Timeout) => {}
         }
     }
