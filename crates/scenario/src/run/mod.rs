@@ -1,5 +1,6 @@
 //! Runs a scenario: simulates its world, records the trace and derives facts, verdict and events.
 
+pub mod cancel;
 pub mod recording;
 pub(crate) mod trial;
 
@@ -189,6 +190,7 @@ const DEADLINES_PER_STEP: u64 = 64;
 /// Handles the next event that is due up to and including `until`. Returns its cost in steps, or
 /// `None` if there is no such event.
 pub(crate) fn step(world: &mut World<Actor>, until: SimTime, trace: &mut Trace<SimTypes>) -> Option<u64> {
+    cancel::check();
     let (kept, count) = (trace.records().len(), trace.count());
     if !actors::step(world, until, trace) {
         return None;
