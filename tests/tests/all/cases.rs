@@ -6,9 +6,9 @@ use std::fs;
 use std::path::PathBuf;
 
 use document::Document;
-use document::lint::{Finding, Level};
+use document::lint::Finding;
 use scenario::link::Link;
-use scenario::{Run, simulate};
+use scenario::{Run, VerdictNumber, simulate};
 
 /// Incidents, each with the rule of `fencepost lint` that names its cause. `None`: there is none, because
 /// no setting is to blame.
@@ -60,6 +60,68 @@ const CASES: &[(&str, Option<&str>)] = &[
     ("cadence-rangeid", Some("rejection-ignored")),
     ("chubby-lock-delay", Some("unchecked-writes")),
 ];
+
+/// Incidents whose fix leaves a finding of the cause's rule, with the reason.
+const FINDING_REMAINS: &[(&str, &str)] = &[
+    ("celery-visibility-timeout", "A longer timeout does not make a worker notice its end."),
+    ("chubby-lock-delay", "A write can be later than the lock-delay."),
+    ("crdb-liveness-backward", "It now names another risk: clocks that differ."),
+    ("github-2012-stonith", "The power switch stops the server. It is a fault here, not a setting."),
+    ("greptimedb-leaked-lock", "It now names another risk: a lost host."),
+    ("jraft-step-down-timer", "It now names another risk: a lease depends on clocks."),
+    ("liquibase-killed-pod", "It now names another risk: a lost host."),
+    ("patroni-starved-agent", "The watchdog stops the server. It is a fault here, not a setting."),
+    ("solid-queue-pruned-worker", "A living worker still loses its job, but cannot finish it any more."),
+];
+
+/// Incidents whose fix does not lower the number in `repairs.txt`, with the reason.
+const NUMBER_REMAINS: &[(&str, &str)] = &[
+    (
+        "k8s-release-before-drain",
+        "Work after a release is not work under the lock; it counts as `unlocked_accepted`.",
+    ),
+    (
+        "tikv-check-then-pause",
+        "The reported read is correct. The fix protects the write of the variant `write`.",
+    ),
+];
+
+/// Incidents whose data is damaged even with the fix, with the reason.
+const DAMAGE_REMAINS: &[(&str, &str)] = &[
+    ("etcd-lock-on-dead-lease", "B still works for longer than its lease."),
+    ("etcd-restore-token-regression", "The restore still loses A's grant, and B repeats A's first write."),
+    ("redis-py-release", "A still works for longer than its lease."),
+];
+
+/// Incidents whose own mechanism has no model, with what the scenario's lock stands in for.
+const STAND_INS: &[(&str, &str)] = &[
+    ("bookkeeper-fence-race", "the ownership of a ledger"),
+    ("cadence-rangeid", "the ownership of a shard, with its range ID"),
+    ("celery-visibility-timeout", "the visibility timeout"),
+    ("crdb-liveness-backward", "a node's liveness record"),
+    ("github-2012-stonith", "the heartbeats between the two servers"),
+    ("hazelcast-split-brain", "the replicated lock of Hazelcast 3"),
+    ("kafka-late-produce", "the transactional ID"),
+    ("liquibase-killed-pod", "a row that never expires"),
+    ("quartz-clock-set-back", "the check-ins of a node"),
+    ("quartz-late-retry", "the check-ins of a node"),
+    ("slatedb-fence-collected", "the epoch of a writer"),
+    ("solid-queue-pruned-worker", "the claim of a job"),
+];
+
+fn note(list: &[(&str, &'static str)], name: &str) -> Option<&'static str> {
+    list.iter().find(|(case, _)| *case == name).map(|(_, note)| *note)
+}
+
+/// Returns the number of the verdict that the report of an incident is about.
+fn reported_number(name: &str) -> VerdictNumber {
+    let mut rows = include_str!("../../cases/repairs.txt")
+        .lines()
+        .map(|line| line.split_whitespace().collect::<Vec<_>>());
+    let row = rows.find(|row| row.first() == Some(&name)).unwrap_or_default();
+    let [_, "user" | "server", number] = row[..] else { panic!("{name} in repairs.txt: {row:?}") };
+    *VerdictNumber::ALL.iter().find(|known| known.name() == number).expect("a number of the verdict")
+}
 
 fn root() -> PathBuf {
     PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("..")
@@ -122,14 +184,44 @@ fn the_fix_makes_a_difference() {
 }
 
 #[test]
-fn lint_finds_the_cause_and_accepts_the_fix() {
-    for (name, cause) in CASES {
-        let [reported, fixed] = forms(name);
-        let rules: Vec<_> = findings(&reported).iter().map(|finding| finding.rule.name()).collect();
-        assert!(cause.is_none_or(|cause| rules.contains(&cause)), "{name}: {rules:?}");
-        let errors = findings(&fixed).into_iter().filter(|finding| finding.rule.level() == Level::Error);
-        assert_eq!(errors.collect::<Vec<_>>(), [], "{name}");
+fn lint_finds_the_cause_until_it_is_fixed() {
+    let mut wrong = Vec::new();
+    for (name, cause) in CASES.iter().filter(|(_, cause)| cause.is_some()) {
+        let [before, after] = forms(name).map(|form| {
+            let finding = findings(&form).into_iter().find(|finding| Some(finding.rule.name()) == *cause);
+            finding.map(|finding| finding.problem.message)
+        });
+        if before.is_none() || after.is_some() != note(FINDING_REMAINS, name).is_some() {
+            wrong.push(format!("{name}: {before:?}, then {after:?}"));
+        }
     }
+    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+}
+
+#[test]
+fn the_fix_improves_the_number_of_the_report_and_the_verdict_shows_it() {
+    for (name, _) in CASES {
+        let [before, after] = forms(name).map(|form| simulate(&form.scenario().expect("a valid scenario")));
+        let number = reported_number(name);
+        let [from, to] = [&before, &after].map(|run| number.of(&run.verdict).integer());
+        assert_eq!(to < from, note(NUMBER_REMAINS, name).is_none(), "{name}: from {from} to {to}");
+        assert_eq!(after.assessment.is_unsafe, note(DAMAGE_REMAINS, name).is_some(), "{name}");
+        if matches!(number, VerdictNumber::LongestTakeover | VerdictNumber::SpuriousLosses) {
+            assert!(after.assessment.availability < before.assessment.availability, "{name}");
+            assert_ne!(before.headline.availability, after.headline.availability, "{name}");
+        } else {
+            // Rejected writes and correct reads do no damage.
+            let is_harmless = matches!(number, VerdictNumber::StaleRejected | VerdictNumber::StaleReads);
+            assert_eq!(before.assessment.is_unsafe, !is_harmless, "{name}");
+            assert_ne!(before.headline.data, after.headline.data, "{name}");
+        }
+    }
+}
+
+/// Returns the keys that the fix sets.
+fn changed_keys(reported: &Document) -> Vec<String> {
+    let Some(document::Value::Table(set)) = reported.at("variant.fixed.set") else { panic!("no fix") };
+    set.iter().map(|(key, value)| format!("`{key} = {value}`")).collect()
 }
 
 /// Returns the document without comments and alignment, so that its link is shorter.
@@ -139,9 +231,13 @@ fn short_text(name: &str) -> String {
     lines.map(|line| line.split_whitespace().collect::<Vec<_>>().join(" ") + "\n").collect()
 }
 
-/// Returns the first sentences of the verdict.
+/// Returns the sentences of the verdict.
 fn outcome(run: &Run) -> String {
-    format!("{} {}", run.headline.sentence, run.headline.because).trim_end().replace('|', "\\|")
+    let headline = &run.headline;
+    let other =
+        if headline.sentence == headline.availability { &headline.data } else { &headline.availability };
+    let sentences = [&headline.sentence, &headline.because, other].map(String::as_str);
+    sentences.into_iter().filter(|text| !text.is_empty()).collect::<Vec<_>>().join(" ").replace('|', "\\|")
 }
 
 fn section(name: &str, cause: Option<&str>, links: &mut String) -> String {
@@ -157,8 +253,20 @@ fn section(name: &str, cause: Option<&str>, links: &mut String) -> String {
         let rule = finding.rule.name();
         format!("[{rule}](lint.md#{rule}): {}", finding.problem.message.replace('|', "\\|"))
     });
+    let remark = |list, lead: &str| note(list, name).map_or_else(String::new, |why| format!("{lead}{why}"));
+    let lint = lint + &remark(FINDING_REMAINS, " The rule still applies after the fix. ");
+    let keys = changed_keys(&reported).join(", ");
+    let number = reported_number(name);
+    let [from, to] = [&before, &after].map(|run| number.of(&run.verdict).text());
+    let effect = format!(
+        "`{}` | {from} as reported, {to} with the fix.{}{}",
+        number.name(),
+        remark(NUMBER_REMAINS, " "),
+        remark(DAMAGE_REMAINS, " ")
+    );
+    let lock = format!("`{}`{}", scenario.lock.kind().name, remark(STAND_INS, ", as a stand-in for "));
     format!(
-        "### {}\n\n{} ([report]({}), `tests/cases/{name}.toml`)\n\n| | |\n|---|---|\n| [as reported][{name}] | {} |\n| fixed | {} {} |\n| lint | {lint} |\n\n{}\n\n",
+        "### {}\n\n{} ([report]({}), `tests/cases/{name}.toml`)\n\n| | |\n|---|---|\n| lock | {lock} |\n| [as reported][{name}] | {} |\n| fixed | {} {} |\n| changed keys | {keys} |\n| {effect} |\n| lint | {lint} |\n\n{}\n\n",
         scenario.title,
         scenario.about,
         scenario.source,
@@ -172,7 +280,7 @@ fn section(name: &str, cause: Option<&str>, links: &mut String) -> String {
 #[test]
 fn the_page_about_incidents_is_up_to_date() {
     let path = root().join("docs/cases.md");
-    let mut page = "# Incidents\n\n<!-- made from tests/cases by `UPDATE=1 cargo test -p fencepost-tests --test all cases::` -->\n\nThese are public reports about locks, leases and leader election, rebuilt as scenarios. Each names its document,\nwhose comments say which figures are from the report. Run it with `fencepost run FILE`, or open it in the tab\n*Document* of the page. The variant `fixed` is the form without the defect.\n\nThe links \"as reported\" open the page in the folder above this book. They work only in the site that\n`cargo xtask release` builds.\n\n".to_owned();
+    let mut page = "# Incidents\n\n<!-- made from tests/cases by `UPDATE=1 cargo test -p fencepost-tests --test all cases::` -->\n\nThese are public reports about locks, leases and leader election, rebuilt as scenarios. Each names its document,\nwhose comments say which figures are from the report. Run it with `fencepost run FILE`, or open it in the tab\n*Document* of the page. The variant `fixed` changes only what the real or proposed fix changed, so other risks\ncan remain. The number that each report is about and the stand-in locks are model-labelled.\n\nThe links \"as reported\" open the page in the folder above this book. They work only in the site that\n`cargo xtask release` builds.\n\n".to_owned();
     let mut subjects: Vec<String> = Vec::new();
     for (name, _) in CASES {
         let subject = forms(name)[0].scenario().expect("a valid scenario").subject;
