@@ -49,7 +49,7 @@ export interface SearchBounds {
   faults?: number;
   /** Kinds of fault to try. Default: `pause`, `crash`, `partition` and `clock-jump`. */
   kinds?: string[];
-  /** Maximum number of simulations. Default: 10,000. */
+  /** Maximum number of simulations, including those that reduce the faults. Default: 10,000. */
   budget?: number;
 }
 
@@ -377,6 +377,16 @@ export interface SearchResult {
   /** Link to this run: append it to the address of the page. */
   link: string | null;
   covered: Coverage;
+  /** In a scenario without a store: faults with which two workers work at once. `null` if none were found. */
+  concurrent_faults: Fault[] | null;
+  /** Duration that shows the effect of the faults. It can be longer than the scenario's. */
+  duration_us: number | null;
+  /** Reason for the end of the search: `complete`, or the budget that it spent, `runs` or `steps`. */
+  end: string;
+  /** The answer in words. */
+  sentence: string;
+  /** Sentences about runs that did not settle, lost and stuck locks, and what the search covers. */
+  notes: string[];
 }
 
 /** A fault of a scenario document. It has further keys, depending on its kind. */
@@ -396,6 +406,18 @@ export interface Coverage {
   late_writes: number;
   /** Number of simulations in which a store rejected such a write. */
   rejected_tokens: number;
+  /** Number of single faults that were not tried at any start. */
+  untried_faults: number;
+  /** Number of runs that settled or did harm. If it is 0, `found: false` says nothing. */
+  judged: number;
+  /** Number of runs that did neither. */
+  unjudged: number;
+  /** Number of judged runs whose availability is `lost`. */
+  lost: number;
+  /** Number of judged runs whose availability is `stuck`. */
+  stuck: number;
+  /** Number of judged runs whose availability is `no-progress`. */
+  no_progress: number;
 }
 
 /** Result of `check`. */

@@ -10,10 +10,12 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, Result};
 use explore::Search;
+use scenario::cancel;
 
 /// Time before the first report of progress. A search that is over before reports nothing.
 const PROGRESS_AFTER: Duration = Duration::from_secs(1);
-const PROGRESS_EVERY: Duration = Duration::from_millis(250);
+/// Interval of these reports, and of the checks for a signal.
+const POLL_EVERY: Duration = Duration::from_millis(200);
 
 /// Set by Ctrl-C and SIGTERM.
 static INTERRUPTED: AtomicBool = AtomicBool::new(false);
@@ -39,10 +41,9 @@ pub(crate) fn finish<'s>(parts: impl IntoIterator<Item = &'s mut dyn Search>) ->
             let (finished, next) = (finished.clone(), &next);
             scope.spawn(move || {
                 while let Some(part) = next() {
-                    // One simulation has a limited number of steps, so a signal is seen soon.
                     let mut is_over = false;
                     while !is_over && !INTERRUPTED.load(Relaxed) {
-                        is_over = part.advance(1);
+                        is_over = cancel::catch(|| part.advance(1)).unwrap_or(true);
                         RUNS.fetch_add(1, Relaxed);
                     }
                     // The receiver lives as long as all threads.
@@ -51,10 +52,9 @@ pub(crate) fn finish<'s>(parts: impl IntoIterator<Item = &'s mut dyn Search>) ->
             });
         }
         drop(finished);
-        if io::stderr().is_terminal() {
-            show_progress(&reports, count, started);
-        }
+        supervise(&reports, count, started);
     });
+    cancel::set(false);
     let is_over = !INTERRUPTED.load(Relaxed);
     if !is_over {
         REPORTED.call_once(|| eprintln!("interrupted: the result is incomplete"));
@@ -62,19 +62,25 @@ pub(crate) fn finish<'s>(parts: impl IntoIterator<Item = &'s mut dyn Search>) ->
     Ok(is_over)
 }
 
-/// Shows the progress until all parts have ended.
-fn show_progress(reports: &mpsc::Receiver<()>, count: usize, started: Instant) {
+/// Runs one round of a search. Returns false if it has no parts, or after a signal.
+pub(crate) fn finish_round(parts: Vec<&mut dyn Search>) -> Result<bool> {
+    Ok(!parts.is_empty() && finish(parts)?)
+}
+
+/// Waits for the end of all parts, and shows the progress on a terminal. After a signal, cancels the
+/// simulations that do not end soon.
+fn supervise(reports: &mpsc::Receiver<()>, count: usize, started: Instant) {
     let (mut done, mut is_shown) = (0, false);
     loop {
-        if started.elapsed() >= PROGRESS_AFTER {
+        if started.elapsed() >= PROGRESS_AFTER && io::stderr().is_terminal() {
             let parts = if count > 1 { format!(", {done} of {count} parts done") } else { String::new() };
             eprint!("\r{} runs{parts}", RUNS.load(Relaxed));
             is_shown = true;
         }
-        match reports.recv_timeout(PROGRESS_EVERY) {
+        match reports.recv_timeout(POLL_EVERY) {
             Ok(()) => done += 1,
             Err(RecvTimeoutError::Disconnected) => break,
-            Err(RecvTimeoutError::Timeout) => {}
+            Err(RecvTimeoutError::Timeout) => cancel::set(INTERRUPTED.load(Relaxed)),
         }
     }
     if is_shown {

@@ -21,7 +21,7 @@ const WIDTHS: std::ops::RangeInclusive<i64> = WIDTH_MIN as i64..=WIDTH_MAX as i6
 #[command(
     name = "fencepost",
     version,
-    after_help = "Exit codes: 0 success, 1 failed expectation, harm found by `search` or error found by `lint`, 2 invalid input."
+    after_help = "Exit codes: 0 success, 1 failed expectation, harm found by `search` or error found by `lint`, 2 invalid input, 3 `search` could judge no run."
 )]
 pub(crate) struct Args {
     #[command(subcommand)]
@@ -231,7 +231,7 @@ pub(crate) struct SearchArgs {
     /// Kinds of fault to try [default: pause,crash,partition,clock-jump]
     #[arg(long, value_name = "KIND,...", value_delimiter = ',', value_parser = fault_kind)]
     pub(crate) kinds: Vec<FaultKind>,
-    /// Maximum number of simulations
+    /// Maximum number of simulations, including those that reduce the faults
     #[arg(long, value_name = "RUNS", default_value_t = 10_000, value_parser = clap::value_parser!(u64).range(1..))]
     pub(crate) budget: u64,
     /// Print a JSON object

@@ -1,7 +1,8 @@
 //! `fencepost`: runs scenarios of distributed leases, locks and fencing tokens, and checks their
 //! expectations.
 //!
-//! Exit codes: 0 success, 1 failed expectation, harm found by `search` or error found by `lint`, 2 invalid input. Invalid input is reported on
+//! Exit codes: 0 success, 1 failed expectation, harm found by `search` or error found by `lint`, 2 invalid input,
+//! 3 `search` could judge no run. Invalid input is reported on
 //! stderr, with nothing on stdout; only `check` lists invalid documents among its results,
 //! and `upgrade` continues with the other files.
 
@@ -40,6 +41,8 @@ enum CommandOutcome {
     Failed,
     /// Some documents are invalid; the remaining ones were processed.
     Invalid,
+    /// `search` could judge no run.
+    Unknown,
 }
 
 /// A run allocates many small records; with this allocator it is a tenth faster than with the
@@ -66,6 +69,7 @@ fn main() -> ExitCode {
         Ok(CommandOutcome::Done) => ExitCode::SUCCESS,
         Ok(CommandOutcome::Failed) => ExitCode::from(1),
         Ok(CommandOutcome::Invalid) => ExitCode::from(2),
+        Ok(CommandOutcome::Unknown) => ExitCode::from(3),
         Err(error) => {
             output::print_error(&error);
             ExitCode::from(2)

@@ -7,10 +7,11 @@ pub(crate) use text::percent;
 use anyhow::{Result, bail};
 use document::model::Scenario;
 use document::text::join_words;
-use explore::{Exposure, HarmfulTimeSearch, Incidents, Odds, OddsSearch, Search, Vary, report};
+use explore::{Exposure, HarmfulTime, HarmfulTimeSearch, Odds, OddsSearch, Vary, report};
+use serde_json::json;
 
 use crate::CommandOutcome;
-use crate::all_cores::finish;
+use crate::all_cores::{finish, finish_round};
 use crate::args::OddsArgs;
 use crate::output::{print, write_output};
 use crate::scenarios::{NamedDocument, load_changed, problems_error};
@@ -31,14 +32,20 @@ pub(crate) fn odds(args: &OddsArgs) -> Result<CommandOutcome> {
     }
     let mut harmful_time = match &args.lengths {
         Some(_) if second.is_some() => bail!("--lengths: vary only the start of a fault"),
-        Some(_) => Some(HarmfulTimeSearch::new(&document, fault_of(first)?).map_err(wrong)?),
+        Some(lengths) => {
+            let fault = fault_of(first)?;
+            let starts = (first.path == format!("fault.{fault}.at")).then_some(first);
+            Some(HarmfulTimeSearch::for_lengths(&document, fault, starts, lengths).map_err(wrong)?)
+        }
         None => None,
     };
-    let of_time = harmful_time.iter_mut().map(|search| search as &mut dyn Search);
-    finish(of_time.chain(search.searches()))?;
+    finish(search.searches().chain(harmful_time.iter_mut().flat_map(HarmfulTimeSearch::round)))?;
+    if let Some(search) = &mut harmful_time {
+        while finish_round(search.round())? {}
+    }
     let incidents = args.lengths.clone().zip(harmful_time).map(|(lengths, search)| {
         let OddsArgs { runs_per_day, faults_per_day, workers, .. } = *args;
-        search.result().incidents(&Exposure { runs_per_day, faults_per_day, workers, lengths })
+        (search.result(), Exposure { runs_per_day, faults_per_day, workers, lengths })
     });
     report(&scenario, first, &search.odds().map_err(wrong)?, incidents, args.json, args.csv)
 }
@@ -55,20 +62,32 @@ pub(crate) fn report(
     scenario: &Scenario,
     first: &Vary,
     odds: &Odds,
-    incidents: Option<Incidents>,
+    incidents: Option<(HarmfulTime, Exposure)>,
     json: bool,
     csv: bool,
 ) -> Result<CommandOutcome> {
     if json {
         let mut object = report::json(odds);
-        if let Some(incidents) = incidents {
+        if let Some((time, exposure)) = incidents {
+            let incidents = time.incidents(&exposure);
             object["incidents_per_year"] = incidents.per_year_in_all().into();
+            let lengths = time.by_length.iter().map(|(length, harmful)| json!({ "length_us": length.as_micros(), "harmful_us": harmful.as_micros() }));
+            object["incidents"] = json!({
+                "certainty": incidents.certainty.name(),
+                "harmful_seconds": time.mean_seconds(&exposure.lengths),
+                "lengths": lengths.collect::<Vec<_>>(),
+                "sentence": incidents.to_string(),
+                "notes": time.notes(&exposure),
+            });
         }
         write_output(format!("{object:#}\n").as_bytes(), None)?;
     } else if csv {
         write_output(report::csv(odds).as_bytes(), None)?;
     } else {
-        let often = incidents.map(|incidents| format!("\nHow often does it do harm? {incidents}\n"));
+        let often = incidents.map(|(time, exposure)| {
+            let answer = format!("\nHow often does it do harm? {}\n", time.incidents(&exposure));
+            time.notes(&exposure).iter().fold(answer, |text, note| text + "  " + note + "\n")
+        });
         print(&(text::table(&scenario.title, first, odds) + &often.unwrap_or_default()))?;
     }
     Ok(CommandOutcome::Done)

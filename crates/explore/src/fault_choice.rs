@@ -18,14 +18,32 @@ pub(crate) struct FaultChoice {
 }
 
 impl FaultChoice {
-    /// Returns the faults of some kinds that the document allows, workers first. Each has a length of
-    /// two leases, and one of a quarter of a lease.
-    pub(crate) fn all(document: &Document, scenario: &Scenario, kinds: &[FaultKind]) -> Vec<Self> {
+    /// Longest pause of a server. It collects all requests meanwhile, which makes a simulation slow.
+    pub(crate) const SERVER_PAUSE_MAX: Span = Span::from_secs(3_600);
+
+    /// Returns the lengths to try, in descending order: two leases and the lock-delay, and a quarter of a
+    /// lease. If both outlast the scenario, a third one does not.
+    pub(crate) fn lengths(scenario: &Scenario) -> Vec<Span> {
         let duration = scenario.duration.0;
-        let lease = scenario.lock.granted_ttl().0;
+        let of_workers = scenario.worker.iter().filter_map(|worker| worker.ttl);
+        let lease = of_workers.fold(scenario.lock.granted_ttl().0, |most, ttl| most.max(ttl.0));
         let lease = if lease == Span::ZERO { duration.scaled(1, 4) } else { lease };
-        // After a longer fault, there would be no time left to do harm.
-        let (long, short) = (lease.times(2).min(duration.scaled(3, 4)), lease.scaled(1, 4));
+        let mut lengths = vec![lease.times(2) + scenario.lock.delay().0, lease.scaled(1, 4)];
+        if lease.scaled(1, 4) >= duration {
+            lengths.push(duration.scaled(3, 4));
+        }
+        lengths
+    }
+
+    /// Returns the length of the fault or the size of its clock jump, if it has one.
+    pub(crate) fn size(&self) -> Option<Span> {
+        (self.jump.is_some() || !self.kind.is_instant()).then_some(self.length)
+    }
+
+    /// Returns the faults of some kinds that the document allows, workers first.
+    pub(crate) fn all(document: &Document, scenario: &Scenario, kinds: &[FaultKind]) -> Vec<Self> {
+        let lengths = Self::lengths(scenario);
+        let long = lengths[0];
         let (topology, _) = topology::plan(scenario);
         let groups = [Group::Workers, Group::LockService, Group::Stores, Group::Others, Group::Sweepers];
         let members = groups.iter().flat_map(|group| topology.group(*group));
@@ -44,11 +62,17 @@ impl FaultChoice {
                         let jumps = [format!("{}", Dur(long)), format!("-{}", Dur(long))];
                         all.extend(jumps.map(|jump| choice(long, Some(jump))));
                     }
+                    FaultKind::Pause if member.group != Group::Workers => {
+                        all.extend(
+                            lengths.iter().map(|length| choice(Self::SERVER_PAUSE_MAX.min(*length), None)),
+                        );
+                    }
                     kind if kind.is_instant() => all.push(choice(long, None)),
-                    _ => all.extend([long, short].map(|length| choice(length, None))),
+                    _ => all.extend(lengths.iter().map(|length| choice(*length, None))),
                 }
             }
         }
+        all.dedup();
         all
     }
 

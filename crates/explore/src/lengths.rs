@@ -11,7 +11,12 @@ use kernel::Span;
 /// 20 ms, p99 800 ms, p99.9 12 s"). Lengths between two percentiles are equally likely. Those above
 /// the last one count as equal to it.
 #[derive(Clone, PartialEq, Debug)]
-pub struct FaultLengths(pub(crate) Vec<LengthRange>);
+pub struct FaultLengths {
+    /// In ascending order.
+    pub(crate) ranges: Vec<LengthRange>,
+    /// Share of the faults above the last percentile.
+    pub(crate) above_last: f64,
+}
 
 /// Range of equally likely lengths.
 #[derive(Clone, Copy, PartialEq, Debug)]
@@ -20,6 +25,51 @@ pub(crate) struct LengthRange {
     pub(crate) share: f64,
     pub(crate) from: Span,
     pub(crate) to: Span,
+}
+
+impl FaultLengths {
+    pub(crate) fn longest(&self) -> Span {
+        self.ranges.last().map_or(Span::ZERO, |range| range.to)
+    }
+
+    /// Returns true if there is more than one length.
+    pub(crate) fn vary(&self) -> bool {
+        self.ranges.iter().any(|range| range.from < range.to)
+    }
+
+    /// Returns the share of the faults that are longer than `from` and shorter than `to`, and the sum of
+    /// their shares multiplied by their positions from 0 at `from` to 1 at `to`.
+    pub(crate) fn between(&self, from: Span, to: Span) -> (f64, f64) {
+        let micros = |span: Span| span.as_micros() as f64;
+        self.ranges.iter().fold((0.0, 0.0), |(all, weighted), range| {
+            let (first, last) = (micros(range.from.max(from)), micros(range.to.min(to)));
+            let share = if range.from < range.to {
+                range.share * (last - first).max(0.0) / (micros(range.to) - micros(range.from))
+            } else if from < range.from && range.to < to {
+                range.share
+            } else {
+                0.0
+            };
+            let position = (first.midpoint(last) - micros(from)) / (micros(to) - micros(from)).max(1.0);
+            (all + share, weighted + share * position)
+        })
+    }
+
+    /// Returns the mean in seconds of a time that is known for some lengths, in ascending order. The time
+    /// is zero below them, linear between them and constant above them.
+    pub(crate) fn mean_seconds(&self, by_length: &[(Span, Span)]) -> f64 {
+        let seconds = |time: Span| time.as_micros() as f64 / 1e6;
+        let mut mean = 0.0;
+        for (place, &(length, time)) in by_length.iter().enumerate() {
+            let beyond = (self.longest().max(length) + Span::from_millis(1), time);
+            let (next, next_time) = by_length.get(place + 1).copied().unwrap_or(beyond);
+            let exact = self.ranges.iter().filter(|range| (range.from, range.to) == (length, length));
+            let (share, weighted) = self.between(length, next);
+            mean += (exact.map(|range| range.share).sum::<f64>() + share - weighted) * seconds(time);
+            mean += weighted * seconds(next_time);
+        }
+        mean
+    }
 }
 
 /// Percentiles that have a name.
@@ -35,7 +85,10 @@ impl FromStr for FaultLengths {
         }
         if label(text).is_none() {
             let DurRange { from, to } = range(text)?;
-            return Ok(Self(vec![LengthRange { share: 1.0, from: from.0, to: to.0 }]));
+            return Ok(Self {
+                ranges: vec![LengthRange { share: 1.0, from: from.0, to: to.0 }],
+                above_last: 0.0,
+            });
         }
         let (mut below, mut from, mut ranges) = (0.0, Span::ZERO, Vec::new());
         for part in parts(text) {
@@ -51,7 +104,7 @@ impl FromStr for FaultLengths {
         }
         ranges.push(LengthRange { share: 1.0 - below, from, to: from });
         ranges.retain(|range| range.share > 0.0);
-        Ok(Self(ranges))
+        Ok(Self { ranges, above_last: 1.0 - below })
     }
 }
 

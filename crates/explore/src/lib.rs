@@ -35,7 +35,6 @@ mod safety;
 mod search;
 mod sentence;
 mod shortest;
-mod shrink;
 mod snapshots;
 mod strip;
 mod timed_fault;
@@ -43,9 +42,11 @@ mod trial;
 mod vary;
 
 pub use conclusion::{LongerRun, conclude, examined, needs_safety, with_safety};
-pub use counterexample::{Bounds, Counterexample, CounterexampleSearch, Coverage, SearchResult};
+pub use counterexample::{
+    Bounds, Counterexample, CounterexampleSearch, Coverage, Disruption, SearchEnd, SearchResult, SearchScope,
+};
 pub use fixes::{Cost, Fix, FixSearch, Fixes};
-pub use incidents::{Exposure, HarmfulTime, HarmfulTimeSearch, Incidents};
+pub use incidents::{Certainty, Exposure, HarmfulTime, HarmfulTimeSearch, Incidents};
 pub use lengths::FaultLengths;
 pub use longest_safe::{ExaminedLength, HarmfulFault, LongestSafe, LongestSafeSearch};
 pub use odds::{Odds, OddsSearch};

@@ -133,9 +133,13 @@ fn cost(cost: &Cost) -> Value {
 /// Without a counterexample, `faults` is empty, and `verdict` and `link` are null.
 pub fn search_json(result: &SearchResult, link: Option<&str>) -> Value {
     let found = result.found.as_ref();
-    let faults = found.into_iter().flat_map(|found| {
-        found.faults.iter().filter_map(|id| found.document.at(&format!("fault.{id}")).map(plain))
-    });
+    let faults = |found: &crate::Counterexample| -> Vec<Value> {
+        found.faults.iter().filter_map(|id| found.document.at(&format!("fault.{id}")).map(plain)).collect()
+    };
+    let shown = found.or(result.concurrent.as_ref());
+    let runs_with = |availability| {
+        result.disruptions.iter().find(|seen| seen.availability == availability).map_or(0, |seen| seen.runs)
+    };
     let numbers = found.map(|found| {
         let number = |number: &VerdictNumber| {
             (number.json_name().to_owned(), number.of(&found.verdict).integer().into())
@@ -145,12 +149,19 @@ pub fn search_json(result: &SearchResult, link: Option<&str>) -> Value {
         let orphans = run.map(|run| ("orphans".to_owned(), run.orphans().into()));
         VerdictNumber::ALL.iter().map(number).chain(orphans).collect::<Map<_, _>>()
     });
-    let Coverage { single_faults, starts, combinations, takeovers, late_writes, rejected_tokens } =
-        result.covered;
+    let Coverage {
+        single_faults,
+        starts,
+        combinations,
+        takeovers,
+        late_writes,
+        rejected_tokens,
+        untried_faults,
+    } = result.covered;
     json!({
         "found": found.is_some(),
         "runs": result.runs,
-        "faults": faults.collect::<Vec<_>>(),
+        "faults": found.map(faults).unwrap_or_default(),
         "verdict": numbers,
         "link": link,
         "covered": {
@@ -160,7 +171,18 @@ pub fn search_json(result: &SearchResult, link: Option<&str>) -> Value {
             "takeovers": takeovers,
             "late_writes": late_writes,
             "rejected_tokens": rejected_tokens,
+            "untried_faults": untried_faults,
+            "judged": result.judged,
+            "unjudged": result.unjudged.iter().map(|(_, runs)| runs).sum::<u64>(),
+            "lost": runs_with(scenario::Availability::Lost),
+            "stuck": runs_with(scenario::Availability::Stuck),
+            "no_progress": runs_with(scenario::Availability::NoProgress),
         },
+        "concurrent_faults": result.concurrent.as_ref().map(faults),
+        "duration_us": shown.and_then(|shown| Some(shown.document.scenario().ok()?.duration.as_micros())),
+        "end": result.end.name(),
+        "sentence": result.sentence(),
+        "notes": result.notes(),
     })
 }
 

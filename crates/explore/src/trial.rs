@@ -1,6 +1,5 @@
 //! Runs a document with one value of the varied duration.
 
-use document::model::Scenario;
 use document::{Document, Dur, Problems, Value};
 use kernel::{Region, STEP_MICROS, Span, observe};
 use scenario::{Assessment, Judged, Trial, Verdict};
@@ -80,9 +79,4 @@ pub(crate) fn observed(step: u64, limits: (u64, u64), simulate: impl FnOnce() ->
 /// Runs the document as it is, until it has settled.
 pub(crate) fn outcome(document: &Document) -> Result<Outcome, Problems> {
     Ok(Outcome::of_settled(&Trial::new(&document.scenario()?).settle()))
-}
-
-/// Returns the verdict of a scenario.
-pub(crate) fn verdict(scenario: &Scenario) -> Verdict {
-    Trial::new(scenario).settle().verdict
 }

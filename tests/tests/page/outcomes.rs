@@ -253,7 +253,7 @@ fn a_curve_compares_the_values_of_a_duration() {
     });
 }
 
-/// "How often?" estimates the frequency of damage. Other numbers need no new search.
+/// "How often?" estimates the frequency of damage. Other frequencies need no new search.
 #[test]
 fn the_frequency_of_damage_is_estimated() {
     on_page("often", async |page| {
@@ -268,6 +268,9 @@ fn the_frequency_of_damage_is_estimated() {
         page.fill("#often-workers", "500").await;
         said(" for all 500.").await;
         page.screenshot("look-often").await;
+        said("above the last percentile count as 12 s long").await;
+        page.fill("#often-lengths", "90s").await;
+        said("Press Estimate").await;
         page.fill("#often-lengths", "p99").await;
         said("expected a percentile and a length").await;
     });

@@ -14,6 +14,8 @@ use crate::shared::Shared;
 
 /// Maximum number of simulations: some seconds.
 const BUDGET: u64 = 4_000;
+/// Maximum number of their steps, for scenarios with long runs.
+const STEPS: u64 = explore::STEPS_MAX / 4;
 
 /// Button, limits, progress and result of the search.
 #[component]
@@ -32,10 +34,10 @@ pub(super) fn BreakIt() -> impl IntoView {
         let checked = session.document.get_untracked();
         let tell = move |text: String| result.set(Some((session.document.get_untracked(), text)));
         let bounds = Bounds { faults, budget: BUDGET, ..Bounds::default() };
-        match CounterexampleSearch::new(&checked.document, bounds) {
+        match CounterexampleSearch::new(&checked.document, bounds).map(|search| search.with_budget(STEPS)) {
             Ok(mut counterexamples) => search.start(move || {
                 if run_slice(|| counterexamples.advance(1)) {
-                    tell(finish(session, counterexamples.result()));
+                    tell(finish(session, &counterexamples.result()));
                     return None;
                 }
                 Some(counterexamples.progress())
@@ -78,19 +80,25 @@ pub(super) fn BreakIt() -> impl IntoView {
 }
 
 /// Adds the faults that were found to the document, as one undo step. Returns the result in words.
-fn finish(session: Session, result: SearchResult) -> String {
+fn finish(session: Session, result: &SearchResult) -> String {
     let runs = count(result.runs);
-    let Some(found) = result.found else {
-        return format!("No damage found in {runs} simulations. {}", result.covered);
+    let notes = result.notes().join(" ");
+    let Some(found) = result.found.as_ref().or(result.concurrent.as_ref()) else {
+        return format!("{} {notes}", result.sentence());
     };
+    let is_longer =
+        session.document.get_untracked().document.get("duration") != found.document.get("duration");
     session.commit_change(&|document| {
         document.clone_from(&found.document);
         Ok(())
     });
     session.selected_fault.set(found.faults.first().cloned());
-    match found.faults.len() {
+    let answer = match found.faults.len() {
+        _ if result.found.is_none() => result.sentence(),
         0 => "The scenario does damage without any fault.".to_owned(),
         1 => format!("Found after {runs} simulations: one fault is enough."),
-        faults => format!("Found after {runs} simulations: {faults} faults are necessary."),
-    }
+        faults => format!("Found after {runs} simulations: {faults} faults do damage together."),
+    };
+    let longer = if is_longer { " The scenario now runs longer, to show it." } else { "" };
+    format!("{answer}{longer} {notes}")
 }

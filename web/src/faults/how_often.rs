@@ -1,6 +1,6 @@
 //! "How often?": estimates how often a fault does damage, from its frequency and its lengths.
 
-use explore::{Exposure, HarmfulTime, HarmfulTimeSearch};
+use explore::{Exposure, FaultLengths, HarmfulTime, HarmfulTimeSearch};
 use leptos::ev::{Event, MouseEvent};
 use leptos::html;
 use leptos::prelude::*;
@@ -18,10 +18,11 @@ use crate::timeline::FaultInfo;
 struct Found {
     of: Shared<ValidDocument>,
     fault: String,
+    lengths: FaultLengths,
     time: Shared<HarmfulTime>,
 }
 
-/// Fields, button, progress and result. After the search, other numbers give a result at once.
+/// Fields, button, progress and result. After the search, other frequencies give a result at once.
 #[component]
 pub(super) fn HowOften() -> impl IntoView {
     let session = Session::from_context();
@@ -61,12 +62,14 @@ pub(super) fn HowOften() -> impl IntoView {
         let mut all: Vec<String> = starts_of(&of).into_iter().map(|(fault, _)| fault).collect();
         all.sort_by_key(|fault| Some(fault) != selected.as_ref());
         let started = all.first().ok_or_else(|| "Add a fault first.".to_owned()).and_then(|fault| {
-            let search = HarmfulTimeSearch::new(&of.document, fault).map_err(|problems| problems.to_string());
+            let lengths = exposure()?.lengths;
+            let search = HarmfulTimeSearch::for_lengths(&of.document, fault, None, &lengths)
+                .map_err(|problems| problems.to_string());
             let name = session.run.with_untracked(|run| FaultInfo::find(run, fault)).map(|info| info.text);
-            Ok((name.unwrap_or_default(), search?))
+            Ok((name.unwrap_or_default(), lengths, search?))
         });
         match started {
-            Ok((fault, mut harmful)) => {
+            Ok((fault, lengths, mut harmful)) => {
                 problem.set(String::new());
                 search.start(move || {
                     if run_slice(|| harmful.advance(1)) {
@@ -74,6 +77,7 @@ pub(super) fn HowOften() -> impl IntoView {
                         found.set(Some(Found {
                             of: session.document.get_untracked(),
                             fault: fault.clone(),
+                            lengths: lengths.clone(),
                             time,
                         }));
                         return None;
@@ -81,7 +85,10 @@ pub(super) fn HowOften() -> impl IntoView {
                     Some(harmful.progress())
                 });
             }
-            Err(why) => problem.set(why),
+            Err(why) => {
+                found.set(None);
+                problem.set(why);
+            }
         }
     });
     let said = text(move || {
@@ -92,7 +99,13 @@ pub(super) fn HowOften() -> impl IntoView {
         let found = found.get().filter(|found| found.of == session.document.get());
         match (found, problem.get()) {
             (Some(found), _) => match exposure() {
-                Ok(exposure) => format!("Damage by {}: {}", found.fault, found.time.incidents(&exposure)),
+                Ok(exposure) if exposure.lengths != found.lengths => {
+                    "Press Estimate to simulate these lengths.".to_owned()
+                }
+                Ok(exposure) => {
+                    let notes = found.time.notes(&exposure).join(" ");
+                    format!("Damage by {}: {} {notes}", found.fault, found.time.incidents(&exposure))
+                }
                 Err(why) => why,
             },
             (None, problem) => problem,

@@ -12,6 +12,7 @@ mod odds;
 mod released;
 mod run;
 mod schema;
+mod search;
 mod shards;
 mod spellings;
 mod upgrade;

@@ -122,12 +122,12 @@ fn the_frequency_of_harm_follows_from_the_lengths_of_faults() {
         ["--lengths", "p50 20ms, p99 800ms, p99.9 12s", "--faults-per-day", "10", "--workers", "500"];
     let table = good(&[vary.as_slice(), &exposure].concat());
     let sentence =
-        "How often does it do harm? Once in 3,200 years per worker, once in 6 years for all 500.\n";
-    assert!(table.ends_with(sentence), "{table}");
+        "How often does it do harm? Once in 1,600 years per worker, once in 3 years for all 500.\n";
+    assert!(table.contains(sentence) && table.contains("Factors: 0.0147 s"), "{table}");
     let json = good(&[vary.as_slice(), &exposure, &["--json"]].concat());
     let odds: Value = serde_json::from_str(&json).expect("the output is JSON");
     let per_year = odds["incidents_per_year"].as_f64().expect("a number");
-    assert!((0.1..0.3).contains(&per_year), "{per_year}");
+    assert!((0.29..0.33).contains(&per_year), "{per_year}");
     assert!(bad(&[vary.as_slice(), &["--lengths", "p99"]].concat()).contains("such as \"p99 800 ms\""));
     let delay = ["odds", "redis", "--vary", "network.delay=0s..1s", "--lengths", "15s"];
     assert!(bad(&delay).contains("vary the start of a fault, not network.delay"));

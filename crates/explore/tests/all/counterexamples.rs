@@ -2,9 +2,32 @@
 
 use document::Document;
 use document::model::FaultKind;
-use explore::{Bounds, CounterexampleSearch, Outcome, SearchResult};
+use explore::report::search_json;
+use explore::{Bounds, CounterexampleSearch, Outcome, SearchEnd, SearchResult};
+use kernel::Span;
+use scenario::Data;
 
-fn story(name: &str, changes: &[(&str, &str)]) -> Document {
+/// Returns a job of 2 s whose lease is as long as the run.
+pub(crate) fn nightly() -> Document {
+    Document::parse(include_str!("../../../../tests/answers/pause-outlasts-run.toml")).unwrap()
+}
+
+pub(crate) fn without_store() -> Document {
+    let text = r#"
+        version = 1
+        title = "No store"
+        duration = "30s"
+        lock = { kind = "redis", ttl = "30s" }
+        worker = [
+          { name = "A", on_lock_loss = "ignore", program = [{ acquire = "job" }, { repeat = 50, steps = [{ work = "1s" }] }, { release = "job" }] },
+          { name = "B", extends = "A", start = "1s" },
+        ]
+        fault = [{ id = "gc", kind = "pause", on = "A", at = "1s", for = "60s" }]
+    "#;
+    Document::parse(text).unwrap()
+}
+
+pub(crate) fn story(name: &str, changes: &[(&str, &str)]) -> Document {
     let mut document = Document::parse(scenario::story(name).unwrap().text).unwrap();
     changes.iter().for_each(|(path, value)| document.set(path, value).unwrap());
     document
@@ -84,4 +107,77 @@ fn bounds_without_a_fault_or_a_budget_are_errors() {
     assert!(error(no_kinds).contains("at least one fault"));
     assert!(error(Bounds { faults: 0, ..Bounds::default() }).contains("at least one fault"));
     assert!(error(Bounds { budget: 0, ..Bounds::default() }).contains("at least one simulation"));
+}
+
+fn pauses(budget: u64) -> Bounds {
+    Bounds { faults: 1, kinds: vec![FaultKind::Pause], budget }
+}
+
+/// The lease is longer than the run. The budgets end the search at each stage.
+#[test]
+fn harm_after_the_end_is_shown_by_a_longer_run_within_every_budget() {
+    let mut document = nightly();
+    document.set("duration", "10s").unwrap();
+    document.set("worker.A.on_store_timeout", "read-first").unwrap();
+    let mut reduced = Vec::new();
+    for budget in (1..240).step_by(4).chain([1_000]) {
+        let result = search(&document, pauses(budget), 7);
+        assert!(result.runs <= budget);
+        let Some(found) = result.found else { continue };
+        let run = scenario::simulate(&found.document.scenario().unwrap());
+        assert_eq!((run.assessment.data, run.verdict), (Data::Damaged, found.verdict), "{budget}");
+        assert!(run.scenario.duration.0 > Span::from_secs(30));
+        reduced.push(found.is_reduced);
+    }
+    assert_eq!((reduced.first(), reduced.last()), (Some(&false), Some(&true)));
+}
+
+#[test]
+fn the_budget_of_steps_ends_a_search() {
+    let mut search =
+        CounterexampleSearch::new(&story("billing", &[]), Bounds::default()).unwrap().with_budget(300_000);
+    assert!(search.advance(u64::MAX));
+    assert_eq!(search.result().end, SearchEnd::Steps);
+    assert!((300_000..400_000).contains(&search.cost()), "{}", search.cost());
+}
+
+#[test]
+fn threads_do_not_change_the_answer() {
+    for document in [nightly(), without_store(), story("redis", &[])] {
+        let bounds = Bounds { budget: 400, ..Bounds::default() };
+        let mut parallel = CounterexampleSearch::new(&document, bounds.clone()).unwrap();
+        while !parallel.round().is_empty() {
+            std::thread::scope(|scope| {
+                for part in parallel.round().into_iter().rev() {
+                    scope.spawn(move || part.advance(u64::MAX));
+                }
+            });
+        }
+        assert_eq!(search_json(&parallel.result(), None), search_json(&search(&document, bounds, 1), None));
+    }
+}
+
+#[test]
+fn two_workers_at_once_are_reported_without_a_store() {
+    let result = search(&without_store(), pauses(300), 100);
+    assert!(result.found.is_none());
+    assert!(
+        result.sentence().starts_with("Two workers work at once after one fault."),
+        "{}",
+        result.sentence()
+    );
+    let notes = result.notes().join(" ");
+    assert!(notes.contains("The lock was stuck in ") && notes.contains("pauses of 60 s or 7.5 s"), "{notes}");
+    assert!(
+        scenario::simulate(&result.concurrent.unwrap().document.scenario().unwrap()).assessment.is_unsafe
+    );
+}
+
+#[test]
+fn an_interrupted_search_reports_the_runs_of_its_last_round() {
+    let mut search = CounterexampleSearch::new(&story("billing", &[]), Bounds::default()).unwrap();
+    assert_eq!(search.result().sentence(), "Unknown: no run could be judged.");
+    search.advance(5);
+    let result = search.result();
+    assert_eq!((result.end, result.runs, result.covered.single_faults), (SearchEnd::Interrupted, 5, 3));
 }

@@ -3,5 +3,6 @@
 
 mod counterexamples;
 mod fixes;
+mod incidents;
 mod longest_safe;
 mod sound_scenarios;
