@@ -9,7 +9,7 @@ use leptos::prelude::*;
 
 use crate::compare::Compare;
 use crate::form::{Html, escape_html, form};
-use crate::outcomes::{OtherStarts, Outcomes, starts_of};
+use crate::outcomes::{Outcomes, starts_of};
 use crate::reactive::{State, flag, memo, on, text};
 use crate::search::{UserSearch, run_slice};
 use crate::session::{Session, ValidDocument};
@@ -50,7 +50,7 @@ impl FixFinder {
     /// examine.
     pub(crate) fn is_needed(self) -> bool {
         let harms = self.session.run.with(|run| Outcome::of(&run.verdict) == Outcome::Harm);
-        (harms || matches!(self.outcomes.other_starts(), Some(OtherStarts::Harmful { .. })))
+        (harms || self.outcomes.other_starts().is_some())
             && self.session.document.with(|checked| !starts_of(checked).is_empty())
     }
 

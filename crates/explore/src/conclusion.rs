@@ -4,7 +4,7 @@ use document::Document;
 use document::model::Store;
 use document::text::rounded_length;
 use kernel::{SimTime, Span};
-use scenario::{Data, Headline, Run, Tone, Trial};
+use scenario::{Data, Headline, Run, Tone, Trial, why};
 
 use crate::{Safety, SafetySearch};
 
@@ -27,7 +27,7 @@ pub fn conclude(document: &Document, run: &mut Run) {
 /// Returns the headline of a run with its final causes, and with the outcome of a longer run if that is
 /// news. Takes a few simulations.
 pub fn examined(run: &Run) -> Headline {
-    let mut headline = Headline { because: run.headline.because.clone(), ..run.headline.clone() };
+    let mut headline = Headline { because: why::causes(run), ..run.headline.clone() };
     if let Some(longer) = LongerRun::of(run) {
         let result = match (longer.is_unsafe, run.assessment.data) {
             (true, Data::NotModelled) => "two workers work at once",

@@ -75,16 +75,10 @@ const FINDING_REMAINS: &[(&str, &str)] = &[
 ];
 
 /// Incidents whose fix does not lower the number in `repairs.txt`, with the reason.
-const NUMBER_REMAINS: &[(&str, &str)] = &[
-    (
-        "k8s-release-before-drain",
-        "Work after a release is not work under the lock; it counts as `unlocked_accepted`.",
-    ),
-    (
-        "tikv-check-then-pause",
-        "The reported read is correct. The fix protects the write of the variant `write`.",
-    ),
-];
+const NUMBER_REMAINS: &[(&str, &str)] = &[(
+    "tikv-check-then-pause",
+    "The reported read is correct. The fix protects the write of the variant `write`.",
+)];
 
 /// Incidents whose data is damaged even with the fix, with the reason.
 const DAMAGE_REMAINS: &[(&str, &str)] = &[

@@ -1,7 +1,7 @@
 //! Finds lost locks, stuck locks and work without progress.
 
-use document::model::{Availability, Scenario};
-use kernel::{ProcessId, SimTime, Span};
+use document::model::{Availability, FaultKind, Scenario};
+use kernel::{Map, ProcessId, SimTime, Span};
 
 use super::Assessor;
 use crate::facts::{Incident, IncidentKind, RowState, WriteKind};
@@ -11,6 +11,7 @@ use crate::verdict::{Activity, Hold, Period, covered, valid_rejections, without}
 /// Period in which nobody works under a lock that a worker wants.
 #[derive(Clone, Copy)]
 pub(super) struct Idle<'a> {
+    /// Name of the lock; empty for the row lock of a store.
     pub(super) lock: &'a str,
     pub(super) from: SimTime,
     pub(super) until: SimTime,
@@ -36,7 +37,34 @@ pub(super) fn idle<'a>(activity: &Activity<'_>, scenario: &'a Scenario) -> Vec<I
             periods.into_iter().filter(|(from, until)| *until < activity.end || !late.contains(from));
         idle.extend(counted.map(|(from, until)| Idle { lock, from, until }));
     }
+    idle.extend(behind_row_locks(activity));
     idle
+}
+
+/// Returns the periods in which a worker waits for a store's row lock whose owner is stopped or cut off.
+fn behind_row_locks<'a>(activity: &Activity<'_>) -> Vec<Idle<'a>> {
+    let Activity { facts, topology, end, .. } = activity;
+    let mut periods = Vec::new();
+    let mut over: Map<ProcessId, SimTime> = Map::new();
+    for incident in facts.incidents.iter().rev() {
+        if incident.what.ends_pass() || matches!(incident.what, IncidentKind::RowLocked { .. }) {
+            over.insert(incident.process, incident.at);
+        }
+        let IncidentKind::RowAwaited { store, owner } = incident.what else { continue };
+        let next = facts.writes.partition_point(|write| write.record < incident.record);
+        let decided =
+            facts.writes[next..].iter().find(|write| write.store == store).map_or(*end, |write| write.at);
+        let until = over.get(&incident.process).map_or(decided, |at| decided.min(*at));
+        let faults = facts.blocks.iter().filter(|block| {
+            let kind = topology.faults[usize::from(block.fault.0)].kind;
+            (kind.stops_processes() || kind == FaultKind::Partition)
+                && block.affects(owner, topology.host_of(owner))
+        });
+        periods.extend(
+            faults.map(|block| (block.from.max(incident.at), block.until.unwrap_or(*end).min(until))),
+        );
+    }
+    covered(&periods, 1).into_iter().map(|(from, until)| Idle { lock: "", from, until }).collect()
 }
 
 /// Returns the periods in which workers wait for a lock, wait for the row that it protects, or have

@@ -1,5 +1,6 @@
 //! Says whether the work went on.
 
+use document::limits::DURATION_MAX;
 use document::model::Availability;
 use document::text::{capitalised, count, possessive, rounded_length};
 use kernel::{ProcessId, SimTime, Span};
@@ -15,7 +16,8 @@ impl Assessor<'_> {
         // `max_by_key` returns the last one of several.
         let longest = self.idle.iter().rev().max_by_key(|idle| idle.length());
         let never = || "The lock was never unused while a worker waited.".to_owned();
-        let has_waits = !self.activity.facts.lock_waits.is_empty();
+        let has_service = !self.scenario.lock.nodes().is_empty() && !self.scenario.locks().is_empty();
+        let has_waits = has_service && !self.activity.facts.lock_waits.is_empty();
         let idle = longest.map(|idle| self.idle_text(idle)).or_else(|| has_waits.then(never));
         let is_stuck = self.longest_idle() > self.scenario.takeover_goal();
         let sentences = match availability {
@@ -25,6 +27,7 @@ impl Assessor<'_> {
             Availability::Lost => [self.loss(), self.without_successor().or(idle)],
             Availability::Ok => match longest.and_then(|idle| self.takeover(idle)) {
                 Some(takeover) => [Some(takeover), self.without_successor()],
+                None if !has_service => [Some("The workers use no lock service.".to_owned()), idle],
                 None if self.activity.holds.is_empty() => [Some("No worker held a lock.".to_owned()), idle],
                 None => {
                     [Some("No running holder lost its lock.".to_owned()), self.without_successor().or(idle)]
@@ -81,6 +84,7 @@ impl Assessor<'_> {
             LostBy::Holder(Loss::StopTime | Loss::Expired) => {
                 ("gave up", at, ": it could not renew in time".to_owned())
             }
+            LostBy::Holder(Loss::LeaseGone) => ("gave up", at, ": a renewal was refused".to_owned()),
             LostBy::Holder(Loss::RenewalFailed) => ("gave up", at, ": a renewal failed".to_owned()),
             LostBy::Holder(Loss::WriteRefused) => ("gave up", at, ": its write was rejected".to_owned()),
             LostBy::SecondGrant(next) => {
@@ -181,8 +185,10 @@ impl Assessor<'_> {
             Some(last) if !matches!(last.by, DeadlineBy::Grant | DeadlineBy::Renewal | DeadlineBy::Date) => {
                 "is extended by each new leader".to_owned()
             }
-            Some(last) => format!("lasts {}", rounded_length(last.until.since(last.set))),
-            None => "has no expiry".to_owned(),
+            Some(last) if last.until.since(last.set) < DURATION_MAX => {
+                format!("lasts {}", rounded_length(last.until.since(last.set)))
+            }
+            Some(_) | None => "has no expiry".to_owned(),
         };
         let is_inactive = absent.is_some_and(|absent| {
             absent.inactive.iter().any(|(from, until)| (*from..*until).contains(&middle))

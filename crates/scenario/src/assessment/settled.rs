@@ -53,7 +53,7 @@ impl Unsettled {
             Self::FaultLasts => "is not over",
             Self::WorkerWaits => "has not started",
             Self::WriteUnderway => "has a write on its way",
-            Self::StaleHolder => "still works after it has lost the lock",
+            Self::StaleHolder => "still works without the lock",
             Self::LeaseRunsOut => "can still lose the lock while it works",
             Self::FaultWaits => "has not begun",
         };
@@ -117,6 +117,34 @@ impl Assessor<'_> {
             !self.is_over(process, worker) && (writes_again || self.has_writes_left(process))
         };
         self.workers().any(may_write)
+    }
+
+    /// Returns true if all remaining workers wait for locks that finished holders renew for ever, because
+    /// nothing disturbs them any more.
+    pub(crate) fn is_blocked_for_ever(&self) -> bool {
+        let Activity { facts, holds, .. } = &self.activity;
+        let network = &self.scenario.network;
+        let is_calm = network.loss.0.times == 0
+            && network.jitter.0 == Span::ZERO
+            && network.link.iter().all(|link| link.loss.is_none() && link.jitter.is_none())
+            && facts.wrong_clocks.is_empty();
+        let is_kept = |hold: &Hold<'_>| {
+            // Two renewals since the last fault show that they come in time.
+            let renewed = hold.belief.stops.iter().rev().filter(|stop| stop.put_off.is_none()).nth(2);
+            (hold.until.is_none() && hold.lost.is_none())
+                && self.activity.is_final(hold.belief.worker)
+                && self.is_renewed(hold)
+                && renewed.is_some_and(|stop| {
+                    facts.blocks.iter().all(|block| block.until.is_some_and(|until| until < stop.set))
+                })
+        };
+        let waits_in_vain = |process| {
+            let wait = facts.lock_waits.iter().rfind(|wait| wait.worker == process && wait.until.is_none());
+            wait.and_then(|wait| holds.iter().rfind(|hold| hold.belief.lock == wait.lock))
+                .is_some_and(is_kept)
+        };
+        is_calm
+            && self.workers().all(|(process, worker)| self.is_over(process, worker) || waits_in_vain(process))
     }
 
     fn workers(&self) -> impl Iterator<Item = (ProcessId, &Worker)> {
@@ -241,7 +269,7 @@ impl Assessor<'_> {
         if has_stores && !self.has_writes_left(worker) {
             return None;
         }
-        if hold.lost.is_none() {
+        if hold.lost.is_none() && (hold.belief.ended.is_none() || is_in_jeopardy) {
             return (is_in_jeopardy || !self.is_renewed(hold)).then_some(Unsettled::LeaseRunsOut);
         }
         let has_successor = facts

@@ -198,6 +198,10 @@ impl Trial {
             end: self.now(),
             steps: self.steps,
         };
-        (judged, judged.assessment.unsettled.is_none() && !judged.ends_idle && !assessor.may_write())
+        let is_final = || match judged.ends_idle {
+            true => judged.longest_idle > self.scenario.takeover_goal() && assessor.is_blocked_for_ever(),
+            false => !assessor.may_write() || assessor.is_blocked_for_ever(),
+        };
+        (judged, judged.assessment.unsettled.is_none() && is_final())
     }
 }

@@ -12,7 +12,7 @@ use kernel::{HostId, HostSpec, LinkSpec, Plan, ProcessId, ProcessSpec, Rate, Sim
 pub use self::faults::PlannedFault;
 use actors::Actor;
 use document::anchor::Verb;
-use document::model::{Lock, Network, Scenario, StoreKind};
+use document::model::{Lock, Network, Scenario, Step, StoreKind};
 
 /// Groups in which the page shows processes.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -69,6 +69,8 @@ pub struct Topology {
     pub stores: Vec<(ProcessId, ::stores::Kind)>,
     /// Work of all workers.
     pub jobs: Vec<Job>,
+    /// Workers whose shutdown steps go on working after they have released a lock, with that lock.
+    pub early_releases: Vec<(ProcessId, Rc<str>)>,
     /// Sidecars with the workers for which they hold locks.
     pub sidecars: Vec<(ProcessId, ProcessId)>,
     /// Journals with their nodes. The first node has the store's name.
@@ -196,7 +198,13 @@ fn add_processes(scenario: &Scenario) -> Topology {
         topology.add(node, None, Group::LockService);
     }
     for worker in &scenario.worker {
-        topology.add(&worker.name, worker.host.as_deref(), Group::Workers);
+        let process = topology.add(&worker.name, worker.host.as_deref(), Group::Workers);
+        let shutdown = worker.shutdown.iter().flatten().rev();
+        for step in shutdown.skip_while(|step| matches!(step, Step::Release(_))) {
+            if let Step::Release(step) = step {
+                topology.early_releases.push((process, step.release.as_str().into()));
+            }
+        }
     }
     for store in &scenario.store {
         let process = topology.add(&store.name, store.host.as_deref(), Group::Stores);

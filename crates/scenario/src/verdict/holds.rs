@@ -30,7 +30,11 @@ pub(crate) enum LostBy<'a> {
 }
 
 /// Returns a hold for each belief, in the same order.
-pub(crate) fn holds<'a>(facts: &'a Facts, absences: &Map<ProcessId, Absences>) -> Vec<Hold<'a>> {
+pub(crate) fn holds<'a>(
+    facts: &'a Facts,
+    topology: &Topology,
+    absences: &Map<ProcessId, Absences>,
+) -> Vec<Hold<'a>> {
     let mut ends_of_passes: Map<ProcessId, Vec<_>> = Map::new();
     for incident in facts.incidents.iter().filter(|incident| incident.what.ends_pass()) {
         ends_of_passes.entry(incident.process).or_default().push(incident);
@@ -43,7 +47,16 @@ pub(crate) fn holds<'a>(facts: &'a Facts, absences: &Map<ProcessId, Absences>) -
         let ends = ends_of_passes.get(&belief.worker).map_or(&[][..], Vec::as_slice);
         let next_end = |after| ends.get(ends.partition_point(|end| end.record < after));
         let absent = absences.get(&belief.worker);
+        let is_released_early = || {
+            topology.early_releases.contains(&(belief.worker, belief.lock.clone()))
+                && facts.incidents.iter().any(|begin| {
+                    matches!(begin.what, IncidentKind::ShutsDown { .. })
+                        && begin.process == belief.worker
+                        && (belief.record..belief.end_record).contains(&begin.record)
+                })
+        };
         let until = match belief.ended {
+            Some((_, Loss::Released)) if is_released_early() => next_end(belief.end_record).map(|end| end.at),
             // A client in jeopardy blocks the worker's writes.
             Some((at, Loss::Released | Loss::Jeopardy | Loss::Expired)) => Some(at),
             Some((at, _)) if absent.is_some_and(|absent| absent.is_gone_at(at)) => Some(at),

@@ -78,7 +78,7 @@ pub(crate) struct Activity<'a> {
 impl<'a> Activity<'a> {
     pub(crate) fn new(facts: &'a Facts, topology: &'a Topology, end: SimTime) -> Self {
         let absences = absences(facts, topology, end);
-        let holds = holds::holds(facts, &absences);
+        let holds = holds::holds(facts, topology, &absences);
         let working = holds::working(&holds, &absences, end);
         Self { facts, topology, end, absences, holds, working }
     }

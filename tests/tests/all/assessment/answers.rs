@@ -51,6 +51,12 @@ fn a_lost_or_stuck_lock_comes_first_if_there_is_no_damage() {
 }
 
 #[test]
+fn a_row_lock_can_be_stuck() {
+    let run = run("row-lock", &[("takeover_goal", "5s")]);
+    assert_eq!(run.assessment.availability, Availability::Stuck, "{:?}", run.headline);
+}
+
+#[test]
 fn the_takeover_goal_decides_what_is_stuck() {
     let with = |goal| run("kubernetes", &[("takeover_goal", goal)]);
     assert_eq!(with("14s").assessment.availability, Availability::Stuck);
