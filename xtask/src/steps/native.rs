@@ -91,10 +91,11 @@ fn ignored_test(context: &Context<'_>, name: &str) -> Result<()> {
 pub(super) fn live(context: &Context<'_>) -> Result<()> {
     let wanted = ["tools", "go", "etcd-3.4", "redis-8", "postgresql-18", "debian"];
     servers::install(context.project, &wanted)?;
-    // The tests wait most of the time, but the servers should not slow each other down.
-    let args =
-        ["test", "--quiet", "--package", "fencepost-live", "--features", "servers", "--", "--test-threads=3"];
-    test_report::run(cargo_program(context, &args).env("FENCEPOST_SERVERS", context.project.servers()))
+    // The tests wait most of the time, so they need no optimization. The servers should not slow each other down.
+    let test =
+        cargo_program(context, &["test", "--quiet", "--profile", "xtask", "--package", "fencepost-live"]);
+    let test = test.args(["--features", "servers", "--", "--test-threads=3"]);
+    test_report::run(test.env("FENCEPOST_SERVERS", context.project.servers()))
 }
 
 pub(super) fn docs(context: &Context<'_>) -> Result<()> {
