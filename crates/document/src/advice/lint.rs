@@ -9,10 +9,14 @@ mod services;
 mod stores;
 mod timing;
 
+use kernel::Span;
+
 use crate::Document;
 use crate::advice::offers::ValueChange;
+use crate::advice::remedies::{Remedy, RemedyKind};
 use crate::check::problem::Problem;
 use crate::model::{Scenario, Store, StoreKind, Worker};
+use crate::syntax::location::Segment;
 
 /// Severity of a finding.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -145,6 +149,8 @@ rules! {
     NoEffect "no-effect" Warning,
     /// A fault does nothing in this scenario.
     IdleFault "idle-fault" Warning,
+    /// The work takes longer than a lease that nobody renews.
+    WorkOutlastsLease "work-outlasts-lease" Warning,
 }
 
 /// A violation of a rule.
@@ -160,15 +166,15 @@ pub struct Finding {
 impl Document {
     /// Judges the settings. `scenario` is the result of reading this document.
     pub fn lint(&self, scenario: &Scenario) -> Vec<Finding> {
-        let mut linter = Linter { document: self, scenario, findings: Vec::new() };
-        linter.stores();
-        linter.timing();
-        linter.services();
-        linter.claims();
-        linter.clients();
+        let mut findings = Linter::run(self, scenario).findings;
         let no_effect = |problem| Finding { rule: Rule::NoEffect, problem, fix: Vec::new() };
-        linter.findings.extend(self.unused(scenario).into_iter().map(no_effect));
-        linter.findings
+        findings.extend(self.unused(scenario).into_iter().map(no_effect));
+        findings
+    }
+
+    /// Returns the remedies of each finding that has a fix.
+    pub fn remedies_of_findings(&self, scenario: &Scenario) -> Vec<Vec<Remedy>> {
+        Linter::run(self, scenario).remedies
     }
 }
 
@@ -176,21 +182,47 @@ struct Linter<'a> {
     document: &'a Document,
     scenario: &'a Scenario,
     findings: Vec<Finding>,
+    remedies: Vec<Vec<Remedy>>,
 }
 
 impl<'a> Linter<'a> {
-    /// Adds a finding. `fix` has paths and values, and is left out if the document does not allow it.
-    fn find(&mut self, rule: Rule, path: &str, text: String, fix: &[(&str, &str)]) {
-        let change = |(path, value): &(&str, &str)| ValueChange {
-            path: (*path).to_owned(),
-            value: (*value).to_owned(),
+    fn run(document: &'a Document, scenario: &'a Scenario) -> Self {
+        let mut linter = Self { document, scenario, findings: Vec::new(), remedies: Vec::new() };
+        linter.stores();
+        linter.timing();
+        linter.services();
+        linter.claims();
+        linter.clients();
+        linter
+    }
+
+    /// Adds a finding. Its fix applies the remedies to the worker, store or sweeper at `path`, and is left
+    /// out if the document does not allow it.
+    fn find(&mut self, rule: Rule, path: &str, text: String, remedies: &[RemedyKind]) {
+        self.find_with(rule, path, text, remedies, None);
+    }
+
+    /// Adds a finding whose remedy has a duration.
+    fn find_with(
+        &mut self,
+        rule: Rule,
+        path: &str,
+        text: String,
+        kinds: &[RemedyKind],
+        duration: Option<Span>,
+    ) {
+        let location = self.document.resolve(path).ok();
+        let only = match location.as_ref().and_then(|location| location.0.get(1)) {
+            Some(Segment::Item { name, .. }) => name.as_deref(),
+            _ => None,
         };
-        let mut fix: Vec<ValueChange> = fix.iter().map(change).collect();
-        let apply = |document: &mut Document| {
-            fix.iter().try_for_each(|change| document.set(&change.path, &change.value))
-        };
-        if !self.document.accepts_edit(&apply) {
-            fix.clear();
+        let remedy = |kind: &RemedyKind| self.document.remedy_for(self.scenario, *kind, duration, only);
+        let remedies: Vec<Remedy> = kinds.iter().filter_map(remedy).collect();
+        let apply = |document: &mut Document| remedies.iter().try_for_each(|remedy| remedy.apply(document));
+        let mut fix = Vec::new();
+        if !remedies.is_empty() && self.document.accepts_edit(&apply) {
+            fix.extend(remedies.iter().flat_map(|remedy| remedy.changes.iter().cloned()));
+            self.remedies.push(remedies);
         }
         self.findings.push(Finding { rule, problem: self.document.problem_at(path, text, None), fix });
     }

@@ -2,7 +2,7 @@
 
 use kernel::Span;
 
-use super::{Linter, Rule};
+use super::{Linter, RemedyKind, Rule};
 use crate::text::length;
 
 impl Linter<'_> {
@@ -26,7 +26,7 @@ impl Linter<'_> {
                 let text = format!(
                     "Workers wait until nobody owns the row of {name}. If its owner crashes, they wait forever. Add a sweeper."
                 );
-                self.find(Rule::NoSweeper, &format!("store.{name}"), text, &[]);
+                self.find(Rule::NoSweeper, &format!("store.{name}"), text, &[RemedyKind::AddSweeper]);
             }
         }
         for sweeper in &scenario.sweeper {
@@ -45,7 +45,7 @@ impl Linter<'_> {
                 let text = format!(
                     "After an outage of the lock service, all claims can look orphaned. {name} re-queues all of them at once."
                 );
-                self.find(Rule::SweeperWithoutLimit, &path, text, &[(&path, "50%")]);
+                self.find(Rule::SweeperWithoutLimit, &path, text, &[RemedyKind::SweeperLimit]);
             }
         }
     }

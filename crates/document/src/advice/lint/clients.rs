@@ -2,12 +2,13 @@
 
 use kernel::Span;
 
-use super::{Linter, Rule};
+use super::{Linter, RemedyKind, Rule};
+use crate::advice::client::{Client, work_in};
 use crate::model::{
-    Anchor, GiveUp, Library, Lock, RedisClaim, RedisRelease, Renew, RowClaim, Step, Worker, nested_steps,
-    written_store,
+    Anchor, FailureAction, GiveUp, Library, Lock, LostClaim, RedisClaim, RedisRelease, RowClaim, Step,
+    Worker, nested_steps, written_store,
 };
-use crate::text::length;
+use crate::text::{length, rounded_length};
 use crate::values::duration::Dur;
 
 /// Time that Patroni's watchdog needs before the leader key expires (`safety_margin`).
@@ -17,7 +18,12 @@ impl Linter<'_> {
     pub(super) fn clients(&mut self) {
         let scenario = self.scenario;
         for (index, worker) in scenario.worker.iter().enumerate() {
-            self.late_stop(worker);
+            let client = Client::of(scenario, worker);
+            if client.ttl > Span::ZERO && !worker.locks().is_empty() {
+                self.late_stop(&client);
+                self.unrenewed_lease(&client);
+                self.lost_claim(&client);
+            }
             self.early_release(worker);
             self.same_identity(worker, &scenario.worker[..index]);
         }
@@ -42,8 +48,7 @@ impl Linter<'_> {
         };
         if release != RedisRelease::Atomic {
             let text = "A worker whose lease has expired deletes the key of the next holder.".to_owned();
-            let atomic = [("lock.release", RedisRelease::Atomic.name())];
-            self.find(Rule::UncheckedRelease, "lock.release", text, &atomic);
+            self.find(Rule::UncheckedRelease, "lock.release", text, &[RemedyKind::AtomicRelease]);
         }
         let text = match claim {
             RedisClaim::Atomic => return,
@@ -54,42 +59,80 @@ impl Linter<'_> {
                 "Two workers can find the lock free at the same time, and both take it."
             }
         };
-        let atomic = [("lock.claim", RedisClaim::Atomic.name())];
-        self.find(Rule::ClaimInSteps, "lock.claim", text.to_owned(), &atomic);
+        self.find(Rule::ClaimInSteps, "lock.claim", text.to_owned(), &[RemedyKind::AtomicClaim]);
     }
 
     /// Finds workers that can work on after another one has taken over, because they notice too late that
     /// they cannot renew.
-    fn late_stop(&mut self, worker: &Worker) {
-        let lock = self.scenario.lock.for_worker(worker);
-        let (ttl, defaults) = (lock.granted_ttl().0, lock.client_defaults());
-        let renew = worker.renew.clone().unwrap_or_default();
-        let timeout = renew.timeout.map_or(defaults.timeout, |timeout| timeout.0);
-        let margin = worker.margin.map_or(defaults.margin, |margin| margin.0);
-        let gives_up = match renew.give_up.unwrap_or(defaults.give_up) {
+    fn late_stop(&mut self, client: &Client<'_>) {
+        let Client { worker, ttl, free_after, margin, every, timeout, .. } = *client;
+        let gives_up = match client.give_up {
             GiveUp::StopTime => ttl.saturating_sub(margin),
             GiveUp::After(span) => span.0,
-            GiveUp::Deadline | GiveUp::FirstError | GiveUp::Never => return,
+            GiveUp::Deadline => ttl,
+            GiveUp::FirstError => (every + timeout).min(ttl),
+            GiveUp::Never => return,
         };
-        let notices = renew.every.map_or(defaults.renew_every, |every| every.0) + timeout;
-        let path = format!("worker.{}.renew", worker.name);
-        let (stops, key, value) = match renew {
-            Renew { blocking: Some(true), .. } => (gives_up + timeout, "blocking", "false"),
-            Renew { anchor: Some(Anchor::Failure), .. } => (notices + gives_up, "anchor", "sent"),
-            _ => (gives_up, "give_up", "stop-time"),
+        let can_be_late = client.renews && client.give_up != GiveUp::FirstError;
+        let (mut stops, mut key, mut remedy) = if can_be_late && client.renew.blocking == Some(true) {
+            (gives_up + timeout, "renew.blocking", RemedyKind::NonBlocking)
+        } else if can_be_late && client.anchor == Anchor::Failure && every + timeout < gives_up {
+            (every + timeout + gives_up, "renew.anchor", RemedyKind::CountFromRequest)
+        } else {
+            (gives_up, "renew.give_up", RemedyKind::StopOnLoss)
         };
-        // Consul invalidates a session after twice its TTL.
-        let free_after = if matches!(*lock, Lock::Consul(_)) { ttl.times(2) } else { ttl } + lock.delay().0;
-        if ttl > Span::ZERO && stops > free_after {
+        let shutdown = work_in(worker.shutdown.as_deref().unwrap_or_default());
+        let mut including = String::new();
+        if worker.on_lock_loss == Some(FailureAction::ShutDown) && shutdown > Span::ZERO {
+            if stops <= free_after {
+                (key, remedy) = ("on_lock_loss", RemedyKind::StopAtOnce);
+            }
+            stops = shutdown + stops;
+            including = format!(", including {} of shutdown steps", length(shutdown));
+        }
+        if stops > free_after {
             let text = format!(
-                "If {0} cannot renew its lease, it stops {1} after its last renewal. Another worker can take over after {2}, so both work for up to {3}.",
+                "If {0} cannot renew its lease, it stops {1} after its last renewal{including}. Another worker can take over after {2}, so both work for up to {3}.",
                 worker.name,
                 length(stops),
                 length(free_after),
                 length(stops.saturating_sub(free_after)),
             );
-            let path = format!("{path}.{key}");
-            self.find(Rule::LateStop, &path, text, &[(&path, value)]);
+            self.find(Rule::LateStop, &format!("worker.{}.{key}", worker.name), text, &[remedy]);
+        }
+    }
+
+    /// Finds work that takes longer than a lease that nobody renews.
+    fn unrenewed_lease(&mut self, client: &Client<'_>) {
+        if client.outlasts_lease() {
+            let (name, work) = (&client.worker.name, rounded_length(client.work_under_lock()));
+            let text = format!(
+                "{name} works for {work} under a lease of {} that nobody renews. Renew the lease, or make it longer than the work.",
+                rounded_length(client.ttl)
+            );
+            self.find(
+                Rule::WorkOutlastsLease,
+                &format!("worker.{name}.renew.automatic"),
+                text,
+                &[RemedyKind::Renew],
+            );
+        }
+    }
+
+    /// Finds workers that leave a lock behind which they may have acquired.
+    fn lost_claim(&mut self, client: &Client<'_>) {
+        if client.worker.on_lost_claim == Some(LostClaim::Leave) {
+            let name = &client.worker.name;
+            let text = format!(
+                "If {name} does not get the answer to its request, the lock can stay locked for {} while nobody works.",
+                rounded_length(client.free_after)
+            );
+            self.find(
+                Rule::SlowDetection,
+                &format!("worker.{name}.on_lost_claim"),
+                text,
+                &[RemedyKind::ReleaseLostClaim],
+            );
         }
     }
 
@@ -104,7 +147,7 @@ impl Linter<'_> {
                     "{} writes to {store} after it has released `{lock}`. Release the lock after the last write.",
                     worker.name
                 );
-                self.find(Rule::EarlyRelease, &path, text, &[]);
+                self.find(Rule::EarlyRelease, &path, text, &[RemedyKind::ReleaseLast]);
             }
         }
     }
@@ -149,7 +192,7 @@ impl Linter<'_> {
                 "{0} and {1} have the same identity, `{identity}`. {0} takes the lock of {1} for its own.",
                 worker.name, other.name
             );
-            self.find(Rule::SameIdentity, &path, text, &[(&path, &format!("{identity}-{}", worker.name))]);
+            self.find(Rule::SameIdentity, &path, text, &[RemedyKind::OwnIdentity]);
         }
     }
 
@@ -170,7 +213,7 @@ impl Linter<'_> {
                 length(WATCHDOG_MARGIN),
                 length(least),
             );
-            self.find(Rule::PatroniTtl, "lock.ttl", text, &[("lock.ttl", &Dur(least).to_string())]);
+            self.find_with(Rule::PatroniTtl, "lock.ttl", text, &[RemedyKind::LongerLease], Some(least));
         }
     }
 }

@@ -2,15 +2,13 @@
 
 use kernel::Span;
 
-use super::{Linter, Rule, requires_tokens};
+use super::{Linter, RemedyKind, Rule, requires_tokens};
+use crate::advice::client::Client;
+use crate::advice::remedies::{FENCE_TTL_MIN, has_no_token};
 use crate::model::{
     Equal, FailureAction, Lock, Step, Store, StoreKind, Worker, nested_steps, visit, written_store,
 };
 use crate::text::length;
-use crate::values::duration::Dur;
-
-/// Lifetime of a fence that outlasts any pause of a worker.
-const FENCE_TTL_MIN: Span = Span::from_secs(86_400);
 
 impl<'a> Linter<'a> {
     pub(super) fn stores(&mut self) {
@@ -22,7 +20,9 @@ impl<'a> Linter<'a> {
                 if requires_tokens(store) {
                     self.tokens(store, &holders);
                 }
-                self.rejections(store, &holders);
+                if !store.checks_nothing() {
+                    self.rejections(store, &holders);
+                }
                 self.starts_over(store, &holders);
             }
             self.writes_without_lock(store, !holders.is_empty());
@@ -33,24 +33,21 @@ impl<'a> Linter<'a> {
     fn unchecked_writes(&mut self, store: &Store, holder: &Worker) {
         let (name, worker) = (&store.name, &holder.name);
         let kind = format!("store.{name}.kind");
-        let fence = (kind.as_str(), StoreKind::FencedRow.name());
-        let (fence, counter) =
-            match (&self.scenario.lock, self.document.tokens_from_lock_service(self.scenario)) {
-                (_, None) => (fence, None),
-                (Lock::Redis(_) | Lock::RedisReplicated(_), Some(_)) => {
-                    (fence, Some(("lock.token", "counter")))
-                }
-                // Without tokens, only a version can tell the writers apart.
-                (_, Some(_)) => ((kind.as_str(), StoreKind::VersionedRow.name()), None),
-            };
-        let fence: Vec<_> = [Some(fence), counter].into_iter().flatten().collect();
+        // Without tokens, only a version can tell the writers apart.
+        let needs_versions = has_no_token(&self.scenario.lock) && !self.can_count();
+        let fence: &[_] =
+            if needs_versions { &[RemedyKind::Versions] } else { &[RemedyKind::Fence, RemedyKind::Counter] };
         match store.kind {
             StoreKind::Unfenced => {
-                let ttl = self.scenario.lock.granted_ttl().0;
+                let Client { ttl, free_after, .. } = Client::of(self.scenario, holder);
                 let event = match &self.scenario.lock {
                     Lock::None(_) => {
                         "Without a lock service, several workers write at the same time.".to_owned()
                     }
+                    _ if free_after > ttl => format!(
+                        "If {worker} is paused, another worker takes over {} after {worker}'s last renewal, and {worker}'s next write is accepted as well.",
+                        length(free_after)
+                    ),
                     _ if ttl > Span::ZERO => format!(
                         "If {worker} is paused for longer than its lease ({}), another worker takes over, and {worker}'s next write is accepted as well.",
                         length(ttl)
@@ -60,22 +57,27 @@ impl<'a> Linter<'a> {
                     ),
                 };
                 let text = format!("{name} accepts every write. {event}");
-                self.find(Rule::UncheckedWrites, &kind, text, &fence);
+                self.find(Rule::UncheckedWrites, &kind, text, fence);
             }
             StoreKind::SessionChecked => {
                 let text = format!(
                     "{name} asks the lock service if {worker} holds the lock, and writes afterwards. If {worker} loses the lock in between, the write is accepted."
                 );
-                self.find(Rule::CheckThenWrite, &kind, text, &fence);
+                self.find(Rule::CheckThenWrite, &kind, text, fence);
             }
             _ => {}
         }
     }
 
+    /// Returns true if a counter can be added to the lock as its token.
+    fn can_count(&self) -> bool {
+        self.document.remedy(self.scenario, RemedyKind::Counter, None).is_some()
+    }
+
     /// Checks that tokens are issued, sent and obeyed.
     fn tokens(&mut self, store: &Store, holders: &[&Worker]) {
         let name = &store.name;
-        if let Some(service) = self.document.tokens_from_lock_service(self.scenario) {
+        if has_no_token(&self.scenario.lock) {
             let kind = self.scenario.lock.kind().name;
             let text = match &self.scenario.lock {
                 Lock::None(_) => format!(
@@ -83,25 +85,22 @@ impl<'a> Linter<'a> {
                 ),
                 _ => format!("{name} requires tokens and rejects every write, because {kind} issues none."),
             };
-            let counter = [("lock.token", "counter")];
-            let changes: Vec<_> =
-                service.changes.iter().map(|change| (change.path.as_str(), change.value.as_str())).collect();
-            let has_counter = kind == "redis" || kind == "redis-replicated";
-            self.find(Rule::NoToken, "lock.kind", text, if has_counter { &counter } else { &changes });
+            let remedy = if self.can_count() { RemedyKind::Counter } else { RemedyKind::Etcd };
+            self.find(Rule::NoToken, "lock.kind", text, &[remedy]);
         }
         for worker in holders {
             let worker_name = &worker.name;
             if worker.send_token == Some(false) {
                 let path = format!("worker.{worker_name}.send_token");
                 let text = format!("{name} rejects every write of {worker_name}, which sends no token.");
-                self.find(Rule::TokenNotSent, &path, text, &[(&path, "true")]);
+                self.find(Rule::TokenNotSent, &path, text, &[RemedyKind::SendToken]);
             }
             if reads_before_claim(worker, name) {
                 let path = format!("worker.{worker_name}.program");
                 let text = format!(
                     "{worker_name} reads {name} before it raises the fence. The previous holder can still write after the read. Use `claim` instead of `read`."
                 );
-                self.find(Rule::ReadBeforeClaim, &path, text, &[]);
+                self.find(Rule::ReadBeforeClaim, &path, text, &[RemedyKind::ClaimFirst]);
             }
         }
     }
@@ -114,7 +113,7 @@ impl<'a> Linter<'a> {
                 "{0} continues after {1} has rejected its write, although another worker can hold the lock.",
                 worker.name, store.name
             );
-            self.find(Rule::RejectionIgnored, &path, text, &[(&path, FailureAction::Stop.name())]);
+            self.find(Rule::RejectionIgnored, &path, text, &[RemedyKind::StopOnRejection]);
         }
     }
 
@@ -128,7 +127,12 @@ impl<'a> Linter<'a> {
                 "{0} writes to {1} without the lock `{lock}`, which other workers acquire for it.",
                 worker.name, store.name
             );
-            self.find(Rule::WritesWithoutLock, &format!("worker.{}.program", worker.name), text, &[]);
+            self.find(
+                Rule::WritesWithoutLock,
+                &format!("worker.{}.program", worker.name),
+                text,
+                &[RemedyKind::AcquireFirst],
+            );
         }
     }
 
@@ -154,7 +158,12 @@ impl<'a> Linter<'a> {
                 "{0} writes to {name} without reading or claiming it first. After a takeover, {0} starts with item 1 and repeats what others have done.",
                 worker.name
             );
-            self.find(Rule::StartsOver, &format!("worker.{}.program", worker.name), text, &[]);
+            self.find(
+                Rule::StartsOver,
+                &format!("worker.{}.program", worker.name),
+                text,
+                &[RemedyKind::ReadProgress],
+            );
         }
     }
 
@@ -169,21 +178,27 @@ impl<'a> Linter<'a> {
                 "{name} checks a write and executes it {} later. A newer holder that arrives in between goes unnoticed.",
                 length(gap.0)
             );
-            self.find(Rule::CheckThenWrite, &path("check_gap"), text, &[(&path("check_gap"), "0s")]);
+            self.find(Rule::CheckThenWrite, &path("check_gap"), text, &[RemedyKind::AtomicWrite]);
         }
         if let Some(ttl) =
-            store.fence_ttl.filter(|ttl| store.kind == StoreKind::FencedRow && ttl.0 < FENCE_TTL_MIN)
+            store.fence_ttl.filter(|ttl| store.kind != StoreKind::Unfenced && ttl.0 < FENCE_TTL_MIN)
         {
-            let text = format!(
-                "{name} deletes its fence {} after the last write, and then accepts old tokens. Remove this key, or keep the fence for a day.",
-                length(ttl.0)
-            );
-            self.find(Rule::FenceExpires, &path("fence_ttl"), text, &[]);
+            let ttl = length(ttl.0);
+            let text = if store.kind == StoreKind::Reservation {
+                format!(
+                    "{name} ends a reservation {ttl} after the claim, and then accepts writes from every address. Remove this key, or keep the reservation for a day."
+                )
+            } else {
+                format!(
+                    "{name} deletes its fence {ttl} after the last write, and then accepts old tokens. Remove this key, or keep the fence for a day."
+                )
+            };
+            self.find(Rule::FenceExpires, &path("fence_ttl"), text, &[RemedyKind::KeepFence]);
         }
         if store.equal_token == Some(Equal::Rejected) && requires_tokens(store) {
             let text = format!("{name} rejects every write of a holder that has raised the fence itself.");
             let path = path("equal_token");
-            self.find(Rule::EqualTokenRejected, &path, text, &[(&path, Equal::Accepted.name())]);
+            self.find(Rule::EqualTokenRejected, &path, text, &[RemedyKind::AcceptEqualToken]);
         }
         if store.kind == StoreKind::ExternalApi {
             self.idempotency(store);
@@ -192,21 +207,21 @@ impl<'a> Linter<'a> {
             let text = format!(
                 "Two versions of {name} with the same content have the same ETag, so a stale write can match."
             );
-            self.find(Rule::EqualEtags, &path("nonce"), text, &[(&path("nonce"), "true")]);
+            self.find(Rule::EqualEtags, &path("nonce"), text, &[RemedyKind::UniqueEtags]);
         }
         if store.keep_last_timestamp == Some(false) {
             let path = path("keep_last_timestamp");
             let text = format!(
                 "{name} forgets the last timestamp. If a clock is behind, the next worker repeats IDs of the previous one."
             );
-            self.find(Rule::ForgottenTimestamp, &path, text, &[(&path, "true")]);
+            self.find(Rule::ForgottenTimestamp, &path, text, &[RemedyKind::KeepTimestamp]);
         }
         if store.kind == StoreKind::Kafka && store.verify_transactions != Some(true) {
             let path = path("verify_transactions");
             let text = format!(
                 "{name} accepts a request that arrives after its transaction was aborted, and adds it to the next one."
             );
-            self.find(Rule::UnverifiedTransactions, &path, text, &[(&path, "true")]);
+            self.find(Rule::UnverifiedTransactions, &path, text, &[RemedyKind::VerifyTransactions]);
         }
     }
 
@@ -216,8 +231,7 @@ impl<'a> Linter<'a> {
             let text = format!(
                 "{name} executes every request, so a repeated request and a request of an old holder take effect twice."
             );
-            let fix = [(path.as_str(), "{ retention = \"24h\" }")];
-            return self.find(Rule::NoIdempotencyKey, &path, text, &fix);
+            return self.find(Rule::NoIdempotencyKey, &path, text, &[RemedyKind::IdempotencyKeys]);
         };
         let in_progress = keys.in_progress_timeout.map_or(Span::from_secs(60), |timeout| timeout.0);
         let delay = store.response_delay.map_or(Span::ZERO, |delay| delay.0);
@@ -228,8 +242,13 @@ impl<'a> Linter<'a> {
                 length(delay),
                 length(in_progress)
             );
-            let longer = Dur(delay.times(2)).to_string();
-            self.find(Rule::NoIdempotencyKey, &path, text, &[(&path, &longer)]);
+            self.find_with(
+                Rule::NoIdempotencyKey,
+                &path,
+                text,
+                &[RemedyKind::LongerInProgress],
+                Some(delay.times(2)),
+            );
         }
     }
 }

@@ -2,19 +2,16 @@
 
 use kernel::Span;
 
-use super::{Linter, Rule};
+use super::{Linter, RemedyKind, Rule};
+use crate::advice::client::Client;
 use crate::model::{
     Anchor, ClockKind, DynamodbLockClient, FailureAction, Fault, GiveUp, Kubernetes, Lock, Store, StoreKind,
     Takeover, Timestamps, Worker,
 };
 use crate::text::length;
-use crate::values::duration::Dur;
 
 /// Time that a client waits for the answer to a renewal, unless the document says otherwise.
 const RENEW_TIMEOUT: Span = Span::from_secs(1);
-
-/// The key with the allowance for clock offsets.
-const CLOCK_MARGIN: (&str, &str) = ("lock.clock_margin", "");
 
 impl Linter<'_> {
     pub(super) fn timing(&mut self) {
@@ -30,7 +27,7 @@ impl Linter<'_> {
                 length(ttl),
                 length(requested)
             );
-            self.find(Rule::AdjustedLease, "lock.ttl", text, &[("lock.ttl", &Dur(ttl).to_string())]);
+            self.find(Rule::AdjustedLease, "lock.ttl", text, &[RemedyKind::GrantedLease]);
         }
         for worker in scenario.worker.iter().filter(|worker| !worker.locks().is_empty()) {
             let ttl = self.scenario.lock.for_worker(worker).granted_ttl().0;
@@ -41,25 +38,23 @@ impl Linter<'_> {
         }
         match &scenario.lock {
             Lock::DynamodbItem(item) => {
-                self.clock_margin(item.clock_margin.0, item.keep_latest_expiry, CLOCK_MARGIN);
+                self.clock_margin(item.clock_margin.0, item.keep_latest_expiry, "lock.clock_margin");
             }
             Lock::Kubernetes(lease) if lease.takeover == Takeover::Timestamp => {
-                self.clock_margin(lease.clock_margin.0, false, ("lock.takeover", Takeover::Unchanged.name()));
+                self.clock_margin(lease.clock_margin.0, false, "lock.takeover");
             }
             Lock::DynamodbLockClient(client) if client.takeover == Takeover::Timestamp => {
-                self.clock_margin(client.clock_margin.0, false, CLOCK_MARGIN);
+                self.clock_margin(client.clock_margin.0, false, "lock.clock_margin");
             }
             Lock::PostgresRow(row) if row.timestamps == Timestamps::Client => {
-                self.clock_margin(Span::ZERO, false, ("lock.timestamps", Timestamps::Server.name()));
+                self.clock_margin(Span::ZERO, false, "lock.timestamps");
             }
             _ => {}
         }
     }
 
     fn margin(&self, worker: &Worker) -> Span {
-        worker
-            .margin
-            .map_or_else(|| self.scenario.lock.for_worker(worker).client_defaults().margin, |margin| margin.0)
+        Client::of(self.scenario, worker).margin
     }
 
     fn clock(&mut self, worker: &Worker) {
@@ -67,18 +62,29 @@ impl Linter<'_> {
         let renew = worker.renew.clone().unwrap_or_default();
         if renew.clock == Some(ClockKind::Wall) {
             let path = format!("worker.{name}.renew.clock");
-            let text = format!(
-                "{name} measures its lease with its wall clock. If the clock is set back by more than {}, {name} outlives its lease.",
-                length(margin)
+            let by =
+                if margin > Span::ZERO { format!(" by more than {}", length(margin)) } else { String::new() };
+            let mut text = format!(
+                "{name} measures its lease with its wall clock. If the clock is set back{by}, {name} outlives its lease."
             );
-            self.find(Rule::WallClockLease, &path, text, &[(&path, ClockKind::Monotonic.name())]);
+            let is_suspended =
+                self.scenario.fault.iter().any(|fault| fault.enabled() && matches!(fault, Fault::Suspend(_)));
+            if is_suspended {
+                text.push_str(" The monotonic clock stops while a host is suspended, as in this scenario, so check both clocks.");
+            }
+            self.find(
+                Rule::WallClockLease,
+                &path,
+                text,
+                if is_suspended { &[] } else { &[RemedyKind::MonotonicLease] },
+            );
         }
         if renew.schedule == Some(ClockKind::Wall) {
             let path = format!("worker.{name}.renew.schedule");
             let text = format!(
                 "{name} calculates the time of its next renewal with its wall clock. If the clock is set back, the renewal comes too late."
             );
-            self.find(Rule::WallClockLease, &path, text, &[(&path, ClockKind::Monotonic.name())]);
+            self.find(Rule::WallClockLease, &path, text, &[RemedyKind::MonotonicSchedule]);
         }
         let late = renew.timeout.map_or(RENEW_TIMEOUT, |timeout| timeout.0).saturating_sub(margin);
         if renew.anchor == Some(Anchor::Received) && late > Span::ZERO {
@@ -87,7 +93,7 @@ impl Linter<'_> {
                 "{name} counts its lease from the answer, which can be slow. {name} may work for up to {} after its lease has expired.",
                 length(late)
             );
-            self.find(Rule::LateAnchor, &path, text, &[(&path, Anchor::Sent.name())]);
+            self.find(Rule::LateAnchor, &path, text, &[RemedyKind::CountFromRequest]);
         }
     }
 
@@ -102,6 +108,10 @@ impl Linter<'_> {
         if stores.all(has_versions) {
             return;
         }
+        // A worker that stops at the end of such a lease would never finish.
+        let outlasts = Client::of(self.scenario, worker).outlasts_lease();
+        let stop: &[_] =
+            if outlasts { &[RemedyKind::Renew, RemedyKind::StopOnLoss] } else { &[RemedyKind::StopOnLoss] };
         let give_up = worker.renew.as_ref().and_then(|renew| renew.give_up);
         let text = match give_up {
             Some(GiveUp::Never) => format!("{name} continues to work when it cannot renew its lease."),
@@ -112,14 +122,14 @@ impl Linter<'_> {
         };
         if !text.is_empty() {
             let path = format!("worker.{name}.renew.give_up");
-            self.find(Rule::LossIgnored, &path, text, &[(&path, "stop-time")]);
+            self.find(Rule::LossIgnored, &path, text, stop);
         }
         if worker.on_lock_loss == Some(FailureAction::Ignore) {
             let path = format!("worker.{name}.on_lock_loss");
             let text = format!(
                 "{name} continues to work after its client library has reported the loss of the lock."
             );
-            self.find(Rule::LossIgnored, &path, text, &[(&path, FailureAction::Stop.name())]);
+            self.find(Rule::LossIgnored, &path, text, stop);
         }
     }
 
@@ -157,7 +167,7 @@ impl Linter<'_> {
                 length(margin),
                 length(needed)
             );
-            self.find(Rule::SlowClock, &path, text, &[(&path, &Dur(needed).to_string())]);
+            self.find_with(Rule::SlowClock, &path, text, &[RemedyKind::Margin], Some(needed));
         }
     }
 
@@ -179,26 +189,29 @@ impl Linter<'_> {
         let every = renew.every.map_or(defaults.renew_every, |every| every.0);
         let timeout = renew.timeout.map_or(RENEW_TIMEOUT, |timeout| timeout.0);
         let retry = renew.retry.map_or(defaults.retry, |retry| retry.0);
-        let stop = ttl.saturating_sub(margin);
+        let (stop, ends) = match renew.give_up.unwrap_or(defaults.give_up) {
+            GiveUp::StopTime => (ttl.saturating_sub(margin), "stops"),
+            GiveUp::After(after) if after.0 < ttl => (after.0, "stops"),
+            _ => (ttl, "its lease ends"),
+        };
         let second = Span::from_micros([every, timeout, retry].map(Span::as_micros).iter().sum());
         if second >= stop {
             let path = format!("worker.{name}.renew.every");
             let text = format!(
-                "One lost renewal is enough to lose the lock: {name} sends the next one {} after its last success, and stops after {}.",
+                "One lost renewal is enough to lose the lock: {name} sends the next one {} after its last success, and {ends} after {}.",
                 length(second),
                 length(stop)
             );
             let left = stop.saturating_sub(timeout).saturating_sub(retry);
-            let shorter = Dur(Span::from_micros(left.as_micros() / 2_000 * 1_000)).to_string();
-            let fix = [(path.as_str(), shorter.as_str())];
-            self.find(Rule::RareRenewals, &path, text, if left > Span::from_millis(2) { &fix } else { &[] });
+            let shorter = Span::from_micros(left.as_micros() / 2_000 * 1_000);
+            let fix: &[_] = if left > Span::from_millis(2) { &[RemedyKind::RenewSooner] } else { &[] };
+            self.find_with(Rule::RareRenewals, &path, text, fix, Some(shorter));
         }
     }
 
     /// Compares the allowance for clock offsets with the offsets in the document. Clocks that are behind do
-    /// no harm if expiry times never move back. `fix` has a path and a value; an empty value stands for a
-    /// sufficient margin.
-    fn clock_margin(&mut self, margin: Span, keeps_latest: bool, (path, value): (&str, &str)) {
+    /// no harm if expiry times never move back. `path` is the key to change.
+    fn clock_margin(&mut self, margin: Span, keeps_latest: bool, path: &str) {
         let host = |worker: &Worker| worker.host.clone().unwrap_or_else(|| worker.name.clone());
         let hosts: Vec<String> = self.scenario.worker.iter().map(host).collect();
         let is_worker = |name: &str| hosts.iter().any(|host| host == name);
@@ -225,7 +238,8 @@ impl Linter<'_> {
                 length(margin)
             )
         };
-        let enough = Dur(most.times(2).max(Span::from_secs(1))).to_string();
-        self.find(Rule::ClockMargin, path, text, &[(path, if value.is_empty() { &enough } else { value })]);
+        let enough = most.times(2).max(Span::from_secs(1));
+        let remedy = if path == "lock.clock_margin" { RemedyKind::ClockMargin } else { RemedyKind::OneClock };
+        self.find_with(Rule::ClockMargin, path, text, &[remedy], Some(enough));
     }
 }

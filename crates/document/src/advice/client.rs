@@ -1,0 +1,90 @@
+//! The settings with which a worker's client runs, wherever they come from.
+
+use kernel::Span;
+
+use crate::model::{Anchor, GiveUp, Lock, LossAction, Renew, Scenario, Step, Worker};
+
+/// Settings of a worker after inheritance, its `client` preset and the defaults of the lock service.
+pub(super) struct Client<'a> {
+    pub(super) worker: &'a Worker,
+    pub(super) renew: Renew,
+    /// Granted lease; zero if the lock has none.
+    pub(super) ttl: Span,
+    /// Time after the last renewal at which another worker can take over.
+    pub(super) free_after: Span,
+    pub(super) margin: Span,
+    pub(super) every: Span,
+    pub(super) timeout: Span,
+    pub(super) retry: Span,
+    pub(super) anchor: Anchor,
+    pub(super) give_up: GiveUp,
+    /// True if the client hides an answer that the lease is gone, unlike the service's usual client.
+    pub(super) hides_loss: bool,
+    pub(super) renews: bool,
+}
+
+impl<'a> Client<'a> {
+    pub(super) fn of(scenario: &Scenario, worker: &'a Worker) -> Self {
+        let lock = scenario.lock.for_worker(worker);
+        let (ttl, defaults) = (lock.granted_ttl().0, lock.client_defaults());
+        let renew = worker.renew.clone().unwrap_or_default();
+        Self {
+            worker,
+            ttl,
+            // Consul invalidates a session after twice its TTL.
+            free_after: if matches!(*lock, Lock::Consul(_)) { ttl.times(2) } else { ttl } + lock.delay().0,
+            margin: worker.margin.map_or(defaults.margin, |margin| margin.0),
+            every: renew.every.map_or(defaults.renew_every, |every| every.0),
+            timeout: renew.timeout.map_or(defaults.timeout, |timeout| timeout.0),
+            retry: renew.retry.map_or(defaults.retry, |retry| retry.0),
+            anchor: renew.anchor.unwrap_or(defaults.anchor),
+            give_up: renew.give_up.unwrap_or(defaults.give_up),
+            hides_loss: renew.on_loss == Some(LossAction::Retry) && defaults.on_loss == LossAction::Report,
+            renews: renew.automatic != Some(false),
+            renew,
+        }
+    }
+
+    /// Returns true if the work takes longer than a lease that nobody renews.
+    pub(super) fn outlasts_lease(&self) -> bool {
+        !self.renews && self.work_under_lock() >= self.ttl
+    }
+
+    /// Returns the longest time that the program's `work` steps take under one grant.
+    pub(super) fn work_under_lock(&self) -> Span {
+        let program = self.worker.program.as_deref().unwrap_or_default();
+        Span::from_micros(longest_hold(program).min(WORK_MAX))
+    }
+}
+
+/// Microseconds at which sums of work end: a year. Nested loops can exceed the range of a duration.
+const WORK_MAX: u64 = 365 * 86_400_000_000;
+
+/// Returns the time that the `work` steps take, with all passes of their loops.
+pub(super) fn work_in(steps: &[Step]) -> Span {
+    let of_step = |step: &Step| match step {
+        Step::Work(step) => step.work.as_micros(),
+        Step::Repeat(step) => work_in(&step.steps).as_micros().saturating_mul(step.repeat.into()),
+        Step::Items(step) => {
+            let writes = |store: &&str| {
+                step.steps.iter().filter(|step| matches!(step, Step::Write(to) if to.write == *store)).count()
+            };
+            let per_pass = step.stores().iter().map(writes).min().unwrap_or(1).max(1) as u64;
+            work_in(&step.steps).as_micros().saturating_mul(u64::from(step.items).div_ceil(per_pass))
+        }
+        _ => 0,
+    };
+    Span::from_micros(steps.iter().map(of_step).fold(0, u64::saturating_add).min(WORK_MAX))
+}
+
+fn longest_hold(steps: &[Step]) -> u64 {
+    let of_step = |(index, step): (usize, &Step)| match step {
+        Step::Acquire(lock) => {
+            let rest = &steps[index..];
+            let releases = |step: &Step| matches!(step, Step::Release(step) if step.release == lock.acquire);
+            work_in(&rest[..rest.iter().position(releases).unwrap_or(rest.len())]).as_micros()
+        }
+        step => crate::model::nested_steps(step).map_or(0, longest_hold),
+    };
+    steps.iter().enumerate().map(of_step).max().unwrap_or(0)
+}

@@ -1,0 +1,261 @@
+//! Edits of the remedies that change a duration, and the range in which it is searched.
+
+use kernel::Span;
+
+use super::RemedyKind as Kind;
+use super::edits::{Edits, rounded_down, text};
+use crate::advice::client::Client;
+use crate::model::{ClaimMethod, Fault, GiveUp, Idempotency, Lock, Scenario, Store, Sweeper, Takeover, Wait};
+
+const SECOND: Span = Span::from_secs(1);
+const MINUTE: Span = Span::from_secs(60);
+
+/// Returns a duration above which a longer one changes nothing in this scenario.
+fn longest(edits: &Edits<'_>) -> Span {
+    let Scenario { fault, host, duration, lock, .. } = edits.scenario;
+    let faults = fault.iter().filter(|fault| fault.enabled()).map(|fault| match fault {
+        Fault::ClockJump(jump) => Span::from_micros(jump.by.0.unsigned_abs()),
+        Fault::Delay(delay) => delay.extra.0.max(delay.span.unwrap_or_default().0),
+        _ => fault.span().unwrap_or_default().0,
+    });
+    let offsets = host.iter().map(|host| Span::from_micros(host.wall_offset.0.unsigned_abs()));
+    let work = edits.extremes(&|client| (!client.renews).then(|| client.work_under_lock()));
+    let times = faults.chain(offsets).chain([lock.ttl().0, work.unwrap_or_default().1]);
+    times.fold(duration.0.scaled(1, 2), Span::max).times(4)
+}
+
+/// Edits the lease and the time for which a client tries to renew it.
+pub(super) fn lease(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
+    let (lock, most) = (&edits.scenario.lock, longest(edits));
+    let (low, high) = edits.extremes(&|client| Some(client.ttl)).unwrap_or((lock.ttl().0, lock.ttl().0));
+    // A lease that nobody renews must outlast the work, also if this run has no rival for it.
+    let work = edits.extremes(&|client| (!client.renews).then(|| client.work_under_lock()));
+    let work = work.unwrap_or_default().1;
+    match (kind, lock) {
+        _ if high == Span::ZERO => return None,
+        (Kind::LongerLease, _) => {
+            let ttl = edits.longer(low.max(work), most)?;
+            set_lease(edits, ttl, &|now| now < ttl);
+            if let Lock::Kubernetes(lease) = lock
+                && lease.renew_deadline.is_none()
+            {
+                // Its default would grow with the lease, which client-go's does not.
+                edits.set("lock.renew_deadline", &text(lease.effective_renew_deadline()));
+            }
+        }
+        (Kind::ShorterLease, _) => {
+            let least = high.scaled(1, 5).min(Span::from_secs(5)).max(lock.kind().ttl_min.0);
+            let ttl =
+                edits.shorter(high, if work < high { least.max(work.scaled(11, 10)) } else { least })?;
+            set_lease(edits, ttl, &|now| now > ttl);
+            fit_into_lease(edits, ttl);
+        }
+        (Kind::GrantedLease, _) if lock.granted_ttl() != lock.ttl() => {
+            edits.duration = Some(lock.granted_ttl().0);
+            edits.set("lock.ttl", &text(lock.granted_ttl().0));
+        }
+        (Kind::LongerDeadline, Lock::Kubernetes(lease)) => {
+            let deadline = edits.longer(lease.effective_renew_deadline(), most)?;
+            edits.set("lock.renew_deadline", &text(deadline));
+            let ttl = (deadline + deadline.scaled(1, 3).max(lease.retry.0)).rounded_up_to(Span::from_secs(5));
+            set_lease(edits, ttl, &|now| now < ttl);
+        }
+        (Kind::LongerDeadline, _) => {
+            let tries_for = |client: &Client<'_>| match client.give_up {
+                GiveUp::After(after) if after.0 <= client.ttl => Some(after.0.saturating_sub(client.every)),
+                _ => None,
+            };
+            let deadline = edits.longer(edits.extremes(&tries_for)?.0, most)?;
+            edits.each_worker("renew.give_up", &|client| {
+                tries_for(client).map(|_| format!("{{ after = \"{}\" }}", text(client.every + deadline)))
+            });
+            let every = edits.extremes(&|client| Some(client.every))?.1;
+            let ttl = (every + deadline.times(2)).rounded_up_to(SECOND);
+            set_lease(edits, ttl, &|now| now < ttl);
+        }
+        (Kind::ShorterDeadline, Lock::Kubernetes(lease)) => {
+            let deadline = edits.shorter(lease.effective_renew_deadline(), lease.retry.0)?;
+            edits.set("lock.renew_deadline", &text(deadline));
+        }
+        _ => return None,
+    }
+    Some(())
+}
+
+/// Replaces the leases of the service and of single workers for which `applies` holds.
+fn set_lease(edits: &mut Edits<'_>, ttl: Span, applies: &dyn Fn(Span) -> bool) {
+    let Scenario { lock, worker, .. } = edits.scenario;
+    if applies(lock.ttl().0) && worker.iter().any(|worker| worker.ttl.is_none()) {
+        edits.set("lock.ttl", &text(ttl));
+    }
+    edits.workers("ttl", &text(ttl), &|client| client.worker.ttl.is_some_and(|own| applies(own.0)));
+    // The servers grant 2 to 20 ticks.
+    if let Lock::Zookeeper(servers) = lock
+        && !(servers.tick.0.times(2)..=servers.tick.0.times(20)).contains(&ttl)
+    {
+        edits.set("lock.tick", &text(ttl.scaled(1, if ttl < servers.tick.0.times(2) { 2 } else { 20 })));
+    }
+}
+
+/// Shortens the intervals that are too long for a shorter lease.
+fn fit_into_lease(edits: &mut Edits<'_>, ttl: Span) {
+    let (half, third, fifth) =
+        (ttl.scaled(1, 2), rounded_down(ttl.scaled(1, 3)), rounded_down(ttl.scaled(1, 5)));
+    edits.workers("renew.every", &text(third), &|client| client.renew.every.is_some() && client.every > half);
+    edits.workers("margin", &text(fifth), &|client| client.worker.margin.is_some() && client.margin > third);
+    match &edits.scenario.lock {
+        Lock::Kubernetes(lease) => {
+            let deadline = rounded_down(ttl.scaled(2, 3)).min(lease.effective_renew_deadline());
+            edits.set("lock.renew_deadline", &text(deadline));
+            if lease.retry.0 > fifth {
+                edits.set("lock.retry", &text(fifth));
+            }
+        }
+        Lock::Hazelcast(group) if group.session_heartbeat.0 > half => {
+            edits.set("lock.session_heartbeat", &text(third))
+        }
+        _ => {}
+    }
+}
+
+/// Edits a duration of the workers.
+pub(super) fn client(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
+    let (scenario, most) = (edits.scenario, longest(edits));
+    let ttl = edits.extremes(&|client| Some(client.ttl))?.0;
+    let now = |client: &Client<'_>| match (kind, scenario.wait(client.worker)) {
+        (Kind::LongerTimeout | Kind::ShorterTimeout, _) => Some(client.timeout),
+        (Kind::RenewSooner, _) => client.renews.then_some(client.every),
+        (Kind::RetrySooner, _) => client.renews.then_some(client.retry),
+        (Kind::Margin, _) => (ttl > Span::ZERO).then_some(client.margin),
+        (Kind::SmallerMargin, _) => Some(client.worker.margin?.0),
+        (Kind::CheckSooner, _) => Some(client.renew.check_every?.0),
+        (Kind::LongerStoreTimeout, _) => client.worker.jobs().first().map(|_| client.worker.store_timeout()),
+        (Kind::PollSooner, Wait::Poll(every)) => Some(every.0),
+        _ => None,
+    };
+    let (low, high) = edits.extremes(&now)?;
+    let tenth = high.scaled(1, 10).min(Span::from_secs(5)).max(Span::from_millis(10));
+    let (key, is_longer, bound) = match kind {
+        Kind::LongerTimeout => ("renew.timeout", true, if ttl > Span::ZERO { ttl } else { MINUTE }),
+        Kind::LongerStoreTimeout => ("store_timeout", true, most.min(MINUTE.times(10))),
+        Kind::Margin => ("margin", true, ttl.scaled(2, 3)),
+        Kind::SmallerMargin => ("margin", false, Span::ZERO),
+        Kind::ShorterTimeout => ("renew.timeout", false, tenth.max(SECOND.scaled(1, 2))),
+        Kind::RenewSooner => ("renew.every", false, tenth),
+        Kind::RetrySooner => ("renew.retry", false, tenth.max(SECOND.scaled(1, 2))),
+        Kind::CheckSooner => ("renew.check_every", false, tenth),
+        _ => ("wait", false, SECOND),
+    };
+    let new = if is_longer { edits.longer(low, bound) } else { edits.shorter(high, bound) }?;
+    let is_default =
+        |of: fn(&Client<'_>) -> bool| scenario.worker.iter().all(|worker| of(&Client::of(scenario, worker)));
+    match (kind, &scenario.lock) {
+        (Kind::RenewSooner, Lock::Kubernetes(_)) if is_default(|client| client.renew.every.is_none()) => {
+            edits.set("lock.retry", &text(new))
+        }
+        (Kind::PollSooner, Lock::Kubernetes(_)) if is_default(|client| client.worker.wait.is_none()) => {
+            edits.set("lock.retry", &text(new))
+        }
+        (Kind::RenewSooner, Lock::Hazelcast(_)) if is_default(|client| client.renew.every.is_none()) => {
+            edits.set("lock.session_heartbeat", &text(new))
+        }
+        _ => {
+            let value =
+                if kind == Kind::PollSooner { format!("{{ poll = \"{}\" }}", text(new)) } else { text(new) };
+            edits.workers(key, &value, &|client| {
+                now(client).is_some_and(|now| now != new && (now < new) == is_longer)
+            });
+        }
+    }
+    Some(())
+}
+
+/// Edits a duration of the lock service.
+pub(super) fn lock(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
+    let (lock, most) = (&edits.scenario.lock, longest(edits));
+    let (key, new) = match (kind, lock) {
+        (Kind::Keepalives, Lock::PostgresAdvisory(server)) => {
+            let idle = edits.shorter(server.keepalives_idle.0.min(MINUTE + SECOND), Span::from_secs(3))?;
+            edits.set("lock.keepalives_idle", &text(idle));
+            ("keepalives_interval", Some(rounded_down(idle.scaled(1, 3)).min(server.keepalives_interval.0)))
+        }
+        (Kind::LongerHandover, Lock::Handover(flag)) => {
+            let now = flag.wait.map_or(flag.ttl.0 + Span::from_secs(5), |wait| wait.0);
+            ("wait", edits.longer(now.max(flag.ttl.0), most))
+        }
+        (Kind::ClockMargin, Lock::DynamodbItem(item)) => {
+            ("clock_margin", edits.longer(item.clock_margin.0, most))
+        }
+        (Kind::ClockMargin, Lock::Kubernetes(lease)) if lease.takeover == Takeover::Timestamp => {
+            ("clock_margin", edits.longer(lease.clock_margin.0, most))
+        }
+        (Kind::ClockMargin, Lock::DynamodbLockClient(client)) if client.takeover == Takeover::Timestamp => {
+            ("clock_margin", edits.longer(client.clock_margin.0, most))
+        }
+        (Kind::DriftAllowance, Lock::Redlock(servers)) => {
+            let now = servers.drift.map_or(servers.ttl.0.scaled(1, 50), |drift| drift.0);
+            ("drift", edits.longer(now, servers.ttl.0.scaled(1, 2)))
+        }
+        (Kind::LongerLockDelay, Lock::Consul(_) | Lock::Chubby(_)) => {
+            ("lock_delay", edits.longer(lock.delay().0, MINUTE))
+        }
+        (Kind::ShorterLockDelay, Lock::Consul(_) | Lock::Chubby(_)) => {
+            ("lock_delay", edits.shorter(lock.delay().0, SECOND))
+        }
+        (Kind::LongerGrace, Lock::Chubby(cell)) => ("grace", edits.longer(cell.grace.0, most)),
+        (Kind::LaterFailover | Kind::SoonerFailover, _) => {
+            let (key, now) = match lock {
+                Lock::RedisReplicated(redis) => ("down_after", redis.down_after.0),
+                Lock::Etcd(etcd) => ("election_timeout", etcd.election_timeout.map_or(SECOND, |now| now.0)),
+                Lock::Consul(servers) => ("election_timeout", servers.election_timeout.0),
+                Lock::Hazelcast(servers) => ("election_timeout", servers.election_timeout.0),
+                Lock::Raft(servers) => ("election_timeout", servers.election_timeout.0),
+                Lock::Felix(servers) => ("election_timeout", servers.election_timeout.0),
+                _ => return None,
+            };
+            let is_later = kind == Kind::LaterFailover;
+            (key, if is_later { edits.longer(now, now.times(5)) } else { edits.shorter(now, SECOND) })
+        }
+        _ => return None,
+    };
+    edits.set(&format!("lock.{key}"), &text(new?));
+    Some(())
+}
+
+/// Edits a duration of the stores or of their sweepers.
+pub(super) fn store(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
+    let (scenario, most) = (edits.scenario, longest(edits));
+    let of_store = |store: &Store| match (kind, &store.idempotency) {
+        (Kind::IdleTimeout, _) if store.claim == Some(ClaimMethod::RowLock) => {
+            Some(store.idle_timeout.map_or(scenario.duration.0, |now| now.0))
+        }
+        (Kind::LongerRetention, Some(keys)) => Some(keys.retention.0),
+        (Kind::LongerInProgress, Some(Idempotency { in_progress_timeout, .. })) => {
+            Some(in_progress_timeout.map_or(MINUTE, |now| now.0))
+        }
+        _ => None,
+    };
+    let of_sweeper = |sweeper: &Sweeper| match kind {
+        Kind::LongerHeartbeatWait => Some(sweeper.heartbeat?.dead_after.0),
+        Kind::SweeperGrace => Some(sweeper.grace.0),
+        Kind::SweeperRecheck => Some(sweeper.recheck_after.0),
+        Kind::SweepSooner => Some(sweeper.every.0),
+        _ => None,
+    };
+    let (key, is_longer) = match kind {
+        Kind::IdleTimeout => ("idle_timeout", false),
+        Kind::LongerRetention => ("idempotency.retention", true),
+        Kind::LongerInProgress => ("idempotency.in_progress_timeout", true),
+        Kind::LongerHeartbeatWait => ("heartbeat.dead_after", true),
+        Kind::SweeperGrace => ("grace", true),
+        Kind::SweeperRecheck => ("recheck_after", true),
+        _ => ("every", false),
+    };
+    let all =
+        scenario.store.iter().filter_map(of_store).chain(scenario.sweeper.iter().filter_map(of_sweeper));
+    let new = if is_longer { edits.longer(all.min()?, most) } else { edits.shorter(all.max()?, SECOND) }?;
+    let applies = |now: Span| now != new && (now < new) == is_longer;
+    edits.stores(key, &text(new), &|store| of_store(store).is_some_and(applies));
+    edits.sweepers(key, &text(new), &|sweeper| of_sweeper(sweeper).is_some_and(applies));
+    Some(())
+}

@@ -1,0 +1,141 @@
+//! Collects the edits of one remedy.
+
+use kernel::Span;
+
+use crate::advice::client::Client;
+use crate::model::{Library, Scenario, Store, Sweeper, Worker};
+use crate::{Document, Dur, Value, ValueChange};
+
+/// Durations that people write into settings, in milliseconds, seconds and minutes.
+const ROUND: [(u64, &[u16]); 3] = [
+    (1, &[0, 10, 50, 100, 200, 500]),
+    (1_000, &[1, 2, 3, 5, 10, 15, 20, 30, 45, 60, 90]),
+    (60_000, &[2, 3, 5, 10, 15, 20, 30, 45, 60, 120, 180, 360, 720, 1_440, 2_880, 10_080]),
+];
+
+fn round_durations() -> impl DoubleEndedIterator<Item = Span> {
+    let of_unit = |(unit, counts): (u64, &'static [u16])| {
+        counts.iter().map(move |count| Span::from_millis(unit * u64::from(*count)))
+    };
+    ROUND.into_iter().flat_map(of_unit)
+}
+
+/// Returns the longest round duration that does not exceed `span`, or `span` if it is very short.
+pub(super) fn rounded_down(span: Span) -> Span {
+    round_durations().rfind(|round| Span::ZERO < *round && *round <= span).unwrap_or(span)
+}
+
+/// Returns a duration as a value of a document.
+pub(super) fn text(span: Span) -> String {
+    Dur(span).to_string()
+}
+
+pub(super) struct Edits<'a> {
+    pub(super) document: &'a Document,
+    pub(super) scenario: &'a Scenario,
+    /// Name of the only worker, store or sweeper to edit.
+    only: Option<&'a str>,
+    pub(super) duration: Option<Span>,
+    pub(super) durations: Vec<Span>,
+    pub(super) changes: Vec<ValueChange>,
+    /// Names of the edited stores.
+    pub(super) stores: Vec<&'a str>,
+    /// Library of the first edited worker, or else of the first worker that has one.
+    pub(super) library: Option<Library>,
+}
+
+impl<'a> Edits<'a> {
+    pub(super) fn new(
+        document: &'a Document,
+        scenario: &'a Scenario,
+        duration: Option<Span>,
+        only: Option<&'a str>,
+    ) -> Self {
+        let library = scenario.worker.iter().find_map(|worker| worker.client);
+        let (durations, changes, stores) = Default::default();
+        Self { document, scenario, only, duration, durations, changes, stores, library }
+    }
+
+    fn includes(&self, name: &str) -> bool {
+        self.only.is_none_or(|only| only == name)
+    }
+
+    pub(super) fn set(&mut self, path: &str, value: &str) {
+        self.changes.push(ValueChange { path: path.to_owned(), value: value.to_owned() });
+    }
+
+    /// Removes a key by setting its table without it.
+    pub(super) fn unset(&mut self, path: &str, key: &str) {
+        if let Some(mut table) = self.document.at(path).and_then(Value::as_table).cloned()
+            && table.get(key).is_some()
+        {
+            table.remove(key);
+            self.set(path, &Value::Table(table).to_string());
+        }
+    }
+
+    /// Returns the lowest and the highest value of a duration among the workers that acquire a lock.
+    pub(super) fn extremes(&self, of: &dyn Fn(&Client<'_>) -> Option<Span>) -> Option<(Span, Span)> {
+        let holders = self.scenario.worker.iter().filter(|worker| !worker.locks().is_empty());
+        let values: Vec<Span> = holders.filter_map(|worker| of(&Client::of(self.scenario, worker))).collect();
+        Some((*values.iter().min()?, *values.iter().max()?))
+    }
+
+    /// Gives a key the value that `new` returns for each worker. Leaves out workers that inherit it.
+    pub(super) fn each_worker(&mut self, key: &str, new: &dyn Fn(&Client<'_>) -> Option<String>) {
+        let workers = &self.scenario.worker;
+        let of =
+            |worker: &Worker| new(&Client::of(self.scenario, worker)).filter(|_| self.includes(&worker.name));
+        let values: Vec<_> = workers.iter().map(of).collect();
+        for (worker, value) in workers.iter().zip(&values) {
+            let path = format!("worker.{}.{key}", worker.name);
+            let parent = workers.iter().position(|parent| worker.extends.as_ref() == Some(&parent.name));
+            let inherits =
+                || parent.is_some_and(|parent| values[parent] == *value) && self.document.at(&path).is_none();
+            if let Some(value) = value.as_ref().filter(|_| !inherits()) {
+                if self.changes.is_empty() {
+                    self.library = worker.client;
+                }
+                self.set(&path, value);
+            }
+        }
+    }
+
+    pub(super) fn workers(&mut self, key: &str, value: &str, applies: &dyn Fn(&Client<'_>) -> bool) {
+        self.each_worker(key, &|client| applies(client).then(|| value.to_owned()));
+    }
+
+    pub(super) fn stores(&mut self, key: &str, value: &str, applies: &dyn Fn(&Store) -> bool) {
+        for store in &self.scenario.store {
+            if self.includes(&store.name) && applies(store) {
+                self.stores.push(&store.name);
+                self.set(&format!("store.{}.{key}", store.name), value);
+            }
+        }
+    }
+
+    pub(super) fn sweepers(&mut self, key: &str, value: &str, applies: &dyn Fn(&Sweeper) -> bool) {
+        for sweeper in &self.scenario.sweeper {
+            if self.includes(&sweeper.name) && applies(sweeper) {
+                self.set(&format!("sweeper.{}.{key}", sweeper.name), value);
+            }
+        }
+    }
+
+    /// Offers the round durations above `now`, up to `most`. Returns the chosen one.
+    pub(super) fn longer(&mut self, now: Span, most: Span) -> Option<Span> {
+        let now = if now == Span::ZERO { most.scaled(1, 20).min(Span::from_millis(500)) } else { now };
+        self.offer(round_durations().filter(|round| now < *round && *round <= most).collect())
+    }
+
+    /// Offers the round durations below `now`, down to `least`. Returns the chosen one.
+    pub(super) fn shorter(&mut self, now: Span, least: Span) -> Option<Span> {
+        self.offer(round_durations().rev().filter(|round| least <= *round && *round < now).collect())
+    }
+
+    fn offer(&mut self, durations: Vec<Span>) -> Option<Span> {
+        self.duration = self.duration.or(durations.first().copied());
+        self.durations = durations;
+        self.duration
+    }
+}

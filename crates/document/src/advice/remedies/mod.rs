@@ -1,0 +1,129 @@
+//! The catalogue of remedies: changes that a user can make to a lock, its clients and its stores.
+//!
+//! An entry says when it applies and what it edits. Only a simulation shows whether it helps.
+//!
+//! ```
+//! use document::Document;
+//! use document::remedies::{RemedyKind, Sort};
+//!
+//! let document = Document::parse(r#"
+//!     version = 1
+//!     title = "One worker"
+//!     duration = "10s"
+//!     lock = { kind = "redis" }
+//!     worker = [{ name = "A", client = "shedlock", program = [{ acquire = "job" }] }]
+//! "#)?;
+//! let renew = document.remedy(&document.scenario()?, RemedyKind::Renew, None).ok_or("it renews")?;
+//! assert_eq!((renew.sort, renew.setting), (Sort::Setting, Some("KeepAliveLockProvider")));
+//! # Ok::<(), Box<dyn std::error::Error>>(())
+//! ```
+
+mod catalogue;
+mod durations;
+mod edits;
+mod names;
+mod programs;
+mod settings;
+
+use kernel::Span;
+
+pub use self::catalogue::RemedyKind;
+use self::edits::Edits;
+pub(super) use self::settings::{FENCE_TTL_MIN, has_no_token};
+use crate::model::Scenario;
+use crate::text::{join_words, length, rounded_length};
+use crate::{Document, Problem, ValueChange};
+
+/// An entry of the catalogue, with its edits for one document.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Remedy {
+    pub kind: RemedyKind,
+    /// Noun phrase: "a lease of 20 s".
+    pub phrase: String,
+    pub sort: Sort,
+    /// Name of the setting in the library or server, or the version to upgrade to.
+    pub setting: Option<&'static str>,
+    /// Changes for [`Document::set`], in order.
+    pub changes: Vec<ValueChange>,
+    /// Round values that a search can try for the remedy's duration, the smallest change first. Empty
+    /// if it has no duration.
+    pub durations: Vec<Span>,
+}
+
+/// Effort that a remedy takes, in ascending order.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub enum Sort {
+    Setting,
+    Upgrade,
+    CodeChange,
+    OtherLock,
+}
+
+impl Sort {
+    /// Returns the name in reports.
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Setting => "setting",
+            Self::Upgrade => "upgrade",
+            Self::CodeChange => "code-change",
+            Self::OtherLock => "other-lock",
+        }
+    }
+}
+
+/// Way in which a remedy works.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Role {
+    /// Corrects a setting or a program that is known to fail.
+    Correction,
+    /// Changes a duration, and so the size of the faults that are tolerated.
+    Duration,
+    /// Adds behavior that sound systems can do without.
+    Addition,
+    /// Makes a store safe against stale writes, whatever their cause.
+    Protection,
+}
+
+impl Remedy {
+    /// Applies the changes to a document.
+    ///
+    /// # Errors
+    /// If the remedy was made for another document, so that a path is unknown.
+    pub fn apply(&self, document: &mut Document) -> Result<(), Problem> {
+        self.changes.iter().try_for_each(|change| document.set(&change.path, &change.value))
+    }
+}
+
+impl Document {
+    /// Returns the remedies that apply, in the order of the catalogue. `scenario` is that of the
+    /// document. Some changes can make the document invalid.
+    pub fn remedies(&self, scenario: &Scenario) -> Vec<Remedy> {
+        RemedyKind::ALL.iter().filter_map(|kind| self.remedy(scenario, *kind, None)).collect()
+    }
+
+    /// Returns a remedy if it applies. Without `duration`, it has the first of [`Remedy::durations`].
+    pub fn remedy(&self, scenario: &Scenario, kind: RemedyKind, duration: Option<Span>) -> Option<Remedy> {
+        self.remedy_for(scenario, kind, duration, None)
+    }
+
+    /// Returns a remedy that edits no worker, store or sweeper other than `only`.
+    pub(super) fn remedy_for(
+        &self,
+        scenario: &Scenario,
+        kind: RemedyKind,
+        duration: Option<Span>,
+        only: Option<&str>,
+    ) -> Option<Remedy> {
+        let mut edits = Edits::new(self, scenario, duration, only);
+        kind.edit(&mut edits);
+        let Edits { changes, durations, duration, stores, library, .. } = edits;
+        changes.first()?;
+        let duration = duration.unwrap_or_default();
+        let is_in_minutes = duration.as_micros().is_multiple_of(60_000_000);
+        let duration = if is_in_minutes { rounded_length(duration) } else { length(duration) };
+        let phrase = kind.phrase().replace("{duration}", &duration);
+        let phrase = phrase.replace("{stores}", &join_words(&stores, "and"));
+        let (sort, setting) = names::sort_and_name(kind, library, &scenario.lock);
+        Some(Remedy { kind, phrase, sort, setting, changes, durations })
+    }
+}

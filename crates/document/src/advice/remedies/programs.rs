@@ -1,0 +1,144 @@
+//! Edits of the remedies that add or move steps of a program.
+
+use kernel::Span;
+
+use super::RemedyKind as Kind;
+use super::edits::{Edits, text};
+use crate::advice::client::Client;
+use crate::model::{Scenario, StoreKind, Wait, Worker};
+use crate::{Document, Value};
+
+/// Verbs of the steps that use a store under its lock.
+const ACCESSES: [&str; 4] = ["read", "claim", "write", "finish"];
+
+pub(super) fn edit(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
+    let (document, scenario) = (edits.document, edits.scenario);
+    let mut hold = Span::ZERO;
+    if kind == Kind::HoldLonger {
+        let skips = |client: &Client<'_>| (client.worker.wait == Some(Wait::Skip)).then_some(client.ttl);
+        hold = edits.longer(Span::ZERO, edits.extremes(&skips)?.0)?;
+    }
+    for key in ["program", "shutdown"] {
+        edits.each_worker(key, &|Client { worker, .. }| {
+            let written = steps_of(document, scenario, worker, key)?;
+            let mut steps = written.to_vec();
+            match kind {
+                Kind::ReleaseLast => release_last(&mut steps, key == "shutdown" || scenario.store.is_empty()),
+                Kind::ReleaseOnExit => {
+                    let kept =
+                        worker.locks().into_iter().filter(|lock| find(written, &["release"], lock).is_none());
+                    steps.extend(kept.map(|lock| step("release", lock)));
+                }
+                Kind::CheckBeforeWrite if !worker.locks().is_empty() => {
+                    insert_before(&mut steps, &["write", "finish"], &step("check", "stop-time"))
+                }
+                _ if key == "shutdown" => {}
+                Kind::HoldLonger => insert_before(&mut steps, &["release"], &step("work", &text(hold))),
+                _ => {
+                    for job in worker.jobs() {
+                        prepare_store(kind, scenario, job.store, &mut steps);
+                    }
+                }
+            }
+            (steps != written).then(|| Value::Array(steps).to_string())
+        });
+    }
+    Some(())
+}
+
+/// Returns the steps that a worker states or inherits.
+fn steps_of<'d>(
+    document: &'d Document,
+    scenario: &Scenario,
+    worker: &Worker,
+    key: &str,
+) -> Option<&'d [Value]> {
+    document.at(&format!("worker.{}.{key}", worker.name)).and_then(Value::as_array).or_else(|| {
+        let parent = scenario.worker.iter().find(|parent| worker.extends.as_ref() == Some(&parent.name))?;
+        steps_of(document, scenario, parent, key)
+    })
+}
+
+fn step(verb: &str, object: &str) -> Value {
+    Value::Table([(verb.to_owned(), Value::String(object.to_owned()))].into_iter().collect())
+}
+
+/// Returns true if a step, or one nested in it, has one of the verbs. An empty `object` matches any.
+fn has(step: &Value, verbs: &[&str], object: &str) -> bool {
+    let mut objects = verbs.iter().filter_map(|verb| step.get(verb)?.as_str());
+    objects.any(|own| object.is_empty() || own == object)
+        || step
+            .get("steps")
+            .and_then(Value::as_array)
+            .is_some_and(|steps| find(steps, verbs, object).is_some())
+}
+
+fn find(steps: &[Value], verbs: &[&str], object: &str) -> Option<usize> {
+    steps.iter().position(|step| has(step, verbs, object))
+}
+
+fn nested(step: &mut Value) -> Option<&mut Vec<Value>> {
+    if let Value::Array(steps) = step.get_mut("steps")? { Some(steps) } else { None }
+}
+
+/// Inserts a step before each one with one of the verbs, unless it is there.
+fn insert_before(steps: &mut Vec<Value>, verbs: &[&str], new: &Value) {
+    for mut step in std::mem::take(steps) {
+        if let Some(nested) = nested(&mut step) {
+            insert_before(nested, verbs, new);
+        } else if has(&step, verbs, "") && steps.last() != Some(new) {
+            steps.push(new.clone());
+        }
+        steps.push(step);
+    }
+}
+
+/// Moves each release behind the writes that follow it, and behind the work if `counts_work`.
+fn release_last(steps: &mut [Value], counts_work: bool) {
+    let verbs: &[&str] = if counts_work { &["work", "write", "finish"] } else { &["write", "finish"] };
+    for index in (0..steps.len()).rev() {
+        if let Some(nested) = nested(&mut steps[index]) {
+            release_last(nested, false);
+        } else if steps[index].get("release").is_some() {
+            let rest = &mut steps[index..];
+            let end = find(rest, &["acquire"], "").unwrap_or(rest.len());
+            let last = rest[..end].iter().rposition(|step| has(step, verbs, "")).unwrap_or(0);
+            rest[..=last].rotate_left(1);
+        }
+    }
+}
+
+/// Adds the step that must come before the first write to a store: acquire, claim or read.
+fn prepare_store(kind: Kind, scenario: &Scenario, name: &str, steps: &mut Vec<Value>) -> Option<()> {
+    let store = scenario.store.iter().find(|store| store.name == name)?;
+    let lock = store.lock.as_deref().or_else(|| scenario.locks().first().copied())?;
+    let (first, acquire) = (find(steps, &ACCESSES, name)?, find(steps, &["acquire"], lock));
+    if acquire == Some(first) {
+        return prepare_store(kind, scenario, name, nested(&mut steps[first])?);
+    }
+    let has_fence =
+        !store.checks_nothing() && !matches!(store.kind, StoreKind::ExternalApi | StoreKind::SessionChecked);
+    match (kind, acquire) {
+        (Kind::AcquireFirst, None) => {
+            steps.insert(first, step("acquire", lock));
+            steps.push(step("release", lock));
+        }
+        (Kind::AcquireFirst, Some(acquire)) if first < acquire && steps[acquire].get("acquire").is_some() => {
+            steps[first..=acquire].rotate_right(1);
+        }
+        (Kind::ClaimFirst, Some(acquire)) if has_fence && !has(&steps[first], &["claim"], name) => {
+            if first > acquire && steps[first].get("read").is_some() {
+                steps[first] = step("claim", name);
+            } else if find(steps, &["claim"], name).is_none() {
+                steps.insert(acquire + 1, step("claim", name));
+            }
+        }
+        (Kind::ReadProgress, Some(acquire))
+            if find(&steps[acquire..], &["read", "claim"], name).is_none() =>
+        {
+            steps.insert(acquire + 1, step("read", name));
+        }
+        _ => return None,
+    }
+    Some(())
+}
