@@ -51,7 +51,7 @@ export function core(files) {
     odds: async (document, vary, options = {}) =>
       JSON.parse(await call("odds", document, JSON.stringify(vary) ?? "", JSON.stringify(options))),
     fix: async (document, vary, options = {}) =>
-      JSON.parse(await call("fix", document, JSON.stringify(vary) ?? "", JSON.stringify(options))),
+      JSON.parse(await call("fix", document, JSON.stringify(vary ?? {}) ?? "", JSON.stringify(options))),
     search: async (document, options = {}) => JSON.parse(await call("search", document, JSON.stringify(options))),
     check: async (document) => JSON.parse(await call("check", document)),
     lint: async (document) => JSON.parse(await call("lint", document)),

@@ -38,7 +38,7 @@ pub(crate) enum Command {
     Odds(OddsArgs),
     /// Combine the parts of `odds --shard` into the output of a single process
     Merge(MergeArgs),
-    /// List the changes after which a fault does no harm, the smallest one first
+    /// List the changes that repair damage, a lost or stuck lock, or a job without progress
     Fix(FixArgs),
     /// Search for faults that do harm
     Search(SearchArgs),
@@ -84,6 +84,13 @@ pub(crate) struct LintArgs {
     /// Files, directories (searched recursively for .toml and .json files) or built-in scenarios
     #[arg(required = true, value_name = "FILE|DIR|NAME")]
     pub(crate) scenarios: Vec<String>,
+    /// Judge only this variant
+    #[arg(long, value_name = "NAME")]
+    pub(crate) variant: Option<String>,
+    /// Change a value of the scenario, for example lock.ttl=30s, and judge only the result; can be
+    /// repeated
+    #[arg(long = "set", value_name = "PATH=VALUE", value_parser = setting)]
+    pub(crate) sets: Vec<Setting>,
     /// Print a JSON array
     #[arg(long)]
     pub(crate) json: bool,
@@ -213,7 +220,8 @@ pub(crate) struct MergeArgs {
 pub(crate) struct FixArgs {
     #[command(flatten)]
     pub(crate) scenario: ScenarioArgs,
-    /// Start or length of a fault and its range, for example fault.a-pause.at=0s..60s
+    /// Start or length of a fault and its range, for example fault.a-pause.at=0s..60s [default: samples
+    /// of the starts of the first four faults]
     #[arg(long, value_name = "PATH=FROM..TO")]
     pub(crate) vary: Option<Vary>,
     /// Print a JSON object

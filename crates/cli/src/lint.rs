@@ -5,13 +5,14 @@ use std::fmt::Write as _;
 use anyhow::Result;
 use document::lint::Level;
 use document::text::count;
-use scenario::lint::{VariantFinding, findings_json, lint as findings_of};
+use scenario::lint::{VariantFinding, findings_json, lint as findings_of, lint_one};
 use serde_json::Value;
 
 use crate::CommandOutcome;
 use crate::args::LintArgs;
+use crate::fix::quoted_option;
 use crate::output::{print, write_output};
-use crate::scenarios::{Candidate, Content, all};
+use crate::scenarios::{Candidate, Content, all, changed};
 
 pub(crate) fn lint(args: &LintArgs) -> Result<CommandOutcome> {
     let mut candidates = Vec::new();
@@ -21,6 +22,13 @@ pub(crate) fn lint(args: &LintArgs) -> Result<CommandOutcome> {
     let mut judged: Vec<(String, Vec<VariantFinding>)> = Vec::new();
     for Candidate { name, content } in candidates {
         match content {
+            Content::Scenario(document) if args.variant.is_some() || !args.sets.is_empty() => {
+                let findings = lint_one(&changed(&name, document, args.variant.as_deref(), &args.sets)?);
+                judged.push((
+                    name,
+                    findings.into_iter().map(|finding| (args.variant.clone(), finding)).collect(),
+                ));
+            }
             Content::Scenario(document) => judged.push((name, findings_of(&document))),
             Content::NotAScenario => {}
             Content::Unreadable(error) => return Err(error),
@@ -70,9 +78,8 @@ fn text(judged: &[(String, Vec<VariantFinding>)]) -> String {
                 let _ = writeln!(out, "  {hint}");
             }
             if !finding.fix.is_empty() {
-                let sets =
-                    finding.fix.iter().map(|change| format!(" --set '{}={}'", change.path, change.value));
-                let _ = writeln!(out, "  fix:{}", sets.collect::<String>());
+                let sets: Vec<_> = finding.fix.iter().map(quoted_option).collect();
+                let _ = writeln!(out, "  fix: {}", sets.join(" "));
             }
             out.push('\n');
         }

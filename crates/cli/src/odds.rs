@@ -2,7 +2,6 @@
 
 mod text;
 
-pub(crate) use text::percent;
 
 use anyhow::{Result, bail};
 use document::model::Scenario;

@@ -9,7 +9,7 @@ use anyhow::{Result, anyhow, bail};
 use document::{Document, Problems, Value, decode, hint, limits};
 use scenario::recording;
 
-use crate::args::ScenarioArgs;
+use crate::args::{ScenarioArgs, Setting};
 
 /// A document with the name under which errors are reported.
 pub(crate) struct NamedDocument {
@@ -63,24 +63,35 @@ pub(crate) fn load_changed(args: &ScenarioArgs) -> Result<NamedDocument> {
         // `--set` can still correct an invalid scenario.
         Ok(Ok(())) | Err(_) => {}
     }
-    let mut document = match &args.variant {
-        Some(variant) => {
-            document.with_variant(variant).map_err(|problems| problems_error(&name, &problems))?
-        }
-        None => document,
-    };
-    let original = document.clone();
-    for setting in &args.sets {
-        let told = document.set(&setting.path, &setting.value);
-        told.map_err(|problem| anyhow!("--set {}={}: {problem}", setting.path, setting.value))?;
-    }
-    document.remove_outdated(&original);
+    let mut document = changed(&name, document, args.variant.as_deref(), &args.sets)?;
     if let Some(seed) = args.seed {
         let seed = i64::try_from(seed).map_err(|_| anyhow!("--seed {seed} is too large"))?;
         let told = document.set_value("seed", Value::Integer(seed));
         told.map_err(|problem| anyhow!("--seed {seed}: {problem}"))?;
     }
     Ok(NamedDocument { name, document })
+}
+
+/// Applies `--variant`, then `--set`.
+pub(crate) fn changed(
+    name: &str,
+    document: Document,
+    variant: Option<&str>,
+    sets: &[Setting],
+) -> Result<Document> {
+    let mut document = match variant {
+        Some(variant) => {
+            document.with_variant(variant).map_err(|problems| problems_error(name, &problems))?
+        }
+        None => document,
+    };
+    let original = document.clone();
+    for setting in sets {
+        let told = document.set(&setting.path, &setting.value);
+        told.map_err(|problem| anyhow!("--set {}={}: {problem}", setting.path, setting.value))?;
+    }
+    document.remove_outdated(&original);
+    Ok(document)
 }
 
 /// A file or a built-in scenario to check.

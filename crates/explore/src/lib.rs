@@ -45,7 +45,7 @@ pub use conclusion::{LongerRun, conclude, examined, needs_safety, with_safety};
 pub use counterexample::{
     Bounds, Counterexample, CounterexampleSearch, Coverage, Disruption, SearchEnd, SearchResult, SearchScope,
 };
-pub use fixes::{Cost, Fix, FixSearch, Fixes};
+pub use fixes::{Cost, FailedRun, Failure, Fix, FixSearch, Fixes, Shares};
 pub use incidents::{Certainty, Exposure, HarmfulTime, HarmfulTimeSearch, Incidents};
 pub use lengths::FaultLengths;
 pub use longest_safe::{ExaminedLength, HarmfulFault, LongestSafe, LongestSafeSearch};

@@ -8,7 +8,9 @@ use kernel::Span;
 use scenario::{Amount, VerdictNumber};
 use serde_json::{Map, Value, json};
 
-use crate::{Cost, Coverage, Fix, Fixes, Interval, LongestSafe, Odds, Outcome, SearchResult, Strip};
+use crate::{
+    Cost, Coverage, FailedRun, Fix, Fixes, Interval, LongestSafe, Odds, Outcome, SearchResult, Strip,
+};
 
 /// Returns an object with the fields `runs`, `proven`, `harm`, `longest_safe_us` and `intervals`. If
 /// two durations vary, `rows` replaces the last two: each row has the `value_us` of the second
@@ -104,17 +106,23 @@ pub fn csv(odds: &Odds) -> String {
     out
 }
 
-/// Returns an object with the fields `runs`, `harm` and `cost` without a change, and `fixes`.
+/// Returns an object with the fields `runs`, `harm` and `cost` without a change, `fixes`, and the
+/// `failures` that they repair.
 pub fn fixes_json(fixes: &Fixes) -> Value {
     let fix = |fix: &Fix| {
-        let set = fix.changes.iter().map(|change| (change.path.clone(), change.value.as_str().into()));
         json!({
             "name": fix.name,
-            "set": set.collect::<Map<_, _>>(),
+            "set": set(&fix.changes),
             "harm": fix.harm,
             "proven": fix.proven,
             "limit": fix.limit.map(|limit| Dur(limit).to_string()),
             "cost": cost(&fix.cost),
+            "sort": fix.sort().name(),
+            "settings": fix.remedies.iter().filter_map(|remedy| remedy.setting).collect::<Vec<_>>(),
+            "repairs": fixes.failures.get(fix.repairs).map(|run| run.failure.name()),
+            "removes": fix.removes,
+            "text": fixes.effect_of(fix),
+            "still_breaks": fix.still_breaks.iter().map(failed_run).collect::<Vec<_>>(),
         })
     };
     json!({
@@ -122,11 +130,29 @@ pub fn fixes_json(fixes: &Fixes) -> Value {
         "harm": fixes.before,
         "cost": cost(&fixes.cost),
         "fixes": fixes.fixes.iter().map(fix).collect::<Vec<_>>(),
+        "failures": fixes.failures.iter().map(failed_run).collect::<Vec<_>>(),
+        "nothing_to_fix": fixes.needs_no_fix(),
+        "tried": fixes.tried,
+        "complete": fixes.is_over && !fixes.is_cut_short,
+        "text": fixes.summary(),
+        "covers": fixes.coverage(),
     })
 }
 
+fn set(changes: &[document::ValueChange]) -> Map<String, Value> {
+    changes.iter().map(|change| (change.path.clone(), change.value.as_str().into())).collect()
+}
+
+fn failed_run(run: &FailedRun) -> Value {
+    json!({ "failure": run.failure.name(), "condition": run.condition, "set": set(&run.changes) })
+}
+
 fn cost(cost: &Cost) -> Value {
-    json!({ "takeover_us": cost.takeover.as_micros(), "renewals_per_second": cost.renewals_per_second })
+    json!({
+        "takeover_us": cost.takeover.as_micros(),
+        "renewals_per_second": cost.renewals_per_second,
+        "takes_over": cost.takes_over,
+    })
 }
 
 /// Returns an object with the fields `found`, `runs`, `faults`, `verdict`, `link` and `covered`.

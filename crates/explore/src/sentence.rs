@@ -1,10 +1,10 @@
 //! Strips in words.
 
 use document::model::Scenario;
-use document::text::{capitalised, count, length, singular};
+use document::text::{capitalised, count, singular};
 use scenario::{Availability, Tone, Verdict};
 
-use crate::{Fix, Fixes, Interval, Outcome, Strip};
+use crate::{Interval, Outcome, Strip};
 
 /// Reads a number of a verdict.
 type Number = fn(&Verdict) -> u64;
@@ -112,35 +112,6 @@ impl Strip {
     }
 }
 
-impl Fixes {
-    /// Describes what a fix achieves: "No damage, whatever the start time and the length."
-    pub fn effect_of(&self, fix: &Fix) -> String {
-        match fix.limit {
-            Some(limit) => format!("Helps only if the fault is not longer than {}.", length(limit)),
-            None if fix.harm > 0.0 => {
-                format!("Still does damage for {} instead of {}.", percent(fix.harm), percent(self.before))
-            }
-            None if fix.proven => "No damage, whatever the start time.".to_owned(),
-            None => "No damage for the start times tried.".to_owned(),
-        }
-    }
-
-    /// Describes what a fix costs: "Takeover after up to 20 s instead of 10 s."
-    pub fn cost_of(&self, fix: &Fix) -> String {
-        let mut costs = Vec::new();
-        let (before, after) = (self.cost, fix.cost);
-        if after.takeover != before.takeover {
-            let (after, before) = (length(after.takeover), length(before.takeover));
-            costs.push(format!("Takeover after up to {after} instead of {before}."));
-        }
-        let [after, before] = [after, before].map(|cost| (cost.renewals_per_second * 60.0).round() as u64);
-        if after != before {
-            costs.push(format!("{} renewals per minute instead of {}.", count(after), count(before)));
-        }
-        if costs.is_empty() { "Same time to takeover, same load.".to_owned() } else { costs.join(" ") }
-    }
-}
-
 /// Returns the name of a duration's values, in singular and plural.
 fn names(path: &str) -> (&'static str, &'static str) {
     match path.rsplit('.').next().unwrap_or_default() {
@@ -165,7 +136,7 @@ fn effect(scenario: &Scenario) -> (&str, &str) {
 }
 
 /// Formats a share between 0 and 1, without rounding it to nothing or to everything.
-fn percent(share: f64) -> String {
+pub(crate) fn percent(share: f64) -> String {
     // Integers, because float formatting would add to the size of the page.
     match (share * 1_000.0).round() as u64 {
         0 => "less than 0.1 %".to_owned(),

@@ -62,8 +62,8 @@ pub fn odds(document: &str, vary: &str, options: &str) -> Result<String, String>
     as_text(searches::odds(document, vary, options))
 }
 
-/// Lists the changes after which a fault does no harm, like `fencepost fix --json`. The arguments are
-/// those of [`odds`].
+/// Lists the changes that repair a scenario, like `fencepost fix --json`. The arguments are
+/// those of [`odds`], but `vary` can be an empty object.
 ///
 /// # Errors
 /// As in [`run`].

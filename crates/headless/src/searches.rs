@@ -30,12 +30,16 @@ pub(crate) fn odds(document: &str, vary: &str, options: &str) -> Result<Value, V
     Ok(report::json(&search.odds()?))
 }
 
-/// Returns the report of `fencepost fix --json`. `vary` is a JSON object with a path and a range.
+/// Returns the report of `fencepost fix --json`. `vary` is a JSON object with a path and a range, or an
+/// empty one.
 pub(crate) fn fix(document: &str, vary: &str, options: &str) -> Result<Value, VariantProblems> {
     let document = changed(document, options)?;
     let vary = ranges(vary)?;
-    let [vary] = vary.as_slice() else { return Err(wrong_count("one duration", &vary).into()) };
-    let mut search = FixSearch::new(&document, vary)?;
+    let mut search = match vary.as_slice() {
+        [] => FixSearch::of(&document)?,
+        [vary] => FixSearch::new(&document, vary)?,
+        _ => return Err(wrong_count("one duration", &vary).into()),
+    };
     while !search.advance(u64::MAX) {}
     Ok(report::fixes_json(&search.result()))
 }

@@ -5,7 +5,7 @@ use document::{Document, Problem, Problems, ValueChange};
 use serde_json::{Map, Value, json};
 
 use crate::check::{missed, valid};
-use crate::run::simulate;
+use crate::{Simulation, Trial, simulate};
 
 /// A finding, and the variant that it concerns: `None` for the document as written.
 pub type VariantFinding = (Option<String>, Finding);
@@ -43,7 +43,8 @@ pub fn invalid(problems: Problems) -> Vec<Finding> {
     problems.0.into_iter().map(finding).collect()
 }
 
-fn lint_one(document: &Document) -> Vec<Finding> {
+/// Judges a document without its variants.
+pub fn lint_one(document: &Document) -> Vec<Finding> {
     match valid(document) {
         Ok(scenario) => {
             let run = simulate(&scenario);
@@ -58,13 +59,34 @@ fn lint_one(document: &Document) -> Vec<Finding> {
                 }
             };
             let idle = missed(&run).into_iter().map(|(fault, message)| idle((&fault.id, message)));
-            document.lint(&scenario).into_iter().chain(idle).collect()
+            let mut findings = document.lint(&scenario);
+            if !run.assessment.is_unsafe && run.stopped_at.is_none() {
+                withdraw_harmful_fixes(document, &mut findings);
+            }
+            findings.into_iter().chain(idle).collect()
         }
         Err(problems) => {
             let mut rest = document.clone();
             let removed = problems.0.iter().filter(|problem| rest.remove(&problem.path).is_ok()).count();
             let others = valid(&rest).ok().filter(|_| removed > 0).map(|scenario| rest.lint(&scenario));
             invalid(problems).into_iter().chain(others.into_iter().flatten()).collect()
+        }
+    }
+}
+
+/// Removes each fix that damages the run. All of them together take the steps of one simulation at most.
+fn withdraw_harmful_fixes(document: &Document, findings: &mut [Finding]) {
+    let mut budget = Simulation::STEPS_MAX;
+    for finding in findings.iter_mut().filter(|finding| !finding.fix.is_empty()) {
+        let mut fixed = document.clone();
+        let applied = finding.fix.iter().try_for_each(|change| fixed.set(&change.path, &change.value));
+        let (Ok(()), Ok(scenario)) = (applied, fixed.scenario()) else { continue };
+        let judged = Trial::with_budget(&scenario, budget).judge();
+        budget = budget.saturating_sub(judged.steps);
+        if judged.assessment.is_unsafe {
+            finding.fix.clear();
+            finding.problem.hint =
+                Some("the usual fix alone does harm in this scenario; see `fencepost fix`".to_owned());
         }
     }
 }

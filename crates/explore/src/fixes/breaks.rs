@@ -1,0 +1,215 @@
+//! Looks for the limits of a fix: other starts, a longer fault, and other faults.
+
+use document::model::{At, FaultKind, Scenario};
+use document::remedies::Role;
+use document::text::length;
+use document::{Document, Dur, Value, ValueChange};
+use kernel::{STEP_MICROS, Span};
+
+use super::goal::{Goal, Subject, shows, threshold};
+use super::runner::{Runner, Step};
+use super::variations::{noun, shares, with_length};
+use super::{FailedRun, Failure, Fix, changed};
+use crate::LongestSafeSearch;
+
+/// Number of faults that are reported for one fix.
+const BREAKS_MAX: usize = 3;
+
+/// A fix with the documents that its examination needs.
+pub(super) struct Fixed {
+    fix: Fix,
+    /// The scenario as written, with the fix.
+    written: Document,
+    /// The repaired run.
+    repaired: Document,
+    scenario: Scenario,
+    others: Vec<OtherFault>,
+    /// Starts of the other faults as TOML, and whether the faults of the document stay enabled.
+    starts: Vec<(String, bool)>,
+}
+
+/// A fault that the document does not have.
+struct OtherFault {
+    /// Clause such as "n1 restarts".
+    condition: String,
+    /// Keys of its parts, as TOML, without `id`, `kind` and `at`.
+    parts: Vec<String>,
+    kind: FaultKind,
+    is_on_holder: bool,
+}
+
+impl Fixed {
+    pub(super) fn new(subject: &Subject, goal: &Goal, fix: &Fix) -> Option<Self> {
+        let (written, repaired) =
+            (changed(&subject.document, &fix.changes)?, changed(&goal.document, &fix.changes)?);
+        let scenario = repaired.scenario().ok()?;
+        let starts = starts(&repaired, &scenario);
+        Some(Self { fix: fix.clone(), written, repaired, starts, others: other_faults(&scenario), scenario })
+    }
+
+    /// Returns the fix with its limits.
+    pub(super) fn examine(&self, runner: &mut Runner, subject: &Subject, goal: &Goal) -> Step<Fix> {
+        let mut fix = self.fix.clone();
+        let longer = self.longer_fault(runner, goal)?;
+        fix.still_breaks.extend(longer.iter().map(|(_, run)| run.clone()));
+        if !fix.after.assessment.is_unsafe {
+            self.try_other_faults(runner, goal, &mut fix)?;
+        }
+        let has_duration = fix.remedies.iter().any(|remedy| remedy.kind.role() == Role::Duration);
+        let limited =
+            goal.fault.as_ref().zip(longer).filter(|_| has_duration && goal.run.failure == Failure::Damage);
+        let mut strips = Vec::new();
+        for (index, range) in subject.ranges.iter().enumerate() {
+            let is_replaced = fix.changes.iter().any(|change| change.path == range.vary.path);
+            let search = || {
+                Some((
+                    range.search(&self.written).filter(|_| !is_replaced)?,
+                    range.failing(goal.run.failure, 12),
+                ))
+            };
+            let left = subject.ranges.len() - index + if limited.is_some() { 2 } else { 0 };
+            strips.push(runner.strip(&search, subject.runs_per_range(true), left as u64)?);
+        }
+        fix.shares = shares(&strips);
+        if let Some(shares) = fix.shares {
+            fix.proven = shares.proven;
+            fix.harm = if shares.harm > 0.0 { shares.harm } else { fix.harm };
+        }
+        if let Some((fault, (harmful, _))) = limited
+            && let At::Instant(start) = fault.at()
+        {
+            let [start, harmful] = [start.0, harmful].map(|span| span.as_micros() / STEP_MICROS);
+            let search =
+                || Some(LongestSafeSearch::new(&self.repaired, fault.id()).ok()?.below(start, harmful));
+            let safe = runner.limit(&search)?.and_then(|limit| limit.examined.last().copied());
+            fix.limit = safe.filter(|safe| safe.proven == 1.0).map(|safe| safe.length);
+        }
+        Ok(fix)
+    }
+
+    /// Returns a length of the run's own fault with which the failure is back.
+    fn longer_fault(&self, runner: &mut Runner, goal: &Goal) -> Step<Option<(Span, FailedRun)>> {
+        let Some(fault) = goal.fault.as_ref().filter(|_| self.fix.removes) else { return Ok(None) };
+        let (failure, now) = (goal.run.failure, fault.span().unwrap_or_default().0);
+        let long = now.times(3).max(beyond_takeover(&self.scenario));
+        let run =
+            runner.settled(&|| changed(&self.repaired, &[with_length(fault, long)])?.scenario().ok())?;
+        let Some(run) = run.filter(|run| shows(failure, run)) else { return Ok(None) };
+        let (span, judged) =
+            threshold(runner, &self.repaired, fault, failure, (now, long))?.1.unwrap_or((long, run));
+        let changes = [goal.run.changes.as_slice(), &[with_length(fault, span)]].concat();
+        let condition = format!("{} lasts {}", noun(fault), length(span));
+        Ok(Some((span, FailedRun { failure, condition, changes, judged, tolerated: None })))
+    }
+
+    /// Adds the other faults that do damage, each tried at a few points of the work.
+    fn try_other_faults(&self, runner: &mut Runner, goal: &Goal, fix: &mut Fix) -> Step<()> {
+        let is_too_long = goal.run.failure == Failure::Damage && !fix.still_breaks.is_empty();
+        let reported = goal.fault.as_ref().filter(|_| is_too_long).map(|fault| fault.kind());
+        for other in &self.others {
+            if (other.is_on_holder && reported == Some(other.kind)) || fix.still_breaks.len() >= BREAKS_MAX {
+                continue;
+            }
+            // A restart can reset the tokens on which the protection against the other faults relies.
+            for (at, is_combined) in
+                self.starts.iter().filter(|(_, is_combined)| !is_combined || other.kind == FaultKind::Crash)
+            {
+                let changes = || self.with_fault(other, at, *is_combined);
+                let Some(judged) = runner.settled(&|| changed(&self.written, &changes())?.scenario().ok())?
+                else {
+                    continue;
+                };
+                fix.other_faults += 1;
+                if judged.assessment.is_unsafe {
+                    let condition =
+                        format!("{}{}", other.condition, if *is_combined { " as well" } else { "" });
+                    fix.still_breaks.push(FailedRun {
+                        failure: Failure::Damage,
+                        condition,
+                        changes: changes(),
+                        judged,
+                        tolerated: None,
+                    });
+                    break;
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Returns the changes that add a fault, and that disable the others unless they are kept.
+    fn with_fault(&self, other: &OtherFault, at: &str, keeps_others: bool) -> Vec<ValueChange> {
+        let own = self.repaired.at("fault").and_then(Value::as_array).unwrap_or_default();
+        let kind = other.kind.name();
+        let part = |(nth, keys): (usize, &String)| {
+            format!("{{ id = \"other-{}\", kind = \"{kind}\", at = {at}, {keys} }}", own.len() + nth)
+        };
+        let all: Vec<String> =
+            own.iter().map(Value::to_string).chain(other.parts.iter().enumerate().map(part)).collect();
+        let mut changes =
+            vec![ValueChange { path: "fault".to_owned(), value: format!("[{}]", all.join(", ")) }];
+        for fault in self.scenario.fault.iter().filter(|fault| fault.enabled() && !keeps_others) {
+            changes.push(ValueChange {
+                path: format!("fault.{}.enabled", fault.id()),
+                value: "false".to_owned(),
+            });
+        }
+        changes
+    }
+}
+
+/// Returns a round time after which another worker has taken over from a silent holder.
+fn beyond_takeover(scenario: &Scenario) -> Span {
+    let unit = Span::from_secs(10);
+    (scenario.longest_lease().times(2) + scenario.lock.delay().0 + unit).rounded_up_to(unit)
+}
+
+fn other_faults(scenario: &Scenario) -> Vec<OtherFault> {
+    let long = beyond_takeover(scenario);
+    let (text, long) = (length(long), Dur(long));
+    let mut all = Vec::new();
+    let mut add =
+        |kind, is_on_holder, condition, parts| all.push(OtherFault { condition, parts, kind, is_on_holder });
+    let pause = format!("on = \"holder\", point = \"before-send\", for = \"{long}\"");
+    add(FaultKind::Pause, true, format!("the holder is paused for {text}"), vec![pause]);
+    let servers = scenario.lock.nodes();
+    if !servers.is_empty() {
+        let partition = format!("from = \"holder\", to = \"lock\", for = \"{long}\"");
+        add(
+            FaultKind::Partition,
+            true,
+            format!("the holder cannot reach the lock service for {text}"),
+            vec![partition],
+        );
+        let on_all = |keys: &str| servers.iter().map(|server| format!("on = \"{server}\", {keys}")).collect();
+        add(FaultKind::Crash, false, "the lock service restarts".to_owned(), on_all("for = \"200ms\""));
+        add(
+            FaultKind::ClockJump,
+            false,
+            format!("the lock service's time jumps {text} ahead"),
+            on_all(&format!("by = \"{long}\"")),
+        );
+    }
+    if let (Some(store), Some(worker)) = (scenario.store.first(), scenario.worker.first()) {
+        let (name, slow) = (&store.name, worker.store_timeout().times(3));
+        let pause = format!("on = \"{name}\", for = \"{}\"", Dur(slow));
+        add(FaultKind::Pause, false, format!("{name} is paused for {}", length(slow)), vec![pause]);
+    }
+    all
+}
+
+/// Returns points of the work at which a fault is dangerous, and one just after the document's first fault.
+fn starts(document: &Document, scenario: &Scenario) -> Vec<(String, bool)> {
+    let programs = document.get("worker").unwrap_or_default();
+    let mut all = Vec::new();
+    for (verb, plus) in [("acquire", "700ms"), ("check", "0s"), ("write", "0s")] {
+        if programs.contains(&format!(" {verb} = ")) {
+            all.push((format!("{{ after = \"anyone {verb}s\", plus = \"{plus}\" }}"), false));
+        }
+    }
+    all.extend(scenario.fault.iter().filter(|fault| fault.enabled()).find_map(|fault| match fault.at() {
+        At::Instant(at) => Some((format!("\"{}\"", Dur(at.0 + Span::from_millis(500))), true)),
+        At::After(_) => None,
+    }));
+    all
+}

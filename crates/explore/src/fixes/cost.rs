@@ -1,0 +1,71 @@
+//! Simulates the cost of a configuration.
+
+use document::Dur;
+use document::model::{
+    Acquire, After, At, Crash, FailureMode, Fault, Lock, PowerOff, Release, Scenario, Step as ProgramStep,
+    Wait, Work, Worker,
+};
+use kernel::Span;
+use scenario::{Run, report};
+
+use super::Cost;
+use super::runner::{Runner, Step};
+
+pub(super) fn without_faults(scenario: Scenario) -> Scenario {
+    Scenario { fault: Vec::new(), ..scenario }
+}
+
+/// Returns `None` if the budget is spent.
+pub(super) fn cost(runner: &mut Runner, scenario: &dyn Fn() -> Option<Scenario>) -> Step<Option<Cost>> {
+    let crash = runner.settle(&|| with_crash(scenario()?))?;
+    let per_million_seconds =
+        |run: &Run| report::load(run).renewals as u64 * 1_000_000_000_000 / run.end().as_micros().max(1);
+    let renewals = runner.measure(&|| scenario().map(without_faults), per_million_seconds)?;
+    Ok(renewals.map(|renewals| Cost {
+        takeover: crash.map_or(Span::ZERO, |crash| crash.longest_idle),
+        takes_over: crash.is_some_and(|crash| !crash.ends_idle && crash.programs_finished > 0),
+        renewals_per_second: renewals as f64 / 1e6,
+    }))
+}
+
+/// Returns a scenario in which the first holder of the first lock crashes while the other workers wait.
+fn with_crash(mut scenario: Scenario) -> Option<Scenario> {
+    let milli = Dur(Span::from_millis(1));
+    let lock = (*scenario.locks().first()?).to_owned();
+    let holds = |worker: &Worker| worker.locks().contains(&lock.as_str());
+    let holders = || scenario.worker.iter().filter(|worker| holds(worker));
+    let first = holders().min_by_key(|worker| worker.start.unwrap_or_default())?.clone();
+    // With Raft, a further worker would need a node of its own.
+    if holders().count() == 1 && !matches!(scenario.lock, Lock::Raft(_)) {
+        let name = format!("second {}", first.name);
+        scenario.worker.push(Worker { name, host: None, sidecar: None, identity: None, ..first.clone() });
+    }
+    let lease = scenario.lock.for_worker(&first).granted_ttl().0;
+    let rarely = lease.scaled(1, 1_000);
+    for index in 0..scenario.worker.len() {
+        let wait = match scenario.wait(&scenario.worker[index]) {
+            Wait::Skip => Wait::Poll(Dur(rarely.max(Span::from_millis(100)))),
+            Wait::Poll(every) => Wait::Poll(Dur(rarely.max(every.0))),
+            wait => wait,
+        };
+        let worker = &mut scenario.worker[index];
+        let turn = vec![
+            ProgramStep::Acquire(Acquire { acquire: lock.clone() }),
+            ProgramStep::Work(Work { work: Dur(Span::from_millis(10)) }),
+            ProgramStep::Release(Release { release: lock.clone() }),
+        ];
+        let rest = vec![ProgramStep::Work(Work { work: Dur(document::limits::HORIZON_MAX) })];
+        worker.program = Some(if holds(worker) { turn } else { rest });
+        worker.start = (worker.name != first.name).then_some(milli);
+        (worker.shutdown, worker.wait) = (None, Some(wait));
+    }
+    let at = At::After(After { after: "anyone acquires".to_owned(), nth: 1, plus: milli });
+    let (id, on, span, enabled) = ("crash".to_owned(), "holder".to_owned(), None, true);
+    // A sidecar would outlive the crash of its worker alone.
+    scenario.fault = vec![match first.sidecar {
+        Some(_) => Fault::PowerOff(PowerOff { id, at, span, enabled, on }),
+        None => Fault::Crash(Crash { id, at, span, enabled, on, mode: FailureMode::Refused }),
+    }];
+    scenario.duration = Dur(lease.clamp(Span::from_secs(10), document::limits::HORIZON_MAX));
+    Some(scenario)
+}

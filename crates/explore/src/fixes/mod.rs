@@ -1,0 +1,203 @@
+//! Remedies for damage, a lost lock, a stuck lock and a job without progress.
+//!
+//! [`FixSearch`] runs the scenario as written, and then with other starts of its faults. It simulates
+//! the entries of the [catalogue](document::remedies) on the runs that went wrong, alone and combined.
+//! Those that help are examined with other starts, with longer faults and with other faults.
+//!
+//! ```
+//! use document::Document;
+//! use explore::FixSearch;
+//!
+//! let mut document = Document::parse(scenario::story("redis").ok_or("no such story")?.text)?;
+//! let mut search = FixSearch::of(&document)?;
+//! while !search.advance(100) {}
+//! let fix = &search.result().fixes[0];
+//! assert_eq!(fix.name, "A fence at billing, and a counter that serves as the token");
+//! fix.apply(&mut document)?;
+//! # Ok::<(), Box<dyn std::error::Error>>(())
+//! ```
+
+mod breaks;
+mod candidate;
+mod choice;
+mod cost;
+mod goal;
+mod runner;
+mod search;
+mod text;
+mod variations;
+
+use document::remedies::{Remedy, Sort};
+use document::{Document, Problem, ValueChange};
+use kernel::Span;
+use scenario::{Assessment, Availability, Judged};
+
+pub use self::search::FixSearch;
+
+/// Failures of a scenario, and the changes that repair them.
+#[derive(Clone, PartialEq, Debug, Default)]
+pub struct Fixes {
+    /// Share of harmful values without a fix, from 0 to 1, over all examined lengths of the fault. That of
+    /// the scenario as written if no value varies, or if only that run does harm.
+    pub before: f64,
+    /// Cost without a fix.
+    pub cost: Cost,
+    /// Changes that remove the cause come first, then the general protection.
+    pub fixes: Vec<Fix>,
+    /// Number of simulations.
+    pub runs: u64,
+    /// Settled run of the scenario as written. `None` until it was simulated.
+    pub written: Option<Judged>,
+    /// Runs that went wrong, and on which the remedies were tried.
+    pub failures: Vec<FailedRun>,
+    /// Values that were varied, as noun phrases.
+    pub varied: Vec<String>,
+    /// Outcome of these values without a fix.
+    pub shares: Option<Shares>,
+    /// Single remedies that were simulated and did not help.
+    pub tried: Vec<String>,
+    /// False while the search runs.
+    pub is_over: bool,
+    /// True if the budget did not suffice for all remedies.
+    pub is_cut_short: bool,
+    /// Number of simulation steps.
+    pub steps: u64,
+}
+
+/// Change of a document that repairs a failure.
+#[derive(Clone, PartialEq, Debug)]
+pub struct Fix {
+    /// Name for a label or a button: "A fence at billing".
+    pub name: String,
+    /// Changes for [`Document::set`], in order.
+    pub changes: Vec<ValueChange>,
+    /// Share of values that still do harm, from 0 to 1, over all examined lengths of the fault.
+    pub harm: f64,
+    /// True if every value was examined. False if some were sampled.
+    pub proven: bool,
+    /// Longest length of the fault for which the change prevents harm at every examined start. `None`
+    /// if no such limit was found.
+    pub limit: Option<Span>,
+    /// Cost with this fix.
+    pub cost: Cost,
+    /// Entries of the catalogue of which it consists.
+    pub remedies: Vec<Remedy>,
+    /// Index of the run in [`Fixes::failures`] that it repairs.
+    pub repairs: usize,
+    /// True if it removes the failure from that run, false if it only reduces it.
+    pub removes: bool,
+    /// That run with the fix.
+    pub after: Judged,
+    /// Outcome of the varied values. `None` if none was examined.
+    pub shares: Option<Shares>,
+    /// Faults that defeat the fix.
+    pub still_breaks: Vec<FailedRun>,
+    /// Number of settled runs in which other faults were tried.
+    pub other_faults: u64,
+}
+
+impl Fix {
+    /// Applies the changes to a document.
+    ///
+    /// # Errors
+    /// If the document differs from the examined one, so that a path is unknown.
+    pub fn apply(&self, document: &mut Document) -> Result<(), Problem> {
+        self.changes.iter().try_for_each(|change| document.set(&change.path, &change.value))
+    }
+
+    /// Returns the highest effort among the remedies.
+    pub fn sort(&self) -> Sort {
+        self.remedies.iter().map(|remedy| remedy.sort).max().unwrap_or(Sort::CodeChange)
+    }
+}
+
+/// Simulated cost of a configuration.
+#[derive(Clone, Copy, PartialEq, Debug, Default)]
+pub struct Cost {
+    /// Time until a waiting worker takes over from a holder that crashes just after its grant.
+    pub takeover: Span,
+    /// False if nobody took over in the simulated time. `takeover` is then a lower bound.
+    pub takes_over: bool,
+    /// Average number of renewals per second without faults.
+    pub renewals_per_second: f64,
+}
+
+/// Part of an assessment that calls for a remedy, the worst one first.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub enum Failure {
+    /// See [`Assessment::is_unsafe`].
+    Damage,
+    NoProgress,
+    Stuck,
+    Lost,
+}
+
+impl Failure {
+    pub const ALL: [Self; 4] = [Self::Damage, Self::NoProgress, Self::Stuck, Self::Lost];
+
+    /// Returns true if a run has this failure.
+    pub fn is_in(self, assessment: Assessment) -> bool {
+        match self {
+            Self::Damage => assessment.is_unsafe,
+            Self::NoProgress => assessment.availability == Availability::NoProgress,
+            Self::Stuck => assessment.availability == Availability::Stuck,
+            Self::Lost => assessment.availability == Availability::Lost,
+        }
+    }
+
+    /// Returns the worst failure of a run.
+    pub fn of(assessment: Assessment) -> Option<Self> {
+        Self::ALL.into_iter().find(|failure| failure.is_in(assessment))
+    }
+
+    /// Returns the name in reports.
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Damage => "damage",
+            Self::NoProgress => "no-progress",
+            Self::Stuck => "stuck",
+            Self::Lost => "lost",
+        }
+    }
+}
+
+/// A run that went wrong.
+#[derive(Clone, PartialEq, Debug)]
+pub struct FailedRun {
+    pub failure: Failure,
+    /// Clause such as "A's pause starts at 4 s". Empty for the scenario as written.
+    pub condition: String,
+    /// Changes of the document that give this run.
+    pub changes: Vec<ValueChange>,
+    pub judged: Judged,
+    /// Name of a fault, and a shorter length with which this run does not have the failure.
+    pub tolerated: Option<(String, Span)>,
+}
+
+/// Outcomes of the examined values, as shares from 0 to 1.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub struct Shares {
+    pub harm: f64,
+    /// In the order of [`Failure::ALL`].
+    pub failures: [f64; 4],
+    /// Share of the runs that did not settle.
+    pub unknown: f64,
+    /// True if every value was examined.
+    pub proven: bool,
+}
+
+impl Shares {
+    pub const fn of(&self, failure: Failure) -> f64 {
+        self.failures[failure as usize]
+    }
+}
+
+fn change(path: String, span: Span) -> ValueChange {
+    ValueChange { path, value: document::Dur(span).to_string() }
+}
+
+fn changed(document: &Document, changes: &[ValueChange]) -> Option<Document> {
+    let mut document = document.clone();
+    changes.iter().try_for_each(|change| document.set(&change.path, &change.value)).ok()?;
+    Some(document)
+}
