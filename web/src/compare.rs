@@ -3,7 +3,7 @@
 
 use document::Document;
 use document::model::{Recording, Scenario, StoreKind};
-use document::{Change, ValueChange};
+use document::{Change, Protection, ProtectionEffect, ValueChange};
 use kernel::{ProcessId, SimTime};
 use leptos::ev::{Event, MouseEvent};
 use leptos::html;
@@ -15,7 +15,7 @@ use crate::events::tone;
 use crate::form::escape_html;
 use crate::format::fixed_seconds;
 use crate::reactive::{Memo, State, effect, flag, memo, on, rows, text};
-use crate::session::Session;
+use crate::session::{Session, ValidDocument};
 use crate::shared::Shared;
 use crate::theme::Theme;
 use crate::timeline::{Timeline, TimelineContext, TimelineSource};
@@ -169,7 +169,7 @@ pub(crate) fn CompareWith() -> impl IntoView {
         kinds.with(|_| ());
         session.document.with_untracked(|now| (fences(&now.document), lock_services(&now.document)))
     });
-    let leases = memo(move || session.document.with(|now| leases(&now.document)));
+    let leases = memo(move || session.document.with(|now| leases(&now.document) + &remedy_options(now)));
     let html = memo(move || {
         let (fences, lock_services) = others.get();
         let leases = leases.get();
@@ -193,6 +193,18 @@ pub(crate) fn CompareWith() -> impl IntoView {
         let value = event_target_value(&event);
         match value.split_once('=') {
             Some(("recording", _)) => compare.recorded(),
+            Some(("remedy", index)) => {
+                let all = session.document.with_untracked(|now| remedies(now));
+                if let Some(remedy) = index.parse().ok().and_then(|index: usize| all.get(index)) {
+                    compare.edited(remedy.phrase.clone(), |document| {
+                        // The remedy was made for this document.
+                        let _ = remedy
+                            .changes
+                            .iter()
+                            .try_for_each(|change| document.set(&change.path, &change.value));
+                    });
+                }
+            }
             Some((path, value)) => compare.edited(name(path, value), |document| {
                 // The list has valid edits only.
                 let _ = document.switch(path, value);
@@ -239,6 +251,21 @@ fn fences(document: &Document) -> String {
 
 fn leases(document: &Document) -> String {
     group("Lease duration", &document.ttl_comparisons())
+}
+
+/// Returns the remedies that need no search. Fences have a group of their own.
+fn remedies(now: &ValidDocument) -> Vec<Protection> {
+    let mut all = now.document.protections(&now.scenario);
+    all.retain(|one| one.effect != ProtectionEffect::Removes && !one.changes[0].path.ends_with(".kind"));
+    all
+}
+
+fn remedy_options(now: &ValidDocument) -> String {
+    let option = |(index, one): (usize, &Protection)| {
+        format!("<option value='remedy={index}'>{}</option>", escape_html(&one.phrase))
+    };
+    let options: String = remedies(now).iter().enumerate().map(option).collect();
+    if options.is_empty() { options } else { format!("<optgroup label='Remedy'>{options}</optgroup>") }
 }
 
 fn lock_services(document: &Document) -> String {

@@ -1,9 +1,9 @@
-//! "What would fix this?": changes of the scenario after which a fault does no damage. Each can be
+//! "What would fix this?": changes of the scenario that repair its run. Each can be
 //! applied, or compared with the current run.
 
 use std::fmt::Write as _;
 
-use explore::{Fix, FixSearch, Fixes, Outcome};
+use explore::{Failure, Fix, FixSearch, Fixes};
 use leptos::ev::MouseEvent;
 use leptos::prelude::*;
 
@@ -14,7 +14,6 @@ use crate::reactive::{State, flag, memo, on, text};
 use crate::search::{UserSearch, run_slice};
 use crate::session::{Session, ValidDocument};
 use crate::shared::Shared;
-use crate::timeline::FaultInfo;
 
 #[derive(Clone, PartialEq)]
 enum Action {
@@ -27,8 +26,6 @@ enum Action {
 #[derive(Clone, PartialEq)]
 struct Found {
     of: Shared<ValidDocument>,
-    /// Text such as "A's pause".
-    fault: String,
     fixes: Shared<Fixes>,
 }
 
@@ -46,40 +43,28 @@ impl FixFinder {
         Self { session, outcomes, search: UserSearch::new(session), found: State::new(None) }
     }
 
-    /// Reports if this run or one with another start time does damage, and a fault is there to
-    /// examine.
+    /// Reports if this run has a failure, or one with another start time does damage.
     pub(crate) fn is_needed(self) -> bool {
-        let harms = self.session.run.with(|run| Outcome::of(&run.verdict) == Outcome::Harm);
-        (harms || self.outcomes.other_starts().is_some())
-            && self.session.document.with(|checked| !starts_of(checked).is_empty())
+        self.session.run.with(|run| Failure::of(run.assessment).is_some())
+            || self.outcomes.other_starts().is_some()
     }
 
-    /// Searches for fixes: for the selected fault first, then for the others, until one does damage.
+    /// Searches for fixes. If the verdict names harmful start times of a fault, examines all of them.
     pub(crate) fn find(self) {
         let checked = self.session.document.get_untracked();
-        let mut faults = starts_of(&checked);
-        let selected = self.session.selected_fault.get_untracked();
-        faults.sort_by_key(|(id, _)| Some(id) != selected.as_ref());
-        let searches = faults.into_iter().filter_map(move |(id, vary)| {
-            let name = self.session.run.with_untracked(|run| FaultInfo::find(run, &id))?.text;
-            Some((name, FixSearch::new(&checked.document, &vary).ok()?))
-        });
-        let mut searches = searches.collect::<Vec<_>>().into_iter();
-        let mut current = searches.next();
+        let harmful = untrack(|| self.outcomes.other_starts()).map(|other| other.fault);
+        let search = match starts_of(&checked).into_iter().find(|(id, _)| Some(id) == harmful.as_ref()) {
+            Some((_, vary)) => FixSearch::new(&checked.document, &vary),
+            None => FixSearch::of(&checked.document),
+        };
+        let Ok(mut search) = search.map(|search| search.with_budget(FixSearch::STEPS_MAX)) else { return };
         self.found.set(None);
         self.search.start(move || {
-            let (fault, search) = current.as_mut()?;
             let is_over = run_slice(|| search.advance(1));
-            let fixes = search.result();
-            let known =
-                self.found.with_untracked(|found| found.as_ref().map(|found| found.fixes.fixes.len()));
-            if is_over && fixes.before == 0.0 && searches.len() > 0 {
-                current = searches.next();
-                return Some(0.0);
-            }
-            if is_over || fixes.fixes.len() > known.unwrap_or_default() {
+            // The list appears when its order is final, so that no row moves to another place.
+            if is_over || (search.has_all_fixes() && self.found.with_untracked(Option::is_none)) {
                 let of = self.session.document.get_untracked();
-                self.found.set(Some(Found { of, fault: fault.clone(), fixes: Shared::new(fixes) }));
+                self.found.set(Some(Found { of, fixes: Shared::new(search.result()) }));
             }
             (!is_over).then(|| search.progress())
         });
@@ -102,9 +87,7 @@ pub(crate) fn FixPanel() -> impl IntoView {
     let finder: FixFinder = expect_context();
     let compare = Compare::from_context();
     let progress = memo(move || finder.search.progress());
-    let html = memo(move || {
-        finder.found().map_or_else(Html::new, |found| html(&found, progress.with(Option::is_none)))
-    });
+    let html = memo(move || finder.found().map_or_else(Html::new, |found| html(&found.fixes)));
     let press = move |session: Session, action: Action| match action {
         Action::Apply(fix) => {
             session.commit_change(&|document| fix.apply(document));
@@ -129,26 +112,29 @@ pub(crate) fn FixPanel() -> impl IntoView {
     }
 }
 
-fn html(found: &Found, is_over: bool) -> Html<Action> {
+fn html(fixes: &Fixes) -> Html<Action> {
     let mut out = Html::new();
-    let (fault, fixes) = (escape_html(&found.fault), &found.fixes);
-    if is_over && fixes.fixes.is_empty() {
-        let _ = write!(out.text, "<p>No examined change prevents the damage of {fault}.</p>");
+    let (summary, coverage) = (escape_html(&fixes.summary()), escape_html(&fixes.coverage()));
+    let _ = write!(out.text, "<p>{summary} <span class=hint>{coverage}</span></p>");
+    if fixes.fixes.is_empty() {
         return out;
     }
-    let _ = write!(
-        out.text,
-        "<p class=hint>Examined with every start time and several lengths of {fault}. Click a change to apply it.</p><ul class=otherwise>"
-    );
+    out.text.push_str("<p class=hint>Click a change to apply it.</p><ul class=otherwise>");
     for fix in &fixes.fixes {
-        let tone = if fix.harm == 0.0 && fix.limit.is_none() { "good" } else { "" };
-        let (name, effect, cost) =
-            (escape_html(&fix.name), escape_html(&fixes.effect_of(fix)), escape_html(&fixes.cost_of(fix)));
+        let tone = if fixes.is_complete(fix) { "good" } else { "" };
+        let [name, sort, effect, cost, breaks] = [
+            fix.name.clone(),
+            fix.sort_text(),
+            fixes.effect_of(fix),
+            fixes.cost_of(fix),
+            fixes.breaks_of(fix),
+        ]
+        .map(|text| escape_html(&text));
         let apply = out.action(Action::Apply(fix.clone()));
         let compare = out.action(Action::Compare(fix.clone()));
         let _ = write!(
             out.text,
-            "<li class='{tone}'><button type=button class=row-button data-do={apply}><b>{name}</b> {effect}<br><span class=hint>{cost}</span></button> <button type=button class=chip data-do={compare} aria-label='Compare: {name}'>Compare</button></li>"
+            "<li class='{tone}'><button type=button class=row-button data-do={apply}><b>{name}</b> ({sort}). {effect}<br><span class=hint>{cost} {breaks}</span></button> <button type=button class=chip data-do={compare} aria-label='Compare: {name}'>Compare</button></li>"
         );
     }
     out.text.push_str("</ul>");
