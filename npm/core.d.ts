@@ -31,12 +31,13 @@ export function run(document: ScenarioDocument, options: Options & { format: "ma
 export function odds(document: ScenarioDocument, vary: Record<string, string>, options?: Options): Promise<Odds>;
 
 /**
- * Lists the changes after which a fault does no harm, the smallest one first. Returns the same object as
+ * Lists the changes that repair damage, a lost or stuck lock, or a stalled job. Returns the same object as
  * `fencepost fix --json`. Throws a `ScenarioError`.
  *
  * @param vary The start or the length of a fault, and its range: `{ 'fault.a-pause.at': '0s..60s' }`.
+ *   Default: samples of the starts of the first four faults.
  */
-export function fix(document: ScenarioDocument, vary: Record<string, string>, options?: Options): Promise<Fixes>;
+export function fix(document: ScenarioDocument, vary?: Record<string, string>, options?: Options): Promise<Fixes>;
 
 /**
  * Searches for faults that do harm. Returns the same object as `fencepost search --json`. Throws a `ScenarioError`.
@@ -330,7 +331,7 @@ export interface Interval {
 /** The numbers of a `Verdict`. Times, and numbers that change within the interval, have a lowest and a highest value. */
 export type VerdictRange = { [name in Exclude<keyof Verdict, "orphans">]: number | { min: number; max: number } };
 
-/** Changes after which a fault does no harm. */
+/** Failures of a scenario, and the changes that repair them. */
 export interface Fixes {
   /** Number of simulations. */
   runs: number;
@@ -338,11 +339,33 @@ export interface Fixes {
   harm: number;
   /** Cost without a change. */
   cost: Cost;
-  /** The smallest change first. Changes that help only up to a limit come last. */
+  /** Changes that remove the cause come first, then the general protection. */
   fixes: Fix[];
+  /** Runs that went wrong, and on which the changes were tried. */
+  failures: FailedRun[];
+  /** True if all runs settled without a failure. A `harm` of 0 does not imply this. */
+  nothing_to_fix: boolean;
+  /** Single changes that were simulated and did not help. */
+  tried: string[];
+  /** False if the search was interrupted, or if its budget did not suffice for all changes. */
+  complete: boolean;
+  /** The failures in words. */
+  text: string;
+  /** The varied values in words. */
+  covers: string;
 }
 
-/** A change that prevents harm. */
+/** A run that went wrong. */
+export interface FailedRun {
+  /** "damage", "no-progress", "stuck" or "lost". Without a store, "damage" means that two workers work at once. */
+  failure: string;
+  /** A clause such as "A's pause lasts 20 s". Empty for the scenario as written. */
+  condition: string;
+  /** Changes that give this run, in the format of the option `set`. */
+  set: Record<string, string>;
+}
+
+/** A change that repairs a failure. */
 export interface Fix {
   name: string;
   /** The change, in the format of the option `set`. */
@@ -351,17 +374,31 @@ export interface Fix {
   harm: number;
   /** True if every start was examined. False if some were sampled. */
   proven: boolean;
-  /** Longest length of the fault for which the change helps, such as "15s". Null if it helps for all examined ones. */
+  /** Longest length of the fault for which the change prevents harm, such as "15s". Null if none was found. */
   limit: string | null;
   cost: Cost;
+  /** "setting", "upgrade", "code-change" or "other-lock". */
+  sort: string;
+  /** Names of the settings in the library or server, or the version to upgrade to. */
+  settings: string[];
+  /** The `failure` of the run that it repairs. */
+  repairs: string;
+  /** True if it removes the failure from that run, false if it only reduces it. */
+  removes: boolean;
+  /** Its effect in words. */
+  text: string;
+  /** Faults that defeat it, from a short search. Apply their `set` after that of the change. */
+  still_breaks: FailedRun[];
 }
 
 /** Cost of a configuration. */
 export interface Cost {
-  /** Longest time until another worker can take over after a holder has crashed. */
+  /** Simulated time until a waiting worker takes over from a holder that crashes just after its grant. */
   takeover_us: number;
-  /** Average number of renewals per second without the fault. */
+  /** Average number of renewals per second without faults. */
   renewals_per_second: number;
+  /** False if nobody took over in the simulated time. `takeover_us` is then a lower bound. */
+  takes_over: boolean;
 }
 
 /** Result of `search`. */

@@ -35,6 +35,11 @@ test("`odds` returns the report of the command line", async () => {
   assert.deepEqual(found, JSON.parse(commandLine("odds", "billing", ...args)));
 });
 
+test("`fix` needs no range", async () => {
+  const redis = stories.find(({ name }) => name === "redis").document;
+  assert.deepEqual(await fix(redis), JSON.parse(commandLine("fix", "redis", "--json")));
+});
+
 test("`fix` and `search` return the reports of the command line", async () => {
   const variant = ["billing", "--variant", "unfenced", "--json"];
   const fixes = await fix(billing, { "fault.a-pause.at": "0s..2s" }, { variant: "unfenced" });
