@@ -33,9 +33,10 @@ pub(crate) fn run(project: &Project) -> Result<()> {
 
 /// Runs the criterion benchmarks of the tests crate.
 fn native(project: &Project) -> Result<Values> {
-    log::line("Native benchmarks (criterion): about a minute after the build");
+    log::line("Native benchmarks (criterion): about three minutes after the build");
     let text = Program::new("cargo")
         .args(["bench", "--package", "fencepost-tests", "--bench", "plays", "--bench", "memory"])
+        .args(["--bench", "fixes"])
         .dir(&project.root)
         .deadline_secs(DEADLINE_SECS)
         .output(Output::Heartbeat)
