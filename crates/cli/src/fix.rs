@@ -62,3 +62,15 @@ fn option(change: &ValueChange) -> String {
 pub(crate) fn quoted_option(change: &ValueChange) -> String {
     format!("--set '{}'", format!("{}={}", change.path, change.value).replace('\'', r"'\''"))
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_shell_reads_an_option_as_it_is() {
+        let of = |value: &str| option(&ValueChange { path: "a.b".to_owned(), value: value.to_owned() });
+        assert_eq!(of("1.5s"), "--set a.b=1.5s");
+        assert_eq!(of("it's $HOME"), r"--set 'a.b=it'\''s $HOME'");
+    }
+}

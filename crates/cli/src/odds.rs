@@ -2,7 +2,6 @@
 
 mod text;
 
-
 use anyhow::{Result, bail};
 use document::model::Scenario;
 use document::text::join_words;

@@ -2,7 +2,7 @@
 
 use document::model::{At, FaultKind, Scenario};
 use document::remedies::Role;
-use document::text::length;
+use document::text::{length, rounded_length};
 use document::{Document, Dur, Value, ValueChange};
 use kernel::{STEP_MICROS, Span};
 
@@ -160,13 +160,13 @@ impl Fixed {
 
 /// Returns a round time after which another worker has taken over from a silent holder.
 fn beyond_takeover(scenario: &Scenario) -> Span {
-    let unit = Span::from_secs(10);
+    let unit = Span::from_secs(if scenario.longest_lease() > Span::from_secs(60) { 60 } else { 10 });
     (scenario.longest_lease().times(2) + scenario.lock.delay().0 + unit).rounded_up_to(unit)
 }
 
 fn other_faults(scenario: &Scenario) -> Vec<OtherFault> {
     let long = beyond_takeover(scenario);
-    let (text, long) = (length(long), Dur(long));
+    let (text, long) = (rounded_length(long), Dur(long));
     let mut all = Vec::new();
     let mut add =
         |kind, is_on_holder, condition, parts| all.push(OtherFault { condition, parts, kind, is_on_holder });

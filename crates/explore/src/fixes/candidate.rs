@@ -27,13 +27,19 @@ pub(super) struct Candidate {
 #[derive(Clone, Debug)]
 pub(super) struct Tried {
     pub(super) candidate: Candidate,
-    /// Phrase of the last edit that gave a settled run.
+    /// Phrase of the last edit that was simulated, if none has helped.
     pub(super) phrase: Option<String>,
     /// True if the run differs, so that a further remedy may complete this one.
     pub(super) has_effect: bool,
     /// True if the failure remains for most other starts of the fault.
     pub(super) is_by_chance: bool,
     pub(super) fix: Option<Fix>,
+}
+
+impl Tried {
+    pub(super) fn removes(&self) -> bool {
+        self.fix.as_ref().is_some_and(|fix| fix.removes)
+    }
 }
 
 impl Candidate {
@@ -81,6 +87,13 @@ fn changes_of(remedies: &[Remedy]) -> Vec<ValueChange> {
     changes
 }
 
+fn phrase(remedies: &[Remedy]) -> String {
+    match remedies.iter().map(|remedy| remedy.phrase.as_str()).collect::<Vec<_>>().as_slice() {
+        [others @ .., last] if !others.is_empty() => format!("{}, and {last}", others.join(", ")),
+        one => one.concat(),
+    }
+}
+
 /// A duration with which a candidate helps.
 #[derive(Clone, Copy)]
 struct Helpful {
@@ -113,16 +126,23 @@ pub(super) fn try_out(
         }
         let scenario = || fixed(&goal.document, duration)?.scenario().ok();
         let as_written = || fixed(&subject.document, duration)?.scenario().ok();
-        let Some(after) = runner.settled(&scenario)? else { continue };
-        last = Some(duration);
+        let runs = runner.simulated();
+        let after = runner.settled(&scenario)?;
+        if runner.simulated() > runs {
+            last = Some(duration);
+        }
+        let Some(after) = after else { continue };
         has_effect |= (after.assessment, damage(&after), after.losses)
             != (before.assessment, damage(before), before.losses);
-        let removes = !shows(failure, &after) && after.assessment.unsettled.is_none();
+        // Work for which a worker still waits at the end has not been done.
+        let waits = failure != Failure::Damage && after.ends_idle && shows(Failure::Stuck, &after);
+        let removes = !shows(failure, &after) && !waits && after.assessment.unsettled.is_none();
         let helps = removes
             || match best {
                 Some(best) => !best.removes && reduces(failure, &best.after, &after),
                 None if failure == Failure::Damage
                     && duration.is_some()
+                    && candidate.kinds != [RemedyKind::Renew, RemedyKind::RenewSooner]
                     && !subject.scenario.store.is_empty() =>
                 {
                     false
@@ -153,9 +173,9 @@ pub(super) fn try_out(
     let duration = best.map(|best| best.duration).or(last);
     let remedies =
         duration.and_then(|duration| candidate.remedies(&goal.document, duration)).unwrap_or_default();
-    let phrase = remedies.iter().map(|remedy| remedy.phrase.as_str()).collect::<Vec<_>>().join(", and ");
+    let phrase = phrase(&remedies);
     let fix = best.zip(cost).map(|(best, cost)| Fix {
-        name: capitalised(&phrase),
+        name: if candidate.kinds[0] == RemedyKind::Etcd { phrase.clone() } else { capitalised(&phrase) },
         changes: changes_of(&remedies),
         harm: harm(None, &best.written),
         proven: false,

@@ -22,6 +22,7 @@ mod candidate;
 mod choice;
 mod cost;
 mod goal;
+mod order;
 mod runner;
 mod search;
 mod text;
@@ -48,12 +49,16 @@ pub struct Fixes {
     pub runs: u64,
     /// Settled run of the scenario as written. `None` until it was simulated.
     pub written: Option<Judged>,
+    /// Failure of the scenario at its duration. A longer run can recover from a lack of progress.
+    pub at_duration: Option<Failure>,
     /// Runs that went wrong, and on which the remedies were tried.
     pub failures: Vec<FailedRun>,
     /// Values that were varied, as noun phrases.
     pub varied: Vec<String>,
     /// Outcome of these values without a fix.
     pub shares: Option<Shares>,
+    /// Indices of the failures that no remedy removes.
+    pub unrepaired: Vec<usize>,
     /// Single remedies that were simulated and did not help.
     pub tried: Vec<String>,
     /// False while the search runs.

@@ -7,7 +7,7 @@
 use std::sync::Arc;
 
 use document::model::Scenario;
-use scenario::{Judged, Run, Simulation, Trial};
+use scenario::{Assessment, Judged, Run, Simulation, Trial};
 
 use crate::{LongestSafe, LongestSafeSearch, Strip, StripSearch, snapshots};
 
@@ -96,6 +96,11 @@ impl Runner {
         self.steps += steps + OVERHEAD;
     }
 
+    /// Returns the number of runs that the task has received in this call.
+    pub(super) fn simulated(&self) -> usize {
+        self.records[..self.next].iter().filter(|record| matches!(record, Record::Judged(_))).count()
+    }
+
     const fn left(&self) -> u64 {
         self.budget.saturating_sub(self.steps)
     }
@@ -128,12 +133,22 @@ impl Runner {
         Ok(if let Record::Judged(judged) = record { Some(**judged) } else { None })
     }
 
+    /// Runs a scenario to its duration.
+    pub(super) fn judge(&mut self, scenario: &Scenario) -> Step<Option<Assessment>> {
+        let record = self.request(&|runner| {
+            let judged = Trial::with_budget(scenario, runner.run_max).judge();
+            runner.count(judged.steps);
+            Some(Record::Judged(Box::new(judged)))
+        })?;
+        Ok(if let Record::Judged(judged) = record { Some(judged.assessment) } else { None })
+    }
+
     /// Does the same as [`Runner::settle`], but returns `None` for a run that has not settled, or that a
     /// simulation of its own would have continued.
     pub(super) fn settled(&mut self, scenario: &dyn Fn() -> Option<Scenario>) -> Step<Option<Judged>> {
         let Some(judged) = self.settle(scenario)? else { return Ok(None) };
         let is_cut_short = (self.run_max..Simulation::STEPS_MAX).contains(&judged.steps);
-        self.is_cut_short |= is_cut_short;
+        self.is_cut_short |= is_cut_short && !judged.assessment.is_unsafe && !judged.ends_idle;
         let is_known = judged.assessment.unsettled.is_none() || judged.assessment.is_unsafe;
         Ok((is_known && !is_cut_short).then_some(judged))
     }

@@ -13,7 +13,7 @@ use super::cost::{cost, without_faults};
 use super::goal::{Goal, Subject, failures, goal};
 use super::runner::{OVERHEAD, Runner, Step};
 use super::variations::{Range, described, harm, shares};
-use super::{Cost, Failure, Fix, Fixes, choice};
+use super::{Cost, Failure, Fix, Fixes, choice, order};
 use crate::{Search, Strip, Vary};
 
 /// Search for [`Fixes`], which can be interrupted at any time.
@@ -60,6 +60,7 @@ struct Part {
 
 #[derive(Clone)]
 enum Output {
+    AtDuration(Option<Failure>),
     Written(Option<Box<Judged>>),
     WithoutFaults(Option<Box<Judged>>),
     Cost(Option<Cost>),
@@ -177,12 +178,11 @@ impl FixSearch {
         }
         let Self { subject, goals, tried, found, .. } = search;
         let shares = shares(&subject.ranges.iter().map(|range| range.before.clone()).collect::<Vec<_>>());
-        let unrepaired =
-            (0..goals.len()).find(|goal| found.fixes.iter().all(|fix| fix.repairs != *goal || !fix.removes));
+        let is_repaired = |goal: &usize| tried.iter().any(|one| one.candidate.goal == *goal && one.removes());
+        let unrepaired: Vec<usize> = (0..goals.len()).filter(|goal| !is_repaired(goal)).collect();
+        let first = unrepaired.first().copied().unwrap_or(0);
         let is_single = |Tried { candidate, .. }: &Tried| {
-            candidate.goal == unrepaired.unwrap_or(0)
-                && candidate.kinds.len() == 1
-                && candidate.of_lint.is_none()
+            candidate.goal == first && candidate.kinds.len() == 1 && candidate.of_lint.is_none()
         };
         Fixes {
             before: subject.written.map_or(0.0, |written| harm(shares, &written)),
@@ -191,6 +191,7 @@ impl FixSearch {
             varied: described(&subject.ranges),
             shares,
             tried: tried.into_iter().filter(is_single).filter_map(|one| one.phrase).collect(),
+            unrepaired,
             is_over: self.round == Round::Over,
             ..found
         }
@@ -206,6 +207,7 @@ impl FixSearch {
             self.found.steps += runner.steps;
             self.found.is_cut_short |= runner.is_cut_short && matches!(self.round, Round::Remedies(_));
             match output {
+                Some(Output::AtDuration(failure)) => self.found.at_duration = failure,
                 Some(Output::Written(run)) => subject.written = run.map(|run| *run),
                 Some(Output::WithoutFaults(run)) => subject.without_faults = run.map(|run| *run),
                 Some(Output::Cost(cost)) => self.found.cost = cost.unwrap_or_default(),
@@ -219,8 +221,7 @@ impl FixSearch {
     }
 
     fn rank(&mut self) {
-        let failures: Vec<Failure> = self.goals.iter().map(|goal| goal.run.failure).collect();
-        self.found.fixes = choice::ranked(&self.subject, &failures, &self.tried);
+        self.found.fixes = order::ranked(&self.subject, &self.goals, &self.tried);
     }
 
     /// Returns the steps of a typical run.
@@ -235,7 +236,7 @@ impl FixSearch {
     }
 
     fn add(&mut self, budget: u64, task: Arc<Task>) {
-        let runner = Runner::new(budget, self.run_steps().saturating_mul(20).max(200_000));
+        let runner = Runner::new(budget, self.run_steps().saturating_mul(20).max(400_000));
         self.parts.push(Part { task, runner, output: None });
     }
 
@@ -253,7 +254,8 @@ impl FixSearch {
     }
 
     fn run_as_written(&mut self) -> Round {
-        let tasks: [fn(&mut Runner, &Subject) -> Step<Output>; 3] = [
+        let tasks: [fn(&mut Runner, &Subject) -> Step<Output>; 4] = [
+            |runner, subject| Ok(Output::AtDuration(runner.judge(&subject.scenario)?.and_then(Failure::of))),
             |runner, subject| {
                 Ok(Output::Written(runner.settle(&|| Some(subject.scenario.clone()))?.map(Box::new)))
             },
@@ -265,7 +267,7 @@ impl FixSearch {
         ];
         for task in tasks {
             let subject = self.subject.clone();
-            self.add(self.budget / 3, Arc::new(move |runner| task(runner, &subject)));
+            self.add(self.budget / 4, Arc::new(move |runner| task(runner, &subject)));
         }
         Round::Written
     }

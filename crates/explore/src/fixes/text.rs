@@ -39,6 +39,7 @@ impl Fixes {
     pub fn needs_no_fix(&self) -> bool {
         self.is_over
             && self.before == 0.0
+            && self.at_duration.is_none()
             && self.written.is_some_and(|run| {
                 run.assessment.unsettled.is_none() && Failure::of(run.assessment).is_none()
             })
@@ -58,21 +59,22 @@ impl Fixes {
             Some((_, None, Some(why))) => {
                 out.push(format!("The outcome as written is unknown: {}.", why.text()))
             }
+            Some((_, None, None)) if self.at_duration.is_some() => out.push(
+                "The work has stalled at the end of the run, and recovers without a change in a longer one."
+                    .to_owned(),
+            ),
             _ => {}
         }
         let mut tried = self.tried.as_slice();
         for (index, run) in self.failures.iter().enumerate() {
             out.push(format!("{}, {}.", capitalised(&scope(run)), self.clause(run.failure, &run.judged)));
             if let Some((fault, span)) = run.tolerated.as_ref().filter(|_| run.failure == Failure::Lost) {
-                out.push(format!(
-                    "It keeps the lock if {fault} lasts {}, with the same start.",
-                    length(*span)
-                ));
+                out.push(format!("No lock is lost if {fault} lasts {}, with the same start.", length(*span)));
             }
-            if self.is_over && self.fixes.iter().all(|fix| fix.repairs != index || !fix.removes) {
+            if self.is_over && self.unrepaired.contains(&index) {
                 out.push("No remedy that was tried removes this and lets the work finish.".to_owned());
                 if !tried.is_empty() {
-                    out.push(format!("Tried in vain: {}.", std::mem::take(&mut tried).join("; ")));
+                    out.push(format!("Tried without success: {}.", std::mem::take(&mut tried).join("; ")));
                 }
             }
         }
@@ -149,6 +151,8 @@ impl Fixes {
         let is_about_time = failure == Failure::Stuck || (failure == Failure::Lost && !fix.removes);
         if idle(after) != idle(before) && (is_about_time || Failure::Stuck.is_in(after.assessment)) {
             out.push(format!("Nobody works for {} instead of {}.", idle(after), idle(before)));
+        } else if Failure::Stuck.is_in(after.assessment) {
+            out.push(format!("Nobody works for {}, as before.", idle(after)));
         }
         for other in [Failure::Damage, Failure::NoProgress] {
             if other != failure && shows(other, after) {

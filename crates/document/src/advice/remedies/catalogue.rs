@@ -100,29 +100,30 @@ catalogue! {
         "calls that count as in progress at {stores} for {duration}";
     LongerHandover Duration "delay" durations::lock, "a wait of {duration} before the next writer starts";
     ClockMargin Duration "margin" durations::lock, "an allowance of {duration} for clock offsets";
+    KeepLatestExpiry Addition "expiry" settings::lock, "expiry times that never move back";
     LongerHeartbeatWait Duration "heartbeat" durations::store,
         "a sweeper that waits {duration} for a heartbeat";
     LongerDeadline Duration "lease" durations::lease, "a renew deadline of {duration}";
     LongerLease Duration "lease" durations::lease, "a lease of {duration}";
     ShorterLease Duration "lease" durations::lease, "a lease of {duration}";
     ShorterDeadline Duration "margin" durations::lease, "a renew deadline of {duration}";
+    Margin Duration "margin" durations::client, "a safety margin of {duration}";
     LongerTimeout Duration "timeout" durations::client,
         "a timeout of {duration} for requests to the lock service";
     AcquireAgain Addition "again" settings::worker, "workers that acquire the lock again after a loss";
     ReadBeforeRetry Addition "retry" settings::worker, "a read before a write is sent again";
-    CheckBeforeWrite Addition "stop" programs::edit, "a check of the lease before each write";
     Checkpoints Addition "checkpoint" settings::lock, "lease checkpoints";
     IdempotencyKeys Protection "store" settings::store, "idempotency keys at {stores}";
     Fence Protection "store" settings::store, "a fence at {stores}";
     Counter Protection "store" settings::lock, "a counter that serves as the token";
     PutIfAbsent Protection "store" settings::store, "puts at {stores} that require a new item";
     Versions Protection "store" settings::store, "a version check at {stores}";
+    RetrySooner Duration "interval" durations::client, "a retry {duration} after a failed renewal";
     RenewSooner Duration "interval" durations::client, "a renewal every {duration}";
-    Margin Duration "margin" durations::client, "a safety margin of {duration}";
+    CheckBeforeWrite Addition "own check" programs::edit, "a check of the lease before each write";
     SmallerMargin Duration "margin" durations::client, "a safety margin of {duration}";
     ShorterTimeout Duration "timeout" durations::client,
         "a timeout of {duration} for requests to the lock service";
-    RetrySooner Duration "interval" durations::client, "a retry {duration} after a failed renewal";
     CheckSooner Duration "stop" durations::client, "a check of the lease every {duration}";
     LongerStoreTimeout Duration "retry" durations::client, "a timeout of {duration} for requests to a store";
     LongerLockDelay Duration "delay" durations::lock, "a lock-delay of {duration}";
@@ -130,7 +131,6 @@ catalogue! {
     LongerGrace Duration "grace" durations::lock,
         "a grace period of {duration} after a failure of the lock service";
     MinReplicas Addition "replicas" settings::lock, "a primary that rejects writes without a replica";
-    KeepLatestExpiry Addition "expiry" settings::lock, "expiry times that never move back";
     SweeperLimit Addition "limit" settings::sweeper, "a sweeper that waits if most claims look orphaned";
     SweeperGrace Duration "grace" durations::store, "a sweeper that waits {duration} after an outage";
     SweeperRecheck Duration "grace" durations::store, "a sweeper that checks again after {duration}";
@@ -145,7 +145,8 @@ catalogue! {
     DriftAllowance Duration "margin" durations::lock, "an allowance of {duration} for clock drift";
     GrantedLease Addition "lease" durations::lease, "a request for the lease of {duration} that is granted";
     SynchronizedClocks Addition "clocks" settings::hosts, "synchronized clocks";
-    Etcd Protection "store" settings::lock, "etcd as the lock service, which issues tokens";
+    ConnectionLock Addition "service" settings::lock, "an advisory lock, which ends with its connection";
+    Etcd Protection "service" settings::lock, "etcd as the lock service, which issues tokens";
 }
 
 impl RemedyKind {

@@ -45,8 +45,7 @@ pub(super) fn lease(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
         }
         (Kind::ShorterLease, _) => {
             let least = high.scaled(1, 5).min(Span::from_secs(5)).max(lock.kind().ttl_min.0);
-            let ttl =
-                edits.shorter(high, if work < high { least.max(work.scaled(11, 10)) } else { least })?;
+            let ttl = edits.shorter(high, least.max(work.scaled(11, 10)))?;
             set_lease(edits, ttl, &|now| now > ttl);
             fit_into_lease(edits, ttl);
         }
@@ -147,6 +146,15 @@ pub(super) fn client(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
         _ => ("wait", false, SECOND),
     };
     let new = if is_longer { edits.longer(low, bound) } else { edits.shorter(high, bound) }?;
+    let defaults = scenario.lock.client_defaults();
+    edits.is_toward_default = match kind {
+        Kind::LongerTimeout => low < defaults.timeout,
+        Kind::ShorterTimeout => high > defaults.timeout,
+        Kind::RenewSooner => high > defaults.renew_every,
+        Kind::RetrySooner => high > defaults.retry,
+        Kind::SmallerMargin | Kind::CheckSooner => true,
+        _ => false,
+    };
     let is_default =
         |of: fn(&Client<'_>) -> bool| scenario.worker.iter().all(|worker| of(&Client::of(scenario, worker)));
     match (kind, &scenario.lock) {
@@ -197,6 +205,7 @@ pub(super) fn lock(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
             ("drift", edits.longer(now, servers.ttl.0.scaled(1, 2)))
         }
         (Kind::LongerLockDelay, Lock::Consul(_) | Lock::Chubby(_)) => {
+            edits.is_toward_default = lock.delay().0 < Span::from_secs(15);
             ("lock_delay", edits.longer(lock.delay().0, MINUTE))
         }
         (Kind::ShorterLockDelay, Lock::Consul(_) | Lock::Chubby(_)) => {

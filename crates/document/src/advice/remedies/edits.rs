@@ -27,7 +27,11 @@ pub(super) fn rounded_down(span: Span) -> Span {
 
 /// Returns a duration as a value of a document.
 pub(super) fn text(span: Span) -> String {
-    Dur(span).to_string()
+    match (span.as_micros() / 60_000_000, span.as_micros() % 60_000_000) {
+        (minutes @ 60.., 0) if minutes.is_multiple_of(60) => format!("{}h", minutes / 60),
+        (minutes @ 5.., 0) => format!("{minutes}m"),
+        _ => Dur(span).to_string(),
+    }
 }
 
 pub(super) struct Edits<'a> {
@@ -37,6 +41,7 @@ pub(super) struct Edits<'a> {
     only: Option<&'a str>,
     pub(super) duration: Option<Span>,
     pub(super) durations: Vec<Span>,
+    pub(super) is_toward_default: bool,
     pub(super) changes: Vec<ValueChange>,
     /// Names of the edited stores.
     pub(super) stores: Vec<&'a str>,
@@ -53,7 +58,17 @@ impl<'a> Edits<'a> {
     ) -> Self {
         let library = scenario.worker.iter().find_map(|worker| worker.client);
         let (durations, changes, stores) = Default::default();
-        Self { document, scenario, only, duration, durations, changes, stores, library }
+        Self {
+            document,
+            scenario,
+            only,
+            duration,
+            durations,
+            changes,
+            stores,
+            library,
+            is_toward_default: false,
+        }
     }
 
     fn includes(&self, name: &str) -> bool {

@@ -48,6 +48,9 @@ pub struct Remedy {
     /// Round values that a search can try for the remedy's duration, the smallest change first. Empty
     /// if it has no duration.
     pub durations: Vec<Span>,
+    /// True if it moves a duration toward the default of the service, so that the current value is a
+    /// likely cause.
+    pub is_toward_default: bool,
 }
 
 /// Effort that a remedy takes, in ascending order.
@@ -116,7 +119,7 @@ impl Document {
     ) -> Option<Remedy> {
         let mut edits = Edits::new(self, scenario, duration, only);
         kind.edit(&mut edits);
-        let Edits { changes, durations, duration, stores, library, .. } = edits;
+        let Edits { changes, durations, duration, stores, library, is_toward_default, .. } = edits;
         changes.first()?;
         let duration = duration.unwrap_or_default();
         let is_in_minutes = duration.as_micros().is_multiple_of(60_000_000);
@@ -124,6 +127,6 @@ impl Document {
         let phrase = kind.phrase().replace("{duration}", &duration);
         let phrase = phrase.replace("{stores}", &join_words(&stores, "and"));
         let (sort, setting) = names::sort_and_name(kind, library, &scenario.lock);
-        Some(Remedy { kind, phrase, sort, setting, changes, durations })
+        Some(Remedy { kind, phrase, sort, setting, changes, durations, is_toward_default })
     }
 }

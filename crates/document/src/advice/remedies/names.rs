@@ -9,7 +9,7 @@ pub(super) fn sort_and_name(
     lock: &Lock,
 ) -> (Sort, Option<&'static str>) {
     match (kind, library) {
-        (Kind::Etcd, _) => (Sort::OtherLock, None),
+        (Kind::Etcd | Kind::ConnectionLock, _) => (Sort::OtherLock, None),
         (Kind::KeepRenewing, Some(Library::Redisson)) => (Sort::Upgrade, Some("Redisson 3.44.0")),
         (Kind::RecheckKey, Some(Library::EtcdMutex)) => (Sort::Upgrade, Some("etcd client 3.5")),
         (Kind::MonotonicServer, _) => (Sort::Upgrade, Some("a current etcd")),

@@ -126,6 +126,7 @@ pub(super) fn lock(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
             ("keep_latest_expiry", "true", !item.keep_latest_expiry)
         }
         (Kind::Etcd, Lock::Redis(_) | Lock::RedisReplicated(_) | Lock::Lab(_)) => return etcd(edits),
+        (Kind::ConnectionLock, Lock::PostgresRow(_)) => ("kind", "postgres-advisory", true),
         (Kind::Etcd, _) if has_no_token(lock) => return etcd(edits),
         _ => return None,
     };
