@@ -12,6 +12,7 @@ mod links;
 mod new_documents;
 mod pictures;
 mod proven;
+mod remedies;
 mod sentences;
 mod stories;
 mod worlds;

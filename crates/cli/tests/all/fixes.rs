@@ -30,11 +30,12 @@ fn the_first_fix_prevents_the_harm() {
 }
 
 #[test]
-fn a_scenario_without_harm_needs_no_fix() {
-    let told = good(&["fix", "lab", "--vary", "fault.a-pause.at=3s..5s"]);
+fn only_a_scenario_without_a_failure_needs_no_fix() {
+    let told = good(&["fix", "lab", "--set", "fault.a-pause.for=100ms"]);
     assert!(told.contains("There is nothing to fix: no harm in "), "{told}");
-    let error = bad(&["fix", "lab"]);
-    assert_eq!(error, "error: choose a fault to fix: --vary fault.a-pause.at=0s..40s\n");
+    let lost = json(&good(&["fix", "lab", "--json"]));
+    assert_eq!((&lost["harm"], &lost["nothing_to_fix"]), (&Value::from(0.0), &Value::Bool(false)));
+    assert_eq!(lost["fixes"][0]["repairs"], "lost");
 }
 
 #[test]

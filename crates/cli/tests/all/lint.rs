@@ -28,3 +28,17 @@ fn warnings_do_not_fail_the_command() {
     assert_eq!(good(&["lint", "stream"]), "0 errors, 0 warnings\n");
     assert!(bad(&["lint", "biling"]).contains("did you mean `billing`?"));
 }
+
+#[test]
+fn only_the_changed_scenario_is_judged() {
+    let unfenced = fencepost(&["lint", "billing", "--variant", "unfenced"]);
+    assert!(
+        unfenced.stdout.contains("billing [unfenced]") && unfenced.code == Some(1),
+        "{}",
+        unfenced.stdout
+    );
+    let fenced =
+        good(&["lint", "billing", "--variant", "unfenced", "--set", "store.billing.kind=fenced-row"]);
+    assert!(fenced.contains("0 errors"), "{fenced}");
+    assert!(bad(&["lint", "billing", "--variant", "unfencd"]).contains("did you mean `unfenced`?"));
+}

@@ -1,7 +1,7 @@
 //! Changes of built-in scenarios after which a pause does no harm.
 
 use document::{Document, Dur};
-use explore::{FixSearch, Fixes, Outcome};
+use explore::{Failure, FixSearch, Fixes, Outcome};
 use kernel::Span;
 
 fn story(name: &str) -> Document {
@@ -42,15 +42,18 @@ fn redis_needs_a_fence_and_tokens_and_a_longer_lease_only_moves_the_limit() {
 
     let fixes = fixes(&document, "fault.a-pause.at=0s..40s", 7);
     assert_eq!(
-        names(&fixes),
-        [
-            "A fence at billing, and a counter that serves as the token",
-            "A fence at billing, and etcd as the lock service, which issues tokens",
-            "A lease of 20 s"
-        ]
+        names(&fixes)[..2],
+        ["A fence at billing, and a counter that serves as the token", "A lease of 20 s"]
     );
-    let (lease, complete) = fixes.fixes.split_last().unwrap();
-    for fix in complete {
+    let (counter, lease) = (&fixes.fixes[0], &fixes.fixes[1]);
+    let etcd = fixes
+        .fixes
+        .iter()
+        .find(|fix| fix.name == "A fence at billing, and etcd as the lock service, which issues tokens")
+        .unwrap();
+    let breaks_on_restart = |fix| fixes.breaks_of(fix).contains("the lock service restarts");
+    assert!(breaks_on_restart(counter) && !breaks_on_restart(etcd));
+    for fix in [counter, etcd] {
         assert_eq!((fix.harm, fix.proven, fix.limit), (0.0, true, None), "{}", fix.name);
         let mut fixed = document.clone();
         fix.apply(&mut fixed).unwrap();
@@ -58,21 +61,25 @@ fn redis_needs_a_fence_and_tokens_and_a_longer_lease_only_moves_the_limit() {
     }
 
     assert!(lease.harm > 0.0 && lease.harm < fixes.before, "{lease:?}");
-    assert_eq!((fixes.cost.takeover, lease.cost.takeover), (Span::from_secs(10), Span::from_secs(20)));
+    assert_eq!([fixes.cost.takeover_text(), lease.cost.takeover_text()], ["10 s", "20 s"]);
     let limit = lease.limit.unwrap();
-    assert!(limit > Span::from_secs(15), "the lease helps for the pause in the document");
+    assert_eq!(limit, Span::from_millis(17_550));
     let mut longer = document;
     lease.apply(&mut longer).unwrap();
     assert_eq!(harmful_pauses(&longer, "a-pause", &[limit, Span::from_secs(15)]), 0);
 }
 
 #[test]
-fn the_answer_does_not_depend_on_the_steps_of_the_search() {
+fn the_answer_does_not_depend_on_the_order_of_the_parts() {
     let document = story("kleppmann-gc-pause");
     let vary = "fault.gc.at=0s..5s";
     let all = fixes(&document, vary, u64::MAX);
-    assert_eq!(names(&all), ["A fence at storage", "A lease of 20 s"]);
-    assert_eq!(all, fixes(&document, vary, 1));
+    assert_eq!(names(&all)[..2], ["A fence at storage", "A lease of 20 s"]);
+    let mut search = FixSearch::new(&document, &vary.parse().unwrap()).unwrap();
+    while let Some(last) = search.parts().pop() {
+        last.advance(1);
+    }
+    assert_eq!(all, search.result());
 }
 
 /// An API without tokens can recognize repeated requests, but not a stale claim.
@@ -85,7 +92,24 @@ fn protections_that_prevent_most_of_the_harm_say_how_much_remains() {
 }
 
 #[test]
-fn a_scenario_without_harm_needs_no_fix() {
+fn a_scenario_without_harm_gets_remedies_for_its_lost_lock() {
     let fixes = fixes(&story("session-checked"), "fault.a-pause.at=0s..5s", 100);
-    assert_eq!((fixes.before, fixes.fixes.len()), (0.0, 0));
+    assert_eq!((fixes.before, fixes.failures[0].failure), (0.0, Failure::Lost));
+    assert!(names(&fixes)[0].starts_with("A lease of "), "{:?}", names(&fixes));
+}
+
+#[test]
+fn an_interrupted_search_claims_only_what_it_has_found() {
+    let mut search = FixSearch::of(&story("redis")).unwrap().with_budget(1_000_000);
+    let (mut runs, mut found) = (0, 0);
+    assert_eq!(search.result().runs, 0);
+    while !search.has_all_fixes() {
+        let fixes = search.result();
+        assert!(fixes.runs <= runs + 1 && fixes.summary().ends_with("The search has not finished."));
+        assert!(!fixes.needs_no_fix() && !fixes.summary().contains("No remedy"));
+        assert!(fixes.fixes.iter().all(|fix| !fix.proven && !fixes.is_complete(fix)));
+        (runs, found) = (fixes.runs, fixes.fixes.len());
+        search.advance(1);
+    }
+    assert!(found > 0);
 }

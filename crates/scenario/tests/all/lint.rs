@@ -98,6 +98,11 @@ const CHANGES: &[Change] = &[
         "heartbeat-lock",
         "sweeper.S.heartbeat",
     ),
+    (
+        &[("worker.A.renew.automatic", "false"), ("worker.A.program.2", "{ work = \"11s\" }")],
+        "work-outlasts-lease",
+        "worker.A.renew.automatic",
+    ),
     (&[("lock.ttl", "1s")], "adjusted-lease", "lock.ttl"),
     (&[("lock.kind", "redlock"), ("lock.persistence", "always")], "no-token", "lock.kind"),
     (&[("lock.kind", "dynamodb-item")], "clock-margin", "lock.clock_margin"),

@@ -16,7 +16,7 @@ pub(super) fn sample(quick: u64, all: u64) -> u64 {
     if std::env::var("FENCEPOST_LAWS").is_ok_and(|laws| laws == "all") { all } else { quick }
 }
 
-fn documents() -> Vec<(String, Document)> {
+pub(crate) fn documents() -> Vec<(String, Document)> {
     let mut all: Vec<_> =
         fencepost_tests::cases().into_iter().map(|case| (case.name(), case.document)).collect();
     for folder in ["cases", "answers"] {

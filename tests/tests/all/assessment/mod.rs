@@ -2,7 +2,7 @@
 
 mod answers;
 mod causes;
-mod laws;
+pub(crate) mod laws;
 mod laws_of_causes;
 
 use std::path::Path;
@@ -10,7 +10,7 @@ use std::path::Path;
 use document::Document;
 
 /// Returns a document of `tests/answers` or a story, with changes.
-fn document(name: &str, changes: &[(&str, &str)]) -> Document {
+pub(crate) fn document(name: &str, changes: &[(&str, &str)]) -> Document {
     let file = Path::new(env!("CARGO_MANIFEST_DIR")).join(format!("answers/{name}.toml"));
     let text = scenario::story(name)
         .map_or_else(|| std::fs::read_to_string(file).unwrap(), |story| story.text.to_owned());

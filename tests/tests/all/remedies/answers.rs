@@ -1,0 +1,165 @@
+//! Documents with a known remedy.
+
+use document::remedies::{RemedyKind, Sort};
+use explore::{Failure, Fix, FixSearch, Fixes};
+use kernel::Span;
+
+use super::{changed, document, finished, listed, options, settled};
+
+fn of_kind(fixes: &Fixes, kind: RemedyKind) -> &Fix {
+    fixes
+        .fixes
+        .iter()
+        .find(|fix| fix.remedies[0].kind == kind)
+        .unwrap_or_else(|| panic!("no {kind:?} in {fixes:#?}"))
+}
+
+#[test]
+fn the_known_remedy_is_among_the_first_three() {
+    use Failure::{Damage, Lost, NoProgress, Stuck};
+    const RENEW: &str = "worker.A.renew.automatic=true";
+    let known: [(&str, Failure, &[&str]); 16] = [
+        ("fix-nothing-to-fix", Damage, &["lock.claim=atomic"]),
+        ("fix-ignores-client-preset", Damage, &["worker.A.renew.give_up=stop-time"]),
+        ("fix-ignores-lint", Damage, &["lock.quorum=3"]),
+        ("headline-silent-on-outage", Stuck, &["worker.A.on_lost_claim=release"]),
+        ("fix-omits-idempotency", Damage, &["store.data.idempotency={ retention = \"24h\" }"]),
+        ("pause-outlasts-run", Damage, &["store.db.kind=fenced-row", "lock.ttl=90s"]),
+        ("k8s-api-restart", Lost, &["lock.renew_deadline=15s"]),
+        ("k8s-slow-api", Lost, &["worker.A.renew.timeout=10s", "lock.renew_deadline=90s"]),
+        ("kafka-advice-livelock", NoProgress, &["lock.ttl=60s"]),
+        ("kafka-max-poll", Damage, &["lock.ttl=60s"]),
+        ("laravel-24h", Stuck, &["lock.ttl=45s"]),
+        ("mysql-wait-timeout", Damage, &[RENEW]),
+        ("patroni-consul", Lost, &["worker.A.renew.give_up={ after = \"25s\" }", "lock.ttl=40s"]),
+        ("servicebus-renew-cap", Damage, &[RENEW, "lock.ttl=20m"]),
+        ("symfony-ttl", Damage, &[RENEW, "lock.ttl=30m"]),
+        ("terraform-orphan", NoProgress, &["lock.ttl=45m"]),
+    ];
+    for (name, failure, wanted) in known {
+        let fixes = listed(&document(name, &[]));
+        assert_eq!(fixes.failures[0].failure, failure, "{name}");
+        let first = fixes.fixes.iter().take(3).filter(|fix| fix.removes);
+        let offered: Vec<_> = first.flat_map(|fix| options(&fix.changes)).collect();
+        assert!(wanted.iter().all(|option| offered.iter().any(|one| one == option)), "{name}: {offered:?}");
+        for fix in &fixes.fixes {
+            assert!(!NoProgress.is_in(fix.after.assessment), "{name}: {} stalls", fix.name);
+            assert!(failure != NoProgress || fix.after.items_done > 0, "{name}: {} writes nothing", fix.name);
+        }
+    }
+}
+
+#[test]
+fn a_lock_without_a_lease_gets_an_answer_within_the_budget() {
+    let search = FixSearch::new(&document("fix-hangs", &[]), &"fault.f.at=0s..30s".parse().unwrap());
+    let fixes = finished(search.unwrap().with_budget(3_000_000));
+    assert!(fixes.fixes[0].removes && fixes.steps < 3_300_000, "{fixes:#?}");
+}
+
+/// The fault can begin just before a renewal, which is due after a third of the lease.
+#[test]
+fn a_lease_that_outlasts_the_run_has_its_true_limit() {
+    let document = document("fix-lease-hidden-by-end-of-run", &[]);
+    let fixes = finished(FixSearch::of(&document).unwrap());
+    let lease = of_kind(&fixes, RemedyKind::LongerLease);
+    assert_eq!(options(&lease.changes), ["lock.ttl=45s"]);
+    assert!((Span::from_secs(28)..Span::from_secs(32)).contains(&lease.limit.unwrap()), "{lease:?}");
+    assert!(!fixes.is_complete(lease));
+}
+
+#[test]
+fn the_time_to_a_takeover_is_that_of_a_crash() {
+    let search = FixSearch::of(&document("fix-takeover-time", &[])).unwrap();
+    let cost = finished(search.with_budget(200_000)).cost;
+    let crash = document("fix-takeover-time", &[("fault.f.kind", "crash"), ("fault.f.at", "1ms")]);
+    assert_eq!((cost.takeover, cost.takeover_text().as_str()), (settled(&crash).longest_idle, "45 s"));
+}
+
+#[test]
+fn a_preset_and_its_keys_get_the_same_remedies() {
+    let preset = document("fix-ignores-client-preset", &[]);
+    let keys =
+        r#"{ timeout = "3s", retry = "1.5s", give_up = "never", max_failures = 4, on_loss = "retry" }"#;
+    let mut written = document("fix-ignores-client-preset", &[("worker.A.renew", keys)]);
+    written.remove("worker.A.client").unwrap();
+    assert_eq!(preset.scenario().unwrap().worker[0].renew, written.scenario().unwrap().worker[0].renew);
+    // Another lock replaces the library, too.
+    let [preset, written] = [preset, written].map(|document| {
+        let fixes = listed(&document).fixes.into_iter().filter(|fix| fix.sort() != Sort::OtherLock);
+        let first: Vec<_> = fixes.take(3).map(|fix| (fix.name, fix.changes)).collect();
+        (first, document.protections(&document.scenario().unwrap()))
+    });
+    assert_eq!(preset, written);
+}
+
+#[test]
+fn a_setting_has_the_name_of_its_library() {
+    for (name, kind, sort, setting) in [
+        (
+            "k8s-api-restart",
+            RemedyKind::LongerDeadline,
+            Sort::Setting,
+            Some("RenewDeadline, with LeaseDuration"),
+        ),
+        ("patroni-consul", RemedyKind::LongerDeadline, Sort::Setting, Some("retry_timeout, with ttl")),
+        ("fix-ignores-client-preset", RemedyKind::KeepRenewing, Sort::Upgrade, Some("Redisson 3.44.0")),
+        ("fix-ignores-client-preset", RemedyKind::StopOnLoss, Sort::CodeChange, None),
+        ("fix-ignores-client-preset", RemedyKind::Etcd, Sort::OtherLock, None),
+    ] {
+        let document = document(name, &[]);
+        let remedy = document.remedy(&document.scenario().unwrap(), kind, None).unwrap();
+        assert_eq!((remedy.sort, remedy.setting), (sort, setting));
+    }
+}
+
+#[test]
+fn a_run_that_was_cut_short_is_unknown() {
+    let search =
+        FixSearch::new(&document("stopped-run-is-safe", &[]), &"fault.gc.at=7h..7h2s".parse().unwrap());
+    let fixes = finished(search.unwrap());
+    assert_eq!(fixes.summary(), "The outcome as written is unknown: the simulation has too many events.");
+}
+
+#[test]
+fn causes_other_than_a_paused_holder_are_repaired() {
+    let slow_store = [("fault.a-pause.on", "billing"), ("fault.a-pause.for", "2.5s")];
+    for (document, wanted) in [
+        (document("postgres-row", &[]), "lock.release=keep"),
+        (document("redis", &[]).with_variant("fenced").unwrap(), "lock.token=counter"),
+        (document("billing", &slow_store), "worker.A.on_store_timeout=read-first"),
+    ] {
+        let offered: Vec<_> =
+            listed(&document).fixes.iter().take(3).map(|fix| options(&fix.changes)).collect();
+        assert!(offered.iter().any(|options| *options == [wanted]), "{wanted}: {offered:?}");
+    }
+}
+
+#[test]
+fn a_missing_or_misplaced_step_is_repaired() {
+    let work = r#"{ items = 3, steps = [{ work = "1s" }, { write = "data" }] }"#;
+    let [acquire, read, release] =
+        [r#"{ acquire = "job" }"#, r#"{ read = "data" }"#, r#"{ release = "job" }"#];
+    for (steps, kind) in [
+        (vec![acquire, read, work], RemedyKind::ReleaseOnExit),
+        (vec![acquire, read, release, work], RemedyKind::ReleaseLast),
+        (vec![read, acquire, work, release], RemedyKind::AcquireFirst),
+        (vec![acquire, work, release], RemedyKind::ReadProgress),
+    ] {
+        let program = format!("[{}]", steps.join(", "));
+        let changes = [("fault", "[]"), ("store.data.kind", "unfenced"), ("worker.A.program", &program)];
+        let document = document("headline-silent-on-outage", &changes);
+        let fix = &listed(&document).fixes[0];
+        assert_eq!(fix.remedies[0].kind, kind);
+        let repaired = changed(&document, &fix.changes).get("worker.A.program").unwrap();
+        assert_eq!(repaired, format!("[{acquire}, {read}, {work}, {release}]"));
+    }
+}
+
+#[test]
+fn a_leader_that_stops_is_told_to_acquire_the_lock_again() {
+    let fixes = listed(&document("k8s-api-restart", &[("worker.A.on_lock_loss", "stop")]));
+    assert_eq!(
+        options(&of_kind(&fixes, RemedyKind::AcquireAgain).changes),
+        ["worker.A.on_lock_loss=restart"]
+    );
+}

@@ -1,0 +1,93 @@
+//! Compares the first three remedies of each incident that a user can repair with its real fix.
+//! `FENCEPOST_LAWS=all` examines all incidents, and `--nocapture` shows the figure.
+
+use std::collections::BTreeMap;
+
+use document::model::Scenario;
+use document::{Document, Dur};
+
+use super::{changed, listed};
+
+/// Returns the settings with which a scenario runs, from its debug output: one value for each path.
+fn settings(document: &Document) -> BTreeMap<String, String> {
+    let Scenario { lock, store, mut worker, sweeper, .. } = document.scenario().unwrap();
+    let mut all = BTreeMap::from([("lock.kind".to_owned(), lock.kind().name.to_owned())]);
+    let mut add = |table: String, debug: String, indent: usize| {
+        let mut path = String::new();
+        for line in debug.lines().filter_map(|line| line.strip_prefix(&" ".repeat(indent))) {
+            let field = line.split_once(": ").filter(|_| !line.starts_with(' '));
+            if let Some((key, _)) = field {
+                path = format!("{table}.{key}");
+            }
+            all.entry(path.clone()).or_default().push_str(field.map_or(line, |(_, value)| value).trim());
+        }
+    };
+    add(format!("lock.{}", lock.kind().name), format!("{lock:#?}"), 8);
+    store.iter().for_each(|store| add(format!("store.{}", store.name), format!("{store:#?}"), 4));
+    sweeper.iter().for_each(|sweeper| add(format!("sweeper.{}", sweeper.name), format!("{sweeper:#?}"), 4));
+    for worker in &mut worker {
+        let mut renew = worker.renew.take().unwrap_or_default();
+        let defaults = lock.client_defaults();
+        renew.automatic.get_or_insert(true);
+        renew.blocking.get_or_insert(false);
+        renew.anchor.get_or_insert(defaults.anchor);
+        renew.give_up.get_or_insert(defaults.give_up);
+        worker.margin.get_or_insert(Dur::default());
+        add(format!("worker.{}.renew", worker.name), format!("{renew:#?}"), 4);
+        add(format!("worker.{}", worker.name), format!("{worker:#?}"), 4);
+    }
+    all
+}
+
+/// Returns true if both new values move a setting in the same direction.
+fn agree(path: &str, before: &str, real: &str, offered: &str) -> bool {
+    let number = |text: &str| {
+        text.split(|char: char| !char.is_ascii_digit()).find_map(|digits| digits.parse::<u64>().ok())
+    };
+    let both_among = |values: &[&str]| values.contains(&real) && values.contains(&offered);
+    match (path.rsplit('.').next().unwrap(), [before, real, offered].map(number)) {
+        _ if real == before || offered == before => false,
+        _ if real == offered => true,
+        ("identity" | "checkpoint", _) => true,
+        ("kind", _) => {
+            both_among(&["etcd", "zookeeper", "consul", "hazelcast"])
+                || both_among(&["VersionedRow,", "S3Manifest,"])
+        }
+        ("program" | "shutdown", _) => false,
+        (_, [Some(before), Some(real), Some(offered)]) => real.cmp(&before) == offered.cmp(&before),
+        _ => false,
+    }
+}
+
+fn real_fix_is_offered(name: &str) -> bool {
+    let text = std::fs::read_to_string(format!("{}/cases/{name}.toml", env!("CARGO_MANIFEST_DIR"))).unwrap();
+    let document = Document::parse(&text).unwrap();
+    let (before, real) = (settings(&document), settings(&document.with_variant("fixed").unwrap()));
+    listed(&document).fixes.iter().take(3).any(|fix| {
+        settings(&changed(&document, &fix.changes)).iter().any(|(path, offered)| {
+            let agrees = before
+                .get(path)
+                .zip(real.get(path))
+                .is_some_and(|(before, real)| agree(path, before, real, offered));
+            if agrees {
+                println!("{name}: {path}, {offered} by \"{}\"", fix.name);
+            }
+            agrees
+        })
+    })
+}
+
+#[test]
+fn the_real_fix_is_among_the_first_three_for_85_percent() {
+    let rows = include_str!("../../../cases/repairs.txt")
+        .lines()
+        .map(|line| line.split_whitespace().collect::<Vec<_>>());
+    let all: Vec<&str> = rows.filter(|row| row.get(1) == Some(&"user")).map(|row| row[0]).collect();
+    assert!(all.len() >= 30, "{all:?}");
+    let is_complete = std::env::var("FENCEPOST_LAWS").is_ok_and(|laws| laws == "all");
+    let examined: Vec<&str> = all.iter().copied().step_by(if is_complete { 1 } else { 4 }).collect();
+    let missed: Vec<&str> = examined.iter().copied().filter(|name| !real_fix_is_offered(name)).collect();
+    println!("{} of {}; missed: {missed:?}", examined.len() - missed.len(), examined.len());
+    let allowed = if is_complete { examined.len() * 15 / 100 } else { (examined.len() * 15).div_ceil(100) };
+    assert!(missed.len() <= allowed, "{missed:?}");
+}

@@ -1,0 +1,176 @@
+//! Properties of the remedies for stories, cases and generated documents. `FENCEPOST_LAWS=all` examines
+//! all of them, and `FENCEPOST_LAWS=N` a sample of N.
+
+use document::model::Scenario;
+use document::text::rounded_length;
+use document::{Document, Dur};
+use explore::{Failure, Fix, FixSearch, Fixes};
+use kernel::{Rng, Span, Stream};
+use scenario::{Availability, Judged, Trial, report, simulate};
+
+use super::{changed, finished, options, settled};
+use crate::assessment::laws::documents;
+use crate::worlds::draw::{Kind, draw};
+
+/// Returns a seeded sample of the documents.
+fn sample(quick: usize) -> Vec<(String, Document)> {
+    let count = std::env::var("FENCEPOST_LAWS").map_or(quick, |laws| laws.parse().unwrap_or(usize::MAX));
+    let mut all = documents();
+    for seed in 0..120 {
+        let kind = if seed % 2 == 0 { Kind::Any } else { Kind::Unfenced };
+        all.push((format!("seed {seed}"), Document::parse(&draw(seed, kind).text).unwrap()));
+    }
+    let mut rng = Rng::new(Stream::new(1, 27_003, 0));
+    (0..count.min(all.len())).map(|_| all.swap_remove(rng.below(all.len() as u64) as usize)).collect()
+}
+
+fn adds_no_damage_or_undone_work(before: &Judged, after: &Judged) -> bool {
+    let has_no_new = |failure: Failure| failure.is_in(before.assessment) || !failure.is_in(after.assessment);
+    has_no_new(Failure::Damage)
+        && has_no_new(Failure::NoProgress)
+        && after.verdict.duplicates <= before.verdict.duplicates
+        && after.verdict.corrupting <= before.verdict.corrupting
+        && after.verdict.unfinished <= before.verdict.unfinished
+        && (after.items_done > 0 || before.items_done == 0)
+}
+
+fn without_faults(document: &Document) -> Scenario {
+    Scenario { fault: Vec::new(), ..document.scenario().unwrap() }
+}
+
+#[test]
+fn every_failure_gets_remedies_that_do_what_they_say() {
+    let (mut offered, mut wrong) = (0, Vec::new());
+    for (name, document) in sample(10) {
+        let fixes = finished(FixSearch::of(&document).unwrap().with_budget(FixSearch::STEPS_MAX / 4));
+        offered += fixes.fixes.len();
+        let check = || {
+            a_failure_is_answered(&document, &fixes);
+            cures_of_lint_are_listed(&document, &fixes);
+            for fix in &fixes.fixes {
+                removes_what_it_claims(&document, &fixes, fix);
+                figures_are_simulated(&document, &fixes, fix);
+            }
+        };
+        if std::panic::catch_unwind(check).is_err() {
+            eprintln!("in {name}");
+            wrong.push(name);
+        }
+    }
+    assert_eq!(wrong, [""; 0]);
+    assert!(offered >= 5, "only {offered} fixes were checked");
+}
+
+fn a_failure_is_answered(document: &Document, fixes: &Fixes) {
+    let plain = simulate(&document.scenario().unwrap()).assessment;
+    let (settled, text) = (settled(document).assessment, fixes.summary());
+    if Failure::of(plain).or(Failure::of(settled)).is_some() || settled.unsettled.is_some() {
+        assert!(!fixes.needs_no_fix() && !text.contains("nothing to fix"), "{plain:?}: {text}");
+    }
+    if Failure::of(settled).is_some() && fixes.fixes.is_empty() {
+        assert!(text.contains("Tried without success: ") || fixes.is_cut_short, "{text}");
+    }
+}
+
+fn removes_what_it_claims(document: &Document, fixes: &Fixes, fix: &Fix) {
+    let run = &fixes.failures[fix.repairs];
+    let failed = changed(document, &run.changes);
+    let (before, after) = (settled(&failed), settled(&changed(&failed, &fix.changes)));
+    assert!(run.failure.is_in(before.assessment), "{run:?}");
+    assert!(!fix.removes || !run.failure.is_in(after.assessment), "{}", fix.name);
+    assert!(adds_no_damage_or_undone_work(&before, &after), "{}", fix.name);
+    let fixed = changed(document, &fix.changes);
+    assert!(adds_no_damage_or_undone_work(&settled(document), &settled(&fixed)), "{}", fix.name);
+    if run.failure == Failure::Stuck {
+        assert!(after.longest_idle < before.longest_idle, "{}", fix.name);
+        assert!(fixes.effect_of(fix).contains(&rounded_length(after.longest_idle)), "{}", fix.name);
+    }
+}
+
+fn figures_are_simulated(document: &Document, fixes: &Fixes, fix: &Fix) {
+    let fixed = changed(document, &fix.changes);
+    for run in &fix.still_breaks {
+        let worst = Failure::of(settled(&changed(&fixed, &run.changes)).assessment);
+        assert!(worst.is_some_and(|worst| worst <= run.failure), "{}: {}", fix.name, run.condition);
+    }
+    let calm = simulate(&without_faults(&fixed));
+    if calm.inputs_taken < 20_000 {
+        let renewals = report::load(&calm).renewals_per_ks as f64 / 1_000.0;
+        assert!((renewals - fix.cost.renewals_per_second).abs() < 0.002, "{}", fix.name);
+    }
+    let Some(limit) = fix.limit else { return };
+    let length = &fix.still_breaks[0].changes.last().unwrap().path;
+    let mut run = changed(&fixed, &fixes.failures[fix.repairs].changes);
+    run.set(length, &Dur(limit).to_string()).unwrap();
+    for nth in 0..13 {
+        let at = Dur(Span::from_millis(calm.scenario.duration.as_micros() / 13_000 * nth));
+        run.set(&length.replace(".for", ".at"), &at.to_string()).unwrap();
+        assert!(!settled(&run).assessment.is_unsafe, "{}: {limit:?} at {at}", fix.name);
+    }
+}
+
+fn cures_of_lint_are_listed(document: &Document, fixes: &Fixes) {
+    let before = settled(document);
+    let Some(failure) = Failure::of(before.assessment) else { return };
+    for finding in document.lint(&document.scenario().unwrap()) {
+        let fixed = changed(document, &finding.fix);
+        let (after, calm) = (settled(&fixed), Trial::new(&without_faults(&fixed)).settle());
+        let cures = after.assessment.unsettled.is_none()
+            && Failure::of(after.assessment).is_none_or(|left| left > failure)
+            && !after.ends_idle;
+        let works = !calm.assessment.is_unsafe
+            && calm.assessment.availability == Availability::Ok
+            && calm.verdict.valid_rejected == 0;
+        let includes = |fix: &Fix| {
+            let fixed = changed(document, &fix.changes);
+            changed(&fixed, &finding.fix).scenario().ok() == fixed.scenario().ok()
+        };
+        if cures && works && adds_no_damage_or_undone_work(&before, &after) {
+            assert!(fixes.fixes.iter().any(includes), "{:?} is missing", options(&finding.fix));
+        }
+    }
+}
+
+#[test]
+fn no_fix_of_lint_damages_an_intact_run() {
+    let is_unsafe =
+        |document: &Document| Trial::new(&document.scenario().unwrap()).judge().assessment.is_unsafe;
+    let mut checked = 0;
+    for (name, document) in sample(80).into_iter().filter(|(_, document)| !is_unsafe(document)) {
+        let findings = scenario::lint::lint_one(&document);
+        for finding in findings.iter().filter(|finding| !finding.fix.is_empty()) {
+            assert!(!is_unsafe(&changed(&document, &finding.fix)), "{name}: {finding:?}");
+            checked += 1;
+        }
+    }
+    assert!(checked >= 10, "only {checked} fixes were checked");
+}
+
+#[test]
+fn the_cost_is_the_takeover_after_a_crash_with_every_lease() {
+    for kind in [
+        "etcd",
+        "zookeeper",
+        "consul",
+        "hazelcast",
+        "chubby",
+        "redis",
+        "redlock",
+        "kubernetes",
+        "dynamodb-item",
+        "dynamodb-lock-client",
+        "postgres-row",
+        "felix",
+        "lab",
+    ] {
+        let crash = r#"[{ id = "f", kind = "crash", on = "holder", at = { after = "anyone acquires", plus = "1ms" } }]"#;
+        let document = super::document("fix-takeover-time", &[("lock.kind", kind), ("fault", crash)]);
+        let mut search = FixSearch::of(&document).unwrap();
+        search.parts().into_iter().for_each(|part| assert!(part.advance(u64::MAX)));
+        assert_eq!(
+            search.result().cost.takeover_text(),
+            rounded_length(settled(&document).longest_idle),
+            "{kind}"
+        );
+    }
+}
