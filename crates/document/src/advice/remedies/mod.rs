@@ -30,7 +30,7 @@ use kernel::Span;
 pub use self::catalogue::RemedyKind;
 use self::edits::Edits;
 pub(super) use self::settings::{FENCE_TTL_MIN, has_no_token};
-use crate::model::Scenario;
+use crate::model::{Lock, Scenario};
 use crate::text::{join_words, length, rounded_length};
 use crate::{Document, Problem, ValueChange};
 
@@ -124,7 +124,14 @@ impl Document {
         let duration = duration.unwrap_or_default();
         let is_in_minutes = duration.as_micros().is_multiple_of(60_000_000);
         let duration = if is_in_minutes { rounded_length(duration) } else { length(duration) };
-        let phrase = kind.phrase().replace("{duration}", &duration);
+        let phrase = match (kind, &scenario.lock) {
+            (RemedyKind::Renew, Lock::PostgresAdvisory(_)) => "checks of the connection while the work lasts",
+            (RemedyKind::RenewSooner, Lock::PostgresAdvisory(_)) => {
+                "a check of the connection every {duration}"
+            }
+            _ => kind.phrase(),
+        };
+        let phrase = phrase.replace("{duration}", &duration);
         let phrase = phrase.replace("{stores}", &join_words(&stores, "and"));
         let (sort, setting) = names::sort_and_name(kind, library, &scenario.lock);
         Some(Remedy { kind, phrase, sort, setting, changes, durations, is_toward_default })

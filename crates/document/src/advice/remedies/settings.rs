@@ -181,7 +181,13 @@ pub(super) fn worker(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
         Kind::TolerateErrors => {
             edits.workers("renew.give_up", "stop-time", &|client| client.give_up == GiveUp::FirstError)
         }
-        Kind::Renew => edits.workers("renew.automatic", "true", &|client| !client.renews),
+        Kind::Renew => {
+            edits.workers("renew.automatic", "true", &|client| !client.renews);
+            // Without a lease, the only purpose is to notice a lost connection.
+            edits.workers("renew.on_loss", "report", &|client| {
+                !client.renews && client.ttl == Span::ZERO && client.hides_loss
+            });
+        }
         Kind::StopOnLoss => {
             edits.each_worker("renew.give_up", &|client| {
                 let value = if client.ttl == Span::ZERO { "first-error" } else { "stop-time" };
