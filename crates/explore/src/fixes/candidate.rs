@@ -67,13 +67,20 @@ impl Candidate {
     }
 
     /// Returns the durations to try; a single `None` if there is nothing to search.
-    pub(super) fn durations(&self, document: &Document) -> Vec<Option<Span>> {
+    pub(super) fn durations(&self, subject: &Subject, goal: &Goal) -> Vec<Option<Span>> {
         if self.of_lint.is_some() || self.kinds.iter().all(|kind| kind.role() != Role::Duration) {
             return vec![None];
         }
-        let mut remedies = self.remedies(document, None).into_iter().flatten();
+        let mut remedies = self.remedies(&goal.document, None).into_iter().flatten();
         let searched = remedies.find(|remedy| remedy.kind.role() == Role::Duration);
-        searched.into_iter().flat_map(|remedy| remedy.durations).map(Some).collect()
+        let Some(Remedy { kind, durations, .. }) = searched else { return Vec::new() };
+        let mut skipped = 0;
+        if kind == RemedyKind::ShorterLease && goal.run.failure == Failure::Stuck {
+            // Leases far above the goal would take the longest runs, and leave the lock stuck.
+            let far = subject.scenario.takeover_goal().times(2);
+            skipped = durations.partition_point(|lease| *lease > far).min(durations.len().saturating_sub(1));
+        }
+        durations.into_iter().skip(skipped).map(Some).collect()
     }
 }
 
@@ -149,7 +156,9 @@ pub(super) fn try_out(
                 }
                 None => reduces(failure, before, &after) || regains(runner, goal, candidate, &scenario)?,
             };
-        if !helps || !is_no_worse(before, &after) {
+        // A few milliseconds around the goal are no repair.
+        let is_as_slow = failure == Failure::Stuck && after.longest_idle > before.longest_idle.scaled(19, 20);
+        if !helps || is_as_slow || !is_no_worse(before, &after) {
             continue;
         }
         let Some(written) = check_other_runs(runner, subject, goal, after, &as_written)? else { continue };
@@ -166,6 +175,8 @@ pub(super) fn try_out(
             end = end.min(index + 1 + if failing == 0 { 0 } else { FURTHER });
         }
     }
+    // A remedy that was found is not dropped for lack of its cost.
+    runner.may_overdraw = true;
     let cost = match best {
         Some(best) => cost(runner, &|| fixed(&subject.document, best.duration)?.scenario().ok())?,
         None => None,
@@ -209,8 +220,11 @@ fn check_other_runs(
 ) -> Step<Option<Judged>> {
     let written = if goal.run.changes.is_empty() { Some(after) } else { runner.settled(fixed)? };
     let calm = runner.settle(&|| fixed().map(without_faults))?;
-    let never_finishes =
-        |calm: &Judged| shows(Failure::NoProgress, calm) && shows(Failure::NoProgress, &after);
+    let holders = subject.scenario.worker.iter().filter(|worker| !worker.locks().is_empty()).count() as u64;
+    let never_finishes = |calm: &Judged| {
+        let all_give_up = calm.losses >= holders.max(1) && calm.programs_finished + calm.items_done == 0;
+        all_give_up || (shows(Failure::NoProgress, calm) && shows(Failure::NoProgress, &after))
+    };
     let works = subject
         .without_faults
         .zip(calm)

@@ -15,8 +15,18 @@ const DURATION_PAIRS: [[Kind; 2]; 3] = [
 ];
 
 /// Returns false for remedies that could remove a failure only by moving events past the fault.
-fn can_repair(kind: Kind, failure: Failure) -> bool {
+fn can_repair(kind: Kind, goal: &Goal) -> bool {
+    let failure = goal.run.failure;
     match kind {
+        Kind::LongerLease
+        | Kind::LongerDeadline
+        | Kind::RenewSooner
+        | Kind::RetrySooner
+        | Kind::SmallerMargin
+            if failure == Failure::Stuck =>
+        {
+            goal.run.judged.losses > 0
+        }
         Kind::ShorterLease
         | Kind::ShorterLockDelay
         | Kind::PollSooner
@@ -46,7 +56,7 @@ fn can_repair(kind: Kind, failure: Failure) -> bool {
 pub(super) fn singles(index: usize, goal: &Goal) -> Vec<Candidate> {
     let Ok(scenario) = goal.document.scenario() else { return Vec::new() };
     let mut remedies = goal.document.remedies(&scenario);
-    remedies.retain(|remedy| can_repair(remedy.kind, goal.run.failure));
+    remedies.retain(|remedy| can_repair(remedy.kind, goal));
     let mut all: Vec<_> = remedies
         .iter()
         .map(|remedy| Candidate { goal: index, kinds: vec![remedy.kind], of_lint: None })
@@ -63,8 +73,13 @@ pub(super) fn singles(index: usize, goal: &Goal) -> Vec<Candidate> {
             });
         }
     }
-    // A search of a duration takes many runs, and must not use up the budget of the others.
-    kernel::order::by_key(&mut all, |one| one.of_lint.is_none() && one.kinds[0].role() == Role::Duration);
+    // Long runs leave budget for few candidates. The lease is the usual cause of a long run, but other
+    // searches of a duration must not take the budget of the changes that need one run.
+    kernel::order::by_key(&mut all, |one| match one.kinds[0] {
+        Kind::ShorterLease => 0,
+        kind if one.of_lint.is_some() || kind.role() != Role::Duration => 1,
+        _ => 2,
+    });
     all
 }
 
@@ -87,7 +102,7 @@ pub(super) fn combinations(index: usize, goal: &Goal, tried: &[Tried], size: usi
             && (kinds.contains(&Kind::Fence) || kinds.contains(&Kind::Counter));
         if !is_covered
             && !checks_twice
-            && kinds.iter().all(|kind| can_repair(*kind, goal.run.failure) && !needed.contains(kind))
+            && kinds.iter().all(|kind| can_repair(*kind, goal) && !needed.contains(kind))
             && all.iter().all(|known| !contains(&known.kinds, &kinds))
         {
             all.push(Candidate { goal: index, kinds, of_lint: None });
@@ -99,6 +114,7 @@ pub(super) fn combinations(index: usize, goal: &Goal, tried: &[Tried], size: usi
     let is_base = |one: &&Tried| {
         let kinds = &one.candidate.kinds;
         let is_promising = match (size, kinds[0].role()) {
+            _ if kinds == &[Kind::Fence] || kinds == &[Kind::Fence, Kind::Etcd] => true,
             (2, Role::Correction) => true,
             (2, Role::Protection) => one.has_effect,
             (2, _) => one.has_effect && found < FIRST,
@@ -115,10 +131,14 @@ pub(super) fn combinations(index: usize, goal: &Goal, tried: &[Tried], size: usi
             let kind = other.candidate.kinds[0];
             let is_cheap = kind.role() != Role::Duration;
             if !kinds.contains(&kind)
+                && (size == 2 || found == 0)
                 && (is_cheap || (size == 2 && (base.has_effect || other.has_effect || found == 0)))
             {
                 add([kinds.as_slice(), &[kind]].concat());
             }
+        }
+        if kinds[0] == Kind::Fence {
+            add([kinds.as_slice(), &[Kind::ClaimAtStart]].concat());
         }
         if kinds == &[Kind::Renew] {
             add(vec![Kind::Renew, Kind::ShorterLease]);

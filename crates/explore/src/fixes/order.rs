@@ -32,6 +32,7 @@ pub(super) fn ranked(subject: &Subject, goals: &[Arc<Goal>], tried: &[Tried]) ->
             is_weak,
             stalls,
             place(one, fix, goal),
+            !one.candidate.kinds.contains(&Kind::ClaimAtStart) && one.candidate.kinds.len() > 1,
             fix.remedies.len(),
         )
     });
@@ -124,7 +125,8 @@ fn select<'a>(subject: &Subject, all: &[Found<'a>]) -> Vec<Found<'a>> {
                 Pass::NewTopic => has_room && known().all(|known| known.topic() != idea(kinds).topic()),
                 Pass::Variation => {
                     has_room
-                        && (known().all(|known| *known != idea(kinds)) || kinds == [Kind::Fence, Kind::Etcd])
+                        && (known().all(|known| *known != idea(kinds))
+                            || kinds.starts_with(&[Kind::Fence, Kind::Etcd]))
                 }
                 Pass::Required if !fix.removes => false,
                 Pass::Required if is_of_lint => {

@@ -51,6 +51,8 @@ pub(super) struct Runner {
     run_max: u64,
     pub(super) steps: u64,
     pub(super) runs: u64,
+    /// True if the remaining requests of this call are served even without budget.
+    pub(super) may_overdraw: bool,
     /// True if a request was refused for lack of budget.
     pub(super) is_cut_short: bool,
 }
@@ -62,7 +64,7 @@ impl Runner {
 
     /// Prepares a call of the task. Runs one simulation instead if the task waits for a search.
     pub(super) fn resume(&mut self) -> Step<()> {
-        self.next = 0;
+        (self.next, self.may_overdraw) = (0, false);
         let Some((mut pending, end)) = self.pending.take() else { return Ok(()) };
         let record = match &mut pending {
             Pending::Strip(search, first, runs_max) => {
@@ -111,8 +113,10 @@ impl Runner {
             self.next += 1;
             return Ok(&self.records[self.next - 1]);
         }
-        if self.left() == 0 {
+        if self.left() == 0 && !self.may_overdraw {
             self.is_cut_short = true;
+            self.records.push(Record::Nothing);
+            self.next += 1;
             return Ok(&Record::Nothing);
         }
         let record = make(self).unwrap_or(Record::Nothing);

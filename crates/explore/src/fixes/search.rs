@@ -121,7 +121,8 @@ impl FixSearch {
         Ok(Self { subject, round: Round::New, parts, goals, untried, tried, found, budget: Self::STEPS_MAX })
     }
 
-    /// Starts no further run after this number of simulation steps in all.
+    /// Limits the simulation steps of all runs together. Runs that have begun, and those for the cost of a
+    /// fix that was found, still finish.
     #[must_use]
     pub fn with_budget(self, budget: u64) -> Self {
         Self { budget, ..self }
@@ -319,11 +320,12 @@ impl FixSearch {
         let rest = self.untried.split_off(count as usize);
         for candidate in std::mem::replace(&mut self.untried, rest) {
             let (subject, goal) = (self.subject.clone(), self.goals[candidate.goal].clone());
-            let durations = candidate.durations(&goal.document);
+            let durations = candidate.durations(&subject, &goal);
             let task = move |runner: &mut Runner| {
                 Ok(Output::Tried(Box::new(try_out(runner, &subject, &goal, &candidate, &durations)?)))
             };
-            self.add(left / count, Arc::new(task));
+            // One candidate must leave something for those that wait.
+            self.add(left.div_ceil(count + u64::from(!self.untried.is_empty())), Arc::new(task));
         }
         Round::Remedies(size)
     }

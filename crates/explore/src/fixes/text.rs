@@ -193,9 +193,8 @@ impl Fixes {
     /// Says how a fix reduces a failure, unless it shortens the time in which nobody works.
     fn reduction(&self, run: &FailedRun, fix: &Fix) -> String {
         let (before, after) = (&run.judged, &fix.after);
-        let fewer = |noun, before, after| {
-            format!(", with fewer {noun}: {} instead of {}", count(after), count(before))
-        };
+        let fewer =
+            |noun, before, after| format!(" in part ({noun}: {} instead of {})", count(after), count(before));
         match run.failure {
             Failure::Damage if self.has_store() => {
                 let nouns = ["duplicates", "stale writes", "writes without the lock", "lost changes"];

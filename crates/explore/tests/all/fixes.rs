@@ -72,23 +72,28 @@ fn redis_needs_a_fence_and_tokens_and_a_longer_lease_only_moves_the_limit() {
 #[test]
 fn the_answer_does_not_depend_on_the_order_of_the_parts() {
     let document = story("kleppmann-gc-pause");
-    let vary = "fault.gc.at=0s..5s";
-    let all = fixes(&document, vary, u64::MAX);
-    assert_eq!(names(&all)[..2], ["A fence at storage", "A lease of 20 s"]);
-    let mut search = FixSearch::new(&document, &vary.parse().unwrap()).unwrap();
+    let mut search =
+        FixSearch::new(&document, &"fault.gc.at=0s..5s".parse().unwrap()).unwrap().with_budget(2_000_000);
+    let mut in_order = search.clone();
+    assert!(in_order.advance(u64::MAX));
+    let all = in_order.result();
+    assert_eq!(names(&all)[..2], ["A fence at storage", "A lease of 15 s"]);
+
     while let Some(last) = search.parts().pop() {
         last.advance(1);
     }
     assert_eq!(all, search.result());
 }
 
-/// An API without tokens can recognize repeated requests, but not a stale claim.
+/// A check before each write misses a pause that begins just after it.
 #[test]
 fn protections_that_prevent_most_of_the_harm_say_how_much_remains() {
     let fixes = fixes(&story("external-api"), "fault.a-pause.at=0s..10s", 100);
     let keys = &fixes.fixes[0];
     assert_eq!(keys.name, "Idempotency keys at billing");
-    assert!(keys.harm > 0.0 && keys.harm < 0.6 * fixes.before, "{keys:?}, {} before", fixes.before);
+    assert_eq!(keys.harm, 0.0);
+    let check = fixes.fixes.iter().find(|fix| fix.name == "A check of the lease before each write").unwrap();
+    assert!(check.harm > 0.0 && check.harm < 0.6 * fixes.before, "{check:?}, {} before", fixes.before);
 }
 
 #[test]

@@ -71,7 +71,8 @@ fn a_lease_that_outlasts_the_run_has_its_true_limit() {
 fn the_time_to_a_takeover_is_that_of_a_crash() {
     let search = FixSearch::of(&document("fix-takeover-time", &[])).unwrap();
     let cost = finished(search.with_budget(200_000)).cost;
-    let crash = document("fix-takeover-time", &[("fault.f.kind", "crash"), ("fault.f.at", "1ms")]);
+    let mut crash = document("fix-takeover-time", &[("fault.f.kind", "crash"), ("fault.f.at", "1ms")]);
+    crash.remove("fault.f.for").unwrap();
     assert_eq!((cost.takeover, cost.takeover_text().as_str()), (settled(&crash).longest_idle, "45 s"));
 }
 
@@ -162,4 +163,13 @@ fn a_leader_that_stops_is_told_to_acquire_the_lock_again() {
         options(&of_kind(&fixes, RemedyKind::AcquireAgain).changes),
         ["worker.A.on_lock_loss=restart"]
     );
+}
+
+#[test]
+fn a_job_without_a_store_is_not_repaired_by_abandoning_it() {
+    let changes =
+        [("fault", "[]"), ("duration", "2m"), ("lock.ttl", "30s"), ("worker.A.program.1.work", "1h")];
+    let fixes = listed(&document("laravel-24h", &changes));
+    assert_eq!(fixes.fixes[0].remedies[0].kind, RemedyKind::Renew);
+    assert!(fixes.fixes.iter().all(|fix| fix.after.losses == 0), "{fixes:#?}");
 }

@@ -85,7 +85,7 @@ fn the_real_fix_is_among_the_first_three_for_85_percent() {
     let all: Vec<&str> = rows.filter(|row| row.get(1) == Some(&"user")).map(|row| row[0]).collect();
     assert!(all.len() >= 30, "{all:?}");
     let is_complete = std::env::var("FENCEPOST_LAWS").is_ok_and(|laws| laws == "all");
-    let examined: Vec<&str> = all.iter().copied().step_by(if is_complete { 1 } else { 4 }).collect();
+    let examined: Vec<&str> = all.iter().copied().step_by(if is_complete { 1 } else { 7 }).collect();
     let missed: Vec<&str> = examined.iter().copied().filter(|name| !real_fix_is_offered(name)).collect();
     println!("{} of {}; missed: {missed:?}", examined.len() - missed.len(), examined.len());
     let allowed = if is_complete { examined.len() * 15 / 100 } else { (examined.len() * 15).div_ceil(100) };

@@ -89,6 +89,7 @@ catalogue! {
     KeepTimestamp Correction "check" settings::store, "a stored last timestamp at {stores}";
     VerifyTransactions Correction "check" settings::store, "verified transactions at {stores}";
     ClaimFirst Correction "progress" programs::edit, "workers that raise the fence before they read";
+    ClaimAtStart Correction "progress" programs::edit, "workers that claim the store before they work";
     ReadProgress Correction "progress" programs::edit, "workers that read what is done before they write";
     NoSidecar Correction "sidecar" settings::worker, "renewals by the worker itself, without a sidecar";
     TrustLease Correction "heartbeat" settings::sweeper, "a sweeper that leaves valid leases alone";

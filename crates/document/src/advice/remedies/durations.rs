@@ -138,7 +138,7 @@ pub(super) fn client(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
         Kind::LongerTimeout => ("renew.timeout", true, if ttl > Span::ZERO { ttl } else { MINUTE }),
         Kind::LongerStoreTimeout => ("store_timeout", true, most.min(MINUTE.times(10))),
         Kind::Margin => ("margin", true, ttl.scaled(2, 3)),
-        Kind::SmallerMargin => ("margin", false, Span::ZERO),
+        Kind::SmallerMargin => ("margin", false, high.scaled(1, 4)),
         Kind::ShorterTimeout => ("renew.timeout", false, tenth.max(SECOND.scaled(1, 2))),
         Kind::RenewSooner => ("renew.every", false, tenth),
         Kind::RetrySooner => ("renew.retry", false, tenth.max(SECOND.scaled(1, 2))),

@@ -126,12 +126,15 @@ fn prepare_store(kind: Kind, scenario: &Scenario, name: &str, steps: &mut Vec<Va
         (Kind::AcquireFirst, Some(acquire)) if first < acquire && steps[acquire].get("acquire").is_some() => {
             steps[first..=acquire].rotate_right(1);
         }
-        (Kind::ClaimFirst, Some(acquire)) if has_fence && !has(&steps[first], &["claim"], name) => {
-            if first > acquire && steps[first].get("read").is_some() {
-                steps[first] = step("claim", name);
-            } else if find(steps, &["claim"], name).is_none() {
-                steps.insert(acquire + 1, step("claim", name));
-            }
+        (Kind::ClaimFirst, Some(acquire))
+            if has_fence && first > acquire && steps[first].get("read").is_some() =>
+        {
+            steps[first] = step("claim", name);
+        }
+        (Kind::ClaimAtStart, Some(acquire))
+            if has_fence && find(&steps[acquire..], &["read", "claim"], name).is_none() =>
+        {
+            steps.insert(acquire + 1, step("claim", name));
         }
         (Kind::ReadProgress, Some(acquire))
             if find(&steps[acquire..], &["read", "claim"], name).is_none() =>
