@@ -87,7 +87,7 @@ impl Linter<'_> {
             if stops <= free_after {
                 (key, remedy) = ("on_lock_loss", RemedyKind::StopAtOnce);
             }
-            stops = shutdown + stops;
+            stops += shutdown;
             including = format!(", including {} of shutdown steps", length(shutdown));
         }
         if stops > free_after {
