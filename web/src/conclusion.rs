@@ -20,6 +20,9 @@ const IDLE_MS: u32 = 500;
 /// Simulation steps of the search for faults that do damage.
 const SEARCH_STEPS: u64 = 50_000_000;
 
+/// The latest search, with its subject.
+type KeptSearch = Option<(Document, SafetySearch)>;
+
 #[derive(Clone, Copy)]
 pub(crate) struct Conclusion {
     session: Session,
@@ -27,7 +30,7 @@ pub(crate) struct Conclusion {
     /// The document without its faults. A drag of a fault does not change it, and so keeps the search.
     subject: Memo<Document>,
     examined: State<Option<(Shared<Run>, Headline)>>,
-    search: State<Shared<RefCell<Option<(Document, SafetySearch)>>>>,
+    search: State<Shared<RefCell<KeptSearch>>>,
     safety: State<Option<(Document, Safety)>>,
 }
 

@@ -3,9 +3,10 @@
 
 use std::fmt::Write as _;
 
-use explore::{Failure, Fix, FixSearch, Fixes};
+use explore::{Fix, FixSearch, Fixes};
 use leptos::ev::MouseEvent;
 use leptos::prelude::*;
+use scenario::{Availability, Run, Tone};
 
 use crate::compare::Compare;
 use crate::form::{Html, escape_html, form};
@@ -43,10 +44,14 @@ impl FixFinder {
         Self { session, outcomes, search: UserSearch::new(session), found: State::new(None) }
     }
 
-    /// Reports if this run has a failure, or one with another start time does damage.
+    /// Reports if this run has a failure or a risk, or one with another start time does damage.
     pub(crate) fn is_needed(self) -> bool {
-        self.session.run.with(|run| Failure::of(run.assessment).is_some())
-            || self.outcomes.other_starts().is_some()
+        // A loss that ends with a rejected stale write is what a fence is for.
+        let has_failure = |run: &Run| {
+            run.headline.tone != Tone::Plain
+                || (run.assessment.availability == Availability::Lost && run.verdict.stale_rejected == 0)
+        };
+        self.session.run.with(|run| has_failure(run)) || self.outcomes.other_starts().is_some()
     }
 
     /// Searches for fixes. If the verdict names harmful start times of a fault, examines all of them.

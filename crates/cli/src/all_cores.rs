@@ -27,6 +27,7 @@ static RUNS: AtomicU64 = AtomicU64::new(0);
 ///
 /// A search with several rounds calls this once for each. After a signal, every call returns false.
 pub(crate) fn finish<'s>(parts: impl IntoIterator<Item = &'s mut dyn Search>) -> Result<bool> {
+    #[expect(clippy::disallowed_methods, reason = "the progress report is not part of a simulation")]
     static STARTED: LazyLock<Result<Instant, ctrlc::Error>> =
         LazyLock::new(|| ctrlc::set_handler(|| INTERRUPTED.store(true, Relaxed)).map(|()| Instant::now()));
     static REPORTED: Once = Once::new();

@@ -232,7 +232,7 @@ fn a_pause_is_dragged_over_its_strip() {
             ));
         }
         page.release(Pointer::Mouse).await;
-        page.says("No update was made twice. No stale write was sent.").await;
+        page.says("No update was made twice. No stale write was sent, but storage would accept one.").await;
         assert_ne!(frames.first(), frames.last());
         if page.browser == Browser::Chromium && std::env::var_os("UPDATE").is_some() {
             write_animation(&workspace().join("docs/images/drag.png"), &frames);

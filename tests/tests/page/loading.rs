@@ -212,7 +212,8 @@ fn the_preview_can_be_dragged() {
         let at = (timeline.x + 0.3 * timeline.w, timeline.y + 0.52 * timeline.h);
         page.press(Pointer::Mouse, at).await;
         page.move_pointer(Pointer::Mouse, at, (at.0 + 100.0, at.1), 5).await;
-        let safe = "No update was made twice. No stale write was sent.".to_owned();
+        let safe =
+            "No update was made twice. No stale write was sent, but storage would accept one.".to_owned();
         page.wait_for("the verdict", &safe, async || page.text(".preview .verdict-sentence").await).await;
         page.release(Pointer::Mouse).await;
         let fragment = page.run("return location.hash", vec![]).await;

@@ -9,6 +9,7 @@ use scenario::why::{Counterfactual, Difference, Why, otherwise, why};
 use scenario::{Event, Group, Run};
 
 use crate::compare::Compare;
+use crate::conclusion::Conclusion;
 use crate::events::tone;
 use crate::form::{Html, escape_html, form};
 use crate::format::seconds_column;
@@ -46,8 +47,20 @@ pub(super) fn WhyPanel(shown: Memo<bool>) -> impl IntoView {
             waiting.cancel();
         }
     });
-    let chains =
-        memo(move || if shown.get() { session.run.with(|run| self::chains(run)) } else { Html::new() });
+    let conclusion = Conclusion::from_context();
+    let chains = memo(move || {
+        if !shown.get() {
+            return Html::new();
+        }
+        // The chains show the faults that the final explanation names.
+        let (run, headline) = (session.run.get(), conclusion.headline.get());
+        if headline.because == run.headline.because {
+            return self::chains(&run);
+        }
+        let mut run = Run::clone(&run);
+        run.headline = headline;
+        self::chains(&run)
+    });
     let alternatives = memo(move || {
         let now = session.document.get();
         let others = others
@@ -79,7 +92,7 @@ fn chains(run: &Run) -> Html<SimTime> {
     let mut out = Html::new();
     let all = why(run);
     if all.is_empty() {
-        out.text.push_str("<p>Nothing went wrong, and no write had to be rejected.</p>");
+        let _ = write!(out.text, "<p>{}</p>", escape_html(&run.headline.text()));
     }
     for why in &all {
         chain(&mut out, run, why);

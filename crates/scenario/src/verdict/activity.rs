@@ -13,6 +13,8 @@ pub(crate) type Period = (SimTime, SimTime);
 pub(crate) struct Absences {
     /// Periods in which a worker has no use for a lock: it has crashed, or its program is over.
     pub(crate) gone: Vec<Period>,
+    /// Start of a period of `gone` that lasts until the end. If it is the end itself, `gone` omits it.
+    gone_since: Option<SimTime>,
     /// All periods of `gone`, and those in which the process is paused.
     pub(crate) inactive: Vec<Period>,
     /// Record in which the worker's program ended; `None` if it has not.
@@ -24,7 +26,8 @@ pub(crate) struct Absences {
 impl Absences {
     /// Returns true if the worker has crashed at this instant, or its program is over.
     pub(crate) fn is_gone_at(&self, at: SimTime) -> bool {
-        self.gone.iter().any(|(from, until)| *from <= at && at <= *until)
+        self.gone_since.is_some_and(|since| since <= at)
+            || self.gone.iter().any(|(from, until)| *from <= at && at <= *until)
     }
 
     /// Returns true if the worker will do nothing more, even after the end of the simulation.
@@ -85,6 +88,8 @@ pub(crate) fn absences(facts: &Facts, topology: &Topology, end: SimTime) -> Map<
         }
     }
     for (_, absences) in &mut all {
+        absences.gone_since =
+            absences.gone.iter().filter(|(_, until)| *until == end).map(|(from, _)| *from).min();
         absences.inactive.extend_from_slice(&absences.gone);
         absences.inactive = covered(&absences.inactive, 1);
         absences.gone = covered(&absences.gone, 1);

@@ -51,6 +51,12 @@ fn a_lost_or_stuck_lock_comes_first_if_there_is_no_damage() {
 }
 
 #[test]
+fn a_crash_at_the_last_instant_is_no_lost_lock() {
+    let run = run("k8s-api-restart", &[("fault.f.on", "A"), ("fault.f.at", "120s")]);
+    assert_eq!(run.assessment.availability, Availability::Ok);
+}
+
+#[test]
 fn a_row_lock_can_be_stuck() {
     let run = run("row-lock", &[("takeover_goal", "5s")]);
     assert_eq!(run.assessment.availability, Availability::Stuck, "{:?}", run.headline);

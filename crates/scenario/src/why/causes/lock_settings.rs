@@ -27,7 +27,7 @@ impl Explainer<'_> {
         /// Adds a candidate if the key of one of these services has a value that matches the pattern.
         macro_rules! setting {
             ($($service:ident)|+, $key:ident: $risky:pat => $safe:expr, $is_suspect:expr, $text:expr) => {$(
-                if matches!(lock, Lock::$service(section) if matches!(section.$key, $risky)) {
+                if matches!(lock, Lock::$service(document::model::$service { $key: $risky, .. })) {
                     add($text, $is_suspect, |scenario| {
                         if let Lock::$service(section) = &mut scenario.lock {
                             section.$key = $safe;
