@@ -30,6 +30,14 @@ fn the_first_fix_prevents_the_harm() {
 }
 
 #[test]
+fn luck_on_a_store_that_checks_nothing_is_no_safety() {
+    let short = json(&good(&["fix", "redis", "--set", "fault.a-pause.for=1s", "--json"]));
+    assert_eq!(short["fixes"][0]["repairs"], "damage");
+    let none = good(&["fix", "redis", "--set", "fault.a-pause.enabled=false"]);
+    assert!(none.contains("But billing checks nothing"), "{none}");
+}
+
+#[test]
 fn only_a_scenario_without_a_failure_needs_no_fix() {
     let told = good(&["fix", "lab", "--set", "fault.a-pause.for=100ms"]);
     assert!(told.contains("There is nothing to fix: no harm in "), "{told}");

@@ -159,7 +159,7 @@ impl Fixed {
 }
 
 /// Returns a round time after which another worker has taken over from a silent holder.
-fn beyond_takeover(scenario: &Scenario) -> Span {
+pub(super) fn beyond_takeover(scenario: &Scenario) -> Span {
     let unit = Span::from_secs(if scenario.longest_lease() > Span::from_secs(60) { 60 } else { 10 });
     (scenario.longest_lease().times(2) + scenario.lock.delay().0 + unit).rounded_up_to(unit)
 }

@@ -63,6 +63,8 @@ pub struct Fixes {
     pub tried: Vec<String>,
     /// False while the search runs.
     pub is_over: bool,
+    /// Name of a store that checks nothing.
+    pub unchecked: Option<String>,
     /// True if the budget did not suffice for all remedies.
     pub is_cut_short: bool,
     /// Number of simulation steps.

@@ -4,6 +4,7 @@ use std::fmt;
 use std::panic::RefUnwindSafe;
 use std::sync::Arc;
 
+use document::model::Store;
 use document::{Document, Problems};
 use scenario::Judged;
 
@@ -193,6 +194,12 @@ impl FixSearch {
             shares,
             tried: tried.into_iter().filter(is_single).filter_map(|one| one.phrase).collect(),
             unrepaired,
+            unchecked: subject
+                .scenario
+                .store
+                .iter()
+                .find(|store| store.checks_nothing())
+                .map(|store| store.name.clone()),
             is_over: self.round == Round::Over,
             ..found
         }
@@ -244,7 +251,7 @@ impl FixSearch {
     fn start_round(&mut self) {
         self.round = match self.round {
             Round::New => self.run_as_written(),
-            Round::Written => self.vary(),
+            Round::Written => self.vary(0),
             Round::Varied => self.choose_goals(),
             Round::Goals => self.plan(1),
             Round::Remedies(size) if !self.untried.is_empty() => self.try_remedies(size),
@@ -273,24 +280,37 @@ impl FixSearch {
         Round::Written
     }
 
-    fn vary(&mut self) -> Round {
+    /// Examines the ranges from index `first` on.
+    fn vary(&mut self, first: usize) -> Round {
         let count = self.subject.ranges.len();
         // Other runs would stop at the same limit of steps.
         if self.subject.written.is_some_and(|run| run.steps < scenario::Simulation::STEPS_MAX) {
-            for index in 0..count {
+            for index in first..count {
                 let subject = self.subject.clone();
                 let task = move |runner: &mut Runner| {
                     let search = || Some((subject.ranges[index].search(&subject.document)?, Vec::new()));
                     Ok(Output::Strip(index, runner.strip(&search, subject.runs_per_range(false), 1)?))
                 };
-                self.add(self.left(15) / count as u64, Arc::new(task));
+                self.add(self.left(if first == 0 { 15 } else { 30 }) / count as u64, Arc::new(task));
             }
         }
         Round::Varied
     }
 
     fn choose_goals(&mut self) -> Round {
-        for failure in self.subject.written.map(|run| failures(&self.subject, &run)).unwrap_or_default() {
+        let Subject { scenario, ranges, written, is_chosen, .. } = &*self.subject;
+        let failures = written.map(|run| failures(&self.subject, &run)).unwrap_or_default();
+        // On a store that checks nothing, a short fault without damage is luck.
+        if failures.is_empty()
+            && !is_chosen
+            && scenario.store.iter().any(Store::checks_nothing)
+            && ranges.iter().all(|range| range.length.is_none())
+            && let Some(longer) = ranges.iter().find_map(|range| range.lengthened(scenario))
+        {
+            Arc::make_mut(&mut self.subject).ranges.push(longer);
+            return self.vary(self.subject.ranges.len() - 1);
+        }
+        for failure in failures {
             let subject = self.subject.clone();
             let task =
                 move |runner: &mut Runner| Ok(Output::Goal(goal(runner, &subject, failure)?.map(Arc::new)));

@@ -51,6 +51,9 @@ impl Fixes {
         let mut out = Vec::new();
         if self.needs_no_fix() {
             out.push(format!("There is nothing to fix: no harm in {} runs, and no lock was lost or stuck. Other faults were not tried.", count(self.runs)));
+            out.extend(self.unchecked.iter().map(|store| {
+                format!("But {store} checks nothing: add a pause that outlasts the lease, and try again.")
+            }));
         }
         match self.written.map(|run| (run, Failure::of(run.assessment), run.assessment.unsettled)) {
             Some((run, Some(failure), _)) if self.failures.is_empty() => {

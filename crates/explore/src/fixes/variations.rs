@@ -8,6 +8,7 @@ use document::text::{join_words, length};
 use document::{Document, ValueChange};
 use kernel::Span;
 
+use super::breaks::beyond_takeover;
 use super::{Failure, Shares, change, changed};
 use crate::timed_fault::{TimedFault, span};
 use crate::trial::is_unsafe;
@@ -82,6 +83,13 @@ impl Range {
             Self { vary: vary.clone(), fault: fault.cloned(), length, before: None }
         };
         lengths.into_iter().map(range).collect()
+    }
+
+    /// Returns the same starts with a fault that outlasts a takeover, if it is a shorter pause or partition.
+    pub(super) fn lengthened(&self, scenario: &Scenario) -> Option<Self> {
+        let (fault, long) = (self.fault.as_ref()?, beyond_takeover(scenario));
+        let is_short = matches!(fault, Fault::Pause(_) | Fault::Partition(_)) && fault.span()?.0 < long;
+        is_short.then(|| Self { length: Some(long), before: None, ..self.clone() })
     }
 
     fn length_change(&self) -> Option<ValueChange> {

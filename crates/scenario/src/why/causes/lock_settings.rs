@@ -27,7 +27,7 @@ impl Explainer<'_> {
         /// Adds a candidate if the key of one of these services has a value that matches the pattern.
         macro_rules! setting {
             ($($service:ident)|+, $key:ident: $risky:pat => $safe:expr, $is_suspect:expr, $text:expr) => {$(
-                if matches!(lock, Lock::$service(document::model::$service { $key: $risky, .. })) {
+                if let Lock::$service(section) = lock && let ($risky,) = (&section.$key,) {
                     add($text, $is_suspect, |scenario| {
                         if let Lock::$service(section) = &mut scenario.lock {
                             section.$key = $safe;
