@@ -4,9 +4,9 @@
 use std::cell::RefCell;
 
 use document::Document;
-use explore::{LongerRun, Safety, SafetySearch, examined, needs_safety, with_safety};
+use explore::{LongerRun, Safety, SafetySearch, examined, with_safety};
 use leptos::prelude::expect_context;
-use scenario::{Headline, Run};
+use scenario::{Data, Headline, Run};
 
 use crate::measure::measure;
 use crate::reactive::{Memo, State, effect, memo};
@@ -95,9 +95,8 @@ impl Conclusion {
             return;
         }
         let headline = measure("explore", || examined(&run));
-        let is_needed = needs_safety(&run, &headline);
         self.examined.set(Some((run.clone(), headline)));
-        if is_needed {
+        if run.assessment.data == Data::Intact {
             after(0, move || self.search_on(run));
         }
     }

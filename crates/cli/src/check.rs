@@ -68,12 +68,17 @@ impl CheckedCase {
         self.result.as_ref().map_or(&[], |(_, outcomes)| outcomes)
     }
 
-    /// Returns notes about keys without effect, and about expectations that are not proven.
+    /// Returns notes about keys without effect, expectations that are not proven, and a run that ends early.
     pub(crate) fn notes(&self) -> Vec<String> {
         let Ok((case, outcomes)) = &self.result else { return Vec::new() };
         let sampled = outcomes.iter().filter(|outcome| outcome.is_sampled);
         let sampled = sampled.map(|outcome| format!("{}: sampled, not proven for each value", outcome.what));
-        case.unused.iter().map(Problem::to_string).chain(sampled).collect()
+        let has_own = case.scenario.expect.iter().any(|expect| expect.for_every.is_none());
+        let assessment = has_own.then(|| scenario::Trial::new(&case.scenario).judge().assessment);
+        let open =
+            assessment.filter(|assessment| !assessment.is_unsafe).and_then(|assessment| assessment.unsettled);
+        let open = open.map(|why| format!("the run ends before it has settled: {}", why.text()));
+        case.unused.iter().map(Problem::to_string).chain(sampled).chain(open).collect()
     }
 
     /// Returns a link to the run that contradicts an expectation.

@@ -4,7 +4,7 @@ use document::Document;
 use document::model::Store;
 use document::text::rounded_length;
 use kernel::{SimTime, Span};
-use scenario::{Data, Headline, Run, Tone, Trial, why};
+use scenario::{Availability, Data, Headline, Judged, Run, Tone, Trial, why};
 
 use crate::{Safety, SafetySearch};
 
@@ -15,7 +15,7 @@ const SEARCH_STEPS: u64 = 5_000_000;
 /// run and, if a store checks nothing, with the shortest pause that would do damage.
 pub fn conclude(document: &Document, run: &mut Run) {
     run.headline = examined(run);
-    if needs_safety(run, &run.headline)
+    if run.assessment.data == Data::Intact
         && run.scenario.store.iter().any(Store::checks_nothing)
         && let Ok(mut search) = SafetySearch::new(document, SEARCH_STEPS)
     {
@@ -29,41 +29,46 @@ pub fn conclude(document: &Document, run: &mut Run) {
 pub fn examined(run: &Run) -> Headline {
     let mut headline = Headline { because: why::causes(run), ..run.headline.clone() };
     if let Some(longer) = LongerRun::of(run) {
-        let result = match (longer.is_unsafe, run.assessment.data) {
-            (true, Data::NotModelled) => "two workers work at once",
-            (true, _) => "the run does damage",
-            (false, Data::NotModelled) => "the run settles",
-            (false, _) => "the run settles without damage",
+        let Judged { assessment, longest_idle, .. } = longer.judged;
+        let idle = format!("nobody works for {}", rounded_length(longest_idle));
+        let is_worse = assessment.availability > run.assessment.availability;
+        let result = match (assessment.data, assessment.availability) {
+            (Data::Damaged, _) => "the run does damage",
+            _ if assessment.is_unsafe => "two workers work at once",
+            (_, Availability::NoProgress) if is_worse => "the work is left unfinished",
+            (_, Availability::Stuck) if is_worse => &idle,
+            (Data::Intact, _) if run.assessment.data == Data::Open => "the run settles without damage",
+            _ if is_worse => "a holder loses the lock",
+            _ => "the run settles",
         };
         headline.outlook = format!("With a duration of {}, {result}.", rounded_length(longer.duration));
-        if longer.is_unsafe {
+        if assessment.tone() != Tone::Plain {
             headline.tone = Tone::Fault;
         }
     }
     headline
 }
 
-/// Returns true if the result of a [`SafetySearch`] would add to a headline.
-pub fn needs_safety(run: &Run, headline: &Headline) -> bool {
-    run.assessment.data == Data::Intact && headline.outlook.is_empty()
-}
-
 /// Returns a headline with the result of a [`SafetySearch`]. Only this makes a headline green.
 pub fn with_safety(run: &Run, headline: Headline, safety: &Safety) -> Headline {
     let tone = match safety {
-        _ if !needs_safety(run, &headline) => return headline,
+        _ if run.assessment.data != Data::Intact => return headline,
         Safety::Protected(_) if headline.tone == Tone::Plain => Tone::Good,
         Safety::Protected(_) | Safety::Unknown => return headline,
         Safety::Exposed { .. } | Safety::Damaged => Tone::Fault,
     };
-    Headline { tone, outlook: safety.text(), ..headline }
+    Headline {
+        tone,
+        outlook: format!("{} {}", headline.outlook, safety.text()).trim_start().to_owned(),
+        ..headline
+    }
 }
 
-/// Duration with which a run settles, or does damage that it does not do yet.
+/// Duration with which a run settles, or gets a worse assessment.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct LongerRun {
     pub duration: Span,
-    pub is_unsafe: bool,
+    pub judged: Judged,
 }
 
 impl LongerRun {
@@ -73,8 +78,9 @@ impl LongerRun {
             return None;
         }
         let judged = Trial::new(&run.scenario).settle();
-        let is_unsafe = judged.assessment.is_unsafe;
+        let is_worse =
+            judged.assessment.is_unsafe || judged.assessment.availability > run.assessment.availability;
         let settles = run.assessment.unsettled.is_some() && judged.assessment.unsettled.is_none();
-        (is_unsafe || settles).then(|| Self { duration: judged.end.since(SimTime::ZERO), is_unsafe })
+        (is_worse || settles).then(|| Self { duration: judged.end.since(SimTime::ZERO), judged })
     }
 }

@@ -41,7 +41,7 @@ mod timed_fault;
 mod trial;
 mod vary;
 
-pub use conclusion::{LongerRun, conclude, examined, needs_safety, with_safety};
+pub use conclusion::{LongerRun, conclude, examined, with_safety};
 pub use counterexample::{
     Bounds, Counterexample, CounterexampleSearch, Coverage, Disruption, SearchEnd, SearchResult, SearchScope,
 };

@@ -6,7 +6,7 @@ use document::text::{count, join_words, length, seconds};
 use explore::{Interval, LongestSafe, Odds, Outcome, Strip, Vary};
 use kernel::Span;
 use scenario::report::Columns;
-use scenario::{Availability, Data};
+use scenario::{Availability, Data, Tone};
 
 /// Number of characters in the picture of a strip.
 const WIDTH: u64 = 60;
@@ -55,7 +55,7 @@ pub(super) fn table(title: &str, vary: &Vary, odds: &Odds) -> String {
 fn one(out: &mut String, vary: &Vary, strip: &Strip, longest_safe: Option<&LongestSafe>) {
     let _ = writeln!(out, "{} from {} to {}", vary.path, length(vary.from), length(vary.to));
     let _ = writeln!(out, "\n  {}\n  {}\n", picture(strip), legend(&[strip]));
-    let intervals = strip.outcomes();
+    let intervals = strip.tones();
     for (has, _, _, start) in SYMBOLS.into_iter().filter(|(.., start)| !start.is_empty()) {
         out.push_str(&sentence(start, has, strip));
     }
@@ -78,7 +78,14 @@ fn one(out: &mut String, vary: &Vary, strip: &Strip, longest_safe: Option<&Longe
     }
     let mut columns = Columns::new("Outcomes", &["from", "to", "outcome", ""]);
     for interval in intervals.iter().take(ROWS_MAX) {
-        let name = interval.outcome.name().to_owned();
+        let name = match (interval.outcome, interval.assessment) {
+            (Outcome::Safe, _) if interval.is_unsafe() => "two workers at once",
+            (Outcome::Safe, Some(assessment)) if assessment.tone() == Tone::Fault => {
+                assessment.availability.name()
+            }
+            (outcome, _) => outcome.name(),
+        }
+        .to_owned();
         columns.row([length(interval.from()), length(interval.to()), name, numbers(interval)]);
     }
     columns.write(out);

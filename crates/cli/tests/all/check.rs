@@ -275,3 +275,10 @@ fn a_range_names_an_existing_duration() {
         assert!(ran.stdout.contains(message), "{message} is not in\n{}", ran.stdout);
     }
 }
+
+#[test]
+fn a_run_that_ends_early_passes_with_a_note() {
+    let file = concat!(env!("CARGO_MANIFEST_DIR"), "/../../tests/cases/liquibase-killed-pod.toml");
+    let told = crate::common::good(&["check", file]);
+    assert!(told.contains("the run ends before it has settled: a fault is not over"), "{told}");
+}

@@ -37,6 +37,14 @@ fn luck_on_a_store_that_checks_nothing_is_no_safety() {
     assert!(none.contains("But billing checks nothing"), "{none}");
 }
 
+/// One of the three servers is dead, so no grant can reach two replicas.
+#[test]
+fn a_change_after_which_nobody_works_comes_later() {
+    let file = concat!(env!("CARGO_MANIFEST_DIR"), "/../../tests/answers/failover-of-three-servers.toml");
+    let told = good(&["fix", file]);
+    assert!(told.split("lock.wait=2").next().is_some_and(|before| before.contains("lock.wait=1")), "{told}");
+}
+
 #[test]
 fn only_a_scenario_without_a_failure_needs_no_fix() {
     let told = good(&["fix", "lab", "--set", "fault.a-pause.for=100ms"]);

@@ -170,7 +170,9 @@ fn other_faults(scenario: &Scenario) -> Vec<OtherFault> {
     let mut all = Vec::new();
     let mut add =
         |kind, is_on_holder, condition, parts| all.push(OtherFault { condition, parts, kind, is_on_holder });
-    let pause = format!("on = \"holder\", point = \"before-send\", for = \"{long}\"");
+    // Without a store, the danger is a holder that resumes and starts a late renewal.
+    let point = if scenario.store.is_empty() { "before-input" } else { "before-send" };
+    let pause = format!("on = \"holder\", point = \"{point}\", for = \"{long}\"");
     add(FaultKind::Pause, true, format!("the holder is paused for {text}"), vec![pause]);
     let servers = scenario.lock.nodes();
     if !servers.is_empty() {
@@ -202,9 +204,11 @@ fn other_faults(scenario: &Scenario) -> Vec<OtherFault> {
 fn starts(document: &Document, scenario: &Scenario) -> Vec<(String, bool)> {
     let programs = document.get("worker").unwrap_or_default();
     let mut all = Vec::new();
-    for (verb, plus) in [("acquire", "700ms"), ("check", "0s"), ("write", "0s")] {
+    for (verb, nth, plus) in
+        [("acquire", 1, "700ms"), ("check", 1, "0s"), ("write", 1, "0s"), ("write", 3, "0s")]
+    {
         if programs.contains(&format!(" {verb} = ")) {
-            all.push((format!("{{ after = \"anyone {verb}s\", plus = \"{plus}\" }}"), false));
+            all.push((format!("{{ after = \"anyone {verb}s\", nth = {nth}, plus = \"{plus}\" }}"), false));
         }
     }
     all.extend(scenario.fault.iter().filter(|fault| fault.enabled()).find_map(|fault| match fault.at() {

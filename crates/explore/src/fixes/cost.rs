@@ -61,10 +61,14 @@ fn with_crash(mut scenario: Scenario) -> Option<Scenario> {
     }
     let at = At::After(After { after: "anyone acquires".to_owned(), nth: 1, plus: milli });
     let (id, on, span, enabled) = ("crash".to_owned(), "holder".to_owned(), None, true);
+    let is_silent = scenario.fault.iter().filter(|fault| fault.enabled()).any(|fault| {
+        matches!(fault, Fault::PowerOff(_) | Fault::Crash(Crash { mode: FailureMode::Silent, .. }))
+    });
+    let mode = if is_silent { FailureMode::Silent } else { FailureMode::Refused };
     // A sidecar would outlive the crash of its worker alone.
     scenario.fault = vec![match first.sidecar {
         Some(_) => Fault::PowerOff(PowerOff { id, at, span, enabled, on }),
-        None => Fault::Crash(Crash { id, at, span, enabled, on, mode: FailureMode::Refused }),
+        None => Fault::Crash(Crash { id, at, span, enabled, on, mode }),
     }];
     scenario.duration = Dur(lease.clamp(Span::from_secs(10), document::limits::HORIZON_MAX));
     Some(scenario)

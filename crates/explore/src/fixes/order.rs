@@ -75,10 +75,13 @@ fn place(one: &Tried, fix: &Fix, goal: &Goal) -> Option<Kind> {
     if is_cause { Some(Kind::Keepalives) } else { one.candidate.kinds.iter().max().copied() }
 }
 
-/// Returns true if a fix probably helps only because it moves the events of this run.
+/// Returns true if a fix probably helps only because it moves the events of this run, or because nobody
+/// works any more.
 fn is_weak(one: &Tried, fix: &Fix, goal: &Goal) -> bool {
     let is_damage = goal.run.failure == Failure::Damage;
+    let never_resumes = fix.after.ends_idle && fix.after.programs_finished == 0 && !goal.run.judged.ends_idle;
     match one.candidate.kinds[0] {
+        _ if never_resumes => true,
         Kind::AcquireAgain => is_damage,
         // These are meant to keep the lock.
         Kind::RenewSooner | Kind::RetrySooner | Kind::LongerTimeout | Kind::LaterFailover

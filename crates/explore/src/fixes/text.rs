@@ -70,7 +70,13 @@ impl Fixes {
         }
         let mut tried = self.tried.as_slice();
         for (index, run) in self.failures.iter().enumerate() {
-            out.push(format!("{}, {}.", capitalised(&scope(run)), self.clause(run.failure, &run.judged)));
+            let is_later = run.condition.is_empty() && self.at_duration.is_none_or(|own| own > run.failure);
+            let when = if is_later { " but run for longer" } else { "" };
+            out.push(format!(
+                "{}{when}, {}.",
+                capitalised(&scope(run)),
+                self.clause(run.failure, &run.judged)
+            ));
             if let Some((fault, span)) = run.tolerated.as_ref().filter(|_| run.failure == Failure::Lost) {
                 out.push(format!("No lock is lost if {fault} lasts {}, with the same start.", length(*span)));
             }

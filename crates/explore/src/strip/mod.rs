@@ -156,9 +156,14 @@ impl Strip {
         joined(&self.intervals, |one, next| one.outcome == next.outcome)
     }
 
-    /// Returns the intervals with different outcomes or [tones](Interval::tone).
+    /// Returns the intervals with different outcomes or [tones](Interval::tone), or with different reasons
+    /// for a warning.
     pub fn tones(&self) -> Vec<Interval> {
-        joined(&self.intervals, |one, next| (one.outcome, one.tone()) == (next.outcome, next.tone()))
+        let key = |of: &Interval| {
+            let warning = of.assessment.filter(|_| of.tone() == Some(Tone::Fault));
+            (of.outcome, of.tone(), warning.map(|assessment| assessment.availability))
+        };
+        joined(&self.intervals, |one, next| key(one) == key(next))
     }
 
     /// Returns the intervals in order. Together they cover the range.

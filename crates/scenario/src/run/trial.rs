@@ -19,7 +19,7 @@ use crate::verdict::{Activity, Verdict, verdict};
 /// Result of a [`Trial`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Judged {
-    /// Counts at `end`, and times at the scenario's duration.
+    /// Counts and `concurrent_work` at `end`, and the other times at the scenario's duration.
     pub verdict: Verdict,
     /// Judgement at `end`.
     pub assessment: Assessment,
@@ -156,7 +156,8 @@ impl Trial {
             is_over |= is_at_limit || is_steady;
             further = further.times(3);
         }
-        Judged { verdict: last.verdict.with_times_of(first.verdict), ..last }
+        let concurrent_work = last.verdict.concurrent_work;
+        Judged { verdict: Verdict { concurrent_work, ..last.verdict.with_times_of(first.verdict) }, ..last }
     }
 
     /// Returns a time by which all faults have ended and all leases have been taken over.

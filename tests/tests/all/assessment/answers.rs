@@ -57,6 +57,27 @@ fn a_crash_at_the_last_instant_is_no_lost_lock() {
 }
 
 #[test]
+fn a_lock_that_gets_stuck_after_the_end_is_announced() {
+    let run = run("laravel-24h", &[("duration", "70s")]);
+    assert_eq!((run.assessment.availability, run.headline.tone), (Availability::Ok, Tone::Fault));
+    assert!(run.headline.outlook.ends_with("nobody works for 24 h."), "{:?}", run.headline);
+}
+
+#[test]
+fn concurrent_work_after_the_end_fails_an_expectation_for_every_value() {
+    let expect = r#"[{ for_every = { "worker.B.start" = "1s..2s" }, verdict = { concurrent_work = "0s" } }]"#;
+    let changes = [
+        ("lock.ttl", "4s"),
+        ("duration", "3s"),
+        ("worker.B.start", "1s"),
+        ("worker.A.wait.poll", "100ms"),
+        ("fault.f.enabled", "false"),
+        ("expect", expect),
+    ];
+    assert!(failures(&document("laravel-24h", &changes))[0].starts_with("concurrent_work = "));
+}
+
+#[test]
 fn a_row_lock_can_be_stuck() {
     let run = run("row-lock", &[("takeover_goal", "5s")]);
     assert_eq!(run.assessment.availability, Availability::Stuck, "{:?}", run.headline);
