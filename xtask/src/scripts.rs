@@ -81,6 +81,8 @@ pub(crate) fn check(project: &Project, toolbox: &Toolbox) -> Result<()> {
         }
         log::line(format!("{}: {} files", checker.program, files.len()));
         let program = Program::new(programs.join(checker.program)).args(checker.args).args(files);
+        // The script that starts tsc finds it through this variable.
+        let program = program.env("CONDA_PREFIX", programs.join(".."));
         if !program.dir(&project.root).deadline_secs(300).output(Output::Inherited).run()?.success() {
             failed.push(checker.program);
         }
