@@ -8,7 +8,7 @@ const readme = await readFile(new URL("./node_modules/fencepost/README.md", impo
 const examples = [...readme.matchAll(/^```js\n(.*?)^```$/gms)].map(([, code]) => code);
 const expected = [
   "Invoices charged twice, with a fence: 0\nInvoices charged twice, without: 5000\n",
-  "4.1 % of the start times do harm\nPauses up to 7.55 s are safe, whenever they start\n",
+  "11.4 % of the start times do harm\nPauses up to 7.55 s are safe, whenever they start\n",
   "true stale_accepted = 0\ninvalid lock.tll did you mean `ttl`?\n",
 ];
 

@@ -14,8 +14,9 @@ for (const [file, output] of Object.entries({
   "b2d82aa/programs/readme-1.js": "0 or 5000 invoices charged twice\n",
   "b2d82aa/programs/readme-2.js": "true stale_accepted = 0\n5 lock.tll did you mean `ttl`?\n",
   "f2a0024/programs/readme-1.js": "Invoices charged twice, with a fence: 0\nInvoices charged twice, without: 5000\n",
+  // Corrected: see corrected.txt of this release.
   "f2a0024/programs/readme-2.js":
-    "4.1 % of the start times do harm\nPauses up to 7.55 s are safe, whenever they start\n",
+    "11.4 % of the start times do harm\nPauses up to 7.55 s are safe, whenever they start\n",
   "f2a0024/programs/readme-3.js": "true stale_accepted = 0\ninvalid lock.tll did you mean `ttl`?\n",
 })) {
   test(`${file} prints the output of its release`, async () => {

@@ -1,6 +1,6 @@
 //! Tests of `fencepost run` and `fencepost stories`.
 
-use crate::common::{bad, fencepost, good, with_input};
+use crate::common::{bad, good, with_input};
 use serde_json::{Value, json};
 
 fn run_json(args: &[&str]) -> Value {
@@ -273,7 +273,7 @@ fn nobody_needs_to_read_to_the_end() {
     child.stderr.take().expect("stderr is piped").read_to_string(&mut told).expect("read the errors");
     let status = child.wait().expect("wait for the command");
     assert_eq!((line.as_str(), told.as_str(), status.code()), ("{\n", "", Some(0)));
-    assert_eq!(fencepost(&["run", "billing"]).code, Some(0));
+    assert_eq!(crate::common::fencepost(&["run", "billing"]).code, Some(0));
 }
 
 /// The report explains a stale write with events that its worker could not know, and lists

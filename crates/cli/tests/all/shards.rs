@@ -1,10 +1,10 @@
 //! Tests of `fencepost odds --shard` and `fencepost merge`.
 
 use std::fs;
-use std::path::Path;
-use std::process::Command;
+#[cfg(unix)]
+use std::{path::Path, process::Command};
 
-use crate::common::{bad, good, root};
+use crate::common::{bad, good};
 
 const SEARCH: [&str; 7] =
     ["odds", "billing", "--variant", "unfenced", "--set", "worker.A.margin=1s", "--vary"];
@@ -58,8 +58,9 @@ fn wrong_shards_are_explained() {
 }
 
 /// Returns the code block in a language from the page about every run.
+#[cfg(unix)]
 fn example(language: &str) -> String {
-    let page = fs::read_to_string(root().join("docs/every-run.md")).expect("read the page");
+    let page = fs::read_to_string(crate::common::root().join("docs/every-run.md")).expect("read the page");
     let (_, block) = page.split_once(&format!("```{language}\n")).expect("the page has an example");
     block.split("```").next().unwrap_or_default().to_owned()
 }

@@ -25,7 +25,7 @@ pub(super) fn ranked(subject: &Subject, goals: &[Arc<Goal>], tried: &[Tried]) ->
     kernel::order::by_key(&mut all, |(one, fix)| {
         let goal = &goals[fix.repairs];
         let is_weak = is_weak(one, fix, goal) || (needs_fault && outlasts_job(subject, fix, goal));
-        let stalls = Failure::NoProgress.is_in(fix.after.assessment);
+        let stalls = Failure::NoProgress.is_in(fix.after.assessment) || never_resumes(fix, goal);
         (
             one.candidate.of_lint.is_some(),
             fix.repairs,
@@ -79,9 +79,8 @@ fn place(one: &Tried, fix: &Fix, goal: &Goal) -> Option<Kind> {
 /// works any more.
 fn is_weak(one: &Tried, fix: &Fix, goal: &Goal) -> bool {
     let is_damage = goal.run.failure == Failure::Damage;
-    let never_resumes = fix.after.ends_idle && fix.after.programs_finished == 0 && !goal.run.judged.ends_idle;
     match one.candidate.kinds[0] {
-        _ if never_resumes => true,
+        _ if never_resumes(fix, goal) => true,
         Kind::AcquireAgain => is_damage,
         // These are meant to keep the lock.
         Kind::RenewSooner | Kind::RetrySooner | Kind::LongerTimeout | Kind::LaterFailover
@@ -95,6 +94,10 @@ fn is_weak(one: &Tried, fix: &Fix, goal: &Goal) -> bool {
         }
         _ => one.is_by_chance || !fix.removes,
     }
+}
+
+fn never_resumes(fix: &Fix, goal: &Goal) -> bool {
+    fix.after.ends_idle && fix.after.programs_finished == 0 && !goal.run.judged.ends_idle
 }
 
 /// Returns true if a lease prevents damage only because the job ends first, in a partition that never does.
