@@ -55,6 +55,10 @@ pub(crate) fn install_panic_hook() {
 fn on_panic(info: &PanicHookInfo<'_>) {
     let message = info.to_string();
     web_sys::console::error_1(&message.as_str().into());
+    // Timers that still fire may panic again. Only the first panic has the cause.
+    if document().get_element_by_id("go-on").is_some() {
+        return;
+    }
     let plays =
         RUN_LOG.with(|plays| plays.try_borrow().ok().map(|plays| (plays.now.clone(), plays.good.clone())));
     let (now, good) = plays.unwrap_or_default();
