@@ -2,7 +2,7 @@
 
 use kernel::Span;
 
-use crate::model::{Anchor, GiveUp, Lock, LossAction, Renew, Scenario, Step, Worker};
+use crate::model::{Anchor, GiveUp, Lock, LossAction, Renew, Scenario, Worker, longest_hold};
 
 /// Settings of a worker after inheritance, its `client` preset and the defaults of the lock service.
 pub(super) struct Client<'a> {
@@ -52,39 +52,6 @@ impl<'a> Client<'a> {
 
     /// Returns the longest time that the program's `work` steps take under one grant.
     pub(super) fn work_under_lock(&self) -> Span {
-        let program = self.worker.program.as_deref().unwrap_or_default();
-        Span::from_micros(longest_hold(program).min(WORK_MAX))
+        longest_hold(self.worker.program.as_deref().unwrap_or_default())
     }
-}
-
-/// Microseconds at which sums of work end: a year. Nested loops can exceed the range of a duration.
-const WORK_MAX: u64 = 365 * 86_400_000_000;
-
-/// Returns the time that the `work` steps take, with all passes of their loops.
-pub(super) fn work_in(steps: &[Step]) -> Span {
-    let of_step = |step: &Step| match step {
-        Step::Work(step) => step.work.as_micros(),
-        Step::Repeat(step) => work_in(&step.steps).as_micros().saturating_mul(step.repeat.into()),
-        Step::Items(step) => {
-            let writes = |store: &&str| {
-                step.steps.iter().filter(|step| matches!(step, Step::Write(to) if to.write == *store)).count()
-            };
-            let per_pass = step.stores().iter().map(writes).min().unwrap_or(1).max(1) as u64;
-            work_in(&step.steps).as_micros().saturating_mul(u64::from(step.items).div_ceil(per_pass))
-        }
-        _ => 0,
-    };
-    Span::from_micros(steps.iter().map(of_step).fold(0, u64::saturating_add).min(WORK_MAX))
-}
-
-fn longest_hold(steps: &[Step]) -> u64 {
-    let of_step = |(index, step): (usize, &Step)| match step {
-        Step::Acquire(lock) => {
-            let rest = &steps[index..];
-            let releases = |step: &Step| matches!(step, Step::Release(step) if step.release == lock.acquire);
-            work_in(&rest[..rest.iter().position(releases).unwrap_or(rest.len())]).as_micros()
-        }
-        step => crate::model::nested_steps(step).map_or(0, longest_hold),
-    };
-    steps.iter().enumerate().map(of_step).max().unwrap_or(0)
 }

@@ -1,6 +1,7 @@
 //! Programs of workers.
 
 use derive::Read;
+use kernel::Span;
 #[cfg(feature = "schema")]
 use schemars::JsonSchema;
 
@@ -157,6 +158,50 @@ pub fn writes_in(steps: &[Step]) -> u64 {
         step => u64::from(written_store(step).is_some()),
     };
     steps.iter().map(of_step).fold(0, u64::saturating_add)
+}
+
+/// Microseconds at which sums of work end: a year. Nested loops can exceed the range of a duration.
+const WORK_MAX: u64 = 365 * 86_400_000_000;
+
+/// Returns the time that the `work` steps take, with all passes of their loops.
+pub(crate) fn work_in(steps: &[Step]) -> Span {
+    let of_step = |step: &Step| match step {
+        Step::Work(step) => step.work.as_micros(),
+        Step::Repeat(step) => work_in(&step.steps).as_micros().saturating_mul(step.repeat.into()),
+        Step::Items(step) => {
+            let writes = |store: &&str| {
+                step.steps.iter().filter(|step| matches!(step, Step::Write(to) if to.write == *store)).count()
+            };
+            let per_pass = step.stores().iter().map(writes).min().unwrap_or(1).max(1) as u64;
+            work_in(&step.steps).as_micros().saturating_mul(u64::from(step.items).div_ceil(per_pass))
+        }
+        _ => 0,
+    };
+    Span::from_micros(steps.iter().map(of_step).fold(0, u64::saturating_add).min(WORK_MAX))
+}
+
+/// Returns the longest time that the `work` steps take under one grant.
+pub fn longest_hold(steps: &[Step]) -> Span {
+    let of_step = |(index, step): (usize, &Step)| match step {
+        Step::Acquire(lock) => {
+            let rest = &steps[index..];
+            let releases = |step: &Step| matches!(step, Step::Release(step) if step.release == lock.acquire);
+            work_in(&rest[..rest.iter().position(releases).unwrap_or(rest.len())])
+        }
+        step => nested_steps(step).map_or(Span::ZERO, longest_hold),
+    };
+    steps.iter().enumerate().map(of_step).max().unwrap_or_default()
+}
+
+/// Returns an upper bound of the time that the `work` and `until` steps take.
+pub fn time_in(steps: &[Step]) -> Span {
+    let mut latest = Span::ZERO;
+    visit(steps, &mut |step| {
+        if let Step::Until(step) = step {
+            latest = latest.max(step.until.0);
+        }
+    });
+    latest + work_in(steps)
 }
 
 const fn one_effect() -> u32 {

@@ -1,6 +1,6 @@
 //! Decides whether a run has settled: whether it has shown all consequences of its faults.
 
-use document::model::{FailureAction, Fault, FaultKind, Step, Worker, writes_in};
+use document::model::{FailureAction, Fault, FaultKind, Step, Worker, longest_hold, writes_in};
 use kernel::{ProcessId, SimTime, Span};
 
 use super::Assessor;
@@ -25,10 +25,12 @@ pub enum Unsettled {
     LeaseRunsOut,
     /// A fault has not begun.
     FaultWaits,
+    /// A worker has not come to the step that acquires its lock.
+    LockNotRequested,
 }
 
 impl Unsettled {
-    pub const ALL: [Self; 7] = [
+    pub const ALL: [Self; 8] = [
         Self::TooManyEvents,
         Self::FaultLasts,
         Self::WorkerWaits,
@@ -36,6 +38,7 @@ impl Unsettled {
         Self::StaleHolder,
         Self::LeaseRunsOut,
         Self::FaultWaits,
+        Self::LockNotRequested,
     ];
 
     /// Returns the reason as a clause: "a fault is not over".
@@ -43,7 +46,11 @@ impl Unsettled {
         self.text_about(match self {
             Self::TooManyEvents => "the simulation",
             Self::FaultLasts | Self::FaultWaits => "a fault",
-            Self::WorkerWaits | Self::WriteUnderway | Self::StaleHolder | Self::LeaseRunsOut => "a worker",
+            Self::WorkerWaits
+            | Self::WriteUnderway
+            | Self::StaleHolder
+            | Self::LeaseRunsOut
+            | Self::LockNotRequested => "a worker",
         })
     }
 
@@ -56,6 +63,7 @@ impl Unsettled {
             Self::StaleHolder => "still works without the lock",
             Self::LeaseRunsOut => "can still lose the lock while it works",
             Self::FaultWaits => "has not begun",
+            Self::LockNotRequested => "has not asked for its lock yet",
         };
         format!("{subject} {rest}")
     }
@@ -94,6 +102,9 @@ impl Assessor<'_> {
         if let Some(found) = holds.iter().find_map(of_holder).filter(|_| self.failed_attempts().is_none()) {
             return Some(found);
         }
+        if let Some((process, _)) = self.workers().find(|(process, worker)| self.will_ask(*process, worker)) {
+            return Some((Unsettled::LockNotRequested, Subject::Worker(process)));
+        }
         let waits = |fault: &usize| facts.blocks.iter().all(|block| fault_of(block) != *fault);
         let can_begin = |fault: &usize| {
             let is_delayed = topology.faults[*fault].after.as_ref().is_none_or(|(_, plus)| {
@@ -107,16 +118,37 @@ impl Assessor<'_> {
             .map(|fault| (Unsettled::FaultWaits, Subject::Fault(fault)))
     }
 
-    /// Returns true if a worker can still send a write, or a store can still decide one.
-    pub(crate) fn may_write(&self) -> bool {
-        let may_write = |(process, worker): (ProcessId, &Worker)| {
+    /// Returns true if a worker is on its way to its first request for a lock. One that polls a row may never
+    /// get that far.
+    fn will_ask(&self, process: ProcessId, worker: &Worker) -> bool {
+        !self.activity.is_final(process)
+            && !worker.locks().is_empty()
+            && !self.scenario.store.iter().any(|store| worker.takes(&store.name))
+            && !self.activity.facts.lock_waits.iter().any(|wait| wait.worker == process)
+    }
+
+    /// Returns true if a worker can still send a write, or can lose, release or acquire a lock before `until`.
+    pub(crate) fn may_act(&self, until: SimTime) -> bool {
+        let Activity { facts, topology, holds, .. } = &self.activity;
+        let may_write = |process: ProcessId, worker: &Worker| {
             let restarts =
                 [worker.on_lock_loss, worker.on_rejected_write].contains(&Some(FailureAction::Restart));
-            let writes_again =
-                restarts && self.activity.topology.jobs.iter().any(|job| job.worker == process);
-            !self.is_over(process, worker) && (writes_again || self.has_writes_left(process))
+            (restarts && topology.jobs.iter().any(|job| job.worker == process))
+                || self.has_writes_left(process)
         };
-        self.workers().any(may_write)
+        let keeps_lock = |process: ProcessId, worker: &Worker| {
+            holds.iter().rfind(|hold| hold.belief.worker == process).is_some_and(|hold| {
+                (hold.until.is_none() && hold.lost.is_none())
+                    && hold.belief.from + longest_hold(worker.program.as_deref().unwrap_or_default()) >= until
+                    && self.is_renewed(hold)
+            })
+        };
+        let waits =
+            |process| facts.lock_waits.iter().any(|wait| wait.worker == process && wait.until.is_none());
+        self.workers().filter(|(process, worker)| !self.is_over(*process, worker)).any(|(process, worker)| {
+            may_write(process, worker)
+                || !(worker.locks().is_empty() || waits(process) || keeps_lock(process, worker))
+        })
     }
 
     /// Returns true if all remaining workers wait for locks that finished holders renew for ever, because

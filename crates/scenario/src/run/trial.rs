@@ -5,11 +5,11 @@ use std::rc::Rc;
 use actors::Actor;
 use actors::types::SimTypes;
 use document::limits::HORIZON_MAX;
-use document::model::{Fault, Scenario};
+use document::model::{Fault, Scenario, time_in};
 use kernel::{FaultId, Plan, SimTime, Span, Trace, World};
 
 use crate::Simulation;
-use crate::assessment::{Assessment, Assessor};
+use crate::assessment::{Assessment, Assessor, Unsettled};
 use crate::facts::IncidentKind;
 use crate::facts::{fold, needed_for_verdict};
 use crate::run::step;
@@ -133,26 +133,33 @@ impl Trial {
         self.judge_now(self.is_spent(), false).0
     }
 
-    /// Continues past the scenario's duration until the run has settled, no worker can write any more,
-    /// and no worker waits for a lock under which nobody works. Ends at the latest after
-    /// [`Trial::LONGER`] times the duration, or after four times the leases and faults if that is later.
+    /// Continues past the scenario's duration until the run has settled, no worker can write or change a lock
+    /// any more, and no worker waits for a lock under which nobody works. Ends at the latest after
+    /// [`Trial::LONGER`] times the duration, or after four times the leases and faults if that is later. If a
+    /// fault or a request for a lock is still to come, the time of the programs is added.
     pub fn settle(mut self) -> Judged {
         self.run_until(SimTime::NEVER);
         let (first, mut is_over) = self.judge_now(self.is_spent(), false);
         let (mut last, mut further) =
             (first, self.scenario.duration.0.scaled(1, 2).max(Span::from_millis(1)));
+        let mut awaits_programs = false;
         while !is_over && !self.is_spent() {
             // Times that do not depend on a varied duration keep the regions of `kernel::observe` large.
-            let longer = SimTime::ZERO + self.scenario.duration.0.times(Self::LONGER);
+            let longer = self.longer();
             let latest = if self.now() < longer { longer } else { SimTime::NEVER };
             let until = (self.horizon + further).min(latest).min(Plan::<Actor>::HORIZON_MAX);
             self.advance(until);
-            let is_at_limit =
-                until == Plan::<Actor>::HORIZON_MAX || (until >= longer && until >= self.limit());
-            (last, is_over) = self.judge_now(false, is_at_limit);
+            (last, is_over) = self.judge_now(false, false);
+            let why = last.assessment.unsettled;
+            awaits_programs |= matches!(why, Some(Unsettled::FaultWaits | Unsettled::LockNotRequested));
+            let is_at_limit = until == Plan::<Actor>::HORIZON_MAX
+                || (until >= longer && until >= self.limit(awaits_programs));
+            if is_at_limit && why == Some(Unsettled::FaultWaits) && !self.is_spent() {
+                last = self.judge_now(false, true).0;
+            }
             // A lease of a week or more stands for one without expiry.
             let awaits_takeover = || last.ends_idle && self.scenario.longest_lease() < HORIZON_MAX;
-            let is_steady = until >= longer && last.assessment.unsettled.is_none() && !awaits_takeover();
+            let is_steady = until >= longer && why.is_none() && !awaits_takeover();
             is_over |= is_at_limit || is_steady;
             further = further.times(3);
         }
@@ -160,9 +167,14 @@ impl Trial {
         Judged { verdict: Verdict { concurrent_work, ..last.verdict.with_times_of(first.verdict) }, ..last }
     }
 
-    /// Returns a time by which all faults have ended and all leases have been taken over.
-    fn limit(&self) -> SimTime {
-        let (Scenario { lock, fault, .. }, lease) = (&*self.scenario, self.scenario.longest_lease());
+    fn longer(&self) -> SimTime {
+        SimTime::ZERO + self.scenario.duration.0.times(Self::LONGER)
+    }
+
+    /// Returns a time by which all faults have ended and all leases have been taken over, and by which
+    /// the programs have run one after the other if `with_programs`.
+    fn limit(&self, with_programs: bool) -> SimTime {
+        let (Scenario { lock, fault, worker, .. }, lease) = (&*self.scenario, self.scenario.longest_lease());
         let delays = fault.iter().filter_map(|fault| match fault {
             Fault::Delay(delay) if delay.enabled => Some(delay.extra.0),
             _ => None,
@@ -173,7 +185,8 @@ impl Trial {
             .iter()
             .flat_map(|fault| [fault.span, fault.after.as_ref().map(|(_, plus)| *plus)]);
         let all = lengths.flatten().chain(delays).fold(lease + lock.delay().0, |sum, length| sum + length);
-        self.horizon + all.times(4)
+        let programs = worker.iter().filter(|_| with_programs).filter_map(|worker| worker.program.as_deref());
+        programs.fold(self.horizon + all.times(4), |limit, steps| limit + time_in(steps))
     }
 
     /// Returns the result so far, and whether a longer run would have the same.
@@ -201,7 +214,7 @@ impl Trial {
         };
         let is_final = || match judged.ends_idle {
             true => judged.longest_idle > self.scenario.takeover_goal() && assessor.is_blocked_for_ever(),
-            false => !assessor.may_write() || assessor.is_blocked_for_ever(),
+            false => !assessor.may_act(self.longer()) || assessor.is_blocked_for_ever(),
         };
         (judged, judged.assessment.unsettled.is_none() && is_final())
     }

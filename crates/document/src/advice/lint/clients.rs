@@ -3,10 +3,10 @@
 use kernel::Span;
 
 use super::{Linter, RemedyKind, Rule};
-use crate::advice::client::{Client, work_in};
+use crate::advice::client::Client;
 use crate::model::{
     Anchor, FailureAction, GiveUp, Library, Lock, LostClaim, RedisClaim, RedisRelease, RowClaim, Step,
-    Worker, nested_steps, written_store,
+    Worker, nested_steps, work_in, written_store,
 };
 use crate::text::{length, rounded_length};
 use crate::values::duration::Dur;
