@@ -37,7 +37,7 @@ pub(crate) fn search(args: &SearchArgs) -> Result<CommandOutcome> {
                 let _ = writeln!(out, "  {fault}\n");
             }
             let shown = found.document.scenario().map_err(wrong)?;
-            let headline = simulate(&shown).headline;
+            let headline = explore::examined(&simulate(&shown));
             let other = if headline.sentence == headline.availability {
                 headline.data
             } else {

@@ -24,7 +24,9 @@ pub(crate) fn report(
     let Recorded { on, events, duplicates } = recorded;
     let recording = Recording { on, events };
     let mut run = Run::recorded(scenario, &recording).map_err(|why| anyhow!("{why}"))?;
-    print!("{}", comparison(&run, &simulate(scenario), &recording.on));
+    let mut simulated = simulate(scenario);
+    simulated.headline.because = scenario::why::causes(&simulated);
+    print!("{}", comparison(&run, &simulated, &recording.on));
     run.scenario.title.push_str(&format!(" (recorded on {})", recording.on));
     for (store, rows) in duplicates.iter().filter(|(_, rows)| *rows > 0) {
         println!("\nThe table \"{store}\" has {} duplicate rows.", count(*rows as u64));

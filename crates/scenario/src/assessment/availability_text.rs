@@ -7,6 +7,7 @@ use kernel::{ProcessId, SimTime, Span};
 
 use super::Assessor;
 use super::availability::Idle;
+use crate::events::Tone;
 use crate::events::phrases::{effect_words, instant, lock_name, plural};
 use crate::facts::{Block, DeadlineBy, Ending, IncidentKind, Loss};
 use crate::verdict::{Activity, Hold, LostBy, UnfinishedJob, unfinished_jobs};
@@ -94,7 +95,13 @@ impl Assessor<'_> {
                 // Some services record an expiry only when the next worker asks.
                 let deadline =
                     self.activity.facts.lease_of(hold.belief).and_then(|lease| lease.deadlines.last());
-                ("lost", deadline.map_or(at, |deadline| deadline.until.min(at)), String::new())
+                let at = deadline.map_or(at, |deadline| deadline.until.min(at));
+                (
+                    "lost",
+                    at,
+                    if self.has_unexplained_pause(hold, at) { ", while it was paused" } else { "" }
+                        .to_owned(),
+                )
             }
             LostBy::Holder(_) | LostBy::Service(_) => ("lost", at, String::new()),
         };
@@ -103,6 +110,14 @@ impl Assessor<'_> {
             more => format!(" {} followed.", plural(more, "more loss", "more losses")),
         };
         Some(format!("{name} {verb} {lock} at {}{how}.{more}", instant(at)))
+    }
+
+    /// Returns true if a holder was paused at an instant, and the sentence about the data has no reason to say so.
+    fn has_unexplained_pause(&self, hold: &Hold<'_>, at: SimTime) -> bool {
+        let Activity { facts, absences, .. } = &self.activity;
+        self.assessment().tone() == Tone::Plain
+            && !facts.writes.iter().any(|write| write.stale)
+            && absences.get(&hold.belief.worker).is_some_and(|absent| absent.is_inactive_at(at))
     }
 
     fn renews(&self, hold: &Hold<'_>) -> bool {
@@ -171,7 +186,7 @@ impl Assessor<'_> {
         let facts = self.activity.facts;
         let middle = idle.from + idle.length().scaled(1, 2);
         let lease = &facts.leases[facts.newest_lease(idle.lock, middle)?];
-        let deadline = lease.deadlines.last();
+        let deadline = lease.deadlines.iter().rfind(|deadline| deadline.set < idle.until);
         if lease.ended.is_some_and(|(at, _)| at <= middle)
             || deadline.is_some_and(|last| last.until <= middle)
         {
@@ -190,9 +205,6 @@ impl Assessor<'_> {
             }
             Some(_) | None => "has no expiry".to_owned(),
         };
-        let is_inactive = absent.is_some_and(|absent| {
-            absent.inactive.iter().any(|(from, until)| (*from..*until).contains(&middle))
-        });
         let lock = match lease.beliefs.last().map(|last| facts.beliefs[*last].ended) {
             None => format!("{} lock, of which {name} never learned,", possessive(name)),
             _ if self.crash_of(lease.worker, lease.granted, middle).is_some() => {
@@ -205,7 +217,9 @@ impl Assessor<'_> {
             _ if absent.is_some_and(|absent| absent.is_gone_at(middle)) => {
                 format!("the lock that {name} did not release")
             }
-            _ if is_inactive => format!("the lock of the paused {name}"),
+            _ if absent.is_some_and(|absent| absent.is_inactive_at(middle)) => {
+                format!("the lock of the paused {name}")
+            }
             _ => format!("{} lock", possessive(name)),
         };
         Some(format!("{lock} {lasts}"))

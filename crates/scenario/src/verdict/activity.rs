@@ -30,6 +30,11 @@ impl Absences {
             || self.gone.iter().any(|(from, until)| *from <= at && at <= *until)
     }
 
+    /// Returns true if the process is gone or paused at this instant.
+    pub(crate) fn is_inactive_at(&self, at: SimTime) -> bool {
+        self.inactive.iter().any(|(from, until)| (*from..*until).contains(&at))
+    }
+
     /// Returns true if the worker will do nothing more, even after the end of the simulation.
     pub(crate) fn is_final(&self) -> bool {
         self.over.is_some() || self.halted.is_some()

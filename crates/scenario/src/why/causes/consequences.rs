@@ -59,6 +59,8 @@ impl Explainer<'_> {
                     && subject.lost().is_some()
                 {
                     all.extend(self.ending(causes));
+                } else if write.accepted {
+                    all.extend(self.release_before(write));
                 }
                 all.extend(last(match subject.original {
                     _ if !write.accepted => {
@@ -116,7 +118,10 @@ impl Explainer<'_> {
                     .filter(|last| last.server != lease.ended_by && !self.topology.has_grant_copies)
                 {
                     // A deposed leader still renews it.
-                    Some(_) => format!("{owner} lease expired on {}", self.name(lease.ended_by)),
+                    Some(last) => {
+                        let [new, old] = [lease.ended_by, last.server].map(|server| self.name(server));
+                        format!("{owner} lease expired on {} successor {new}", possessive(old))
+                    }
                     None => format!("{owner} lease expired"),
                 }
             }
@@ -140,6 +145,27 @@ impl Explainer<'_> {
             text = format!("{text}, while {owner} lease was valid");
         }
         Some(Clause { at, text })
+    }
+
+    /// Says that the first writer had released its lock before a write without it, or before another worker
+    /// repeated its write.
+    fn release_before(&self, write: &Write) -> Option<Clause> {
+        let first = self.subject.original.unwrap_or(write);
+        let lock =
+            self.topology.lock_of(first.store).filter(|_| write.unlocked || first.worker != write.worker)?;
+        let mut beliefs = self.facts.beliefs.iter();
+        let own =
+            beliefs.rfind(|own| own.worker == first.worker && own.lock == *lock && own.from <= first.sent)?;
+        let (at, _) = own.ended.filter(|(at, why)| *why == Loss::Released && *at <= write.at)?;
+        let early = if at < first.sent {
+            format!(", before its write at {}", instant(first.sent))
+        } else {
+            String::new()
+        };
+        Some(Clause {
+            at,
+            text: format!("{} released the lock at {}{early}", self.name(first.worker), instant(at)),
+        })
     }
 
     /// Says who acquired the lock next, unless the end of the grant or the successor's claim says so.
