@@ -104,8 +104,8 @@ impl Linter<'_> {
             matches!(store.kind, StoreKind::VersionedRow | StoreKind::S3Manifest | StoreKind::Stream)
         };
         let mut stores =
-            self.scenario.store.iter().filter(|store| self.writers(store).any(|of| of == worker));
-        if stores.all(has_versions) {
+            self.scenario.store.iter().filter(|store| self.writers(store).any(|of| of == worker)).peekable();
+        if stores.peek().is_some() && stores.all(has_versions) {
             return;
         }
         // A worker that stops at the end of such a lease would never finish.

@@ -101,6 +101,7 @@ catalogue! {
         "calls that count as in progress at {stores} for {duration}";
     LongerHandover Duration "delay" durations::lock, "a wait of {duration} before the next writer starts";
     ClockMargin Duration "margin" durations::lock, "an allowance of {duration} for clock offsets";
+    SynchronizedClocks Addition "clocks" settings::hosts, "synchronized clocks";
     KeepLatestExpiry Addition "expiry" settings::lock, "expiry times that never move back";
     LongerHeartbeatWait Duration "heartbeat" durations::store,
         "a sweeper that waits {duration} for a heartbeat";
@@ -145,7 +146,6 @@ catalogue! {
     SoonerFailover Duration "election" durations::lock, "a failover of the lock service after {duration}";
     DriftAllowance Duration "margin" durations::lock, "an allowance of {duration} for clock drift";
     GrantedLease Addition "lease" durations::lease, "a request for the lease of {duration} that is granted";
-    SynchronizedClocks Addition "clocks" settings::hosts, "synchronized clocks";
     ConnectionLock Addition "service" settings::lock, "an advisory lock, which ends with its connection";
     Etcd Protection "service" settings::lock, "etcd as the lock service, which issues tokens";
 }

@@ -94,11 +94,20 @@ fn insert_before(steps: &mut Vec<Value>, verbs: &[&str], new: &Value) {
 }
 
 /// Moves each release behind the writes that follow it, and behind the work if `counts_work`.
-fn release_last(steps: &mut [Value], counts_work: bool) {
+fn release_last(steps: &mut Vec<Value>, counts_work: bool) {
     let verbs: &[&str] = if counts_work { &["work", "write", "finish"] } else { &["write", "finish"] };
     for index in (0..steps.len()).rev() {
         if let Some(nested) = nested(&mut steps[index]) {
             release_last(nested, false);
+            // A loop that does not acquire the lock would make its further passes without it.
+            if find(nested, &["acquire"], "").is_none() {
+                let releases: Vec<Value> =
+                    nested.extract_if(.., |step| step.get("release").is_some()).collect();
+                if !releases.is_empty() {
+                    steps.splice(index + 1..index + 1, releases);
+                    return release_last(steps, counts_work);
+                }
+            }
         } else if steps[index].get("release").is_some() {
             let rest = &mut steps[index..];
             let end = find(rest, &["acquire"], "").unwrap_or(rest.len());
