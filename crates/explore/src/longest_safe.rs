@@ -2,8 +2,9 @@
 //!
 //! [`LongestSafeSearch`] looks for a harmful start, shortens the fault until it does no harm, and
 //! examines the next shorter length with a strip over all starts. It repeats this until a strip has
-//! no harm. Harm need not grow with the length of a fault, so a few runs examine shorter lengths as
-//! well. If each start has a slightly different limit, the answer can be some milliseconds below the
+//! no harm. Harm need not grow with the length of a fault, so it also examines all starts with the
+//! document's own length, all lengths at some starts that cause a stale write, and a few runs with other
+//! lengths. If each start has a slightly different limit, the answer can be a little below the
 //! lowest one.
 //!
 //! ```
@@ -29,7 +30,7 @@ use serde_json::json;
 use crate::shortest::ShortestHarm;
 use crate::timed_fault::{TimedFault, span};
 use crate::trial::{is_unsafe, sample, with_step};
-use crate::{Outcome, STEPS_MAX, StripSearch, snapshots};
+use crate::{Outcome, STEPS_MAX, StripSearch, Vary, snapshots};
 
 /// Longest length of a fault for which no start does harm.
 #[derive(Clone, PartialEq, Debug)]
@@ -98,6 +99,7 @@ impl fmt::Display for LongestSafe {
                     text_of(safe.length),
                     text_of(self.last_start)
                 )?;
+                f.write_str("Shorter ones were sampled. ")?;
                 f.write_str(match harmful {
                     Some(_) => "The limit depends on when the other workers start and poll.",
                     None => "Longer ones were not examined.",
@@ -122,6 +124,8 @@ pub struct LongestSafeSearch {
     stage: Stage,
     /// Examined lengths without harm, in steps, with the proven share of starts.
     harmless: Vec<(u64, f64)>,
+    /// Starts at which the longest safe length causes a stale write, and whose shorter lengths are unknown.
+    stale_starts: Vec<u64>,
     /// Start and length of the shortest harmful fault so far, in steps.
     harmful: Option<(u64, u64)>,
     /// Number of examined lengths with harm.
@@ -145,6 +149,11 @@ enum Stage {
         /// Number of further runs. A length below another one without harm gets few.
         runs_left: u64,
     },
+    /// Examines the lengths below the longest safe one, at one start.
+    Sweep {
+        start: u64,
+        search: Box<StripSearch>,
+    },
     /// Looks for the shortest harmful length at one start.
     Lengths {
         start: u64,
@@ -165,6 +174,9 @@ impl LongestSafeSearch {
     const SHORTER_LENGTHS: u64 = 5;
     /// Number of simulations for each of them.
     const SHORTER_RUNS: u64 = 60;
+    /// Number of starts at which the length varies, and of simulations for each.
+    const SWEEPS: usize = 4;
+    const SWEEP_RUNS: u64 = 60;
 
     /// Starts a search for a fault of the document. Other faults stay as they are.
     ///
@@ -191,6 +203,7 @@ impl LongestSafeSearch {
             longest,
             stage: Stage::Over,
             harmless: Vec::new(),
+            stale_starts: Vec::new(),
             harmful: None,
             harmful_lengths: 0,
             runs: 1,
@@ -304,9 +317,23 @@ impl LongestSafeSearch {
                         self.harmless.retain(|(known, _)| known < length);
                         self.stage = Stage::Over;
                     } else {
-                        self.harmless.push((*length, strip.proven()));
+                        let length = *length;
+                        if length == self.longest_candidate() {
+                            self.stale_starts = strip.with_stale_writes(Self::SWEEPS);
+                        }
+                        self.harmless.push((length, strip.proven()));
                         self.examine_next_length();
                     }
+                }
+            }
+            Stage::Sweep { start, search } => {
+                let (start, cost) = (*start, search.cost());
+                let is_over = search.advance(1) || search.runs() >= Self::SWEEP_RUNS;
+                self.cost += search.cost() - cost;
+                match search.harm() {
+                    Some((length, _)) => self.shorten(start, length),
+                    None if is_over => self.examine_next_length(),
+                    None => {}
                 }
             }
             Stage::Lengths { start, search } => {
@@ -335,6 +362,7 @@ impl LongestSafeSearch {
         self.harmful = Some((start, length));
         // These lengths were only sampled, or are no longer below the shortest harmful one.
         self.harmless.clear();
+        self.stale_starts.clear();
         let document = self.fault.with_start(start);
         let search = document.map(|document| ShortestHarm::new(document, self.fault.span(), length));
         // The start comes from a simulation, so the document is valid with it.
@@ -362,21 +390,38 @@ impl LongestSafeSearch {
         (1 << doublings).min(harmful.div_ceil(2))
     }
 
-    /// Examines the next length: first the longest one that can be safe, then shorter ones.
+    /// Returns the longest length that can be safe.
+    fn longest_candidate(&self) -> u64 {
+        self.harmful.map_or(self.longest, |(_, harmful)| harmful - self.decrease(harmful))
+    }
+
     fn examine_next_length(&mut self) {
+        self.stage = self.next_stage().unwrap_or(Stage::Over);
+    }
+
+    /// Returns the examination of the longest length that can be safe and of the document's own one, then
+    /// the sweeps, and then the examination of shorter lengths.
+    fn next_stage(&mut self) -> Result<Stage, Problems> {
         let is_new = |length: &u64| *length > 0 && !self.harmless.iter().any(|(known, _)| known == length);
-        let longest = match self.harmful {
-            Some((_, harmful)) => harmful - self.decrease(harmful),
-            None => self.longest,
-        };
+        let longest = self.longest_candidate();
+        let own = self.fault.length.min(longest);
+        // A search that ends early must not call the document's own fault safe without a look at it.
+        let complete = if self.harmful.is_none() { [own, longest] } else { [longest, own] };
         let parts = (1..=Self::SHORTER_LENGTHS).rev();
-        let shorter = parts.map(|part| longest * part / (Self::SHORTER_LENGTHS + 1));
-        let length = std::iter::once(longest).chain(shorter).find(is_new);
-        let search = length.map(|length| {
-            let search = StripSearch::new(&self.fault.with_length(length)?, &self.fault.starts())?;
-            let runs_left = if length == longest { u64::MAX } else { Self::SHORTER_RUNS };
-            Ok::<_, Problems>(Stage::Starts { length, search: Box::new(search), runs_left })
-        });
-        self.stage = search.and_then(Result::ok).unwrap_or(Stage::Over);
+        let mut shorter = parts.map(|part| longest * part / (Self::SHORTER_LENGTHS + 1));
+        let (length, runs_left) = if let Some(length) = complete.into_iter().find(is_new) {
+            (length, u64::MAX)
+        } else if let Some(start) = self.stale_starts.pop() {
+            let lengths = Vary { path: self.fault.span(), from: span(1), to: span(longest) };
+            let search =
+                Box::new(StripSearch::new(&self.fault.with_start(start)?, &lengths)?.seeking_rejections());
+            return Ok(Stage::Sweep { start, search });
+        } else if let Some(length) = shorter.find(is_new) {
+            (length, Self::SHORTER_RUNS)
+        } else {
+            return Ok(Stage::Over);
+        };
+        let search = Box::new(StripSearch::new(&self.fault.with_length(length)?, &self.fault.starts())?);
+        Ok(Stage::Starts { length, search, runs_left })
     }
 }

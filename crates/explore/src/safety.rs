@@ -27,6 +27,17 @@ pub enum HolderFault {
     Partition,
 }
 
+impl HolderFault {
+    /// Returns the kind of the fault in a document, and a further key with its value.
+    pub(crate) const fn keys(self) -> (FaultKind, &'static str, &'static str) {
+        match self {
+            Self::Pause => (FaultKind::Pause, "point", "before-input"),
+            Self::PauseBeforeSend => (FaultKind::Pause, "point", "before-send"),
+            Self::Partition => (FaultKind::Partition, "to", "lock"),
+        }
+    }
+}
+
 /// Result of a [`SafetySearch`].
 #[derive(Clone, PartialEq, Debug)]
 pub enum Safety {
@@ -89,7 +100,8 @@ pub struct SafetySearch {
     shorter: Option<LongestSafeSearch>,
     result: Safety,
     all_settled: bool,
-    /// Remaining simulation steps.
+    /// Simulation steps of all runs so far, and their maximum.
+    cost: u64,
     budget: u64,
 }
 
@@ -121,7 +133,7 @@ impl SafetySearch {
         let longest = (scenario.longest_lease() + scenario.lock.delay().0).times(3).max(scenario.duration.0);
         let longest = longest.min(document::limits::HORIZON_MAX.scaled(1, 2));
         let (probes, shorter, result) = (VecDeque::new(), None, Safety::Unknown);
-        let mut search = Self { probes, longest, shorter, result, all_settled: true, budget };
+        let mut search = Self { probes, longest, shorter, result, all_settled: true, cost: 0, budget };
         match Trial::new(scenario).settle().assessment.data {
             Data::Damaged => search.result = Safety::Damaged,
             Data::Intact if scenario.worker.len() > 1 => search.add_probes(&document, &run)?,
@@ -131,15 +143,10 @@ impl SafetySearch {
     }
 
     fn add_probes(&mut self, document: &Document, run: &Run) -> Result<(), Problems> {
-        let faults = [
-            (HolderFault::Pause, FaultKind::Pause, "point", "before-input"),
-            (HolderFault::PauseBeforeSend, FaultKind::Pause, "point", "before-send"),
-            (HolderFault::Partition, FaultKind::Partition, "to", "lock"),
-        ];
+        let kinds = [HolderFault::Pause, HolderFault::PauseBeforeSend, HolderFault::Partition];
         let has_servers = !run.scenario.lock.nodes().is_empty();
-        for (kind, fault, key, value) in
-            faults.into_iter().filter(|(kind, ..)| has_servers || *kind != HolderFault::Partition)
-        {
+        for kind in kinds.into_iter().filter(|kind| has_servers || *kind != HolderFault::Partition) {
+            let (fault, key, value) = kind.keys();
             for member in run.topology.group(scenario::Group::Workers) {
                 let first = starts_near_actions(run, member.process);
                 let Some(last) = first.first().copied() else { continue };
@@ -176,7 +183,7 @@ impl SafetySearch {
         for _ in 0..runs {
             if let Some(shorter) = self.shorter.take() {
                 self.shorten(shorter);
-            } else if let Some(probe) = self.probes.pop_front().filter(|_| self.budget > 0) {
+            } else if let Some(probe) = self.probes.pop_front().filter(|_| self.cost < self.budget) {
                 self.examine(probe);
             } else {
                 snapshots::forget();
@@ -191,11 +198,16 @@ impl SafetySearch {
         &self.result
     }
 
+    /// Returns the number of simulation steps of all runs so far.
+    pub(crate) const fn cost(&self) -> u64 {
+        self.cost
+    }
+
     fn examine(&mut self, mut probe: Probe) {
         let cost = probe.search.cost();
         let first = std::iter::from_fn(|| probe.first.pop()).find_map(|step| probe.search.examine_at(step));
         let interval = first.or_else(|| probe.search.examine_next());
-        self.budget = self.budget.saturating_sub(probe.search.cost() - cost);
+        self.cost += probe.search.cost() - cost;
         match interval.map(|interval| (interval, interval.assessment.map(|assessment| assessment.data))) {
             Some((interval, Some(Data::Damaged))) => return self.expose(probe, &interval),
             Some((_, data)) => self.all_settled &= data == Some(Data::Intact),
@@ -205,11 +217,8 @@ impl SafetySearch {
             return self.probes.push_front(probe);
         }
         if probe.start.is_none() {
-            let strip = probe.search.strip();
-            let stale =
-                strip.ranges(|interval| interval.most.stale_rejected + interval.most.stale_accepted > 0);
-            let starts = stale.iter().rev().step_by(stale.len().div_ceil(Self::STARTS).max(1));
-            self.probes.extend(starts.filter_map(|range| probe.of_lengths(range.steps.1, self.longest).ok()));
+            let starts = probe.search.strip().with_stale_writes(Self::STARTS).into_iter();
+            self.probes.extend(starts.filter_map(|start| probe.of_lengths(start, self.longest).ok()));
         }
         if self.probes.is_empty() && self.all_settled {
             self.result = Safety::Protected(self.longest);
@@ -222,14 +231,17 @@ impl SafetySearch {
             None => (interval.steps.1, self.longest.as_micros() / STEP_MICROS),
         };
         let shorter = LongestSafeSearch::new(&probe.document, &probe.id).ok();
-        self.shorter = shorter.map(|search| search.with_budget(self.budget).below(start, length));
+        let left = self.budget.saturating_sub(self.cost);
+        self.shorter = shorter.map(|search| search.with_budget(left).below(start, length));
         let fault = HarmfulFault { at: SimTime::ZERO + span(start), length: span(length) };
         self.result = Safety::Exposed { kind: probe.kind, worker: probe.worker, fault };
         self.probes.clear();
     }
 
     fn shorten(&mut self, mut search: LongestSafeSearch) {
+        let cost = search.cost();
         let is_over = search.advance(1);
+        self.cost += search.cost() - cost;
         let found = search.result();
         if let (Safety::Exposed { fault, .. }, Some(harmful)) = (&mut self.result, found.harmful) {
             *fault = harmful;
@@ -243,7 +255,7 @@ impl Probe {
     fn of_lengths(&self, start: u64, longest: Span) -> Result<Self, Problems> {
         let document = with_step(&self.document, &format!("fault.{}.at", self.id), start)?;
         let vary = Vary { path: format!("fault.{}.for", self.id), from: span(1), to: longest };
-        let search = StripSearch::new(&document, &vary)?;
+        let search = StripSearch::new(&document, &vary)?.seeking_rejections();
         Ok(Self { document, start: Some(start), first: Vec::new(), search, ..self.clone() })
     }
 }

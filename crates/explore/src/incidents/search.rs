@@ -78,6 +78,8 @@ impl HarmfulTimeSearch {
         // Harm need not grow with the length, so harmless ends do not speak for a whole range.
         let last = lengths.ranges.iter().rfind(|range| range.from < range.to);
         given.extend(last.and_then(|range| middle(range.from, range.to)));
+        let own = span(search.fault.length);
+        given.extend(lengths.ranges.iter().any(|range| range.from < own && own < range.to).then_some(own));
         given.into_iter().try_for_each(|length| search.add(length))?;
         Ok(search)
     }

@@ -197,6 +197,12 @@ impl Strip {
         joined(&those, |one, next| one.steps.1 + 1 == next.steps.0)
     }
 
+    /// Returns at most `count` steps, from all parts of the range, with which a store decides a stale write.
+    pub(crate) fn with_stale_writes(&self, count: usize) -> Vec<u64> {
+        let stale = self.ranges(|interval| interval.most.stale_rejected + interval.most.stale_accepted > 0);
+        stale.iter().rev().step_by(stale.len().div_ceil(count).max(1)).map(|range| range.steps.1).collect()
+    }
+
     /// Returns the share of values that have a property, from 0 to 1.
     pub fn share_of(&self, counts: impl Fn(&Interval) -> bool) -> f64 {
         let all: u64 = self.intervals.iter().map(Interval::count).sum();

@@ -43,6 +43,8 @@ pub struct StripSearch {
     runs: u64,
     /// Gaps between intervals with the same outcome get that outcome without a simulation.
     closes_gaps: bool,
+    /// See [`StripSearch::seeking_rejections`].
+    seeks_rejections: bool,
     /// Simulation steps of all runs so far, and their maximum.
     cost: u64,
     budget: u64,
@@ -70,6 +72,7 @@ impl StripSearch {
             intervals: vec![Interval::unknown(steps)],
             runs: 0,
             closes_gaps: false,
+            seeks_rejections: false,
             cost: 0,
             budget: STEPS_MAX,
         })
@@ -80,6 +83,13 @@ impl StripSearch {
     #[must_use]
     pub fn with_budget(self, budget: u64) -> Self {
         Self { budget, ..self }
+    }
+
+    /// Bisects first for the value from which stale writes are rejected. With a fault that is just shorter,
+    /// the write arrives during the takeover, when some stores have no protection.
+    #[must_use]
+    pub(crate) fn seeking_rejections(self) -> Self {
+        Self { seeks_rejections: true, ..self }
     }
 
     /// Returns the number of simulation steps of all runs so far.
@@ -202,7 +212,13 @@ impl StripSearch {
             return None;
         }
         let gaps = self.intervals.iter().enumerate().filter(|(_, interval)| interval.is_unexamined());
-        gaps.max_by_key(|(place, gap)| (gap.count(), std::cmp::Reverse(*place))).map(|(place, _)| place)
+        let rejects =
+            |place: usize| self.intervals.get(place).is_some_and(|known| known.most.stale_rejected > 0);
+        let is_sought = |place: usize| {
+            self.seeks_rejections && rejects(place + 1) && !place.checked_sub(1).is_some_and(rejects)
+        };
+        gaps.max_by_key(|(place, gap)| (is_sought(*place), gap.count(), std::cmp::Reverse(*place)))
+            .map(|(place, _)| place)
     }
 
     /// Runs the value in the middle of a gap.

@@ -45,7 +45,8 @@ fn a_fence_makes_every_length_safe() {
     assert_eq!(safe.harmful, None);
     assert_eq!(
         safe.to_string(),
-        "Safe for pauses up to 20 s, whenever they start in the first 40 s. Longer ones were not examined."
+        "Safe for pauses up to 20 s, whenever they start in the first 40 s. Shorter ones were sampled. \
+         Longer ones were not examined."
     );
 }
 
