@@ -397,6 +397,8 @@ export interface Cost {
   takeover_us: number;
   /** Average number of renewals per second without faults. */
   renewals_per_second: number;
+  /** Number of renewals per second while a worker holds the lock. */
+  renewals_per_held_second: number;
   /** False if nobody took over in the simulated time. `takeover_us` is then a lower bound. */
   takes_over: boolean;
 }

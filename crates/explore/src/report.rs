@@ -151,6 +151,7 @@ fn cost(cost: &Cost) -> Value {
     json!({
         "takeover_us": cost.takeover.as_micros(),
         "renewals_per_second": cost.renewals_per_second,
+        "renewals_per_held_second": cost.renewals_per_held_second,
         "takes_over": cost.takes_over,
     })
 }

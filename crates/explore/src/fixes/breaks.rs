@@ -1,16 +1,18 @@
 //! Looks for the limits of a fix: other starts, a longer fault, and other faults.
 
-use document::model::{At, FaultKind, Scenario};
+use document::model::{At, Fault, FaultKind, Scenario, Store};
 use document::remedies::Role;
 use document::text::{length, rounded_length};
 use document::{Document, Dur, Value, ValueChange};
-use kernel::{STEP_MICROS, Span};
+use kernel::{STEP_MICROS, SimTime, Span};
+use scenario::Judged;
 
 use super::goal::{Goal, Subject, shows, threshold};
 use super::runner::{Runner, Step};
 use super::variations::{noun, shares, with_length};
 use super::{FailedRun, Failure, Fix, changed};
-use crate::LongestSafeSearch;
+use crate::timed_fault::span;
+use crate::{HolderFault, Interval, LongestSafeSearch, Safety, StripSearch, Vary};
 
 /// Number of faults that are reported for one fix.
 const BREAKS_MAX: usize = 3;
@@ -36,6 +38,8 @@ struct OtherFault {
     parts: Vec<String>,
     kind: FaultKind,
     is_on_holder: bool,
+    /// Start as TOML; `None` to try the usual ones.
+    start: Option<String>,
 }
 
 impl Fixed {
@@ -94,7 +98,15 @@ impl Fixed {
         let long = now.times(3).max(beyond_takeover(&self.scenario));
         let run =
             runner.settled(&|| changed(&self.repaired, &[with_length(fault, long)])?.scenario().ok())?;
-        let Some(run) = run.filter(|run| shows(failure, run)) else { return Ok(None) };
+        let (long, run) = match run {
+            Some(run) if shows(failure, &run) => (long, run),
+            // Some stores fail only if the stale write arrives during the takeover.
+            Some(run) if failure == Failure::Damage && run.verdict.stale_rejected > 0 => {
+                let Some(found) = self.harmful_length(runner, fault, (now, long))? else { return Ok(None) };
+                found
+            }
+            Some(_) | None => return Ok(None),
+        };
         let (span, judged) =
             threshold(runner, &self.repaired, fault, failure, (now, long))?.1.unwrap_or((long, run));
         let changes = [goal.run.changes.as_slice(), &[with_length(fault, span)]].concat();
@@ -102,18 +114,55 @@ impl Fixed {
         Ok(Some((span, FailedRun { failure, condition, changes, judged, tolerated: None })))
     }
 
+    /// Returns a length in a range with which the fault does damage.
+    fn harmful_length(
+        &self,
+        runner: &mut Runner,
+        fault: &Fault,
+        (from, to): (Span, Span),
+    ) -> Step<Option<(Span, Judged)>> {
+        const RUNS_MAX: u64 = 30;
+        let lengths = Vary { path: with_length(fault, to).path, from, to };
+        let search =
+            || Some((StripSearch::new(&self.repaired, &lengths).ok()?.seeking_rejections(), Vec::new()));
+        let strip = runner.strip(&search, RUNS_MAX, 3)?;
+        let harmful = strip.and_then(|strip| Some(strip.ranges(Interval::is_unsafe).first()?.middle()));
+        let Some(length) = harmful.map(span) else { return Ok(None) };
+        let run =
+            runner.settled(&|| changed(&self.repaired, &[with_length(fault, length)])?.scenario().ok())?;
+        Ok(run.filter(|run| run.assessment.is_unsafe).map(|run| (length, run)))
+    }
+
+    /// Returns the shortest pause or partition of a holder that the verdict would name for a store that
+    /// checks nothing.
+    fn exposing_fault(&self, runner: &mut Runner) -> Step<Option<OtherFault>> {
+        if !self.scenario.store.iter().any(Store::checks_nothing) {
+            return Ok(None);
+        }
+        let Some(Safety::Exposed { kind, worker, fault }) = runner.safety(&self.written)? else {
+            return Ok(None);
+        };
+        let start = format!("\"{}\"", Dur(fault.at.since(SimTime::ZERO)));
+        Ok(Some(OtherFault { start: Some(start), ..of_holder(kind, &worker, fault.length, length) }))
+    }
+
     /// Adds the other faults that do damage, each tried at a few points of the work.
     fn try_other_faults(&self, runner: &mut Runner, goal: &Goal, fix: &mut Fix) -> Step<()> {
         let is_too_long = goal.run.failure == Failure::Damage && !fix.still_breaks.is_empty();
         let reported = goal.fault.as_ref().filter(|_| is_too_long).map(|fault| fault.kind());
-        for other in &self.others {
-            if (other.is_on_holder && reported == Some(other.kind)) || fix.still_breaks.len() >= BREAKS_MAX {
+        let mut reported = Vec::from_iter(reported);
+        let exposing = self.exposing_fault(runner)?;
+        for other in exposing.iter().chain(&self.others) {
+            let is_reported = other.is_on_holder && reported.contains(&other.kind);
+            // The shortest fault can be far shorter than the run's own one, at another start.
+            if (is_reported && other.start.is_none()) || fix.still_breaks.len() >= BREAKS_MAX {
                 continue;
             }
             // A restart can reset the tokens on which the protection against the other faults relies.
-            for (at, is_combined) in
-                self.starts.iter().filter(|(_, is_combined)| !is_combined || other.kind == FaultKind::Crash)
-            {
+            let usual =
+                self.starts.iter().filter(|(_, is_combined)| !is_combined || other.kind == FaultKind::Crash);
+            let starts = other.start.clone().map_or_else(|| usual.cloned().collect(), |at| vec![(at, false)]);
+            for (at, is_combined) in &starts {
                 let changes = || self.with_fault(other, at, *is_combined);
                 let Some(judged) = runner.settled(&|| changed(&self.written, &changes())?.scenario().ok())?
                 else {
@@ -130,6 +179,7 @@ impl Fixed {
                         judged,
                         tolerated: None,
                     });
+                    reported.extend(other.is_on_holder.then_some(other.kind));
                     break;
                 }
             }
@@ -164,30 +214,37 @@ pub(super) fn beyond_takeover(scenario: &Scenario) -> Span {
     (scenario.longest_lease().times(2) + scenario.lock.delay().0 + unit).rounded_up_to(unit)
 }
 
+/// Returns a fault of `worker`, which holds the lock. `text` formats its length.
+fn of_holder(fault: HolderFault, worker: &str, span: Span, text: fn(Span) -> String) -> OtherFault {
+    let (kind, key, value) = fault.keys();
+    let (target, what) = match fault {
+        HolderFault::Pause | HolderFault::PauseBeforeSend => ("on", "is paused"),
+        HolderFault::Partition => ("from", "cannot reach the lock service"),
+    };
+    OtherFault {
+        condition: format!("the holder {what} for {}", text(span)),
+        parts: vec![format!("{target} = \"{worker}\", {key} = \"{value}\", for = \"{}\"", Dur(span))],
+        kind,
+        is_on_holder: true,
+        start: None,
+    }
+}
+
 fn other_faults(scenario: &Scenario) -> Vec<OtherFault> {
-    let long = beyond_takeover(scenario);
-    let (text, long) = (rounded_length(long), Dur(long));
-    let mut all = Vec::new();
-    let mut add =
-        |kind, is_on_holder, condition, parts| all.push(OtherFault { condition, parts, kind, is_on_holder });
+    let (long, servers) = (beyond_takeover(scenario), scenario.lock.nodes());
     // Without a store, the danger is a holder that resumes and starts a late renewal.
-    let point = if scenario.store.is_empty() { "before-input" } else { "before-send" };
-    let pause = format!("on = \"holder\", point = \"{point}\", for = \"{long}\"");
-    add(FaultKind::Pause, true, format!("the holder is paused for {text}"), vec![pause]);
-    let servers = scenario.lock.nodes();
+    let pause = if scenario.store.is_empty() { HolderFault::Pause } else { HolderFault::PauseBeforeSend };
+    let faults = [Some(pause), (!servers.is_empty()).then_some(HolderFault::Partition)].into_iter().flatten();
+    let mut all: Vec<_> = faults.map(|fault| of_holder(fault, "holder", long, rounded_length)).collect();
+    let (text, long) = (rounded_length(long), Dur(long));
+    let mut add = |kind, condition, parts| {
+        all.push(OtherFault { condition, parts, kind, is_on_holder: false, start: None })
+    };
     if !servers.is_empty() {
-        let partition = format!("from = \"holder\", to = \"lock\", for = \"{long}\"");
-        add(
-            FaultKind::Partition,
-            true,
-            format!("the holder cannot reach the lock service for {text}"),
-            vec![partition],
-        );
         let on_all = |keys: &str| servers.iter().map(|server| format!("on = \"{server}\", {keys}")).collect();
-        add(FaultKind::Crash, false, "the lock service restarts".to_owned(), on_all("for = \"200ms\""));
+        add(FaultKind::Crash, "the lock service restarts".to_owned(), on_all("for = \"200ms\""));
         add(
             FaultKind::ClockJump,
-            false,
             format!("the lock service's time jumps {text} ahead"),
             on_all(&format!("by = \"{long}\"")),
         );
@@ -195,7 +252,7 @@ fn other_faults(scenario: &Scenario) -> Vec<OtherFault> {
     if let (Some(store), Some(worker)) = (scenario.store.first(), scenario.worker.first()) {
         let (name, slow) = (&store.name, worker.store_timeout().times(3));
         let pause = format!("on = \"{name}\", for = \"{}\"", Dur(slow));
-        add(FaultKind::Pause, false, format!("{name} is paused for {}", length(slow)), vec![pause]);
+        add(FaultKind::Pause, format!("{name} is paused for {}", length(slow)), vec![pause]);
     }
     all
 }

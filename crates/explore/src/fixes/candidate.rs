@@ -1,6 +1,6 @@
 //! Simulates remedies on a run that went wrong.
 
-use document::model::Scenario;
+use document::model::{Scenario, Store};
 use document::remedies::{Remedy, RemedyKind, Role};
 use document::text::capitalised;
 use document::{Document, ValueChange};
@@ -108,6 +108,7 @@ struct Helpful {
     after: Judged,
     written: Judged,
     removes: bool,
+    is_luck: bool,
     /// Number of other starts that still fail.
     failing: usize,
 }
@@ -168,10 +169,14 @@ pub(super) fn try_out(
                 runner.settled(&|| changed(&fixed(&goal.document, duration)?, start)?.scenario().ok())?;
             failing += usize::from(other.is_none_or(|other| shows(failure, &other)));
         }
-        if best.is_none_or(|best| !best.removes || failing < best.failing) {
-            best = Some(Helpful { duration, after, written, removes, failing });
+        let is_luck = removes
+            && failure == Failure::Damage
+            && after.verdict.concurrent_work > Span::ZERO
+            && scenario().is_some_and(|fixed| fixed.store.iter().all(Store::checks_nothing));
+        if best.is_none_or(|best| !best.removes || (is_luck, failing) < (best.is_luck, best.failing)) {
+            best = Some(Helpful { duration, after, written, removes, is_luck, failing });
         }
-        if removes {
+        if removes && !is_luck {
             end = end.min(index + 1 + if failing == 0 { 0 } else { FURTHER });
         }
     }
@@ -195,6 +200,7 @@ pub(super) fn try_out(
         remedies,
         repairs: candidate.goal,
         removes: best.removes,
+        is_luck: best.is_luck,
         after: best.after,
         shares: None,
         still_breaks: Vec::new(),
@@ -239,10 +245,11 @@ fn regains(
     candidate: &Candidate,
     fixed: &dyn Fn() -> Option<Scenario>,
 ) -> Step<bool> {
-    let held = |run: &Run| run.facts.beliefs.iter().filter(|belief| belief.ended.is_none()).count() as u64;
+    let held =
+        |run: &Run| [run.facts.beliefs.iter().filter(|belief| belief.ended.is_none()).count() as u64, 0];
     Ok(goal.run.failure == Failure::Lost
         && goal.run.judged.programs_finished == 0
         && candidate.kinds == [RemedyKind::AcquireAgain]
-        && runner.measure(&|| goal.document.scenario().ok(), held)? == Some(0)
-        && runner.measure(fixed, held)? > Some(0))
+        && runner.measure(&|| goal.document.scenario().ok(), held)? == Some([0; 2])
+        && runner.measure(fixed, held)? > Some([0; 2]))
 }

@@ -6,6 +6,7 @@ use document::model::{
     Wait, Work, Worker,
 };
 use kernel::Span;
+use scenario::facts::Belief;
 use scenario::{Run, report};
 
 use super::Cost;
@@ -18,14 +19,21 @@ pub(super) fn without_faults(scenario: Scenario) -> Scenario {
 /// Returns `None` if the budget is spent.
 pub(super) fn cost(runner: &mut Runner, scenario: &dyn Fn() -> Option<Scenario>) -> Step<Option<Cost>> {
     let crash = runner.settle(&|| with_crash(scenario()?))?;
-    let per_million_seconds =
-        |run: &Run| report::load(run).renewals as u64 * 1_000_000_000_000 / run.end().as_micros().max(1);
-    let renewals = runner.measure(&|| scenario().map(without_faults), per_million_seconds)?;
-    Ok(renewals.map(|renewals| Cost {
+    let renewals = runner.measure(&|| scenario().map(without_faults), renewal_rates)?;
+    Ok(renewals.map(|[average, while_held]| Cost {
         takeover: crash.map_or(Span::ZERO, |crash| crash.longest_idle),
         takes_over: crash.is_some_and(|crash| !crash.ends_idle && crash.programs_finished > 0),
-        renewals_per_second: renewals as f64 / 1e6,
+        renewals_per_second: average as f64 / 1e6,
+        renewals_per_held_second: while_held as f64 / 1e6,
     }))
+}
+
+/// Returns the renewals in a million seconds: of the run, and of the time from each grant to its last renewal.
+fn renewal_rates(run: &Run) -> [u64; 2] {
+    let renewals = report::load(run).renewals as u64;
+    let renewed = |belief: &Belief| Some(belief.last_renewal()?.set.since(belief.from).as_micros());
+    let held: u64 = run.facts.beliefs.iter().filter_map(renewed).sum();
+    [run.end().as_micros(), held].map(|micros| renewals * 1_000_000_000_000 / micros.max(1))
 }
 
 /// Returns a scenario in which the first holder of the first lock crashes while the other workers wait.

@@ -93,6 +93,8 @@ pub struct Fix {
     pub repairs: usize,
     /// True if it removes the failure from that run, false if it only reduces it.
     pub removes: bool,
+    /// True if that run has no damage only by luck: a store checks nothing, and two workers still work at once.
+    pub is_luck: bool,
     /// That run with the fix.
     pub after: Judged,
     /// Outcome of the varied values. `None` if none was examined.
@@ -127,6 +129,8 @@ pub struct Cost {
     pub takes_over: bool,
     /// Average number of renewals per second without faults.
     pub renewals_per_second: f64,
+    /// Number of renewals per second while a worker holds the lock. 0 if the work ends before the first one.
+    pub renewals_per_held_second: f64,
 }
 
 /// Part of an assessment that calls for a remedy, the worst one first.
@@ -155,6 +159,11 @@ impl Failure {
     /// Returns the worst failure of a run.
     pub fn of(assessment: Assessment) -> Option<Self> {
         Self::ALL.into_iter().find(|failure| failure.is_in(assessment))
+    }
+
+    /// Returns true if a run with both failures shows only `other`, as the worse availability.
+    fn is_hidden_by(self, other: Self) -> bool {
+        other != Self::Damage && other < self
     }
 
     /// Returns the name in reports.
@@ -196,6 +205,12 @@ pub struct Shares {
 impl Shares {
     pub const fn of(&self, failure: Failure) -> f64 {
         self.failures[failure as usize]
+    }
+
+    /// Returns true if all runs have settled, and none has a failure or one that hides it.
+    fn is_free_of(&self, failure: Failure) -> bool {
+        let counts = |other: &Failure| *other == failure || failure.is_hidden_by(*other);
+        self.unknown == 0.0 && Failure::ALL.into_iter().filter(counts).all(|other| self.of(other) == 0.0)
     }
 }
 

@@ -81,6 +81,7 @@ fn is_weak(one: &Tried, fix: &Fix, goal: &Goal) -> bool {
     let is_damage = goal.run.failure == Failure::Damage;
     match one.candidate.kinds[0] {
         _ if never_resumes(fix, goal) => true,
+        kind if fix.is_luck && kind.role() != Role::Correction => true,
         Kind::AcquireAgain => is_damage,
         // These are meant to keep the lock.
         Kind::RenewSooner | Kind::RetrySooner | Kind::LongerTimeout | Kind::LaterFailover

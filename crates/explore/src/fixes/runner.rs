@@ -6,10 +6,11 @@
 
 use std::sync::Arc;
 
+use document::Document;
 use document::model::Scenario;
 use scenario::{Assessment, Judged, Run, Simulation, Trial};
 
-use crate::{LongestSafe, LongestSafeSearch, Strip, StripSearch, snapshots};
+use crate::{LongestSafe, LongestSafeSearch, Safety, SafetySearch, Strip, StripSearch, snapshots};
 
 /// Signal that a task must be called again.
 pub(super) struct Paused;
@@ -26,9 +27,10 @@ enum Record {
     /// The document is invalid, or the budget is spent.
     Nothing,
     Judged(Box<Judged>),
-    Number(u64),
+    Numbers([u64; 2]),
     Strip(Arc<Strip>),
     Limit(LongestSafe),
+    Safety(Safety),
 }
 
 /// Search that a task waits for.
@@ -37,6 +39,8 @@ enum Pending {
     /// Has the values to examine first, and the maximum number of runs.
     Strip(Box<StripSearch>, Vec<u64>, u64),
     Limit(Box<LongestSafeSearch>),
+    /// Has the number of runs that are left.
+    Safety(Box<SafetySearch>, u64),
 }
 
 #[derive(Clone, Debug, Default)]
@@ -81,6 +85,13 @@ impl Runner {
                 let is_over = search.advance(1);
                 self.count(search.cost() - before);
                 (is_over || self.steps >= end).then(|| Record::Limit(search.result()))
+            }
+            Pending::Safety(search, runs_left) => {
+                let before = search.cost();
+                *runs_left -= 1;
+                let is_over = search.advance(1) || *runs_left == 0;
+                self.count(search.cost() - before);
+                (is_over || self.steps >= end).then(|| Record::Safety(search.result().clone()))
             }
         };
         match record {
@@ -157,19 +168,19 @@ impl Runner {
         Ok((is_known && !is_cut_short).then_some(judged))
     }
 
-    /// Returns a number from the complete trace of a run, or of its beginning if it is long.
+    /// Returns two numbers from the complete trace of a run, or of its beginning if it is long.
     pub(super) fn measure(
         &mut self,
         scenario: &dyn Fn() -> Option<Scenario>,
-        of: fn(&Run) -> u64,
-    ) -> Step<Option<u64>> {
+        of: fn(&Run) -> [u64; 2],
+    ) -> Step<Option<[u64; 2]>> {
         let record = self.request(&|runner| {
             let mut simulation = Simulation::with_budget(&scenario()?, RECORDED_MAX);
             simulation.advance(u64::MAX);
             runner.count(RECORDED_MAX - simulation.budget());
-            Some(Record::Number(of(&simulation.finish())))
+            Some(Record::Numbers(of(&simulation.finish())))
         })?;
-        Ok(if let Record::Number(number) = record { Some(*number) } else { None })
+        Ok(if let Record::Numbers(numbers) = record { Some(*numbers) } else { None })
     }
 
     /// Examines a strip with at most `runs` simulations and one of `shares` of the remaining budget. `search`
@@ -187,6 +198,18 @@ impl Runner {
             None
         })?;
         Ok(if let Record::Strip(strip) = record { Some(strip.clone()) } else { None })
+    }
+
+    /// Searches a pause or a partition of a holder that does damage, with a third of the remaining budget.
+    pub(super) fn safety(&mut self, document: &Document) -> Step<Option<Safety>> {
+        const RUNS_MAX: u64 = 150;
+        let record = self.request(&|runner| {
+            let budget = runner.left() / 3;
+            let search = Box::new(SafetySearch::new(document, budget).ok()?);
+            runner.pending = Some((Pending::Safety(search, RUNS_MAX), runner.steps + budget));
+            None
+        })?;
+        Ok(if let Record::Safety(safety) = record { Some(safety.clone()) } else { None })
     }
 
     /// Searches the longest safe length of a fault with the remaining budget.

@@ -136,11 +136,10 @@ impl Fixes {
             |run: &FailedRun| run.changes.last().is_some_and(|change| change.path.ends_with(".for"));
         self.is_over
             && fix.removes
+            && !fix.is_luck
             && fix.harm == 0.0
             && !fix.still_breaks.iter().any(is_longer)
-            && fix
-                .shares
-                .map_or(self.shares.is_none(), |shares| shares.of(run.failure) + shares.unknown == 0.0)
+            && fix.shares.map_or(self.shares.is_none(), |shares| shares.is_free_of(run.failure))
     }
 
     /// Describes what a fix achieves: "No damage as written. None in any varied run."
@@ -157,7 +156,13 @@ impl Fixes {
                 self.reduction(run, fix)
             )
         }];
-        let is_about_time = failure == Failure::Stuck || (failure == Failure::Lost && !fix.removes);
+        if fix.is_luck {
+            let concurrent = rounded_length(after.verdict.concurrent_work);
+            out.push(format!("That is luck: two workers still work at once for {concurrent}."));
+        }
+        let is_slower = after.longest_idle > before.longest_idle.times(2) + Span::from_secs(5);
+        let is_about_time =
+            failure == Failure::Stuck || (failure == Failure::Lost && !fix.removes) || is_slower;
         if idle(after) != idle(before) && (is_about_time || Failure::Stuck.is_in(after.assessment)) {
             out.push(format!("Nobody works for {} instead of {}.", idle(after), idle(before)));
         } else if Failure::Stuck.is_in(after.assessment) {
@@ -173,8 +178,9 @@ impl Fixes {
                 let runs = if after.proven { "varied runs" } else { "sampled runs" };
                 for other in Failure::ALL {
                     let (noun, now, was) = (self.noun(other), after.of(other), before.of(other));
-                    let is_news =
-                        other == Failure::Damage || (other == Failure::NoProgress && now > was + 0.01);
+                    let is_news = other == Failure::Damage
+                        || failure.is_hidden_by(other)
+                        || (other == Failure::NoProgress && now > was + 0.01);
                     if now > 0.0 && (other == failure || is_news) {
                         out.push(format!(
                             "{} in {} of the {runs} (before: {}).",
@@ -182,7 +188,7 @@ impl Fixes {
                             share(now),
                             share(was)
                         ));
-                    } else if other == failure && after.unknown == 0.0 && fix.removes {
+                    } else if other == failure && after.is_free_of(failure) && fix.removes {
                         out.push(format!("No {noun} in the {runs}."));
                     }
                 }
@@ -202,20 +208,22 @@ impl Fixes {
     /// Says how a fix reduces a failure, unless it shortens the time in which nobody works.
     fn reduction(&self, run: &FailedRun, fix: &Fix) -> String {
         let (before, after) = (&run.judged, &fix.after);
-        let fewer =
-            |noun, before, after| format!(" in part ({noun}: {} instead of {})", count(after), count(before));
         match run.failure {
             Failure::Damage if self.has_store() => {
                 let nouns = ["duplicates", "stale writes", "writes without the lock", "lost changes"];
-                let (before, after) = (damage(before), damage(after));
-                let nth = (0..nouns.len()).find(|nth| after[*nth] < before[*nth]).unwrap_or(0);
-                fewer(nouns[nth], before[nth], after[nth])
+                let numbers = nouns.into_iter().zip(damage(before).into_iter().zip(damage(after)));
+                let numbers = numbers.filter(|(_, (before, _))| *before > 0);
+                let all: Vec<_> =
+                    numbers.map(|(noun, (before, after))| compared(noun, before, after)).collect();
+                format!(" in part ({})", all.join("; "))
             }
             Failure::Damage => {
                 let [before, after] = [before, after].map(|run| rounded_length(run.verdict.concurrent_work));
                 format!(", for {after} instead of {before}")
             }
-            Failure::Lost if after.losses < before.losses => fewer("losses", before.losses, after.losses),
+            Failure::Lost if after.losses < before.losses => {
+                format!(" in part ({})", compared("losses", before.losses, after.losses))
+            }
             Failure::Lost if fix.remedies[0].kind == RemedyKind::AcquireAgain => {
                 ", but the work resumes".to_owned()
             }
@@ -282,15 +290,23 @@ impl Cost {
         }
     }
 
-    /// Returns the number of renewals per hour.
+    /// Returns the number of renewals in an hour of holding the lock.
     pub fn renewals_text(&self) -> String {
-        count((self.renewals_per_second * 3_600.0).round() as u64)
+        count((self.renewals_per_held_second * 3_600.0).round() as u64)
     }
 }
 
 /// Names a run: "as written", or "if A's pause starts at 4 s".
 fn scope(run: &FailedRun) -> String {
     if run.condition.is_empty() { "as written".to_owned() } else { format!("if {}", run.condition) }
+}
+
+fn compared(noun: &str, before: u64, after: u64) -> String {
+    if after == before {
+        format!("{noun}: still {}", count(after))
+    } else {
+        format!("{noun}: {} instead of {}", count(after), count(before))
+    }
 }
 
 fn idle(run: &Judged) -> String {

@@ -1,9 +1,12 @@
 //! Right answers for small documents.
 
 use document::Document;
-use explore::{LongestSafe, Outcome, Safety, SafetySearch, Strip, check_expectations, conclude, with_safety};
+use explore::{
+    HarmfulTimeSearch, LongestSafe, Outcome, Safety, SafetySearch, Strip, check_expectations, conclude,
+    with_safety,
+};
 use kernel::Span;
-use scenario::{Availability, Data, Run, Tone, Unsettled, simulate};
+use scenario::{Assessment, Availability, Data, Run, Tone, Trial, Unsettled, simulate};
 
 use super::document;
 
@@ -202,4 +205,84 @@ fn stores_with_short_unprotected_times_are_not_green() {
     for story in ["versioned-row", "s3-manifest", "stream", "kafka", "journal", "postgres-row"] {
         assert!(matches!(safety(story, &[], 50_000_000), Safety::Exposed { .. }), "{story}");
     }
+}
+
+const STORE: (&str, &str) = ("store", r#"[{ name = "db", kind = "unfenced" }]"#);
+
+fn settled(name: &str, changes: &[(&str, &str)]) -> Assessment {
+    Trial::new(&document(name, changes).scenario().unwrap()).settle().assessment
+}
+
+#[test]
+fn a_search_waits_for_the_first_request_for_a_lock() {
+    for work in ["40s", "20m"] {
+        assert!(settled("late-request", &[("worker.A.program.0.work", work)]).is_unsafe, "{work}");
+    }
+    let program = r#"[{ until = "40s" }, { acquire = "job" }, { write = "db" }, { release = "job" }]"#;
+    let assessment = run("late-request", &[STORE, ("worker.A.program", program)]).assessment;
+    assert_eq!((assessment.data, assessment.unsettled), (Data::Open, Some(Unsettled::LockNotRequested)));
+}
+
+#[test]
+fn a_search_sees_the_holders_that_come_after_a_sound_one() {
+    let workers = r#"[
+        { name = "A", program = [{ acquire = "job" }, { work = "50s" }, { release = "job" }] },
+        { name = "B", extends = "A", start = "1s", renew = { automatic = false, give_up = "never" } },
+        { name = "C", extends = "B", start = "2s" },
+    ]"#;
+    assert!(settled("late-request", &[("worker", workers)]).is_unsafe);
+}
+
+#[test]
+fn a_search_sees_a_loss_after_the_last_write() {
+    let workers = r#"[{ name = "A", renew.automatic = false, program = [
+        { acquire = "job" }, { write = "db" }, { work = "30s" }, { release = "job" },
+    ] }]"#;
+    let assessment = settled("late-request", &[STORE, ("worker", workers), ("duration", "8s")]);
+    assert_eq!(assessment.availability, Availability::Lost);
+}
+
+#[test]
+fn a_search_waits_for_the_event_that_starts_a_fault() {
+    let fault = r#"[{ id = "p", kind = "pause", on = "A", at = { after = "A checks" }, for = "60s" }]"#;
+    let steps = r#"[{ work = "6m" }, { check = "stop-time" }, { write = "db" }]"#;
+    let changes = [
+        ("host", "[]"),
+        ("duration", "30s"),
+        ("fault", fault),
+        ("worker.A.program.2.items", "1"),
+        ("worker.A.program.2.steps", steps),
+        ("worker.A.renew.give_up", "never"),
+    ];
+    assert_ne!(settled("fast-clock", &changes).availability, Availability::Ok);
+}
+
+/// These stores fail only for a narrow range of lengths.
+#[test]
+fn the_longest_safe_pause_is_below_every_harmful_one() {
+    let slips = fencepost_tests::case("session-checked", Some("slips-through")).document;
+    let limit = LongestSafe::of(&slips, "a-pause").unwrap();
+    assert!(limit.length().unwrap() < Span::from_millis(8_890), "{limit}");
+    let mut two_steps = fencepost_tests::case("sql", Some("two-steps")).document;
+    two_steps.set("fault.a-pause.for", "30s").unwrap();
+    let limit = LongestSafe::of(&two_steps, "a-pause").unwrap();
+    assert!((7_000_000..=7_550_000).contains(&limit.length().unwrap().as_micros()), "{limit}");
+}
+
+#[test]
+fn a_range_of_lengths_includes_that_of_the_document() {
+    let document = fencepost_tests::case("sql", Some("two-steps")).document;
+    let mut search =
+        HarmfulTimeSearch::for_lengths(&document, "a-pause", None, &"1s..30s".parse().unwrap()).unwrap();
+    while !search.advance(u64::MAX) {}
+    let harmful = |(length, time): &(Span, Span)| *length == Span::from_millis(9_250) && *time > Span::ZERO;
+    assert!(search.result().by_length.iter().any(harmful));
+}
+
+#[test]
+fn a_lock_that_is_renewed_only_after_the_pause_is_not_said_to_be_renewed() {
+    let changes =
+        [("fault.a-pause.for", "45s"), ("lock.ttl", "90s"), ("duration", "100s"), ("takeover_goal", "10s")];
+    let text = run("lab", &changes).headline.availability;
+    assert!(text.contains("the lock of the paused A lasts 90 s"), "{text}");
 }

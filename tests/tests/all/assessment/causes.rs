@@ -9,7 +9,11 @@ use super::document;
 
 /// Returns a run with its final explanation.
 fn explained(name: &str) -> Run {
-    let mut run = simulate(&document(name, &[]).scenario().unwrap());
+    explained_with(name, &[])
+}
+
+fn explained_with(name: &str, changes: &[(&str, &str)]) -> Run {
+    let mut run = simulate(&document(name, changes).scenario().unwrap());
     run.headline.because = causes(&run);
     run
 }
@@ -152,4 +156,18 @@ fn the_trace_alone_explains_the_stories() {
     assert!(
         corrected.iter().all(|name| ["postgres-advisory/died-pooled", "stream/failover"].contains(&&**name))
     );
+}
+
+#[test]
+fn an_early_release_is_named() {
+    let program =
+        r#"[{ acquire = "job" }, { work = "2s" }, { release = "job" }, { work = "1s" }, { write = "db" }]"#;
+    let run = explained_with("fast-clock", &[("host", "[]"), ("worker.A.program", program)]);
+    check_run(&run, &["A released the lock at 2 s, before its write at 3 s", "B wrote item 1"], &[]);
+}
+
+#[test]
+fn a_loss_without_a_stale_write_names_the_pause() {
+    assert!(explained("consul").headline.availability.contains(", while it was paused."));
+    assert!(!explained("redis").headline.availability.contains("paused"), "the explanation names it");
 }

@@ -143,6 +143,10 @@ fn a_missing_or_misplaced_step_is_repaired() {
     for (steps, kind) in [
         (vec![acquire, read, work], RemedyKind::ReleaseOnExit),
         (vec![acquire, read, release, work], RemedyKind::ReleaseLast),
+        (
+            vec![acquire, read, &work.replace("{ write", &format!("{release}, {{ write"))],
+            RemedyKind::ReleaseLast,
+        ),
         (vec![read, acquire, work, release], RemedyKind::AcquireFirst),
         (vec![acquire, work, release], RemedyKind::ReadProgress),
     ] {
@@ -172,4 +176,40 @@ fn a_job_without_a_store_is_not_repaired_by_abandoning_it() {
     let fixes = listed(&document("laravel-24h", &changes));
     assert_eq!(fixes.fixes[0].remedies[0].kind, RemedyKind::Renew);
     assert!(fixes.fixes.iter().all(|fix| fix.after.losses == 0), "{fixes:#?}");
+}
+
+#[test]
+fn a_change_that_leaves_two_workers_at_work_is_no_first_choice() {
+    let fixes = listed(&document("fast-clock", &[]));
+    assert!(fixes.fixes.iter().take(3).all(|fix| !fix.is_luck), "{fixes:#?}");
+    let first: Vec<_> = fixes.fixes.iter().take(2).flat_map(|fix| options(&fix.changes)).collect();
+    // With an allowance of 20 s, B still takes the valid lease, and no write happens to collide.
+    assert_eq!(first, ["lock.clock_margin=30s", "host.B.wall_offset=0s"]);
+}
+
+#[test]
+fn the_pause_that_the_verdict_names_defeats_a_fix() {
+    let document = document("servicebus-renew-cap", &[]);
+    let fixes = finished(FixSearch::of(&document).unwrap());
+    let renew = of_kind(&fixes, RemedyKind::Renew);
+    assert_eq!(renew.still_breaks[0].condition, "the holder is paused for 200.003 s");
+    assert_eq!(renew.cost.renewals_text(), "36", "three renewals in each lease of 5 min");
+}
+
+#[test]
+fn a_lease_that_only_moves_the_harmful_lengths_is_not_complete() {
+    let document = fencepost_tests::case("sql", Some("two-steps")).document;
+    let fixes = finished(FixSearch::of(&document).unwrap());
+    let lease = of_kind(&fixes, RemedyKind::LongerLease);
+    assert!(lease.still_breaks[0].condition.starts_with("A's pause lasts 14."), "{lease:?}");
+    assert!(!fixes.is_complete(lease));
+}
+
+#[test]
+fn a_stuck_lock_does_not_hide_that_it_was_lost() {
+    let fixes = finished(FixSearch::of(&document("renewal-during-election", &[])).unwrap());
+    let lease = of_kind(&fixes, RemedyKind::LongerLease);
+    let text = fixes.effect_of(lease);
+    assert!(text.contains("Stuck lock in ") && !text.contains("No lost lock in the"), "{text}");
+    assert!(!fixes.is_complete(lease));
 }
