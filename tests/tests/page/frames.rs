@@ -155,8 +155,7 @@ fn compressed() -> Site {
     Site { is_compressed: true, ..Site::of(folder) }
 }
 
-/// Measures the time from the start of the first visit until a fault can be dragged, and until the whole page is
-/// painted.
+/// Measures the time from the start of the first visit until the page's program has painted it.
 #[test]
 #[ignore = "a measure: cargo xtask bench"]
 fn the_first_visit_is_measured() {
@@ -176,20 +175,13 @@ fn the_first_visit_is_measured() {
             let mut times = Vec::new();
             for _ in 0..5 {
                 page.open("?measure").await;
-                let script = "const [drag] = performance.getEntriesByName('preview'), [paint] = performance.getEntriesByName('paint');
-                    return [drag.startTime, paint.startTime + paint.duration]";
                 page.shown("the paint", "return performance.getEntriesByName('paint').length > 0").await;
-                let [drag, paint]: [f64; 2] =
-                    serde_json::from_value(page.run(script, vec![]).await).expect("two times");
-                times.push((drag, paint));
+                let script = "const [paint] = performance.getEntriesByName('paint');
+                    return paint.startTime + paint.duration";
+                times.push(page.number(script).await);
             }
-            times.sort_by(|a, b| a.0.total_cmp(&b.0));
-            let (drag, paint) = times[times.len() / 2];
-            println!(
-                "measured: first visit, {name}: first drag after {:.2} s, whole page after {:.2} s",
-                drag / 1e3,
-                paint / 1e3
-            );
+            times.sort_by(f64::total_cmp);
+            println!("measured: first visit, {name}: ready after {:.2} s", times[times.len() / 2] / 1e3);
         }
     });
 }

@@ -7,8 +7,7 @@ use std::rc::Rc;
 use fencepost_tests::played;
 
 use crate::appearance::wait_two_frames;
-use crate::driver::{dist, in_browser, on_page, workspace};
-use crate::input::Pointer;
+use crate::driver::{dist, in_browser, on_page};
 use crate::page::SENTENCE;
 use crate::site::Site;
 
@@ -88,7 +87,7 @@ fn nothing_is_loaded_from_elsewhere() {
     on_page("alone", async |page| {
         let loaded = "return performance.getEntriesByType('resource').map(entry => entry.name)";
         let loaded = page.strings(loaded, vec![]).await;
-        assert!(loaded.iter().any(|name| name.ends_with(".wasm")), "{loaded:?}");
+        assert_eq!(loaded.iter().filter(|name| name.ends_with(".wasm")).count(), 1, "{loaded:?}");
         let foreign: Vec<_> = loaded.iter().filter(|name| !name.starts_with(&page.address)).collect();
         assert!(foreign.is_empty(), "{foreign:?}");
     });
@@ -115,6 +114,9 @@ fn the_preview_stands_where_the_timeline_will_be() {
         page.client.goto(&page.address).await.expect("the page is served");
         let run = played("kleppmann-gc-pause", None, &[]);
         assert_eq!(page.text(".preview .verdict-sentence").await, run.headline.sentence);
+        let loading =
+            page.run("return document.querySelector('[role=status].loading').textContent", vec![]).await;
+        assert_eq!(loading, "Loading\u{202f}…");
         assert_eq!(page.text(".preview .verdict-because").await, run.headline.because);
         for (scheme, (width, height)) in
             ["light", "dark"].into_iter().flat_map(|scheme| SIZES.map(|size| (scheme, size)))
@@ -153,7 +155,8 @@ fn the_preview_stands_where_the_timeline_will_be() {
 fn the_preview_is_hidden_where_something_else_opens() {
     let no_program = Site { policy: Some(NO_PROGRAM), ..Site::of(dist()) };
     in_browser("no-preview", no_program, async |page| {
-        let is_shown = "return document.querySelector('.preview').getBoundingClientRect().width > 0";
+        let is_shown =
+            "return document.querySelector('.timelines.preview').getBoundingClientRect().width > 0";
         let frame = "return document.querySelector('.frame').getBoundingClientRect().width > 0";
         let look = async || (page.run(is_shown, vec![]).await, page.run(frame, vec![]).await);
         page.client.goto(&page.address).await.expect("the page is served");
@@ -183,49 +186,5 @@ fn a_program_that_does_not_start_is_told() {
         .await;
         page.screenshot("look-no-start").await;
         assert!(!page.console_errors().await.is_empty(), "the browser reports it too");
-    });
-}
-
-/// On the first visit, the preview's own program lets the reader drag the pause before the page's program is
-/// there. The page then opens with the changed scenario.
-#[test]
-fn the_preview_can_be_dragged() {
-    // A copy of the page without its program.
-    let folder = workspace().join("target/e2e/only-preview");
-    let _ = std::fs::remove_dir_all(&folder);
-    std::fs::create_dir_all(&folder).expect("the folder can be created");
-    for file in std::fs::read_dir(dist()).expect("the page is built").map(|file| file.expect("a file").path())
-    {
-        let name = file.file_name().expect("a file name").to_string_lossy().into_owned();
-        if file.is_file() && !(name.starts_with("fencepost-web") && name.ends_with(".wasm")) {
-            std::fs::copy(&file, folder.join(name)).expect("the file can be copied");
-        }
-    }
-    let link = Rc::new(RefCell::new(String::new()));
-    let written = Rc::clone(&link);
-    in_browser("preview-drag", Site::of(folder), async move |page| {
-        page.resize(1400, 900).await;
-        page.client.goto(&page.address).await.expect("the page is served");
-        page.shown("the preview's program", "return document.documentElement.dataset.preview === 'live'")
-            .await;
-        let timeline = page.seen(".timelines.preview > .preview-1000").await;
-        let at = (timeline.x + 0.3 * timeline.w, timeline.y + 0.52 * timeline.h);
-        page.press(Pointer::Mouse, at).await;
-        page.move_pointer(Pointer::Mouse, at, (at.0 + 100.0, at.1), 5).await;
-        let safe =
-            "No update was made twice. No stale write was sent, but storage would accept one.".to_owned();
-        page.wait_for("the verdict", &safe, async || page.text(".preview .verdict-sentence").await).await;
-        page.release(Pointer::Mouse).await;
-        let fragment = page.run("return location.hash", vec![]).await;
-        written.replace(fragment.as_str().unwrap_or_default().to_owned());
-        // Discard the errors about the missing program.
-        let _ = page.console_errors().await;
-    });
-    let link = link.borrow().clone();
-    let (_, at) = link.split_once("=fault.gc.at=").unwrap_or_else(|| panic!("{link}"));
-    let at = at.split('&').next().unwrap_or_default().to_owned();
-    in_browser("preview-dragged", Site::of(dist()), async move |page| {
-        page.open(&link).await;
-        page.shows_run_of("kleppmann-gc-pause", None, &[("fault.gc.at", &at)]).await;
     });
 }

@@ -13,8 +13,6 @@ use std::path::{Path, PathBuf};
 
 use anyhow::Result;
 
-pub(crate) use wasm::Wasm;
-
 use crate::log::{self, Stopwatch};
 use crate::project::Project;
 use crate::setup::Toolbox;

@@ -22,7 +22,7 @@ const FEATURES: [&str; 7] = [
     "--enable-simd",
 ];
 
-/// A WebAssembly module of the npm package or of the page.
+/// A WebAssembly module of the npm package.
 pub(crate) struct Wasm {
     /// Arguments for cargo that select the crate and its target.
     pub(crate) of: &'static [&'static str],

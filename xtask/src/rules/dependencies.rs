@@ -16,7 +16,7 @@ struct Layer {
     below: &'static [&'static str],
 }
 
-const LAYERS: [Layer; 15] = [
+const LAYERS: [Layer; 14] = [
     Layer { name: "kernel", dir: "crates/kernel", below: &["derive"] },
     Layer { name: "raft", dir: "crates/raft", below: &["kernel"] },
     Layer { name: "locks", dir: "crates/locks", below: &["kernel", "raft"] },
@@ -42,7 +42,6 @@ const LAYERS: [Layer; 15] = [
         below: &["kernel", "locks", "stores", "actors", "document", "scenario", "explore", "timeline"],
     },
     Layer { name: "headless", dir: "crates/headless", below: &["document", "scenario", "explore"] },
-    Layer { name: "preview", dir: "crates/preview", below: &["document", "scenario", "timeline"] },
     Layer { name: "web", dir: "web", below: &["kernel", "document", "scenario", "explore", "timeline"] },
 ];
 
