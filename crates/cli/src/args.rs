@@ -220,7 +220,7 @@ pub(crate) struct MergeArgs {
 pub(crate) struct FixArgs {
     #[command(flatten)]
     pub(crate) scenario: ScenarioArgs,
-    /// Start or length of a fault and its range, for example fault.a-pause.at=0s..60s [default: samples
+    /// Path of a duration and its range, for example fault.a-pause.at=0s..60s [default: samples
     /// of the starts of the first four faults]
     #[arg(long, value_name = "PATH=FROM..TO")]
     pub(crate) vary: Option<Vary>,

@@ -128,6 +128,9 @@ fn nanos(text: &str) -> Result<u64, String> {
         if number.is_empty() || (unit.is_empty() && !tail.is_empty()) {
             return Err("is not a duration such as \"10s\", \"250ms\" or \"1m30s\"".to_owned());
         }
+        if unit.is_empty() && number == "." {
+            return Err("ends with a full stop: remove it".to_owned());
+        }
         if unit.is_empty() {
             return Err(format!("has no unit after {number}"));
         }
@@ -302,6 +305,7 @@ mod tests {
     #[test]
     fn what_is_no_duration_says_why() {
         for (text, why) in [
+            ("10s.", "\"10s.\" ends with a full stop: remove it"),
             ("10", "\"10\" has no unit: write \"10s\" or \"10ms\""),
             ("", "empty"),
             ("s", "not a duration"),
