@@ -128,6 +128,15 @@ impl Scenario {
         leases.max().unwrap_or_default()
     }
 
+    /// Returns the time for which the lock service keeps the lock of a holder that it no longer hears from: the
+    /// longest lease, or the time in which TCP keepalives close a connection.
+    pub fn longest_silence(&self) -> Span {
+        match &self.lock {
+            Lock::PostgresAdvisory(server) => server.keepalive_time(),
+            _ => self.longest_lease(),
+        }
+    }
+
     /// Returns the start as the clocks in the zone of `starts` show it.
     pub fn local_start(&self) -> Option<ClockTime> {
         self.starts.map(|starts| ClockTime(starts.0 + self.utc_offset.0))

@@ -184,6 +184,10 @@ impl Fixed {
                 }
             }
         }
+        // A sample that the budget has cut short must not read as one in which nothing broke.
+        if runner.is_cut_short && fix.still_breaks.is_empty() {
+            fix.other_faults = 0;
+        }
         Ok(())
     }
 
@@ -210,8 +214,13 @@ impl Fixed {
 
 /// Returns a round time after which another worker has taken over from a silent holder.
 pub(super) fn beyond_takeover(scenario: &Scenario) -> Span {
-    let unit = Span::from_secs(if scenario.longest_lease() > Span::from_secs(60) { 60 } else { 10 });
-    (scenario.longest_lease().times(2) + scenario.lock.delay().0 + unit).rounded_up_to(unit)
+    beyond(scenario, scenario.longest_lease())
+}
+
+/// Returns a round time by which a lock that lasts for `lease` has been taken over.
+fn beyond(scenario: &Scenario, lease: Span) -> Span {
+    let unit = Span::from_secs(if lease > Span::from_secs(60) { 60 } else { 10 });
+    (lease.times(2) + scenario.lock.delay().0 + unit).rounded_up_to(unit)
 }
 
 /// Returns a fault of `worker`, which holds the lock. `text` formats its length.
@@ -234,8 +243,11 @@ fn other_faults(scenario: &Scenario) -> Vec<OtherFault> {
     let (long, servers) = (beyond_takeover(scenario), scenario.lock.nodes());
     // Without a store, the danger is a holder that resumes and starts a late renewal.
     let pause = if scenario.store.is_empty() { HolderFault::Pause } else { HolderFault::PauseBeforeSend };
-    let faults = [Some(pause), (!servers.is_empty()).then_some(HolderFault::Partition)].into_iter().flatten();
-    let mut all: Vec<_> = faults.map(|fault| of_holder(fault, "holder", long, rounded_length)).collect();
+    let mut all = vec![of_holder(pause, "holder", long, rounded_length)];
+    if !servers.is_empty() {
+        let unheard = beyond(scenario, scenario.longest_silence());
+        all.push(of_holder(HolderFault::Partition, "holder", unheard, rounded_length));
+    }
     let (text, long) = (rounded_length(long), Dur(long));
     let mut add = |kind, condition, parts| {
         all.push(OtherFault { condition, parts, kind, is_on_holder: false, start: None })
@@ -257,7 +269,8 @@ fn other_faults(scenario: &Scenario) -> Vec<OtherFault> {
     all
 }
 
-/// Returns points of the work at which a fault is dangerous, and one just after the document's first fault.
+/// Returns points of the work at which a fault is dangerous, one just after the last worker's start, and one
+/// just after the document's first fault.
 fn starts(document: &Document, scenario: &Scenario) -> Vec<(String, bool)> {
     let programs = document.get("worker").unwrap_or_default();
     let mut all = Vec::new();
@@ -267,6 +280,11 @@ fn starts(document: &Document, scenario: &Scenario) -> Vec<(String, bool)> {
         if programs.contains(&format!(" {verb} = ")) {
             all.push((format!("{{ after = \"anyone {verb}s\", nth = {nth}, plus = \"{plus}\" }}"), false));
         }
+    }
+    // Until then, a holder may have no rival.
+    let last = scenario.worker.iter().filter_map(|worker| worker.start).max().unwrap_or_default().0;
+    if last > Span::from_millis(700) {
+        all.push((format!("\"{}\"", Dur(last + Span::from_millis(700))), false));
     }
     all.extend(scenario.fault.iter().filter(|fault| fault.enabled()).find_map(|fault| match fault.at() {
         At::Instant(at) => Some((format!("\"{}\"", Dur(at.0 + Span::from_millis(500))), true)),

@@ -31,14 +31,13 @@ fn can_repair(kind: Kind, goal: &Goal) -> bool {
         | Kind::ShorterLockDelay
         | Kind::PollSooner
         | Kind::SweepSooner
-        | Kind::SoonerFailover
         | Kind::Checkpoints
         | Kind::ConnectionLock
         | Kind::Keepalives
         | Kind::IdleTimeout => {
             matches!(failure, Failure::Stuck | Failure::NoProgress)
         }
-        Kind::SmallerMargin | Kind::LongerDeadline => failure != Failure::Damage,
+        Kind::SmallerMargin | Kind::LongerDeadline | Kind::SoonerFailover => failure != Failure::Damage,
         Kind::Margin
         | Kind::ShorterDeadline
         | Kind::LongerLockDelay
@@ -64,6 +63,10 @@ pub(super) fn singles(index: usize, goal: &Goal) -> Vec<Candidate> {
     if goal.run.failure == Failure::Damage && goal.document.tokens_from_lock_service(&scenario).is_some() {
         all.push(Candidate { goal: index, kinds: vec![Kind::Fence, Kind::Etcd], of_lint: None });
     }
+    // The long runs of a stuck lock leave no budget for pairs, and work can be too long for any lease alone.
+    if goal.run.failure == Failure::Stuck && remedies.iter().any(|remedy| remedy.kind == Kind::Renew) {
+        all.push(Candidate { goal: index, kinds: vec![Kind::Renew, Kind::ShorterLease], of_lint: None });
+    }
     for fix in goal.document.remedies_of_findings(&scenario) {
         if all.iter().all(|known| known.of_lint.as_ref() != Some(&fix)) {
             all.push(Candidate {
@@ -76,7 +79,7 @@ pub(super) fn singles(index: usize, goal: &Goal) -> Vec<Candidate> {
     // Long runs leave budget for few candidates. The lease is the usual cause of a long run, but other
     // searches of a duration must not take the budget of the changes that need one run.
     kernel::order::by_key(&mut all, |one| match one.kinds[0] {
-        Kind::ShorterLease => 0,
+        _ if one.kinds.contains(&Kind::ShorterLease) => 0,
         kind if one.of_lint.is_some() || kind.role() != Role::Duration => 1,
         _ => 2,
     });

@@ -78,6 +78,7 @@ fn with_crash(mut scenario: Scenario) -> Option<Scenario> {
         Some(_) => Fault::PowerOff(PowerOff { id, at, span, enabled, on }),
         None => Fault::Crash(Crash { id, at, span, enabled, on, mode }),
     }];
-    scenario.duration = Dur(lease.clamp(Span::from_secs(10), document::limits::HORIZON_MAX));
+    let wait = if is_silent { scenario.longest_silence() } else { lease };
+    scenario.duration = Dur(wait.clamp(Span::from_secs(10), document::limits::HORIZON_MAX));
     Some(scenario)
 }

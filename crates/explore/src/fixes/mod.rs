@@ -101,7 +101,8 @@ pub struct Fix {
     pub shares: Option<Shares>,
     /// Faults that defeat the fix.
     pub still_breaks: Vec<FailedRun>,
-    /// Number of settled runs in which other faults were tried.
+    /// Number of settled runs in which other faults were tried. 0 if the budget ended before they had shown
+    /// anything.
     pub other_faults: u64,
 }
 

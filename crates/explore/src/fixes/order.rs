@@ -24,7 +24,7 @@ pub(super) fn ranked(subject: &Subject, goals: &[Arc<Goal>], tried: &[Tried]) ->
     let mut all: Vec<Found<'_>> = found.iter().copied().filter(|one| is_of_use(*one, &found)).collect();
     kernel::order::by_key(&mut all, |(one, fix)| {
         let goal = &goals[fix.repairs];
-        let is_weak = is_weak(one, fix, goal) || (needs_fault && outlasts_job(subject, fix, goal));
+        let is_weak = is_weak(subject, one, fix, goal) || (needs_fault && outlasts_job(subject, fix, goal));
         let stalls = Failure::NoProgress.is_in(fix.after.assessment) || never_resumes(fix, goal);
         (
             one.candidate.of_lint.is_some(),
@@ -47,7 +47,7 @@ pub(super) fn ranked(subject: &Subject, goals: &[Arc<Goal>], tried: &[Tried]) ->
         (
             fix.repairs,
             !fix.removes,
-            is_weak(one, fix, goal),
+            is_weak(subject, one, fix, goal),
             is_partial && goal.run.failure == Failure::Damage,
         )
     });
@@ -76,13 +76,14 @@ fn place(one: &Tried, fix: &Fix, goal: &Goal) -> Option<Kind> {
 }
 
 /// Returns true if a fix probably helps only because it moves the events of this run, or because nobody
-/// works any more.
-fn is_weak(one: &Tried, fix: &Fix, goal: &Goal) -> bool {
+/// works any more, now or after a crash.
+fn is_weak(subject: &Subject, one: &Tried, fix: &Fix, goal: &Goal) -> bool {
     let is_damage = goal.run.failure == Failure::Damage;
     match one.candidate.kinds[0] {
         _ if never_resumes(fix, goal) => true,
         kind if fix.is_luck && kind.role() != Role::Correction => true,
         Kind::AcquireAgain => is_damage,
+        Kind::TrustLease => fix.cost.takeover > subject.scenario.takeover_goal(),
         // These are meant to keep the lock.
         Kind::RenewSooner | Kind::RetrySooner | Kind::LongerTimeout | Kind::LaterFailover
             if is_damage && fix.after.losses >= goal.run.judged.losses =>

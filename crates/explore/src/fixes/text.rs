@@ -163,7 +163,10 @@ impl Fixes {
         let is_slower = after.longest_idle > before.longest_idle.times(2) + Span::from_secs(5);
         let is_about_time =
             failure == Failure::Stuck || (failure == Failure::Lost && !fix.removes) || is_slower;
-        if idle(after) != idle(before) && (is_about_time || Failure::Stuck.is_in(after.assessment)) {
+        // A worker that had stopped for good did not wait, so that time is not in the number to compare with.
+        if fix.remedies[0].kind == RemedyKind::AcquireAgain && after.longest_idle > before.longest_idle {
+            out.push(format!("Nobody works for {}.", idle(after)));
+        } else if idle(after) != idle(before) && (is_about_time || Failure::Stuck.is_in(after.assessment)) {
             out.push(format!("Nobody works for {} instead of {}.", idle(after), idle(before)));
         } else if Failure::Stuck.is_in(after.assessment) {
             out.push(format!("Nobody works for {}, as before.", idle(after)));

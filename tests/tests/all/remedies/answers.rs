@@ -213,3 +213,27 @@ fn a_stuck_lock_does_not_hide_that_it_was_lost() {
     assert!(text.contains("Stuck lock in ") && !text.contains("No lost lock in the"), "{text}");
     assert!(!fixes.is_complete(lease));
 }
+
+#[test]
+fn a_job_that_outlasts_the_takeover_goal_needs_renewals_and_a_short_lease() {
+    let changes = [("duration", "1h"), ("worker.A.program.1.work", "90s"), ("fault.f.at", "30s")];
+    let fix = &listed(&document("laravel-24h", &changes)).fixes[0];
+    let kinds: Vec<_> = fix.remedies.iter().map(|remedy| remedy.kind).collect();
+    assert_eq!((kinds, fix.removes), (vec![RemedyKind::Renew, RemedyKind::ShorterLease], true));
+}
+
+#[test]
+fn a_sweeper_keeps_its_heartbeats_if_the_lease_is_too_long_to_wait_for() {
+    let fixes = listed(&document("late-heartbeat", &[]));
+    let first: Vec<_> = fixes.fixes.iter().take(3).map(|fix| fix.remedies[0].kind).collect();
+    assert_eq!(first, [RemedyKind::LongerHeartbeatWait, RemedyKind::HeartbeatSooner, RemedyKind::Fence]);
+}
+
+#[test]
+fn keepalives_make_a_long_partition_harmful() {
+    let crash = r#"[{ id = "f", kind = "crash", mode = "silent", on = "A", at = "30s" }]"#;
+    let fixes = finished(FixSearch::of(&document("mysql-wait-timeout", &[("fault", crash)])).unwrap());
+    assert_eq!(fixes.cost.takeover_text(), "2 h 11 min");
+    let text = fixes.breaks_of(of_kind(&fixes, RemedyKind::Keepalives));
+    assert!(text.contains("the holder cannot reach the lock service"), "{text}");
+}

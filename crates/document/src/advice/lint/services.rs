@@ -193,8 +193,7 @@ impl Linter<'_> {
             let text = "The pooler can run the unlock on another connection than the lock. The lock then stays locked, or two workers on the same connection hold it.";
             self.find(Rule::PooledSessionLock, path, text.to_owned(), &[RemedyKind::SessionPooler]);
         }
-        let (idle, interval) = (lock.keepalives_idle.0, lock.keepalives_interval.0);
-        let noticed = Span::from_micros(idle.as_micros() + interval.as_micros() * lock.keepalives_count);
+        let noticed = lock.keepalive_time();
         if noticed > SLOW {
             let path = "lock.keepalives_idle";
             let text = format!("If a worker's host is lost, its lock stays locked for {}.", length(noticed));

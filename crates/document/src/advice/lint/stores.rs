@@ -40,10 +40,16 @@ impl<'a> Linter<'a> {
         match store.kind {
             StoreKind::Unfenced => {
                 let Client { ttl, free_after, .. } = Client::of(self.scenario, holder);
+                let heartbeats = self.scenario.sweeper.iter().filter_map(|sweeper| sweeper.heartbeat);
+                let dead_after = heartbeats.map(|heartbeat| heartbeat.dead_after.0).min();
                 let event = match &self.scenario.lock {
                     Lock::None(_) => {
                         "Without a lock service, several workers write at the same time.".to_owned()
                     }
+                    _ if let Some(dead_after) = dead_after.filter(|after| *after < free_after) => format!(
+                        "If {worker} is paused, a sweeper can delete its lock {} after its last heartbeat, and {worker}'s next write is accepted as well.",
+                        length(dead_after)
+                    ),
                     _ if free_after > ttl => format!(
                         "If {worker} is paused, another worker takes over {} after {worker}'s last renewal, and {worker}'s next write is accepted as well.",
                         length(free_after)

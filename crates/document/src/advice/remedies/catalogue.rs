@@ -105,6 +105,7 @@ catalogue! {
     KeepLatestExpiry Addition "expiry" settings::lock, "expiry times that never move back";
     LongerHeartbeatWait Duration "heartbeat" durations::store,
         "a sweeper that waits {duration} for a heartbeat";
+    HeartbeatSooner Duration "interval" durations::store, "a heartbeat to the sweeper every {duration}";
     LongerDeadline Duration "lease" durations::lease, "a renew deadline of {duration}";
     LongerLease Duration "lease" durations::lease, "a lease of {duration}";
     ShorterLease Duration "lease" durations::lease, "a lease of {duration}";

@@ -246,6 +246,7 @@ pub(super) fn store(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
     };
     let of_sweeper = |sweeper: &Sweeper| match kind {
         Kind::LongerHeartbeatWait => Some(sweeper.heartbeat?.dead_after.0),
+        Kind::HeartbeatSooner => Some(sweeper.heartbeat?.every.0),
         Kind::SweeperGrace => Some(sweeper.grace.0),
         Kind::SweeperRecheck => Some(sweeper.recheck_after.0),
         Kind::SweepSooner => Some(sweeper.every.0),
@@ -256,6 +257,7 @@ pub(super) fn store(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
         Kind::LongerRetention => ("idempotency.retention", true),
         Kind::LongerInProgress => ("idempotency.in_progress_timeout", true),
         Kind::LongerHeartbeatWait => ("heartbeat.dead_after", true),
+        Kind::HeartbeatSooner => ("heartbeat.every", false),
         Kind::SweeperGrace => ("grace", true),
         Kind::SweeperRecheck => ("recheck_after", true),
         _ => ("every", false),

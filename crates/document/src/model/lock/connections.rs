@@ -69,6 +69,14 @@ pub(super) static POSTGRES_ADVISORY: Kind = Kind {
     phrases: &KEY,
 };
 
+impl PostgresAdvisory {
+    /// Returns the time after which the server closes a connection whose other end does not answer.
+    pub(crate) fn keepalive_time(&self) -> Span {
+        let (idle, interval) = (self.keepalives_idle.0, self.keepalives_interval.0);
+        Span::from_micros(idle.as_micros() + interval.as_micros() * self.keepalives_count)
+    }
+}
+
 impl LockSection for PostgresAdvisory {
     fn kind(&self) -> &'static Kind {
         &POSTGRES_ADVISORY
