@@ -171,3 +171,13 @@ fn a_loss_without_a_stale_write_names_the_pause() {
     assert!(explained("consul").headline.availability.contains(", while it was paused."));
     assert!(!explained("redis").headline.availability.contains("paused"), "the explanation names it");
 }
+
+/// Without the power-off, A would go on and repeat a write, with or without the promotion.
+#[test]
+fn a_fault_that_is_needed_only_because_of_a_harmless_one_is_named() {
+    let mut document = fencepost_tests::case("operator", Some("at-once")).document;
+    let (at, length) = ("16.13s".parse().unwrap(), "20s".parse().unwrap());
+    document.add_fault(document::model::FaultKind::Delay, "billing", at, length).unwrap();
+    let because = causes(&simulate(&document.scenario().unwrap()));
+    assert!(because.contains("n2 was promoted"), "{because}");
+}

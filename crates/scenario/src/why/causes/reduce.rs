@@ -17,6 +17,19 @@ pub(super) fn decide(run: &Run, outcome: Outcome, candidates: &mut [Candidate]) 
     let removals = candidates.iter().map(|candidate| candidate.removal).collect();
     let mut trials =
         Trials { run, removals, removed: Vec::new(), known: Vec::new(), budget: Simulation::STEPS_MAX };
+    find_sufficient(&mut trials, outcome, candidates);
+    // A fault that was left out can be the reason for which the damage needs another one.
+    trials.removed.clear();
+    for (index, candidate) in candidates.iter_mut().enumerate() {
+        if run.assessment.is_unsafe && !candidate.is_cause && matches!(candidate.removal, Removal::Fault(_)) {
+            candidate.is_cause = trials.without(&[index]).is_some_and(|judged| !judged.assessment.is_unsafe);
+        }
+    }
+}
+
+/// Marks candidates that bring the outcome about, and of which none is superfluous.
+fn find_sufficient(trials: &mut Trials<'_>, outcome: Outcome, candidates: &mut [Candidate]) {
+    let run = trials.run;
     // Of candidates that each suffice, the one remains that the trace suggests, and then the earliest.
     let mut open: Vec<usize> = (0..candidates.len()).collect();
     kernel::order::by_key(&mut open, |index| {
