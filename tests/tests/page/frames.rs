@@ -143,8 +143,9 @@ fn compressed() -> Site {
     let folder = workspace().join("target/e2e/compressed");
     let _ = std::fs::remove_dir_all(&folder);
     std::fs::create_dir_all(&folder).expect("the folder can be created");
-    for file in std::fs::read_dir(dist()).expect("the page is built").map(|file| file.expect("a file").path())
-    {
+    let files =
+        std::fs::read_dir(dist()).expect("the page is built").map(|file| file.expect("a file").path());
+    for file in files.filter(|file| file.is_file()) {
         let mut small = Vec::new();
         let bytes = std::fs::read(&file).expect("the file is readable");
         brotli::CompressorWriter::new(&mut small, 4096, 11, 24)
