@@ -1,6 +1,6 @@
 //! Looks for the limits of a fix: other starts, a longer fault, and other faults.
 
-use document::model::{At, Fault, FaultKind, Scenario, Store};
+use document::model::{At, Fault, FaultKind, Scenario};
 use document::remedies::Role;
 use document::text::{length, rounded_length};
 use document::{Document, Dur, Value, ValueChange};
@@ -57,7 +57,9 @@ impl Fixed {
         let longer = self.longer_fault(runner, goal)?;
         fix.still_breaks.extend(longer.iter().map(|(_, run)| run.clone()));
         if !fix.after.assessment.is_unsafe {
-            self.try_other_faults(runner, goal, &mut fix)?;
+            let harmful = longer.as_ref().filter(|(_, run)| run.failure == Failure::Damage);
+            let exposing = self.exposing_fault(runner, harmful.map(|(length, _)| *length))?;
+            self.try_other_faults(runner, goal, exposing.as_ref(), &mut fix)?;
         }
         let has_duration = fix.remedies.iter().any(|remedy| remedy.kind.role() == Role::Duration);
         let limited =
@@ -134,25 +136,32 @@ impl Fixed {
     }
 
     /// Returns the shortest pause or partition of a holder that the verdict would name for a store that
-    /// checks nothing.
-    fn exposing_fault(&self, runner: &mut Runner) -> Step<Option<OtherFault>> {
-        if !self.scenario.store.iter().any(Store::checks_nothing) {
+    /// checks nothing, unless it is nearly as long as the `known` harmful length of the run's own fault.
+    fn exposing_fault(&self, runner: &mut Runner, known: Option<Span>) -> Step<Option<OtherFault>> {
+        if !self.fix.has_unchecked_store {
             return Ok(None);
         }
         let Some(Safety::Exposed { kind, worker, fault }) = runner.safety(&self.written)? else {
             return Ok(None);
         };
+        if known.is_some_and(|known| fault.length.times(2) > known) {
+            return Ok(None);
+        }
         let start = format!("\"{}\"", Dur(fault.at.since(SimTime::ZERO)));
         Ok(Some(OtherFault { start: Some(start), ..of_holder(kind, &worker, fault.length, length) }))
     }
 
     /// Adds the other faults that do damage, each tried at a few points of the work.
-    fn try_other_faults(&self, runner: &mut Runner, goal: &Goal, fix: &mut Fix) -> Step<()> {
+    fn try_other_faults(
+        &self,
+        runner: &mut Runner,
+        goal: &Goal,
+        exposing: Option<&OtherFault>,
+        fix: &mut Fix,
+    ) -> Step<()> {
         let is_too_long = goal.run.failure == Failure::Damage && !fix.still_breaks.is_empty();
-        let reported = goal.fault.as_ref().filter(|_| is_too_long).map(|fault| fault.kind());
-        let mut reported = Vec::from_iter(reported);
-        let exposing = self.exposing_fault(runner)?;
-        for other in exposing.iter().chain(&self.others) {
+        let mut reported: Vec<_> = goal.fault.iter().filter(|_| is_too_long).map(Fault::kind).collect();
+        for other in exposing.into_iter().chain(&self.others) {
             let is_reported = other.is_on_holder && reported.contains(&other.kind);
             // The shortest fault can be far shorter than the run's own one, at another start.
             if (is_reported && other.start.is_none()) || fix.still_breaks.len() >= BREAKS_MAX {

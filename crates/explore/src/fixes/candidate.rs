@@ -201,6 +201,9 @@ pub(super) fn try_out(
         repairs: candidate.goal,
         removes: best.removes,
         is_luck: best.is_luck,
+        has_unchecked_store: fixed(&goal.document, best.duration)
+            .and_then(|fixed| fixed.scenario().ok())
+            .is_some_and(|fixed| fixed.store.iter().any(Store::checks_nothing)),
         after: best.after,
         shares: None,
         still_breaks: Vec::new(),

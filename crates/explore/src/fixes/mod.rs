@@ -95,6 +95,8 @@ pub struct Fix {
     pub removes: bool,
     /// True if that run has no damage only by luck: a store checks nothing, and two workers still work at once.
     pub is_luck: bool,
+    /// True if a store still checks nothing.
+    pub has_unchecked_store: bool,
     /// That run with the fix.
     pub after: Judged,
     /// Outcome of the varied values. `None` if none was examined.

@@ -129,14 +129,14 @@ impl Fixes {
     }
 
     /// Returns true if a fix removes its failure from all varied runs, also with a longer fault, and none of
-    /// them has damage.
+    /// them has damage. A fix for damage must also leave no store that checks nothing.
     pub fn is_complete(&self, fix: &Fix) -> bool {
         let Some(run) = self.failures.get(fix.repairs) else { return false };
         let is_longer =
             |run: &FailedRun| run.changes.last().is_some_and(|change| change.path.ends_with(".for"));
         self.is_over
             && fix.removes
-            && !fix.is_luck
+            && !(fix.has_unchecked_store && run.failure == Failure::Damage)
             && fix.harm == 0.0
             && !fix.still_breaks.iter().any(is_longer)
             && fix.shares.map_or(self.shares.is_none(), |shares| shares.is_free_of(run.failure))

@@ -237,3 +237,12 @@ fn keepalives_make_a_long_partition_harmful() {
     let text = fixes.breaks_of(of_kind(&fixes, RemedyKind::Keepalives));
     assert!(text.contains("the holder cannot reach the lock service"), "{text}");
 }
+
+#[test]
+fn only_a_check_at_the_store_is_a_complete_fix_for_damage() {
+    let fixes = finished(FixSearch::of(&document("kleppmann-gc-pause", &[])).unwrap());
+    let is_complete = |kind| fixes.is_complete(of_kind(&fixes, kind));
+    assert_eq!([RemedyKind::Fence, RemedyKind::CheckBeforeWrite].map(is_complete), [true, false]);
+    let lease = fixes.breaks_of(of_kind(&fixes, RemedyKind::LongerLease));
+    assert_eq!(lease, "Still breaks if W1's pause lasts 17 s (damage).");
+}
