@@ -42,10 +42,14 @@ pub(crate) fn build(cargo: Program) -> Result<Vec<Artifact>> {
     Ok(messages.into_iter().filter_map(|line| serde_json::from_str(line).ok()).collect())
 }
 
-/// Builds the command `fencepost` with this selection of packages, and returns its path.
-pub(crate) fn command_line(project: &Project, selection: &[&str]) -> Result<PathBuf> {
-    let cargo =
-        Program::new("cargo").args(["build", "--bin", "fencepost"]).args(selection).dir(&project.root);
-    let program = build(cargo)?.into_iter().find(|artifact| artifact.is_of("fencepost-cli"));
+/// Builds the command `fencepost`, and returns its path.
+pub(crate) fn command_line(project: &Project) -> Result<PathBuf> {
+    command_line_of(project, &["build", "--package", "fencepost-cli"])
+}
+
+/// Runs cargo with arguments that build the command `fencepost`, and returns its path.
+pub(crate) fn command_line_of(project: &Project, args: &[&str]) -> Result<PathBuf> {
+    let built = build(Program::new("cargo").args(args).dir(&project.root))?;
+    let program = built.into_iter().find(|artifact| artifact.is_of("fencepost-cli") && !artifact.is_test());
     Ok(program.context("cargo did not build the command line")?.executable)
 }

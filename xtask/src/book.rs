@@ -57,7 +57,7 @@ pub(crate) fn examples(project: &Project, toolbox: &Toolbox, package: &Path, com
 
 /// Builds the command line, which mdBook calls to draw the figures.
 pub(crate) fn command(project: &Project) -> Result<PathBuf> {
-    artifacts::command_line(project, &["--package", "fencepost-cli"])
+    artifacts::command_line(project)
 }
 
 fn mdbook(project: &Project, toolbox: &Toolbox, command: &Path, book: &Path, into: &Path) -> Result<()> {

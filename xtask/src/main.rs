@@ -137,11 +137,9 @@ fn run() -> Result<ExitCode> {
             page::build(&project, &toolbox)?;
             download_size::report(&project.dist())?;
         }
-        Task::Dist => dist::run(
-            &project,
-            &setup::ensure(&project, &Tool::DIST)?,
-            &artifacts::command_line(&project, &["--package", "fencepost-cli"])?,
-        )?,
+        Task::Dist => {
+            dist::run(&project, &setup::ensure(&project, &Tool::DIST)?, &artifacts::command_line(&project)?)?
+        }
         Task::Docs { serve } => {
             let toolbox = setup::ensure(&project, &Tool::BOOK)?;
             dist::figure(&project, &toolbox, &project.figure())?;

@@ -59,7 +59,7 @@ fn crates(project: &Project, into: &Path) -> Result<()> {
 /// Builds the npm package and the site: the page, and the book in `docs`.
 fn site_and_npm_package(project: &Project, into: &Path) -> Result<()> {
     let toolbox = setup::ensure(project, &Tool::SITE)?;
-    dist::run(project, &toolbox, &crate::artifacts::command_line(project, &["--package", "fencepost-cli"])?)?;
+    dist::run(project, &toolbox, &crate::artifacts::command_line(project)?)?;
     add(&dist::packed(project), &into.join(format!("fencepost-npm-{VERSION}.tgz")))?;
     book::build(project, &toolbox, &project.package(), &book::command(project)?)?;
     page::build(project, &toolbox)?;

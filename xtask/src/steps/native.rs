@@ -67,8 +67,8 @@ pub(super) fn stories(context: &Context<'_>) -> Result<()> {
 /// Builds the command line as the step `native` does, and returns its path.
 pub(super) fn command_line(context: &Context<'_>) -> Result<PathBuf> {
     fs::create_dir_all(context.project.target())?;
-    // Any test target turns on the features of the development dependencies. This one is small.
-    artifacts::command_line(context.project, &[&PORTABLE[..], &["--test", "memory"]].concat())
+    // With other targets, cargo would compile the libraries again.
+    artifacts::command_line_of(context.project, &[&["test", "--no-run", "--tests"][..], &PORTABLE].concat())
 }
 
 /// Runs the tests of the command line that need Python or a font.
