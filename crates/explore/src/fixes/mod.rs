@@ -23,6 +23,7 @@ mod choice;
 mod cost;
 mod goal;
 mod order;
+mod other_faults;
 mod runner;
 mod search;
 mod text;

@@ -8,7 +8,7 @@ use document::text::{join_words, length};
 use document::{Document, ValueChange};
 use kernel::Span;
 
-use super::breaks::beyond_takeover;
+use super::other_faults::beyond_takeover;
 use super::{Failure, Shares, change, changed};
 use crate::timed_fault::{TimedFault, span};
 use crate::trial::is_unsafe;
