@@ -1,10 +1,9 @@
 //! Builds the project's book, and the examples of figures in other pages.
 
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 use anyhow::{Context as _, Result};
 
-use crate::artifacts;
 use crate::folder::{self, copy};
 use crate::log::{self, Stopwatch};
 use crate::process::{Output, Program};
@@ -53,11 +52,6 @@ pub(crate) fn examples(project: &Project, toolbox: &Toolbox, package: &Path, com
         .succeed()
         .context("cannot build the Eleventy example")?;
     Ok(())
-}
-
-/// Builds the command line, which mdBook calls to draw the figures.
-pub(crate) fn command(project: &Project) -> Result<PathBuf> {
-    artifacts::command_line(project)
 }
 
 fn mdbook(project: &Project, toolbox: &Toolbox, command: &Path, book: &Path, into: &Path) -> Result<()> {

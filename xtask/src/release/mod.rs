@@ -59,9 +59,10 @@ fn crates(project: &Project, into: &Path) -> Result<()> {
 /// Builds the npm package and the site: the page, and the book in `docs`.
 fn site_and_npm_package(project: &Project, into: &Path) -> Result<()> {
     let toolbox = setup::ensure(project, &Tool::SITE)?;
-    dist::run(project, &toolbox, &crate::artifacts::command_line(project)?)?;
+    let command = crate::artifacts::command_line(project)?;
+    dist::run(project, &toolbox, &command)?;
     add(&dist::packed(project), &into.join(format!("fencepost-npm-{VERSION}.tgz")))?;
-    book::build(project, &toolbox, &project.package(), &book::command(project)?)?;
+    book::build(project, &toolbox, &project.package(), &command)?;
     page::build(project, &toolbox)?;
     download_size::report(&project.dist())?;
     let site = into.join("site");
