@@ -248,11 +248,10 @@ fn regains(
     candidate: &Candidate,
     fixed: &dyn Fn() -> Option<Scenario>,
 ) -> Step<bool> {
-    let held =
-        |run: &Run| [run.facts.beliefs.iter().filter(|belief| belief.ended.is_none()).count() as u64, 0];
+    let held = |run: &Run| [run.facts.beliefs.iter().filter(|belief| belief.ended.is_none()).count() as u64];
     Ok(goal.run.failure == Failure::Lost
         && goal.run.judged.programs_finished == 0
         && candidate.kinds == [RemedyKind::AcquireAgain]
-        && runner.measure(&|| goal.document.scenario().ok(), held)? == Some([0; 2])
-        && runner.measure(fixed, held)? > Some([0; 2]))
+        && runner.measure(&|| goal.document.scenario().ok(), held)? == Some([0])
+        && runner.measure(fixed, held)? > Some([0]))
 }

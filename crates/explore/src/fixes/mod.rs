@@ -94,7 +94,7 @@ pub struct Fix {
     pub repairs: usize,
     /// True if it removes the failure from that run, false if it only reduces it.
     pub removes: bool,
-    /// True if that run has no damage only by luck: a store checks nothing, and two workers still work at once.
+    /// True if that run has no damage only by luck: no store checks anything, and two workers still work at once.
     pub is_luck: bool,
     /// True if a store still checks nothing.
     pub has_unchecked_store: bool,

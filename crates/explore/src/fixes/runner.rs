@@ -27,7 +27,7 @@ enum Record {
     /// The document is invalid, or the budget is spent.
     Nothing,
     Judged(Box<Judged>),
-    Numbers([u64; 2]),
+    Numbers(Vec<u64>),
     Strip(Arc<Strip>),
     Limit(LongestSafe),
     Safety(Safety),
@@ -168,19 +168,19 @@ impl Runner {
         Ok((is_known && !is_cut_short).then_some(judged))
     }
 
-    /// Returns two numbers from the complete trace of a run, or of its beginning if it is long.
-    pub(super) fn measure(
+    /// Returns numbers from the complete trace of a run, or of its beginning if it is long.
+    pub(super) fn measure<const N: usize>(
         &mut self,
         scenario: &dyn Fn() -> Option<Scenario>,
-        of: fn(&Run) -> [u64; 2],
-    ) -> Step<Option<[u64; 2]>> {
+        of: fn(&Run) -> [u64; N],
+    ) -> Step<Option<[u64; N]>> {
         let record = self.request(&|runner| {
             let mut simulation = Simulation::with_budget(&scenario()?, RECORDED_MAX);
             simulation.advance(u64::MAX);
             runner.count(RECORDED_MAX - simulation.budget());
-            Some(Record::Numbers(of(&simulation.finish())))
+            Some(Record::Numbers(of(&simulation.finish()).to_vec()))
         })?;
-        Ok(if let Record::Numbers(numbers) = record { Some(*numbers) } else { None })
+        Ok(if let Record::Numbers(numbers) = record { numbers.as_slice().try_into().ok() } else { None })
     }
 
     /// Examines a strip with at most `runs` simulations and one of `shares` of the remaining budget. `search`

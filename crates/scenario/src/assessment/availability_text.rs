@@ -96,12 +96,8 @@ impl Assessor<'_> {
                 let deadline =
                     self.activity.facts.lease_of(hold.belief).and_then(|lease| lease.deadlines.last());
                 let at = deadline.map_or(at, |deadline| deadline.until.min(at));
-                (
-                    "lost",
-                    at,
-                    if self.has_unexplained_pause(hold, at) { ", while it was paused" } else { "" }
-                        .to_owned(),
-                )
+                let how = if self.has_unexplained_pause(hold, at) { ", while it was paused" } else { "" };
+                ("lost", at, how.to_owned())
             }
             LostBy::Holder(_) | LostBy::Service(_) => ("lost", at, String::new()),
         };
@@ -115,9 +111,9 @@ impl Assessor<'_> {
     /// Returns true if a holder was paused at an instant, and the sentence about the data has no reason to say so.
     fn has_unexplained_pause(&self, hold: &Hold<'_>, at: SimTime) -> bool {
         let Activity { facts, absences, .. } = &self.activity;
-        self.assessment().tone() == Tone::Plain
+        absences.get(&hold.belief.worker).is_some_and(|absent| absent.is_inactive_at(at))
             && !facts.writes.iter().any(|write| write.stale)
-            && absences.get(&hold.belief.worker).is_some_and(|absent| absent.is_inactive_at(at))
+            && self.assessment().tone() == Tone::Plain
     }
 
     fn renews(&self, hold: &Hold<'_>) -> bool {
