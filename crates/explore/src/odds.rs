@@ -111,6 +111,12 @@ impl OddsSearch {
         longest_safe.chain(strips.map(|search| search as &mut dyn Search))
     }
 
+    /// Returns the searches for strips: all [searches](OddsSearch::searches) but that for the longest safe
+    /// length.
+    pub fn strips(&mut self) -> Vec<&mut StripSearch> {
+        self.rows.iter_mut().flat_map(|(_, searches)| searches).collect()
+    }
+
     /// Returns the state of each of the [searches](OddsSearch::searches) as JSON, so that another
     /// process can [restore](OddsSearch::restore) it.
     pub fn save(&self) -> Vec<Value> {
@@ -126,7 +132,7 @@ impl OddsSearch {
             Some(_) => index - 1,
             None => index,
         };
-        self.rows.iter_mut().flat_map(|(_, searches)| searches).nth(index)?.restore(state)
+        self.strips().get_mut(index)?.restore(state)
     }
 
     /// Runs the search to its end.

@@ -7,11 +7,13 @@
 
 use std::collections::VecDeque;
 
+use document::limits::{DURATION_MAX, HORIZON_MAX};
 use document::model::FaultKind;
 use document::text::{instant, length, rounded_length};
 use document::{Document, Dur, Problems};
 use kernel::{ProcessId, STEP_MICROS, SimTime, Span};
 use scenario::{Data, Run, Trial, simulate};
+use serde_json::{Value, json};
 
 use crate::timed_fault::span;
 use crate::trial::with_step;
@@ -28,6 +30,8 @@ pub enum HolderFault {
 }
 
 impl HolderFault {
+    const ALL: [Self; 3] = [Self::Pause, Self::PauseBeforeSend, Self::Partition];
+
     /// Returns the kind of the fault in a document, and a further key with its value.
     pub(crate) const fn keys(self) -> (FaultKind, &'static str, &'static str) {
         match self {
@@ -72,6 +76,37 @@ impl Safety {
             }
             Self::Damaged => "Without its faults, the scenario does damage.".to_owned(),
             Self::Unknown => String::new(),
+        }
+    }
+
+    /// Returns the result as JSON, so that another process can [restore](Safety::restore) it.
+    pub fn save(&self) -> Value {
+        match self {
+            Self::Protected(longest) => json!(["protected", longest.as_micros()]),
+            Self::Exposed { kind, worker, fault } => {
+                json!(["exposed", *kind as usize, worker, fault.at.as_micros(), fault.length.as_micros()])
+            }
+            Self::Damaged => json!(["damaged"]),
+            Self::Unknown => json!(["unknown"]),
+        }
+    }
+
+    /// Reads what [`Safety::save`] returned. Returns `None` for anything else.
+    pub fn restore(saved: &Value) -> Option<Self> {
+        let time = |micros: &Value| {
+            micros.as_u64().filter(|micros| *micros <= DURATION_MAX.as_micros()).map(Span::from_micros)
+        };
+        let (name, values) = saved.as_array()?.split_first()?;
+        match (name.as_str()?, values) {
+            ("protected", [longest]) => time(longest).map(Self::Protected),
+            ("exposed", [kind, worker, at, length]) => Some(Self::Exposed {
+                kind: *HolderFault::ALL.get(usize::try_from(kind.as_u64()?).ok()?)?,
+                worker: worker.as_str()?.to_owned(),
+                fault: HarmfulFault { at: SimTime::ZERO + time(at)?, length: time(length)? },
+            }),
+            ("damaged", []) => Some(Self::Damaged),
+            ("unknown", []) => Some(Self::Unknown),
+            _ => None,
         }
     }
 }
@@ -131,7 +166,7 @@ impl SafetySearch {
         let scenario = &run.scenario;
         // Consul expires a session after twice its TTL, and the successor needs time to write.
         let longest = (scenario.longest_lease() + scenario.lock.delay().0).times(3).max(scenario.duration.0);
-        let longest = longest.min(document::limits::HORIZON_MAX.scaled(1, 2));
+        let longest = longest.min(HORIZON_MAX.scaled(1, 2));
         let (probes, shorter, result) = (VecDeque::new(), None, Safety::Unknown);
         let mut search = Self { probes, longest, shorter, result, all_settled: true, cost: 0, budget };
         match Trial::new(scenario).settle().assessment.data {
@@ -143,9 +178,9 @@ impl SafetySearch {
     }
 
     fn add_probes(&mut self, document: &Document, run: &Run) -> Result<(), Problems> {
-        let kinds = [HolderFault::Pause, HolderFault::PauseBeforeSend, HolderFault::Partition];
         let has_servers = !run.scenario.lock.nodes().is_empty();
-        for kind in kinds.into_iter().filter(|kind| has_servers || *kind != HolderFault::Partition) {
+        for kind in HolderFault::ALL.into_iter().filter(|kind| has_servers || *kind != HolderFault::Partition)
+        {
             let (fault, key, value) = kind.keys();
             for member in run.topology.group(scenario::Group::Workers) {
                 let first = starts_near_actions(run, member.process);

@@ -136,6 +136,15 @@ impl HarmfulTimeSearch {
         if matches!(self.source, Source::Shortest(_, false)) {
             return vec![self];
         }
+        self.strip_round().into_iter().map(|search| search as &mut dyn Search).collect()
+    }
+
+    /// Returns the same parts as [`HarmfulTimeSearch::round`], for a search that was started by
+    /// [`HarmfulTimeSearch::for_lengths`]. Any other search has none until it knows the shortest harmful length.
+    pub fn strip_round(&mut self) -> Vec<&mut StripSearch> {
+        if matches!(self.source, Source::Shortest(_, false)) {
+            return Vec::new();
+        }
         if self.left > 0 && self.searches().all(StripSearch::is_over) {
             let next = self.next_lengths();
             if next.is_empty() || next.into_iter().try_for_each(|length| self.add(length)).is_err() {
@@ -143,7 +152,7 @@ impl HarmfulTimeSearch {
             }
         }
         let searches = self.lengths.iter_mut().flat_map(|(_, searches)| searches);
-        searches.filter(|search| !search.is_over()).map(|search| search as &mut dyn Search).collect()
+        searches.filter(|search| !search.is_over()).collect()
     }
 
     fn next_lengths(&self) -> Vec<Span> {

@@ -1,6 +1,7 @@
 //! The outcome for every value of one duration.
 
 mod search;
+mod state;
 
 use document::{Document, Problems};
 use kernel::{STEP_MICROS, Span};

@@ -3,35 +3,13 @@
 use std::sync::Arc;
 
 use document::{Document, Problems};
-use scenario::{Assessment, Availability, Data, Unsettled, Verdict};
-use serde_json::json;
+use serde_json::{Value, json};
 
+use super::state::{self, IntervalState};
 use super::{Interval, Strip, joined};
 use crate::snapshots::{self, sample_from_snapshot};
 use crate::trial::{Sample, is_unsafe, sample, with_step};
 use crate::{Outcome, STEPS_MAX, Vary};
-
-/// Steps, outcome, `proven`, the lowest and highest numbers of the verdict, and the assessment.
-type IntervalState = ((u64, u64), String, bool, Vec<u64>, Vec<u64>, Option<AssessmentState>);
-/// Fields of an assessment, with the indices of their values.
-type AssessmentState = (usize, usize, bool, Option<usize>);
-
-fn saved(Assessment { data, availability, is_unsafe, unsettled }: Assessment) -> AssessmentState {
-    (data as usize, availability as usize, is_unsafe, unsettled.map(|why| why as usize))
-}
-
-fn restored((data, availability, is_unsafe, unsettled): AssessmentState) -> Option<Assessment> {
-    let unsettled = match unsettled {
-        Some(why) => Some(*Unsettled::ALL.get(why)?),
-        None => None,
-    };
-    Some(Assessment {
-        data: *Data::ALL.get(data)?,
-        availability: *Availability::ALL.get(availability)?,
-        is_unsafe,
-        unsettled,
-    })
-}
 
 /// Search for a [`Strip`], which can be interrupted at any time.
 #[derive(Clone, Debug)]
@@ -92,6 +70,21 @@ impl StripSearch {
         Self { seeks_rejections: true, ..self }
     }
 
+    /// Returns the document in which the duration varies.
+    pub fn document(&self) -> &Document {
+        &self.document
+    }
+
+    /// Returns the duration that varies, and its range.
+    pub const fn vary(&self) -> &Vary {
+        &self.vary
+    }
+
+    /// Returns the number of simulation steps after which the search ends.
+    pub const fn budget(&self) -> u64 {
+        self.budget
+    }
+
     /// Returns the number of simulation steps of all runs so far.
     pub const fn cost(&self) -> u64 {
         self.cost
@@ -138,47 +131,26 @@ impl StripSearch {
     }
 
     /// Returns the number of simulations, the intervals and the cost as JSON.
-    pub(crate) fn save(&self) -> serde_json::Value {
-        let state = |interval: &Interval| -> IntervalState {
-            let Interval { steps, outcome, proven, least, most, assessment } = interval;
-            (
-                *steps,
-                outcome.name().to_owned(),
-                *proven,
-                least.to_integers(),
-                most.to_integers(),
-                assessment.map(saved),
-            )
-        };
-        json!((self.runs, self.intervals.iter().map(state).collect::<Vec<_>>(), self.cost))
+    pub(crate) fn save(&self) -> Value {
+        self.save_with(&self.intervals)
     }
 
-    /// Continues with the state that [`StripSearch::save`] returned for the same search. Returns `None`
-    /// if the state is invalid.
-    pub(crate) fn restore(&mut self, state: &serde_json::Value) -> Option<()> {
+    /// Returns the result as JSON, for [`StripSearch::restore`]. Neighbors that are alike are joined, so it
+    /// is small.
+    pub fn save_result(&self) -> Value {
+        self.save_with(self.strip().intervals())
+    }
+
+    fn save_with(&self, intervals: &[Interval]) -> Value {
+        json!((self.runs, intervals.iter().map(state::saved).collect::<Vec<_>>(), self.cost))
+    }
+
+    /// Continues with the state that was saved by a search with the same [document](StripSearch::document),
+    /// [range](StripSearch::vary) and [budget](StripSearch::budget). Returns `None` if the state is invalid.
+    pub fn restore(&mut self, state: &Value) -> Option<()> {
         let (runs, intervals, cost): (u64, Vec<IntervalState>, u64) =
             serde_json::from_value(state.clone()).ok()?;
-        let interval = |(steps, outcome, proven, least, most, assessment): IntervalState| {
-            let outcome = Outcome::ALL.into_iter().find(|known| known.name() == outcome)?;
-            let (least, most) = (Verdict::from_integers(&least)?, Verdict::from_integers(&most)?);
-            let assessment = match assessment {
-                Some(state) => Some(restored(state)?),
-                None => None,
-            };
-            let fits_verdict = match assessment {
-                Some(assessment) => outcome == Outcome::of_assessed(&most, assessment),
-                None => matches!(outcome, Outcome::Invalid | Outcome::Unknown),
-            };
-            (steps.0 <= steps.1 && least.max(most) == most && fits_verdict).then_some(Interval {
-                steps,
-                outcome,
-                proven,
-                least,
-                most,
-                assessment,
-            })
-        };
-        let intervals = intervals.into_iter().map(interval).collect::<Option<Vec<_>>>()?;
+        let intervals = intervals.into_iter().map(state::restored).collect::<Option<Vec<_>>>()?;
         let ends = |intervals: &[Interval]| Some((intervals.first()?.steps.0, intervals.last()?.steps.1));
         let fits = runs <= Self::RUNS_MAX_IN_ALL
             && ends(&intervals)? == ends(&self.intervals)?

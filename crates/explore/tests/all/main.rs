@@ -5,4 +5,5 @@ mod counterexamples;
 mod fixes;
 mod incidents;
 mod longest_safe;
+mod saved_searches;
 mod sound_scenarios;
