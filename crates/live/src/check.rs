@@ -2,8 +2,8 @@
 
 use document::limits::EFFECTS_MAX;
 use document::model::{
-    AdvisoryScope, Delay, Equal, FailureMode, Fault, Lock, Names, PacketLoss, Partition, PausePoint, Pooler,
-    Scenario, Step, StoreKind, Timestamps,
+    AdvisoryScope, Crash, Delay, Equal, Failover, FailureMode, Fault, Lock, Names, PacketLoss, Partition,
+    PausePoint, Pooler, Scenario, Step, StoreKind, Timestamps,
 };
 
 /// Maximum number of rows that one write inserts.
@@ -105,6 +105,7 @@ fn is_client(name: &str, scenario: &Scenario) -> bool {
 
 /// Returns why a fault cannot be applied to real processes.
 fn fault_obstacle(fault: &Fault, scenario: &Scenario) -> Option<&'static str> {
+    const SHARED_POSTGRES: &str = "one PostgreSQL server is used for more than one part of the scenario";
     let uses_postgres = matches!(scenario.lock, Lock::PostgresRow(_) | Lock::PostgresAdvisory(_));
     let is_postgres = |name: &str| {
         scenario.store.iter().any(|store| store.name == name) || (uses_postgres && !is_client(name, scenario))
@@ -116,16 +117,22 @@ fn fault_obstacle(fault: &Fault, scenario: &Scenario) -> Option<&'static str> {
         Fault::Pause(fault) if is_postgres(&fault.on) => {
             Some("PostgreSQL consists of several processes, which cannot be paused together")
         }
-        Fault::Crash(fault) if fault.mode == FailureMode::Silent => {
+        Fault::Crash(Crash { mode: FailureMode::Silent, .. })
+        | Fault::Failover(Failover { mode: FailureMode::Silent, .. }) => {
             Some("the operating system closes the connections of a killed process, so they cannot stay open")
         }
         Fault::Crash(fault) if is_postgres(&fault.on) && (uses_postgres || scenario.store.len() > 1) => {
-            Some("one PostgreSQL server is used for more than one part of the scenario")
+            Some(SHARED_POSTGRES)
         }
+        Fault::Failover(_) if uses_postgres => Some(SHARED_POSTGRES),
         Fault::ClockJump(fault) if !is_client(&fault.on, scenario) => {
             Some("only workers can have a clock of their own")
         }
-        Fault::Pause(_) | Fault::Crash(_) | Fault::Terminate(_) | Fault::ClockJump(_) => None,
+        Fault::Pause(_)
+        | Fault::Crash(_)
+        | Fault::Failover(_)
+        | Fault::Terminate(_)
+        | Fault::ClockJump(_) => None,
         Fault::Partition(Partition { messages: Some(_), .. })
         | Fault::PacketLoss(PacketLoss { messages: Some(_), .. })
         | Fault::Delay(Delay { messages: Some(_), .. }) => {
@@ -151,6 +158,7 @@ pub(crate) fn faults_of_servers(scenario: &Scenario) -> Vec<&str> {
     let affects_server = |fault: &&Fault| match fault {
         Fault::Pause(fault) => !is_client(&fault.on, scenario),
         Fault::Crash(fault) => !is_client(&fault.on, scenario),
+        Fault::Failover(_) => true,
         _ => false,
     };
     scenario.fault.iter().filter(|fault| fault.enabled()).filter(affects_server).map(Fault::id).collect()

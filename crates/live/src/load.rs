@@ -142,7 +142,8 @@ fn setup(args: &Args, document: &mut Document) -> Result<Setup> {
     let is_shared = if uses_postgres { database.is_some() } else { lock_service.is_some() };
     let nodes = known.lock.nodes();
     for fault in faults_of_servers(&known) {
-        let on = document.get(&format!("fault.{fault}.on")).unwrap_or_default();
+        // A failover has no `on`.
+        let on = document.get(&format!("fault.{fault}.on")).unwrap_or_else(|| "leader".to_owned());
         let is_node = nodes.contains(&on) || on == "leader" || on == "follower";
         if if is_node { is_shared } else { database.is_some() } {
             eprintln!("Fault {fault} is skipped: it affects a server that --endpoint names");

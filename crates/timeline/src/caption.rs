@@ -3,7 +3,7 @@
 use document::text::token;
 use kernel::{ProcessId, SimTime};
 use scenario::Group;
-use scenario::facts::{Facts, FaultTarget, RowState};
+use scenario::facts::{Facts, FaultTarget, RowState, ServerRole};
 
 use crate::Scene;
 use crate::stores::row_at;
@@ -17,11 +17,10 @@ pub fn caption(scene: &Scene<'_>, process: ProcessId, at: SimTime) -> String {
     if let Some(label) = fault_label(scene, process, at) {
         return label.to_string();
     }
-    let facts = scene.facts;
     match member.group {
-        Group::LockService => leader_term(facts, process, at),
-        Group::Workers => worker(facts, process, at),
-        Group::Stores => store(facts, process, at),
+        Group::LockService => server(scene, process, at),
+        Group::Workers => worker(scene.facts, process, at),
+        Group::Stores => store(scene, process, at),
         Group::Sweepers | Group::Others => String::new(),
     }
 }
@@ -43,16 +42,11 @@ fn fault_label<'a>(scene: &Scene<'a>, process: ProcessId, at: SimTime) -> Option
     planned_faults.filter_map(|planned| planned.kind.text().state).next()
 }
 
-fn leader_term(facts: &Facts, process: ProcessId, at: SimTime) -> String {
-    let is_current = |leader_term: &&scenario::facts::LeaderTerm| {
-        leader_term.process == process
-            && leader_term.from <= at
-            && leader_term.until.is_none_or(|until| at < until)
-    };
-    match facts.leader_terms.iter().rfind(is_current) {
-        Some(leader_term) => format!("leader · term {}", leader_term.term),
-        None if facts.leader_terms.is_empty() => String::new(),
-        None => "follower".to_string(),
+fn server(scene: &Scene<'_>, process: ProcessId, at: SimTime) -> String {
+    match scene.facts.role_at(scene.topology, process, at) {
+        Some(role @ ServerRole::Leader { term }) => format!("{} · term {term}", role.word()),
+        Some(role) => role.word().to_string(),
+        None => String::new(),
     }
 }
 
@@ -69,15 +63,20 @@ fn worker(facts: &Facts, process: ProcessId, at: SimTime) -> String {
     if waits { "waiting".to_string() } else { String::new() }
 }
 
-fn store(facts: &Facts, process: ProcessId, at: SimTime) -> String {
-    let row = row_at(&facts.rows, process, at);
-    let state = match row.map_or(RowState::Queued, |row| row.state) {
+fn store(scene: &Scene<'_>, process: ProcessId, at: SimTime) -> String {
+    let rows = &scene.facts.rows;
+    let row = row_at(rows, process, at);
+    let has_job = rows.iter().any(|row| row.store == process && row.state != RowState::Queued);
+    let state = has_job.then(|| match row.map_or(RowState::Queued, |row| row.state) {
         RowState::Queued => "queued",
         RowState::Running => "running",
         RowState::Done => "done",
-    };
-    match row.and_then(|row| row.fence) {
-        Some(fence) => format!("fence {fence} · {state}"),
-        None => state.to_string(),
+    });
+    match (row.and_then(|row| row.fence), state) {
+        (Some(fence), Some(state)) => format!("fence {fence} · {state}"),
+        (Some(fence), None) => format!("fence {fence}"),
+        (None, Some(state)) => state.to_string(),
+        (None, None) if scene.topology.checks_nothing(process) => "no fence".to_string(),
+        (None, None) => String::new(),
     }
 }

@@ -46,6 +46,7 @@ pub(crate) fn topology() -> Topology {
         group: *group,
     };
     Topology {
+        shape: document::model::Shape::ReplicatedLog { stands_in_for: None },
         grant_quorum: 1,
         members: roles.iter().enumerate().map(member).collect(),
         hosts: roles.iter().map(|(name, _)| (*name).into()).collect(),

@@ -161,7 +161,7 @@ pub const INCIDENTS: &[Answer<Incident>] = answers! {
         => Incident::Partition;
     "A clock jump", "A wall clock jumps forward: that of a lock server, or for ShedLock that of a worker."
         => Incident::ClockJump;
-    "A failover of the lock service", "Its first server crashes just after it has granted the lock."
+    "A failover of the lock service", "Its leader or its first server crashes just after it has granted the lock."
         => Incident::Failover;
     "A deploy", "The holder gets SIGTERM, releases the lock and then finishes its work."
         => Incident::Deploy;
@@ -195,12 +195,13 @@ impl Answers {
             let message = "the store checks tokens, but this lock has none";
             return Err(Problem::of_path("store", message, None).into());
         }
-        let document = Document::parse(&self.toml())?;
+        let has_failover = Document::parse(&self.toml(false))?.scenario()?.lock.has_failover();
+        let document = Document::parse(&self.toml(has_failover))?;
         document.scenario()?;
         Ok(document)
     }
 
-    fn toml(&self) -> String {
+    fn toml(&self, has_failover: bool) -> String {
         let LockPart { keys, client, takeover, purpose, token } = self.lock.part;
         let StorePart { name: store, keys: store_keys, needs_token } = self.store.part;
         let incident = self.incident.part;
@@ -255,6 +256,7 @@ impl Answers {
             // ShedLock compares the clocks of the workers.
             Incident::ClockJump if purpose == Purpose::ScheduledJob => ("clock-jump", "on   = \"B\""),
             Incident::ClockJump => ("clock-jump", "on   = \"n1\""),
+            Incident::Failover if has_failover => ("failover", ""),
             Incident::Failover => ("crash", "on   = \"n1\""),
             Incident::Deploy => ("terminate", "on   = \"A\""),
         };
@@ -262,7 +264,11 @@ impl Answers {
             Incident::Failover => "{ after = \"A acquires\", plus = \"50ms\" }".to_owned(),
             _ => format!("\"{BEGINS}s\""),
         };
-        let _ = write!(out, "\n[[fault]]\nid   = \"incident\"\nkind = \"{kind}\"\n{target}\nat   = {at}\n");
+        let _ = write!(out, "\n[[fault]]\nid   = \"incident\"\nkind = \"{kind}\"\n");
+        if !target.is_empty() {
+            let _ = writeln!(out, "{target}");
+        }
+        let _ = writeln!(out, "at   = {at}");
         let _ = match incident {
             Incident::Pause | Incident::Partition => writeln!(out, "for  = \"{span}s\""),
             Incident::Failover => writeln!(out, "for  = \"40s\""),

@@ -146,6 +146,7 @@ impl Checker<'_> {
                 self.endpoints(location, &fault.from, &fault.to, &ROLES);
                 self.delay(location.key("extra"), Some(fault.extra));
             }
+            Fault::Failover(_) => self.failover(location.key("kind")),
             Fault::Restore(fault) => {
                 if fault.on.iter().next().is_none() {
                     self.report(on.clone(), "expected at least one process");
@@ -207,6 +208,26 @@ impl Checker<'_> {
             let hint = "use the kind `partition`".to_owned();
             self.report_with_hint(location.clone(), message, Some(hint));
         }
+    }
+
+    fn failover(&mut self, location: Location) {
+        let lock = &self.raw.lock;
+        if lock.has_failover() {
+            return;
+        }
+        let (message, hint) = match lock.nodes().first() {
+            Some(node) => (
+                format!(
+                    "`{}` has no failover: its servers are independent, and none leads",
+                    lock.kind().name
+                ),
+                format!("use the kind `crash` with `on = \"{node}\"`"),
+            ),
+            None => {
+                ("there is no lock service that could fail over".to_owned(), "remove the fault".to_owned())
+            }
+        };
+        self.report_with_hint(location, message, Some(hint));
     }
 
     fn promoted(&mut self, location: Location, name: &str) {

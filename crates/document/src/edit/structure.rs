@@ -10,12 +10,15 @@ use crate::syntax::value::{Table, Value};
 use crate::values::duration::Dur;
 
 impl Document {
-    /// Adds a fault of this kind with typical settings. `on` is the name of the target process.
-    /// Returns the id of the fault.
+    /// Adds a fault of this kind with typical settings. `on` is the name of the target process;
+    /// a failover ignores it. Returns the id of the fault.
     pub fn add_fault(&mut self, kind: FaultKind, on: &str, at: Dur, span: Dur) -> Result<String, Problem> {
         let host = self.host_of(on);
         let mut fault = Table::default();
-        let id = self.unused_fault_id(&format!("{}-{}", on.to_lowercase(), kind.name()));
+        let id = self.unused_fault_id(&match kind {
+            FaultKind::Failover => kind.name().to_owned(),
+            _ => format!("{}-{}", on.to_lowercase(), kind.name()),
+        });
         let text = |text: &str| Value::String(text.to_owned());
         fault.insert("id", text(&id));
         fault.insert("kind", text(kind.name()));
@@ -29,6 +32,7 @@ impl Document {
             }
             FaultKind::Delay => &[("from", text(on)), ("to", text("others")), ("extra", text("500ms"))],
             FaultKind::Restore => &[("on", text(on)), ("backup_at", text("0s"))],
+            FaultKind::Failover => &[],
             FaultKind::Pause
             | FaultKind::Crash
             | FaultKind::Terminate

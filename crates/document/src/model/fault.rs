@@ -296,6 +296,14 @@ faults! {
         #[serde(default)]
         backup_of: Option<String>,
     }
+    /// Crashes the lock server that is the leader or the primary at that time. It restarts after the
+    /// duration in `for`. With a single server, a failover is a restart.
+    Failover {
+        /// Answer to other processes that connect to the crashed server. Default: "refused".
+        /// "silent" means that the host is down as well.
+        #[serde(default = "refused")]
+        mode: FailureMode,
+    }
 }
 
 const fn refused() -> FailureMode {

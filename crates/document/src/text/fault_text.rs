@@ -1,6 +1,6 @@
 //! Describes faults in words. [`FaultKind::text`] has all texts about a kind in one place.
 
-use crate::model::{EventKind, Fault, FaultKind, Names};
+use crate::model::{EventKind, Fault, FaultKind, Lock, Names, Shape};
 use crate::text::{drift, join_words, length, offset, possessive};
 
 /// Texts about a kind of fault. These placeholders stand for details of a fault:
@@ -8,7 +8,7 @@ use crate::text::{drift, join_words, length, offset, possessive};
 /// - `{on}`, `{on's}`: the target, and its possessive form
 /// - `{from}`, `{to}`: the two ends of a partition
 /// - `{links}`: the links of another network fault, such as "between A and all others"
-/// - `{detail}`: the size of the fault, such as "−3 s" or "1/2"
+/// - `{detail}`: the size of the fault, such as "−3 s" or "1/2"; for a failover, what it means for the service
 /// - `{for}`: " for 15 s", or nothing if the fault lasts until the end
 #[derive(Debug)]
 pub struct FaultText {
@@ -43,7 +43,7 @@ impl FaultKind {
 
     /// Returns true if the processes lose their memory.
     pub const fn is_crash(self) -> bool {
-        matches!(self, Self::Crash | Self::PowerOff | Self::Restore)
+        matches!(self, Self::Crash | Self::PowerOff | Self::Restore | Self::Failover)
     }
 
     /// Returns true if the processes do nothing during the fault.
@@ -258,6 +258,18 @@ impl FaultKind {
                 past: "{on} was being restored",
                 state: Some("restoring"),
             },
+            Self::Failover => &FaultText {
+                title: "Failover",
+                plural: "failovers",
+                about: "the lock service's leader crashes; a single server restarts",
+                label: "failover",
+                noun: "the failover",
+                begins: "{on} crashes and stays down{for}: {detail}",
+                event: EventKind::Crashed,
+                ends: None,
+                past: "{on} was down",
+                state: Some("down"),
+            },
         }
     }
 }
@@ -313,9 +325,22 @@ impl FaultDetails {
             Fault::Promote(fault) => (on(&fault.on), String::new()),
             Fault::FenceOff(fault) => (on(&fault.on), String::new()),
             Fault::Restore(fault) => (on(&list(&fault.on)), length(fault.backup_at.0)),
+            Fault::Failover(_) => (on("leader"), "the lock service has lost its leader".to_owned()),
         };
         let duration = fault.span().map_or(String::new(), |span| format!(" for {}", length(span.0)));
         Self { detail, duration, ..details }
+    }
+
+    /// Returns the details of a fault, in the words that fit a lock service.
+    pub fn with_lock(fault: &Fault, lock: &Lock) -> Self {
+        let (on, detail) = match (fault, lock.nodes()) {
+            (Fault::Failover(_), [only]) => (only.as_str(), "with a single server, a failover is a restart"),
+            (Fault::Failover(_), _) if lock.kind().shape == Shape::PrimaryWithReplicas => {
+                ("the primary", "the lock service has lost its primary")
+            }
+            _ => return Self::of(fault),
+        };
+        Self { on: on.to_owned(), detail: detail.to_owned(), ..Self::of(fault) }
     }
 
     /// Fills in a text of [`FaultText`].

@@ -5,10 +5,12 @@
 
 mod beliefs;
 mod clocks;
+mod failovers;
 mod faults;
 mod fold;
 mod incidents;
 mod leases;
+mod roles;
 mod writes;
 
 use kernel::{HostId, ProcessId, RecordId, SimTime};
@@ -16,11 +18,13 @@ use kernel::{HostId, ProcessId, RecordId, SimTime};
 pub use ::stores::RowState;
 pub use beliefs::{Belief, LockWait, Loss, Stop};
 pub use clocks::{Clocks, WrongClock};
+pub use failovers::{Failover, LeaseFate, Succession, failovers};
 pub use faults::{Block, FaultTarget};
 pub use fold::fold;
 pub(crate) use fold::needed_for_verdict;
 pub use incidents::{Incident, IncidentKind, Sweep, SweepKind};
 pub use leases::{Deadline, DeadlineBy, Ending, LeaderTerm, Lease};
+pub use roles::{Campaign, ServerRole};
 pub use writes::{EntryKind, ExpiredEntry, Part, RowStep, SentWrite, Write, WriteKind};
 
 /// All facts from which the verdict, the events and the timeline are made.
@@ -28,6 +32,8 @@ pub use writes::{EntryKind, ExpiredEntry, Part, RowStep, SentWrite, Write, Write
 pub struct Facts {
     /// Terms of the lock service's leaders.
     pub leader_terms: Vec<LeaderTerm>,
+    /// Times during which servers were candidates, in the order in which they began.
+    pub campaigns: Vec<Campaign>,
     /// Leases as the lock service recorded them, in the order in which they were granted.
     pub leases: Vec<Lease>,
     /// Holders' beliefs, in the order in which they began.

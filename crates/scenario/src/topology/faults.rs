@@ -65,7 +65,7 @@ pub(super) fn plan_faults(
             },
             after: anchor_text(fault.at()),
             span,
-            details: FaultDetails::of(fault),
+            details: FaultDetails::with_lock(fault, &scenario.lock),
         });
         let messages = fault.messages().map(model::MessageKind::name);
         plan.fault(Fault::<SimTypes> { at, span, kind: action, messages });
@@ -149,6 +149,11 @@ fn target(name: &str, topology: &Topology) -> Target<Role> {
     }
 }
 
+/// Returns the leader, or the only server: that one restarts even before it has elected itself.
+fn failover_target(topology: &Topology) -> Target<Role> {
+    topology.only_server().map_or(Target::Role(Role::Leader), Target::Process)
+}
+
 fn notes_from(target: Target<Role>, verb: Verb, topology: &Topology) -> Target<Role> {
     match target {
         Target::Process(process) => Target::Process(topology.notes_from(process, verb)),
@@ -197,6 +202,7 @@ fn action(fault: &model::Fault, topology: &Topology, plan: &mut Plan<Actor>) -> 
             },
         },
         F::Crash(f) => FaultAction::Crash { target: target(&f.on), mode: mode(f.mode) },
+        F::Failover(f) => FaultAction::Crash { target: failover_target(topology), mode: mode(f.mode) },
         F::Terminate(f) => {
             let command = plan.command(actors::types::Msg::Terminate);
             FaultAction::Command { target: target(&f.on), command, command_at_end: None }

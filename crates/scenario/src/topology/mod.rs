@@ -12,7 +12,7 @@ use kernel::{HostId, HostSpec, LinkSpec, Plan, ProcessId, ProcessSpec, Rate, Sim
 pub use self::faults::PlannedFault;
 use actors::Actor;
 use document::anchor::Verb;
-use document::model::{Lock, Network, Scenario, Step, StoreKind};
+use document::model::{Lock, Network, Scenario, Shape, Step, StoreKind};
 
 /// Groups in which the page shows processes.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -57,6 +57,10 @@ pub struct Topology {
     pub hosts: Vec<Rc<str>>,
     /// Enabled faults, in order of their ids in the trace.
     pub faults: Vec<PlannedFault>,
+    /// How the lock service's servers keep its state.
+    pub shape: Shape,
+    /// Leader at the start with its term, if no note of the trace announces it.
+    pub first_leader: Option<(ProcessId, u64)>,
     /// Number of servers that must have a grant for it to be valid: a majority for Redlock and
     /// handover, otherwise 1.
     pub grant_quorum: usize,
@@ -96,12 +100,25 @@ impl Topology {
     pub fn group(&self, group: Group) -> impl Iterator<Item = &Member> {
         self.members.iter().filter(move |member| member.group == group)
     }
+    /// Returns the lock service's server if it has exactly one.
+    pub fn only_server(&self) -> Option<ProcessId> {
+        let mut servers = self.group(Group::LockService);
+        servers.next().filter(|_| servers.next().is_none()).map(|server| server.process)
+    }
     /// Returns the lock that protects a store.
     pub fn lock_of(&self, store: ProcessId) -> Option<&Rc<str>> {
         self.protects.iter().find(|(protected, _)| *protected == store).map(|(_, lock)| lock)
     }
     pub fn kind_of(&self, store: ProcessId) -> Option<&::stores::Kind> {
         self.stores.iter().find(|(of, _)| *of == store).map(|(_, kind)| kind)
+    }
+    /// Returns true if a store accepts every write.
+    pub fn checks_nothing(&self, store: ProcessId) -> bool {
+        match self.kind_of(store) {
+            Some(::stores::Kind::Unfenced(_)) => true,
+            Some(::stores::Kind::ExternalApi(api)) => api.idempotency.is_none(),
+            _ => false,
+        }
     }
 
     /// Returns the worker for which a sidecar holds locks, and any other process itself.
@@ -188,6 +205,7 @@ fn named<'a, T>(items: &'a [T], name_of: impl Fn(&T) -> &String, name: &str) -> 
 
 fn add_processes(scenario: &Scenario) -> Topology {
     let mut topology = Topology {
+        shape: scenario.lock.kind().shape,
         grant_quorum: scenario.lock.grant_quorum(),
         has_grant_copies: matches!(scenario.lock, Lock::Redlock(_) | Lock::Handover(_))
             && scenario.lock.nodes().len() > 1,
@@ -196,6 +214,11 @@ fn add_processes(scenario: &Scenario) -> Topology {
     };
     for node in scenario.lock.nodes() {
         topology.add(node, None, Group::LockService);
+    }
+    if let Lock::Raft(lock) = &scenario.lock {
+        let servers: Vec<ProcessId> = topology.members.iter().map(|member| member.process).collect();
+        let leader = service::leader(lock.leader.as_deref(), &lock.nodes, &servers);
+        topology.first_leader = leader.map(|leader| (leader, lock.term));
     }
     for worker in &scenario.worker {
         let process = topology.add(&worker.name, worker.host.as_deref(), Group::Workers);

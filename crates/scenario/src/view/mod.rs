@@ -102,7 +102,9 @@ fn describe(actor: &Actor, world: &World<Actor>, process: ProcessId, topology: &
                 lines.add("writes being checked", grant_checker.waiting().to_string());
             }
             lines.add("items done", row.done.to_string());
-            lines.add("indexed", if row.indexed { "yes" } else { "no" }.into());
+            if row.indexed {
+                lines.add("indexed", "yes".into());
+            }
         }
         Actor::Journal(node) => {
             let kept = node.state();

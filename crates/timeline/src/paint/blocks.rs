@@ -40,6 +40,7 @@ impl Colours {
     fn of(kind: FaultKind) -> Self {
         match kind {
             FaultKind::Crash
+            | FaultKind::Failover
             | FaultKind::Restore
             | FaultKind::PowerOff
             | FaultKind::Partition

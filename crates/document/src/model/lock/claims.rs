@@ -1,7 +1,7 @@
 //! Lock services that acquire, renew or release a lock with a single request.
 
 use super::LockSection;
-use super::kind::{Kind, MILLI, SECOND, WaitSupport};
+use super::kind::{Kind, MILLI, SECOND, Shape, WaitSupport};
 use super::phrases::KEY;
 use crate::check::Checker;
 use crate::limits::NODES_MAX;
@@ -52,6 +52,7 @@ pub struct Redis {
 pub(super) static REDIS: Kind = Kind {
     name: "redis",
     about: "One server with SET NX PX. Keys expire by its wall clock. No token, unless you add a counter. A crash loses what was not on disk.",
+    shape: Shape::SingleRecord,
     nodes_min: 1,
     nodes_max: 1,
     ttl_min: MILLI,
@@ -138,6 +139,7 @@ pub struct RedisReplicated {
 pub(super) static REDIS_REPLICATED: Kind = Kind {
     name: "redis-replicated",
     about: "A primary that answers before its replicas have the data. A failover loses all changes that had not reached the promoted replica.",
+    shape: Shape::PrimaryWithReplicas,
     nodes_min: 2,
     nodes_max: NODES_MAX,
     ttl_min: MILLI,
@@ -256,6 +258,7 @@ pub struct Redlock {
 pub(super) static REDLOCK: Kind = Kind {
     name: "redlock",
     about: "Several independent Redis servers. A client with the key on a majority holds the lock. Keys expire by each server's wall clock. No token.",
+    shape: Shape::IndependentMajority,
     nodes_min: 1,
     nodes_max: NODES_MAX,
     ttl_min: MILLI,
@@ -319,6 +322,7 @@ pub struct PostgresRow {
 pub(super) static POSTGRES_ROW: Kind = Kind {
     name: "postgres-row",
     about: "A row with holder, expiry time and token. The lease expires by the server's wall clock. The token survives a release.",
+    shape: Shape::SingleRecord,
     nodes_min: 1,
     nodes_max: 1,
     ttl_min: MILLI,
@@ -417,6 +421,7 @@ pub struct DynamodbItem {
 pub(super) static DYNAMODB_ITEM: Kind = Kind {
     name: "dynamodb-item",
     about: "An item with an expiry time and an epoch. Each client uses its own wall clock, so leases overlap if the clocks differ by more than the margin.",
+    shape: Shape::SingleRecord,
     nodes_min: 1,
     nodes_max: 1,
     ttl_min: MILLI,
@@ -465,6 +470,7 @@ pub struct Handover {
 pub(super) static HANDOVER: Kind = Kind {
     name: "handover",
     about: "A flag in several copies names the single writer. The next writer waits for the length of the lease plus a margin, on its own monotonic clock. The token is the epoch.",
+    shape: Shape::IndependentMajority,
     nodes_min: 1,
     nodes_max: NODES_MAX,
     ttl_min: MILLI,
@@ -507,6 +513,7 @@ pub struct Lab {
 pub(super) static LAB: Kind = Kind {
     name: "lab",
     about: "Holder, expiry time and token in the memory of one process, with one clock. A restart loses all of them.",
+    shape: Shape::SingleRecord,
     nodes_min: 1,
     nodes_max: 1,
     ttl_min: MILLI,
@@ -535,6 +542,7 @@ pub struct NoLock {}
 pub(super) static NONE: Kind = Kind {
     name: "none",
     about: "No lock service: all workers run at the same time. Only the store can protect the data, with a version, a unique key or an idempotency key.",
+    shape: Shape::NoService,
     nodes_min: 0,
     nodes_max: 0,
     ttl_min: Dur(Span::ZERO),

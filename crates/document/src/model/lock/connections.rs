@@ -1,6 +1,6 @@
 //! Lock services whose locks last as long as a connection.
 
-use super::kind::{Kind, WaitSupport};
+use super::kind::{Kind, Shape, WaitSupport};
 use super::phrases::KEY;
 use super::{ClientDefaults, LockSection, default_client};
 use crate::check::Checker;
@@ -60,6 +60,7 @@ pub struct PostgresAdvisory {
 pub(super) static POSTGRES_ADVISORY: Kind = Kind {
     name: "postgres-advisory",
     about: "A lock that lasts as long as a connection: no lease, no token. The server notices a lost holder when TCP does. A restart frees all locks.",
+    shape: Shape::SingleRecord,
     nodes_min: 1,
     nodes_max: 1,
     ttl_min: Dur(Span::ZERO),

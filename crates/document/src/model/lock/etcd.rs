@@ -1,7 +1,7 @@
 //! Settings of an etcd cluster.
 
 use super::LockSection;
-use super::kind::{Kind, MILLI, WaitSupport};
+use super::kind::{Kind, MILLI, Shape, WaitSupport};
 use super::phrases::KEY;
 use crate::check::Checker;
 use crate::limits::NODES_MAX;
@@ -113,6 +113,7 @@ impl Etcd {
 pub(super) static ETCD: Kind = Kind {
     name: "etcd",
     about: "Leases and keys in a replicated log. Leases expire by the leader's monotonic clock. The token is the key's create revision.",
+    shape: Shape::ReplicatedLog { stands_in_for: None },
     nodes_min: 1,
     nodes_max: NODES_MAX,
     ttl_min: MILLI,

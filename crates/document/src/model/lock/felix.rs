@@ -1,7 +1,7 @@
 //! Settings of a Felix cache, whose keys with a TTL serve as leases.
 
 use super::LockSection;
-use super::kind::{Kind, MILLI, SECOND, WaitSupport};
+use super::kind::{Kind, MILLI, SECOND, Shape, WaitSupport};
 use super::phrases::KEY;
 use crate::check::Checker;
 use crate::limits::NODES_MAX;
@@ -62,6 +62,7 @@ pub struct Felix {
 pub(super) static FELIX: Kind = Kind {
     name: "felix",
     about: "A cache key with a TTL, written with conditional puts. It expires by the wall clock of the broker that owns it. The token is the log offset of the last put and grows with each renewal.",
+    shape: Shape::ReplicatedLog { stands_in_for: Some("Felix's control plane") },
     nodes_min: 1,
     nodes_max: NODES_MAX,
     ttl_min: MILLI,
@@ -71,8 +72,13 @@ pub(super) static FELIX: Kind = Kind {
     phrases: &KEY,
 };
 /// Felix with `consistency = "memory"`: one process without a log, and without watches.
-pub(super) static FELIX_MEMORY: Kind =
-    Kind { nodes_max: 1, wait_support: WaitSupport::Poll(SECOND), revision_name: "version", ..FELIX };
+pub(super) static FELIX_MEMORY: Kind = Kind {
+    shape: Shape::SingleRecord,
+    nodes_max: 1,
+    wait_support: WaitSupport::Poll(SECOND),
+    revision_name: "version",
+    ..FELIX
+};
 
 impl LockSection for Felix {
     fn kind(&self) -> &'static Kind {

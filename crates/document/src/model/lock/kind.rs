@@ -16,6 +16,32 @@ pub enum WaitSupport {
     Poll(Dur),
 }
 
+/// How the servers of a lock service keep its state.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Shape {
+    /// An elected leader replicates a log. The simulation uses Raft.
+    ReplicatedLog {
+        /// What the real service uses in place of Raft, such as "Zab".
+        stands_in_for: Option<&'static str>,
+    },
+    /// A primary answers, and copies its state to replicas afterwards.
+    PrimaryWithReplicas,
+    /// The servers do not know each other, and a client needs a majority of them.
+    IndependentMajority,
+    /// One server has one record for each lock.
+    SingleRecord,
+    /// There are no servers.
+    #[default]
+    NoService,
+}
+
+impl Shape {
+    /// Returns true if one of the servers is the leader or the primary.
+    pub const fn has_leader(self) -> bool {
+        matches!(self, Self::ReplicatedLog { .. } | Self::PrimaryWithReplicas)
+    }
+}
+
 /// Fixed properties of a kind of lock service.
 #[derive(Debug, PartialEq, Eq)]
 pub struct Kind {
@@ -23,6 +49,8 @@ pub struct Kind {
     pub name: &'static str,
     /// Description in one line.
     pub about: &'static str,
+    /// How the servers keep the state.
+    pub shape: Shape,
     /// Minimum number of servers.
     pub nodes_min: usize,
     /// Maximum number of servers.

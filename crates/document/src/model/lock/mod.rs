@@ -219,6 +219,10 @@ impl Lock {
     pub fn kind(&self) -> &'static Kind {
         self.section().kind()
     }
+    /// Returns true if a `failover` has a target: a leader, a primary, or the only server.
+    pub fn has_failover(&self) -> bool {
+        self.kind().shape.has_leader() || self.nodes().len() == 1
+    }
     /// Returns the names of the servers.
     pub fn nodes(&self) -> &[String] {
         self.section().nodes()

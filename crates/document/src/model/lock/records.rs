@@ -2,7 +2,7 @@
 //! expired: the record has not changed for a full lease duration.
 
 use super::super::{Anchor, GiveUp, LossAction, yes};
-use super::kind::{Kind, MILLI, SECOND, WaitSupport};
+use super::kind::{Kind, MILLI, SECOND, Shape, WaitSupport};
 use super::phrases::KEY;
 use super::{ClientDefaults, LockSection, default_client};
 use crate::check::Checker;
@@ -91,6 +91,7 @@ pub enum DurationOf {
 pub(super) static KUBERNETES: Kind = Kind {
     name: "kubernetes",
     about: "client-go's leader election on a Lease object. A candidate takes over when the record has not changed for a full lease duration on its own monotonic clock.",
+    shape: Shape::SingleRecord,
     nodes_min: 1,
     nodes_max: 1,
     ttl_min: SECOND,
@@ -186,6 +187,7 @@ pub struct DynamodbLockClient {
 pub(super) static DYNAMODB_LOCK_CLIENT: Kind = Kind {
     name: "dynamodb-lock-client",
     about: "A waiting client takes over when the record's version has not changed for a full lease duration. The version is random, so it cannot serve as a token.",
+    shape: Shape::SingleRecord,
     nodes_min: 1,
     nodes_max: 1,
     ttl_min: MILLI,

@@ -1,6 +1,6 @@
 //! Lock services with a replicated log and client sessions, and leadership in Raft.
 
-use super::kind::{Kind, MILLI, SECOND, WaitSupport};
+use super::kind::{Kind, MILLI, SECOND, Shape, WaitSupport};
 use super::phrases::{LINE, LOCK, NODE, SESSIONS_DELETED_KEY, SESSIONS_KEY};
 use super::{ClientDefaults, LockSection, default_client};
 use crate::check::Checker;
@@ -59,6 +59,7 @@ pub struct Consul {
 pub(super) static CONSUL: Kind = Kind {
     name: "consul",
     about: "Sessions that last up to twice their TTL. After a session ends, a lock-delay blocks its keys. The token is the LockIndex.",
+    shape: Shape::ReplicatedLog { stands_in_for: None },
     nodes_min: 1,
     nodes_max: NODES_MAX,
     ttl_min: Dur(Span::from_secs(10)),
@@ -126,6 +127,7 @@ pub struct Hazelcast {
 pub(super) static HAZELCAST: Kind = Kind {
     name: "hazelcast",
     about: "Sessions and a FencedLock in a replicated log. Sessions expire by the leader's wall clock. The token is the log index of the owner's request.",
+    shape: Shape::ReplicatedLog { stands_in_for: None },
     nodes_min: 1,
     nodes_max: NODES_MAX,
     ttl_min: SECOND,
@@ -214,6 +216,7 @@ impl Chubby {
 pub(super) static CHUBBY: Kind = Kind {
     name: "chubby",
     about: "Sessions with delayed KeepAlive answers and a grace period for clients. The token is the lock's generation. After a holder fails, a lock-delay blocks the lock.",
+    shape: Shape::ReplicatedLog { stands_in_for: Some("Paxos") },
     nodes_min: 1,
     nodes_max: NODES_MAX,
     ttl_min: SECOND,
@@ -329,6 +332,7 @@ pub struct Zookeeper {
 pub(super) static ZOOKEEPER: Kind = Kind {
     name: "zookeeper",
     about: "Sessions and ephemeral sequential nodes in a replicated log. The leader expires sessions once per tick. The token is the node's czxid.",
+    shape: Shape::ReplicatedLog { stands_in_for: Some("Zab") },
     nodes_min: 1,
     nodes_max: NODES_MAX,
     ttl_min: MILLI,
@@ -417,6 +421,7 @@ pub struct RaftLock {
 pub(super) static RAFT: Kind = Kind {
     name: "raft",
     about: "Raft leadership as the lock. Each worker asks its own node whether that node is the leader. The token is the term.",
+    shape: Shape::ReplicatedLog { stands_in_for: None },
     nodes_min: 1,
     nodes_max: NODES_MAX,
     ttl_min: MILLI,

@@ -27,6 +27,8 @@ pub(super) struct FactIndex {
     pub(super) waits: Map<ProcessId, Vec<usize>>,
     /// Term in which each server leads.
     pub(super) leader_terms: Map<ProcessId, usize>,
+    /// Open campaign of each server.
+    pub(super) campaigns: Map<ProcessId, usize>,
 }
 
 impl FactIndex {

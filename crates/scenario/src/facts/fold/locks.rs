@@ -1,12 +1,10 @@
-//! Leadership, leases and beliefs.
+//! Leases and beliefs.
 
 use kernel::{Mono, ProcessId, Record, RecordId, SimTime};
 use locks::{ClockReading, DeadlineBasis, EndReason, Freed, GrantId, Granted, HolderState, LeaseId};
 
 use super::Fold;
-use crate::facts::{
-    Belief, Deadline, DeadlineBy, Ending, IncidentKind, LeaderTerm, Lease, LockWait, Loss, Stop,
-};
+use crate::facts::{Belief, Deadline, DeadlineBy, Ending, IncidentKind, Lease, LockWait, Loss, Stop};
 use actors::types::SimTypes;
 
 pub(super) fn ending(how: Freed) -> Ending {
@@ -28,42 +26,6 @@ pub(super) fn micros(reading: ClockReading) -> (i64, bool) {
 }
 
 impl Fold<'_> {
-    pub(super) fn raft(&mut self, id: RecordId, record: &Record<SimTypes>, note: &raft::Note) {
-        match note {
-            raft::Note::BecameLeader { term } => self.leader_term(id, record, *term),
-            raft::Note::SteppedDown { .. } => self.leader_term_ends(record.process, record.at),
-            raft::Note::BecameFollower { .. }
-            | raft::Note::Campaigns { .. }
-            | raft::Note::Voted { .. }
-            | raft::Note::TransferBegan { .. }
-            | raft::Note::TransferAborted { .. }
-            | raft::Note::SentSnapshot { .. }
-            | raft::Note::InstalledSnapshot { .. } => {}
-            raft::Note::Halted(_) => {
-                self.leader_term_ends(record.process, record.at);
-                let why = "its disk has lost data that it had promised to keep".to_owned();
-                self.incident(id, record.at, record.process, IncidentKind::Stopped { why });
-            }
-        }
-    }
-
-    pub(super) fn leader_term(&mut self, id: RecordId, record: &Record<SimTypes>, term: u64) {
-        let Record { at, process, .. } = *record;
-        let mut newer =
-            self.facts.leader_terms.iter().rev().take_while(|leader_term| leader_term.term >= term);
-        if !newer.any(|leader_term| leader_term.process == process && leader_term.term == term) {
-            self.leader_term_ends(process, at);
-            self.index.leader_terms.insert(process, self.facts.leader_terms.len());
-            self.facts.leader_terms.push(LeaderTerm { process, term, from: at, until: None, record: id });
-        }
-    }
-
-    pub(super) fn leader_term_ends(&mut self, process: ProcessId, at: SimTime) {
-        if let Some(place) = self.index.leader_terms.remove(&process) {
-            self.facts.leader_terms[place].until = Some(at);
-        }
-    }
-
     pub(super) fn lock(&mut self, id: RecordId, record: &Record<SimTypes>, note: &locks::Note) {
         use locks::Note as N;
         let at = record.at;

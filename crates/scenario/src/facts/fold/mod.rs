@@ -7,6 +7,7 @@ mod index;
 mod journal;
 mod locks;
 mod request_map;
+mod roles;
 mod stores;
 mod work;
 
@@ -52,6 +53,7 @@ pub fn fold(trace: &Trace<SimTypes>, topology: &Topology) -> Facts {
         seen_records: Map::new(),
     };
     fold.wrong_clocks();
+    fold.first_leader();
     for (index, record) in trace.records().iter().enumerate() {
         fold.take(RecordId(index as u32), record);
     }

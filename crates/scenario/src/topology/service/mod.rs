@@ -93,7 +93,7 @@ impl<'a> Service<'a> {
 }
 
 /// Returns the initial leader. The default is the first node.
-fn leader(named: Option<&str>, nodes: &[String], members: &[ProcessId]) -> Option<ProcessId> {
+pub(super) fn leader(named: Option<&str>, nodes: &[String], members: &[ProcessId]) -> Option<ProcessId> {
     let name = match named {
         Some("none") => return None,
         Some(name) => name,
