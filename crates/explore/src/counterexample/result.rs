@@ -118,8 +118,8 @@ pub struct Coverage {
     pub starts: f64,
     /// Number of simulations with several faults.
     pub combinations: u64,
-    /// Number of simulations in which a waiting worker got the lock later than without faults,
-    /// because it had to replace the holder.
+    /// Number of simulations whose longest takeover is longer than without faults. If a holder never
+    /// releases its lock, a fault can only shorten the wait of the others.
     pub takeovers: u64,
     /// Number of simulations with a write after a newer grant.
     pub late_writes: u64,
@@ -134,7 +134,7 @@ impl fmt::Display for Coverage {
         write!(
             f,
             "Examined {} for {} % of the start times, and {}. \
-             Simulations with a takeover: {}, with a late write: {}, with a rejected token: {}.",
+             Simulations with a longer wait for the lock: {}, with a late write: {}, with a rejected token: {}.",
             several(self.single_faults as u64, "single fault"),
             (self.starts * 100.0).floor() as u64,
             several(self.combinations, "combination"),
