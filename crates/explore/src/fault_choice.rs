@@ -62,6 +62,9 @@ impl FaultChoice {
                         let jumps = [format!("{}", Dur(long)), format!("-{}", Dur(long))];
                         all.extend(jumps.map(|jump| choice(long, Some(jump))));
                     }
+                    // A failover finds its own target, so only the first server stands for it.
+                    FaultKind::Failover
+                        if scenario.lock.nodes().first().is_none_or(|first| **first != *member.name) => {}
                     FaultKind::Pause if member.group != Group::Workers => {
                         all.extend(
                             lengths.iter().map(|length| choice(Self::SERVER_PAUSE_MAX.min(*length), None)),

@@ -20,6 +20,7 @@
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 
+mod common_faults;
 mod conclusion;
 mod counterexample;
 mod fault_choice;
@@ -41,6 +42,7 @@ mod timed_fault;
 mod trial;
 mod vary;
 
+pub use common_faults::{CommonFault, IdleSkew, Placement, SkewOffer, add_common_fault, idle_skew};
 pub use conclusion::{LongerRun, conclude, examined, with_safety};
 pub use counterexample::{
     Bounds, Counterexample, CounterexampleSearch, Coverage, Disruption, SearchEnd, SearchResult, SearchScope,

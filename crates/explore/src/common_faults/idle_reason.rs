@@ -1,0 +1,166 @@
+//! Says why a skew changes no lease, hold or decision.
+
+use document::model::{Lock, StoreKind};
+use document::text::possessive;
+use kernel::{ProcessId, SimTime};
+use scenario::facts::{Belief, Ending, Lease, Loss};
+use scenario::{Group, Member, Run};
+
+use super::candidate::Form;
+use super::deciding_clock::{DecidingClock, Owner, stops_by_wall};
+use super::service_name;
+
+/// A clock fault that has begun in a run.
+#[derive(Debug)]
+pub(super) struct Skew<'a> {
+    pub(super) run: &'a Run,
+    pub(super) form: Form,
+    pub(super) from: SimTime,
+    /// End of a drift. For a jump, its instant.
+    pub(super) until: SimTime,
+}
+
+const NO_LEASE_THEN: &str = "No lease is held then.";
+
+impl Skew<'_> {
+    /// Returns the reason for one process on the host.
+    pub(super) fn reason(&self, member: &Member) -> String {
+        let (clock, its) = (DecidingClock::of(self.run), possessive(&member.name));
+        let specific = match (member.group, clock.owner) {
+            (Group::Stores, _) => Some(self.of_store(member)),
+            (_, Owner::Nobody) => Some("There is no lease that a clock could end.".to_owned()),
+            (Group::LockService, _) => self.of_server(member, clock),
+            (Group::Workers, _) => self.of_worker(member, clock),
+            (Group::Sweepers | Group::Others, _) => Some(format!("{its} clock decides no lease.")),
+        };
+        specific.unwrap_or_else(|| {
+            format!("With this skew of {its} clock, no lease or hold ends earlier or later.")
+        })
+    }
+
+    pub(super) const fn is_jump(&self) -> bool {
+        matches!(self.form, Form::Jump(_))
+    }
+
+    const fn is_ahead(&self) -> bool {
+        matches!(self.form, Form::Jump(1..) | Form::Drift(1..))
+    }
+
+    fn overlaps(&self, from: SimTime, until: Option<SimTime>) -> bool {
+        from <= self.until && until.is_none_or(|until| until > self.from)
+    }
+
+    fn leases(&self) -> impl Iterator<Item = &Lease> {
+        self.run
+            .facts
+            .leases
+            .iter()
+            .filter(|lease| self.overlaps(lease.granted, lease.ended.map(|(at, _)| at)))
+    }
+
+    pub(super) fn holds(&self, worker: ProcessId) -> impl Iterator<Item = &Belief> {
+        let holds = self.run.facts.beliefs.iter().filter(move |hold| hold.worker == worker);
+        holds.filter(|hold| self.overlaps(hold.from, hold.ended.map(|(at, _)| at)))
+    }
+
+    fn of_store(&self, member: &Member) -> String {
+        let store = self.run.scenario.store.iter().find(|store| *store.name == *member.name);
+        let has_timeouts = store.is_some_and(|store| {
+            store.fence_ttl.is_some()
+                || store.idempotency.is_some()
+                || store.idle_timeout.is_some()
+                || store.kind == StoreKind::Reservation
+        });
+        if has_timeouts {
+            "The store uses its clock only for its own timeouts, and this skew changes no decision."
+        } else {
+            "The store reads no clock to decide a write."
+        }
+        .to_owned()
+    }
+
+    fn of_server(&self, server: &Member, clock: DecidingClock) -> Option<String> {
+        let (lock, facts) = (&self.run.scenario.lock, &self.run.facts);
+        let (name, its) = (&server.name, possessive(&server.name));
+        if clock.owner == Owner::Waiter {
+            let deletes = matches!(lock, Lock::DynamodbItem(table) if table.deleted_after.is_some());
+            return (!deletes)
+                .then(|| format!("The waiting worker's clock decides when a lease is over, not {its}."));
+        }
+        let is_leader = |process| process == server.process;
+        let leads = facts
+            .leader_terms
+            .iter()
+            .any(|term| is_leader(term.process) && self.overlaps(term.from, term.until));
+        let has_deadline = self
+            .leases()
+            .flat_map(|lease| &lease.deadlines)
+            .any(|set| is_leader(set.server) && set.set <= self.until);
+        Some(if facts.leases.is_empty() {
+            NO_LEASE_THEN.to_owned()
+        } else if self.is_jump() && !clock.is_wall {
+            format!(
+                "{} measures leases on the monotonic clock, which a jump does not move.",
+                service_name(lock)
+            )
+        } else if self.leases().next().is_none() {
+            NO_LEASE_THEN.to_owned()
+        } else if lock.grant_quorum() > 1 {
+            format!(
+                "A lock is held as long as a majority of the servers has it, and {name} is only one of them."
+            )
+        } else if lock.nodes().len() > 1 && !leads && !has_deadline {
+            format!("{name} does not lead then, so its clock decides no lease.")
+        } else if !self.leases().all(is_in_time) {
+            let is_renewed = |lease: &Lease| lease.deadlines.last().is_some_and(|last| last.set > self.until);
+            let reason = "The lease is renewed in time after the skew, and each renewal sets a new deadline.";
+            return self
+                .leases()
+                .all(|lease| is_in_time(lease) || is_renewed(lease))
+                .then(|| reason.to_owned());
+        } else if self.is_ahead() {
+            format!(
+                "The skew is too small: no lease expires by {its} clock before it is renewed or released."
+            )
+        } else {
+            format!("The skew makes leases last longer by {its} clock, and none of them would have expired.")
+        })
+    }
+
+    fn of_worker(&self, worker: &Member, clock: DecidingClock) -> Option<String> {
+        let (process, name, its) = (worker.process, &worker.name, possessive(&worker.name));
+        let holds = self.holds(process).next().is_some();
+        let is_waiter = clock.owner == Owner::Waiter;
+        let mut waits = self.run.facts.lock_waits.iter().filter(|wait| wait.worker == process);
+        let waits = waits.any(|wait| self.overlaps(wait.from, wait.until));
+        let has_stop_time = self.holds(process).any(|hold| !hold.stops.is_empty());
+        let is_kept = |hold: &Belief| hold.ended.is_none_or(|(_, loss)| loss == Loss::Released);
+        Some(if is_waiter && clock.is_wall {
+            "The workers' wall clocks decide, but with this skew nobody takes over earlier or later."
+                .to_owned()
+        } else if !holds && waits && is_waiter && self.is_jump() {
+            format!("{name} times the holder's lease on the monotonic clock, which a jump does not move.")
+        } else if !holds && waits && is_waiter {
+            format!("{name} times the holder's lease, but with this drift it takes over no earlier or later.")
+        } else if !holds {
+            match self.leases().next() {
+                Some(_) if self.leases().any(|lease| lease.worker == process) => return None,
+                Some(_) => format!("{name} holds no lease then."),
+                None => NO_LEASE_THEN.to_owned(),
+            }
+        } else if self.is_jump() && has_stop_time && !stops_by_wall(self.run, process) {
+            format!("{name} measures its lease on the monotonic clock, which a jump does not move.")
+        } else if !self.holds(process).all(is_kept) || !self.leases().all(is_in_time) {
+            return None;
+        } else if self.is_jump() == self.is_ahead() {
+            format!("The skew is too small: {its} lease does not end before it is renewed or released.")
+        } else {
+            format!("With this skew, too, {its} lease does not end before it is renewed or released.")
+        })
+    }
+}
+
+/// Returns true if a lease is released, or lasts until the end of the run.
+fn is_in_time(lease: &Lease) -> bool {
+    lease.ended.is_none_or(|(_, ending)| ending == Ending::Released)
+}

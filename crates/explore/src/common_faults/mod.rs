@@ -1,0 +1,157 @@
+//! Adds a pause, a clock skew, a failover or a partition with a size at which something happens.
+
+mod candidate;
+mod deciding_clock;
+mod difference;
+mod idle_reason;
+mod idle_skew;
+mod sizes;
+
+use document::Document;
+use document::model::{Lock, Scenario};
+use kernel::SimTime;
+use scenario::{Run, simulate};
+
+use self::candidate::{Candidate, Site};
+use self::difference::Difference;
+pub use self::idle_skew::{IdleSkew, SkewOffer, idle_skew};
+
+/// Maximum number of simulations for one answer.
+const RUNS_MAX: usize = 12;
+/// Number of inputs above which a run is too slow to repeat while someone waits.
+const INPUTS_MAX: u64 = 20_000;
+
+/// A fault that [`add_common_fault`] can size.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum CommonFault {
+    Pause,
+    /// A jump or a drift of a clock.
+    ClockSkew,
+    Failover,
+    Partition,
+}
+
+impl CommonFault {
+    pub const ALL: [Self; 4] = [Self::Pause, Self::ClockSkew, Self::Failover, Self::Partition];
+
+    /// Returns the name on buttons.
+    pub const fn title(self) -> &'static str {
+        match self {
+            Self::Pause => "Pause",
+            Self::ClockSkew => "Clock skew",
+            Self::Failover => "Failover",
+            Self::Partition => "Partition",
+        }
+    }
+
+    /// Returns the name in attributes and ids.
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Pause => "pause",
+            Self::ClockSkew => "clock-skew",
+            Self::Failover => "failover",
+            Self::Partition => "partition",
+        }
+    }
+
+    /// Returns an explanation for people who choose a fault.
+    pub const fn about(self) -> &'static str {
+        match self {
+            Self::Pause => "a process stops for a while, and its clocks keep running",
+            Self::ClockSkew => "a host's clock jumps, or runs too fast or too slow",
+            Self::Failover => "the lock service's leader crashes; a single server restarts",
+            Self::Partition => "a worker is cut off from the lock service, or a server from all others",
+        }
+    }
+}
+
+/// Place at which someone asks for a fault.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum Placement {
+    /// Near this instant if something happens there, or else early in the first hold.
+    Near(SimTime),
+    /// On the process with this name, at this instant. A failover hits the leader in any case.
+    On(String, SimTime),
+}
+
+/// Returns the document with a further fault, and the id of that fault. `run` is the run of the document.
+///
+/// Simulates a few candidates, and prefers one that changes who holds a lock, who leads or how a write is
+/// decided to one that changes only times. Simulates none if the run is long.
+///
+/// # Errors
+/// A sentence that says why the scenario cannot have such a fault.
+pub fn add_common_fault(
+    document: &Document,
+    run: &Run,
+    fault: CommonFault,
+    placement: &Placement,
+) -> Result<(Document, String), String> {
+    // Candidates are simulated, so they cannot be compared with a recording.
+    let simulated = run.is_recorded().then(|| simulate(&run.scenario));
+    let run = simulated.as_ref().unwrap_or(run);
+    if fault == CommonFault::Failover && !run.scenario.lock.has_failover() {
+        return Err(no_failover(&run.scenario.lock));
+    }
+    let candidates = match placement {
+        Placement::Near(playhead) => candidate::near(run, fault, *playhead),
+        Placement::On(name, at) => {
+            let process =
+                run.topology.process(name).ok_or_else(|| format!("No process is called {name}."))?;
+            candidate::at_sites(run, fault, &[Site::on(process, *at)])
+        }
+    };
+    let mut refusal = "The scenario has no worker.".to_owned();
+    let mut best = None;
+    for candidate in candidates.iter().take(RUNS_MAX) {
+        let (added, scenario) = match checked(document, candidate) {
+            Ok(valid) => valid,
+            Err(why) => {
+                refusal = format!("This fault cannot be added: {why}.");
+                continue;
+            }
+        };
+        let is_cheap = run.inputs_taken <= INPUTS_MAX;
+        let difference = if is_cheap { Difference::of(run, &simulate(&scenario)) } else { Difference::None };
+        if difference == Difference::Decisions {
+            return Ok(added);
+        }
+        let rank = (difference == Difference::Times, !candidate.is_modest());
+        if best.as_ref().is_none_or(|(best, _)| rank > *best) {
+            best = Some((rank, added));
+        }
+    }
+    best.map(|(_, added)| added).ok_or(refusal)
+}
+
+/// Returns the document with a candidate, its id and the scenario, or the message of the first problem.
+fn checked(document: &Document, candidate: &Candidate) -> Result<((Document, String), Scenario), String> {
+    let mut document = document.clone();
+    let id = candidate.add_to(&mut document).map_err(|problem| problem.message)?;
+    let first = |problems: document::Problems| problems.0.into_iter().next().map(|problem| problem.message);
+    let scenario = document.scenario().map_err(|problems| first(problems).unwrap_or_default())?;
+    Ok(((document, id), scenario))
+}
+
+fn no_failover(lock: &Lock) -> String {
+    if lock.nodes().is_empty() {
+        return "This scenario has no lock service that could fail over.".to_owned();
+    }
+    let service = service_name(lock);
+    format!(
+        "{service} has no leader that could fail over: its servers are independent. Crash one of them instead."
+    )
+}
+
+/// Returns the name of a lock service at the start of a sentence.
+const fn service_name(lock: &Lock) -> &'static str {
+    match lock {
+        Lock::Etcd(_) => "etcd",
+        Lock::Zookeeper(_) => "ZooKeeper",
+        Lock::Consul(_) => "Consul",
+        Lock::Chubby(_) => "Chubby",
+        Lock::Redis(_) | Lock::RedisReplicated(_) => "Redis",
+        Lock::Redlock(_) => "Redlock",
+        _ => "The lock service",
+    }
+}

@@ -1,0 +1,39 @@
+//! Round lengths of faults, derived from the lease.
+
+use document::model::{Lock, Scenario};
+use kernel::{STEP_MICROS, Span};
+
+/// Returns the length of a lease; without leases, a quarter of the scenario's duration.
+pub(super) fn lease(scenario: &Scenario) -> Span {
+    let silence = scenario.longest_silence();
+    if silence == Span::ZERO { scenario.duration.0.scaled(1, 4) } else { silence }
+}
+
+/// Returns a length in which a silent holder loses its lock and the next worker can use it.
+pub(super) fn takeover(scenario: &Scenario) -> Span {
+    // Consul expires a session after twice its TTL.
+    let halves = if matches!(scenario.lock, Lock::Consul(_)) { 5 } else { 3 };
+    rounded_up(lease(scenario).scaled(halves, 2) + scenario.lock.delay().0)
+}
+
+/// Returns the length, or a shorter one that leaves some of the run after the fault.
+pub(super) fn fitted(scenario: &Scenario, at: Span, length: Span) -> Span {
+    let room = scenario.duration.0.saturating_sub(at).scaled(9, 10);
+    if length <= room { length } else { unit(room).times(room.div_floor(unit(room)).max(1)) }
+}
+
+/// Rounds a length up to one or two digits.
+pub(super) fn rounded_up(length: Span) -> Span {
+    length.rounded_up_to(unit(length))
+}
+
+fn unit(length: Span) -> Span {
+    Span::from_micros(10_u64.pow((length.as_micros() / 5).max(STEP_MICROS).ilog10()))
+}
+
+/// Returns the longest of 1, 2, 5, 10, 20, … milliseconds that is at most `length`, or else the first.
+pub(super) fn round_step(length: Span) -> Span {
+    let micros = length.as_micros().max(STEP_MICROS);
+    let power = 10_u64.pow(micros.ilog10());
+    Span::from_micros([5, 2].into_iter().find(|digit| digit * power <= micros).unwrap_or(1) * power)
+}

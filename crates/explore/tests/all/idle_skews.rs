@@ -1,0 +1,160 @@
+//! Skews that change nothing.
+
+use document::Document;
+use document::model::FaultKind;
+use explore::{IdleSkew, idle_skew};
+
+use crate::common_faults::{calm, differs, run};
+use crate::counterexamples::story;
+
+/// Adds a jump ("3s") or a drift of 10 s (in ppm), and explains it.
+fn explain(document: &Document, on: &str, at: &str, size: &str) -> Option<IdleSkew> {
+    let mut document = document.clone();
+    let (kind, key) =
+        if size.ends_with('s') { (FaultKind::ClockJump, "by") } else { (FaultKind::ClockDrift, "ppm") };
+    let id = document.add_fault(kind, on, at.parse().unwrap(), "10s".parse().unwrap()).unwrap();
+    document.set(&format!("fault.{id}.{key}"), size).unwrap();
+    idle_skew(&document, &run(&document), &id)
+}
+
+#[test]
+fn reasons_and_offers_fit_the_service_and_the_host() {
+    let etcd = "kleppmann-gc-pause";
+    let cases = [
+        (
+            (etcd, "W1", "1s", "3s"),
+            (
+                "W1 measures its lease on the monotonic clock, which a jump does not move.",
+                "Use a drift instead: 90 % slow",
+            ),
+        ),
+        (
+            (etcd, "W1", "1s", "-100000"),
+            (
+                "The skew is too small: W1's lease does not end before it is renewed or released.",
+                "Run W1's clock 90 % slow",
+            ),
+        ),
+        ((etcd, "W2", "1s", "100000"), ("W2 holds no lease then.", "Run s1's clock 300 % fast")),
+        (
+            (etcd, "s1", "1s", "30s"),
+            (
+                "etcd measures leases on the monotonic clock, which a jump does not move.",
+                "Use a drift instead: 300 % fast",
+            ),
+        ),
+        (
+            (etcd, "s1", "1s", "100000"),
+            (
+                "The skew is too small: no lease expires by s1's clock before it is renewed or released.",
+                "Run s1's clock 300 % fast",
+            ),
+        ),
+        (
+            (etcd, "s2", "1s", "100000"),
+            ("s2 does not lead then, so its clock decides no lease.", "Run s1's clock 300 % fast"),
+        ),
+        (
+            (etcd, "storage", "1s", "3s"),
+            ("The store reads no clock to decide a write.", "Run s1's clock 300 % fast"),
+        ),
+        (
+            ("redis", "n1", "1s", "3s"),
+            (
+                "The skew is too small: no lease expires by n1's clock before it is renewed or released.",
+                "Set n1's clock 10 s ahead",
+            ),
+        ),
+        (
+            ("redis", "n1", "1s", "-3s"),
+            (
+                "The skew makes leases last longer by n1's clock, and none of them would have expired.",
+                "Set n1's clock 10 s ahead",
+            ),
+        ),
+        (
+            ("redlock", "n1", "1s", "30s"),
+            (
+                "A lock is held as long as a majority of the servers has it, and n1 is only one of them.",
+                "Run A's clock 75 % slow",
+            ),
+        ),
+        (
+            ("kubernetes", "n1", "1s", "3s"),
+            (
+                "The waiting worker's clock decides when a lease is over, not n1's.",
+                "Run B's clock 900 % fast",
+            ),
+        ),
+        (
+            ("kubernetes", "B", "2s", "30s"),
+            (
+                "B times the holder's lease on the monotonic clock, which a jump does not move.",
+                "Use a drift instead: 900 % fast",
+            ),
+        ),
+        (
+            ("kubernetes", "B", "2s", "100000"),
+            (
+                "B times the holder's lease, but with this drift it takes over no earlier or later.",
+                "Run B's clock 900 % fast",
+            ),
+        ),
+        (
+            ("dynamodb-item", "n1", "1s", "30s"),
+            (
+                "The waiting worker's clock decides when a lease is over, not n1's.",
+                "Set D's clock 10 s ahead",
+            ),
+        ),
+        (
+            ("dynamodb-item", "D", "1s", "1s"),
+            (
+                "The workers' wall clocks decide, but with this skew nobody takes over earlier or later.",
+                "Set D's clock 10 s ahead",
+            ),
+        ),
+    ];
+    for ((name, on, at, size), expected) in cases {
+        let idle = explain(&calm(name), on, at, size);
+        let said =
+            idle.as_ref().map(|idle| (&*idle.reason, idle.offer.as_ref().map_or("", |offer| &offer.label)));
+        assert_eq!(said, Some(expected), "{name}: {size} on {on}");
+    }
+}
+
+#[test]
+fn a_skew_that_matters_and_other_faults_are_not_idle() {
+    assert_eq!(explain(&calm("redis"), "n1", "1s", "10s"), None);
+    let mut first = story("kleppmann-gc-pause", &[]);
+    let id =
+        first.add_fault(FaultKind::ClockJump, "W1", "1s".parse().unwrap(), "0s".parse().unwrap()).unwrap();
+    assert!(idle_skew(&first, &run(&first), &id).is_some());
+    first.set(&format!("fault.{id}.enabled"), "false").unwrap();
+    for id in [&id, "gc", "unknown"] {
+        assert_eq!(idle_skew(&first, &run(&first), id), None);
+    }
+}
+
+#[test]
+fn every_offer_changes_the_run() {
+    let (mut idle, mut offers) = (0, 0);
+    for name in scenario::stories().iter().map(|story| story.name) {
+        let document = story(name, &[]);
+        let topology = run(&document).topology;
+        let groups = [scenario::Group::Workers, scenario::Group::LockService, scenario::Group::Stores];
+        for member in groups.into_iter().filter_map(|group| topology.group(group).next()) {
+            for size in ["1s", "10000"] {
+                let Some(explained) = explain(&document, &member.name, "1s", size) else { continue };
+                idle += 1;
+                let Some(mut offer) = explained.offer else { continue };
+                offers += 1;
+                let with = run(&offer.document);
+                offer.document.set(&format!("fault.{}.enabled", offer.fault), "false").unwrap();
+                assert!(differs(&with, &run(&offer.document)), "{name}: {}", offer.label);
+                assert!(offer.label.chars().count() <= 44, "{name}: {}", offer.label);
+            }
+        }
+    }
+    assert!(idle > 100 && offers * 10 > idle * 9, "{offers} of {idle}");
+}
