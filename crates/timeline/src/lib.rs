@@ -54,5 +54,5 @@ pub use stores::with_commas;
 pub use text::describe;
 pub use timing_handles::{Timing, TimingDrag, TimingHandle};
 pub use tip::{record, tip};
-pub use tone_style::{ToneStyle, tone_style};
+pub use tone_style::{ToneStyle, subjects, tone_style};
 pub use view::View;

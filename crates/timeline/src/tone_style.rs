@@ -1,6 +1,6 @@
-//! Colours and icon of a verdict on the page.
+//! Colours, icon and labels of a verdict on the page.
 
-use scenario::Tone;
+use scenario::{Headline, Tone};
 
 /// CSS class, label and icon of a verdict's tone.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -21,4 +21,16 @@ pub fn tone_style(tone: Tone) -> ToneStyle {
         Tone::Fault => ToneStyle { class: "warn", word: "Warning:", icon: "M12 6v7.5M12 16.8v.4" },
         Tone::Plain => ToneStyle { class: "plain", word: "Outcome:", icon: "M7 12h10" },
     }
+}
+
+/// Returns the labels of a verdict's first and second line. A line without text has no label, nor has a
+/// sentence about something else, such as the latest event.
+pub fn subjects(headline: &Headline) -> (&'static str, &'static str) {
+    let subject = |line: &str| match line {
+        "" => "",
+        line if line == headline.data => "Data",
+        line if line == headline.availability => "Availability",
+        _ => "",
+    };
+    (subject(&headline.sentence), subject(headline.second()))
 }
