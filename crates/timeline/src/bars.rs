@@ -10,6 +10,7 @@ use crate::labels::LabelStyle;
 use crate::layout::{
     BeliefPiece, BeliefState, Hue, Lane, LeaderTermBand, LeaseBar, LeaseTick, LeaseTickKind, WaitLine,
 };
+use crate::placement::{HALF_LINE, Obstacle, beside, centred, inside};
 use crate::{Point, Rect};
 
 pub(crate) fn add(builder: &mut LayoutBuilder<'_>) {
@@ -27,8 +28,6 @@ pub(crate) fn add(builder: &mut LayoutBuilder<'_>) {
     waits(builder);
 }
 
-/// Distance from the left edge of a bar to its label.
-const INSET: f64 = 6.0;
 /// Keys of bars for `LayoutBuilder::is_already_drawn`, above those of marks and notches.
 const LEASE: u8 = 200;
 const WAIT: u8 = 201;
@@ -42,26 +41,18 @@ fn leader_terms(builder: &mut LayoutBuilder<'_>) {
         else {
             continue;
         };
-        let height = (lane.rect.h * 0.57).round();
-        let top = lane.rect.y + (lane.rect.h - height) / 2.0;
-        let rect = Rect::span(x0, top, x1, top + height);
+        let rect = server_bar(&lane, x0, x1);
         builder.layout.leader_terms.push(LeaderTermBand { lane: lane_index, rect, term: leader_term.term });
-        let y = rect.centre().y;
-        for text in [format!("leader, term {}", leader_term.term), format!("term {}", leader_term.term)] {
-            if builder.text_width(&text, LabelStyle::LeaderTerm) + 2.0 * INSET <= rect.w {
-                let at = Some(Point { x: x0 + INSET, y });
-                builder.request_label(
-                    lane_index,
-                    text,
-                    LabelStyle::LeaderTerm,
-                    Hue::Service,
-                    [at, None, None],
-                    3,
-                );
-                break;
-            }
-        }
+        let term = format!("term {}", leader_term.term);
+        let texts = [&*format!("leader, {term}"), &term];
+        builder.label(Hue::Service, 3).texts(LabelStyle::LeaderTerm, &texts, &|width| inside(rect, width));
     }
+}
+
+/// Returns the area of a bar in a server's lane.
+pub(crate) fn server_bar(lane: &Lane, x0: f64, x1: f64) -> Rect {
+    let margin = (lane.body.h * 0.15).round().max(3.0);
+    Rect::span(x0, lane.body.y + margin, x1, lane.body.bottom() - margin)
 }
 
 /// Adds the holders of the lock to the lane of the lock service, if it is a single server. The lanes of other
@@ -74,23 +65,20 @@ fn holders(builder: &mut LayoutBuilder<'_>) {
         let until = lease.ended.map_or(builder.scene.end, |(at, _)| at);
         let Some((x0, x1)) = builder.x_range(lease.granted, until) else { continue };
         let hue = builder.hue(lease.worker);
-        let rect = Rect::span(x0, lane.rect.y + 6.0, x1, lane.rect.bottom() - 6.0);
+        let rect = server_bar(&lane, x0, x1);
         if builder.is_hidden((lane_index, LEASE, hue), (x0, x1), rect.y) {
             continue;
         }
         let open = lease.ended.is_none();
         builder.layout.leases.push(LeaseBar { lane: lane_index, rect, hue, token: lease.token, open });
-        let name = builder.scene.topology.name(lease.worker).to_owned();
-        if builder.text_width(&name, LabelStyle::ByBar) + 2.0 * INSET <= rect.w {
-            let at = Some(Point { x: x0 + INSET, y: rect.centre().y });
-            builder.request_label(lane_index, name, LabelStyle::ByBar, hue, [at, None, None], 3);
-        }
+        let name = builder.scene.topology.name(lease.worker);
+        builder.label(hue, 3).texts(LabelStyle::LeaderTerm, &[name], &|width| inside(rect, width));
     }
 }
 
 /// Returns the top and the bottom of a row of a lane.
 fn row(lane: &Lane, (from_top, height): (f64, f64)) -> (f64, f64) {
-    (lane.rect.y + from_top, lane.rect.y + from_top + height)
+    (lane.body.y + from_top, lane.body.y + from_top + height)
 }
 
 fn lease(builder: &mut LayoutBuilder<'_>, lease: &Lease) {
@@ -157,15 +145,17 @@ fn belief(builder: &mut LayoutBuilder<'_>, belief: &Belief) {
     let pieces = pieces(belief, until, gone);
     let last = pieces.len().saturating_sub(1);
     let mut is_seen = pieces.is_empty();
+    let first_piece = builder.layout.beliefs.len();
     for (nth, (state, from, to)) in pieces.into_iter().enumerate() {
         let Some((x0, x1)) = builder.x_range(from, to) else { continue };
         if builder.is_hidden((lane_index, BELIEF + state as u8, lane.hue), (x0, x1), top) {
             continue;
         }
         is_seen = true;
+        let rect = Rect::span(x0, top, x1, bottom);
         builder.layout.beliefs.push(BeliefPiece {
             lane: lane_index,
-            rect: Rect::span(x0, top, x1, bottom),
+            rect,
             hue: lane.hue,
             token: belief.token,
             state,
@@ -173,13 +163,14 @@ fn belief(builder: &mut LayoutBuilder<'_>, belief: &Belief) {
             last: nth == last,
         });
         if state == BeliefState::Stale {
-            stale_label(builder, lane_index, x0, x1, (top + bottom) / 2.0);
+            let texts = ["still thinks it holds the lock", "thinks it holds", "stale"];
+            builder.label(Hue::Plain, 2).texts(LabelStyle::OnBar, &texts, &|width| centred(rect, width));
         }
     }
     if !is_seen {
         return;
     }
-    token_label(builder, lane_index, &lane, belief, until);
+    token_label(builder, &lane, belief, until, first_piece);
     stop_tick(builder, lane_index, &lane, belief, until);
 }
 
@@ -210,46 +201,28 @@ fn pieces(belief: &Belief, until: SimTime, gone: Option<SimTime>) -> Vec<(Belief
     pieces
 }
 
+/// Labels a belief with its token. Its pieces begin at `first_piece`.
 fn token_label(
     builder: &mut LayoutBuilder<'_>,
-    lane_index: usize,
     lane: &Lane,
     belief: &Belief,
     until: SimTime,
+    first_piece: usize,
 ) {
     let Some((x0, x1)) = builder.x_range(belief.from, until) else { return };
     let (top, bottom) = row(lane, builder.sizes.worker_rows.belief);
-    let y = (top + bottom) / 2.0;
-    for text in [token(belief.token), belief.token.map_or_else(|| "none".into(), |token| token.to_string())] {
-        if builder.text_width(&text, LabelStyle::OnBar) + 2.0 * INSET <= x1 - x0 {
-            let at = Some(Point { x: x0 + INSET, y });
-            builder.request_label(lane_index, text, LabelStyle::OnBar, lane.hue, [at, None, None], 1);
-            return;
-        }
-    }
+    let whole = Rect::span(x0, top, x1, bottom);
+    let valid = builder.layout.beliefs[first_piece..].iter().find(|piece| piece.state == BeliefState::Valid);
+    let valid = valid.map_or(Rect::default(), |piece| piece.rect);
     let text = token(belief.token);
-    let width = builder.text_width(&text, LabelStyle::ByBar);
-    let positions = [Some(Point { x: x1 + 4.0, y }), Some(Point { x: x0 - 4.0 - width, y }), None];
-    builder.request_label(lane_index, text, LabelStyle::ByBar, lane.hue, positions, 4);
-}
-
-/// Labels the piece of a belief after the end of its lease, if the label fits.
-fn stale_label(builder: &mut LayoutBuilder<'_>, lane_index: usize, x0: f64, x1: f64, y: f64) {
-    for text in ["still thinks it holds the lock", "thinks it holds", "stale"] {
-        let width = builder.text_width(text, LabelStyle::OnBar);
-        if width + 2.0 * INSET <= x1 - x0 {
-            let at = Some(Point { x: x0 + (x1 - x0 - width) / 2.0, y });
-            builder.request_label(
-                lane_index,
-                text.to_string(),
-                LabelStyle::OnBar,
-                Hue::Plain,
-                [at, None, None],
-                2,
-            );
-            return;
-        }
-    }
+    let (long, short) = match belief.token {
+        Some(number) => (format!("holds {text}"), number.to_string()),
+        None => ("holds the lock, no token".to_owned(), "holds".to_owned()),
+    };
+    builder
+        .label(lane.hue, 3)
+        .texts(LabelStyle::OnBar, &[&long, &text, &short], &|width| inside(valid, width))
+        .texts(LabelStyle::ByBar, &[&text], &|width| beside(whole, width));
 }
 
 /// Adds the holder's last stop time, if the holder still believed in its lock then.
@@ -273,11 +246,11 @@ fn stop_tick(
         bottom: bottom + 2.0,
         hue: lane.hue,
     });
+    builder.space.occupy(Obstacle::Solid, Rect::span(x - 4.0, top - 7.0, x + 4.0, top));
+    builder.space.occupy_line(Point { x, y: top }, Point { x, y: bottom });
+    let above = Rect::span(x - 1.0, lane.body.y, x + 1.0, top);
     let text = format!("stop {}", instant(stop.at));
-    let width = builder.text_width(&text, LabelStyle::Stop);
-    let y = lane.rect.y + builder.sizes.worker_rows.lease.0 / 2.0 + 1.0;
-    let positions = [Some(Point { x: x + 6.0, y }), Some(Point { x: x - width - 6.0, y }), None];
-    builder.request_label(lane_index, text, LabelStyle::Stop, lane.hue, positions, 5);
+    builder.label(lane.hue, 5).texts(LabelStyle::Stop, &[&text], &|width| beside(above, width));
 }
 
 fn waits(builder: &mut LayoutBuilder<'_>) {
@@ -294,17 +267,9 @@ fn waits(builder: &mut LayoutBuilder<'_>) {
             continue;
         }
         builder.layout.waits.push(WaitLine { lane: lane_index, x0, x1, y, hue: lane.hue });
-        let at = Some(Point { x: x0 + INSET, y: y - 8.0 });
-        if x1 - x0 >= builder.text_width("waiting", LabelStyle::Mark) + 2.0 * INSET {
-            builder.request_label(
-                lane_index,
-                "waiting".to_string(),
-                LabelStyle::Mark,
-                lane.hue,
-                [at, None, None],
-                7,
-            );
-        }
+        builder.space.occupy_line(Point { x: x0, y }, Point { x: x1, y });
+        let above = Rect::span(x0, y - 2.0 * HALF_LINE, x1, y);
+        builder.label(lane.hue, 7).texts(LabelStyle::Mark, &["waiting"], &|width| inside(above, width));
     }
 }
 

@@ -1,203 +1,137 @@
-//! Layout of faults as blocks that the user can drag.
-
-use kernel::{HostId, ProcessId, SimTime};
+//! Layout of faults as blocks that the user can drag, in rows above the bars.
 
 use document::model::FaultKind;
 use document::text::length;
+use kernel::SimTime;
+use scenario::PlannedFault;
 use scenario::facts::{self, FaultTarget};
 
-use crate::builder::{LayoutBuilder, insert};
-use crate::labels::{LabelStyle, Obstacle};
+use crate::builder::LayoutBuilder;
+use crate::labels::LabelStyle;
 use crate::layout::{Block, BlockPiece, Hue, PieceShape};
-use crate::{Point, Rect};
+use crate::placement::{Obstacle, REQUIRED, beside, centred, inside};
+use crate::rows::skewed_host;
+use crate::{Rect, skews};
 
 pub(crate) fn add(builder: &mut LayoutBuilder<'_>) {
-    for block in &builder.scene.facts.blocks {
-        self::block(builder, block);
+    for (nth, block) in builder.scene.facts.blocks.iter().enumerate() {
+        self::block(builder, nth, block);
     }
 }
 
-/// Height of the strip of a link fault or a clock fault.
-const STRIP: f64 = 8.0;
-/// Half the width of a block's edge, and the height below the top of a lane in which labels of
-/// faults are placed.
+/// Height of the strip of a network fault. No bar is as near to the bottom of its lane.
+const STRIP: f64 = 3.0;
+/// Half the width of a block's handle.
 const EDGE: f64 = 3.5;
-const NAMES: f64 = 17.0;
 /// Half the width of an instantaneous fault's marker.
 const POINT: f64 = 6.0;
 
-fn block(builder: &mut LayoutBuilder<'_>, period: &facts::Block) {
+fn block(builder: &mut LayoutBuilder<'_>, nth: usize, period: &facts::Block) {
     let Some(planned) = builder.scene.topology.faults.get(usize::from(period.fault.0)) else { return };
-    let kind = planned.kind;
-    let until = period.until.unwrap_or(builder.scene.end);
-    let instant = kind.is_instant();
-    let Some((x0, x1)) = builder.x_range(period.from, if instant { period.from } else { until }) else {
+    let is_instant = planned.kind.is_instant();
+    let until = if is_instant { period.from } else { period.until.unwrap_or(builder.scene.end) };
+    let scale = builder.layout.scale;
+    if until < scale.from() || period.from > scale.to() {
         return;
-    };
-    let first = builder.layout.pieces.len();
-    let name_lane = match &period.target {
-        FaultTarget::Processes(processes) if instant => {
-            let lane_index = processes.first().and_then(|process| builder.lanes.of(*process));
-            let host = lane_index.map(|(_, lane)| lane.host);
-            host.and_then(|host| points(builder, host, x0))
-        }
-        FaultTarget::Processes(processes) => full(builder, processes, x0, x1),
-        FaultTarget::Host(host) if instant => points(builder, *host, x0),
-        FaultTarget::Host(host) if kind == FaultKind::ClockDrift => strips(builder, &[*host], x0, x1),
-        FaultTarget::Host(host) => {
-            let processes = on_host(builder, *host);
-            full(builder, &processes, x0, x1)
-        }
-        FaultTarget::Links(links) => self::links(builder, links, x0, x1),
-        FaultTarget::NotFound => None,
-    };
-    let Some(lane) = name_lane else { return };
-    let main = builder.layout.pieces[first].rect;
-    if !instant {
-        edges(builder, lane, main);
     }
-    let pieces = first..builder.layout.pieces.len();
-    label(builder, lane, period, kind, main, until);
+    let xs = (scale.x_within(period.from), scale.x_within(until));
+    let first = builder.layout.pieces.len();
+    let handle = match skewed_host(builder.scene, period) {
+        Some(host) => skews::fault(builder, host, period, planned, until),
+        None => {
+            in_rows(builder, nth, period, planned, xs);
+            None
+        }
+    };
+    let Some(main) = builder.layout.pieces.get(first).map(|piece| piece.rect) else { return };
     builder.layout.blocks.push(Block {
         fault: period.fault,
-        kind,
+        kind: planned.kind,
         from: period.from,
         until: period.until,
-        pieces,
+        pieces: first..builder.layout.pieces.len(),
         main,
-        is_resizable: !instant,
+        is_resizable: !is_instant && builder.layout.options.has_handles,
         anchor: planned.after.as_ref().map(|(_, plus)| {
             let waited = period.from.since(SimTime::ZERO).saturating_sub(*plus);
-            builder.layout.scale.x_within(SimTime::ZERO + waited)
+            scale.x_within(SimTime::ZERO + waited)
         }),
+        handle,
     });
 }
 
-/// Keeps the labels of faults off the edges of other faults.
-fn edges(builder: &mut LayoutBuilder<'_>, lane: usize, main: Rect) {
-    for x in [main.x, main.right()] {
-        let rect = Rect { x: x - EDGE, y: main.y, w: 2.0 * EDGE, h: main.h.min(NAMES) };
-        builder.obstacles.push(Obstacle { lane, rect });
-    }
-}
-
-fn on_host(builder: &LayoutBuilder<'_>, host: HostId) -> Vec<ProcessId> {
-    let lanes = builder.lanes.lanes.iter().filter(|lane| lane.host == host);
-    lanes.map(|lane| lane.process).collect()
-}
-
-/// Adds a block over the lanes of these processes. Adjacent lanes of a group share one piece.
-fn full(builder: &mut LayoutBuilder<'_>, processes: &[ProcessId], x0: f64, x1: f64) -> Option<usize> {
-    let mut positions: Vec<usize> = Vec::new();
-    for (lane_index, _) in processes.iter().filter_map(|process| builder.lanes.of(*process)) {
-        insert(&mut positions, lane_index);
-    }
-    let mut before: Option<usize> = None;
-    for lane_index in &positions {
-        let lane = &builder.lanes.lanes[*lane_index];
-        let rect = Rect::span(x0, lane.rect.y, x1, lane.rect.bottom());
-        let joins = before.is_some_and(|before| {
-            before + 1 == *lane_index
-                && builder.lanes.lanes[before].group == lane.group
-                && lane.caption.x < lane.rect.x
-        });
-        match builder.layout.pieces.last_mut().filter(|_| joins) {
-            Some(piece) => piece.rect = piece.rect.with(&rect),
-            None => builder.layout.pieces.push(BlockPiece { rect, shape: PieceShape::Full }),
+/// Adds a block to each row of the fault, and the pieces that lie behind or below the bars.
+fn in_rows(
+    builder: &mut LayoutBuilder<'_>,
+    nth: usize,
+    period: &facts::Block,
+    planned: &PlannedFault,
+    (x0, x1): (f64, f64),
+) {
+    let places = builder.lanes.rows.of_block[nth].clone();
+    let Some(&(main_lane, _)) = places.first() else { return };
+    let is_instant = planned.kind.is_instant();
+    let first = builder.layout.pieces.len();
+    for (lane, row) in places {
+        let height = builder.sizes.fault;
+        let top = builder.lanes.lanes[lane].body.y - (row + 1) as f64 * height;
+        let rect = Rect::span(x0, top + 1.0, x1, top + height);
+        let (rect, shape) = match is_instant {
+            true => (rect.grown(POINT, 0.0), PieceShape::Point),
+            false => (rect, PieceShape::Full),
+        };
+        builder.layout.pieces.push(BlockPiece { rect, shape });
+        builder.space.occupy(Obstacle::Bar, rect);
+        for x in [x0, x1] {
+            builder.space.occupy(Obstacle::Solid, Rect { x, w: 0.0, ..rect }.grown(EDGE, 0.0));
         }
-        before = Some(*lane_index);
+        label(builder, period, planned, rect, if lane == main_lane { REQUIRED } else { 4 });
     }
-    positions.first().copied()
-}
-
-/// Adds the marker of an instantaneous fault to each lane of a host.
-fn points(builder: &mut LayoutBuilder<'_>, host: HostId, x: f64) -> Option<usize> {
-    let height = builder.sizes.worker_rows.lease.0;
-    let mut first = None;
-    for lane_index in 0..builder.lanes.lanes.len() {
-        let lane = &builder.lanes.lanes[lane_index];
-        if lane.host != host {
-            continue;
+    if is_instant {
+        return;
+    }
+    let is_network = matches!(period.target, FaultTarget::Links(_));
+    let main_host = builder.lanes.lanes[main_lane].host;
+    let mut around = builder.layout.pieces[first].rect;
+    for lane in builder.lanes.lanes.iter().filter(|lane| period.affects(lane.process, lane.host)) {
+        let bottom = lane.body.bottom();
+        let (top, shape) = match is_network && lane.host != main_host {
+            true => (bottom - STRIP, PieceShape::Strip),
+            false => (lane.body.y, PieceShape::Shade),
+        };
+        let rect = Rect::span(x0, top, x1, bottom);
+        around = around.with(&rect);
+        builder.layout.pieces.push(BlockPiece { rect, shape });
+    }
+    if is_network {
+        for x in [x0, x1] {
+            let rect = Rect::span(x - 0.5, around.y, x + 0.5, around.bottom());
+            builder.layout.pieces.push(BlockPiece { rect, shape: PieceShape::Connector });
         }
-        let rect =
-            Rect { x: x - POINT, y: lane.rect.y + 1.0, w: 2.0 * POINT, h: height.min(lane.rect.h) - 2.0 };
-        builder.layout.pieces.push(BlockPiece { rect, shape: PieceShape::Point });
-        first.get_or_insert(lane_index);
     }
-    first
-}
-
-/// Adds a strip along the bottom of each lane of these hosts.
-fn strips(builder: &mut LayoutBuilder<'_>, hosts: &[HostId], x0: f64, x1: f64) -> Option<usize> {
-    let mut first = None;
-    for lane_index in 0..builder.lanes.lanes.len() {
-        let lane = &builder.lanes.lanes[lane_index];
-        if !hosts.contains(&lane.host) {
-            continue;
-        }
-        let bottom = lane.rect.bottom();
-        let rect = Rect::span(x0, bottom - STRIP, x1, bottom);
-        builder.layout.pieces.push(BlockPiece { rect, shape: PieceShape::Strip });
-        first.get_or_insert(lane_index);
-    }
-    first
-}
-
-/// Adds a link fault: a block on the host that all its links have in common, strips on the others,
-/// and vertical lines that connect the pieces at both ends.
-fn links(builder: &mut LayoutBuilder<'_>, links: &[(HostId, HostId)], x0: f64, x1: f64) -> Option<usize> {
-    let mut hosts: Vec<HostId> = Vec::new();
-    for host in links.iter().flat_map(|(from, to)| [*from, *to]) {
-        insert(&mut hosts, host);
-    }
-    let hub = hosts.iter().copied().find(|host| links.iter().all(|(from, to)| from == host || to == host));
-    let begin = builder.layout.pieces.len();
-    let mut lane = None;
-    if let Some(hub) = hub.filter(|_| hosts.len() > 2) {
-        let processes = on_host(builder, hub);
-        lane = full(builder, &processes, x0, x1);
-        hosts.retain(|host| *host != hub);
-    }
-    let strip_lane = strips(builder, &hosts, x0, x1);
-    let pieces = &builder.layout.pieces[begin..];
-    let around = pieces.iter().map(|piece| piece.rect).reduce(|around, rect| around.with(&rect))?;
-    for x in [x0, x1] {
-        let rect = Rect::span(x - 0.5, around.y, x + 0.5, around.bottom());
-        builder.layout.pieces.push(BlockPiece { rect, shape: PieceShape::Connector });
-    }
-    lane.or(strip_lane)
 }
 
 fn label(
     builder: &mut LayoutBuilder<'_>,
-    lane: usize,
     period: &facts::Block,
-    kind: FaultKind,
-    main: Rect,
-    until: SimTime,
+    planned: &PlannedFault,
+    block: Rect,
+    priority: u8,
 ) {
-    let Some(planned) = builder.scene.topology.faults.get(usize::from(period.fault.0)) else { return };
-    let name = planned.label();
-    let long = match period.until {
-        Some(_) if !kind.is_instant() => format!("{name} {}", length(until.since(period.from))),
-        Some(_) | None => name.clone(),
+    let is_restart = planned.kind == FaultKind::Failover && builder.scene.topology.only_server().is_some();
+    let name = if is_restart { "restart".to_owned() } else { planned.label() };
+    // The duration of a failover is the time without a leader, which has a label of its own.
+    let has_length = !planned.kind.is_instant() && planned.kind != FaultKind::Failover;
+    let long = match period.until.filter(|_| has_length) {
+        Some(until) => format!("{name} {}", length(until.since(period.from))),
+        None => name.clone(),
     };
-    let strip = main.h <= STRIP + 1.0;
-    let row = builder.lanes.lanes[lane].rect;
-    let y = match () {
-        () if strip => main.y - 7.0,
-        () if row.h > 30.0 => row.y + 10.0,
-        () => row.centre().y,
-    };
-    let width = builder.text_width(&long, LabelStyle::Fault);
-    let short = builder.text_width(&name, LabelStyle::Fault);
-    let room = main.w - 2.0 * 8.0;
-    let (text, width) = if width <= room || short > room { (long, width) } else { (name, short) };
-    let inside = (width <= room || strip).then_some(Point { x: main.x + 8.0, y });
-    let positions = [
-        inside.or(Some(Point { x: main.right() + 5.0, y })),
-        Some(Point { x: main.x - 5.0 - width, y }),
-        inside.map(|at| Point { x: main.right() - 8.0 - width, y: at.y }),
-    ];
-    builder.request_label(lane, text, LabelStyle::Fault, Hue::Plain, positions, 0);
+    let shown = Rect::span(block.x, block.y, block.right().min(builder.last_x), block.bottom());
+    // A block that lasts until the end is named where it begins.
+    let on_block = |width| if period.until.is_some() { centred(shown, width) } else { inside(shown, width) };
+    builder
+        .label(Hue::Plain, priority)
+        .texts(LabelStyle::OnFault, &[&long, &name], &on_block)
+        .texts(LabelStyle::Fault, &[&long, &name], &|width| beside(block, width))
+        .fault = Some(period.fault);
 }

@@ -3,18 +3,22 @@
 use std::collections::BTreeSet;
 
 use document::ClockTime;
-use kernel::{ProcessId, SimTime};
+use kernel::{ClockSegment, HostId, ProcessId, SimTime, Span};
 use scenario::facts::Facts;
 use scenario::{Run, Topology};
 
-use crate::labels::{self, LabelRequest, LabelStyle, Obstacle};
+use crate::labels::{LabelStyle, text_width};
 use crate::lanes::{Lanes, lanes};
 use crate::layout::{Hue, Lane, Layout, Mark, MarkKind};
 use crate::options::{Captions, Options, Sizes};
-use crate::{Point, Rect, Scale, View, bars, blocks, marks, stores, timing_handles};
+use crate::placement::{LabelRequest, Obstacle, Space};
+use crate::{
+    Point, Rect, Scale, View, axis, bars, blocks, failovers, marks, remarks, skew_gaps, skews, stores,
+    timing_handles,
+};
 
-/// First instant whose label on the axis needs as much room as a time of day.
-const SIX_DIGITS: SimTime = SimTime::from_secs(100_000);
+/// Distance by which bars extend beyond [`Scene::until`], so that one that begins then is visible.
+const BEYOND_UNTIL: f64 = 8.0;
 
 /// Input of a layout.
 #[derive(Clone, Copy, Debug)]
@@ -31,10 +35,19 @@ pub struct Scene<'a> {
     pub starts: Option<ClockTime>,
     /// Processes that have a lane; `None` for all.
     pub shown: Option<&'a [ProcessId]>,
+    /// Segments of the hosts' clocks, in order of time.
+    pub clocks: &'a [(HostId, ClockSegment)],
+    /// Offset of a clock that fills half of its row: the duration of a lease, or a quarter of the
+    /// run if the service has no leases.
+    pub skew_reference: Span,
+    /// Instant after which events are left out, for a lesson; `None` to show the whole run.
+    pub until: Option<SimTime>,
 }
 
 impl<'a> Scene<'a> {
     pub fn of(run: &'a Run) -> Self {
+        let lease = run.scenario.lock.granted_ttl().0;
+        let quarter = Span::from_micros(run.horizon().as_micros() / 4);
         Self {
             topology: &run.topology,
             facts: &run.facts,
@@ -42,6 +55,9 @@ impl<'a> Scene<'a> {
             end: run.end(),
             starts: run.scenario.local_start(),
             shown: None,
+            clocks: run.trace.clocks(),
+            skew_reference: if lease > Span::ZERO { lease } else { quarter },
+            until: None,
         }
     }
 }
@@ -49,11 +65,18 @@ impl<'a> Scene<'a> {
 /// Computes the layout of a scene.
 pub fn layout(scene: &Scene<'_>, options: &Options) -> Layout {
     let mut builder = LayoutBuilder::new(scene, options);
+    // Of labels with the same priority, the earlier part's get the better positions.
+    remarks::add(&mut builder);
+    skews::add(&mut builder);
+    blocks::add(&mut builder);
+    failovers::add(&mut builder);
+    skew_gaps::add(&mut builder);
     bars::add(&mut builder);
-    timing_handles::add(&mut builder);
+    if options.has_handles {
+        timing_handles::add(&mut builder);
+    }
     stores::add(&mut builder);
     marks::add(&mut builder);
-    blocks::add(&mut builder);
     builder.finish()
 }
 
@@ -62,8 +85,11 @@ pub(crate) struct LayoutBuilder<'a> {
     pub(crate) sizes: Sizes,
     pub(crate) lanes: Lanes,
     pub(crate) layout: Layout,
-    pub(crate) requests: Vec<LabelRequest>,
-    pub(crate) obstacles: Vec<Obstacle>,
+    /// Space for labels.
+    pub(crate) space: Space,
+    /// X coordinate at which bars end at the latest.
+    pub(crate) last_x: f64,
+    requests: Vec<LabelRequest>,
     covered: BTreeSet<((usize, u8, Hue), i32, i32)>,
 }
 
@@ -81,22 +107,22 @@ fn is_crowded(facts: &Facts, View { from, to }: View) -> bool {
 
 impl<'a> LayoutBuilder<'a> {
     fn new(scene: &'a Scene<'a>, options: &Options) -> Self {
-        let sizes = Sizes::of(scene.topology.members.len(), options.captions);
+        let sizes = Sizes::of(scene.topology.members.len(), options.captions, 1.0);
         let left = match options.captions {
             Captions::Beside(width) => width,
             Captions::Above => sizes.side_pad,
         };
         let View { from, to } = options.view.unwrap_or(View { from: SimTime::ZERO, to: scene.horizon });
         let scale = Scale::new(from, to, left, options.width - left - sizes.right_pad);
-        let lanes = lanes(scene, options, &sizes, &scale);
+        let (lanes, sizes) = lanes(scene, options, &scale);
         let axis = Rect::span(scale.left(), 0.0, scale.right(), sizes.axis);
-        let layout = Layout {
+        let mut layout = Layout {
             options: *options,
             scale,
             height: lanes.height,
             axis,
             plot: Rect::span(scale.left(), sizes.axis, scale.right(), lanes.height),
-            ticks: scale.ticks(if scene.starts.is_some() || scale.to() >= SIX_DIGITS { 80.0 } else { 52.0 }),
+            ticks: Vec::new(),
             starts: scene.starts,
             headings: Vec::new(),
             lanes: Vec::new(),
@@ -107,6 +133,10 @@ impl<'a> LayoutBuilder<'a> {
             waits: Vec::with_capacity(scene.facts.lock_waits.len()),
             lease_ticks: Vec::with_capacity(64),
             timing_handles: Vec::with_capacity(32),
+            failovers: Vec::new(),
+            candidates: Vec::new(),
+            clocks: Vec::new(),
+            skew_gaps: Vec::new(),
             fences: Vec::new(),
             blocks: Vec::with_capacity(scene.facts.blocks.len()),
             pieces: Vec::with_capacity(scene.facts.blocks.len() * 2),
@@ -115,13 +145,26 @@ impl<'a> LayoutBuilder<'a> {
             is_crowded: is_crowded(scene.facts, View { from, to }),
             stopped: None,
         };
+        layout.ticks = axis::ticks(&layout);
+        let hidden_from = scene.until.map_or(f64::INFINITY, |until| scale.x(until) + BEYOND_UNTIL);
+        let right = options.width.min(hidden_from + 2.0);
+        let mut space = Space::new(Rect::span(scale.left(), sizes.axis, right, lanes.height));
+        for heading in &lanes.headings {
+            let x = if options.captions == Captions::Above { scale.left() } else { 0.0 };
+            let w = text_width(heading.title(), LabelStyle::ByBar) * options.type_scale + 8.0;
+            space.occupy(Obstacle::Solid, Rect { x, w, ..heading.rect });
+        }
+        for lane in &lanes.lanes {
+            space.occupy(Obstacle::Solid, lane.caption);
+        }
         Self {
             scene,
             sizes,
             lanes,
             layout,
             requests: Vec::with_capacity(64),
-            obstacles: Vec::with_capacity(64),
+            space,
+            last_x: hidden_from.min(scale.right()).max(scale.left()),
             covered: BTreeSet::new(),
         }
     }
@@ -135,39 +178,33 @@ impl<'a> LayoutBuilder<'a> {
         self.lanes.of(process).map_or(Hue::Plain, |(_, lane)| lane.hue)
     }
 
-    /// Returns the x coordinates of an interval, clamped to the view; `None` if the interval is
-    /// outside.
+    /// Returns the x coordinates of an interval, clamped to the view and to [`Scene::until`]; `None`
+    /// if the interval is outside.
     pub(crate) fn x_range(&self, from: SimTime, until: SimTime) -> Option<(f64, f64)> {
         let scale = &self.layout.scale;
-        if until < scale.from() || from > scale.to() {
+        if until < scale.from() || from > scale.to() || self.is_after_until(from) {
             return None;
         }
-        Some((scale.x_within(from), scale.x_within(until)))
+        Some((scale.x_within(from), scale.x_within(until).min(self.last_x)))
     }
 
-    /// Returns the x coordinate of an instant; `None` if the instant is outside the view.
+    /// Returns the x coordinate of an instant; `None` if the instant is outside the view or after
+    /// [`Scene::until`].
     pub(crate) fn x(&self, at: SimTime) -> Option<f64> {
         let scale = &self.layout.scale;
-        (at >= scale.from() && at <= scale.to()).then(|| scale.x(at))
+        (at >= scale.from() && at <= scale.to() && !self.is_after_until(at)).then(|| scale.x(at))
     }
 
-    /// Estimates the width of a text, with `Options::type_scale` applied.
-    pub(crate) fn text_width(&self, text: &str, style: LabelStyle) -> f64 {
-        labels::text_width(text, style) * self.layout.options.type_scale
+    /// Returns true if a lesson hides an instant.
+    pub(crate) fn is_after_until(&self, at: SimTime) -> bool {
+        self.scene.until.is_some_and(|until| at > until)
     }
 
-    pub(crate) fn request_label(
-        &mut self,
-        lane: usize,
-        text: String,
-        style: LabelStyle,
-        hue: Hue,
-        positions: [Option<Point>; 3],
-        priority: u8,
-    ) {
-        debug_assert!(priority <= labels::LOWEST_PRIORITY, "rank {priority} is out of range");
-        let required = priority == 0;
-        self.requests.push(LabelRequest { lane, text, style, hue, positions, priority, required });
+    /// Adds a label, to which the caller adds texts. Labels with a lower `priority` are placed first.
+    pub(crate) fn label(&mut self, hue: Hue, priority: u8) -> &mut LabelRequest {
+        let nth = self.requests.len();
+        self.requests.push(LabelRequest::new(hue, priority, self.layout.options.type_scale));
+        &mut self.requests[nth]
     }
 
     /// In a crowded view, returns true if an item of the same appearance is drawn within `pixels`
@@ -183,29 +220,31 @@ impl<'a> LayoutBuilder<'a> {
         x1 - x0 < 1.0 && self.is_already_drawn(appearance, Point { x: x0, y: top }, 1.0)
     }
 
-    pub(crate) fn mark(&mut self, mark: Mark) {
+    /// Adds a mark. Returns false if another one stands for it in a crowded view.
+    pub(crate) fn mark(&mut self, mark: Mark) -> bool {
         let appearance = (mark.lane, mark.kind as u8 * 3 + mark.tone as u8, mark.hue);
         if self.is_already_drawn(appearance, mark.centre, mark.radius * 2.0) {
-            return;
+            return false;
         }
-        let Point { x, y } = mark.centre;
-        let r = mark.radius;
-        let rect = Rect { x: x - r, y: y - r, w: 2.0 * r, h: 2.0 * r };
-        if mark.kind != MarkKind::CheckPassed {
-            self.obstacles.push(Obstacle { lane: mark.lane, rect });
-        }
+        self.push_mark(mark);
+        true
+    }
+
+    /// Adds a mark even in a crowded view.
+    pub(crate) fn push_mark(&mut self, mark: Mark) {
+        let obstacle = if mark.kind == MarkKind::CheckPassed { Obstacle::Line } else { Obstacle::Solid };
+        self.space.occupy(obstacle, mark.area().grown(2.0, 0.0));
         self.layout.marks.push(mark);
     }
 
     fn finish(self) -> Layout {
-        let Self { scene, mut layout, lanes, requests, obstacles, .. } = self;
-        let bounds = Rect::span(layout.scale.left(), 0.0, layout.options.width, layout.height);
-        layout.labels =
-            labels::index(&requests, &obstacles, lanes.lanes.len(), bounds, layout.options.type_scale);
-        layout.stopped = (scene.end < scene.horizon && scene.end < layout.scale.to()).then(|| {
-            let from = layout.scale.x_within(scene.end);
-            Rect::span(from, layout.plot.y, layout.plot.right(), layout.plot.bottom())
-        });
+        let Self { mut layout, lanes, requests, mut space, .. } = self;
+        let terms = layout.leader_terms.iter().map(|band| band.rect);
+        let leases = layout.leases.iter().map(|bar| bar.rect);
+        for bar in terms.chain(leases).chain(layout.beliefs.iter().map(|piece| piece.rect)) {
+            space.occupy(Obstacle::Bar, bar);
+        }
+        layout.labels = space.place(&requests);
         layout.lanes = lanes.lanes;
         layout.headings = lanes.headings;
         layout.hosts = lanes.hosts;

@@ -136,5 +136,5 @@ fn arrow(layout: &Layout, record: &Record<SimTypes>) -> Option<MessageArrow> {
 }
 
 fn middle(lane: &Lane) -> f64 {
-    lane.rect.y + lane.rect.h / 2.0
+    lane.body.centre().y
 }

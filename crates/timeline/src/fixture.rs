@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use document::fault_text::FaultDetails;
 use document::model::FaultKind;
-use kernel::{FaultId, HostId, ProcessId, RecordId, SimTime, Span};
+use kernel::{ClockSegment, FaultId, HostId, Mono, ProcessId, Rate, RecordId, SimTime, Span, Wall};
 use scenario::facts::{
     Belief, Block, Deadline, DeadlineBy, Ending, Facts, FaultTarget, Incident, IncidentKind, LeaderTerm,
     Lease, Loss, RowState, RowStep, Stop, Sweep, SweepKind, Write, WriteKind,
@@ -25,6 +25,14 @@ pub(crate) const HORIZON: SimTime = SimTime::from_secs(60);
 
 const fn ms(millis: u64) -> SimTime {
     SimTime::from_millis(millis)
+}
+
+/// B's wall clock jumps back by 3 s at 16 s.
+const CLOCKS: [(HostId, ClockSegment); 2] = [clock_of_b(0, 0), clock_of_b(16_000, 13_000)];
+
+const fn clock_of_b(from: u64, wall: i64) -> (HostId, ClockSegment) {
+    let (mono, wall) = (Mono::from_micros(from * 1_000), Wall::from_micros(wall * 1_000));
+    (HostId(4), ClockSegment { from: ms(from), mono, wall, rate: Some(Rate::NOMINAL) })
 }
 
 /// Returns the processes of the scenario, each on its own host.
@@ -256,5 +264,15 @@ pub(crate) fn with_scene<T>(then: impl FnOnce(&Scene<'_>) -> T) -> T {
 }
 
 pub(crate) fn scene<'a>(topology: &'a Topology, facts: &'a Facts) -> Scene<'a> {
-    Scene { topology, facts, horizon: HORIZON, end: HORIZON, starts: None, shown: None }
+    Scene {
+        topology,
+        facts,
+        horizon: HORIZON,
+        end: HORIZON,
+        starts: None,
+        shown: None,
+        clocks: &CLOCKS,
+        skew_reference: Span::from_secs(10),
+        until: None,
+    }
 }

@@ -24,6 +24,10 @@ impl Rect {
     pub fn span(left: f64, top: f64, right: f64, bottom: f64) -> Self {
         Self { x: left, y: top, w: (right - left).max(0.0), h: (bottom - top).max(0.0) }
     }
+    /// Creates the square around a circle.
+    pub fn around(centre: Point, radius: f64) -> Self {
+        Self { x: centre.x - radius, y: centre.y - radius, w: 2.0 * radius, h: 2.0 * radius }
+    }
     pub fn right(&self) -> f64 {
         self.x + self.w
     }

@@ -3,6 +3,7 @@
 use kernel::{FaultId, SimTime};
 
 use crate::layout::{Block, Layout, PieceShape};
+use crate::skews::HANDLE;
 use crate::{Point, Rect, TimingHandle};
 
 /// Part of a fault's block.
@@ -40,7 +41,8 @@ pub mod tolerance {
 
 impl Layout {
     /// Returns the item at a point. In order of precedence: edges of faults, visible grips of leases,
-    /// faults, other handles of leases, the axis, marks, the playhead, lanes.
+    /// faults, other handles of leases, the axis, marks, the playhead, lanes. A mark wins over the
+    /// shade of a fault.
     pub fn hit(&self, p: Point, tolerance: f64, playhead: Option<SimTime>) -> Option<Hit> {
         let fault = self.fault_at(p, tolerance);
         let by_its_edge = fault.is_some_and(|(fault, part)| {
@@ -63,14 +65,16 @@ impl Layout {
         {
             return Some(Hit::TimingHandle(handle));
         }
-        if let Some((fault, part)) = fault {
+        let mark = self.mark_at(p, tolerance);
+        let is_on_block = |fault| self.block(fault).is_some_and(|block| block.main.contains(p));
+        if let Some((fault, part)) = fault.filter(|(fault, _)| mark.is_none() || is_on_block(*fault)) {
             return Some(Hit::Fault(fault, part));
         }
         if self.axis.grown(tolerance, 0.0).contains(p) {
             return Some(Hit::Axis);
         }
         let on_playhead = playhead.is_some_and(|at| (self.scale.x(at) - p.x).abs() <= tolerance * 0.6);
-        if let Some(mark) = self.mark_at(p, tolerance) {
+        if let Some(mark) = mark {
             return Some(Hit::Mark(mark));
         }
         if on_playhead && self.plot.contains(p) {
@@ -83,7 +87,8 @@ impl Layout {
     pub fn mark_at(&self, p: Point, tolerance: f64) -> Option<usize> {
         let distance = |index: usize| {
             let mark = &self.marks[index];
-            (mark.centre.x - p.x).hypot(mark.centre.y - p.y) - mark.radius
+            (p.x.clamp(mark.centre.x, mark.centre.x + mark.length) - p.x).hypot(mark.centre.y - p.y)
+                - mark.radius
         };
         (0..self.marks.len())
             .filter(|index| distance(*index) <= tolerance * 0.7)
@@ -91,7 +96,16 @@ impl Layout {
     }
 
     /// Returns the nearest fault within `tolerance` of a point; of equally near ones, the frontmost.
+    /// The handle of a skew comes first, and counts as its body.
     pub fn fault_at(&self, p: Point, tolerance: f64) -> Option<(FaultId, BlockPart)> {
+        let handles = self.blocks.iter().filter_map(|block| {
+            let handle = block.handle?;
+            Some(((handle.x - p.x).hypot(handle.y - p.y), block.fault))
+        });
+        let nearest = handles.min_by(|a, b| a.0.total_cmp(&b.0));
+        if let Some((_, fault)) = nearest.filter(|(distance, _)| *distance <= HANDLE + tolerance) {
+            return Some((fault, BlockPart::Body));
+        }
         let mut best: Option<(f64, &Block, Rect)> = None;
         for block in &self.blocks {
             for piece in

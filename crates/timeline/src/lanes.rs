@@ -6,64 +6,64 @@ use scenario::{Group, Member};
 
 use crate::layout::{Heading, HostBracket, Hue, Lane};
 use crate::options::{Captions, Options, Sizes};
+use crate::rows::Rows;
 use crate::{Rect, Scale, Scene};
 
 pub(crate) struct Lanes {
     pub(crate) lanes: Vec<Lane>,
     pub(crate) headings: Vec<Heading>,
     pub(crate) hosts: Vec<HostBracket>,
+    pub(crate) rows: Rows,
+    /// Lanes that show a clock, with the area of its row.
+    pub(crate) clock_rows: Vec<(usize, Rect)>,
     /// Index of each process's lane, by process id.
-    pub(crate) of_process: Vec<usize>,
+    of_process: Vec<usize>,
     pub(crate) height: f64,
 }
 
 const GROUPS: [Group; 5] =
     [Group::LockService, Group::Workers, Group::Stores, Group::Sweepers, Group::Others];
 
-pub(crate) fn lanes(scene: &Scene<'_>, options: &Options, sizes: &Sizes, scale: &Scale) -> Lanes {
-    let topology = scene.topology;
-    let mut lanes = Lanes {
-        lanes: Vec::with_capacity(topology.members.len()),
-        headings: Vec::new(),
-        hosts: Vec::new(),
-        of_process: vec![0; topology.members.len()],
-        height: 0.0,
-    };
-    let mut y = sizes.axis;
-    let mut workers = 0;
+/// Returns the lanes, and the largest sizes with which they fit into the available height.
+pub(crate) fn lanes(scene: &Scene<'_>, options: &Options, scale: &Scale) -> (Lanes, Sizes) {
+    let (mut members, mut hues) = (Vec::new(), Vec::new());
     for group in GROUPS {
-        let members = in_order(scene, group);
-        let is_shown = |member: &&Member| scene.shown.is_none_or(|shown| shown.contains(&member.process));
-        let count = members.iter().filter(|member| is_shown(member)).count();
-        if count == 0 {
-            // Each worker keeps its colour.
-            workers += if group == Group::Workers { members.len() as u16 } else { 0 };
-            continue;
-        }
-        let below_stores =
-            group == Group::Sweepers && lanes.headings.last().is_some_and(|last| last.group == Group::Stores);
-        if !below_stores {
-            y += sizes.heading_gap;
-            lanes.headings.push(Heading { group, lanes: count, rect: strip(options, y, sizes.heading) });
-            y += sizes.heading;
-        }
-        for member in members {
-            let hue = match group {
-                Group::Workers => {
-                    workers += 1;
-                    Hue::Worker(workers - 1)
-                }
-                Group::LockService => Hue::Service,
-                Group::Stores | Group::Sweepers | Group::Others => Hue::Plain,
-            };
-            if is_shown(&member) {
-                y = push(&mut lanes, member, hue, y, options, sizes, scale);
+        // Each worker keeps its colour if others are not shown.
+        for (nth, member) in in_order(scene, group).into_iter().enumerate() {
+            if scene.shown.is_none_or(|shown| shown.contains(&member.process)) {
+                members.push(member);
+                hues.push(match group {
+                    Group::Workers => Hue::Worker(nth as u16),
+                    Group::LockService => Hue::Service,
+                    Group::Stores | Group::Sweepers | Group::Others => Hue::Plain,
+                });
             }
         }
     }
+    let mut lanes = Lanes {
+        lanes: Vec::with_capacity(members.len()),
+        headings: Vec::new(),
+        hosts: Vec::new(),
+        rows: Rows::of(scene, &members),
+        clock_rows: Vec::new(),
+        of_process: vec![0; scene.topology.members.len()],
+        height: 0.0,
+    };
+    let sizes = |stretch: f64| Sizes::of(members.len(), options.captions, stretch);
+    let mut stretch = 1.0;
+    if let Some(height) = options.height {
+        let (mut fits, mut too_large) = Sizes::STRETCH;
+        for _ in 0..8 {
+            let middle = (fits + too_large) / 2.0;
+            lanes.stack(&members, &hues, options, &sizes(middle), scale);
+            if lanes.height <= height { fits = middle } else { too_large = middle }
+        }
+        stretch = fits;
+    }
+    let sizes = sizes(stretch);
+    lanes.stack(&members, &hues, options, &sizes, scale);
     lanes.hosts = brackets(&lanes.lanes);
-    lanes.height = y + 4.0;
-    lanes
+    (lanes, sizes)
 }
 
 /// Returns the processes of a group in the cast's order, except that processes of one host are
@@ -92,46 +92,6 @@ fn is_struck(scene: &Scene<'_>, member: &Member) -> bool {
     })
 }
 
-/// Returns a rectangle over the whole width.
-fn strip(options: &Options, y: f64, height: f64) -> Rect {
-    Rect { x: 0.0, y, w: options.width, h: height }
-}
-
-fn push(
-    lanes: &mut Lanes,
-    member: &Member,
-    hue: Hue,
-    y: f64,
-    options: &Options,
-    sizes: &Sizes,
-    scale: &Scale,
-) -> f64 {
-    let height = match member.group {
-        Group::LockService => sizes.server,
-        Group::Workers => sizes.worker,
-        Group::Stores => sizes.store,
-        Group::Sweepers | Group::Others => sizes.small,
-    };
-    let top = y + sizes.caption;
-    let rect = Rect::span(scale.left(), top, scale.right(), top + height);
-    let caption = match options.captions {
-        Captions::Beside(width) => Rect { x: 0.0, y: top, w: width - 12.0, h: height },
-        Captions::Above => Rect { x: scale.left(), y, w: rect.w, h: sizes.caption },
-    };
-    if let Some(index) = lanes.of_process.get_mut(usize::from(member.process.0)) {
-        *index = lanes.lanes.len();
-    }
-    lanes.lanes.push(Lane {
-        process: member.process,
-        host: member.host,
-        group: member.group,
-        hue,
-        rect,
-        caption,
-    });
-    top + height + sizes.gap
-}
-
 /// Returns a bracket for each host with several adjacent lanes.
 fn brackets(lanes: &[Lane]) -> Vec<HostBracket> {
     let mut brackets: Vec<HostBracket> = Vec::new();
@@ -146,6 +106,49 @@ fn brackets(lanes: &[Lane]) -> Vec<HostBracket> {
 }
 
 impl Lanes {
+    /// Puts the lanes and their headings one below the other.
+    fn stack(&mut self, members: &[&Member], hues: &[Hue], options: &Options, sizes: &Sizes, scale: &Scale) {
+        self.lanes.clear();
+        self.headings.clear();
+        self.clock_rows.clear();
+        let across = |top: f64, bottom: f64| Rect::span(scale.left(), top, scale.right(), bottom);
+        let mut y = sizes.axis;
+        for (index, (member, hue)) in members.iter().zip(hues).enumerate() {
+            let Member { process, host, group, .. } = **member;
+            let before = self.lanes.last().map(|lane| lane.group);
+            if before != Some(group) && (before, group) != (Some(Group::Stores), Group::Sweepers) {
+                let lanes = members.iter().filter(|member| member.group == group).count();
+                let rect = Rect { x: 0.0, y: y + sizes.heading_gap, w: options.width, h: sizes.heading };
+                self.headings.push(Heading { group, lanes, rect });
+                y = rect.bottom();
+            }
+            let top = y + sizes.caption;
+            let mut body_top = top + self.rows.fault_rows(index) as f64 * sizes.fault;
+            if self.rows.clocks.contains(&index) {
+                self.clock_rows.push((index, across(top, top + sizes.clock)));
+                body_top += sizes.clock;
+            }
+            let bottom = body_top
+                + match group {
+                    Group::LockService => sizes.server,
+                    Group::Workers => sizes.worker,
+                    Group::Stores => sizes.store,
+                    Group::Sweepers | Group::Others => sizes.small,
+                };
+            let caption = match options.captions {
+                Captions::Beside(width) => Rect::span(0.0, top, width - 12.0, bottom),
+                Captions::Above => across(y, top),
+            };
+            if let Some(of_process) = self.of_process.get_mut(usize::from(process.0)) {
+                *of_process = index;
+            }
+            let (rect, body) = (across(top, bottom), across(body_top, bottom));
+            self.lanes.push(Lane { process, host, group, hue: *hue, rect, body, caption });
+            y = bottom + sizes.gap;
+        }
+        self.height = y + 4.0;
+    }
+
     /// Returns the lane of a process with its index; `None` if the process has no lane.
     pub(crate) fn of(&self, process: ProcessId) -> Option<(usize, &Lane)> {
         let index = *self.of_process.get(usize::from(process.0))?;

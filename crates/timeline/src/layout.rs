@@ -8,7 +8,9 @@ use kernel::{FaultId, HostId, ProcessId, SimTime};
 use scenario::Group;
 
 use crate::labels::Label;
-use crate::{Options, Point, Rect, Scale, Tick, TimingHandle};
+use crate::{
+    CandidateBar, ClockLine, FailoverShade, Options, Point, Rect, Scale, SkewGap, Tick, TimingHandle,
+};
 
 /// Layout of a timeline. The `lane` of each item is an index in `lanes`.
 #[derive(Clone, PartialEq, Debug)]
@@ -35,6 +37,10 @@ pub struct Layout {
     pub hosts: Vec<HostBracket>,
     /// Leader terms of the lock service.
     pub leader_terms: Vec<LeaderTermBand>,
+    /// Times without a leader after a crash.
+    pub failovers: Vec<FailoverShade>,
+    /// Intervals in which servers were candidates.
+    pub candidates: Vec<CandidateBar>,
     /// Leases as the lock service recorded them.
     pub leases: Vec<LeaseBar>,
     /// Intervals in which workers believed that they held a lock, split by [`BeliefState`].
@@ -44,6 +50,10 @@ pub struct Layout {
     pub lease_ticks: Vec<LeaseTick>,
     /// Drag handles for the durations of leases.
     pub timing_handles: Vec<TimingHandle>,
+    /// Clocks that are wrong at some time.
+    pub clocks: Vec<ClockLine>,
+    /// Distances between stop times and deadlines while a clock is wrong.
+    pub skew_gaps: Vec<SkewGap>,
     /// Fences of the stores.
     pub fences: Vec<FenceLine>,
     /// Faults, from back to front.
@@ -52,7 +62,7 @@ pub struct Layout {
     pub pieces: Vec<BlockPiece>,
     /// Writes, sweeps and other events.
     pub marks: Vec<Mark>,
-    /// Labels within the lanes.
+    /// Labels within and between the lanes.
     pub labels: Vec<Label>,
     /// True if the view contains too many events to draw one by one.
     pub is_crowded: bool,
@@ -77,8 +87,10 @@ pub struct Lane {
     pub group: Group,
     /// Colour of the process's bars and marks.
     pub hue: Hue,
-    /// Area of the bars and marks.
+    /// Whole lane: the rows of a wrong clock and of faults, and the body below them.
     pub rect: Rect,
+    /// Area of the bars and marks.
+    pub body: Rect,
     /// Area of the process's name and state.
     pub caption: Rect,
 }
@@ -208,14 +220,20 @@ pub struct Block {
     pub is_resizable: bool,
     /// X coordinate of the event to which the fault is anchored.
     pub anchor: Option<f64>,
+    /// Centre of the handle that changes the size of a clock jump or a clock drift.
+    pub handle: Option<Point>,
 }
 
 /// Shape of a block's piece.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum PieceShape {
-    /// Covers the whole lane.
+    /// Fills the fault's row above the bars.
     Full,
-    /// Strip along the lane: a host affected by a link fault, or clock drift.
+    /// Pale area behind the bars.
+    Shade,
+    /// Area around a jump or a drift on the line of a clock.
+    Skew,
+    /// Strip along the bottom of a lane: another host of a network fault.
     Strip,
     /// Marker of an instantaneous fault.
     Point,
@@ -298,7 +316,51 @@ pub struct Mark {
     pub hue: Hue,
     /// Position at which the request was sent: the start of the mark's arrow.
     pub origin: Option<Point>,
+    /// Event of the mark; the first, if the mark stands for several.
     pub source: MarkSource,
+    /// Number of events: ordinary writes of one worker and token share a mark if they are near.
+    pub count: usize,
+    /// Time of the last event.
+    pub last: SimTime,
+    /// Distance from `centre` to the position of the last event.
+    pub length: f64,
+    /// True if the arrow is drawn in full strength: for the first write of a token, and for the
+    /// first of nearby writes with another tone.
+    pub is_prominent: bool,
+}
+
+impl Mark {
+    /// Returns the mark of one normal event, without an arrow.
+    pub(crate) fn new(
+        lane: usize,
+        kind: MarkKind,
+        at: SimTime,
+        centre: Point,
+        radius: f64,
+        source: MarkSource,
+    ) -> Self {
+        let (tone, hue) = (MarkTone::Normal, Hue::Plain);
+        Self {
+            lane,
+            kind,
+            tone,
+            at,
+            centre,
+            radius,
+            hue,
+            origin: None,
+            source,
+            count: 1,
+            last: at,
+            length: 0.0,
+            is_prominent: false,
+        }
+    }
+
+    /// Returns the area of the mark.
+    pub fn area(&self) -> Rect {
+        Rect { w: 2.0 * self.radius + self.length, ..Rect::around(self.centre, self.radius) }
+    }
 }
 
 impl Heading {

@@ -6,12 +6,14 @@
 //!
 //! This crate neither runs simulations nor judges them: whether a write was stale is in the facts.
 
+mod axis;
 mod bars;
 mod blocks;
 mod builder;
 mod caption;
 mod clock_readings;
 mod cone;
+mod failovers;
 mod fault_drag;
 #[cfg(test)]
 mod fixture;
@@ -24,7 +26,13 @@ mod marks;
 mod occupied_space;
 mod options;
 pub mod paint;
+mod placement;
+mod remarks;
+mod rows;
 mod scale;
+mod skew_drag;
+mod skew_gaps;
+mod skews;
 mod stores;
 pub mod svg;
 #[cfg(test)]
@@ -34,11 +42,13 @@ mod timing_handles;
 mod tip;
 mod tone_style;
 mod view;
+mod writes;
 
 pub use builder::{Scene, layout};
 pub use caption::caption;
 pub use clock_readings::clock_readings;
 pub use cone::{CausalCone, MessageArrow, cone, in_flight, messages};
+pub use failovers::{CandidateBar, FailoverShade};
 pub use fault_drag::{Edit, FaultDrag, duration};
 pub use geometry::{Point, Rect};
 pub use hit::{BlockPart, Hit, tolerance};
@@ -50,6 +60,9 @@ pub use layout::{
 };
 pub use options::{Captions, Options};
 pub use scale::{Scale, Tick, round_step};
+pub use skew_drag::SkewDrag;
+pub use skew_gaps::SkewGap;
+pub use skews::ClockLine;
 pub use stores::with_commas;
 pub use text::describe;
 pub use timing_handles::{Timing, TimingDrag, TimingHandle};

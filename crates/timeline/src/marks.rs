@@ -5,7 +5,8 @@ use scenario::facts::{IncidentKind, SweepKind};
 use crate::Point;
 use crate::builder::LayoutBuilder;
 use crate::labels::LabelStyle;
-use crate::layout::{Hue, Mark, MarkKind, MarkSource, MarkTone};
+use crate::layout::{Hue, Lane, Mark, MarkKind, MarkSource, MarkTone};
+use crate::placement::{beside, level};
 
 pub(crate) fn add(builder: &mut LayoutBuilder<'_>) {
     sweeps(builder);
@@ -22,23 +23,10 @@ fn sweeps(builder: &mut LayoutBuilder<'_>) {
             SweepKind::OrphanConfirmed => (MarkKind::OrphanConfirmed, "re-queued"),
             SweepKind::Skipped => (MarkKind::Skipped, ""),
         };
-        let centre = Point { x, y: lane.rect.centre().y };
+        let centre = Point { x, y: lane.body.centre().y };
         let radius = builder.sizes.mark * if kind == MarkKind::Skipped { 0.6 } else { 0.9 };
-        let tone = MarkTone::Normal;
-        let source = MarkSource::Sweep(nth);
-        let hue = Hue::Plain;
-        builder.mark(Mark {
-            lane: lane_index,
-            kind,
-            tone,
-            at: sweep.at,
-            centre,
-            radius,
-            hue,
-            origin: None,
-            source,
-        });
-        beside(builder, lane_index, text, centre, radius, LabelStyle::Mark);
+        let mark = Mark::new(lane_index, kind, sweep.at, centre, radius, MarkSource::Sweep(nth));
+        labelled(builder, &lane, mark, text);
     }
 }
 
@@ -52,27 +40,15 @@ fn incidents(builder: &mut LayoutBuilder<'_>) {
         let rows = builder.sizes.worker_rows;
         let y = match kind {
             MarkKind::CheckPassed | MarkKind::CheckFailed | MarkKind::RenewalFailed => {
-                lane.rect.y + rows.lease.0 - 5.0
+                lane.body.y + rows.lease.0 - 5.0
             }
-            MarkKind::Stopped | MarkKind::Finished => lane.rect.y + rows.belief.0 + rows.belief.1 / 2.0,
-            _ => lane.rect.centre().y,
+            MarkKind::Stopped | MarkKind::Finished => lane.body.y + rows.belief.0 + rows.belief.1 / 2.0,
+            _ => lane.body.centre().y,
         };
-        let y = y.min(lane.rect.bottom() - 5.0);
+        let y = y.min(lane.body.bottom() - 5.0);
         let (centre, radius) = (Point { x, y }, builder.sizes.mark * 0.8);
-        let (source, hue) = (MarkSource::Moment(nth), lane.hue);
-        builder.mark(Mark {
-            lane: lane_index,
-            kind,
-            tone,
-            at: incident.at,
-            centre,
-            radius,
-            hue,
-            origin: None,
-            source,
-        });
-        let style = if tone == MarkTone::Harmful { LabelStyle::MarkHarmful } else { LabelStyle::Mark };
-        beside(builder, lane_index, text, centre, radius, style);
+        let mark = Mark::new(lane_index, kind, incident.at, centre, radius, MarkSource::Moment(nth));
+        labelled(builder, &lane, Mark { tone, hue: lane.hue, ..mark }, text);
     }
 }
 
@@ -107,23 +83,14 @@ fn appearance(what: &IncidentKind) -> Option<(MarkKind, MarkTone, &'static str)>
     })
 }
 
-fn beside(
-    builder: &mut LayoutBuilder<'_>,
-    lane: usize,
-    text: &str,
-    centre: Point,
-    radius: f64,
-    style: LabelStyle,
-) {
-    if text.is_empty() {
+/// Adds a mark with its label. Where bars are in the way, the label is at the top of the lane's body.
+fn labelled(builder: &mut LayoutBuilder<'_>, lane: &Lane, mark: Mark, text: &str) {
+    if !builder.mark(mark) || text.is_empty() {
         return;
     }
-    let width = builder.text_width(text, style);
-    let Point { x, y } = centre;
-    let positions = [
-        Some(Point { x: x + radius + 5.0, y }),
-        Some(Point { x: x - radius - 5.0 - width, y }),
-        Some(Point { x: x - width / 2.0, y: y - radius - 8.0 }),
-    ];
-    builder.request_label(lane, text.to_string(), style, Hue::Plain, positions, 7);
+    let style = if mark.tone == MarkTone::Harmful { LabelStyle::MarkHarmful } else { LabelStyle::Mark };
+    let top = lane.body.y + builder.sizes.worker_rows.lease.0 / 2.0;
+    builder.label(Hue::Plain, 7).texts(style, &[text], &|width| {
+        [beside(mark.area(), width), level(mark.centre.x, top, width)].concat()
+    });
 }

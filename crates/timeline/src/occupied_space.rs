@@ -1,4 +1,4 @@
-//! Occupied space of a lane, for the placement of labels. Rectangles are merged by row, since
+//! Occupied space of a part of the picture, for the placement of labels. Rectangles are merged by row, since
 //! thousands of marks can overlap.
 
 use crate::Rect;

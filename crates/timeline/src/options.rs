@@ -7,6 +7,9 @@ use crate::View;
 pub struct Options {
     /// Total width in CSS pixels.
     pub width: f64,
+    /// Available height. Lanes grow or shrink to fill it, within limits that keep them readable.
+    /// `None` for their usual height.
+    pub height: Option<f64>,
     /// Position of the lanes' captions.
     pub captions: Captions,
     /// Interval of true time in view; `None` for the whole run.
@@ -14,6 +17,8 @@ pub struct Options {
     /// Width of the font that the painter uses, relative to the estimate of
     /// [`text_width`](crate::text_width): 1 for Helvetica and similar fonts.
     pub type_scale: f64,
+    /// False for a picture in which nothing can be dragged.
+    pub has_handles: bool,
 }
 
 /// Position of the lanes' captions.
@@ -33,7 +38,7 @@ impl Options {
             w if w >= 640.0 => Captions::Beside(120.0),
             _ => Captions::Above,
         };
-        Self { width, captions, view: None, type_scale: 1.0 }
+        Self { width, height: None, captions, view: None, type_scale: 1.0, has_handles: true }
     }
 }
 
@@ -51,11 +56,15 @@ pub(crate) struct Sizes {
     pub(crate) worker: f64,
     pub(crate) store: f64,
     pub(crate) small: f64,
+    /// Row of a fault.
+    pub(crate) fault: f64,
+    /// Row of a wrong clock.
+    pub(crate) clock: f64,
     pub(crate) worker_rows: WorkerRows,
     pub(crate) mark: f64,
 }
 
-/// Rows of a worker's lane: distance from the top of the lane, and height.
+/// Rows of a worker's lane: distance from the top of its body, and height.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub(crate) struct WorkerRows {
     pub(crate) lease: (f64, f64),
@@ -66,37 +75,32 @@ pub(crate) struct WorkerRows {
 const MANY: usize = 16;
 
 impl Sizes {
-    pub(crate) fn of(lanes: usize, captions: Captions) -> Self {
+    /// Smallest and largest factor by which lanes are stretched to fill a height.
+    pub(crate) const STRETCH: (f64, f64) = (0.7, 1.7);
+
+    /// Returns the sizes with heights multiplied by `stretch`, but not below what their texts need.
+    pub(crate) fn of(lanes: usize, captions: Captions, stretch: f64) -> Self {
         let above = captions == Captions::Above;
-        let roomy = Self {
+        let stretch = if lanes > MANY { stretch * Self::STRETCH.0 } else { stretch };
+        let size = |usual: f64, least: f64| (usual * stretch).round().max(least);
+        let lease = (size(17.0, 15.0).min(22.0), size(6.0, 4.0));
+        let belief = (lease.0 + lease.1 + size(1.5, 1.0), size(19.0, 15.0));
+        Self {
             axis: 34.0,
-            heading: if above { 18.0 } else { 22.0 },
-            heading_gap: 3.0,
-            gap: 4.0,
+            heading: size(if above { 18.0 } else { 20.0 }, 16.0).min(24.0),
+            heading_gap: size(2.0, 0.0),
+            gap: size(3.4, 2.0),
             caption: if above { 17.0 } else { 0.0 },
             right_pad: if above { 14.0 } else { 22.0 },
             side_pad: if above { 14.0 } else { 0.0 },
-            server: if above { 24.0 } else { 28.0 },
-            worker: if above { 44.0 } else { 48.0 },
-            store: 68.0,
-            small: 28.0,
-            worker_rows: WorkerRows { lease: (18.0, 7.0), belief: (27.0, 15.0) },
-            mark: 5.5,
-        };
-        if lanes <= MANY {
-            return roomy;
-        }
-        Self {
-            heading: 18.0,
-            gap: 2.0,
-            caption: if above { 16.0 } else { 0.0 },
-            server: 20.0,
-            worker: 34.0,
-            store: 48.0,
-            small: 20.0,
-            worker_rows: WorkerRows { lease: (11.0, 5.0), belief: (18.0, 12.0) },
-            mark: 4.5,
-            ..roomy
+            server: size(25.0, 21.0),
+            worker: belief.0 + belief.1 + size(5.0, 4.0),
+            store: size(68.0, 48.0),
+            small: size(26.0, 18.0),
+            fault: size(21.0, 17.0),
+            clock: size(52.0, 36.0),
+            worker_rows: WorkerRows { lease, belief },
+            mark: (5.5 * stretch).clamp(4.5, 6.5),
         }
     }
 }

@@ -91,9 +91,9 @@ impl Scale {
     pub fn rounded_at(&self, x: f64) -> SimTime {
         Self::rounded(self.at(x), self.drag_step())
     }
-    /// Returns ticks at round instants, at least `apart` pixels from one another.
+    /// Returns ticks at round instants, at least `apart` pixels and a millisecond from one another.
     pub fn ticks(&self, apart: f64) -> Vec<Tick> {
-        let step = round_step(apart.max(1.0) / self.width * self.span.as_micros() as f64);
+        let step = round_step((apart.max(1.0) / self.width * self.span.as_micros() as f64).max(1_000.0));
         // A step of two hours does not fit into the `usize` of WebAssembly, which `step_by` takes.
         (self.from.as_micros().div_ceil(step)..=self.to().as_micros() / step)
             .map(|nth| SimTime::from_micros(nth * step))

@@ -48,21 +48,8 @@ fn crowd(workers: u16) -> (Topology, Facts) {
     )
 }
 
-fn boxes_of(labels: &[Label]) -> Vec<Rect> {
-    let half = |label: &Label| label.style.font().0 / 2.0;
-    labels
-        .iter()
-        .map(|label| Rect {
-            x: label.at.x,
-            y: label.at.y - half(label),
-            w: text_width(&label.text, label.style),
-            h: 2.0 * half(label),
-        })
-        .collect()
-}
-
 fn labels_that_overlap(layout: &Layout) -> Vec<(&str, &str)> {
-    let boxes = boxes_of(&layout.labels);
+    let boxes: Vec<Rect> = layout.labels.iter().map(|label| label.area(1.0)).collect();
     let mut overlaps = Vec::new();
     for (nth, one) in boxes.iter().enumerate() {
         for (other, another) in boxes.iter().enumerate().skip(nth + 1) {
@@ -169,14 +156,13 @@ fn a_cut_off_host_has_the_block_and_the_others_have_strips() {
     let scene = fixture::scene(&topology, &facts);
     let layout = layout(&scene, &Options::for_width(1_000.0));
     let forms: Vec<PieceShape> = layout.pieces.iter().map(|piece| piece.shape).collect();
-    use PieceShape::{Connector, Full, Strip};
-    assert_eq!(forms, [Full, Strip, Strip, Strip, Strip, Connector, Connector]);
+    use PieceShape::{Connector, Full, Shade, Strip};
+    assert_eq!(forms, [Full, Shade, Shade, Strip, Strip, Strip, Strip, Connector, Connector]);
     assert_eq!(layout.blocks[0].main, layout.pieces[0].rect);
-    assert_eq!(
-        layout.pieces[0].rect.bottom(),
-        layout.lanes[1].rect.bottom(),
-        "one block covers both lanes of the host"
-    );
+    assert_eq!(layout.blocks[0].main.bottom(), layout.lanes[0].body.y, "the block is above the bars");
+    assert_eq!(layout.lanes[1].body, layout.lanes[1].rect, "one block stands for both lanes of the host");
+    let in_shade = layout.pieces[2].rect.centre();
+    assert_eq!(layout.hit(in_shade, tolerance::FINE, None), Some(Hit::Fault(FaultId(0), BlockPart::Body)));
 }
 
 #[test]
@@ -187,7 +173,10 @@ fn sixty_lanes_lie_one_below_the_other_and_say_who_shares_a_host() {
         let layout = layout(&scene, &Options::for_width(width));
         assert_eq!(layout.lanes.len(), 60);
         assert!(layout.lanes.windows(2).all(|pair| pair[0].rect.bottom() < pair[1].rect.y));
-        assert!(layout.height < 3_400.0, "{}", layout.height);
+        assert!(
+            layout.lanes.iter().all(|lane| lane.body.h < 40.0 && lane.rect.h < 58.0),
+            "lanes are compact"
+        );
         assert_eq!(layout.hosts.len(), 30);
         assert_eq!(labels_that_overlap(&layout), []);
     }
@@ -243,17 +232,24 @@ fn tips_tell_a_mark_in_a_sentence() {
     });
 }
 
-/// Thousands of writes at nearly the same position become one mark; zooming in shows each of them.
+/// Nearby writes share a mark; zooming in shows each of them.
 #[test]
-fn a_crowded_picture_draws_what_can_be_told_apart() {
+fn crowded_writes_share_a_mark_that_counts_them() {
     let (topology, mut facts) = (fixture::topology(), fixture::facts());
     facts.writes =
         (0..20_000).map(|nth| fixture::write(10_000 + nth, fixture::A, Some(7), Some(7), true)).collect();
     let scene = fixture::scene(&topology, &facts);
-    let all = layout(&scene, &Options::for_width(1_400.0));
-    assert!(all.is_crowded && (20..500).contains(&all.marks.len()), "{} marks", all.marks.len());
-    let view = Some(View { from: SimTime::from_secs(10), to: SimTime::from_secs(11) });
-    let close = layout(&scene, &Options { view, ..Options::for_width(1_400.0) });
-    let writes = close.marks.iter().filter(|mark| mark.kind == MarkKind::Item).count();
-    assert!(!close.is_crowded && writes == 1_001, "{writes} writes");
+    let writes = |view| {
+        let mut layout = layout(&scene, &Options { view, ..Options::for_width(1_400.0) });
+        layout.marks.retain(|mark| mark.kind == MarkKind::Item);
+        layout
+    };
+    let all = writes(None);
+    let counts: Vec<usize> = all.marks.iter().map(|mark| mark.count).collect();
+    assert_eq!(counts[0], 1, "the first write of a token has its own mark");
+    assert_eq!((counts.len(), counts.iter().sum::<usize>()), (5, 20_000));
+    assert_eq!(tip(&scene, &all.marks[1]), "10.001 s: A writes 5,366 times with token 7 until 15.366 s");
+    assert_eq!(all.mark_at(all.marks[2].area().centre(), tolerance::FINE), Some(2));
+    let close = writes(Some(View { from: ms(11_000), to: ms(11_020) }));
+    assert_eq!(close.marks.iter().map(|mark| mark.count).collect::<Vec<_>>(), [1; 21]);
 }

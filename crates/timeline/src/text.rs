@@ -30,9 +30,18 @@ fn write_all(text: &mut String, scene: &Scene<'_>, layout: &Layout) -> std::fmt:
     writeln!(text, "ticks: {}", ticks.join(", "))?;
     for (name, lane) in names.iter().zip(&layout.lanes) {
         writeln!(text, "lane {name}: {:?} {:?} {}", lane.group, lane.hue, rect(&lane.rect))?;
+        if lane.body != lane.rect {
+            writeln!(text, "  body {}", rect(&lane.body))?;
+        }
     }
     for band in &layout.leader_terms {
         writeln!(text, "{} leader, term {}: {}", names[band.lane], band.term, rect(&band.rect))?;
+    }
+    for shade in &layout.failovers {
+        writeln!(text, "no leader: {}", rect(&shade.rect))?;
+    }
+    for bar in &layout.candidates {
+        writeln!(text, "{} candidate: {}", names[bar.lane], rect(&bar.rect))?;
     }
     for bar in &layout.leases {
         writeln!(
@@ -60,6 +69,14 @@ fn write_all(text: &mut String, scene: &Scene<'_>, layout: &Layout) -> std::fmt:
     for notch in &layout.lease_ticks {
         writeln!(text, "{} notch {:?}: x {:.1}", names[notch.lane], notch.kind, notch.x)?;
     }
+    for clock in &layout.clocks {
+        let corners: Vec<String> = clock.corners.iter().map(point).collect();
+        writeln!(text, "{} clock, {}: {}", names[clock.lane], rect(&clock.row), corners.join(" "))?;
+    }
+    for gap in &layout.skew_gaps {
+        let way = if gap.is_late { "after" } else { "before" };
+        writeln!(text, "{} stop time {way} deadline: x {:.1}..{:.1}", names[gap.lane], gap.x0, gap.x1)?;
+    }
     for fence in &layout.fences {
         let corners: Vec<String> = fence.corners.iter().map(point).collect();
         writeln!(text, "{} fence: {}", names[fence.lane], corners.join(" "))?;
@@ -67,6 +84,9 @@ fn write_all(text: &mut String, scene: &Scene<'_>, layout: &Layout) -> std::fmt:
     for block in &layout.blocks {
         let id = scene.topology.faults.get(usize::from(block.fault.0)).map_or("?", |fault| &*fault.id);
         writeln!(text, "fault {id} {}: {}", block.kind.name(), rect(&block.main))?;
+        if let Some(handle) = &block.handle {
+            writeln!(text, "  handle {}", point(handle))?;
+        }
         for piece in &layout.pieces[block.pieces.clone()] {
             writeln!(text, "  {:?} {}", piece.shape, rect(&piece.rect))?;
         }
@@ -75,6 +95,9 @@ fn write_all(text: &mut String, scene: &Scene<'_>, layout: &Layout) -> std::fmt:
         let from = mark.origin.map_or_else(String::new, |origin| format!(" from {}", point(&origin)));
         let (kind, tone) = (mark.kind, mark.tone);
         writeln!(text, "{} {kind:?} {tone:?} {}: {}{from}", names[mark.lane], mark.at, point(&mark.centre))?;
+        if mark.count > 1 {
+            writeln!(text, "  {} writes until {}: {}", mark.count, mark.last, rect(&mark.area()))?;
+        }
     }
     if let Some(stopped) = &layout.stopped {
         writeln!(text, "not simulated: {}", rect(stopped))?;

@@ -100,7 +100,7 @@ fn handle(
     factor: f64,
 ) {
     let (Some((lane_index, lane)), Some(x)) = (builder.lane(worker), builder.x(at)) else { return };
-    let top = lane.rect.y + from_top;
+    let top = lane.body.y + from_top;
     builder.layout.timing_handles.push(TimingHandle {
         lane: lane_index,
         timing,

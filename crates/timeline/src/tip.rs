@@ -12,7 +12,7 @@ use crate::{Scene, layout::MarkTone};
 pub fn tip(scene: &Scene<'_>, mark: &Mark) -> String {
     let facts = scene.facts;
     match mark.source {
-        MarkSource::Write(nth) => facts.writes.get(nth).map(|write| self::write(scene, write, mark.tone)),
+        MarkSource::Write(nth) => facts.writes.get(nth).map(|write| self::write(scene, write, mark)),
         MarkSource::Sweep(nth) => facts.sweeps.get(nth).map(|sweep| {
             let what = match sweep.kind {
                 SweepKind::OrphanSeen => "finds a claim whose lock is free",
@@ -45,8 +45,9 @@ fn name<'a>(scene: &Scene<'a>, process: ProcessId) -> &'a str {
     scene.topology.name(process)
 }
 
-fn write(scene: &Scene<'_>, write: &Write, tone: MarkTone) -> String {
+fn write(scene: &Scene<'_>, write: &Write, mark: &Mark) -> String {
     let what = match write.kind {
+        _ if mark.count > 1 => format!("writes {} times", with_commas(mark.count as u64)),
         WriteKind::Raise => "raises the fence".to_string(),
         WriteKind::Item { item, effects: 0 | 1 } => format!("writes item {}", item + 1),
         WriteKind::Item { item, effects } => {
@@ -56,11 +57,14 @@ fn write(scene: &Scene<'_>, write: &Write, tone: MarkTone) -> String {
         WriteKind::Requeue => "re-queues the job".to_string(),
     };
     let with = match write.token {
-        _ if !write.carried.is_empty() => format!(" with {}", write.carried),
+        // Writes with one token can carry different versions.
+        None if mark.count > 1 && !write.carried.is_empty() => String::new(),
+        _ if mark.count == 1 && !write.carried.is_empty() => format!(" with {}", write.carried),
         Some(token) => format!(" with token {token}"),
         None => " without a token".to_string(),
     };
-    let end = match tone {
+    let end = match mark.tone {
+        MarkTone::Normal if mark.count > 1 => format!(" until {}", instant(mark.last)),
         MarkTone::Normal => String::new(),
         MarkTone::Stopped | MarkTone::Harmful => format!(": {}", verdict(write)),
     };

@@ -8,6 +8,7 @@ mod conformance;
 mod determinism;
 mod docs;
 mod golden;
+mod layouts;
 mod links;
 mod new_documents;
 mod pictures;

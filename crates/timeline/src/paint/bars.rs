@@ -1,8 +1,21 @@
-//! Draws leader terms, leases, beliefs, waits and stop times.
+//! Draws failovers, leader terms, leases, beliefs, waits and stop times.
 
 use super::pen::{self, wedge};
 use super::{Pen, Tint};
-use crate::{BeliefPiece, BeliefState, Layout, LeaseTick, LeaseTickKind, Point, Rect, Timing};
+use crate::{BeliefPiece, BeliefState, FailoverShade, Layout, LeaseTick, LeaseTickKind, Point, Rect, Timing};
+
+pub(super) fn failovers(pen: &mut dyn Pen, layout: &Layout) {
+    for FailoverShade { rect, .. } in &layout.failovers {
+        pen.with_alpha(0.14, |pen| pen.fill(rect, Tint::Bad));
+        let edges = [rect.x, rect.right()].map(|x| pen::upright(x, rect.y, rect.bottom()).into());
+        pen.with_alpha(0.5, |pen| pen.lines(&edges, 1.0, Tint::Bad));
+    }
+    for bar in &layout.candidates {
+        pen.fill_round(&bar.rect, 2.0, Tint::Lane);
+        pen.with_alpha(0.3, |pen| pen.hatch(&bar.rect, 4.0, 1.2, Tint::Accent));
+        pen.stroke_round(&bar.rect, 2.0, 1.0, Tint::Accent);
+    }
+}
 
 pub(super) fn leader_terms(pen: &mut dyn Pen, layout: &Layout) {
     for band in &layout.leader_terms {
@@ -40,7 +53,7 @@ pub(super) fn beliefs(pen: &mut dyn Pen, layout: &Layout) {
         match piece.state {
             BeliefState::Valid => pen.fill_round(&piece.rect, 3.0, Tint::of(piece.hue)),
             BeliefState::PastStopTime => past_stop(pen, piece),
-            BeliefState::Stale => {}
+            BeliefState::Stale => stale(pen, piece),
         }
     }
 }
@@ -54,13 +67,10 @@ fn past_stop(pen: &mut dyn Pen, piece: &BeliefPiece) {
     pen.stroke_round(&piece.rect, 3.0, 1.2, colour);
 }
 
-/// Draws the parts of beliefs after the end of their leases. They are the most prominent items of a
-/// lane, and lie above the pause that may have caused them.
-pub(super) fn stale_beliefs(pen: &mut dyn Pen, layout: &Layout) {
-    for piece in layout.beliefs.iter().filter(|piece| piece.state == BeliefState::Stale) {
-        pen.fill_round(&piece.rect, 3.0, Tint::Bad);
-        pen.with_alpha(0.22, |pen| pen.hatch(&piece.rect, 7.0, 2.0, Tint::OnHue));
-    }
+/// Draws the part of a belief after the end of its lease: the most prominent item of a lane.
+fn stale(pen: &mut dyn Pen, piece: &BeliefPiece) {
+    pen.fill_round(&piece.rect, 3.0, Tint::Bad);
+    pen.with_alpha(0.14, |pen| pen.hatch(&piece.rect, 7.0, 2.0, Tint::OnHue));
 }
 
 pub(super) fn waits(pen: &mut dyn Pen, layout: &Layout) {
@@ -80,7 +90,7 @@ pub(super) fn grips(pen: &mut dyn Pen, layout: &Layout) {
     }
 }
 
-/// Draws stop times above the blocks of faults, to show whether a pause lasts past a stop time.
+/// Draws stop times as lines across the bars, with a triangle on top.
 pub(super) fn stops(pen: &mut dyn Pen, layout: &Layout) {
     for tick in layout.lease_ticks.iter().filter(|tick| tick.kind == LeaseTickKind::Stop) {
         let colour = Tint::Ink;

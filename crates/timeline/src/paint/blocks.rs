@@ -4,8 +4,28 @@ use document::model::FaultKind;
 use kernel::FaultId;
 
 use super::pen::{upright, wedge};
-use super::{Pen, Tint};
+use super::{Pen, Tint, skews};
 use crate::{Block, Layout, PieceShape, Point, Rect};
+
+/// Draws the pieces that lie behind the bars and the lines of clocks.
+pub(super) fn shades(pen: &mut dyn Pen, layout: &Layout, looked_at: Option<FaultId>) {
+    for block in &layout.blocks {
+        let strong = looked_at == Some(block.fault);
+        let colours = Colours::of(block.kind);
+        for piece in layout.pieces.get(block.pieces.clone()).unwrap_or_default() {
+            let rect = &piece.rect;
+            match piece.shape {
+                PieceShape::Shade => pen.with_alpha(0.35, |pen| pen.fill(rect, colours.wash)),
+                PieceShape::Skew if strong || !block.kind.is_instant() => {
+                    let alpha = if strong { 0.16 } else { 0.06 };
+                    pen.with_alpha(alpha, |pen| pen.fill_round(rect, 4.0, skews::SKEW));
+                }
+                PieceShape::Connector => connector(pen, rect, &colours),
+                PieceShape::Skew | PieceShape::Full | PieceShape::Strip | PieceShape::Point => {}
+            }
+        }
+    }
+}
 
 pub(super) fn paint(pen: &mut dyn Pen, layout: &Layout, looked_at: Option<FaultId>) {
     for block in &layout.blocks {
@@ -16,13 +36,15 @@ pub(super) fn paint(pen: &mut dyn Pen, layout: &Layout, looked_at: Option<FaultI
                 PieceShape::Full => full(pen, &piece.rect, &colours, strong),
                 PieceShape::Strip => strip(pen, &piece.rect, &colours, strong),
                 PieceShape::Point => point(pen, &piece.rect, &colours, strong),
-                PieceShape::Connector => connector(pen, &piece.rect, &colours),
+                PieceShape::Shade | PieceShape::Skew | PieceShape::Connector => {}
             }
         }
         if let Some(x) = block.anchor {
             anchor(pen, block, x, &colours);
         }
-        if block.is_resizable {
+        if let Some(at) = block.handle {
+            skews::handle(pen, at, strong);
+        } else if block.is_resizable {
             handles(pen, layout, block, &colours, strong);
         }
     }
@@ -64,7 +86,8 @@ impl Colours {
 /// Draws a line from an anchored fault to the event to which the fault is anchored.
 fn anchor(pen: &mut dyn Pen, block: &Block, x: f64, colours: &Colours) {
     let y = block.main.y + block.main.h / 2.0;
-    let to = Point { x: block.main.x, y };
+    let is_jump = block.handle.is_some() && block.kind.is_instant();
+    let to = Point { x: if is_jump { block.main.centre().x } else { block.main.x }, y };
     pen.line(&[Point { x, y }, to], 1.5, colours.line);
     pen.disc(Point { x, y }, 4.5, Tint::Paper);
     pen.ring(Point { x, y }, 4.0, 1.75, colours.line);
@@ -72,15 +95,15 @@ fn anchor(pen: &mut dyn Pen, block: &Block, x: f64, colours: &Colours) {
 }
 
 fn full(pen: &mut dyn Pen, rect: &Rect, colours: &Colours, strong: bool) {
-    pen.with_alpha(0.55, |pen| pen.fill_round(rect, 5.0, colours.wash));
-    pen.with_alpha(0.38, |pen| pen.hatch(rect, 8.0, 1.3, colours.line));
+    // A short fault stays visible.
+    let rect = &rect.at_least(4.0);
+    pen.fill_round(rect, 5.0, Tint::Lane);
+    pen.with_alpha(0.7, |pen| pen.fill_round(rect, 5.0, colours.wash));
     pen.stroke_round(rect, 5.0, if strong { 2.5 } else { 1.25 }, colours.line);
 }
 
 fn strip(pen: &mut dyn Pen, rect: &Rect, colours: &Colours, strong: bool) {
-    pen.fill_round(rect, 2.0, colours.wash);
-    pen.hatch(rect, 5.0, 1.2, colours.line);
-    pen.stroke_round(rect, 2.0, if strong { 2.0 } else { 1.0 }, colours.line);
+    pen.with_alpha(if strong { 1.0 } else { 0.55 }, |pen| pen.fill_round(rect, 1.5, colours.line));
 }
 
 fn point(pen: &mut dyn Pen, rect: &Rect, colours: &Colours, strong: bool) {
@@ -104,7 +127,7 @@ fn handles(pen: &mut dyn Pen, layout: &Layout, block: &Block, colours: &Colours,
     if rect.w < 14.0 {
         return;
     }
-    let height = (rect.h * 0.5).clamp(8.0, 22.0).min(rect.h);
+    let height = (rect.h * 0.6).clamp(8.0, 22.0).min(rect.h);
     let width = if strong { 7.0 } else { 5.0 };
     let starts = block.from >= layout.scale.from();
     let ends = block.until.unwrap_or(layout.scale.to()) <= layout.scale.to();

@@ -2,11 +2,10 @@
 
 use super::pen::upright;
 use super::{Pen, Tint};
-use crate::{CausalCone, Layout, MessageArrow, Point, Rect};
+use crate::{CausalCone, Layout, MessageArrow, Rect};
 
 /// Opacity of the layer that fades unrelated events.
 const VEIL: f64 = 0.62;
-const HEAD: f64 = 5.0;
 
 pub(super) fn paint(pen: &mut dyn Pen, layout: &Layout, cone: &CausalCone) {
     let plot = &layout.plot;
@@ -26,18 +25,11 @@ pub(super) fn paint(pen: &mut dyn Pen, layout: &Layout, cone: &CausalCone) {
 }
 
 fn arrow(pen: &mut dyn Pen, MessageArrow { from, to, arrives }: &MessageArrow) {
-    let colour = Tint::Ink;
     if !arrives {
         pen.with_dashes(3.0, 3.0, |pen| pen.line(&[*from, *to], 1.25, Tint::Bad));
         return;
     }
-    pen.line(&[*from, *to], 1.25, colour);
-    let (dx, dy) = (to.x - from.x, to.y - from.y);
-    let length = dx.hypot(dy).max(1.0);
-    let (ux, uy) = (dx / length, dy / length);
-    let back = Point { x: to.x - HEAD * 1.6 * ux, y: to.y - HEAD * 1.6 * uy };
-    let side = |way: f64| Point { x: back.x + way * HEAD * 0.7 * uy, y: back.y - way * HEAD * 0.7 * ux };
-    pen.shape(&[*to, side(-1.0), side(1.0)], colour);
+    pen.arrow(*from, *to, 0.0, 1.25, Tint::Ink);
 }
 
 /// Draws all messages as thin lines, undelivered ones in red.

@@ -10,15 +10,15 @@ pub(super) fn fences(pen: &mut dyn Pen, layout: &Layout) {
     }
 }
 
-/// Draws lines from the sender of a request to its mark: for problems, and for the selected mark.
+/// Draws an arrow from the sender of each write to its mark.
 pub(super) fn arrows(pen: &mut dyn Pen, layout: &Layout, accent: &Accent<'_>) {
     for (nth, mark) in layout.marks.iter().enumerate() {
-        let shown = mark.tone != MarkTone::Normal || accent.mark == Some(nth);
-        if let (Some(origin), true) = (mark.origin, shown) {
-            let colour = tone(mark);
-            let end = Point { x: mark.centre.x, y: mark.centre.y - mark.radius };
-            pen.with_dashes(3.0, 3.0, |pen| pen.line(&[origin, end], 1.25, colour));
-            pen.disc(origin, 2.0, colour);
+        let Some(origin) = mark.origin else { continue };
+        let (colour, short_by) = (Tint::of(mark.hue), mark.radius + 1.5);
+        if mark.is_prominent || accent.mark == Some(nth) {
+            pen.arrow(origin, mark.centre, short_by, 1.75, colour);
+        } else {
+            pen.with_alpha(0.5, |pen| pen.arrow(origin, mark.centre, short_by, 1.0, colour));
         }
     }
 }
@@ -32,7 +32,11 @@ fn tone(mark: &Mark) -> Tint {
 }
 
 pub(super) fn marks(pen: &mut dyn Pen, layout: &Layout, accent: &Accent<'_>) {
-    for (nth, mark) in layout.marks.iter().enumerate() {
+    let marks = |are_in_front: bool| {
+        let is_in_front = |mark: &Mark| mark.is_prominent || mark.tone != MarkTone::Normal;
+        layout.marks.iter().enumerate().filter(move |(_, mark)| is_in_front(mark) == are_in_front)
+    };
+    for (nth, mark) in marks(false).chain(marks(true)) {
         if accent.mark == Some(nth) {
             pen.ring(mark.centre, mark.radius + 3.5, 2.0, tone(mark));
         }
@@ -81,6 +85,11 @@ fn write(pen: &mut dyn Pen, mark: &Mark, colour: Tint) {
     let halo = Tint::Paper;
     let diamond = |r: f64| [(x - r, y), (x, y - r), (x + r, y), (x, y + r)].map(|(x, y)| Point { x, y });
     match (mark.tone, mark.kind) {
+        (MarkTone::Normal, _) if mark.count > 1 => {
+            let area = mark.area().grown(0.0, -1.0);
+            pen.fill_round(&area.grown(1.5, 1.5), r + 0.5, halo);
+            pen.fill_round(&area, r - 1.0, colour);
+        }
         (MarkTone::Normal, MarkKind::Raise) => {
             pen.shape(&diamond(r * 1.35 + 1.5), halo);
             pen.shape(&diamond(r * 1.35), colour);

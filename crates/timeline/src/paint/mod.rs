@@ -8,6 +8,7 @@ mod blocks;
 mod cone;
 mod marks;
 mod pen;
+mod skews;
 mod tint;
 mod words;
 
@@ -33,6 +34,8 @@ pub struct Accent<'a> {
     pub messages: &'a [MessageArrow],
     /// Part of the run to cover.
     pub curtain: Option<Curtain>,
+    /// Indices of the ticks whose labels are left out: see [`Layout::ticks_under`].
+    pub covered_ticks: &'a [usize],
 }
 
 /// Covers the run after an instant.
@@ -44,10 +47,10 @@ pub struct Curtain {
     pub opacity: f64,
 }
 
-/// Draws everything below the page's playhead: all except marks and labels.
+/// Draws everything below the page's playhead: all except arrows, marks and labels.
 pub fn picture(pen: &mut dyn Pen, layout: &Layout, accent: &Accent<'_>) {
     background::lanes(pen, layout);
-    background::axis(pen, layout);
+    background::axis(pen, layout, accent.covered_ticks);
     history(pen, layout, accent);
     cone::messages(pen, accent.messages);
     if let Some(cone) = accent.cone {
@@ -55,15 +58,15 @@ pub fn picture(pen: &mut dyn Pen, layout: &Layout, accent: &Accent<'_>) {
     }
 }
 
-/// Draws everything above the page's playhead: marks and labels.
+/// Draws everything above the page's playhead: arrows, marks and labels.
 pub fn words(pen: &mut dyn Pen, layout: &Layout, accent: &Accent<'_>) {
+    marks::arrows(pen, layout, accent);
     marks::marks(pen, layout, accent);
+    background::stopped(pen, layout);
     words::labels(pen, layout);
     if let Some(curtain) = accent.curtain {
         background::curtain(pen, layout, curtain);
     }
-    background::crowded(pen, layout);
-    background::stopped(pen, layout);
 }
 
 /// Draws a thumbnail: everything except the axis and the labels.
@@ -71,18 +74,21 @@ pub fn thumbnail(pen: &mut dyn Pen, layout: &Layout) {
     let nothing = Accent::default();
     background::lanes(pen, layout);
     history(pen, layout, &nothing);
+    marks::arrows(pen, layout, &nothing);
     marks::marks(pen, layout, &nothing);
 }
 
 fn history(pen: &mut dyn Pen, layout: &Layout, accent: &Accent<'_>) {
+    blocks::shades(pen, layout, accent.fault);
+    bars::failovers(pen, layout);
     bars::leader_terms(pen, layout);
     bars::leases(pen, layout);
     bars::beliefs(pen, layout);
     bars::waits(pen, layout);
     marks::fences(pen, layout);
-    marks::arrows(pen, layout, accent);
+    skews::clocks(pen, layout);
     blocks::paint(pen, layout, accent.fault);
-    bars::stale_beliefs(pen, layout);
     bars::stops(pen, layout);
+    skews::gaps(pen, layout);
     bars::grips(pen, layout);
 }

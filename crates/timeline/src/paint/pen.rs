@@ -67,6 +67,21 @@ pub(super) fn wedge(x: f64, top: f64, half: f64, height: f64) -> [Point; 3] {
 }
 
 impl dyn Pen + '_ {
+    /// Draws an arrow whose tip is `short_by` pixels before `to`.
+    pub(super) fn arrow(&mut self, from: Point, to: Point, short_by: f64, width: f64, tint: Tint) {
+        let (dx, dy) = (to.x - from.x, to.y - from.y);
+        let length = dx.hypot(dy).max(1.0);
+        let (ux, uy) = (dx / length, dy / length);
+        let at = |back: f64, aside: f64| Point {
+            x: to.x - back * ux + aside * uy,
+            y: to.y - back * uy - aside * ux,
+        };
+        let head = 3.0 + 3.5 * width;
+        let base = short_by + head;
+        self.line(&[from, at(base - 1.0, 0.0)], width, tint);
+        self.shape(&[at(short_by, 0.0), at(base, -0.45 * head), at(base, 0.45 * head)], tint);
+    }
+
     /// Calls `draw` with this opacity.
     pub(super) fn with_alpha(&mut self, alpha: f64, draw: impl FnOnce(&mut Self)) {
         self.set_alpha(alpha);

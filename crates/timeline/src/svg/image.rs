@@ -123,26 +123,27 @@ impl SvgImage {
 pub(super) fn draw(pen: &mut SvgPen, run: &Run, layout: &Layout) {
     let nothing = Accent::default();
     paint::picture(pen, layout, &nothing);
-    names(pen, run, layout);
     paint::words(pen, layout, &nothing);
+    names(pen, run, layout);
 }
 
 /// Draws the headings and the names of the lanes.
 fn names(pen: &mut SvgPen, run: &Run, layout: &Layout) {
     let above = layout.options.captions == Captions::Above;
     let left = if above { layout.scale.left() } else { 0.0 };
+    // Arrows cross the names that are above the lanes.
+    let halo = above.then_some(Tint::Paper);
     for heading in &layout.headings {
         let at = Point { x: left, y: heading.rect.bottom() - 9.0 };
         let text = heading.title();
         let tint = Tint::InkSoft;
-        pen.text(&Text { text, at, align: Align::Left, size: 13.0, bold: true, tint, halo: None });
+        pen.text(&Text { text, at, align: Align::Left, size: 13.0, bold: true, tint, halo });
     }
     for lane in &layout.lanes {
         let text = run.name(lane.process);
         let room = lane.caption.w.max(1.0);
         let size = NAME * (room / name_width(text)).min(1.0);
         let at = Point { x: lane.caption.x, y: lane.caption.centre().y };
-        let halo = above.then_some(Tint::Paper);
         let tint = Tint::Ink;
         pen.text(&Text { text, at, align: Align::Left, size, bold: true, tint, halo });
     }
@@ -152,8 +153,12 @@ fn names(pen: &mut SvgPen, run: &Run, layout: &Layout) {
 /// drag handles.
 fn svg_layout(run: &Run, picture: &SvgOptions, image: f64) -> Layout {
     let scene = Scene::of(run);
-    let mut options =
-        Options { view: picture.view, type_scale: TYPE_SCALE_BOLD, ..Options::for_width(image) };
+    let mut options = Options {
+        view: picture.view,
+        type_scale: TYPE_SCALE_BOLD,
+        has_handles: false,
+        ..Options::for_width(image)
+    };
     match options.captions {
         Captions::Beside(_) => {
             let names = run.topology.members.iter().map(|member| name_width(&member.name));
@@ -164,12 +169,7 @@ fn svg_layout(run: &Run, picture: &SvgOptions, image: f64) -> Layout {
         }
         Captions::Above => options.width -= 2.0 * MARGIN_NARROW,
     }
-    let mut layout = crate::layout(&scene, &options);
-    layout.timing_handles.clear();
-    for block in &mut layout.blocks {
-        block.is_resizable = false;
-    }
-    layout
+    crate::layout(&scene, &options)
 }
 
 fn name_width(name: &str) -> f64 {

@@ -42,9 +42,14 @@ fn verdict(run: &Run) -> String {
     )
 }
 
+/// Width from which on the page fits the timeline into the window, and its proportions then.
+const FITTED_FROM: f64 = 1_000.0;
+const HEIGHT_PER_WIDTH: f64 = 0.45;
+
 /// Returns the layout of the timeline in a preview of this width.
 pub fn preview_layout(run: &Run, width: f64) -> Layout {
-    let options = Options { type_scale: TYPE_SCALE_BOLD, ..Options::for_width(width) };
+    let height = (width >= FITTED_FROM).then(|| (width * HEIGHT_PER_WIDTH).round());
+    let options = Options { height, type_scale: TYPE_SCALE_BOLD, ..Options::for_width(width) };
     crate::layout(&Scene::of(run), &options)
 }
 

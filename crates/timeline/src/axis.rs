@@ -1,0 +1,35 @@
+//! Ticks of the time axis and their labels.
+
+use document::text::instant;
+
+use crate::labels::LabelStyle;
+use crate::{Layout, Point, Rect, Tick, text_width};
+
+/// Minimum distance between two ticks.
+const APART: f64 = 52.0;
+/// Minimum distance between two labels, which leaves room to move one into the picture.
+const BETWEEN: f64 = 20.0;
+
+/// Returns ticks whose labels don't touch each other.
+pub(crate) fn ticks(layout: &Layout) -> Vec<Tick> {
+    let dense = layout.scale.ticks(APART);
+    let widest = dense.iter().map(|tick| layout.tick_label(tick).1.w).fold(0.0, f64::max);
+    if widest + BETWEEN <= APART { dense } else { layout.scale.ticks(widest + BETWEEN) }
+}
+
+impl Layout {
+    /// Returns the text of a tick's label and its area, which lies within the picture.
+    pub fn tick_label(&self, tick: &Tick) -> (String, Rect) {
+        let text = self.starts.map_or_else(|| instant(tick.at), |starts| starts.time_of_day(tick.at));
+        let width = text_width(&text, LabelStyle::Mark) * self.options.type_scale;
+        let x = (tick.x - width / 2.0).min(self.options.width - width).max(0.0);
+        (text, LabelStyle::Mark.area(Point { x, y: self.axis.y + 15.0 }, width))
+    }
+
+    /// Returns the indices of the ticks whose labels an item on the axis would touch, such as the
+    /// time of the playhead. `x` is the middle of the item.
+    pub fn ticks_under(&self, x: f64, half_width: f64) -> Vec<usize> {
+        let item = Rect { x, w: 0.0, ..self.axis }.grown(half_width + 2.0, 0.0);
+        (0..self.ticks.len()).filter(|nth| self.tick_label(&self.ticks[*nth]).1.overlaps(&item)).collect()
+    }
+}

@@ -1,0 +1,39 @@
+//! Draws wrong clocks, and the distances between stop times and deadlines.
+
+use super::pen::{upright, wedge};
+use super::{Pen, Tint};
+use crate::skews::HANDLE;
+use crate::{Layout, Point};
+
+/// Colour of a wrong clock.
+pub(super) const SKEW: Tint = Tint::Worker(2);
+
+pub(super) fn clocks(pen: &mut dyn Pen, layout: &Layout) {
+    for line in &layout.clocks {
+        let y = line.row.centre().y;
+        let zero = [line.row.x, line.row.right()].map(|x| Point { x, y });
+        pen.with_alpha(0.45, |pen| pen.with_dashes(4.0, 4.0, |pen| pen.line(&zero, 1.0, Tint::InkSoft)));
+        if !line.corners.is_empty() {
+            pen.line(&line.corners, 2.0, SKEW);
+        }
+    }
+}
+
+/// Draws the handle of a jump or a drift.
+pub(super) fn handle(pen: &mut dyn Pen, at: Point, strong: bool) {
+    pen.disc(at, HANDLE, if strong { SKEW } else { Tint::Paper });
+    pen.ring(at, HANDLE, 2.0, SKEW);
+}
+
+pub(super) fn gaps(pen: &mut dyn Pen, layout: &Layout) {
+    for gap in &layout.skew_gaps {
+        let (y, colour) = (gap.y, if gap.is_late { Tint::Bad } else { Tint::Ink });
+        pen.line(&[gap.x0, gap.x1].map(|x| Point { x, y }), 1.5, colour);
+        if let Some(x) = gap.deadline {
+            pen.line(&upright(x, y - 5.0, y + 8.0), 2.0, colour);
+        }
+        if let Some(x) = gap.stop {
+            pen.shape(&wedge(x, y - 4.0, 5.0, 10.0), colour);
+        }
+    }
+}

@@ -1,0 +1,250 @@
+//! Placement of labels: each takes its longest text that has a free position.
+
+use kernel::FaultId;
+
+use crate::labels::{Label, LabelStyle, text_width};
+use crate::layout::Hue;
+use crate::occupied_space::OccupiedSpace;
+use crate::{Point, Rect};
+
+/// Priority of the labels that are placed first. If none of their positions is free, they take the
+/// nearest free one.
+pub(crate) const REQUIRED: u8 = 0;
+/// Priority of the labels that are placed last.
+pub(crate) const LOWEST_PRIORITY: u8 = 7;
+
+/// Distance from the edge of a bar to its label.
+const INSET: f64 = 6.0;
+/// Distance between an item and a label beside it.
+const GAP: f64 = 5.0;
+/// Distance between an item and the centre line of a label above or below it.
+pub(crate) const HALF_LINE: f64 = 8.5;
+
+/// A label to place.
+pub(crate) struct LabelRequest {
+    hue: Hue,
+    priority: u8,
+    type_scale: f64,
+    /// Texts in order of preference.
+    forms: Vec<Form>,
+    /// Fault that the label names.
+    pub(crate) fault: Option<FaultId>,
+}
+
+struct Form {
+    text: String,
+    style: LabelStyle,
+    width: f64,
+    /// Positions in order of preference, as in [`Label::at`].
+    positions: Vec<Point>,
+}
+
+impl LabelRequest {
+    pub(crate) fn new(hue: Hue, priority: u8, type_scale: f64) -> Self {
+        debug_assert!(priority <= LOWEST_PRIORITY, "priority {priority} is out of range");
+        Self { hue, priority, type_scale, forms: Vec::new(), fault: None }
+    }
+
+    /// Adds texts in order of preference. `positions` returns the positions for a text of a width.
+    pub(crate) fn texts(
+        &mut self,
+        style: LabelStyle,
+        texts: &[&str],
+        positions: &dyn Fn(f64) -> Vec<Point>,
+    ) -> &mut Self {
+        for text in texts {
+            let width = text_width(text, style) * self.type_scale;
+            let positions = positions(width);
+            if !positions.is_empty() {
+                self.forms.push(Form { text: (*text).to_owned(), style, width, positions });
+            }
+        }
+        self
+    }
+}
+
+/// Returns positions within a bar, from left to right; none if the text is too wide.
+pub(crate) fn inside(bar: Rect, width: f64) -> Vec<Point> {
+    let room = bar.w - 2.0 * INSET - width;
+    let shares: &[f64] = if room < 0.0 { &[] } else { &[0.0, 0.15, 0.3, 0.5, 0.75, 1.0] };
+    shares.iter().map(|share| Point { x: bar.x + INSET + share * room, y: bar.centre().y }).collect()
+}
+
+/// Returns positions within a bar, with the one in the middle first.
+pub(crate) fn centred(bar: Rect, width: f64) -> Vec<Point> {
+    let mut positions = inside(bar, width);
+    if !positions.is_empty() {
+        positions.insert(0, Point { x: bar.centre().x - width / 2.0, y: bar.centre().y });
+    }
+    positions
+}
+
+/// Returns the positions right and left of an item.
+pub(crate) fn beside(item: Rect, width: f64) -> Vec<Point> {
+    let y = item.centre().y;
+    vec![Point { x: item.right() + GAP, y }, Point { x: item.x - GAP - width, y }]
+}
+
+/// Returns the positions at height `y` that are centred on `x`, begin there and end there.
+pub(crate) fn level(x: f64, y: f64, width: f64) -> Vec<Point> {
+    [x - width / 2.0, x + GAP, x - GAP - width].map(|x| Point { x, y }).to_vec()
+}
+
+/// Returns the positions beside, below and above an item.
+pub(crate) fn around(item: Rect, width: f64) -> Vec<Point> {
+    let x = item.centre().x;
+    let (below, above) = (item.bottom() + HALF_LINE, item.y - HALF_LINE);
+    [beside(item, width), level(x, below, width), level(x, above, width)].concat()
+}
+
+/// Kind of an item that is in the way of labels.
+#[derive(Clone, Copy)]
+pub(crate) enum Obstacle {
+    /// No label covers it: a mark, a handle or a text.
+    Solid,
+    /// Only labels without a halo lie on it: a bar or a block.
+    Bar,
+    /// Labels cover it only if they have no other position.
+    Line,
+}
+
+/// Height of the horizontal bands into which the picture is divided, so that a test looks only at
+/// nearby obstacles.
+const BAND: f64 = 32.0;
+
+/// Space for labels, with its obstacles.
+pub(crate) struct Space {
+    bounds: Rect,
+    /// Occupied space by band and by [`Obstacle`].
+    bands: Vec<[OccupiedSpace; 3]>,
+}
+
+impl Space {
+    pub(crate) fn new(bounds: Rect) -> Self {
+        Self { bounds, bands: vec![Default::default(); (bounds.bottom() / BAND) as usize + 1] }
+    }
+
+    fn bands_of(&self, rect: &Rect) -> std::ops::RangeInclusive<usize> {
+        let band = |y: f64| ((y / BAND) as usize).min(self.bands.len() - 1);
+        band(rect.y)..=band(rect.bottom())
+    }
+
+    pub(crate) fn occupy(&mut self, obstacle: Obstacle, rect: Rect) {
+        for band in self.bands_of(&rect) {
+            self.bands[band][obstacle as usize].occupy(&rect);
+        }
+    }
+
+    /// Adds a line as an obstacle. A slope counts as a few boxes.
+    pub(crate) fn occupy_line(&mut self, from: Point, to: Point) {
+        let (dx, dy) = (to.x - from.x, to.y - from.y);
+        let parts = (dx.abs().min(dy.abs()) / 4.0).ceil().clamp(1.0, 8.0);
+        let (w, h) = (dx / parts, dy / parts);
+        for nth in 0..parts as u8 {
+            let (x, y) = (from.x + w * f64::from(nth), from.y + h * f64::from(nth));
+            let part = Rect { x: x.min(x + w), y: y.min(y + h), w: w.abs(), h: h.abs() };
+            self.occupy(Obstacle::Line, part.grown(1.0, 0.5));
+        }
+    }
+
+    fn is_free(&self, form: &Form, at: Point, avoids_lines: bool) -> bool {
+        let rect = form.style.area(at, form.width);
+        let is_clear = |band: usize| {
+            let [solid, bars, lines] = &self.bands[band];
+            solid.is_free(&rect)
+                && (!form.style.has_halo() || bars.is_free(&rect))
+                && (!avoids_lines || lines.is_free(&rect))
+        };
+        self.bounds.contains(Point { x: rect.x, y: rect.y })
+            && self.bounds.contains(Point { x: rect.right(), y: rect.bottom() })
+            && self.bands_of(&rect).all(is_clear)
+    }
+
+    fn first_free(&self, form: &Form) -> Option<Point> {
+        let find = |avoids| form.positions.iter().copied().find(|at| self.is_free(form, *at, avoids));
+        find(true).or_else(|| find(false))
+    }
+
+    /// Returns the free position that is nearest to the form's first. Positions at the same height
+    /// count as nearer, because they are in the same lane.
+    fn nearest_free(&self, form: &Form) -> Option<Point> {
+        let first = *form.positions.first()?;
+        let mut best: Option<(i32, Point)> = None;
+        for down in -12..=12_i32 {
+            for right in -24..=24_i32 {
+                let cost = down.abs() * 2 + right.abs();
+                let at = Point { x: first.x + f64::from(right) * 8.0, y: first.y + f64::from(down) * 4.0 };
+                if best.is_none_or(|(least, _)| cost < least) && self.is_free(form, at, false) {
+                    best = Some((cost, at));
+                }
+            }
+        }
+        best.map(|(_, at)| at)
+    }
+
+    /// Places labels in order of priority. Leaves out those without a free position.
+    pub(crate) fn place(mut self, requests: &[LabelRequest]) -> Vec<Label> {
+        let mut labels = Vec::new();
+        // There are few priorities, and a pass for each avoids the code size of a sort.
+        for priority in 0..=LOWEST_PRIORITY {
+            for request in requests.iter().filter(|request| request.priority == priority) {
+                let own = request.forms.iter().find_map(|form| Some((form, self.first_free(form)?)));
+                let nearest = || {
+                    let shortest = request.forms.last().filter(|_| priority == REQUIRED)?;
+                    Some((shortest, self.nearest_free(shortest)?))
+                };
+                let Some((form, at)) = own.or_else(nearest) else { continue };
+                self.occupy(Obstacle::Solid, form.style.area(at, form.width).grown(4.0, 0.0));
+                let (text, style) = (form.text.clone(), form.style);
+                labels.push(Label { text, style, hue: request.hue, at, fault: request.fault });
+            }
+        }
+        labels
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const BOUNDS: Rect = Rect { x: 0.0, y: 0.0, w: 300.0, h: 100.0 };
+
+    fn request(texts: &[&str], style: LabelStyle, xs: &[f64], priority: u8) -> LabelRequest {
+        let mut request = LabelRequest::new(Hue::Plain, priority, 1.0);
+        request.texts(style, texts, &|_| xs.iter().map(|x| Point { x: *x, y: 10.0 }).collect());
+        request
+    }
+
+    #[test]
+    fn a_label_takes_its_longest_text_with_a_free_position() {
+        let requests = [
+            request(&["first"], LabelStyle::Mark, &[10.0], 1),
+            request(&["second"], LabelStyle::Mark, &[12.0, 80.0], 1),
+            request(&["third"], LabelStyle::Mark, &[14.0], 1),
+            request(&["the fourth label", "4"], LabelStyle::Mark, &[280.0], 1),
+        ];
+        let placed = Space::new(BOUNDS).place(&requests);
+        let texts: Vec<(&str, f64)> = placed.iter().map(|label| (label.text.as_str(), label.at.x)).collect();
+        assert_eq!(texts, [("first", 10.0), ("second", 80.0), ("4", 280.0)]);
+    }
+
+    #[test]
+    fn a_required_label_moves_to_the_nearest_free_position() {
+        let placed = Space::new(BOUNDS).place(&[request(&["outside"], LabelStyle::Mark, &[290.0], REQUIRED)]);
+        assert_eq!(placed[0].at, Point { x: 250.0, y: 10.0 });
+    }
+
+    #[test]
+    fn each_kind_of_obstacle_keeps_off_its_labels() {
+        let x = |obstacle, style, xs: &[f64]| {
+            let mut space = Space::new(BOUNDS);
+            space.occupy(obstacle, Rect { x: 8.0, y: 5.0, w: 10.0, h: 10.0 });
+            space.place(&[request(&["text"], style, xs, 1)]).first().map(|label| label.at.x)
+        };
+        assert_eq!(x(Obstacle::Solid, LabelStyle::OnBar, &[10.0]), None);
+        assert_eq!(x(Obstacle::Bar, LabelStyle::OnBar, &[10.0]), Some(10.0));
+        assert_eq!(x(Obstacle::Bar, LabelStyle::Mark, &[10.0]), None);
+        assert_eq!(x(Obstacle::Line, LabelStyle::Mark, &[10.0, 40.0]), Some(40.0));
+        assert_eq!(x(Obstacle::Line, LabelStyle::Mark, &[10.0]), Some(10.0));
+    }
+}

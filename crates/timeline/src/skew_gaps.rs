@@ -1,0 +1,111 @@
+//! Layout of the distance between a holder's stop time and the deadline of its lease, while the
+//! clock of the holder or of the server is wrong.
+
+use document::text::rounded_length;
+use kernel::{HostId, ProcessId, SimTime};
+use scenario::facts::{Belief, Deadline, Lease, Stop};
+
+use crate::builder::LayoutBuilder;
+use crate::labels::LabelStyle;
+use crate::placement::{HALF_LINE, Obstacle, beside, level};
+use crate::rows::skewed_host;
+use crate::{Hue, Point, Rect, Scene};
+
+/// A stop time and a deadline in true time, as two markers that a line joins.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub struct SkewGap {
+    /// Lane of the holder.
+    pub lane: usize,
+    /// Left end of the line.
+    pub x0: f64,
+    /// Right end of the line.
+    pub x1: f64,
+    pub y: f64,
+    /// X coordinate of the stop time, if it is in view.
+    pub stop: Option<f64>,
+    /// X coordinate of the deadline, if it is in view.
+    pub deadline: Option<f64>,
+    /// True if the stop time is after the deadline.
+    pub is_late: bool,
+}
+
+/// Host with a wrong clock, and the start and the end of the jump or the drift.
+type Skew = (HostId, SimTime, SimTime);
+
+pub(crate) fn add(builder: &mut LayoutBuilder<'_>) {
+    let (scene, facts) = (builder.scene, builder.scene.facts);
+    let faults = facts
+        .blocks
+        .iter()
+        .filter_map(|block| Some((skewed_host(scene, block)?, block.from, block.until.unwrap_or(scene.end))));
+    let from_start = facts.wrong_clocks.iter().map(|clock| (clock.host, SimTime::ZERO, scene.end));
+    let skews: Vec<Skew> = faults.chain(from_start).collect();
+    for belief in &facts.beliefs {
+        let Some(lease) = facts.lease_of(belief) else { continue };
+        if let Some((stop, deadline)) = skews.iter().find_map(|skew| affected(scene, belief, lease, *skew)) {
+            gap(builder, lease, stop.at, deadline.until);
+        }
+    }
+}
+
+/// Returns a stop time that was in force during a skew, with the deadline of the same renewal. Of
+/// several, it returns the last if that came into effect, or else the first that was set in the skew.
+fn affected<'a>(
+    scene: &Scene<'_>,
+    belief: &'a Belief,
+    lease: &'a Lease,
+    (host, from, until): Skew,
+) -> Option<(&'a Stop, &'a Deadline)> {
+    let ended = lease.ended.map_or(scene.end, |(at, _)| at);
+    let believed = belief.ended.map_or(scene.end, |(at, _)| at);
+    if ended.min(believed) < from {
+        return None;
+    }
+    let stops = &belief.stops;
+    let last = stops.partition_point(|stop| stop.set <= until).checked_sub(1)?;
+    let is_final = last + 1 == stops.len();
+    let nth = match is_final && stops[last].at.min(lease.deadlines.last()?.until) <= scene.end {
+        true => last,
+        false => stops.partition_point(|stop| stop.set < from).min(last),
+    };
+    let stop = &stops[nth];
+    let deadline =
+        lease.deadlines.iter().rfind(|deadline| nth + 1 == stops.len() || deadline.set <= stop.set)?;
+    let is_skewed = |process: ProcessId| {
+        scene.topology.members.get(usize::from(process.0)).is_some_and(|member| member.host == host)
+    };
+    let is_finite = stop.at.max(deadline.until) != SimTime::NEVER;
+    (is_finite && (is_skewed(belief.worker) || is_skewed(deadline.server))).then_some((stop, deadline))
+}
+
+fn gap(builder: &mut LayoutBuilder<'_>, lease: &Lease, stop: SimTime, deadline: SimTime) {
+    let (first, second) = (stop.min(deadline), stop.max(deadline));
+    let (Some((index, lane)), Some((x0, x1))) = (builder.lane(lease.worker), builder.x_range(first, second))
+    else {
+        return;
+    };
+    let y = lane.body.y + builder.sizes.worker_rows.lease.0 / 2.0;
+    if builder.is_already_drawn((index, u8::MAX, lane.hue), Point { x: x0, y }, 8.0) {
+        return;
+    }
+    let is_late = stop > deadline;
+    let gap =
+        SkewGap { lane: index, x0, x1, y, stop: builder.x(stop), deadline: builder.x(deadline), is_late };
+    builder.layout.skew_gaps.push(gap);
+    let line = Rect::span(x0, y, x1, y).grown(4.0, 3.0);
+    builder.space.occupy(Obstacle::Solid, line);
+    if builder.is_after_until(second) {
+        return;
+    }
+    // A renewal or a release can come first, and a service can be late in ending a lease.
+    let ends_there = lease.ended.is_some_and(|(at, _)| at.as_micros().abs_diff(deadline.as_micros()) < 5_000);
+    let way = if is_late { "after" } else { "before" };
+    let short = format!("{} {way}", rounded_length(second.since(first)));
+    let long =
+        format!("stop time {short} the {}", if ends_there { "lease ends" } else { "lease's deadline" });
+    let style = if is_late { LabelStyle::MarkHarmful } else { LabelStyle::Stop };
+    let texts = [&*long, &format!("stop time {short} the deadline"), &format!("stop {short} deadline")];
+    builder.label(Hue::Plain, 1).texts(style, &texts, &|width| {
+        [beside(line, width), level(line.centre().x, line.y - HALF_LINE, width)].concat()
+    });
+}

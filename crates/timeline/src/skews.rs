@@ -1,0 +1,139 @@
+//! Layout of wrong clocks: the offset of a host's wall clock as a line, with a handle for each jump
+//! and each drift.
+
+use document::model::FaultKind;
+use document::text::{drift, offset, possessive};
+use kernel::{ClockSegment, HostId, SimTime};
+use scenario::{PlannedFault, facts};
+
+use crate::builder::LayoutBuilder;
+use crate::labels::LabelStyle;
+use crate::layout::{BlockPiece, Hue, PieceShape};
+use crate::placement::{HALF_LINE, Obstacle, REQUIRED, around, level};
+use crate::{Point, Rect, Scene};
+
+/// Offset of a host's wall clock from true time. Above the middle of the row, the clock is ahead.
+#[derive(Clone, PartialEq, Debug)]
+pub struct ClockLine {
+    pub lane: usize,
+    pub host: HostId,
+    /// Area of the line.
+    pub row: Rect,
+    /// Corners from left to right.
+    pub corners: Vec<Point>,
+    /// Offset at the top of the row, in microseconds.
+    range: f64,
+}
+
+/// Radius of the handle of a jump or a drift.
+pub(crate) const HANDLE: f64 = 5.5;
+/// Half the width of the area in which a jump can be grabbed.
+const JUMP: f64 = 14.0;
+
+impl ClockLine {
+    fn y(&self, offset: f64) -> f64 {
+        self.row.centre().y - offset / self.range * (self.row.h / 2.0 - 4.0)
+    }
+}
+
+/// Returns the offset of the wall clock in microseconds.
+fn offset_at(segment: &ClockSegment, at: SimTime) -> f64 {
+    segment.wall_at(at).as_micros() as f64 - at.as_micros() as f64
+}
+
+/// Returns the segments of a host's clocks with their ends.
+fn segments<'a>(scene: &Scene<'a>, host: HostId) -> Vec<(&'a ClockSegment, SimTime)> {
+    let mut segments: Vec<(&ClockSegment, SimTime)> = Vec::new();
+    for (_, segment) in scene.clocks.iter().filter(|(of, _)| *of == host) {
+        if let Some((_, end)) = segments.last_mut() {
+            *end = segment.from;
+        }
+        segments.push((segment, scene.end.max(segment.from)));
+    }
+    segments
+}
+
+pub(crate) fn add(builder: &mut LayoutBuilder<'_>) {
+    for (lane, row) in builder.lanes.clock_rows.clone() {
+        let host = builder.lanes.lanes[lane].host;
+        let segments = segments(builder.scene, host);
+        let largest = |(segment, end): &(&ClockSegment, SimTime)| {
+            offset_at(segment, segment.from).abs().max(offset_at(segment, *end).abs())
+        };
+        let reference = builder.scene.skew_reference.as_micros().max(1) as f64;
+        let range = segments.iter().map(largest).fold(reference, f64::max);
+        let mut line = ClockLine { lane, host, row, corners: Vec::new(), range };
+        let scale = builder.layout.scale;
+        for (segment, end) in segments {
+            if builder.x_range(segment.from, end).is_some() {
+                for at in [segment.from.max(scale.from()), end.min(scale.to())] {
+                    line.corners.push(Point { x: scale.x(at), y: line.y(offset_at(segment, at)) });
+                }
+            }
+        }
+        for pair in line.corners.windows(2) {
+            builder.space.occupy_line(pair[0], pair[1]);
+        }
+        name(builder, &line);
+        builder.layout.clocks.push(line);
+    }
+}
+
+/// Labels a line with its host, and with the error that the clock has from the start.
+fn name(builder: &mut LayoutBuilder<'_>, line: &ClockLine) {
+    let scene = builder.scene;
+    let host = scene.topology.hosts.get(usize::from(line.host.0)).map_or("", |name| name);
+    let name = format!("{} clock", possessive(host));
+    let wrong = scene.facts.wrong_clocks.iter().find(|clock| clock.host == line.host);
+    let long = match wrong.map_or((0, 0), |clock| (clock.offset, clock.drift_ppm)) {
+        (0, 0) => name.clone(),
+        (0, ppm) => format!("{name} starts {}", drift(ppm)),
+        (micros, _) => {
+            format!("{name} starts {} {}", offset(micros.abs()), if micros < 0 { "behind" } else { "ahead" })
+        }
+    };
+    let (row, zero) = (line.row, line.row.centre().y);
+    builder.label(Hue::Plain, 3).texts(LabelStyle::Mark, &[&long, &name], &|width| {
+        let sides = |x: f64| [zero - HALF_LINE - 1.0, zero + HALF_LINE + 1.0].map(|y| Point { x, y });
+        [sides(row.x + 6.0), sides(row.right() - 6.0 - width)].concat()
+    });
+}
+
+/// Adds the piece and the label of a jump or a drift. Returns the centre of its handle.
+pub(crate) fn fault(
+    builder: &mut LayoutBuilder<'_>,
+    host: HostId,
+    period: &facts::Block,
+    planned: &PlannedFault,
+    until: SimTime,
+) -> Option<Point> {
+    let line = builder.layout.clocks.iter().find(|line| line.host == host)?;
+    let scale = builder.layout.scale;
+    let is_jump = planned.kind == FaultKind::ClockJump;
+    let at = until.min(scale.to()).max(period.from);
+    // A jump at the end of a drift is not a part of the drift.
+    let is_in_force = |segment: &ClockSegment| segment.from <= period.from || segment.from < at;
+    let (_, segment) =
+        builder.scene.clocks.iter().rfind(|(of, segment)| *of == host && is_in_force(segment))?;
+    let handle = Point { x: scale.x(at), y: line.y(offset_at(segment, at)) };
+    let rect = Rect::span(scale.x_within(period.from), line.row.y, handle.x, line.row.bottom());
+    let rect = if is_jump { rect.grown(JUMP, 0.0) } else { rect };
+    builder.layout.pieces.push(BlockPiece { rect, shape: PieceShape::Skew });
+    let knob = Rect::around(handle, HANDLE + 1.0);
+    builder.space.occupy(Obstacle::Solid, knob);
+
+    let detail = &planned.details.detail;
+    let sign = if is_jump && detail.starts_with(|c: char| c.is_ascii_digit()) { "+" } else { "" };
+    let plain = format!("{sign}{detail}");
+    let text = if builder.layout.options.has_handles { format!("{plain} ↕") } else { plain.clone() };
+    let is_in_row = |at: &Point| at.y - 6.0 >= rect.y && at.y + 6.0 <= rect.bottom();
+    let positions = |width: f64| {
+        let edges = [rect.y + HALF_LINE, rect.bottom() - HALF_LINE].map(|y| level(handle.x, y, width));
+        let mut positions = [around(knob, width), edges.concat()].concat();
+        positions.retain(is_in_row);
+        positions
+    };
+    builder.label(Hue::Plain, REQUIRED).texts(LabelStyle::Skew, &[&text, &plain], &positions).fault =
+        Some(period.fault);
+    Some(handle)
+}

@@ -1,0 +1,181 @@
+//! Tests the layouts of all stories and variants: nothing covers anything that the reader needs.
+
+use fencepost_tests::{cases, played};
+use kernel::SimTime;
+use scenario::Run;
+use timeline::{
+    BlockPart, Hit, LabelStyle, Layout, MarkSource, MarkTone, Options, PieceShape, Point, Rect, Scene, View,
+    layout, tolerance,
+};
+
+const FIRST: &str = "kleppmann-gc-pause";
+const PAUSE: &str = r#"{ id = "gc", kind = "pause", on = "W1", at = "1s", for = "15s" }"#;
+
+fn laptop() -> Options {
+    Options { height: Some(450.0), ..Options::for_width(930.0) }
+}
+
+/// Returns the first story with other faults.
+fn first_with(faults: &str) -> Run {
+    let mut case = fencepost_tests::case(FIRST, None);
+    case.document.set("fault", &format!("[{faults}]")).expect("the faults are valid");
+    case.run()
+}
+
+fn texts(layout: &Layout) -> Vec<&str> {
+    layout.labels.iter().map(|label| label.text.as_str()).collect()
+}
+
+fn bars(layout: &Layout) -> Vec<Rect> {
+    let terms = layout.leader_terms.iter().map(|band| band.rect);
+    let leases = layout.leases.iter().map(|bar| bar.rect);
+    let candidates = layout.candidates.iter().map(|bar| bar.rect);
+    terms.chain(leases).chain(candidates).chain(layout.beliefs.iter().map(|piece| piece.rect)).collect()
+}
+
+fn label_defects(layout: &Layout) -> Vec<String> {
+    let (mut defects, bars) = (Vec::new(), bars(layout));
+    let picture = Rect { x: 0.0, y: 0.0, w: layout.options.width, h: layout.height }.grown(0.01, 0.01);
+    let labels =
+        layout.labels.iter().map(|label| (label.text.clone(), label.area(layout.options.type_scale)));
+    let all: Vec<(String, Rect)> =
+        labels.chain(layout.ticks.iter().map(|tick| layout.tick_label(tick))).collect();
+    for (nth, (text, area)) in all.iter().enumerate() {
+        if !picture.contains(Point { x: area.x, y: area.y })
+            || !picture.contains(Point { x: area.right(), y: area.bottom() })
+        {
+            defects.push(format!("{text:?} leaves the picture"));
+        }
+        for (other, _) in all[..nth].iter().filter(|(_, other)| other.overlaps(area)) {
+            defects.push(format!("{text:?} overlaps {other:?}"));
+        }
+        if layout.lanes.iter().any(|lane| lane.caption.overlaps(area)) {
+            defects.push(format!("{text:?} overlaps a caption"));
+        }
+        let has_halo = layout.labels.get(nth).is_some_and(|label| label.style.has_halo());
+        if has_halo && bars.iter().any(|bar| bar.overlaps(area)) {
+            defects.push(format!("{text:?} lies on a bar"));
+        }
+    }
+    defects
+}
+
+fn fault_defects(layout: &Layout) -> Vec<String> {
+    let (mut defects, bars) = (Vec::new(), bars(layout));
+    for block in &layout.blocks {
+        if !layout.labels.iter().any(|label| label.fault == Some(block.fault)) {
+            defects.push(format!("{:?} has no label", block.kind));
+        }
+        for piece in &layout.pieces[block.pieces.clone()] {
+            let is_behind = matches!(piece.shape, PieceShape::Shade | PieceShape::Connector);
+            if !is_behind && bars.iter().any(|bar| bar.overlaps(&piece.rect)) {
+                defects.push(format!("{:?} covers a bar", block.kind));
+            }
+        }
+    }
+    defects
+}
+
+fn write_defects(run: &Run, layout: &Layout) -> Vec<String> {
+    let mut defects = Vec::new();
+    let marks = || layout.marks.iter().filter(|mark| matches!(mark.source, MarkSource::Write(_)));
+    if marks().map(|mark| mark.count).sum::<usize>() != run.facts.writes.len() {
+        defects.push("the marks don't add up to the writes".to_owned());
+    }
+    for (nth, write) in run.facts.writes.iter().enumerate() {
+        let is_decisive = write.stale || !write.accepted || write.duplicates > 0;
+        if is_decisive && !marks().any(|mark| mark.source == MarkSource::Write(nth) && mark.count == 1) {
+            defects.push(format!("the write at {} has no mark of its own", write.at));
+        }
+    }
+    let is_verdict =
+        |text: &&str| ["rejected", "accepted", "duplicate"].iter().any(|word| text.contains(word));
+    if marks().any(|mark| mark.tone != MarkTone::Normal) && !texts(layout).iter().any(is_verdict) {
+        defects.push("no decisive write has a label".to_owned());
+    }
+    defects
+}
+
+#[test]
+fn nothing_is_covered_or_missing_in_any_story() {
+    let mut defects = Vec::new();
+    for case in cases() {
+        let run = case.run();
+        for options in [Options::for_width(366.0), laptop(), Options::for_width(1_400.0)] {
+            for type_scale in [1.0, 1.18] {
+                let layout = layout(&Scene::of(&run), &Options { type_scale, ..options });
+                for defect in
+                    [label_defects(&layout), fault_defects(&layout), write_defects(&run, &layout)].concat()
+                {
+                    defects.push(format!("{} at {}: {defect}", case.name(), options.width));
+                }
+            }
+        }
+    }
+    assert!(defects.is_empty(), "{}", defects.join("\n"));
+}
+
+#[test]
+fn lanes_fill_the_available_height() {
+    for story in [FIRST, "billing"] {
+        let height = layout(&Scene::of(&played(story, None, &[])), &laptop()).height;
+        assert!((425.0..=450.0).contains(&height), "{story}: {height}");
+    }
+}
+
+#[test]
+fn a_skew_is_a_line_with_a_handle_and_moves_the_stop_time() {
+    let drift = r#"{ id = "d", kind = "clock-drift", on = "W1", at = "1s", for = "6s", ppm = "50 % slow" }"#;
+    let run = first_with(&format!("{PAUSE}, {drift}"));
+    let layout = layout(&Scene::of(&run), &laptop());
+    let (block, line) = (&layout.blocks[1], &layout.clocks[0]);
+    let handle = block.handle.expect("a drift has a handle");
+    assert!(line.corners.contains(&handle) && handle.y > line.row.centre().y, "the clock is behind");
+    for at in [handle, block.main.centre()] {
+        assert_eq!(layout.hit(at, tolerance::FINE, None), Some(Hit::Fault(block.fault, BlockPart::Body)));
+    }
+    let gap = layout.skew_gaps[0];
+    assert!(gap.is_late && gap.stop > gap.deadline);
+    let texts = texts(&layout);
+    assert!(texts.contains(&"W1's clock") && texts.contains(&"50 % slow ↕"), "{texts:?}");
+    assert!(texts.contains(&"stop time 3 s after the lease ends"), "{texts:?}");
+}
+
+#[test]
+fn a_failover_names_the_successor_and_the_fate_of_the_lease() {
+    let run = first_with(&format!(r#"{PAUSE}, {{ id = "f", kind = "failover", at = "4s" }}"#));
+    let layout = layout(&Scene::of(&run), &laptop());
+    let texts = texts(&layout);
+    assert!(texts.contains(&"failover") && texts.contains(&"lease restarted"), "{texts:?}");
+    assert!(texts.iter().any(|text| text.starts_with("no leader for ") && text.ends_with(" is elected")));
+    assert_eq!(layout.failovers[0].rect.right(), layout.leader_terms[1].rect.x);
+    assert!(!layout.candidates.is_empty());
+}
+
+#[test]
+fn a_lesson_shows_a_takeover_and_nothing_after_it() {
+    let run = played(FIRST, None, &[]);
+    let until = run.facts.beliefs[1].from;
+    let layout = layout(&Scene { until: Some(until), ..Scene::of(&run) }, &laptop());
+    let x = layout.scale.x(until);
+    let taken_over = layout.beliefs.last().expect("W2 holds the lock").rect;
+    assert_eq!((taken_over.x, taken_over.w.round()), (x, 8.0));
+    assert!(bars(&layout).iter().all(|bar| bar.right() <= x + 8.01));
+    assert!(
+        layout.marks.iter().all(|mark| mark.at <= until) && layout.lease_ticks.iter().all(|tick| tick.x <= x)
+    );
+    assert!(layout.timing_handles.iter().all(|handle| handle.at <= until));
+    assert!(layout.labels.iter().all(|label| label.area(1.0).right() <= x + 10.0));
+    assert!(layout.labels.iter().any(|label| label.style == LabelStyle::OnFault));
+}
+
+#[test]
+fn labels_of_the_axis_differ_at_any_zoom_and_make_room_for_the_playhead() {
+    let run = played(FIRST, None, &[]);
+    let view = Some(View { from: SimTime::from_millis(16_000), to: SimTime::from_millis(16_002) });
+    let layout = layout(&Scene::of(&run), &Options { view, ..laptop() });
+    let labels: Vec<String> = layout.ticks.iter().map(|tick| layout.tick_label(tick).0).collect();
+    assert_eq!(labels, ["16 s", "16.001 s", "16.002 s"]);
+    assert_eq!(layout.ticks_under(layout.ticks[1].x + 40.0, 30.0), [1]);
+    assert_eq!(layout.ticks_under(layout.ticks[1].x + 80.0, 30.0), [0; 0]);
+}
