@@ -4,6 +4,7 @@ use std::ffi::OsString;
 use std::path::PathBuf;
 
 use clap::{Args as Arguments, Parser, Subcommand, ValueEnum};
+use document::Dur;
 use document::model::FaultKind;
 use explore::{FaultLengths, Vary};
 use timeline::svg::{WIDTH_MAX, WIDTH_MIN};
@@ -138,9 +139,12 @@ pub(crate) struct RunArgs {
     #[arg(long, value_enum)]
     pub(crate) theme: Option<ThemeArg>,
     /// Width of the picture in CSS pixels, from 320 to 4000 (svg and png only); a png has two
-    /// pixels for each CSS pixel [default: 1000]
+    /// pixels for each CSS pixel [default: 1000, with --now 440]
     #[arg(long, value_name = "PX", value_parser = clap::value_parser!(u16).range(WIDTHS))]
     pub(crate) width: Option<u16>,
+    /// Draw the system at this instant, for example 5.45s, instead of the timeline (svg and png only)
+    #[arg(long, value_name = "TIME")]
+    pub(crate) now: Option<Dur>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]

@@ -5,9 +5,11 @@ use std::io::{self, IsTerminal as _};
 
 use anyhow::{Result, bail};
 use document::Document;
+use document::text::instant;
+use kernel::SimTime;
 use scenario::why::otherwise;
 use scenario::{Run, report, simulate};
-use timeline::svg::{SvgOptions, Theme, WIDTH, svg};
+use timeline::svg::{NOW_WIDTH, SvgOptions, Theme, WIDTH, now, svg};
 
 use crate::CommandOutcome;
 use crate::args::{RunArgs, RunFormat, ThemeArg};
@@ -42,13 +44,13 @@ fn told(document: &Document, run: &Run, args: &RunArgs) -> Result<Vec<u8>> {
                 + &trace(run, args.trace, "\n## Trace\n\nSHA-256 ", "\n```text", "```\n")
         }
         RunFormat::Mermaid => report::mermaid(run),
-        RunFormat::Svg => svg(run, &picture(args)),
-        RunFormat::Png => return png::render_png(&svg(run, &picture(args))),
+        RunFormat::Svg => picture(run, args)?,
+        RunFormat::Png => return png::render_png(&picture(run, args)?),
     };
     Ok(text.into_bytes())
 }
 
-fn picture(args: &RunArgs) -> SvgOptions {
+fn picture(run: &Run, args: &RunArgs) -> Result<String> {
     let theme = match args.theme {
         Some(ThemeArg::Light) => Theme::Light,
         Some(ThemeArg::Dark) => Theme::Dark,
@@ -56,7 +58,13 @@ fn picture(args: &RunArgs) -> SvgOptions {
         None if args.format == RunFormat::Png => Theme::Light,
         None => Theme::Both,
     };
-    SvgOptions { width: args.width.map_or(WIDTH, f64::from), theme, view: None }
+    let options = |default| SvgOptions { width: args.width.map_or(default, f64::from), theme, view: None };
+    let Some(time) = args.now else { return Ok(svg(run, &options(WIDTH))) };
+    let at = SimTime::ZERO + time.0;
+    if at > run.end() {
+        bail!("--now {time} is after the end of the simulation at {}", instant(run.end()));
+    }
+    Ok(now(run, at, &options(NOW_WIDTH)))
 }
 
 /// Checks that the options fit the format.
@@ -71,6 +79,9 @@ fn validate_flags(args: &RunArgs) -> Result<()> {
     }
     if !is_picture && args.width.is_some() {
         bail!("--width requires --format svg or png");
+    }
+    if !is_picture && args.now.is_some() {
+        bail!("--now requires --format svg or png");
     }
     if !has_trace && args.trace {
         bail!("--trace requires --format table, json or markdown");

@@ -6,6 +6,7 @@ use syn::{Attribute, Data, DeriveInput, Error, Fields, GenericParam, Ident, LitS
 
 pub(crate) fn expand(input: &DeriveInput) -> Result<Tokens> {
     let name = &input.ident;
+    let mut word_method = quote! {};
     let body = match &input.data {
         Data::Struct(data) => {
             let (pattern, values) = fields(&data.fields)?;
@@ -17,7 +18,7 @@ pub(crate) fn expand(input: &DeriveInput) -> Result<Tokens> {
             quote! { let Self #pattern = self; #write }
         }
         Data::Enum(data) => {
-            let mut arms = Vec::new();
+            let (mut arms, mut words) = (Vec::new(), Vec::new());
             for variant in &data.variants {
                 let ident = &variant.ident;
                 let word = match attribute(&variant.attrs)? {
@@ -26,6 +27,7 @@ pub(crate) fn expand(input: &DeriveInput) -> Result<Tokens> {
                     None => crate::kebab(&ident.to_string()),
                 };
                 let (pattern, values) = fields(&variant.fields)?;
+                words.push(quote! { Self::#ident { .. } => #word, });
                 arms.push(quote! {
                     Self::#ident #pattern => {
                         line.push_str(#word);
@@ -33,6 +35,7 @@ pub(crate) fn expand(input: &DeriveInput) -> Result<Tokens> {
                     }
                 });
             }
+            word_method = quote! { fn word(&self) -> &'static str { match self { #(#words)* } } };
             quote! { match self { #(#arms)* } }
         }
         Data::Union(_) => return Err(Error::new(name.span(), "unions have no text")),
@@ -47,6 +50,7 @@ pub(crate) fn expand(input: &DeriveInput) -> Result<Tokens> {
     Ok(quote! {
         impl #generics kernel::TraceText for #name #arguments #conditions #(#bare: kernel::TraceText),* {
             fn write_text(&self, line: &mut String) { #body }
+            #word_method
         }
     })
 }

@@ -20,6 +20,14 @@ use crate::{
 pub trait TraceText {
     /// Appends the value to the line.
     fn write_text(&self, line: &mut String);
+    /// Returns the word with which the text of an enum's variant begins, such as "keep-alive".
+    /// Empty for other types.
+    fn word(&self) -> &'static str
+    where
+        Self: Sized,
+    {
+        ""
+    }
 }
 
 /// Appends the values to the line, in parentheses. Parentheses are not doubled.

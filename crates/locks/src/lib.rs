@@ -21,6 +21,7 @@ pub mod hazelcast;
 mod kinds;
 pub mod kubernetes;
 pub mod lab;
+mod names;
 pub mod no_lock;
 mod note;
 mod policy;
@@ -37,9 +38,10 @@ pub mod zookeeper;
 
 pub use client::{Client, ClientConfig, ClientTimer, ClientTypes, majority};
 pub use kinds::{
-    AnyReplica, AnyService, ClientKind, Disk, HolderQuery, HolderState, Msg, Reply, Request, RequestPurpose,
-    Server, ServerConfig, ServerTimer, ServerTypes, Write,
+    AnyReplica, AnyService, ClientKind, Disk, HolderQuery, HolderState, Msg, Peer, Reply, Request,
+    RequestPurpose, Server, ServerConfig, ServerTimer, ServerTypes, Write,
 };
+pub use names::{EntrySummary, Logged};
 pub use note::{Acquired, ClockReading, DeadlineBasis, EndReason, Freed, Granted, Note, ServerNote};
 pub use policy::{Anchor, ClockKind, GiveUp, LostClaim, Policy, Wait};
 

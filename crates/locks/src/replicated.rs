@@ -34,8 +34,8 @@ impl raft::App for App {
 pub struct Command {
     /// Member that proposed the entry, and that answers the client once the entry is applied.
     origin: ProcessId,
-    caller: Caller,
-    request: Request,
+    pub(crate) caller: Caller,
+    pub(crate) request: Request,
 }
 
 /// Message between members.
@@ -83,6 +83,12 @@ pub struct MemberWrite(raft::Write<App>);
 /// A member's disk: the log and its snapshot.
 #[derive(Clone, Debug, Default)]
 pub struct MemberDisk(raft::Disk<App>);
+
+impl MemberDisk {
+    pub fn raft(&self) -> &raft::Disk<App> {
+        &self.0
+    }
+}
 
 impl DiskState<MemberWrite> for MemberDisk {
     fn apply_write(&mut self, write: &MemberWrite) {

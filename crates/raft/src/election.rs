@@ -1,6 +1,6 @@
 //! Elections: timeouts, pre-votes, votes and changes of role.
 
-use kernel::{Mono, Outbox, ProcessId};
+use kernel::{Mono, Outbox, ProcessId, Span};
 
 use crate::leader::{Campaign, Leader, State};
 use crate::quorum::{Outcome, Tally};
@@ -16,6 +16,23 @@ pub(crate) enum Cause {
 }
 
 impl<A: App> Raft<A> {
+    /// Returns the votes or pre-votes that this server has counted for itself; `None` if it does not
+    /// campaign.
+    pub fn votes(&self) -> Option<usize> {
+        match &self.state {
+            State::PreCandidate(campaign) | State::Candidate(campaign) => Some(campaign.tally.votes()),
+            State::Follower | State::Leader(_) => None,
+        }
+    }
+
+    /// Returns the time after which this server starts its next campaign, unless it leads.
+    pub fn election_timeout(&self) -> Span {
+        match self.state {
+            State::PreCandidate(_) => self.timeout.min(self.config.leaderless.max),
+            State::Follower | State::Candidate(_) | State::Leader(_) => self.timeout,
+        }
+    }
+
     /// Handles the election timer.
     pub(crate) fn election_due(&mut self, now: Mono, out: &mut impl Outbox<RaftTypes<A>>) {
         match self.state {
@@ -35,7 +52,7 @@ impl<A: App> Raft<A> {
         self.leader = None;
         self.state = State::PreCandidate(Campaign { began: now, tally: Tally::default() });
         out.note(Note::Campaigns { term: self.term + 1, pre: true });
-        out.arm(Timer::Election, now + self.timeout.min(self.config.leaderless.max));
+        out.arm(Timer::Election, now + self.election_timeout());
         let last = self.log.last();
         self.send_to_others(|term| Message::PreVote { term: term + 1, last }, out);
         self.count_pre_vote(self.position, true, now, out);

@@ -55,6 +55,10 @@ impl Tally {
         }
     }
 
+    pub(crate) fn votes(&self) -> usize {
+        self.granted.count_ones() as usize
+    }
+
     pub(crate) fn granted(&self, position: usize) -> bool {
         self.granted & (1 << position) != 0
     }
@@ -63,7 +67,7 @@ impl Tally {
     /// majority.
     pub(crate) fn outcome(&self, voters: usize) -> Outcome {
         let needed = majority(voters);
-        if self.granted.count_ones() as usize >= needed {
+        if self.votes() >= needed {
             Outcome::Won
         } else if voters - (self.refused.count_ones() as usize) < needed {
             Outcome::Lost

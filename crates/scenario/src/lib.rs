@@ -29,6 +29,7 @@ pub mod report;
 mod run;
 pub mod series;
 mod stories;
+pub mod system;
 pub mod topology;
 pub mod verdict;
 mod view;

@@ -23,6 +23,7 @@ mod labels;
 mod lanes;
 mod layout;
 mod marks;
+pub mod now;
 mod occupied_space;
 mod options;
 pub mod paint;

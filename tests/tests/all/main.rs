@@ -11,6 +11,7 @@ mod golden;
 mod layouts;
 mod links;
 mod new_documents;
+mod now;
 mod pictures;
 mod proven;
 mod remedies;

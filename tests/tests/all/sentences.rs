@@ -54,7 +54,9 @@ fn faults(out: &mut String) {
         let when = if kind.is_instant() { "at 4 s" } else { "from 4 s to 20 s" };
         let _ = writeln!(out, "  {} {when}", fault.details.fill(text.past));
         let ends = text.ends.map(|ends| fault.details.fill(ends));
-        let begins = fault.details.fill(text.begins);
+        // The event of a failover names the server that led.
+        let on = if kind == FaultKind::Failover { "n1" } else { &fault.details.on };
+        let begins = fault.details.fill_for(text.begins, on);
         let told =
             run.events.iter().filter(|event| event.text == begins || Some(&event.text) == ends.as_ref());
         for event in told {

@@ -25,6 +25,9 @@ pub struct LessonStep {
     /// Name of the fault that the text is about.
     #[serde(default)]
     pub fault: Option<String>,
+    /// Opens "Now", the picture of the system at this instant. Default: false.
+    #[serde(default)]
+    pub now: bool,
     /// Question to ask. The page hides all later events until the user answers.
     #[serde(default)]
     pub ask: Option<Ask>,

@@ -11,8 +11,9 @@ mod server;
 mod single;
 mod types;
 
+pub(crate) use message::ClientMessage;
 pub use message::Msg;
-pub(crate) use message::{ClientMessage, Peer};
+pub use message::Peer;
 pub use query::{HolderQuery, HolderState, RequestPurpose};
 pub(crate) use query::{HolderReply, HolderRequest};
 pub use registry::{AnyReplica, ClientKind, Reply, Request};

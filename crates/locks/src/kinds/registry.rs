@@ -6,6 +6,8 @@
 
 use std::rc::Rc;
 
+use kernel::TraceText as _;
+
 use crate::client::ClientProtocol;
 use crate::replicated::Replica;
 use crate::{Key, claim, etcd, handover, no_lock, postgres_advisory, record, redlock};
@@ -92,7 +94,27 @@ macro_rules! services {
             }
         }
 
+        impl Request {
+            /// Returns the word for the request in the trace.
+            pub(crate) fn inner_word(&self) -> &'static str {
+                match self {
+                    Self::Etcd(request) => (**request).word(),
+                    $(Self::$Replicated(request) => (**request).word(),)*
+                    $(Self::$Other(request) => (**request).word(),)*
+                }
+            }
+        }
+
         impl Reply {
+            /// Returns the word for the answer in the trace.
+            pub(crate) fn inner_word(&self) -> &'static str {
+                match self {
+                    $(Self::$Replicated(reply) => (**reply).word(),)*
+                    $(Self::$Other(reply) => (**reply).word(),)*
+                    Self::NoLeader => self.word(),
+                }
+            }
+
             fn holder_reply(&self) -> Option<&dyn HolderReply> {
                 Some(match self {
                     $(Self::$Replicated(reply) => &**reply,)*

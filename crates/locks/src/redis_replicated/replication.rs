@@ -41,6 +41,13 @@ pub struct State {
     redis: Redis,
 }
 
+impl State {
+    /// Returns true if both states are of the same primary and contain the same changes.
+    pub fn repeats(&self, other: &Self) -> bool {
+        (self.epoch, self.started_at, self.offset) == (other.epoch, other.started_at, other.offset)
+    }
+}
+
 /// Known state of another server.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct PeerStatus {

@@ -32,16 +32,19 @@ const NAME_GAP: f64 = 14.0;
 
 /// A picture under construction.
 pub(super) struct SvgImage {
-    pen: SvgPen,
-    width: f64,
+    pub(super) pen: SvgPen,
+    pub(super) width: f64,
     /// Height of the content so far.
-    height: f64,
+    pub(super) height: f64,
 }
 
 impl SvgImage {
+    pub(super) fn empty(picture: &SvgOptions) -> Self {
+        Self { pen: SvgPen::new(), width: picture.width.clamp(WIDTH_MIN, WIDTH_MAX).round(), height: MARGIN }
+    }
+
     pub(super) fn of(run: &Run, picture: &SvgOptions) -> Self {
-        let width = picture.width.clamp(WIDTH_MIN, WIDTH_MAX).round();
-        let mut image = Self { pen: SvgPen::new(), width, height: MARGIN };
+        let mut image = Self::empty(picture);
         image.head(run);
         image.lanes(run, picture);
         image
@@ -70,7 +73,7 @@ impl SvgImage {
 
     /// Adds text over the whole width, broken into lines. Text beside the verdict's bar is indented
     /// by the width of the bar.
-    fn words(&mut self, text: &str, size: f64, bold: bool, tint: Tint) {
+    pub(super) fn words(&mut self, text: &str, size: f64, bold: bool, tint: Tint) {
         let left = MARGIN + if size < 15.0 { 11.0 } else { 0.0 };
         let height = (size * 1.4).round();
         let scale = if bold { TYPE_SCALE_BOLD } else { TYPE_SCALE };
@@ -93,6 +96,10 @@ impl SvgImage {
     }
 
     pub(super) fn finish(self, run: &Run, theme: Theme) -> String {
+        self.finish_as(&run.scenario.title, &run.headline.text(), theme)
+    }
+
+    pub(super) fn finish_as(self, title: &str, description: &str, theme: Theme) -> String {
         let Self { pen, width, height } = self;
         let mut background = SvgPen::new();
         let card = Rect { x: 0.5, y: 0.5, w: width - 1.0, h: height - 1.0 };
@@ -102,8 +109,8 @@ impl SvgImage {
         for colour in background.used {
             crate::builder::insert(&mut used, colour);
         }
-        let title = escaped(&run.scenario.title);
-        let description = escaped(&run.headline.text());
+        let title = escaped(title);
+        let description = escaped(description);
         let shown = background.elements + &pen.elements;
         let id = format!("fencepost-{:08x}", content_hash(&[&title, &description, &shown]));
         let rules = rules(&id, &used, theme);

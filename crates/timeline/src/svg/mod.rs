@@ -8,6 +8,7 @@
 
 mod colours;
 mod image;
+mod now;
 mod pen;
 mod preview;
 mod text;
@@ -17,6 +18,7 @@ use scenario::Run;
 use crate::View;
 
 use image::SvgImage;
+pub use now::{NOW_WIDTH, now};
 pub use preview::{PREVIEW_WIDTHS, preview, preview_layout};
 
 /// Default width of a picture in CSS pixels.

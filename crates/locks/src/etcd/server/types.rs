@@ -55,6 +55,12 @@ pub struct ServerDisk {
     pub(super) bump_at: Option<u64>,
 }
 
+impl ServerDisk {
+    pub fn raft(&self) -> &raft::Disk<App> {
+        &self.log
+    }
+}
+
 impl DiskState<ServerWrite> for ServerDisk {
     fn apply_write(&mut self, write: &ServerWrite) {
         match write {
