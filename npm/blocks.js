@@ -22,7 +22,7 @@ const CODE = [
 /** Elements around the code that belong to the block, with its border, language and buttons. */
 const FRAMES = "[class~=language-fencepost], [class~=highlight-fencepost], .highlight";
 /** Attributes of the figure that a block can set as `data-` attributes. */
-const OPTIONS = ["app", "theme", "loading", "height", DEPRECATED.app];
+const OPTIONS = ["app", "theme", "loading", "height", "now", DEPRECATED.app];
 
 /** The figure of each block, with the text from which it was created. */
 const figures = new Map();
@@ -37,7 +37,7 @@ export function createFigures(root = document) {
     if (figures.has(block)) continue;
     const code = pre.querySelector("code") ?? pre;
     const figure = document.createElement("fence-post");
-    for (const name of OPTIONS) if (pre.dataset[name]) figure.setAttribute(name, pre.dataset[name]);
+    for (const name of OPTIONS) if (name in pre.dataset) figure.setAttribute(name, pre.dataset[name]);
     figure.setAttribute("document", textOf(code));
     // The block is hidden while its figure is loading or live, and visible if the figure fails.
     figure.addEventListener("fencepost-ready", () => hide(block, true));

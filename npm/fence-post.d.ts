@@ -50,6 +50,8 @@ export interface FencePostAttributes {
   app?: string;
   /** Instant such as `4s`: hides the verdict and everything after it until `reveal()`. */
   "hide-after"?: string;
+  /** Adds "Now", the picture of the system at the playhead. */
+  now?: boolean | "" | "true" | "false";
   /** Height in pixels to reserve until the figure is live. Default: 620. */
   height?: string | number;
 }

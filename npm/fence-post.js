@@ -87,7 +87,7 @@ const BASE_STYLE = `
 `;
 
 export class FencePost extends (globalThis.HTMLElement ?? Object) {
-  static observedAttributes = [...LINK_PARTS, "link", "document", "theme", "height", "hide-after"];
+  static observedAttributes = [...LINK_PARTS, "link", "document", "theme", "height", "hide-after", "now"];
 
   #figure;
   #observer;
@@ -152,6 +152,7 @@ export class FencePost extends (globalThis.HTMLElement ?? Object) {
     if (name === "theme") this.#setTheme();
     else if (name === "height") this.#showContent();
     else if (name === "hide-after") this.#hide();
+    else if (name === "now") this.#showNow();
     else this.#update();
   }
 
@@ -246,6 +247,11 @@ export class FencePost extends (globalThis.HTMLElement ?? Object) {
     }
   }
 
+  /** Frameworks write a boolean attribute that is off as "false". */
+  #showNow() {
+    this.#figure?.show_now(![null, "false"].includes(this.getAttribute("now")));
+  }
+
   #call(call) {
     if (this.#figure && !this.#updateIsQueued) call(this.#figure);
     else this.#calls.push(call);
@@ -298,6 +304,7 @@ export class FencePost extends (globalThis.HTMLElement ?? Object) {
       this.#note.hidden = true;
       this.#showContent();
       this.#hide();
+      this.#showNow();
       this.#unwatch = watchColours(() => this.#setTheme());
       this.#runCalls();
       // The figure sends its first events asynchronously; `ready` must come after them.

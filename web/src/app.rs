@@ -1,101 +1,126 @@
 //! The page's root component.
 
-use leptos::ev;
 use leptos::prelude::*;
+use leptos::{ev, html};
 
-use crate::address;
-use crate::compare::{Compare, Compared};
-use crate::conclusion::Conclusion;
-use crate::events::Events;
-use crate::faults::FaultsPanel;
-use crate::fixes::{FixFinder, FixPanel};
-use crate::header::Header;
-use crate::keys;
-use crate::lesson::{Lesson, Panel};
-use crate::outcomes::Outcomes;
-use crate::playback::Playback;
-use crate::reactive::{effect, memo, text};
-use crate::rejection::Rejection;
-use crate::session::Session;
-use crate::storage;
-use crate::tabs::{OpenTab, Tabs};
-use crate::terms::{self, Definition};
-use crate::theme;
-use crate::timeline::{Timeline, TimelineContext, TimelineSource};
-use crate::transport::Transport;
-use crate::verdict::Verdict;
-use crate::zoom::Zoom;
+use crate::browser::{address, keys, start, storage};
+use crate::panels::compare::Compared;
+use crate::panels::faults::{Palette, SelectedFault};
+use crate::panels::fence::FenceSwitch;
+use crate::panels::header::Header;
+use crate::panels::lesson::LessonPanel;
+use crate::panels::rejection::Rejection;
+use crate::panels::side_panel::SidePanel;
+use crate::panels::transport::{EditButtons, PlaybackButtons, ViewButtons};
+use crate::panels::verdict::{Verdict, VerdictButtons};
+use crate::state::break_it::Breaker;
+use crate::state::compare::Compare;
+use crate::state::conclusion::Conclusion;
+use crate::state::fixes::FixFinder;
+use crate::state::lesson::Lesson;
+use crate::state::outcomes::Outcomes;
+use crate::state::playback::Playback;
+use crate::state::session::Session;
+use crate::state::tab::{OpenTab, Tab};
+use crate::state::zoom::Zoom;
+use crate::timeline::{MINIMAP_HEIGHT, Timeline, TimelineContext, TimelineSource};
+use crate::ui::canvas::height_of;
+use crate::ui::terms::Definition;
+use crate::ui::theme;
 
 #[component]
 pub(crate) fn App() -> impl IntoView {
-    match Session::open() {
-        Ok(session) => page(session).into_any(),
+    match start::open_session() {
+        Ok(session) => {
+            let room = provide_state(session);
+            connect_to_browser(session);
+            view! { <Page room /> }.into_any()
+        }
         Err(problem) => {
             view! { <p class="refusal" role="alert">"Cannot load the scenario: " {problem}</p> }.into_any()
         }
     }
 }
 
-fn page(session: Session) -> impl IntoView {
-    let theme = theme::theme();
-    let playback = Playback::new(session);
+/// The space for the timelines.
+#[derive(Clone, Copy)]
+pub(crate) struct Room {
+    /// An element as high as the space. It is hidden on screens on which the page scrolls.
+    probe: NodeRef<html::Div>,
+    /// Height that each timeline should fill.
+    height: Signal<Option<f64>>,
+}
+
+/// Creates the state of the page, and provides it to the components.
+pub(crate) fn provide_state(session: Session) -> Room {
+    provide_context(theme::theme());
+    let (playback, zoom, compare, tabs) =
+        (Playback::new(session), Zoom::new(session), Compare::new(session), OpenTab::new());
+    let probe = NodeRef::new();
+    let whole = height_of(probe);
+    let height = Memo::new(move |_| {
+        let minimap = if zoom.is_zoomed_in() { MINIMAP_HEIGHT + 4.0 } else { 0.0 };
+        whole.get().map(|whole| (whole - minimap) / if compare.is_open() { 2.0 } else { 1.0 })
+    })
+    .into();
+    let source = TimelineSource::of(session, compare.differs(|divergence| &divergence.one), height);
+    let timeline = TimelineContext::new(source, session, zoom);
+    let outcomes = Outcomes::new(session, timeline.timing_path());
+    let lesson = Lesson::new(session, playback, tabs);
+    outcomes.examine_when_idle(lesson);
     provide_context(session);
     provide_context(playback);
-    let zoom = Zoom::new(session);
     provide_context(zoom);
-    let compare = Compare::new(session);
     provide_context(compare);
-    let differs = compare.differs(|divergence| &divergence.one);
-    let source = TimelineSource {
-        run: session.run,
-        focused_event: session.focused_event,
-        differs,
-        shown: memo(|| None),
-    };
-    let timeline = TimelineContext::new(source, zoom);
+    provide_context(tabs);
     provide_context(timeline);
-    let outcomes = Outcomes::new(session, timeline.timing_path());
     provide_context(outcomes);
-    let conclusion = Conclusion::new(session);
-    provide_context(conclusion);
-    provide_context(FixFinder::new(session, outcomes));
-    let open = OpenTab::new();
-    provide_context(open);
-    let lesson = Lesson::new(session, playback);
     provide_context(lesson);
-    outcomes.examine_when_idle(lesson);
+    provide_context(Conclusion::new(session));
+    provide_context(FixFinder::new(session, outcomes));
+    provide_context(Breaker::new(session));
+    Room { probe, height }
+}
+
+fn connect_to_browser(session: Session) {
+    let (tabs, lesson) = (OpenTab::from_context(), Lesson::from_context());
+    let (playback, zoom) = (Playback::from_context(), Zoom::from_context());
     storage::save_changes(session, lesson);
-    address::sync(session, open, lesson);
-    let _ = window_event_listener(ev::keydown, move |event| keys::pressed(&event, session, playback, zoom));
-    let takeaway = text(move || session.document.with(|checked| checked.scenario.takeaway.clone()));
-    let verdict = text(move || conclusion.headline.with(scenario::Headline::text));
-    effect(move || {
-        let title = session.document.with(|checked| checked.scenario.title.clone());
-        document().set_title(&format!("{title} · Fencepost"));
+    address::sync(session, tabs, lesson);
+    let _ = window_event_listener(ev::keydown, move |event| {
+        keys::pressed(&event, session, playback, zoom, Some(tabs))
     });
-    let class = text(move || {
-        let teaching = if lesson.is_open.get() { " teaching" } else { "" };
-        let asking = if session.hides_result() { " asking" } else { "" };
-        format!("page{teaching}{asking}")
-    });
+    let title = Memo::new(move |_| session.document.read().scenario.title.clone());
+    Effect::new(move || document().set_title(&format!("{} · Fencepost", title.read())));
+}
+
+#[component]
+fn Page(room: Room) -> impl IntoView {
+    let session = Session::from_context();
+    let (tabs, lesson, compare) = (OpenTab::from_context(), Lesson::from_context(), Compare::from_context());
+    let is_wide = move || matches!(tabs.tab.get(), Tab::Code | Tab::Editor | Tab::Charts);
     view! {
-        <Header theme />
+        <Header />
         <Rejection />
-        <main class=class>
-            <div class="verdict-area">
-                <Verdict />
-                <FixPanel />
-                <p class="takeaway">{terms::marked(takeaway, verdict)}</p>
-            </div>
-            <Panel />
+        <main class="page" class:teaching=lesson.is_open class:asking=move || session.hides_result() class:wide=is_wide>
+            <Verdict><FenceSwitch /><VerdictButtons /></Verdict>
+            <LessonPanel />
             <div class="timelines">
-                <Timeline theme main=true />
-                <Compared theme />
+                <div class="room" node_ref=room.probe></div>
+                <Timeline main=true />
+                <Show when=move || compare.is_open()><Compared height=room.height /></Show>
             </div>
-            <Transport />
-            <Events differs />
-            <FaultsPanel />
-            <Tabs theme />
+            <SelectedFault />
+            <div class="dock">
+                <Palette />
+                <div class="controls">
+                    <PlaybackButtons />
+                    <button id="to-panel" type="button" class="chip" on:click=move |_| tabs.show(tabs.tab.get_untracked())>"Details"</button>
+                    <ViewButtons />
+                    <EditButtons />
+                </div>
+            </div>
+            <SidePanel differs=compare.differs(|divergence| &divergence.one) />
         </main>
         <Definition />
     }

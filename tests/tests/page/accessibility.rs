@@ -31,18 +31,25 @@ fn axe_finds_nothing_serious_in_any_view() {
     on_page("axe", async |page| {
         for scheme in ["light", "dark"] {
             page.prefer(scheme).await;
-            for tab in page.attrs("[role=tab]", "id").await {
-                page.click(&format!("#{tab}")).await;
+            page.select("a-pause").await;
+            for tab in ["why", "events", "tune", "tries", "charts", "code", "words", "legend", "now", "setup"]
+            {
+                page.open_tab(tab).await;
+                page.run("for (const more of document.querySelectorAll('.more')) more.open = true", vec![])
+                    .await;
                 assert_eq!(findings(&page).await, [""; 0], "{scheme}, {tab}");
             }
-            page.run("document.querySelector('.palette').open = true", vec![]).await;
-            page.run("for (const more of document.querySelectorAll('.more')) more.open = true", vec![]).await;
-            page.choose("#compare", "store.billing.kind=unfenced").await;
+            for menu in ["#all-faults summary", "#more summary"] {
+                page.click(menu).await;
+                assert_eq!(findings(&page).await, [""; 0], "{scheme}, {menu}");
+                page.click(menu).await;
+            }
+            page.compare("store.billing.kind=unfenced").await;
             page.click("#closer").await;
             page.click_event(12).await;
-            page.run("document.querySelector('#export').open = true", vec![]).await;
+            page.click("#export summary").await;
             assert_eq!(findings(&page).await, [""; 0], "{scheme}, compared and closer");
-            page.run("document.querySelector('#export').open = false", vec![]).await;
+            page.click("#export summary").await;
             page.click("#compare-close").await;
             page.click("#whole").await;
         }
@@ -74,6 +81,7 @@ fn every_control_is_reached_by_keyboard() {
 #[test]
 fn arrow_keys_move_between_events() {
     on_page("event-keys", async |page| {
+        page.open_tab("events").await;
         let stops = "return document.querySelectorAll('#events tbody [tabindex=\"0\"]').length";
         assert_eq!(page.number(stops).await, 1.0);
         let focused = "return document.activeElement.closest('tr')?.dataset.event ?? ''";

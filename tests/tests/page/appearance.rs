@@ -7,7 +7,6 @@ use scenario::link::Link;
 
 use crate::browser::Browser;
 use crate::driver::{on_page, workspace};
-use crate::input::Pointer;
 use crate::page::Page;
 
 pub(crate) const SIZES: [(u32, u32); 3] = [(1400, 900), (1024, 768), (390, 844)];
@@ -27,7 +26,7 @@ pub(crate) const FIND_MISPLACED: &str = "
         if (!scrolls && (r.left < -0.5 || r.right > wide + 0.5))
             found.push(`${name} reaches from ${r.left} to ${r.right}, of ${wide}`);
         // A target within a sentence can be smaller (WCAG 2.5.8).
-        if (e.matches('.term')) continue;
+        if (e.matches('.link')) continue;
         if (e.matches('button, select, .fault') && !scrolls && (r.width < 24 || r.height < 24))
             found.push(`${name} is only ${r.width} by ${r.height}`);
         if (wide < 500 && e.matches('button, select, [type=text]') && !scrolls && r.height < 40)
@@ -72,9 +71,9 @@ fn it_fits_every_window_in_light_and_dark() {
                     std::fs::copy(&screenshot, images.join(format!("page-{scheme}.png")))
                         .expect("the screenshot can be copied");
                 }
-                page.run("document.querySelector('#export').open = true", vec![]).await;
+                page.click("#export summary").await;
                 fits(&page, &format!("{scheme}-export-{width}x{height}")).await;
-                page.run("document.querySelector('#export').open = false", vec![]).await;
+                page.click("#export summary").await;
                 if width == 390 {
                     let whole = page.number("return document.documentElement.scrollHeight").await;
                     page.resize(width, whole as u32).await;
@@ -133,9 +132,10 @@ fn long_words_wrap() {
     on_page("looks-long-words", async move |page| {
         page.client.goto("about:blank").await.expect("about:blank loads");
         page.open(&format!("#{link}")).await;
+        page.open_tab("why").await;
         page.shown(
             "the document",
-            "return [...document.querySelectorAll('.events .hint')].some(e => e.textContent.length === 4000)",
+            "return [...document.querySelectorAll('.about .editable')].some(e => e.textContent.length === 4000)",
         )
         .await;
         for (width, height) in SIZES {
@@ -171,17 +171,17 @@ fn a_phone_shows_the_store_and_the_playback_at_once() {
         let lane =
             "return [...document.querySelectorAll('.caption')].find(e => e.textContent.startsWith('billing'))
             .getBoundingClientRect().bottom + 68";
-        let (lane, bar) = (page.number(lane).await, top_of(".transport").await);
+        let (lane, bar) = (page.number(lane).await, top_of(".dock").await);
         assert!(lane <= bar, "the store's lane reaches down to {lane}, the playback begins at {bar}");
         for scrolled in ["0", "600", "document.body.scrollHeight"] {
             page.run(&format!("scrollTo(0, {scrolled})"), vec![]).await;
             wait_two_frames(&page).await;
-            let bar = top_of(".transport").await;
+            let bar = top_of(".dock").await;
             assert!((700.0..844.0).contains(&bar), "scrolled to {scrolled}, the playback is at {bar}");
         }
         let (last, bar) = (
-            page.number("return document.querySelector('#state').getBoundingClientRect().bottom").await,
-            top_of(".transport").await,
+            page.number("return document.querySelector('.side').getBoundingClientRect().bottom").await,
+            top_of(".dock").await,
         );
         assert!(last <= bar, "the end of the page, at {last}, is covered from {bar} on");
     });
@@ -195,93 +195,10 @@ fn the_switch_chooses_colours_and_they_are_kept() {
         page.wait_for("light", &"light".into(), async || page.attr("html", "data-theme").await).await;
         let ground = "return getComputedStyle(document.body).backgroundColor";
         let light = page.run(ground, vec![]).await;
-        page.click("#theme").await;
+        page.more("#theme").await;
         page.wait_for("dark", &"dark".into(), async || page.attr("html", "data-theme").await).await;
         assert_ne!(page.run(ground, vec![]).await, light);
         page.open("").await;
         assert_eq!(page.attr("html", "data-theme").await, "dark");
     });
-}
-
-/// Frames of the animation in the README, and the distance of the drag between two of them in pixels.
-const FRAMES: usize = 14;
-const STEP: f64 = 6.0;
-
-/// Drags the pause over its strip. With `UPDATE=1`, writes the animation for the README.
-#[test]
-fn a_pause_is_dragged_over_its_strip() {
-    on_page("animation", async |page| {
-        page.open("#v=1&story=kleppmann-gc-pause&fault=gc").await;
-        page.resize(900, 900).await;
-        page.shown("the strip", "return document.querySelector('.outcomes') !== null").await;
-        let (verdict, timeline) = (page.seen("#verdict").await, page.seen(".stage").await);
-        let height = (timeline.y + timeline.h - verdict.y) as usize;
-        let pause = page.seen("[data-fault='gc']").await;
-        let mut at = (pause.x + pause.w / 2.0, pause.middle().1);
-        page.press(Pointer::Mouse, at).await;
-        let mut frames = Vec::new();
-        for _ in 0..FRAMES {
-            let next = (at.0 + STEP, at.1);
-            page.move_pointer(Pointer::Mouse, at, next, 2).await;
-            at = next;
-            wait_two_frames(&page).await;
-            frames.push(cropped(
-                &page.client.screenshot().await.expect("a screenshot"),
-                verdict.y as usize,
-                height,
-            ));
-        }
-        page.release(Pointer::Mouse).await;
-        page.says("No update was made twice. No stale write was sent, but storage would accept one.").await;
-        assert_ne!(frames.first(), frames.last());
-        if page.browser == Browser::Chromium && std::env::var_os("UPDATE").is_some() {
-            write_animation(&workspace().join("docs/images/drag.png"), &frames);
-        }
-    });
-}
-
-/// A picture with three bytes for each pixel.
-#[derive(PartialEq, Debug)]
-struct Picture {
-    width: usize,
-    rgb: Vec<u8>,
-}
-
-/// Returns the rows of a screenshot from `top` on.
-fn cropped(screenshot: &[u8], top: usize, height: usize) -> Picture {
-    let mut reader = png::Decoder::new(std::io::Cursor::new(screenshot)).read_info().expect("a PNG");
-    let mut pixels = vec![0; reader.output_buffer_size().expect("the size is known")];
-    let info = reader.next_frame(&mut pixels).expect("a picture");
-    let (width, samples) = (info.width as usize, info.color_type.samples());
-    let rows = pixels.chunks(width * samples).skip(top).take(height);
-    let rgb =
-        rows.flat_map(|row| row.chunks(samples).flat_map(|pixel| pixel.iter().take(3).copied())).collect();
-    Picture { width, rgb }
-}
-
-/// Writes an animated PNG. Each frame contains only the rows that differ from the previous one.
-fn write_animation(file: &std::path::Path, frames: &[Picture]) {
-    let first = frames.first().expect("there are frames");
-    let row = first.width * 3;
-    let file = std::fs::File::create(file).expect("the file can be created");
-    let mut encoder = png::Encoder::new(file, first.width as u32, (first.rgb.len() / row) as u32);
-    encoder.set_color(png::ColorType::Rgb);
-    encoder.set_compression(png::Compression::High);
-    encoder.set_animated(frames.len() as u32, 0).expect("there are frames");
-    encoder.set_frame_delay(1, 4).expect("a valid delay");
-    let mut writer = encoder.write_header().expect("the header is written");
-    writer.write_image_data(&first.rgb).expect("the first frame is written");
-    for pair in frames.windows(2) {
-        let changed =
-            |nth: &usize| pair[0].rgb[nth * row..(nth + 1) * row] != pair[1].rgb[nth * row..(nth + 1) * row];
-        let rows = 0..first.rgb.len() / row;
-        let from = rows.clone().find(changed).unwrap_or(0);
-        let to = rows.rev().find(changed).unwrap_or(0) + 1;
-        // The size is checked against the previous position.
-        writer.set_frame_position(0, 0).expect("a valid place");
-        writer.set_frame_dimension(first.width as u32, (to - from) as u32).expect("a valid size");
-        writer.set_frame_position(0, from as u32).expect("a valid place");
-        writer.write_image_data(&pair[1].rgb[from * row..to * row]).expect("a frame is written");
-    }
-    writer.finish().expect("the animation is complete");
 }

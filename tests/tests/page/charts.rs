@@ -84,7 +84,7 @@ async fn says_leases(page: &Page, run: &Run) {
 #[test]
 fn charts_show_clocks_and_leases_and_say_them_in_words() {
     on_page("charts", async |page| {
-        page.click("#tab-charts").await;
+        page.open_tab("charts").await;
         is_drawn(&page, CLOCKS).await;
         is_drawn(&page, LEASES).await;
         let run = played("billing", None, &[]);
@@ -104,19 +104,19 @@ fn charts_show_clocks_and_leases_and_say_them_in_words() {
         assert_eq!(shade(&page, 36.0).await[3], 0);
 
         let before = image(&page, CLOCKS).await;
-        page.click("[data-do][aria-label='n1']").await;
+        page.click("#charts [aria-label='n1']").await;
         says_clocks(&page, &run, &["n1", "A", "B", "C"]).await;
-        page.click("[data-do][aria-label='B']").await;
+        page.click("#charts [aria-label='B']").await;
         says_clocks(&page, &run, &["n1", "A", "C"]).await;
         wait_two_frames(&page).await;
         let without = image(&page, CLOCKS).await;
         assert_ne!(without, before, "B's clock is hidden");
-        page.click("[data-do][aria-label='show clock time']").await;
+        page.click("#charts [aria-label='show clock time']").await;
         wait_two_frames(&page).await;
         assert_ne!(image(&page, CLOCKS).await, without, "readings rise with time");
 
         let before = image(&page, LEASES).await;
-        page.choose("#variant", "wall-clock").await;
+        page.choose_variant("wall-clock").await;
         let run = page.shows_run_of("billing", Some("wall-clock"), &[]).await;
         says_leases(&page, &run).await;
         wait_two_frames(&page).await;
@@ -128,7 +128,7 @@ fn charts_show_clocks_and_leases_and_say_them_in_words() {
 #[test]
 fn a_click_on_a_chart_moves_the_playhead_and_draws_nothing() {
     on_page("charts-seek", async |page| {
-        page.click("#tab-charts").await;
+        page.open_tab("charts").await;
         for (chart, second) in [(CLOCKS, 30.0), (LEASES, 13.0)] {
             is_drawn(&page, chart).await;
             let before = image(&page, chart).await;
@@ -183,13 +183,13 @@ const UNREADABLE: &str = "
 fn words_on_charts_can_be_read() {
     on_page("charts-words", async |page| {
         page.run(WRITTEN, vec![]).await;
-        page.click("#tab-charts").await;
+        page.open_tab("charts").await;
         for (width, height) in SIZES {
             page.resize(width, height).await;
             page.shown("the size", &format!("return innerWidth === {width}")).await;
             for story in ["felix", "sweeper-storm", "billing"] {
                 page.choose("#story", story).await;
-                page.shows_run_of(story, None, &[]).await;
+                page.says(&played(story, None, &[]).headline.sentence).await;
                 wait_two_frames(&page).await;
                 let screenshot = page.screenshot(&format!("charts-words-{story}-{width}")).await;
                 let unreadable = page.strings(UNREADABLE, vec![]).await;
@@ -213,18 +213,18 @@ fn charts_are_drawn_only_while_they_are_looked_at() {
         };
         page.click("#fence-switch").await;
         assert_eq!(drawn().await, 0.0, "the tab is closed");
-        page.click("#tab-charts").await;
+        page.open_tab("charts").await;
         is_drawn(&page, LEASES).await;
         let opened = drawn().await;
         page.click("#step-on").await;
         page.click("#step-on").await;
         assert_eq!(drawn().await, opened, "scrubbing draws nothing");
         let light = image(&page, LEASES).await;
-        page.click("#theme").await;
+        page.more("#theme").await;
         assert_eq!(drawn().await, opened + 2.0, "the theme's change draws each chart once");
         assert_ne!(image(&page, LEASES).await, light);
-        page.click("#tab-state").await;
-        page.click("#theme").await;
+        page.open_tab("now").await;
+        page.more("#theme").await;
         page.click("#fence-switch").await;
         page.resize(1024, 768).await;
         page.shown("the size", "return innerWidth === 1024").await;
@@ -236,7 +236,7 @@ fn charts_are_drawn_only_while_they_are_looked_at() {
 #[test]
 fn charts_fit_every_window() {
     on_page("charts-looks", async |page| {
-        page.click("#tab-charts").await;
+        page.open_tab("charts").await;
         for scheme in ["light", "dark"] {
             page.prefer(scheme).await;
             page.wait_for("the theme", &scheme.into(), async || page.attr("html", "data-theme").await).await;
@@ -245,7 +245,7 @@ fn charts_fit_every_window() {
                 page.shown("the size", &format!("return innerWidth === {width}")).await;
                 wait_two_frames(&page).await;
                 is_drawn(&page, LEASES).await;
-                page.run("document.querySelector('#tab-charts').scrollIntoView()", vec![]).await;
+                page.run("document.querySelector('.side').scrollIntoView()", vec![]).await;
                 let misplaced = page.strings(FIND_MISPLACED, vec![]).await;
                 let screenshot = page.screenshot(&format!("charts-{scheme}-{width}x{height}")).await;
                 assert_eq!(misplaced, [""; 0], "at {width}x{height}, see {}", screenshot.display());

@@ -45,10 +45,10 @@ fn a_drag_is_undone_at_once() {
 
         page.click("#undo").await;
         page.shows_run_of("billing", None, &[]).await;
-        page.wait_for("undo", &"true".into(), async || page.prop("#undo", "disabled").await).await;
+        page.cannot_undo().await;
         page.click("#redo").await;
         page.shows_run_of("billing", None, &[("fault.a-pause.at", &at)]).await;
-        page.click("#reset").await;
+        page.more("#reset").await;
         page.shows_run_of("billing", None, &[]).await;
     });
 }
@@ -68,7 +68,7 @@ fn undo_in_the_middle_of_a_drag_lets_go() {
         page.move_pointer(MOUSE, end, (end.0 - second, end.1), 4).await;
         page.shows_run_of("billing", None, &[]).await;
         page.release(MOUSE).await;
-        assert_eq!(page.prop("#undo", "disabled").await, "true");
+        page.cannot_undo().await;
         page.click("#redo").await;
         page.says(NOT_SENT).await;
     });

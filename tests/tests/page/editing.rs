@@ -39,7 +39,7 @@ async fn type_document(page: &Page, text: &str) {
 #[test]
 fn another_lock_service_and_store_are_chosen_from_lists() {
     on_page("kinds", async |page| {
-        page.click("#tab-setup").await;
+        page.open_tab("setup").await;
         let kinds = page.attrs("[data-path='lock.kind'] option", "value").await;
         let mut known = billing().choices("lock.kind");
         known.sort_unstable();
@@ -52,14 +52,14 @@ fn another_lock_service_and_store_are_chosen_from_lists() {
         assert!(about.starts_with("Sessions and ephemeral"), "{about}");
         // By keyboard: geckodriver removes the focus from a list after it selects an option.
         page.keys("[data-path='store.billing.kind']", "v").await;
+        let focused = "return document.activeElement.dataset.path";
+        assert_eq!(page.run(focused, vec![]).await, "store.billing.kind", "the focus stays where it was");
         page.shows_run_of(
             "billing",
             None,
             &[("lock.kind", "zookeeper"), ("store.billing.kind", "versioned-row")],
         )
         .await;
-        let focused = "return document.activeElement.dataset.path";
-        assert_eq!(page.run(focused, vec![]).await, "store.billing.kind", "the focus stays where it was");
         page.click("#undo").await;
         page.click("#undo").await;
         page.shows_run_of("billing", None, &[]).await;
@@ -77,7 +77,8 @@ fn another_lock_service_and_store_are_chosen_from_lists() {
 #[test]
 fn faults_are_added_doubled_and_taken_out() {
     on_page("palette", async |page| {
-        page.run("document.querySelector('.palette').open = true", vec![]).await;
+        page.click("#all-faults summary").await;
+        page.element("[data-kind='crash']").await;
         let (_, second) = page.pause_block().await;
         // The palette and the timeline must both be in view.
         let chip = page.place("[data-kind='crash']").await;
@@ -110,8 +111,9 @@ fn faults_are_added_doubled_and_taken_out() {
         page.shows_run_of("billing", None, &[]).await;
 
         // A click adds the fault to the selected process at the playhead.
+        page.seek_start().await;
+        page.click("#all-faults summary").await;
         page.choose("#add-whom", "B").await;
-        page.click("#to-start").await;
         page.click("[data-kind='clock-drift']").await;
         let mut document = billing();
         document.add_fault(FaultKind::ClockDrift, "B", Dur(Span::ZERO), Dur(Span::from_secs(6))).unwrap();
@@ -123,7 +125,7 @@ fn faults_are_added_doubled_and_taken_out() {
 #[test]
 fn a_recording_is_pasted_with_its_document() {
     on_page("document-recording", async |page| {
-        page.click("#tab-words").await;
+        page.open_tab("words").await;
         let text = billing().to_toml();
         let recording = std::fs::read_to_string(workspace().join("assets/recorded/billing.toml")).unwrap();
         let start: Vec<&str> = recording.lines().take(12).chain(["]"]).collect();
@@ -148,7 +150,7 @@ fn a_recording_is_pasted_with_its_document() {
 #[test]
 fn the_document_is_edited_as_text_and_survives_a_reload() {
     on_page("document", async |page| {
-        page.click("#tab-words").await;
+        page.open_tab("words").await;
         let text = billing().to_toml();
         page.wait_for("the text", &text, async || page.value(DOCUMENT).await).await;
         let shorter = text.replace("for  = \"15s\"", "for  = \"2s\"");
@@ -174,7 +176,7 @@ fn the_document_is_edited_as_text_and_survives_a_reload() {
         page.shown("the address", "return location.hash.includes('a-pause.for')").await;
         page.client.refresh().await.unwrap();
         page.shows_run_of("billing", None, &[("fault.a-pause.for", "2s")]).await;
-        page.click("#tab-words").await;
+        page.open_tab("words").await;
         page.wait_for("the draft", &wrong, async || page.value(DOCUMENT).await).await;
         page.click("#document-problems .chip").await;
         page.wait_for("the last good text", &shorter, async || page.value(DOCUMENT).await).await;
@@ -183,7 +185,7 @@ fn the_document_is_edited_as_text_and_survives_a_reload() {
         page.keys(PAUSE, &Key::Right.to_string()).await;
         let dragged = shorter.replacen("at   = \"4s\"", "at   = \"4.1s\"", 1);
         page.wait_for("the dragged text", &dragged, async || page.value(DOCUMENT).await).await;
-        page.click("#reset").await;
+        page.more("#reset").await;
         page.shows_run_of("billing", None, &[]).await;
     });
 }
@@ -193,8 +195,8 @@ fn the_document_is_edited_as_text_and_survives_a_reload() {
 #[test]
 fn why_leads_to_the_timeline_and_to_alternatives() {
     on_page("why", async |page| {
-        page.click("#tab-why").await;
-        let chain = page.texts("#why .chain:first-of-type li").await;
+        page.open_tab("why").await;
+        let chain = page.texts("#why .chain li").await;
         assert!(
             chain.iter().any(|link| link.contains("13.50") && link.contains("A could not know this")),
             "{chain:?}"
@@ -221,7 +223,7 @@ fn why_leads_to_the_timeline_and_to_alternatives() {
 #[test]
 fn a_risky_setting_is_fixed() {
     on_page("risks", async |page| {
-        page.click("#tab-setup").await;
+        page.open_tab("setup").await;
         page.shown("no risks", "return document.querySelector('.findings') === null").await;
         page.click("#fence-switch").await;
         page.shown("a risk", "return document.querySelectorAll('.findings li').length === 1").await;
@@ -232,16 +234,21 @@ fn a_risky_setting_is_fixed() {
     });
 }
 
-/// The durations of the lock are fields in the header. They have the names of the lock service.
+/// The durations of the lock are fields in the tab Tune. They have the names of the lock service.
 #[test]
-fn the_header_changes_durations() {
+fn tune_changes_durations() {
     on_page("durations", async |page| {
+        page.open_tab("tune").await;
         let lease = "[data-duration='lock.ttl']";
         let now = async || page.prop(lease, "value").await;
         assert_eq!(now().await, "10s");
         page.fill(lease, "20s").await;
+        page.shown(
+            "the outcomes of the lease",
+            "return document.querySelector('.outcomes').checkVisibility()",
+        )
+        .await;
         page.shows_run_of("billing", None, &[("lock.ttl", "20s")]).await;
-        page.shown("the outcomes of the lease", "return document.querySelector('.outcomes') !== null").await;
         page.keys(lease, &Key::Down.to_string()).await;
         page.shows_run_of("billing", None, &[("lock.ttl", "19s")]).await;
         page.fill(lease, "soon").await;
@@ -259,7 +266,7 @@ fn the_header_changes_durations() {
         page.choose("#story", "kubernetes").await;
         page.shows_run_of("kubernetes", None, &[]).await;
         assert_eq!(
-            page.texts(".summary label span").await,
+            page.texts(".durations label span").await,
             ["LeaseDuration", "RenewDeadline", "RetryPeriod"]
         );
     });
@@ -269,15 +276,17 @@ fn the_header_changes_durations() {
 #[test]
 fn the_code_has_the_document_s_numbers() {
     on_page("code", async |page| {
-        page.click("#tab-code").await;
+        page.open_tab("code").await;
         assert!(page.text("#code pre").await.contains("lease grant 10"));
         page.run("window.taken = ''; navigator.clipboard.writeText = text => (window.taken = text, Promise.resolve())", vec![]).await;
+        page.open_tab("tune").await;
         page.fill("[data-duration='lock.ttl']", "12s").await;
+        page.open_tab("code").await;
         page.wait_for("the new lease", &true, async || {
             page.text("#code pre").await.contains("lease grant 12")
         })
         .await;
-        page.click("#code [data-do='0']").await;
+        page.click("#code .chip").await;
         page.shown("the copy", "return window.taken.includes('lease grant 12')").await;
     });
 }

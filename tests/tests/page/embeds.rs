@@ -77,6 +77,24 @@ async fn loads(page: &Page, name: &str) -> f64 {
     page.run(script, vec![name.into()]).await.as_f64().expect("a number")
 }
 
+/// The attribute `now` adds the picture of the system, which follows the playhead.
+#[test]
+fn a_figure_shows_now_on_request() {
+    in_browser("embeds-now", html(), async |page| {
+        go(&page, "").await;
+        shows_run_of(&page, 0, "billing", None, &[]).await;
+        assert_eq!(text_in(&page, 0, "#now-text").await, "");
+        let figure = "const figure = document.querySelector('fence-post'); ";
+        page.run(&format!("{figure} figure.setAttribute('now', ''); figure.seek(14_000_000)"), vec![]).await;
+        let at = kernel::SimTime::from_millis(14_000);
+        let expected = scenario::system::view(&played("billing", None, &[]), at, false).lines().join(" ");
+        page.wait_for("Now", &expected, async || text_in(&page, 0, "#now-text").await).await;
+        page.screenshot("look-figure-now").await;
+        page.run(&format!("{figure} figure.removeAttribute('now')"), vec![]).await;
+        page.wait_for("no Now", &String::new(), async || text_in(&page, 0, "#now-text").await).await;
+    });
+}
+
 /// The host page hides the result until it reveals it. It gets the verdict before.
 #[test]
 fn a_figure_hides_its_result_until_the_page_reveals_it() {

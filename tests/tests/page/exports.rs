@@ -81,13 +81,13 @@ fn every_file_is_what_the_command_line_makes() {
         for (word, expected) in files(&story.document, &story.run()) {
             downloads.holds(&page, word, &format!("billing.{word}"), &expected).await;
         }
-        page.choose("#variant", "unfenced").await;
+        page.choose_variant("unfenced").await;
         page.shows_run_of("billing", Some("unfenced"), &[]).await;
         let variant = case("billing", Some("unfenced"));
         for (word, expected) in files(&variant.document, &variant.run()) {
             downloads.holds(&page, word, &format!("billing-unfenced.{word}"), &expected).await;
         }
-        page.choose("#variant", "").await;
+        page.choose_variant("").await;
         page.click("#fence-switch").await;
         let mut edited = story.document.clone();
         edited.set("store.billing.kind", "unfenced").expect("the fence can be switched off");
@@ -167,7 +167,8 @@ fn the_menu_works_by_keyboard_and_copies() {
         let open = async || page.prop(MENU, "open").await;
         page.keys(&format!("{MENU} summary"), &Key::Enter.to_string()).await;
         assert_eq!(open().await, "true");
-        page.keys(&format!("{MENU} summary"), &Key::Tab.to_string()).await;
+        // "Copy link" and "Code" come first.
+        page.keys("#open-code", &Key::Tab.to_string()).await;
         assert_eq!(page.run(focus, vec![]).await, "save svg");
         page.keys(&format!("{MENU} [data-save='svg']"), &Key::Escape.to_string()).await;
         assert_eq!((open().await.as_str(), page.run(focus, vec![]).await), ("false", json!("summary")));
@@ -217,7 +218,7 @@ fn the_menu_fits_every_window() {
             page.run("document.querySelector('#export').scrollIntoView({ block: 'center' })", vec![]).await;
             page.click(&format!("{MENU} summary")).await;
             let beyond = "const wide = document.documentElement.clientWidth;
-                return [...document.querySelectorAll('.export-menu, .export-menu *')].filter(e => {
+                return [...document.querySelectorAll('#export .menu-items, #export .menu-items *')].filter(e => {
                     const at = e.getBoundingClientRect();
                     return at.width === 0 || at.left < 0 || at.right > wide;
                 }).map(e => `${e.className} ${e.textContent} ${JSON.stringify(e.getBoundingClientRect())}`)";

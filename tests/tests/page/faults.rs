@@ -75,6 +75,7 @@ fn a_finger_beside_the_faults_scrolls_the_page() {
 #[test]
 fn a_field_takes_an_exact_instant() {
     on_page("field", async |page| {
+        page.select("a-pause").await;
         page.fill(AT, "2s").await;
         page.shows_run_of("billing", None, &[("fault.a-pause.at", "2s")]).await;
         assert_eq!(page.attr(PAUSE, "aria-valuetext").await, "A's pause from 2 s to 17 s");
@@ -91,6 +92,7 @@ fn a_field_takes_an_exact_instant() {
 #[test]
 fn nonsense_in_a_field_is_refused_and_changes_nothing() {
     on_page("nonsense", async |page| {
+        page.select("a-pause").await;
         page.fill(AT, "2s").await;
         let good = page.shows_run_of("billing", None, &[("fault.a-pause.at", "2s")]).await;
         for (nonsense, told) in [("soon", "soon"), ("-3s", "-3s"), ("99999h", "h"), ("1s'", "1s'")] {
@@ -111,6 +113,7 @@ fn nonsense_in_a_field_is_refused_and_changes_nothing() {
 #[test]
 fn a_fault_is_switched_off_and_on() {
     on_page("switched", async |page| {
+        page.open_tab("setup").await;
         page.click("[data-field='a-pause.enabled']").await;
         page.shows_run_of("billing", None, &[("fault.a-pause.enabled", "false")]).await;
         page.click("[data-field='a-pause.enabled']").await;

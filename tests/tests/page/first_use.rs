@@ -64,23 +64,6 @@ fn first_visit<Done: Future<Output = ()> + 'static>(
     });
 }
 
-/// Somebody who uses Redis sees it break, and what prevents it.
-#[test]
-fn a_redis_user_sees_it_break_and_fixes_it() {
-    first_visit("first-redis", async |visitor| {
-        visitor.choose("#story", "redis").await;
-        visitor.verdict_class("bad").await;
-        visitor.click("#find-fixes").await;
-        visitor
-            .page
-            .shown("a fix", "return document.querySelector('#fixes .otherwise button') !== null")
-            .await;
-        visitor.click("#fixes .otherwise button").await;
-        visitor.verdict_class("good").await;
-        visitor.needs_at_most(5);
-    });
-}
-
 /// An SRE rebuilds a Kubernetes incident with the names of the own system, and links it.
 #[test]
 fn an_sre_rebuilds_a_kubernetes_incident_and_links_it() {
@@ -89,7 +72,8 @@ fn an_sre_rebuilds_a_kubernetes_incident_and_links_it() {
         visitor.choose("#new-lock", "1").await;
         visitor.click("#new-create").await;
         visitor.verdict_class("bad").await;
-        assert_eq!(visitor.page.attrs(".summary [data-duration]", "data-duration").await.len(), 3);
+        visitor.click("#tab-tune").await;
+        assert_eq!(visitor.page.attrs("[data-duration]", "data-duration").await.len(), 3);
         for (nth, name) in [(2, "billing-7f9c"), (3, "billing-b4d1"), (4, "invoices")] {
             visitor.rename(&format!(".caption:nth-child({nth}) .editable"), name).await;
             visitor
@@ -99,9 +83,11 @@ fn an_sre_rebuilds_a_kubernetes_incident_and_links_it() {
                 })
                 .await;
         }
-        visitor.rename("#events h3 .editable", "Two controllers in production").await;
+        visitor.click("#tab-why").await;
+        visitor.rename(".about h2 .editable", "Two controllers in production").await;
         let copy = "window.taken = ''; navigator.clipboard.writeText = text => (window.taken = text, Promise.resolve())";
         visitor.page.run(copy, vec![]).await;
+        visitor.click("#export summary").await;
         visitor.click("#copy-link").await;
         visitor.page.shown("the link", "return window.taken !== ''").await;
         visitor.needs_at_most(15);
@@ -137,6 +123,7 @@ fn a_teacher_finds_a_question_in_the_first_lesson() {
 #[test]
 fn an_engineer_tries_another_lease() {
     first_visit("first-lease", async |visitor| {
+        visitor.click("#tab-tune").await;
         visitor.click("[data-duration='lock.ttl']").await;
         visitor.page.shown("the outcomes", "return document.querySelector('.outcomes') !== null").await;
         visitor.acts();
@@ -168,9 +155,10 @@ fn a_finger_moves_the_pause_on_a_phone() {
 #[test]
 fn the_keyboard_is_enough() {
     first_visit("first-keyboard", async |visitor| {
-        visitor.page.run("document.querySelector('.term').focus()", vec![]).await;
-        let definition = visitor.page.text(".definition").await;
-        assert!(definition.contains("stale"), "{definition}");
+        visitor.page.keys("#more summary", &Key::Enter).await;
+        visitor.page.keys("#open-legend", &Key::Enter).await;
+        let definitions = visitor.page.text("#legend dl").await;
+        assert!(definitions.contains("A write is stale"), "{definitions}");
         visitor.acts();
         visitor.page.keys("#fence-switch", " ").await;
         visitor.verdict_class("good").await;

@@ -97,6 +97,7 @@ fn a_drag_over_the_heaviest_story_is_measured() {
         page.devtools("Performance.enable", json!({})).await;
         let css = format!("[data-fault='{}']", fault.id);
         let block = page.place(&css).await;
+        // "Now" is open. The outcomes of other start times are searched for during the drag.
         page.run("performance.clearMeasures()", vec![]).await;
         let (before, _) = counted(&page).await;
         let (from, step) = (block.middle(), DRAG / FRAMES);
@@ -113,7 +114,7 @@ fn a_drag_over_the_heaviest_story_is_measured() {
             serde_json::from_value(page.run(FRAMES_OF, vec![]).await).expect("four lists");
         let of = |all: &[f64], part: f64| all[((all.len() as f64 * part) as usize).min(all.len() - 1)];
         println!("measured: {story}, {} frames of a drag of 5 s", parts[0].len());
-        for (name, all) in ["play, layout and paint", "play", "layout", "paint"].iter().zip(&parts) {
+        for (name, all) in ["play, layout, Now and paint", "play", "layout", "paint"].iter().zip(&parts) {
             println!(
                 "measured: {name}: median {:.2} ms, 95th percentile {:.2} ms",
                 of(all, 0.5),

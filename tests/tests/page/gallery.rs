@@ -128,6 +128,7 @@ fn a_recording_is_compared_with_its_simulation() {
         let differs = divergence(&simulated, &recorded).one;
         let marked: Vec<String> = differs.iter().map(|place| (place + 1).to_string()).collect();
         assert!(!marked.is_empty());
+        page.open_tab("events").await;
         assert_eq!(page.attrs("#events tr[data-differs]", "data-event").await, marked);
         page.screenshot("look-recording").await;
 
@@ -136,7 +137,7 @@ fn a_recording_is_compared_with_its_simulation() {
         page.shows_run_of("billing", None, &[("store.billing.kind", "unfenced")]).await;
         assert_eq!(page.text(".compared-verdict span").await, recorded.headline.sentence);
         page.click("#compare-close").await;
-        page.choose("#compare", "recording=").await;
+        page.compare("recording=").await;
         page.shown("the recording", "return !!document.querySelector('.compared-verdict')").await;
     });
 }

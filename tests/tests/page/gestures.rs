@@ -50,7 +50,7 @@ fn the_wheel_and_the_window_below_show_a_part() {
         })
         .await;
         // Moving the playhead scrolls it into view.
-        page.click("#to-start").await;
+        page.seek_start().await;
         page.wait_for("the start", &"0".to_owned(), async || page.attr("#in-view", "aria-valuenow").await)
             .await;
         page.keys("#in-view", "\u{e014}\u{e014}").await;
@@ -138,7 +138,7 @@ fn a_happening_shows_what_led_to_it() {
             page.attrs("#events tr[data-event]", "data-reach").await.iter().all(String::is_empty)
         })
         .await;
-        page.click("#messages").await;
+        page.more("#messages").await;
         page.screenshot("look-messages").await;
     });
 }
@@ -148,7 +148,7 @@ fn a_happening_shows_what_led_to_it() {
 fn two_plays_are_compared_under_the_same_faults() {
     on_page("compare", async |page| {
         let without = ("store.billing.kind", "unfenced");
-        page.choose("#compare", "store.billing.kind=unfenced").await;
+        page.compare("store.billing.kind=unfenced").await;
         let below = async || page.text(".compared-verdict span").await;
         let one = played("billing", None, &[]);
         let other = played("billing", None, &[without]);
@@ -156,6 +156,7 @@ fn two_plays_are_compared_under_the_same_faults() {
         let marked: Vec<String> =
             divergence(&one, &other).one.iter().map(|place| (place + 1).to_string()).collect();
         assert!(!marked.is_empty());
+        page.open_tab("events").await;
         assert_eq!(page.attrs("#events tr[data-differs]", "data-event").await, marked);
         page.screenshot("look-compare").await;
 
@@ -175,7 +176,7 @@ fn two_plays_are_compared_under_the_same_faults() {
         );
 
         // Comparison with another lock service.
-        page.choose("#compare", "lock.kind=redis").await;
+        page.compare("lock.kind=redis").await;
         let other = played("billing", None, &[("fault.a-pause.at", &at), ("lock.kind", "redis")]);
         page.wait_for("the other verdict", &other.headline.sentence, below).await;
         page.click("#compare-close").await;

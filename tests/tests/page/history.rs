@@ -9,14 +9,13 @@ use crate::input::PAUSE;
 #[test]
 fn tries_are_kept_beside_one_another() {
     on_page("tries", async |page| {
-        page.choose("#compare", "").await;
         page.click("#fence-switch").await;
         page.shows_run_of("billing", None, &[("store.billing.kind", "unfenced")]).await;
         page.click("#undo").await;
         page.keys(PAUSE, "\u{e017}").await; // Delete
         let without = played("billing", None, &[("fault.a-pause.enabled", "false")]);
         page.says(&without.headline.sentence).await;
-        page.click("#tab-tries").await;
+        page.open_tab("tries").await;
         let rows = async || page.texts("#tries .tries b").await;
         page.wait_for(
             "the history",
@@ -60,18 +59,17 @@ fn what_is_left_for_another_story_stays() {
         page.click("#fence-switch").await;
         let unfenced = [("store.billing.kind", "unfenced")];
         page.shows_run_of("billing", None, &unfenced).await;
-        page.click("#tab-words").await;
+        page.open_tab("words").await;
         page.keys("#document", "~~").await;
         page.choose("#story", "redis-failover").await;
         page.shows_run_of("redis-failover", None, &[]).await;
-        page.wait_for("no step to undo", &"true".to_owned(), async || page.prop("#undo", "disabled").await)
-            .await;
+        page.cannot_undo().await;
         assert!(!page.value("#document").await.contains("~~"), "the editor shows the new story");
 
-        page.click("#tab-tries").await;
+        page.open_tab("tries").await;
         page.click("[data-closed='0'] .row-button").await;
         page.shows_run_of("billing", None, &unfenced).await;
-        page.click("#tab-words").await;
+        page.open_tab("words").await;
         assert!(page.value("#document").await.contains("~~"), "the draft is restored");
 
         // From the list, a story opens in its original version. Its edits stay in the history.

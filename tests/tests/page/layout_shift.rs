@@ -17,6 +17,7 @@ async fn wait_for(page: &Page, (width, height): (u32, u32)) {
 #[test]
 fn the_timeline_stays_when_the_verdict_turns() {
     on_page("calm-verdict", async |page| {
+        page.open_tab("setup").await;
         for size in SIZES {
             wait_for(&page, size).await;
             let long = page.seen(".stage").await.y;
@@ -34,6 +35,7 @@ fn the_timeline_stays_when_the_verdict_turns() {
 #[test]
 fn the_current_event_stays_in_view_when_the_window_changes() {
     on_page("calm-events", async |page| {
+        page.open_tab("events").await;
         for nth in [6, 14, 22] {
             page.run(&format!("document.querySelector(\"[data-event='{nth}'] button\").click()"), vec![])
                 .await;
@@ -59,9 +61,9 @@ fn tabs_stay_where_they_are() {
         for size in SIZES {
             wait_for(&page, size).await;
             page.run("document.querySelector('.tabs').scrollIntoView()", vec![]).await;
-            page.click("#tab-why").await;
+            page.open_tab("why").await;
             let before = page.seen(".tabs").await.y;
-            page.click("#tab-tries").await;
+            page.open_tab("setup").await;
             wait_two_frames(&page).await;
             let after = page.seen(".tabs").await.y;
             assert!((after - before).abs() < 1.0, "at {size:?} the tabs went from {before} to {after}");
@@ -90,7 +92,7 @@ fn the_controls_stay_when_a_lesson_asks() {
 #[test]
 fn two_plays_fit_every_window() {
     on_page("calm-compared", async |page| {
-        page.choose("#compare", "lock.ttl=20s").await;
+        page.compare("lock.ttl=20s").await;
         for size in SIZES {
             wait_for(&page, size).await;
             let screenshot = page.screenshot(&format!("compared-{}", size.0)).await;
@@ -106,12 +108,13 @@ fn two_plays_fit_every_window() {
 fn a_refusal_is_in_view_and_moves_nothing() {
     on_page("calm-refusal", async |page| {
         let ttl = "[data-path='lock.ttl']";
-        page.click("#tab-setup").await;
+        page.open_tab("setup").await;
         for size in SIZES {
             wait_for(&page, size).await;
             // A whole number, because Firefox can round a half pixel up first and down later.
             page.run(
-                "const { y } = document.querySelector(arguments[0]).getBoundingClientRect();
+                "document.querySelector(arguments[0]).scrollIntoView({ block: 'center' });
+                    const { y } = document.querySelector(arguments[0]).getBoundingClientRect();
                     scrollTo(0, Math.round(scrollY + y - innerHeight / 2))",
                 vec![ttl.into()],
             )

@@ -50,7 +50,7 @@ fn a_lease_is_pulled_at_its_ends() {
         page.press(MOUSE, from).await;
         page.move_pointer(MOUSE, from, to, 8).await;
         page.release(MOUSE).await;
-        page.click("#tab-setup").await;
+        page.open_tab("setup").await;
         let ttl = page.value("[data-path='lock.ttl']").await;
         assert!((seconds(&ttl) - 12.0).abs() < 0.2, "the lease is {ttl} long");
         page.shows_run_of("billing", None, &[("lock.ttl", &ttl)]).await;
@@ -107,7 +107,7 @@ fn a_lease_is_pulled_by_a_finger() {
             page.press(FINGER, from).await;
             page.move_pointer(FINGER, from, end, 8).await;
             page.release(FINGER).await;
-            page.click("#tab-setup").await;
+            page.open_tab("setup").await;
             let length = page.value(&format!("[data-path='{path}']")).await;
             assert!((seconds(&length) - to).abs() < 0.2, "{path} is {length}");
             page.shows_run_of("billing", None, &[(path, &length)]).await;

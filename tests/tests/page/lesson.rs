@@ -27,9 +27,10 @@ async fn at_step(page: &Page, story: &str, nth: usize) {
     let at = (instant(&run, &step.at).unwrap().as_micros() + 500) / 1_000;
     page.wait_for("the playhead", &at.to_string(), async || page.attr("#playhead", "aria-valuenow").await)
         .await;
-    assert_eq!(page.value("#variant").await, step.variant.clone().unwrap_or_default());
-    let selected = page.attrs(".fault-row[aria-current] [type=checkbox]", "data-field").await;
-    let spoken_of: Vec<String> = step.fault.iter().map(|fault| format!("{fault}.enabled")).collect();
+    assert_eq!(page.variant().await, step.variant.clone().unwrap_or_default());
+    let fields = page.attrs("#selected .field:first-of-type input", "data-field").await;
+    let selected: Vec<&str> = fields.iter().filter_map(|field| field.split('.').next()).collect();
+    let spoken_of: Vec<&str> = step.fault.as_deref().into_iter().collect();
     assert_eq!(selected, spoken_of);
 }
 
@@ -57,7 +58,7 @@ async fn go_to_step(page: &Page, story: &str, nth: usize) {
 async fn hidden_events(page: &Page) -> usize {
     let script = "return [...document.querySelectorAll('#events tbody tr')]
         .filter(row => getComputedStyle(row).visibility === 'hidden').length";
-    page.number(script).await as usize
+    page.with_events(async || page.number(script).await as usize).await
 }
 
 /// Returns true if the canvas covers the end of the run: elsewhere, the upper canvas is transparent.
@@ -225,7 +226,7 @@ fn an_edit_does_not_break_a_lesson() {
         assert_eq!(page.prop("#refusal p", "hidden").await, "true", "the removal is not rejected");
         // Another variant counts as a change too.
         page.click("#lesson-return").await;
-        page.choose("#variant", "unfenced").await;
+        page.choose_variant("unfenced").await;
         page.shows_run_of("billing", Some("unfenced"), &[]).await;
         assert_eq!(astray().await, "false");
         page.click("#lesson-return").await;

@@ -24,8 +24,8 @@ fn an_address_takes_everything_along() {
         assert_eq!(fragment(&page).await, BILLING[1..], "the URL does not change before the first edit");
         page.click("#fence-switch").await;
         page.keys(PAUSE, "\u{e014}").await; // arrow right
-        page.click("#tab-why").await;
-        page.click("#to-end").await;
+        page.open_tab("why").await;
+        page.seek_end().await;
         let expected = "v=1&story=billing&at=60s&fault=a-pause&tab=why&=store.billing.kind=unfenced&=fault.a-pause.at=4.1s";
         page.wait_for("the address", &expected.to_owned(), async || fragment(&page).await).await;
         let edits = [("store.billing.kind", "unfenced"), ("fault.a-pause.at", "4.1s")];
@@ -86,7 +86,7 @@ fn a_bad_link_is_refused_and_nothing_is_lost() {
         // A valid link keeps the saved document as a branch of the history.
         load(&page, "#v=1&story=billing&=fault.a-pause.for=8s").await;
         page.shows_run_of("billing", None, &[("fault.a-pause.for", "8s")]).await;
-        page.click("#tab-tries").await;
+        page.open_tab("tries").await;
         page.wait_for("both", &true, async || {
             page.texts("#tries .tries b")
                 .await
@@ -107,9 +107,9 @@ fn a_variant_of_one_s_own_document_is_chosen() {
         let text = Some(own.to_toml());
         load(&page, &format!("#{}", Link { text, ..Link::default() }.fragment())).await;
         page.shows_run_of("billing", None, &[]).await;
-        page.choose("#variant", "unfenced").await;
+        page.choose_variant("unfenced").await;
         page.shows_run_of("billing", Some("unfenced"), &[]).await;
-        assert_eq!(page.value("#variant").await, "unfenced");
+        assert_eq!(page.variant().await, "unfenced");
         page.keys(PAUSE, "\u{e014}").await; // arrow right
         let edits = [("fault.a-pause.at", "4.1s")];
         page.shows_run_of("billing", Some("unfenced"), &edits).await;
@@ -117,8 +117,8 @@ fn a_variant_of_one_s_own_document_is_chosen() {
         let address = fragment(&page).await;
         load(&page, &format!("#{address}")).await;
         page.shows_run_of("billing", Some("unfenced"), &edits).await;
-        assert_eq!(page.value("#variant").await, "unfenced");
-        page.choose("#variant", "").await;
+        assert_eq!(page.variant().await, "unfenced");
+        page.choose_variant("").await;
         page.shows_run_of("billing", None, &[]).await;
     });
 }
@@ -145,7 +145,7 @@ fn a_play_that_panics_is_told_and_lost_is_nothing() {
         load(&page, &format!("?crash{BILLING}")).await;
         page.click("#fence-switch").await;
         page.shows_run_of("billing", None, &[("store.billing.kind", "unfenced")]).await;
-        page.click("#tab-words").await;
+        page.open_tab("words").await;
         let script = "const area = document.querySelector('#document');
             area.value = area.value.replace(/title += .*/, 'title = \"crash\"');
             area.dispatchEvent(new Event('input', { bubbles: true }));";

@@ -38,6 +38,7 @@ fn the_page_opens_with_damage_that_the_fence_prevents() {
 #[test]
 fn every_event_of_the_story_is_a_row_of_a_table() {
     on_page("events", async |page| {
+        page.open_tab("events").await;
         assert_eq!(page.attrs("#events thead th", "scope").await, ["col"; 2]);
         let events = played("billing", None, &[]).events;
         assert!(events.len() >= 24, "the story has 24 numbered events");

@@ -37,6 +37,7 @@ fn a_run_without_end_is_stopped_and_the_page_answers_meanwhile() {
         assert!(said.as_str().is_some_and(|said| said.contains("Simulating: ")), "{said}");
         let drawn = page.run("return drawn", vec![]).await;
         assert!(drawn.as_u64() > Some(5), "frames between the slices: {drawn}");
+        page.open_tab("events").await;
         assert!(
             page.texts("#events tbody tr").await.len() <= 500,
             "the table has the events around the playhead"
@@ -77,11 +78,11 @@ fn every_panel_opens_over_a_long_run() {
         page.run("location.hash = arguments[0]", vec![link(GRANTS).into()]).await;
         page.wait_for("the verdict", &true, async || page.text(SENTENCE).await.starts_with("Stopped at "))
             .await;
-        for tab in ["state", "why", "tries", "charts", "setup", "words"] {
-            page.click(&format!("#tab-{tab}")).await;
+        for tab in ["now", "events", "tune", "why", "tries", "charts", "setup", "words"] {
+            page.open_tab(tab).await;
             page.wait_for(tab, &true, async || !page.text(&format!("#{tab}")).await.is_empty()).await;
         }
-        page.click("#to-end").await;
+        page.seek_end().await;
         page.wait_for("the playhead", &true, async || page.attr("#playhead", "aria-valuenow").await != "0")
             .await;
     });

@@ -15,6 +15,7 @@
 
 mod browser;
 mod browser_commands;
+mod controls;
 mod driver;
 mod input;
 mod page;
@@ -23,6 +24,7 @@ mod session;
 mod site;
 
 mod accessibility;
+mod animation;
 mod appearance;
 mod blocks;
 mod charts;
@@ -44,7 +46,9 @@ mod lesson;
 mod links;
 mod loading;
 mod long_runs;
+mod one_screen;
 mod outcomes;
 mod playhead;
 mod released;
 mod stories;
+mod workers;

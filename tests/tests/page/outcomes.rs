@@ -73,7 +73,7 @@ fn a_fault_shows_the_outcome_of_every_start_time() {
         page.keys(PAUSE, &Key::Escape.to_string()).await;
         page.shown("no strip", HIDDEN).await;
 
-        page.click("#reset").await;
+        page.more("#reset").await;
         page.shows_run_of("billing", None, &[]).await;
         page.click("#fence-switch").await;
         page.drag_with(Key::Alt, start, beside).await;
@@ -86,6 +86,7 @@ fn a_fault_shows_the_outcome_of_every_start_time() {
 #[test]
 fn a_lucky_run_is_called_so() {
     on_page("luck", async |page| {
+        page.select("a-pause").await;
         page.click("#fence-switch").await;
         page.fill(AT, "30s").await;
         let lucky = played("billing", None, &[UNFENCED, ("fault.a-pause.at", "30s")]);
@@ -117,6 +118,7 @@ fn a_lucky_run_is_called_so() {
 #[test]
 fn green_means_protected() {
     on_page("protected", async |page| {
+        page.select("a-pause").await;
         page.shown("green", "return document.querySelector('#verdict.good') !== null").await;
         assert!(page.text(".verdict-outlook").await.starts_with("No stale write did damage in sampled "));
         page.fill("[data-field='a-pause.for']", "1s").await;
@@ -133,6 +135,7 @@ fn green_means_protected() {
 #[test]
 fn a_run_that_ends_too_early_offers_a_longer_one() {
     on_page("longer", async |page| {
+        page.select("a-pause").await;
         page.click("#fence-switch").await;
         page.fill("[data-field='a-pause.for']", "70s").await;
         page.says("No damage so far, but the run ends too early: A's pause is not over.").await;
@@ -167,8 +170,7 @@ fn a_fix_is_found_and_applied() {
         page.click("#find-fixes").await;
         page.shown("a fix", "return document.querySelector('#fixes .good') !== null").await;
         page.screenshot("look-fixes").await;
-        page.click("#fixes .good .row-button").await;
-        page.shown("no panel", "return !document.querySelector('#fixes').checkVisibility()").await;
+        page.click("#fixes .good .chip.main").await;
         focus(&page).await;
         page.shown(
             "a safe strip",
@@ -185,9 +187,7 @@ fn a_fix_is_found_and_applied() {
 fn a_harmful_fault_is_found() {
     on_page("break", async |page| {
         page.click("#fence-switch").await;
-        page.click("#break summary").await;
-        page.choose("#break-faults", "1").await;
-        page.click("#break-it").await;
+        page.click("#open-break").await;
         page.shown(
             "the result",
             "return document.querySelector('#break-said').textContent.includes('one fault is enough')",
@@ -195,6 +195,7 @@ fn a_harmful_fault_is_found() {
         .await;
         let harm = format!("return document.querySelector('{SENTENCE}').textContent.includes('stale write')");
         page.shown("the damage", &harm).await;
+        page.open_tab("setup").await;
         let own = "return document.querySelector(\"[data-field='a-pause.enabled']\").checked";
         assert_eq!(page.run(own, vec![]).await, false, "the scenario's own faults are disabled");
         page.screenshot("look-break").await;
@@ -203,14 +204,14 @@ fn a_harmful_fault_is_found() {
     });
 }
 
-/// The tab Curves shows how the result changes with a lease's duration, for every start of the
+/// "Curves" shows how the result changes with a lease's duration, for every start of the
 /// pause. A point opens its run.
 #[test]
 fn a_curve_compares_the_values_of_a_duration() {
     let damage = format!("return document.querySelector('{SENTENCE}').textContent.includes('charged twice')");
     on_page("curves", async move |page| {
         page.click("#fence-switch").await;
-        page.click("#tab-curves").await;
+        page.open_tab("tune").await;
         page.fill("#curves-from", "nonsense").await;
         page.click("#curves-search").await;
         page.shown(
@@ -262,7 +263,7 @@ fn the_frequency_of_damage_is_estimated() {
             page.shown(text, &said).await;
         };
         page.click("#fence-switch").await;
-        page.click("#often summary").await;
+        page.open_tab("tune").await;
         page.click("#often-search").await;
         said("s pause: Once in ").await;
         page.fill("#often-workers", "500").await;

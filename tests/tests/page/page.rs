@@ -168,7 +168,7 @@ impl Page {
     }
 
     pub(crate) async fn click(&self, css: &str) {
-        // The line with the verdict covers the top of a scrolled page. The browser keeps this space free.
+        // The bottom bar covers the end of a scrolled page. The browser keeps this space free.
         self.run(
             "document.querySelector(arguments[0])?.scrollIntoView({ block: 'nearest' })",
             vec![css.into()],
@@ -179,7 +179,9 @@ impl Page {
 
     /// Clicks a row of the event list. Scrolls the list first, because its head can cover the row.
     pub(crate) async fn click_event(&self, nth: usize) {
+        self.open_tab("events").await;
         let button = format!("[data-event='{nth}'] button");
+        self.element(&button).await;
         let scroll = "const row = document.querySelector(arguments[0]).closest('tr');
             row.closest('.scroller').scrollTop = row.offsetTop - 100";
         self.run(scroll, vec![button.as_str().into()]).await;
@@ -225,12 +227,20 @@ impl Page {
         })
         .await;
         let events: Vec<String> = run.events.iter().map(|event| event.text.clone()).collect();
-        self.wait_for("the events", &events, async || self.texts("#events tbody td:last-child").await).await;
+        let listed = async || self.texts("#events tbody td:last-child").await;
+        self.with_events(async || self.wait_for("the events", &events, listed).await).await;
     }
 
     /// Waits until the verdict is this sentence.
     pub(crate) async fn says(&self, sentence: &str) {
         self.wait_for("the verdict", &sentence.to_owned(), async || self.text(SENTENCE).await).await;
+    }
+
+    /// Waits until the verdict contains this text.
+    pub(crate) async fn says_part(&self, part: &str) {
+        let part = part.to_owned();
+        let look = async || Some(self.text(SENTENCE).await).filter(|said| !said.contains(&part));
+        self.wait_for(&format!("a verdict without `{part}`"), &None, look).await;
     }
 
     /// Saves a screenshot to the browser's folder in `target` and returns its path.

@@ -36,6 +36,10 @@ async fn state_of(page: &Page, process: &str) -> Vec<String> {
 /// Waits until the page shows every process in its state of a native run at that instant.
 async fn shows_the_world_at(page: &Page, at: SimTime) {
     comes_to(page, shown(at)).await;
+    page.open_tab("now").await;
+    if page.prop("#state", "open").await == "false" {
+        page.click("#state summary").await;
+    }
     let run = played("billing", None, &[]);
     for process in run.view(at).processes {
         let name = run.name(process.process).to_owned();
@@ -105,7 +109,7 @@ fn steps_go_from_event_to_event() {
         let mut instants = vec![0];
         instants.extend(events.iter().map(|event| shown(event.at)));
         instants.dedup();
-        page.click("#to-start").await;
+        page.seek_start().await;
         comes_to(&page, 0).await;
         for next in &instants[1..4] {
             let before = page.text(PLAYHEAD).await;
@@ -115,6 +119,7 @@ fn steps_go_from_event_to_event() {
         }
         page.click("#step-back").await;
         comes_to(&page, instants[2]).await;
+        page.open_tab("events").await;
         page.keys("#events .scroller", ".").await;
         comes_to(&page, instants[3]).await;
         page.keys("#events .scroller", ",").await;
@@ -122,7 +127,7 @@ fn steps_go_from_event_to_event() {
         page.keys(PLAYHEAD, &Key::Home).await;
         page.keys(PLAYHEAD, &format!("{}{}", Key::Right, Key::Right)).await;
         comes_to(&page, 200).await;
-        page.click("#to-end").await;
+        page.seek_end().await;
         comes_to(&page, 60_000).await;
     });
 }
@@ -132,7 +137,7 @@ fn steps_go_from_event_to_event() {
 #[test]
 fn playing_moves_the_playhead_and_stopping_stops_everything() {
     on_page("playing", async |page| {
-        page.click("#to-start").await;
+        page.seek_start().await;
         page.click("#play").await;
         assert_eq!(page.attr("#play", "aria-label").await, "Pause");
         page.wait_for("past 1 s", &true, async || at(&page).await > 1_000).await;
@@ -149,8 +154,9 @@ fn playing_moves_the_playhead_and_stopping_stops_everything() {
         assert_eq!(asked, 0, "the page requests frames while nothing moves");
         assert_eq!(at(&page).await, stopped);
 
+        page.click("#more summary").await;
         page.choose("#speed", "8").await;
-        page.click("#to-end").await;
+        page.seek_end().await;
         page.keys(PLAYHEAD, &format!("{}{}", Key::Shift, Key::Left)).await;
         page.click("#play").await;
         comes_to(&page, 60_000).await;

@@ -27,7 +27,7 @@ fn saved_state_opens_whole() {
             page.open("").await;
             page.says(&run_text(&text("fencepost-document")).headline.sentence).await;
             assert_eq!(page.attr("html", "data-theme").await, text("fencepost-theme"));
-            page.click("#tab-words").await;
+            page.open_tab("words").await;
             let editor = async || page.value("#document").await;
             page.wait_for("the draft", &text("fencepost-draft"), editor).await;
             page.click("#document-problems .chip").await;

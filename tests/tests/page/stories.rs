@@ -7,7 +7,7 @@ use crate::page::{Page, SENTENCE};
 
 async fn open(page: &Page, story: &str, variant: Option<&str>) {
     page.choose("#story", story).await;
-    page.choose("#variant", variant.unwrap_or_default()).await;
+    page.choose_variant(variant.unwrap_or_default()).await;
     page.shows_run_of(story, variant, &[]).await;
 }
 
@@ -22,7 +22,11 @@ fn the_picker_turns_to_another_story_its_variant_and_back() {
         assert_eq!(page.attr("#fence-switch", "aria-checked").await, "false");
         let names: Vec<String> =
             case("kleppmann-gc-pause", None).document.variants().into_iter().map(|(name, _)| name).collect();
-        assert_eq!(page.attrs("#variant option", "value").await[1..], names);
+        let listed = page.attrs("#story option", "value").await;
+        assert_eq!(
+            listed.iter().filter_map(|value| value.strip_prefix("kleppmann-gc-pause/")).collect::<Vec<_>>(),
+            names
+        );
 
         open(&page, "kleppmann-gc-pause", Some("fenced")).await;
         let held = page.text(SENTENCE).await;

@@ -45,6 +45,11 @@ impl Figure {
         to_js(self.0.hide_after(at.as_deref()))
     }
 
+    /// Shows or hides the picture of the system at the playhead.
+    pub fn show_now(&self, is_shown: bool) {
+        self.0.show_now(is_shown);
+    }
+
     /// Starts playback at `speed` times real time, at least 1.
     pub fn play(&self, speed: f64) {
         self.0.play(speed.max(1.0) as u32);

@@ -1,7 +1,5 @@
 //! Chart of the selected hosts' clocks against true time, with stop times and lease deadlines.
 
-use std::fmt::Write as _;
-
 use document::text::{instant, reading};
 use kernel::SimTime;
 use leptos::prelude::*;
@@ -9,39 +7,14 @@ use scenario::series::{HostClocks, LeaseLimit, LeaseSeries, Point, clocks, descr
 use scenario::{Group, Member, Run};
 use timeline::Hue;
 
+use super::Descriptions;
 use super::frame::{Frame, HorizontalAxis};
 use super::picture::{Dot, Ink, LineStyle, Picture, VerticalLine};
-use super::{item, list};
-use crate::form::{Html, escape_html, form};
-use crate::reactive::{Memo, State, memo};
-use crate::session::Session;
-use crate::theme::Theme;
+use crate::state::session::Session;
 use crate::timeline::TimelineContext;
-
-/// The user's selection.
-#[derive(Clone, Default, PartialEq)]
-struct ChartOptions {
-    /// Hosts whose check box differs from its default.
-    toggled: Vec<String>,
-    /// Show clock readings instead of offsets from true time.
-    readings: bool,
-}
-
-impl ChartOptions {
-    fn toggle(&mut self, host: &str) {
-        match self.toggled.iter().position(|toggled| toggled == host) {
-            Some(place) => drop(self.toggled.remove(place)),
-            None => self.toggled.push(host.to_string()),
-        }
-    }
-
-    fn shows(&self, card: &HostOption) -> bool {
-        card.shown_by_default != self.toggled.iter().any(|toggled| **toggled == *card.clocks.name)
-    }
-}
+use crate::ui::shared::Shared;
 
 /// A host with a check box.
-#[derive(Clone, PartialEq)]
 struct HostOption {
     clocks: HostClocks,
     hue: Hue,
@@ -50,60 +23,54 @@ struct HostOption {
 }
 
 #[component]
-pub(super) fn Clocks(shown: Memo<bool>, theme: State<Theme>) -> impl IntoView {
+pub(super) fn Clocks() -> impl IntoView {
     let session = Session::from_context();
     let ctx = TimelineContext::from_context();
-    let choice = State::new(ChartOptions::default());
-    let cards = memo(move || {
-        if shown.get() {
-            session.run.with(|run| cards(run, &|member| ctx.hue(member.process)))
-        } else {
-            Vec::new()
-        }
-    });
-    let picture = memo(move || {
-        if !shown.get() {
-            return None;
-        }
-        let chosen = cards.with(|cards| choice.with(|choice| chosen(cards, choice)));
-        let readings = choice.with(|choice| choice.readings);
-        Some(session.run.with(|run| picture(run, &chosen, readings)))
-    });
-    let options = memo(move || cards.with(|cards| choice.with_untracked(|choice| options(cards, choice))));
-    let press = move |_: Session, action: Action| {
-        choice.update(|choice| match &action {
-            Action::Host(host) => choice.toggle(host),
-            Action::ClockTime => choice.readings = !choice.readings,
-        });
+    // Hosts whose check box differs from its default.
+    let toggled = RwSignal::new(Vec::<String>::new());
+    let readings = RwSignal::new(false);
+    let hosts =
+        Memo::new(move |_| Shared::new(cards(&session.run.read(), &|member| ctx.hue(member.process))));
+    let shows = move |host: &HostOption| {
+        host.shown_by_default != toggled.read().iter().any(|name| **name == *host.clocks.name)
     };
-    let said = memo(move || {
-        let chosen = cards.with(|cards| choice.with(|choice| chosen(cards, choice)));
-        let mut out = String::from("<ul class=said>");
-        for card in &chosen {
-            item(&mut out, card.hue, &card.clocks.name, &describe_clocks(&card.clocks));
-        }
-        out.push_str("</ul>");
-        out
+    let picture = Memo::new(move |_| {
+        let hosts = hosts.get();
+        let chosen: Vec<&HostOption> = hosts.iter().filter(|host| shows(host)).collect();
+        Some(picture(&session.run.read(), &chosen, readings.get()))
     });
+    let items = Memo::new(move |_| {
+        let describe =
+            |host: &HostOption| (host.hue, host.clocks.name.to_string(), describe_clocks(&host.clocks));
+        hosts.get().iter().filter(|host| shows(host)).map(describe).collect()
+    });
+    let check_box = move |host: &HostOption| {
+        let name = host.clocks.name.to_string();
+        let own = name.clone();
+        let toggle = move |_| {
+            toggled.update(|toggled| match toggled.iter().position(|name| *name == own) {
+                Some(place) => drop(toggled.remove(place)),
+                None => toggled.push(own.clone()),
+            });
+        };
+        view! { <label class="chip"><input type="checkbox" aria-label=name.clone() prop:checked=shows(host) on:change=toggle />{name.clone()}</label> }
+    };
     view! {
         <h2>"Clocks against true time"</h2>
         <p class="hint">
             "A solid line is a host's monotonic clock, a dashed line its wall clock. A dot marks a holder's stop time, a vertical
             line the lease's deadline at the lock service."
         </p>
-        {form(options, press)}
-        <Frame id="chart-clocks" label="Clocks against true time" said="clocks-said" picture theme axis=HorizontalAxis::of_run(session) />
-        <div id="clocks-said">{list(said)}</div>
+        <div class="chips" role="group" aria-label="Chart options">
+            {move || hosts.get().iter().map(check_box).collect_view()}
+            <label class="chip">
+                <input type="checkbox" aria-label="show clock time" on:change=move |event| readings.set(event_target_checked(&event)) />
+                "show clock time"
+            </label>
+        </div>
+        <Frame id="chart-clocks" label="Clocks against true time" said="clocks-said" picture axis=HorizontalAxis::of_run(session) />
+        <Descriptions id="clocks-said" items />
     }
-}
-
-/// Action of the chart's options.
-#[derive(Clone, PartialEq)]
-enum Action {
-    /// Shows or hides a host.
-    Host(String),
-    /// Shows clock time or deviations.
-    ClockTime,
 }
 
 /// Lists the hosts that can be shown. By default the chart shows workers' hosts and hosts with
@@ -122,32 +89,7 @@ fn cards(run: &Run, hue: &dyn Fn(&Member) -> Hue) -> Vec<HostOption> {
     clocks(run).into_iter().filter_map(card).collect()
 }
 
-fn chosen(cards: &[HostOption], choice: &ChartOptions) -> Vec<HostOption> {
-    cards.iter().filter(|card| choice.shows(card)).cloned().collect()
-}
-
-fn options(cards: &[HostOption], choice: &ChartOptions) -> Html<Action> {
-    let mut out = Html::new();
-    out.text.push_str("<div class=chips role=group aria-label='Chart options'>");
-    for card in cards {
-        let name = escape_html(&card.clocks.name);
-        let checked = if choice.shows(card) { " checked" } else { "" };
-        let host = out.action(Action::Host(card.clocks.name.to_string()));
-        let _ = write!(
-            out.text,
-            "<label class=chip><input type=checkbox aria-label='{name}' data-do={host}{checked}>{name}</label>"
-        );
-    }
-    let checked = if choice.readings { " checked" } else { "" };
-    let clock_time = out.action(Action::ClockTime);
-    let _ = write!(
-        out.text,
-        "<label class=chip><input type=checkbox aria-label='show clock time' data-do={clock_time}{checked}>show clock time</label></div>"
-    );
-    out
-}
-
-fn picture(run: &Run, chosen: &[HostOption], readings: bool) -> Picture {
+fn picture(run: &Run, chosen: &[&HostOption], readings: bool) -> Picture {
     let mut picture = Picture::default();
     let shown = |corners: &[Point]| -> Vec<Point> {
         corners.iter().map(|corner| if readings { *corner } else { corner.off_true() }).collect()

@@ -8,14 +8,12 @@ use leptos::prelude::*;
 
 use super::Picture;
 use super::plot::{self, ChartCanvas};
-use crate::canvas::{context_2d, fit_canvas, paint_on_change, width_of};
-use crate::format::px;
-use crate::measure::measure;
-use crate::pointer::position;
-use crate::reactive::{Memo, State, memo, on, text};
-use crate::session::Session;
-use crate::theme::Theme;
-use crate::timeline::Palette;
+use crate::state::session::Session;
+use crate::ui::canvas::{context_2d, fit_canvas, paint_on_change, width_of};
+use crate::ui::format::px;
+use crate::ui::measure::measure;
+use crate::ui::palette::Palette;
+use crate::ui::pointer::position;
 
 /// Horizontal axis of a chart.
 #[derive(Clone)]
@@ -31,8 +29,8 @@ impl HorizontalAxis {
     /// Returns the time of the run. The marker is the playhead.
     pub(super) fn of_run(session: Session) -> Self {
         Self {
-            ends: memo(move || (SimTime::ZERO, session.run.with(|run| run.horizon()))),
-            marked: memo(move || session.at()),
+            ends: Memo::new(move |_| (SimTime::ZERO, session.run.with(|run| run.horizon()))),
+            marked: Memo::new(move |_| session.at()),
             choose: Rc::new(move |at, _| session.seek(at)),
         }
     }
@@ -45,14 +43,13 @@ pub(super) fn Frame(
     label: &'static str,
     said: &'static str,
     picture: Memo<Option<Picture>>,
-    theme: State<Theme>,
     axis: HorizontalAxis,
 ) -> impl IntoView {
     let HorizontalAxis { ends, marked, choose } = axis;
     let root = NodeRef::<html::Div>::new();
     let width = width_of(root);
-    let scale = memo(move || plot::scale(width.get(), ends.get()));
-    let palette = Palette::of(theme);
+    let scale = Memo::new(move |_| plot::scale(width.get(), ends.get()));
+    let palette = Palette::current();
     let track = move || {
         picture.track();
         scale.track();
@@ -72,17 +69,17 @@ pub(super) fn Frame(
         });
     };
     paint_on_change(track, paint);
-    let click = on(move |event: leptos::ev::MouseEvent| {
+    let click = move |event: leptos::ev::MouseEvent| {
         let range = picture.with_untracked(|picture| picture.as_ref().map(Picture::range));
         if let (Some(root), Some(range)) = (root.get_untracked(), range) {
             let point = position(&event, &root);
             choose(scale.with_untracked(|scale| scale.rounded_at(point.x)), plot::value_at(point.y, range));
         }
-    });
-    let at = text(move || {
+    };
+    let at = move || {
         let x = scale.with(|scale| scale.x_within(marked.get()));
         format!("translateX({})", px(x))
-    });
+    };
     view! {
         <div class="chart" id=id node_ref=root on:click=click style:height=px(plot::HEIGHT)>
             <canvas role="img" aria-label=label aria-describedby=said></canvas>

@@ -8,22 +8,16 @@ use timeline::Hue;
 
 use super::frame::{Frame, HorizontalAxis};
 use super::picture::{Ink, LineStyle, Picture, Shade};
-use super::{item, list};
-use crate::reactive::{Memo, State, memo};
-use crate::session::Session;
-use crate::theme::Theme;
+use super::{Description, Descriptions};
+use crate::state::session::Session;
 use crate::timeline::TimelineContext;
 
 #[component]
-pub(super) fn Leases(shown: Memo<bool>, theme: State<Theme>) -> impl IntoView {
+pub(super) fn Leases() -> impl IntoView {
     let session = Session::from_context();
     let ctx = TimelineContext::from_context();
-    let picture =
-        memo(move || shown.get().then(|| session.run.with(|run| picture(run, &|worker| ctx.hue(worker)))));
-    let said = memo(move || {
-        let hue = |worker| ctx.hue(worker);
-        if shown.get() { session.run.with(|run| said(run, &hue)) } else { String::new() }
-    });
+    let picture = Memo::new(move |_| Some(picture(&session.run.read(), &|worker| ctx.hue(worker))));
+    let items = Memo::new(move |_| descriptions(&session.run.read(), &|worker| ctx.hue(worker)));
     view! {
         <h2>"Remaining lease time"</h2>
         <p class="hint">
@@ -31,8 +25,8 @@ pub(super) fn Leases(shown: Memo<bool>, theme: State<Theme>) -> impl IntoView {
             time until the deadline, by its own clock. Shaded areas mark where the two disagree, in red where only the holder believes
             that the lease is valid."
         </p>
-        <Frame id="chart-leases" label="Remaining lease time" said="leases-said" picture theme axis=HorizontalAxis::of_run(session) />
-        <div id="leases-said">{list(said)}</div>
+        <Frame id="chart-leases" label="Remaining lease time" said="leases-said" picture axis=HorizontalAxis::of_run(session) />
+        <Descriptions id="leases-said" items />
     }
 }
 
@@ -55,15 +49,14 @@ fn picture(run: &Run, hue: &dyn Fn(ProcessId) -> Hue) -> Picture {
     picture
 }
 
-fn said(run: &Run, hue: &dyn Fn(ProcessId) -> Hue) -> String {
+fn descriptions(run: &Run, hue: &dyn Fn(ProcessId) -> Hue) -> Vec<Description> {
     let all = leases(run);
     if all.is_empty() {
-        return "<p class=hint>No lease was granted.</p>".into();
+        return vec![(Hue::Plain, String::new(), "No lease was granted.".to_owned())];
     }
-    let mut out = String::from("<ul class=said>");
-    for lines in &all {
-        item(&mut out, hue(lines.worker), run.name(lines.worker), &describe_lease(lines, &run.topology));
-    }
-    out.push_str("</ul>");
-    out
+    all.iter()
+        .map(|lines| {
+            (hue(lines.worker), run.name(lines.worker).to_owned(), describe_lease(lines, &run.topology))
+        })
+        .collect()
 }

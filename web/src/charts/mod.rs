@@ -10,40 +10,30 @@ mod leases;
 mod picture;
 mod plot;
 
-use std::fmt::Write as _;
-use std::rc::Rc;
-
 use leptos::prelude::*;
 use timeline::Hue;
-use timeline::paint::HUES;
 
-use crate::form::{escape_html, form_of_text};
-use crate::reactive::{Memo, State};
-use crate::theme::Theme;
+use crate::ui::colours::hue_colour;
 pub(crate) use curves::Curves;
 use picture::Picture;
 
-/// Content of the Charts tab. Empty while the tab is closed.
+/// Content of the Charts tab.
 #[component]
-pub(crate) fn Charts(shown: Memo<bool>, theme: State<Theme>) -> impl IntoView {
+pub(crate) fn Charts() -> impl IntoView {
     view! {
-        <clocks::Clocks shown theme />
-        <leases::Leases shown theme />
+        <clocks::Clocks />
+        <leases::Leases />
     }
 }
 
-/// The list below a chart, which describes it in text.
-fn list(items: Memo<String>) -> impl IntoView {
-    form_of_text(items, Rc::new(|_, _| ()))
-}
+/// A line of a chart in words: its colour, its name and its description.
+type Description = (Hue, String, String);
 
-/// Writes a list item: colour, name in bold, description.
-fn item(out: &mut String, hue: Hue, name: &str, said: &str) {
-    let colour = match hue {
-        Hue::Worker(nth) => format!("hue-{}", usize::from(nth) % HUES),
-        Hue::Service => "accent".into(),
-        Hue::Plain => "ink-soft".into(),
+/// The list below a chart, which describes it in text.
+#[component]
+fn Descriptions(id: &'static str, items: Memo<Vec<Description>>) -> impl IntoView {
+    let item = |(hue, name, text): Description| {
+        view! { <li><i style:background=hue_colour(hue)></i><b>{name}</b>" "{text}</li> }
     };
-    let (name, said) = (escape_html(name), escape_html(said));
-    let _ = write!(out, "<li><i style='background:var(--{colour})'></i><b>{name}</b> {said}</li>");
+    view! { <ul id=id class="said">{move || items.get().into_iter().map(item).collect_view()}</ul> }
 }

@@ -16,7 +16,7 @@ use web_sys::{CanvasRenderingContext2d, HtmlCanvasElement};
 use super::axis::Axis;
 use super::labels::Labels;
 use super::picture::{Ink, LineStyle, Picture};
-use crate::timeline::Palette;
+use crate::ui::palette::Palette;
 
 /// Height of a chart. This and the constants below are in CSS pixels.
 pub(super) const HEIGHT: f64 = 220.0;

@@ -4,15 +4,15 @@ use std::cell::RefCell;
 use std::panic::PanicHookInfo;
 
 use js_sys::{Function, Object, Reflect};
+use leptos::prelude::*;
 use scenario::Run;
 use scenario::{Amount, Headline, numbers};
+use timeline::tone_style;
 use wasm_bindgen::JsValue;
 
-use crate::conclusion::Conclusion;
-use crate::playback::Playback;
-use crate::reactive::{effect, memo};
-use crate::session::Session;
-use crate::verdict::tone_style;
+use crate::state::conclusion::Conclusion;
+use crate::state::playback::Playback;
+use crate::state::session::Session;
 
 thread_local! {
     /// Callbacks of all figures. A panic stops all of them, because they share one instance.
@@ -47,19 +47,21 @@ impl HostEvents {
     /// Sends an event for each change of the session from now on.
     pub(super) fn follow(&self, session: Session, playback: Playback, conclusion: Conclusion) {
         let host_events = self.clone();
-        effect(move || host_events.emit("verdict", &verdict(&session.run.get(), &conclusion.headline.get())));
-        let (host_events, at) = (self.clone(), memo(move || session.at()));
-        effect(move || host_events.emit("playhead", &[("at_us", (at.get().as_micros() as f64).into())]));
+        Effect::new(move || {
+            host_events.emit("verdict", &verdict(&session.run.get(), &conclusion.headline.get()))
+        });
+        let (host_events, at) = (self.clone(), Memo::new(move |_| session.at()));
+        Effect::new(move || host_events.emit("playhead", &[("at_us", (at.get().as_micros() as f64).into())]));
         let host_events = self.clone();
-        effect(move || host_events.emit("playing", &[("playing", playback.playing.get().into())]));
+        Effect::new(move || host_events.emit("playing", &[("playing", playback.playing.get().into())]));
         let host_events = self.clone();
-        effect(move || {
+        Effect::new(move || {
             session.document.track();
             let link = session.link().fragment();
             host_events.emit("change", &[("link", link.into()), ("edited", session.is_edited().into())]);
         });
         let host_events = self.clone();
-        effect(move || {
+        Effect::new(move || {
             if let Some(message) = session.rejection.get() {
                 host_events.emit("error", &[("message", message.into())]);
             }

@@ -12,12 +12,12 @@ use document::Dur;
 use js_sys::Function;
 use kernel::SimTime;
 use leptos::mount::mount_to;
-use leptos::prelude::Owner;
+use leptos::prelude::*;
 use scenario::link::Link;
 use web_sys::HtmlElement;
 
-use crate::session::OpenRequest;
-use crate::theme::Theme;
+use crate::state::session::OpenRequest;
+use crate::ui::theme::Theme;
 use host_events::HostEvents;
 use view::Handles;
 
@@ -111,6 +111,11 @@ impl Figure {
         let at = at.map(str::parse::<Dur>).transpose()?;
         self.parts.session.hide_after(at.map(|at| SimTime::ZERO + at.0));
         Ok(())
+    }
+
+    /// Shows or hides the picture of the system at the playhead.
+    pub fn show_now(&self, is_shown: bool) {
+        self.parts.shows_now.set(is_shown);
     }
 
     /// Starts playback at the playhead, at `speed` times real time. At the end, starts over.

@@ -5,26 +5,29 @@ use leptos::prelude::*;
 use web_sys::HtmlElement;
 
 use super::host_events::HostEvents;
-use crate::conclusion::Conclusion;
-use crate::events::Events;
-use crate::fence::FenceSwitch;
-use crate::keys;
-use crate::outcomes::Outcomes;
-use crate::playback::Playback;
-use crate::reactive::{State, memo, on, text};
-use crate::rejection::Rejection;
-use crate::session::{OpenRequest, Session};
-use crate::theme::{self, Theme};
-use crate::timeline::{Timeline, TimelineContext, TimelineSource};
-use crate::transport::{EditButtons, PlaybackButtons, ViewButtons};
-use crate::verdict::Verdict;
-use crate::zoom::Zoom;
+use crate::browser::keys;
+use crate::panels::events::Events;
+use crate::panels::fence::FenceSwitch;
+use crate::panels::legend::Legend;
+use crate::panels::now::Now;
+use crate::panels::rejection::Rejection;
+use crate::panels::transport::{EditButtons, PlaybackButtons, Reset, Speed, ViewButtons};
+use crate::panels::verdict::Verdict;
+use crate::state::conclusion::Conclusion;
+use crate::state::outcomes::Outcomes;
+use crate::state::playback::Playback;
+use crate::state::session::{OpenRequest, Session};
+use crate::state::zoom::Zoom;
+use crate::timeline::{OutcomeCaption, Timeline, TimelineContext, TimelineSource};
+use crate::ui::buttons::Toggle;
+use crate::ui::theme::{self, Theme};
 
 /// Handles for the figure's JavaScript API.
 pub(super) struct Handles {
     pub(super) session: Session,
     pub(super) playback: Playback,
-    pub(super) theme: State<Theme>,
+    pub(super) theme: RwSignal<Theme>,
+    pub(super) shows_now: RwSignal<bool>,
 }
 
 /// Creates a figure in `theme_root`, the element that defines the colour tokens.
@@ -38,56 +41,63 @@ pub(super) fn figure(
     theme::provide_theme_root(theme_root.into());
     let session = Session::of(opened, None);
     let playback = Playback::new(session);
-    let theme = State::new(theme);
+    let theme = RwSignal::new(theme);
     provide_context(session);
     provide_context(playback);
     let zoom = Zoom::new(session);
     provide_context(zoom);
-    let alone = memo(Vec::new);
-    let source = TimelineSource {
-        run: session.run,
-        focused_event: session.focused_event,
-        differs: alone,
-        shown: memo(|| None),
-    };
-    let timeline = TimelineContext::new(source, zoom);
+    provide_context(theme);
+    let alone = Memo::new(|_| Vec::new());
+    let timeline = TimelineContext::new(TimelineSource::of(session, alone, None.into()), session, zoom);
     provide_context(timeline);
     provide_context(Outcomes::new(session, timeline.timing_path()));
     let conclusion = Conclusion::new(session);
     provide_context(conclusion);
     host_events.follow(session, playback, conclusion);
-    let pressed = on(move |event: ev::KeyboardEvent| keys::pressed(&event, session, playback, zoom));
+    let shows_now = RwSignal::new(false);
+    let pressed = move |event: ev::KeyboardEvent| keys::pressed(&event, session, playback, zoom, None);
     let seen = view! {
-        <div class=text(move || if session.hides_result() { "figure-parts asking".into() } else { "figure-parts".into() }) on:keydown=pressed>
+        <div class="figure-parts" class:asking=move || session.hides_result() on:keydown=pressed>
             <Verdict />
             <Rejection />
-            <Timeline theme main=true />
+            <div class="figure-pictures">
+                <div class="figure-timeline">
+                    <Timeline main=true />
+                    <p class="selected-says"><OutcomeCaption /></p>
+                </div>
+                <Show when=move || shows_now.get()>
+                    <section id="now" aria-label="Now"><Now shows_details=RwSignal::new(false) /></section>
+                </Show>
+            </div>
             <div class="controls">
                 <PlaybackButtons />
+                <Speed />
                 <FenceSwitch />
+                <Toggle id="messages" label="Messages" is_on=zoom.messages />
                 <ViewButtons />
-                <section class="edits" aria-label="Edits">
-                    <EditButtons />
-                    {app.map(|page| page_link(session, page))}
-                </section>
+                <EditButtons />
+                <Reset />
+                {app.map(|page| page_link(session, page))}
             </div>
-            <details class="figure-events">
+            <details class="figure-more figure-events">
                 <summary>"All events"</summary>
-                <Events differs=alone />
+                <p class="hint">{move || (!session.is_edited()).then(|| session.about())}</p>
+                <div id="events"><Events differs=alone /></div>
             </details>
+            <details id="legend" class="figure-more"><summary>"Legend"</summary><Legend /></details>
         </div>
     };
-    (Handles { session, playback, theme }, seen)
+    (Handles { session, playback, theme, shows_now }, seen)
 }
 
 /// Link that opens the figure's document on the full page.
 fn page_link(session: Session, page: String) -> impl IntoView {
     let page = page.split('#').next().unwrap_or_default().to_owned();
-    let href = text(move || {
+    let href = move || {
         session.document.track();
         session.playhead.track();
         session.selected_fault.track();
         format!("{page}#{}", session.link().fragment())
-    });
+    };
     view! { <a id="open-app" class="chip" target="_blank" rel="noopener" href=href>"Open in Fencepost"</a> }
 }

@@ -5,19 +5,16 @@ use leptos::prelude::*;
 use scenario::Topology;
 use timeline::paint::{self, Accent, Curtain};
 use timeline::{CausalCone, MessageArrow};
-use web_sys::{CanvasRenderingContext2d, HtmlDivElement};
 
 use super::TimelineContext;
-use super::canvas_pen::CanvasPen;
-use super::palette::Palette;
-use crate::canvas::{context_2d, fit_canvas, paint_on_change};
-use crate::measure::measure;
-use crate::playback::Playback;
-use crate::reactive::{State, memo};
-use crate::session::Session;
-use crate::shared::Shared;
-use crate::theme::Theme;
-use crate::zoom::Zoom;
+use crate::state::playback::Playback;
+use crate::state::session::Session;
+use crate::state::zoom::Zoom;
+use crate::ui::canvas::{cleared_context, paint_on_change};
+use crate::ui::canvas_pen::CanvasPen;
+use crate::ui::measure::measure;
+use crate::ui::palette::Palette;
+use crate::ui::shared::Shared;
 
 /// Parts of the picture to highlight.
 #[derive(Clone, Default, PartialEq)]
@@ -33,6 +30,8 @@ struct Highlights {
     /// Messages to draw as lines.
     messages: Option<Shared<Vec<MessageArrow>>>,
     curtain: Option<Curtain>,
+    /// Ticks of the axis under the playhead's handle.
+    covered_ticks: Vec<usize>,
 }
 
 impl Highlights {
@@ -46,56 +45,59 @@ impl Highlights {
             cone: self.cone.as_deref(),
             messages: self.messages.as_deref().map_or(&[], Vec::as_slice),
             curtain: self.curtain,
+            covered_ticks: &self.covered_ticks,
         }
     }
 }
 
 /// Both canvases.
 #[component]
-pub(super) fn Picture(theme: State<Theme>) -> impl IntoView {
+pub(super) fn Picture() -> impl IntoView {
     let session = Session::from_context();
     let ctx = TimelineContext::from_context();
-    let palette = Palette::of(theme);
+    let palette = Palette::current();
     let zoom = Zoom::from_context();
     let playing = Playback::from_context().playing;
-    let all_messages = memo(move || {
+    let all_messages = Memo::new(move |_| {
         (zoom.messages.get() || playing.get()).then(|| {
             ctx.layout.with(|layout| ctx.run.with(|run| Shared::new(timeline::messages(run, layout))))
         })
     });
     let x_of = move |at: SimTime| ctx.layout.with(|layout| layout.scale.x_within(at));
-    let messages = memo(move || {
+    let messages = Memo::new(move |_| {
         let all = all_messages.get()?;
         Some(if playing.get() { Shared::new(timeline::in_flight(&all, x_of(session.at()))) } else { all })
     });
     let curtain = move || match session.hidden_after.get() {
-        // Slightly before the instant. Otherwise half of the next mark would be visible.
-        Some(end) => Some(Curtain { x: x_of(end) - 8.0, opacity: 1.0 }),
+        // The layout ends with the marks of that instant.
+        Some(end) => Some(Curtain { x: x_of(end) + 10.0, opacity: 1.0 }),
         None => playing.get().then(|| Curtain { x: x_of(session.at()), opacity: 0.75 }),
     };
-    let accent = memo(move || Highlights {
+    let accent = Memo::new(move |_| Highlights {
         fault: ctx.hover.with(|hover| hover.fault.clone()).or_else(|| session.selected_fault.get()),
         mark: ctx.hover.with(|hover| hover.mark),
         differs: ctx.differs.with(|differs| ctx.marks_of(differs)),
         cone: ctx.cone.get(),
         messages: messages.get(),
         curtain: curtain(),
+        covered_ticks: ctx.layout.with(|layout| {
+            let half_width = if layout.starts.is_some() { 52.0 } else { 36.0 };
+            layout.ticks_under(layout.scale.x(session.at()), half_width * layout.options.type_scale)
+        }),
     });
     let paint_now = move || {
         let Some(root) = ctx.root.get_untracked() else { return };
         let run = ctx.run.get_untracked();
         let layout = ctx.layout.get_untracked();
         let (palette, accent) = (palette.get_untracked(), accent.get_untracked());
+        let size = (layout.options.width, layout.height);
         let (Some(picture), Some(words)) =
-            (context_in(&root, ".picture", &layout), context_in(&root, ".words", &layout))
+            (cleared_context(&root, ".picture", size), cleared_context(&root, ".words", size))
         else {
             return;
         };
         measure("paint", || {
             let accent = accent.of(&run.topology);
-            for context in [&picture, &words] {
-                context.clear_rect(0.0, 0.0, layout.options.width, layout.height);
-            }
             paint::picture(&mut CanvasPen::new(&picture, &palette), &layout, &accent);
             paint::words(&mut CanvasPen::new(&words, &palette), &layout, &accent);
         });
@@ -130,16 +132,4 @@ impl TimelineContext {
             })
         })
     }
-}
-
-/// Resizes a canvas to the layout and returns its context, scaled to CSS pixels.
-fn context_in(
-    root: &HtmlDivElement,
-    canvas: &str,
-    layout: &timeline::Layout,
-) -> Option<CanvasRenderingContext2d> {
-    let (canvas, ratio) = fit_canvas(root, canvas, (layout.options.width, layout.height))?;
-    let context = context_2d(&canvas)?;
-    let _ = context.set_transform(ratio, 0.0, 0.0, ratio, 0.0, 0.0);
-    Some(context)
 }

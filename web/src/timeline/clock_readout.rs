@@ -4,14 +4,13 @@ use leptos::prelude::*;
 use timeline::Scene;
 
 use super::TimelineContext;
-use crate::format::px;
-use crate::reactive::{flag, memo, text};
+use crate::ui::format::px;
 
 /// The text below the lane under the pointer.
 #[component]
 pub(super) fn ClockReadout() -> impl IntoView {
     let ctx = TimelineContext::from_context();
-    let readout = memo(move || {
+    let readout = Memo::new(move |_| {
         let (lane, at) = ctx.hover.with(|hover| hover.at)?;
         ctx.layout.with(|layout| {
             let lane = layout.lanes.get(lane)?;
@@ -27,9 +26,9 @@ pub(super) fn ClockReadout() -> impl IntoView {
             Some((said, style))
         })
     });
-    let said = text(move || readout.get().map(|(said, _)| said).unwrap_or_default());
-    let style = text(move || readout.get().map(|(_, style)| style).unwrap_or_default());
+    let said = move || readout.get().map(|(said, _)| said).unwrap_or_default();
+    let style = move || readout.get().map(|(_, style)| style).unwrap_or_default();
     view! {
-        <div class="pointed" aria-hidden="true" hidden=flag(move || readout.with(Option::is_none)) prop:style=style>{said}</div>
+        <div class="pointed" aria-hidden="true" hidden=move || readout.with(Option::is_none) prop:style=style>{said}</div>
     }
 }

@@ -4,106 +4,32 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use kernel::{FaultId, SimTime, Span};
+use kernel::FaultId;
 use leptos::ev::{MouseEvent, PointerEvent};
 use leptos::prelude::*;
-use timeline::{BlockPart, Edit, FaultDrag, Hit, Point, Scale, TimingDrag, tolerance};
+use timeline::{BlockPart, FaultDrag, Hit, Point, SkewDrag, tolerance};
 
+use super::drag_edits::{Drag, DragTarget, SnapsTo};
 use super::touches::Touches;
 use super::{Hover, TimelineContext};
-use crate::outcomes::{Outcomes, nearest_harm};
-use crate::pointer::position;
-use crate::session::Session;
-use crate::zoom::Zoom;
+use crate::state::outcomes::Outcomes;
+use crate::state::session::Session;
+use crate::state::zoom::Zoom;
+use crate::ui::pointer::position;
+use crate::ui::signal::SetIfChanged as _;
 
 /// Gesture of a pressed pointer.
 #[derive(Clone)]
 enum Gesture {
     /// No gesture: the page may scroll.
     None,
-    /// Drags a fault or a lease duration. `history_version` is the state of the edit history after the first
-    /// move.
-    Drag { what: DragTarget, from_x: f64, scale: Scale, history_version: Option<u32> },
+    /// Drags a fault or a lease duration.
+    Drag(Drag),
     /// Moves the playhead.
     Scrub,
     /// Becomes a tap if the pointer is released at the same place.
     Tap { at: Point },
 }
-
-#[derive(Clone)]
-enum DragTarget {
-    /// A fault or one of its edges, with the instants of all events to snap to.
-    Fault(FaultDrag, Rc<[SimTime]>),
-    /// A duration of a lease.
-    Lease(TimingDrag),
-}
-
-impl DragTarget {
-    /// Returns the edits for a move by `micros` microseconds.
-    fn moved(&self, micros: i64, scale: &Scale, snaps_to: SnapsTo, outcomes: Outcomes) -> Vec<Edit> {
-        let within = |pixels| Span::from_micros(scale.micros_of(pixels).unsigned_abs());
-        match self {
-            Self::Fault(fault_drag, happenings) => {
-                let snapped = match snaps_to {
-                    SnapsTo::Events => fault_drag
-                        .snapped(micros, happenings, within(SNAP))
-                        .map(|micros| fault_drag.moved(micros, Span::from_millis(1))),
-                    SnapsTo::Harm => {
-                        snapped_to_harm(fault_drag, micros, within(SNAP_HARM), scale.drag_step(), outcomes)
-                    }
-                    SnapsTo::Nothing => None,
-                };
-                snapped.unwrap_or_else(|| fault_drag.moved(micros, scale.drag_step()))
-            }
-            Self::Lease(timing_drag) => timing_drag.moved(micros, scale.drag_step()),
-        }
-    }
-}
-
-/// Target to which a dragged fault snaps.
-enum SnapsTo {
-    /// Start times that do damage.
-    Harm,
-    Events,
-    Nothing,
-}
-
-impl SnapsTo {
-    fn of(event: &PointerEvent) -> Self {
-        match (event.shift_key(), event.alt_key()) {
-            (true, _) => Self::Events,
-            (false, true) => Self::Nothing,
-            (false, false) => Self::Harm,
-        }
-    }
-}
-
-/// Moves a fault to the nearest start time that does damage. `None` if the drag changes more than
-/// the start, if no such time is within `near`, or if the rounded start time does damage too.
-fn snapped_to_harm(
-    fault_drag: &FaultDrag,
-    micros: i64,
-    near: Span,
-    drag_step: Span,
-    outcomes: Outcomes,
-) -> Option<Vec<Edit>> {
-    let moves_only_start = match fault_drag.part {
-        BlockPart::Body => true,
-        BlockPart::Start => fault_drag.until.is_none(),
-        BlockPart::End => false,
-    };
-    let strip = outcomes.strip_of(&fault_drag.fault).filter(|_| moves_only_start)?;
-    let at = SimTime::from_micros(fault_drag.from.as_micros().saturating_add_signed(micros));
-    let harm = nearest_harm(&strip, at, near)?;
-    let is_found = nearest_harm(&strip, Scale::rounded(at, drag_step), Span::ZERO).is_some();
-    (!is_found).then(|| fault_drag.moved_to(harm))
-}
-
-/// Distance in pixels within which a drag with Shift snaps to an event.
-const SNAP: f64 = 10.0;
-
-/// Distance in pixels within which a drag snaps to start times that do damage.
-const SNAP_HARM: f64 = 5.0;
 
 /// Maximum movement of a tap, in pixels.
 const TAP: f64 = 8.0;
@@ -134,6 +60,7 @@ impl PointerHandler {
     }
 
     fn set_gesture(&self, gesture: Gesture) {
+        self.session.is_dragging.set_if_changed(matches!(gesture, Gesture::Drag(_)));
         *self.gesture.borrow_mut() = gesture;
     }
 
@@ -149,9 +76,10 @@ impl PointerHandler {
         if event.button() != 0 || !event.is_primary() {
             return;
         }
+        let from = drag_point(at, event);
         let gesture = match self.hit(at, event) {
-            _ if let Some(handle) = self.ctx.held(event) => self.timing_drag(handle, at.x),
-            Some(Hit::Fault(fault, part)) => self.take(fault, part, at.x),
+            _ if let Some(handle) = self.ctx.held(event) => self.timing_drag(handle, from),
+            Some(Hit::Fault(fault, part)) => self.take(fault, part, from),
             Some(Hit::Axis | Hit::Playhead) => Gesture::Scrub,
             Some(Hit::Mark(_) | Hit::Lane(_) | Hit::TimingHandle(_)) if coarse => Gesture::Tap { at },
             Some(Hit::Mark(mark)) => {
@@ -159,7 +87,7 @@ impl PointerHandler {
                 Gesture::None
             }
             Some(Hit::TimingHandle(handle)) if !coarse && self.shows_document() => {
-                self.timing_drag(handle, at.x)
+                self.timing_drag(handle, from)
             }
             Some(Hit::Lane(_) | Hit::TimingHandle(_)) => Gesture::Scrub,
             None => Gesture::None,
@@ -167,7 +95,7 @@ impl PointerHandler {
         if let Gesture::Scrub = gesture {
             self.scrub(at.x);
         }
-        if let Gesture::Drag { .. } | Gesture::Scrub = gesture {
+        if let Gesture::Drag(_) | Gesture::Scrub = gesture {
             self.capture(event);
         }
         self.set_gesture(gesture);
@@ -181,7 +109,7 @@ impl PointerHandler {
 
     /// Keeps the focus on the slider of a dragged duration: a click would remove it.
     pub(super) fn keep_focus(&self, event: &MouseEvent) {
-        if let Gesture::Drag { what: DragTarget::Lease(_), .. } = self.gesture() {
+        if let Gesture::Drag(Drag { what: DragTarget::Lease(_), .. }) = self.gesture() {
             event.prevent_default();
         }
     }
@@ -192,33 +120,29 @@ impl PointerHandler {
             return;
         }
         match self.gesture() {
-            Gesture::Drag { what, from_x, scale, history_version } => {
-                let micros = scale.micros_of(at.x - from_x);
-                match history_version {
-                    None if micros == 0 => return,
-                    None => {
-                        self.session.save_undo_step();
-                        let history_version = Some(self.session.history_version());
-                        self.set_gesture(Gesture::Drag {
-                            what: what.clone(),
-                            from_x,
-                            scale,
-                            history_version,
-                        });
-                    }
-                    // An undo or another revision replaced the dragged document: end the drag.
-                    Some(history_version) if history_version != self.session.history_version() => {
-                        return self.set_gesture(Gesture::None);
-                    }
-                    Some(_) => {}
-                }
-                let snaps_to = SnapsTo::of(event);
-                self.session.edit(&what.moved(micros, &scale, snaps_to, self.outcomes));
-            }
+            Gesture::Drag(drag) => self.drag(drag, drag_point(at, event), SnapsTo::of(event)),
             Gesture::Scrub => self.scrub(at.x),
             Gesture::Tap { .. } => {}
             Gesture::None => self.hover(at, event),
         }
+    }
+
+    fn drag(&self, mut drag: Drag, at: Point, snaps_to: SnapsTo) {
+        let edits = drag.edits(at, snaps_to, self.outcomes);
+        match drag.history_version {
+            _ if edits.is_empty() => return,
+            None => {
+                self.session.save_undo_step();
+                drag.history_version = Some(self.session.history_version());
+            }
+            // An undo or another revision replaced the dragged document: end the drag.
+            Some(version) if version != self.session.history_version() => {
+                return self.set_gesture(Gesture::None);
+            }
+            Some(_) => {}
+        }
+        self.set_gesture(Gesture::Drag(drag));
+        self.session.edit(&edits);
     }
 
     fn up(&self, event: &PointerEvent) {
@@ -234,7 +158,7 @@ impl PointerHandler {
             self.show_timing_handle(now);
         }
         // A tap on a fault.
-        if let (Gesture::Drag { what: DragTarget::Fault(..), history_version: None, .. }, true) =
+        if let (Gesture::Drag(Drag { what: DragTarget::Fault(..), history_version: None, .. }), true) =
             (self.gesture(), is_coarse(event))
             && let Some(now) = self.point(event)
         {
@@ -274,30 +198,22 @@ impl PointerHandler {
         self.ctx.run.with_untracked(|run| Some(run.topology.faults.get(usize::from(fault.0))?.id.to_string()))
     }
 
-    fn take(&self, fault: FaultId, part: BlockPart, from_x: f64) -> Gesture {
+    fn take(&self, fault: FaultId, part: BlockPart, from: Point) -> Gesture {
         let fault_drag = self.ctx.run.with_untracked(|run| FaultDrag::of(run, fault, part));
         let Some(fault_drag) = fault_drag else { return Gesture::None };
-        self.session.selected_fault.set(Some(fault_drag.fault.clone()));
+        self.session.selected_fault.set_if_changed(Some(fault_drag.fault.clone()));
         let scale = self.ctx.layout.with_untracked(|layout| layout.scale);
         let happenings = self.ctx.run.with_untracked(|run| run.events.iter().map(|event| event.at).collect());
-        Gesture::Drag {
-            what: DragTarget::Fault(fault_drag, happenings),
-            from_x,
-            scale,
-            history_version: None,
-        }
+        let skew = self.ctx.run.with_untracked(|run| SkewDrag::of(run, fault));
+        Gesture::Drag(Drag { skew, ..Drag::new(DragTarget::Fault(fault_drag, happenings), from, scale) })
     }
 
-    fn timing_drag(&self, handle: usize, from_x: f64) -> Gesture {
+    fn timing_drag(&self, handle: usize, from: Point) -> Gesture {
         let scale = self.ctx.layout.with_untracked(|layout| layout.scale);
         let timing_drag = self.ctx.timing_drag_of(handle);
         self.ctx.choose(handle);
-        timing_drag.map_or(Gesture::Scrub, |timing_drag| Gesture::Drag {
-            what: DragTarget::Lease(timing_drag),
-            from_x,
-            scale,
-            history_version: None,
-        })
+        timing_drag
+            .map_or(Gesture::Scrub, |drag| Gesture::Drag(Drag::new(DragTarget::Lease(drag), from, scale)))
     }
 
     /// After a tap on a deadline or a stop time, shows a handle to drag it. Without a handle a
@@ -331,7 +247,13 @@ impl PointerHandler {
         let hover = match self.hit(at, event) {
             Some(Hit::Fault(fault, part)) => Hover {
                 fault: self.id_of(fault),
-                cursor: if part == BlockPart::Body { "grab" } else { "ew-resize" },
+                cursor: match part {
+                    BlockPart::Body if SkewDrag::of(&self.ctx.run.read_untracked(), fault).is_some() => {
+                        "move"
+                    }
+                    BlockPart::Body => "grab",
+                    BlockPart::Start | BlockPart::End => "ew-resize",
+                },
                 ..Hover::default()
             },
             Some(Hit::Mark(mark)) => Hover { mark: Some(mark), cursor: "pointer", ..Hover::default() },
@@ -345,8 +267,12 @@ impl PointerHandler {
             }
             Some(Hit::TimingHandle(_)) | None => Hover::default(),
         };
-        self.ctx.hover.set(hover);
+        self.ctx.hover.set_if_changed(hover);
     }
+}
+
+fn drag_point(at: Point, event: &PointerEvent) -> Point {
+    Point { x: at.x, y: f64::from(event.client_y()) }
 }
 
 fn is_coarse(event: &PointerEvent) -> bool {

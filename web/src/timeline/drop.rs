@@ -4,9 +4,8 @@ use leptos::ev::PointerEvent;
 use leptos::prelude::*;
 
 use super::{DropPoint, TimelineContext};
-use crate::format::{fixed_seconds, px};
-use crate::pointer::position;
-use crate::reactive::{flag, text};
+use crate::ui::format::{fixed_seconds, px};
+use crate::ui::pointer::position;
 
 impl TimelineContext {
     /// Returns the lane and the instant under the pointer.
@@ -25,7 +24,7 @@ impl TimelineContext {
 #[component]
 pub(super) fn DropTarget() -> impl IntoView {
     let ctx = TimelineContext::from_context();
-    let style = text(move || {
+    let style = move || {
         let Some((name, at)) = ctx.drop_target.get() else { return String::new() };
         ctx.layout.with(|layout| {
             let is_it = |process| ctx.run.with(|run| run.name(process) == name);
@@ -35,12 +34,12 @@ pub(super) fn DropTarget() -> impl IntoView {
             let (x, top, height) = (layout.scale.x(at), lane.rect.y, lane.rect.h);
             format!("left:{};top:{};height:{}", px(x), px(top), px(height))
         })
-    });
-    let said = text(move || {
+    };
+    let said = move || {
         ctx.drop_target.get().map_or_else(String::new, |(name, at)| format!("{name}, {}", fixed_seconds(at)))
-    });
+    };
     view! {
-        <div class="aim" aria-hidden="true" hidden=flag(move || ctx.drop_target.with(Option::is_none)) prop:style=style>
+        <div class="aim" aria-hidden="true" hidden=move || ctx.drop_target.with(Option::is_none) prop:style=style>
             <span>{said}</span>
         </div>
     }

@@ -9,26 +9,25 @@ use timeline::{Layout, Options, Scene, View, paint};
 use web_sys::HtmlDivElement;
 
 use super::TimelineContext;
-use super::canvas_pen::CanvasPen;
-use super::palette::Palette;
-use crate::canvas::{context_2d, fit_canvas, paint_on_change};
-use crate::format::{fixed_seconds, px};
-use crate::pointer::position;
-use crate::reactive::{State, flag, memo, on, text};
-use crate::session::Session;
-use crate::shared::Shared;
-use crate::theme::Theme;
-use crate::zoom::Zoom;
+use crate::state::session::Session;
+use crate::state::zoom::Zoom;
+use crate::ui::canvas::{context_2d, fit_canvas, paint_on_change};
+use crate::ui::canvas_pen::CanvasPen;
+use crate::ui::format::{fixed_seconds, px};
+use crate::ui::palette::Palette;
+use crate::ui::pointer::position;
+use crate::ui::shared::Shared;
 
-const HEIGHT: f64 = 44.0;
+/// Height in pixels.
+pub(crate) const HEIGHT: f64 = 44.0;
 
 #[component]
-pub(super) fn Minimap(theme: State<Theme>) -> impl IntoView {
+pub(super) fn Minimap() -> impl IntoView {
     let session = Session::from_context();
     let ctx = TimelineContext::from_context();
     let zoom = Zoom::from_context();
-    let view = memo(move || zoom.of(session.run.with(|run| run.horizon())));
-    let whole_layout = memo(move || {
+    let view = Memo::new(move |_| zoom.of(session.run.with(|run| run.horizon())));
+    let whole_layout = Memo::new(move |_| {
         view.with(Option::is_some).then(|| {
             let options = Options { view: None, ..ctx.layout.with(|layout| layout.options) };
             session.run.with(|run| {
@@ -38,7 +37,7 @@ pub(super) fn Minimap(theme: State<Theme>) -> impl IntoView {
         })
     });
     let root = NodeRef::<html::Div>::new();
-    let palette = Palette::of(theme);
+    let palette = Palette::current();
     let track = move || {
         whole_layout.track();
         palette.track();
@@ -48,15 +47,15 @@ pub(super) fn Minimap(theme: State<Theme>) -> impl IntoView {
             paint_small(&root, &layout, &palette.get_untracked());
         }
     });
-    let place = text(move || {
+    let place = move || {
         let (Some(View { from, to }), Some(layout)) = (view.get(), whole_layout.get()) else {
             return String::new();
         };
         let (left, right) = (layout.scale.x(from), layout.scale.x(to));
         format!("left:{};width:{}", px(left), px((right - left).max(2.0)))
-    });
+    };
     // Offset of the pointer from the start of the frame, in microseconds; `None` if not dragged.
-    let grab_offset = State::new(None::<i64>);
+    let grab_offset = RwSignal::new(None::<i64>);
     let at = move |event: &PointerEvent| -> Option<SimTime> {
         let root = root.get_untracked()?;
         Some(whole_layout.get_untracked()?.scale.at(position(event, &root).x))
@@ -70,7 +69,7 @@ pub(super) fn Minimap(theme: State<Theme>) -> impl IntoView {
         };
         zoom.pan(micros(at) - grab_offset - micros(view.from));
     };
-    let down = on(move |event: PointerEvent| {
+    let down = move |event: PointerEvent| {
         let (Some(at), Some(view)) = (at(&event), view.get_untracked()) else { return };
         if let Some(root) = root.get_untracked() {
             let _ = root.set_pointer_capture(event.pointer_id());
@@ -79,10 +78,10 @@ pub(super) fn Minimap(theme: State<Theme>) -> impl IntoView {
         let half = micros(view.to) / 2 - micros(view.from) / 2;
         grab_offset.set(Some(if inside { micros(at) - micros(view.from) } else { half }));
         move_to(&event);
-    });
-    let moved = on(move |event: PointerEvent| move_to(&event));
-    let up = move || on(move |_: PointerEvent| grab_offset.set(None));
-    let key = on(move |event: KeyboardEvent| {
+    };
+    let moved = move |event: PointerEvent| move_to(&event);
+    let up = move |_: PointerEvent| grab_offset.set(None);
+    let key = move |event: KeyboardEvent| {
         match event.key().as_str() {
             "ArrowLeft" | "ArrowUp" => zoom.pan_by(-0.1),
             "ArrowRight" | "ArrowDown" => zoom.pan_by(0.1),
@@ -94,21 +93,21 @@ pub(super) fn Minimap(theme: State<Theme>) -> impl IntoView {
         }
         event.prevent_default();
         event.stop_propagation();
-    });
+    };
     let from = move || view.get().map_or(SimTime::ZERO, |view| view.from);
-    let range_text = text(move || {
+    let range_text = move || {
         view.get().map_or_else(String::new, |view| {
             format!("{} to {}", fixed_seconds(view.from), fixed_seconds(view.to))
         })
-    });
+    };
     view! {
-        <div class="minimap" node_ref=root hidden=flag(move || view.with(Option::is_none))
-            on:pointerdown=down on:pointermove=moved on:pointerup=up() on:pointercancel=up()>
+        <div class="minimap" node_ref=root hidden=move || view.with(Option::is_none)
+            on:pointerdown=down on:pointermove=moved on:pointerup=up on:pointercancel=up>
             <canvas aria-hidden="true"></canvas>
             <div id="in-view" class="in-view" prop:style=place role="slider" tabindex="0" aria-label="Visible range"
                 aria-valuemin="0"
-                aria-valuemax=text(move || session.run.with(|run| crate::format::millis(run.horizon())).to_string())
-                aria-valuenow=text(move || crate::format::millis(from()).to_string())
+                aria-valuemax=move || session.run.with(|run| crate::ui::format::millis(run.horizon())).to_string()
+                aria-valuenow=move || crate::ui::format::millis(from()).to_string()
                 aria-valuetext=range_text
                 on:keydown=key></div>
         </div>

@@ -1,23 +1,22 @@
 //! The timeline: a canvas, and HTML elements over it for text and controls.
 
 mod canvas;
-mod canvas_pen;
 mod captions;
 mod clock_readout;
 mod drag;
+mod drag_edits;
 mod drop;
 mod faults;
 mod minimap;
 mod outcome_strip;
-mod palette;
 mod playhead;
 mod thumbnail;
 mod timing_controls;
 mod tip;
 mod touches;
 
-pub(crate) use faults::FaultInfo;
-pub(crate) use palette::Palette;
+pub(crate) use minimap::HEIGHT as MINIMAP_HEIGHT;
+pub(crate) use outcome_strip::OutcomeCaption;
 pub(crate) use thumbnail::Thumbnail;
 pub(crate) use timing_controls::lease_durations;
 
@@ -26,17 +25,18 @@ use leptos::html;
 use leptos::prelude::*;
 use scenario::Run;
 use timeline::{CausalCone, Hue, Layout, Options, Scene};
-use web_sys::{MouseEvent, PointerEvent, WheelEvent};
+use wasm_bindgen::JsCast as _;
+use web_sys::{HtmlElement, MouseEvent, PointerEvent, WheelEvent};
 
-use crate::canvas::width_of;
-use crate::compare::Compare;
-use crate::format::px;
-use crate::measure::measure;
-use crate::reactive::{Memo, State, flag, memo, on, text};
-use crate::session::Session;
-use crate::shared::Shared;
-use crate::theme::Theme;
-use crate::zoom::Zoom;
+use crate::state::compare::Compare;
+use crate::state::session::Session;
+use crate::state::zoom::Zoom;
+use crate::ui::canvas::width_of;
+use crate::ui::format::px;
+use crate::ui::measure::measure;
+use crate::ui::palette;
+use crate::ui::shared::Shared;
+use crate::ui::signal::SetIfChanged as _;
 
 /// State that the parts of a timeline share.
 #[derive(Clone, Copy)]
@@ -47,11 +47,11 @@ pub(crate) struct TimelineContext {
     /// Possible causes and effects of the selected event.
     cone: Memo<Option<Shared<CausalCone>>>,
     differs: Memo<Vec<usize>>,
-    hover: State<Hover>,
+    hover: RwSignal<Hover>,
     /// The focused duration of a lease.
-    focused_timing: State<Option<timing_controls::FocusedTiming>>,
+    focused_timing: RwSignal<Option<timing_controls::FocusedTiming>>,
     /// Drop target of the dragged fault.
-    drop_target: State<Option<DropPoint>>,
+    drop_target: RwSignal<Option<DropPoint>>,
 }
 
 /// Contents of a timeline.
@@ -62,32 +62,43 @@ pub(crate) struct TimelineSource {
     /// Events that the compared run does not have.
     pub(crate) differs: Memo<Vec<usize>>,
     /// Processes that have a lane; `None` for all.
-    pub(crate) shown: Memo<Option<Vec<ProcessId>>>,
+    pub(crate) shown: Signal<Option<Vec<ProcessId>>>,
+    /// Height that the lanes should fill; `None` for their natural height.
+    pub(crate) height: Signal<Option<f64>>,
+}
+
+impl TimelineSource {
+    /// Returns the session's run with all its lanes.
+    pub(crate) fn of(session: Session, differs: Memo<Vec<usize>>, height: Signal<Option<f64>>) -> Self {
+        Self { run: session.run, focused_event: session.focused_event, differs, shown: None.into(), height }
+    }
 }
 
 /// A drop target: the process of a lane, and an instant.
 pub(crate) type DropPoint = (String, SimTime);
 
 impl TimelineContext {
-    pub(crate) fn new(source: TimelineSource, zoom: Zoom) -> Self {
-        let TimelineSource { run, focused_event, differs, shown } = source;
+    pub(crate) fn new(source: TimelineSource, session: Session, zoom: Zoom) -> Self {
+        let TimelineSource { run, focused_event, differs, shown, height } = source;
         let root = NodeRef::<html::Div>::new();
         let width = width_of(root);
-        let type_scale = palette::type_scale(&Palette::read().font);
-        let layout = memo(move || {
+        let type_scale = palette::type_scale();
+        let layout = Memo::new(move |_| {
             let run = run.get();
             let view = zoom.of(run.horizon());
-            let options = Options { type_scale, view, ..Options::for_width(width.get()) };
+            let options =
+                Options { type_scale, view, height: height.get(), ..Options::for_width(width.get()) };
             let shown = shown.get();
-            let scene = Scene { shown: shown.as_deref(), ..Scene::of(&run) };
+            let scene =
+                Scene { shown: shown.as_deref(), until: session.hidden_after.get(), ..Scene::of(&run) };
             measure("layout", || Shared::new(timeline::layout(&scene, &options)))
         });
-        let cone = memo(move || {
+        let cone = Memo::new(move |_| {
             let record = focused_event.get()?;
             layout.with(|layout| run.with(|run| timeline::cone(run, layout, record).map(Shared::new)))
         });
         let (hover, focused_timing, drop_target) =
-            (State::new(Hover::default()), State::new(None), State::new(None));
+            (RwSignal::new(Hover::default()), RwSignal::new(None), RwSignal::new(None));
         Self { root, run, layout, cone, differs, hover, focused_timing, drop_target }
     }
 
@@ -105,7 +116,20 @@ impl TimelineContext {
 
     /// Marks a drop target.
     pub(crate) fn drop_target(self, drop_point: Option<DropPoint>) {
-        self.drop_target.set(drop_point);
+        self.drop_target.set_if_changed(drop_point);
+    }
+
+    /// Moves the focus to the slider of a fault, as soon as it exists.
+    pub(crate) fn focus_fault(self, id: String) {
+        request_animation_frame(move || {
+            let slider = self
+                .root
+                .get_untracked()
+                .and_then(|root| root.query_selector(&format!("[data-fault='{id}']")).ok()?);
+            if let Some(slider) = slider {
+                let _ = slider.unchecked_into::<HtmlElement>().focus();
+            }
+        });
     }
 }
 
@@ -126,7 +150,7 @@ struct Hover {
 
 /// The timeline of the [`TimelineContext`] in context. `main` is false for the compared run.
 #[component]
-pub(crate) fn Timeline(theme: State<Theme>, main: bool) -> impl IntoView {
+pub(crate) fn Timeline(main: bool) -> impl IntoView {
     let session = Session::from_context();
     let ctx = TimelineContext::from_context();
     let zoom = Zoom::from_context();
@@ -134,12 +158,12 @@ pub(crate) fn Timeline(theme: State<Theme>, main: bool) -> impl IntoView {
     let pointer_handler = drag::PointerHandler::new(session, ctx, zoom);
     let [down, moved, up, cancel] = drag::HANDLERS.map(|handle| {
         let pointer_handler = pointer_handler.clone();
-        on(move |event: PointerEvent| handle(&pointer_handler, &event))
+        move |event: PointerEvent| handle(&pointer_handler, &event)
     });
-    let keep_focus = on(move |event: MouseEvent| pointer_handler.keep_focus(&event));
-    let wheel = on(move |event: WheelEvent| touches::wheel(ctx, zoom, &event));
-    let height = text(move || px(layout.with(|layout| layout.height)));
-    let cursor = text(move || ctx.hover.with(|hover| hover.cursor.to_string()));
+    let keep_focus = move |event: MouseEvent| pointer_handler.keep_focus(&event);
+    let wheel = move |event: WheelEvent| touches::wheel(ctx, zoom, &event);
+    let height = move || px(layout.with(|layout| layout.height));
+    let cursor = move || ctx.hover.with(|hover| hover.cursor.to_string());
     view! {
         <section class="timeline" aria-label=if main { "Timeline" } else { "Timeline of the comparison" }>
             <div
@@ -153,9 +177,9 @@ pub(crate) fn Timeline(theme: State<Theme>, main: bool) -> impl IntoView {
                 on:pointercancel=cancel
                 on:mousedown=keep_focus
                 on:wheel=wheel
-                on:pointerleave=on(move |_: PointerEvent| ctx.hover.set(Hover::default()))
+                on:pointerleave=move |_: PointerEvent| ctx.hover.set_if_changed(Hover::default())
             >
-                <canvas::Picture theme />
+                <canvas::Picture />
                 <captions::Captions />
                 <faults::Faults main />
                 {main.then(|| view! { <outcome_strip::OutcomeStrip /> })}
@@ -166,21 +190,21 @@ pub(crate) fn Timeline(theme: State<Theme>, main: bool) -> impl IntoView {
                 <clock_readout::ClockReadout />
                 <tip::Tip />
             </div>
-            {main.then(|| view! { <minimap::Minimap theme /> })}
+            {main.then(|| view! { <minimap::Minimap /> })}
         </section>
     }
 }
 
 /// A line at the first difference from the compared run.
 fn first_difference(ctx: TimelineContext, compare: Compare) -> impl IntoView {
-    let at = memo(move || compare.first_difference());
-    let style = text(move || {
+    let at = Memo::new(move |_| compare.first_difference());
+    let style = move || {
         at.get().map_or_else(String::new, |at| {
             format!("left:{}", px(ctx.layout.with(|layout| layout.scale.x(at))))
         })
-    });
+    };
     let is_out_of_view = move || {
         at.get().is_none_or(|at| ctx.layout.with(|layout| at < layout.scale.from() || at > layout.scale.to()))
     };
-    view! { <div class="first-difference" aria-hidden="true" hidden=flag(is_out_of_view) prop:style=style></div> }
+    view! { <div class="first-difference" aria-hidden="true" hidden=is_out_of_view prop:style=style></div> }
 }

@@ -8,24 +8,21 @@ use scenario::Tone;
 use timeline::{Lane, Scale};
 
 use super::TimelineContext;
-use super::faults::FaultInfo;
-use crate::conclusion::Conclusion;
-use crate::format::px;
-use crate::outcomes::{Outcomes, start_of};
-use crate::reactive::{memo, text};
-use crate::session::Session;
+use crate::state::conclusion::Conclusion;
+use crate::state::outcomes::{Outcomes, start_of};
+use crate::state::session::Session;
+use crate::ui::format::px;
 
 /// Id of the description.
 pub(super) const DESCRIPTION: &str = "outcomes-text";
 
 #[component]
 pub(super) fn OutcomeStrip() -> impl IntoView {
-    let session = Session::from_context();
     let ctx = TimelineContext::from_context();
     let outcomes = Outcomes::from_context();
     let conclusion = Conclusion::from_context();
-    let axis = memo(move || ctx.axis_of(&outcomes.shown()?.strip.vary.path));
-    let strip_style = text(move || {
+    let axis = Memo::new(move |_| ctx.axis_of(&outcomes.shown()?.strip.vary.path));
+    let strip_style = move || {
         let (Some(shown), Some(axis)) = (outcomes.shown(), axis.get()) else { return HIDDEN.into() };
         ctx.layout.with(|layout| {
             let Some(lane) = layout.lanes.get(axis.lane) else { return HIDDEN.into() };
@@ -38,42 +35,26 @@ pub(super) fn OutcomeStrip() -> impl IntoView {
                 colors(&shown.strip, axis, layout.scale, conclusion.is_protected())
             )
         })
-    });
-    let strip_class = text(move || {
-        let is_outdated = outcomes.shown().is_some_and(|shown| shown.is_outdated);
-        if is_outdated { "outcomes outdated".into() } else { "outcomes".into() }
-    });
-    let sentence = text(move || match outcomes.shown() {
-        Some(shown) if shown.is_complete => {
-            session.document.with(|checked| shown.strip.sentence(&checked.scenario))
+    };
+    let is_outdated = move || outcomes.shown().is_some_and(|shown| shown.is_outdated);
+    view! { <div class="outcomes" class:outdated=is_outdated aria-hidden="true" prop:style=strip_style></div> }
+}
+
+/// Describes the strip, below the timeline.
+#[component]
+pub(crate) fn OutcomeCaption() -> impl IntoView {
+    let session = Session::from_context();
+    let ctx = TimelineContext::from_context();
+    let outcomes = Outcomes::from_context();
+    let sentence = move || match outcomes.shown() {
+        Some(shown) if shown.is_complete && !shown.is_outdated => {
+            shown.strip.sentence(&session.document.read().scenario)
         }
         Some(_) => "Trying all values…".to_owned(),
         None => String::new(),
-    });
-    let name = text(move || {
-        let fault = || {
-            let id = session.selected_fault.get()?;
-            ctx.run.with(|run| FaultInfo::find(run, &id)).map(|info| info.text)
-        };
-        ctx.timing_name().or_else(fault).unwrap_or_default()
-    });
-    // The rows of the headings are empty, so the description hides nothing.
-    let text_style = text(move || {
-        let Some(axis) = axis.get() else { return HIDDEN.into() };
-        ctx.layout.with(|layout| {
-            let lane = layout.lanes.get(axis.lane);
-            let above = |lane: &Lane| layout.headings.iter().rfind(|heading| heading.rect.y < lane.rect.y);
-            let Some(heading) = lane.and_then(above) else { return HIDDEN.into() };
-            let (left, top, height) = (layout.scale.left(), heading.rect.y, heading.rect.h);
-            format!("left:{};top:{};height:{}", px(left), px(top), px(height))
-        })
-    });
-    view! {
-        <div class=strip_class aria-hidden="true" prop:style=strip_style></div>
-        <div class="outcomes-text" prop:style=text_style>
-            <p><b>{name}</b>" "<span id=DESCRIPTION>{sentence}</span></p>
-        </div>
-    }
+    };
+    let name = move || ctx.timing_name().map(|name| format!("{name}: "));
+    view! { <span class="outcomes-text"><b>{name}</b><span id=DESCRIPTION>{sentence}</span></span> }
 }
 
 const HIDDEN: &str = "display:none";

@@ -6,10 +6,9 @@ use leptos::ev;
 use leptos::prelude::*;
 
 use super::TimelineContext;
-use crate::format::{fixed_seconds, millis, px};
-use crate::reactive::{flag, memo, on, text};
-use crate::session::Session;
-use crate::zoom::Zoom;
+use crate::state::session::Session;
+use crate::state::zoom::Zoom;
+use crate::ui::format::{fixed_seconds, millis, px};
 
 /// The line and its handle, which is a slider.
 #[component]
@@ -17,18 +16,18 @@ pub(super) fn Playhead(main: bool) -> impl IntoView {
     let session = Session::from_context();
     let ctx = TimelineContext::from_context();
     let zoom = Zoom::from_context();
-    let at = memo(move || session.at());
+    let at = Memo::new(move |_| session.at());
     let x = move || ctx.layout.with(|layout| px(layout.scale.x(at.get())));
     let out_of_view = move || {
         let at = at.get();
         ctx.layout.with(|layout| at < layout.scale.from() || at > layout.scale.to())
     };
-    let shown = text(move || {
+    let shown = move || {
         let starts = ctx.run.with(|run| run.scenario.local_start());
         starts.map_or_else(|| fixed_seconds(at.get()), |starts| starts.time_of_day(at.get()))
-    });
+    };
     let horizon = move || ctx.run.with(|run| run.horizon());
-    let key = on(move |event: ev::KeyboardEvent| {
+    let key = move |event: ev::KeyboardEvent| {
         let step = Span::from_millis(if event.shift_key() { 1_000 } else { 100 });
         let now = at.get_untracked();
         match event.key().as_str() {
@@ -47,9 +46,9 @@ pub(super) fn Playhead(main: bool) -> impl IntoView {
         zoom.show(at.get_untracked());
         event.prevent_default();
         event.stop_propagation();
-    });
+    };
     view! {
-        <div class="playhead" hidden=flag(out_of_view) style:transform=text(move || format!("translateX({})", x()))>
+        <div class="playhead" hidden=out_of_view style:transform=move || format!("translateX({})", x())>
             <div
                 id=main.then_some("playhead")
                 class="playhead-handle"
@@ -57,9 +56,9 @@ pub(super) fn Playhead(main: bool) -> impl IntoView {
                 tabindex="0"
                 aria-label="Playhead"
                 aria-valuemin="0"
-                aria-valuemax=text(move || millis(horizon()).to_string())
-                aria-valuenow=text(move || millis(at.get()).to_string())
-                aria-valuetext=text(move || fixed_seconds(at.get()))
+                aria-valuemax=move || millis(horizon()).to_string()
+                aria-valuenow=move || millis(at.get()).to_string()
+                aria-valuetext=move || fixed_seconds(at.get())
                 on:keydown=key
             >
                 {shown}

@@ -4,8 +4,8 @@ use scenario::Run;
 use timeline::{Captions, Layout, Options, Scene, paint};
 use web_sys::{CanvasRenderingContext2d, HtmlCanvasElement};
 
-use super::canvas_pen::CanvasPen;
-use super::palette::Palette;
+use crate::ui::canvas_pen::CanvasPen;
+use crate::ui::palette::Palette;
 use leptos::prelude::window;
 use wasm_bindgen::JsCast as _;
 

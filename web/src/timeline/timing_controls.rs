@@ -5,7 +5,6 @@ use document::model::Scenario;
 use document::text::length;
 use kernel::Span;
 use leptos::ev;
-use leptos::html;
 use leptos::prelude::*;
 use timeline::{Rect, Timing, TimingDrag, TimingHandle};
 use wasm_bindgen::JsCast as _;
@@ -14,9 +13,9 @@ use web_sys::{HtmlElement, PointerEvent};
 use super::TimelineContext;
 use super::faults::arrow;
 use super::outcome_strip::DESCRIPTION;
-use crate::format::{millis, px};
-use crate::reactive::{Memo, State, memo, on, rows, text};
-use crate::session::Session;
+use crate::state::session::Session;
+use crate::state::tab::OpenTab;
+use crate::ui::format::{millis, rect_style};
 
 /// Minimum size of a slider in pixels.
 const MIN_SIZE: f64 = 24.0;
@@ -105,7 +104,7 @@ impl TimelineContext {
 
     /// Returns the path of the focused duration.
     pub(crate) fn timing_path(self) -> Memo<Option<String>> {
-        memo(move || {
+        Memo::new(move |_| {
             let focused_timing = self.focused_timing.get()?;
             self.run.with(|run| Some(focused_timing.length.timing_drag(&run.scenario)?.path))
         })
@@ -149,66 +148,51 @@ impl TimelineContext {
 #[component]
 pub(super) fn TimingControls() -> impl IntoView {
     let ctx = TimelineContext::from_context();
-    let all = memo(move || ctx.run.with(|run| Length::all(&run.scenario)));
-    let place = NodeRef::<html::Div>::new();
-    rows(place, "", memo(move || all.with(Vec::len)), move |nth| control(all, nth));
+    let all = Memo::new(move |_| ctx.run.with(|run| Length::all(&run.scenario)));
     view! {
-        <div role="group" aria-label="Leases: arrow keys change a duration" node_ref=place></div>
+        <div role="group" aria-label="Leases: arrow keys change a duration">
+            <For each=move || all.get() key=Length::name let:of_lease><TimingSlider of_lease /></For>
+        </div>
     }
 }
 
-fn control(all: Memo<Vec<Length>>, nth: usize) -> impl IntoView {
+#[component]
+fn TimingSlider(of_lease: Length) -> impl IntoView {
     let session = Session::from_context();
     let ctx = TimelineContext::from_context();
-    let length_of = memo(move || all.with(|all| all.get(nth).cloned()));
-    let timing_drag = memo(move || {
-        ctx.run.with(|run| length_of.with(|length| length.as_ref()?.timing_drag(&run.scenario)))
+    let name = of_lease.name();
+    // The page has fields for the others, under Tune and Setup.
+    let is_tab_stop = of_lease.timing == Timing::Ttl || use_context::<OpenTab>().is_none();
+    let own = StoredValue::new(of_lease);
+    let first_handle = move || FocusedTiming { length: own.get_value(), nth: 0 };
+    let timing_drag = Memo::new(move |_| own.read_value().timing_drag(&ctx.run.read().scenario));
+    let of = move |read: fn(&TimingDrag) -> String| move || timing_drag.read().as_ref().map(read);
+    let focused = move || ctx.focused_timing.get().filter(|focused| focused.length == *own.read_value());
+    let is_chosen = move || focused().is_some();
+    let place = Memo::new(move |last: Option<&String>| {
+        let handle = ctx.grip_of(&focused().unwrap_or_else(first_handle));
+        let style = handle.and_then(|place| ctx.layout.read().timing_handles.get(place).map(style));
+        // The focused slider keeps its last position while the layout has no handle for it.
+        style.or_else(|| last.filter(|_| is_chosen()).cloned()).unwrap_or_else(|| HIDDEN.to_owned())
     });
-    let of = move |read: fn(&TimingDrag) -> String| {
-        text(move || timing_drag.with(|timing_drag| timing_drag.as_ref().map_or_else(String::new, read)))
-    };
-    let name = text(move || length_of.with(|length| length.as_ref().map_or_else(String::new, Length::name)));
-    let is_chosen = move || {
-        ctx.focused_timing.with(|focused_timing| {
-            focused_timing.as_ref().map(|focused_timing| focused_timing.length.clone())
-        }) == length_of.get()
-    };
-    let last = State::new(String::new());
-    let place = text(move || {
-        let Some(length) = length_of.get() else { return HIDDEN.into() };
-        let focused_timing =
-            ctx.focused_timing.get().filter(|focused_timing| focused_timing.length == length);
-        let handle = ctx.grip_of(&focused_timing.clone().unwrap_or(FocusedTiming { length, nth: 0 }));
-        let style =
-            handle.and_then(|place| ctx.layout.with(|layout| layout.timing_handles.get(place).map(style)));
-        match style {
-            Some(style) => {
-                last.set(style.clone());
-                style
-            }
-            // The focused slider keeps its last position while the layout has no handle for it.
-            None if focused_timing.is_some() => last.get_untracked(),
-            None => HIDDEN.into(),
-        }
-    });
-    let key = on(move |event: ev::KeyboardEvent| {
+    let key = move |event: ev::KeyboardEvent| {
         let Some(micros) = arrow(&event) else { return };
         if let Some(timing_drag) = timing_drag.get_untracked() {
             session.commit(&timing_drag.by(micros, Span::from_millis(100)));
         }
         event.prevent_default();
         event.stop_propagation();
-    });
-    let focus = on(move |_: ev::FocusEvent| {
+    };
+    let focus = move |_: ev::FocusEvent| {
         if !is_chosen() {
-            ctx.focused_timing.set(length_of.get_untracked().map(|length| FocusedTiming { length, nth: 0 }));
+            ctx.focused_timing.set(Some(first_handle()));
         }
-    });
-    let blur = on(move |_: ev::FocusEvent| {
+    };
+    let blur = move |_: ev::FocusEvent| {
         if is_chosen() {
             ctx.focused_timing.set(None);
         }
-    });
+    };
     let most = move || {
         let horizon = ctx.run.with(|run| millis(run.horizon()));
         timing_drag
@@ -221,14 +205,14 @@ fn control(all: Memo<Vec<Length>>, nth: usize) -> impl IntoView {
         <div
             class="length"
             role="slider"
-            tabindex="0"
+            tabindex=if is_tab_stop { "0" } else { "-1" }
             data-length=of(|timing_drag| timing_drag.path.clone())
             aria-label=name
             aria-valuemin="0"
-            aria-valuemax=text(most)
+            aria-valuemax=most
             aria-valuenow=of(|timing_drag| in_millis(timing_drag).to_string())
             aria-valuetext=of(|timing_drag| length(timing_drag.length))
-            aria-describedby=Signal::derive(move || is_chosen().then_some(DESCRIPTION))
+            aria-describedby=move || is_chosen().then_some(DESCRIPTION)
             prop:style=place
             on:keydown=key
             on:focus=focus
@@ -245,6 +229,5 @@ const HIDDEN: &str = "display:none";
 
 fn style(handle: &TimingHandle) -> String {
     let TimingHandle { x, top, bottom, .. } = *handle;
-    let rect = Rect { x, y: top, w: 0.0, h: bottom - top }.at_least(MIN_SIZE);
-    format!("left:{};top:{};width:{};height:{}", px(rect.x), px(rect.y), px(rect.w), px(rect.h))
+    rect_style(Rect { x, y: top, w: 0.0, h: bottom - top }.at_least(MIN_SIZE))
 }

@@ -4,9 +4,8 @@ use leptos::prelude::*;
 use timeline::{Point, Scene, TimingDrag};
 
 use super::TimelineContext;
-use super::faults::FaultInfo;
-use crate::format::px;
-use crate::reactive::{flag, memo, text};
+use crate::state::fault_info::FaultInfo;
+use crate::ui::format::px;
 
 impl TimelineContext {
     /// Returns the duration of a lease handle.
@@ -51,7 +50,7 @@ impl TimelineContext {
 #[component]
 pub(super) fn Tip() -> impl IntoView {
     let ctx = TimelineContext::from_context();
-    let tip = memo(move || {
+    let tip = Memo::new(move |_| {
         let (said, at, is_below) = ctx.said()?;
         let width = ctx.layout.with(|layout| layout.options.width);
         let shift = if at.x > width * 0.6 { "-100%" } else { "0" };
@@ -59,7 +58,7 @@ pub(super) fn Tip() -> impl IntoView {
         let style = format!("left:{};top:{};transform:translate({shift},{up})", px(at.x), px(y));
         Some((said, style))
     });
-    let said = text(move || tip.get().map(|(said, _)| said).unwrap_or_default());
-    let style = text(move || tip.get().map(|(_, style)| style).unwrap_or_default());
-    view! { <div class="tip" aria-hidden="true" hidden=flag(move || tip.with(Option::is_none)) prop:style=style>{said}</div> }
+    let said = move || tip.get().map(|(said, _)| said).unwrap_or_default();
+    let style = move || tip.get().map(|(_, style)| style).unwrap_or_default();
+    view! { <div class="tip" aria-hidden="true" hidden=move || tip.with(Option::is_none) prop:style=style>{said}</div> }
 }

@@ -1,13 +1,13 @@
 //! Zooming and scrolling the timeline with the mouse wheel and with two fingers.
 
 use kernel::SimTime;
-use leptos::prelude::GetUntracked as _;
+use leptos::prelude::*;
 use timeline::Scale;
 use web_sys::{PointerEvent, WheelEvent};
 
 use super::TimelineContext;
-use crate::pointer::position;
-use crate::zoom::Zoom;
+use crate::state::zoom::Zoom;
+use crate::ui::pointer::position;
 
 /// Pixels that browsers report for one notch of the wheel.
 const NOTCH: f64 = 100.0;

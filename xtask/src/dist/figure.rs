@@ -26,7 +26,18 @@ const PROGRAM: Wasm = Wasm {
 };
 
 /// Parts of the style sheet, in order.
-const STYLES: [&str; 6] = ["figure.css", "tokens.css", "page.css", "parts.css", "tabs.css", "legend.css"];
+const STYLES: [&str; 10] = [
+    "styles/figure.css",
+    "tokens.css",
+    "styles/base.css",
+    "styles/controls.css",
+    "styles/verdict.css",
+    "styles/timeline.css",
+    "styles/faults.css",
+    "styles/now.css",
+    "styles/events.css",
+    "styles/legend.css",
+];
 /// Files of `npm/` that a page with figures requests.
 const SCRIPTS: [&str; 5] = ["fence-post.js", "blocks.js", "frame.html", "frame.css", "frame.js"];
 

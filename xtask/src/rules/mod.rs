@@ -1,11 +1,12 @@
-//! Project rules that the compiler does not check: dependencies between crates, banned words and
-//! types, and the length of files.
+//! Project rules that the compiler does not check: dependencies between crates and between the page's
+//! layers, banned words and types, and the length of files.
 
 mod banned;
 mod dependencies;
 mod length;
 mod sources;
 mod vocabulary;
+mod web_layers;
 
 use std::fmt;
 use std::path::Path;
@@ -36,6 +37,7 @@ impl fmt::Display for Violation {
 pub(crate) fn check(root: &Path) -> Result<bool> {
     let mut violations = Vec::new();
     violations.extend(dependencies::check(root)?);
+    violations.extend(web_layers::check(root)?);
     violations.extend(vocabulary::check(root)?);
     violations.extend(banned::check(root)?);
     violations.extend(length::check(root)?);

@@ -3,7 +3,7 @@
 use super::{Step, native, wasm};
 use crate::setup::Tool;
 
-pub(super) const STEPS: [Step; 22] = [
+pub(super) const STEPS: [Step; 23] = [
     Step::new("fmt", native::fmt).quick(),
     Step::new("rules", native::rules).quick(),
     Step::new("native", native::tests).quick(),
@@ -23,6 +23,12 @@ pub(super) const STEPS: [Step; 22] = [
     Step::new("book", wasm::book).needs(&[Tool::MdBook, Tool::Eleventy]).after(&["dist"]),
     Step::new("page", wasm::page).needs(&Tool::PAGE),
     Step::new("wasm-chrome", wasm::in_chrome).needs(&[
+        Tool::WasmTarget,
+        Tool::WasmBindgen,
+        Tool::WasmPack,
+        Tool::Chromium,
+    ]),
+    Step::new("components", wasm::components).needs(&[
         Tool::WasmTarget,
         Tool::WasmBindgen,
         Tool::WasmPack,

@@ -18,6 +18,11 @@ pub(super) fn in_chrome(context: &Context<'_>) -> Result<()> {
     wasm_pack(context, &["test", "--headless", "--chrome", "tests"])
 }
 
+/// Tests the page's components.
+pub(super) fn components(context: &Context<'_>) -> Result<()> {
+    wasm_pack(context, &["test", "--headless", "--chrome", "web", "--lib"])
+}
+
 pub(super) fn in_firefox(context: &Context<'_>) -> Result<()> {
     wasm_pack(context, &["test", "--headless", "--firefox", "tests"])
 }

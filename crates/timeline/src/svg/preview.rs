@@ -6,18 +6,19 @@ use super::colours::rules_by_token;
 use super::image::{TYPE_SCALE_BOLD, content_hash, draw};
 use super::pen::SvgPen;
 use super::text::{escaped, number};
-use crate::{Layout, Options, Scene, tone_style};
+use crate::{Layout, Options, Scene, subjects, tone_style};
 
-/// Widths at which the timeline is drawn. `assets/page.css` shows the one that suits the window,
+/// Widths at which the timeline is drawn. `assets/styles/loading.css` shows the one that suits the window,
 /// stretched to the available width.
-pub const PREVIEW_WIDTHS: [f64; 4] = [366.0, 740.0, 1_000.0, 1_392.0];
+pub const PREVIEW_WIDTHS: [f64; 4] = [366.0, 740.0, 940.0, 1_364.0];
 
 /// Returns the verdict of a run, and its timeline in these widths, as HTML with the page's CSS classes. The colours
 /// are the tokens of `assets/tokens.css`, so they follow the page's theme.
 pub fn preview(run: &Run, widths: &[f64]) -> String {
     let timelines: String = widths.iter().map(|width| timeline(run, *width)).collect();
     format!(
-        "<div class=\"verdict-area preview\">\n{}<p class=\"takeaway\">{}</p>\n</div>\n<div class=\"timelines preview\">\n{timelines}</div>\n",
+        "{}<div class=\"timelines preview\">\n{timelines}</div>\n\
+         <div class=\"selected preview\"><p class=\"takeaway\">{}</p></div>\n",
         verdict(run),
         escaped(&run.scenario.takeaway)
     )
@@ -26,13 +27,15 @@ pub fn preview(run: &Run, widths: &[f64]) -> String {
 fn verdict(run: &Run) -> String {
     let headline = &run.headline;
     let tone_style = tone_style(headline.tone);
+    let (first, second) = subjects(headline);
     format!(
-        "<div class=\"verdict {}\">\n\
+        "<div class=\"verdict preview {}\">\n\
          <svg class=\"verdict-icon\" viewBox=\"0 0 24 24\" role=\"img\" aria-label=\"{}\">\
          <circle cx=\"12\" cy=\"12\" r=\"12\"/><path d=\"{}\"/></svg>\n\
-         <div><div class=\"verdict-head\"><h2 class=\"verdict-sentence\">{}</h2></div>\
-         <div class=\"verdict-more\"><p class=\"verdict-because\">{}</p> \
-         <p class=\"verdict-second\">{}</p></div></div>\n</div>\n",
+         <div class=\"verdict-lines\"><span class=\"verdict-subject\">{first}</span>\
+         <div><h2 class=\"verdict-sentence\">{}</h2> <p class=\"verdict-because\">{}</p></div>\
+         <span class=\"verdict-subject\">{second}</span><p class=\"verdict-second\">{}</p></div>\n\
+         <div class=\"verdict-buttons\"></div>\n</div>\n",
         tone_style.class,
         tone_style.word,
         tone_style.icon,
@@ -43,8 +46,8 @@ fn verdict(run: &Run) -> String {
 }
 
 /// Width from which on the page fits the timeline into the window, and its proportions then.
-const FITTED_FROM: f64 = 1_000.0;
-const HEIGHT_PER_WIDTH: f64 = 0.45;
+const FITTED_FROM: f64 = 900.0;
+const HEIGHT_PER_WIDTH: f64 = 0.52;
 
 /// Returns the layout of the timeline in a preview of this width.
 pub fn preview_layout(run: &Run, width: f64) -> Layout {
@@ -100,8 +103,8 @@ mod tests {
 
     #[test]
     fn the_style_sheet_knows_each_width() {
-        let file = concat!(env!("CARGO_MANIFEST_DIR"), "/../../assets/page.css");
-        let css = std::fs::read_to_string(file).expect("page.css is readable");
+        let file = concat!(env!("CARGO_MANIFEST_DIR"), "/../../assets/styles/loading.css");
+        let css = std::fs::read_to_string(file).expect("loading.css is readable");
         for width in PREVIEW_WIDTHS {
             assert!(css.contains(&format!(".preview-{width}")), "{width}");
         }

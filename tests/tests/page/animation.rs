@@ -1,0 +1,114 @@
+//! The three drags of the README's animation. With `UPDATE=1`, writes `docs/images/drag.png`.
+
+use crate::appearance::wait_two_frames;
+use crate::browser::Browser;
+use crate::driver::{on_page, workspace};
+use crate::input::Pointer;
+use crate::page::Page;
+
+/// Number of frames of each drag.
+const FRAMES: u32 = 8;
+/// Number of frames for which the result of a drag stays.
+const HELD: usize = 6;
+
+/// The frames so far.
+struct Film<'a> {
+    page: &'a Page,
+    frames: Vec<Picture>,
+}
+
+impl Film<'_> {
+    async fn take(&mut self, times: usize) {
+        wait_two_frames(self.page).await;
+        let picture = decoded(&self.page.client.screenshot().await.expect("a screenshot"));
+        self.frames.extend(std::iter::repeat_n(picture, times));
+    }
+
+    async fn drag(&mut self, from: (f64, f64), to: (f64, f64)) {
+        let at = |step: u32| {
+            let part = f64::from(step) / f64::from(FRAMES);
+            (from.0 + (to.0 - from.0) * part, from.1 + (to.1 - from.1) * part)
+        };
+        self.page.press(Pointer::Mouse, from).await;
+        for step in 0..FRAMES {
+            self.page.move_pointer(Pointer::Mouse, at(step), at(step + 1), 2).await;
+            self.take(1).await;
+        }
+        self.page.release(Pointer::Mouse).await;
+    }
+}
+
+#[test]
+fn a_pause_a_skew_and_a_failover_are_dragged() {
+    on_page("animation", async |page| {
+        page.open("#v=1&story=kleppmann-gc-pause&fault=gc").await;
+        page.resize(1200, 760).await;
+        page.shown("the strip", "return document.querySelector('.outcomes').checkVisibility()").await;
+        let mut film = Film { page: &page, frames: Vec::new() };
+        film.take(HELD).await;
+        let pause = page.seen("[data-fault='gc']").await;
+        film.drag(pause.middle(), (pause.middle().0 + 70.0, pause.middle().1)).await;
+        page.says("No update was made twice. No stale write was sent, but storage would accept one.").await;
+        film.take(HELD).await;
+
+        page.click("#remove-fault").await;
+        page.click("[data-add='clock-skew']").await;
+        film.take(HELD / 2).await;
+        let skew = page.seen(".fault.skew").await.middle();
+        film.drag(skew, (skew.0, skew.1 - crate::one_screen::SKEW_DRAG)).await;
+        page.says_part("stale write").await;
+        film.take(HELD).await;
+
+        page.more("#reset").await;
+        let (chip, pause) = (page.seen("[data-add='failover']").await, page.seen("[data-fault='gc']").await);
+        film.drag(chip.middle(), (pause.x + pause.w / 5.0, page.seen(".caption").await.middle().1)).await;
+        page.click("#show-vote").await;
+        film.take(2 * HELD).await;
+        if page.browser == Browser::Chromium && std::env::var_os("UPDATE").is_some() {
+            write_animation(&workspace().join("docs/images/drag.png"), &film.frames);
+        }
+    });
+}
+
+/// A picture with three bytes for each pixel.
+#[derive(Clone)]
+struct Picture {
+    width: usize,
+    rgb: Vec<u8>,
+}
+
+fn decoded(screenshot: &[u8]) -> Picture {
+    let mut reader = png::Decoder::new(std::io::Cursor::new(screenshot)).read_info().expect("a PNG");
+    let mut pixels = vec![0; reader.output_buffer_size().expect("the size is known")];
+    let info = reader.next_frame(&mut pixels).expect("a picture");
+    let (width, samples) = (info.width as usize, info.color_type.samples());
+    let rgb = pixels.chunks(samples).flat_map(|pixel| pixel.iter().take(3).copied()).collect();
+    Picture { width, rgb }
+}
+
+/// Writes an animated PNG. Each frame contains only the rows that differ from the previous one.
+fn write_animation(file: &std::path::Path, frames: &[Picture]) {
+    let first = frames.first().expect("there are frames");
+    let row = first.width * 3;
+    let file = std::fs::File::create(file).expect("the file can be created");
+    let mut encoder = png::Encoder::new(file, first.width as u32, (first.rgb.len() / row) as u32);
+    encoder.set_color(png::ColorType::Rgb);
+    encoder.set_compression(png::Compression::High);
+    encoder.set_animated(frames.len() as u32, 0).expect("there are frames");
+    encoder.set_frame_delay(1, 4).expect("a valid delay");
+    let mut writer = encoder.write_header().expect("the header is written");
+    writer.write_image_data(&first.rgb).expect("the first frame is written");
+    for pair in frames.windows(2) {
+        let changed =
+            |nth: &usize| pair[0].rgb[nth * row..(nth + 1) * row] != pair[1].rgb[nth * row..(nth + 1) * row];
+        let rows = 0..first.rgb.len() / row;
+        let from = rows.clone().find(changed).unwrap_or(0);
+        let to = rows.rev().find(changed).unwrap_or(0) + 1;
+        // The size is checked against the previous position.
+        writer.set_frame_position(0, 0).expect("a valid place");
+        writer.set_frame_dimension(first.width as u32, (to - from) as u32).expect("a valid size");
+        writer.set_frame_position(0, from as u32).expect("a valid place");
+        writer.write_image_data(&pair[1].rgb[from * row..to * row]).expect("a frame is written");
+    }
+    writer.finish().expect("the animation is complete");
+}

@@ -1,0 +1,98 @@
+//! Ways to the page's controls that are in a tab or a menu, or that need a selection.
+
+use fantoccini::key::Key;
+
+use crate::page::Page;
+
+impl Page {
+    /// Opens a tab of the side panel as a user does: by its label, or from a menu.
+    pub(crate) async fn open_tab(&self, tab: &str) {
+        if self.attrs(&format!("#tab-{tab}"), "id").await.is_empty() {
+            self.click_in_menu(menu_of(tab), &format!("#open-{tab}")).await;
+        } else {
+            self.click(&format!("#tab-{tab}")).await;
+        }
+        self.element(&format!("#{tab}")).await;
+    }
+
+    pub(crate) async fn click_in_menu(&self, menu: &str, css: &str) {
+        self.click(&format!("{menu} summary")).await;
+        self.click(css).await;
+    }
+
+    /// Clicks a button of the header's menu "More".
+    pub(crate) async fn more(&self, css: &str) {
+        self.click_in_menu("#more", css).await;
+    }
+
+    /// Opens the tab Events for `look`, and then the previous tab again. It uses no pointer, so that it works
+    /// during a drag.
+    pub(crate) async fn with_events<T>(&self, look: impl AsyncFn() -> T) -> T {
+        let before = self.attr(".side-content", "id").await;
+        let press = async |css: &str| {
+            self.element(css).await;
+            self.run("document.querySelector(arguments[0]).click()", vec![css.into()]).await;
+        };
+        press("#tab-events").await;
+        self.element("#events .scroller").await;
+        let seen = look().await;
+        if self.attrs(&format!("#tab-{before}"), "id").await.is_empty() {
+            // The button for Fixes or Break it would search again.
+            if before != "fixes" && before != "break" {
+                press(&format!("{} summary", menu_of(&before))).await;
+                press(&format!("#open-{before}")).await;
+                self.element(&format!("#{before}")).await;
+            }
+        } else {
+            press(&format!("#tab-{before}")).await;
+        }
+        seen
+    }
+
+    /// Selects a fault, which shows its numbers below the timeline.
+    pub(crate) async fn select(&self, fault: &str) {
+        let css = format!("[data-fault='{fault}']");
+        self.element(&css).await;
+        self.run(
+            "const fault = document.querySelector(arguments[0]); fault.blur(); fault.focus()",
+            vec![css.into()],
+        )
+        .await;
+        self.element(&format!("#selected [data-field^='{fault}.']")).await;
+    }
+
+    /// Returns the variant that the list of stories shows; an empty text for none.
+    pub(crate) async fn variant(&self) -> String {
+        self.value("#story").await.split_once('/').map_or("", |(_, variant)| variant).to_owned()
+    }
+
+    /// Chooses a variant of the open story; with an empty text, the story itself.
+    pub(crate) async fn choose_variant(&self, variant: &str) {
+        let value = self.value("#story").await;
+        let story = value.split('/').next().unwrap_or_default();
+        self.choose("#story", format!("{story}/{variant}").trim_end_matches('/')).await;
+    }
+
+    /// Chooses a run to compare with, in the tab Why.
+    pub(crate) async fn compare(&self, value: &str) {
+        self.open_tab("why").await;
+        self.choose("#compare", value).await;
+    }
+
+    pub(crate) async fn seek_start(&self) {
+        self.keys("#playhead", &Key::Home).await;
+    }
+
+    pub(crate) async fn seek_end(&self) {
+        self.keys("#playhead", &Key::End).await;
+    }
+
+    /// Waits until there is nothing to undo.
+    pub(crate) async fn cannot_undo(&self) {
+        self.shown("no Undo", "return document.querySelector('#undo').matches('.idle')").await;
+    }
+}
+
+fn menu_of(tab: &str) -> &'static str {
+    if tab == "code" { "#export" } else { "#more" }
+}

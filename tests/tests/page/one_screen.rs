@@ -1,0 +1,198 @@
+//! The page on one screen, and the first tasks of a new user by mouse, touch and keyboard.
+
+use std::cell::Cell;
+
+use fantoccini::key::Key;
+
+use crate::accessibility::findings;
+use crate::appearance::wait_two_frames;
+use crate::driver::{dist, in_browser, on_page};
+use crate::input::Pointer;
+use crate::page::Page;
+use crate::site::Site;
+
+/// Pixels by which the skew of the first story is dragged up.
+pub(crate) const SKEW_DRAG: f64 = 40.0;
+
+/// Returns the controls that are visible. A name in a lane and an event in the list are texts.
+const CONTROLS: &str =
+    "return [...document.querySelectorAll('button, select, input, summary, a[href], [role=slider]')]
+    .filter(e => e.checkVisibility({ visibilityProperty: true }) && !e.matches('.visually-hidden, .length'))
+    .map(e => e.id || e.dataset.fault || e.textContent)";
+
+#[test]
+fn every_story_fits_one_screen() {
+    in_browser("one-screen", Site::of(dist()), async |page| {
+        page.open("").await;
+        page.resize(1366, 768).await;
+        wait_two_frames(&page).await;
+        let controls = page.strings(CONTROLS, vec![]).await;
+        assert!(controls.len() <= 30, "{} controls: {controls:?}", controls.len());
+        for story in scenario::stories() {
+            page.choose("#story", story.name).await;
+            page.shows_run_of(story.name, None, &[]).await;
+            wait_two_frames(&page).await;
+            page.screenshot(&format!("story-{}", story.name)).await;
+            let overflow = "const root = document.scrollingElement;
+                return Math.max(root.scrollHeight - innerHeight, root.scrollWidth - innerWidth)";
+            assert_eq!(page.number(overflow).await, 0.0, "{}", story.name);
+        }
+    });
+}
+
+#[test]
+fn the_timeline_grows_with_the_window() {
+    on_page("grows", async |page| {
+        let small = page.seen(".stage").await;
+        page.resize(1920, 1200).await;
+        let has_grown = async || {
+            let large = page.seen(".stage").await;
+            large.w > small.w + 200.0 && large.h > small.h + 100.0
+        };
+        page.wait_for("a larger timeline", &true, has_grown).await;
+    });
+}
+
+/// Every value of `tab=` that a release wrote into links.
+#[test]
+fn every_tab_of_a_link_opens_its_content() {
+    on_page("old-tabs", async |page| {
+        for (tab, content) in [
+            ("state", "#state .card"),
+            ("why", "#why .chain"),
+            ("tries", "#tries .tries"),
+            ("charts", "#chart-clocks"),
+            ("curves", "#curves-search"),
+            ("setup", "#setup .form"),
+            ("words", "#document"),
+            ("code", "#code pre"),
+            ("lesson", "#lesson-say"),
+        ] {
+            page.open(&format!("#v=1&story=billing&tab={tab}")).await;
+            page.shown(
+                tab,
+                &format!("return document.querySelector('{content}')?.checkVisibility() === true"),
+            )
+            .await;
+        }
+    });
+}
+
+#[test]
+fn an_edited_story_has_no_conclusion() {
+    on_page("takeaway", async |page| {
+        assert_ne!(page.text(".takeaway").await, "");
+        page.click("#fence-switch").await;
+        page.wait_for("the conclusion", &String::new(), async || page.text(".takeaway").await).await;
+        assert!(page.text("#story option:checked").await.starts_with("Edited: "));
+    });
+}
+
+#[test]
+fn a_skew_that_changes_nothing_says_why_and_offers_a_change() {
+    on_page("idle-skew", async |page| {
+        page.click("#all-faults summary").await;
+        page.choose("#add-whom", "A").await;
+        page.click("[data-kind='clock-jump']").await;
+        page.element("#skew-offer").await;
+        let note = page.text("#skew-note").await;
+        assert!(note.contains("A measures its lease on the monotonic clock"), "{note}");
+        assert_eq!(findings(&page).await, [""; 0]);
+        let events = async || page.with_events(async || page.texts("#events tbody tr").await).await;
+        let before = events().await;
+        page.click("#skew-offer").await;
+        page.wait_for("another run", &true, async || events().await != before).await;
+        assert_eq!(page.text("#skew-note").await, "");
+    });
+}
+
+/// A new user with one way of input, who counts actions.
+struct User {
+    page: Page,
+    /// `None`: the keyboard.
+    pointer: Option<Pointer>,
+    actions: Cell<u32>,
+}
+
+impl User {
+    async fn press(&self, css: &str) {
+        self.actions.update(|actions| actions + 1);
+        self.page
+            .shown(css, &format!("return document.querySelector(\"{css}\")?.checkVisibility() === true"))
+            .await;
+        wait_two_frames(&self.page).await;
+        match self.pointer {
+            Some(pointer) => {
+                self.page.press(pointer, self.page.place(css).await.middle()).await;
+                self.page.release(pointer).await;
+            }
+            None if css.starts_with("[data-fault") => self.page.keys(css, &Key::Shift).await,
+            None => self.page.keys(css, &Key::Enter).await,
+        }
+    }
+
+    async fn drag_skew_up(&self) {
+        self.actions.update(|actions| actions + 1);
+        self.page.element(".fault.skew").await;
+        wait_two_frames(&self.page).await;
+        let from = self.page.place(".fault.skew").await.middle();
+        let Some(pointer) = self.pointer else {
+            return self.page.keys(".fault.skew", &Key::Up.to_string().repeat(4)).await;
+        };
+        self.page.press(pointer, from).await;
+        self.page.move_pointer(pointer, from, (from.0, from.1 - SKEW_DRAG), 8).await;
+        // The verdict follows during the drag.
+        self.page.says_part("1 stale write accepted").await;
+        self.page.release(pointer).await;
+    }
+}
+
+/// Runs a task from a cold start: by mouse and keyboard on a laptop, and by touch on a phone.
+fn within(most: u32, name: &'static str, task: impl AsyncFn(&User) + Copy + 'static) {
+    for (pointer, (width, height)) in
+        [(Some(Pointer::Mouse), (1366, 768)), (Some(Pointer::Finger), (390, 844)), (None, (1366, 768))]
+    {
+        in_browser(name, Site::of(dist()), async move |page| {
+            page.open("").await;
+            page.resize(width, height).await;
+            let user = User { page, pointer, actions: Cell::new(0) };
+            task(&user).await;
+            assert!(user.actions.get() <= most, "{} actions with {pointer:?}", user.actions.get());
+        });
+    }
+}
+
+#[test]
+fn a_dragged_skew_causes_a_stale_write() {
+    within(5, "first-skew", async |user| {
+        user.press("[data-fault='gc']").await;
+        user.press("#remove-fault").await;
+        user.press("[data-add='clock-skew']").await;
+        user.page.says_part("No stale write was sent").await;
+        user.drag_skew_up().await;
+        user.page.says_part("1 stale write accepted").await;
+    });
+}
+
+#[test]
+fn a_failover_leads_to_its_deciding_vote() {
+    within(4, "first-failover", async |user| {
+        user.press("[data-add='failover']").await;
+        user.press("#show-vote").await;
+        let is_in_view = "const said = document.querySelector('#now-sentence'), { top, bottom } = said.getBoundingClientRect();
+            return said.textContent.includes('vote') && top >= 0 && bottom <= innerHeight";
+        user.page.shown("the vote", is_in_view).await;
+    });
+}
+
+#[test]
+fn redis_breaks_and_is_fixed() {
+    within(4, "first-redis", async |user| {
+        user.actions.update(|actions| actions + 1);
+        user.page.choose("#story", "redis").await;
+        user.page.element("#verdict.bad").await;
+        user.press("#find-fixes").await;
+        user.press("#fixes .chip.main").await;
+        user.page.element("#verdict.good").await;
+    });
+}

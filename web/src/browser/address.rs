@@ -1,0 +1,126 @@
+//! Keeps the open document in the fragment of the page's URL, so that the URL can be shared.
+
+use leptos::ev;
+use leptos::prelude::*;
+use leptos::task::spawn_local;
+use scenario::link::Link;
+use wasm_bindgen::JsValue;
+
+use crate::state::lesson::Lesson;
+use crate::state::run_log::has_crashed;
+use crate::state::session::{OpenRequest, Session};
+use crate::state::tab::OpenTab;
+use crate::ui::download::copied;
+use crate::ui::timer::Debounce;
+
+/// Delay between a change and the update of the URL. Browsers reject frequent updates.
+const DELAY_MS: u32 = 400;
+/// Maximum length of a fragment that the page writes. Many programs truncate longer URLs.
+const LENGTH_MAX: usize = 30_000;
+
+/// Returns the link in the URL, or the reason why it is invalid; `None` without a fragment.
+pub(crate) fn requested() -> Option<Result<Link, String>> {
+    requested_by(&window().location().hash().ok()?)
+}
+
+fn requested_by(url: &str) -> Option<Result<Link, String>> {
+    let (_, fragment) = url.split_once('#')?;
+    (!fragment.is_empty()).then(|| Link::parse(fragment))
+}
+
+/// Returns the URL fragment of the open document, with the playhead and the open tab.
+pub(crate) fn link(session: Session, open: OpenTab) -> String {
+    let mut link = session.link();
+    link.tab = open.name_in_link().map(str::to_owned);
+    link.fragment()
+}
+
+/// Keeps the URL up to date, and opens links that the user enters in the address bar.
+pub(crate) fn sync(session: Session, open: OpenTab, lesson: Lesson) {
+    if let Some(Ok(link)) = requested() {
+        show_tab(open, lesson, &link);
+    }
+    let waiting = Debounce::new(DELAY_MS);
+    let first = StoredValue::new(true);
+    let written = StoredValue::new(session.choice.get_untracked());
+    Effect::new(move || {
+        let choice = session.choice.get();
+        session.document.track();
+        session.playhead.track();
+        session.selected_fault.track();
+        open.tab.track();
+        // Leave the URL as it is until the first change.
+        if first.get_value() {
+            first.set_value(false);
+            return;
+        }
+        let current = move || {
+            if !has_crashed() {
+                write(&link(session, open));
+            }
+        };
+        // Another story is written immediately, so that a reload opens it. Stories change rarely
+        // enough for the browser's limit.
+        if written.get_value() == choice {
+            waiting.call(current);
+        } else {
+            written.set_value(choice);
+            waiting.cancel();
+            current();
+        }
+    });
+    let _ = window_event_listener(ev::hashchange, move |event| {
+        // An update of the URL may have replaced the entered link since.
+        let entered = event.new_url();
+        if entered.split_once('#').is_some_and(|(_, fragment)| fragment == link(session, open)) {
+            return;
+        }
+        match requested_by(&entered) {
+            Some(Ok(link)) => go(session, open, lesson, &link),
+            Some(Err(why)) => session.rejection.set(Some(why)),
+            None => {}
+        }
+    });
+}
+
+/// Opens a link. On an error, shows the reason and keeps the open document.
+fn go(session: Session, open: OpenTab, lesson: Lesson, link: &Link) {
+    match OpenRequest::of(link) {
+        Ok(opened) => {
+            session.open_and_notify(opened);
+            show_tab(open, lesson, link);
+        }
+        Err(why) => session.rejection.set(Some(why)),
+    }
+}
+
+/// Opens the tab or the lesson that the link names.
+fn show_tab(open: OpenTab, lesson: Lesson, link: &Link) {
+    open.follow_link(link.tab.as_deref());
+    if link.tab.as_deref() == Some("lesson") {
+        lesson.open(true);
+    }
+}
+
+/// Copies the URL. If the browser blocks that, points the user to the address bar.
+pub(crate) fn copy(session: Session, open: OpenTab) {
+    let fragment = link(session, open);
+    write(&fragment);
+    let Ok(page) = window().location().href() else { return };
+    let page = page.split('#').next().unwrap_or_default().to_string();
+    spawn_local(async move {
+        let copied = copied(&format!("{page}#{fragment}")).await;
+        let said =
+            if copied { "Link copied." } else { "Copying failed. Copy the link from the address bar." };
+        session.notice.set(Some(said.to_string()));
+    });
+}
+
+/// Replaces the URL's fragment without adding a browser history entry: the page has its own undo.
+pub(crate) fn write(fragment: &str) {
+    if fragment.len() <= LENGTH_MAX
+        && let Ok(history) = window().history()
+    {
+        let _ = history.replace_state_with_url(&JsValue::NULL, "", Some(&format!("#{fragment}")));
+    }
+}

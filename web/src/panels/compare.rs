@@ -1,0 +1,141 @@
+//! The list of runs to compare with, and the compared run below the document's.
+
+use document::model::StoreKind;
+use document::{Protection, ProtectionEffect, ValueChange};
+use leptos::prelude::*;
+
+use crate::state::compare::Compare;
+use crate::state::session::{Session, ValidDocument};
+use crate::state::zoom::Zoom;
+use crate::timeline::{Timeline, TimelineContext, TimelineSource};
+use crate::ui::colours::tone_class;
+use crate::ui::format::fixed_seconds;
+use crate::ui::options::Options;
+
+/// The list of edits to compare with.
+#[component]
+pub(super) fn CompareWith() -> impl IntoView {
+    let session = Session::from_context();
+    let compare = Compare::from_context();
+    let of_kinds = Memo::new(move |_| {
+        session.kinds.track();
+        let document = &session.document.read_untracked().document;
+        let now = document.get("lock.kind");
+        let others = document.lock_kinds().into_iter().filter(|kind| now.as_deref() != Some(*kind));
+        let services: Vec<_> = others.map(|kind| option("lock.kind", kind)).collect();
+        (switches(&document.fence_comparisons()), services)
+    });
+    let options = Memo::new(move |_| {
+        let (now, (fences, services)) = (session.document.get(), of_kinds.get());
+        let mut options = vec![(String::new(), "Compare with…".to_owned())];
+        options.extend(compare.recording_name().map(|name| ("recording=".to_owned(), name)));
+        options.extend(fences.into_iter().chain(switches(&now.document.ttl_comparisons())));
+        options.extend(
+            remedies(&now)
+                .into_iter()
+                .enumerate()
+                .map(|(nth, remedy)| (format!("remedy={nth}"), remedy.phrase)),
+        );
+        options.extend(services);
+        options
+    });
+    let chosen = Memo::new(move |_| {
+        let name = compare.name();
+        options
+            .read()
+            .iter()
+            .find(|(_, text)| *text == name)
+            .map(|(value, _)| value.clone())
+            .unwrap_or_default()
+    });
+    let choose = move |value: String| match value.split_once('=') {
+        Some(("recording", _)) => compare.recorded(),
+        Some(("remedy", index)) => {
+            let all = remedies(&session.document.get_untracked());
+            if let Some(remedy) = index.parse().ok().and_then(|index: usize| all.get(index)) {
+                compare.edited(remedy.phrase.clone(), |document| {
+                    // The remedy was made for this document.
+                    let _ = remedy
+                        .changes
+                        .iter()
+                        .try_for_each(|change| document.set(&change.path, &change.value));
+                });
+            }
+        }
+        Some((path, value)) => compare.edited(option(path, value).1, |document| {
+            // The list has valid edits only.
+            let _ = document.switch(path, value);
+        }),
+        None => compare.close(),
+    };
+    view! {
+        <label>
+            <span class="visually-hidden">"Compare with"</span>
+            <Options id="compare" options chosen on_choose=choose />
+        </label>
+    }
+}
+
+/// Returns the value and the name of an edit: "lock: redis", "lease of 20s", "billing: fence off".
+fn option(path: &str, value: &str) -> (String, String) {
+    let name = match (path, value) {
+        ("lock.kind", "none") => "no lock".to_owned(),
+        ("lock.kind", "lab") => "lock: in one process's memory".to_owned(),
+        ("lock.kind", _) => format!("lock: {}", value.replace('-', " ")),
+        ("lock.ttl", _) => format!("lease of {value}"),
+        _ => {
+            let store = path.trim_start_matches("store.").trim_end_matches(".kind");
+            format!("{store}: fence {}", if value == StoreKind::Unfenced.name() { "off" } else { "on" })
+        }
+    };
+    (format!("{path}={value}"), name)
+}
+
+fn switches(changes: &[ValueChange]) -> Vec<(String, String)> {
+    changes.iter().map(|change| option(&change.path, &change.value)).collect()
+}
+
+/// Returns the remedies that need no search, except for fences.
+fn remedies(now: &ValidDocument) -> Vec<Protection> {
+    let mut all = now.document.protections(&now.scenario);
+    all.retain(|one| one.effect != ProtectionEffect::Removes && !one.changes[0].path.ends_with(".kind"));
+    all
+}
+
+/// The compared run. `height` is the one that its lanes should fill.
+#[component]
+pub(crate) fn Compared(height: Signal<Option<f64>>) -> impl IntoView {
+    let session = Session::from_context();
+    let compare = Compare::from_context();
+    let run = Memo::new(move |_| compare.other_run().unwrap_or_else(|| session.run.get()));
+    let source = TimelineSource {
+        run,
+        focused_event: Memo::new(|_| None),
+        differs: compare.differs(|divergence| &divergence.other),
+        shown: Signal::derive(move || compare.differing_processes(&run.read())),
+        height,
+    };
+    let ctx = TimelineContext::new(source, session, Zoom::from_context());
+    let sentence = move || compare.problem().unwrap_or_else(|| run.read().headline.sentence.clone());
+    let difference = move || match compare.first_difference() {
+        Some(first) => format!("First difference at {}", fixed_seconds(first)),
+        None => "No difference".to_owned(),
+    };
+    let go =
+        move |_| untrack(|| compare.first_difference()).into_iter().for_each(|first| session.seek(first));
+    view! {
+        <section class="compared" aria-label="Comparison">
+            <div class="compared-head">
+                <p class=move || format!("compared-verdict {}", tone_class(run.read().headline.tone)) aria-live="polite">
+                    <b>"Compared with: "{move || compare.name()}". "</b><span>{sentence}</span>
+                    <span class="hint" hidden=move || run.read().is_recorded()>" Only lanes with a difference are shown."</span>
+                </p>
+                <button type="button" class="chip" id="parting" hidden=move || compare.problem().is_some() on:click=go>{difference}</button>
+                <button type="button" class="chip" id="compare-close" on:click=move |_| compare.close()>"Close"</button>
+            </div>
+            <div hidden=move || compare.problem().is_some()>
+                <leptos::context::Provider value=ctx><Timeline main=false /></leptos::context::Provider>
+            </div>
+        </section>
+    }
+}

@@ -1,0 +1,133 @@
+//! Text editor for the document. Valid text is simulated as the user types. Invalid text stays here
+//! as a draft with its errors, and the page shows the last valid version.
+
+use document::{Problem, decode};
+use leptos::ev::{Event, FocusEvent, MouseEvent};
+use leptos::html;
+use leptos::prelude::*;
+use leptos::task::spawn_local;
+use wasm_bindgen_futures::JsFuture;
+
+use crate::state::session::{Draft, Session};
+
+/// Opens the content of a file. If it cannot be decoded, its readable parts become a draft.
+fn open_file(session: Session, bytes: &[u8]) {
+    match decode(bytes) {
+        Ok(text) => {
+            session.edit_text(&text, true);
+        }
+        Err(problem) => {
+            let text = String::from_utf8_lossy(bytes).into_owned();
+            session.draft.set(Some(Draft { text, problems: vec![problem] }));
+        }
+    }
+}
+
+#[component]
+pub(super) fn Editor() -> impl IntoView {
+    let session = Session::from_context();
+    let written = Memo::new(move |_| {
+        let draft = session.draft.with(|draft| draft.as_ref().map(|draft| draft.text.clone()));
+        draft.unwrap_or_else(|| session.document.with(|checked| checked.document.to_toml()))
+    });
+    let problems = Memo::new(move |_| {
+        session.draft.with(|draft| draft.as_ref().map_or_else(Vec::new, |draft| draft.problems.clone()))
+    });
+    let area = NodeRef::<html::Textarea>::new();
+    let lines = NodeRef::<html::Pre>::new();
+    // Everything typed between two focus changes is one undo step.
+    let begins = RwSignal::new(true);
+    let typed = move |event: Event| {
+        if session.edit_text(&event_target_value(&event), begins.get_untracked()) {
+            begins.set(false);
+        }
+    };
+    let scrolled = move |_: Event| {
+        if let (Some(area), Some(lines)) = (area.get_untracked(), lines.get_untracked()) {
+            lines.set_scroll_top(area.scroll_top());
+        }
+    };
+    let numbers = move || {
+        let count = written.with(|text| text.split('\n').count());
+        problems.with(|problems| {
+            let line = |line: u32| {
+                let wrong = problems.iter().any(|problem| problem.line == Some(line));
+                format!("{}{line}\n", if wrong { "✗ " } else { "" })
+            };
+            (1..=count as u32).map(line).collect::<String>()
+        })
+    };
+    let is_valid = move || problems.with(Vec::is_empty);
+    let drop_draft = move |_: MouseEvent| session.draft.set(None);
+    let opened = move |event: Event| {
+        let input: web_sys::HtmlInputElement = event_target(&event);
+        let Some(file) = input.files().and_then(|files| files.get(0)) else { return };
+        spawn_local(async move {
+            if let Ok(buffer) = JsFuture::from(file.array_buffer()).await {
+                open_file(session, &js_sys::Uint8Array::new(&buffer).to_vec());
+            }
+            input.set_value("");
+        });
+    };
+    let save = move |event: MouseEvent| {
+        let link: web_sys::Element = event_target(&event);
+        let text = js_sys::encode_uri_component(&written.get_untracked());
+        let _ = link.set_attribute("href", &format!("data:text/plain;charset=utf-8,{text}"));
+    };
+    view! {
+        <div class="chips">
+            <label class="chip">
+                "Open file…"
+                <input id="open-file" class="visually-hidden" type="file" accept=".toml,.json" on:change=opened />
+            </label>
+            <a id="save-file" class="chip" href="#" download="scenario.toml" on:click=save>"Save file"</a>
+        </div>
+        <div class="editor">
+            <pre class="lines" aria-hidden="true" node_ref=lines>{numbers}</pre>
+            <textarea id="document" aria-label="Document" aria-describedby="document-problems"
+                spellcheck="false" autocapitalize="off" autocomplete="off" wrap="off" node_ref=area
+                aria-invalid=move || (!is_valid()).to_string()
+                prop:value=move || written.get()
+                on:input=typed on:scroll=scrolled
+                on:focus=move |_: FocusEvent| begins.set(true)></textarea>
+        </div>
+        <div id="document-problems" aria-live="polite">
+            <p class="hint" hidden=move || !is_valid()>"Edits run as soon as the document is valid."</p>
+            <div class="refusal" hidden=is_valid>
+                <span>"Errors below. The page shows the last valid version."</span>
+                <button type="button" class="chip" on:click=drop_draft>"Revert"</button>
+            </div>
+            <ul class="problems">{move || problems.get().into_iter().map(|problem| view! { <ProblemRow problem area /> }).collect_view()}</ul>
+        </div>
+    }
+}
+
+/// An error. A click selects its line.
+#[component]
+fn ProblemRow(problem: Problem, area: NodeRef<html::Textarea>) -> impl IntoView {
+    let line = problem.line;
+    let go = move |_| {
+        if let (Some(area), Some(line)) = (area.get_untracked(), line) {
+            show_line(&area, line);
+        }
+    };
+    view! { <li><button type="button" class="row-button" on:click=go>{problem.to_string()}</button></li> }
+}
+
+/// Selects a line and scrolls to it. Lines count from 1.
+fn show_line(area: &web_sys::HtmlTextAreaElement, line: u32) {
+    let text = area.value();
+    let mut from = 0;
+    for (n, each) in text.split('\n').enumerate() {
+        // Selections are in UTF-16 code units.
+        let length = each.encode_utf16().count() as u32;
+        if n as u32 + 1 == line {
+            let _ = area.focus();
+            let _ = area.set_selection_range(from, from + length);
+            let count = text.split('\n').count().max(1) as i32;
+            area.set_scroll_top(area.scroll_height() / count * (line as i32 - 3).max(0));
+            return;
+        }
+        from += length + 1;
+    }
+}

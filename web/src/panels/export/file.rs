@@ -1,0 +1,143 @@
+//! Export formats: file names, labels and contents.
+
+use js_sys::{Function, Promise, Reflect};
+use leptos::prelude::*;
+use scenario::report;
+use scenario::why::otherwise;
+use timeline::svg::{self, SvgOptions};
+use wasm_bindgen::{JsCast as _, JsValue};
+use wasm_bindgen_futures::JsFuture;
+
+use crate::state::session::Session;
+use crate::state::zoom::Zoom;
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum File {
+    Svg,
+    Png,
+    Now,
+    Html,
+    Markdown,
+    Mermaid,
+    Json,
+    Toml,
+}
+
+pub(super) const FILES: [File; 8] =
+    [File::Svg, File::Png, File::Now, File::Html, File::Markdown, File::Mermaid, File::Json, File::Toml];
+
+/// Width of the picture of the system in pixels.
+const NOW_WIDTH: f64 = 480.0;
+
+impl File {
+    pub(super) fn extension(self) -> &'static str {
+        match self {
+            Self::Svg => "svg",
+            Self::Png => "png",
+            Self::Now => "now.svg",
+            Self::Html => "html",
+            Self::Markdown => "md",
+            Self::Mermaid => "mmd",
+            Self::Json => "json",
+            Self::Toml => "toml",
+        }
+    }
+
+    pub(super) fn label(self) -> &'static str {
+        match self {
+            Self::Svg => "SVG",
+            Self::Png => "PNG",
+            Self::Now => "Now",
+            Self::Html => "HTML",
+            Self::Markdown => "Markdown",
+            Self::Mermaid => "Mermaid",
+            Self::Json => "JSON",
+            Self::Toml => "Scenario",
+        }
+    }
+
+    pub(super) fn about(self) -> &'static str {
+        match self {
+            Self::Svg => "timeline, vector graphics",
+            Self::Png => "timeline, image",
+            Self::Now => "system at the playhead, SVG",
+            Self::Html => "this page, works offline",
+            Self::Markdown => "report, for an issue",
+            Self::Mermaid => "events, sequence diagram",
+            Self::Json => "report, for scripts",
+            Self::Toml => "document, to run it again",
+        }
+    }
+
+    pub(super) fn media_type(self) -> &'static str {
+        match self {
+            Self::Svg | Self::Now => "image/svg+xml",
+            Self::Png => "image/png",
+            Self::Html => "text/html",
+            Self::Markdown => "text/markdown",
+            Self::Json => "application/json",
+            Self::Mermaid | Self::Toml => "text/plain",
+        }
+    }
+}
+
+/// Returns the file name: story, variant, and "edited" if the document was changed.
+pub(super) fn name(session: Session, file: File) -> String {
+    let choice = session.choice.get_untracked();
+    let mut name = if choice.story.is_empty() { "scenario".to_string() } else { choice.story };
+    if let Some(variant) = choice.variant {
+        name = format!("{name}-{variant}");
+    }
+    if session.is_edited_untracked() {
+        name.push_str("-edited");
+    }
+    format!("{name}.{}", file.extension())
+}
+
+/// Returns the visible part of the timeline as SVG.
+pub(super) fn picture(session: Session, zoom: Zoom, theme: svg::Theme) -> String {
+    let run = concluded(session);
+    let view = untrack(|| zoom.of(run.horizon()));
+    svg::svg(&run, &SvgOptions { theme, view, ..SvgOptions::default() })
+}
+
+/// Returns the file's text. For a PNG, returns the SVG. Fails if the browser cannot load a part of the page.
+pub(super) async fn text(session: Session, zoom: Zoom, file: File) -> Option<String> {
+    let (run, checked) = (concluded(session), session.document.get_untracked());
+    Some(match file {
+        File::Html => return offline_page(session).await,
+        File::Svg | File::Png => picture(session, zoom, svg::Theme::Both),
+        File::Now => svg::now(
+            &run,
+            untrack(|| session.at()),
+            &SvgOptions { width: NOW_WIDTH, ..SvgOptions::default() },
+        ),
+        File::Markdown => report::markdown(&run, &otherwise(&checked.document, &run)),
+        File::Mermaid => report::mermaid(&run),
+        File::Json => report::json_text(&run, &otherwise(&checked.document, &run), false),
+        File::Toml => checked.document.to_toml(),
+    })
+}
+
+/// Returns true if `index.html` has the function that saves the page.
+pub(super) fn can_save_page() -> bool {
+    Reflect::has(&window(), &"offlinePage".into()).unwrap_or(false)
+}
+
+/// Returns the page as one HTML file that opens the document. `index.html` has the function that does it.
+async fn offline_page(session: Session) -> Option<String> {
+    let function: Function = Reflect::get(&window(), &"offlinePage".into()).ok()?.dyn_into().ok()?;
+    let (title, about) = session
+        .document
+        .with_untracked(|checked| (checked.scenario.title.clone(), checked.scenario.about.clone()));
+    let link = session.link().fragment();
+    let page = function.call3(&JsValue::NULL, &title.into(), &about.into(), &link.into()).ok()?;
+    JsFuture::from(page.dyn_into::<Promise>().ok()?).await.ok()?.as_string()
+}
+
+/// Returns the run with the verdict that the command line gives it.
+fn concluded(session: Session) -> scenario::Run {
+    let mut run = scenario::Run::clone(&session.run.get_untracked());
+    session.document.with_untracked(|checked| explore::conclude(&checked.document, &mut run));
+    run
+}

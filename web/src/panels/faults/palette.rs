@@ -1,0 +1,144 @@
+//! Faults to add: by dragging one onto a lane, or by a click.
+
+use document::model::FaultKind;
+use explore::{CommonFault, Placement};
+use leptos::ev::{MouseEvent, PointerEvent};
+use leptos::prelude::*;
+use web_sys::Element;
+
+use crate::state::break_it::Breaker;
+use crate::state::session::Session;
+use crate::state::tab::{OpenTab, Tab};
+use crate::timeline::TimelineContext;
+use crate::ui::menu::Menu;
+use crate::ui::options::{Options, chosen_or_first};
+
+/// Distance in pixels from which on a press is a drag and not a click.
+const DRAG_MIN: i32 = 8;
+
+/// The four common faults, a menu with all kinds, and "Break it".
+#[component]
+pub(crate) fn Palette() -> impl IntoView {
+    let tabs = OpenTab::from_context();
+    let breaker: Breaker = expect_context();
+    let break_it = move |_| {
+        breaker.find();
+        tabs.show(Tab::BreakIt);
+    };
+    view! {
+        <div class="palette" role="group" aria-label="Add a fault">
+            <span class="hint">"Drag in"</span>
+            {CommonFault::ALL.map(|fault| view! { <CommonChip fault /> }).into_iter().collect_view()}
+            <Menu id="all-faults" label="More"><AllKinds /></Menu>
+            <button id="open-break" type="button" class="chip" on:click=break_it>"Break it"</button>
+        </div>
+    }
+}
+
+#[component]
+fn CommonChip(fault: CommonFault) -> impl IntoView {
+    let session = Session::from_context();
+    let add = move |placement: Placement| session.add_common_fault(fault, &placement);
+    view! { <Chip title=fault.title() about=fault.about() accepts=|_| true add attr:data-add=fault.name() /> }
+}
+
+/// A chip for every kind of fault, and the process to which a click adds it.
+#[component]
+fn AllKinds() -> impl IntoView {
+    let session = Session::from_context();
+    let accepts = move |kind: FaultKind, name: &str| {
+        session.document.read_untracked().document.accepts_fault(kind, name)
+    };
+    let names = Memo::new(move |_| {
+        session.kinds.track();
+        let run = session.run.read_untracked();
+        let names = run.topology.members.iter().map(|member| member.name.to_string());
+        names.filter(|name| accepts(FaultKind::Pause, name)).map(|name| (name.clone(), name)).collect()
+    });
+    let wished = RwSignal::new(None);
+    let target = chosen_or_first(names, wished);
+    let chip = move |kind: FaultKind| {
+        let add = move |placement: Placement| match placement {
+            Placement::On(name, at) => session.add_fault(kind, &name, at),
+            Placement::Near(at) => session.add_fault(kind, &target.get_untracked(), at),
+        };
+        // Such a chip can still be dragged to another process.
+        let is_refused = move || (!accepts(kind, &target.read())).then_some("true");
+        view! {
+            <Chip title=kind.text().title about=kind.text().about accepts=move |name: String| accepts(kind, &name) add
+                attr:data-kind=kind.name() attr:aria-disabled=is_refused />
+        }
+    };
+    view! {
+        <p class="hint">
+            "Drag a fault onto a lane, or click one to add it to "
+            <label>
+                <span class="visually-hidden">"Process"</span>
+                <Options id="add-whom" options=names chosen=target on_choose=move |name| wished.set(Some(name)) />
+            </label>
+            " at the playhead."
+        </p>
+        <div class="chips">{FaultKind::ALL.map(chip).into_iter().collect_view()}</div>
+    }
+}
+
+/// A button that can be dragged onto the lane of a process that it `accepts`.
+#[component]
+fn Chip(
+    title: &'static str,
+    about: &'static str,
+    #[prop(into)] accepts: Callback<String, bool>,
+    #[prop(into)] add: Callback<Placement>,
+) -> impl IntoView {
+    let session = Session::from_context();
+    let ctx = TimelineContext::from_context();
+    let pressed_at = StoredValue::new(None);
+    let is_dragged = RwSignal::new(false);
+    // Browsers send a click after some drags as well.
+    let was_dragged = StoredValue::new(false);
+    let drop_point =
+        move |event: &PointerEvent| ctx.drop_point(event).filter(|(name, _)| accepts.run(name.clone()));
+    let down = move |event: PointerEvent| {
+        was_dragged.set_value(false);
+        if event.button() == 0 && event.is_primary() {
+            let _ = event_target::<Element>(&event).set_pointer_capture(event.pointer_id());
+            pressed_at.set_value(Some((event.client_x(), event.client_y())));
+        }
+    };
+    let moved = move |event: PointerEvent| {
+        let Some((x, y)) = pressed_at.get_value() else { return };
+        if was_dragged.get_value()
+            || (event.client_x() - x).abs().max((event.client_y() - y).abs()) >= DRAG_MIN
+        {
+            was_dragged.set_value(true);
+            is_dragged.set(true);
+            ctx.drop_target(drop_point(&event));
+        }
+    };
+    let end = move || {
+        pressed_at.set_value(None);
+        is_dragged.set(false);
+        ctx.drop_target(None);
+    };
+    let up = move |event: PointerEvent| {
+        let dropped = drop_point(&event).filter(|_| is_dragged.get_untracked());
+        end();
+        if let Some((name, at)) = dropped {
+            add.run(Placement::On(name, at));
+        }
+    };
+    let click = move |event: MouseEvent| {
+        let is_by_key = event.detail() == 0;
+        if was_dragged.get_value() && !is_by_key {
+            return;
+        }
+        add.run(Placement::Near(session.playhead.get_untracked()));
+        if let Some(id) = session.selected_fault.get_untracked().filter(|_| is_by_key) {
+            ctx.focus_fault(id);
+        }
+    };
+    view! {
+        <button type="button" class="chip fault-chip" class:dragged=is_dragged title=about aria-label=format!("Add {title}: {about}")
+            on:pointerdown=down on:pointermove=moved on:pointerup=up on:pointercancel=move |_| end() on:click=click>{title}</button>
+    }
+}

@@ -1,0 +1,163 @@
+//! The row below the timeline: the numbers of the selected fault, and what the fault does.
+
+use document::model::{At, Fault};
+use document::text::drift;
+use explore::{IdleSkew, SkewOffer, idle_skew};
+use leptos::prelude::*;
+use scenario::facts::{Succession, failovers};
+use scenario::system::deciding_instant;
+
+use super::list::{fault_of, title_of};
+use crate::panels::field::ValueInput;
+use crate::state::fault_info::FaultInfo;
+use crate::state::search::INPUTS_MAX;
+use crate::state::session::Session;
+use crate::state::tab::{OpenTab, Tab};
+use crate::timeline::OutcomeCaption;
+use crate::ui::format::normalize_duration;
+use crate::ui::signal::SetIfChanged as _;
+use crate::ui::timer::Debounce;
+
+/// Time without a change after which the page examines whether a clock skew changes the run.
+const IDLE_MS: u32 = 250;
+
+/// The row. It keeps its height. Without a selected fault, it has the scenario's conclusion and a hint.
+#[component]
+pub(crate) fn SelectedFault() -> impl IntoView {
+    let session = Session::from_context();
+    let id = Memo::new(move |_| session.selected_fault.get().unwrap_or_default());
+    let fault = fault_of(session, id);
+    let is_selected = Memo::new(move |_| fault.read().is_some());
+    view! {
+        <div id="selected" class="selected">
+            <Show when=move || is_selected.get() fallback=|| view! { <Hint /> }><Numbers id fault /></Show>
+            <p class="selected-says"><IdleSkewNote /><FailoverNote /><OutcomeCaption /></p>
+        </div>
+    }
+}
+
+#[component]
+fn Hint() -> impl IntoView {
+    let session = Session::from_context();
+    view! {
+        <p class="hint">
+            <span class="takeaway">{move || session.takeaway()}</span>" "
+            "Drag a fault along the timeline, or drag in another one."
+        </p>
+    }
+}
+
+/// Returns the key and the label of each number of a fault.
+fn numbers(fault: &Fault) -> Vec<(&'static str, String)> {
+    let start = match fault.at() {
+        At::Instant(_) => ("at", "at".to_owned()),
+        At::After(after) => ("at.plus", format!("{}, plus", after.after)),
+    };
+    let length = (!fault.kind().is_instant()).then_some(("for", "for"));
+    let size = match fault {
+        Fault::ClockJump(_) => Some(("by", "by")),
+        Fault::ClockDrift(_) => Some(("ppm", "rate")),
+        Fault::Delay(_) => Some(("extra", "by")),
+        Fault::PacketLoss(_) | Fault::Duplicate(_) => Some(("chance", "chance")),
+        _ => None,
+    };
+    std::iter::once(start)
+        .chain(length.into_iter().chain(size).map(|(key, label)| (key, label.to_owned())))
+        .collect()
+}
+
+#[component]
+fn Numbers(id: Memo<String>, fault: Memo<Option<Fault>>) -> impl IntoView {
+    let session = Session::from_context();
+    let all = Memo::new(move |_| fault.read().as_ref().map_or_else(Vec::new, numbers));
+    let title = title_of(fault);
+    view! {
+        <div class="selected-numbers" role="group" aria-label="Selected fault">
+            <b title=title>{title}</b>
+            <For each=move || all.get() key=Clone::clone let((key, label))><Number id fault key label /></For>
+            <button id="remove-fault" type="button" class="chip" on:click=move |_| session.remove_fault(&id.get_untracked())>"Remove"</button>
+        </div>
+    }
+}
+
+#[component]
+fn Number(id: Memo<String>, fault: Memo<Option<Fault>>, key: &'static str, label: String) -> impl IntoView {
+    let session = Session::from_context();
+    let path = Memo::new(move |_| format!("fault.{}.{key}", id.read()));
+    let shown = Memo::new(move |_| match fault.read().as_ref() {
+        Some(Fault::ClockDrift(fault)) if key == "ppm" => drift(fault.ppm),
+        _ => session.document.read().document.get(&path.read()).unwrap_or_default(),
+    });
+    let (normalize, placeholder): (fn(&str) -> String, _) = match key {
+        "ppm" => (percent_by_default, ""),
+        "chance" => (|text| text.trim().to_owned(), ""),
+        "for" => (normalize_duration, "to end"),
+        _ => (normalize_duration, "0s"),
+    };
+    view! {
+        <label class="field">
+            <span>{label}</span>
+            <ValueInput path shown normalize attr:data-field=move || format!("{}.{key}", id.read()) attr:placeholder=placeholder />
+        </label>
+    }
+}
+
+/// The field shows percent, so a number without a unit is in percent.
+fn percent_by_default(text: &str) -> String {
+    let text = text.trim();
+    if text.ends_with(|c: char| c.is_ascii_digit()) { format!("{text} %") } else { text.to_owned() }
+}
+
+/// Says why the selected clock skew changes nothing, and offers the change after which it does.
+#[component]
+fn IdleSkewNote() -> impl IntoView {
+    let session = Session::from_context();
+    let idle: RwSignal<Option<IdleSkew>> = RwSignal::new(None);
+    let waiting = Debounce::new(IDLE_MS);
+    Effect::new(move || {
+        let (checked, run, id) = (session.document.get(), session.run.get(), session.selected_fault.get());
+        idle.set_if_changed(None);
+        let is_at_rest = !session.is_dragging.get() && session.progress.get().is_none();
+        match id.filter(|_| is_at_rest && run.inputs_taken <= INPUTS_MAX) {
+            Some(id) => waiting.call(move || idle.set_if_changed(idle_skew(&checked.document, &run, &id))),
+            None => waiting.cancel(),
+        }
+    });
+    let button = move |SkewOffer { label, document, fault }| {
+        view! { <button id="skew-offer" type="button" class="link" on:click=move |_| session.replace(&document, Some(fault.clone()))>{label}</button>" " }
+    };
+    let note = move |IdleSkew { reason, offer }| view! { "This skew changes nothing. "{reason}" "{offer.map(button)} };
+    view! { <span id="skew-note" role="status">{move || idle.get().map(note)}</span> }
+}
+
+/// Says what the selected failover did, and leads to the instant that decided it.
+#[component]
+fn FailoverNote() -> impl IntoView {
+    let session = Session::from_context();
+    let tabs = OpenTab::from_context();
+    let note = Memo::new(move |_| {
+        let run = session.run.read();
+        let fault = FaultInfo::find(&run, &session.selected_fault.get()?)?.id;
+        let failover =
+            failovers(&run.facts, &run.topology).into_iter().find(|failover| failover.fault == fault)?;
+        let label = match failover.how {
+            Succession::Election => "Show the deciding vote",
+            Succession::Promotion => "Show the promotion",
+            Succession::Restart => "Show the restart",
+        };
+        Some((
+            failover.sentence(&run.facts, &run.topology),
+            deciding_instant(&run, &failover).map(|at| (at, label)),
+        ))
+    });
+    let button = move |(at, label)| {
+        let show = move |_| {
+            session.seek(at);
+            tabs.show(Tab::Now);
+        };
+        view! { <button id="show-vote" type="button" class="link" on:click=show>{label}</button>" " }
+    };
+    move || {
+        note.get().map(|(sentence, decided)| view! { <span id="failover-note">{decided.map(button)}{sentence}" "</span> })
+    }
+}

@@ -1,0 +1,34 @@
+//! Switch for the fence (token check) of the first store that supports one.
+
+use document::model::StoreKind;
+use leptos::ev::MouseEvent;
+use leptos::prelude::*;
+
+use crate::state::session::Session;
+use crate::ui::terms::definition;
+
+/// The switch. Hidden if no store has a fence that can be switched.
+#[component]
+pub(crate) fn FenceSwitch() -> impl IntoView {
+    let session = Session::from_context();
+    let switch = Memo::new(move |_| {
+        session.kinds.track();
+        session.document.with_untracked(|checked| checked.document.fence_switch())
+    });
+    let is_there = move || switch.with(Option::is_some);
+    let is_on = move || {
+        switch.with(|switch| switch.as_ref().is_some_and(|switch| switch.value == StoreKind::Unfenced.name()))
+    };
+    let turn = move |_: MouseEvent| {
+        if let Some(switch) = switch.get_untracked() {
+            session.switch(&switch.path, &switch.value);
+        }
+    };
+    view! {
+        <button id="fence-switch" class="switch" type="button" role="switch"
+            hidden=move || !is_there() aria-checked=move || is_on().to_string() on:click=turn>
+            <span class="switch-track" aria-hidden="true"><span class="switch-thumb"></span></span>
+            <span data-definition=definition("fence")>{move || if is_on() { "Fence on" } else { "Fence off" }}</span>
+        </button>
+    }
+}

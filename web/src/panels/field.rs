@@ -1,0 +1,130 @@
+//! Fields for the keys of the document, with their labels and explanations.
+
+use document::help::key_help;
+use document::text::capitalised;
+use leptos::ev::Event;
+use leptos::prelude::*;
+use web_sys::HtmlInputElement;
+
+use crate::state::catalog::first_sentence;
+use crate::state::session::{Session, ValidDocument};
+use crate::ui::options::Options;
+
+/// What a field says about its key.
+#[derive(Clone, PartialEq)]
+struct KeyText {
+    label: String,
+    about: String,
+    default: String,
+    /// Values to choose from; empty for a text field.
+    choices: Vec<&'static str>,
+}
+
+impl KeyText {
+    fn of(checked: &ValidDocument, table: &str, key: &str) -> Self {
+        let (help, path) = (key_help(&checked.scenario, table, key), join(table, key));
+        let mut choices = checked.document.choices(&path);
+        // Some choices also accept a table: `{ poll = "1s" }`.
+        if checked.document.get(&path).is_some_and(|value| !choices.contains(&value.as_str())) {
+            choices.clear();
+        }
+        let help = help.as_ref();
+        Self {
+            label: help.and_then(|help| help.setting).map_or_else(|| label(key), str::to_string),
+            about: capitalised(&help.map_or("", |help| first_sentence(help.about)).replace('`', "")),
+            default: help.and_then(|help| help.default).unwrap_or("default").replace('`', ""),
+            choices,
+        }
+    }
+}
+
+/// Returns true if a key of a table is set or can have an effect.
+pub(super) fn deserves_field(checked: &ValidDocument, table: &str, key: &str) -> bool {
+    checked.document.at(&join(table, key)).is_some()
+        || !key_help(&checked.scenario, table, key).is_some_and(|help| help.is_unused)
+}
+
+/// A field for each of these keys of a table.
+#[component]
+pub(super) fn Fields(table: Memo<String>, #[prop(into)] keys: Signal<Vec<&'static str>>) -> impl IntoView {
+    view! { <div class="form-fields"><For each=move || keys.get() key=|key| *key let:key><Field table key /></For></div> }
+}
+
+#[component]
+fn Field(table: Memo<String>, key: &'static str) -> impl IntoView {
+    let session = Session::from_context();
+    let path = Memo::new(move |_| join(&table.read(), key));
+    let text = Memo::new(move |_| {
+        session.kinds.track();
+        KeyText::of(&session.document.read_untracked(), &table.read(), key)
+    });
+    let options = Memo::new(move |_| {
+        let text = text.read();
+        std::iter::once((String::new(), text.default.clone())).chain(words(&text.choices)).collect()
+    });
+    let default = Signal::derive(move || text.read().default.clone());
+    view! {
+        <label class="field">
+            <span>{move || text.read().label.clone()}<small>{move || text.read().about.clone()}</small></span>
+            <Show when=move || text.read().choices.is_empty() fallback=move || view! { <ValueList path options /> }>
+                <ValueInput path attr:data-path=path attr:placeholder=default />
+            </Show>
+        </label>
+    }
+}
+
+/// A text field for the value at a path. A change applies on Enter, or when the field loses the focus.
+#[component]
+pub(super) fn ValueInput(
+    path: Memo<String>,
+    /// Text to show instead of the document's.
+    #[prop(optional)]
+    shown: Option<Memo<String>>,
+    /// Corrects what the user typed.
+    #[prop(default = |text| text.trim().to_owned())]
+    normalize: fn(&str) -> String,
+) -> impl IntoView {
+    let session = Session::from_context();
+    let value = shown.unwrap_or_else(|| value_at(session, path));
+    let change = move |event: Event| {
+        let input: HtmlInputElement = event_target(&event);
+        let text = normalize(&input.value());
+        if text != value.get_untracked() {
+            session.set_or_reset(&path.get_untracked(), &text);
+        }
+        // Show the document's value: a rejected input must not stay in the field.
+        input.set_value(&value.try_get_untracked().unwrap_or_default());
+    };
+    view! { <input type="text" spellcheck="false" autocomplete="off" prop:value=value on:change=change /> }
+}
+
+/// A list for the value at a path.
+#[component]
+pub(super) fn ValueList(path: Memo<String>, options: Memo<Vec<(String, String)>>) -> impl IntoView {
+    let session = Session::from_context();
+    let choose = move |value: String| session.set_or_reset(&path.get_untracked(), &value);
+    view! { <Options options chosen=value_at(session, path) on_choose=choose attr:data-path=path /> }
+}
+
+fn value_at(session: Session, path: Memo<String>) -> Memo<String> {
+    Memo::new(move |_| session.document.read().document.get(&path.read()).unwrap_or_default())
+}
+
+/// Returns the options for these words.
+pub(super) fn words(words: &[&str]) -> Vec<(String, String)> {
+    words.iter().map(|word| ((*word).to_owned(), word.replace('-', " "))).collect()
+}
+
+/// Names a key of the document as a label.
+fn label(key: &str) -> String {
+    match key {
+        "recheck_after" => "re-check after".to_owned(),
+        "on_store_timeout" => "on timeout".to_owned(),
+        _ => key.replace('_', " "),
+    }
+}
+
+/// Appends a key to a path. The root's path is empty.
+pub(super) fn join(path: &str, key: &str) -> String {
+    if path.is_empty() { key.to_string() } else { format!("{path}.{key}") }
+}

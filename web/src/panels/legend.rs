@@ -1,0 +1,70 @@
+//! Legend of the timeline's shapes, of the terms and of the keys.
+
+use leptos::prelude::*;
+
+use crate::ui::terms::TERMS;
+
+/// SVG paths of 32 × 16 pixels, each with the class that gives it its colour.
+type Shape = &'static [(&'static str, &'static str)];
+
+#[rustfmt::skip]
+const SHAPES: [(Shape, &str); 17] = [
+    (&[("band", "M0 3h32v10h-32z"), ("accent", "M0 3h2.5v10h-2.5z")],
+        "leader of the lock service, with its term"),
+    (&[("wash", "M0 5h32v6h-32z"), ("line", "M9 3v10M18 3v10"), ("ink", "M24.5 8a3.5 3.5 0 1 0 7.0 0a3.5 3.5 0 1 0-7.0 0")],
+        "lease at the lock service; each tick is a renewal. Drag the dot at its end to change the lease"),
+    (&[("own", "M0 2h32v12h-32z")],
+        "the worker believes that it holds the lock, with this token"),
+    (&[("past", "M1 2.5h30v11h-30z"), ("line", "M6 13l8-10M14 13l8-10M22 13l8-10")],
+        "past its stop time: the worker must not write"),
+    (&[("bad", "M0 2h32v12h-32z")],
+        "the lease has ended, but the worker still believes that it holds the lock"),
+    (&[("ink", "M12 2h8l-4 6zM15.2 6h1.6v9h-1.6z")],
+        "stop time: the lease minus the margin, on the worker's own clock"),
+    (&[("line", "M3 8l3 3 5-6"), ("cross", "M20 4l8 8M28 4l-8 8")],
+        "stop time checked, not reached yet; renewal failed"),
+    (&[("dots", "M0 8h32")],
+        "waiting for the lock"),
+    (&[("step", "M0 12h14V4h18")],
+        "fence of a store: the highest token that it has seen. Writes with a lower token are rejected"),
+    (&[("line", "M16 0v11"), ("own", "M12 9h8l-4 7z")],
+        "a write on its way from the worker to the store, with its token"),
+    (&[("own", "M6 3l5 5-5 5-5-5z"), ("own", "M12.5 8a4.5 4.5 0 1 0 9.0 0a4.5 4.5 0 1 0-9.0 0"), ("own", "M23 3.5h9v9h-9z")],
+        "claim that raises the fence; write; work done or worker stopped"),
+    (&[("good", "M9.5 8a6.5 6.5 0 1 0 13.0 0a6.5 6.5 0 1 0-13.0 0"), ("on", "M13.5 5.5l5 5M18.5 5.5l-5 5")],
+        "stale write rejected"),
+    (&[("bad", "M9.5 8a6.5 6.5 0 1 0 13.0 0a6.5 6.5 0 1 0-13.0 0"), ("on", "M16 4.5v4M16 10.5v1")],
+        "stale write accepted, or valid write rejected"),
+    (&[("fault", "M1 1.5h30v13h-30z"), ("grip", "M1.5 3.5v9M30.5 3.5v9")],
+        "fault: drag it to move it, or an edge to resize it"),
+    (&[("skew", "M0 13h8V7l16-4h8"), ("skew", "M21 3.5a3 3 0 1 0 6 0a3 3 0 1 0-6 0")],
+        "clock skew: the clock's offset over time. Drag it sideways for its start, up or down for the size of a jump or the rate of a drift"),
+    (&[("band", "M0 1h10v6h-10z"), ("gap", "M10 0h12v16h-12z"), ("band", "M22 9h10v6h-10z")],
+        "failover: the time without a leader, until the election, promotion or restart"),
+    (&[("safe", "M0 8h32"), ("harm", "M9 3v10M22 3v10")],
+        "what the selected fault does, for every start time: damage is red, unfinished work yellow"),
+];
+
+#[component]
+pub(crate) fn Legend() -> impl IntoView {
+    let row = |(shape, words): (Shape, &'static str)| {
+        let paths = shape
+            .iter()
+            .map(|&(class, path)| view! { <path class=format!("l-{class}") d=path /> })
+            .collect_view();
+        view! { <li><svg viewBox="0 0 32 16" aria-hidden="true">{paths}</svg><span>{words}</span></li> }
+    };
+    let term = |(term, definition)| view! { <dt>{term}</dt><dd>{definition}</dd> };
+    view! {
+        <div class="legend">
+            <ul>{SHAPES.into_iter().map(row).collect_view()}</ul>
+            <p class="hint">"Each worker and its writes share a colour. Hover for details, click to see the causes."</p>
+            <dl>{TERMS.into_iter().map(term).collect_view()}</dl>
+            <p class="hint">
+                "Keys: Space plays; comma and full stop go to the previous and the next event; + and − zoom, 0 shows all, [ and ] move;
+                Ctrl+Z undoes; Escape deselects. On a fault: arrow keys move it, Delete removes it, D duplicates it, N moves it to the next
+                change of the outcome."
+            </p>
+        </div>
+    }
+}

@@ -1,0 +1,121 @@
+//! The lesson's panel: text and question of the current step, and the buttons Back and Next.
+
+pub(crate) mod question;
+
+use leptos::html;
+use leptos::prelude::*;
+use scenario::COURSE;
+use wasm_bindgen::JsCast as _;
+use web_sys::HtmlElement;
+
+use crate::state::catalog::title_of;
+use crate::state::lesson::{Answer, Lesson};
+use question::{Answered, OpenQuestion, TaskView};
+
+/// The button that opens and closes the lesson. Hidden if the story has none.
+#[component]
+pub(crate) fn LessonButton() -> impl IntoView {
+    let lesson = Lesson::from_context();
+    let turn = move |_| lesson.open(!lesson.is_open.get_untracked());
+    view! {
+        <button id="lesson-open" class="chip" type="button" aria-controls="lesson" hidden=move || !lesson.exists()
+            aria-expanded=move || lesson.is_open.get().to_string() on:click=turn>"Lesson"</button>
+    }
+}
+
+/// The panel. Hidden while the lesson is closed.
+#[component]
+pub(crate) fn LessonPanel() -> impl IntoView {
+    let lesson = Lesson::from_context();
+    let place = NodeRef::<html::Div>::new();
+    let step = Memo::new(move |_| if lesson.is_open.get() { lesson.step() } else { (0, None) });
+    let is_complete = Memo::new(move |_| lesson.is_open.get() && lesson.is_task_complete());
+    Effect::new(move || {
+        if is_complete.get() {
+            lesson.answer(Answer::Done);
+        }
+    });
+    let answer = Memo::new(move |_| lesson.given_answer());
+    let give = move |answer: Answer| {
+        lesson.answer(answer);
+        // The answer replaces the focused question: move the focus to the answer.
+        request_animation_frame(move || focus(place, ".lesson-outcome"));
+    };
+    let asked = move || {
+        let (_, step) = step.get();
+        let step = step?;
+        if let Some(task) = step.task {
+            let solve = move || {
+                lesson.solve();
+                request_animation_frame(move || focus(place, ".lesson-outcome"));
+            };
+            return Some(
+                view! { <TaskView task is_complete=answer.get() == Some(Answer::Done) solve /> }.into_any(),
+            );
+        }
+        let ask = step.ask?;
+        Some(match answer.get() {
+            Some(answer) => view! { <Answered ask answer /> }.into_any(),
+            None => view! { <OpenQuestion ask give /> }.into_any(),
+        })
+    };
+    let nth = move || step.with(|(nth, _)| *nth);
+    let is_last = move || nth() + 1 >= lesson.count();
+    let say = move || step.with(|(_, step)| step.as_ref().map_or_else(String::new, |step| step.text.clone()));
+    let progress = move || format!("{} of {}", nth() + 1, lesson.count());
+    // Title of the next lesson in the course.
+    let next_title = Memo::new(move |_| {
+        let next = COURSE.get(lesson.place_in_course()? + 1)?;
+        title_of(next)
+    });
+    let back = move |_| untrack(nth).checked_sub(1).into_iter().for_each(|before| lesson.go(before));
+    let ahead = move |_| {
+        if lesson.awaits_answer.get_untracked() {
+            focus(place, "input");
+        } else if !untrack(is_last) {
+            lesson.go(untrack(nth) + 1);
+        } else if next_title.with_untracked(Option::is_some) {
+            lesson.open_next();
+        } else {
+            lesson.start_over();
+        }
+    };
+    let ahead_label = move || match next_title.get() {
+        _ if !is_last() => "Next".to_string(),
+        Some(title) => format!("Next lesson: {title}"),
+        None => "Start over".to_string(),
+    };
+    let title = move || match lesson.place_in_course() {
+        Some(place) => format!("Lesson {} of {}", place + 1, COURSE.len()),
+        None => "Lesson".to_string(),
+    };
+    view! {
+        <section id="lesson" class="panel lesson" aria-labelledby="lesson-title" hidden=move || !lesson.is_open.get()>
+            <div class="lesson-head">
+                <h2 id="lesson-title">{title}</h2>
+                <span id="lesson-progress" class="hint" aria-label="Step">{progress}</span>
+                <button id="lesson-leave" class="chip" type="button" on:click=move |_| lesson.open(false)>"Exit lesson"</button>
+            </div>
+            <p class="lesson-astray" role="status" hidden=move || !lesson.is_open.get() || !lesson.is_scenario_changed()>
+                "You have changed the scenario. This step describes the original. "
+                <button id="lesson-return" class="chip" type="button" on:click=move |_| lesson.restore_original()>
+                    "Restore original"
+                </button>
+            </p>
+            <p id="lesson-say" aria-live="polite">{say}</p>
+            <div id="lesson-ask" aria-live="polite" node_ref=place>{asked}</div>
+            <div class="lesson-buttons">
+                <button id="lesson-back" class="chip" type="button" disabled=move || nth() == 0 on:click=back>"Back"</button>
+                <button id="lesson-on" class="chip main" type="button"
+                    aria-disabled=move || lesson.awaits_answer.get().to_string() on:click=ahead>{ahead_label}</button>
+            </div>
+        </section>
+    }
+}
+
+fn focus(place: NodeRef<html::Div>, what: &str) {
+    let found = place.get_untracked().and_then(|place| place.query_selector(what).ok().flatten());
+    if let Some(found) = found.and_then(|found| found.dyn_into::<HtmlElement>().ok()) {
+        let _ = found.focus();
+    }
+}

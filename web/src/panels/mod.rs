@@ -1,0 +1,27 @@
+//! The parts of the page around the timeline.
+
+mod code;
+pub(crate) mod compare;
+mod durations;
+mod editor;
+pub(crate) mod events;
+mod export;
+pub(crate) mod faults;
+pub(crate) mod fence;
+mod field;
+mod fixes;
+mod gallery;
+pub(crate) mod header;
+mod history;
+mod how_often;
+pub(crate) mod legend;
+pub(crate) mod lesson;
+mod new_scenario;
+pub(crate) mod now;
+pub(crate) mod rejection;
+mod setup;
+pub(crate) mod side_panel;
+mod story_list;
+pub(crate) mod transport;
+pub(crate) mod verdict;
+mod why;

@@ -1,0 +1,116 @@
+//! The panel beside the timeline, with its tabs.
+
+use leptos::ev::KeyboardEvent;
+use leptos::html;
+use leptos::prelude::*;
+use wasm_bindgen::JsCast as _;
+use web_sys::HtmlElement;
+
+use crate::charts::{Charts, Curves};
+use crate::panels::code::Code;
+use crate::panels::durations::LockDurations;
+use crate::panels::editor::Editor;
+use crate::panels::events::Events;
+use crate::panels::faults::BreakIt;
+use crate::panels::fixes::Fixes;
+use crate::panels::history::History;
+use crate::panels::how_often::HowOften;
+use crate::panels::legend::Legend;
+use crate::panels::now::Now;
+use crate::panels::setup::Setup;
+use crate::panels::why::Why;
+use crate::state::tab::{OpenTab, Tab};
+
+/// A button that opens one of the tabs that are not always listed.
+#[component]
+pub(super) fn TabButton(tab: Tab) -> impl IntoView {
+    let tabs = OpenTab::from_context();
+    view! { <button id=format!("open-{}", tab.id()) class="chip" type="button" on:click=move |_| tabs.show(tab)>{tab.label()}</button> }
+}
+
+/// The tab bar and the open tab. `differs`: events that the compared run does not have.
+#[component]
+pub(crate) fn SidePanel(differs: Memo<Vec<usize>>) -> impl IntoView {
+    let tabs = OpenTab::from_context();
+    let open = Memo::new(move |_| tabs.tab.get());
+    let root = NodeRef::<html::Aside>::new();
+    Effect::watch(move || tabs.requested.track(), move |(), _, _| reveal(root), false);
+    let content = move || match open.get() {
+        Tab::Now => view! { <Now shows_details=tabs.shows_details /> }.into_any(),
+        Tab::Why => view! { <Why /> }.into_any(),
+        Tab::Events => view! { <Events differs /> }.into_any(),
+        Tab::Tune => ().into_any(),
+        Tab::Setup => view! { <Setup /> }.into_any(),
+        Tab::Fixes => view! { <Fixes /> }.into_any(),
+        Tab::BreakIt => view! { <BreakIt /> }.into_any(),
+        Tab::History => view! { <History /> }.into_any(),
+        Tab::Charts => view! { <Charts /> }.into_any(),
+        Tab::Code => view! { <Code /> }.into_any(),
+        Tab::Editor => view! { <Editor /> }.into_any(),
+        Tab::Legend => view! { <Legend /> }.into_any(),
+    };
+    // Tune stays once it was open, so that its searches go on and their results are kept.
+    let is_tune = Memo::new(move |_| open.get() == Tab::Tune);
+    let was_tune = Memo::new(move |before| before == Some(&true) || is_tune.get());
+    view! {
+        <aside class="side" node_ref=root aria-label="Details">
+            <TabBar open />
+            <div id=move || open.get().id() class="side-content" role="tabpanel" tabindex="-1"
+                aria-labelledby=move || format!("tab-{}", open.get().id()) prop:scrollTop=move || open.with(|_| 0)>
+                {content}
+                <Show when=move || was_tune.get()>
+                    <div hidden=move || !is_tune.get()>
+                        <LockDurations />
+                        <Curves is_open=is_tune />
+                        <HowOften />
+                    </div>
+                </Show>
+            </div>
+        </aside>
+    }
+}
+
+#[component]
+fn TabBar(open: Memo<Tab>) -> impl IntoView {
+    let chosen = OpenTab::from_context().tab;
+    let listed = move || {
+        let further = Some(open.get()).filter(|tab| !Tab::LISTED.contains(tab));
+        Tab::LISTED.into_iter().chain(further).collect::<Vec<_>>()
+    };
+    let key = move |event: KeyboardEvent| {
+        let now = Tab::LISTED.iter().position(|tab| *tab == open.get_untracked());
+        let last = Tab::LISTED.len() - 1;
+        let next = Tab::LISTED[match event.key().as_str() {
+            "ArrowRight" => now.filter(|now| *now < last).map_or(0, |now| now + 1),
+            "ArrowLeft" => now.and_then(|now| now.checked_sub(1)).unwrap_or(last),
+            "Home" => 0,
+            "End" => last,
+            _ => return,
+        }];
+        chosen.set(next);
+        if let Some(button) = document().get_element_by_id(&format!("tab-{}", next.id())) {
+            let _ = button.unchecked_into::<HtmlElement>().focus();
+        }
+        event.prevent_default();
+        event.stop_propagation();
+    };
+    view! {
+        <div class="tabs" role="tablist" aria-label="Details" on:keydown=key>
+            <For each=listed key=|tab| tab.id() let:tab>
+                <button type="button" class="tab" role="tab" id=format!("tab-{}", tab.id())
+                    aria-selected=move || (open.get() == tab).to_string()
+                    tabindex=move || if open.get() == tab { "0" } else { "-1" }
+                    on:click=move |_| chosen.set(tab)>{tab.label()}</button>
+            </For>
+        </div>
+    }
+}
+
+/// Scrolls to the panel, which is below the timeline on a narrow screen, and gives it the focus.
+fn reveal(root: NodeRef<html::Aside>) {
+    let Some(root) = root.get_untracked() else { return };
+    root.scroll_into_view();
+    if let Some(content) = root.last_element_child() {
+        let _ = content.unchecked_into::<HtmlElement>().focus();
+    }
+}

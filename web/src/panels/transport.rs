@@ -1,0 +1,94 @@
+//! Buttons below the timeline.
+
+use leptos::prelude::*;
+
+use crate::state::playback::{Playback, SPEEDS};
+use crate::state::session::Session;
+use crate::state::zoom::Zoom;
+use crate::ui::buttons::{IconButton, Toggle};
+use crate::ui::options::Options;
+
+// SVG paths of the icons, 20 × 20 pixels.
+const PLAY: &str = "M6 3.5v13l11-6.5z";
+const STOP: &str = "M6 4h3v12H6zM11 4h3v12h-3z";
+pub(super) const STEP_BACK: &str = "M4 4h2v12H4zM16 4v12l-9-6z";
+pub(super) const STEP_ON: &str = "M14 4h2v12h-2zM4 4v12l9-6z";
+const UNDO: &str = "M8 4L3 8.5 8 13v-3h4a2.5 2.5 0 0 1 0 5H7v2h5a4.5 4.5 0 0 0 0-9H8z";
+const CLOSER: &str = "M8.5 3a5.5 5.5 0 1 0 3.4 9.8l4 4 1.3-1.3-4-4A5.5 5.5 0 0 0 8.5 3zm0 2a3.5 3.5 0 1 1 0 7 3.5 3.5 0 0 1 0-7zM7.7 6.2v1.5H6.2v1.6h1.5v1.5h1.6V9.3h1.5V7.7H9.3V6.2z";
+const FARTHER: &str = "M8.5 3a5.5 5.5 0 1 0 3.4 9.8l4 4 1.3-1.3-4-4A5.5 5.5 0 0 0 8.5 3zm0 2a3.5 3.5 0 1 1 0 7 3.5 3.5 0 0 1 0-7zM6.2 7.7v1.6h4.6V7.7z";
+const REDO: &str = "M12 4l5 4.5-5 4.5v-3H8a2.5 2.5 0 0 0 0 5h5v2H8a4.5 4.5 0 0 1 0-9h4z";
+
+/// The buttons Play, Previous event and Next event.
+#[component]
+pub(crate) fn PlaybackButtons() -> impl IntoView {
+    let session = Session::from_context();
+    let playback = Playback::from_context();
+    let by_state =
+        |playing, paused| Signal::derive(move || if playback.playing.get() { playing } else { paused });
+    let step = move |forward: bool| {
+        playback.stop();
+        session.step(forward);
+    };
+    view! {
+        <div class="transport" role="group" aria-label="Playback">
+            <IconButton id="step-back" label="Previous event" icon=STEP_BACK on_press=move || step(false) />
+            <IconButton id="play" label=by_state("Pause", "Play") icon=by_state(STOP, PLAY) on_press=move || playback.toggle() />
+            <IconButton id="step-on" label="Next event" icon=STEP_ON on_press=move || step(true) />
+        </div>
+    }
+}
+
+/// The list of playback speeds.
+#[component]
+pub(crate) fn Speed() -> impl IntoView {
+    let speed = Playback::from_context().speed;
+    let options = SPEEDS.map(|speed| (speed.to_string(), format!("×{speed}"))).to_vec();
+    let choose = move |value: String| speed.set(value.parse().unwrap_or(1));
+    view! {
+        <label class="speed">
+            <span>"Speed "</span>
+            <Options id="speed" options chosen=Signal::derive(move || speed.get().to_string()) on_choose=choose />
+        </label>
+    }
+}
+
+/// Buttons for the zoom.
+#[component]
+pub(crate) fn ViewButtons() -> impl IntoView {
+    let zoom = Zoom::from_context();
+    let is_whole = Memo::new(move |_| !zoom.is_zoomed_in());
+    view! {
+        <div class="view" role="group" aria-label="View">
+            <span class="zoomed" class:idle=is_whole>
+                <Toggle id="follow" label="Follow" is_on=zoom.follows />
+                <button id="whole" class="chip" type="button" title="Show the whole timeline" on:click=move |_| zoom.whole()>"Fit"</button>
+            </span>
+            <IconButton id="farther" label="Zoom out" icon=FARTHER is_idle=is_whole on_press=move || zoom.step(false) />
+            <IconButton id="closer" label="Zoom in" icon=CLOSER on_press=move || zoom.step(true) />
+        </div>
+    }
+}
+
+/// The buttons Undo and Redo.
+#[component]
+pub(crate) fn EditButtons() -> impl IntoView {
+    let session = Session::from_context();
+    let (is_first, is_last) =
+        (Signal::derive(move || !session.can_undo()), Signal::derive(move || !session.can_redo()));
+    view! {
+        <div class="edits" role="group" aria-label="Edits">
+            <IconButton id="undo" label="Undo" icon=UNDO is_idle=is_first on_press=move || session.undo() />
+            <IconButton id="redo" label="Redo" icon=REDO is_idle=is_last on_press=move || session.redo() />
+        </div>
+    }
+}
+
+/// The button that restores the original document.
+#[component]
+pub(crate) fn Reset() -> impl IntoView {
+    let session = Session::from_context();
+    view! {
+        <button id="reset" class="chip" type="button" title="Restore the original document"
+            disabled=move || !session.is_edited() on:click=move |_| session.reset()>"Reset"</button>
+    }
+}

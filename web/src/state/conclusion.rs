@@ -1,0 +1,119 @@
+//! The final verdict of the open run. Its causes and its colour need other runs, which the page
+//! simulates when the document has not changed for a moment.
+
+use document::Document;
+use explore::{LongerRun, Safety, SafetySearch, examined, with_safety};
+use leptos::prelude::*;
+use scenario::{Data, Headline, Run};
+
+use crate::state::search::{INPUTS_MAX, Report, Task, Ticket, submit};
+use crate::state::session::Session;
+use crate::ui::measure::measure;
+use crate::ui::shared::Shared;
+use crate::ui::timer::Debounce;
+
+/// Time without a change of the run after which other runs begin.
+const IDLE_MS: u32 = 500;
+
+#[derive(Clone, Copy)]
+pub(crate) struct Conclusion {
+    session: Session,
+    pub(crate) headline: Memo<Headline>,
+    /// The document without its faults. A drag of a fault does not change it, and so keeps the search.
+    subject: Memo<Document>,
+    examined: RwSignal<Option<(Shared<Run>, Headline)>>,
+    /// The latest search, with its subject.
+    search: StoredValue<Option<(Document, Ticket)>, LocalStorage>,
+    safety: RwSignal<Option<(Document, Safety)>>,
+}
+
+impl Conclusion {
+    pub(crate) fn new(session: Session) -> Self {
+        let subject =
+            Memo::new(move |_| session.document.with(|checked| SafetySearch::subject(&checked.document)));
+        let examined: RwSignal<Option<(Shared<Run>, Headline)>> = RwSignal::new(None);
+        let safety = RwSignal::new(None);
+        let headline = Memo::new(move |_| {
+            let run = session.run.get();
+            let known = examined.get().filter(|(of, _)| *of == run);
+            let headline = known.map_or_else(|| run.headline.clone(), |(_, headline)| headline);
+            with_safety(&run, headline, &safety_of(subject, safety))
+        });
+        let search = StoredValue::new_local(None);
+        let this = Self { session, headline, subject, examined, search, safety };
+        let idle = Debounce::new(IDLE_MS);
+        Effect::new(move || {
+            let run = session.run.get();
+            idle.call(move || this.examine(run));
+        });
+        this
+    }
+
+    pub(crate) fn from_context() -> Self {
+        expect_context()
+    }
+
+    /// Returns true if the search has found no damage from pauses and partitions of a holder.
+    pub(crate) fn is_protected(self) -> bool {
+        let checks_nothing =
+            self.session.run.with(|run| run.scenario.store.iter().any(|store| store.checks_nothing()));
+        !checks_nothing && matches!(safety_of(self.subject, self.safety), Safety::Protected(_))
+    }
+
+    /// Returns true if a longer run would show more.
+    pub(crate) fn ends_early(self) -> bool {
+        let run = self.session.run.get();
+        let has_news = self.examined.with(|known| {
+            known.as_ref().is_some_and(|(of, headline)| *of == run && !headline.outlook.is_empty())
+        });
+        has_news
+            || (run.assessment.unsettled.is_some() && !run.assessment.is_unsafe && run.stopped_at.is_none())
+    }
+
+    /// Lengthens the run until it settles, or to twice its duration if that time is not known.
+    pub(crate) fn run_longer(self) {
+        let run = self.session.run.get_untracked();
+        let longer = (run.inputs_taken <= INPUTS_MAX).then(|| LongerRun::of(&run)).flatten();
+        let duration = longer.map_or(run.scenario.duration.0.times(2), |longer| longer.duration);
+        self.session.commit(&[("duration".to_owned(), timeline::duration(duration.as_micros()))]);
+    }
+
+    fn is_current(self, run: &Shared<Run>) -> bool {
+        !self.examined.is_disposed()
+            && self.session.run.get_untracked() == *run
+            && self.session.progress.get_untracked().is_none()
+    }
+
+    fn examine(self, run: Shared<Run>) {
+        if !self.is_current(&run) || run.inputs_taken > INPUTS_MAX {
+            return;
+        }
+        let headline = measure("explore", || examined(&run));
+        self.examined.set(Some((run.clone(), headline)));
+        if run.assessment.data == Data::Intact {
+            self.search();
+        }
+    }
+
+    /// Searches for a fault that does damage, unless that is done or under way.
+    fn search(self) {
+        let subject = self.subject.get_untracked();
+        if self.search.with_value(|search| search.as_ref().is_some_and(|(of, _)| *of == subject)) {
+            return;
+        }
+        let of = subject.clone();
+        let ticket = submit(Task::Safety { document: subject.to_toml() }, move |status| {
+            if let Some(Report::Safety(saved)) = status.report {
+                self.safety.set(Safety::restore(&saved).map(|safety| (of.clone(), safety)));
+            }
+        });
+        self.search.set_value(Some((subject, ticket)));
+    }
+}
+
+fn safety_of(subject: Memo<Document>, safety: RwSignal<Option<(Document, Safety)>>) -> Safety {
+    safety.with(|known| match known {
+        Some((of, safety)) if subject.with(|subject| subject == of) => safety.clone(),
+        Some(_) | None => Safety::Unknown,
+    })
+}

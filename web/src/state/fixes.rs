@@ -1,0 +1,69 @@
+//! The search for changes of the scenario that repair its run.
+
+use document::Document;
+use leptos::prelude::*;
+use scenario::{Availability, Run, Tone};
+
+use crate::state::outcomes::{Outcomes, starts_of};
+use crate::state::search::{FixList, FixRow, Report, Task, UserSearch};
+use crate::state::session::{Session, ValidDocument};
+use crate::ui::shared::Shared;
+
+/// The search for fixes, and its result.
+#[derive(Clone, Copy)]
+pub(crate) struct FixFinder {
+    session: Session,
+    outcomes: Outcomes,
+    pub(crate) search: UserSearch,
+    found: RwSignal<Option<(Shared<ValidDocument>, FixList)>>,
+}
+
+impl FixFinder {
+    pub(crate) fn new(session: Session, outcomes: Outcomes) -> Self {
+        Self { session, outcomes, search: UserSearch::new(session), found: RwSignal::new(None) }
+    }
+
+    /// Reports if this run has a failure or a risk, or one with another start time does damage.
+    pub(crate) fn is_needed(self) -> bool {
+        // A loss that ends with a rejected stale write is what a fence is for.
+        let has_failure = |run: &Run| {
+            run.headline.tone != Tone::Plain
+                || (run.assessment.availability == Availability::Lost && run.verdict.stale_rejected == 0)
+        };
+        self.session.run.with(|run| has_failure(run)) || self.outcomes.other_starts().is_some()
+    }
+
+    /// Searches for fixes. If the verdict names harmful start times of a fault, examines all of them.
+    pub(crate) fn find(self) {
+        let checked = self.session.document.get_untracked();
+        let harmful = untrack(|| self.outcomes.other_starts()).map(|other| other.fault);
+        let vary = starts_of(&checked).into_iter().find(|(id, _)| Some(id) == harmful.as_ref());
+        let task = Task::Fixes {
+            document: checked.document.to_toml(),
+            vary: vary.map(|(_, vary)| vary.to_string()),
+        };
+        self.found.set(None);
+        self.search.run(task, move |report| {
+            let list = match report {
+                Report::Fixes(list) => list,
+                Report::Failed(summary) => FixList { summary, ..FixList::default() },
+                _ => return,
+            };
+            self.found.set(Some((checked.clone(), list)));
+        });
+    }
+
+    /// Applies a fix. What still breaks it stays in view until the next edit.
+    pub(crate) fn apply(self, fix: &FixRow) {
+        let Ok(fixed) = Document::parse(&fix.document) else { return };
+        self.session.replace(&fixed, self.session.selected_fault.get_untracked());
+        let applied =
+            FixList { summary: format!("Applied: {}. {}", fix.name, fix.breaks), ..FixList::default() };
+        self.found.set(Some((self.session.document.get_untracked(), applied)));
+    }
+
+    /// Returns the fixes of the open document, once they are found.
+    pub(crate) fn found(self) -> Option<FixList> {
+        self.found.get().filter(|(of, _)| *of == self.session.document.get()).map(|(_, list)| list)
+    }
+}

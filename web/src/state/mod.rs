@@ -1,0 +1,17 @@
+//! State of the page: the document, its run, and the searches over other runs. No elements.
+
+pub(crate) mod break_it;
+pub(crate) mod catalog;
+pub(crate) mod compare;
+pub(crate) mod conclusion;
+pub(crate) mod fault_info;
+pub(crate) mod fixes;
+pub(crate) mod history;
+pub(crate) mod lesson;
+pub(crate) mod outcomes;
+pub(crate) mod playback;
+pub(crate) mod run_log;
+pub(crate) mod search;
+pub(crate) mod session;
+pub(crate) mod tab;
+pub(crate) mod zoom;

@@ -1,0 +1,385 @@
+//! Searches for the outcome of every start time of a fault, and of every duration of a lease. They
+//! run only while a strip is missing.
+
+use document::Value;
+use document::model::At;
+use explore::{Strip, StripSearch, Vary};
+use kernel::{SimTime, Span};
+use leptos::prelude::*;
+use scenario::Tone;
+use timeline::{Edit, Scale, duration};
+
+use crate::state::fault_info::FaultInfo;
+use crate::state::lesson::Lesson;
+use crate::state::search::{INPUTS_MAX, Status, Task, Ticket, submit};
+use crate::state::session::{Session, ValidDocument};
+use crate::ui::shared::Shared;
+use crate::ui::signal::SetIfChanged as _;
+use crate::ui::timer::{Debounce, after};
+
+/// Time without a change of the document after which all faults are examined.
+const IDLE_MS: u32 = 1_200;
+/// Time between two searches while a drag changes their subject with every move.
+const DRAG_MS: u32 = 150;
+/// Number of finished strips that are kept.
+const KEPT: usize = 16;
+/// Share of unknown values below which a strip replaces the one of the document before the edit.
+const COARSE: f64 = 0.4;
+
+/// Document of a strip, without the duration that varies.
+#[derive(Clone, PartialEq)]
+struct Subject {
+    vary: Vary,
+    /// The document, with the duration set to zero.
+    document: document::Document,
+}
+
+impl Subject {
+    /// Examines all start times of a fault, if they can vary.
+    fn start(checked: &ValidDocument, id: &str) -> Option<Self> {
+        let (_, vary) = starts_of(checked).into_iter().find(|(fault, _)| fault == id)?;
+        Self::new(checked, vary)
+    }
+
+    /// Examines all values of a lease's duration. Margins and renewal intervals are examined up to
+    /// the duration of the lease.
+    fn timing(checked: &ValidDocument, path: String) -> Option<Self> {
+        let ttl = checked.scenario.lock.ttl().0;
+        let has_ttl = path != "lock.ttl" && ttl > Span::ZERO;
+        let to = if has_ttl { ttl } else { checked.scenario.duration.0 };
+        Self::new(checked, Vary { path, from: Span::ZERO, to })
+    }
+
+    fn new(checked: &ValidDocument, vary: Vary) -> Option<Self> {
+        let mut document = checked.document.clone();
+        document.set_value(&vary.path, Value::String("0s".to_owned())).ok()?;
+        Some(Self { vary, document })
+    }
+}
+
+/// Returns the faults whose start can vary, each with all start times: not those that are disabled
+/// or begin after an event.
+pub(crate) fn starts_of(checked: &ValidDocument) -> Vec<(String, Vary)> {
+    let faults = checked.scenario.fault.iter();
+    let faults = faults.filter(|fault| fault.enabled() && matches!(fault.at(), At::Instant(_)));
+    let starts = |id| Vary { path: start_of(id), from: Span::ZERO, to: checked.scenario.duration.0 };
+    faults.map(|fault| (fault.id().to_owned(), starts(fault.id()))).collect()
+}
+
+/// Returns the path of a fault's start time.
+pub(crate) fn start_of(fault: &str) -> String {
+    format!("fault.{fault}.at")
+}
+
+/// A strip that the timeline shows.
+#[derive(Clone, PartialEq)]
+pub(crate) struct ShownStrip {
+    pub(crate) strip: Shared<Strip>,
+    /// False while the search runs.
+    pub(crate) is_complete: bool,
+    /// True if the strip belongs to the document before the last edit.
+    pub(crate) is_outdated: bool,
+}
+
+/// Other start times of a fault that do damage, for a run without damage.
+#[derive(Clone, PartialEq)]
+pub(crate) struct OtherStarts {
+    pub(crate) sentence: String,
+    pub(crate) fault: String,
+    /// Edit that moves the fault to such a time.
+    pub(crate) edit: Edit,
+}
+
+#[derive(Default)]
+struct Searches {
+    running: Option<(Subject, Ticket)>,
+    /// Finished strips, oldest first.
+    known: Vec<(Subject, Shared<Strip>)>,
+    /// Ids of the faults that are examined for the verdict, in order.
+    waiting: Vec<(String, Subject)>,
+    /// True if the next search is scheduled.
+    is_scheduled: bool,
+}
+
+impl Searches {
+    fn known(&self, subject: &Subject) -> Option<Shared<Strip>> {
+        self.known.iter().find(|(of, _)| of == subject).map(|(_, strip)| strip.clone())
+    }
+}
+
+/// The searches, and their results for the open document.
+#[derive(Clone, Copy)]
+pub(crate) struct Outcomes {
+    session: Session,
+    /// The focused duration of a lease, or the start time of the selected fault.
+    subject: Memo<Option<Subject>>,
+    searches: StoredValue<Searches, LocalStorage>,
+    shown: RwSignal<Option<ShownStrip>>,
+    /// The verdict's addition, and the document to which it belongs.
+    other_starts: RwSignal<Option<(Shared<ValidDocument>, OtherStarts)>>,
+}
+
+impl Outcomes {
+    /// `timing` is the path of the focused duration of a lease.
+    pub(crate) fn new(session: Session, timing: Memo<Option<String>>) -> Self {
+        let subject = Memo::new(move |_| {
+            let (timing, fault) = (timing.get(), session.selected_fault.get());
+            if timing.is_none() && fault.is_none() || session.run.with(|run| run.inputs_taken > INPUTS_MAX) {
+                return None;
+            }
+            session.document.with(|checked| match timing {
+                Some(path) => Subject::timing(checked, path),
+                None => Subject::start(checked, &fault?),
+            })
+        });
+        let searches = StoredValue::new_local(Searches::default());
+        let this = Self {
+            session,
+            subject,
+            searches,
+            shown: RwSignal::new(None),
+            other_starts: RwSignal::new(None),
+        };
+        Effect::new(move || {
+            this.subject.track();
+            this.show_subject();
+        });
+        this
+    }
+
+    pub(crate) fn from_context() -> Self {
+        expect_context()
+    }
+
+    /// Examines all faults for the verdict whenever the document has not changed for a moment.
+    /// Not during a lesson, which explains this run and not others.
+    pub(crate) fn examine_when_idle(self, lesson: Lesson) {
+        let idle = Debounce::new(IDLE_MS);
+        Effect::new(move || {
+            self.session.document.track();
+            self.session.run.track();
+            self.with(|searches| searches.waiting.clear());
+            if lesson.is_open.get() {
+                idle.cancel();
+                self.other_starts.set(None);
+            } else {
+                idle.call(move || self.examine_all());
+            }
+        });
+    }
+
+    /// Returns the strip of the focused duration or the selected fault.
+    pub(crate) fn shown(self) -> Option<ShownStrip> {
+        self.shown.get()
+    }
+
+    /// Returns the strip of a fault's start times, unless another one is shown or it is outdated.
+    pub(crate) fn strip_of(self, fault: &str) -> Option<Shared<Strip>> {
+        let shown = self.shown.get_untracked().filter(|shown| !shown.is_outdated)?;
+        (shown.strip.vary.path == start_of(fault)).then_some(shown.strip)
+    }
+
+    /// Returns other start times that do damage, once they are found.
+    pub(crate) fn other_starts(self) -> Option<OtherStarts> {
+        let (of, other_starts) = self.other_starts.get()?;
+        (of == self.session.document.get()).then_some(other_starts)
+    }
+
+    fn with<R>(self, read: impl FnOnce(&mut Searches) -> R) -> R {
+        read(&mut self.searches.write_value())
+    }
+
+    /// Shows the strip if it is known, and starts a search otherwise.
+    fn show_subject(self) {
+        let Some(subject) = self.subject.get_untracked() else { return self.shown.set_if_changed(None) };
+        match self.with(|searches| searches.known(&subject)) {
+            Some(strip) => self.show(strip, true),
+            None => {
+                let before = self.shown.get_untracked().filter(|shown| shown.strip.vary == subject.vary);
+                self.shown.set_if_changed(before.map(|before| ShownStrip { is_outdated: true, ..before }));
+                self.schedule();
+            }
+        }
+    }
+
+    fn show(self, strip: Shared<Strip>, is_complete: bool) {
+        self.shown.set_if_changed(Some(ShownStrip { strip, is_complete, is_outdated: false }));
+    }
+
+    fn schedule(self) {
+        if !self.with(|searches| std::mem::replace(&mut searches.is_scheduled, true)) {
+            let delay_ms = if self.session.is_dragging.get_untracked() { DRAG_MS } else { 0 };
+            after(delay_ms, move || self.search_next());
+        }
+    }
+
+    /// Returns the missing strip that is needed first.
+    fn next_subject(self) -> Option<Subject> {
+        let selected = self.subject.get_untracked();
+        self.with(|searches| {
+            let missing = |subject: &Subject| searches.known(subject).is_none();
+            let mut waiting = searches.waiting.iter().map(|(_, subject)| subject);
+            selected.filter(missing).or_else(|| waiting.find(|of| missing(of)).cloned())
+        })
+    }
+
+    /// Searches for the missing strip that is needed first, instead of any other.
+    fn search_next(self) {
+        if self.searches.is_disposed() {
+            return;
+        }
+        self.with(|searches| searches.is_scheduled = false);
+        let subject = self.next_subject();
+        if self.with(|searches| searches.running.as_ref().map(|(of, _)| of) == subject.as_ref()) {
+            return;
+        }
+        self.with(|searches| searches.running = None);
+        let Some(subject) = subject else { return };
+        let Ok(search) = StripSearch::new(&subject.document, &subject.vary) else { return };
+        let of = subject.clone();
+        let ticket = submit(Task::strip(&search), move |Status { report, is_over, .. }| {
+            let Some(report) = report else { return };
+            let mut search = search.clone();
+            match report.restore_into(Some(&mut search)) {
+                Ok(()) => self.take_strip(&of, Shared::new(search.strip()), is_over),
+                Err(why) => self.session.notice.set(Some(why)),
+            }
+        });
+        self.with(|searches| searches.running = Some((subject, ticket)));
+    }
+
+    /// Takes an intermediate or a final result.
+    fn take_strip(self, subject: &Subject, strip: Shared<Strip>, is_over: bool) {
+        let is_selected = self.subject.with_untracked(|selected| selected.as_ref() == Some(subject));
+        let replaces_other =
+            self.shown.with_untracked(|shown| shown.as_ref().is_some_and(|shown| shown.is_outdated));
+        if is_selected && (is_over || !replaces_other || 1.0 - strip.examined() < COARSE) {
+            self.show(strip.clone(), is_over);
+        }
+        if is_over {
+            self.with(|searches| {
+                searches.running = None;
+                searches.known.push((subject.clone(), strip));
+                let surplus = searches.known.len().saturating_sub(KEPT);
+                searches.known.drain(..surplus);
+            });
+            self.conclude();
+            self.schedule();
+        }
+    }
+
+    /// Begins to examine all faults, if the run did no damage.
+    fn examine_all(self) {
+        if self.session.document.is_disposed() {
+            return;
+        }
+        let is_worth_it = self.session.run.with_untracked(|run| {
+            run.assessment.tone() == Tone::Plain
+                && run.assessment.unsettled.is_none()
+                && run.inputs_taken <= INPUTS_MAX
+        });
+        if is_worth_it && self.session.progress.get_untracked().is_none() {
+            let waiting = self.session.document.with_untracked(|checked| {
+                let starts = starts_of(checked).into_iter();
+                starts.filter_map(|(id, vary)| Some((id, Subject::new(checked, vary)?))).collect()
+            });
+            self.with(|searches| searches.waiting = waiting);
+            self.conclude();
+            self.schedule();
+        }
+    }
+
+    /// Tells the verdict of other start times, as soon as one does damage.
+    fn conclude(self) {
+        let examined: Vec<(String, Option<Shared<Strip>>)> = self.with(|searches| {
+            let waiting = searches.waiting.iter();
+            waiting.map(|(fault, subject)| (fault.clone(), searches.known(subject))).collect()
+        });
+        let run = self.session.run.get_untracked();
+        let harmful = examined.iter().find_map(|(fault, strip)| {
+            let strip = strip.as_ref()?;
+            let info = FaultInfo::find(&run, fault)?;
+            let start = info.times.map_or(SimTime::ZERO, |times| times.0);
+            let edit = (start_of(fault), duration(middle_of_harm(strip, start)?.as_micros()));
+            let sentence = strip.luck(&run.scenario, &info.text);
+            Some(OtherStarts { sentence, fault: fault.clone(), edit })
+        });
+        if let Some(other_starts) = harmful {
+            // One finding is enough.
+            self.with(|searches| searches.waiting.clear());
+            self.other_starts.set(Some((self.session.document.get_untracked(), other_starts)));
+        }
+    }
+}
+
+/// Returns the ranges of start times that do damage: the first and the last of each.
+fn harmful(strip: &Strip) -> impl Iterator<Item = (SimTime, SimTime)> {
+    let harmful = strip.intervals().iter().filter(|interval| interval.is_unsafe());
+    harmful.map(|interval| (SimTime::ZERO + interval.from(), SimTime::ZERO + interval.to()))
+}
+
+fn distance(one: SimTime, other: SimTime) -> u64 {
+    one.as_micros().abs_diff(other.as_micros())
+}
+
+/// Returns the middle of the range of harmful start times that is nearest to `at`, as a round number
+/// if the range has one.
+pub(crate) fn middle_of_harm(strip: &Strip, at: SimTime) -> Option<SimTime> {
+    let middle = |(from, to): (SimTime, SimTime)| {
+        let middle = SimTime::from_micros((from.as_micros() + to.as_micros()) / 2);
+        let rounded = [100, 10].map(|step| Scale::rounded(middle, Span::from_millis(step)));
+        let precise = Scale::rounded(middle, Span::from_millis(1)).min(to);
+        rounded.into_iter().find(|at| (from..=to).contains(at)).unwrap_or(precise)
+    };
+    harmful(strip).map(middle).min_by_key(|middle| distance(*middle, at))
+}
+
+/// Returns the harmful start time that is nearest to `at`. `None` if none is within `near`.
+pub(crate) fn nearest_harm(strip: &Strip, at: SimTime, near: Span) -> Option<SimTime> {
+    let nearest =
+        harmful(strip).map(|(from, to)| at.clamp(from, to)).min_by_key(|harm| distance(*harm, at))?;
+    (distance(nearest, at) <= near.as_micros()).then_some(nearest)
+}
+
+/// Returns the next or the previous start time from which on the outcome is another one.
+pub(crate) fn next_change(strip: &Strip, at: SimTime, forward: bool) -> Option<SimTime> {
+    let pairs = strip.intervals().windows(2).filter(|pair| pair[0].tone() != pair[1].tone());
+    let mut changes = pairs.map(|pair| SimTime::ZERO + pair[1].from());
+    if forward { changes.find(|change| *change > at) } else { changes.rfind(|change| *change < at) }
+}
+
+#[cfg(test)]
+mod tests {
+    use document::Document;
+
+    use super::*;
+
+    /// Start times of A's pause from 0 to 10 s, without a fence. Two short ranges do damage.
+    fn strip() -> Strip {
+        let mut document = Document::parse(scenario::story("billing").unwrap().text).unwrap();
+        document.set("store.billing.kind", "unfenced").unwrap();
+        Strip::of(&document, &"fault.a-pause.at=0s..10s".parse().unwrap()).unwrap()
+    }
+
+    #[test]
+    fn a_start_near_damage_snaps_into_it() {
+        let strip = strip();
+        let (from, to) = harmful(&strip).next().unwrap();
+        let near = Span::from_millis(50);
+        let nearest = |at| nearest_harm(&strip, at, near);
+        assert_eq!(nearest(to + Span::from_millis(40)), Some(to));
+        assert_eq!(nearest(to + Span::from_millis(60)), None);
+        assert_eq!(nearest(from), Some(from), "it is there already");
+    }
+
+    #[test]
+    fn changes_lead_into_damage_and_out_again() {
+        let strip = strip();
+        let (from, to) = harmful(&strip).next().unwrap();
+        let next = |at, forward| next_change(&strip, at, forward);
+        assert_eq!(next(SimTime::ZERO, true), Some(from));
+        assert_eq!(next(from, true), Some(to + Span::from_millis(1)));
+        assert_eq!(next(to + Span::from_millis(1), false), Some(from));
+        assert_eq!(next(SimTime::ZERO, false), None);
+    }
+}

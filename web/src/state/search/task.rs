@@ -1,0 +1,104 @@
+//! Questions for a search, and its answers, in a form that can be sent to and from a Web Worker.
+
+use explore::StripSearch;
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+
+/// A question. Documents are in TOML, and ranges such as `fault.gc.at=0s..20s`.
+#[derive(Clone, Serialize, Deserialize)]
+pub(crate) enum Task {
+    /// The outcome for every value of a duration. A part of a larger search has no intermediate reports.
+    Strip { document: String, vary: String, budget: u64, is_part: bool },
+    /// Whether a pause or a partition of a holder does damage.
+    Safety { document: String },
+    /// Changes that repair the run, or all runs of a range.
+    Fixes { document: String, vary: Option<String> },
+    /// Up to this many faults that do damage.
+    Counterexample { document: String, faults: usize },
+}
+
+impl Task {
+    /// Returns the question of a search, with intermediate reports.
+    pub(crate) fn strip(search: &StripSearch) -> Self {
+        Self::of_strip(search, false)
+    }
+
+    pub(super) fn part(search: &StripSearch) -> Self {
+        Self::of_strip(search, true)
+    }
+
+    fn of_strip(search: &StripSearch, is_part: bool) -> Self {
+        let (document, vary) = (search.document().to_toml(), search.vary().to_string());
+        Self::Strip { document, vary, budget: search.budget(), is_part }
+    }
+
+    pub(super) const fn is_part(&self) -> bool {
+        matches!(self, Self::Strip { is_part: true, .. })
+    }
+}
+
+/// State of a search after a slice of its work.
+#[derive(Serialize, Deserialize)]
+pub(crate) struct Status {
+    /// Progress from 0 to 1,000.
+    pub(crate) permille: u32,
+    pub(crate) is_over: bool,
+    /// The result so far, if it is news. A search that is over has one.
+    pub(crate) report: Option<Report>,
+}
+
+impl Status {
+    pub(super) const fn failed(why: String) -> Self {
+        Self { permille: 1_000, is_over: true, report: Some(Report::Failed(why)) }
+    }
+}
+
+#[derive(Serialize, Deserialize)]
+pub(crate) enum Report {
+    /// State of a [`StripSearch`].
+    Strip(Value),
+    /// A saved [`Safety`](explore::Safety).
+    Safety(Value),
+    Fixes(FixList),
+    /// The result in words. If faults were found: the document with them, and the id of the first.
+    Counterexample {
+        text: String,
+        document: Option<String>,
+        fault: Option<String>,
+    },
+    Failed(String),
+}
+
+impl Report {
+    /// Gives a search for a strip the reported state.
+    pub(crate) fn restore_into(self, search: Option<&mut StripSearch>) -> Result<(), String> {
+        let restored = match self {
+            Self::Failed(why) => return Err(why),
+            Self::Strip(state) => search.and_then(|search| search.restore(&state)),
+            Self::Safety(_) | Self::Fixes(_) | Self::Counterexample { .. } => None,
+        };
+        restored
+            .ok_or_else(|| "The search has answered another question. This is a bug in Fencepost.".to_owned())
+    }
+}
+
+/// Fixes in words, the best first.
+#[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
+pub(crate) struct FixList {
+    pub(crate) summary: String,
+    pub(crate) coverage: String,
+    pub(crate) rows: Vec<FixRow>,
+}
+
+#[derive(Clone, PartialEq, Serialize, Deserialize)]
+pub(crate) struct FixRow {
+    pub(crate) name: String,
+    /// Sort of the change, and its effect.
+    pub(crate) effect: String,
+    pub(crate) cost: String,
+    /// Faults with which the scenario still breaks.
+    pub(crate) breaks: String,
+    pub(crate) is_complete: bool,
+    /// The document with the change.
+    pub(crate) document: String,
+}

@@ -1,0 +1,96 @@
+//! Both ends of a Web Worker. The page sends a task, or `null` to continue the last one. The worker runs one
+//! slice and answers with its status. So a search stops as soon as the page no longer asks.
+
+use js_sys::Array;
+use wasm_bindgen::closure::Closure;
+use wasm_bindgen::{JsCast as _, JsValue};
+use web_sys::{DedicatedWorkerGlobalScope, Event, MessageEvent, Worker, WorkerOptions, WorkerType};
+
+use super::running::Slices;
+use super::task::{Status, Task};
+
+/// Duration of a slice in milliseconds, unless a single simulation takes longer.
+const SLICE_MS: f64 = 40.0;
+
+/// Addresses of the worker's script and of the JavaScript part of this program.
+#[derive(Clone)]
+pub(crate) struct Scripts {
+    pub(crate) worker: String,
+    pub(crate) program: String,
+}
+
+/// What a worker tells the page.
+pub(super) enum Answer {
+    Ready,
+    Status(Status),
+    /// The worker could not start, or has crashed.
+    Broken,
+}
+
+/// The page's end. Dropping it ends the worker.
+pub(super) struct SearchWorker {
+    worker: Worker,
+    _listener: Closure<dyn Fn(Event)>,
+}
+
+impl SearchWorker {
+    /// Starts a worker with the compiled module of the page. Returns `None` if the browser forbids that.
+    pub(super) fn start(scripts: &Scripts, on_answer: impl Fn(Answer) + 'static) -> Option<Self> {
+        let options = WorkerOptions::new();
+        options.set_type(WorkerType::Module);
+        let worker = Worker::new_with_options(&scripts.worker, &options).ok()?;
+        let listener = Closure::<dyn Fn(Event)>::new(move |event: Event| on_answer(answer(&event)));
+        worker.set_onmessage(Some(listener.as_ref().unchecked_ref()));
+        worker.set_onerror(Some(listener.as_ref().unchecked_ref()));
+        let this = Self { worker, _listener: listener };
+        this.worker
+            .post_message(&Array::of2(&JsValue::from(&scripts.program), &wasm_bindgen::module()))
+            .ok()?;
+        Some(this)
+    }
+
+    /// Asks for a slice of a new task, or of the last one.
+    pub(super) fn ask(&self, task: Option<&Task>) {
+        // A task consists of texts and numbers, so neither call can fail.
+        let _ = self.worker.post_message(&serde_json::to_string(&task).unwrap_or_default().into());
+    }
+}
+
+impl Drop for SearchWorker {
+    fn drop(&mut self) {
+        self.worker.set_onmessage(None);
+        self.worker.set_onerror(None);
+        self.worker.terminate();
+    }
+}
+
+fn answer(event: &Event) -> Answer {
+    let text = event.dyn_ref::<MessageEvent>().and_then(|message| message.data().as_string());
+    match text.and_then(|text| serde_json::from_str::<Option<Status>>(&text).ok()) {
+        Some(Some(status)) => Answer::Status(status),
+        Some(None) => Answer::Ready,
+        None => Answer::Broken,
+    }
+}
+
+/// The worker's end: tells the page that it is ready, and answers its messages.
+pub(crate) fn serve() {
+    let scope: DedicatedWorkerGlobalScope = js_sys::global().unchecked_into();
+    let send = {
+        let scope = scope.clone();
+        move |status: Option<Status>| {
+            let _ = scope.post_message(&serde_json::to_string(&status).unwrap_or_default().into());
+        }
+    };
+    send(None);
+    let mut slices = Slices::default();
+    let listener = Closure::<dyn FnMut(MessageEvent)>::new(move |message: MessageEvent| {
+        let task = serde_json::from_str::<Option<Task>>(&message.data().as_string().unwrap_or_default());
+        send(Some(match task {
+            Ok(task) => slices.run(task.as_ref(), SLICE_MS),
+            Err(_) => Status::failed("The search did not understand its task.".to_owned()),
+        }));
+    });
+    scope.set_onmessage(Some(listener.as_ref().unchecked_ref()));
+    listener.forget();
+}

@@ -1,0 +1,82 @@
+//! Documents that were open before, with their edit history. The user can reopen them.
+
+use leptos::prelude::*;
+use scenario::Headline;
+
+use super::{Choice, Draft, OpenRequest, Session};
+use crate::state::history::History;
+
+/// A document that was open before: a story, or the target of a link.
+pub(super) struct ClosedDocument {
+    opened: OpenRequest,
+    history: History,
+    draft: Option<Draft>,
+    headline: Headline,
+}
+
+/// Description of a closed document for the History tab.
+pub(crate) struct ClosedDocumentInfo {
+    pub(crate) title: String,
+    pub(crate) variant: Option<String>,
+    pub(crate) headline: Headline,
+}
+
+impl Session {
+    /// Stores the open document, unless it is a story without edits.
+    pub(super) fn save_current(self) {
+        let (text, summary) = (self.text(), self.summary());
+        let mut history = self.with_history(|history| std::mem::replace(history, History::new()));
+        let opened = OpenRequest {
+            choice: self.choice.get_untracked(),
+            original: self.original.get_untracked(),
+            document: self.document.get_untracked(),
+            at: Some(self.playhead.get_untracked()),
+            fault: self.selected_fault.get_untracked(),
+        };
+        let draft = self.draft.get_untracked();
+        if history.is_new() && draft.is_none() && !opened.choice.story.is_empty() {
+            return;
+        }
+        history.save_current(&text, summary);
+        let headline = self.run.with_untracked(|run| run.headline.clone());
+        self.with_closed(|closed| closed.push(ClosedDocument { opened, history, draft, headline }));
+    }
+
+    /// Removes a closed document from the list and returns its history and draft.
+    pub(super) fn take_closed(self, choice: &Choice) -> Option<(History, Option<Draft>)> {
+        self.with_closed(|closed| {
+            let nth = closed.iter().position(|each| each.opened.choice == *choice)?;
+            let ClosedDocument { history, draft, .. } = closed.remove(nth);
+            Some((history, draft))
+        })
+    }
+
+    /// Lists the closed documents, most recent first.
+    pub(crate) fn closed_documents(self) -> Vec<ClosedDocumentInfo> {
+        self.history_version.track();
+        let listed = |each: &ClosedDocument| ClosedDocumentInfo {
+            title: each.opened.document.scenario.title.clone(),
+            variant: each.opened.choice.variant.clone(),
+            headline: each.headline.clone(),
+        };
+        self.with_closed(|closed| closed.iter().rev().map(listed).collect())
+    }
+
+    /// Reopens a closed document, with its history and draft. `nth` counts from the most recent
+    /// one.
+    pub(crate) fn reopen(self, nth: usize) {
+        let Some(to) = self.with_closed(|closed| {
+            let at = closed.len().checked_sub(nth + 1)?;
+            Some(closed.remove(at))
+        }) else {
+            return;
+        };
+        self.save_current();
+        self.with_history(|now| *now = to.history);
+        self.show(to.opened, to.draft);
+    }
+
+    fn with_closed<R>(self, read: impl FnOnce(&mut Vec<ClosedDocument>) -> R) -> R {
+        read(&mut self.closed.write_value())
+    }
+}

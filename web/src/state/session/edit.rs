@@ -1,0 +1,164 @@
+//! Edits of the document. An edit applies completely or not at all.
+
+use document::model::FaultKind;
+use document::{Document, Dur, Problem, Problems};
+use explore::{CommonFault, Placement, add_common_fault};
+use kernel::{SimTime, Span};
+use leptos::prelude::*;
+use timeline::Edit;
+
+use super::open::checked;
+use super::{Draft, Session, ValidDocument};
+use crate::ui::shared::Shared;
+use crate::ui::signal::SetIfChanged as _;
+
+impl Session {
+    /// Applies all edits. If the result is invalid, shows the reason, keeps the document and
+    /// returns false.
+    pub(crate) fn edit(self, edits: &[Edit]) -> bool {
+        self.change(&|document| edits.iter().try_for_each(|(path, value)| document.set(path, value)))
+    }
+
+    fn change(self, change: &dyn Fn(&mut Document) -> Result<(), Problem>) -> bool {
+        let mut document = self.document.with_untracked(|checked| checked.document.clone());
+        match change(&mut document).map_err(Problems::from).and_then(|()| ValidDocument::new(document)) {
+            Ok(checked) => {
+                self.document.set(Shared::new(checked));
+                self.rejection.set_if_changed(None);
+                true
+            }
+            Err(problems) => {
+                self.rejection.set(Some(problems.to_string()));
+                false
+            }
+        }
+    }
+
+    /// Replaces the document with `text`, as it is typed. Keeps an invalid text as a draft and
+    /// returns false. `begins` starts a new undo step.
+    pub(crate) fn edit_text(self, text: &str, begins: bool) -> bool {
+        match checked(text) {
+            Ok(checked) => {
+                if begins {
+                    self.save_undo_step();
+                }
+                self.document.set(Shared::new(checked));
+                self.rejection.set_if_changed(None);
+                self.draft.set_if_changed(None);
+                true
+            }
+            Err(Problems(problems)) => {
+                self.draft.set(Some(Draft { text: text.to_string(), problems }));
+                false
+            }
+        }
+    }
+
+    /// Applies edits as one undo step.
+    pub(crate) fn commit(self, edits: &[Edit]) {
+        self.commit_change(&|document| edits.iter().try_for_each(|(path, value)| document.set(path, value)));
+    }
+
+    /// Applies any change of the document as one undo step.
+    pub(crate) fn commit_change(self, change: &dyn Fn(&mut Document) -> Result<(), Problem>) -> bool {
+        let (text, summary) = (self.text(), self.summary());
+        let is_changed = self.change(change);
+        if is_changed {
+            self.with_history(|history| history.branch(&text, summary));
+        }
+        is_changed
+    }
+
+    /// Sets a value, and adjusts other values so that the document stays valid.
+    pub(crate) fn switch(self, path: &str, value: &str) {
+        self.commit_change(&|document| document.switch(path, value));
+    }
+
+    /// Adds a fault on a process and selects it.
+    pub(crate) fn add_fault(self, kind: FaultKind, on: &str, at: SimTime) {
+        let horizon = self.run.with_untracked(|run| run.horizon());
+        let span = Dur(default_duration(horizon));
+        // A fault after the end would have no effect.
+        let at = Dur(at.min(horizon).since(SimTime::ZERO));
+        self.with_new_fault(&|document| document.add_fault(kind, on, at, span));
+    }
+
+    /// Adds a fault with a size at which something happens, and selects it.
+    pub(crate) fn add_common_fault(self, fault: CommonFault, placement: &Placement) {
+        let (checked, run) = (self.document.get_untracked(), self.run.get_untracked());
+        match add_common_fault(&checked.document, &run, fault, placement) {
+            Ok((document, id)) => self.replace(&document, Some(id)),
+            Err(why) => self.rejection.set(Some(why)),
+        }
+    }
+
+    /// Replaces the document as one undo step, and selects a fault of the new one.
+    pub(crate) fn replace(self, new: &Document, fault: Option<String>) {
+        let is_replaced = self.commit_change(&|document| {
+            document.clone_from(new);
+            Ok(())
+        });
+        if is_replaced {
+            self.selected_fault.set(fault);
+        }
+    }
+
+    /// Duplicates a fault, a little later, and selects the copy.
+    pub(crate) fn duplicate_fault(self, id: &str) {
+        let later = Dur(default_duration(self.run.with_untracked(|run| run.horizon())));
+        self.with_new_fault(&|document| document.duplicate_fault(id, later));
+    }
+
+    fn with_new_fault(self, add: &dyn Fn(&mut Document) -> Result<String, Problem>) {
+        let mut document = self.document.read_untracked().document.clone();
+        match add(&mut document) {
+            Ok(id) => self.replace(&document, Some(id)),
+            Err(problem) => self.rejection.set(Some(problem.to_string())),
+        }
+    }
+
+    pub(crate) fn remove_fault(self, id: &str) {
+        self.commit_change(&|document| document.remove_fault(id));
+    }
+
+    /// Sets a value from a text field. An empty text removes the value, so that the default
+    /// applies. A new name changes everywhere.
+    pub(crate) fn set_or_reset(self, path: &str, text: &str) {
+        let (owner, key) = path.rsplit_once('.').unwrap_or_default();
+        let name = owner.split_once('.').map_or("", |(_, name)| name);
+        let is_changed = self.commit_change(&|document| {
+            if key == "name" {
+                document.rename_process(name, text)
+            } else if key == "id" {
+                document.rename_fault(name, text)
+            } else if key == "kind" {
+                document.switch(path, text)
+            } else if !text.is_empty() {
+                document.set(path, text)
+            } else if document.at(path).is_some() {
+                document.remove(path)
+            } else {
+                Ok(())
+            }
+        });
+        if is_changed && key == "id" {
+            self.selected_fault.set(Some(text.to_string()));
+        }
+    }
+
+    /// Restores the original document.
+    pub(crate) fn reset(self) {
+        if self.is_edited() {
+            self.save_undo_step();
+            self.document.set(self.original.get_untracked());
+        }
+        self.rejection.set_if_changed(None);
+    }
+}
+
+/// Returns the duration of a new fault: a tenth of the run, in whole seconds if that is at least
+/// one.
+fn default_duration(horizon: SimTime) -> Span {
+    let tenth = horizon.as_micros() / 10;
+    Span::from_micros(if tenth >= 1_000_000 { tenth / 1_000_000 * 1_000_000 } else { tenth.max(1) })
+}

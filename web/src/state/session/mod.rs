@@ -1,0 +1,109 @@
+//! State of the page: one document, and the values that are computed from it.
+
+mod closed;
+mod edit;
+mod focus;
+mod open;
+mod simulate;
+mod undo;
+
+use document::Problem;
+use kernel::{RecordId, SimTime};
+use leptos::prelude::*;
+use scenario::Run;
+
+use closed::ClosedDocument;
+pub(crate) use closed::ClosedDocumentInfo;
+pub(crate) use focus::CausalReach;
+pub(crate) use open::{Choice, OpenRequest, SavedSession, ValidDocument, decisive_instant};
+
+use crate::state::history::History;
+use crate::ui::shared::Shared;
+
+/// An invalid document that is being edited.
+#[derive(Clone, PartialEq)]
+pub(crate) struct Draft {
+    pub(crate) text: String,
+    pub(crate) problems: Vec<Problem>,
+}
+
+/// State of the page. The user edits `document`; `run` is its simulation.
+#[derive(Clone, Copy)]
+pub(crate) struct Session {
+    pub(crate) choice: RwSignal<Choice>,
+    pub(crate) document: RwSignal<Shared<ValidDocument>>,
+    /// The open story, the names of its processes, and the kinds of its lock service and stores. The
+    /// available switches depend only on these. A drag changes the document with every move, but not these.
+    pub(crate) kinds: Memo<(Choice, Vec<String>)>,
+    /// True while a pointer drags a fault or a duration.
+    pub(crate) is_dragging: RwSignal<bool>,
+    /// The original document, before edits.
+    original: RwSignal<Shared<ValidDocument>>,
+    /// Edit history; `document` is its open revision. It changes in place and `history_version` changes with
+    /// it, to notify readers.
+    history: StoredValue<History, LocalStorage>,
+    history_version: RwSignal<u32>,
+    /// Documents that were open before, each with its history.
+    closed: StoredValue<Vec<ClosedDocument>, LocalStorage>,
+    /// Reason why the last edit was rejected.
+    pub(crate) rejection: RwSignal<Option<String>>,
+    /// Short message, for example after a copy.
+    pub(crate) notice: RwSignal<Option<String>>,
+    /// Invalid text in the document editor, with its errors.
+    pub(crate) draft: RwSignal<Option<Draft>>,
+    pub(crate) playhead: RwSignal<SimTime>,
+    /// Everything after this instant is hidden, and so is the verdict: until a question of a lesson is
+    /// answered, or until the host page of a figure reveals it.
+    pub(crate) hidden_after: RwSignal<Option<SimTime>>,
+    /// Id of the selected fault.
+    pub(crate) selected_fault: RwSignal<Option<String>>,
+    pub(crate) run: Memo<Shared<Run>>,
+    /// Progress of a long simulation in percent. Until its end, `run` is the previous run.
+    pub(crate) progress: RwSignal<Option<u32>>,
+    /// The record that was selected last, with its run and the playhead at that time.
+    focus: RwSignal<Option<Focus>>,
+    /// The selected record. A change of the run or of the playhead clears it.
+    pub(crate) focused_event: Memo<Option<RecordId>>,
+    /// Possible causes and effects of the selected record.
+    pub(crate) reach: Memo<Option<Shared<CausalReach>>>,
+}
+
+type Focus = (Shared<Run>, SimTime, RecordId);
+
+impl Session {
+    pub(crate) fn from_context() -> Self {
+        expect_context()
+    }
+
+    /// Returns true if the document differs from the original.
+    pub(crate) fn is_edited(self) -> bool {
+        self.document
+            .with(|now| self.original.with(|original| now != original && now.document != original.document))
+    }
+
+    /// Same as [`Self::is_edited`], without tracking.
+    pub(crate) fn is_edited_untracked(self) -> bool {
+        untrack(|| self.is_edited())
+    }
+
+    /// Returns the scenario's conclusion, unless edits may have made it wrong.
+    pub(crate) fn takeaway(self) -> String {
+        if self.is_edited() { String::new() } else { self.document.read().scenario.takeaway.clone() }
+    }
+
+    /// Returns the path of the description that [`Self::about`] returns.
+    pub(crate) fn path_of_about(self) -> String {
+        let variant = self.choice.with_untracked(|choice| choice.variant.clone());
+        variant.map_or_else(|| "about".to_string(), |variant| format!("variant.{variant}.about"))
+    }
+
+    /// Returns the description of the story, or of its variant.
+    pub(crate) fn about(self) -> String {
+        let variant = self.choice.with(|choice| choice.variant.clone());
+        self.document.with(|checked| {
+            let variants = checked.document.variants();
+            let of_variant = variants.into_iter().find(|(name, _)| Some(name) == variant.as_ref());
+            of_variant.map_or_else(|| checked.scenario.about.clone(), |(_, about)| about)
+        })
+    }
+}

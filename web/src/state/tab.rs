@@ -1,0 +1,112 @@
+//! The open tab of the side panel, and its name in links.
+
+use leptos::prelude::*;
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Tab {
+    Now,
+    Why,
+    Events,
+    Tune,
+    Setup,
+    Fixes,
+    BreakIt,
+    History,
+    Charts,
+    Code,
+    Editor,
+    Legend,
+}
+
+/// Each tab with its id and its label. Links contain the ids, so they must not change.
+const TABS: [(Tab, &str, &str); 12] = [
+    (Tab::Now, "now", "Now"),
+    (Tab::Why, "why", "Why"),
+    (Tab::Events, "events", "Events"),
+    (Tab::Tune, "tune", "Tune"),
+    (Tab::Setup, "setup", "Setup"),
+    (Tab::Fixes, "fixes", "Fixes"),
+    (Tab::BreakIt, "break", "Break it"),
+    (Tab::History, "tries", "History"),
+    (Tab::Charts, "charts", "Charts"),
+    (Tab::Code, "code", "Code"),
+    (Tab::Editor, "words", "Document"),
+    (Tab::Legend, "legend", "Legend"),
+];
+
+impl Tab {
+    /// The tabs that are always listed. A button opens each of the others.
+    pub(crate) const LISTED: [Self; 5] = [Self::Now, Self::Why, Self::Events, Self::Tune, Self::Setup];
+
+    pub(crate) fn id(self) -> &'static str {
+        TABS[self as usize].1
+    }
+
+    pub(crate) fn label(self) -> &'static str {
+        TABS[self as usize].2
+    }
+
+    fn named(name: &str) -> Option<Self> {
+        match name {
+            "state" => Some(Self::Now),
+            "curves" => Some(Self::Tune),
+            _ => TABS.iter().find(|(_, id, _)| *id == name).map(|(tab, ..)| *tab),
+        }
+    }
+}
+
+#[derive(Clone, Copy)]
+pub(crate) struct OpenTab {
+    pub(crate) tab: RwSignal<Tab>,
+    /// True if "Now" shows the state of every process.
+    pub(crate) shows_details: RwSignal<bool>,
+    /// Notifies the side panel that a button elsewhere has opened a tab.
+    pub(crate) requested: Trigger,
+}
+
+impl OpenTab {
+    pub(crate) fn new() -> Self {
+        Self { tab: RwSignal::new(Tab::Now), shows_details: RwSignal::new(false), requested: Trigger::new() }
+    }
+
+    pub(crate) fn from_context() -> Self {
+        expect_context()
+    }
+
+    /// Opens a tab, and brings it into view.
+    pub(crate) fn show(self, tab: Tab) {
+        self.tab.set(tab);
+        self.requested.notify();
+    }
+
+    /// Opens a tab, or leaves it if it is open.
+    pub(crate) fn toggle(self, tab: Tab) {
+        self.show(if self.tab.get_untracked() == tab { Tab::Now } else { tab });
+    }
+
+    /// Opens the tab that a link names, if it exists.
+    pub(crate) fn follow_link(self, name: Option<&str>) {
+        if let Some(tab) = name.and_then(Tab::named) {
+            self.tab.set(tab);
+            self.shows_details.set(name == Some("state"));
+        }
+    }
+
+    /// Returns the name for a link; `None` for the tab with which the page starts.
+    pub(crate) fn name_in_link(self) -> Option<&'static str> {
+        Some(self.tab.get_untracked()).filter(|tab| *tab != Tab::Now).map(Tab::id)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_name_of_a_link_opens_its_tab() {
+        for (tab, id, _) in TABS {
+            assert_eq!((tab.id(), Tab::named(id)), (id, Some(tab)));
+        }
+        assert_eq!(["state", "curves", "x"].map(Tab::named), [Some(Tab::Now), Some(Tab::Tune), None]);
+    }
+}

@@ -1,0 +1,120 @@
+//! Turns the moves of a drag into edits of the document, and snaps faults to events or to damage.
+
+use std::rc::Rc;
+
+use kernel::{SimTime, Span};
+use leptos::ev::PointerEvent;
+use timeline::{BlockPart, Edit, FaultDrag, Point, Scale, SkewDrag, TimingDrag};
+
+use crate::state::outcomes::{Outcomes, nearest_harm};
+
+#[derive(Clone)]
+pub(super) struct Drag {
+    pub(super) what: DragTarget,
+    /// Present for a clock skew, whose size changes with moves up and down.
+    pub(super) skew: Option<SkewDrag>,
+    /// Start of the drag: from the left of the timeline, and from the top of the window, because the lanes can
+    /// move during the drag.
+    pub(super) from: Point,
+    pub(super) scale: Scale,
+    /// Whether the pointer has begun to move sideways, and up or down.
+    pub(super) has_moved: (bool, bool),
+    /// State of the edit history after the first move.
+    pub(super) history_version: Option<u32>,
+}
+
+impl Drag {
+    pub(super) fn new(what: DragTarget, from: Point, scale: Scale) -> Self {
+        Self { what, skew: None, from, scale, has_moved: (false, false), history_version: None }
+    }
+
+    /// Returns the edits for the pointer's position.
+    pub(super) fn edits(&mut self, at: Point, snaps_to: SnapsTo, outcomes: Outcomes) -> Vec<Edit> {
+        let (right, up) = (at.x - self.from.x, self.from.y - at.y);
+        let micros = self.scale.micros_of(right);
+        self.has_moved.0 |= if self.skew.is_some() { right.abs() > SKEW_SLACK } else { micros != 0 };
+        self.has_moved.1 |= up.abs() > SKEW_SLACK;
+        let start = self.has_moved.0.then(|| self.what.moved(micros, &self.scale, snaps_to, outcomes));
+        let size = self.skew.as_ref().filter(|_| self.has_moved.1).map(|skew| skew.moved(up));
+        start.into_iter().chain(size).flatten().collect()
+    }
+}
+
+/// Distance in pixels that a drag of a clock skew must go in a direction before that direction counts. So a drag
+/// up does not change the start.
+const SKEW_SLACK: f64 = 6.0;
+
+#[derive(Clone)]
+pub(super) enum DragTarget {
+    /// A fault or one of its edges, with the instants of all events to snap to.
+    Fault(FaultDrag, Rc<[SimTime]>),
+    /// A duration of a lease.
+    Lease(TimingDrag),
+}
+
+impl DragTarget {
+    /// Returns the edits for a move by `micros` microseconds.
+    fn moved(&self, micros: i64, scale: &Scale, snaps_to: SnapsTo, outcomes: Outcomes) -> Vec<Edit> {
+        let within = |pixels| Span::from_micros(scale.micros_of(pixels).unsigned_abs());
+        match self {
+            Self::Fault(fault_drag, happenings) => {
+                let snapped = match snaps_to {
+                    SnapsTo::Events => fault_drag
+                        .snapped(micros, happenings, within(SNAP))
+                        .map(|micros| fault_drag.moved(micros, Span::from_millis(1))),
+                    SnapsTo::Harm => {
+                        snapped_to_harm(fault_drag, micros, within(SNAP_HARM), scale.drag_step(), outcomes)
+                    }
+                    SnapsTo::Nothing => None,
+                };
+                snapped.unwrap_or_else(|| fault_drag.moved(micros, scale.drag_step()))
+            }
+            Self::Lease(timing_drag) => timing_drag.moved(micros, scale.drag_step()),
+        }
+    }
+}
+
+/// Target to which a dragged fault snaps.
+pub(super) enum SnapsTo {
+    /// Start times that do damage.
+    Harm,
+    Events,
+    Nothing,
+}
+
+impl SnapsTo {
+    pub(super) fn of(event: &PointerEvent) -> Self {
+        match (event.shift_key(), event.alt_key()) {
+            (true, _) => Self::Events,
+            (false, true) => Self::Nothing,
+            (false, false) => Self::Harm,
+        }
+    }
+}
+
+/// Moves a fault to the nearest start time that does damage. `None` if the drag changes more than
+/// the start, if no such time is within `near`, or if the rounded start time does damage too.
+fn snapped_to_harm(
+    fault_drag: &FaultDrag,
+    micros: i64,
+    near: Span,
+    drag_step: Span,
+    outcomes: Outcomes,
+) -> Option<Vec<Edit>> {
+    let moves_only_start = match fault_drag.part {
+        BlockPart::Body => true,
+        BlockPart::Start => fault_drag.until.is_none(),
+        BlockPart::End => false,
+    };
+    let strip = outcomes.strip_of(&fault_drag.fault).filter(|_| moves_only_start)?;
+    let at = SimTime::from_micros(fault_drag.from.as_micros().saturating_add_signed(micros));
+    let harm = nearest_harm(&strip, at, near)?;
+    let is_found = nearest_harm(&strip, Scale::rounded(at, drag_step), Span::ZERO).is_some();
+    (!is_found).then(|| fault_drag.moved_to(harm))
+}
+
+/// Distance in pixels within which a drag with Shift snaps to an event.
+const SNAP: f64 = 10.0;
+
+/// Distance in pixels within which a drag snaps to start times that do damage.
+const SNAP_HARM: f64 = 5.0;

@@ -1,0 +1,82 @@
+//! Formats times for columns and fields, and pixels for styles. Uses integers only: float
+//! formatting would add to the size of the program.
+
+use document::SignedDur;
+use document::text::seconds;
+use kernel::SimTime;
+use timeline::Rect;
+
+/// Formats an instant with at least two decimals, so that the text does not jump while it changes:
+/// "19.05 s", "4.00 s".
+pub(crate) fn fixed_seconds(at: SimTime) -> String {
+    reading(at.as_micros() as i64)
+}
+
+/// Formats a clock reading in the same way: "−2.95 s".
+pub(crate) fn reading(micros: i64) -> String {
+    format!("{} s", seconds(micros, 2))
+}
+
+/// Formats an instant for a table column: "19.05".
+pub(crate) fn seconds_column(at: SimTime) -> String {
+    seconds(at.as_micros() as i64, 2)
+}
+
+/// Rounds an instant to milliseconds, the precision that the page shows.
+pub(crate) fn millis(at: SimTime) -> u64 {
+    (at.as_micros() + 500) / 1_000
+}
+
+/// Normalizes a duration that the user typed. A number without a unit is in seconds.
+pub(crate) fn normalize_duration(text: &str) -> String {
+    let text = text.trim();
+    let bare = !text.is_empty() && text.chars().all(|c| c.is_ascii_digit() || c == '.');
+    // A number of ten digits is a Unix time, and timestamps need their spaces.
+    let duration = if bare { format!("{text}s") } else { text.to_owned() };
+    if duration.parse::<SignedDur>().is_ok() { duration.replace(' ', "") } else { text.to_owned() }
+}
+
+/// Formats pixels for a style, rounded to a tenth.
+pub(crate) fn px(pixels: f64) -> String {
+    let tenths = (pixels * 10.0).round() as i64;
+    let sign = if tenths < 0 { "-" } else { "" };
+    format!("{sign}{}.{}px", tenths.abs() / 10, tenths.abs() % 10)
+}
+
+/// Formats a rectangle as the style of an element with an absolute position.
+pub(crate) fn rect_style(Rect { x, y, w, h }: Rect) -> String {
+    format!("left:{};top:{};width:{};height:{}", px(x), px(y), px(w), px(h))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn instants_that_change_in_place_keep_their_decimals() {
+        assert_eq!(fixed_seconds(SimTime::from_millis(19_050)), "19.05 s");
+        assert_eq!(fixed_seconds(SimTime::from_millis(4_000)), "4.00 s");
+        assert_eq!(fixed_seconds(SimTime::from_micros(1_234_567)), "1.235 s");
+        assert_eq!(reading(-2_950_000), "−2.95 s");
+        assert_eq!(millis(SimTime::from_micros(1_234_567)), 1_235);
+    }
+
+    #[test]
+    fn a_bare_number_is_seconds() {
+        for (text, value) in
+            [("4.2", "4.2s"), (" 4.2s ", "4.2s"), ("250 ms", "250ms"), ("soon", "soon"), ("", "")]
+        {
+            assert_eq!(normalize_duration(text), value);
+        }
+        for text in ["2026-03-02 14:03:23", "1772460203", "1 5s"] {
+            assert_eq!(normalize_duration(text), text);
+        }
+    }
+
+    #[test]
+    fn pixels_are_rounded_to_the_tenth() {
+        for (pixels, text) in [(0.0, "0.0px"), (12.34, "12.3px"), (-0.26, "-0.3px"), (7.96, "8.0px")] {
+            assert_eq!(px(pixels), text);
+        }
+    }
+}

@@ -1,0 +1,19 @@
+//! Parts that know nothing about the open document: canvases, timers, themes and small components.
+
+pub(crate) mod buttons;
+pub(crate) mod canvas;
+pub(crate) mod canvas_pen;
+pub(crate) mod colours;
+pub(crate) mod download;
+pub(crate) mod format;
+pub(crate) mod in_place;
+pub(crate) mod measure;
+pub(crate) mod menu;
+pub(crate) mod options;
+pub(crate) mod palette;
+pub(crate) mod pointer;
+pub(crate) mod shared;
+pub(crate) mod signal;
+pub(crate) mod terms;
+pub(crate) mod theme;
+pub(crate) mod timer;

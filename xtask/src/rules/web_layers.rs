@@ -1,0 +1,68 @@
+//! Checks that each layer of the page's code uses only the layers below it.
+
+use std::path::Path;
+
+use anyhow::Result;
+
+use super::Violation;
+use super::sources::{self, Source};
+
+const FOLDER: &str = "web/src";
+/// The modules of `web/src`, from the lowest layer to the highest.
+const LAYERS: [&str; 8] = ["ui", "state", "browser", "timeline", "charts", "panels", "app", "figure"];
+/// Entry points and tests, which may use every layer.
+const ABOVE_ALL: [&str; 4] = ["lib", "main", "bin", "component_tests"];
+
+pub(super) fn check(root: &Path) -> Result<Vec<Violation>> {
+    Ok(sources::below(root, FOLDER, &["rs"])?.iter().flat_map(violations_in).collect())
+}
+
+fn violations_in(source: &Source) -> Vec<Violation> {
+    let violation = |line, what| Violation { file: source.path.clone(), line, what };
+    let module = first_name(&source.path[FOLDER.len() + 1..]);
+    let Some(rank) = LAYERS.iter().position(|layer| *layer == module) else {
+        let what = "module without a layer; move it, or add it to LAYERS in xtask/src/rules/web_layers.rs";
+        return Vec::from_iter((!ABOVE_ALL.contains(&module)).then(|| violation(None, what.to_owned())));
+    };
+    let mut violations = Vec::new();
+    for (index, line) in source.text.lines().enumerate() {
+        for path in line.split("crate::").skip(1) {
+            let what = match first_name(path) {
+                // A group would hide its layers from this check.
+                "" => "import each layer in a line of its own".to_owned(),
+                used if LAYERS[rank + 1..].contains(&used) => format!("`{module}` must not use `{used}`"),
+                _ => continue,
+            };
+            violations.push(violation(Some(index + 1), what));
+        }
+    }
+    violations
+}
+
+fn first_name(path: &str) -> &str {
+    path.split(|c: char| !c.is_alphanumeric() && c != '_').next().unwrap_or_default()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn found(path: &str, text: &str) -> Vec<String> {
+        let source = Source { path: format!("web/src/{path}"), text: text.to_owned() };
+        violations_in(&source).iter().map(ToString::to_string).collect()
+    }
+
+    #[test]
+    fn a_layer_uses_only_itself_and_those_below() {
+        let text = "use crate::ui::menu;\nuse crate::state::tab;\nlet x = crate::panels::x();";
+        assert_eq!(found("state/zoom.rs", text), ["web/src/state/zoom.rs:3: `state` must not use `panels`"]);
+        assert_eq!(found("app.rs", text).len(), 0);
+        assert_eq!(found("ui/menu.rs", "use crate::{app, ui};").len(), 1);
+    }
+
+    #[test]
+    fn every_module_has_a_layer() {
+        assert_eq!(found("helpers.rs", "").len(), 1);
+        assert_eq!(found("lib.rs", "use crate::app;").len(), 0);
+    }
+}
