@@ -246,9 +246,9 @@ fn the_lessons_describe_what_the_picture_shows() {
             0,
             ["n1: primary, job held by C", "n2: replica, no holder", "n3: replica, no holder"].as_slice(),
         ),
-        ("redis-failover", 1, &["n2: primary, no holder", "C: paused, holds token 15"]),
+        ("redis-failover", 1, &["n2: primary, no holder", "C: paused, believes it holds token 15"]),
         ("dynamodb-item", 0, &["A: paused, holds token 1, 500 ms until its stop time by its own clock"]),
-        ("redis", 0, &["held by B", "A: holds token 1, 7"]),
+        ("redis", 0, &["held by B", "A: believes it holds token 1, 7"]),
         ("billing", 0, &["n1: down", "of its election timeout left"]),
         ("raft", 0, &["A network partition separates n1 from n2 and n3."]),
     ] {

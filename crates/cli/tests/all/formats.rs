@@ -68,7 +68,7 @@ fn every_format_goes_to_a_file_as_it_goes_to_standard_output() {
 fn what_does_not_go_together_is_told() {
     let cases: [(&[&str], &str); 9] = [
         (&["--now", "4s"], "error: --now requires --format svg or png\n"),
-        (&["--format", "svg", "--now", "9h"], "error: --now 9h is after the end of the simulation at "),
+        (&["--format", "svg", "--now", "90s"], "error: --now 90s is after the end of the simulation at "),
         (&["--theme", "dark"], "error: --theme requires --format svg or png\n"),
         (&["--format", "toml", "--width", "700"], "error: --width requires --format svg or png\n"),
         (&["--format", "svg", "--trace"], "error: --trace requires --format table, json or markdown\n"),

@@ -59,7 +59,7 @@ fn worker(moment: Moment<'_>, process: ProcessId, servers: &[ServerView]) -> Wor
         state,
         token: belief.and_then(|belief| belief.token),
         own: stop.map(|stop| countdown(moment, process, stop.set, stop.reading, stop.on_wall)),
-        service: lease.map(service),
+        service: lease.map(service).filter(|lease| belief.is_some() || *lease != ServiceLease::Unknown),
     }
 }
 

@@ -82,9 +82,10 @@ impl Votes {
 impl WorkerView {
     /// Returns the worker's belief in words, such as "holds token 7".
     pub fn belief(&self) -> String {
+        let holds = if self.service == Some(ServiceLease::Ended) { "believes it holds" } else { "holds" };
         match (self.state, self.token) {
-            (WorkerState::Holds, Some(token)) => format!("holds token {token}"),
-            (WorkerState::Holds, None) => "holds the lock".to_owned(),
+            (WorkerState::Holds, Some(token)) => format!("{holds} token {token}"),
+            (WorkerState::Holds, None) => format!("{holds} the lock"),
             (WorkerState::Waits, _) => "waiting".to_owned(),
             (WorkerState::NoLock, _) => "no lock".to_owned(),
         }

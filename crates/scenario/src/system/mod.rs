@@ -108,13 +108,13 @@ fn partitions(moment: Moment<'_>) -> Vec<Partition> {
     let topology = &moment.run.topology;
     let on_host = |host| {
         let members = topology.members.iter().filter(move |member| member.host == host);
-        members.map(|member| member.process).filter(|process| topology.lock_owner(*process) == *process)
+        members.map(|member| member.process).find(|process| topology.lock_owner(*process) == *process)
     };
     let partition = |(block, kind): (&Block, FaultKind)| {
         let (FaultKind::Partition, FaultTarget::Links(hosts)) = (kind, &block.target) else { return None };
         let mut links = Vec::new();
         for &(from, to) in hosts.iter().filter(|(from, to)| from < to || !hosts.contains(&(*to, *from))) {
-            links.extend(on_host(from).flat_map(|from| on_host(to).map(move |to| (from, to))));
+            links.extend(on_host(from).zip(on_host(to)));
         }
         let fault = &topology.faults[usize::from(block.fault.0)];
         Some(Partition { text: fault.details.fill("A network partition separates {from} from {to}."), links })

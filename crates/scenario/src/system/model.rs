@@ -162,6 +162,6 @@ pub struct MessageView {
 #[derive(Clone, Debug, PartialEq)]
 pub struct Partition {
     pub text: String,
-    /// Pairs of processes between which it cuts at least one direction.
+    /// Links of which it cuts at least one direction. The first process on a host stands for it.
     pub links: Vec<(ProcessId, ProcessId)>,
 }

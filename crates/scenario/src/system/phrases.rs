@@ -108,8 +108,7 @@ pub(super) fn phrase(run: &Run, record: &Record<SimTypes>, msg: &Msg) -> Phrase 
                 "rejected",
                 format!("{from} tells"),
                 &format!(" that it has rejected the request: {why}"),
-            )
-            .with(Tone::Bad),
+            ),
             answer => reply(from, answer.word()),
         },
         Msg::Store(stores::Msg::Journal(msg)) => match &**msg {
@@ -211,7 +210,14 @@ fn of_raft<A: Logged>(run: &Run, record: &Record<SimTypes>, msg: &Message<A>) ->
             say("vote?", &format!("campaigns in term {term} and asks"), " for a vote")
         }
         Message::VoteAnswer { term, granted: true } => {
-            let why = format!(" in term {term}, because the candidate's log is at least as new as its own");
+            let candidate = match record.what {
+                RecordKind::Sent { to, .. } => run.name(to),
+                _ => "the candidate",
+            };
+            let why = format!(
+                " in term {term}, because {} log is at least as new as its own",
+                possessive(candidate)
+            );
             say("vote: yes", "votes for", &why).with(Tone::Good)
         }
         Message::VoteAnswer { granted: false, .. } => {

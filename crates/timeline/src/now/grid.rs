@@ -1,4 +1,4 @@
-//! Rows of processes, and the circle that stands for a server or a client.
+//! Rows of processes, and the circle that stands for a server or a worker.
 
 use std::f64::consts::TAU;
 
@@ -19,9 +19,9 @@ const RING: f64 = 22.0;
 const CIRCLE: f64 = 2.0 * RING + 4.0;
 
 /// Takes rows for `count` cells of this height that are at least `width_min` wide, and returns the
-/// cells.
-pub(super) fn cells(sheet: &mut Sheet, count: usize, width_min: f64, height: f64) -> Vec<Rect> {
-    let room = sheet.width - 2.0 * MARGIN;
+/// cells. `margin` stays free at each side.
+pub(super) fn cells(sheet: &mut Sheet, count: usize, width_min: f64, height: f64, margin: f64) -> Vec<Rect> {
+    let room = sheet.width - 2.0 * margin;
     let fitting = ((room / (width_min * sheet.type_scale)) as usize).clamp(1, PER_ROW_MAX);
     let per_row = count.div_ceil(count.div_ceil(fitting).max(1));
     let w = room / per_row.max(1) as f64;
@@ -62,7 +62,7 @@ pub(super) fn circles<'a>(
 ) -> Vec<Circle<'a>> {
     let has_name_line = !nodes.iter().all(|node| fits_circle(sheet, &node.name));
     let height = CIRCLE + LINE * f64::from(lines + u8::from(has_name_line)) + 2.0;
-    let cells = cells(sheet, nodes.len(), width_min, height);
+    let cells = cells(sheet, nodes.len(), width_min, height, MARGIN);
     nodes.iter().zip(cells).map(|(node, cell)| Circle { node, cell, has_name_line }).collect()
 }
 

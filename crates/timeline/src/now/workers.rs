@@ -1,6 +1,7 @@
-//! Workers with their leases, and the other clients.
+//! Workers with their leases.
 
 use kernel::Health;
+use scenario::facts::ServerRole;
 use scenario::system::{Node, ServiceLease, SystemView, WorkerState, WorkerView, time_left};
 
 use super::grid::{Circle, circles};
@@ -10,19 +11,12 @@ use crate::Hue;
 use crate::paint::{Align, Tint};
 
 pub(super) fn add(sheet: &mut Sheet, view: &SystemView) {
-    let nodes: Vec<_> = view.workers.iter().map(|worker| &worker.node).chain(&view.others).collect();
+    let nodes: Vec<_> = view.workers.iter().map(|worker| &worker.node).collect();
     let lines = if view.servers.is_empty() { 1 } else { 3 };
-    let circles = circles(sheet, &nodes, 86.0, lines);
-    for (nth, (node, circle)) in nodes.iter().zip(&circles).enumerate() {
-        let hue = hue(view, node.process);
-        let worker = view.workers.get(nth);
-        disc(sheet, node, circle, hue, worker.is_some_and(|worker| worker.state == WorkerState::Holds));
-        match (worker, node.trouble()) {
-            (Some(worker), _) => lease(sheet, worker, circle, hue),
-            (None, trouble) => {
-                sheet.text(circle.line(0), Align::Middle, Font::plain(Tint::Ink), trouble.as_slice());
-            }
-        }
+    for (worker, circle) in view.workers.iter().zip(circles(sheet, &nodes, 78.0, lines)) {
+        let hue = hue(view, worker.node.process);
+        disc(sheet, &worker.node, &circle, hue, worker.state == WorkerState::Holds);
+        lease(sheet, view, worker, &circle, hue);
     }
 }
 
@@ -34,10 +28,14 @@ fn disc(sheet: &mut Sheet, node: &Node, circle: &Circle<'_>, hue: Hue, holds: bo
     }
 }
 
-fn lease(sheet: &mut Sheet, worker: &WorkerView, circle: &Circle<'_>, hue: Hue) {
+fn lease(sheet: &mut Sheet, view: &SystemView, worker: &WorkerView, circle: &Circle<'_>, hue: Hue) {
     let is_stale = worker.service == Some(ServiceLease::Ended);
     let belief = worker.belief();
-    let short = worker.token.map_or(belief.clone(), |token| format!("token {token}"));
+    let short = match worker.token {
+        Some(token) => format!("token {token}"),
+        None if is_stale => "still believes it".to_owned(),
+        None => belief.clone(),
+    };
     let font = if is_stale { Font::bold(Tint::Bad) } else { Font::plain(Tint::Ink) };
     let mut write = |nth, font, wordings: &[&str]| {
         sheet.text(circle.line(nth), Align::Middle, font, wordings);
@@ -58,18 +56,24 @@ fn lease(sheet: &mut Sheet, worker: &WorkerView, circle: &Circle<'_>, hue: Hue) 
             &[&format!("own clock: {left} left"), &format!("own clock: {left}"), &format!("own: {left}")],
         );
     }
+    let line = 1 + u8::from(worker.own.is_some());
+    let is_leaderless = view.shape.has_leader()
+        && !view.servers.iter().any(|server| server.role.is_some_and(ServerRole::leads));
     match worker.service {
         Some(ServiceLease::Runs(lease)) => {
             let left = time_left(lease.left);
             write(
-                2,
+                line,
                 soft,
                 &[&format!("service: {left} left"), &format!("service: {left}"), &format!("lease: {left}")],
             );
         }
-        Some(ServiceLease::Unlimited) => write(2, soft, &["service: no expiry", "no expiry"]),
-        Some(ServiceLease::Ended) => write(2, Font::plain(Tint::Bad), &["service: ended", "ended"]),
-        Some(ServiceLease::Unknown) => write(2, soft, &["service: unknown", "service: ?"]),
+        Some(ServiceLease::Unlimited) => write(line, soft, &["service: no expiry", "no expiry"]),
+        Some(ServiceLease::Ended) => write(line, Font::plain(Tint::Bad), &["service: ended", "ended"]),
+        Some(ServiceLease::Unknown) if is_leaderless => {
+            write(line, soft, &["service: no leader", "no leader"])
+        }
+        Some(ServiceLease::Unknown) => write(line, soft, &["service: unknown", "service: ?"]),
         None => {}
     }
     if let Some(own) = worker.own {

@@ -32,7 +32,7 @@ fn event_2_a_raises_the_fence_and_claims_the_row_in_one_write() {
     let (before, after) = (run.row("billing", 499), run.row("billing", 500));
     assert_eq!((before.fence, before.state), (Some(0), RowState::Queued));
     assert_eq!((after.fence, after.state, after.owner), (Some(7), RowState::Running, Some(7)));
-    assert_eq!(run.state(499, "billing", "indexed").as_deref(), Some("no"));
+    assert_eq!(run.state(499, "billing", "indexed").as_deref(), None);
     assert_eq!(run.state(500, "billing", "indexed").as_deref(), Some("yes"));
 }
 
@@ -255,7 +255,7 @@ fn event_23_c_finishes() {
     assert!(ms(finish.at) < 52_000);
     let row = run.row("billing", ms(finish.at));
     assert_eq!((row.state, row.done), (RowState::Done, 10));
-    assert_eq!(run.state(ms(finish.at), "billing", "indexed").as_deref(), Some("no"));
+    assert_eq!(run.state(ms(finish.at), "billing", "indexed").as_deref(), None);
 }
 
 #[test]
