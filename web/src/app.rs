@@ -5,7 +5,7 @@ use leptos::{ev, html};
 
 use crate::browser::{address, keys, start, storage};
 use crate::panels::compare::Compared;
-use crate::panels::faults::{Palette, SelectedFault};
+use crate::panels::faults::{BreakItButton, Palette, SelectedFault};
 use crate::panels::fence::FenceSwitch;
 use crate::panels::header::Header;
 use crate::panels::lesson::LessonPanel;
@@ -114,8 +114,8 @@ fn Page(room: Room) -> impl IntoView {
             <div class="dock">
                 <Palette />
                 <div class="controls">
+                    <BreakItButton />
                     <PlaybackButtons />
-                    <button id="to-panel" type="button" class="chip" on:click=move |_| tabs.show(tabs.tab.get_untracked())>"Details"</button>
                     <ViewButtons />
                     <EditButtons />
                 </div>

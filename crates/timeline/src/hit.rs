@@ -41,8 +41,8 @@ pub mod tolerance {
 
 impl Layout {
     /// Returns the item at a point. In order of precedence: edges of faults, visible grips of leases,
-    /// faults, other handles of leases, the axis, marks, the playhead, lanes. A mark wins over the
-    /// shade of a fault.
+    /// faults, other handles of leases, the axis, marks, the playhead, lanes. A mark or a handle wins
+    /// over the shade of a fault.
     pub fn hit(&self, p: Point, tolerance: f64, playhead: Option<SimTime>) -> Option<Hit> {
         let fault = self.fault_at(p, tolerance);
         let by_its_edge = fault.is_some_and(|(fault, part)| {
@@ -54,10 +54,11 @@ impl Layout {
         let is_grip = |handle: &TimingHandle| {
             handle.grip.is_some_and(|grip| (grip.x - p.x).hypot(grip.y - p.y) <= tolerance)
         };
+        let is_on_block = |fault| self.block(fault).is_some_and(|block| block.main.contains(p));
         // A finger cannot hit a grip, so the fault wins.
         if tolerance < tolerance::COARSE
             && let Some(handle) = self.timing_handle_at(p, tolerance * 0.6)
-            && (fault.is_none() || is_grip(&self.timing_handles[handle]))
+            && (fault.is_none_or(|(fault, _)| !is_on_block(fault)) || is_grip(&self.timing_handles[handle]))
             && self.mark_at(p, tolerance).is_none_or(|mark| {
                 let centre = self.marks[mark].centre;
                 (self.timing_handles[handle].x - p.x).abs() < (centre.x - p.x).hypot(centre.y - p.y)
@@ -66,7 +67,6 @@ impl Layout {
             return Some(Hit::TimingHandle(handle));
         }
         let mark = self.mark_at(p, tolerance);
-        let is_on_block = |fault| self.block(fault).is_some_and(|block| block.main.contains(p));
         if let Some((fault, part)) = fault.filter(|(fault, _)| mark.is_none() || is_on_block(*fault)) {
             return Some(Hit::Fault(fault, part));
         }

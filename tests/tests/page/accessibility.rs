@@ -63,8 +63,8 @@ fn every_control_is_reached_by_keyboard() {
         let script = "const shown = e => e.offsetParent !== null || getComputedStyle(e).position === 'fixed';
             const all = [...document.querySelectorAll('button, select, input, textarea, a[href], summary, [tabindex]')]
                 .filter(e => shown(e) && !e.disabled && !e.closest('[hidden]'));
-            // Arrow keys reach the tabs and the events. Setup has a field for each name.
-            return all.filter(e => e.tabIndex < 0 && !e.matches('[role=tab], .caption .editable, #events tbody button')).map(e => e.outerHTML.slice(0, 90))";
+            // Arrow keys reach the tabs and the events. Setup has a field for each name and duration.
+            return all.filter(e => e.tabIndex < 0 && !e.matches('[role=tab], .side-content, .length, .caption .editable, #events tbody button')).map(e => e.outerHTML.slice(0, 90))";
         assert_eq!(page.strings(script, vec![]).await, [""; 0], "the Tab key does not reach these");
         let focus = "const nameless = [];
             for (const e of document.querySelectorAll('button, select, input, [tabindex=\"0\"]')) {

@@ -42,7 +42,7 @@ impl Film<'_> {
 fn a_pause_a_skew_and_a_failover_are_dragged() {
     on_page("animation", async |page| {
         page.open("#v=1&story=kleppmann-gc-pause&fault=gc").await;
-        page.resize(1200, 760).await;
+        page.resize(1366, 768).await;
         page.shown("the strip", "return document.querySelector('.outcomes').checkVisibility()").await;
         let mut film = Film { page: &page, frames: Vec::new() };
         film.take(HELD).await;
@@ -56,7 +56,7 @@ fn a_pause_a_skew_and_a_failover_are_dragged() {
         film.take(HELD / 2).await;
         let skew = page.seen(".fault.skew").await.middle();
         film.drag(skew, (skew.0, skew.1 - crate::one_screen::SKEW_DRAG)).await;
-        page.says_part("stale write").await;
+        page.says_part("1 stale write accepted").await;
         film.take(HELD).await;
 
         page.more("#reset").await;

@@ -157,20 +157,19 @@ async fn fits(page: &Page, name: &str) -> PathBuf {
     screenshot
 }
 
-/// On a phone the first screen shows the timeline down to the store's lane. The playback controls
+/// On a phone the first screen shows the first story's timeline down to the store's lane. The playback controls
 /// stay visible at every scroll position.
 #[test]
 fn a_phone_shows_the_store_and_the_playback_at_once() {
     on_page("phone", async |page| {
+        page.open("#v=1&story=kleppmann-gc-pause").await;
         page.resize(390, 844).await;
         page.shown("the size", "return innerWidth === 390").await;
         wait_two_frames(&page).await;
         let top_of = async |css: &str| {
             page.number(&format!("return document.querySelector('{css}').getBoundingClientRect().top")).await
         };
-        let lane =
-            "return [...document.querySelectorAll('.caption')].find(e => e.textContent.startsWith('billing'))
-            .getBoundingClientRect().bottom + 68";
+        let lane = "return document.querySelector('.stage').getBoundingClientRect().bottom";
         let (lane, bar) = (page.number(lane).await, top_of(".dock").await);
         assert!(lane <= bar, "the store's lane reaches down to {lane}, the playback begins at {bar}");
         for scrolled in ["0", "600", "document.body.scrollHeight"] {

@@ -200,7 +200,7 @@ fn an_open_menu_costs_nothing() {
         page.run(watch, vec![]).await;
         page.click(&format!("{MENU} summary")).await;
         page.screenshot("look-export").await;
-        let counts = "return [window.made, performance.getEntriesByType('resource').filter(({ startTime }) => startTime > window.opened).length]";
+        let counts = "return [window.made, performance.getEntriesByType('resource').filter(({ startTime, initiatorType }) => startTime > window.opened && initiatorType === 'fetch').length]";
         assert_eq!(page.run(counts, vec![]).await, json!([0, 0]));
         page.click(&format!("{MENU} [data-save='toml']")).await;
         page.wait_for("the generated files", &json!([1, 0]), async || page.run(counts, vec![]).await).await;

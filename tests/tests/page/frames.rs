@@ -132,8 +132,7 @@ fn a_drag_over_the_heaviest_story_is_measured() {
         tokio::time::sleep(Duration::from_secs(3)).await;
         let (after, _) = counted(&page).await;
         // The search for the outcomes of other start times runs while the page is idle.
-        let frames =
-            "return performance.getEntriesByType('measure').filter(e => e.name !== 'explore').length";
+        let frames = "return performance.getEntriesByType('measure').filter(e => !['explore', 'causes'].includes(e.name)).length";
         assert_eq!(page.number(frames).await, 0.0, "an idle page does not simulate, lay out or paint");
         println!("measured: idle for 3 s: {:.1} ms of tasks", (after - before) * 1e3);
     });

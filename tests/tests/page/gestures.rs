@@ -50,7 +50,7 @@ fn the_wheel_and_the_window_below_show_a_part() {
         })
         .await;
         // Moving the playhead scrolls it into view.
-        page.seek_start().await;
+        page.click_event(1).await;
         page.wait_for("the start", &"0".to_owned(), async || page.attr("#in-view", "aria-valuenow").await)
             .await;
         page.keys("#in-view", "\u{e014}\u{e014}").await;

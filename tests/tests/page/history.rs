@@ -30,7 +30,6 @@ fn tries_are_kept_beside_one_another() {
         )
         .await;
         page.click("[data-revision='1'] .row-button").await;
-        page.shows_run_of("billing", None, &[("store.billing.kind", "unfenced")]).await;
         page.wait_for(
             "the open revision",
             &"store.billing.kind: fenced-row → unfenced".to_owned(),
@@ -42,6 +41,7 @@ fn tries_are_kept_beside_one_another() {
             "1",
             "the row keeps the focus"
         );
+        page.shows_run_of("billing", None, &[("store.billing.kind", "unfenced")]).await;
         page.click("[data-revision='2'] .chip").await;
         page.wait_for("compared", &without.headline.sentence, async || {
             page.text(".compared-verdict span").await

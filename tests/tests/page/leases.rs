@@ -14,10 +14,7 @@ const MARGIN: &str = "[data-length='worker.A.margin']";
 
 /// Returns the vertical middle of the lease's row in a worker's lane.
 async fn lease_row(page: &Page, worker: &str) -> f64 {
-    let script = "const e = [...document.querySelectorAll('.caption')]
-            .find(e => e.querySelector('b').textContent === arguments[0]);
-        return e.getBoundingClientRect().top";
-    page.run(script, vec![worker.into()]).await.as_f64().expect("the lane has a caption") + 21.0
+    page.seen(&format!("[data-length='worker.{worker}.renew.every']")).await.middle().1
 }
 
 /// Returns the first deadline of C's lease, in seconds. C renewed the lease, so this deadline is a

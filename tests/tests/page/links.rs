@@ -47,7 +47,7 @@ fn an_address_takes_everything_along() {
         )
         .await;
         page.shows_run_of("redis", Some(&case_variant("redis")), &[]).await;
-        assert_eq!(page.value("#story").await, "redis");
+        assert_eq!(page.value("#story").await, format!("redis/{}", case_variant("redis")));
         page.run("location.hash = '#v=1&story=billing&tab=lesson'", vec![]).await;
         page.shown("the lesson", "return !document.querySelector('#lesson').hidden").await;
         assert_eq!(page.value("#story").await, "billing");

@@ -72,7 +72,8 @@ fn what_the_canvas_shows_is_there_as_elements_too() {
         assert_eq!(page.attr("[data-fault='a-pause']", "aria-valuenow").await, "4000");
         let captions = page.texts(".caption b").await;
         let members: Vec<&str> = run.topology.members.iter().map(|member| &*member.name).collect();
-        assert_eq!(captions, members);
+        // Other users of the lock service have a lane only if a fault hits them.
+        assert_eq!([captions, vec![scenario::topology::OTHER_USERS.to_owned()]].concat(), members);
         let nameless = "return [...document.querySelectorAll(
                 'button, select, input, [role=slider], [role=switch], [tabindex=\"0\"]')]
             .filter(e => !(e.getAttribute('aria-label') || e.getAttribute('aria-labelledby')

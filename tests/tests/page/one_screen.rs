@@ -12,7 +12,7 @@ use crate::page::Page;
 use crate::site::Site;
 
 /// Pixels by which the skew of the first story is dragged up.
-pub(crate) const SKEW_DRAG: f64 = 40.0;
+pub(crate) const SKEW_DRAG: f64 = 64.0;
 
 /// Returns the controls that are visible. A name in a lane and an event in the list are texts.
 const CONTROLS: &str =
@@ -91,6 +91,7 @@ fn an_edited_story_has_no_conclusion() {
 #[test]
 fn a_skew_that_changes_nothing_says_why_and_offers_a_change() {
     on_page("idle-skew", async |page| {
+        page.open("#v=1&story=billing&at=2s").await;
         page.click("#all-faults summary").await;
         page.choose("#add-whom", "A").await;
         page.click("[data-kind='clock-jump']").await;
@@ -137,7 +138,7 @@ impl User {
         wait_two_frames(&self.page).await;
         let from = self.page.place(".fault.skew").await.middle();
         let Some(pointer) = self.pointer else {
-            return self.page.keys(".fault.skew", &Key::Up.to_string().repeat(4)).await;
+            return self.page.keys(".fault.skew", &format!("{}{}", Key::Shift, Key::Up)).await;
         };
         self.page.press(pointer, from).await;
         self.page.move_pointer(pointer, from, (from.0, from.1 - SKEW_DRAG), 8).await;

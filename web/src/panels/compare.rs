@@ -11,6 +11,7 @@ use crate::timeline::{Timeline, TimelineContext, TimelineSource};
 use crate::ui::colours::tone_class;
 use crate::ui::format::fixed_seconds;
 use crate::ui::options::Options;
+use crate::ui::signal::Depend as _;
 
 /// The list of edits to compare with.
 #[component]
@@ -18,7 +19,7 @@ pub(super) fn CompareWith() -> impl IntoView {
     let session = Session::from_context();
     let compare = Compare::from_context();
     let of_kinds = Memo::new(move |_| {
-        session.kinds.track();
+        session.kinds.depend();
         let document = &session.document.read_untracked().document;
         let now = document.get("lock.kind");
         let others = document.lock_kinds().into_iter().filter(|kind| now.as_deref() != Some(*kind));

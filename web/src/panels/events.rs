@@ -13,6 +13,7 @@ use crate::timeline::TimelineContext;
 use crate::ui::canvas::on_resize;
 use crate::ui::colours::{hue_colour, tone_class};
 use crate::ui::format::seconds_column;
+use crate::ui::signal::Depend as _;
 
 /// The table. A click on a row moves the playhead to the event. `differs`: events that the compared
 /// run does not have.
@@ -46,8 +47,8 @@ pub(crate) fn Events(differs: Memo<Vec<usize>>) -> impl IntoView {
         }
     };
     Effect::new(move || {
-        listed.track();
-        current.track();
+        listed.depend();
+        current.depend();
         if let Some(scroller) = scroller.get() {
             follow(&scroller);
         }

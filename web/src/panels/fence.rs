@@ -5,6 +5,7 @@ use leptos::ev::MouseEvent;
 use leptos::prelude::*;
 
 use crate::state::session::Session;
+use crate::ui::signal::Depend as _;
 use crate::ui::terms::definition;
 
 /// The switch. Hidden if no store has a fence that can be switched.
@@ -12,7 +13,7 @@ use crate::ui::terms::definition;
 pub(crate) fn FenceSwitch() -> impl IntoView {
     let session = Session::from_context();
     let switch = Memo::new(move |_| {
-        session.kinds.track();
+        session.kinds.depend();
         session.document.with_untracked(|checked| checked.document.fence_switch())
     });
     let is_there = move || switch.with(Option::is_some);

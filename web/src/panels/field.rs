@@ -9,6 +9,7 @@ use web_sys::HtmlInputElement;
 use crate::state::catalog::first_sentence;
 use crate::state::session::{Session, ValidDocument};
 use crate::ui::options::Options;
+use crate::ui::signal::Depend as _;
 
 /// What a field says about its key.
 #[derive(Clone, PartialEq)]
@@ -55,7 +56,7 @@ fn Field(table: Memo<String>, key: &'static str) -> impl IntoView {
     let session = Session::from_context();
     let path = Memo::new(move |_| join(&table.read(), key));
     let text = Memo::new(move |_| {
-        session.kinds.track();
+        session.kinds.depend();
         KeyText::of(&session.document.read_untracked(), &table.read(), key)
     });
     let options = Memo::new(move |_| {

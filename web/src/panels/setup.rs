@@ -9,6 +9,7 @@ use leptos::prelude::*;
 use crate::panels::faults::FaultList;
 use crate::panels::field::{Fields, ValueList, deserves_field, join, words};
 use crate::state::session::{Session, ValidDocument};
+use crate::ui::signal::Depend as _;
 
 /// A section of the document that has a form.
 #[derive(Clone, Default, PartialEq)]
@@ -122,11 +123,11 @@ fn Form(section: Memo<Section>) -> impl IntoView {
     let table = Memo::new(move |_| section.read().path.clone());
     // An edit does not move its field to the other list.
     let keys = Memo::new(move |_| {
-        session.kinds.track();
+        session.kinds.depend();
         section.read().keys(&session.document.read_untracked())
     });
     let kinds = Memo::new(move |_| {
-        session.kinds.track();
+        session.kinds.depend();
         section.read().kinds(&session.document.read_untracked().document)
     });
     let options = Memo::new(move |_| kinds.get().map_or_else(Vec::new, |(kinds, _)| words(&kinds)));
@@ -173,7 +174,7 @@ fn EditButton(
 ) -> impl IntoView {
     let session = Session::from_context();
     let is_refused = move || {
-        session.kinds.track();
+        session.kinds.depend();
         !session.document.read_untracked().document.accepts_edit(&edit)
     };
     let press = move |_| {

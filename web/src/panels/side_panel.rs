@@ -49,13 +49,15 @@ pub(crate) fn SidePanel(differs: Memo<Vec<usize>>) -> impl IntoView {
         Tab::Editor => view! { <Editor /> }.into_any(),
         Tab::Legend => view! { <Legend /> }.into_any(),
     };
+    // The legend has no control from which keys could scroll it.
+    let tab_index = move || if open.get() == Tab::Legend { "0" } else { "-1" };
     // Tune stays once it was open, so that its searches go on and their results are kept.
     let is_tune = Memo::new(move |_| open.get() == Tab::Tune);
     let was_tune = Memo::new(move |before| before == Some(&true) || is_tune.get());
     view! {
         <aside class="side" node_ref=root aria-label="Details">
             <TabBar open />
-            <div id=move || open.get().id() class="side-content" role="tabpanel" tabindex="-1"
+            <div id=move || open.get().id() class="side-content" role="tabpanel" tabindex=tab_index
                 aria-labelledby=move || format!("tab-{}", open.get().id()) prop:scrollTop=move || open.with(|_| 0)>
                 {content}
                 <Show when=move || was_tune.get()>

@@ -15,7 +15,7 @@ use crate::state::session::Session;
 use crate::state::tab::{OpenTab, Tab};
 use crate::ui::canvas::{on_resize, width_of};
 use crate::ui::format::px;
-use crate::ui::signal::SetIfChanged as _;
+use crate::ui::signal::{Depend as _, SetIfChanged as _};
 use crate::ui::terms::WithTerms;
 
 /// The verdict and its explanation. Colour, icon and a word for screen readers show the tone.
@@ -95,7 +95,7 @@ fn tallest_height(session: Session, root: NodeRef<html::Div>) -> RwSignal<f64> {
     let (width, story) = (width_of(root), Memo::new(move |_| session.choice.read().story.clone()));
     Effect::new(move || {
         width.track();
-        story.track();
+        story.depend();
         tallest.set(0.0);
         request_animation_frame(measure);
     });

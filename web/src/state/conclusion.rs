@@ -88,7 +88,7 @@ impl Conclusion {
         if !self.is_current(&run) || run.inputs_taken > INPUTS_MAX {
             return;
         }
-        let headline = measure("explore", || examined(&run));
+        let headline = measure("causes", || examined(&run));
         self.examined.set(Some((run.clone(), headline)));
         if run.assessment.data == Data::Intact {
             self.search();

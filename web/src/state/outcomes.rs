@@ -14,7 +14,7 @@ use crate::state::lesson::Lesson;
 use crate::state::search::{INPUTS_MAX, Status, Task, Ticket, submit};
 use crate::state::session::{Session, ValidDocument};
 use crate::ui::shared::Shared;
-use crate::ui::signal::SetIfChanged as _;
+use crate::ui::signal::{Depend as _, SetIfChanged as _};
 use crate::ui::timer::{Debounce, after};
 
 /// Time without a change of the document after which all faults are examined.
@@ -141,7 +141,7 @@ impl Outcomes {
             other_starts: RwSignal::new(None),
         };
         Effect::new(move || {
-            this.subject.track();
+            this.subject.depend();
             this.show_subject();
         });
         this

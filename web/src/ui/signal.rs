@@ -1,4 +1,4 @@
-//! Sets signals without needless updates.
+//! Sets signals without needless updates, and depends on memos.
 
 use leptos::prelude::*;
 
@@ -12,5 +12,17 @@ impl<T: PartialEq + Send + Sync + 'static> SetIfChanged<T> for RwSignal<T> {
         if self.try_with_untracked(|now| *now != value) == Some(true) {
             self.set(value);
         }
+    }
+}
+
+pub(crate) trait Depend {
+    /// Makes the running effect or memo depend on this memo. `track` is not enough: a memo that nobody reads is
+    /// not computed, and reports no changes.
+    fn depend(self);
+}
+
+impl<T: Send + Sync + 'static> Depend for Memo<T> {
+    fn depend(self) {
+        self.with(|_| ());
     }
 }

@@ -48,6 +48,7 @@ fn verdict(run: &Run) -> String {
 /// Width from which on the page fits the timeline into the window, and its proportions then.
 const FITTED_FROM: f64 = 900.0;
 const HEIGHT_PER_WIDTH: f64 = 0.52;
+const TALLER_THAN_ANY: f64 = 10_000.0;
 
 /// Returns the layout of the timeline in a preview of this width.
 pub fn preview_layout(run: &Run, width: f64) -> Layout {
@@ -63,10 +64,13 @@ fn timeline(run: &Run, width: f64) -> String {
     let label = escaped(&format!("Timeline: {}", run.scenario.title));
     let id = format!("fencepost-{:08x}", content_hash(&[&pen.elements]));
     let rules = rules_by_token(&id, &pen.used);
+    // The page stretches the picture to its window, but no further than the lanes grow.
+    let tallest = Options { height: Some(TALLER_THAN_ANY), ..layout.options.clone() };
+    let height_max = number(crate::layout(&Scene::of(run), &tallest).height);
     let (width, height, shown) = (number(width), number(layout.height), pen.elements);
     format!(
         "<svg id=\"{id}\" class=\"preview-{width}\" height=\"{height}\" viewBox=\"0 0 {width} {height}\" \
-         preserveAspectRatio=\"none\" role=\"img\" aria-label=\"{label}\">\n<style>\n{rules}</style>\n{shown}</svg>\n"
+         style=\"--height-max: {height_max}px\" preserveAspectRatio=\"none\" role=\"img\" aria-label=\"{label}\">\n<style>\n{rules}</style>\n{shown}</svg>\n"
     )
 }
 

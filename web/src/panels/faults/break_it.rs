@@ -5,7 +5,20 @@ use explore::Bounds;
 use leptos::prelude::*;
 
 use crate::state::break_it::Breaker;
+use crate::state::tab::{OpenTab, Tab};
 use crate::ui::options::Options;
+
+/// Starts the search, and opens its tab.
+#[component]
+pub(crate) fn BreakItButton() -> impl IntoView {
+    let tabs = OpenTab::from_context();
+    let breaker: Breaker = expect_context();
+    let break_it = move |_| {
+        breaker.find();
+        tabs.show(Tab::BreakIt);
+    };
+    view! { <button id="open-break" type="button" class="chip" on:click=break_it>"Break it"</button> }
+}
 
 #[component]
 pub(crate) fn BreakIt() -> impl IntoView {

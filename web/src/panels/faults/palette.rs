@@ -2,35 +2,26 @@
 
 use document::model::FaultKind;
 use explore::{CommonFault, Placement};
-use leptos::ev::{MouseEvent, PointerEvent};
+use leptos::ev::{self, MouseEvent, PointerEvent};
 use leptos::prelude::*;
-use web_sys::Element;
 
-use crate::state::break_it::Breaker;
 use crate::state::session::Session;
-use crate::state::tab::{OpenTab, Tab};
 use crate::timeline::TimelineContext;
 use crate::ui::menu::Menu;
 use crate::ui::options::{Options, chosen_or_first};
+use crate::ui::signal::Depend as _;
 
 /// Distance in pixels from which on a press is a drag and not a click.
 const DRAG_MIN: i32 = 8;
 
-/// The four common faults, a menu with all kinds, and "Break it".
+/// The four common faults, and a menu with all kinds.
 #[component]
 pub(crate) fn Palette() -> impl IntoView {
-    let tabs = OpenTab::from_context();
-    let breaker: Breaker = expect_context();
-    let break_it = move |_| {
-        breaker.find();
-        tabs.show(Tab::BreakIt);
-    };
     view! {
         <div class="palette" role="group" aria-label="Add a fault">
             <span class="hint">"Drag in"</span>
             {CommonFault::ALL.map(|fault| view! { <CommonChip fault /> }).into_iter().collect_view()}
             <Menu id="all-faults" label="More"><AllKinds /></Menu>
-            <button id="open-break" type="button" class="chip" on:click=break_it>"Break it"</button>
         </div>
     }
 }
@@ -50,7 +41,7 @@ fn AllKinds() -> impl IntoView {
         session.document.read_untracked().document.accepts_fault(kind, name)
     };
     let names = Memo::new(move |_| {
-        session.kinds.track();
+        session.kinds.depend();
         let run = session.run.read_untracked();
         let names = run.topology.members.iter().map(|member| member.name.to_string());
         names.filter(|name| accepts(FaultKind::Pause, name)).map(|name| (name.clone(), name)).collect()
@@ -101,7 +92,6 @@ fn Chip(
     let down = move |event: PointerEvent| {
         was_dragged.set_value(false);
         if event.button() == 0 && event.is_primary() {
-            let _ = event_target::<Element>(&event).set_pointer_capture(event.pointer_id());
             pressed_at.set_value(Some((event.client_x(), event.client_y())));
         }
     };
@@ -121,12 +111,17 @@ fn Chip(
         ctx.drop_target(None);
     };
     let up = move |event: PointerEvent| {
+        if pressed_at.get_value().is_none() {
+            return;
+        }
         let dropped = drop_point(&event).filter(|_| is_dragged.get_untracked());
         end();
         if let Some((name, at)) = dropped {
             add.run(Placement::On(name, at));
         }
     };
+    let listeners = [window_event_listener(ev::pointermove, moved), window_event_listener(ev::pointerup, up)];
+    on_cleanup(move || listeners.into_iter().for_each(WindowListenerHandle::remove));
     let click = move |event: MouseEvent| {
         let is_by_key = event.detail() == 0;
         if was_dragged.get_value() && !is_by_key {
@@ -139,6 +134,6 @@ fn Chip(
     };
     view! {
         <button type="button" class="chip fault-chip" class:dragged=is_dragged title=about aria-label=format!("Add {title}: {about}")
-            on:pointerdown=down on:pointermove=moved on:pointerup=up on:pointercancel=move |_| end() on:click=click>{title}</button>
+            on:pointerdown=down on:pointercancel=move |_| end() on:click=click>{title}</button>
     }
 }

@@ -70,7 +70,9 @@ fn numbers(fault: &Fault) -> Vec<(&'static str, String)> {
 fn Numbers(id: Memo<String>, fault: Memo<Option<Fault>>) -> impl IntoView {
     let session = Session::from_context();
     let all = Memo::new(move |_| fault.read().as_ref().map_or_else(Vec::new, numbers));
-    let title = title_of(fault);
+    let noun = title_of(fault);
+    let title =
+        move || noun.get().map(|noun| noun.replacen("the ", "The ", usize::from(noun.starts_with("the "))));
     view! {
         <div class="selected-numbers" role="group" aria-label="Selected fault">
             <b title=title>{title}</b>
@@ -124,7 +126,7 @@ fn IdleSkewNote() -> impl IntoView {
         }
     });
     let button = move |SkewOffer { label, document, fault }| {
-        view! { <button id="skew-offer" type="button" class="link" on:click=move |_| session.replace(&document, Some(fault.clone()))>{label}</button>" " }
+        view! { <button id="skew-offer" type="button" class="link" on:click=move |_| session.replace(&document, Some(fault.clone()))>{label}</button>". " }
     };
     let note = move |IdleSkew { reason, offer }| view! { "This skew changes nothing. "{reason}" "{offer.map(button)} };
     view! { <span id="skew-note" role="status">{move || idle.get().map(note)}</span> }
@@ -155,9 +157,9 @@ fn FailoverNote() -> impl IntoView {
             session.seek(at);
             tabs.show(Tab::Now);
         };
-        view! { <button id="show-vote" type="button" class="link" on:click=show>{label}</button>" " }
+        view! { <button id="show-vote" type="button" class="link" on:click=show>{label}</button>". " }
     };
     move || {
-        note.get().map(|(sentence, decided)| view! { <span id="failover-note">{decided.map(button)}{sentence}" "</span> })
+        note.get().map(|(sentence, decided)| view! { <span id="failover-note">{sentence}" "{decided.map(button)}</span> })
     }
 }

@@ -17,6 +17,7 @@ use crate::state::session::{Choice, Session};
 use crate::state::tab::{OpenTab, Tab};
 use crate::ui::format::millis;
 use crate::ui::shared::Shared;
+use crate::ui::signal::Depend as _;
 pub(crate) use progress::Answer;
 use progress::{LessonProgress, SavedProgress};
 
@@ -82,7 +83,7 @@ impl Lesson {
         Effect::new(move || saved_progress.with(SavedProgress::keep));
         // Another story resumes its own lesson.
         Effect::new(move || {
-            story.track();
+            story.depend();
             if is_open.get() {
                 untrack(|| lesson.show_step());
             }
