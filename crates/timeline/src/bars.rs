@@ -12,6 +12,7 @@ use crate::layout::{
 };
 use crate::placement::{HALF_LINE, Obstacle, beside, centred, inside};
 use crate::{Point, Rect};
+use document::model::Shape;
 
 pub(crate) fn add(builder: &mut LayoutBuilder<'_>) {
     leader_terms(builder);
@@ -44,8 +45,10 @@ fn leader_terms(builder: &mut LayoutBuilder<'_>) {
         let rect = server_bar(&lane, x0, x1);
         builder.layout.leader_terms.push(LeaderTermBand { lane: lane_index, rect, term: leader_term.term });
         let term = format!("term {}", leader_term.term);
-        let texts = [&*format!("leader, {term}"), &term];
-        builder.label(Hue::Service, 3).texts(LabelStyle::LeaderTerm, &texts, &|width| inside(rect, width));
+        let leader = format!("leader, {term}");
+        let has_terms = builder.scene.topology.shape != Shape::PrimaryWithReplicas;
+        let texts: &[&str] = if has_terms { &[&leader, &term] } else { &["primary"] };
+        builder.label(Hue::Service, 3).texts(LabelStyle::LeaderTerm, texts, &|width| inside(rect, width));
     }
 }
 
@@ -217,6 +220,9 @@ fn token_label(
     let text = token(belief.token);
     let (long, short) = match belief.token {
         Some(number) => (format!("holds {text}"), number.to_string()),
+        None if builder.scene.topology.shape == Shape::NoService => {
+            ("works without a lock".to_owned(), "works".to_owned())
+        }
         None => ("holds the lock, no token".to_owned(), "holds".to_owned()),
     };
     builder

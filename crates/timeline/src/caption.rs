@@ -3,10 +3,11 @@
 use document::text::token;
 use kernel::{ProcessId, SimTime};
 use scenario::Group;
-use scenario::facts::{Facts, FaultTarget, RowState, ServerRole};
+use scenario::facts::{FaultTarget, RowState, ServerRole};
 
 use crate::Scene;
 use crate::stores::row_at;
+use document::model::Shape;
 
 /// Returns the state of a process at an instant, such as "holds · token 7"; empty if there is
 /// nothing to report.
@@ -19,7 +20,7 @@ pub fn caption(scene: &Scene<'_>, process: ProcessId, at: SimTime) -> String {
     }
     match member.group {
         Group::LockService => server(scene, process, at),
-        Group::Workers => worker(scene.facts, process, at),
+        Group::Workers => worker(scene, process, at),
         Group::Stores => store(scene, process, at),
         Group::Sweepers | Group::Others => String::new(),
     }
@@ -50,12 +51,18 @@ fn server(scene: &Scene<'_>, process: ProcessId, at: SimTime) -> String {
     }
 }
 
-fn worker(facts: &Facts, process: ProcessId, at: SimTime) -> String {
+fn worker(scene: &Scene<'_>, process: ProcessId, at: SimTime) -> String {
+    let facts = scene.facts;
     let held = facts.beliefs.iter().rfind(|belief| {
         belief.worker == process && belief.from <= at && belief.ended.is_none_or(|(until, _)| at < until)
     });
     if let Some(belief) = held {
-        return format!("holds · {}", token(belief.token));
+        return match belief.token {
+            _ if scene.topology.shape == Shape::NoService => "works".to_owned(),
+            // The bar has room for a long token.
+            Some(1_000_000..) => "holds".to_owned(),
+            _ => format!("holds · {}", token(belief.token)),
+        };
     }
     let waits = facts.lock_waits.iter().any(|lock_wait| {
         lock_wait.worker == process && lock_wait.from <= at && lock_wait.until.is_none_or(|until| at < until)

@@ -65,7 +65,7 @@ fn timeline(run: &Run, width: f64) -> String {
     let id = format!("fencepost-{:08x}", content_hash(&[&pen.elements]));
     let rules = rules_by_token(&id, &pen.used);
     // The page stretches the picture to its window, but no further than the lanes grow.
-    let tallest = Options { height: Some(TALLER_THAN_ANY), ..layout.options.clone() };
+    let tallest = Options { height: Some(TALLER_THAN_ANY), ..layout.options };
     let height_max = number(crate::layout(&Scene::of(run), &tallest).height);
     let (width, height, shown) = (number(width), number(layout.height), pen.elements);
     format!(
