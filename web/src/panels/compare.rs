@@ -124,8 +124,11 @@ pub(crate) fn Compared(height: Signal<Option<f64>>) -> impl IntoView {
     };
     let go =
         move |_| untrack(|| compare.first_difference()).into_iter().for_each(|first| session.seek(first));
+    // The two timelines can be higher than the window.
+    let root = NodeRef::<leptos::html::Section>::new();
+    root.on_load(|root| request_animation_frame(move || root.scroll_into_view_with_bool(false)));
     view! {
-        <section class="compared" aria-label="Comparison">
+        <section class="compared" aria-label="Comparison" node_ref=root>
             <div class="compared-head">
                 <p class=move || format!("compared-verdict {}", tone_class(run.read().headline.tone)) aria-live="polite">
                     <b>"Compared with: "{move || compare.name()}". "</b><span>{sentence}</span>
