@@ -60,7 +60,7 @@ impl Safety {
     pub fn text(&self) -> String {
         match self {
             Self::Protected(longest) => format!(
-                "No stale write did damage in sampled pauses and partitions of up to {}.",
+                "No stale write did damage in sampled pauses and partitions of a worker, up to {}. Other faults were not tried.",
                 rounded_length(*longest)
             ),
             Self::Exposed { kind, worker, fault } => {

@@ -168,7 +168,7 @@ fn two_figures_of_a_page_share_a_program_and_nothing_else() {
                 style(figure.querySelector('.verdict-sentence')).letterSpacing,
                 style(figure.querySelector('#refusal .refusal')).display]";
         let seen = page.run(leaks, vec![]).await;
-        assert_eq!(seen, json!([0, 1, true, false, "-0.19px", "none"]));
+        assert_eq!(seen, json!([0, 1, true, false, "-0.17px", "none"]));
         page.screenshot("embeds").await;
     });
 }

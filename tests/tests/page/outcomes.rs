@@ -251,6 +251,11 @@ fn a_curve_compares_the_values_of_a_duration() {
         )
         .await;
         page.screenshot("curves-one").await;
+        page.choose("#story", "redis").await;
+        page.wait_for("no result of another story", &Vec::new(), async || {
+            page.texts("#curves-said li").await
+        })
+        .await;
     });
 }
 

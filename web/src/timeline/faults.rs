@@ -68,7 +68,10 @@ fn FaultSlider(name: String, main: bool) -> impl IntoView {
     let key = move |event: KeyboardEvent| {
         let is_plain = !(event.ctrl_key() || event.meta_key() || event.alt_key());
         match event.key().as_str() {
-            "Delete" | "Backspace" if is_plain => session.remove_fault(&name.get_value()),
+            "Delete" | "Backspace" if is_plain => {
+                session.remove_fault(&name.get_value());
+                ctx.focus_playhead();
+            }
             "d" | "D" if is_plain => session.duplicate_fault(&name.get_value()),
             _ => match untrack(|| edits(&event, is_plain)) {
                 Some(edits) => session.commit(&edits),

@@ -120,12 +120,22 @@ impl TimelineContext {
     }
 
     /// Moves the focus to the slider of a fault, as soon as it exists.
-    pub(crate) fn focus_fault(self, id: String) {
+    pub(crate) fn focus_fault(self, id: &str) {
+        self.focus(format!("[data-fault='{id}']"));
+    }
+
+    /// Gives the focus to the playhead, for a control that is about to disappear.
+    pub(crate) fn focus_playhead(self) {
+        self.focus(".playhead-handle".to_owned());
+    }
+
+    fn focus(self, selector: String) {
         request_animation_frame(move || {
             let slider = self
                 .root
-                .get_untracked()
-                .and_then(|root| root.query_selector(&format!("[data-fault='{id}']")).ok()?);
+                .try_get_untracked()
+                .flatten()
+                .and_then(|root| root.query_selector(&selector).ok()?);
             if let Some(slider) = slider {
                 let _ = slider.unchecked_into::<HtmlElement>().focus();
             }

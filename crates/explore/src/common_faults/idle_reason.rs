@@ -34,7 +34,7 @@ impl Skew<'_> {
             (Group::Sweepers | Group::Others, _) => Some(format!("{its} clock decides no lease.")),
         };
         specific.unwrap_or_else(|| {
-            format!("With this skew of {its} clock, no lease or hold ends earlier or later.")
+            format!("With this skew of {its} clock, nobody gets or loses the lock at another time.")
         })
     }
 

@@ -8,8 +8,9 @@ mod idle_skew;
 mod sizes;
 
 use document::Document;
-use document::model::{Lock, Scenario};
+use document::model::{FaultKind, Lock, Scenario};
 use kernel::SimTime;
+use scenario::facts::FaultTarget;
 use scenario::{Run, simulate};
 
 use self::candidate::{Candidate, Site};
@@ -111,8 +112,12 @@ pub fn add_common_fault(
                 continue;
             }
         };
-        let is_cheap = run.inputs_taken <= INPUTS_MAX;
-        let difference = if is_cheap { Difference::of(run, &simulate(&scenario)) } else { Difference::None };
+        let changed = (run.inputs_taken <= INPUTS_MAX).then(|| simulate(&scenario));
+        if changed.as_ref().is_some_and(|changed| !hits(changed, &added.1)) {
+            refusal = "This fault would hit nobody: no server leads at that time.".to_owned();
+            continue;
+        }
+        let difference = changed.map_or(Difference::None, |changed| Difference::of(run, &changed));
         if difference == Difference::Decisions {
             return Ok(added);
         }
@@ -131,6 +136,19 @@ fn checked(document: &Document, candidate: &Candidate) -> Result<((Document, Str
     let first = |problems: document::Problems| problems.0.into_iter().next().map(|problem| problem.message);
     let scenario = document.scenario().map_err(|problems| first(problems).unwrap_or_default())?;
     Ok(((document, id), scenario))
+}
+
+/// Returns false if the fault with this id is a failover that finds no leader.
+fn hits(run: &Run, id: &str) -> bool {
+    let Some(nth) =
+        run.topology.faults.iter().position(|fault| &*fault.id == id && fault.kind == FaultKind::Failover)
+    else {
+        return true;
+    };
+    run.facts
+        .blocks
+        .iter()
+        .any(|block| usize::from(block.fault.0) == nth && block.target != FaultTarget::NotFound)
 }
 
 fn no_failover(lock: &Lock) -> String {

@@ -189,8 +189,13 @@ impl Assessor<'_> {
             return None;
         }
         let (name, absent) = (self.name(lease.worker), self.activity.absences.get(&lease.worker));
+        // A single late renewal is that of a holder that has resumed.
+        let is_renewed = lease
+            .deadlines
+            .iter()
+            .any(|one| one.by == DeadlineBy::Renewal && idle.from < one.set && one.set <= middle);
         let lasts = match deadline {
-            Some(last) if last.set > middle && last.by == DeadlineBy::Renewal => {
+            Some(last) if is_renewed && last.set > middle && last.by == DeadlineBy::Renewal => {
                 "is still renewed".to_owned()
             }
             Some(last) if !matches!(last.by, DeadlineBy::Grant | DeadlineBy::Renewal | DeadlineBy::Date) => {

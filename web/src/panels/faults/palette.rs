@@ -129,7 +129,7 @@ fn Chip(
         }
         add.run(Placement::Near(session.playhead.get_untracked()));
         if let Some(id) = session.selected_fault.get_untracked().filter(|_| is_by_key) {
-            ctx.focus_fault(id);
+            ctx.focus_fault(&id);
         }
     };
     view! {

@@ -13,7 +13,7 @@ use crate::state::fault_info::FaultInfo;
 use crate::state::search::INPUTS_MAX;
 use crate::state::session::Session;
 use crate::state::tab::{OpenTab, Tab};
-use crate::timeline::OutcomeCaption;
+use crate::timeline::{OutcomeCaption, TimelineContext};
 use crate::ui::format::normalize_duration;
 use crate::ui::signal::SetIfChanged as _;
 use crate::ui::timer::Debounce;
@@ -28,10 +28,14 @@ pub(crate) fn SelectedFault() -> impl IntoView {
     let id = Memo::new(move |_| session.selected_fault.get().unwrap_or_default());
     let fault = fault_of(session, id);
     let is_selected = Memo::new(move |_| fault.read().is_some());
+    let misses = move || {
+        let info = FaultInfo::find(&session.run.read(), &id.read())?;
+        info.times.is_none().then_some("This fault does not occur in this run. ")
+    };
     view! {
         <div id="selected" class="selected">
             <Show when=move || is_selected.get() fallback=|| view! { <Hint /> }><Numbers id fault /></Show>
-            <p class="selected-says"><IdleSkewNote /><FailoverNote /><OutcomeCaption /></p>
+            <p class="selected-says">{misses}<IdleSkewNote /><FailoverNote /><OutcomeCaption /></p>
         </div>
     }
 }
@@ -70,6 +74,11 @@ fn numbers(fault: &Fault) -> Vec<(&'static str, String)> {
 fn Numbers(id: Memo<String>, fault: Memo<Option<Fault>>) -> impl IntoView {
     let session = Session::from_context();
     let all = Memo::new(move |_| fault.read().as_ref().map_or_else(Vec::new, numbers));
+    let ctx = TimelineContext::from_context();
+    let remove = move |_| {
+        session.remove_fault(&id.get_untracked());
+        ctx.focus_playhead();
+    };
     let noun = title_of(fault);
     let title =
         move || noun.get().map(|noun| noun.replacen("the ", "The ", usize::from(noun.starts_with("the "))));
@@ -77,7 +86,7 @@ fn Numbers(id: Memo<String>, fault: Memo<Option<Fault>>) -> impl IntoView {
         <div class="selected-numbers" role="group" aria-label="Selected fault">
             <b title=title>{title}</b>
             <For each=move || all.get() key=Clone::clone let((key, label))><Number id fault key label /></For>
-            <button id="remove-fault" type="button" class="chip" on:click=move |_| session.remove_fault(&id.get_untracked())>"Remove"</button>
+            <button id="remove-fault" type="button" class="chip" on:click=remove>"Remove"</button>
         </div>
     }
 }
@@ -125,10 +134,15 @@ fn IdleSkewNote() -> impl IntoView {
             None => waiting.cancel(),
         }
     });
+    let ctx = TimelineContext::from_context();
     let button = move |SkewOffer { label, document, fault }| {
-        view! { <button id="skew-offer" type="button" class="link" on:click=move |_| session.replace(&document, Some(fault.clone()))>{label}</button>". " }
+        let apply = move |_| {
+            session.replace(&document, Some(fault.clone()));
+            ctx.focus_fault(&fault);
+        };
+        view! { <button id="skew-offer" type="button" class="link" on:click=apply>{label}</button>". " }
     };
-    let note = move |IdleSkew { reason, offer }| view! { "This skew changes nothing. "{reason}" "{offer.map(button)} };
+    let note = move |IdleSkew { reason, offer }| view! { "This skew does not change the outcome. "{reason}" "{offer.map(button)} };
     view! { <span id="skew-note" role="status">{move || idle.get().map(note)}</span> }
 }
 

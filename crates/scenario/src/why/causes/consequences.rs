@@ -11,6 +11,7 @@ use crate::assessment::Assessor;
 use crate::events::phrases::{effect_words, instant, lock_name, plural};
 use crate::facts::{Ending, Incident, IncidentKind, Lease, Loss, Write, WriteKind};
 use crate::verdict::{Activity, LostBy};
+use document::model::Shape;
 
 /// Number of workers whose ends an explanation lists.
 const WORKERS_MAX: usize = 3;
@@ -150,6 +151,9 @@ impl Explainer<'_> {
     /// Says that the first writer had released its lock before a write without it, or before another worker
     /// repeated its write.
     fn release_before(&self, write: &Write) -> Option<Clause> {
+        if self.topology.shape == Shape::NoService {
+            return None;
+        }
         let first = self.subject.original.unwrap_or(write);
         let lock =
             self.topology.lock_of(first.store).filter(|_| write.unlocked || first.worker != write.worker)?;
