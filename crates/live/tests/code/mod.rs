@@ -1,6 +1,7 @@
 //! Runs the scripts of the tab *Code* as users copy them. They must not work without the lock, or
 //! continue after an error.
 
+mod api;
 mod servers;
 
 use document::Document;
@@ -76,6 +77,44 @@ fn an_error_of_redis_is_no_grant() {
 }
 
 #[test]
+fn redis_scripts_stop_if_the_server_is_silent() {
+    std::thread::scope(|scope| {
+        for token in ["", ", token = 'counter'"] {
+            for (silent_at, work) in [("# Acquire", "# Renew"), ("# Renew", "# Release")] {
+                scope.spawn(move || {
+                    let script = lock(&format!("kind = 'redis', ttl = '9s'{token}"));
+                    // After the pause, a script that has waited would get its answer and work.
+                    let script = before(&script, silent_at, "redis-cli CLIENT PAUSE 6000");
+                    stops(&Server::redis().run(&before(&script, work, "echo working")), "OK");
+                });
+            }
+        }
+    });
+}
+
+/// psql has no time limit of its own. Here the server is silent for a moment, and then closes the connection.
+#[test]
+fn sql_scripts_do_not_continue_without_an_answer() {
+    const SILENCE: &str = "SELECT pg_backend_pid() AS backend \\gset\n\\setenv backend :backend\n\
+        \\! kill -STOP $backend; (sleep 0.2; kill -TERM $backend; kill -CONT $backend) &";
+    let postgres = Server::postgres();
+    let (row, advisory) = (lock("kind = 'postgres-row', ttl = '10m'"), lock("kind = 'postgres-advisory'"));
+    for (script, silent_at, work) in [
+        (&row, "-- Acquire", "-- Renew"),
+        (&row, "-- Renew", "-- Release"),
+        (&advisory, "-- Acquire", "-- Run this regularly"),
+        (&advisory, "-- Run this regularly", "-- Release"),
+    ] {
+        let script = before(&before(script, silent_at, SILENCE), work, "\\echo working");
+        stops(&postgres.run(&script), "terminating connection");
+    }
+    for kind in ["fenced-row", "sql", "unfenced", "versioned-row"] {
+        let script = format!("\\set token 5\n{SILENCE}\n{}\\echo working\n", store(kind));
+        stops(&postgres.run(&script), "terminating connection");
+    }
+}
+
+#[test]
 fn the_script_for_a_row_works_only_with_the_lock() {
     let postgres = Server::postgres();
     let sample = lock("kind = 'postgres-row', ttl = '10m'");
@@ -117,7 +156,7 @@ fn the_script_for_an_advisory_lock_works_only_with_the_lock() {
 #[test]
 fn sql_scripts_of_stores_stop_at_an_error() {
     let postgres = Server::postgres();
-    for kind in ["fenced-row", "sql", "versioned-row"] {
+    for kind in ["fenced-row", "sql", "unfenced", "versioned-row"] {
         let script = format!("\\set token 5\n{}\\echo working\n", store(kind));
         prints(&postgres.run(&format!("DROP TABLE IF EXISTS billing;\n{script}")), "working");
         prints(&postgres.run("SELECT state FROM billing WHERE id = 1"), "done");
@@ -137,7 +176,7 @@ fn shell_scripts_of_stores_stop_at_an_error() {
     let folder = tempfile::tempdir().unwrap();
     for (kind, argument) in [
         ("reservation", "--read-keys"),
-        ("reservation", "--preempt"),
+        ("reservation", "--preempt-abort"),
         ("stream", "check-tail"),
         ("s3-manifest", "nonce"),
     ] {

@@ -31,7 +31,11 @@ pub(super) fn shell(folder: &Path, script: &str) -> Ran {
 }
 
 fn shell_with_redis(folder: &Path, script: &str) -> Ran {
-    shell(folder, &format!("redis-cli() {{ command redis-cli -s socket \"$@\"; }}\n{script}"))
+    // A program and not a function, because `timeout` starts it.
+    let client = folder.join("redis-cli");
+    fs::write(&client, format!("#!/bin/sh\nexec '{}' -s socket \"$@\"\n", program("redis-cli"))).unwrap();
+    fs::set_permissions(&client, Permissions::from_mode(0o700)).unwrap();
+    shell(folder, &format!("PATH=$PWD:$PATH\n{script}"))
 }
 
 /// Runs a script with the defaults of psql. Its environment has the address, for a second client.

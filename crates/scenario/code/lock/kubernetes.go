@@ -13,9 +13,9 @@ func lead(ctx context.Context, client kubernetes.Interface,
 		// With ReleaseOnCancel, a leader that cannot renew first tries to release, for up
 		// to another RenewDeadline. Its work would continue after the lease has expired.
 		ReleaseOnCancel: false,
-		LeaseDuration:   {{ttl_s}} * time.Second,
-		RenewDeadline:   {{renew_deadline_s}} * time.Second,
-		RetryPeriod:     {{retry_s}} * time.Second,
+		LeaseDuration:   {{ttl_ms}} * time.Millisecond,
+		RenewDeadline:   {{renew_deadline_ms}} * time.Millisecond,
+		RetryPeriod:     {{retry_ms}} * time.Millisecond,
 		Callbacks: leaderelection.LeaderCallbacks{
 			OnStartedLeading: func(ctx context.Context) {
 				leases := client.CoordinationV1().Leases(meta.Namespace)

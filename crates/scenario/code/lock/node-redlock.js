@@ -1,4 +1,5 @@
 // Lock "{{lock}}" on five independent Redis servers with node-redlock 5
+// npm install redlock@5.0.0-beta.2 ioredis@5. Version 4 of redlock has no `using`.
 // Without commandTimeout, a renewal that gets no answer never fails, and the work goes on.
 const connect = (port) => new Redis(port, { commandTimeout: 100 });
 const servers = [7001, 7002, 7003, 7004, 7005].map(connect);

@@ -6,9 +6,11 @@ etcd3: {hosts: ["localhost:2379"]}
 bootstrap:
   # Only used for a new cluster. Later, change these values with patronictl edit-config.
   dcs:
-    ttl: {{ttl_s}} # the lease: at least 20, and at least loop_wait + 2 * retry_timeout
+    # Patroni raises a ttl below 20. If the ttl is below loop_wait + 2 * retry_timeout,
+    # it shortens these two.
+    ttl: {{ttl_s}} # the lease
     loop_wait: {{renew_s}}
-    retry_timeout: {{renew_s}} # after this time without etcd, the primary is demoted
+    retry_timeout: {{retry_timeout_s}} # after this time without etcd, the primary is demoted
 postgresql:
   listen: "0.0.0.0:5432"
   connect_address: "{{worker}}:5432"

@@ -15,6 +15,7 @@ SELECT true AS acquired WHERE pg_try_advisory_lock(hashtextextended('{{lock}}', 
 
 -- Run this regularly during the work. An error means that the connection is closed and
 -- the lock is lost. There is no token: the store cannot recognize a late write.
+-- Also stop the work after 10 s without an answer: psql waits for a silent server.
 SELECT 1;
 
 -- Release, on the same connection. f: this connection does not hold the lock.

@@ -1,6 +1,8 @@
 -- Lock "{{lock}}" in PostgreSQL: a row with an expiry time and a token (psql)
 -- Run this with psql -f. It then ends at an error, and when \gset gets no row.
 \set ON_ERROR_STOP on
+-- A statement must not wait for a locked row until the lease has expired.
+SET statement_timeout = {{timeout_ms}};
 
 CREATE TABLE IF NOT EXISTS locks (
   name text PRIMARY KEY, holder text,
@@ -18,7 +20,8 @@ ON CONFLICT (name) DO UPDATE
   WHERE l.expires_at < clock_timestamp()
 RETURNING token \gset
 
--- Renew every {{renew_s}} s during the work. No row: the lock is lost, stop the work.
+-- Renew every {{renew_ms}} ms during the work. No row: the lock is lost, stop the work.
+-- Also stop it after {{timeout_ms}} ms without an answer: psql waits for a silent server.
 UPDATE locks SET expires_at = clock_timestamp() + interval '{{ttl_ms}} ms'
 WHERE name = '{{lock}}' AND token = :'token' AND expires_at >= clock_timestamp()
 RETURNING token \gset

@@ -1,8 +1,11 @@
 # Lock "{{lock}}" in Redis: a key with a random value and an expiry time, and a counter for the tokens
 value="{{worker}}-$(openssl rand -hex 16)"
+# Without a time limit, a renewal could wait for an answer until the lease has expired.
+# On macOS, install coreutils for the command timeout.
+redis() { timeout {{timeout_s}} redis-cli "$@"; }
 
 # Acquire. The answer is the token. No answer: another worker holds the lock.
-token=$(redis-cli EVAL '
+token=$(redis EVAL '
   if redis.call("SET", KEYS[1], ARGV[1], "NX", "PX", ARGV[2]) then
     return redis.call("INCR", KEYS[2])
   end
@@ -12,8 +15,8 @@ case $token in
   '' | *[!0-9]*) echo "not acquired. $token" >&2; exit 1 ;;
 esac
 
-# Renew every {{renew_s}} s during the work. 0: the lock is lost, stop the work.
-renewed=$(redis-cli EVAL '
+# Renew every {{renew_ms}} ms during the work. Any answer but 1: stop the work.
+renewed=$(redis EVAL '
   if redis.call("GET", KEYS[1]) == ARGV[1] then
     return redis.call("PEXPIRE", KEYS[1], ARGV[2])
   end
@@ -24,7 +27,7 @@ renewed=$(redis-cli EVAL '
 # a token twice.
 
 # Release. 0: the lock had expired, and another worker may have held it meanwhile.
-redis-cli EVAL '
+redis EVAL '
   if redis.call("GET", KEYS[1]) == ARGV[1] then
     return redis.call("DEL", KEYS[1])
   end

@@ -1,11 +1,14 @@
 # Lock "{{lock}}" in Redis: a key with a random value and an expiry time
 value="{{worker}}-$(openssl rand -hex 16)"
+# Without a time limit, a renewal could wait for an answer until the lease has expired.
+# On macOS, install coreutils for the command timeout.
+redis() { timeout {{timeout_s}} redis-cli "$@"; }
 
 # Acquire. Any answer but OK: another worker holds the lock, or Redis has failed.
-[ "$(redis-cli SET "lock:{{lock}}" "$value" NX PX {{ttl_ms}})" = OK ] || exit 1
+[ "$(redis SET "lock:{{lock}}" "$value" NX PX {{ttl_ms}})" = OK ] || exit 1
 
-# Renew every {{renew_s}} s during the work. 0: the lock is lost, stop the work.
-renewed=$(redis-cli EVAL '
+# Renew every {{renew_ms}} ms during the work. Any answer but 1: stop the work.
+renewed=$(redis EVAL '
   if redis.call("GET", KEYS[1]) == ARGV[1] then
     return redis.call("PEXPIRE", KEYS[1], ARGV[2])
   end
@@ -16,7 +19,7 @@ renewed=$(redis-cli EVAL '
 # also increments a counter, and send the counter's value with each write.
 
 # Release. 0: the lock had expired, and another worker may have held it meanwhile.
-redis-cli EVAL '
+redis EVAL '
   if redis.call("GET", KEYS[1]) == ARGV[1] then
     return redis.call("DEL", KEYS[1])
   end

@@ -9,7 +9,7 @@ aws dynamodb wait table-exists --table-name "{{store}}"
 aws dynamodb update-item --table-name "{{store}}" --key '{"id":{"S":"fence"}}' \
   --update-expression 'SET fence = :token' \
   --condition-expression 'attribute_not_exists(fence) OR fence <= :token' \
-  --expression-attribute-values '{":token":{"N":"'$token'"}}' || exit 1
+  --expression-attribute-values '{":token":{"N":"'"$token"'"}}' || exit 1
 
 # Write. TransactionCanceledException with ConditionalCheckFailed: rejected, another
 # worker has a newer token. With TransactionConflict: try again.
@@ -17,8 +17,8 @@ aws dynamodb transact-write-items --transact-items '[
   {"ConditionCheck": {
     "TableName": "{{store}}", "Key": {"id": {"S": "fence"}},
     "ConditionExpression": "fence <= :token",
-    "ExpressionAttributeValues": {":token": {"N": "'$token'"}}}},
+    "ExpressionAttributeValues": {":token": {"N": "'"$token"'"}}}},
   {"Put": {
     "TableName": "{{store}}",
     "Item": {"id": {"S": "item-1"}, "result": {"S": "done"}}}}
-]'
+]' || exit 1

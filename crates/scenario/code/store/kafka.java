@@ -13,7 +13,8 @@ void write(List<ProducerRecord<String, String>> records) {
 
         producer.beginTransaction();
         records.forEach(producer::send);
-        // ProducerFencedException: another worker has taken over. Stop the work.
+        // ProducerFencedException or InvalidProducerEpochException, also as the cause of
+        // a KafkaException: another worker may have taken over. Stop the work.
         // Consumers must set isolation.level to read_committed.
         producer.commitTransaction();
     }

@@ -5,11 +5,12 @@ key=1$(openssl rand -hex 7)
 # Register this host. Only registered hosts can write to a reserved disk.
 sg_persist --out --register-ignore --param-sark="$key" "$disk" || exit 1
 
-# Remove the other hosts. The disk rejects their late writes (reservation conflict).
+# Remove the other hosts, and abort the commands that they have queued. The disk rejects
+# their late writes (reservation conflict).
 keys=$(sg_persist --in --read-keys "$disk") || exit 1
 for other in $(echo "$keys" | sed -n 's/^ *0x//p' | sort -u); do
   if [ "$other" != "$key" ]; then
-    sg_persist --out --preempt --param-rk="$key" --param-sark="$other" \
+    sg_persist --out --preempt-abort --param-rk="$key" --param-sark="$other" \
       --prout-type=5 "$disk" || exit 1
   fi
 done

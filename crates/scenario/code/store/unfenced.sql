@@ -1,4 +1,5 @@
--- Store "{{store}}" without a check
+-- Store "{{store}}" without a check (psql)
+\set ON_ERROR_STOP on
 CREATE TABLE IF NOT EXISTS "{{store}}" (id bigint PRIMARY KEY, state text NOT NULL);
 INSERT INTO "{{store}}" VALUES (1, 'new') ON CONFLICT DO NOTHING;
 

@@ -3,7 +3,7 @@
 //! The folder `code` contains one file for each lock service, client library and kind of store. In a file,
 //! `{{ttl_ms}}` and similar words stand for values of the scenario.
 
-use document::model::{Library, Lock, RedisToken, Scenario, Store, StoreKind, Timestamps, Worker};
+use document::model::{GiveUp, Library, Lock, RedisToken, Scenario, Store, StoreKind, Timestamps, Worker};
 use kernel::Span;
 
 /// Code for a part of a scenario.
@@ -92,32 +92,61 @@ fn store_template(store: &Store) -> Option<Template> {
     })
 }
 
-/// Replaces the placeholders. Durations in seconds are rounded up, because most products need whole ones.
+/// Replaces the placeholders. Where a product needs whole seconds, a lease is rounded up and an interval down, so
+/// that renewals are not later than in the scenario.
 fn filled(text: &str, scenario: &Scenario, worker: Option<&Worker>, store: &str) -> String {
     let millis = |span: Span| (span.as_micros().div_ceil(1_000)).to_string();
-    let seconds = |span: Span| (span.as_micros().div_ceil(1_000_000)).to_string();
+    let seconds_up = |span: Span| (span.as_micros().div_ceil(1_000_000)).to_string();
+    let seconds_down = |span: Span| (span.as_micros() / 1_000_000).max(1).to_string();
     let lock =
         worker.map_or_else(|| scenario.lock.clone(), |worker| scenario.lock.for_worker(worker).into_owned());
-    let renew = worker.and_then(|worker| worker.renew.as_ref()?.every).map(|every| every.0);
-    let renew = renew.unwrap_or(lock.client_defaults().renew_every);
+    let renewal = worker.and_then(|worker| worker.renew.as_ref());
+    let renew = renewal.and_then(|renew| renew.every);
+    let renew = renew.map_or(lock.client_defaults().renew_every, |every| every.0);
     let (ttl, retry) = (lock.ttl().0, lock.client_defaults().retry);
     let deadline = if let Lock::Kubernetes(lease) = &lock { lease.effective_renew_deadline() } else { ttl };
+    // Patroni demotes the primary `loop_wait + retry_timeout` after its last renewal.
+    let retry_timeout = match renewal.and_then(|renew| renew.give_up) {
+        Some(GiveUp::After(stop)) => stop.0.saturating_sub(renew),
+        _ => renew,
+    };
+    let timeout_ms = request_timeout_ms(ttl, renew);
     let clock = match &lock {
         Lock::PostgresRow(row) if row.timestamps == Timestamps::Server => ".usingDbTime()",
         _ => "// Without usingDbTime(), the workers' clocks decide when the lock expires.",
     };
     let name = scenario.locks().first().copied().unwrap_or("job");
-    text.replace("{{lock}}", name)
+    text.replace("{{provider}}", shedlock_provider(&lock).trim_end())
+        .replace("{{lock}}", name)
         .replace("{{worker}}", worker.map_or("A", |worker| &worker.name))
         .replace("{{store}}", store)
         .replace("{{clock}}", clock)
         .replace("{{ttl_ms}}", &millis(ttl))
-        .replace("{{ttl_s}}", &seconds(ttl))
+        .replace("{{ttl_s}}", &seconds_up(ttl))
+        .replace("{{half_ttl_ms}}", &(ttl.as_micros() / 2_000).to_string())
         .replace("{{renew_ms}}", &millis(renew))
-        .replace("{{renew_s}}", &seconds(renew))
-        .replace("{{renew_deadline_s}}", &seconds(deadline))
-        .replace("{{retry_s}}", &seconds(retry))
-        .replace("{{lock_delay_s}}", &seconds(lock.delay().0))
+        .replace("{{renew_s}}", &seconds_down(renew))
+        .replace("{{renew_deadline_ms}}", &millis(deadline))
+        .replace("{{retry_ms}}", &millis(retry))
+        .replace("{{retry_timeout_s}}", &seconds_down(retry_timeout))
+        .replace("{{timeout_ms}}", &timeout_ms.to_string())
+        .replace("{{timeout_s}}", &format!("{}.{:03}", timeout_ms / 1_000, timeout_ms % 1_000))
+        .replace("{{lock_delay_s}}", &seconds_up(lock.delay().0))
+}
+
+/// Returns the time limit of a request: half of the lease that is left when a renewal is due. It is never 0,
+/// which means "no limit" to most programs.
+fn request_timeout_ms(ttl: Span, renew: Span) -> u64 {
+    let left = if renew < ttl { ttl.saturating_sub(renew) } else { ttl };
+    (left.as_micros() / 2_000).max(1)
+}
+
+fn shedlock_provider(lock: &Lock) -> &'static str {
+    match lock {
+        Lock::Redis(_) | Lock::RedisReplicated(_) => include_str!("../../code/shedlock/redis.java"),
+        Lock::DynamodbItem(_) => include_str!("../../code/shedlock/dynamodb.java"),
+        _ => include_str!("../../code/shedlock/jdbc.java"),
+    }
 }
 
 #[cfg(test)]
@@ -141,8 +170,53 @@ mod tests {
         );
         assert!(redis[0].text.contains("lock:job") && redis[0].text.contains("PX 2500"), "{}", redis[0].text);
         let kubernetes = of("kubernetes", &[("lock.ttl", "30s")]);
-        for setting in ["LeaseDuration:   30 ", "RenewDeadline:   20 ", "RetryPeriod:     2 "] {
+        for setting in ["LeaseDuration:   30000 ", "RenewDeadline:   20000 ", "RetryPeriod:     2000 "] {
             assert!(kubernetes[0].text.contains(setting), "{setting}");
+        }
+    }
+
+    /// Checks the code for a lock service with one worker.
+    #[track_caller]
+    fn check(lock: &str, worker: &str, parts: &[&str]) {
+        let text = format!(
+            "version = 1\ntitle = 'Code'\nduration = '1m'\nlock = {{ {lock} }}\n\
+             [[worker]]\nname = 'A'\nprogram = [{{ acquire = 'job' }}]\n{worker}"
+        );
+        let scenario = Document::parse(&text).expect("a document").scenario().expect("a scenario");
+        let text = code(&scenario).remove(0).text;
+        assert!(parts.iter().all(|part| text.contains(part)) && !text.contains("{{"), "{text}");
+    }
+
+    /// client-go panics unless the lease is longer than RenewDeadline.
+    #[test]
+    fn a_short_kubernetes_lease_is_not_rounded() {
+        let settings = ["LeaseDuration:   2000 ", "RenewDeadline:   1333 ", "RetryPeriod:     200 "];
+        check("kind = 'kubernetes', ttl = '2s', retry = '200ms'", "", &settings);
+    }
+
+    #[test]
+    fn a_renewal_ends_before_the_lease() {
+        check("kind = 'redis', ttl = '900ms'", "", &["every 300 ms", "timeout 0.300 "]);
+        check("kind = 'redis', ttl = '4s'", "renew.every = '3s'", &["timeout 0.500 "]);
+        let hazelcast = "kind = 'hazelcast', ttl = '2s', session_heartbeat = '1500ms'";
+        check(hazelcast, "", &["TimeToLiveSeconds(2)", "IntervalSeconds(1)"]);
+    }
+
+    #[test]
+    fn patroni_has_the_scenario_s_retry_timeout() {
+        let worker = "client = 'patroni'\nrenew = { every = '10s', give_up = { after = '15s' } }";
+        check("kind = 'etcd', ttl = '20s'", worker, &["ttl: 20 ", "loop_wait: 10\n", "retry_timeout: 5 "]);
+    }
+
+    #[test]
+    fn shedlock_has_the_provider_of_the_lock_service() {
+        for (kind, provider) in [
+            ("postgres-row", "CREATE TABLE shedlock"),
+            ("redis", "new RedisLockProvider"),
+            ("dynamodb-item", "new DynamoDBLockProvider"),
+        ] {
+            let lock = format!("kind = '{kind}', ttl = '60s'");
+            check(&lock, "client = 'shedlock'", &[provider, "lockAtLeastFor = \"30000ms\""]);
         }
     }
 
