@@ -90,6 +90,11 @@ impl Server {
         Ok(BufReader::new(output))
     }
 
+    /// Returns the id of the program's process.
+    pub(crate) fn id(&self) -> Result<u32> {
+        Ok(self.process.as_ref().context("the program does not run")?.id())
+    }
+
     pub(crate) fn signal(&self, signal: Signal) {
         if let Some(process) = &self.process {
             let _ = kill(Pid::from_raw(process.id() as i32), signal);

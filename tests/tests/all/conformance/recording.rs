@@ -34,17 +34,26 @@ pub(crate) enum Observed {
     Answer(String),
 }
 
-/// Times in seconds by which a measurement on a busy machine can be too short or too long.
-const EARLY: f64 = 0.1;
-const LATE: f64 = 0.5;
+/// A measured time can lie outside the model's range by this share of the model's longest time.
+pub(crate) const TOLERANCE_SHARE: f64 = 0.05;
+/// Limits of the tolerance in seconds. The recorder itself needs some milliseconds to notice an event.
+pub(crate) const TOLERANCE_MIN: f64 = 0.025;
+pub(crate) const TOLERANCE_MAX: f64 = 0.1;
 
 impl Observed {
+    /// Returns the seconds by which a real time can lie outside these times of a model. Answers must be equal.
+    pub(crate) fn tolerance(&self) -> Option<f64> {
+        let Self::Times(times) = self else { return None };
+        let (first, last) = range(times);
+        Some((first.abs().max(last.abs()) * TOLERANCE_SHARE).clamp(TOLERANCE_MIN, TOLERANCE_MAX))
+    }
+
     /// Returns whether a real server's value is possible in the model.
     pub(crate) fn contains(&self, real: &Self) -> bool {
-        match (self, real) {
-            (Self::Times(model), Self::Times(real)) => {
+        match (self, real, self.tolerance()) {
+            (Self::Times(model), Self::Times(real), Some(tolerance)) => {
                 let ((first, last), (real_first, real_last)) = (range(model), range(real));
-                first - EARLY <= real_first && real_last <= last + LATE
+                first - tolerance <= real_first && real_last <= last + tolerance
             }
             _ => self == real,
         }
@@ -78,4 +87,16 @@ impl fmt::Display for Observed {
 /// Returns all recordings.
 pub(crate) fn recordings() -> Vec<Recording> {
     super::check::read("recorded").into_iter().map(|(_, recording)| recording).collect()
+}
+
+#[test]
+fn the_tolerance_fits_the_length_of_a_time() {
+    for (model, agrees, differs) in [
+        (0.1, [0.08, 0.12], [0.07, 0.13]),
+        (1.0, [0.96, 1.04], [0.94, 1.06]),
+        (20.0, [19.91, 20.09], [19.89, 20.11]),
+    ] {
+        let contains = |real| Observed::Times(vec![model]).contains(&Observed::Times(vec![model, real]));
+        assert_eq!((agrees.map(contains), differs.map(contains)), ([true; 2], [false; 2]), "{model}");
+    }
 }

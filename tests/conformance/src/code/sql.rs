@@ -1,0 +1,49 @@
+//! Scripts for psql. `crates/live/tests/code` runs them with a held lock, with errors and without answers.
+
+use std::fs;
+use std::process::Command;
+
+use anyhow::{Result, ensure};
+
+use super::{before, text};
+use crate::postgres;
+use crate::recording::Observed;
+
+pub(super) fn advisory_lock() -> Result<Observed> {
+    prints(&text("kind = \"postgres-advisory\"", "", "unfenced")?, &[("1", "t"), ("1", "t")], "free")
+}
+
+pub(super) fn row_lock() -> Result<Observed> {
+    let text = text("kind = \"postgres-row\"", "", "unfenced")? + "\n\\echo token :token\n";
+    prints(&text, &[("1", "token 1"), ("1", "token 2")], "free")
+}
+
+/// Checks the last statement of a store's code, which writes.
+pub(super) fn store(kind: &str, runs: &[(&str, &str)], situations: &str) -> Result<Observed> {
+    prints(&super::store(kind)?, runs, situations)
+}
+
+/// In the run with token 4, another worker changes the row between the read and the write.
+pub(super) fn versioned_row() -> Result<Observed> {
+    let other = "UPDATE billing SET version = version + 1 WHERE :token = 4 \\g /dev/null";
+    let text = before(&super::store("versioned-row")?, "-- Write", other)?;
+    prints(&text, &[("5", "UPDATE 1"), ("4", "UPDATE 0"), ("6", "UPDATE 1")], "free, held")
+}
+
+/// Runs the code with tokens, and checks whether the output of each run contains a line.
+fn prints(text: &str, runs: &[(&str, &str)], situations: &str) -> Result<Observed> {
+    let system = &postgres::systems()[3];
+    let database = postgres::Database::new(system, &[])?;
+    let address = format!("postgresql://postgres@{}/postgres", database.0.host.address());
+    let file = database.0.folder.join("code.sql");
+    fs::write(&file, text)?;
+    for (token, line) in runs {
+        let mut psql = Command::new(system.program("psql"));
+        psql.args([&address, "-At", "-v", &format!("token={token}"), "-f"]).arg(&file);
+        let output = psql.output()?;
+        let said = String::from_utf8_lossy(&output.stdout);
+        ensure!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
+        ensure!(said.lines().any(|said| said == *line), "no line `{line}` with token {token}: {said}");
+    }
+    Ok(Observed::Answer(situations.into()))
+}
