@@ -96,6 +96,8 @@ pub struct Policy {
     pub failures_max: Option<u32>,
     /// True if a holder that learns that its lease is gone treats this like any failed renewal.
     pub ignores_loss: bool,
+    /// True if the worker can read the stop time.
+    pub exposes_stop_time: bool,
     pub on_lost_claim: LostClaim,
     /// Worker under whose name the client claims the lock. `None`: each claim has a name of its own.
     pub identity: Option<ProcessId>,
@@ -120,6 +122,7 @@ impl Policy {
         is_blocking: false,
         failures_max: None,
         ignores_loss: false,
+        exposes_stop_time: true,
         on_lost_claim: LostClaim::Release,
         identity: None,
     };

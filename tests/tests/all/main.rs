@@ -4,6 +4,7 @@
 
 mod assessment;
 mod cases;
+mod clients;
 mod conformance;
 mod determinism;
 mod docs;

@@ -111,7 +111,7 @@ rules! {
     ClaimInSteps "claim-in-steps" Error,
     /// A minority of the lock service's servers can grant a lock.
     NoQuorum "no-quorum" Error,
-    /// Patroni cannot demote a primary in time.
+    /// Patroni does not accept the settings, and runs with others.
     PatroniTtl "patroni-ttl" Error,
     /// Setting a clock of the lock service frees its locks.
     WallClockExpiry "wall-clock-expiry" Warning,
@@ -151,6 +151,8 @@ rules! {
     IdleFault "idle-fault" Warning,
     /// The work takes longer than a lease that nobody renews.
     WorkOutlastsLease "work-outlasts-lease" Warning,
+    /// A preset or a default describes an older version of the product.
+    OlderVersion "older-version" Warning,
 }
 
 /// A violation of a rule.

@@ -41,6 +41,7 @@ enum Token {
     Issued,
     /// The lock service issues none, but a counter beside the lock can serve as one.
     Counter,
+    /// The lock service issues none, or the client library does not pass it on.
     Missing,
 }
 
@@ -106,7 +107,7 @@ pub const LOCKS: &[Answer<LockPart>] = answers! {
     "Kubernetes: client-go leader election", "LeaseDuration 15 s, RenewDeadline 10 s, RetryPeriod 2 s."
         => lock("kind = \"kubernetes\"", None, 20).with(Purpose::Leadership);
     "Redis: Redisson", "The watchdog renews a lease of 30 s every 10 s."
-        => lock("kind = \"redis\"", Some(Library::Redisson), 31).token(Token::Counter);
+        => lock("kind = \"redis\"", Some(Library::Redisson4), 31).token(Token::Counter);
     "Redis: SET NX PX", "A key that expires after 30 s. The worker renews it every 10 s."
         => lock("kind = \"redis\"", None, 31).token(Token::Counter);
     "Redis: node-redlock", "The key is on five servers and expires after 30 s."
@@ -116,19 +117,19 @@ pub const LOCKS: &[Answer<LockPart>] = answers! {
     "ZooKeeper: Curator LeaderLatch", "Curator asks for a session of 60 s. The servers grant at most 40 s."
         => lock("kind = \"zookeeper\"\nttl  = \"60s\"", Some(Library::CuratorLatch), 42).with(Purpose::Leadership);
     "Consul: consul lock", "A session of 15 s, which Consul ends after up to 30 s, and a lock-delay of 15 s."
-        => lock("kind = \"consul\"", Some(Library::ConsulLock), 46);
+        => lock("kind = \"consul\"", Some(Library::ConsulLock), 46).token(Token::Missing);
     "PostgreSQL: Patroni with etcd", "ttl 30 s, loop_wait 10 s, retry_timeout 10 s."
         => lock("kind = \"etcd\"\nttl  = \"30s\"", Some(Library::Patroni), 31).with(Purpose::Leadership);
     "PostgreSQL: ShedLock", "lockAtMostFor 60 s. A run is skipped if the lock is taken."
-        => lock("kind       = \"postgres-row\"\nttl        = \"60s\"\ntimestamps = \"client\"", Some(Library::Shedlock), 61).with(Purpose::ScheduledJob);
+        => lock("kind       = \"postgres-row\"\nttl        = \"60s\"\ntimestamps = \"client\"", Some(Library::Shedlock), 61).with(Purpose::ScheduledJob).token(Token::Missing);
     "PostgreSQL: a row with an expiry time", "The lease lasts 10 s by the server's clock. The row has a token."
         => lock("kind = \"postgres-row\"", None, 11);
     "PostgreSQL: advisory lock", "Lasts as long as the connection. There is no lease and no token."
         => lock("kind = \"postgres-advisory\"", None, 30).token(Token::Missing);
     "DynamoDB: Amazon's Lock Client", "leaseDuration 20 s, heartbeatPeriod 5 s."
-        => lock("kind = \"dynamodb-lock-client\"", None, 26).token(Token::Missing);
-    "Hazelcast: FencedLock", "A session of 300 s with a heartbeat every 5 s."
-        => lock("kind = \"hazelcast\"", None, 301);
+        => lock("kind = \"dynamodb-lock-client\"", Some(Library::AmazonLockClient), 26).token(Token::Missing);
+    "Hazelcast: FencedLock", "A session of 60 s with a heartbeat every 5 s."
+        => lock("kind = \"hazelcast\"\nttl  = \"60s\"", Some(Library::HazelcastLock), 61);
     "No lock", "All workers run at the same time."
         => lock("kind = \"none\"", None, 30).token(Token::Missing);
 };
@@ -148,7 +149,7 @@ pub const STORES: &[Answer<StorePart>] = answers! {
     "S3 objects, written with If-Match", "S3 answers 412 if the object has changed."
         => store("bucket", "kind = \"s3-manifest\"");
     "A Kafka topic, written in transactions", "Kafka gives each new producer an epoch, and rejects producers with an older one."
-        => store("topic", "kind = \"kafka\"");
+        => store("topic", "kind = \"kafka\"\nverify_transactions = true");
 };
 
 /// Answers to "What went wrong?".
@@ -215,6 +216,10 @@ impl Answers {
         );
         let has_replicas = incident == Incident::Failover && keys == "kind = \"redis\"";
         out.push_str(if has_replicas { "kind = \"redis-replicated\"\nlag  = \"100ms\"" } else { keys });
+        if has_replicas && client == Some(Library::Redisson4) {
+            // Redisson refuses a grant that no replica has.
+            out.push_str("\nwait = 1");
+        }
         if needs_token && token == Token::Counter {
             out.push_str("\ntoken = \"counter\"");
         }

@@ -188,6 +188,9 @@ pub struct Renew {
     /// Reaction of the client to an answer that the lease is gone. Default: "report"; with Kubernetes
     /// "retry".
     pub on_loss: Option<LossAction>,
+    /// Tells the worker its stop time. If false, a `check` step sees only whether the client has reported
+    /// the loss of the lock. Default: true.
+    pub exposes_stop_time: Option<bool>,
 }
 
 /// Instant from which a worker counts its lease.
@@ -267,10 +270,11 @@ pub enum Library {
     EtcdMutex,
     /// Patroni with etcd: loop_wait 10 s and retry_timeout 10 s.
     Patroni,
-    /// Redisson's `RLock` with its watchdog. After a failed renewal, the watchdog stops, and the worker is
+    /// Redisson's `RLock` before version 3.44. After a failed renewal, the watchdog stops, and the worker is
     /// not told.
     Redisson,
     /// node-redlock 5 with `using`. Renews half a second before the lease expires by its wall clock.
+    /// Aborts the work only when the servers answer that the lease is gone.
     NodeRedlock,
     /// Curator's `InterProcessMutex`. The worker is not told when its session expires.
     Curator,
@@ -281,6 +285,13 @@ pub enum Library {
     /// ShedLock. Skips the run if the lock is taken. Does not renew the lease, and the worker is not told
     /// when it expires.
     Shedlock,
+    /// Redisson's `RLock` since version 3.44. The watchdog keeps trying after a failed renewal. The worker is
+    /// not told when the lease expires.
+    Redisson4,
+    /// Hazelcast's `FencedLock`. The worker is not told when its session expires.
+    HazelcastLock,
+    /// Amazon's DynamoDB Lock Client without a session monitor. The worker is not told when its lease expires.
+    AmazonLockClient,
 }
 
 /// Method of waiting for a held lock.

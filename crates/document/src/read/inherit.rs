@@ -102,6 +102,7 @@ impl Renew {
             max_failures: self.max_failures.or(others.max_failures),
             check_every: self.check_every.or(others.check_every),
             on_loss: self.on_loss.or(others.on_loss),
+            exposes_stop_time: self.exposes_stop_time.or(others.exposes_stop_time),
         }
     }
 }

@@ -7,6 +7,9 @@ use crate::model::{
 };
 use crate::values::duration::Dur;
 
+/// Attempts after which Redisson before 3.44 stops renewing.
+pub(crate) const REDISSON_ATTEMPTS: u32 = 4;
+
 /// Settings that a library determines.
 #[derive(Default)]
 struct Settings {
@@ -21,11 +24,13 @@ impl Library {
     pub const fn services(self) -> &'static [&'static str] {
         match self {
             Self::EtcdMutex | Self::Patroni => &["etcd"],
-            Self::Redisson => &["redis", "redis-replicated"],
+            Self::Redisson | Self::Redisson4 => &["redis", "redis-replicated"],
             Self::NodeRedlock => &["redlock", "redis", "redis-replicated"],
             Self::Curator | Self::CuratorLatch => &["zookeeper"],
             Self::ConsulLock => &["consul"],
             Self::Shedlock => &["postgres-row", "dynamodb-item", "redis"],
+            Self::HazelcastLock => &["hazelcast"],
+            Self::AmazonLockClient => &["dynamodb-lock-client"],
         }
     }
 
@@ -40,6 +45,9 @@ impl Library {
             Self::CuratorLatch => "Curator, LeaderLatch and StandardConnectionStateErrorPolicy",
             Self::ConsulLock => "Consul, api/lock.go; hashicorp/consul#9788",
             Self::Shedlock => "ShedLock, README and StorageBasedLockProvider",
+            Self::Redisson4 => "Redisson, RenewalTask",
+            Self::HazelcastLock => "Hazelcast, FencedLock",
+            Self::AmazonLockClient => "Amazon, AmazonDynamoDBLockClient",
         }
     }
 
@@ -50,7 +58,7 @@ impl Library {
                 renew: Renew {
                     anchor: Some(Anchor::Received),
                     give_up: Some(GiveUp::Deadline),
-                    check_every: Some(Dur(Span::from_millis(500))),
+                    check_every: secs(1),
                     ..Renew::default()
                 },
                 ..Settings::default()
@@ -75,23 +83,29 @@ impl Library {
                     timeout: secs(3),
                     retry: Some(Dur(Span::from_millis(1_500))),
                     give_up: Some(GiveUp::Never),
-                    max_failures: Some(4),
+                    max_failures: Some(REDISSON_ATTEMPTS),
                     on_loss: Some(LossAction::Retry),
                     ..Renew::default()
                 },
                 ..Settings::default()
             },
-            // `automaticExtensionThreshold` is 500 ms. The drift is 1 % of the lease plus 2 ms.
+            Self::Redisson4 => {
+                let old = Self::Redisson.settings(ttl);
+                Settings { renew: Renew { max_failures: None, ..old.renew }, ..old }
+            }
+            // `automaticExtensionThreshold` is 500 ms. The drift is 1 % of the lease plus 2 ms. There is no
+            // timer for the expiry, and a request without an answer does not fail.
             Self::NodeRedlock => Settings {
                 renew: Renew {
                     every: Some(Dur(ttl.scaled(99, 100).saturating_sub(Span::from_millis(502)))),
                     clock: Some(ClockKind::Wall),
-                    give_up: Some(GiveUp::Deadline),
+                    give_up: Some(GiveUp::Never),
+                    exposes_stop_time: Some(false),
                     ..Renew::default()
                 },
                 ..Settings::default()
             },
-            Self::Curator => Settings {
+            Self::Curator | Self::HazelcastLock | Self::AmazonLockClient => Settings {
                 renew: Renew {
                     give_up: Some(GiveUp::Never),
                     on_loss: Some(LossAction::Retry),

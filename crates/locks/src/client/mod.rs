@@ -167,15 +167,15 @@ impl Client {
     pub fn token(&self) -> Option<Token> {
         self.held.as_ref().and_then(|held| held.token)
     }
-    /// Returns the stop time of the held lock. `None` if the client holds no lock, or if the lock
-    /// does not expire.
+    /// Returns the stop time of the held lock. `None` if the client holds no lock, if the lock
+    /// does not expire, or if the client does not expose this time.
     pub fn stop(&self) -> Option<ClockReading> {
-        self.held.as_ref().and_then(|held| held.stop)
+        self.held.as_ref().and_then(|held| held.stop).filter(|_| self.config.policy.exposes_stop_time)
     }
     /// Returns whether the client holds the lock and its stop time has not passed. A pause after
     /// this check can make the result wrong.
     pub fn may_act(&self, now: Now) -> bool {
-        self.held.as_ref().is_some_and(|held| held.stop.is_none_or(|stop| !stop.is_reached(now)))
+        self.held.is_some() && self.stop().is_none_or(|stop| !stop.is_reached(now))
     }
     /// Returns whether the client is trying to acquire the lock.
     pub fn is_acquiring(&self) -> bool {

@@ -44,7 +44,7 @@ fn lock_template(lock: &Lock, client: Option<Library>) -> Option<Template> {
     Some(match (client, lock) {
         (Some(Library::EtcdMutex), _) => template!("lock/etcd-mutex.go"),
         (Some(Library::Patroni), _) => template!("lock/patroni.yml"),
-        (Some(Library::Redisson), _) => template!("lock/redisson.java"),
+        (Some(Library::Redisson | Library::Redisson4), _) => template!("lock/redisson.java"),
         (Some(Library::NodeRedlock), _) | (_, Lock::Redlock(_)) => template!("lock/node-redlock.js"),
         (Some(Library::CuratorLatch), _) => template!("lock/curator-latch.java"),
         (Some(Library::Curator), _) | (_, Lock::Zookeeper(_)) => template!("lock/curator.java"),

@@ -50,6 +50,7 @@ fn policy(scenario: &Scenario, worker: &model::Worker) -> Policy {
         is_blocking: renew.blocking.unwrap_or(false),
         failures_max: renew.max_failures,
         ignores_loss: renew.on_loss.unwrap_or(defaults.on_loss) == model::LossAction::Retry,
+        exposes_stop_time: renew.exposes_stop_time.unwrap_or(true),
         on_lost_claim: match worker.on_lost_claim {
             Some(model::LostClaim::Leave) => locks::LostClaim::Leave,
             Some(model::LostClaim::Release) | None => locks::LostClaim::Release,

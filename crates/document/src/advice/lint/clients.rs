@@ -8,11 +8,15 @@ use crate::model::{
     Anchor, FailureAction, GiveUp, Library, Lock, LostClaim, RedisClaim, RedisRelease, RowClaim, Step,
     Worker, nested_steps, work_in, written_store,
 };
+use crate::read::libraries::REDISSON_ATTEMPTS;
 use crate::text::{length, rounded_length};
 use crate::values::duration::Dur;
 
 /// Time that Patroni's watchdog needs before the leader key expires (`safety_margin`).
 const WATCHDOG_MARGIN: Span = Span::from_secs(5);
+
+/// Value to which Patroni raises a shorter `ttl`.
+const PATRONI_TTL_MIN: Span = Span::from_secs(20);
 
 impl Linter<'_> {
     pub(super) fn clients(&mut self) {
@@ -30,7 +34,20 @@ impl Linter<'_> {
         if let Some(worker) = scenario.worker.iter().find(|worker| worker.client == Some(Library::Patroni)) {
             self.patroni(worker);
         }
+        self.older_redisson();
         self.steps_of_requests();
+    }
+
+    /// Finds the first worker that leaves the number of failed renewals to the preset of an older Redisson.
+    fn older_redisson(&mut self) {
+        let is_old = |worker: &&Worker| {
+            let most = worker.renew.as_ref().and_then(|renew| renew.max_failures);
+            worker.client == Some(Library::Redisson) && most == Some(REDISSON_ATTEMPTS)
+        };
+        if let Some(worker) = self.scenario.worker.iter().find(is_old) {
+            let text = "`redisson` describes Redisson before 3.44, which stops renewing after a failed renewal. For newer versions, use `redisson4`.";
+            self.find(Rule::OlderVersion, &format!("worker.{}.client", worker.name), text.to_owned(), &[]);
+        }
     }
 
     /// Finds clients that take or release a lock in several requests.
@@ -196,22 +213,24 @@ impl Linter<'_> {
         }
     }
 
-    /// Checks `ttl >= loop_wait + 2 * retry_timeout` (`patroni/config.py`), and that the watchdog can run.
+    /// Checks `ttl >= loop_wait + 2 * retry_timeout` and the minimum (`patroni/config.py`), and that the watchdog can run.
     fn patroni(&mut self, worker: &Worker) {
         let ttl = self.scenario.lock.for_worker(worker).ttl().0;
         let renew = worker.renew.clone().unwrap_or_default();
         let loop_wait = renew.every.map_or(Span::from_secs(10), |every| every.0);
         let Some(GiveUp::After(Dur(stops))) = renew.give_up else { return };
         let retry_timeout = stops.saturating_sub(loop_wait);
-        let least = (loop_wait + retry_timeout.times(2)).max(loop_wait + WATCHDOG_MARGIN);
+        let least =
+            (loop_wait + retry_timeout.times(2)).max(loop_wait + WATCHDOG_MARGIN).max(PATRONI_TTL_MIN);
         if ttl < least {
             let text = format!(
-                "A ttl of {} is too short for a loop_wait of {} and a retry_timeout of {}, with a watchdog that resets the host {} before the end. It must be at least {}.",
+                "A ttl of {} is too short for a loop_wait of {} and a retry_timeout of {}, with a watchdog that resets the host {} before the end. It must be at least {}. Otherwise Patroni changes the settings: ttl is at least {}, and the other two are shortened to fit.",
                 length(ttl),
                 length(loop_wait),
                 length(retry_timeout),
                 length(WATCHDOG_MARGIN),
                 length(least),
+                length(PATRONI_TTL_MIN),
             );
             self.find_with(Rule::PatroniTtl, "lock.ttl", text, &[RemedyKind::LongerLease], Some(least));
         }

@@ -83,6 +83,11 @@ impl Linter<'_> {
                         format!("A replica that is promoted does not have {locks}, and grants them again.");
                     self.find(Rule::LockLostOnFailover, "lock.wait", text, &[RemedyKind::WaitForReplicas]);
                 }
+                self.persistence(redis.persistence, redis.token);
+            }
+            Lock::Hazelcast(_) if self.document.at("lock.ttl").is_none() => {
+                let text = "A session lasts 300 s here, the default of Hazelcast until April 2024. Newer versions have 60 s. Set `ttl` to the value that you use.";
+                self.find(Rule::OlderVersion, "lock.ttl", text.to_owned(), &[]);
             }
             Lock::Redlock(redlock) => {
                 let (servers, majority) = (redlock.nodes.len(), redlock.nodes.len() / 2 + 1);

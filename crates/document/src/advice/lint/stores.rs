@@ -225,7 +225,7 @@ impl<'a> Linter<'a> {
         if store.kind == StoreKind::Kafka && store.verify_transactions != Some(true) {
             let path = path("verify_transactions");
             let text = format!(
-                "{name} accepts a request that arrives after its transaction was aborted, and adds it to the next one."
+                "{name} accepts a request that arrives after its transaction was aborted, and adds it to the next one. Kafka rejects it by default since version 3.6."
             );
             self.find(Rule::UnverifiedTransactions, &path, text, &[RemedyKind::VerifyTransactions]);
         }

@@ -19,8 +19,12 @@ pub(super) fn sort_and_name(
             } else {
                 kind
             };
-            let of_client =
-                library.map_or_else(|| of_usual_client(kind, lock), |library| of_library(kind, library));
+            let of_client = match library {
+                None | Some(Library::HazelcastLock | Library::AmazonLockClient) => {
+                    of_usual_client(kind, lock)
+                }
+                Some(library) => of_library(kind, library),
+            };
             let name = of_client.or_else(|| of_server(kind, lock));
             (if name.is_some() { Sort::Setting } else { Sort::CodeChange }, name)
         }
@@ -33,7 +37,9 @@ fn of_library(kind: Kind, library: Library) -> Option<&'static str> {
         (Library::Patroni, Kind::LongerLease) => "ttl",
         (Library::Patroni, Kind::LongerDeadline) => "retry_timeout, with ttl",
         (Library::Patroni, Kind::RenewSooner) => "loop_wait",
-        (Library::Redisson, Kind::LongerLease) => "lockWatchdogTimeout, or leaseTime without the watchdog",
+        (Library::Redisson | Library::Redisson4, Kind::LongerLease) => {
+            "lockWatchdogTimeout, or leaseTime without the watchdog"
+        }
         (Library::NodeRedlock, Kind::LongerLease) => "the duration passed to using",
         (Library::NodeRedlock, Kind::RenewSooner) => {
             "automaticExtensionThreshold, the lease minus this interval"

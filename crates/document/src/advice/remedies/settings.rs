@@ -194,6 +194,9 @@ pub(super) fn worker(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
                 stops_late(client).then(|| value.to_owned())
             });
             edits.workers("renew.on_loss", "report", &|client| client.hides_loss);
+            edits.workers("renew.exposes_stop_time", "true", &|client| {
+                client.renew.exposes_stop_time == Some(false)
+            });
             edits.workers("on_lock_loss", "stop", &|client| client.worker.on_lock_loss == Some(Ignore));
         }
         Kind::StopAtOnce => {
