@@ -43,6 +43,14 @@ struct ActiveRule {
     messages: Option<&'static str>,
     /// Affected links, each as sender and receiver.
     pairs: Rc<[(HostId, HostId)]>,
+    /// End of the fault. `None`: it has no end.
+    until: Option<SimTime>,
+}
+
+impl ActiveRule {
+    fn affects(&self, from: HostId, to: HostId, kind: Option<&'static str>) -> bool {
+        self.pairs.contains(&(from, to)) && (self.messages.is_none() || self.messages == kind)
+    }
 }
 
 /// First decision about a message that is sent.
@@ -61,6 +69,8 @@ pub(crate) struct Links {
     /// Properties of each link, and its stream for the jitter, which is the only draw that most
     /// messages need.
     specs: Rc<[(LinkSpec, Stream)]>,
+    /// Links that retransmit, each with the time after which the sender gives up a message.
+    retransmissions: Rc<[(HostId, HostId, Span)]>,
     sent: Vec<u64>,
     /// Last event of each link.
     last_events: Vec<LastEvent>,
@@ -80,7 +90,13 @@ enum Purpose {
 }
 
 impl Links {
-    pub(crate) fn new(hosts: usize, seed: u64, all: LinkSpec, links: &[(HostId, HostId, LinkSpec)]) -> Self {
+    pub(crate) fn new(
+        hosts: usize,
+        seed: u64,
+        all: LinkSpec,
+        links: &[(HostId, HostId, LinkSpec)],
+        retransmissions: &[(HostId, HostId, Span)],
+    ) -> Self {
         let mut specs = vec![all; hosts * hosts];
         for &(from, to, spec) in links {
             specs[from.index() * hosts + to.index()] = spec;
@@ -91,6 +107,7 @@ impl Links {
             hosts,
             seed,
             specs: specs.into_iter().zip(jitters).collect(),
+            retransmissions: retransmissions.into(),
             sent: vec![0; hosts * hosts],
             last_events: vec![LastEvent::default(); hosts * hosts],
             active: Vec::new(),
@@ -109,8 +126,9 @@ impl Links {
         rule: Rule,
         messages: Option<&'static str>,
         pairs: Rc<[(HostId, HostId)]>,
+        until: Option<SimTime>,
     ) {
-        self.active.push(ActiveRule { fault, rule, messages, pairs });
+        self.active.push(ActiveRule { fault, rule, messages, pairs, until });
     }
 
     pub(crate) fn end_fault(&mut self, fault: FaultId) {
@@ -163,10 +181,7 @@ impl Links {
             is_duplicated = self.stream(from, to, Purpose::Duplicate).hits(count, spec.duplicate);
         }
         let mut cut = None;
-        let affects = |active: &&ActiveRule| {
-            active.pairs.contains(&(from, to)) && (active.messages.is_none() || active.messages == kind)
-        };
-        for active in self.active.iter().filter(affects) {
+        for active in self.active.iter().filter(|active| active.affects(from, to, kind)) {
             match active.rule {
                 Rule::Cut(mode) => cut = cut.or(Some(mode)),
                 Rule::Loss(ratio) => is_lost |= self.stream(from, to, Purpose::FaultLoss).hits(count, ratio),
@@ -176,8 +191,12 @@ impl Links {
                 }
             }
         }
+        let mut leaves = now;
         match cut {
-            Some(FailureMode::Silent) => return Delivery::Cut,
+            Some(FailureMode::Silent) => match self.retransmitted_at(from, to, kind, now) {
+                Some(at) => leaves = at,
+                None => return Delivery::Cut,
+            },
             Some(FailureMode::Refused) => {
                 return Delivery::Refused(now + spec.delay + self.return_delay(from, to));
             }
@@ -186,7 +205,7 @@ impl Links {
         if is_lost {
             return Delivery::Lost;
         }
-        let at = now + after;
+        let at = leaves + after;
         if !is_duplicated {
             return Delivery::Arrives(at);
         }
@@ -194,6 +213,27 @@ impl Links {
         // duplicate.
         let late = spec.delay + self.stream(from, to, Purpose::DuplicateJitter).span(count, spec.jitter);
         Delivery::ArrivesTwice(at, at + late)
+    }
+
+    /// Returns the end of the partitions that a message meets now, if the sender still retransmits it then.
+    /// A partition that refuses messages or selects a kind of them is final.
+    fn retransmitted_at(
+        &self,
+        from: HostId,
+        to: HostId,
+        kind: Option<&'static str>,
+        now: SimTime,
+    ) -> Option<SimTime> {
+        let (_, _, limit) = self.retransmissions.iter().rfind(|link| (link.0, link.1) == (from, to))?;
+        let mut at = now;
+        for active in self.active.iter().filter(|active| active.affects(from, to, kind)) {
+            match (active.rule, active.messages) {
+                (Rule::Cut(FailureMode::Silent), None) => at = at.max(active.until?),
+                (Rule::Cut(_), _) => return None,
+                (Rule::Loss(_) | Rule::Delay(_) | Rule::Duplicate(_), _) => {}
+            }
+        }
+        (at < now + *limit).then_some(at)
     }
 
     /// Returns the delay of a host's refusal. The network stack sends refusals, and they are never

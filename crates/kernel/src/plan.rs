@@ -82,6 +82,7 @@ pub struct Plan<M: Machine> {
     pub(crate) initial_machines: Vec<M>,
     pub(crate) links: Vec<(HostId, HostId, LinkSpec)>,
     pub(crate) all_links: LinkSpec,
+    pub(crate) retransmissions: Vec<(HostId, HostId, Span)>,
     pub(crate) faults: Vec<Fault<M::Types>>,
     pub(crate) commands: Vec<<M::Types as MachineTypes>::Msg>,
 }
@@ -104,6 +105,7 @@ impl<M: Machine> Plan<M> {
             initial_machines: Vec::new(),
             links: Vec::new(),
             all_links: LinkSpec::default(),
+            retransmissions: Vec::new(),
             faults: Vec::new(),
             commands: Vec::new(),
         }
@@ -134,6 +136,12 @@ impl<M: Machine> Plan<M> {
     /// call for a link counts.
     pub fn link(&mut self, from: HostId, to: HostId, spec: LinkSpec) {
         self.links.push((from, to, spec));
+    }
+
+    /// Makes a link retransmit, as TCP does: a message that meets a silent partition leaves when the
+    /// partition ends, if that is less than `limit` after it was sent. The last call for a link counts.
+    pub fn retransmit(&mut self, from: HostId, to: HostId, limit: Span) {
+        self.retransmissions.push((from, to, limit));
     }
 
     /// Adds a fault. Faults are numbered from 0 in the order of these calls.

@@ -129,7 +129,8 @@ impl<M: Machine> World<M> {
             FaultAction::Delay { extra, .. } => Rule::Delay(*extra),
             FaultAction::Duplicate { ratio, .. } => Rule::Duplicate(*ratio),
         };
-        self.links.begin_fault(id, rule, fault.messages, affected.links.clone());
+        let until = fault.span.map(|span| self.now + span);
+        self.links.begin_fault(id, rule, fault.messages, affected.links.clone(), until);
     }
 
     pub(super) fn end_fault(&mut self, id: FaultId, cause: RecordId, trace: &mut Trace<M::Types>) {

@@ -151,8 +151,18 @@ const PROCESS_DRAWS: u64 = 100;
 impl<M: Machine> World<M> {
     /// Creates a world at time zero, with all events of the plan scheduled.
     pub fn new(plan: Plan<M>) -> Self {
-        let Plan { seed, horizon, hosts, processes, initial_machines, links, all_links, faults, commands } =
-            plan;
+        let Plan {
+            seed,
+            horizon,
+            hosts,
+            processes,
+            initial_machines,
+            links,
+            all_links,
+            retransmissions,
+            faults,
+            commands,
+        } = plan;
         let mut world = Self {
             now: SimTime::ZERO,
             inputs_taken: 0,
@@ -170,7 +180,7 @@ impl<M: Machine> World<M> {
                     rates: Vec::new(),
                 })
                 .collect(),
-            links: Links::new(hosts.len(), seed, all_links, &links),
+            links: Links::new(hosts.len(), seed, all_links, &links, &retransmissions),
             anchored_faults: Vec::new(),
             active_faults: Vec::new(),
             backups: Vec::new(),

@@ -224,3 +224,23 @@ fn a_link_of_its_own_differs_in_its_direction_alone_and_the_last_word_counts() {
     assert_eq!(deliveries(&run, 0)[0], "15");
     assert_eq!(deliveries(&run, 1)[0], "11");
 }
+
+#[test]
+fn a_link_retransmits_until_its_limit() {
+    let (silent, refused) = (FailureMode::Silent, FailureMode::Refused);
+    for (faults, expected) in [
+        (&[(15, 35, silent)][..], ["11", "cut", "36", "41", "51"]),
+        (&[(15, 35, silent), (25, 38, silent)], ["11", "cut", "39", "41", "51"]),
+        (&[(15, 35, silent), (25, 38, refused)], ["11", "cut", "cut", "41", "51"]),
+    ] {
+        let mut setup = two_talkers();
+        for &(from, until, mode) in faults {
+            setup.fault(from, until, cut(these(&[0]), these(&[1]), mode));
+        }
+        let mut plan = setup.plan();
+        plan.retransmit(HostId(0), HostId(1), len(10));
+        let mut run = Run { world: World::new(plan), trace: Trace::recording() };
+        run.world.run_until(ms(100), &mut run.trace);
+        assert_eq!(deliveries(&run, 0), expected);
+    }
+}
