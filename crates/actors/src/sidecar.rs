@@ -47,6 +47,8 @@ pub enum SidecarRequest {
     Refused,
     /// Give up the lock, because its stop time has passed.
     StopActing,
+    /// Drop the lock without a release, because the worker stops.
+    Abandon,
     /// Write a plain key.
     Put(Key, u64),
 }
@@ -58,7 +60,7 @@ impl SidecarRequest {
             Self::Acquire => matches!(word, ClientEvent::Acquired { .. } | ClientEvent::Taken),
             Self::Release => *word == ClientEvent::Released,
             Self::Put(..) => *word == ClientEvent::PutDone,
-            Self::Refused | Self::StopActing => false,
+            Self::Refused | Self::StopActing | Self::Abandon => false,
         }
     }
 }
@@ -179,6 +181,7 @@ impl Sidecar {
             SidecarRequest::Release => client.release(now, for_client),
             SidecarRequest::Refused => client.write_rejected(for_client),
             SidecarRequest::StopActing => client.stop_time_reached(for_client),
+            SidecarRequest::Abandon => client.abandon(for_client),
             SidecarRequest::Put(key, value) => client.put(key.clone(), *value, now, for_client),
         }
         self.flush(index, out);

@@ -98,6 +98,8 @@ pub enum EndReason {
     Jeopardy,
     /// The grace period after the jeopardy ended: the session counts as expired.
     GraceExpired,
+    /// The worker stopped without a release.
+    Abandoned,
 }
 
 /// Note of a server or a client. Clock readings are of the host that emits the note.

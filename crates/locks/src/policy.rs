@@ -98,6 +98,10 @@ pub struct Policy {
     pub ignores_loss: bool,
     /// True if the worker can read the stop time.
     pub exposes_stop_time: bool,
+    /// True if a holder tries to release the lock before it gives it up.
+    pub releases_on_give_up: bool,
+    /// True if the first attempt after the loss of the lock renews the old lease.
+    pub reuses_lease: bool,
     pub on_lost_claim: LostClaim,
     /// Worker under whose name the client claims the lock. `None`: each claim has a name of its own.
     pub identity: Option<ProcessId>,
@@ -123,6 +127,8 @@ impl Policy {
         failures_max: None,
         ignores_loss: false,
         exposes_stop_time: true,
+        releases_on_give_up: false,
+        reuses_lease: false,
         on_lost_claim: LostClaim::Release,
         identity: None,
     };

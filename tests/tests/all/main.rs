@@ -3,6 +3,7 @@
 #![cfg(not(target_arch = "wasm32"))]
 
 mod assessment;
+mod availability;
 mod cases;
 mod clients;
 mod conformance;

@@ -202,6 +202,12 @@ impl LockHandle {
             Self::ViaSidecar(via_sidecar) => via_sidecar.give_up(index, SidecarRequest::StopActing, out),
         }
     }
+    pub(super) fn abandon(&mut self, index: u8, out: &mut impl Outbox<SimTypes>) {
+        match self {
+            Self::Own(client) => client.abandon(&mut ForClient { index, out }),
+            Self::ViaSidecar(via_sidecar) => via_sidecar.give_up(index, SidecarRequest::Abandon, out),
+        }
+    }
     pub(super) fn put(&mut self, index: u8, key: Key, value: u64, now: Now, out: &mut impl Outbox<SimTypes>) {
         match self {
             Self::Own(client) => client.put(key, value, now, &mut ForClient { index, out }),

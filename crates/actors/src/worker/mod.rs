@@ -72,6 +72,8 @@ pub struct WorkerConfig {
     pub on_rejected_write: FailureAction,
     /// Reaction to a lost lock.
     pub on_lock_loss: FailureAction,
+    /// If true, a worker that is asked to stop releases its locks.
+    pub release_on_terminate: bool,
     /// Lock clients, one for each lock that the program acquires.
     pub clients: Vec<Rc<locks::ClientConfig>>,
     /// Sidecar that runs the lock clients; `None` if they run in the worker's process.

@@ -364,7 +364,7 @@ impl Worker {
         out.disarm(Timer::Worker(WorkerTimer::StoreTimeout));
         self.waiting = Waiting::Stopped;
         self.close_connections(out);
-        self.close_sessions(now, out);
+        self.close_sessions(why, now, out);
     }
 
     /// Runs the shutdown steps instead of the rest of the program. Without such steps, stops at once.
@@ -384,10 +384,14 @@ impl Worker {
         self.run(now, out);
     }
 
-    /// Closes the sessions of a stopped program, which releases the locks that it still holds.
-    fn close_sessions(&mut self, now: Now, out: &mut impl Outbox<SimTypes>) {
+    /// Closes the sessions of a stopped program, which releases the locks that it still holds, unless it
+    /// leaves them to expire.
+    fn close_sessions(&mut self, why: StopReason, now: Now, out: &mut impl Outbox<SimTypes>) {
+        let abandons = why == StopReason::Terminated && !self.config.release_on_terminate;
         for (index, client) in self.clients.iter_mut().enumerate() {
-            if client.grant().is_some() || client.is_acquiring() {
+            if abandons && client.grant().is_some() {
+                client.abandon(index as u8, out);
+            } else if client.grant().is_some() || client.is_acquiring() {
                 client.release(index as u8, now, out);
             }
         }

@@ -201,6 +201,10 @@ impl Checker<'_> {
             let message = format!("{kind} does not store the name of a holder");
             self.report(location.key("identity"), message);
         }
+        if worker.renew.as_ref().is_some_and(|renew| renew.reuse_lease == Some(true)) && kind != "etcd" {
+            let message = format!("only a client of etcd can reuse its lease, not one of {kind}");
+            self.report(location.key("renew").key("reuse_lease"), message);
+        }
         if worker.renew.as_ref().is_some_and(|renew| renew.max_failures == Some(0)) {
             self.report(location.key("renew").key("max_failures"), "0 is out of range: expected at least 1");
         }

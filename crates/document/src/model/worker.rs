@@ -80,6 +80,10 @@ pub struct Worker {
     /// Default: "release".
     #[serde(default)]
     pub on_lost_claim: Option<LostClaim>,
+    /// Releases the locks that the worker still holds when it stops after a fault of the kind "terminate".
+    /// Default: true.
+    #[serde(default)]
+    pub release_on_terminate: Option<bool>,
     /// Steps of the worker before it stops, when a fault of the kind "terminate" asks it to, or with the
     /// reaction "shut-down". Default: none, the worker stops at once and releases its locks.
     #[serde(default)]
@@ -161,7 +165,8 @@ pub struct Renew {
     /// `session_heartbeat`; with Kubernetes its RetryPeriod; with the DynamoDB Lock Client a
     /// quarter of the lease.
     pub every: Option<Dur>,
-    /// Time to wait for an answer before the client asks another member. Default: "1s".
+    /// Time to wait for an answer before the client asks another member. Default: "1s"; with Kubernetes
+    /// half of RenewDeadline, but at least "1s".
     pub timeout: Option<Dur>,
     /// Pause before the next attempt when no member has answered. Default: "500ms"; with Consul
     /// "1s"; with Kubernetes its RetryPeriod.
@@ -191,6 +196,15 @@ pub struct Renew {
     /// Tells the worker its stop time. If false, a `check` step sees only whether the client has reported
     /// the loss of the lock. Default: true.
     pub exposes_stop_time: Option<bool>,
+    /// Makes a client that cannot renew in time try to release the lock. The worker continues until this
+    /// attempt has ended, for up to `timeout`. Default: false.
+    pub release_on_give_up: Option<bool>,
+    /// Makes a client that has given up the lock renew its old lease when it acquires the lock again. If the
+    /// lease still exists, the worker gets the same grant. Only with etcd. Default: false.
+    pub reuse_lease: Option<bool>,
+    /// Delivers a request or an answer when a silent partition ends within `timeout`, as TCP does on an
+    /// open connection. Default: false; with Kubernetes true.
+    pub retransmit: Option<bool>,
 }
 
 /// Instant from which a worker counts its lease.
@@ -268,7 +282,8 @@ pub enum LostClaim {
 pub enum Library {
     /// etcd's `concurrency.Mutex`. Counts the lease from the answer, and works until its end.
     EtcdMutex,
-    /// Patroni with etcd: loop_wait 10 s and retry_timeout 10 s.
+    /// Patroni with etcd: loop_wait 10 s and retry_timeout 10 s. A demoted leader takes its key back if
+    /// the key has not expired.
     Patroni,
     /// Redisson's `RLock` before version 3.44. After a failed renewal, the watchdog stops, and the worker is
     /// not told.
@@ -292,6 +307,12 @@ pub enum Library {
     HazelcastLock,
     /// Amazon's DynamoDB Lock Client without a session monitor. The worker is not told when its lease expires.
     AmazonLockClient,
+    /// The manager of controller-runtime, with its defaults. Does not release its lease.
+    ControllerRuntime,
+    /// kube-scheduler. Releases its lease after SIGTERM, and tries to when it has missed RenewDeadline.
+    KubeScheduler,
+    /// kube-controller-manager. Does not release its lease.
+    KubeControllerManager,
 }
 
 /// Method of waiting for a held lock.

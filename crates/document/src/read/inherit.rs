@@ -73,7 +73,7 @@ fn fill(worker: &mut Worker, model: &Worker) {
         ($($key:ident),*) => {$( worker.$key = worker.$key.or(model.$key); )*};
     }
     fill!(start, client, ttl, margin, wait, send_token, store_timeout, on_store_timeout);
-    fill!(on_rejected_write, on_lock_loss, on_lost_claim);
+    fill!(on_rejected_write, on_lock_loss, on_lost_claim, release_on_terminate);
     worker.renew = match (worker.renew.take(), renew) {
         (Some(own), Some(model)) => Some(own.or(model)),
         (own, model) => own.or_else(|| model.clone()),
@@ -103,6 +103,9 @@ impl Renew {
             check_every: self.check_every.or(others.check_every),
             on_loss: self.on_loss.or(others.on_loss),
             exposes_stop_time: self.exposes_stop_time.or(others.exposes_stop_time),
+            release_on_give_up: self.release_on_give_up.or(others.release_on_give_up),
+            reuse_lease: self.reuse_lease.or(others.reuse_lease),
+            retransmit: self.retransmit.or(others.retransmit),
         }
     }
 }

@@ -16,6 +16,7 @@ struct Settings {
     margin: Option<Dur>,
     wait: Option<Wait>,
     on_lock_loss: Option<FailureAction>,
+    release_on_terminate: Option<bool>,
     renew: Renew,
 }
 
@@ -31,6 +32,7 @@ impl Library {
             Self::Shedlock => &["postgres-row", "dynamodb-item", "redis"],
             Self::HazelcastLock => &["hazelcast"],
             Self::AmazonLockClient => &["dynamodb-lock-client"],
+            Self::ControllerRuntime | Self::KubeScheduler | Self::KubeControllerManager => &["kubernetes"],
         }
     }
 
@@ -48,6 +50,9 @@ impl Library {
             Self::Redisson4 => "Redisson, RenewalTask",
             Self::HazelcastLock => "Hazelcast, FencedLock",
             Self::AmazonLockClient => "Amazon, AmazonDynamoDBLockClient",
+            Self::ControllerRuntime => "controller-runtime, pkg/leaderelection/leader_election.go",
+            Self::KubeScheduler => "Kubernetes, cmd/kube-scheduler/app/server.go",
+            Self::KubeControllerManager => "Kubernetes, cmd/kube-controller-manager/app/controllermanager.go",
         }
     }
 
@@ -63,12 +68,15 @@ impl Library {
                 },
                 ..Settings::default()
             },
-            // `loop_wait` and `retry_timeout` are 10 s each.
+            // `loop_wait` and `retry_timeout` are 10 s each. The first request has a third of `retry_timeout`.
             Self::Patroni => Settings {
                 wait: Some(Wait::Watch),
+                on_lock_loss: Some(FailureAction::Restart),
                 renew: Renew {
                     every: secs(10),
-                    timeout: secs(3),
+                    timeout: Some(Dur(Span::from_millis(3_333))),
+                    reuse_lease: Some(true),
+                    retransmit: Some(true),
                     retry: secs(1),
                     anchor: Some(Anchor::Attempt),
                     give_up: Some(GiveUp::After(Dur::secs(20))),
@@ -123,6 +131,14 @@ impl Library {
                 renew: Renew { give_up: Some(GiveUp::After(Dur::secs(120))), ..Renew::default() },
                 ..Settings::default()
             },
+            Self::ControllerRuntime | Self::KubeControllerManager => {
+                Settings { release_on_terminate: Some(false), ..Settings::default() }
+            }
+            // `ReleaseOnCancel`.
+            Self::KubeScheduler => Settings {
+                renew: Renew { release_on_give_up: Some(true), ..Renew::default() },
+                ..Settings::default()
+            },
             Self::Shedlock => Settings {
                 wait: Some(Wait::Skip),
                 renew: Renew { give_up: Some(GiveUp::Never), automatic: Some(false), ..Renew::default() },
@@ -136,9 +152,10 @@ impl Library {
 pub(crate) fn fill(worker: &mut Worker, lock: &Lock) {
     let Some(library) = worker.client else { return };
     let ttl = lock.for_worker(worker).granted_ttl();
-    let Settings { margin, wait, on_lock_loss, renew } = library.settings(ttl.0);
+    let Settings { margin, wait, on_lock_loss, release_on_terminate, renew } = library.settings(ttl.0);
     worker.margin = worker.margin.or(margin);
     worker.wait = worker.wait.or(wait);
     worker.on_lock_loss = worker.on_lock_loss.or(on_lock_loss);
+    worker.release_on_terminate = worker.release_on_terminate.or(release_on_terminate);
     worker.renew = Some(worker.renew.take().unwrap_or_default().or(&renew));
 }

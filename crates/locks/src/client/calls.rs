@@ -189,9 +189,12 @@ impl Client {
         self.apply_step(step, None, now, out);
     }
 
-    /// Ends a release, and reports it to the worker if the worker asked for it.
-    pub(super) fn released(&mut self, purpose: Option<Purpose>) {
-        if purpose == Some(Purpose::Release) {
+    /// Ends a release, and reports it to the worker if the worker asked for it. A client that still holds
+    /// the lock has released it in order to give it up.
+    pub(super) fn released(&mut self, purpose: Option<Purpose>, out: &mut impl Outbox<ClientTypes>) {
+        if purpose == Some(Purpose::Release) && self.held.is_some() {
+            self.lose(EndReason::StopTime, out);
+        } else if purpose == Some(Purpose::Release) {
             self.state = ClientState::Idle;
             self.events.push_back(ClientEvent::Released);
         }
@@ -274,9 +277,9 @@ impl Client {
                 // The request may have acquired the lock. Release it and start again.
                 return self.abandon_try(now, out);
             }
-            Purpose::Release if call.failures + 1 >= servers * RELEASE_ROUNDS => {
+            Purpose::Release if self.held.is_some() || call.failures + 1 >= servers * RELEASE_ROUNDS => {
                 self.disconnect_all(out);
-                return self.released(Some(Purpose::Release)); // The lock expires or ends with its connection.
+                return self.released(Some(Purpose::Release), out); // The lock expires or ends with its connection.
             }
             _ => {}
         }

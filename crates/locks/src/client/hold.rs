@@ -244,6 +244,16 @@ impl Client {
                 out.arm(ClientTimer::Stop, end.due_at(now));
             }
             Some(_) => self.lose(EndReason::GraceExpired, out),
+            None if self.config.policy.releases_on_give_up => self.release_and_lose(now, out),
+            None => self.lose(EndReason::StopTime, out),
+        }
+    }
+
+    /// Tries once to release the lock. The worker learns of the loss when the attempt has ended.
+    fn release_and_lose(&mut self, now: Now, out: &mut impl Outbox<ClientTypes>) {
+        self.drop_calls(out);
+        match self.protocol(now, |protocol, cx| protocol.release_request(cx)) {
+            Some(request) => self.call(Purpose::Release, request, now, out),
             None => self.lose(EndReason::StopTime, out),
         }
     }

@@ -243,16 +243,22 @@ impl Client {
 
     /// Drops the lock because a store rejected its token.
     pub fn write_rejected(&mut self, out: &mut impl Outbox<ClientTypes>) {
-        if self.held.is_some() {
-            self.stop_holding(EndReason::WriteRefused, out);
-            self.forget(out);
-        }
+        self.drop_lock(EndReason::WriteRefused, out);
     }
 
     /// Drops the lock because a check before a write found that the stop time has passed.
     pub fn stop_time_reached(&mut self, out: &mut impl Outbox<ClientTypes>) {
+        self.drop_lock(EndReason::StopTime, out);
+    }
+
+    /// Drops the lock without a release, because the worker stops.
+    pub fn abandon(&mut self, out: &mut impl Outbox<ClientTypes>) {
+        self.drop_lock(EndReason::Abandoned, out);
+    }
+
+    fn drop_lock(&mut self, why: EndReason, out: &mut impl Outbox<ClientTypes>) {
         if self.held.is_some() {
-            self.stop_holding(EndReason::StopTime, out);
+            self.stop_holding(why, out);
             self.forget(out);
         }
     }
@@ -354,9 +360,10 @@ impl Client {
                 }
                 _ => self.gone(now, out),
             },
-            Step::Released => self.released(call.map(|call| call.purpose)),
+            Step::Release(request) => self.call(Purpose::Release, request, now, out),
+            Step::Released => self.released(call.map(|call| call.purpose), out),
             Step::ReleasedThenCleanUp(request) => {
-                self.released(call.map(|call| call.purpose));
+                self.released(call.map(|call| call.purpose), out);
                 self.call(Purpose::CleanUp, request, now, out);
             }
             Step::Written => self.events.push_back(ClientEvent::PutDone),

@@ -103,6 +103,8 @@ pub(crate) enum Step {
     NotRenewed,
     /// The service does not know the lease, or has granted the lock to another client.
     LeaseGone,
+    /// The lock counts as released only after this request as well.
+    Release(Request),
     /// The lock was released.
     Released,
     /// The lock was released. Send this request to clean up; nothing waits for its answer.

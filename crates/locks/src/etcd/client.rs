@@ -44,6 +44,8 @@ pub struct Protocol {
     /// queue.
     rechecks: bool,
     lease: Option<LeaseId>,
+    /// Lease of the last grant, until the client releases it or tries to reuse it.
+    held_lease: Option<LeaseId>,
     /// Revision at which the client's own key was created, which is its place in the queue.
     index: u64,
 }
@@ -76,17 +78,16 @@ impl Protocol {
     /// Creates a client. With `rechecks`, it looks for its own key when it reaches the head of the
     /// queue, as `Mutex` does. `Election.Campaign`, and `Mutex` before 3.5, do not check.
     pub fn new(rechecks: bool) -> Self {
-        Self { rechecks, lease: None, index: 0 }
+        Self { rechecks, lease: None, held_lease: None, index: 0 }
     }
-}
-
-/// Holds the lock. The revision of the client's key serves as grant id and as token.
-fn hold(revision: u64) -> Step {
-    Step::Hold { grant: GrantId(revision), token: Some(Token(revision)), lease: None }
 }
 
 impl crate::client::ClientProtocol for Protocol {
     fn start_attempt(&mut self, cx: Context<'_>) -> Step {
+        if let Some(lease) = self.held_lease.take().filter(|_| cx.policy.reuses_lease) {
+            self.lease = Some(lease);
+            return Step::Send(AcquirePhase::Open, request(super::Request::KeepAlive(lease)));
+        }
         match cx.policy.wait {
             Wait::Poll(_) | Wait::Watch => Step::Send(AcquirePhase::Query, get(cx.lock.clone())),
             Wait::Queue => ask_for_lease(cx),
@@ -98,6 +99,12 @@ impl crate::client::ClientProtocol for Protocol {
         match &**reply {
             Reply::Failed(EtcdError::LeaseNotFound) if purpose != Purpose::Put => Step::LeaseGone,
             Reply::Failed(fault) => Step::Failed(fault.text()),
+            Reply::KeptAlive(Some(ttl)) if purpose == Purpose::Try(AcquirePhase::Open) => {
+                self.lease.map_or(Step::LeaseGone, |lease| {
+                    let (phase, claim) = claim(lease, cx);
+                    Step::Opened(*ttl, phase, claim)
+                })
+            }
             Reply::KeptAlive(left) => left.map_or(Step::LeaseGone, Step::Renewed),
             Reply::Revoked(_) => Step::Released,
             Reply::Granted { lease, ttl } => {
@@ -124,6 +131,7 @@ impl crate::client::ClientProtocol for Protocol {
 
     /// Revokes the lease, which also deletes the key.
     fn release_request(&mut self, _cx: Context<'_>) -> Option<Request> {
+        self.held_lease = None;
         self.lease.take().map(|lease| request(super::Request::Revoke(lease)))
     }
 
@@ -156,18 +164,29 @@ fn claim(lease: LeaseId, cx: Context<'_>) -> (AcquirePhase, Request) {
 }
 
 impl Protocol {
+    /// Holds the lock. The revision of the client's key serves as grant id and as token.
+    fn hold(&mut self, revision: u64) -> Step {
+        self.held_lease = self.lease;
+        Step::Hold { grant: GrantId(revision), token: Some(Token(revision)), lease: None }
+    }
+
     fn txn_done(&mut self, purpose: Purpose, reply: &TxnReply, cx: Context<'_>) -> Step {
         match purpose {
-            Purpose::Try(AcquirePhase::Claim) if reply.succeeded => hold(reply.revision),
-            // Another client was faster. The lease of this attempt is not needed.
-            Purpose::Try(AcquirePhase::Claim) => Step::CleanUpAndRetryLater,
+            Purpose::Try(AcquirePhase::Claim) if reply.succeeded => self.hold(reply.revision),
+            Purpose::Try(AcquirePhase::Claim) => match reply.found.first() {
+                Some(Some((_, key))) if cx.policy.reuses_lease && key.lease == self.lease => {
+                    self.hold(key.create_revision)
+                }
+                // Another client was faster. The lease of this attempt is not needed.
+                _ => Step::CleanUpAndRetryLater,
+            },
             Purpose::Try(AcquirePhase::Enqueue) => {
                 let created =
                     |found: &Option<(Key, KeyValue)>| found.as_ref().map(|(_, kv)| kv.create_revision);
                 let own = if reply.succeeded { None } else { reply.found.first().and_then(created) };
                 self.index = own.unwrap_or(reply.revision);
                 if reply.found.last().and_then(created) == Some(self.index) {
-                    hold(self.index)
+                    self.hold(self.index)
                 } else {
                     self.look_ahead(cx)
                 }
@@ -197,8 +216,8 @@ impl Protocol {
             (Purpose::Try(AcquirePhase::Query), Some(_)) => Step::RetryLater,
             (Purpose::Try(AcquirePhase::LookAhead), Some((key, _))) => watch(key.clone(), found.revision + 1),
             (Purpose::Try(AcquirePhase::LookAhead), None) if self.rechecks => self.verify(cx),
-            (Purpose::Try(AcquirePhase::LookAhead), None) => hold(self.index),
-            (Purpose::Try(AcquirePhase::Verify), Some((_, value))) => hold(value.create_revision),
+            (Purpose::Try(AcquirePhase::LookAhead), None) => self.hold(self.index),
+            (Purpose::Try(AcquirePhase::Verify), Some((_, value))) => self.hold(value.create_revision),
             (Purpose::Try(AcquirePhase::Verify), None) => Step::LeaseGone,
             (
                 Purpose::Try(AcquirePhase::Open | AcquirePhase::Claim | AcquirePhase::Enqueue)

@@ -143,7 +143,15 @@ impl crate::client::ClientProtocol for Protocol {
                 Step::Failed("another candidate holds the lease")
             }
             (Purpose::KeepAlive, Reply::Conflict | Reply::Got(_)) => Step::LeaseGone,
-            (Purpose::Release, Reply::Written { .. } | Reply::Deleted | Reply::Conflict) => Step::Released,
+            // A renewal that the client has given up may have changed the version.
+            (Purpose::Release, Reply::Conflict) if cx.policy.releases_on_give_up => {
+                Step::Release(request(Request::Get { lock: cx.lock.clone() }))
+            }
+            (Purpose::Release, Reply::Got(Some(kept))) if kept.record.holder == Some(cx.identity()) => {
+                self.own_version = Some(kept.version);
+                self.release_request(cx).map_or(Step::Released, Step::Release)
+            }
+            (Purpose::Release, _) => Step::Released,
             (_, Reply::Got(_) | Reply::Written { .. } | Reply::Deleted | Reply::Conflict) => Step::Nothing,
         }
     }

@@ -337,6 +337,7 @@ impl EventWriter<'_> {
                 }
                 Loss::LeaseGone => format!("{name} gives up {lock}: the service says its lease is gone"),
                 Loss::WriteRefused => format!("{name} gives up {lock}: the store rejected its write"),
+                Loss::Abandoned => format!("{name} does not release {lock}"),
                 Loss::RenewalFailed => format!("{name} gives up {lock}: a renewal failed"),
                 Loss::Jeopardy | Loss::Expired => self.jeopardy_text(belief),
             };

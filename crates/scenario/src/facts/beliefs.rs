@@ -75,6 +75,8 @@ pub enum Loss {
     Expired,
     /// The holder crashed, or it learned that its sidecar had crashed.
     Crashed,
+    /// The holder stopped without a release.
+    Abandoned,
 }
 
 /// Time during which a worker waited for a lock.

@@ -38,7 +38,7 @@ const FREED: [(&str, Freed); 5] = [
 ];
 
 /// Words for the reasons for which a client stops holding a lock.
-const ENDED: [(&str, EndReason); 7] = [
+const ENDED: [(&str, EndReason); 8] = [
     ("released", EndReason::Released),
     ("stop-time", EndReason::StopTime),
     ("lease-gone", EndReason::LeaseGone),
@@ -46,6 +46,7 @@ const ENDED: [(&str, EndReason); 7] = [
     ("write-refused", EndReason::WriteRefused),
     ("jeopardy", EndReason::Jeopardy),
     ("grace-expired", EndReason::GraceExpired),
+    ("abandoned", EndReason::Abandoned),
 ];
 
 /// Words for the phases of a fault.

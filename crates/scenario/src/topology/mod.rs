@@ -172,6 +172,7 @@ pub(crate) fn plan_until(scenario: &Scenario, horizon: SimTime) -> (Topology, Pl
         plan.host(host_spec(scenario, name));
     }
     links(&scenario.network, &topology, &mut plan);
+    workers::retransmissions(scenario, &topology, &mut plan);
     let service = service::Service::new(&scenario.lock, &topology);
     for member in &topology.members {
         let (actor, disk_latency) = match member.group {

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use kernel::{ProcessId, Span};
+use kernel::{Plan, ProcessId, Span};
 use locks::{HolderQuery, Policy};
 
 use super::service::Service;
@@ -51,11 +51,28 @@ fn policy(scenario: &Scenario, worker: &model::Worker) -> Policy {
         failures_max: renew.max_failures,
         ignores_loss: renew.on_loss.unwrap_or(defaults.on_loss) == model::LossAction::Retry,
         exposes_stop_time: renew.exposes_stop_time.unwrap_or(true),
+        releases_on_give_up: renew.release_on_give_up.unwrap_or(false),
+        reuses_lease: renew.reuse_lease.unwrap_or(false),
         on_lost_claim: match worker.on_lost_claim {
             Some(model::LostClaim::Leave) => locks::LostClaim::Leave,
             Some(model::LostClaim::Release) | None => locks::LostClaim::Release,
         },
         identity: None,
+    }
+}
+
+/// Makes the links between workers and lock servers retransmit, for as long as a client waits for an answer.
+pub(super) fn retransmissions(scenario: &Scenario, topology: &Topology, plan: &mut Plan<Actor>) {
+    for member in topology.group(Group::Workers) {
+        let worker = named(&scenario.worker, |worker| &worker.name, &member.name);
+        let own = worker.renew.as_ref().and_then(|renew| renew.retransmit);
+        if own.unwrap_or_else(|| scenario.lock.client_defaults().retransmit) {
+            let timeout = policy(scenario, worker).timeout;
+            for server in topology.group(Group::LockService) {
+                plan.retransmit(member.host, server.host, timeout);
+                plan.retransmit(server.host, member.host, timeout);
+            }
+        }
     }
 }
 
@@ -116,6 +133,7 @@ pub(super) fn worker(
         },
         on_rejected_write: on_failure(worker.on_rejected_write),
         on_lock_loss: on_failure(worker.on_lock_loss),
+        release_on_terminate: worker.release_on_terminate.unwrap_or(true),
         clients,
         sidecar,
         protected_by,

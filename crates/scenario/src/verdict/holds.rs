@@ -97,7 +97,8 @@ fn first_loss<'a>(facts: &'a Facts, belief: &Belief) -> Option<(SimTime, LostBy<
         None => true,
     };
     let unnoticed = by_service.into_iter().chain(second).filter(is_believed).min_by_key(|(at, _)| *at);
-    let given_up = belief.ended.filter(|(_, why)| !matches!(why, Loss::Released | Loss::Jeopardy));
+    let given_up =
+        belief.ended.filter(|(_, why)| !matches!(why, Loss::Released | Loss::Jeopardy | Loss::Abandoned));
     unnoticed.or(given_up.map(|(at, why)| (at, LostBy::Holder(why))))
 }
 

@@ -26,7 +26,8 @@ fn the_known_remedy_is_among_the_first_three() {
         ("fix-omits-idempotency", Damage, &["store.data.idempotency={ retention = \"24h\" }"]),
         ("pause-outlasts-run", Damage, &["store.db.kind=fenced-row", "lock.ttl=90s"]),
         ("k8s-api-restart", Lost, &["lock.renew_deadline=15s"]),
-        ("k8s-slow-api", Lost, &["worker.A.renew.timeout=10s", "lock.renew_deadline=90s"]),
+        // A request may take half of RenewDeadline, which is then longer than the delay of 6 s.
+        ("k8s-slow-api", Lost, &["worker.A.renew.timeout=10s", "lock.renew_deadline=15s"]),
         ("kafka-advice-livelock", NoProgress, &["lock.ttl=60s"]),
         ("kafka-max-poll", Damage, &["lock.ttl=60s"]),
         ("laravel-24h", Stuck, &["lock.ttl=45s"]),

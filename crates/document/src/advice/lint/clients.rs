@@ -98,6 +98,12 @@ impl Linter<'_> {
         } else {
             (gives_up, "renew.give_up", RemedyKind::StopOnLoss)
         };
+        if client.renew.release_on_give_up == Some(true) {
+            if stops <= free_after {
+                (key, remedy) = ("renew.release_on_give_up", RemedyKind::StopAtOnce);
+            }
+            stops += timeout;
+        }
         let shutdown = work_in(worker.shutdown.as_deref().unwrap_or_default());
         let mut including = String::new();
         if worker.on_lock_loss == Some(FailureAction::ShutDown) && shutdown > Span::ZERO {

@@ -10,9 +10,6 @@ use crate::model::{
 };
 use crate::text::length;
 
-/// Time that a client waits for the answer to a renewal, unless the document says otherwise.
-const RENEW_TIMEOUT: Span = Span::from_secs(1);
-
 impl Linter<'_> {
     pub(super) fn timing(&mut self) {
         let scenario = self.scenario;
@@ -86,7 +83,7 @@ impl Linter<'_> {
             );
             self.find(Rule::WallClockLease, &path, text, &[RemedyKind::MonotonicSchedule]);
         }
-        let late = renew.timeout.map_or(RENEW_TIMEOUT, |timeout| timeout.0).saturating_sub(margin);
+        let late = Client::of(self.scenario, worker).timeout.saturating_sub(margin);
         if renew.anchor == Some(Anchor::Received) && late > Span::ZERO {
             let path = format!("worker.{name}.renew.anchor");
             let text = format!(
@@ -187,7 +184,7 @@ impl Linter<'_> {
             return;
         }
         let every = renew.every.map_or(defaults.renew_every, |every| every.0);
-        let timeout = renew.timeout.map_or(RENEW_TIMEOUT, |timeout| timeout.0);
+        let timeout = renew.timeout.map_or(defaults.timeout, |timeout| timeout.0);
         let retry = renew.retry.map_or(defaults.retry, |retry| retry.0);
         let (stop, ends) = match renew.give_up.unwrap_or(defaults.give_up) {
             GiveUp::StopTime => (ttl.saturating_sub(margin), "stops"),

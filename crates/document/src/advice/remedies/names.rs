@@ -20,9 +20,14 @@ pub(super) fn sort_and_name(
                 kind
             };
             let of_client = match library {
-                None | Some(Library::HazelcastLock | Library::AmazonLockClient) => {
-                    of_usual_client(kind, lock)
-                }
+                None
+                | Some(
+                    Library::HazelcastLock
+                    | Library::AmazonLockClient
+                    | Library::ControllerRuntime
+                    | Library::KubeScheduler
+                    | Library::KubeControllerManager,
+                ) => of_usual_client(kind, lock),
                 Some(library) => of_library(kind, library),
             };
             let name = of_client.or_else(|| of_server(kind, lock));

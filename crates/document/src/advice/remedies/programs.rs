@@ -5,7 +5,7 @@ use kernel::Span;
 use super::RemedyKind as Kind;
 use super::edits::{Edits, text};
 use crate::advice::client::Client;
-use crate::model::{Scenario, StoreKind, Wait, Worker};
+use crate::model::{Lock, Scenario, StoreKind, Wait, Worker};
 use crate::{Document, Value};
 
 /// Verbs of the steps that use a store under its lock.
@@ -17,6 +17,14 @@ pub(super) fn edit(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
     if kind == Kind::HoldLonger {
         let skips = |client: &Client<'_>| (client.worker.wait == Some(Wait::Skip)).then_some(client.ttl);
         hold = edits.longer(Span::ZERO, edits.extremes(&skips)?.0)?;
+    }
+    if kind == Kind::ReleaseOnExit {
+        let keeps = |client: &Client<'_>| client.worker.release_on_terminate == Some(false);
+        edits.workers("release_on_terminate", "true", &keeps);
+        // client-go has one setting for both.
+        if matches!(scenario.lock, Lock::Kubernetes(_)) {
+            edits.workers("renew.release_on_give_up", "true", &keeps);
+        }
     }
     for key in ["program", "shutdown"] {
         edits.each_worker(key, &|Client { worker, .. }| {

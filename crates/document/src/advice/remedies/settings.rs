@@ -200,7 +200,10 @@ pub(super) fn worker(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
             edits.workers("on_lock_loss", "stop", &|client| client.worker.on_lock_loss == Some(Ignore));
         }
         Kind::StopAtOnce => {
-            edits.workers("on_lock_loss", "stop", &|client| client.worker.on_lock_loss == Some(ShutDown))
+            edits.workers("on_lock_loss", "stop", &|client| client.worker.on_lock_loss == Some(ShutDown));
+            edits.workers("renew.release_on_give_up", "false", &|client| {
+                client.renew.release_on_give_up == Some(true)
+            });
         }
         Kind::StopOnRejection => edits
             .workers("on_rejected_write", "stop", &|client| client.worker.on_rejected_write == Some(Ignore)),

@@ -189,6 +189,7 @@ fn default_client(section: &(impl LockSection + ?Sized)) -> ClientDefaults {
         anchor: Anchor::Sent,
         give_up: GiveUp::StopTime,
         on_loss: LossAction::Report,
+        retransmit: false,
     }
 }
 
@@ -275,6 +276,7 @@ pub struct ClientDefaults {
     pub anchor: Anchor,
     pub give_up: GiveUp,
     pub on_loss: LossAction,
+    pub retransmit: bool,
 }
 
 fn named(count: usize) -> Vec<String> {

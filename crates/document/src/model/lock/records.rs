@@ -113,7 +113,8 @@ impl LockSection for Kubernetes {
         ClientDefaults {
             margin: self.ttl.0.saturating_sub(stops_after),
             renew_every: self.retry.0,
-            timeout: Span::from_secs(1),
+            // As `resourcelock.NewFromKubeconfig` and controller-runtime.
+            timeout: self.effective_renew_deadline().scaled(1, 2).max(SECOND.0),
             retry: self.retry.0,
             anchor: Anchor::Attempt,
             give_up: if stops_after > self.ttl.0 {
@@ -122,6 +123,7 @@ impl LockSection for Kubernetes {
                 GiveUp::StopTime
             },
             on_loss: LossAction::Retry,
+            retransmit: true,
         }
     }
     fn check(&self, check: &mut Checker<'_>, at: &Location) {

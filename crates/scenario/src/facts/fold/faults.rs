@@ -92,6 +92,7 @@ impl Fold<'_> {
         let loss = match request {
             SidecarRequest::Release => Loss::Released,
             SidecarRequest::Refused => Loss::WriteRefused,
+            SidecarRequest::Abandon => Loss::Abandoned,
             SidecarRequest::StopActing => Loss::StopTime,
             SidecarRequest::Acquire | SidecarRequest::Put(..) => return,
         };

@@ -114,6 +114,7 @@ impl Fold<'_> {
                     EndReason::RenewalFailed => Loss::RenewalFailed,
                     EndReason::Released => Loss::Released,
                     EndReason::WriteRefused => Loss::WriteRefused,
+                    EndReason::Abandoned => Loss::Abandoned,
                     EndReason::Jeopardy => Loss::Jeopardy,
                     EndReason::GraceExpired => Loss::Expired,
                 };

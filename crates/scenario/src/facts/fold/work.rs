@@ -85,9 +85,9 @@ fn stop_reason(why: &StopReason) -> String {
         StopReason::LostLock(EndReason::GraceExpired) => {
             "its grace period is over and its session has expired".into()
         }
-        StopReason::LostLock(EndReason::Released | EndReason::WriteRefused | EndReason::Jeopardy) => {
-            "it gave up the lock".into()
-        }
+        StopReason::LostLock(
+            EndReason::Released | EndReason::WriteRefused | EndReason::Jeopardy | EndReason::Abandoned,
+        ) => "it gave up the lock".into(),
         StopReason::Rejected(_) => "its write was rejected".into(),
         StopReason::StopTime => "its stop time had passed when it checked".into(),
     }

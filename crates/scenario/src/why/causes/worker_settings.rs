@@ -189,6 +189,14 @@ impl Explainer<'_> {
             is_unaware,
             |worker| renew(worker).blocking = None,
         );
+        add(
+            text_if(
+                set.release_on_give_up == Some(true),
+                "works until its attempt to release the lock has ended",
+            ),
+            is_unaware,
+            |worker| renew(worker).release_on_give_up = None,
+        );
         let retries = set.on_loss == Some(LossAction::Retry) && usual.on_loss != LossAction::Retry;
         add(text_if(retries, "ignores the answer that its lease is gone"), false, |worker| {
             renew(worker).on_loss = None
