@@ -104,6 +104,7 @@ const CHANGES: &[Change] = &[
         "worker.A.renew.automatic",
     ),
     (&[("lock.ttl", "1s")], "adjusted-lease", "lock.ttl"),
+    (&[("lock.kind", "redis"), ("worker.A.client", "redisson")], "older-version", "worker.A.client"),
     (&[("lock.kind", "redlock"), ("lock.persistence", "always")], "no-token", "lock.kind"),
     (&[("lock.kind", "dynamodb-item")], "clock-margin", "lock.clock_margin"),
     (&[("worker.A.program.1", "{ take = \"billing\", every = \"1s\" }")], "no-sweeper", "store.billing"),
