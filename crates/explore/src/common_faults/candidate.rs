@@ -155,6 +155,16 @@ pub(super) fn near(run: &Run, fault: CommonFault, playhead: SimTime) -> Vec<Cand
         }
         CommonFault::ClockSkew => None,
     });
+    if fault == CommonFault::Failover {
+        // The last leader is there to be hit, also if nobody leads at the other instants.
+        let led = run
+            .facts
+            .leader_terms
+            .last()
+            .map(|term| term.from.since(SimTime::ZERO).rounded_up_to(step) + step);
+        let led = led.filter(|at| SimTime::ZERO + *at < run.end());
+        sites.extend(Site::early(run).zip(led).map(|(early, at)| Site { at, ..early }));
+    }
     at_sites(run, fault, &sites)
 }
 

@@ -154,3 +154,12 @@ fn a_search_tries_one_failover_of_each_length() {
     let result = search.result();
     assert_eq!((result.covered.single_faults, result.scope.lengths.len()), (2, 2));
 }
+
+/// At 46 s the old primary is down, and no replica has been promoted yet.
+#[test]
+fn a_failover_is_not_placed_where_nobody_leads() {
+    let (document, id) = add(&story("redis-failover", &[]), CommonFault::Failover, &near(46));
+    let run = run(&document);
+    let failovers = scenario::facts::failovers(&run.facts, &run.topology);
+    assert!(failovers.iter().any(|failover| *run.topology.faults[usize::from(failover.fault.0)].id == *id));
+}
