@@ -112,6 +112,6 @@ mod tests {
     fn browser_means_every_step_that_needs_one() {
         let others = chosen("--skip browser");
         let of_browser: Vec<_> = chosen("--all").into_iter().filter(|step| !others.contains(step)).collect();
-        assert_eq!(of_browser, ["wasm-chrome", "wasm-firefox", "e2e", "firefox", "embeds"]);
+        assert_eq!(of_browser, ["wasm-chrome", "components", "wasm-firefox", "e2e", "firefox", "embeds"]);
     }
 }
