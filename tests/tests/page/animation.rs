@@ -7,7 +7,7 @@ use crate::input::Pointer;
 use crate::page::Page;
 
 /// Number of frames of each drag.
-const FRAMES: u32 = 8;
+const FRAMES: u32 = 5;
 /// Number of frames for which the result of a drag stays.
 const HELD: usize = 6;
 
