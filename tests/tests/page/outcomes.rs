@@ -239,7 +239,7 @@ fn a_curve_compares_the_values_of_a_duration() {
         page.screenshot("curves").await;
         let list = page.text("#curves-said").await;
         assert!(list.contains("No damage, whatever the start time."), "{list}");
-        page.click("#curves-said [aria-label='6 s to 8 s: open the run']").await;
+        page.click("#curves-said [aria-label='6 s to 10 s: open the run']").await;
         page.shown("damage", &damage).await;
 
         page.choose("#curves-every", "").await;
