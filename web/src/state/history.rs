@@ -47,7 +47,7 @@ enum Text {
 }
 
 /// Every so many revisions the text is saved completely, which limits the time to rebuild one.
-const WHOLE_EVERY: usize = 32;
+const WHOLE_EVERY: usize = 64;
 
 /// A row of the History tab.
 #[derive(Clone, PartialEq, Debug)]
