@@ -148,22 +148,16 @@ pub(super) fn near(run: &Run, fault: CommonFault, playhead: SimTime) -> Vec<Cand
     let mut sites: Vec<Site> = sites.into_iter().flatten().collect();
     sites.dedup();
     // Another fault can have stopped the first holder or the leader already.
-    sites.extend(match fault {
-        CommonFault::Pause | CommonFault::Partition => Site::of_next_holder(run),
+    match fault {
+        CommonFault::Pause | CommonFault::Partition => sites.extend(Site::of_next_holder(run)),
         CommonFault::Failover => {
-            Site::early(run).map(|early| Site { at, ..early }).filter(|_| SimTime::ZERO + at < run.end())
+            // The last leader is there to be hit, also if nobody leads at the other instants.
+            let last = run.facts.leader_terms.last();
+            let led = last.map(|term| term.from.since(SimTime::ZERO).rounded_up_to(step) + step);
+            let starts = [Some(at), led].into_iter().flatten().filter(|at| SimTime::ZERO + *at < run.end());
+            sites.extend(starts.filter_map(|at| Some(Site { at, ..Site::early(run)? })));
         }
-        CommonFault::ClockSkew => None,
-    });
-    if fault == CommonFault::Failover {
-        // The last leader is there to be hit, also if nobody leads at the other instants.
-        let led = run
-            .facts
-            .leader_terms
-            .last()
-            .map(|term| term.from.since(SimTime::ZERO).rounded_up_to(step) + step);
-        let led = led.filter(|at| SimTime::ZERO + *at < run.end());
-        sites.extend(Site::early(run).zip(led).map(|(early, at)| Site { at, ..early }));
+        CommonFault::ClockSkew => {}
     }
     at_sites(run, fault, &sites)
 }
