@@ -11,7 +11,7 @@ use crate::state::session::{Session, ValidDocument};
 use crate::ui::options::Options;
 use crate::ui::signal::Depend as _;
 
-/// What a field says about its key.
+/// Texts of a key's field.
 #[derive(Clone, PartialEq)]
 struct KeyText {
     label: String,

@@ -17,7 +17,7 @@ pub(super) struct Drag {
     /// move during the drag.
     pub(super) from: Point,
     pub(super) scale: Scale,
-    /// Whether the pointer has begun to move sideways, and up or down.
+    /// True once the pointer has begun to move sideways, and up or down.
     pub(super) has_moved: (bool, bool),
     /// State of the edit history after the first move.
     pub(super) history_version: Option<u32>,

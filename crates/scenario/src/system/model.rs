@@ -101,7 +101,7 @@ pub struct WorkerView {
     pub service: Option<ServiceLease>,
 }
 
-/// What a worker believes about the lock.
+/// A worker's belief about the lock.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum WorkerState {
     Holds,

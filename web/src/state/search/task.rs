@@ -9,7 +9,7 @@ use serde_json::Value;
 pub(crate) enum Task {
     /// The outcome for every value of a duration. A part of a larger search has no intermediate reports.
     Strip { document: String, vary: String, budget: u64, is_part: bool },
-    /// Whether a pause or a partition of a holder does damage.
+    /// Search for a pause or a partition of a holder that does damage.
     Safety { document: String },
     /// Changes that repair the run, or all runs of a range.
     Fixes { document: String, vary: Option<String> },

@@ -19,7 +19,7 @@ pub(crate) struct Scripts {
     pub(crate) program: String,
 }
 
-/// What a worker tells the page.
+/// Message from a worker to the page.
 pub(super) enum Answer {
     Ready,
     Status(Status),

@@ -16,12 +16,12 @@ pub enum WaitSupport {
     Poll(Dur),
 }
 
-/// How the servers of a lock service keep its state.
+/// Way in which the servers of a lock service keep its state.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Shape {
     /// An elected leader replicates a log. The simulation uses Raft.
     ReplicatedLog {
-        /// What the real service uses in place of Raft, such as "Zab".
+        /// Protocol that the real service uses in place of Raft, such as "Zab".
         stands_in_for: Option<&'static str>,
     },
     /// A primary answers, and copies its state to replicas afterwards.
@@ -49,7 +49,7 @@ pub struct Kind {
     pub name: &'static str,
     /// Description in one line.
     pub about: &'static str,
-    /// How the servers keep the state.
+    /// Way in which the servers keep the state.
     pub shape: Shape,
     /// Minimum number of servers.
     pub nodes_min: usize,
