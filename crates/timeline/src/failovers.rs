@@ -75,7 +75,7 @@ fn leases(builder: &mut LayoutBuilder<'_>, failover: &Failover) {
         let lease = &builder.scene.facts.leases[index];
         let at: SimTime = lease.ended.map_or(since, |(ended, _)| ended.min(since));
         let (Some((_, lane)), Some(x)) = (builder.lane(lease.worker), builder.x(at)) else { continue };
-        let what = if lease.deadlines.is_empty() { "lock" } else { "lease" };
+        let what = lease.noun();
         let style = if fate == LeaseFate::Lost { LabelStyle::MarkHarmful } else { LabelStyle::Stop };
         let y = lane.body.y + builder.sizes.worker_rows.lease.0 / 2.0;
         builder.label(Hue::Plain, 1).texts(style, &[&format!("{what} {}", fate.word())], &|width| {

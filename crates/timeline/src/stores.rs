@@ -8,6 +8,7 @@ use crate::builder::{LayoutBuilder, insert};
 use crate::labels::LabelStyle;
 use crate::layout::{FenceLine, Hue, Lane};
 use crate::placement::HALF_LINE;
+use crate::with_commas;
 use crate::{Point, Rect, writes};
 
 pub(crate) fn add(builder: &mut LayoutBuilder<'_>) {
@@ -104,19 +105,6 @@ pub(crate) fn verdict(write: &Write) -> String {
         (true, None, _) if write.stale => "stale write accepted".to_string(),
         (true, _, _) => "accepted".to_string(),
     }
-}
-
-/// Formats a number with a comma between groups of three digits.
-pub fn with_commas(number: u64) -> String {
-    let digits = number.to_string();
-    let mut text = String::with_capacity(digits.len() + digits.len() / 3);
-    for (index, digit) in digits.chars().enumerate() {
-        if index > 0 && (digits.len() - index).is_multiple_of(3) {
-            text.push(',');
-        }
-        text.push(digit);
-    }
-    text
 }
 
 /// Returns the state of a store's row at an instant.

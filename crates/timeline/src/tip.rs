@@ -5,7 +5,8 @@ use kernel::{ProcessId, RecordId, SimTime};
 use scenario::facts::{Facts, IncidentKind, SweepKind, Write, WriteKind};
 
 use crate::layout::{Mark, MarkSource};
-use crate::stores::{verdict, with_commas};
+use crate::stores::verdict;
+use crate::with_commas;
 use crate::{Scene, layout::MarkTone};
 
 /// Returns the tooltip of a mark: the time and a sentence.

@@ -10,7 +10,8 @@ use crate::builder::LayoutBuilder;
 use crate::labels::LabelStyle;
 use crate::layout::{Hue, Lane, Mark, MarkKind, MarkSource, MarkTone};
 use crate::placement::{HALF_LINE, Obstacle, REQUIRED, around, level};
-use crate::stores::{TokenLevels, verdict, with_commas};
+use crate::stores::{TokenLevels, verdict};
+use crate::with_commas;
 
 /// Distance below which an ordinary write joins the mark of the one before it.
 const NEAR: f64 = 16.0;

@@ -31,7 +31,7 @@ pub enum Succession {
     Restart,
 }
 
-/// What a failover did to a lease.
+/// Effect of a failover on a lease.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum LeaseFate {
     /// The new leader restarted the lease at full length.
@@ -194,7 +194,7 @@ impl Failover {
         for &(index, fate) in &self.leases {
             let lease = &facts.leases[index];
             let owner = possessive(topology.name(lease.worker));
-            let what = if lease.deadlines.is_empty() { "lock" } else { "lease" };
+            let what = lease.noun();
             let is_one_of_several =
                 self.leases.iter().any(|(other, _)| facts.leases[*other].lock != lease.lock);
             let of = if is_one_of_several { format!(" on {}", lease.lock) } else { String::new() };

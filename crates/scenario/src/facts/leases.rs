@@ -90,3 +90,10 @@ pub enum Ending {
     /// This process deleted the lock, although it did not hold it.
     Deleted(ProcessId),
 }
+
+impl Lease {
+    /// Returns "lease", or "lock" if it has no deadline.
+    pub fn noun(&self) -> &'static str {
+        if self.deadlines.is_empty() { "lock" } else { "lease" }
+    }
+}
