@@ -79,7 +79,7 @@ pub(super) fn figure(
                 <Reset />
                 {app.map(|page| page_link(session, page))}
             </div>
-            <details class="figure-more figure-events">
+            <details class="figure-more">
                 <summary>"All events"</summary>
                 <p class="hint">{move || (!session.is_edited()).then(|| session.about())}</p>
                 <div id="events"><Events differs=alone /></div>

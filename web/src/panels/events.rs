@@ -12,6 +12,7 @@ use crate::state::session::Session;
 use crate::timeline::TimelineContext;
 use crate::ui::canvas::on_resize;
 use crate::ui::colours::{hue_colour, tone_class};
+use crate::ui::focus::focus_in;
 use crate::ui::format::seconds_column;
 use crate::ui::signal::Depend as _;
 
@@ -151,9 +152,8 @@ fn arrow(event: KeyboardEvent) {
         (Some(row), "ArrowUp") => row.previous_element_sibling(),
         _ => return,
     };
-    let button = next.and_then(|row| row.query_selector("button").ok().flatten());
-    if let Some(button) = button.and_then(|button| button.dyn_into::<web_sys::HtmlElement>().ok()) {
-        let _ = button.focus();
+    if let Some(row) = next {
+        focus_in(&row, "button");
     }
     event.prevent_default();
 }

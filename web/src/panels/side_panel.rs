@@ -3,8 +3,6 @@
 use leptos::ev::KeyboardEvent;
 use leptos::html;
 use leptos::prelude::*;
-use wasm_bindgen::JsCast as _;
-use web_sys::HtmlElement;
 
 use crate::charts::{Charts, Curves};
 use crate::panels::code::Code;
@@ -20,6 +18,7 @@ use crate::panels::now::Now;
 use crate::panels::setup::Setup;
 use crate::panels::why::Why;
 use crate::state::tab::{OpenTab, Tab};
+use crate::ui::focus::focus;
 
 /// A button that opens one of the tabs that are not always listed.
 #[component]
@@ -90,9 +89,7 @@ fn TabBar(open: Memo<Tab>) -> impl IntoView {
             _ => return,
         }];
         chosen.set(next);
-        if let Some(button) = document().get_element_by_id(&format!("tab-{}", next.id())) {
-            let _ = button.unchecked_into::<HtmlElement>().focus();
-        }
+        focus(document().get_element_by_id(&format!("tab-{}", next.id())));
         event.prevent_default();
         event.stop_propagation();
     };
@@ -112,7 +109,5 @@ fn TabBar(open: Memo<Tab>) -> impl IntoView {
 fn reveal(root: NodeRef<html::Aside>) {
     let Some(root) = root.get_untracked() else { return };
     root.scroll_into_view();
-    if let Some(content) = root.last_element_child() {
-        let _ = content.unchecked_into::<HtmlElement>().focus();
-    }
+    focus(root.last_element_child());
 }

@@ -25,13 +25,13 @@ use leptos::html;
 use leptos::prelude::*;
 use scenario::Run;
 use timeline::{CausalCone, Hue, Layout, Options, Scene};
-use wasm_bindgen::JsCast as _;
-use web_sys::{HtmlElement, MouseEvent, PointerEvent, WheelEvent};
+use web_sys::{MouseEvent, PointerEvent, WheelEvent};
 
 use crate::state::compare::Compare;
 use crate::state::session::Session;
 use crate::state::zoom::Zoom;
 use crate::ui::canvas::width_of;
+use crate::ui::focus::focus_in;
 use crate::ui::format::px;
 use crate::ui::measure::measure;
 use crate::ui::palette;
@@ -131,13 +131,8 @@ impl TimelineContext {
 
     fn focus(self, selector: String) {
         request_animation_frame(move || {
-            let slider = self
-                .root
-                .try_get_untracked()
-                .flatten()
-                .and_then(|root| root.query_selector(&selector).ok()?);
-            if let Some(slider) = slider {
-                let _ = slider.unchecked_into::<HtmlElement>().focus();
+            if let Some(root) = self.root.try_get_untracked().flatten() {
+                focus_in(&root, &selector);
             }
         });
     }

@@ -15,6 +15,7 @@ use super::faults::arrow;
 use super::outcome_strip::DESCRIPTION;
 use crate::state::session::Session;
 use crate::state::tab::OpenTab;
+use crate::ui::focus::focus_in;
 use crate::ui::format::{millis, rect_style};
 
 /// Minimum size of a slider in pixels.
@@ -138,10 +139,7 @@ impl TimelineContext {
             return;
         };
         self.focused_timing.set(Some(focused_timing));
-        let control = root.query_selector(&format!("[data-length='{path}']")).ok().flatten();
-        if let Some(control) = control.and_then(|control| control.dyn_into::<HtmlElement>().ok()) {
-            let _ = control.focus();
-        }
+        focus_in(&root, &format!("[data-length='{path}']"));
     }
 }
 

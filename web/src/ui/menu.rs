@@ -4,7 +4,9 @@ use leptos::ev::{self, FocusEvent, KeyboardEvent, MouseEvent};
 use leptos::html;
 use leptos::prelude::*;
 use wasm_bindgen::JsCast as _;
-use web_sys::{Element, EventTarget, HtmlElement, Node};
+use web_sys::{Element, EventTarget, Node};
+
+use crate::ui::focus::focus;
 
 /// The menu. Escape closes it, and so does a click on one of its buttons or outside it. Its content exists
 /// only while it is open.
@@ -27,9 +29,7 @@ pub(crate) fn Menu(
         let Some(menu) = menu.get_untracked() else { return };
         let has_focus = contains(document().active_element().map(Into::into));
         menu.set_open(false);
-        if let Some(button) = menu.first_element_child().filter(|_| has_focus) {
-            let _ = button.unchecked_into::<HtmlElement>().focus();
-        }
+        focus(menu.first_element_child().filter(|_| has_focus));
     };
     let leave = move |event: FocusEvent| {
         if let Some(menu) = menu.get_untracked()

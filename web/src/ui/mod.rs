@@ -5,6 +5,7 @@ pub(crate) mod canvas;
 pub(crate) mod canvas_pen;
 pub(crate) mod colours;
 pub(crate) mod download;
+pub(crate) mod focus;
 pub(crate) mod format;
 pub(crate) mod in_place;
 pub(crate) mod measure;

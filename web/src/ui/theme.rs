@@ -39,8 +39,7 @@ impl Theme {
         expect_context()
     }
     fn of_system() -> Self {
-        let dark = window().match_media(QUERY).ok().flatten().is_some_and(|query| query.matches());
-        Self::of(dark)
+        Self::of(matches_media(QUERY))
     }
     fn chosen() -> Option<Self> {
         let kept = window().local_storage().ok().flatten()?.get_item(KEY).ok().flatten()?;
@@ -104,4 +103,9 @@ pub(crate) fn ThemeSwitch() -> impl IntoView {
     };
     let label = move || format!("Use {} theme", theme.get().other().word());
     view! { <button id="theme" class="chip" type="button" on:click=turn>{label}</button> }
+}
+
+/// Returns true if a media query matches now.
+pub(crate) fn matches_media(query: &str) -> bool {
+    window().match_media(query).ok().flatten().is_some_and(|query| query.matches())
 }

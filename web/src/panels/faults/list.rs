@@ -23,6 +23,11 @@ pub(super) fn title_of(fault: Memo<Option<Fault>>) -> Memo<Option<String>> {
     })
 }
 
+/// Returns true if an enabled fault does not occur in the run.
+pub(super) fn misses(session: Session, id: Memo<String>) -> bool {
+    FaultInfo::find(&session.run.read(), &id.read()).is_some_and(|info| info.times.is_none())
+}
+
 #[component]
 pub(crate) fn FaultList() -> impl IntoView {
     let session = Session::from_context();
@@ -46,8 +51,6 @@ fn Row(id: Memo<String>) -> impl IntoView {
     let table = Memo::new(move |_| format!("fault.{}", id.read()));
     let is_on = move || fault.read().as_ref().is_some_and(Fault::enabled);
     let is_selected = Memo::new(move |_| session.selected_fault.get() == Some(id.get()));
-    let misses =
-        move || FaultInfo::find(&session.run.read(), &id.read()).is_some_and(|info| info.times.is_none());
     let kind = Memo::new(move |_| fault.read().as_ref().map(Fault::kind));
     let keys = Memo::new(move |_| {
         let (checked, table) = (session.document.read_untracked(), table.read());
@@ -73,7 +76,7 @@ fn Row(id: Memo<String>) -> impl IntoView {
                 <input type="checkbox" data-field=move || format!("{}.enabled", id.read()) prop:checked=is_on on:change=switch />
                 <span>{title}</span>
             </label>
-            <p class="hint" hidden=move || !misses()>"does not occur in this run"</p>
+            <p class="hint" hidden=move || !misses(session, id)>"does not occur in this run"</p>
             <details class="more">
                 <summary>"Settings"</summary>
                 <Fields table keys />

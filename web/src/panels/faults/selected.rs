@@ -7,7 +7,7 @@ use leptos::prelude::*;
 use scenario::facts::{Succession, failovers};
 use scenario::system::deciding_instant;
 
-use super::list::{fault_of, title_of};
+use super::list::{fault_of, misses, title_of};
 use crate::panels::field::ValueInput;
 use crate::state::fault_info::FaultInfo;
 use crate::state::search::INPUTS_MAX;
@@ -28,14 +28,11 @@ pub(crate) fn SelectedFault() -> impl IntoView {
     let id = Memo::new(move |_| session.selected_fault.get().unwrap_or_default());
     let fault = fault_of(session, id);
     let is_selected = Memo::new(move |_| fault.read().is_some());
-    let misses = move || {
-        let info = FaultInfo::find(&session.run.read(), &id.read())?;
-        info.times.is_none().then_some("This fault does not occur in this run. ")
-    };
+    let miss = move || misses(session, id).then_some("This fault does not occur in this run. ");
     view! {
         <div id="selected" class="selected">
             <Show when=move || is_selected.get() fallback=|| view! { <Hint /> }><Numbers id fault /></Show>
-            <p class="selected-says">{misses}<IdleSkewNote /><FailoverNote /><OutcomeCaption /></p>
+            <p class="selected-says">{miss}<IdleSkewNote /><FailoverNote /><OutcomeCaption /></p>
         </div>
     }
 }

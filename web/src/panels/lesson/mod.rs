@@ -5,11 +5,10 @@ pub(crate) mod question;
 use leptos::html;
 use leptos::prelude::*;
 use scenario::COURSE;
-use wasm_bindgen::JsCast as _;
-use web_sys::HtmlElement;
 
 use crate::state::catalog::title_of;
 use crate::state::lesson::{Answer, Lesson};
+use crate::ui::focus::focus_in;
 use question::{Answered, OpenQuestion, TaskView};
 
 /// The button that opens and closes the lesson. Hidden if the story has none.
@@ -114,8 +113,7 @@ pub(crate) fn LessonPanel() -> impl IntoView {
 }
 
 fn focus(place: NodeRef<html::Div>, what: &str) {
-    let found = place.get_untracked().and_then(|place| place.query_selector(what).ok().flatten());
-    if let Some(found) = found.and_then(|found| found.dyn_into::<HtmlElement>().ok()) {
-        let _ = found.focus();
+    if let Some(place) = place.get_untracked() {
+        focus_in(&place, what);
     }
 }

@@ -18,6 +18,7 @@ use crate::ui::measure::measure;
 use crate::ui::palette::{self, Palette};
 use crate::ui::shared::Shared;
 use crate::ui::signal::SetIfChanged as _;
+use crate::ui::theme::matches_media;
 
 #[component]
 pub(crate) fn Now(shows_details: RwSignal<bool>) -> impl IntoView {
@@ -26,7 +27,7 @@ pub(crate) fn Now(shows_details: RwSignal<bool>) -> impl IntoView {
     let heartbeats = RwSignal::new(false);
     let at = Memo::new(move |_| {
         let at = session.at();
-        if !(playback.playing.get() && prefers_reduced_motion()) {
+        if !(playback.playing.get() && matches_media("(prefers-reduced-motion: reduce)")) {
             return at;
         }
         // The picture changes from event to event, without movement in between.
@@ -96,12 +97,4 @@ fn Picture(system: Memo<Shared<system::SystemView>>) -> impl IntoView {
             <canvas role="img" aria-label="The system at the playhead" aria-describedby="now-text"></canvas>
         </div>
     }
-}
-
-fn prefers_reduced_motion() -> bool {
-    window()
-        .match_media("(prefers-reduced-motion: reduce)")
-        .ok()
-        .flatten()
-        .is_some_and(|query| query.matches())
 }
