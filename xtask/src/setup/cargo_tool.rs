@@ -1,62 +1,28 @@
-//! Tools written in Rust: installed with cargo-binstall if possible, otherwise built from source.
+//! Installs tools written in Rust: from their makers or from conda-forge if possible, otherwise from source.
 
-use std::path::PathBuf;
+use std::env::consts::EXE_SUFFIX;
+use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, Result};
 
-use super::Step;
+use super::prebuilt::Archives;
 use super::toolbox::Installation;
+use super::{Step, conda};
+use crate::folder;
 use crate::process::{Output, Program};
 use crate::project::Project;
 
 pub(super) struct CargoTool {
-    package: &'static str,
-    version: &'static str,
+    pub(super) package: &'static str,
+    pub(super) version: &'static str,
     /// Installed programs. The first one must support `--version`.
-    programs: &'static [&'static str],
+    pub(super) programs: &'static [&'static str],
+    pub(super) archives: Option<Archives>,
+    /// SHA-256 checksum of conda-forge's package for Linux on x86-64.
+    pub(super) conda_checksum: Option<&'static str>,
     /// Arguments for `cargo install`.
-    options: &'static [&'static str],
+    pub(super) options: &'static [&'static str],
 }
-
-/// Must have exactly the version of the `wasm-bindgen` crate: their shared format changes without
-/// notice.
-pub(super) const WASM_BINDGEN: CargoTool = CargoTool {
-    package: "wasm-bindgen-cli",
-    version: "0.2.130",
-    programs: &["wasm-bindgen", "wasm-bindgen-test-runner"],
-    // Without TLS, because it connects only to a local driver. Without `--locked`, because its lock
-    // file can contain versions that were never published.
-    options: &["--no-default-features"],
-};
-
-/// Version 0.22 needs a newer compiler than this project.
-pub(super) const TRUNK: CargoTool = CargoTool {
-    package: "trunk",
-    version: "0.21.14",
-    programs: &["trunk"],
-    // Without its downloader: the setup installs the tools that Trunk would download.
-    options: &["--no-default-features", "--locked"],
-};
-
-pub(super) const WASM_PACK: CargoTool =
-    CargoTool { package: "wasm-pack", version: "0.15.1", programs: &["wasm-pack"], options: &["--locked"] };
-
-/// Built without its server; the search in the built book is included.
-pub(super) const MDBOOK: CargoTool = CargoTool {
-    package: "mdbook",
-    version: "0.5.4",
-    programs: &["mdbook"],
-    options: &["--no-default-features", "--features", "search", "--locked"],
-};
-
-/// WebDriver for Firefox. Built from source, because Debian has no package, and Mozilla's binaries
-/// are not in a package registry.
-pub(super) const GECKODRIVER: CargoTool = CargoTool {
-    package: "geckodriver",
-    version: "0.37.1",
-    programs: &["geckodriver"],
-    options: &["--locked"],
-};
 
 /// Profile without optimizations: compiling the tools takes minutes, running them only seconds.
 const LIGHT_PROFILE: [(&str, &str); 5] = [
@@ -74,7 +40,7 @@ impl CargoTool {
     pub(super) fn find(&self, project: &Project) -> Option<Installation> {
         let home = self.home(project);
         if let Ok(how) = std::fs::read_to_string(home.join(MARKER))
-            && self.programs.iter().all(|name| home.join("bin").join(name).exists())
+            && self.programs.iter().all(|name| home.join("bin").join(format!("{name}{EXE_SUFFIX}")).exists())
         {
             let source = format!("{} {}, {}", self.package, self.version, how.trim());
             return Some(Installation::new(source).on_path(home.join("bin")));
@@ -88,38 +54,44 @@ impl CargoTool {
     }
 
     pub(super) fn install(&self, project: &Project, step: &Step) -> Result<Installation> {
-        let how = match self.binstall(project, step) {
-            Some(()) => "prebuilt",
+        let home = self.home(project);
+        let how = match self.install_prebuilt(&home, step) {
+            Some(how) => how,
             None => {
+                folder::empty(&home)?;
                 self.build(project, step)?;
                 "built from source"
             }
         };
-        std::fs::write(self.home(project).join(MARKER), how)?;
+        std::fs::write(home.join(MARKER), how)?;
         self.find(project).context("the installed programs are missing")
     }
 
-    /// Installs a prebuilt binary with cargo-binstall, which takes seconds; `None` if that is not
-    /// possible.
-    fn binstall(&self, project: &Project, step: &Step) -> Option<()> {
-        which::which("cargo-binstall").ok()?;
-        step.log("installing with cargo-binstall (at most a minute)");
-        Program::new("cargo-binstall")
-            .args(["--no-confirm", "--force", "--disable-telemetry"])
-            .args(["--disable-strategies", "compile", "--root"])
-            .arg(self.home(project))
-            .arg(format!("{}@{}", self.package, self.version))
-            .deadline_secs(60)
-            .label(self.package)
-            .output(Output::Heartbeat)
-            .run()
-            .ok()
-            .filter(crate::process::ProgramResult::success)
-            .map(drop)
+    /// Installs the first prebuilt program that is available and starts here, and returns its source.
+    fn install_prebuilt(&self, home: &Path, step: &Step) -> Option<&'static str> {
+        let attempt = |source: &'static str, install: &dyn Fn() -> Result<()>| {
+            step.log(&format!("downloading {source}"));
+            let _ = std::fs::remove_dir_all(home); // An earlier attempt can leave a part.
+            let program = Program::new(home.join("bin").join(self.programs[0])).arg("--version");
+            let installed = install().and_then(|()| program.succeed());
+            let last_line = |error: &anyhow::Error| format!("{error:#}").lines().last().map(str::to_owned);
+            let report =
+                |error: &_| step.log(&format!("not available: {}", last_line(error).unwrap_or_default()));
+            installed.inspect_err(report).ok().map(|_| source)
+        };
+        let of_makers = self.archives.as_ref().and_then(|archives| {
+            attempt("its makers' build", &|| archives.install(self.version, self.programs, &home.join("bin")))
+        });
+        of_makers.or_else(|| {
+            let checksum = self.conda_checksum?;
+            attempt("conda-forge's build", &|| {
+                conda::install_pinned(home, self.package, self.version, checksum)
+            })
+        })
     }
 
     fn build(&self, project: &Project, step: &Step) -> Result<()> {
-        step.log("building from source (install cargo-binstall to avoid this)");
+        step.log("building from source");
         let mut install = Program::new("cargo").dir(&project.root);
         for (name, value) in LIGHT_PROFILE {
             install = install.env(name, value);
@@ -136,14 +108,11 @@ impl CargoTool {
             .label(self.package)
             .output(Output::Heartbeat)
             .succeed()
-            .context("building from source needs crates.io and a C compiler; cargo-binstall needs neither")?;
+            .context("building from source needs crates.io and a C compiler")?;
         Ok(())
     }
 
     fn home(&self, project: &Project) -> PathBuf {
-        // Other features need another folder.
-        let features = self.options.iter().skip_while(|option| **option != "--features").nth(1);
-        let features = features.map_or_else(String::new, |features| format!("-{features}"));
-        project.tools().join(format!("{}-{}{features}", self.package, self.version))
+        project.tools().join(format!("{}-{}", self.package, self.version))
     }
 }

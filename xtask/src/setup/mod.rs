@@ -15,6 +15,8 @@ mod firefox;
 mod linters;
 mod need;
 mod npm;
+mod prebuilt;
+mod rust_tools;
 mod toolbox;
 mod wasm_opt;
 mod wasm_target;

@@ -3,7 +3,7 @@
 use anyhow::Result;
 
 use super::toolbox::Installation;
-use super::{Step, axe, cargo_tool, chromium, eleventy, firefox, linters, wasm_opt, wasm_target};
+use super::{Step, axe, chromium, eleventy, firefox, linters, rust_tools, wasm_opt, wasm_target};
 use crate::project::Project;
 
 /// A required tool beyond the Rust toolchain. In the order of installation.
@@ -110,11 +110,11 @@ impl Tool {
             Self::Axe => axe::find(project),
             Self::Chromium => chromium::find(),
             Self::Firefox => firefox::find(),
-            Self::WasmBindgen => cargo_tool::WASM_BINDGEN.find(project),
-            Self::Trunk => cargo_tool::TRUNK.find(project),
-            Self::WasmPack => cargo_tool::WASM_PACK.find(project),
-            Self::MdBook => cargo_tool::MDBOOK.find(project),
-            Self::Geckodriver => cargo_tool::GECKODRIVER.find(project),
+            Self::WasmBindgen => rust_tools::WASM_BINDGEN.find(project),
+            Self::Trunk => rust_tools::TRUNK.find(project),
+            Self::WasmPack => rust_tools::WASM_PACK.find(project),
+            Self::MdBook => rust_tools::MDBOOK.find(project),
+            Self::Geckodriver => rust_tools::GECKODRIVER.find(project),
             Self::Eleventy => eleventy::find(project),
             Self::Linters => linters::find(project),
         }
@@ -127,11 +127,11 @@ impl Tool {
             Self::Axe => axe::install(project, step),
             Self::Chromium => chromium::install(project, step),
             Self::Firefox => firefox::install(project, step),
-            Self::WasmBindgen => cargo_tool::WASM_BINDGEN.install(project, step),
-            Self::Trunk => cargo_tool::TRUNK.install(project, step),
-            Self::WasmPack => cargo_tool::WASM_PACK.install(project, step),
-            Self::MdBook => cargo_tool::MDBOOK.install(project, step),
-            Self::Geckodriver => cargo_tool::GECKODRIVER.install(project, step),
+            Self::WasmBindgen => rust_tools::WASM_BINDGEN.install(project, step),
+            Self::Trunk => rust_tools::TRUNK.install(project, step),
+            Self::WasmPack => rust_tools::WASM_PACK.install(project, step),
+            Self::MdBook => rust_tools::MDBOOK.install(project, step),
+            Self::Geckodriver => rust_tools::GECKODRIVER.install(project, step),
             Self::Eleventy => eleventy::install(project, step),
             Self::Linters => linters::install(project, step),
         }

@@ -35,6 +35,7 @@ impl Installation {
 }
 
 /// Installed tools with the environment for builds and tests of the page.
+#[derive(Default)]
 pub(crate) struct Toolbox {
     found: BTreeMap<Tool, Installation>,
     vars: Vec<(OsString, Option<OsString>)>,
