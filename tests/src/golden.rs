@@ -1,16 +1,20 @@
 //! Golden files: expected results as readable text. `UPDATE=1` rewrites them.
 
 use std::fs;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 /// Compares `actual` with the golden file of this name, or rewrites the file if `UPDATE` is set.
 /// The error shows the first difference.
 pub fn check(name: &str, actual: &str) -> Result<(), String> {
-    let path = path(name);
+    check_file(&path(name), actual)
+}
+
+/// Same as [`check`] for a generated file in any folder.
+pub fn check_file(path: &Path, actual: &str) -> Result<(), String> {
     if std::env::var_os("UPDATE").is_some() {
-        return fs::write(&path, actual).map_err(|error| format!("{}: {error}", path.display()));
+        return fs::write(path, actual).map_err(|error| format!("{}: {error}", path.display()));
     }
-    let golden = fs::read_to_string(&path).map_err(|error| format!("{}: {error}", path.display()))?;
+    let golden = fs::read_to_string(path).map_err(|error| format!("{}: {error}", path.display()))?;
     match first_difference(&golden, actual) {
         None => Ok(()),
         Some((line, golden, actual)) => Err(format!(

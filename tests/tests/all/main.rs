@@ -15,6 +15,7 @@ mod layouts;
 mod links;
 mod new_documents;
 mod now;
+mod page_files;
 mod pictures;
 mod proven;
 mod remedies;
@@ -22,3 +23,7 @@ mod sentences;
 mod stories;
 mod tolerances;
 mod worlds;
+
+/// The allocator of the command line, with which simulations are faster.
+#[global_allocator]
+static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
