@@ -1,5 +1,8 @@
 //! Compares runs in WebAssembly with the golden files of native runs.
 
+mod faults;
+mod stories;
+
 use fencepost_tests::{case, digests, summary::summary};
 use wasm_bindgen_test::wasm_bindgen_test;
 

@@ -1,0 +1,45 @@
+//! A test for each story: the expectations of the story, of its variants and of its lesson hold.
+
+use document::Document;
+use wasm_bindgen_test::wasm_bindgen_test;
+
+fn check(name: &str) {
+    let document = Document::parse(scenario::story(name).expect(name).text).unwrap();
+    let (mut checked, mut failed) = (0, Vec::new());
+    for case in scenario::check::cases(&document).unwrap() {
+        let variant = case.variant.as_deref().unwrap_or("as written");
+        for outcome in explore::check_expectations(&case) {
+            checked += 1;
+            if !outcome.ok {
+                failed.push(format!("{variant}: expected {}, but got {}", outcome.what, outcome.got));
+            }
+        }
+    }
+    assert!(failed.is_empty(), "{}", failed.join("\n"));
+    assert!(checked > 0, "the story has no expectations");
+}
+
+macro_rules! stories {
+    ($($name:ident)*) => {
+        $(
+            #[wasm_bindgen_test]
+            fn $name() {
+                check(&stringify!($name).replace('_', "-"));
+            }
+        )*
+
+        #[wasm_bindgen_test]
+        fn every_story_has_a_test() {
+            let stories: Vec<_> = scenario::stories().iter().map(|story| story.name.replace('-', "_")).collect();
+            assert_eq!([$(stringify!($name)),*], *stories);
+        }
+    };
+}
+
+stories! {
+    kleppmann_gc_pause billing restored_backup etcd_line zookeeper consul hazelcast chubby raft redis
+    redis_failover operator redlock kubernetes dynamodb_item dynamodb_lock_client postgres_row felix
+    postgres_advisory handover lab none sweeper_storm sidecar fence_options versioned_row
+    session_checked s3_manifest external_api dynamodb stream id_generator kafka journal sql row_lock
+    leader_election_lost message_processed_twice lock_never_released
+}
