@@ -6,7 +6,7 @@ use serde_json::Value;
 use crate::driver::{in_browser, on_page, workspace};
 use crate::embeds::{go, html};
 
-const RELEASES: [&str; 2] = ["b2d82aa", "f2a0024"];
+const RELEASES: [&str; 3] = ["b2d82aa", "f2a0024", "a67416d"];
 
 fn read(release: &str, file: &str) -> String {
     std::fs::read_to_string(workspace().join("tests/released").join(release).join(file)).expect(file)

@@ -13,8 +13,8 @@ use sha2::{Digest as _, Sha256};
 
 use crate::common::{fencepost, root};
 
-fn releases() -> [PathBuf; 2] {
-    ["b2d82aa", "f2a0024"].map(|commit| root().join("tests/released").join(commit))
+fn releases() -> [PathBuf; 3] {
+    ["b2d82aa", "f2a0024", "a67416d"].map(|commit| root().join("tests/released").join(commit))
 }
 
 fn read(release: &Path, file: &str) -> String {
@@ -174,11 +174,12 @@ fn the_document_that_a_browser_saved_runs() {
 }
 
 #[test]
-fn the_recording_shows_its_stale_write() {
-    let text = read(&root(), "tests/released/f2a0024/recording.toml");
-    let scenario = Document::parse(&text).unwrap().scenario().unwrap();
-    let run = Run::recorded(&scenario, scenario.recording.as_ref().unwrap()).unwrap();
-    assert_eq!((run.verdict.stale_accepted, run.verdict.duplicates), (1, 5_000));
+fn each_recording_shows_its_stale_write() {
+    for release in &releases()[1..] {
+        let scenario = Document::parse(&read(release, "recording.toml")).unwrap().scenario().unwrap();
+        let run = Run::recorded(&scenario, scenario.recording.as_ref().unwrap()).unwrap();
+        assert_eq!((run.verdict.stale_accepted, run.verdict.duplicates), (1, 5_000), "{release:?}");
+    }
 }
 
 /// Runs programs, which have their own assertions. `include!` keeps rustfmt away from them.
@@ -204,6 +205,7 @@ programs! {
     kernel_of_f2a0024 "f2a0024/programs/kernel.rs",
     raft_of_f2a0024 "f2a0024/programs/raft.rs",
     scenario_of_f2a0024 "f2a0024/programs/scenario.rs",
+    explore_of_a67416d "a67416d/programs/explore.rs",
 }
 
 #[test]
