@@ -122,9 +122,18 @@ impl Document {
         self.read(Some(self.resolve(path).map_err(|problem| Problems(vec![problem]))?))
     }
 
+    /// Checks only what the JSON Schema describes: the keys, and the types and syntax of their values.
+    pub fn check_structure(&self) -> Result<(), Problems> {
+        self.read_structure(None).map(drop)
+    }
+
+    fn read_structure(&self, varied: Option<Location>) -> Result<Scenario, Problems> {
+        read::read(&self.root, varied)
+            .map_err(|findings| self.problems(check::nearest::with_better_hints(&self.root, findings)))
+    }
+
     fn read(&self, varied: Option<Location>) -> Result<Scenario, Problems> {
-        let raw: Scenario = read::read(&self.root, varied)
-            .map_err(|findings| self.problems(check::nearest::with_better_hints(&self.root, findings)))?;
+        let raw = self.read_structure(varied)?;
         let scenario = read::inherit::resolve(raw.clone()).map_err(|findings| {
             // Problems with names come first: they can be the cause of the others.
             let unclear = check::names(&raw);

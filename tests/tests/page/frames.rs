@@ -125,16 +125,34 @@ fn a_drag_over_the_heaviest_story_is_measured() {
         println!(
             "measured: all that the browser did for a frame, with styles and its own layout: {whole:.2} ms on average"
         );
+    });
+}
 
-        // An idle page does no work.
-        page.run("performance.clearMeasures()", vec![]).await;
-        let (before, _) = counted(&page).await;
-        tokio::time::sleep(Duration::from_secs(3)).await;
-        let (after, _) = counted(&page).await;
-        // The search for the outcomes of other start times runs while the page is idle.
-        let frames = "return performance.getEntriesByType('measure').filter(e => !['explore', 'causes'].includes(e.name)).length";
-        assert_eq!(page.number(frames).await, 0.0, "an idle page does not simulate, lay out or paint");
-        println!("measured: idle for 3 s: {:.1} ms of tasks", (after - before) * 1e3);
+#[test]
+#[ignore = "waits: `cargo xtask test idle` runs it"]
+fn an_idle_page_does_no_work() {
+    on_page("idle", async |page| {
+        page.open(&format!("?measure{BILLING}")).await;
+        let (block, second) = page.pause_block().await;
+        let (from, to) = (block.middle(), (block.middle().0 + second, block.middle().1));
+        page.press(Pointer::Mouse, from).await;
+        page.move_pointer(Pointer::Mouse, from, to, 5).await;
+        page.release(Pointer::Mouse).await;
+        let work = async || {
+            page.strings("return performance.getEntriesByType('measure').map(e => e.name)", vec![]).await
+        };
+        assert!(work().await.contains(&"paint".to_owned()), "the page reports its work");
+        // The searches that follow an edit end first. After them, nothing may run for 3 s.
+        for _ in 0..10 {
+            page.run("performance.clearMeasures()", vec![]).await;
+            tokio::time::sleep(Duration::from_secs(3)).await;
+            let work = work().await;
+            if work.is_empty() {
+                return;
+            }
+            assert!(work.iter().any(|name| ["explore", "causes"].contains(&&**name)), "{work:?}");
+        }
+        panic!("the searches do not end");
     });
 }
 

@@ -35,13 +35,11 @@ fn the_built_in_stories_are_what_the_schema_says() {
 }
 
 /// The parser accepts the structure of each document that the schema allows. Problems beyond the
-/// structure, such as unknown names or faults after the end, have other messages and are allowed
-/// here.
+/// structure, such as unknown names or faults after the end, are allowed here.
 #[test]
 fn what_the_schema_allows_has_a_shape_that_is_read() {
     let schema = schema();
     let validator = jsonschema::validator_for(&schema).expect("the schema is valid");
-    let words = ["unknown key", "missing key", ", found ", "takes no value", "no unit", "unknown step"];
     for seed in 0..500 {
         let mut writer = Writer { schema: &schema, draws: seed * 1_000_003 + 1 };
         let document = writer.write(&schema, 0);
@@ -52,12 +50,16 @@ fn what_the_schema_allows_has_a_shape_that_is_read() {
         );
         let parsed = Document::parse(&document.to_string())
             .unwrap_or_else(|problems| panic!("seed {seed}: {problems}"));
-        let Err(problems) = parsed.scenario() else { continue };
-        for problem in problems.0 {
-            let told = problem.to_string();
-            assert!(!words.iter().any(|word| told.contains(word)), "seed {seed}: {told} in\n{document:#}");
-        }
+        assert_eq!(parsed.check_structure(), Ok(()), "seed {seed}:\n{document:#}");
     }
+}
+
+#[test]
+fn an_unknown_key_is_a_problem_of_the_structure_and_an_unknown_name_is_not() {
+    let with = |from, to| Document::parse(&scenario::FIRST_STORY.text.replacen(from, to, 1)).unwrap();
+    assert!(with("ttl  ", "tll  ").check_structure().is_err());
+    let unknown_name = with(r#"on   = "W1""#, r#"on = "W9""#);
+    assert!(unknown_name.check_structure().is_ok() && unknown_name.scenario().is_err());
 }
 
 /// The parser rejects each document that the schema forbids: unknown keys, and values of other
@@ -101,15 +103,14 @@ impl Writer<'_> {
             return value.clone();
         }
         if let Some(name) = schema["$ref"].as_str().and_then(|name| name.strip_prefix("#/$defs/")) {
-            let definition = self.schema["$defs"][name].clone();
-            return self.write(&definition, depth);
+            return self.write(&self.schema["$defs"][name], depth);
         }
         for key in ["oneOf", "anyOf"] {
             if let Some(forms) = schema[key].as_array() {
                 // At this depth, use only the first alternatives, which are simple: acquire, release, ...
                 let among = if depth > 6 { forms.len().min(4) } else { forms.len() };
-                let form = forms[self.below(among)].clone();
-                return self.write(&form, depth);
+                let form = &forms[self.below(among)];
+                return self.write(form, depth);
             }
         }
         if let Some(words) = schema["enum"].as_array() {
@@ -124,10 +125,11 @@ impl Writer<'_> {
                 let wanted = least + self.below(most - least + 1);
                 // If items must be unique, some draws are repeated.
                 for _ in 0..wanted * 8 {
+                    if items.len() == wanted {
+                        break;
+                    }
                     let item = self.write(&schema["items"], depth + 1);
-                    if items.len() < wanted
-                        && (schema["uniqueItems"] != json!(true) || !items.contains(&item))
-                    {
+                    if schema["uniqueItems"] != json!(true) || !items.contains(&item) {
                         items.push(item);
                     }
                 }

@@ -1,5 +1,5 @@
 //! Compares the first three remedies of each incident that a user can repair with its real fix.
-//! `FENCEPOST_LAWS=all` examines all incidents, and `--nocapture` shows the figure.
+//! `--nocapture` shows the figure.
 
 use std::collections::BTreeMap;
 
@@ -48,7 +48,6 @@ fn agree(path: &str, before: &str, real: &str, offered: &str) -> bool {
     match (path.rsplit('.').next().unwrap(), [before, real, offered].map(number)) {
         _ if real == before || offered == before => false,
         _ if real == offered => true,
-        ("identity" | "checkpoint", _) => true,
         ("kind", _) => {
             both_among(&["etcd", "zookeeper", "consul", "hazelcast"])
                 || both_among(&["VersionedRow,", "S3Manifest,"])
@@ -82,18 +81,17 @@ fn real_fix_is_offered(name: &str) -> bool {
 }
 
 #[test]
+#[ignore = "slow: `cargo xtask test laws` runs it"]
 fn the_real_fix_is_among_the_first_three_for_85_percent() {
     let rows = include_str!("../../../cases/repairs.txt")
         .lines()
         .map(|line| line.split_whitespace().collect::<Vec<_>>());
     let all: Vec<&str> = rows.filter(|row| row.get(1) == Some(&"user")).map(|row| row[0]).collect();
     assert!(all.len() >= 30, "{all:?}");
-    let is_complete = std::env::var("FENCEPOST_LAWS").is_ok_and(|laws| laws == "all");
-    let examined: Vec<&str> = all.iter().copied().step_by(if is_complete { 1 } else { 7 }).collect();
-    let missed: Vec<&str> = examined.iter().copied().filter(|name| !real_fix_is_offered(name)).collect();
-    println!("{} of {}; missed: {missed:?}", examined.len() - missed.len(), examined.len());
-    let allowed = if is_complete { examined.len() * 15 / 100 } else { (examined.len() * 15).div_ceil(100) };
-    assert!(missed.len() <= allowed, "{missed:?}");
+    let missed: Vec<&str> = all.iter().copied().filter(|name| !real_fix_is_offered(name)).collect();
+    let offered = all.len() - missed.len();
+    println!("{offered} of {}; missed: {missed:?}", all.len());
+    assert!(100 * offered >= 85 * all.len(), "{missed:?}");
 }
 
 #[test]

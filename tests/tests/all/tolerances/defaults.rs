@@ -8,7 +8,7 @@ use explore::{Figure, FigureGroup, Limit, Tolerances};
 use super::preset;
 
 const PAGE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../docs/defaults.md");
-const BEGIN: &str = "--include-ignored` -->\n";
+const BEGIN: &str = "<!-- defaults: made by `UPDATE=1 cargo xtask test defaults` -->\n";
 const END: &str = "<!-- end of defaults -->";
 
 const TABLES: [(&str, &[FigureGroup]); 3] = [
@@ -31,9 +31,6 @@ fn row(name: &str, sheet: &Tolerances, groups: &[FigureGroup]) -> String {
 
 #[test]
 fn the_page_has_every_preset_and_the_figures_of_some() {
-    if std::env::var_os("UPDATE").is_some() {
-        return;
-    }
     let page = fs::read_to_string(PAGE).unwrap();
     for name in explore::presets() {
         assert!(page.contains(&format!("| `{name}` |")), "docs/defaults.md lacks {name}: see its comment");
@@ -48,7 +45,7 @@ fn the_page_has_every_preset_and_the_figures_of_some() {
 }
 
 #[test]
-#[ignore = "computes the sheets of all presets, which takes about a minute"]
+#[ignore = "slow: `cargo xtask test defaults` runs it"]
 fn the_page_has_the_figures_of_all_presets() {
     let sheet = |name| (name, Tolerances::of(&preset(name, &[])).unwrap());
     let sheets: Vec<_> = explore::presets().into_iter().map(sheet).collect();

@@ -105,7 +105,7 @@ fn random_runs_are_not_worse_than_proven_figures() {
 }
 
 #[test]
-#[ignore = "1,000 runs for each proven figure of each preset take about two minutes"]
+#[ignore = "slow: `cargo xtask test proven` runs it"]
 fn random_runs_are_not_worse_than_proven_figures_of_any_preset() {
     let of = |name| check(name, &Tolerances::of(&preset(name, &[])).unwrap(), 1_000);
     assert!(explore::presets().into_iter().map(of).sum::<usize>() > 50);
