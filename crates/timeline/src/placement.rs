@@ -41,7 +41,7 @@ struct Form {
 
 impl LabelRequest {
     pub(crate) fn new(hue: Hue, priority: u8, type_scale: f64) -> Self {
-        debug_assert!(priority <= LOWEST_PRIORITY, "priority {priority} is out of range");
+        assert!(priority <= LOWEST_PRIORITY, "priority {priority} is out of range");
         Self { hue, priority, type_scale, forms: Vec::new(), fault: None }
     }
 

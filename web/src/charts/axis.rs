@@ -62,7 +62,7 @@ impl ValueFormatter<i64> for Axis {
 mod tests {
     use super::*;
 
-    #[test]
+    #[wasm_bindgen_test::wasm_bindgen_test(unsupported = test)]
     fn ticks_are_round_within_and_far_enough_apart() {
         let said = |micros: i64| micros.to_string();
         let axis = Axis::new((-3_250_000, 250_000), 200.0, 28.0, said);

@@ -139,12 +139,12 @@ mod tests {
         labels.iter().map(|label| label.place.map(|[x, y, ..]| (x, y))).collect()
     }
 
-    #[test]
+    #[wasm_bindgen_test::wasm_bindgen_test(unsupported = test)]
     fn a_word_is_to_the_right_or_near_the_edge_to_the_left() {
         assert_eq!(of(&[10.0, 90.0], 30.0, &[]), [Some((14.0, 0.0)), Some((56.0, 0.0))]);
     }
 
-    #[test]
+    #[wasm_bindgen_test::wasm_bindgen_test(unsupported = test)]
     fn words_that_would_meet_go_below_one_another() {
         assert_eq!(
             of(&[10.0, 12.0, 14.0], 40.0, &[]),
@@ -152,20 +152,20 @@ mod tests {
         );
     }
 
-    #[test]
+    #[wasm_bindgen_test::wasm_bindgen_test(unsupported = test)]
     fn an_upright_is_crossed_only_where_there_is_no_other_way() {
         assert_eq!(of(&[50.0], 30.0, &[50.0, 60.0]), [Some((16.0, 0.0))], "to the left of both");
         assert_eq!(of(&[10.0], 30.0, &[10.0, 20.0]), [Some((14.0, 0.0))], "no room to the left");
     }
 
-    #[test]
+    #[wasm_bindgen_test::wasm_bindgen_test(unsupported = test)]
     fn a_word_without_room_is_left_out() {
         let many = of(&[50.0; 12], 40.0, &[]);
         assert_eq!(many.iter().flatten().count(), 8, "four lines on both sides");
         assert_eq!(of(&[50.0], 97.0, &[]), [None]);
     }
 
-    #[test]
+    #[wasm_bindgen_test::wasm_bindgen_test(unsupported = test)]
     fn what_is_taken_is_left_free() {
         let mut labels = [label(10.0, 30.0)];
         place_all(&mut labels, vec![[30.0, 0.0, 38.0, 8.0]], &bounds(&[]));

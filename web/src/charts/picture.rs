@@ -146,7 +146,7 @@ mod tests {
         picture
     }
 
-    #[test]
+    #[wasm_bindgen_test::wasm_bindgen_test(unsupported = test)]
     fn the_range_has_room_and_zero_in_it() {
         for (values, range) in [
             (&[][..], (-MIN_HALF_RANGE, MIN_HALF_RANGE)),

@@ -243,7 +243,7 @@ const GREY: RGBColor = RGBColor(128, 128, 128);
 mod tests {
     use super::*;
 
-    #[test]
+    #[wasm_bindgen_test::wasm_bindgen_test(unsupported = test)]
     fn every_colour_of_the_tokens_is_understood() {
         let tokens = include_str!("../../../assets/tokens.css");
         let colours = tokens.lines().filter_map(|line| line.trim().strip_suffix(';')?.split_once(": #"));

@@ -174,7 +174,7 @@ fn keep_in_view(scroller: &web_sys::HtmlDivElement, row: &web_sys::HtmlElement) 
 mod tests {
     use super::*;
 
-    #[test]
+    #[wasm_bindgen_test::wasm_bindgen_test(unsupported = test)]
     fn the_current_event_has_a_row() {
         assert_eq!(first_row(24, 23), 0, "a story fits");
         for current in (0..150_000).step_by(37) {

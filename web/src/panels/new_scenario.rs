@@ -140,7 +140,7 @@ mod tests {
     use super::*;
 
     /// A change of any answer leads to a document.
-    #[test]
+    #[wasm_bindgen_test::wasm_bindgen_test(unsupported = test)]
     fn there_are_always_possible_answers() {
         for (store, answer) in STORES.iter().enumerate() {
             assert_eq!(possible(LOCK, [0, store, 0, 0]).len(), LOCKS.len(), "{}", answer.title);

@@ -67,7 +67,7 @@ pub(crate) fn first_sentence(text: &str) -> &str {
 mod tests {
     use super::*;
 
-    #[test]
+    #[wasm_bindgen_test::wasm_bindgen_test(unsupported = test)]
     fn a_sentence_ends_with_its_full_stop_and_not_within_a_figure() {
         for (text, first) in [
             ("One. Two.", "One."),
@@ -79,7 +79,7 @@ mod tests {
         }
     }
 
-    #[test]
+    #[wasm_bindgen_test::wasm_bindgen_test(unsupported = test)]
     fn every_story_says_what_it_is_and_where_it_is_filed() {
         books(|books| {
             assert_eq!(books.len(), scenario::stories().len());

@@ -236,7 +236,7 @@ mod tests {
         RevisionSummary { change: what.into(), sentence: String::new(), tone: Tone::Plain }
     }
 
-    #[test]
+    #[wasm_bindgen_test::wasm_bindgen_test(unsupported = test)]
     fn every_text_comes_back_as_it_was() {
         let texts =
             ["at = \"4s\"\n", "at = \"4.5s\"\n", "at = \"4.5s\" # für\n", "", "at = \"4.5s\" # fur\n"];
@@ -252,7 +252,7 @@ mod tests {
         assert_eq!(history.check_out(4, &open, summary("")), None, "the revision is open already");
     }
 
-    #[test]
+    #[wasm_bindgen_test::wasm_bindgen_test(unsupported = test)]
     fn redo_goes_where_one_came_from_and_nothing_is_lost() {
         let mut history = History::new();
         history.branch("a", summary("a"));
@@ -271,7 +271,7 @@ mod tests {
         assert_eq!(rows, [(0, 0), (3, 1), (1, 0), (2, 0)]);
     }
 
-    #[test]
+    #[wasm_bindgen_test::wasm_bindgen_test(unsupported = test)]
     fn a_long_way_is_told_short() {
         let mut history = History::new();
         for nth in 0..100 {
@@ -285,7 +285,7 @@ mod tests {
 
     /// 10,000 edits of one number in a document of 3 kB: each saved edit has the size of the
     /// number, not of the document.
-    #[test]
+    #[wasm_bindgen_test::wasm_bindgen_test(unsupported = test)]
     fn what_is_kept_is_bounded() {
         let rest = "# what stays the same\n".repeat(140);
         let mut history = History::new();

@@ -183,7 +183,7 @@ fn scenario_in(bytes: &[u8]) -> Option<Result<String, Failure>> {
 mod tests {
     use super::*;
 
-    #[test]
+    #[wasm_bindgen_test::wasm_bindgen_test(unsupported = test)]
     fn a_scenario_is_told_from_other_text() {
         let text = scenario::stories()[0].text;
         assert!(scenario_in(text.as_bytes()) == Some(Ok(text.to_owned())));

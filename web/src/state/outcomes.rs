@@ -361,7 +361,7 @@ mod tests {
         Strip::of(&document, &"fault.a-pause.at=0s..10s".parse().unwrap()).unwrap()
     }
 
-    #[test]
+    #[wasm_bindgen_test::wasm_bindgen_test(unsupported = test)]
     fn a_start_near_damage_snaps_into_it() {
         let strip = strip();
         let (from, to) = harmful(&strip).next().unwrap();
@@ -372,7 +372,7 @@ mod tests {
         assert_eq!(nearest(from), Some(from), "it is there already");
     }
 
-    #[test]
+    #[wasm_bindgen_test::wasm_bindgen_test(unsupported = test)]
     fn changes_lead_into_damage_and_out_again() {
         let strip = strip();
         let (from, to) = harmful(&strip).next().unwrap();

@@ -119,7 +119,7 @@ impl OpenTab {
 mod tests {
     use super::*;
 
-    #[test]
+    #[wasm_bindgen_test::wasm_bindgen_test(unsupported = test)]
     fn every_name_of_a_link_opens_its_tab() {
         for (tab, id, _) in TABS {
             assert_eq!((tab.id(), Tab::named(id)), (id, Some(tab)));

@@ -159,7 +159,7 @@ mod tests {
     use super::*;
 
     /// Without a fence, the pause does damage in some ranges that are shorter than a pixel is long.
-    #[test]
+    #[wasm_bindgen_test::wasm_bindgen_test(unsupported = test)]
     fn short_ranges_of_damage_stay_visible() {
         let mut document = Document::parse(scenario::story("billing").unwrap().text).unwrap();
         document.set("store.billing.kind", "unfenced").unwrap();

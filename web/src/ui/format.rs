@@ -52,7 +52,7 @@ pub(crate) fn rect_style(Rect { x, y, w, h }: Rect) -> String {
 mod tests {
     use super::*;
 
-    #[test]
+    #[wasm_bindgen_test::wasm_bindgen_test(unsupported = test)]
     fn instants_that_change_in_place_keep_their_decimals() {
         assert_eq!(fixed_seconds(SimTime::from_millis(19_050)), "19.05 s");
         assert_eq!(fixed_seconds(SimTime::from_millis(4_000)), "4.00 s");
@@ -61,7 +61,7 @@ mod tests {
         assert_eq!(millis(SimTime::from_micros(1_234_567)), 1_235);
     }
 
-    #[test]
+    #[wasm_bindgen_test::wasm_bindgen_test(unsupported = test)]
     fn a_bare_number_is_seconds() {
         for (text, value) in
             [("4.2", "4.2s"), (" 4.2s ", "4.2s"), ("250 ms", "250ms"), ("soon", "soon"), ("", "")]
@@ -73,7 +73,7 @@ mod tests {
         }
     }
 
-    #[test]
+    #[wasm_bindgen_test::wasm_bindgen_test(unsupported = test)]
     fn pixels_are_rounded_to_the_tenth() {
         for (pixels, text) in [(0.0, "0.0px"), (12.34, "12.3px"), (-0.26, "-0.3px"), (7.96, "8.0px")] {
             assert_eq!(px(pixels), text);

@@ -109,7 +109,7 @@ const WIDTH: f64 = 320.0;
 mod tests {
     use super::*;
 
-    #[test]
+    #[wasm_bindgen_test::wasm_bindgen_test(unsupported = test)]
     fn a_term_is_defined_where_it_first_appears() {
         let terms = |text, before| {
             let parts = parts(text, before);

@@ -1,11 +1,11 @@
 //! Invariants of every run.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
-use actors::types::{Msg, Note};
+use actors::types::{Msg, Note, SimTypes};
 use document::model::Scenario;
 use document::model::{AdvisoryScope, ClaimMethod, Equal, EventKind, Lock, Pooler, Store, StoreKind};
-use kernel::{Phase, ProcessId, RecordId, RecordKind, SimTime};
+use kernel::{Phase, ProcessId, Record, RecordId, RecordKind, SimTime};
 use scenario::Run;
 use scenario::facts::{Ending, Write, WriteKind};
 
@@ -176,6 +176,19 @@ fn compared(store: &Store, write: &Write) {
     }
 }
 
+/// Returns the records from `since` on that happened before `of`. The whole past of each write would take
+/// quadratic time.
+fn past_since(run: &Run, of: RecordId, since: SimTime) -> Vec<&Record<SimTypes>> {
+    let (mut past, mut open) = (Vec::new(), BTreeSet::from([of]));
+    while let Some(id) = open.pop_last() {
+        if let Some(record) = run.trace.get(id).filter(|record| record.at >= since) {
+            open.extend([record.cause, record.previous]);
+            past.extend((id != of).then_some(record));
+        }
+    }
+    past
+}
+
 /// Each write must have a causally earlier request of its worker.
 fn writes(run: &Run) {
     for write in &run.facts.writes {
@@ -184,8 +197,7 @@ fn writes(run: &Run) {
             !write.corrupting || (write.stale && write.accepted),
             "only accepted stale writes can corrupt"
         );
-        let past = run.trace.past(write.record);
-        let asked = past.iter().rev().filter_map(|id| run.trace.get(*id)).any(|record| {
+        let asked = past_since(run, write.record, write.sent).into_iter().any(|record| {
             let to_it = matches!(
                 &record.what,
                 RecordKind::Sent { to, msg: Msg::Store(stores::Msg::Request { .. } | stores::Msg::Journal(_)), .. }

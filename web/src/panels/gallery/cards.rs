@@ -78,7 +78,7 @@ pub(super) fn Card(ctx: GalleryContext, place: usize) -> impl IntoView {
 mod tests {
     use super::RECORDED;
 
-    #[test]
+    #[wasm_bindgen_test::wasm_bindgen_test(unsupported = test)]
     fn every_recording_has_a_link_that_names_its_servers() {
         let files = std::fs::read_dir("../assets/recorded").unwrap();
         assert_eq!(files.count(), RECORDED.len());

@@ -131,7 +131,7 @@ fn scale(longest: Option<u64>, before: Option<u64>) -> u64 {
 mod tests {
     use super::*;
 
-    #[test]
+    #[wasm_bindgen_test::wasm_bindgen_test(unsupported = test)]
     fn the_scale_stays_while_the_longest_bar_fits_and_is_visible() {
         let scales =
             [Some(100), Some(10), None, Some(161), Some(9), Some(0)].map(|longest| scale(longest, Some(160)));

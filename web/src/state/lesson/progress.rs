@@ -121,7 +121,7 @@ impl SavedProgress {
 mod tests {
     use super::*;
 
-    #[test]
+    #[wasm_bindgen_test::wasm_bindgen_test(unsupported = test)]
     fn seats_are_kept_as_text_and_read_again() {
         let mut saved_progress = SavedProgress { is_open: true, ..SavedProgress::default() };
         let mut progress = saved_progress.of("billing");
@@ -151,7 +151,7 @@ mod tests {
         assert_eq!(again.answer(), None);
     }
 
-    #[test]
+    #[wasm_bindgen_test::wasm_bindgen_test(unsupported = test)]
     fn what_cannot_be_read_is_left_out() {
         for text in ["", "open", "open\n\nbilling\nbilling x .\n\u{0} 1"] {
             assert_eq!(

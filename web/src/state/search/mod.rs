@@ -163,7 +163,7 @@ fn progress_text(progress: f64, spent_ms: f64) -> String {
 mod tests {
     use super::*;
 
-    #[test]
+    #[wasm_bindgen_test::wasm_bindgen_test(unsupported = test)]
     fn the_remaining_time_follows_from_the_progress() {
         assert_eq!(progress_text(0.5, 900.0), "Searching… 50 %");
         assert_eq!(progress_text(0.25, 2_000.0), "Searching… 25 %, about 6 s left");

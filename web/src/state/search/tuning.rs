@@ -201,7 +201,7 @@ impl CurvePoint {
 mod tests {
     use super::*;
 
-    #[test]
+    #[wasm_bindgen_test::wasm_bindgen_test(unsupported = test)]
     fn a_goal_has_a_form_for_links() {
         for text in ["outage:30s", "latency:8s,takeover:90s", "takeover:1m"] {
             let goal = Goal::from_link(text).unwrap();

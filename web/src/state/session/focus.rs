@@ -95,7 +95,7 @@ mod tests {
     use super::*;
 
     /// The page shows 0 and 0.22 ms as equal, and also the two events at 3 s.
-    #[test]
+    #[wasm_bindgen_test::wasm_bindgen_test(unsupported = test)]
     fn a_step_changes_what_is_shown() {
         let instants = [0, 220, 3_000_100, 3_000_400, 3_900_240].map(SimTime::from_micros);
         let step =
