@@ -18,13 +18,13 @@ jobs:
       - run: cargo xtask test
       - run: cargo build
 
-  rest:
+  standard:
     runs-on: ubuntu-latest
     steps:
       - uses: actions/checkout@v6
-      # Tools that xtask builds from source, and servers.
+      # Tools and servers.
       - uses: actions/cache@v5
         with:
           path: ~/.cache/fencepost
           key: tools-${{ hashFiles('xtask/src/setup/**', 'xtask/src/servers.rs') }}
-      - run: .ci/run rest
+      - run: .ci/run standard

@@ -10,14 +10,21 @@ jobs:
     strategy:
       matrix:
         include:
+          # Programs need the glibc of the system that links them, so an older one builds them.
           - os: ubuntu-latest
+            container: rust:1.95-bookworm
           - os: macos-latest
             options: --only-binary
           - os: windows-latest
             options: --only-binary
     runs-on: ${{ matrix.os }}
+    container: ${{ matrix.container }}
     steps:
       - uses: actions/checkout@v6
+      - uses: actions/setup-node@v6
+        if: matrix.container
+        with:
+          node-version: 20
       - run: cargo xtask release --tag "$GITHUB_REF_NAME" ${{ matrix.options }}
         shell: bash
       - uses: actions/upload-artifact@v7

@@ -14,6 +14,7 @@ mod page;
 mod process;
 mod project;
 mod release;
+mod released;
 mod rules;
 mod scripts;
 mod serve;
@@ -22,6 +23,7 @@ mod setup;
 mod steps;
 mod test_report;
 mod trials;
+mod workspace;
 
 use std::process::ExitCode;
 
@@ -138,7 +140,8 @@ fn run() -> Result<ExitCode> {
             download_size::report(&project.dist())?;
         }
         Task::Dist => {
-            dist::run(&project, &setup::ensure(&project, &Tool::DIST)?, &artifacts::command_line(&project)?)?
+            dist::build(&project, &setup::ensure(&project, &Tool::DIST)?)?;
+            dist::test(&project, &artifacts::command_line(&project)?)?;
         }
         Task::Docs { serve } => {
             let toolbox = setup::ensure(&project, &Tool::BOOK)?;

@@ -35,22 +35,19 @@ pub(crate) fn build(project: &Project, toolbox: &Toolbox) -> Result<()> {
 /// Serves the page until the program is interrupted. Trunk builds it again after each edit, and reloads it in
 /// the browser. Leaves out the work that only shortens the download: LTO and wasm-opt.
 pub(crate) fn watch(project: &Project, toolbox: &Toolbox, port: u16) -> Result<()> {
-    log::line("Building the page (on two cores: about 3 minutes the first time, 10 to 20 s after an edit)");
+    log::line("Building the page (on two cores: 2 to 3 minutes the first time, 10 to 20 s after an edit)");
     let watch = Stopwatch::start();
-    let trunk = |command| {
-        trunk(project, toolbox, command)
-            .args(["--release=false", "--cargo-profile", "web-dev", "--dist"])
-            .arg(project.target().join("serve"))
-    };
     // `trunk serve` would continue after a failed build, without a page.
-    trunk("build")
+    compile(project, toolbox, "web-dev", "--bin=fencepost-web")
         .deadline_secs(3600)
         .output(Output::Heartbeat)
         .succeed()
         .context("cannot build the page")?;
     log::line(format!("      built in {}", log::duration(watch.elapsed())));
     let port = serve::listen(port)?.local_addr()?.port();
-    let server = trunk("serve")
+    let server = trunk(project, toolbox, "serve")
+        .args(["--release=false", "--cargo-profile", "web-dev", "--dist"])
+        .arg(project.target().join("serve"))
         .args(["--address", "127.0.0.1", "--port", &port.to_string(), "--serve-base", "/", "--no-spa"])
         .deadline_secs(u64::MAX / 2)
         .output(Output::Inherited);
@@ -61,6 +58,12 @@ pub(crate) fn watch(project: &Project, toolbox: &Toolbox, port: u16) -> Result<(
         }
         server.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic)).map(drop)
     })
+}
+
+/// Returns the command that compiles programs of `web`, as Trunk would.
+pub(crate) fn compile(project: &Project, toolbox: &Toolbox, profile: &str, programs: &str) -> Program {
+    let cargo = toolbox.program(project, "cargo").args(["build", "--target=wasm32-unknown-unknown"]);
+    cargo.args(["--package=fencepost-web", "--profile", profile, programs])
 }
 
 fn trunk(project: &Project, toolbox: &Toolbox, command: &str) -> Program {

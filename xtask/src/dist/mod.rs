@@ -17,9 +17,8 @@ use crate::log::{self, Stopwatch};
 use crate::project::Project;
 use crate::setup::Toolbox;
 
-/// Builds the package in `target/npm/fencepost/` and its archive in `target/npm/`; then installs
-/// the archive in a new project and compares it there with the command line at `command`.
-pub(crate) fn run(project: &Project, toolbox: &Toolbox, command: &Path) -> Result<()> {
+/// Builds the package in `target/npm/fencepost/` and its archive in `target/npm/`.
+pub(crate) fn build(project: &Project, toolbox: &Toolbox) -> Result<()> {
     let folder = package::empty(project)?;
     log::line("Building the headless module (about two minutes the first time)");
     let watch = Stopwatch::start();
@@ -31,10 +30,15 @@ pub(crate) fn run(project: &Project, toolbox: &Toolbox, command: &Path) -> Resul
     let packed = package::pack(project, &folder)?;
     size::report(&folder)?;
     log::line(format!("Packed: {}", packed.display()));
-    trial::run(project, &packed, command)
+    Ok(())
 }
 
-/// Returns the path of the archive that [`run`] creates.
+/// Installs the archive in a new project, and compares it there with the command line at `command`.
+pub(crate) fn test(project: &Project, command: &Path) -> Result<()> {
+    trial::run(project, &packed(project), command)
+}
+
+/// Returns the path of the archive that [`build`] creates.
 pub(crate) fn packed(project: &Project) -> PathBuf {
     package::archive(project)
 }

@@ -6,7 +6,6 @@ mod combined_build;
 mod functions;
 mod list;
 mod trial;
-mod workspace;
 
 use std::fs;
 use std::path::Path;
@@ -16,6 +15,7 @@ use rayon::prelude::*;
 
 use crate::log::{self, Stopwatch};
 use crate::project::Project;
+use crate::workspace;
 use list::Mutant;
 use trial::{Trials, Verdict};
 

@@ -1,10 +1,10 @@
 //! The command line for this system, as an archive.
 
 use std::env::consts::EXE_SUFFIX;
-use std::fs::File;
+use std::fs::{self, File};
 use std::path::Path;
 
-use anyhow::{Context as _, Result};
+use anyhow::{Context as _, Result, ensure};
 use flate2::Compression;
 use flate2::write::GzEncoder;
 use tar::{Builder, HeaderMode};
@@ -23,8 +23,11 @@ const PROGRAMS: &[(&str, &str)] = &[
     ("fencepost-live", "fencepost-live"),
 ];
 
+/// Newest version 2.N of glibc that a published program may need (docs/compatibility.md).
+const GLIBC_MINOR_MAX: u32 = 34;
+
 /// Builds the command line and packs it with its licences and its README.
-pub(super) fn build(project: &Project, into: &Path) -> Result<()> {
+pub(super) fn build(project: &Project, into: &Path, is_published: bool) -> Result<()> {
     log::line("Building the command line (about five minutes the first time)");
     let watch = Stopwatch::start();
     Program::new("cargo")
@@ -46,6 +49,11 @@ pub(super) fn build(project: &Project, into: &Path) -> Result<()> {
     let programs =
         PROGRAMS.iter().map(|(_, name)| project.target().join(format!("release/{name}{EXE_SUFFIX}")));
     for file in FILES.iter().map(|file| project.root.join(file)).chain(programs) {
+        if let Some(minor) = glibc_minor(&fs::read(&file)?).filter(|minor| *minor > GLIBC_MINOR_MAX) {
+            let problem = format!("{} needs glibc 2.{minor}, not 2.{GLIBC_MINOR_MAX}", file.display());
+            ensure!(!is_published, "{problem}; build the release on Debian 12");
+            log::line(format!("      Warning: {problem}"));
+        }
         let to = Path::new(&name).join(file.file_name().context("the path has no file name")?);
         archive
             .append_path_with_name(&file, to)
@@ -60,4 +68,21 @@ fn host() -> Result<String> {
     let version = Program::new("rustc").arg("-vV").succeed()?;
     let host = version.lines().find_map(|line| line.strip_prefix("host: "));
     Ok(host.context("`rustc -vV` does not print the host")?.to_owned())
+}
+
+/// Returns the highest N of the symbol versions `GLIBC_2.N` in a program, and in the libraries that it embeds.
+fn glibc_minor(program: &[u8]) -> Option<u32> {
+    let versions = program.split(|byte| *byte == 0).filter_map(|name| name.strip_prefix(b"GLIBC_2."));
+    versions.filter_map(|version| str::from_utf8(version).ok()?.split('.').next()?.parse().ok()).max()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::glibc_minor;
+
+    #[test]
+    fn the_newest_symbol_version_counts() {
+        assert_eq!(glibc_minor(b"libc.so.6\0GLIBC_2.9\0GLIBC_2.39\0GLIBC_2.2.5\0GCC_4.2.0\0"), Some(39));
+        assert_eq!(glibc_minor(b"KERNEL32.dll\0"), None);
+    }
 }

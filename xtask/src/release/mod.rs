@@ -30,7 +30,7 @@ pub(crate) fn run(project: &Project, only_binary: bool, tag: Option<&str>) -> Re
     let watch = Stopwatch::start();
     let into = project.release_files();
     folder::empty(&into)?;
-    binary::build(project, &into)?;
+    binary::build(project, &into, tag.is_some())?;
     if !only_binary {
         crates(project, &into)?;
         site_and_npm_package(project, &into)?;
@@ -60,7 +60,8 @@ fn crates(project: &Project, into: &Path) -> Result<()> {
 fn site_and_npm_package(project: &Project, into: &Path) -> Result<()> {
     let toolbox = setup::ensure(project, &Tool::SITE)?;
     let command = crate::artifacts::command_line(project)?;
-    dist::run(project, &toolbox, &command)?;
+    dist::build(project, &toolbox)?;
+    dist::test(project, &command)?;
     add(&dist::packed(project), &into.join(format!("fencepost-npm-{VERSION}.tgz")))?;
     book::build(project, &toolbox, &project.package(), &command)?;
     page::build(project, &toolbox)?;

@@ -1,49 +1,47 @@
-//! List of the steps, fast ones first.
+//! List of the steps, in the order in which they run.
 
-use super::{Step, native, wasm};
+use super::{Step, Tier, native, real_servers, wasm};
 use crate::setup::Tool;
 
-pub(super) const STEPS: [Step; 23] = [
-    Step::new("fmt", native::fmt).quick(),
-    Step::new("rules", native::rules).quick(),
-    Step::new("native", native::tests).quick(),
-    Step::new("doctest", native::doctests).quick(),
-    Step::new("stories", native::stories).quick(),
-    Step::new("clippy", native::clippy),
-    Step::new("scripts", native::scripts).needs(&[Tool::Linters]),
-    Step::new("system", native::system),
-    Step::new("odds", native::odds),
-    Step::new("live", native::live),
+const IN_CHROMIUM: [Tool; 4] = [Tool::WasmTarget, Tool::WasmBindgen, Tool::WasmPack, Tool::Chromium];
+const IN_FIREFOX: [Tool; 5] =
+    [Tool::WasmTarget, Tool::WasmBindgen, Tool::WasmPack, Tool::Firefox, Tool::Geckodriver];
+
+pub(super) const STEPS: [Step; 29] = [
+    Step::new(Tier::Quick, "fmt", native::fmt),
+    Step::new(Tier::Quick, "rules", native::rules),
+    Step::new(Tier::Quick, "native", native::tests),
+    Step::new(Tier::Quick, "doctest", native::doctests),
+    Step::new(Tier::Quick, "stories", native::stories),
+    Step::new(Tier::Standard, "scripts", native::scripts).needs(&[Tool::Linters]),
+    Step::new(Tier::Standard, "system", native::system),
+    Step::new(Tier::Standard, "live-once", real_servers::once),
+    Step::new(Tier::Standard, "package", native::package),
     // Runs in parallel with the next steps, because LTO and wasm-opt leave a core idle.
-    Step::new("mutants", native::mutants).parallel(),
-    Step::new("docs", native::docs),
-    Step::new("package", native::package),
-    Step::new("wasm-node", wasm::in_node).needs(&[Tool::WasmTarget, Tool::WasmBindgen, Tool::WasmPack]),
-    Step::new("dist", wasm::dist).needs(&Tool::DIST),
-    Step::new("book", wasm::book).needs(&[Tool::MdBook, Tool::Eleventy]).after(&["dist"]),
-    Step::new("page", wasm::page).needs(&Tool::PAGE),
-    Step::new("wasm-chrome", wasm::in_chrome).needs(&[
+    Step::new(Tier::Standard, "clippy", native::clippy).parallel(),
+    Step::new(Tier::Standard, "page", wasm::page).needs(&Tool::PAGE).parallel(),
+    Step::new(Tier::Standard, "dist", wasm::dist).needs(&Tool::DIST),
+    Step::new(Tier::Standard, "book", wasm::book).needs(&[Tool::MdBook, Tool::Eleventy]).after(&["dist"]),
+    Step::new(Tier::Standard, "wasm-node", wasm::in_node).needs(&[
         Tool::WasmTarget,
         Tool::WasmBindgen,
         Tool::WasmPack,
-        Tool::Chromium,
     ]),
-    Step::new("components", wasm::components).needs(&[
-        Tool::WasmTarget,
-        Tool::WasmBindgen,
-        Tool::WasmPack,
-        Tool::Chromium,
-    ]),
-    Step::new("wasm-firefox", wasm::in_firefox).needs(&[
-        Tool::WasmTarget,
-        Tool::WasmBindgen,
-        Tool::WasmPack,
-        Tool::Firefox,
-        Tool::Geckodriver,
-    ]),
-    Step::new("e2e", wasm::e2e).needs(&[Tool::Chromium, Tool::Axe]).after(&["book", "page"]),
-    Step::new("firefox", wasm::e2e_firefox)
+    Step::new(Tier::Standard, "wasm-chrome", wasm::in_chrome).needs(&IN_CHROMIUM),
+    Step::new(Tier::Standard, "wasm-firefox", wasm::in_firefox).needs(&IN_FIREFOX),
+    Step::new(Tier::Standard, "components", wasm::components).needs(&IN_CHROMIUM),
+    Step::new(Tier::Standard, "e2e", wasm::e2e).needs(&[Tool::Chromium, Tool::Axe]).after(&["book", "page"]),
+    Step::new(Tier::Deep, "idle", wasm::idle).needs(&[Tool::Chromium, Tool::Axe]).after(&["page"]),
+    Step::new(Tier::Deep, "firefox", wasm::e2e_firefox)
         .needs(&[Tool::Firefox, Tool::Geckodriver, Tool::Axe])
         .after(&["book", "page"]),
-    Step::new("embeds", wasm::trials).needs(&[Tool::Chromium]).after(&["dist"]),
+    Step::new(Tier::Deep, "embeds", wasm::trials).needs(&[Tool::Chromium]).after(&["dist"]),
+    Step::new(Tier::Deep, "live", real_servers::all),
+    Step::new(Tier::Deep, "odds", native::odds),
+    Step::new(Tier::Deep, "defaults", native::defaults),
+    Step::new(Tier::Deep, "proven", native::proven),
+    Step::new(Tier::Deep, "laws", native::laws),
+    Step::new(Tier::Deep, "released", native::released),
+    Step::new(Tier::Deep, "docs", native::docs),
+    Step::new(Tier::Deep, "mutants", native::mutants),
 ];

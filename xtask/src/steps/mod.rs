@@ -1,11 +1,13 @@
-//! `cargo xtask test`: all checks of CI as named steps. A failed step does not stop the others.
+//! `cargo xtask test`: all checks as named steps. A failed step does not stop the others.
 
 mod list;
 mod native;
+mod real_servers;
 mod selection;
 mod summary;
 mod wasm;
 
+use std::fmt;
 use std::thread::{self, ScopedJoinHandle};
 use std::time::Duration;
 
@@ -17,11 +19,33 @@ use crate::setup::{self, Setup, Tool, Toolbox};
 pub(crate) use selection::Selection;
 use summary::{Outcome, Row};
 
+/// Group of steps, by how often they run.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Tier {
+    /// Needs only Rust, and runs when no step is named.
+    Quick,
+    /// Runs for every change, after the quick steps.
+    Standard,
+    /// Runs on a schedule and before a release.
+    Deep,
+}
+
+/// Error of a step that cannot check anything here, with the reason.
+#[derive(Debug)]
+struct CannotRun(String);
+
+impl fmt::Display for CannotRun {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.0)
+    }
+}
+
+impl std::error::Error for CannotRun {}
+
 /// A named part of `cargo xtask test`.
 struct Step {
     name: &'static str,
-    /// True if the step needs only Rust, and runs when no step is named.
-    is_quick: bool,
+    tier: Tier,
     needs: &'static [Tool],
     /// Steps that must pass first.
     after: &'static [&'static str],
@@ -32,11 +56,8 @@ struct Step {
 }
 
 impl Step {
-    const fn new(name: &'static str, run: fn(&Context<'_>) -> Result<()>) -> Self {
-        Self { name, is_quick: false, needs: &[], after: &[], parallel: false, run }
-    }
-    const fn quick(self) -> Self {
-        Self { is_quick: true, ..self }
+    const fn new(tier: Tier, name: &'static str, run: fn(&Context<'_>) -> Result<()>) -> Self {
+        Self { name, tier, needs: &[], after: &[], parallel: false, run }
     }
     const fn needs(self, needs: &'static [Tool]) -> Self {
         Self { needs, ..self }
@@ -57,6 +78,7 @@ impl Step {
         let watch = Stopwatch::start();
         let outcome = match (self.run)(context) {
             Ok(()) => Outcome::Passed,
+            Err(error) if error.is::<CannotRun>() => Outcome::Skipped(error.to_string()),
             Err(error) => {
                 log::line(format!("--- {} FAILED: {error:#}", self.name));
                 Outcome::Failed(format!("{error:#}"))
@@ -85,10 +107,11 @@ pub(crate) fn run(project: &Project, selection: &Selection) -> Result<bool> {
         steps.iter().filter(|step| !skipped(step)).flat_map(|step| step.needs).copied().collect();
     let Setup { toolbox, failed } = setup::prepare(project, &needs);
     let context = Context { project, toolbox: &toolbox };
+    let setup = whole.elapsed();
 
     let stopped = |step: &Step, rows: &[Row]| {
         if skipped(step) {
-            return Some(Outcome::Skipped);
+            return Some(Outcome::Skipped("--skip".into()));
         }
         let missing = step.needs.iter().find_map(|need| Some((need, failed.get(need)?)));
         let missing = missing.map(|(need, why)| format!("cannot install {}: {why}", need.name()));
@@ -122,7 +145,7 @@ pub(crate) fn run(project: &Project, selection: &Selection) -> Result<bool> {
         rows.extend(join_parallel(&mut parallel));
     });
     rows.sort_by_key(|row| steps.iter().position(|step| step.name == row.step));
-    summary::print(&rows, &selection.skip, whole.elapsed());
+    summary::print(&rows, &selection.skip, setup, whole.elapsed());
     Ok(!rows.iter().any(|row| matches!(row.outcome, Outcome::Failed(_))))
 }
 
@@ -138,6 +161,14 @@ fn join_parallel(parallel: &mut Vec<ParallelStep<'_>>) -> Vec<Row> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_step_that_cannot_run_is_skipped() {
+        let project = Project::here(false).unwrap();
+        let context = Context { project: &project, toolbox: &Toolbox::default() };
+        let step = Step::new(Tier::Deep, "old", |_| Err(CannotRun("no history".into()).into()));
+        assert!(matches!(step.run_and_report(&context).outcome, Outcome::Skipped(_)));
+    }
 
     #[test]
     fn a_step_beside_others_that_breaks_off_has_failed() {

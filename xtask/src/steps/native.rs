@@ -5,17 +5,18 @@ use std::path::PathBuf;
 
 use anyhow::{Result, bail};
 
-use super::Context;
+use super::{CannotRun, Context};
 use crate::process::{Output, Program};
-use crate::{artifacts, crates, mutants, rules, scripts, servers, test_report};
+use crate::{artifacts, crates, mutants, released, rules, scripts, test_report};
 
 /// Stops a step that hangs. No step normally takes this long.
 const DEADLINE_SECS: u64 = 2400;
 
-/// Selects the packages that work on every system. Steps share this selection, because another one would
-/// change the features of dependencies, and cargo would compile everything again.
-pub(super) const PORTABLE: [&str; 5] =
-    ["--workspace", "--exclude", "fencepost-live", "--exclude", "fencepost-conformance"];
+/// Selects the packages that work on every system, except `web`, whose tests run as WebAssembly. Steps share
+/// this selection, because another one would change the features of dependencies, and cargo would compile
+/// everything again.
+pub(super) const PORTABLE: [&str; 4] =
+    ["--workspace", "--exclude=fencepost-web", "--exclude=fencepost-conformance", "--exclude=fencepost-live"];
 
 pub(super) fn fmt(context: &Context<'_>) -> Result<()> {
     cargo(context, &["fmt", "--all", "--check"])
@@ -82,20 +83,36 @@ pub(super) fn odds(context: &Context<'_>) -> Result<()> {
     ignored_test(context, "every_row_of_the_odds_table_is_computed")
 }
 
-fn ignored_test(context: &Context<'_>, name: &str) -> Result<()> {
-    let test = cargo_program(context, &["test", "--quiet", "--test", "all"]).args(PORTABLE);
-    test_report::run(test.args(["--", "--ignored", name]))
+/// Computes the tables in `docs/defaults.md`.
+pub(super) fn defaults(context: &Context<'_>) -> Result<()> {
+    ignored_test(context, "the_page_has_the_figures_of_all_presets")
 }
 
-/// Runs scenarios on real servers, and installs these first.
-pub(super) fn live(context: &Context<'_>) -> Result<()> {
-    let wanted = ["tools", "go", "etcd-3.4", "redis-8", "postgresql-18", "debian", "debian-13"];
-    servers::install(context.project, &wanted)?;
-    // The tests wait most of the time, so they need no optimization. The servers should not slow each other down.
-    let test =
-        cargo_program(context, &["test", "--quiet", "--profile", "xtask", "--package", "fencepost-live"]);
-    let test = test.args(["--features", "servers", "--", "--test-threads=3"]);
-    test_report::run(test.env("FENCEPOST_SERVERS", context.project.servers()))
+/// Compares the proven tolerances of all presets with random runs.
+pub(super) fn proven(context: &Context<'_>) -> Result<()> {
+    ignored_test(context, "random_runs_are_not_worse_than_proven_figures_of_any_preset")
+}
+
+/// Checks the properties of verdicts and remedies on all documents; `native` checks a sample.
+pub(super) fn laws(context: &Context<'_>) -> Result<()> {
+    let filters = ["--include-ignored", "::laws", "remedies::incidents"];
+    test_report::run(integration_tests(context).args(filters).env("FENCEPOST_LAWS", "all"))
+}
+
+fn ignored_test(context: &Context<'_>, name: &str) -> Result<()> {
+    test_report::run(integration_tests(context).args(["--ignored", name]))
+}
+
+/// Returns the command for the test programs `all`, to which the caller adds their arguments.
+fn integration_tests(context: &Context<'_>) -> Program {
+    cargo_program(context, &["test", "--quiet", "--test", "all"]).args(PORTABLE).arg("--")
+}
+
+pub(super) fn released(context: &Context<'_>) -> Result<()> {
+    if !released::is_in_history(context.project) {
+        bail!(CannotRun(format!("git's history lacks the commit {}", released::COMMIT)));
+    }
+    released::type_check(context.project)
 }
 
 pub(super) fn docs(context: &Context<'_>) -> Result<()> {

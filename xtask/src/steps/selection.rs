@@ -2,20 +2,20 @@
 
 use anyhow::{Result, bail};
 
-use super::Step;
 use super::list::STEPS;
+use super::{Step, Tier};
 
 /// Arguments of `cargo xtask test`.
 #[derive(clap::Args)]
 pub(crate) struct Selection {
-    /// Run all checks of CI; has no effect if steps are named
+    /// Run all steps; has no effect if steps are named
     #[arg(long)]
     all: bool,
     /// Step or group to skip; can be repeated. Implies --all if it is not in `quick`
     #[arg(long, value_name = "STEP")]
     pub(super) skip: Vec<String>,
-    /// Steps to run, or the groups `quick` (needs only Rust), `rest` (all others) and `browser`
-    /// [default: quick]
+    /// Steps to run, or the groups `quick` (needs only Rust), `standard` (the other steps of CI), `deep`
+    /// (slow steps, which CI leaves out), `rest` (`standard` and `deep`) and `browser` [default: quick]
     #[arg(value_name = "STEP")]
     steps: Vec<String>,
 }
@@ -26,11 +26,14 @@ impl Selection {
         let mut names = self.steps.iter().chain(&self.skip);
         if let Some(unknown) = names.find(|name| !STEPS.iter().any(|step| is_named(name, step))) {
             let known: Vec<&str> = STEPS.iter().map(|step| step.name).collect();
-            bail!("unknown step `{unknown}`; use one of: quick, rest, browser, {}", known.join(", "));
+            bail!(
+                "unknown step `{unknown}`; use one of: quick, standard, deep, rest, browser, {}",
+                known.join(", ")
+            );
         }
-        let all = self.all || STEPS.iter().any(|step| !step.is_quick && self.skips(step));
+        let all = self.all || STEPS.iter().any(|step| step.tier != Tier::Quick && self.skips(step));
         let is_wanted = |step: &Step| match self.steps.as_slice() {
-            [] => all || step.is_quick,
+            [] => all || step.tier == Tier::Quick,
             names => names.iter().any(|name| is_named(name, step)),
         };
         // A step is always after its prerequisites in the list.
@@ -53,8 +56,10 @@ impl Selection {
 /// Returns true if `name` is the step's name or one of its groups.
 fn is_named(name: &str, step: &Step) -> bool {
     match name {
-        "quick" => step.is_quick,
-        "rest" => !step.is_quick,
+        "quick" => step.tier == Tier::Quick,
+        "standard" => step.tier == Tier::Standard,
+        "deep" => step.tier == Tier::Deep,
+        "rest" => step.tier != Tier::Quick,
         "browser" => step.needs_browser(),
         _ => step.name == name,
     }
@@ -89,14 +94,31 @@ mod tests {
     }
 
     #[test]
-    fn the_two_commands_of_ci_run_every_step_once() {
+    fn quick_and_rest_run_every_step_once() {
         assert_eq!([chosen(""), chosen("rest")].concat(), chosen("--all"));
         assert_eq!(chosen("--all").len(), STEPS.len());
     }
 
     #[test]
+    fn deep_runs_all_that_ci_leaves_out_and_only_the_builds_of_ci() {
+        let of_ci = [chosen(""), chosen("standard")].concat();
+        let (shared, own): (Vec<_>, Vec<_>) =
+            chosen("deep").into_iter().partition(|step| of_ci.contains(step));
+        assert_eq!(shared, ["page", "dist", "book"]);
+        assert_eq!([of_ci, own].concat(), chosen("--all"));
+    }
+
+    #[test]
+    fn the_scheduled_workflow_has_a_job_for_each_deep_step() {
+        let workflow = include_str!("../../../.github/workflows/deep.yml");
+        let deep: Vec<_> =
+            STEPS.iter().filter(|step| step.tier == Tier::Deep).map(|step| step.name).collect();
+        assert!(workflow.contains(&format!("step: [{}]", deep.join(", "))), "{deep:?}");
+    }
+
+    #[test]
     fn a_step_brings_those_before_it() {
-        assert_eq!(chosen("e2e"), ["dist", "book", "page", "e2e"]);
+        assert_eq!(chosen("e2e"), ["page", "dist", "book", "e2e"]);
         assert_eq!(chosen("--all rules fmt"), ["fmt", "rules"]);
         assert!(parse("no-such-step").steps().is_err());
         assert!(parse("--skip no-such-step").steps().is_err());
@@ -112,6 +134,9 @@ mod tests {
     fn browser_means_every_step_that_needs_one() {
         let others = chosen("--skip browser");
         let of_browser: Vec<_> = chosen("--all").into_iter().filter(|step| !others.contains(step)).collect();
-        assert_eq!(of_browser, ["wasm-chrome", "components", "wasm-firefox", "e2e", "firefox", "embeds"]);
+        assert_eq!(
+            of_browser,
+            ["wasm-chrome", "wasm-firefox", "components", "e2e", "idle", "firefox", "embeds"]
+        );
     }
 }

@@ -8,7 +8,7 @@ use crate::log;
 pub(super) enum Outcome {
     Passed,
     Failed(String),
-    Skipped,
+    Skipped(String),
 }
 
 pub(super) struct Row {
@@ -22,17 +22,21 @@ pub(super) fn failed(rows: &[Row], name: &str) -> bool {
     rows.iter().any(|row| row.step == name && !matches!(row.outcome, Outcome::Passed))
 }
 
-pub(super) fn print(rows: &[Row], skip: &[String], whole: Duration) {
+pub(super) fn print(rows: &[Row], skip: &[String], setup: Duration, whole: Duration) {
+    let print = |name: &str, word: &str, took: Duration, note: &str| {
+        log::line(format!("{name:<12} {word:<8} {:>12}  {note}", log::duration(took)).trim_end());
+    };
     log::line("");
+    print("(tools)", "", setup, "");
     for row in rows {
         let (word, note) = match &row.outcome {
             Outcome::Passed => ("passed", ""),
             Outcome::Failed(why) => ("FAILED", why.lines().next().unwrap_or_default()),
-            Outcome::Skipped => ("skipped", "--skip"),
+            Outcome::Skipped(why) => ("skipped", why.as_str()),
         };
-        log::line(format!("{:<12} {word:<8} {:>12}  {note}", row.step, log::duration(row.took)).trim_end());
+        print(row.step, word, row.took, note);
     }
-    log::line(format!("{:<12} {:<8} {:>12}", "", "", log::duration(whole)).trim_end());
+    print("", "", whole, "");
     if !skip.is_empty() {
         log::line(format!("Incomplete test: --skip {}", skip.join(" --skip ")));
     }
@@ -51,7 +55,7 @@ fn closing(rows: &[Row]) -> String {
         "{} passed, {} failed, {} skipped",
         count(|outcome| matches!(outcome, Outcome::Passed)),
         count(|outcome| matches!(outcome, Outcome::Failed(_))),
-        count(|outcome| matches!(outcome, Outcome::Skipped)),
+        count(|outcome| matches!(outcome, Outcome::Skipped(_))),
     )
 }
 
@@ -68,7 +72,7 @@ mod tests {
         let rows = [
             row("a", Outcome::Passed),
             row("b", Outcome::Failed("why".into())),
-            row("c", Outcome::Skipped),
+            row("c", Outcome::Skipped("why".into())),
             row("d", Outcome::Passed),
         ];
         assert_eq!(closing(&rows), "2 passed, 1 failed, 1 skipped");

@@ -3,7 +3,7 @@
 use anyhow::{Context as _, Result};
 
 use super::{Context, native};
-use crate::process::Program;
+use crate::process::{Output, Program};
 use crate::setup::{AXE_VARIABLE, CHROMEDRIVER_VARIABLE, FIREFOX_VARIABLE};
 use crate::{book, dist, download_size, log, page, test_report, trials};
 
@@ -18,7 +18,7 @@ pub(super) fn in_chrome(context: &Context<'_>) -> Result<()> {
     wasm_pack(context, &["test", "--headless", "--chrome", "tests"])
 }
 
-/// Tests the page's components.
+/// Runs the unit tests of `web`, and tests the page's components.
 pub(super) fn components(context: &Context<'_>) -> Result<()> {
     wasm_pack(context, &["test", "--headless", "--chrome", "web", "--lib"])
 }
@@ -38,10 +38,14 @@ fn wasm_pack(context: &Context<'_>, args: &[&str]) -> Result<()> {
 
 /// Builds the npm package, and tests it as installed.
 pub(super) fn dist(context: &Context<'_>) -> Result<()> {
-    dist::run(context.project, context.toolbox, &native::command_line(context)?)
+    dist::build(context.project, context.toolbox)?;
+    dist::test(context.project, &native::command_line(context)?)
 }
 
 pub(super) fn page(context: &Context<'_>) -> Result<()> {
+    // With the figure of the step `dist`, so that the two programs are linked at the same time.
+    let both = page::compile(context.project, context.toolbox, "web", "--bins");
+    both.deadline_secs(3600).output(Output::Heartbeat).succeed()?;
     page::build(context.project, context.toolbox)?;
     download_size::report(&context.project.dist())
 }
@@ -61,8 +65,17 @@ pub(super) fn trials(context: &Context<'_>) -> Result<()> {
 
 /// Tests the built page in Chromium.
 pub(super) fn e2e(context: &Context<'_>) -> Result<()> {
+    test_report::run(chromium_tests(context)?)
+}
+
+/// Checks that the page does no work while nobody uses it.
+pub(super) fn idle(context: &Context<'_>) -> Result<()> {
+    test_report::run(chromium_tests(context)?.args(["--ignored", "an_idle_page_does_no_work"]))
+}
+
+fn chromium_tests(context: &Context<'_>) -> Result<Program> {
     let driver = context.toolbox.var(CHROMEDRIVER_VARIABLE).context("chromedriver was not found")?;
-    test_report::run(page_tests(context)?.env("FENCEPOST_CHROMEDRIVER", driver))
+    Ok(page_tests(context)?.env("FENCEPOST_CHROMEDRIVER", driver))
 }
 
 /// Tests that are skipped in Firefox, where the tests take more than twice as long as in Chromium.

@@ -1,4 +1,4 @@
-//! Copy of the workspace for mutants, so that the working tree is never changed.
+//! Copy of the workspace for checks that change sources, so that the working tree is never changed.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -10,7 +10,7 @@ use crate::folder;
 
 /// Synchronizes `to` with the tracked and untracked files of the repository at `from`, except
 /// ignored ones. Unchanged files keep their modification time, so that cargo does not rebuild them.
-pub(super) fn copy(from: &Path, to: &Path) -> Result<PathBuf> {
+pub(crate) fn copy(from: &Path, to: &Path) -> Result<PathBuf> {
     let names = folder::repository_files(from)?;
     for name in &names {
         copy_if_different(&from.join(name), &to.join(name))?;
