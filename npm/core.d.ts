@@ -40,7 +40,7 @@ export function odds(document: ScenarioDocument, vary: Record<string, string>, o
 export function fix(document: ScenarioDocument, vary?: Record<string, string>, options?: Options): Promise<Fixes>;
 
 /**
- * Searches for faults that do harm. Returns the same object as `fencepost search --json`. Throws a `ScenarioError`.
+ * Searches for faults that violate safety. Returns the same object as `fencepost search --json`. Throws a `ScenarioError`.
  */
 export function search(document: ScenarioDocument, options?: Options & SearchBounds): Promise<SearchResult>;
 
@@ -153,6 +153,7 @@ export interface Report {
   why: Why[];
   counterfactuals: Counterfactual[];
   assessment: Assessment;
+  focus?: Focus;
   /** SHA-256 of the trace in hexadecimal. Requires the option `trace`. */
   digest?: string;
   /** Lines of the trace. Requires the option `trace`. */
@@ -165,6 +166,25 @@ export interface Judgement {
   data: string;
   /** `ok`, `lost`, `stuck` or `no-progress`. */
   availability: string;
+}
+
+/** The verdict in two lines, and the steps that led to it. */
+export interface Focus {
+  /** Outcome in at most 15 words. */
+  summary: string;
+  /** Events behind the outcome, in one line. May be empty. */
+  cause: string;
+  /** Start of the time range that shows the steps. */
+  from_us: number;
+  to_us: number;
+  /** At most six steps, in order of time. */
+  steps: FocusStep[];
+}
+
+export interface FocusStep {
+  at_us: number;
+  process: string;
+  text: string;
 }
 
 /** A `Judgement` with a text for each part. */
@@ -436,7 +456,7 @@ export interface Cost {
 
 /** Result of `search`. */
 export interface SearchResult {
-  /** True if the search found faults that do harm. */
+  /** True if the search found faults that violate safety. */
   found: boolean;
   /** Number of simulations. */
   runs: number;

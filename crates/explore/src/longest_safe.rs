@@ -106,7 +106,7 @@ impl fmt::Display for LongestSafe {
                 })
             }
             (None, Some(HarmfulFault { at, length }), _) => {
-                let harm = if self.has_store { "does harm" } else { "lets two workers work at once" };
+                let harm = if self.has_store { "violates safety" } else { "lets two workers work at once" };
                 write!(f, "Not safe for {faults} of {}: one at {} {harm}.", text_of(length), instant(at))
             }
             (None, None, Some(why)) => {
@@ -188,7 +188,7 @@ impl LongestSafeSearch {
         let without = Trial::new(&fault.without()?.scenario()?).settle();
         if is_unsafe(Outcome::of_settled(&without), Some(without.assessment)) {
             let path = format!("fault.{}", fault.id);
-            let problem = document.problem_at(&path, "the scenario does harm without this fault", None);
+            let problem = document.problem_at(&path, "the scenario violates safety without this fault", None);
             return Err(problem.into());
         }
         let longest = fault.length.max(fault.duration / 2);

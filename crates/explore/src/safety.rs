@@ -79,6 +79,16 @@ impl Safety {
         }
     }
 
+    /// Returns the result in a few words, for the line below a verdict.
+    pub fn summary(&self) -> String {
+        match self {
+            Self::Protected(longest) => {
+                format!("No damage in sampled pauses and partitions up to {}.", rounded_length(*longest))
+            }
+            _ => self.text(),
+        }
+    }
+
     /// Returns the result as JSON, so that another process can [restore](Safety::restore) it.
     pub fn save(&self) -> Value {
         match self {

@@ -14,6 +14,16 @@ impl Strip {
     /// for the damage are those of the scenario's stores. Claims "whatever the start time" only if
     /// every value is proven.
     pub fn sentence(&self, scenario: &Scenario) -> String {
+        self.describe(scenario, true)
+    }
+
+    /// Returns the [sentence](Self::sentence) without amounts of damage, to stand beside a verdict. The runs of a
+    /// strip continue until they have settled, so their amounts can be higher than the verdict's.
+    pub fn caption(&self, scenario: &Scenario) -> String {
+        self.describe(scenario, false)
+    }
+
+    fn describe(&self, scenario: &Scenario, has_amounts: bool) -> String {
         let (one, many) = names(&self.vary.path);
         let is_proven = self.intervals().iter().all(|interval| interval.proven);
         let examined = self.share_of(|interval| interval.assessment.is_some());
@@ -41,7 +51,7 @@ impl Strip {
             0.0 => (format!("{none} for the {many} tried."), 0.0),
             all if !has_store => (format!("Two workers work at once{}.", range(all)), 0.0),
             all => {
-                let (damage, part) = self.damage(scenario);
+                let (damage, part) = self.damage(scenario, has_amounts);
                 (format!("{}{}.", capitalised(&damage), range(part / examined)), all - part / examined)
             }
         };
@@ -52,14 +62,13 @@ impl Strip {
             share(&|interval| interval.tone() == Some(Tone::Fault) && interval.has(availability))
         };
         for (what, share) in [
-            ("Other damage", other_damage),
+            ("There is other damage", other_damage),
             ("Work is left unfinished", of(Availability::NoProgress)),
             ("The lock is stuck", of(Availability::Stuck)),
             ("The lock is lost", of(Availability::Lost)),
         ] {
             if share > f64::EPSILON * 8.0 {
-                let share = if share < 1.0 - f64::EPSILON * 8.0 { percent(share) } else { "all".to_owned() };
-                out += &format!(" {what} for {share}.");
+                out += &format!(" {what}{}.", range(share));
             }
         }
         out.trim_start().to_owned()
@@ -79,7 +88,7 @@ impl Strip {
 
     /// Describes the worst kind of damage, "5,000 invoices are charged twice", and returns the share
     /// of values with it.
-    fn damage(&self, scenario: &Scenario) -> (String, f64) {
+    fn damage(&self, scenario: &Scenario, has_amount: bool) -> (String, f64) {
         let (effects, done) = effect(scenario);
         let kinds: [(Number, &str, String); 4] = [
             (|verdict| verdict.duplicates, effects, format!("{done} twice")),
@@ -97,6 +106,7 @@ impl Strip {
             self.intervals().iter().filter(|one| is_so(one)).all(|one| number(&one.least) == most);
         let up_to = if all_alike { "" } else { "up to " };
         let damage = match most {
+            _ if !has_amount => format!("{noun} are {done}"),
             1 => format!("{up_to}1 {} is {done}", singular(noun)),
             _ => format!("{up_to}{} {noun} are {done}", count(most)),
         };

@@ -1,8 +1,8 @@
-//! Checks the lesson: its instants, its references and its questions.
+//! Checks the focus, and the lesson: its instants, its references and its questions.
 
 use super::super::anchor;
 use super::super::limits::OPTIONS_MAX;
-use super::super::model::{Ask, At, Expect, LessonStep, Task};
+use super::super::model::{Ask, At, Expect, Focus, LessonStep, Task};
 use super::Checker;
 use super::processes::ROLES;
 use crate::check::nearest::hint;
@@ -11,10 +11,12 @@ use crate::syntax::location::Location;
 impl Checker<'_> {
     pub(super) fn lesson(&mut self) {
         let raw = self.raw;
+        self.focus(&Location::root(), raw.focus.as_ref());
         for (index, step) in raw.step.iter().enumerate() {
             let location = Location::root().key("step").item(index, None);
             self.stop(&location.key("at"), &step.at);
             self.references(&location, step);
+            self.focus(&location, step.focus.as_ref());
             if let Some(ask) = &step.ask {
                 self.ask(&location.key("ask"), ask);
             }
@@ -24,6 +26,24 @@ impl Checker<'_> {
                     self.report(location.key("task"), "a step has either a question or a task");
                 }
             }
+        }
+    }
+
+    fn focus(&mut self, parent: &Location, focus: Option<&Focus>) {
+        let Some(Focus { from, to, on }) = focus else { return };
+        let location = parent.key("focus");
+        if let Some((from, to)) = from.zip(*to).filter(|(from, to)| from >= to) {
+            self.report(location.key("to"), format!("{to} is not after `from`, {from}"));
+        }
+        for (index, name) in
+            on.iter().enumerate().filter(|(_, name)| self.processes.get(name).is_none()).collect::<Vec<_>>()
+        {
+            let hint = hint(name, self.processes.names());
+            self.report_with_hint(
+                location.key("on").item(index, None),
+                format!("unknown process `{name}`"),
+                hint,
+            );
         }
     }
 

@@ -206,6 +206,9 @@ impl Document {
         {
             links.retain_mut(|link| remove_targets(link, gone));
         }
+        if let Some(Value::Array(names)) = self.root.get_mut("focus").and_then(|focus| focus.get_mut("on")) {
+            names.retain(|name| name.as_str().is_none_or(|name| !gone.contains(&name)));
+        }
         ended
     }
 

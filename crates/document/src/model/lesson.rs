@@ -6,7 +6,7 @@ use schemars::JsonSchema;
 
 use kernel::Map;
 
-use super::{At, Expect};
+use super::{At, Expect, Focus};
 
 /// A step of the lesson: an instant at which the page stops and shows a text.
 #[derive(Clone, Debug, PartialEq, Read)]
@@ -25,6 +25,9 @@ pub struct LessonStep {
     /// Name of the fault that the text is about.
     #[serde(default)]
     pub fault: Option<String>,
+    /// Part of the run that the text is about. Default: that of the scenario, widened to `at`.
+    #[serde(default)]
+    pub focus: Option<Focus>,
     /// Opens "Now", the picture of the system at this instant. Default: false.
     #[serde(default)]
     pub now: bool,

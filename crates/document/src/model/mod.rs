@@ -9,6 +9,7 @@
 mod event;
 mod expect;
 mod fault;
+mod focus;
 mod lesson;
 mod library;
 mod lock;
@@ -27,6 +28,7 @@ use schemars::JsonSchema;
 pub use self::event::*;
 pub use self::expect::*;
 pub use self::fault::*;
+pub use self::focus::*;
 pub use self::lesson::*;
 pub use self::library::*;
 pub use self::lock::*;
@@ -103,6 +105,9 @@ pub struct Scenario {
     /// Faults to inject. At most 64.
     #[serde(default)]
     pub fault: Vec<Fault>,
+    /// Part of the run that the timeline shows at first. Default: the part that explains the verdict.
+    #[serde(default)]
+    pub focus: Option<Focus>,
     /// Expected results. `fencepost check` fails when the simulation gives other results.
     #[serde(default)]
     pub expect: Vec<Expect>,

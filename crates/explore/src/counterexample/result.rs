@@ -152,9 +152,9 @@ impl SearchResult {
         let unjudged: u64 = self.unjudged.iter().map(|(_, runs)| runs).sum();
         match (&self.found, &self.concurrent) {
             (Some(found), _) => match found.faults.len() {
-                0 => "The scenario does harm without faults.".to_owned(),
-                1 => format!("This fault does harm, found in {all}:"),
-                _ => format!("These faults do harm together, found in {all}:"),
+                0 => "The scenario violates safety without faults.".to_owned(),
+                1 => format!("This fault violates safety, found in {all}:"),
+                _ => format!("These faults violate safety together, found in {all}:"),
             },
             (None, Some(found)) => format!(
                 "Two workers work at once{}. The scenario has no store, so the damage is not modelled.",
@@ -172,7 +172,7 @@ impl SearchResult {
                     String::new()
                 };
                 if self.scope.has_store {
-                    format!("No harm found in {all}{but}.")
+                    format!("No safety violation found in {all}{but}.")
                 } else {
                     format!(
                         "No two workers worked at once in {all}{but}. The scenario has no store, so damage is not modelled."

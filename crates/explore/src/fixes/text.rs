@@ -50,7 +50,7 @@ impl Fixes {
     pub fn summary(&self) -> String {
         let mut out = Vec::new();
         if self.needs_no_fix() {
-            out.push(format!("There is nothing to fix: no harm in {} runs, and no lock was lost or stuck. Other faults were not tried.", count(self.runs)));
+            out.push(format!("There is nothing to fix: no safety violation in {} runs, and no lock was lost or stuck. Other faults were not tried.", count(self.runs)));
             out.extend(self.unchecked.iter().map(|store| {
                 format!("But {store} checks nothing: add a pause that outlasts the lease, and try again.")
             }));

@@ -148,10 +148,10 @@ impl fmt::Display for Incidents {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let bound = match (self.certainty, self.per_year > 0.0) {
             (Certainty::HarmfulAnyway, _) => {
-                return f.write_str("The scenario does harm even without this fault.");
+                return f.write_str("The scenario violates safety even without this fault.");
             }
             (Certainty::Exact, false) => return f.write_str("Never."),
-            (Certainty::Estimated, false) => return f.write_str("No simulated length does harm."),
+            (Certainty::Estimated, false) => return f.write_str("No simulated length violates safety."),
             (Certainty::Incomplete, false) => return f.write_str("Unknown."),
             (Certainty::NotModelled, false) => return f.write_str("Unknown: the scenario has no store."),
             (Certainty::Exact | Certainty::Estimated, true) => "",

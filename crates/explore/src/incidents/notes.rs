@@ -60,7 +60,7 @@ impl HarmfulTime {
         }
         if lengths.above_last > 0.0 {
             notes.push(format!(
-                "The {} % of faults above the last percentile count as {} long. Longer ones can do more harm: add `max` to simulate them.",
+                "The {} % of faults above the last percentile count as {} long. Longer ones can violate safety more often: add `max` to simulate them.",
                 decimal(lengths.above_last * 100.0),
                 length(lengths.longest())
             ));

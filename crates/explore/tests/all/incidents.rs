@@ -65,7 +65,10 @@ fn a_range_agrees_with_the_mean_of_its_lengths() {
 fn the_faults_above_the_last_percentile_are_not_called_harmless() {
     let lengths = "p50 20ms, p99 5s";
     let said = answer(&finish(start(&nightly(), "gc", "0s..3s", lengths)), lengths);
-    assert!(said.starts_with("No simulated length does harm.") && said.contains("interpolated"), "{said}");
+    assert!(
+        said.starts_with("No simulated length violates safety.") && said.contains("interpolated"),
+        "{said}"
+    );
     assert!(said.contains("The 1 % of faults above the last percentile count as 5 s long."), "{said}");
 }
 

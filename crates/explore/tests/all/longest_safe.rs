@@ -67,5 +67,5 @@ fn a_fault_without_an_answer_has_a_reason() {
     let anchored = [("fault.a-pause.at", "{ after = \"A checks\" }")];
     assert!(problem("redis", &anchored, "a-pause").contains("starts after an event"));
     let crash = [("fault.n1-crash.enabled", "true")];
-    assert!(problem("redis", &crash, "a-pause").contains("does harm without this fault"));
+    assert!(problem("redis", &crash, "a-pause").contains("violates safety without this fault"));
 }

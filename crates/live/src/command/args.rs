@@ -14,7 +14,7 @@ use document::Dur;
     after_help = "The run takes as long as the scenario. Servers that it starts listen on 127.0.0.1 only.\n\n\
         Passwords for --endpoint come from the URL, or from ETCDCTL_USER and ETCDCTL_PASSWORD, REDISCLI_AUTH and \
         PGPASSWORD.\n\n\
-        Exit codes: 0 no harm, 1 harm, 2 the run is inconclusive, has failed or was interrupted."
+        Exit codes: 0 no safety violation, 1 a safety violation, 2 the run is inconclusive, has failed or was interrupted."
 )]
 pub(crate) struct Args {
     /// Built-in scenario, TOML or JSON file, or `-` for standard input

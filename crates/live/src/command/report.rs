@@ -12,7 +12,8 @@ use kernel::Span;
 use scenario::compare::divergence;
 use scenario::report::{Columns, json_text, markdown};
 use scenario::{Event, Run, numbers, simulate};
-use timeline::svg::{SvgOptions, svg};
+use timeline::Frame;
+use timeline::svg::{SvgOptions, framed_svg};
 
 use super::load;
 use crate::machine::secrets::tell;
@@ -133,7 +134,7 @@ fn differences(recorded: &Run, simulated: &Run, out: &mut String) {
 fn write(file: &Path, document: &Document, run: &Run) -> Result<()> {
     let text = match file.extension().and_then(|extension| extension.to_str()) {
         Some("toml") => document.to_toml(),
-        Some("svg") => svg(run, &SvgOptions::default()),
+        Some("svg") => framed_svg(run, &SvgOptions::default(), &Frame::of(&run.focus)),
         Some("json") => json_text(run, &[], false),
         _ => markdown(run, &[]),
     };

@@ -277,7 +277,7 @@ impl Evidence<'_> {
         let (name, at) = (run.name(write.worker), time(write.at.as_micros()));
         if write.stale {
             return Some(format!(
-                "{name} made a stale write at {at}. It did no harm only if the new holder had not read the store yet, \
+                "{name} made a stale write at {at}. It did no damage only if the new holder had not read the store yet, \
                  which the recording does not show."
             ));
         }

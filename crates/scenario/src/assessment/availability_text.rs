@@ -16,20 +16,19 @@ impl Assessor<'_> {
     pub(super) fn availability_text(&self, availability: Availability) -> String {
         // `max_by_key` returns the last one of several.
         let longest = self.idle.iter().rev().max_by_key(|idle| idle.length());
-        let never = || "The lock was never unused while a worker waited.".to_owned();
         let has_service = !self.scenario.lock.nodes().is_empty() && !self.scenario.locks().is_empty();
-        let has_waits = has_service && !self.activity.facts.lock_waits.is_empty();
-        let idle = longest.map(|idle| self.idle_text(idle)).or_else(|| has_waits.then(never));
-        // Consumers of a queue poll, so short waits say nothing.
-        let is_queue = matches!(self.scenario.lock, Lock::MessageQueue(_));
-        let idle = idle.filter(|_| {
-            !is_queue || self.longest_idle() > Span::from_secs(1).min(self.scenario.takeover_goal())
-        });
+        // Messages and polls take time, so short waits say nothing.
+        let is_long = self.longest_idle() > Span::from_secs(1).min(self.scenario.takeover_goal());
+        let idle = longest.filter(|_| is_long).map(|idle| self.idle_text(idle));
+        let no_progress = || {
+            let (lead, rest) = self.no_progress();
+            Some(format!("{lead}{rest}."))
+        };
         let is_stuck = self.longest_idle() > self.scenario.takeover_goal();
         let sentences = match availability {
-            Availability::NoProgress if self.is_dead_lettered() => [Some(self.no_progress()), None],
-            Availability::NoProgress if is_stuck => [Some(self.no_progress()), idle],
-            Availability::NoProgress => [Some(self.no_progress()), self.without_successor().or(idle)],
+            Availability::NoProgress if self.is_dead_lettered() => [no_progress(), None],
+            Availability::NoProgress if is_stuck => [no_progress(), idle],
+            Availability::NoProgress => [no_progress(), self.without_successor().or(idle)],
             Availability::Stuck => [idle, self.loss()],
             Availability::Lost => [self.loss(), self.without_successor().or(idle)],
             Availability::Ok => match longest.and_then(|idle| self.takeover(idle)) {
@@ -44,15 +43,17 @@ impl Assessor<'_> {
         sentences.into_iter().flatten().collect::<Vec<_>>().join(" ")
     }
 
-    fn no_progress(&self) -> String {
+    /// Returns the first part of a sentence about work without progress, and its continuation.
+    pub(super) fn no_progress(&self) -> (String, String) {
         let Activity { facts, topology, .. } = &self.activity;
         if let Lock::MessageQueue(MessageQueue { max_deliveries: Some(most), .. }) = self.scenario.lock
             && self.is_dead_lettered()
         {
             let deliveries = plural(most.into(), "delivery", "deliveries");
-            return format!(
-                "After {deliveries} without an acknowledgement, the message was moved to the dead-letter queue."
+            let lead = format!(
+                "After {deliveries} without an acknowledgement, the message was moved to the dead-letter queue"
             );
+            return (lead, String::new());
         }
         if let Some(attempts) = self.failed_attempts() {
             let has_items = facts.rows.iter().any(|row| row.done > 0);
@@ -63,17 +64,19 @@ impl Assessor<'_> {
                 Some(_) | None => "no attempt completed the work".to_owned(),
             };
             let attempts = count(attempts);
+            let delivered = || format!("The message was delivered {attempts} times in a row");
             return match self.scenario.lock {
-                Lock::MessageQueue(_) if has_items => format!(
-                    "The message was delivered {attempts} times in a row, and no acknowledgement came in time."
-                ),
-                Lock::MessageQueue(_) => {
-                    format!("The message was delivered {attempts} times in a row, and {result}.")
+                Lock::MessageQueue(_) if has_items => {
+                    (delivered(), ", and no acknowledgement came in time".to_owned())
                 }
-                _ => format!("The lock was granted and lost {attempts} times in a row, and {result}."),
+                Lock::MessageQueue(_) => (delivered(), format!(", and {result}")),
+                _ => (
+                    format!("The lock was granted and lost {attempts} times in a row"),
+                    format!(", and {result}"),
+                ),
             };
         }
-        format!("{}: no worker is left to finish the work.", capitalised(&self.undone()))
+        (capitalised(&self.undone()), ": no worker is left to finish the work".to_owned())
     }
 
     /// Says how much of the abandoned work was done.
@@ -95,8 +98,21 @@ impl Assessor<'_> {
 
     /// Describes the first loss of a lock, and counts the others.
     fn loss(&self) -> Option<String> {
-        let lost = self.losses().filter_map(|hold| Some((hold, hold.lost?)));
-        let (hold, (at, by)) = lost.min_by_key(|(_, (at, _))| *at)?;
+        let (lead, how) = self.first_loss()?;
+        let more = match self.losses().count() as u64 - 1 {
+            0 => String::new(),
+            more => format!(" {} followed.", plural(more, "more loss", "more losses")),
+        };
+        Some(format!("{lead}{how}.{more}"))
+    }
+
+    pub(super) fn first_loss(&self) -> Option<(String, String)> {
+        self.loss_of(self.losses().min_by_key(|hold| hold.lost.map(|(at, _)| at))?)
+    }
+
+    /// Returns the first part of a sentence about the loss of a hold, and its continuation with the reason.
+    pub(crate) fn loss_of(&self, hold: &Hold<'_>) -> Option<(String, String)> {
+        let (at, by) = hold.lost?;
         let (name, lock) = (self.name(hold.belief.worker), lock_name(self.scenario, &hold.belief.lock));
         let (verb, at, how) = match by {
             LostBy::Holder(Loss::StopTime) if !self.renews(hold) => {
@@ -122,11 +138,7 @@ impl Assessor<'_> {
             }
             LostBy::Holder(_) | LostBy::Service(_) => ("lost", at, String::new()),
         };
-        let more = match self.losses().count() as u64 - 1 {
-            0 => String::new(),
-            more => format!(" {} followed.", plural(more, "more loss", "more losses")),
-        };
-        Some(format!("{name} {verb} {lock} at {}{how}.{more}", instant(at)))
+        Some((format!("{name} {verb} {lock} at {}", instant(at)), how))
     }
 
     /// Returns true if a holder was paused at an instant, and the sentence about the data has no reason to say so.
@@ -185,17 +197,24 @@ impl Assessor<'_> {
             .then(|| format!("Nobody worked for the last {} of the run.", rounded_length(rest)))
     }
 
-    fn idle_text(&self, idle: &Idle<'_>) -> String {
+    pub(super) fn idle_lead(&self, idle: &Idle<'_>) -> String {
         let length = rounded_length(idle.length());
-        let why = self.obstacle(idle).filter(|_| idle.length() > self.scenario.takeover_goal());
-        let why = why.map_or_else(String::new, |why| format!(": {why}"));
         if idle.until == self.activity.end {
-            format!("Nobody worked for the last {length} of the run{why}.")
-        } else if idle.length() < Span::from_secs(1).min(self.scenario.takeover_goal()) {
-            format!("The lock was unused for at most {length} while a worker waited.")
+            format!("Nobody worked for the last {length} of the run")
         } else {
-            format!("Nobody worked for {length}{why}.")
+            format!("Nobody worked for {length}")
         }
+    }
+
+    fn idle_text(&self, idle: &Idle<'_>) -> String {
+        let why = self.obstacle(idle).filter(|_| idle.length() > self.scenario.takeover_goal());
+        format!("{}{}.", self.idle_lead(idle), why.map_or_else(String::new, |why| format!(": {why}")))
+    }
+
+    /// Describes the grant that kept the workers out for longest, if that exceeds the goal for a takeover.
+    pub(crate) fn longest_obstacle(&self) -> Option<String> {
+        let longest = self.idle.iter().rev().max_by_key(|idle| idle.length())?;
+        self.obstacle(longest).filter(|_| longest.length() > self.scenario.takeover_goal())
     }
 
     /// Describes the grant that kept the workers out for most of an idle period.

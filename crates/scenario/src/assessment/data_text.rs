@@ -6,8 +6,9 @@ use kernel::{ProcessId, Span};
 
 use super::settled::Subject;
 use super::{Assessment, Assessor};
-use crate::events::phrases::{EffectWords, effect_words, instant, plural, quantity};
+use crate::events::phrases::{EffectWords, effect_words, instant, plural};
 use crate::facts::{Incident, IncidentKind, Lease, Write, WriteKind};
+use crate::terms::twice;
 use crate::verdict::regressions;
 
 impl Assessor<'_> {
@@ -37,9 +38,7 @@ impl Assessor<'_> {
     fn without_store(&self, open: Option<String>) -> String {
         let (work, overlap) = (self.verdict.concurrent_work, self.verdict.overlap);
         let text = match open {
-            _ if work > Span::ZERO => {
-                format!("Two workers worked under the same lock for {}", rounded_length(work))
-            }
+            _ if work > Span::ZERO => self.concurrent_work(),
             Some(open) => format!("No two workers worked at once so far, but the run ends too early: {open}"),
             None if overlap > Span::ZERO => format!(
                 "No two workers worked at once, but for {} two believed that they held the lock",
@@ -48,6 +47,20 @@ impl Assessor<'_> {
             None => "No two workers worked at once".to_owned(),
         };
         text + ". The scenario has no store, so data is not judged."
+    }
+
+    pub(super) fn concurrent_work(&self) -> String {
+        format!("Two workers worked under the same lock for {}", rounded_length(self.verdict.concurrent_work))
+    }
+
+    pub(super) fn unlocked_writes(&self) -> Option<String> {
+        let writes = self.verdict.unlocked_accepted;
+        (writes > 0).then(|| format!("{} accepted without the lock", plural(writes, "write", "writes")))
+    }
+
+    pub(super) fn lost_writes(&self) -> Option<String> {
+        let writes = self.activity.facts.lost_writes;
+        (writes > 0).then(|| format!("{} lost", plural(writes, "acknowledged write", "acknowledged writes")))
     }
 
     /// Returns the damage and the other things that a correct system does not do, worst first.
@@ -66,24 +79,18 @@ impl Assessor<'_> {
         } else if verdict.duplicates > 0 {
             bad.push(self.twice());
         }
-        if verdict.unlocked_accepted > 0 {
-            let writes = plural(verdict.unlocked_accepted, "write", "writes");
-            bad.push(format!("{writes} accepted without the lock"));
-        }
+        bad.extend(self.unlocked_writes());
         if verdict.valid_rejected > 0 {
             bad.push(format!("{} rejected", plural(verdict.valid_rejected, "valid write", "valid writes")));
         }
         if verdict.token_regressions > 0 {
             bad.push(self.regressions());
         }
-        let lost_writes = self.activity.facts.lost_writes;
-        let lost_grants = verdict.lost_acks.saturating_sub(lost_writes);
+        let lost_grants = verdict.lost_acks.saturating_sub(self.activity.facts.lost_writes);
         if lost_grants > 0 {
             bad.push(format!("{} lost", plural(lost_grants, "acknowledged grant", "acknowledged grants")));
         }
-        if lost_writes > 0 {
-            bad.push(format!("{} lost", plural(lost_writes, "acknowledged write", "acknowledged writes")));
-        }
+        bad.extend(self.lost_writes());
         if verdict.stale_reads > 0 {
             bad.push(plural(verdict.stale_reads, "stale read", "stale reads"));
         }
@@ -129,22 +136,23 @@ impl Assessor<'_> {
         }
     }
 
-    fn twice(&self) -> String {
+    pub(super) fn twice(&self) -> String {
         let store =
             self.activity.facts.writes.iter().find(|write| write.duplicates > 0).map(|write| write.store);
         match store.map(|store| effect_words(self.scenario, self.activity.topology, store)) {
-            Some(effect_words) => format!(
-                "{} {} twice",
-                quantity(self.verdict.duplicates, effect_words.many),
-                effect_words.done
-            ),
+            Some(words) => twice(self.verdict.duplicates, words.many, words.done),
             None => format!("{} effects applied twice", count(self.verdict.duplicates)),
         }
     }
 
     fn intact(&self, store: ProcessId) -> String {
         let effect_words: EffectWords<'_> = effect_words(self.scenario, self.activity.topology, store);
-        let none_twice = format!("No {} was {} twice.", singular(effect_words.many), effect_words.done);
+        // Writes without effects can only overwrite each other.
+        let overwrites = |write: &Write| matches!(write.kind, WriteKind::Item { effects: 0, .. });
+        let none_twice = match self.activity.facts.writes.iter().any(overwrites) {
+            true => "No data was overwritten by a stale write.".to_owned(),
+            false => format!("No {} was {} twice.", singular(effect_words.many), effect_words.done),
+        };
         match self.stale_writes().next() {
             Some(write) if self.verdict.stale_rejected == 1 => {
                 format!("{none_twice} {}", self.refusal(write, &effect_words))
@@ -171,12 +179,7 @@ impl Assessor<'_> {
     }
 
     fn refusal(&self, write: &Write, effect_words: &EffectWords<'_>) -> String {
-        let what = match write.kind {
-            WriteKind::Item { .. } => effect_words.item,
-            WriteKind::Raise => "claim",
-            WriteKind::Finish => "completion",
-            WriteKind::Requeue => "re-queue",
-        };
+        let what = write.kind.noun(effect_words.item);
         let worker = possessive(self.name(write.worker));
         let text = format!("The store rejected {worker} stale {what} at {}", instant(write.at));
         match (write.token, write.fence) {
@@ -185,7 +188,7 @@ impl Assessor<'_> {
         }
     }
 
-    fn stale_replay(&self) -> Option<&Incident> {
+    pub(super) fn stale_replay(&self) -> Option<&Incident> {
         let incidents = &self.activity.facts.incidents;
         incidents.iter().find(|incident| matches!(incident.what, IncidentKind::Replayed { stale: true, .. }))
     }

@@ -5,6 +5,7 @@ mod availability;
 mod availability_text;
 mod data_text;
 mod settled;
+mod summary;
 
 use document::model::Scenario;
 pub use document::model::{Availability, Data};

@@ -86,7 +86,7 @@ fn withdraw_harmful_fixes(document: &Document, findings: &mut [Finding]) {
         if judged.assessment.is_unsafe {
             finding.fix.clear();
             finding.problem.hint =
-                Some("the usual fix alone does harm in this scenario; see `fencepost fix`".to_owned());
+                Some("the usual fix alone violates safety in this scenario; see `fencepost fix`".to_owned());
         }
     }
 }

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use kernel::{ProcessId, RecordId, SimTime};
+use kernel::{ProcessId, RecordId, SimTime, Span};
 
 /// Time during which a server was the leader.
 #[derive(Clone, Debug, PartialEq)]
@@ -40,6 +40,19 @@ pub struct Lease {
     pub end_record: RecordId,
     /// Server that recorded the end; [`ProcessId::NONE`] if the lease has not ended.
     pub ended_by: ProcessId,
+}
+
+/// A grant on one of several independent servers, such as a key of Redlock.
+#[derive(Clone, Debug, PartialEq)]
+#[non_exhaustive]
+pub struct GrantCopy {
+    pub server: ProcessId,
+    pub worker: ProcessId,
+    /// ID of the grant.
+    pub grant: u64,
+    pub from: SimTime,
+    /// Time at which the server removed the copy, or else its deadline.
+    pub until: SimTime,
 }
 
 /// A deadline that the lock service set.
@@ -95,5 +108,12 @@ impl Lease {
     /// Returns "lease", or "lock" if it has no deadline.
     pub fn noun(&self) -> &'static str {
         if self.deadlines.is_empty() { "lock" } else { "lease" }
+    }
+
+    /// Returns the time that was left of the lease when it was taken over, if that is more than a tenth of it.
+    pub fn taken_early(&self) -> Option<Span> {
+        let ((at, Ending::Replaced), last) = (self.ended?, self.deadlines.last()?) else { return None };
+        let left = last.until.since(at);
+        (last.until < SimTime::NEVER && left > last.until.since(last.set).scaled(1, 10)).then_some(left)
     }
 }

@@ -23,7 +23,7 @@ pub use faults::{Block, FaultTarget};
 pub use fold::fold;
 pub(crate) use fold::needed_for_verdict;
 pub use incidents::{Incident, IncidentKind, Sweep, SweepKind};
-pub use leases::{Deadline, DeadlineBy, Ending, LeaderTerm, Lease};
+pub use leases::{Deadline, DeadlineBy, Ending, GrantCopy, LeaderTerm, Lease};
 pub use roles::{Campaign, ServerRole};
 pub use writes::{EntryKind, ExpiredEntry, Part, RowStep, SentWrite, Write, WriteKind};
 
@@ -36,6 +36,8 @@ pub struct Facts {
     pub campaigns: Vec<Campaign>,
     /// Leases as the lock service recorded them, in the order in which they were granted.
     pub leases: Vec<Lease>,
+    /// Copies of grants on independent servers, in the order in which they were made.
+    pub grant_copies: Vec<GrantCopy>,
     /// Holders' beliefs, in the order in which they began.
     pub beliefs: Vec<Belief>,
     /// Times during which workers waited for a lock.
@@ -71,6 +73,20 @@ impl Facts {
         let is_harmful = write.accepted && (write.stale || write.duplicates > 0);
         let is_of_write = |entry: &&ExpiredEntry| entry.store == write.store && entry.replaced == write.at;
         is_harmful.then(|| self.expired_entries.iter().rfind(is_of_write)).flatten()
+    }
+
+    /// Returns the write of another worker whose data a corrupting write replaced, unless it repeated effects.
+    pub fn overwritten_by(&self, write: &Write) -> Option<&Write> {
+        let WriteKind::Item { item, .. } = write.kind else { return None };
+        if !write.corrupting || write.duplicates > 0 {
+            return None;
+        }
+        let earlier = &self.writes[..self.writes.partition_point(|other| other.record < write.record)];
+        let is_of_item =
+            |other: &&Write| matches!(other.kind, WriteKind::Item { item: same, .. } if same == item);
+        let last =
+            earlier.iter().filter(is_of_item).rfind(|other| other.store == write.store && other.accepted);
+        last.filter(|last| last.worker != write.worker)
     }
 
     /// Returns the record in which a worker acquired a lock. If it never learned of the grant, returns

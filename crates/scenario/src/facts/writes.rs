@@ -109,3 +109,23 @@ pub struct RowStep {
     /// Number of items written.
     pub done: u32,
 }
+
+impl Write {
+    /// Returns true if the write did damage: it corrupted data, repeated effects, or was accepted without the lock.
+    pub fn does_damage(&self) -> bool {
+        self.accepted && (self.corrupting || self.unlocked || self.duplicates > 0)
+    }
+}
+
+impl WriteKind {
+    /// Returns a noun for a write of this kind. `item` is the store's noun for an item.
+    pub(crate) fn noun(self, item: &str) -> &str {
+        match self {
+            Self::Item { .. } if item == "item" => "write",
+            Self::Item { .. } => item,
+            Self::Raise => "claim",
+            Self::Finish => "completion",
+            Self::Requeue => "re-queue",
+        }
+    }
+}

@@ -6,10 +6,10 @@ use serde_json::{Map, Value, json};
 use super::writes;
 use crate::run::Run;
 use crate::why::{Counterfactual, Link, Why, why};
-use crate::{Amount, VerdictNumber, numbers};
+use crate::{Amount, Focus, FocusStep, VerdictNumber, numbers};
 
 /// Returns the report with the fields `scenario`, `seed`, `headline`, `verdict`, `grants`, `writes`, `events`,
-/// `load`, `why`, `counterfactuals` and `assessment`.
+/// `load`, `why`, `counterfactuals`, `assessment` and `focus`.
 /// With the trace, also `digest` and `trace`, an array of lines.
 /// Times are true time in microseconds. If the simulation stopped early, `stopped_at_us` has the
 /// time. Deprecated fields come last.
@@ -32,6 +32,7 @@ pub fn json(run: &Run, otherwise: &[Counterfactual], with_trace: bool) -> Value 
     add("why", why(run).iter().map(|why| why_json(run, why)).collect());
     add("counterfactuals", otherwise.iter().map(counterfactual_json).collect());
     add("assessment", assessment_json(run));
+    add("focus", focus(run));
     if with_trace {
         add("digest", run.digest().into());
         add("trace", run.trace_lines().map(Value::from).collect());
@@ -54,6 +55,13 @@ pub fn assessment_json(run: &Run) -> Value {
         "data_text": run.headline.data_with_outlook(),
         "availability_text": run.headline.availability,
     })
+}
+
+fn focus(run: &Run) -> Value {
+    let Focus { summary, cause, from, to, steps, .. } = &run.focus;
+    let step = |step: &FocusStep| json!({ "at_us": step.at.as_micros(), "process": run.name(step.process), "text": step.text });
+    let steps: Value = steps.iter().map(step).collect();
+    json!({ "summary": summary, "cause": cause, "from_us": from.as_micros(), "to_us": to.as_micros(), "steps": steps })
 }
 
 fn verdict(run: &Run) -> Value {

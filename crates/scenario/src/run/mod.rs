@@ -10,7 +10,9 @@ use sha2::{Digest, Sha256};
 use crate::assessment::{Assessment, Assessor, Data};
 use crate::events::{self, Event, Headline};
 use crate::facts::{Facts, fold};
+use crate::focus::Focus;
 use crate::recording::Reader;
+use crate::terms::Terms;
 use crate::topology::{Topology, plan};
 use crate::verdict::{Activity, Verdict};
 use crate::view::{ProcessView, process_view};
@@ -34,6 +36,10 @@ pub struct Run {
     pub assessment: Assessment,
     /// Verdict in words.
     pub headline: Headline,
+    /// Verdict in two lines, and the steps that led to it.
+    pub focus: Focus,
+    /// Words of the lock service and the stores.
+    pub terms: Terms,
     /// Events in words, in order.
     pub events: Vec<Event>,
     /// Time at which the simulation stopped because its budget was spent; `None` if it reached its
@@ -145,6 +151,7 @@ impl Run {
         if !recording.inconclusive.is_empty() {
             run.assessment = Assessment { data: Data::Open, is_unsafe: false, ..run.assessment };
             run.headline = Headline::inconclusive(&recording.inconclusive);
+            run.focus = Focus::without_steps(&run.headline, &run.topology, run.horizon());
         }
         Ok(run)
     }
@@ -173,7 +180,13 @@ impl Run {
             }
             None => events::explained(&assessor, &scenario),
         };
+        let focus = match stopped_at {
+            Some(_) => Focus::without_steps(&headline, &topology, SimTime::ZERO + scenario.duration.0),
+            None => Focus::of(&assessor, &scenario, &headline),
+        };
         Self {
+            focus,
+            terms: Terms::of(&scenario, &topology, &facts),
             scenario,
             topology,
             trace,

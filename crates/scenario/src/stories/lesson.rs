@@ -5,10 +5,12 @@ use document::anchor::{self, EventPattern};
 use document::model::{At, LessonStep, Task};
 use document::text::length;
 use document::{Document, Problem, Problems};
-use kernel::{EventName, MachineTypes as _, RecordKind, SimTime};
+use kernel::{EventName, MachineTypes as _, ProcessId, RecordKind, SimTime};
 
 use crate::expect::{Outcome, check_one};
+use crate::focus::{Focus, active_processes};
 use crate::run::{Run, simulate};
+use crate::topology::Group;
 use actors::types::SimTypes;
 
 /// Returns the instant at which a step stops. Returns `None` if the simulation ends earlier or the
@@ -28,6 +30,38 @@ pub fn instant(run: &Run, at: &At) -> Option<SimTime> {
         }
     };
     Some(at).filter(|at| *at <= run.horizon())
+}
+
+/// Returns the focus for a step of a lesson: that of the run, with the step's instant in its range. If the run is
+/// `hidden_after` an instant, the range ends soon after it. The range and the processes that the step names win.
+pub fn focus(run: &Run, step: &LessonStep, hidden_after: Option<SimTime>) -> Focus {
+    let mut focus = run.focus.clone();
+    let Some(at) = instant(run, &step.at) else { return focus };
+    let span = focus.to.since(focus.from);
+    let margin = span.scaled(1, 5);
+    focus.from = focus.from.min(SimTime::ZERO + at.since(SimTime::ZERO).saturating_sub(margin));
+    let to = hidden_after.map_or(focus.to, |hidden| focus.to.min(hidden + margin)).max(at + margin);
+    focus.to = to.min(run.horizon());
+    // Workers that take part only later would be empty lanes.
+    focus.processes.retain(|process| run.topology.members[process.index()].group != Group::Workers);
+    focus.apply(step.focus.as_ref(), &run.topology, run.horizon());
+    focus.include(active_processes(&run.facts, &run.topology, focus.from, focus.to));
+    focus.include(subject(run, step).into_iter().map(|(process, _)| process).collect());
+    focus
+}
+
+/// Returns the process and the instant that a step is about. That is the first process of its `focus`, the process
+/// of the event in `at`, or else the first process that its text names.
+pub fn subject(run: &Run, step: &LessonStep) -> Option<(ProcessId, SimTime)> {
+    let named = match (&step.focus, &step.at) {
+        (Some(focus), _) if let Some(name) = focus.on.first() => run.topology.process(name),
+        (_, At::After(after)) => {
+            anchor::parse(&after.after).ok().and_then(|event| run.topology.process(event.subject))
+        }
+        (_, At::Instant(_)) => None,
+    };
+    let mut words = step.text.split(|c: char| !c.is_alphanumeric() && !"-_".contains(c));
+    named.or_else(|| words.find_map(|word| run.topology.process(word))).zip(instant(run, &step.at))
 }
 
 /// Checks each lesson step of a variant: the run must reach the step's stopping point, and the

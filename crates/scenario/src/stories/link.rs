@@ -38,6 +38,10 @@ pub struct Link {
     pub fault: Option<String>,
     /// Open tab of the page.
     pub tab: Option<String>,
+    /// Time range to which the user has zoomed.
+    pub view: Option<(SimTime, SimTime)>,
+    /// True if the timeline shows every detail.
+    pub shows_all: bool,
 }
 
 impl Link {
@@ -125,13 +129,17 @@ impl Link {
     /// Returns the part of the link after `#`.
     pub fn fragment(&self) -> String {
         let mut out = format!("v={VERSION}");
-        let at = self.at.map(|at| Dur(at.since(SimTime::ZERO)).to_string());
+        let text = |at: SimTime| Dur(at.since(SimTime::ZERO)).to_string();
+        let (at, view) =
+            (self.at.map(text), self.view.map(|(from, to)| format!("{}..{}", text(from), text(to))));
         let named = [
             ("story", self.story.as_deref()),
             ("variant", self.variant.as_deref()),
             ("at", at.as_deref()),
             ("fault", self.fault.as_deref()),
             ("tab", self.tab.as_deref()),
+            ("view", view.as_deref()),
+            ("detail", self.shows_all.then_some("all")),
             ("text", self.text.as_deref()),
         ];
         for (name, value) in named.into_iter().filter_map(|(name, value)| Some((name, value?))) {
@@ -180,16 +188,10 @@ impl Link {
                 "text" => link.text = Some(value),
                 "fault" => link.fault = Some(value),
                 "tab" => link.tab = Some(value),
-                "at" => {
-                    let at: Dur = value.parse().map_err(|why| format!("the link's `at`: {why}"))?;
-                    if at.0 > HORIZON_MAX {
-                        let most = Dur(HORIZON_MAX);
-                        return Err(format!(
-                            "the link's `at`: {value} is too late: a simulation lasts at most {most}"
-                        ));
-                    }
-                    link.at = Some(SimTime::ZERO + at.0);
-                }
+                "at" => link.at = Some(instant("at", &value)?),
+                "view" => link.view = Some(view(&value)?),
+                "detail" if value == "all" => link.shows_all = true,
+                "detail" => return Err(format!("the link's `detail` can only be `all`, not `{value}`")),
                 _ => {
                     return Err(format!("the link has an unknown part `{name}`"));
                 }
@@ -201,6 +203,22 @@ impl Link {
             None => Err("the link has no version: it is incomplete, or not a Fencepost link".to_owned()),
         }
     }
+}
+
+/// Parses an instant in the part `name` of a link.
+fn instant(name: &str, value: &str) -> Result<SimTime, String> {
+    let at: Dur = value.parse().map_err(|why| format!("the link's `{name}`: {why}"))?;
+    if at.0 > HORIZON_MAX {
+        let most = Dur(HORIZON_MAX);
+        return Err(format!("the link's `{name}`: {value} is too late: a simulation lasts at most {most}"));
+    }
+    Ok(SimTime::ZERO + at.0)
+}
+
+fn view(value: &str) -> Result<(SimTime, SimTime), String> {
+    let invalid = || format!("the link's `view`: expected a range such as 4s..20s, found `{value}`");
+    let (from, to) = value.split_once("..").ok_or_else(invalid)?;
+    Some((instant("view", from)?, instant("view", to)?)).filter(|(from, to)| from < to).ok_or_else(invalid)
 }
 
 /// Characters that are encoded in a link: all but those that are unambiguous in a URL fragment.

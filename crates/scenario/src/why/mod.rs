@@ -8,6 +8,6 @@ mod counterfactuals;
 mod overlaps;
 
 pub use causes::causes;
-pub(crate) use causes::provisional;
+pub(crate) use causes::{Account, account, provisional};
 pub use chain::{Link, Why, why};
 pub use counterfactuals::{Counterfactual, Difference, otherwise};

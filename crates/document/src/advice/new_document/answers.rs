@@ -32,7 +32,7 @@ pub const LOCKS: &[Answer<LockPart>] = answers! {
         => lock("kind = \"etcd\"", Some(Library::EtcdMutex), 61);
     "Kubernetes: client-go leader election", "LeaseDuration 15 s, RenewDeadline 10 s, RetryPeriod 2 s."
         => lock("kind = \"kubernetes\"", None, 20).with(Purpose::Leadership);
-    "Kubernetes: controller-runtime", "An operator with the same durations. It exits when it loses the lease, and does not release it."
+    "Kubernetes: controller-runtime", "An operator with client-go's durations. It exits when it loses the lease, and does not release it."
         => lock("kind = \"kubernetes\"", Some(Library::ControllerRuntime), 20).with(Purpose::Leadership);
     "Kubernetes: kube-scheduler", "Releases its lease after SIGTERM, and tries to after RenewDeadline."
         => lock("kind = \"kubernetes\"", Some(Library::KubeScheduler), 20).with(Purpose::Leadership);

@@ -1,22 +1,38 @@
 //! Grants of Redlock and handover, which consist of copies on independent servers. A grant is valid
 //! while enough servers have a copy.
 
-use kernel::{Map, ProcessId, Record, RecordId};
+use kernel::{Map, ProcessId, Record, RecordId, SimTime};
 use locks::{Freed, GrantId, Granted, Key, LeaseId};
 
 use super::Fold;
-use crate::facts::{Deadline, DeadlineBy, Ending};
+use crate::facts::{Deadline, DeadlineBy, Ending, GrantCopy};
 use actors::types::SimTypes;
 
 /// Copies of one grant.
 pub(super) struct GrantCopies {
     granted: Granted,
     by_server: Map<ProcessId, Deadline>,
+    /// Indices in `Facts::grant_copies`.
+    facts: Vec<usize>,
     /// Index in `Facts::leases`; `None` until enough servers have a copy.
     index: Option<usize>,
 }
 
 impl GrantCopies {
+    /// Removes the copy of the server that a record is from.
+    fn remove(&mut self, record: &Record<SimTypes>, facts: &mut [GrantCopy]) {
+        if let Some(deadline) = self.by_server.remove(&record.process) {
+            self.end_copy(record.process, deadline.until.min(record.at), facts);
+        }
+    }
+
+    /// Sets the end of a server's latest copy.
+    fn end_copy(&self, server: ProcessId, until: SimTime, facts: &mut [GrantCopy]) {
+        if let Some(index) = self.facts.iter().rfind(|index| facts[**index].server == server) {
+            facts[*index].until = until;
+        }
+    }
+
     /// Returns the deadline after which too few copies are left.
     fn deadline(&self, quorum: usize) -> Option<Deadline> {
         let mut deadlines: Vec<&Deadline> = self.by_server.values().collect();
@@ -39,9 +55,17 @@ impl Fold<'_> {
         let copies = self.copies.entry(key.clone()).or_insert_with(|| GrantCopies {
             granted: granted.clone(),
             by_server: Map::new(),
+            facts: Vec::new(),
             index: None,
         });
-        copies.by_server.insert(record.process, deadline);
+        let until = deadline.until;
+        if copies.by_server.insert(record.process, deadline).is_none() {
+            let (server, worker) = (record.process, self.topology.lock_owner(granted.holder));
+            copies.facts.push(self.facts.grant_copies.len());
+            let copy = GrantCopy { server, worker, grant: granted.grant.0, from: record.at, until };
+            self.facts.grant_copies.push(copy);
+        }
+        copies.end_copy(record.process, until, &mut self.facts.grant_copies);
         if copies.index.is_none() && copies.by_server.len() == quorum {
             let (granted, deadline) = (copies.granted.clone(), copies.deadline(quorum));
             let index = self.granted(id, record, &granted, deadline);
@@ -57,6 +81,7 @@ impl Fold<'_> {
             self.copies.iter_mut().map(|(_, copies)| copies).filter(|copies| copies.granted.lease == lease)
         {
             copies.by_server.insert(server, renewed.clone());
+            copies.end_copy(server, renewed.until, &mut self.facts.grant_copies);
             let (Some(index), Some(deadline)) = (copies.index, copies.deadline(quorum)) else { continue };
             let lease = &mut self.facts.leases[index];
             if lease.ended.is_none() && lease.deadlines.last().is_none_or(|last| last.until != deadline.until)
@@ -75,7 +100,7 @@ impl Fold<'_> {
     ) {
         let ending = super::locks::ending(how);
         if let Some(copies) = self.copies.get_mut(&(lock.clone(), grant)) {
-            copies.by_server.remove(&record.process);
+            copies.remove(record, &mut self.facts.grant_copies);
         }
         self.end_invalid_grants(id, record, ending);
     }
@@ -88,7 +113,7 @@ impl Fold<'_> {
             .map(|(_, copies)| copies)
             .filter(|copies| !knows.contains(&copies.granted.lease))
         {
-            copies.by_server.remove(&record.process);
+            copies.remove(record, &mut self.facts.grant_copies);
         }
         self.end_invalid_grants(id, record, Ending::Forgotten);
     }

@@ -88,13 +88,17 @@ impl Explainer<'_> {
 
     /// Returns the grant after that of the subject, unless it came after the outcome.
     pub(super) fn successor(&self) -> Option<&Lease> {
+        self.next_lease().filter(|next| next.granted <= self.subject.at)
+    }
+
+    /// Returns the grant after that of the subject.
+    pub(super) fn next_lease(&self) -> Option<&Lease> {
         let own = self.subject.lease?;
-        let next = self.facts.leases.iter().find(|next| next.lock == own.lock && next.record > own.record);
-        next.filter(|next| next.granted <= self.subject.at)
+        self.facts.leases.iter().find(|next| next.lock == own.lock && next.record > own.record)
     }
 
     /// Says how the subject's grant ended.
-    fn ending(&self, causes: &[Candidate]) -> Option<Clause> {
+    pub(super) fn ending(&self, causes: &[Candidate]) -> Option<Clause> {
         let name = self.name(self.subject.worker?);
         let Some(lease) = self.subject.lease else {
             let at = self.subject.hold?.belief.from;
@@ -123,7 +127,7 @@ impl Explainer<'_> {
                         let [new, old] = [lease.ended_by, last.server].map(|server| self.name(server));
                         format!("{owner} lease expired on {} successor {new}", possessive(old))
                     }
-                    None => format!("{owner} lease expired"),
+                    None => self.expiry(&owner),
                 }
             }
             Ending::Released if self.outcome == Outcome::Lost => return None,
@@ -148,6 +152,14 @@ impl Explainer<'_> {
             text = format!("{text}, while {owner} lease was valid");
         }
         Some(Clause { at, text })
+    }
+
+    /// Says that a lease ran out, in the words of the lock service.
+    pub(super) fn expiry(&self, owner: &str) -> String {
+        match self.scenario.lock {
+            Lock::MessageQueue(_) => format!("{owner} delivery timed out"),
+            _ => format!("{owner} lease expired"),
+        }
     }
 
     /// Says that the first writer had released its lock before a write without it, or before another worker
@@ -175,7 +187,7 @@ impl Explainer<'_> {
     }
 
     /// Says who acquired the lock next, unless the end of the grant or the successor's claim says so.
-    fn takeover(&self, has_claim: bool) -> Option<Clause> {
+    pub(super) fn takeover(&self, has_claim: bool) -> Option<Clause> {
         let (own, next) = (self.subject.lease?, self.successor()?);
         let how = match own.ended.filter(|(at, _)| *at <= next.granted) {
             _ if own.worker == next.worker => " again".to_owned(),
@@ -199,7 +211,7 @@ impl Explainer<'_> {
     }
 
     /// Says why a store accepted a stale write, unless a fault or a setting is the reason.
-    fn acceptance(&self, write: &Write) -> Option<String> {
+    pub(super) fn acceptance(&self, write: &Write) -> Option<String> {
         let store = self.name(write.store);
         let newer = self.successor().and_then(|next| next.token);
         let has_seen = |token| {
@@ -217,7 +229,7 @@ impl Explainer<'_> {
     }
 
     /// Describes the claim with which a newer holder meant to keep a stale write out.
-    fn claim_before(&self, write: &Write) -> Option<Clause> {
+    pub(super) fn claim_before(&self, write: &Write) -> Option<Clause> {
         let since = self.subject.hold.filter(|_| !self.checks_nothing(write.store))?.belief.from;
         let claim = self.facts.writes.iter().rfind(|claim| {
             (claim.store, claim.kind) == (write.store, WriteKind::Raise)
@@ -253,7 +265,7 @@ impl Explainer<'_> {
     }
 
     /// Says how a write was repeated.
-    fn repetition(&self, first: &Write, second: &Write) -> String {
+    pub(super) fn repetition(&self, first: &Write, second: &Write) -> String {
         let [before, name, store] =
             [first.worker, second.worker, second.store].map(|process| self.name(process));
         let item = effect_words(self.scenario, self.topology, second.store).item;
@@ -307,7 +319,7 @@ impl Explainer<'_> {
     }
 
     /// Says what kept a stuck lock taken, other than the length of its lease.
-    fn late_end(&self) -> Option<Clause> {
+    pub(super) fn late_end(&self) -> Option<Clause> {
         let ((at, ending), owner) = (self.subject.ended()?, possessive(self.name(self.subject.worker?)));
         if ending == Ending::Disconnected {
             return Some(Clause {
@@ -331,7 +343,7 @@ impl Explainer<'_> {
             .filter(|end| end.at < self.subject.at && belief.ended.is_none_or(|(at, _)| at > end.at))
     }
 
-    fn end_of(&self, worker: ProcessId) -> Option<Clause> {
+    pub(super) fn end_of(&self, worker: ProcessId) -> Option<Clause> {
         let over = self.activity.absences.get(&worker)?.over?;
         let end = self.facts.incidents.iter().find(|incident| incident.record == over)?;
         let (name, at) = (self.name(worker), instant(end.at));

@@ -43,17 +43,23 @@ impl Explainer<'_> {
             }
         }
         for block in self.facts.blocks.iter().filter(|block| block.target != FaultTarget::NotFound) {
-            add(block.from, self.fault_text(block), Removal::Fault(usize::from(block.fault.0)), block.record);
+            add(
+                block.from,
+                self.fault_text(block, &fault_target(self.topology, block)),
+                Removal::Fault(usize::from(block.fault.0)),
+                block.record,
+            );
         }
         all
     }
 
-    fn fault_text(&self, block: &Block) -> String {
+    /// Describes a fault that hit the processes named `target`.
+    pub(super) fn fault_text(&self, block: &Block, target: &str) -> String {
         let fault = &self.topology.faults[usize::from(block.fault.0)];
         let are_several = matches!(&block.target, FaultTarget::Processes(processes) if processes.len() > 1);
         let past =
             fault.kind.text().past.replace("{on} was", if are_several { "{on} were" } else { "{on} was" });
-        let what = fault.details.fill_for(&past, &fault_target(self.topology, block));
+        let what = fault.details.fill_for(&past, target);
         let from = instant(block.from);
         let check = if self.follows_check(block) { ", after checking its lease" } else { "" };
         match block.until {
@@ -80,7 +86,7 @@ impl Explainer<'_> {
                 })
     }
 
-    fn kind(&self, block: &Block) -> FaultKind {
+    pub(super) fn kind(&self, block: &Block) -> FaultKind {
         self.topology.faults[usize::from(block.fault.0)].kind
     }
 
@@ -97,7 +103,7 @@ impl Explainer<'_> {
         absent.is_some_and(|absent| absent.inactive.iter().any(|(from, until)| *from < at && at <= *until))
     }
 
-    fn affects_group(&self, block: &Block, group: Group) -> bool {
+    pub(super) fn affects_group(&self, block: &Block, group: Group) -> bool {
         self.topology.group(group).any(|member| self.affects(block, member.process))
     }
 

@@ -60,9 +60,9 @@ impl Explainer<'_> {
             forgotten || regressed, "Redis keeps nothing on disk");
         setting!(Redis | Redlock, persistence: Persistence::Everysec => Persistence::Always,
             forgotten || regressed, "Redis syncs its disk only once a second");
-        setting!(RedisReplicated, wait: 0 => 1, forgotten, "no grant waits for a replica");
+        setting!(RedisReplicated, wait: 0 => 1, forgotten, "replication is asynchronous");
         setting!(Felix, consistency: Consistency::Leader | Consistency::Memory => Consistency::Quorum,
-            forgotten, "no grant waits for a replica");
+            forgotten, "replication is asynchronous");
         setting!(PostgresRow, timestamps: Timestamps::Client => Timestamps::Server,
             true, "leases expire by the workers' clocks");
         setting!(Kubernetes | DynamodbLockClient, takeover: Takeover::Timestamp => Takeover::Unchanged,

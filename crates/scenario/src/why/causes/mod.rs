@@ -3,11 +3,14 @@
 //! An explanation has causes (faults, wrong clocks and settings) and the consequences that lead from
 //! them to the outcome. The trace suggests which candidates are causes; runs without them decide.
 
+mod account;
+mod cause_line;
 mod consequences;
 mod faults;
 mod lock_settings;
 mod outcome;
 mod reduce;
+mod steps;
 mod store_settings;
 mod worker_settings;
 
@@ -15,6 +18,7 @@ use document::model::{Scenario, Store, Worker};
 use document::text::{capitalised, possessive};
 use kernel::{ProcessId, RecordId, SimTime};
 
+pub(crate) use self::account::{Account, account};
 use self::outcome::{Outcome, Subject};
 use crate::VerdictNumber;
 use crate::assessment::Assessor;
@@ -124,6 +128,7 @@ enum Removal {
     Scenario(fn(&mut Scenario)),
 }
 
+#[derive(Clone, Copy)]
 struct Explainer<'a> {
     activity: &'a Activity<'a>,
     facts: &'a Facts,
@@ -137,15 +142,16 @@ impl<'a> Explainer<'a> {
     /// Returns `None` if the first sentence reports nothing that has a cause.
     fn new(assessor: &'a Assessor<'a>, scenario: &'a Scenario, headline: &Headline) -> Option<Self> {
         let (outcome, subject) = outcome::of(assessor, headline)?;
-        let activity = &assessor.activity;
-        Some(Self {
-            activity,
-            facts: activity.facts,
-            topology: activity.topology,
-            scenario,
-            outcome,
-            subject,
-        })
+        Some(Self::about(&assessor.activity, scenario, outcome, subject))
+    }
+
+    fn about(
+        activity: &'a Activity<'a>,
+        scenario: &'a Scenario,
+        outcome: Outcome,
+        subject: Subject<'a>,
+    ) -> Self {
+        Self { activity, facts: activity.facts, topology: activity.topology, scenario, outcome, subject }
     }
 
     fn candidates(&self) -> Vec<Candidate> {
@@ -184,8 +190,11 @@ impl<'a> Explainer<'a> {
             });
             follows_worker = text.starts_with(&subject);
         }
-        let text = parts.join("; ");
-        // A name keeps its spelling at the beginning of a sentence.
+        self.sentence(parts.join("; "))
+    }
+
+    /// Turns clauses into a sentence. A name keeps its spelling at the beginning.
+    fn sentence(&self, text: String) -> String {
         let first = text.split([' ', '\'', ',']).next().unwrap_or_default();
         let is_article = text.starts_with("a network ") || text.starts_with("an operator ");
         match self.topology.host(first).is_some() && !is_article {

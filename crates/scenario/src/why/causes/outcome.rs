@@ -8,6 +8,7 @@ use crate::assessment::Assessor;
 use crate::events::Headline;
 use crate::facts::{Ending, IncidentKind, Lease, Write, WriteKind};
 use crate::run::Run;
+use crate::topology::Group;
 use crate::verdict::{Activity, Hold, LostBy, regressions, unfinished_jobs, valid_rejections};
 use crate::why::overlaps::{first_concurrent_work, first_overlap};
 use crate::{Amount, Judged, VerdictNumber};
@@ -32,6 +33,8 @@ pub(super) enum Outcome {
     FailedAttempts,
     /// No worker is left to finish the work at this store.
     Abandoned(ProcessId),
+    /// Nothing went wrong. The subject is the holder that was nearest to it.
+    Uneventful,
 }
 
 /// Numbers that the sentence about the data lists.
@@ -74,6 +77,7 @@ impl Outcome {
                     && changed.longest_idle > run.scenario.takeover_goal()
                     && (idle.scaled(9, 10)..=idle.scaled(11, 10)).contains(&changed.longest_idle)
             }
+            Self::Uneventful => true,
             Self::FailedAttempts | Self::Abandoned(_) => {
                 changed.assessment.availability == Availability::NoProgress
             }
@@ -176,6 +180,25 @@ pub(super) fn of<'a>(assessor: &'a Assessor<'a>, headline: &Headline) -> Option<
     Some((Outcome::StaleReplayed, Subject::of_hold(activity, hold, replay.at)))
 }
 
+/// Returns the subject of a run without a failure: the first holder that lost its lock, or else the first that a
+/// fault affected, or else the first holder.
+pub(super) fn uneventful<'a>(activity: &'a Activity<'a>) -> Subject<'a> {
+    let Activity { facts, topology, holds, end, .. } = activity;
+    let is_affected = |hold: &&Hold<'_>| {
+        let (worker, until) = (hold.belief.worker, hold.until.unwrap_or(*end));
+        let clients = [Some(worker), topology.sidecar_of(worker)].into_iter().flatten();
+        let mut involved = clients.chain(topology.group(Group::LockService).map(|server| server.process));
+        involved
+            .any(|one| facts.blocks_at(one, topology.host_of(one), hold.belief.from, until).next().is_some())
+    };
+    let lost = holds.iter().filter(|hold| hold.lost.is_some()).min_by_key(|hold| hold.lost.map(|(at, _)| at));
+    let Some(hold) = lost.or_else(|| holds.iter().find(is_affected)).or(holds.first()) else {
+        return Subject { at: *end, ..Subject::default() };
+    };
+    let ended = facts.lease_of(hold.belief).and_then(|lease| lease.ended);
+    Subject::of_hold(activity, hold, ended.map_or(*end, |(at, _)| at))
+}
+
 fn of_anomaly<'a>(activity: &'a Activity<'a>) -> Subject<'a> {
     let Activity { facts, topology, end, .. } = activity;
     let worst_first: [fn(&Write) -> bool; 4] =
@@ -248,7 +271,7 @@ impl Explainer<'_> {
             (Outcome::StaleRejected, _) => &[N::StaleRejected],
             (Outcome::Stuck { .. }, _) => &[N::Gap],
             (Outcome::FailedAttempts | Outcome::Abandoned(_), _) => &[N::Unfinished],
-            (Outcome::Lost | Outcome::StaleReplayed, _) => &[],
+            (Outcome::Lost | Outcome::StaleReplayed | Outcome::Uneventful, _) => &[],
         }
     }
 

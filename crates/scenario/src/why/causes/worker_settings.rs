@@ -92,6 +92,9 @@ impl Explainer<'_> {
             Some((_, LostBy::Holder(Loss::StopTime))) if self.outcome == Outcome::Lost => {
                 format!("needs the lock for longer than its lease of {} allows", rounded_length(ttl))
             }
+            _ if matches!(*lock, Lock::MessageQueue(_)) => {
+                format!("does not extend the message's timeout of {}", rounded_length(ttl))
+            }
             _ => format!("does not renew its lease of {}", rounded_length(ttl)),
         };
         add((set.automatic == Some(false) && !lock.never_expires()).then(no_renewal), is_lost, |worker| {
