@@ -22,7 +22,7 @@ const WIDTHS: std::ops::RangeInclusive<i64> = WIDTH_MIN as i64..=WIDTH_MAX as i6
 #[command(
     name = "fencepost",
     version,
-    after_help = "Exit codes: 0 success, 1 failed expectation, harm found by `search`, error found by `lint` or goal that `tune` cannot meet, 2 invalid input, 3 `search` could judge no run."
+    after_help = "Exit codes: 0 success, 1 failed expectation, safety violation found by `search`, error found by `lint` or goal that `tune` cannot meet, 2 invalid input, 3 `search` could judge no run."
 )]
 pub(crate) struct Args {
     #[command(subcommand)]
@@ -41,7 +41,7 @@ pub(crate) enum Command {
     Merge(MergeArgs),
     /// List the changes that repair damage, a lost or stuck lock, or a job without progress
     Fix(FixArgs),
-    /// Search for faults that do harm
+    /// Search for faults that violate safety
     Search(SearchArgs),
     /// Print what a configuration survives, how long a takeover takes, and when data is at risk
     Tolerances(TolerancesArgs),
@@ -158,6 +158,9 @@ pub(crate) struct RunArgs {
     /// pixels for each CSS pixel [default: 1000, with --now 440]
     #[arg(long, value_name = "PX", value_parser = clap::value_parser!(u16).range(WIDTHS))]
     pub(crate) width: Option<u16>,
+    /// Level of detail of the timeline (svg and png only) [default: steps]
+    #[arg(long, value_enum, conflicts_with = "now")]
+    pub(crate) detail: Option<DetailArg>,
     /// Draw the system at this instant, for example 5.45s, instead of the timeline (svg and png only)
     #[arg(long, value_name = "TIME")]
     pub(crate) now: Option<Dur>,
@@ -179,6 +182,14 @@ pub(crate) enum RunFormat {
     Png,
     /// Scenario document with --variant, --set and --seed applied
     Toml,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+pub(crate) enum DetailArg {
+    /// The time range, the lanes and the events that explain the verdict
+    Steps,
+    /// The whole run with all lanes, renewals, stop times and writes
+    All,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
@@ -205,7 +216,7 @@ pub(crate) struct OddsArgs {
     /// Print a line of comma-separated values for each interval
     #[arg(long)]
     pub(crate) csv: bool,
-    /// Report how often the fault does harm if it has these lengths: one ("15s"), a range ("1s..20s")
+    /// Report how often the fault violates safety if it has these lengths: one ("15s"), a range ("1s..20s")
     /// or percentiles ("p50 20ms, p99 800ms, p99.9 12s")
     #[arg(long, value_name = "LENGTHS", conflicts_with_all = ["csv", "shard"])]
     pub(crate) lengths: Option<FaultLengths>,

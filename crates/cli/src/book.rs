@@ -9,7 +9,8 @@ use anyhow::{Context as _, Result, anyhow};
 use scenario::link::Link;
 use scenario::simulate;
 use serde_json::Value;
-use timeline::svg::{SvgOptions, svg};
+use timeline::Frame;
+use timeline::svg::{SvgOptions, framed_svg};
 use timeline::{Options, Scene, layout};
 
 use crate::CommandOutcome;
@@ -108,7 +109,8 @@ fn figure(block: &str, indent: &str) -> Result<String, String> {
     let scenario = document.scenario().map_err(|problems| problems.to_string())?;
     let mut run = simulate(&scenario);
     explore::conclude(&document, &mut run);
-    let picture = svg(&run, &SvgOptions { width: WIDTH, ..SvgOptions::default() });
+    let picture =
+        framed_svg(&run, &SvgOptions { width: WIDTH, ..SvgOptions::default() }, &Frame::of(&run.focus));
     let scene = Scene::of(&run);
     let height = layout(&scene, &Options::for_width(WIDTH)).height + CONTROLS_HEIGHT;
     let block = attribute(block.trim());

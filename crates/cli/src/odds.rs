@@ -83,7 +83,7 @@ pub(crate) fn report(
         write_output(report::csv(odds).as_bytes(), None)?;
     } else {
         let often = incidents.map(|(time, exposure)| {
-            let answer = format!("\nHow often does it do harm? {}\n", time.incidents(&exposure));
+            let answer = format!("\nHow often does it violate safety? {}\n", time.incidents(&exposure));
             time.notes(&exposure).iter().fold(answer, |text, note| text + "  " + note + "\n")
         });
         print(&(text::table(&scenario.title, first, odds) + &often.unwrap_or_default()))?;

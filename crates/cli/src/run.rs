@@ -9,10 +9,11 @@ use document::text::instant;
 use kernel::SimTime;
 use scenario::why::otherwise;
 use scenario::{Run, report, simulate};
-use timeline::svg::{NOW_WIDTH, SvgOptions, Theme, WIDTH, now, svg};
+use timeline::Frame;
+use timeline::svg::{NOW_WIDTH, SvgOptions, Theme, WIDTH, framed_svg, now};
 
 use crate::CommandOutcome;
-use crate::args::{RunArgs, RunFormat, ThemeArg};
+use crate::args::{DetailArg, RunArgs, RunFormat, ThemeArg};
 use crate::output::{print, write_output};
 use crate::png;
 use crate::scenarios::{NamedDocument, load_changed, problems_error};
@@ -59,7 +60,10 @@ fn picture(run: &Run, args: &RunArgs) -> Result<String> {
         None => Theme::Both,
     };
     let options = |default| SvgOptions { width: args.width.map_or(default, f64::from), theme, view: None };
-    let Some(time) = args.now else { return Ok(svg(run, &options(WIDTH))) };
+    let Some(time) = args.now else {
+        let frame = if args.detail == Some(DetailArg::All) { Frame::all(run) } else { Frame::of(&run.focus) };
+        return Ok(framed_svg(run, &options(WIDTH), &frame));
+    };
     let at = SimTime::ZERO + time.0;
     if at > run.end() {
         bail!("--now {time} is after the end of the simulation at {}", instant(run.end()));
@@ -79,6 +83,9 @@ fn validate_flags(args: &RunArgs) -> Result<()> {
     }
     if !is_picture && args.width.is_some() {
         bail!("--width requires --format svg or png");
+    }
+    if !is_picture && args.detail.is_some() {
+        bail!("--detail requires --format svg or png");
     }
     if !is_picture && args.now.is_some() {
         bail!("--now requires --format svg or png");

@@ -3,7 +3,7 @@
 use document::text::instant;
 
 use crate::labels::LabelStyle;
-use crate::{Layout, Point, Rect, Tick, text_width};
+use crate::{Layout, Point, Rect, Tick, View, text_width};
 
 /// Minimum distance between two ticks.
 const APART: f64 = 52.0;
@@ -14,10 +14,23 @@ const BETWEEN: f64 = 20.0;
 pub(crate) fn ticks(layout: &Layout) -> Vec<Tick> {
     let dense = layout.scale.ticks(APART);
     let widest = dense.iter().map(|tick| layout.tick_label(tick).1.w).fold(0.0, f64::max);
-    if widest + BETWEEN <= APART { dense } else { layout.scale.ticks(widest + BETWEEN) }
+    let mut ticks = if widest + BETWEEN <= APART { dense } else { layout.scale.ticks(widest + BETWEEN) };
+    if let Some((_, area)) = layout.magnified_label() {
+        ticks.retain(|tick| !layout.tick_label(tick).1.grown(4.0, 0.0).overlaps(&area));
+    }
+    ticks
 }
 
 impl Layout {
+    /// Returns the label of the magnified interval on the axis, and its area.
+    pub fn magnified_label(&self) -> Option<(String, Rect)> {
+        let View { from, to } = self.scale.magnified()?;
+        let text = "magnified".to_owned();
+        let width = text_width(&text, LabelStyle::Mark) * self.options.type_scale;
+        let x = (self.scale.x(from) + self.scale.x(to) - width) / 2.0;
+        Some((text, LabelStyle::Mark.area(Point { x, y: self.axis.y + 15.0 }, width)))
+    }
+
     /// Returns the text of a tick's label and its area, which lies within the picture.
     pub fn tick_label(&self, tick: &Tick) -> (String, Rect) {
         let text = self.starts.map_or_else(|| instant(tick.at), |starts| starts.time_of_day(tick.at));

@@ -1,36 +1,27 @@
-//! Layout of leader terms, leases, beliefs (a worker holds the lock, as far as it knows) and waits.
+//! Layout of leader terms, beliefs (a worker holds the lock, as far as it knows) and waits.
 
-use document::text::{instant, token};
+use document::model::Shape;
 use kernel::SimTime;
-use scenario::Group;
-use scenario::facts::{Belief, DeadlineBy, Lease};
+use scenario::facts::Belief;
 
 use crate::builder::LayoutBuilder;
 use crate::labels::LabelStyle;
 use crate::layout::{
-    BeliefPiece, BeliefState, Hue, Lane, LeaderTermBand, LeaseBar, LeaseTick, LeaseTickKind, WaitLine,
+    BeliefPiece, BeliefState, Hue, Lane, LeaderTermBand, LeaseTick, LeaseTickKind, WaitLine,
 };
 use crate::placement::{HALF_LINE, Obstacle, beside, centred, inside};
-use crate::{Point, Rect};
-use document::model::Shape;
+use crate::{Detail, Point, Rect, grants};
 
 pub(crate) fn add(builder: &mut LayoutBuilder<'_>) {
     leader_terms(builder);
-    let facts = builder.scene.facts;
-    for lease in &facts.leases {
-        self::lease(builder, lease);
-    }
-    for belief in &facts.beliefs {
+    for belief in &builder.scene.facts.beliefs {
         self::belief(builder, belief);
-    }
-    if facts.leader_terms.is_empty() {
-        holders(builder);
     }
     waits(builder);
 }
 
 /// Keys of bars for `LayoutBuilder::is_already_drawn`, above those of marks and notches.
-const LEASE: u8 = 200;
+pub(crate) const LEASE: u8 = 200;
 const WAIT: u8 = 201;
 const BELIEF: u8 = 202;
 
@@ -58,75 +49,9 @@ pub(crate) fn server_bar(lane: &Lane, x0: f64, x1: f64) -> Rect {
     Rect::span(x0, lane.body.y + margin, x1, lane.body.bottom() - margin)
 }
 
-/// Adds the holders of the lock to the lane of the lock service, if it is a single server. The lanes of other
-/// services show their leaders.
-fn holders(builder: &mut LayoutBuilder<'_>) {
-    let mut servers = builder.scene.topology.group(Group::LockService);
-    let (Some(server), None) = (servers.next(), servers.next()) else { return };
-    let Some((lane_index, lane)) = builder.lane(server.process) else { return };
-    for lease in &builder.scene.facts.leases {
-        let until = lease.ended.map_or(builder.scene.end, |(at, _)| at);
-        let Some((x0, x1)) = builder.x_range(lease.granted, until) else { continue };
-        let hue = builder.hue(lease.worker);
-        let rect = server_bar(&lane, x0, x1);
-        if builder.is_hidden((lane_index, LEASE, hue), (x0, x1), rect.y) {
-            continue;
-        }
-        let open = lease.ended.is_none();
-        builder.layout.leases.push(LeaseBar { lane: lane_index, rect, hue, token: lease.token, open });
-        let name = builder.scene.topology.name(lease.worker);
-        builder.label(hue, 3).texts(LabelStyle::LeaderTerm, &[name], &|width| inside(rect, width));
-    }
-}
-
 /// Returns the top and the bottom of a row of a lane.
 fn row(lane: &Lane, (from_top, height): (f64, f64)) -> (f64, f64) {
     (lane.body.y + from_top, lane.body.y + from_top + height)
-}
-
-fn lease(builder: &mut LayoutBuilder<'_>, lease: &Lease) {
-    let until = lease.ended.map_or(builder.scene.end, |(at, _)| at);
-    let (Some((lane_index, lane)), Some((x0, x1))) =
-        (builder.lane(lease.worker), builder.x_range(lease.granted, until))
-    else {
-        return;
-    };
-    let (top, bottom) = row(&lane, builder.sizes.worker_rows.lease);
-    if !builder.is_hidden((lane_index, LEASE, lane.hue), (x0, x1), top) {
-        builder.layout.leases.push(LeaseBar {
-            lane: lane_index,
-            rect: Rect::span(x0, top, x1, bottom),
-            hue: lane.hue,
-            token: lease.token,
-            open: lease.ended.is_none(),
-        });
-    }
-    for (nth, deadline) in lease.deadlines.iter().enumerate() {
-        let came = match deadline.by {
-            DeadlineBy::Grant => None,
-            DeadlineBy::Renewal => Some(LeaseTickKind::Renewal),
-            _ => Some(LeaseTickKind::Restart),
-        };
-        let moved = nth + 1 < lease.deadlines.len();
-        let lease_ticks = [
-            came.map(|kind| (kind, deadline.set)),
-            (moved && deadline.until < until).then_some((LeaseTickKind::Deadline, deadline.until)),
-        ];
-        for (kind, at) in lease_ticks.into_iter().flatten() {
-            if let Some(x) = builder.x(at)
-                && !builder.is_already_drawn((lane_index, kind as u8, lane.hue), Point { x, y: top }, 1.0)
-            {
-                builder.layout.lease_ticks.push(LeaseTick {
-                    lane: lane_index,
-                    kind,
-                    x,
-                    top,
-                    bottom,
-                    hue: lane.hue,
-                });
-            }
-        }
-    }
 }
 
 /// Returns the time at which the lock service ended the lease of `belief`; `None` if the lease did
@@ -134,7 +59,7 @@ fn lease(builder: &mut LayoutBuilder<'_>, lease: &Lease) {
 fn record_end(builder: &LayoutBuilder<'_>, belief: &Belief) -> Option<SimTime> {
     let facts = builder.scene.facts;
     match facts.lease_of(belief) {
-        Some(lease) => lease.ended.map(|(at, _)| at),
+        Some(lease) => lease.ended.map(|_| grants::end(builder, lease)),
         // The lock service granted the lock to others, but never to this worker.
         None => facts.newest_lease(&belief.lock, belief.from).map(|_| belief.from),
     }
@@ -144,8 +69,11 @@ fn belief(builder: &mut LayoutBuilder<'_>, belief: &Belief) {
     let Some((lane_index, lane)) = builder.lane(belief.worker) else { return };
     let until = belief.ended.map_or(builder.scene.end, |(at, _)| at);
     let gone = record_end(builder, belief);
-    let (top, bottom) = row(&lane, builder.sizes.worker_rows.belief);
-    let pieces = pieces(belief, until, gone);
+    let (top, bottom) = row(&lane, builder.sizes.belief);
+    let shows_stop = builder.scene.shows(belief.worker, until)
+        && belief.stops.last().is_some_and(|stop| stop.at <= until)
+        || builder.scene.detail == Detail::All;
+    let pieces = pieces(belief, until, gone, shows_stop);
     let last = pieces.len().saturating_sub(1);
     let mut is_seen = pieces.is_empty();
     let first_piece = builder.layout.beliefs.len();
@@ -166,19 +94,44 @@ fn belief(builder: &mut LayoutBuilder<'_>, belief: &Belief) {
             last: nth == last,
         });
         if state == BeliefState::Stale {
-            let texts = ["still thinks it holds the lock", "thinks it holds", "stale"];
+            let long = if builder.scene.terms.is_queue {
+                "still thinks it has the message"
+            } else {
+                "still thinks it holds the lock"
+            };
+            let texts = [long, "still thinks so", "stale"];
             builder.label(Hue::Plain, 2).texts(LabelStyle::OnBar, &texts, &|width| centred(rect, width));
+            lease_end(builder, belief, from, top);
         }
     }
     if !is_seen {
         return;
     }
     token_label(builder, &lane, belief, until, first_piece);
-    stop_tick(builder, lane_index, &lane, belief, until);
+    if shows_stop {
+        stop_tick(builder, lane_index, &lane, belief, until);
+    }
+}
+
+/// Joins the end of a lease to the belief that outlives it.
+fn lease_end(builder: &mut LayoutBuilder<'_>, belief: &Belief, at: SimTime, y: f64) {
+    let lane = builder.lanes.locks.iter().find(|lane| builder.scene.terms.locks[lane.lock].0 == belief.lock);
+    if let (Some(lane), Some(x), false) =
+        (lane, builder.x(at), builder.layout.is_crowded || belief.lease.is_none())
+    {
+        let (from, to) = (Point { x, y: lane.rect.bottom() }, Point { x, y });
+        builder.space.occupy_line(from, to);
+        builder.layout.lease_ends.push((from, to));
+    }
 }
 
 /// Splits a belief into pieces by [`BeliefState`], in order of time. Empty pieces are left out.
-fn pieces(belief: &Belief, until: SimTime, gone: Option<SimTime>) -> Vec<(BeliefState, SimTime, SimTime)> {
+fn pieces(
+    belief: &Belief,
+    until: SimTime,
+    gone: Option<SimTime>,
+    shows_stops: bool,
+) -> Vec<(BeliefState, SimTime, SimTime)> {
     let mut pieces: Vec<(BeliefState, SimTime, SimTime)> = Vec::with_capacity(4);
     let mut push = |state, from: SimTime, to: SimTime| {
         if to <= from {
@@ -192,7 +145,7 @@ fn pieces(belief: &Belief, until: SimTime, gone: Option<SimTime>) -> Vec<(Belief
     let gone = gone.unwrap_or(SimTime::NEVER).max(belief.from);
     let on_record = until.min(gone);
     let mut from = belief.from;
-    for (nth, stop) in belief.stops.iter().enumerate() {
+    for (nth, stop) in belief.stops.iter().enumerate().filter(|_| shows_stops) {
         let next = belief.stops.get(nth + 1).map_or(on_record, |next| next.set.min(on_record));
         let acts_until = stop.at.clamp(from.min(next), next);
         push(BeliefState::Valid, from, acts_until);
@@ -213,22 +166,29 @@ fn token_label(
     first_piece: usize,
 ) {
     let Some((x0, x1)) = builder.x_range(belief.from, until) else { return };
-    let (top, bottom) = row(lane, builder.sizes.worker_rows.belief);
+    let (top, bottom) = row(lane, builder.sizes.belief);
     let whole = Rect::span(x0, top, x1, bottom);
     let valid = builder.layout.beliefs[first_piece..].iter().find(|piece| piece.state == BeliefState::Valid);
     let valid = valid.map_or(Rect::default(), |piece| piece.rect);
-    let text = token(belief.token);
-    let (long, short) = match belief.token {
-        Some(number) => (format!("holds {text}"), number.to_string()),
-        None if builder.scene.topology.shape == Shape::NoService => {
-            ("works without a lock".to_owned(), "works".to_owned())
-        }
-        None => ("holds the lock, no token".to_owned(), "holds".to_owned()),
+    let terms = builder.scene.terms;
+    let (long, short) = match builder.scene.topology.shape {
+        Shape::NoService => ("works without a lock", "works"),
+        _ if terms.is_queue => ("has the message", "has it"),
+        _ => ("holds the lock", "holds"),
     };
-    builder
-        .label(lane.hue, 3)
-        .texts(LabelStyle::OnBar, &[&long, &text, &short], &|width| inside(valid, width))
-        .texts(LabelStyle::ByBar, &[&text], &|width| beside(whole, width));
+    let token = belief.token.filter(|_| terms.tokens_matter() || builder.scene.detail == Detail::All);
+    let label = builder.label(lane.hue, 3);
+    match token.map(|token| terms.token(token)) {
+        Some(number) => {
+            let text = format!("token {number}");
+            label
+                .texts(LabelStyle::OnBar, &[&format!("{long}, {text}"), &text, &number], &|width| {
+                    inside(valid, width)
+                })
+                .texts(LabelStyle::ByBar, &[&text], &|width| beside(whole, width))
+        }
+        None => label.texts(LabelStyle::OnBar, &[long, short], &|width| inside(valid, width)),
+    };
 }
 
 /// Adds the holder's last stop time, if the holder still believed in its lock then.
@@ -241,8 +201,7 @@ fn stop_tick(
 ) {
     let Some(stop) = belief.stops.last().filter(|stop| stop.at <= until) else { return };
     let Some(x) = builder.x(stop.at) else { return };
-    let (top, _) = row(lane, builder.sizes.worker_rows.lease);
-    let (_, bottom) = row(lane, builder.sizes.worker_rows.belief);
+    let (top, bottom) = row(lane, builder.sizes.belief);
     let kind = LeaseTickKind::Stop;
     builder.layout.lease_ticks.push(LeaseTick {
         lane: lane_index,
@@ -255,8 +214,7 @@ fn stop_tick(
     builder.space.occupy(Obstacle::Solid, Rect::span(x - 4.0, top - 7.0, x + 4.0, top));
     builder.space.occupy_line(Point { x, y: top }, Point { x, y: bottom });
     let above = Rect::span(x - 1.0, lane.body.y, x + 1.0, top);
-    let text = format!("stop {}", instant(stop.at));
-    builder.label(lane.hue, 5).texts(LabelStyle::Stop, &[&text], &|width| beside(above, width));
+    builder.label(lane.hue, 5).texts(LabelStyle::Stop, &["should stop here"], &|width| beside(above, width));
 }
 
 fn waits(builder: &mut LayoutBuilder<'_>) {
@@ -267,7 +225,7 @@ fn waits(builder: &mut LayoutBuilder<'_>) {
         else {
             continue;
         };
-        let (top, bottom) = row(&lane, builder.sizes.worker_rows.belief);
+        let (top, bottom) = row(&lane, builder.sizes.belief);
         let y = (top + bottom) / 2.0;
         if builder.is_hidden((lane_index, WAIT, lane.hue), (x0, x1), top) {
             continue;
@@ -291,7 +249,7 @@ mod tests {
     #[test]
     fn a_belief_is_cut_at_its_stop_time_and_where_the_record_ends() {
         let belief = fixture::belief(fixture::A, 7, ms(0), &[(0, 8_000), (3_000, 11_000)], Some(ms(19_050)));
-        let cut = pieces(&belief, ms(19_050), Some(ms(13_000)));
+        let cut = pieces(&belief, ms(19_050), Some(ms(13_000)), true);
         assert_eq!(
             cut,
             [
@@ -305,7 +263,7 @@ mod tests {
     #[test]
     fn a_late_renewal_leaves_a_gap_past_the_first_stop_time() {
         let belief = fixture::belief(fixture::A, 7, ms(0), &[(0, 8_000), (9_000, 17_000)], None);
-        let cut = pieces(&belief, ms(12_000), None);
+        let cut = pieces(&belief, ms(12_000), None, true);
         assert_eq!(
             cut,
             [
@@ -319,7 +277,7 @@ mod tests {
     #[test]
     fn a_stop_time_on_a_stepped_clock_lies_past_the_record() {
         let belief = fixture::belief(fixture::B, 12, ms(13_500), &[(13_500, 24_500)], None);
-        let cut = pieces(&belief, ms(30_000), Some(ms(23_500)));
+        let cut = pieces(&belief, ms(30_000), Some(ms(23_500)), true);
         assert_eq!(
             cut,
             [(BeliefState::Valid, ms(13_500), ms(23_500)), (BeliefState::Stale, ms(23_500), ms(30_000))]
@@ -329,6 +287,6 @@ mod tests {
     #[test]
     fn a_belief_that_ended_in_its_first_instant_has_no_piece() {
         let belief = fixture::belief(fixture::A, 7, ms(5), &[(5, 8_000)], Some(ms(5)));
-        assert_eq!(pieces(&belief, ms(5), Some(ms(2))), []);
+        assert_eq!(pieces(&belief, ms(5), Some(ms(2)), true), []);
     }
 }

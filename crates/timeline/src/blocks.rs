@@ -2,9 +2,9 @@
 
 use document::model::FaultKind;
 use document::text::length;
-use kernel::SimTime;
-use scenario::PlannedFault;
+use kernel::{ProcessId, SimTime};
 use scenario::facts::{self, FaultTarget};
+use scenario::{Group, PlannedFault};
 
 use crate::builder::LayoutBuilder;
 use crate::labels::LabelStyle;
@@ -93,6 +93,17 @@ fn in_rows(
     let is_network = matches!(period.target, FaultTarget::Links(_));
     let main_host = builder.lanes.lanes[main_lane].host;
     let mut around = builder.layout.pieces[first].rect;
+    let is_cut_off = |server: &ProcessId| {
+        let member = &builder.scene.topology.members[server.index()];
+        member.group == Group::LockService && period.affects(member.process, member.host)
+    };
+    if let Some(lock) =
+        builder.lanes.locks.last().filter(|_| is_network && builder.lanes.folded.iter().any(is_cut_off))
+    {
+        let rect = Rect::span(x0, lock.rect.bottom() - STRIP, x1, lock.rect.bottom());
+        around = around.with(&rect);
+        builder.layout.pieces.push(BlockPiece { rect, shape: PieceShape::Strip });
+    }
     for lane in builder.lanes.lanes.iter().filter(|lane| period.affects(lane.process, lane.host)) {
         let bottom = lane.body.bottom();
         let (top, shape) = match is_network && lane.host != main_host {
@@ -126,12 +137,17 @@ fn label(
         Some(until) => format!("{name} {}", length(until.since(period.from))),
         None => name.clone(),
     };
+    let longest = match planned.kind {
+        FaultKind::Pause => planned.details.fill("paused{for}"),
+        FaultKind::Partition => planned.details.fill("{from} cut off from {to}"),
+        _ => long.clone(),
+    };
     let shown = Rect::span(block.x, block.y, block.right().min(builder.last_x), block.bottom());
     // A block that lasts until the end is named where it begins.
     let on_block = |width| if period.until.is_some() { centred(shown, width) } else { inside(shown, width) };
     builder
         .label(Hue::Plain, priority)
-        .texts(LabelStyle::OnFault, &[&long, &name], &on_block)
+        .texts(LabelStyle::OnFault, &[&longest, &long, &name], &on_block)
         .texts(LabelStyle::Fault, &[&long, &name], &|width| beside(block, width))
         .fault = Some(period.fault);
 }

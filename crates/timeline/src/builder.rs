@@ -5,7 +5,8 @@ use std::collections::BTreeSet;
 use document::ClockTime;
 use kernel::{ClockSegment, HostId, ProcessId, SimTime, Span};
 use scenario::facts::Facts;
-use scenario::{Run, Topology};
+use scenario::terms::Terms;
+use scenario::{Focus, FocusStep, Run, Topology};
 
 use crate::labels::{LabelStyle, text_width};
 use crate::lanes::{Lanes, lanes};
@@ -13,12 +14,15 @@ use crate::layout::{Hue, Lane, Layout, Mark, MarkKind};
 use crate::options::{Captions, Options, Sizes};
 use crate::placement::{LabelRequest, Obstacle, Space};
 use crate::{
-    Point, Rect, Scale, View, axis, bars, blocks, failovers, marks, remarks, skew_gaps, skews, stores,
-    timing_handles,
+    Detail, Frame, Point, Rect, Scale, View, axis, bars, blocks, failovers, grants, left_out, marks, remarks,
+    skew_gaps, skews, steps, stores, timing_handles,
 };
 
 /// Distance by which bars extend beyond [`Scene::until`], so that one that begins then is visible.
 const BEYOND_UNTIL: f64 = 8.0;
+
+/// Distance by which labels may extend beyond the plot.
+const LABEL_OVERHANG: f64 = 14.0;
 
 /// Input of a layout.
 #[derive(Clone, Copy, Debug)]
@@ -42,9 +46,17 @@ pub struct Scene<'a> {
     pub skew_reference: Span,
     /// Instant after which events are left out, for a lesson; `None` to show the whole run.
     pub until: Option<SimTime>,
+    /// Words of the lock service and the stores.
+    pub terms: &'a Terms,
+    /// Steps to number. With them, the picture also has a row that tells what it leaves out.
+    pub focus: Option<&'a Focus>,
+    pub detail: Detail,
+    /// Interval to magnify if it would be only a few pixels wide.
+    pub magnified: Option<View>,
 }
 
 impl<'a> Scene<'a> {
+    /// Returns the scene with all lanes and every detail.
     pub fn of(run: &'a Run) -> Self {
         let lease = run.scenario.lock.granted_ttl().0;
         let quarter = Span::from_micros(run.horizon().as_micros() / 4);
@@ -58,7 +70,33 @@ impl<'a> Scene<'a> {
             clocks: run.trace.clocks(),
             skew_reference: if lease > Span::ZERO { lease } else { quarter },
             until: None,
+            terms: &run.terms,
+            focus: None,
+            detail: Detail::All,
+            magnified: None,
         }
+    }
+
+    /// Returns the scene in a frame, with the steps of the run's focus. The frame's view belongs into the
+    /// [`Options`].
+    pub fn framed(run: &'a Run, frame: &'a Frame) -> Self {
+        let Frame { magnified, detail, .. } = *frame;
+        Self {
+            shown: frame.processes.as_deref(),
+            focus: Some(&run.focus),
+            detail,
+            magnified,
+            ..Self::of(run)
+        }
+    }
+
+    pub(crate) fn steps(&self) -> &'a [FocusStep] {
+        self.focus.map_or(&[], |focus| &focus.steps)
+    }
+
+    /// Returns true if the scene has every detail, or a step at this event.
+    pub(crate) fn shows(&self, process: ProcessId, at: SimTime) -> bool {
+        self.detail == Detail::All || self.steps().iter().any(|step| (step.process, step.at) == (process, at))
     }
 }
 
@@ -71,12 +109,15 @@ pub fn layout(scene: &Scene<'_>, options: &Options) -> Layout {
     blocks::add(&mut builder);
     failovers::add(&mut builder);
     skew_gaps::add(&mut builder);
+    grants::add(&mut builder);
     bars::add(&mut builder);
     if options.has_handles {
         timing_handles::add(&mut builder);
     }
     stores::add(&mut builder);
     marks::add(&mut builder);
+    steps::add(&mut builder);
+    left_out::add(&mut builder);
     builder.finish()
 }
 
@@ -114,6 +155,7 @@ impl<'a> LayoutBuilder<'a> {
         };
         let View { from, to } = options.view.unwrap_or(View { from: SimTime::ZERO, to: scene.horizon });
         let scale = Scale::new(from, to, left, options.width - left - sizes.right_pad);
+        let scale = scene.magnified.map_or(scale, |interval| scale.magnifying(interval));
         let (lanes, sizes) = lanes(scene, options, &scale);
         let axis = Rect::span(scale.left(), 0.0, scale.right(), sizes.axis);
         let mut layout = Layout {
@@ -121,11 +163,20 @@ impl<'a> LayoutBuilder<'a> {
             scale,
             height: lanes.height,
             axis,
-            plot: Rect::span(scale.left(), sizes.axis, scale.right(), lanes.height),
+            plot: Rect::span(scale.left(), sizes.axis, scale.right(), lanes.footer.y),
             ticks: Vec::new(),
             starts: scene.starts,
             headings: Vec::new(),
             lanes: Vec::new(),
+            hues: Vec::new(),
+            lock_lanes: Vec::new(),
+            data: Vec::new(),
+            duplicates: Vec::new(),
+            steps: Vec::new(),
+            lease_ends: Vec::new(),
+            folds: Vec::new(),
+            markers: Vec::new(),
+            outcomes: lanes.outcomes,
             hosts: Vec::new(),
             leader_terms: Vec::with_capacity(scene.facts.leader_terms.len()),
             leases: Vec::with_capacity(scene.facts.leases.len()),
@@ -147,15 +198,17 @@ impl<'a> LayoutBuilder<'a> {
         };
         layout.ticks = axis::ticks(&layout);
         let hidden_from = scene.until.map_or(f64::INFINITY, |until| scale.x(until) + BEYOND_UNTIL);
-        let right = options.width.min(hidden_from + 2.0);
-        let mut space = Space::new(Rect::span(scale.left(), sizes.axis, right, lanes.height));
+        let right = options.width.min(scale.right() + LABEL_OVERHANG).min(hidden_from + 2.0);
+        let mut space = Space::new(Rect::span(scale.left(), sizes.axis, right, lanes.footer.y));
         for heading in &lanes.headings {
             let x = if options.captions == Captions::Above { scale.left() } else { 0.0 };
             let w = text_width(heading.title(), LabelStyle::ByBar) * options.type_scale + 8.0;
             space.occupy(Obstacle::Solid, Rect { x, w, ..heading.rect });
         }
-        for lane in &lanes.lanes {
-            space.occupy(Obstacle::Solid, lane.caption);
+        for caption in
+            lanes.lanes.iter().map(|lane| lane.caption).chain(lanes.locks.iter().map(|lane| lane.caption))
+        {
+            space.occupy(Obstacle::Solid, caption);
         }
         Self {
             scene,
@@ -175,7 +228,7 @@ impl<'a> LayoutBuilder<'a> {
     }
 
     pub(crate) fn hue(&self, process: ProcessId) -> Hue {
-        self.lanes.of(process).map_or(Hue::Plain, |(_, lane)| lane.hue)
+        self.lanes.hues.get(process.index()).copied().unwrap_or(Hue::Plain)
     }
 
     /// Returns the x coordinates of an interval, clamped to the view and to [`Scene::until`]; `None`
@@ -240,12 +293,14 @@ impl<'a> LayoutBuilder<'a> {
     fn finish(self) -> Layout {
         let Self { mut layout, lanes, requests, mut space, .. } = self;
         let terms = layout.leader_terms.iter().map(|band| band.rect);
-        let leases = layout.leases.iter().map(|bar| bar.rect);
+        let leases = layout.leases.iter().map(|bar| bar.rect).chain(layout.data.iter().map(|bar| bar.rect));
         for bar in terms.chain(leases).chain(layout.beliefs.iter().map(|piece| piece.rect)) {
             space.occupy(Obstacle::Bar, bar);
         }
         layout.labels = space.place(&requests);
         layout.lanes = lanes.lanes;
+        layout.lock_lanes = lanes.locks;
+        layout.hues = lanes.hues;
         layout.headings = lanes.headings;
         layout.hosts = lanes.hosts;
         layout

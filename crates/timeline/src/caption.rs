@@ -4,9 +4,10 @@ use document::text::token;
 use kernel::{ProcessId, SimTime};
 use scenario::Group;
 use scenario::facts::{FaultTarget, RowState, ServerRole};
+use scenario::terms::Check;
 
-use crate::Scene;
 use crate::stores::row_at;
+use crate::{Detail, LockLane, Scene};
 use document::model::Shape;
 
 /// Returns the state of a process at an instant, such as "holds · token 7"; empty if there is
@@ -19,10 +20,31 @@ pub fn caption(scene: &Scene<'_>, process: ProcessId, at: SimTime) -> String {
         return label.to_string();
     }
     match member.group {
+        Group::Stores if scene.detail != Detail::All => store_caption(scene, process),
+        // The bars say as much.
+        Group::Workers if scene.detail != Detail::All => String::new(),
         Group::LockService => server(scene, process, at),
         Group::Workers => worker(scene, process, at),
         Group::Stores => store(scene, process, at),
         Group::Sweepers | Group::Others => String::new(),
+    }
+}
+
+/// Returns the name of a lock's lane: that of the service, or of the lock if there are several. It also says if
+/// the service gives no tokens to a store that could use them.
+pub fn lock_caption(scene: &Scene<'_>, lane: &LockLane) -> (String, &'static str) {
+    let (terms, facts) = (scene.terms, scene.facts);
+    let name = if terms.locks.len() > 1 { &terms.locks[lane.lock].0 } else { terms.service };
+    let lacks_tokens = !facts.leases.is_empty() && facts.leases.iter().all(|lease| lease.token.is_none());
+    (name.to_owned(), if lacks_tokens && terms.tokens_matter() && lane.lock == 0 { "no token" } else { "" })
+}
+
+/// Returns what a store checks, such as "no fence"; empty for any other process.
+pub fn store_caption(scene: &Scene<'_>, process: ProcessId) -> String {
+    match scene.terms.store(process).map(|store| store.check) {
+        None => String::new(),
+        Some(Check::Nothing) => "no fence".to_owned(),
+        Some(check) => format!("checks {}s", check.noun()),
     }
 }
 
@@ -60,7 +82,7 @@ fn worker(scene: &Scene<'_>, process: ProcessId, at: SimTime) -> String {
         return match belief.token {
             _ if scene.topology.shape == Shape::NoService => "works".to_owned(),
             // The bar has room for a long token.
-            Some(1_000_000..) => "holds".to_owned(),
+            None | Some(1_000_000..) => "holds".to_owned(),
             _ => format!("holds · {}", token(belief.token)),
         };
     }
@@ -80,8 +102,8 @@ fn store(scene: &Scene<'_>, process: ProcessId, at: SimTime) -> String {
         RowState::Done => "done",
     });
     match (row.and_then(|row| row.fence), state) {
-        (Some(fence), Some(state)) => format!("fence {fence} · {state}"),
-        (Some(fence), None) => format!("fence {fence}"),
+        (Some(fence), Some(state)) => format!("fence {} · {state}", scene.terms.token(fence)),
+        (Some(fence), None) => format!("fence {}", scene.terms.token(fence)),
         (None, Some(state)) => state.to_string(),
         (None, None) if scene.topology.checks_nothing(process) => "no fence".to_string(),
         (None, None) => String::new(),

@@ -53,7 +53,7 @@ pub fn cone(run: &Run, layout: &Layout, record: RecordId) -> Option<CausalCone> 
         };
         cone.past[lane] = Some(layout.scale.x(records[id].at));
         if lane != own {
-            cone.arrows.extend(arrow(layout, &records[id]));
+            cone.arrows.extend(arrow(run, layout, &records[id]));
         }
     }
     let future = run.trace.future(record);
@@ -65,7 +65,7 @@ pub fn cone(run: &Run, layout: &Layout, record: RecordId) -> Option<CausalCone> 
         cone.future[lane] = Some(layout.scale.x(records[id].at));
         let cause = records[id].cause.index().and_then(|cause| records.get(cause));
         if lane != own {
-            cone.arrows.extend(cause.and_then(|cause| arrow(layout, cause)));
+            cone.arrows.extend(cause.and_then(|cause| arrow(run, layout, cause)));
         }
     }
     cone.past[own] = Some(at.x);
@@ -82,7 +82,7 @@ pub fn messages(run: &Run, layout: &Layout) -> Vec<MessageArrow> {
         .records()
         .iter()
         .filter(in_view)
-        .filter_map(|record| arrow(layout, record))
+        .filter_map(|record| arrow(run, layout, record))
         .take(MESSAGES_MAX)
         .collect()
 }
@@ -116,20 +116,21 @@ fn arrival(record: &Record<SimTypes>) -> Option<SimTime> {
     })
 }
 
-fn arrow(layout: &Layout, record: &Record<SimTypes>) -> Option<MessageArrow> {
+fn arrow(run: &Run, layout: &Layout, record: &Record<SimTypes>) -> Option<MessageArrow> {
     let RecordKind::Sent { to, delivery, .. } = &record.what else { return None };
-    let index = |process: ProcessId| layout.lanes.get(layout.lane_of(process)?);
-    let (here, there) = (index(record.process)?, index(*to)?);
-    let from = Point { x: layout.scale.x(record.at), y: middle(here) };
-    let whole = |at: SimTime| MessageArrow {
-        from,
-        to: Point { x: layout.scale.x(at), y: middle(there) },
-        arrives: true,
-    };
+    let middle =
+        |process: ProcessId| Some(layout.area_of(run.topology.members.get(process.index())?)?.centre().y);
+    // Messages between folded servers have no line.
+    let (here, there) = middle(record.process)
+        .zip(middle(*to))
+        .filter(|(here, there)| here != there || record.process == *to)?;
+    let from = Point { x: layout.scale.x(record.at), y: here };
+    let whole =
+        |at: SimTime| MessageArrow { from, to: Point { x: layout.scale.x(at), y: there }, arrives: true };
     Some(match delivery {
         Delivery::Arrives(at) | Delivery::ArrivesTwice(at, _) => whole(*at),
         Delivery::Refused(_) | Delivery::Lost | Delivery::Cut => {
-            let halfway = from.y + (middle(there) - from.y) / 2.0;
+            let halfway = from.y + (there - from.y) / 2.0;
             MessageArrow { from, to: Point { x: from.x, y: halfway }, arrives: false }
         }
     })

@@ -8,8 +8,8 @@ use scenario::facts::{Failover, LeaseFate, Succession, failovers};
 use crate::bars::server_bar;
 use crate::builder::LayoutBuilder;
 use crate::labels::LabelStyle;
-use crate::placement::{HALF_LINE, Obstacle, beside, centred, level};
-use crate::{Hue, Point, Rect};
+use crate::placement::{HALF_LINE, Obstacle, beside, centred};
+use crate::{Detail, Hue, Point, Rect};
 
 /// Time from the crash of a leader until it has a successor.
 #[derive(Clone, Copy, PartialEq, Debug)]
@@ -74,16 +74,16 @@ fn leases(builder: &mut LayoutBuilder<'_>, failover: &Failover) {
     for &(index, fate) in &failover.leases {
         let lease = &builder.scene.facts.leases[index];
         let at: SimTime = lease.ended.map_or(since, |(ended, _)| ended.min(since));
-        let (Some((_, lane)), Some(x)) = (builder.lane(lease.worker), builder.x(at)) else { continue };
-        let what = lease.noun();
-        let style = if fate == LeaseFate::Lost { LabelStyle::MarkHarmful } else { LabelStyle::Stop };
-        let y = lane.body.y + builder.sizes.worker_rows.lease.0 / 2.0;
-        builder.label(Hue::Plain, 1).texts(style, &[&format!("{what} {}", fate.word())], &|width| {
-            let mut positions = level(x, y, width);
-            positions.rotate_left(1);
-            positions.extend(beside(Rect::around(Point { x, y }, 16.0), width));
-            positions
-        });
+        let lane =
+            builder.lanes.locks.iter().find(|lane| builder.scene.terms.locks[lane.lock].0 == lease.lock);
+        let (Some(lane), Some(x)) = (lane, builder.x(at)) else { continue };
+        // The end of a lost lease has its own label, and a lease that is kept looks as before.
+        if fate != LeaseFate::Restarted && builder.scene.detail != Detail::All {
+            continue;
+        }
+        let (text, y) = (format!("{} {}", lease.noun(), fate.word()), lane.rect.centre().y);
+        let positions = |width| beside(Rect::around(Point { x, y }, 1.0), width);
+        builder.label(builder.hue(lease.worker), 1).texts(LabelStyle::LeaderTerm, &[&text], &positions);
     }
 }
 

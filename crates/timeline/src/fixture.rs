@@ -2,6 +2,7 @@
 
 use std::rc::Rc;
 
+use document::Document;
 use document::fault_text::FaultDetails;
 use document::model::FaultKind;
 use kernel::{ClockSegment, FaultId, HostId, Mono, ProcessId, Rate, RecordId, SimTime, Span, Wall};
@@ -9,9 +10,10 @@ use scenario::facts::{
     Belief, Block, Deadline, DeadlineBy, Ending, Facts, FaultTarget, Incident, IncidentKind, LeaderTerm,
     Lease, Loss, RowState, RowStep, Stop, Sweep, SweepKind, Write, WriteKind,
 };
+use scenario::terms::Terms;
 use scenario::{Group, Member, PlannedFault, Topology};
 
-use crate::Scene;
+use crate::{Detail, Scene};
 
 pub(crate) const N1: ProcessId = ProcessId(0);
 pub(crate) const N2: ProcessId = ProcessId(1);
@@ -274,5 +276,17 @@ pub(crate) fn scene<'a>(topology: &'a Topology, facts: &'a Facts) -> Scene<'a> {
         clocks: &CLOCKS,
         skew_reference: Span::from_secs(10),
         until: None,
+        terms: terms(),
+        focus: None,
+        detail: Detail::All,
+        magnified: None,
     }
+}
+
+/// Returns the words of the billing scenario, whose processes have the same ids.
+fn terms() -> &'static Terms {
+    let story = scenario::story("billing").expect("the scenario is built in");
+    let scenario = Document::parse(story.text).and_then(|document| document.scenario()).expect("it is valid");
+    let (topology, _) = scenario::topology::plan(&scenario);
+    Box::leak(Box::new(Terms::of(&scenario, &topology, &Facts::default())))
 }

@@ -7,11 +7,19 @@ use scenario::{Group, Member};
 use crate::layout::{Heading, HostBracket, Hue, Lane};
 use crate::options::{Captions, Options, Sizes};
 use crate::rows::Rows;
-use crate::{Rect, Scale, Scene};
+use crate::{LockLane, Rect, Scale, Scene};
 
 pub(crate) struct Lanes {
     pub(crate) lanes: Vec<Lane>,
+    pub(crate) locks: Vec<LockLane>,
     pub(crate) headings: Vec<Heading>,
+    /// Colour of each process, by process id.
+    pub(crate) hues: Vec<Hue>,
+    /// Processes that have no lane, although they would have one with every detail.
+    pub(crate) folded: Vec<ProcessId>,
+    /// Row below the lanes, which tells what is left out. It has no height without a focus.
+    pub(crate) footer: Rect,
+    pub(crate) outcomes: Option<Rect>,
     pub(crate) hosts: Vec<HostBracket>,
     pub(crate) rows: Rows,
     /// Lanes that show a clock, with the area of its row.
@@ -21,27 +29,41 @@ pub(crate) struct Lanes {
     pub(crate) height: f64,
 }
 
+/// Heights of a caption with two lines, of the footer, and of the row for outcomes.
+const TWO_LINES: f64 = 40.0;
+const FOOTER: f64 = 24.0;
+const OUTCOMES: f64 = 18.0;
+
 const GROUPS: [Group; 5] =
     [Group::LockService, Group::Workers, Group::Stores, Group::Sweepers, Group::Others];
 
 /// Returns the lanes, and the largest sizes with which they fit into the available height.
 pub(crate) fn lanes(scene: &Scene<'_>, options: &Options, scale: &Scale) -> (Lanes, Sizes) {
-    let (mut members, mut hues) = (Vec::new(), Vec::new());
+    let (mut members, mut folded) = (Vec::new(), Vec::new());
+    let mut hues = vec![Hue::Plain; scene.topology.members.len()];
     for group in GROUPS {
         // Each worker keeps its colour if others are not shown.
         for (nth, member) in in_order(scene, group).into_iter().enumerate() {
-            if scene.shown.is_none_or(|shown| shown.contains(&member.process)) {
-                members.push(member);
-                hues.push(match group {
-                    Group::Workers => Hue::Worker(nth as u16),
-                    Group::LockService => Hue::Service,
-                    Group::Stores | Group::Sweepers | Group::Others => Hue::Plain,
-                });
+            hues[member.process.index()] = match group {
+                Group::Workers => Hue::Worker(nth as u16),
+                Group::LockService => Hue::Service,
+                Group::Stores | Group::Sweepers | Group::Others => Hue::Plain,
+            };
+            match scene.shown.is_none_or(|shown| shown.contains(&member.process)) {
+                true => members.push(member),
+                false => folded.push(member.process),
             }
         }
     }
+    let is_used = |users: &[ProcessId]| members.iter().any(|member| users.contains(&member.process));
+    let locks = scene.terms.locks.iter().enumerate().filter(|(_, (_, users))| is_used(users));
     let mut lanes = Lanes {
         lanes: Vec::with_capacity(members.len()),
+        locks: locks.map(|(lock, _)| LockLane::new(lock)).collect(),
+        hues,
+        folded,
+        footer: Rect::default(),
+        outcomes: None,
         headings: Vec::new(),
         hosts: Vec::new(),
         rows: Rows::of(scene, &members),
@@ -49,19 +71,20 @@ pub(crate) fn lanes(scene: &Scene<'_>, options: &Options, scale: &Scale) -> (Lan
         of_process: vec![0; scene.topology.members.len()],
         height: 0.0,
     };
-    let sizes = |stretch: f64| Sizes::of(members.len(), options.captions, stretch);
+    let count = members.len() + lanes.locks.len();
+    let sizes = |stretch: f64| Sizes::of(count, options.captions, stretch);
     let mut stretch = 1.0;
     if let Some(height) = options.height {
         let (mut fits, mut too_large) = Sizes::STRETCH;
         for _ in 0..8 {
             let middle = (fits + too_large) / 2.0;
-            lanes.stack(&members, &hues, options, &sizes(middle), scale);
+            lanes.stack(scene, &members, options, &sizes(middle), scale);
             if lanes.height <= height { fits = middle } else { too_large = middle }
         }
         stretch = fits;
     }
     let sizes = sizes(stretch);
-    lanes.stack(&members, &hues, options, &sizes, scale);
+    lanes.stack(scene, &members, options, &sizes, scale);
     lanes.hosts = brackets(&lanes.lanes);
     (lanes, sizes)
 }
@@ -107,21 +130,46 @@ fn brackets(lanes: &[Lane]) -> Vec<HostBracket> {
 
 impl Lanes {
     /// Puts the lanes and their headings one below the other.
-    fn stack(&mut self, members: &[&Member], hues: &[Hue], options: &Options, sizes: &Sizes, scale: &Scale) {
+    fn stack(
+        &mut self,
+        scene: &Scene<'_>,
+        members: &[&Member],
+        options: &Options,
+        sizes: &Sizes,
+        scale: &Scale,
+    ) {
         self.lanes.clear();
         self.headings.clear();
         self.clock_rows.clear();
         let across = |top: f64, bottom: f64| Rect::span(scale.left(), top, scale.right(), bottom);
         let mut y = sizes.axis;
-        for (index, (member, hue)) in members.iter().zip(hues).enumerate() {
-            let Member { process, host, group, .. } = **member;
-            let before = self.lanes.last().map(|lane| lane.group);
-            if before != Some(group) && (before, group) != (Some(Group::Stores), Group::Sweepers) {
-                let lanes = members.iter().filter(|member| member.group == group).count();
-                let rect = Rect { x: 0.0, y: y + sizes.heading_gap, w: options.width, h: sizes.heading };
-                self.headings.push(Heading { group, lanes, rect });
-                y = rect.bottom();
+        let caption = |y: f64, top: f64, bottom: f64| match options.captions {
+            Captions::Beside(width) => Rect::span(0.0, top, width - 12.0, bottom),
+            Captions::Above => across(y, top),
+        };
+        let mut heading = |group: Group, y: f64| {
+            let lanes = members.iter().filter(|member| member.group == group).count();
+            let rect = Rect { x: 0.0, y: y + sizes.heading_gap, w: options.width, h: sizes.heading };
+            self.headings.push(Heading { group, lanes, rect });
+            rect.bottom()
+        };
+        let mut before = None;
+        for (nth, lane) in self.locks.iter_mut().enumerate() {
+            if before.replace(Group::LockService).is_none() {
+                y = heading(Group::LockService, y);
             }
+            // Beside the first lane, the caption has a second line for the servers.
+            let least = if nth == 0 && options.captions != Captions::Above { TWO_LINES } else { 0.0 };
+            let (top, bottom) = (y + sizes.caption, y + sizes.caption + sizes.lock.max(least));
+            (lane.rect, lane.caption) = (across(top, bottom), caption(y, top, bottom));
+            y = bottom + sizes.gap;
+        }
+        for (index, member) in members.iter().enumerate() {
+            let Member { process, host, group, .. } = **member;
+            if before != Some(group) && (before, group) != (Some(Group::Stores), Group::Sweepers) {
+                y = heading(group, y);
+            }
+            before = Some(group);
             let top = y + sizes.caption;
             let mut body_top = top + self.rows.fault_rows(index) as f64 * sizes.fault;
             if self.rows.clocks.contains(&index) {
@@ -132,21 +180,24 @@ impl Lanes {
                 + match group {
                     Group::LockService => sizes.server,
                     Group::Workers => sizes.worker,
+                    // The further nodes of a journal decide no writes.
+                    Group::Stores if scene.terms.store(process).is_none() => sizes.small,
                     Group::Stores => sizes.store,
                     Group::Sweepers | Group::Others => sizes.small,
                 };
-            let caption = match options.captions {
-                Captions::Beside(width) => Rect::span(0.0, top, width - 12.0, bottom),
-                Captions::Above => across(y, top),
-            };
+            let (caption, hue) = (caption(y, top, bottom), self.hues[process.index()]);
             if let Some(of_process) = self.of_process.get_mut(usize::from(process.0)) {
                 *of_process = index;
             }
             let (rect, body) = (across(top, bottom), across(body_top, bottom));
-            self.lanes.push(Lane { process, host, group, hue: *hue, rect, body, caption });
+            self.lanes.push(Lane { process, host, group, hue, rect, body, caption });
             y = bottom + sizes.gap;
         }
-        self.height = y + 4.0;
+        self.footer = across(y, if scene.focus.is_some() { y + FOOTER } else { y });
+        y = self.footer.bottom();
+        let has_outcomes = options.has_handles && scene.focus.is_some();
+        self.outcomes = has_outcomes.then(|| across(y + sizes.caption, y + sizes.caption + OUTCOMES));
+        self.height = self.outcomes.map_or(y, |row| row.bottom()) + 4.0;
     }
 
     /// Returns the lane of a process with its index; `None` if the process has no lane.

@@ -5,11 +5,12 @@ use std::ops::Range;
 use document::ClockTime;
 use document::model::FaultKind;
 use kernel::{FaultId, HostId, ProcessId, SimTime};
-use scenario::Group;
+use scenario::{Group, Member};
 
 use crate::labels::Label;
 use crate::{
-    CandidateBar, ClockLine, FailoverShade, Options, Point, Rect, Scale, SkewGap, Tick, TimingHandle,
+    CandidateBar, ClockLine, DataBar, FailoverShade, Fold, LockLane, Marker, Options, Point, Rect, Scale,
+    SkewGap, StepBadge, Tick, TimingHandle,
 };
 
 /// Layout of a timeline. The `lane` of each item is an index in `lanes`.
@@ -31,8 +32,26 @@ pub struct Layout {
     pub starts: Option<ClockTime>,
     /// Headings of the groups of lanes.
     pub headings: Vec<Heading>,
-    /// Lanes from top to bottom, one for each process.
+    /// Lanes from top to bottom, one for each process that is not folded.
     pub lanes: Vec<Lane>,
+    /// Colour of each process, by process id.
+    pub hues: Vec<Hue>,
+    /// Lanes with the leases of the lock service, one for each lock. They are above all other lanes.
+    pub lock_lanes: Vec<LockLane>,
+    /// Data of the stores over time.
+    pub data: Vec<DataBar>,
+    /// Numbers of duplicates over time, each as the outline of an area below a store's data.
+    pub duplicates: Vec<Vec<Point>>,
+    /// Numbered steps of the focus that are in view.
+    pub steps: Vec<StepBadge>,
+    /// Lines from the end of a lease down to its holder, who still believes in it.
+    pub lease_ends: Vec<(Point, Point)>,
+    /// Groups of lanes that can be folded.
+    pub folds: Vec<Fold>,
+    /// Damage, faults and steps that the picture leaves out.
+    pub markers: Vec<Marker>,
+    /// Row for the outcomes of other values, if the picture has handles and a focus.
+    pub outcomes: Option<Rect>,
     /// Hosts with more than one process.
     pub hosts: Vec<HostBracket>,
     /// Leader terms of the lock service.
@@ -122,10 +141,11 @@ pub struct LeaderTermBand {
     pub term: u64,
 }
 
-/// A lease as the lock service recorded it. Drawn in a pale colour above the holder's belief.
+/// A lease as the lock service recorded it. Drawn in a pale colour in the lane of its lock, or of a server
+/// that has a copy.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct LeaseBar {
-    /// Lane of the holder, or of the lock service.
+    /// Lane of the holder, or of the server with the copy; 0 if the holder is folded.
     pub lane: usize,
     pub rect: Rect,
     pub hue: Hue,
@@ -194,11 +214,11 @@ pub struct LeaseTick {
     pub hue: Hue,
 }
 
-/// Fence of a store as a line that rises in steps.
+/// Check of a store, as a wall above its data for the time in which the check is in force.
 #[derive(Clone, PartialEq, Debug)]
 pub struct FenceLine {
     pub lane: usize,
-    /// Corners from left to right.
+    /// Ends of the wall, and the points between them at which the checked value changes.
     pub corners: Vec<Point>,
 }
 
@@ -367,11 +387,11 @@ impl Heading {
     /// Returns the text of the heading.
     pub fn title(&self) -> &'static str {
         match (self.group, self.lanes) {
-            (Group::LockService, _) => "Lock service",
-            (Group::Workers, 1) => "Worker",
-            (Group::Workers, _) => "Workers",
-            (Group::Stores, 1) => "Store",
-            (Group::Stores, _) => "Stores",
+            (Group::LockService, _) => "The service grants",
+            (Group::Workers, 1) => "The worker believes",
+            (Group::Workers, _) => "The workers believe",
+            (Group::Stores, 1) => "The store holds",
+            (Group::Stores, _) => "The stores hold",
             (Group::Sweepers, 1) => "Sweeper",
             (Group::Sweepers, _) => "Sweepers",
             (Group::Others, _) => "Others",
@@ -383,6 +403,11 @@ impl Layout {
     /// Returns the block of a fault; `None` if the fault is not in view.
     pub fn block(&self, fault: FaultId) -> Option<&Block> {
         self.blocks.iter().find(|block| block.fault == fault)
+    }
+    /// Returns the area of a process's lane. Folded servers are in the first lane of their locks.
+    pub fn area_of(&self, member: &Member) -> Option<Rect> {
+        let folded = self.lock_lanes.first().filter(|_| member.group == Group::LockService);
+        self.lane_of(member.process).map(|lane| self.lanes[lane].body).or(folded.map(|lane| lane.rect))
     }
     /// Returns the index of a process's lane.
     pub fn lane_of(&self, process: ProcessId) -> Option<usize> {

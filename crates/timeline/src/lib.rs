@@ -1,5 +1,8 @@
 //! Layout and drawing of a run's timeline: lanes, bars, blocks, marks, labels and the time axis.
 //!
+//! The picture has three bands: what the lock service grants, what the workers believe, and what the stores
+//! hold. A [`Frame`] selects its time range, its lanes and its level of detail.
+//!
 //! [`layout`] computes a [`Layout`] from a [`Scene`]: plain numbers in CSS pixels, with hit tests
 //! for a pointer. [`paint`] draws the layout with a [`Pen`](paint::Pen), and [`svg`] writes it to a
 //! file.
@@ -13,15 +16,19 @@ mod builder;
 mod caption;
 mod clock_readings;
 mod cone;
+mod data;
 mod failovers;
 mod fault_drag;
 #[cfg(test)]
 mod fixture;
+mod frame;
 mod geometry;
+mod grants;
 mod hit;
 mod labels;
 mod lanes;
 mod layout;
+mod left_out;
 mod marks;
 pub mod now;
 mod occupied_space;
@@ -34,6 +41,7 @@ mod scale;
 mod skew_drag;
 mod skew_gaps;
 mod skews;
+mod steps;
 mod stores;
 pub mod svg;
 #[cfg(test)]
@@ -46,13 +54,16 @@ mod view;
 mod writes;
 
 pub use builder::{Scene, layout};
-pub use caption::caption;
+pub use caption::{caption, lock_caption, store_caption};
 pub use clock_readings::clock_readings;
 pub use cone::{CausalCone, MessageArrow, cone, in_flight, messages};
+pub use data::DataBar;
 pub use document::text::count as with_commas;
 pub use failovers::{CandidateBar, FailoverShade};
 pub use fault_drag::{Edit, FaultDrag, duration};
+pub use frame::{Detail, Frame};
 pub use geometry::{Point, Rect};
+pub use grants::LockLane;
 pub use hit::{BlockPart, Hit, tolerance};
 pub use labels::{Label, LabelStyle, text_width};
 pub use layout::{
@@ -60,11 +71,13 @@ pub use layout::{
     LeaderTermBand, LeaseBar, LeaseTick, LeaseTickKind, Mark, MarkKind, MarkSource, MarkTone, PieceShape,
     WaitLine,
 };
+pub use left_out::{Fold, Marker};
 pub use options::{Captions, Options};
 pub use scale::{Scale, Tick, round_step};
 pub use skew_drag::SkewDrag;
 pub use skew_gaps::SkewGap;
 pub use skews::ClockLine;
+pub use steps::StepBadge;
 pub use text::describe;
 pub use timing_handles::{Timing, TimingDrag, TimingHandle};
 pub use tip::{record, tip};

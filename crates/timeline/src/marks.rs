@@ -2,11 +2,11 @@
 
 use scenario::facts::{IncidentKind, SweepKind};
 
-use crate::Point;
 use crate::builder::LayoutBuilder;
 use crate::labels::LabelStyle;
 use crate::layout::{Hue, Lane, Mark, MarkKind, MarkSource, MarkTone};
 use crate::placement::{beside, level};
+use crate::{Detail, Point};
 
 pub(crate) fn add(builder: &mut LayoutBuilder<'_>) {
     sweeps(builder);
@@ -18,6 +18,9 @@ fn sweeps(builder: &mut LayoutBuilder<'_>) {
         let (Some((lane_index, lane)), Some(x)) = (builder.lane(sweep.sweeper), builder.x(sweep.at)) else {
             continue;
         };
+        if sweep.kind == SweepKind::Skipped && builder.scene.detail != Detail::All {
+            continue;
+        }
         let (kind, text) = match sweep.kind {
             SweepKind::OrphanSeen => (MarkKind::OrphanSeen, "orphan found"),
             SweepKind::OrphanConfirmed => (MarkKind::OrphanConfirmed, "re-queued"),
@@ -37,12 +40,18 @@ fn incidents(builder: &mut LayoutBuilder<'_>) {
             continue;
         };
         let Some((kind, tone, text)) = appearance(&incident.what) else { continue };
-        let rows = builder.sizes.worker_rows;
+        let is_notable = tone == MarkTone::Harmful
+            || incident.what.is_skip()
+            || matches!(incident.what, IncidentKind::RolledBack { .. });
+        if !is_notable && !builder.scene.shows(incident.process, incident.at) {
+            continue;
+        }
+        let (top, height) = builder.sizes.belief;
         let y = match kind {
             MarkKind::CheckPassed | MarkKind::CheckFailed | MarkKind::RenewalFailed => {
-                lane.body.y + rows.lease.0 - 5.0
+                lane.body.y + top - 6.0
             }
-            MarkKind::Stopped | MarkKind::Finished => lane.body.y + rows.belief.0 + rows.belief.1 / 2.0,
+            MarkKind::Stopped | MarkKind::Finished => lane.body.y + top + height / 2.0,
             _ => lane.body.centre().y,
         };
         let y = y.min(lane.body.bottom() - 5.0);
@@ -88,11 +97,15 @@ fn appearance(what: &IncidentKind) -> Option<(MarkKind, MarkTone, &'static str)>
 
 /// Adds a mark with its label. Where bars are in the way, the label is at the top of the lane's body.
 fn labelled(builder: &mut LayoutBuilder<'_>, lane: &Lane, mark: Mark, text: &str) {
-    if !builder.mark(mark) || text.is_empty() {
+    // A sweep can find several orphans at once.
+    let is_repeated = builder.layout.marks.last().is_some_and(|last| {
+        (last.lane, last.kind) == (mark.lane, mark.kind) && (mark.centre.x - last.centre.x).abs() < 1.0
+    });
+    if !builder.mark(mark) || text.is_empty() || is_repeated {
         return;
     }
     let style = if mark.tone == MarkTone::Harmful { LabelStyle::MarkHarmful } else { LabelStyle::Mark };
-    let top = lane.body.y + builder.sizes.worker_rows.lease.0 / 2.0;
+    let top = lane.body.y + builder.sizes.belief.0 / 2.0;
     builder.label(Hue::Plain, 7).texts(style, &[text], &|width| {
         [beside(mark.area(), width), level(mark.centre.x, top, width)].concat()
     });

@@ -60,15 +60,13 @@ pub(crate) struct Sizes {
     pub(crate) fault: f64,
     /// Row of a wrong clock.
     pub(crate) clock: f64,
-    pub(crate) worker_rows: WorkerRows,
-    pub(crate) mark: f64,
-}
-
-/// Rows of a worker's lane: distance from the top of its body, and height.
-#[derive(Clone, Copy, PartialEq, Debug)]
-pub(crate) struct WorkerRows {
-    pub(crate) lease: (f64, f64),
+    /// Lane of a lock.
+    pub(crate) lock: f64,
+    /// Bar of a belief: distance from the top of the lane's body, and height. Small marks are above it.
     pub(crate) belief: (f64, f64),
+    /// Bar of a store's data, in the same way. Arrows and the wall are above it, and the damage below.
+    pub(crate) data: (f64, f64),
+    pub(crate) mark: f64,
 }
 
 /// Maximum number of lanes that are drawn at full height.
@@ -76,18 +74,18 @@ const MANY: usize = 16;
 
 impl Sizes {
     /// Smallest and largest factor by which lanes are stretched to fill a height.
-    pub(crate) const STRETCH: (f64, f64) = (0.7, 1.7);
+    pub(crate) const STRETCH: (f64, f64) = (0.7, 1.5);
 
     /// Returns the sizes with heights multiplied by `stretch`, but not below what their texts need.
     pub(crate) fn of(lanes: usize, captions: Captions, stretch: f64) -> Self {
         let above = captions == Captions::Above;
         let stretch = if lanes > MANY { stretch * Self::STRETCH.0 } else { stretch };
         let size = |usual: f64, least: f64| (usual * stretch).round().max(least);
-        let lease = (size(17.0, 15.0).min(22.0), size(6.0, 4.0));
-        let belief = (lease.0 + lease.1 + size(1.5, 1.0), size(19.0, 15.0));
+        let belief = (size(18.0, 17.0).min(22.0), size(23.0, 17.0));
+        let data = (size(40.0, 34.0), size(23.0, 17.0));
         Self {
             axis: 34.0,
-            heading: size(if above { 18.0 } else { 20.0 }, 16.0).min(24.0),
+            heading: size(21.0, 19.0).min(26.0),
             heading_gap: size(2.0, 0.0),
             gap: size(3.4, 2.0),
             caption: if above { 17.0 } else { 0.0 },
@@ -95,11 +93,13 @@ impl Sizes {
             side_pad: if above { 14.0 } else { 0.0 },
             server: size(25.0, 21.0),
             worker: belief.0 + belief.1 + size(5.0, 4.0),
-            store: size(68.0, 48.0),
+            store: data.0 + data.1 + size(20.0, 18.0),
             small: size(26.0, 18.0),
             fault: size(21.0, 17.0),
             clock: size(52.0, 36.0),
-            worker_rows: WorkerRows { lease, belief },
+            lock: size(29.0, 23.0),
+            belief,
+            data,
             mark: (5.5 * stretch).clamp(4.5, 6.5),
         }
     }

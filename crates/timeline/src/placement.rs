@@ -119,6 +119,21 @@ pub(crate) struct Space {
     bands: Vec<[OccupiedSpace; 3]>,
 }
 
+/// Returns the free point that is nearest to `first`, on a grid with columns `apart`. Points at the same height
+/// count as nearer, because they are in the same lane.
+fn nearest(first: Point, apart: f64, is_free: &dyn Fn(&Point) -> bool) -> Option<Point> {
+    let ring = |cost: i32| {
+        (-12..=12_i32).filter(move |down| (0..=24).contains(&(cost - 2 * down.abs()))).flat_map(move |down| {
+            let right = cost - 2 * down.abs();
+            [-right, right].map(|right| Point {
+                x: first.x + f64::from(right) * apart,
+                y: first.y + f64::from(down) * 4.0,
+            })
+        })
+    };
+    (0..=48).flat_map(ring).find(|at| is_free(at))
+}
+
 impl Space {
     pub(crate) fn new(bounds: Rect) -> Self {
         Self { bounds, bands: vec![Default::default(); (bounds.bottom() / BAND) as usize + 1] }
@@ -155,9 +170,12 @@ impl Space {
                 && (!form.style.has_halo() || bars.is_free(&rect))
                 && (!avoids_lines || lines.is_free(&rect))
         };
+        self.holds(&rect) && self.bands_of(&rect).all(is_clear)
+    }
+
+    fn holds(&self, rect: &Rect) -> bool {
         self.bounds.contains(Point { x: rect.x, y: rect.y })
             && self.bounds.contains(Point { x: rect.right(), y: rect.bottom() })
-            && self.bands_of(&rect).all(is_clear)
     }
 
     fn first_free(&self, form: &Form) -> Option<Point> {
@@ -165,21 +183,19 @@ impl Space {
         find(true).or_else(|| find(false))
     }
 
-    /// Returns the free position that is nearest to the form's first. Positions at the same height
-    /// count as nearer, because they are in the same lane.
+    /// Returns the free position that is nearest to the form's first.
     fn nearest_free(&self, form: &Form) -> Option<Point> {
-        let first = *form.positions.first()?;
-        let mut best: Option<(i32, Point)> = None;
-        for down in -12..=12_i32 {
-            for right in -24..=24_i32 {
-                let cost = down.abs() * 2 + right.abs();
-                let at = Point { x: first.x + f64::from(right) * 8.0, y: first.y + f64::from(down) * 4.0 };
-                if best.is_none_or(|(least, _)| cost < least) && self.is_free(form, at, false) {
-                    best = Some((cost, at));
-                }
-            }
-        }
-        best.map(|(_, at)| at)
+        nearest(*form.positions.first()?, 8.0, &|at| self.is_free(form, *at, false))
+    }
+
+    /// Returns the centre of a circle that is nearest to `wanted` and covers nothing solid.
+    pub(crate) fn nearest_clear(&self, wanted: Point, radius: f64) -> Option<Point> {
+        let is_clear = |at: &Point| {
+            let rect = Rect::around(*at, radius);
+            self.holds(&rect)
+                && self.bands_of(&rect).all(|band| self.bands[band][Obstacle::Solid as usize].is_free(&rect))
+        };
+        nearest(wanted, 4.0, &is_clear)
     }
 
     /// Places labels in order of priority. Leaves out those without a free position.

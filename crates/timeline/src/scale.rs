@@ -2,14 +2,28 @@
 
 use kernel::{SimTime, Span};
 
-/// A linear mapping from an interval of true time to an interval of pixels.
+use crate::View;
+
+/// A mapping from an interval of true time to an interval of pixels. It is linear, except that one short interval
+/// can be magnified.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Scale {
     from: SimTime,
     span: Span,
     left: f64,
     width: f64,
+    magnified: Option<Magnified>,
 }
+
+/// An interval that gets more pixels than its share.
+#[derive(Clone, Copy, PartialEq, Debug)]
+struct Magnified {
+    interval: View,
+    extra: f64,
+}
+
+/// Width of a magnified interval in pixels, unless that is more than a quarter of the scale.
+const MAGNIFIED: f64 = 130.0;
 
 #[derive(Clone, PartialEq, Debug)]
 pub struct Tick {
@@ -39,7 +53,28 @@ impl Scale {
     /// empty width as a pixel.
     pub fn new(from: SimTime, to: SimTime, left: f64, width: f64) -> Self {
         let span = Span::from_micros(to.since(from).as_micros().max(1));
-        Self { from, span, left, width: width.max(1.0) }
+        Self { from, span, left, width: width.max(1.0), magnified: None }
+    }
+    /// Magnifies an interval with a margin, if it is in view and only a few pixels wide.
+    #[must_use]
+    pub fn magnifying(self, View { from, to }: View) -> Self {
+        let margin = to.since(from).scaled(1, 5);
+        let interval = View {
+            from: (SimTime::ZERO + from.since(SimTime::ZERO).saturating_sub(margin)).max(self.from),
+            to: (to + margin).min(self.to()),
+        };
+        let (wanted, natural) =
+            (MAGNIFIED.min(self.width / 4.0), self.x(interval.to) - self.x(interval.from));
+        let is_needed = self.from <= from && from < to && to <= self.to() && natural < wanted / 2.5;
+        Self { magnified: is_needed.then_some(Magnified { interval, extra: wanted - natural }), ..self }
+    }
+    /// Returns the interval that is magnified.
+    pub fn magnified(&self) -> Option<View> {
+        self.magnified.map(|magnified| magnified.interval)
+    }
+    /// Returns the pixels per microsecond outside the magnified interval.
+    fn density(&self) -> f64 {
+        (self.width - self.magnified.map_or(0.0, |magnified| magnified.extra)) / self.span.as_micros() as f64
     }
     /// Returns the first instant in view.
     pub fn from(&self) -> SimTime {
@@ -59,8 +94,11 @@ impl Scale {
     }
     /// Returns the x coordinate of an instant, which can be outside the view.
     pub fn x(&self, at: SimTime) -> f64 {
-        let from = self.from.as_micros() as f64;
-        self.left + (at.as_micros() as f64 - from) / self.span.as_micros() as f64 * self.width
+        let since = |from: SimTime| at.as_micros() as f64 - from.as_micros() as f64;
+        let extra = self.magnified.map_or(0.0, |Magnified { interval: View { from, to }, extra }| {
+            extra * (since(from) / to.since(from).as_micros() as f64).clamp(0.0, 1.0)
+        });
+        self.left + since(self.from) * self.density() + extra
     }
     /// Returns the x coordinate of an instant, clamped to the view.
     pub fn x_within(&self, at: SimTime) -> f64 {
@@ -68,12 +106,22 @@ impl Scale {
     }
     /// Returns the instant at an x coordinate, clamped to the view.
     pub fn at(&self, x: f64) -> SimTime {
-        let share = ((x - self.left) / self.width).clamp(0.0, 1.0);
-        self.from + Span::from_micros((share * self.span.as_micros() as f64).round() as u64)
+        let x = x.clamp(self.left, self.right());
+        let extra = self.magnified.map_or(0.0, |Magnified { interval, extra }| {
+            let (left, right) = (self.x(interval.from), self.x(interval.to));
+            extra * ((x - left) / (right - left)).clamp(0.0, 1.0)
+        });
+        (self.from + Span::from_micros(((x - self.left - extra) / self.density()).round() as u64))
+            .min(self.to())
     }
-    /// Converts a distance in pixels to microseconds of true time; negative to the left.
+    /// Converts a distance in pixels, outside a magnified interval, to microseconds of true time; negative to
+    /// the left.
     pub fn micros_of(&self, dx: f64) -> i64 {
-        (dx / self.width * self.span.as_micros() as f64).round() as i64
+        (dx / self.density()).round() as i64
+    }
+    /// Returns the instant at an x coordinate in microseconds, also outside the view and before the run.
+    pub fn micros_at(&self, x: f64) -> i64 {
+        self.at(x).as_micros() as i64 + self.micros_of(x - x.clamp(self.left, self.right()))
     }
     /// Returns the step to which instants chosen with the pointer are rounded: at least the width
     /// of a pixel, between 1 ms and 100 ms.
@@ -93,7 +141,7 @@ impl Scale {
     }
     /// Returns ticks at round instants, at least `apart` pixels and a millisecond from one another.
     pub fn ticks(&self, apart: f64) -> Vec<Tick> {
-        let step = round_step((apart.max(1.0) / self.width * self.span.as_micros() as f64).max(1_000.0));
+        let step = round_step((apart.max(1.0) / self.density()).max(1_000.0));
         // A step of two hours does not fit into the `usize` of WebAssembly, which `step_by` takes.
         (self.from.as_micros().div_ceil(step)..=self.to().as_micros() / step)
             .map(|nth| SimTime::from_micros(nth * step))
@@ -120,6 +168,19 @@ mod tests {
         assert_eq!(scale.at(-5.0), SimTime::ZERO, "clamped to the view");
         assert_eq!(scale.at(5_000.0), SimTime::from_secs(60));
         assert_eq!(scale.micros_of(-10.0), -1_000_000);
+    }
+
+    #[test]
+    fn a_short_interval_is_magnified_and_can_still_be_inverted() {
+        let ms = SimTime::from_millis;
+        let scale = minute().magnifying(View { from: ms(13_000), to: ms(13_500) });
+        assert!(scale.x(ms(13_500)) - scale.x(ms(13_000)) > 80.0);
+        assert_eq!([0, 60_000].map(|at| scale.x(ms(at)).round()), [100.0, 700.0]);
+        for millis in (0..=60_000).step_by(37) {
+            assert_eq!(scale.at(scale.x(ms(millis))), ms(millis));
+        }
+        assert_eq!(minute().magnifying(View { from: ms(13_000), to: ms(20_000) }), minute());
+        assert_eq!(minute().magnifying(View { from: ms(61_000), to: ms(61_001) }), minute());
     }
 
     #[test]

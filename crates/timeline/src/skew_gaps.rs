@@ -9,7 +9,7 @@ use crate::builder::LayoutBuilder;
 use crate::labels::LabelStyle;
 use crate::placement::{HALF_LINE, Obstacle, beside, level};
 use crate::rows::skewed_host;
-use crate::{Hue, Point, Rect, Scene};
+use crate::{Detail, Hue, Point, Rect, Scene};
 
 /// A stop time and a deadline in true time, as two markers that a line joins.
 #[derive(Clone, Copy, PartialEq, Debug)]
@@ -79,16 +79,19 @@ fn affected<'a>(
 }
 
 fn gap(builder: &mut LayoutBuilder<'_>, lease: &Lease, stop: SimTime, deadline: SimTime) {
+    let is_late = stop > deadline;
+    if !is_late && builder.scene.detail != Detail::All {
+        return;
+    }
     let (first, second) = (stop.min(deadline), stop.max(deadline));
     let (Some((index, lane)), Some((x0, x1))) = (builder.lane(lease.worker), builder.x_range(first, second))
     else {
         return;
     };
-    let y = lane.body.y + builder.sizes.worker_rows.lease.0 / 2.0;
+    let y = lane.body.y + builder.sizes.belief.0 / 2.0;
     if builder.is_already_drawn((index, u8::MAX, lane.hue), Point { x: x0, y }, 8.0) {
         return;
     }
-    let is_late = stop > deadline;
     let gap =
         SkewGap { lane: index, x0, x1, y, stop: builder.x(stop), deadline: builder.x(deadline), is_late };
     builder.layout.skew_gaps.push(gap);
@@ -97,14 +100,16 @@ fn gap(builder: &mut LayoutBuilder<'_>, lease: &Lease, stop: SimTime, deadline: 
     if builder.is_after_until(second) {
         return;
     }
-    // A renewal or a release can come first, and a service can be late in ending a lease.
-    let ends_there = lease.ended.is_some_and(|(at, _)| at.as_micros().abs_diff(deadline.as_micros()) < 5_000);
-    let way = if is_late { "after" } else { "before" };
-    let short = format!("{} {way}", rounded_length(second.since(first)));
-    let long =
-        format!("stop time {short} the {}", if ends_there { "lease ends" } else { "lease's deadline" });
-    let style = if is_late { LabelStyle::MarkHarmful } else { LabelStyle::Stop };
-    let texts = [&*long, &format!("stop time {short} the deadline"), &format!("stop {short} deadline")];
+    let (name, length) = (builder.scene.topology.name(lease.worker), rounded_length(second.since(first)));
+    let (style, long, short) = match is_late {
+        true => (
+            LabelStyle::MarkHarmful,
+            format!("{name} trusts its lease {length} too long"),
+            format!("{length} too long"),
+        ),
+        false => (LabelStyle::Stop, format!("{name} would stop {length} early"), format!("{length} early")),
+    };
+    let texts = [&*long, &short];
     builder.label(Hue::Plain, 1).texts(style, &texts, &|width| {
         [beside(line, width), level(line.centre().x, line.y - HALF_LINE, width)].concat()
     });

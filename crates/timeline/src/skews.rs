@@ -93,9 +93,11 @@ fn name(builder: &mut LayoutBuilder<'_>, line: &ClockLine) {
         }
     };
     let (row, zero) = (line.row, line.row.centre().y);
+    // The side of the row that the line does not begin on comes first.
+    let away = if line.corners.first().is_some_and(|first| first.y < zero - 0.5) { 1.0 } else { -1.0 };
     builder.label(Hue::Plain, 3).texts(LabelStyle::Mark, &[&long, &name], &|width| {
-        let sides = |x: f64| [zero - HALF_LINE - 1.0, zero + HALF_LINE + 1.0].map(|y| Point { x, y });
-        [sides(row.x + 6.0), sides(row.right() - 6.0 - width)].concat()
+        let sides = |x: f64| [away, -away].map(|side| Point { x, y: zero + side * (HALF_LINE + 1.0) });
+        [row.x + 6.0, row.x + row.w / 8.0, row.right() - 6.0 - width].map(sides).concat()
     });
 }
 

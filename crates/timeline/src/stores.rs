@@ -1,109 +1,150 @@
-//! Layout of the stores' lanes: the fence as a step line, and the height of each token.
+//! Layout of the stores' lanes. From top to bottom: arriving writes, the store's check as a wall, its data, and
+//! the damage.
 
 use kernel::{ProcessId, SimTime};
-use scenario::Group;
-use scenario::facts::{RowStep, Write};
+use scenario::facts::{EntryKind, RowStep, Write, WriteKind};
+use scenario::terms::{Check, StoreTerms};
 
-use crate::builder::{LayoutBuilder, insert};
+use crate::builder::LayoutBuilder;
 use crate::labels::LabelStyle;
 use crate::layout::{FenceLine, Hue, Lane};
 use crate::placement::HALF_LINE;
-use crate::with_commas;
-use crate::{Point, Rect, writes};
+use crate::{Point, Rect, Scene, data, writes};
+
+/// The lane of a store, with its rows.
+#[derive(Clone, Copy)]
+pub(crate) struct StoreLane<'a> {
+    pub(crate) index: usize,
+    pub(crate) lane: Lane,
+    pub(crate) terms: &'a StoreTerms,
+    /// Height of the wall.
+    pub(crate) wall: f64,
+    /// Row of the data.
+    pub(crate) data: Rect,
+}
+
+/// Distance from the wall to the data.
+const WALL_ABOVE: f64 = 12.0;
 
 pub(crate) fn add(builder: &mut LayoutBuilder<'_>) {
     for index in 0..builder.lanes.lanes.len() {
         let lane = builder.lanes.lanes[index];
-        if lane.group == Group::Stores {
-            let levels = TokenLevels::of(builder, lane.process, lane.body);
-            fence(builder, index, &lane, &levels);
-            writes::add(builder, index, &lane, &levels);
-        }
+        let Some(terms) = builder.scene.terms.store(lane.process) else { continue };
+        let (top, height) = builder.sizes.data;
+        let data = Rect { y: lane.body.y + top, h: height, ..lane.body };
+        let store = StoreLane { index, lane, terms, wall: data.y - WALL_ABOVE, data };
+        data::add(builder, &store);
+        writes::add(builder, &store);
+        wall(builder, &store);
     }
 }
 
-/// Heights of the tokens on a store's lane: in ascending order, with equal distances.
-pub(crate) struct TokenLevels {
-    tokens: Vec<u64>,
-    bottom: f64,
-    step: f64,
-    /// Height of writes without a token.
-    middle: f64,
-}
-
-/// Space above the highest token, for a label, and below the lowest, for half a mark.
-const ABOVE: f64 = 21.0;
-const BELOW: f64 = 8.0;
-
-impl TokenLevels {
-    fn of(builder: &LayoutBuilder<'_>, store: ProcessId, rect: Rect) -> Self {
-        let facts = builder.scene.facts;
-        let written =
-            facts.writes.iter().filter(|write| write.store == store).filter_map(|write| write.token);
-        let raised = facts.rows.iter().filter(|row| row.store == store).filter_map(|row| row.fence);
-        let mut tokens: Vec<u64> = vec![0];
-        for token in written.chain(raised) {
-            insert(&mut tokens, token);
+/// Returns the instants at which a store's check changes, each with the label of the wall from then on. The wall
+/// has a gap where there is no label.
+fn changes(scene: &Scene<'_>, store: &StoreLane<'_>) -> Vec<(SimTime, Option<String>)> {
+    let (facts, process, check) = (scene.facts, store.lane.process, store.terms.check);
+    let mut changes = Vec::new();
+    if check == Check::Token {
+        // A row starts with the fence 0, which is also the first token of some services.
+        let has_zero = |write: &&Write| write.store == process && write.accepted && write.token == Some(0);
+        changes
+            .extend(facts.writes.iter().find(has_zero).map(|write| (write.at, Some("fence 0".to_owned()))));
+        let mut last = 0;
+        for RowStep { at, fence, .. } in facts.rows.iter().filter(|row| row.store == process) {
+            let fence = fence.unwrap_or_default();
+            if std::mem::replace(&mut last, fence) != fence {
+                changes.push((*at, (fence > 0).then(|| format!("fence {}", scene.terms.token(fence)))));
+            }
         }
-        let steps = tokens.len().saturating_sub(1).max(1);
-        let step = ((rect.h - ABOVE - BELOW) / steps as f64).min(rect.h * 0.32);
-        Self { tokens, bottom: rect.bottom() - BELOW, step, middle: rect.centre().y + 2.0 }
-    }
-    pub(crate) fn y_of(&self, write: &Write) -> f64 {
-        write.token.or(write.fence).map_or(self.middle, |token| self.y(token))
-    }
-    fn y(&self, token: u64) -> f64 {
-        self.bottom - self.tokens.partition_point(|other| *other < token) as f64 * self.step
-    }
-}
-
-fn fence(builder: &mut LayoutBuilder<'_>, index: usize, lane: &Lane, levels: &TokenLevels) {
-    let scale = builder.layout.scale;
-    let mut steps: Vec<(f64, u64)> = Vec::new();
-    for RowStep { at, fence, .. } in builder.scene.facts.rows.iter().filter(|row| row.store == lane.process) {
-        let is_new = |fence: &u64| steps.last().is_none_or(|(_, last)| last != fence);
-        if let Some(fence) = fence.filter(is_new).filter(|_| !builder.is_after_until(*at)) {
-            steps.push((scale.x_within(*at), fence));
+    } else if check != Check::Nothing {
+        changes.push((SimTime::ZERO, Some(format!("checks the {}", check.noun()))));
+        // A new writer changes the value that the writes of the old one name.
+        if matches!(check, Check::Version | Check::Etag | Check::Offset | Check::Epoch | Check::Reservation) {
+            let mut writer = None;
+            for write in
+                facts.writes.iter().filter(|write| write.store == process && write.accepted && !write.stale)
+            {
+                if write.kind != WriteKind::Requeue
+                    && writer.replace(write.worker).is_some_and(|old| old != write.worker)
+                {
+                    changes.push((write.at, Some(format!("new {}", check.noun()))));
+                }
+            }
         }
     }
-    let Some(&(first, _)) = steps.first() else { return };
-    let mut corners = [scale.left(), first].map(|x| Point { x, y: levels.y(0) }).to_vec();
-    for (nth, &(x, fence)) in steps.iter().enumerate() {
-        let from = Point { x, y: levels.y(fence) };
-        let to = Point { x: steps.get(nth + 1).map_or(builder.last_x, |(next, _)| *next), ..from };
-        corners.extend([from, to]);
-        if fence > 0 && to.x - x >= 1.0 {
+    let expired = facts.expired_entries.iter().filter(|entry| entry.store == process);
+    changes.extend(
+        expired
+            .filter(|entry| !matches!(entry.kind, EntryKind::IdempotencyKey(_)))
+            .map(|entry| (entry.at, None)),
+    );
+    kernel::order::by_key(&mut changes, |(at, _)| *at);
+    changes
+}
+
+fn wall(builder: &mut LayoutBuilder<'_>, store: &StoreLane<'_>) {
+    let changes = changes(builder.scene, store);
+    let mut corners: Vec<Point> = Vec::new();
+    for (nth, (at, text)) in changes.iter().enumerate() {
+        let until = changes.get(nth + 1).map_or(builder.scene.end, |(next, _)| *next);
+        let (Some(text), Some((x0, x1))) = (text, builder.x_range(*at, until)) else {
+            finish_wall(builder, store, &mut corners);
+            continue;
+        };
+        let [from, to] = [x0, x1].map(|x| Point { x, y: store.wall });
+        if corners.is_empty() {
+            corners.push(from);
+        }
+        if x1 - x0 >= 1.0 {
+            corners.push(to);
             builder.space.occupy_line(from, to);
-            fence_label(builder, fence, from, to.x);
+            wall_label(builder, text, from, x1);
         }
     }
-    builder.layout.fences.push(FenceLine { lane: index, corners });
+    finish_wall(builder, store, &mut corners);
 }
 
-/// Labels a level of the fence, which reaches from `from` to `to`.
-fn fence_label(builder: &mut LayoutBuilder<'_>, fence: u64, from: Point, to: f64) {
-    let clear = builder.sizes.mark + HALF_LINE;
+fn finish_wall(builder: &mut LayoutBuilder<'_>, store: &StoreLane<'_>, corners: &mut Vec<Point>) {
+    let corners = std::mem::take(corners);
+    if corners.len() > 1 {
+        builder.layout.fences.push(FenceLine { lane: store.index, corners });
+    }
+}
+
+/// Labels a part of the wall, which reaches from `from` to `to`.
+fn wall_label(builder: &mut LayoutBuilder<'_>, text: &str, from: Point, to: f64) {
     let positions = |width: f64| {
         let room = (to - from.x - width - 20.0).max(0.0);
-        let xs = [0.0, 0.25, 0.5, 1.0].map(|share| from.x + 10.0 + share * room);
-        [-HALF_LINE, -clear, HALF_LINE, clear].map(|dy| xs.map(|x| Point { x, y: from.y + dy })).concat()
+        let xs = [0.0, 0.15, 0.3, 0.5, 0.75, 1.0].map(|share| from.x + 10.0 + share * room);
+        xs.map(|x| Point { x, y: from.y - HALF_LINE - 2.0 }).to_vec()
     };
-    builder.label(Hue::Plain, 4).texts(LabelStyle::Fence, &[&format!("fence {fence}")], &positions);
+    builder.label(Hue::Plain, 3).texts(LabelStyle::Stop, &[text], &positions);
 }
 
-/// Returns the result of a write, with the compared tokens where possible.
-pub(crate) fn verdict(write: &Write) -> String {
+/// Returns the result of a write, with what the store compared where possible.
+pub(crate) fn verdict(scene: &Scene<'_>, write: &Write) -> String {
+    let check = scene.terms.store(write.store).map_or(Check::Nothing, |store| store.check);
+    let number = |token| scene.terms.token(token);
     match (write.accepted, write.token, write.fence) {
-        (false, Some(token), Some(fence)) if token < fence => format!("{token} < {fence}, rejected"),
-        (false, Some(token), Some(fence)) if token == fence => format!("{token} = {fence}, rejected"),
-        (false, _, _) => "rejected".to_string(),
-        (true, _, _) if write.duplicates == 1 => "accepted: 1 duplicate".to_string(),
-        (true, _, _) if write.duplicates > 1 => {
-            format!("accepted: {} duplicates", with_commas(write.duplicates))
+        (false, Some(token), Some(fence)) if token < fence => {
+            format!("{} < {}, rejected", number(token), number(fence))
         }
-        (true, Some(token), _) if write.stale => format!("stale token {token} accepted"),
-        (true, None, _) if write.stale => "stale write accepted".to_string(),
-        (true, _, _) => "accepted".to_string(),
+        (false, Some(token), Some(fence)) if token == fence => format!("{0} = {0}, rejected", number(token)),
+        (false, ..)
+            if write.stale
+                && matches!(check, Check::Version | Check::Etag | Check::Offset | Check::Epoch) =>
+        {
+            format!("old {}, rejected", check.noun())
+        }
+        (false, ..) if write.stale => "stale write rejected".to_owned(),
+        (false, ..) => "rejected".to_owned(),
+        (true, Some(token), Some(fence)) if write.stale && token == fence => {
+            format!("stale, but {0} = {0}: accepted", number(token))
+        }
+        (true, ..) if write.stale => "stale write accepted".to_owned(),
+        (true, ..) if write.unlocked => "accepted without the lock".to_owned(),
+        (true, ..) if write.duplicates > 0 => "repeated write accepted".to_owned(),
+        (true, ..) => "accepted".to_owned(),
     }
 }
 
@@ -115,7 +156,7 @@ pub(crate) fn row_at(rows: &[RowStep], store: ProcessId, at: SimTime) -> Option<
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::fixture;
+    use crate::{fixture, with_commas};
 
     #[test]
     fn thousands_are_set_apart() {
@@ -126,12 +167,13 @@ mod tests {
 
     #[test]
     fn a_verdict_says_the_comparison_that_was_made() {
-        let refused = fixture::write(19_050, fixture::A, Some(7), Some(12), false);
-        assert_eq!(verdict(&refused), "7 < 12, rejected");
-        let equal = fixture::write(1_000, fixture::A, Some(7), Some(7), false);
-        assert_eq!(verdict(&equal), "7 = 7, rejected");
-        let twice = Write { duplicates: 5_000, ..fixture::write(19_050, fixture::A, Some(7), None, true) };
-        assert_eq!(verdict(&twice), "accepted: 5,000 duplicates");
-        assert_eq!(verdict(&Write { duplicates: 1, ..twice }), "accepted: 1 duplicate");
+        fixture::with_scene(|scene| {
+            let refused = fixture::write(19_050, fixture::A, Some(7), Some(12), false);
+            assert_eq!(verdict(scene, &refused), "7 < 12, rejected");
+            let equal = fixture::write(1_000, fixture::A, Some(7), Some(7), false);
+            assert_eq!(verdict(scene, &equal), "7 = 7, rejected");
+            let passed = Write { stale: true, accepted: true, ..equal };
+            assert_eq!(verdict(scene, &passed), "stale, but 7 = 7: accepted");
+        });
     }
 }

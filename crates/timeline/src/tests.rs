@@ -76,7 +76,7 @@ fn a_belief_that_outlives_its_record_is_said_in_words() {
         layout.beliefs.iter().filter(|piece| piece.state == BeliefState::Stale).collect();
     assert_eq!(stale_beliefs.len(), 1, "A's, from 13.0 s to 19.06 s");
     assert_eq!(layout.scale.at(stale_beliefs[0].rect.x), ms(13_000));
-    assert!(layout.labels.iter().any(|label| label.text == "thinks it holds"));
+    assert!(layout.labels.iter().any(|label| label.text == "still thinks so"));
 }
 
 #[test]
@@ -87,12 +87,12 @@ fn no_two_labels_cover_each_other_at_any_width() {
 }
 
 #[test]
-fn a_stale_write_is_drawn_below_the_fence_that_refused_it() {
+fn a_stale_write_ends_at_the_fence_that_refused_it() {
     let layout = billing(1_000.0);
     let refused = layout.marks.iter().find(|mark| mark.tone == MarkTone::Stopped).expect("a rejected write");
     let fence =
         layout.fences[0].corners.iter().rfind(|corner| corner.x <= refused.centre.x).expect("a fence");
-    assert!(refused.centre.y > fence.y);
+    assert_eq!(refused.area().bottom(), fence.y);
     assert_eq!(refused.origin.map(|origin| layout.scale.at(origin.x)), Some(ms(19_040)));
 }
 

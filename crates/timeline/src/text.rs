@@ -81,6 +81,13 @@ fn write_all(text: &mut String, scene: &Scene<'_>, layout: &Layout) -> std::fmt:
         let corners: Vec<String> = fence.corners.iter().map(point).collect();
         writeln!(text, "{} fence: {}", names[fence.lane], corners.join(" "))?;
     }
+    for bar in &layout.data {
+        let damage = if bar.is_damaged { ", damaged" } else { "" };
+        writeln!(text, "{} data of {:?}{damage}: {}", names[bar.lane], bar.hue, rect(&bar.rect))?;
+    }
+    for badge in &layout.steps {
+        writeln!(text, "step {}: {}", badge.step + 1, point(&badge.centre))?;
+    }
     for block in &layout.blocks {
         let id = scene.topology.faults.get(usize::from(block.fault.0)).map_or("?", |fault| &*fault.id);
         writeln!(text, "fault {id} {}: {}", block.kind.name(), rect(&block.main))?;

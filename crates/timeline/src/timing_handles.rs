@@ -9,7 +9,8 @@ use scenario::facts::{Belief, DeadlineBy, Lease};
 use crate::builder::LayoutBuilder;
 use crate::fault_drag::{Edit, duration};
 use crate::layout::Layout;
-use crate::{Point, Scale};
+use crate::placement::Obstacle;
+use crate::{Detail, Point, Rect, Scale};
 
 /// A duration that a drag handle changes.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -51,67 +52,66 @@ pub struct TimingDrag {
     factor: f64,
 }
 
+/// Adds the handles of stop times.
 pub(crate) fn add(builder: &mut LayoutBuilder<'_>) {
-    let facts = builder.scene.facts;
-    for lease in &facts.leases {
-        self::lease(builder, lease);
-    }
-    for belief in &facts.beliefs {
+    for belief in &builder.scene.facts.beliefs {
         stop(builder, belief);
     }
 }
 
-fn lease(builder: &mut LayoutBuilder<'_>, lease: &Lease) {
-    let row = builder.sizes.worker_rows.lease;
-    let mut renewals = 0.0;
-    for deadline in &lease.deadlines {
-        if deadline.by == DeadlineBy::Renewal {
-            renewals += 1.0;
-            handle(builder, lease.worker, Timing::Interval, deadline.set, row, 1.0 / renewals);
-        }
+/// Adds the handles on the bar of a lease. `lane` is that of its holder.
+pub(crate) fn lease(builder: &mut LayoutBuilder<'_>, lane: usize, lease: &Lease, bar: Rect) {
+    let (row, has_all) = ((bar.y, bar.bottom()), builder.scene.detail == Detail::All);
+    let renewals = lease.deadlines.iter().filter(|deadline| has_all && deadline.by == DeadlineBy::Renewal);
+    for (nth, deadline) in renewals.enumerate() {
+        handle(builder, lane, Timing::Interval, deadline.set, row, 1.0 / (nth + 1) as f64);
     }
     let until = lease.ended.map_or(builder.scene.end, |(at, _)| at);
+    let reached = || lease.deadlines.iter().filter(|deadline| deadline.until <= until);
     let before = builder.layout.timing_handles.len();
-    for deadline in lease.deadlines.iter().filter(|deadline| deadline.until <= until) {
-        handle(builder, lease.worker, Timing::Ttl, deadline.until, row, 1.0);
+    let shown = reached().skip(if has_all { 0 } else { reached().count().saturating_sub(1) });
+    for deadline in shown {
+        handle(builder, lane, Timing::Ttl, deadline.until, row, 1.0);
     }
     // Only the end of the lease has a grip, not the deadlines that a renewal has extended.
-    if let Some(last) = builder.layout.timing_handles.get_mut(before..).and_then(<[_]>::last_mut) {
-        last.grip = Some(Point { x: last.x, y: (last.top + last.bottom) / 2.0 });
+    if let Some(last) = builder.layout.timing_handles.get_mut(before..).and_then(<[_]>::last_mut)
+        && (has_all || lease.deadlines.last().is_some_and(|deadline| deadline.until == last.at))
+    {
+        let grip = Point { x: last.x, y: bar.centre().y };
+        last.grip = Some(grip);
+        builder.space.occupy(Obstacle::Solid, Rect::around(grip, 4.0));
     }
 }
 
 fn stop(builder: &mut LayoutBuilder<'_>, belief: &Belief) {
     let until = belief.ended.map_or(builder.scene.end, |(at, _)| at);
-    if let Some(stop) = belief.stops.last().filter(|stop| stop.at <= until) {
-        let rows = builder.sizes.worker_rows;
-        let (top, _) = rows.lease;
-        let both = (top, rows.belief.0 + rows.belief.1 - top);
-        handle(builder, belief.worker, Timing::Margin, stop.at, both, -1.0);
+    let stop =
+        belief.stops.last().filter(|stop| stop.at <= until && builder.scene.shows(belief.worker, until));
+    if let (Some(stop), Some((index, lane))) = (stop, builder.lane(belief.worker)) {
+        let (top, height) = builder.sizes.belief;
+        handle(
+            builder,
+            index,
+            Timing::Margin,
+            stop.at,
+            (lane.body.y + top, lane.body.y + top + height),
+            -1.0,
+        );
     }
 }
 
 fn handle(
     builder: &mut LayoutBuilder<'_>,
-    worker: kernel::ProcessId,
+    lane: usize,
     timing: Timing,
     at: SimTime,
-    (from_top, height): (f64, f64),
+    (top, bottom): (f64, f64),
     factor: f64,
 ) {
-    let (Some((lane_index, lane)), Some(x)) = (builder.lane(worker), builder.x(at)) else { return };
-    let top = lane.body.y + from_top;
-    builder.layout.timing_handles.push(TimingHandle {
-        lane: lane_index,
-        timing,
-        at,
-        x,
-        top,
-        bottom: top + height,
-        factor,
-        // On the triangle that marks a stop time.
-        grip: (timing == Timing::Margin).then_some(Point { x, y: top - 2.0 }),
-    });
+    let Some(x) = builder.x(at) else { return };
+    // On the triangle that marks a stop time.
+    let grip = (timing == Timing::Margin).then_some(Point { x, y: top - 2.0 });
+    builder.layout.timing_handles.push(TimingHandle { lane, timing, at, x, top, bottom, factor, grip });
 }
 
 impl Layout {

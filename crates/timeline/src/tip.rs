@@ -67,7 +67,7 @@ fn write(scene: &Scene<'_>, write: &Write, mark: &Mark) -> String {
     let end = match mark.tone {
         MarkTone::Normal if mark.count > 1 => format!(" until {}", instant(mark.last)),
         MarkTone::Normal => String::new(),
-        MarkTone::Stopped | MarkTone::Harmful => format!(": {}", verdict(write)),
+        MarkTone::Stopped | MarkTone::Harmful => format!(": {}", verdict(scene, write)),
     };
     line(write.at, name(scene, write.worker), &format!("{what}{with}{end}"))
 }

@@ -17,7 +17,7 @@ pub struct ToneStyle {
 pub fn tone_style(tone: Tone) -> ToneStyle {
     match tone {
         Tone::Good => ToneStyle { class: "good", word: "Safe:", icon: "M6.5 12.5l3.7 3.7 7.3-8" },
-        Tone::Bad => ToneStyle { class: "bad", word: "Harm:", icon: "M7.5 7.5l9 9M16.5 7.5l-9 9" },
+        Tone::Bad => ToneStyle { class: "bad", word: "Unsafe:", icon: "M7.5 7.5l9 9M16.5 7.5l-9 9" },
         Tone::Fault => ToneStyle { class: "warn", word: "Warning:", icon: "M12 6v7.5M12 16.8v.4" },
         Tone::Plain => ToneStyle { class: "plain", word: "Outcome:", icon: "M7 12h10" },
     }

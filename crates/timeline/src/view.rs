@@ -30,7 +30,8 @@ impl View {
         Self { from: SimTime::from_micros(from), to: SimTime::from_micros(from + span) }
     }
 
-    fn span(self) -> u64 {
+    /// Returns the length in microseconds.
+    pub fn span(self) -> u64 {
         self.to.since(self.from).as_micros()
     }
 

@@ -1,17 +1,16 @@
-//! Layout of writes: a mark in the store's lane, an arrow from the worker, and their labels.
+//! Layout of writes: an arrow from the worker, a mark at the store's wall or on its data, and their labels.
 
-use document::text::token;
-use kernel::ProcessId;
-use scenario::Group;
-use scenario::facts::{Write, WriteKind};
+use kernel::{ProcessId, SimTime};
+use scenario::facts::{IncidentKind, Write, WriteKind};
+use scenario::terms::Check;
+use scenario::{Group, StepSubject};
 
-use crate::Point;
 use crate::builder::LayoutBuilder;
 use crate::labels::LabelStyle;
-use crate::layout::{Hue, Lane, Mark, MarkKind, MarkSource, MarkTone};
-use crate::placement::{HALF_LINE, Obstacle, REQUIRED, around, level};
-use crate::stores::{TokenLevels, verdict};
-use crate::with_commas;
+use crate::layout::{Hue, Mark, MarkKind, MarkSource, MarkTone};
+use crate::placement::{HALF_LINE, Obstacle, REQUIRED, around, beside};
+use crate::stores::{StoreLane, verdict};
+use crate::{Captions, Detail, Point, Rect, with_commas};
 
 /// Distance below which an ordinary write joins the mark of the one before it.
 const NEAR: f64 = 16.0;
@@ -25,36 +24,64 @@ struct Sender {
     worker: ProcessId,
     /// Grant and token of the last write.
     token: Option<(Option<u64>, Option<u64>)>,
+    /// True if the worker has written an item with them.
+    has_item: bool,
     /// Index of the mark that the next write may join.
     open: Option<usize>,
     /// Tone and x coordinate of the last decisive write with a label.
     labelled: Option<(MarkTone, f64)>,
 }
 
-pub(crate) fn add(builder: &mut LayoutBuilder<'_>, index: usize, lane: &Lane, levels: &TokenLevels) {
+pub(crate) fn add(builder: &mut LayoutBuilder<'_>, store: &StoreLane<'_>) {
+    let (lane, has_all) = (&store.lane, builder.scene.detail == Detail::All);
     let first_mark = builder.layout.marks.len();
     let mut senders: Vec<Sender> = Vec::new();
     let mut priority = REQUIRED;
     let writes = builder.scene.facts.writes.iter().enumerate();
     for (nth, write) in writes.filter(|(_, write)| write.store == lane.process) {
         let known = senders.iter().position(|sender| sender.worker == write.worker).unwrap_or_else(|| {
-            senders.push(Sender { worker: write.worker, token: None, open: None, labelled: None });
+            senders.push(Sender {
+                worker: write.worker,
+                token: None,
+                has_item: false,
+                open: None,
+                labelled: None,
+            });
             senders.len() - 1
         });
         let sender = &mut senders[known];
         let token = Some((write.under, write.token));
         let is_first = std::mem::replace(&mut sender.token, token) != token;
+        let is_item = matches!(write.kind, WriteKind::Item { .. });
+        let is_first_item = is_item && (is_first || !sender.has_item);
+        sender.has_item = is_item || (sender.has_item && !is_first);
         let Some(x) = builder.x(write.at) else { continue };
-        let centre = Point { x, y: levels.y_of(write) };
-        let mut mark = mark(builder, index, nth, write, centre);
+        let mut mark = mark(builder, store, nth, write, x);
         let is_decisive = mark.tone != MarkTone::Normal;
+        let is_step = builder.scene.steps().iter().any(|step| step.subject == StepSubject::Write(nth));
+        // Without every detail, the bar of the data stands for the further writes of a worker.
+        if !(has_all || is_decisive || is_step || is_first_item) {
+            continue;
+        }
+        let is_first = is_first || is_step || (is_first_item && !has_all);
         let is_ordinary = !is_first && !is_decisive;
         if is_ordinary && sender.open.is_some_and(|open| join(&mut builder.layout.marks[open], &mark)) {
             continue;
         }
-        let has_verdict = is_decisive
-            && sender.labelled.is_none_or(|(tone, before)| tone != mark.tone || x - before >= LABELS_APART);
+        let is_apart =
+            |(tone, before): (MarkTone, f64)| tone != mark.tone || (has_all && x - before >= LABELS_APART);
+        let has_verdict = is_decisive && sender.labelled.is_none_or(is_apart);
         mark.is_prominent = is_first || has_verdict;
+        // Captions above the lanes leave no room for arrows that explain nothing.
+        if !(has_all || is_decisive || is_step) && builder.layout.options.captions == Captions::Above {
+            mark.origin = None;
+        }
+        if is_decisive && mark.is_prominent {
+            mark.radius *= 1.45;
+        }
+        if !write.accepted {
+            mark.centre.y -= mark.radius;
+        }
         if is_ordinary && mark.kind == MarkKind::Item {
             sender.open = Some(builder.layout.marks.len());
             builder.push_mark(mark);
@@ -68,10 +95,11 @@ pub(crate) fn add(builder: &mut LayoutBuilder<'_>, index: usize, lane: &Lane, le
             sender.labelled = Some((mark.tone, x));
             verdict_label(builder, &mark, write, std::mem::replace(&mut priority, 1));
         }
-        if mark.is_prominent {
-            token_label(builder, lane, &mark, write);
+        if mark.is_prominent && (has_all || is_step) {
+            token_label(builder, store, &mark, write);
         }
     }
+    replays(builder, store);
     for nth in first_mark..builder.layout.marks.len() {
         let mark = builder.layout.marks[nth];
         if let Some(origin) = mark.origin.filter(|_| !builder.layout.is_crowded) {
@@ -95,7 +123,32 @@ fn join(earlier: &mut Mark, next: &Mark) -> bool {
     joins
 }
 
-fn mark(builder: &LayoutBuilder<'_>, lane: usize, nth: usize, write: &Write, centre: Point) -> Mark {
+/// Adds the writes that the store answered from its idempotency keys.
+fn replays(builder: &mut LayoutBuilder<'_>, store: &StoreLane<'_>) {
+    let mut has_label = false;
+    for (nth, incident) in builder.scene.facts.incidents.iter().enumerate() {
+        let is_here =
+            matches!(incident.what, IncidentKind::Replayed { store: of, .. } if of == store.lane.process);
+        let Some(x) = builder.x(incident.at).filter(|_| is_here) else { continue };
+        let radius = builder.sizes.mark * if has_label { 1.0 } else { 1.45 };
+        let centre = Point { x, y: store.wall - radius };
+        let mark = Mark {
+            tone: MarkTone::Stopped,
+            hue: builder.hue(incident.process),
+            origin: origin(builder, incident.process, incident.at, centre),
+            is_prominent: !has_label,
+            ..Mark::new(store.index, MarkKind::Item, incident.at, centre, radius, MarkSource::Moment(nth))
+        };
+        if builder.mark(mark) && !std::mem::replace(&mut has_label, true) {
+            let texts = ["idempotency key known: no effect", "no effect"];
+            builder
+                .label(Hue::Plain, 1)
+                .texts(LabelStyle::MarkPrevented, &texts, &|width| around(mark.area(), width));
+        }
+    }
+}
+
+fn mark(builder: &LayoutBuilder<'_>, store: &StoreLane<'_>, nth: usize, write: &Write, x: f64) -> Mark {
     let tone = tone(write);
     let kind = match write.kind {
         WriteKind::Raise => MarkKind::Raise,
@@ -104,12 +157,15 @@ fn mark(builder: &LayoutBuilder<'_>, lane: usize, nth: usize, write: &Write, cen
         WriteKind::Requeue => MarkKind::Requeue,
     };
     let small = if kind == MarkKind::Item { 1.0 } else { 0.8 };
-    let radius = builder.sizes.mark * if tone == MarkTone::Normal { small } else { 1.45 };
+    let radius = builder.sizes.mark * if tone == MarkTone::Normal { small } else { 1.0 };
+    // A claim changes the wall, and a rejected write ends at it.
+    let ends_at_wall = !write.accepted || (kind == MarkKind::Raise && store.terms.check != Check::Nothing);
+    let centre = Point { x, y: if ends_at_wall { store.wall } else { store.data.y - 2.0 } };
     Mark {
         tone,
         hue: builder.hue(write.worker),
-        origin: origin(builder, write, centre),
-        ..Mark::new(lane, kind, write.at, centre, radius, MarkSource::Write(nth))
+        origin: origin(builder, write.worker, write.sent, centre),
+        ..Mark::new(store.index, kind, write.at, centre, radius, MarkSource::Write(nth))
     }
 }
 
@@ -118,34 +174,42 @@ fn tone(write: &Write) -> MarkTone {
         (true, true) => MarkTone::Harmful,
         (false, false) if write.kind != WriteKind::Requeue => MarkTone::Harmful,
         (false, _) => MarkTone::Stopped,
-        (true, false) if write.duplicates > 0 => MarkTone::Harmful,
+        (true, false) if write.does_damage() => MarkTone::Harmful,
         (true, false) => MarkTone::Normal,
     }
 }
 
 /// Returns the point on the worker's lane from which the request was sent, or the point at which
 /// its arrow enters the view.
-fn origin(builder: &LayoutBuilder<'_>, write: &Write, mark: Point) -> Option<Point> {
-    let (_, lane) = builder.lanes.of(write.worker)?;
-    let (top, height) = builder.sizes.worker_rows.belief;
+fn origin(builder: &LayoutBuilder<'_>, worker: ProcessId, sent: SimTime, mark: Point) -> Option<Point> {
+    let (_, lane) = builder.lanes.of(worker)?;
+    let (top, height) = builder.sizes.belief;
     let y = if lane.group == Group::Workers { lane.body.y + top + height } else { lane.body.centre().y };
     let scale = &builder.layout.scale;
-    let (sent, x) = (scale.x(write.sent), scale.x_within(write.sent));
+    let (sent, x) = (scale.x(sent), scale.x_within(sent));
     let hidden = if x > sent { (x - sent) / (mark.x - sent) } else { 0.0 };
     Some(Point { x, y: y + (mark.y - y) * hidden })
 }
 
 /// Labels the arrow with what the write carries.
-fn token_label(builder: &mut LayoutBuilder<'_>, lane: &Lane, mark: &Mark, write: &Write) {
+fn token_label(builder: &mut LayoutBuilder<'_>, store: &StoreLane<'_>, mark: &Mark, write: &Write) {
+    let lane = &store.lane;
     let Some(origin) = mark.origin.filter(|origin| origin.y < lane.body.y) else { return };
-    let text = if write.carried.is_empty() { token(write.token) } else { write.carried.clone() };
+    let terms = builder.scene.terms;
+    let text = match (store.terms.check, write.token) {
+        (Check::Nothing | Check::Token | Check::Grant, Some(token)) => {
+            format!("token {}", terms.token(token))
+        }
+        _ if write.carried.is_empty() => return,
+        _ => write.carried.replace("If-Match", "ETag"),
+    };
     let above = lane.caption.y.min(lane.rect.y) - HALF_LINE;
-    let heights = [lane.body.y + HALF_LINE, above, mark.area().y - 2.0 * HALF_LINE];
+    let heights = [above, lane.body.y + HALF_LINE];
     let positions = |width: f64| {
         let sides = |y: f64| {
             let share = ((y - origin.y) / (mark.centre.y - origin.y)).clamp(0.0, 1.0);
             let x = origin.x + (mark.centre.x - origin.x) * share;
-            [x - 7.0 - width, x + 7.0].map(|x| Point { x, y })
+            [x + 7.0, x - 7.0 - width, x + 26.0, x - 26.0 - width].map(|x| Point { x, y })
         };
         heights.map(sides).concat()
     };
@@ -157,15 +221,25 @@ fn verdict_label(builder: &mut LayoutBuilder<'_>, mark: &Mark, write: &Write, pr
         if mark.tone == MarkTone::Harmful { LabelStyle::MarkHarmful } else { LabelStyle::MarkPrevented };
     let short = match (write.accepted, write.stale) {
         (false, _) => "rejected",
-        (true, true) => "stale, accepted",
+        (true, true) => "accepted",
         (true, false) => "duplicate",
     };
     let area = mark.area().grown(1.0, 1.0);
-    // The second row below the mark clears a neighbour that lies a little lower.
+    // Right of the next step's write, the label would seem to belong to that one.
+    let later = builder.scene.steps().iter().filter(|step| matches!(step.subject, StepSubject::Write(_)));
+    let next_write = later.map(|step| step.at).find(|at| *at > write.at).and_then(|at| builder.x(at));
+    let next_write = next_write.map_or(f64::INFINITY, |x| (x - 40.0).max(area.x));
+    // Above the wall, and then above the wall's labels.
     let positions = |width: f64| {
-        [around(area, width), level(mark.centre.x, area.bottom() + 1.6 * HALF_LINE, width)].concat()
+        let rise = if write.accepted { 20.0 } else { 3.0 };
+        let rows = [0.0, 2.0 * HALF_LINE].map(|up| Rect { y: area.y - rise - up, ..area });
+        let mut all =
+            rows.map(|row| [beside(row, width), beside(row.grown(20.0, 0.0), width)].concat()).concat();
+        all.retain(|at| at.x < next_write);
+        all
     };
-    builder.label(Hue::Plain, priority).texts(style, &[&verdict(write), short], &positions);
+    let text = verdict(builder.scene, write);
+    builder.label(Hue::Plain, priority).texts(style, &[&text, short], &positions);
 }
 
 fn count_label(builder: &mut LayoutBuilder<'_>, mark: &Mark) {
@@ -174,7 +248,7 @@ fn count_label(builder: &mut LayoutBuilder<'_>, mark: &Mark) {
     let count = with_commas(mark.count as u64);
     let x = area.centre().x;
     let positions = |width: f64| {
-        [area.bottom() + HALF_LINE, area.y - HALF_LINE].map(|y| Point { x: x - width / 2.0, y }).to_vec()
+        [area.y - HALF_LINE, area.y - 2.6 * HALF_LINE].map(|y| Point { x: x - width / 2.0, y }).to_vec()
     };
     let (long, short) = (format!("{count} writes"), format!("×{count}"));
     let texts = [&*long, &short];

@@ -154,6 +154,14 @@ fn forms(name: &str) -> [Document; 2] {
     [written, fixed]
 }
 
+/// Returns the runs of both forms of every incident, with their names.
+pub(crate) fn runs() -> impl Iterator<Item = (String, Run)> {
+    CASES.iter().flat_map(|(name, _)| {
+        let runs = forms(name).map(|document| simulate(&document.scenario().unwrap()));
+        [(*name).to_owned(), format!("{name}/fixed")].into_iter().zip(runs)
+    })
+}
+
 fn findings(document: &Document) -> Vec<Finding> {
     document.lint(&document.scenario().unwrap_or_else(|problems| panic!("{problems}")))
 }

@@ -207,9 +207,9 @@ fn odds_cells(document: &Document, fault: &str) -> String {
     let odds = search.odds().expect("a valid scenario");
     let safe = odds.longest_safe.as_ref().map(|safe| (safe.length(), safe.harmful));
     let safe = match safe {
-        None => "unknown: harm without this fault".to_owned(),
+        None => "unknown: violated without this fault".to_owned(),
         Some((None, _)) => "none".to_owned(),
-        Some((Some(safe), None)) => format!("no harm up to {}", length(safe)),
+        Some((Some(safe), None)) => format!("no violation up to {}", length(safe)),
         Some((Some(safe), Some(_))) => length(safe),
     };
     let harm = match odds.share(Outcome::Harm) {

@@ -4,8 +4,8 @@ use fencepost_tests::{cases, played};
 use kernel::SimTime;
 use scenario::Run;
 use timeline::{
-    BlockPart, Hit, LabelStyle, Layout, MarkSource, MarkTone, Options, PieceShape, Point, Rect, Scene, View,
-    layout, tolerance,
+    BlockPart, Frame, Hit, LabelStyle, Layout, MarkSource, MarkTone, Options, PieceShape, Point, Rect, Scene,
+    View, layout, tolerance,
 };
 
 const FIRST: &str = "kleppmann-gc-pause";
@@ -22,18 +22,18 @@ fn first_with(faults: &str) -> Run {
     case.run()
 }
 
-fn texts(layout: &Layout) -> Vec<&str> {
+pub(crate) fn texts(layout: &Layout) -> Vec<&str> {
     layout.labels.iter().map(|label| label.text.as_str()).collect()
 }
 
 fn bars(layout: &Layout) -> Vec<Rect> {
     let terms = layout.leader_terms.iter().map(|band| band.rect);
-    let leases = layout.leases.iter().map(|bar| bar.rect);
+    let leases = layout.leases.iter().map(|bar| bar.rect).chain(layout.data.iter().map(|bar| bar.rect));
     let candidates = layout.candidates.iter().map(|bar| bar.rect);
     terms.chain(leases).chain(candidates).chain(layout.beliefs.iter().map(|piece| piece.rect)).collect()
 }
 
-fn label_defects(layout: &Layout) -> Vec<String> {
+pub(crate) fn label_defects(layout: &Layout) -> Vec<String> {
     let (mut defects, bars) = (Vec::new(), bars(layout));
     let picture = Rect { x: 0.0, y: 0.0, w: layout.options.width, h: layout.height }.grown(0.01, 0.01);
     let labels =
@@ -60,7 +60,7 @@ fn label_defects(layout: &Layout) -> Vec<String> {
     defects
 }
 
-fn fault_defects(layout: &Layout) -> Vec<String> {
+pub(crate) fn fault_defects(layout: &Layout) -> Vec<String> {
     let (mut defects, bars) = (Vec::new(), bars(layout));
     for block in &layout.blocks {
         if !layout.labels.iter().any(|label| label.fault == Some(block.fault)) {
@@ -118,7 +118,8 @@ fn nothing_is_covered_or_missing_in_any_story() {
 #[test]
 fn lanes_fill_the_available_height() {
     for story in [FIRST, "billing"] {
-        let height = layout(&Scene::of(&played(story, None, &[])), &laptop()).height;
+        let run = played(story, None, &[]);
+        let height = layout(&Scene::framed(&run, &Frame::of(&run.focus)), &laptop()).height;
         assert!((425.0..=450.0).contains(&height), "{story}: {height}");
     }
 }
@@ -138,7 +139,7 @@ fn a_skew_is_a_line_with_a_handle_and_moves_the_stop_time() {
     assert!(gap.is_late && gap.stop > gap.deadline);
     let texts = texts(&layout);
     assert!(texts.contains(&"W1's clock") && texts.contains(&"50 % slow ↕"), "{texts:?}");
-    assert!(texts.contains(&"stop time 3 s after the lease ends"), "{texts:?}");
+    assert!(texts.contains(&"W1 trusts its lease 3 s too long"), "{texts:?}");
 }
 
 #[test]

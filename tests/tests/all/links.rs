@@ -66,3 +66,16 @@ fn a_block_is_a_name_a_link_or_a_document() {
     let unknown = Link::from_embed("biling").and_then(|link| link.document().map(|_| ()));
     assert!(unknown.is_err_and(|why| why.contains("did you mean `billing`?")));
 }
+
+#[test]
+fn a_link_keeps_the_view_and_the_level_of_detail() {
+    let fragment = "v=1&story=billing&view=4s..20.5s&detail=all";
+    let link = Link::parse(fragment).unwrap();
+    assert_eq!(link.view.map(|(from, to)| (from.as_micros(), to.as_micros())), Some((4_000_000, 20_500_000)));
+    assert!(link.shows_all);
+    assert_eq!(link.fragment(), fragment);
+    for part in ["view=4s", "view=9s..4s", "view=4s..soon", "detail=some"] {
+        let (name, _) = part.split_once('=').unwrap();
+        assert!(Link::parse(&format!("v=1&story=billing&{part}")).unwrap_err().contains(name), "{part}");
+    }
+}

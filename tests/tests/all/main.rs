@@ -10,6 +10,7 @@ mod clients;
 mod conformance;
 mod determinism;
 mod docs;
+mod focus;
 mod golden;
 mod layouts;
 mod links;

@@ -10,7 +10,8 @@ use fencepost_tests::{case, cases, played};
 use roxmltree::{Document as Xml, Node};
 use scenario::Run;
 use scenario::report::mermaid;
-use timeline::svg::{SvgOptions, Theme, svg};
+use timeline::Frame;
+use timeline::svg::{SvgOptions, Theme, framed_svg, svg};
 
 const FROM_320_TO_4000: [f64; 4] = [320.0, 700.0, 1_000.0, 4_000.0];
 
@@ -27,7 +28,8 @@ fn said<'a>(xml: &'a Xml<'_>, tag: &str) -> Vec<&'a str> {
 #[test]
 fn the_billing_story_looks_as_the_docs_show_it() {
     let path = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("../docs/images/billing.svg");
-    let picture = drawn(&played("billing", None, &[]));
+    let run = played("billing", None, &[]);
+    let picture = framed_svg(&run, &SvgOptions::default(), &Frame::of(&run.focus));
     if std::env::var_os("UPDATE").is_some() {
         fs::write(&path, &picture).expect("write the picture");
     }
@@ -79,10 +81,10 @@ fn tokens_fences_faults_and_the_refusal_are_words() {
         "token 15",
         "fence 12",
         "7 < 12, rejected",
-        "pause 15 s",
+        "paused for 15 s",
         "crash",
         "60 s",
-        "Workers",
+        "The workers believe",
     ] {
         assert!(texts.contains(&word), "{word:?} is not in {texts:?}");
     }

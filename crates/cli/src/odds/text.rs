@@ -14,7 +14,7 @@ const WIDTH: u64 = 60;
 type Symbol = (fn(&Interval) -> bool, char, &'static str, &'static str);
 /// From the worst to the best.
 const SYMBOLS: [Symbol; 9] = [
-    (|values| values.outcome == Outcome::Harm, '#', "harm", "Harm"),
+    (|values| values.outcome == Outcome::Harm, '#', "safety violation", "Safety is violated"),
     (
         |values| values.is_unsafe() && values.outcome != Outcome::Harm,
         '2',
@@ -32,7 +32,7 @@ const SYMBOLS: [Symbol; 9] = [
     (|values| values.has(Availability::Stuck), '=', "stuck lock", "The lock is stuck"),
     (|values| values.has(Availability::Lost), '-', "lost lock", "A holder loses the lock"),
     (|values| values.outcome == Outcome::Invalid, 'x', "invalid", "The scenario is invalid"),
-    (|values| values.outcome == Outcome::Safe, '.', "no harm", ""),
+    (|values| values.outcome == Outcome::Safe, '.', "no violation", ""),
 ];
 /// Maximum number of ranges in a sentence.
 const RANGES_MAX: usize = 6;
@@ -70,7 +70,7 @@ fn one(out: &mut String, vary: &Vary, strip: &Strip, longest_safe: Option<&Longe
         out.push_str("The scenario has no store, so data is not judged.\n");
     } else if strip.share(Outcome::Safe) == 1.0 {
         let sampled = if strip.proven() < 1.0 { "sampled " } else { "" };
-        let _ = writeln!(out, "No harm for any of the {sampled}{}.", values(vary));
+        let _ = writeln!(out, "No safety violation for any of the {sampled}{}.", values(vary));
     }
     // Without harm, unfinished work is the news.
     if let Some(longest_safe) = longest_safe.filter(|_| strip.worst() != Outcome::Stalled) {
@@ -101,7 +101,7 @@ fn map(out: &mut String, vary: &Vary, second: &str, rows: &[(Option<Span>, Strip
     let width = rows.iter().map(|(value, _)| name(value).chars().count()).max().unwrap_or(0);
     for (value, strip) in rows {
         let share = percent(strip.share(Outcome::Harm));
-        let _ = writeln!(out, "  {:>width$}  {}  harm {share}", name(value), picture(strip));
+        let _ = writeln!(out, "  {:>width$}  {}  violations {share}", name(value), picture(strip));
     }
     let strips: Vec<&Strip> = rows.iter().map(|(_, strip)| strip).collect();
     let _ = writeln!(out, "  {:width$}  {}", "", legend(&strips));

@@ -48,7 +48,7 @@ fn a_change_after_which_nobody_works_comes_later() {
 #[test]
 fn only_a_scenario_without_a_failure_needs_no_fix() {
     let told = good(&["fix", "lab", "--set", "fault.a-pause.for=100ms"]);
-    assert!(told.contains("There is nothing to fix: no harm in "), "{told}");
+    assert!(told.contains("There is nothing to fix: no safety violation in "), "{told}");
     let lost = json(&good(&["fix", "lab", "--json"]));
     assert_eq!((&lost["harm"], &lost["nothing_to_fix"]), (&Value::from(0.0), &Value::Bool(false)));
     assert_eq!(lost["fixes"][0]["repairs"], "lost");
@@ -80,7 +80,7 @@ fn a_counterexample_can_be_opened() {
 fn a_search_without_result_says_what_it_covered() {
     let args = ["search", "lab", "--faults", "1", "--kinds", "clock-jump", "--budget", "200"];
     let told = good(&args);
-    assert!(told.contains("No harm found in ") && told.contains("Examined "), "{told}");
+    assert!(told.contains("No safety violation found in ") && told.contains("Examined "), "{told}");
     let result = json(&good(&[args.as_slice(), &["--json"]].concat()));
     assert_eq!((&result["found"], &result["link"]), (&Value::Bool(false), &Value::Null));
     assert!(result["covered"]["single_faults"].as_u64().expect("a number") > 0);

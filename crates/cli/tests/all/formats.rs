@@ -65,10 +65,21 @@ fn every_format_goes_to_a_file_as_it_goes_to_standard_output() {
 }
 
 #[test]
+fn a_picture_shows_the_focus_unless_every_detail_is_asked_for() {
+    let lanes = |args: &[&str]| {
+        let picture = good(&[&["run", "billing", "--format", "svg"], args].concat());
+        ["n1", "A", "B", "C", "sweeper"].map(|name| picture.contains(&format!(">{name}</text>")))
+    };
+    assert_eq!(lanes(&[]), [false, true, true, false, false]);
+    assert_eq!(lanes(&["--detail", "all"]), [true; 5]);
+}
+
+#[test]
 fn what_does_not_go_together_is_told() {
-    let cases: [(&[&str], &str); 9] = [
+    let cases: [(&[&str], &str); 10] = [
         (&["--now", "4s"], "error: --now requires --format svg or png\n"),
         (&["--format", "svg", "--now", "90s"], "error: --now 90s is after the end of the simulation at "),
+        (&["--detail", "all"], "error: --detail requires --format svg or png\n"),
         (&["--theme", "dark"], "error: --theme requires --format svg or png\n"),
         (&["--format", "toml", "--width", "700"], "error: --width requires --format svg or png\n"),
         (&["--format", "svg", "--trace"], "error: --trace requires --format table, json or markdown\n"),

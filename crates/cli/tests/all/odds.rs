@@ -51,14 +51,14 @@ fn every_interval_has_the_outcome_of_its_runs() {
 fn the_table_names_the_harmful_values() {
     let table = odds(&["--vary", "fault.a-pause.at=0s..6s"]);
     assert!(
-        table.contains("Harm for 12.5 % of the start times: 1 ms to 450 ms, 801 ms to 950 ms"),
+        table.contains("Safety is violated for 12.5 % of the start times: 1 ms to 450 ms, 801 ms to 950 ms"),
         "{table}"
     );
     assert!(table.contains("801 ms  950 ms  harm     duplicates = 5,000, corrupting = 1\n"), "{table}");
     assert!(table.contains("Safe for pauses up to 9.3 s, whenever they start in the first 60 s."), "{table}");
     assert!(table.contains("prove the outcome for every value"), "{table}");
     let fenced = good(&["odds", "billing", "--vary", "fault.a-pause.at=0s..2s"]);
-    assert!(fenced.contains("No harm for any of the start times."), "{fenced}");
+    assert!(fenced.contains("No safety violation for any of the start times."), "{fenced}");
 }
 
 #[test]
@@ -122,7 +122,7 @@ fn the_frequency_of_harm_follows_from_the_lengths_of_faults() {
         ["--lengths", "p50 20ms, p99 800ms, p99.9 12s", "--faults-per-day", "10", "--workers", "500"];
     let table = good(&[vary.as_slice(), &exposure].concat());
     let sentence =
-        "How often does it do harm? Once in 1,600 years per worker, once in 3 years for all 500.\n";
+        "How often does it violate safety? Once in 1,600 years per worker, once in 3 years for all 500.\n";
     assert!(table.contains(sentence) && table.contains("Factors: 0.0147 s"), "{table}");
     let json = good(&[vary.as_slice(), &exposure, &["--json"]].concat());
     let odds: Value = serde_json::from_str(&json).expect("the output is JSON");

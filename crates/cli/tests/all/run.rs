@@ -30,9 +30,12 @@ fn json_has_its_fields_in_their_order() {
             "why",
             "counterfactuals",
             "assessment",
+            "focus",
             "otherwise"
         ]
     );
+    assert_eq!(keys(&run["focus"]), ["summary", "cause", "from_us", "to_us", "steps"]);
+    assert_eq!(keys(&run["focus"]["steps"][0]), ["at_us", "process", "text"]);
     assert_eq!(keys(&run["why"][0]), ["numbers", "more_cases", "chain", "lines", "others"]);
     assert_eq!(keys(&run["why"][0]["chain"][0]), ["n", "at_us", "process", "text", "observable", "known"]);
     assert_eq!(keys(&run["counterfactuals"][0]), ["what", "set", "sentence", "verdict"]);
@@ -119,7 +122,7 @@ fn the_trace_comes_when_it_is_asked_for() {
     let run = run_json(&["billing", "--trace"]);
     assert_eq!(
         keys(&run)[6..],
-        ["events", "load", "why", "counterfactuals", "assessment", "digest", "trace", "otherwise"]
+        ["events", "load", "why", "counterfactuals", "assessment", "focus", "digest", "trace", "otherwise"]
     );
     assert!(run["digest"].as_str().is_some_and(|digest| digest.len() == 64));
     let lines = run["trace"].as_array().expect("lines");

@@ -2,14 +2,22 @@
 
 use super::pen::upright;
 use super::{Align, Curtain, Pen, Text, Tint};
-use crate::{Layout, Rect};
+use crate::{Layout, Rect, View};
 
 /// Font size of the axis.
 const TICK: f64 = 13.0;
 
+fn lane_areas(layout: &Layout) -> impl Iterator<Item = &Rect> {
+    layout.lock_lanes.iter().map(|lane| &lane.rect).chain(layout.lanes.iter().map(|lane| &lane.rect))
+}
+
 pub(super) fn lanes(pen: &mut dyn Pen, layout: &Layout) {
-    for lane in &layout.lanes {
-        pen.fill_round(&lane.rect, 3.0, Tint::Lane);
+    for lane in lane_areas(layout) {
+        pen.fill_round(lane, 3.0, Tint::Lane);
+    }
+    if let Some(View { from, to }) = layout.scale.magnified() {
+        let column = Rect::span(layout.scale.x(from), 4.0, layout.scale.x(to), layout.plot.bottom());
+        pen.with_alpha(0.08, |pen| pen.fill_round(&column, 4.0, Tint::Accent));
     }
     for bracket in &layout.hosts {
         let x = layout.scale.left() - 4.0;
@@ -24,30 +32,25 @@ pub(super) fn axis(pen: &mut dyn Pen, layout: &Layout, covered: &[usize]) {
         // At the centre of a pixel, so that the line is one pixel wide.
         let x = tick.x.floor() + 0.5;
         pen.line(&upright(x, layout.axis.bottom() - 6.0, bottom), 1.0, Tint::Line);
-        if covered.contains(&nth) {
-            continue;
+        if !covered.contains(&nth) {
+            axis_label(pen, layout.tick_label(tick));
         }
-        let (text, area) = layout.tick_label(tick);
-        pen.text(&Text {
-            text: &text,
-            at: area.centre(),
-            align: Align::Middle,
-            size: TICK,
-            bold: false,
-            tint: Tint::InkSoft,
-            halo: None,
-        });
     }
+    layout.magnified_label().into_iter().for_each(|label| axis_label(pen, label));
+}
+
+fn axis_label(pen: &mut dyn Pen, (text, area): (String, Rect)) {
+    let (at, tint) = (area.centre(), Tint::InkSoft);
+    pen.text(&Text { text: &text, at, align: Align::Middle, size: TICK, bold: false, tint, halo: None });
 }
 
 /// Covers everything after `x` except for the empty lanes.
 pub(super) fn curtain(pen: &mut dyn Pen, layout: &Layout, Curtain { x, opacity }: Curtain) {
     let right = layout.options.width;
     pen.with_alpha(opacity, |pen| {
-        pen.fill(&Rect::span(x, layout.plot.y, right, layout.height), Tint::Paper);
-        for lane in layout.lanes.iter().filter(|lane| x < lane.rect.right()) {
-            let from = x.max(lane.rect.x);
-            pen.fill(&Rect::span(from, lane.rect.y, lane.rect.right(), lane.rect.bottom()), Tint::Lane);
+        pen.fill(&Rect::span(x, layout.plot.y, right, layout.plot.bottom()), Tint::Paper);
+        for lane in lane_areas(layout).filter(|lane| x < lane.right()) {
+            pen.fill(&Rect::span(x.max(lane.x), lane.y, lane.right(), lane.bottom()), Tint::Lane);
         }
     });
 }

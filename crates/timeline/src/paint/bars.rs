@@ -27,7 +27,8 @@ pub(super) fn leader_terms(pen: &mut dyn Pen, layout: &Layout) {
 
 pub(super) fn leases(pen: &mut dyn Pen, layout: &Layout) {
     for bar in &layout.leases {
-        pen.fill_round(&bar.rect, 2.0, Tint::wash(bar.hue));
+        pen.fill_round(&bar.rect, 3.0, Tint::wash(bar.hue));
+        pen.fill(&Rect { w: bar.rect.w.min(2.0), ..bar.rect }, Tint::of(bar.hue));
     }
     for tick in &layout.lease_ticks {
         let colour = Tint::of(tick.hue);
@@ -53,7 +54,7 @@ pub(super) fn beliefs(pen: &mut dyn Pen, layout: &Layout) {
         match piece.state {
             BeliefState::Valid => pen.fill_round(&piece.rect, 3.0, Tint::of(piece.hue)),
             BeliefState::PastStopTime => past_stop(pen, piece),
-            BeliefState::Stale => stale(pen, piece),
+            BeliefState::Stale => harmful(pen, &piece.rect),
         }
     }
 }
@@ -67,10 +68,16 @@ fn past_stop(pen: &mut dyn Pen, piece: &BeliefPiece) {
     pen.stroke_round(&piece.rect, 3.0, 1.2, colour);
 }
 
-/// Draws the part of a belief after the end of its lease: the most prominent item of a lane.
-fn stale(pen: &mut dyn Pen, piece: &BeliefPiece) {
-    pen.fill_round(&piece.rect, 3.0, Tint::Bad);
-    pen.with_alpha(0.14, |pen| pen.hatch(&piece.rect, 7.0, 2.0, Tint::OnHue));
+/// Draws a belief after the end of its lease, or damaged data. Stripes show that without the colour.
+pub(super) fn harmful(pen: &mut dyn Pen, rect: &Rect) {
+    pen.fill_round(rect, 3.0, Tint::Bad);
+    pen.with_alpha(0.22, |pen| pen.hatch(rect, 7.0, 2.0, Tint::OnHue));
+}
+
+pub(super) fn lease_ends(pen: &mut dyn Pen, layout: &Layout) {
+    if !layout.lease_ends.is_empty() {
+        pen.with_dashes(2.0, 3.0, |pen| pen.lines(&layout.lease_ends, 1.25, Tint::InkSoft));
+    }
 }
 
 pub(super) fn waits(pen: &mut dyn Pen, layout: &Layout) {
@@ -84,8 +91,7 @@ pub(super) fn waits(pen: &mut dyn Pen, layout: &Layout) {
 pub(super) fn grips(pen: &mut dyn Pen, layout: &Layout) {
     for handle in layout.timing_handles.iter().filter(|handle| handle.timing == Timing::Ttl) {
         if let Some(grip) = handle.grip {
-            pen.disc(grip, 5.0, Tint::Lane);
-            pen.disc(grip, 3.5, Tint::Ink);
+            pen.fill_round(&Rect::around(grip, 0.0).grown(2.5, 7.0), 2.5, Tint::Ink);
         }
     }
 }

@@ -1,22 +1,17 @@
-//! Draws fences, and marks of writes, sweeps and checks.
+//! Draws marks of writes, sweeps and checks.
 
 use super::pen::upright;
 use super::{Accent, Pen, Tint};
 use crate::{Hue, Layout, Mark, MarkKind, MarkTone, Point, Rect};
 
-pub(super) fn fences(pen: &mut dyn Pen, layout: &Layout) {
-    for fence in &layout.fences {
-        pen.line(&fence.corners, 1.75, Tint::InkSoft);
-    }
-}
-
 /// Draws an arrow from the sender of each write to its mark.
 pub(super) fn arrows(pen: &mut dyn Pen, layout: &Layout, accent: &Accent<'_>) {
     for (nth, mark) in layout.marks.iter().enumerate() {
         let Some(origin) = mark.origin else { continue };
-        let (colour, short_by) = (Tint::of(mark.hue), mark.radius + 1.5);
+        let colour = if mark.tone == MarkTone::Normal { Tint::of(mark.hue) } else { Tint::Bad };
+        let short_by = mark.radius + 1.5;
         if mark.is_prominent || accent.mark == Some(nth) {
-            pen.arrow(origin, mark.centre, short_by, 1.75, colour);
+            pen.arrow(origin, mark.centre, short_by, 2.0, colour);
         } else {
             pen.with_alpha(0.5, |pen| pen.arrow(origin, mark.centre, short_by, 1.0, colour));
         }

@@ -9,6 +9,8 @@ mod cone;
 mod marks;
 mod pen;
 mod skews;
+mod steps;
+mod stores;
 mod tint;
 mod words;
 
@@ -17,6 +19,7 @@ use kernel::FaultId;
 use crate::{CausalCone, Layout, MessageArrow};
 
 pub use pen::{Align, Pen, Text};
+pub use steps::highlight;
 pub use tint::{HUES, Tint};
 
 /// Items to highlight.
@@ -64,6 +67,7 @@ pub fn words(pen: &mut dyn Pen, layout: &Layout, accent: &Accent<'_>) {
     marks::marks(pen, layout, accent);
     background::stopped(pen, layout);
     words::labels(pen, layout);
+    steps::badges(pen, layout);
     if let Some(curtain) = accent.curtain {
         background::curtain(pen, layout, curtain);
     }
@@ -85,9 +89,11 @@ fn history(pen: &mut dyn Pen, layout: &Layout, accent: &Accent<'_>) {
     bars::leases(pen, layout);
     bars::beliefs(pen, layout);
     bars::waits(pen, layout);
-    marks::fences(pen, layout);
+    stores::data(pen, layout);
+    stores::walls(pen, layout);
     skews::clocks(pen, layout);
     blocks::paint(pen, layout, accent.fault);
+    bars::lease_ends(pen, layout);
     bars::stops(pen, layout);
     skews::gaps(pen, layout);
     bars::grips(pen, layout);

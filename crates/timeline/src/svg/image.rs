@@ -1,7 +1,7 @@
 //! Composition of a picture: the title and the verdict at the top, the lanes with their names
-//! below.
+//! below, and then the steps.
 
-use scenario::{Run, Tone};
+use scenario::{Focus, Run, Tone};
 
 use super::colours::rules;
 use super::pen::SvgPen;
@@ -9,7 +9,9 @@ use super::text::{escaped, lines, number};
 use super::{SvgOptions, Theme, WIDTH_MAX, WIDTH_MIN};
 use crate::labels::width;
 use crate::paint::{self, Accent, Align, Pen as _, Text, Tint};
-use crate::{Captions, Layout, Options, Point, Rect, Scene};
+use crate::{
+    Captions, Detail, Frame, Layout, Options, Point, Rect, Scene, View, lock_caption, store_caption,
+};
 
 /// Margin around the content, in pixels.
 const MARGIN: f64 = 16.0;
@@ -23,8 +25,10 @@ pub(super) const TYPE_SCALE_BOLD: f64 = 1.18;
 const FONT: &str = "\"Helvetica Neue\", Helvetica, Arial, \"Liberation Sans\", \"Noto Sans\", sans-serif";
 /// Font size of the lanes' names.
 const NAME: f64 = 12.5;
+/// Font size of notes beside them.
+const NOTE: f64 = 12.0;
 /// Minimum width of the names' column, which the headings need.
-const NAMES_LEAST: f64 = 82.0;
+const NAMES_LEAST: f64 = 126.0;
 /// Maximum width of the names' column, relative to the picture's width.
 const NAMES_MOST: f64 = 0.25;
 /// Distance between a name and its lane.
@@ -43,15 +47,16 @@ impl SvgImage {
         Self { pen: SvgPen::new(), width: picture.width.clamp(WIDTH_MIN, WIDTH_MAX).round(), height: MARGIN }
     }
 
-    pub(super) fn of(run: &Run, picture: &SvgOptions) -> Self {
+    pub(super) fn of(run: &Run, picture: &SvgOptions, frame: &Frame) -> Self {
         let mut image = Self::empty(picture);
-        image.head(run);
-        image.lanes(run, picture);
+        image.head(run, frame.detail);
+        image.lanes(run, picture, frame);
+        image.steps(run);
         image
     }
 
     /// Adds the title, the verdict and its explanation.
-    fn head(&mut self, run: &Run) {
+    fn head(&mut self, run: &Run, detail: Detail) {
         let headline = &run.headline;
         let tone = match headline.tone {
             Tone::Good => Tint::Good,
@@ -62,9 +67,19 @@ impl SvgImage {
         self.words(&run.scenario.title, 15.0, true, Tint::Ink);
         self.height += 5.0;
         let top = self.height;
-        self.words(&headline.sentence, 13.0, true, tone);
-        for line in headline.lines().skip(1) {
-            self.words(line, 12.0, false, Tint::InkSoft);
+        let Focus { summary, cause, availability, .. } = &run.focus;
+        let short = [summary, cause, availability.as_ref().unwrap_or(&String::new()), &headline.outlook]
+            .map(String::clone);
+        let lines: Vec<&str> = match detail {
+            Detail::All => headline.lines().collect(),
+            Detail::Steps => short.iter().map(String::as_str).filter(|line| !line.is_empty()).collect(),
+        };
+        for (nth, line) in lines.into_iter().enumerate() {
+            if nth == 0 {
+                self.words(line, 13.0, true, tone)
+            } else {
+                self.words(line, 12.0, false, Tint::InkSoft)
+            }
         }
         let bar = Rect::span(MARGIN, top, MARGIN + 3.0, self.height);
         self.pen.fill_round(&bar, 1.5, tone);
@@ -85,14 +100,23 @@ impl SvgImage {
         }
     }
 
-    fn lanes(&mut self, run: &Run, picture: &SvgOptions) {
-        let layout = svg_layout(run, picture, self.width);
+    /// Adds the sentences of the steps.
+    fn steps(&mut self, run: &Run) {
+        for (index, step) in run.focus.steps.iter().enumerate() {
+            self.words(&format!("{}. {}", index + 1, step.text), 12.0, false, Tint::Ink);
+        }
+        self.height += MARGIN - 4.0;
+    }
+
+    fn lanes(&mut self, run: &Run, picture: &SvgOptions, frame: &Frame) {
+        let scene = Scene::framed(run, frame);
+        let layout = svg_layout(&scene, picture.view.unwrap_or(frame.view), self.width);
         let margin = if layout.options.captions == Captions::Above { MARGIN_NARROW } else { MARGIN };
         let (x, y) = (number(margin), number(self.height));
         self.pen.elements.push_str(&format!("<g transform=\"translate({x} {y})\">\n"));
-        draw(&mut self.pen, run, &layout);
+        draw(&mut self.pen, &scene, &layout);
         self.pen.elements.push_str("</g>\n");
-        self.height += layout.height + MARGIN - 4.0;
+        self.height += layout.height;
     }
 
     pub(super) fn finish(self, run: &Run, theme: Theme) -> String {
@@ -127,15 +151,15 @@ impl SvgImage {
 }
 
 /// Draws a layout with the names of its lanes.
-pub(super) fn draw(pen: &mut SvgPen, run: &Run, layout: &Layout) {
+pub(super) fn draw(pen: &mut SvgPen, scene: &Scene<'_>, layout: &Layout) {
     let nothing = Accent::default();
     paint::picture(pen, layout, &nothing);
     paint::words(pen, layout, &nothing);
-    names(pen, run, layout);
+    names(pen, scene, layout);
 }
 
 /// Draws the headings and the names of the lanes.
-fn names(pen: &mut SvgPen, run: &Run, layout: &Layout) {
+fn names(pen: &mut SvgPen, scene: &Scene<'_>, layout: &Layout) {
     let above = layout.options.captions == Captions::Above;
     let left = if above { layout.scale.left() } else { 0.0 };
     // Arrows cross the names that are above the lanes.
@@ -146,29 +170,58 @@ fn names(pen: &mut SvgPen, run: &Run, layout: &Layout) {
         let tint = Tint::InkSoft;
         pen.text(&Text { text, at, align: Align::Left, size: 13.0, bold: true, tint, halo });
     }
+    for lane in &layout.lock_lanes {
+        let (name, note) = lock_caption(scene, lane);
+        // The second line belongs to the servers.
+        let first_line = Rect { h: lane.caption.h.min(22.0), ..lane.caption };
+        caption(pen, if above { lane.caption } else { first_line }, &name, note, true, halo);
+    }
     for lane in &layout.lanes {
-        let text = run.name(lane.process);
-        let room = lane.caption.w.max(1.0);
-        let size = NAME * (room / name_width(text)).min(1.0);
-        let at = Point { x: lane.caption.x, y: lane.caption.centre().y };
-        let tint = Tint::Ink;
-        pen.text(&Text { text, at, align: Align::Left, size, bold: true, tint, halo });
+        let (name, note) = (scene.topology.name(lane.process), store_caption(scene, lane.process));
+        caption(pen, lane.caption, name, &note, above, halo);
+    }
+    let folds = layout.folds.iter().map(|fold| (&fold.text, fold.rect, Tint::InkSoft));
+    let markers = layout
+        .markers
+        .iter()
+        .map(|marker| (&marker.text, marker.rect, if marker.has_damage { Tint::Bad } else { Tint::InkSoft }));
+    for (text, rect, tint) in folds.chain(markers) {
+        let at = Point { x: rect.x, y: rect.centre().y };
+        pen.text(&Text { text, at, align: Align::Left, size: NOTE, bold: tint == Tint::Bad, tint, halo });
+    }
+}
+
+/// Draws the name of a lane, and a note after it or below it.
+fn caption(pen: &mut SvgPen, area: Rect, name: &str, note: &str, is_one_line: bool, halo: Option<Tint>) {
+    let size = NAME * (area.w.max(1.0) / name_width(name)).min(1.0);
+    let shift = if is_one_line || note.is_empty() { 0.0 } else { 8.0 };
+    let at = Point { x: area.x, y: area.centre().y - shift };
+    pen.text(&Text { text: name, at, align: Align::Left, size, bold: true, tint: Tint::Ink, halo });
+    if !note.is_empty() {
+        let at = if is_one_line {
+            Point { x: at.x + name_width(name) + 4.0, ..at }
+        } else {
+            Point { y: at.y + 2.0 * shift, ..at }
+        };
+        let size = NOTE
+            * ((area.right() + NAME_GAP - 4.0 - at.x) / (width(note, NOTE, false) * TYPE_SCALE))
+                .clamp(0.5, 1.0);
+        pen.text(&Text { text: note, at, align: Align::Left, size, bold: false, tint: Tint::InkSoft, halo });
     }
 }
 
 /// Returns the page's layout for a picture of this width, with a column that fits the names, and without
 /// drag handles.
-fn svg_layout(run: &Run, picture: &SvgOptions, image: f64) -> Layout {
-    let scene = Scene::of(run);
+fn svg_layout(scene: &Scene<'_>, view: View, image: f64) -> Layout {
     let mut options = Options {
-        view: picture.view,
+        view: Some(view),
         type_scale: TYPE_SCALE_BOLD,
         has_handles: false,
         ..Options::for_width(image)
     };
     match options.captions {
         Captions::Beside(_) => {
-            let names = run.topology.members.iter().map(|member| name_width(&member.name));
+            let names = scene.topology.members.iter().map(|member| name_width(&member.name));
             let widest = names.fold(NAMES_LEAST, f64::max);
             options.captions = Captions::Beside((widest + NAME_GAP).min(image * NAMES_MOST).round());
             // The layout has its own margin on the right.
@@ -176,7 +229,7 @@ fn svg_layout(run: &Run, picture: &SvgOptions, image: f64) -> Layout {
         }
         Captions::Above => options.width -= 2.0 * MARGIN_NARROW,
     }
-    crate::layout(&scene, &options)
+    crate::layout(scene, &options)
 }
 
 fn name_width(name: &str) -> f64 {

@@ -15,7 +15,7 @@ mod text;
 
 use scenario::Run;
 
-use crate::View;
+use crate::{Frame, View};
 
 use image::SvgImage;
 pub use now::{NOW_WIDTH, now};
@@ -56,7 +56,12 @@ impl Default for SvgOptions {
     }
 }
 
-/// Returns the SVG of a run. The output is deterministic.
+/// Returns the SVG of a run with all lanes and every detail. The output is deterministic.
 pub fn svg(run: &Run, picture: &SvgOptions) -> String {
-    SvgImage::of(run, picture).finish(run, picture.theme)
+    framed_svg(run, picture, &Frame::all(run))
+}
+
+/// Returns the SVG of the part of a run in a frame, such as that of its focus. A view in the options wins.
+pub fn framed_svg(run: &Run, picture: &SvgOptions, frame: &Frame) -> String {
+    SvgImage::of(run, picture, frame).finish(run, picture.theme)
 }

@@ -1,12 +1,12 @@
 //! Static HTML of the verdict and the timeline, which the page shows until the program has loaded.
 
-use scenario::Run;
+use scenario::{Focus, Run};
 
 use super::colours::rules_by_token;
 use super::image::{TYPE_SCALE_BOLD, content_hash, draw};
 use super::pen::SvgPen;
 use super::text::{escaped, number};
-use crate::{Layout, Options, Scene, subjects, tone_style};
+use crate::{Frame, Layout, Options, Scene, tone_style};
 
 /// Widths at which the timeline is drawn. `assets/styles/loading.css` shows the one that suits the window,
 /// stretched to the available width.
@@ -25,23 +25,21 @@ pub fn preview(run: &Run, widths: &[f64]) -> String {
 }
 
 fn verdict(run: &Run) -> String {
-    let headline = &run.headline;
-    let tone_style = tone_style(headline.tone);
-    let (first, second) = subjects(headline);
+    let tone_style = tone_style(run.headline.tone);
+    let Focus { summary, cause, availability, .. } = &run.focus;
     format!(
         "<div class=\"verdict preview {}\">\n\
          <svg class=\"verdict-icon\" viewBox=\"0 0 24 24\" role=\"img\" aria-label=\"{}\">\
          <circle cx=\"12\" cy=\"12\" r=\"12\"/><path d=\"{}\"/></svg>\n\
-         <div class=\"verdict-lines\"><span class=\"verdict-subject\">{first}</span>\
-         <div><h2 class=\"verdict-sentence\">{}</h2> <p class=\"verdict-because\">{}</p></div>\
-         <span class=\"verdict-subject\">{second}</span><p class=\"verdict-second\">{}</p></div>\n\
+         <div class=\"verdict-lines\"><h2 class=\"verdict-sentence\">{}</h2> <p class=\"verdict-because\">{}</p> \
+         <p class=\"verdict-outlook\">{}</p></div>\n\
          <div class=\"verdict-buttons\"></div>\n</div>\n",
         tone_style.class,
         tone_style.word,
         tone_style.icon,
-        escaped(&headline.sentence),
-        escaped(&headline.because),
-        escaped(headline.second())
+        escaped(summary),
+        escaped(cause),
+        escaped(availability.as_deref().unwrap_or_default())
     )
 }
 
@@ -53,20 +51,24 @@ const TALLER_THAN_ANY: f64 = 10_000.0;
 /// Returns the layout of the timeline in a preview of this width.
 pub fn preview_layout(run: &Run, width: f64) -> Layout {
     let height = (width >= FITTED_FROM).then(|| (width * HEIGHT_PER_WIDTH).round());
-    let options = Options { height, type_scale: TYPE_SCALE_BOLD, ..Options::for_width(width) };
-    crate::layout(&Scene::of(run), &options)
+    let frame = Frame::of(&run.focus);
+    let options =
+        Options { height, view: Some(frame.view), type_scale: TYPE_SCALE_BOLD, ..Options::for_width(width) };
+    crate::layout(&Scene::framed(run, &frame), &options)
 }
 
 fn timeline(run: &Run, width: f64) -> String {
     let layout = preview_layout(run, width);
     let mut pen = SvgPen::new();
-    draw(&mut pen, run, &layout);
+    let frame = Frame::of(&run.focus);
+    let scene = Scene::framed(run, &frame);
+    draw(&mut pen, &scene, &layout);
     let label = escaped(&format!("Timeline: {}", run.scenario.title));
     let id = format!("fencepost-{:08x}", content_hash(&[&pen.elements]));
     let rules = rules_by_token(&id, &pen.used);
     // The page stretches the picture to its window, but no further than the lanes grow.
     let tallest = Options { height: Some(TALLER_THAN_ANY), ..layout.options };
-    let height_max = number(crate::layout(&Scene::of(run), &tallest).height);
+    let height_max = number(crate::layout(&scene, &tallest).height);
     let (width, height, shown) = (number(width), number(layout.height), pen.elements);
     format!(
         "<svg id=\"{id}\" class=\"preview-{width}\" height=\"{height}\" viewBox=\"0 0 {width} {height}\" \
@@ -91,7 +93,7 @@ mod tests {
     fn the_preview_has_the_verdict_and_a_timeline_for_each_width() {
         let run = billing();
         let html = preview(&run, &PREVIEW_WIDTHS);
-        assert!(html.contains(&format!("<h2 class=\"verdict-sentence\">{}</h2>", run.headline.sentence)));
+        assert!(html.contains(&format!("<h2 class=\"verdict-sentence\">{}</h2>", run.focus.summary)));
         for width in PREVIEW_WIDTHS {
             assert!(html.contains(&format!("class=\"preview-{width}\"")), "{width}");
         }

@@ -1,0 +1,128 @@
+//! Layout of what a store holds over time: whose data it is, and the damage.
+
+use document::text::possessive;
+use kernel::{ProcessId, SimTime};
+use scenario::facts::{Write, WriteKind};
+
+use crate::builder::LayoutBuilder;
+use crate::labels::LabelStyle;
+use crate::placement::{HALF_LINE, REQUIRED, inside, level};
+use crate::stores::StoreLane;
+use crate::{Hue, Point, Rect};
+
+/// Interval in which one worker was the last to write to a store.
+#[derive(Clone, Copy, PartialEq, Debug)]
+#[non_exhaustive]
+pub struct DataBar {
+    pub lane: usize,
+    pub rect: Rect,
+    /// Colour of the worker; [`Hue::Plain`] before the first write.
+    pub hue: Hue,
+    /// True if the worker's writes did damage.
+    pub is_damaged: bool,
+}
+
+/// Key of these bars for `LayoutBuilder::is_already_drawn`.
+const DATA: u8 = 210;
+
+pub(crate) fn add(builder: &mut LayoutBuilder<'_>, store: &StoreLane<'_>) {
+    let accepted =
+        builder.scene.facts.writes.iter().filter(|write| write.store == store.lane.process && write.accepted);
+    let writes: Vec<&Write> = accepted.filter(|write| !builder.is_after_until(write.at)).collect();
+    let (mut from, mut last) = (SimTime::ZERO, None);
+    for write in writes.iter().filter(|write| matches!(write.kind, WriteKind::Item { .. })) {
+        let next = Some((write.worker, write.does_damage()));
+        if next != last {
+            bar(builder, store, last, from, write.at);
+            (from, last) = (write.at, next);
+        }
+    }
+    bar(builder, store, last, from, builder.scene.end);
+    if !duplicates(builder, store, &writes) {
+        corruption(builder, store, &writes);
+    }
+}
+
+/// Adds the bar of a writer, with whether it did damage.
+fn bar(
+    builder: &mut LayoutBuilder<'_>,
+    store: &StoreLane<'_>,
+    writer: Option<(ProcessId, bool)>,
+    from: SimTime,
+    until: SimTime,
+) {
+    let Some((x0, x1)) = builder.x_range(from, until) else { return };
+    let rect = Rect::span(x0, store.data.y, x1, store.data.bottom());
+    let (hue, is_damaged) =
+        writer.map_or((Hue::Plain, false), |(worker, is_damaged)| (builder.hue(worker), is_damaged));
+    if builder.is_hidden((store.index, DATA + u8::from(is_damaged), hue), (x0, x1), rect.y) {
+        return;
+    }
+    builder.layout.data.push(DataBar { lane: store.index, rect, hue, is_damaged });
+    let within = |width| inside(rect, width);
+    match writer.map(|(worker, _)| builder.scene.topology.name(worker)) {
+        None => builder.label(hue, 5).texts(LabelStyle::LeaderTerm, &["nothing written yet"], &within),
+        Some(name) => {
+            let owner = possessive(name);
+            builder.label(hue, 3).texts(LabelStyle::OnBar, &[&format!("{owner} data"), &owner, name], &within)
+        }
+    };
+}
+
+/// Returns the row below the data.
+fn damage_row(store: &StoreLane<'_>) -> Rect {
+    Rect::span(store.data.x, store.data.bottom() + 2.0, store.data.right(), store.lane.body.bottom() - 2.0)
+}
+
+/// Adds the number of duplicates as an area that grows with it. Returns false if the store has none.
+fn duplicates(builder: &mut LayoutBuilder<'_>, store: &StoreLane<'_>, writes: &[&Write]) -> bool {
+    let repeated = || writes.iter().filter(|write| write.duplicates > 0);
+    let (Some(first), Some(last)) = (repeated().next(), repeated().next_back()) else { return false };
+    let Some((left, right)) = builder.x_range(first.at, builder.scene.end) else { return true };
+    let (total, row, scale) =
+        (repeated().map(|write| write.duplicates).sum::<u64>(), damage_row(store), builder.layout.scale);
+    let (mut count, mut outline) = (0, vec![Point { x: left, y: row.y }]);
+    for write in repeated().take_while(|write| write.at <= scale.to()) {
+        count += write.duplicates;
+        let (x, y) = (scale.x_within(write.at), row.y + (row.h * count as f64 / total as f64).max(2.0));
+        match &mut outline[..] {
+            [_, .., corner] if x - corner.x < 1.0 => corner.y = y,
+            [.., corner] => {
+                let before = corner.y;
+                outline.extend([Point { x, y: before }, Point { x, y }]);
+            }
+            [] => {}
+        }
+    }
+    let depth = outline.last().map_or(row.y, |corner| corner.y);
+    outline.extend([Point { x: right, y: depth }, Point { x: right, y: row.y }]);
+    builder.layout.duplicates.push(outline);
+    let text = store.terms.twice(total) + if last.at > scale.to() { " in all" } else { "" };
+    damage_label(builder, store, &text, left);
+    true
+}
+
+/// Names the first write in view that corrupted data.
+fn corruption(builder: &mut LayoutBuilder<'_>, store: &StoreLane<'_>, writes: &[&Write]) {
+    let mut in_view = writes
+        .iter()
+        .filter(|write| write.does_damage())
+        .filter_map(|write| Some((write, builder.x(write.at)?)));
+    let Some((write, x)) = in_view.next() else { return };
+    let text = match builder.scene.facts.overwritten_by(write) {
+        Some(lost) => format!("{} data is overwritten", possessive(builder.scene.topology.name(lost.worker))),
+        None => "the data is damaged".to_owned(),
+    };
+    damage_label(builder, store, &text, x);
+}
+
+fn damage_label(builder: &mut LayoutBuilder<'_>, store: &StoreLane<'_>, text: &str, x: f64) {
+    let (row, right) = (damage_row(store), builder.last_x);
+    let y = row.y + HALF_LINE - 1.0;
+    builder.label(Hue::Plain, REQUIRED).texts(LabelStyle::MarkHarmful, &[text], &|width| {
+        let mut positions = level(x, y, width);
+        positions.swap(0, 1);
+        positions.push(Point { x: (right - width).max(row.x), y });
+        positions
+    });
+}

@@ -1,0 +1,140 @@
+//! Layout of what a picture leaves out: folded lanes, and markers for damage, faults and steps outside its view.
+
+use document::text::join_words;
+use kernel::{ProcessId, SimTime};
+use scenario::Group;
+use scenario::facts::FaultTarget;
+
+use crate::builder::LayoutBuilder;
+use crate::labels::{LabelStyle, text_width};
+use crate::{Captions, Rect};
+
+/// A group of lanes that can be folded, with the place of its switch.
+#[derive(Clone, PartialEq, Debug)]
+#[non_exhaustive]
+pub struct Fold {
+    /// True for the servers of the lock service, false for the other processes that take no part.
+    pub is_of_servers: bool,
+    /// Processes of the group that have no lane.
+    pub folded: Vec<ProcessId>,
+    pub text: String,
+    pub rect: Rect,
+}
+
+/// Tells of events before or after the view, or in folded lanes.
+#[derive(Clone, PartialEq, Debug)]
+#[non_exhaustive]
+pub struct Marker {
+    /// Instant of the nearest damage, or else of the nearest other event.
+    pub at: SimTime,
+    pub has_damage: bool,
+    pub text: String,
+    pub rect: Rect,
+}
+
+/// Kind of an event that is left out.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Event {
+    Damage,
+    Fault,
+    Step,
+}
+
+/// Height of a switch or a marker.
+const HEIGHT: f64 = 24.0;
+
+pub(crate) fn add(builder: &mut LayoutBuilder<'_>) {
+    if builder.scene.focus.is_some() {
+        markers(builder);
+        servers(builder);
+        others(builder);
+    }
+}
+
+fn width(builder: &LayoutBuilder<'_>, text: &str) -> f64 {
+    text_width(text, LabelStyle::ByBar) * builder.layout.options.type_scale + 8.0
+}
+
+fn folded(builder: &LayoutBuilder<'_>, are_servers: bool) -> Vec<ProcessId> {
+    let is_server =
+        |process: &ProcessId| builder.scene.topology.members[process.index()].group == Group::LockService;
+    builder.lanes.folded.iter().copied().filter(|process| is_server(process) == are_servers).collect()
+}
+
+fn servers(builder: &mut LayoutBuilder<'_>) {
+    let Some(lane) = builder.lanes.locks.first() else { return };
+    let text = match builder.scene.topology.group(Group::LockService).count() {
+        1 => "1 server".to_owned(),
+        count => format!("{count} servers"),
+    };
+    let (w, caption) = (width(builder, &text) + 12.0, lane.caption);
+    let rect = match builder.layout.options.captions {
+        Captions::Beside(_) => Rect { y: caption.bottom() - HEIGHT + 1.0, w, h: HEIGHT, ..caption },
+        Captions::Above => {
+            Rect { x: caption.right() - w, y: caption.centre().y - HEIGHT / 2.0, w, h: HEIGHT }
+        }
+    };
+    builder.layout.folds.push(Fold { is_of_servers: true, folded: folded(builder, true), text, rect });
+}
+
+fn others(builder: &mut LayoutBuilder<'_>) {
+    let (folded, footer) = (folded(builder, false), builder.lanes.footer);
+    if folded.is_empty() {
+        return;
+    }
+    // Between the markers, or left of them if the captions have a column.
+    let markers = || builder.layout.markers.iter().map(|marker| marker.rect);
+    let right = markers().map(|rect| rect.x).find(|x| *x > footer.x).unwrap_or(footer.right());
+    let (x, right) = match (builder.layout.options.captions, markers().find(|rect| rect.x <= footer.x)) {
+        (Captions::Beside(_), early) => (0.0, early.map_or(right, |rect| rect.x)),
+        (Captions::Above, early) => (early.map_or(footer.x, |rect| rect.right()), right),
+    };
+    let names: Vec<&str> = folded.iter().map(|process| builder.scene.topology.name(*process)).collect();
+    let long = format!("not shown: {}", join_words(&names, "and"));
+    let text =
+        if x + width(builder, &long) + 12.0 <= right { long } else { format!("{} more", folded.len()) };
+    let rect = Rect { x, w: width(builder, &text) + 12.0, ..footer };
+    builder.layout.folds.push(Fold { is_of_servers: false, folded, text, rect });
+}
+
+fn markers(builder: &mut LayoutBuilder<'_>) {
+    let (scene, layout) = (builder.scene, &builder.layout);
+    let is_drawn = |store, at| builder.lane(store).is_some() && builder.x(at).is_some();
+    let damage =
+        scene.facts.writes.iter().filter(|write| write.does_damage() && !is_drawn(write.store, write.at));
+    let faults = scene
+        .facts
+        .blocks
+        .iter()
+        .filter(|block| block.target != FaultTarget::NotFound && layout.block(block.fault).is_none());
+    let is_left_out = |index: usize| layout.steps.iter().all(|badge| badge.step != index);
+    let steps = scene.steps().iter().enumerate().filter(|(index, step)| {
+        is_left_out(*index) && !matches!(step.subject, scenario::StepSubject::Fault(_))
+    });
+    let events =
+        damage.map(|write| (Event::Damage, write.at)).chain(faults.map(|block| (Event::Fault, block.from)));
+    let events = events
+        .chain(steps.map(|(_, step)| (Event::Step, step.at)))
+        .filter(|(_, at)| !builder.is_after_until(*at));
+    let (early, late): (Vec<_>, Vec<_>) = events.partition(|(_, at)| *at < layout.scale.from());
+    let (footer, middle) = (builder.lanes.footer, layout.scale.at(layout.plot.centre().x).as_micros());
+    for (events, is_early) in [(early, true), (late, false)] {
+        let Some(&(nearest, at)) =
+            events.iter().min_by_key(|(kind, at)| (*kind, at.as_micros().abs_diff(middle)))
+        else {
+            continue;
+        };
+        let count = |kind| events.iter().filter(|(other, _)| *other == kind).count();
+        let text = match (nearest, count(Event::Fault)) {
+            (Event::Damage, 0) => "damage".to_owned(),
+            (Event::Damage, _) => "damage, faults".to_owned(),
+            (Event::Fault, 1) => "1 fault".to_owned(),
+            (Event::Fault, faults) => format!("{faults} faults"),
+            (Event::Step, _) => "steps".to_owned(),
+        };
+        let text = if is_early { format!("← {text}") } else { format!("{text} →") };
+        let w = width(builder, &text);
+        let rect = Rect { x: if is_early { footer.x } else { footer.right() - w }, w, ..footer };
+        builder.layout.markers.push(Marker { at, has_damage: nearest == Event::Damage, text, rect });
+    }
+}

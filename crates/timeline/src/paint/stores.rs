@@ -1,0 +1,34 @@
+//! Draws the stores' data, their duplicates and their walls.
+
+use super::bars::harmful;
+use super::pen::upright;
+use super::{Pen, Tint};
+use crate::{Hue, Layout};
+
+pub(super) fn data(pen: &mut dyn Pen, layout: &Layout) {
+    for bar in &layout.data {
+        // A gap separates the data of two writers.
+        let rect = crate::Rect { w: (bar.rect.w - 1.0).max(1.0), ..bar.rect };
+        match bar.hue {
+            _ if bar.is_damaged => harmful(pen, &rect),
+            Hue::Plain => pen.fill_round(&rect, 3.0, Tint::Line),
+            hue => pen.fill_round(&rect, 3.0, Tint::of(hue)),
+        }
+    }
+    for outline in &layout.duplicates {
+        pen.with_alpha(0.22, |pen| pen.shape(outline, Tint::Bad));
+    }
+}
+
+/// Draws each wall with a post wherever the checked value changes.
+pub(super) fn walls(pen: &mut dyn Pen, layout: &Layout) {
+    for wall in &layout.fences {
+        pen.line(&wall.corners, 4.0, Tint::Ink);
+        let starts = wall.corners.iter().rev().skip(1).filter(|corner| corner.x > layout.scale.left());
+        let posts: Vec<_> =
+            starts.map(|corner| upright(corner.x, corner.y - 7.0, corner.y + 2.0).into()).collect();
+        if !posts.is_empty() {
+            pen.lines(&posts, 3.0, Tint::Ink);
+        }
+    }
+}
