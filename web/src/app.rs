@@ -69,6 +69,7 @@ pub(crate) fn provide_state(session: Session) -> Room {
     let timeline = TimelineContext::new(source, session, zoom);
     let outcomes = Outcomes::new(session, timeline.timing_path());
     let lesson = Lesson::new(session, playback, tabs);
+    lesson.guide(zoom);
     outcomes.examine_when_idle(lesson);
     provide_context(session);
     provide_context(playback);

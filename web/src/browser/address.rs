@@ -31,7 +31,7 @@ fn requested_by(url: &str) -> Option<Result<Link, String>> {
 /// Returns the URL fragment of the open document, with the playhead and the open tab.
 pub(crate) fn link(session: Session, open: OpenTab) -> String {
     let mut link = session.link();
-    link.tab = open.name_in_link();
+    link.tab = Some(open.name_in_link());
     link.fragment()
 }
 
@@ -48,6 +48,9 @@ pub(crate) fn sync(session: Session, open: OpenTab, lesson: Lesson) {
         session.document.track();
         session.playhead.track();
         session.selected_fault.track();
+        session.view.track();
+        session.shows_all.track();
+        open.shows_chains.track();
         open.tab.track();
         open.goal.track();
         // Leave the URL as it is until the first change.
@@ -97,7 +100,8 @@ fn go(session: Session, open: OpenTab, lesson: Lesson, link: &Link) {
 
 /// Opens the tab or the lesson that the link names.
 fn show_tab(open: OpenTab, lesson: Lesson, link: &Link) {
-    open.follow_link(link.tab.as_deref());
+    // Earlier releases left out the tab "Now". Their links always have the playhead.
+    open.follow_link(link.tab.as_deref().or(link.at.map(|_| "now")));
     if link.tab.as_deref() == Some("lesson") {
         lesson.open(true);
     }

@@ -11,6 +11,7 @@ use crate::panels::fence::FenceSwitch;
 use crate::panels::legend::Legend;
 use crate::panels::now::Now;
 use crate::panels::rejection::Rejection;
+use crate::panels::steps::Steps;
 use crate::panels::transport::{EditButtons, PlaybackButtons, Reset, Speed, ViewButtons};
 use crate::panels::tune::Tune;
 use crate::panels::verdict::Verdict;
@@ -87,7 +88,8 @@ pub(super) fn figure(
                 {app.map(|page| page_link(session, page))}
             </div>
             <Show when=move || is_tune.get()><section id="tune" aria-label="Tune"><Tune is_open=is_tune /></section></Show>
-            <details class="figure-more">
+            <details class="figure-more"><summary>"Steps"</summary><Steps /></details>
+            <details id="all-events" class="figure-more">
                 <summary>"All events"</summary>
                 <p class="hint">{move || (!session.is_edited()).then(|| session.about())}</p>
                 <div id="events"><Events differs=alone /></div>
@@ -104,6 +106,8 @@ fn page_link(session: Session, page: String) -> impl IntoView {
     let href = move || {
         session.document.track();
         session.playhead.track();
+        session.view.track();
+        session.shows_all.track();
         session.selected_fault.track();
         format!("{page}#{}", session.link().fragment())
     };

@@ -117,7 +117,7 @@ pub(crate) fn Compared(height: Signal<Option<f64>>) -> impl IntoView {
         height,
     };
     let ctx = TimelineContext::new(source, session, Zoom::from_context());
-    let sentence = move || compare.problem().unwrap_or_else(|| run.read().headline.sentence.clone());
+    let sentence = move || compare.problem().unwrap_or_else(|| run.read().focus.summary.clone());
     let difference = move || match compare.first_difference() {
         Some(first) => format!("First difference at {}", fixed_seconds(first)),
         None => "No difference".to_owned(),

@@ -8,11 +8,13 @@ use crate::ui::terms::TERMS;
 type Shape = &'static [(&'static str, &'static str)];
 
 #[rustfmt::skip]
-const SHAPES: [(Shape, &str); 17] = [
+const SHAPES: [(Shape, &str); 19] = [
+    (&[("ink", "M9 8a7 7 0 1 0 14 0a7 7 0 1 0-14 0"), ("on", "M14 6l2-2v8")],
+        "a step of the explanation; Why has its sentence"),
+    (&[("wash", "M0 2h30v12h-30z"), ("ink", "M27.5 3h4v10h-4z"), ("line", "M9 10v4M18 10v4")],
+        "lease that the lock service has granted. Drag its end to change the lease. Each tick is a renewal"),
     (&[("band", "M0 3h32v10h-32z"), ("accent", "M0 3h2.5v10h-2.5z")],
         "leader of the lock service, with its term"),
-    (&[("wash", "M0 5h32v6h-32z"), ("line", "M9 3v10M18 3v10"), ("ink", "M24.5 8a3.5 3.5 0 1 0 7.0 0a3.5 3.5 0 1 0-7.0 0")],
-        "lease at the lock service; each tick is a renewal. Drag the dot at its end to change the lease"),
     (&[("own", "M0 2h32v12h-32z")],
         "the worker believes that it holds the lock, with this token"),
     (&[("past", "M1 2.5h30v11h-30z"), ("line", "M6 13l8-10M14 13l8-10M22 13l8-10")],
@@ -25,8 +27,10 @@ const SHAPES: [(Shape, &str); 17] = [
         "stop time checked, not reached yet; renewal failed"),
     (&[("dots", "M0 8h32")],
         "waiting for the lock"),
-    (&[("step", "M0 12h14V4h18")],
-        "fence of a store: the highest token that it has seen. Writes with a lower token are rejected"),
+    (&[("ink", "M0 9h32v4h-32zM12 3h3v6h-3z")],
+        "check of a store, such as its fence: the highest token that it has seen. A rejected write ends here"),
+    (&[("own", "M0 2h17v12h-17z"), ("bad", "M18 2h14v12h-14z"), ("on", "M20 13l6-10M26 13l6-10")],
+        "data of a store, in the colour of its last writer; striped if that write did damage"),
     (&[("line", "M16 0v11"), ("own", "M12 9h8l-4 7z")],
         "a write on its way from the worker to the store, with its token"),
     (&[("own", "M6 3l5 5-5 5-5-5z"), ("own", "M12.5 8a4.5 4.5 0 1 0 9.0 0a4.5 4.5 0 1 0-9.0 0"), ("own", "M23 3.5h9v9h-9z")],
@@ -61,7 +65,7 @@ pub(crate) fn Legend() -> impl IntoView {
             <p class="hint">"Each worker and its writes share a colour. Hover for details, click to see the causes."</p>
             <dl>{TERMS.into_iter().map(term).collect_view()}</dl>
             <p class="hint">
-                "Keys: Space plays; comma and full stop go to the previous and the next event; + and − zoom, 0 shows all, [ and ] move;
+                "Keys: Space plays; comma and full stop go to the previous and the next event; + and − zoom, 0 fits, [ and ] move;
                 Ctrl+Z undoes; Escape deselects. On a fault: arrow keys move it, Delete removes it, D duplicates it, N moves it to the next
                 change of the outcome."
             </p>

@@ -21,6 +21,7 @@ pub(crate) mod now;
 pub(crate) mod rejection;
 mod setup;
 pub(crate) mod side_panel;
+pub(crate) mod steps;
 mod story_list;
 pub(crate) mod transport;
 pub(crate) mod tune;

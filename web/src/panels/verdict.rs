@@ -2,9 +2,8 @@
 
 use document::model::EventKind;
 use kernel::SimTime;
-use leptos::html;
 use leptos::prelude::*;
-use scenario::{Event, Headline, Run, Tone};
+use scenario::{Event, Run, Tone};
 use timeline::tone_style;
 
 use crate::state::conclusion::Conclusion;
@@ -13,12 +12,37 @@ use crate::state::outcomes::{OtherStarts, Outcomes};
 use crate::state::playback::Playback;
 use crate::state::session::Session;
 use crate::state::tab::{OpenTab, Tab};
-use crate::ui::canvas::{on_resize, width_of};
-use crate::ui::format::px;
-use crate::ui::signal::{Depend as _, SetIfChanged as _};
 use crate::ui::terms::WithTerms;
 
-/// The verdict and its explanation. Colour, icon and a word for screen readers show the tone.
+/// The three lines of the verdict.
+#[derive(Clone, Default, PartialEq)]
+struct Lines {
+    tone: Tone,
+    summary: String,
+    cause: String,
+    /// A failure of availability, and the results of other runs. Only this line changes when a search ends.
+    note: String,
+}
+
+impl Lines {
+    fn of(session: Session, conclusion: Conclusion, other_starts: Option<OtherStarts>) -> Self {
+        let focus = &session.run.read().focus;
+        let (tone, outlook) = match other_starts {
+            // The document's own fault does damage, whatever other faults did.
+            Some(other_starts) => (Tone::Fault, other_starts.sentence),
+            None => (conclusion.headline.read().tone, conclusion.outlook()),
+        };
+        let note =
+            format!("{} {outlook}", focus.availability.as_deref().unwrap_or_default()).trim().to_owned();
+        Self { tone, summary: focus.summary.clone(), cause: focus.cause.clone(), note }
+    }
+
+    fn plain(summary: String, cause: &str) -> Self {
+        Self { summary, cause: cause.to_owned(), ..Self::default() }
+    }
+}
+
+/// The verdict, at a fixed height. Colour, icon and a word for screen readers show the tone.
 /// Shows the latest event instead while the run is played, and a question while the result is hidden.
 /// The children are further buttons.
 #[component]
@@ -29,18 +53,18 @@ pub(crate) fn Verdict(#[prop(optional)] children: Option<Children>) -> impl Into
     let playing = Playback::from_context().playing;
     let other_starts =
         Memo::new(move |_| outcomes.other_starts().filter(|_| !session.hides_result() && !playing.get()));
-    let headline = Memo::new(move |_| match session.progress.get() {
-        _ if playing.get() => session.run.with(|run| event_headline(run, session.at())),
-        _ if session.hides_result() => question_headline(),
-        Some(progress) => progress_headline(progress),
-        None => match (other_starts.get(), conclusion.headline.get()) {
-            (Some(OtherStarts { sentence, .. }), headline) => {
-                // The document's own fault does damage, whatever other faults did.
-                let outlook = if headline.tone == Tone::Good { String::new() } else { headline.outlook };
-                Headline { tone: Tone::Fault, data: sentence.clone(), sentence, outlook, ..headline }
-            }
-            (None, headline) => headline,
-        },
+    let lines = Memo::new(move |_| match session.progress.get() {
+        _ if playing.get() => session.run.with(|run| latest_event(run, session.at())),
+        _ if session.hides_result() => Lines::plain(
+            "What happens next?".to_owned(),
+            "The result stays hidden until you have answered the question about it.",
+        ),
+        // In steps of 10 %, so that a screen reader can follow.
+        Some(progress) => Lines::plain(
+            format!("Simulating: {} %", progress / 10 * 10),
+            "This scenario takes a while. Meanwhile, the page shows the previous result.",
+        ),
+        None => Lines::of(session, conclusion, other_starts.get()),
     });
     let is_complete = move || session.hides_result() || playing.get() || !conclusion.ends_early();
     let show_harm = move |_| {
@@ -49,29 +73,19 @@ pub(crate) fn Verdict(#[prop(optional)] children: Option<Children>) -> impl Into
             session.commit(&[edit]);
         }
     };
-    let style = move || tone_style(headline.read().tone);
-    let part = move |read: fn(&Headline) -> &str| Memo::new(move |_| read(&headline.read()).to_owned());
-    let (sentence, because) = (part(|headline| &headline.sentence), part(|headline| &headline.because));
-    let root = NodeRef::<html::Div>::new();
-    let tallest = tallest_height(session, root);
-    // The verdict keeps its height during a drag, so that the timeline stays under the pointer.
-    let height = move || session.is_dragging.get().then(|| px(tallest.get_untracked()));
+    let style = move || tone_style(lines.read().tone);
+    let part = move |read: fn(&Lines) -> &str| Memo::new(move |_| read(&lines.read()).to_owned());
+    let (summary, cause) = (part(|lines| &lines.summary), part(|lines| &lines.cause));
     view! {
-        <div id="verdict" class=move || format!("verdict {}", style().class) node_ref=root style:height=height
-            style=("--tallest", move || px(tallest.get()))>
+        <div id="verdict" class=move || format!("verdict {}", style().class)>
             <svg class="verdict-icon" viewBox="0 0 24 24" role="img" aria-label=move || style().word>
                 <circle cx="12" cy="12" r="12" />
                 <path d=move || style().icon />
             </svg>
             <div class="verdict-lines" aria-live="polite" aria-atomic="true">
-                <span class="verdict-subject">{part(|headline| timeline::subjects(headline).0)}</span>
-                <div>
-                    <h2 class="verdict-sentence"><WithTerms text=sentence before=String::new() /></h2>" "
-                    <p class="verdict-because"><WithTerms text=because before=sentence /></p>" "
-                    <p class="verdict-outlook">{part(|headline| &headline.outlook)}</p>
-                </div>
-                <span class="verdict-subject">{part(|headline| timeline::subjects(headline).1)}</span>
-                <p class="verdict-second">{part(Headline::second)}</p>
+                <h2 class="verdict-sentence"><WithTerms text=summary before=String::new() /></h2>" "
+                <p class="verdict-because"><WithTerms text=cause before=summary /></p>" "
+                <p class="verdict-outlook">{part(|lines| &lines.note)}</p>
             </div>
             <div class="verdict-buttons">
                 {children.map(|children| children())}
@@ -80,26 +94,6 @@ pub(crate) fn Verdict(#[prop(optional)] children: Option<Children>) -> impl Into
             </div>
         </div>
     }
-}
-
-/// Tracks the largest height that the verdict has had for this story at this width. It keeps that height, so
-/// that the timeline does not move up and down with the length of the text.
-fn tallest_height(session: Session, root: NodeRef<html::Div>) -> RwSignal<f64> {
-    let tallest = RwSignal::new(0.0);
-    let measure = move || {
-        if let Some(root) = root.try_get_untracked().flatten() {
-            tallest.set_if_changed(root.get_bounding_client_rect().height());
-        }
-    };
-    on_resize(root, move |_| measure());
-    let (width, story) = (width_of(root), Memo::new(move |_| session.choice.read().story.clone()));
-    Effect::new(move || {
-        width.track();
-        story.depend();
-        tallest.set(0.0);
-        request_animation_frame(measure);
-    });
-    tallest
 }
 
 /// The page's buttons in the verdict. A figure has neither fixes nor a document editor.
@@ -122,36 +116,15 @@ pub(crate) fn VerdictButtons() -> impl IntoView {
 }
 
 /// Returns the latest event that changes who holds the lock, or that is a fault or its effect.
-fn event_headline(run: &Run, at: SimTime) -> Headline {
+fn latest_event(run: &Run, at: SimTime) -> Lines {
     let is_shown = |event: &&Event| {
         let changes_holder =
             matches!(event.kind, EventKind::Acquired | EventKind::Expired | EventKind::Released);
         event.at <= at && (event.tone != Tone::Plain || changes_holder)
     };
-    let (tone, sentence) = match run.events.iter().rfind(is_shown) {
+    let (tone, summary) = match run.events.iter().rfind(is_shown) {
         Some(event) => (event.tone, event.text.clone()),
         None => (Tone::Plain, "The simulation starts.".to_string()),
     };
-    Headline { tone, sentence, ..Headline::default() }
-}
-
-/// Returns the headline while the result is hidden.
-fn question_headline() -> Headline {
-    Headline {
-        tone: Tone::Plain,
-        sentence: "What happens next?".to_string(),
-        because: "The result stays hidden until you have answered the question about it.".to_string(),
-        ..Headline::default()
-    }
-}
-
-/// Returns the headline during a long simulation. It changes in steps of 10 %, so that a screen
-/// reader can follow.
-fn progress_headline(progress: u32) -> Headline {
-    Headline {
-        tone: Tone::Plain,
-        sentence: format!("Simulating: {} %", progress / 10 * 10),
-        because: "This scenario takes a while. Meanwhile, the page shows the previous result.".to_string(),
-        ..Headline::default()
-    }
+    Lines { tone, summary, ..Lines::default() }
 }

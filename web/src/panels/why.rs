@@ -1,4 +1,5 @@
-//! The tab Why: the scenario's description, the causes of the verdict, and the verdicts of changed scenarios.
+//! The tab Why: the steps and the scenario's description; on request the whole verdict, its causes, and the verdicts
+//! of changed scenarios.
 
 use document::text::count;
 use leptos::prelude::*;
@@ -6,9 +7,11 @@ use scenario::why::{self, Counterfactual, Difference, Link, otherwise};
 use scenario::{Event, Group, Run};
 
 use crate::panels::compare::CompareWith;
+use crate::panels::steps::Steps;
 use crate::state::compare::Compare;
 use crate::state::conclusion::Conclusion;
 use crate::state::session::{Session, ValidDocument};
+use crate::state::tab::OpenTab;
 use crate::ui::colours::tone_class;
 use crate::ui::format::seconds_column;
 use crate::ui::in_place::{Editable, EditableText};
@@ -21,11 +24,19 @@ const QUIET_MS: u32 = 250;
 
 #[component]
 pub(super) fn Why() -> impl IntoView {
+    let (session, is_open) = (Session::from_context(), OpenTab::from_context().shows_chains);
     view! {
-        <About />
-        <Chains />
-        <div class="panel-head"><h2>"What if?"</h2><CompareWith /></div>
-        <Alternatives />
+        <Steps />
+        <div hidden=move || session.hides_result()>
+            <About />
+            <button id="why-more" type="button" class="chip" aria-expanded=move || is_open.get().to_string()
+                on:click=move |_| is_open.update(|is_open| *is_open = !*is_open)>"Full verdict, and what if?"</button>
+            <Show when=move || is_open.get()>
+                <Chains />
+                <div class="panel-head"><h2>"What if?"</h2><CompareWith /></div>
+                <Alternatives />
+            </Show>
+        </div>
     }
 }
 
@@ -62,7 +73,7 @@ fn Chains() -> impl IntoView {
             run = Shared::new(concluded);
         }
         let chains: Vec<_> = why::why(&run).iter().map(|why| chain(session, &run, why)).collect();
-        view! { {chains.is_empty().then(|| view! { <p class="no-chain">{text}</p> })} {chains} }
+        view! { <p id="full-verdict">{text}</p> {chains} }
     }
 }
 
@@ -75,7 +86,7 @@ fn chain(session: Session, run: &Run, why: &why::Why) -> impl IntoView + use<> {
     let link = |link: &Link| {
         let Event { at, tone, text, .. } = link.event_in(run)?.clone();
         let unknown = (link.observable == Some(false))
-            .then(|| view! { " "<i>{format!("{actor} could not know this")}</i> });
+            .then(|| view! { " "<i>{format!("({actor} could not know this)")}</i> });
         Some(view! {
             <li class=tone_class(tone)>
                 <button type="button" class="row-button" on:click=move |_| session.seek(at)>

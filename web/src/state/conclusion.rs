@@ -53,6 +53,15 @@ impl Conclusion {
         expect_context()
     }
 
+    /// Returns the results of other runs in a few words.
+    pub(crate) fn outlook(self) -> String {
+        let (safety, outlook) = (safety_of(self.subject, self.safety), self.headline.read().outlook.clone());
+        match outlook.strip_suffix(&safety.text()) {
+            Some(longer_run) => format!("{longer_run}{}", safety.summary()),
+            None => outlook,
+        }
+    }
+
     /// Returns true if the search has found no damage from pauses and partitions of a holder.
     pub(crate) fn is_protected(self) -> bool {
         let checks_nothing =

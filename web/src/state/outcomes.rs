@@ -300,8 +300,12 @@ impl Outcomes {
             let strip = strip.as_ref()?;
             let info = FaultInfo::find(&run, fault)?;
             let start = info.times.map_or(SimTime::ZERO, |times| times.0);
-            let edit = (start_of(fault), duration(middle_of_harm(strip, start)?.as_micros()));
-            let sentence = strip.luck(&run.scenario, &info.text);
+            let at = middle_of_harm(strip, start)?;
+            let edit = (start_of(fault), duration(at.as_micros()));
+            let result =
+                if run.scenario.store.is_empty() { "two workers work at once" } else { "it does damage" };
+            let noun = run.topology.faults[usize::from(info.id.0)].noun();
+            let sentence = format!("Move {noun} to {}, and {result}.", document::text::instant(at));
             Some(OtherStarts { sentence, fault: fault.clone(), edit })
         });
         if let Some(other_starts) = harmful {

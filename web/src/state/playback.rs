@@ -42,17 +42,12 @@ impl Playback {
     }
 
     /// Starts or pauses playback. At the end, and at the decisive event where a document opens, starts
-    /// shortly before the first fault.
+    /// shortly before the first step.
     pub(crate) fn toggle(self) {
         let starts = !self.playing.get_untracked();
         let at = self.session.playhead.get_untracked();
-        let begin = self.session.run.with_untracked(|run| {
-            let first =
-                run.facts.blocks.iter().map(|block| block.from).min().unwrap_or(SimTime::ZERO).min(at);
-            let lead = Span::from_micros(run.horizon().as_micros() / 20);
-            (at == decisive_instant(run))
-                .then(|| SimTime::ZERO + first.since(SimTime::ZERO).saturating_sub(lead))
-        });
+        let begin =
+            self.session.run.with_untracked(|run| (at == decisive_instant(run)).then_some(run.focus.from));
         if starts && (at >= self.session.end() || begin.is_some()) {
             self.session.seek(begin.unwrap_or(SimTime::ZERO));
         }

@@ -40,7 +40,7 @@ const TABS: [(Tab, &str, &str); 13] = [
 
 impl Tab {
     /// The tabs that are always listed. A button opens each of the others.
-    pub(crate) const LISTED: [Self; 5] = [Self::Now, Self::Why, Self::Events, Self::Tune, Self::Setup];
+    pub(crate) const LISTED: [Self; 5] = [Self::Why, Self::Now, Self::Events, Self::Tune, Self::Setup];
 
     pub(crate) fn id(self) -> &'static str {
         TABS[self as usize].1
@@ -53,6 +53,7 @@ impl Tab {
     fn named(name: &str) -> Option<Self> {
         match name {
             "state" => Some(Self::Now),
+            "steps" => Some(Self::Why),
             "curves" => Some(Self::Tune),
             _ => TABS.iter().find(|(_, id, _)| *id == name).map(|(tab, ..)| *tab),
         }
@@ -64,6 +65,8 @@ pub(crate) struct OpenTab {
     pub(crate) tab: RwSignal<Tab>,
     /// True if "Now" shows the state of every process.
     pub(crate) shows_details: RwSignal<bool>,
+    /// True if "Why" shows more than the steps.
+    pub(crate) shows_chains: RwSignal<bool>,
     /// The goal of Tune.
     pub(crate) goal: RwSignal<Option<Goal>>,
     /// Notifies the side panel that a button elsewhere has opened a tab.
@@ -73,7 +76,8 @@ pub(crate) struct OpenTab {
 impl OpenTab {
     pub(crate) fn new() -> Self {
         Self {
-            tab: RwSignal::new(Tab::Now),
+            tab: RwSignal::new(Tab::Why),
+            shows_chains: RwSignal::new(false),
             shows_details: RwSignal::new(false),
             goal: RwSignal::new(None),
             requested: Trigger::new(),
@@ -92,7 +96,7 @@ impl OpenTab {
 
     /// Opens a tab, or leaves it if it is open.
     pub(crate) fn toggle(self, tab: Tab) {
-        self.show(if self.tab.get_untracked() == tab { Tab::Now } else { tab });
+        self.show(if self.tab.get_untracked() == tab { Tab::Why } else { tab });
     }
 
     /// Opens the tab that a link names, if it exists. A goal can follow the name after a comma.
@@ -102,15 +106,16 @@ impl OpenTab {
         if let Some(tab) = name.and_then(Tab::named) {
             self.tab.set(tab);
             self.shows_details.set(name == Some("state"));
+            self.shows_chains.set(name == Some("why"));
         }
     }
 
-    /// Returns the name for a link; `None` for the tab with which the page starts.
-    pub(crate) fn name_in_link(self) -> Option<String> {
+    /// Returns the name for a link.
+    pub(crate) fn name_in_link(self) -> String {
         match (self.tab.get_untracked(), self.goal.get_untracked()) {
-            (Tab::Now, _) => None,
-            (tab @ Tab::Tune, Some(goal)) => Some(format!("{},{goal}", tab.id())),
-            (tab, _) => Some(tab.id().to_owned()),
+            (Tab::Why, _) if !self.shows_chains.get_untracked() => "steps".to_owned(),
+            (tab @ Tab::Tune, Some(goal)) => format!("{},{goal}", tab.id()),
+            (tab, _) => tab.id().to_owned(),
         }
     }
 }

@@ -1,10 +1,12 @@
-//! Zoom: the part of the run that the timeline shows.
+//! The part of the run that the timeline shows: the frame that fits the focus, and the user's changes to it.
 
-use kernel::SimTime;
+use kernel::{ProcessId, SimTime};
 use leptos::prelude::*;
-use timeline::{Scale, View};
+use scenario::{Focus, Group, Run};
+use timeline::{Detail, Frame, Scale, View};
 
 use crate::state::session::Session;
+use crate::ui::shared::Shared;
 use crate::ui::signal::SetIfChanged as _;
 
 /// Zoom factors of a click or key press, and of a notch of the mouse wheel.
@@ -14,21 +16,91 @@ const NOTCH: f64 = 0.85;
 #[derive(Clone, Copy)]
 pub(crate) struct Zoom {
     session: Session,
-    /// `None` shows the whole run, whatever its length.
-    view: RwSignal<Option<View>>,
+    /// Focus of a lesson's step, which replaces that of the run.
+    lesson_focus: RwSignal<Option<Focus>>,
+    /// Number of requests to fit the frame.
+    fits: RwSignal<u32>,
+    fitted: Memo<Fitted>,
+    /// The user's choice to see the lanes of the servers, or not; `None` leaves it to the run.
+    shows_servers: RwSignal<Option<bool>>,
+    /// True if the user has unfolded the lanes that take no part.
+    shows_others: RwSignal<bool>,
+    /// The frame with all of the user's changes.
+    pub(crate) frame: Memo<Frame>,
     /// Keep the playhead in view.
     pub(crate) follows: RwSignal<bool>,
     /// Draw messages as lines.
     pub(crate) messages: RwSignal<bool>,
 }
 
+/// A frame that was fitted to a focus. It stays while the run is edited, so that the picture holds still.
+#[derive(Clone, PartialEq)]
+struct Fitted {
+    /// Everything whose change needs a new frame: the opened document, its processes, its duration, and requests.
+    key: (u32, Vec<String>, SimTime, u32),
+    run: Shared<Run>,
+    frame: Frame,
+}
+
+impl Fitted {
+    /// Returns the frame for a run after an edit that is no drag. The view stays if it has all steps.
+    fn edited(&self, run: &Run, focus: &Focus) -> Frame {
+        let View { from, to } = self.frame.view;
+        let mut frame = Frame::of(focus);
+        if run.focus.steps.iter().all(|step| (from..=to).contains(&step.at)) {
+            frame.view = self.frame.view;
+            frame.unfold(self.frame.processes.iter().flatten().copied());
+        }
+        frame
+    }
+}
+
 impl Zoom {
     pub(crate) fn new(session: Session) -> Self {
+        let (lesson_focus, fits) = (RwSignal::new(None::<Focus>), RwSignal::new(0));
+        let fitted = Memo::new(move |last: Option<&Fitted>| {
+            let (run, is_dragging, lesson) =
+                (session.run.get(), session.is_dragging.get(), lesson_focus.get());
+            let key = (session.openings.get(), session.kinds.read().1.clone(), run.horizon(), fits.get());
+            let focus = lesson.as_ref().unwrap_or(&run.focus);
+            let mut frame = match last.filter(|last| last.key == key) {
+                None => Frame::of(focus),
+                Some(last) if is_dragging || last.run == run => last.frame.clone(),
+                Some(last) => last.edited(&run, focus),
+            };
+            if !is_dragging {
+                frame.unfold_active(&run);
+            }
+            Fitted { key, run, frame }
+        });
+        let (shows_servers, shows_others) = (RwSignal::new(None), RwSignal::new(false));
+        let frame = Memo::new(move |last: Option<&Frame>| {
+            let run = session.run.get();
+            let mut frame =
+                if session.shows_all.get() { Frame::all(&run) } else { fitted.read().frame.clone() };
+            if let Some(view) = session.view.get().map(|view| view.within(run.horizon())) {
+                if view.span() * 2 <= frame.view.span() {
+                    frame.detail = Detail::All;
+                }
+                frame.view = view;
+                frame.unfold_active(&run);
+            }
+            if let Some(last) = last.filter(|_| session.is_dragging.get()) {
+                frame.processes.clone_from(&last.processes);
+            }
+            folded(frame, &run, shows_servers.get(), shows_others.get())
+        });
+        let (follows, messages) = (RwSignal::new(true), RwSignal::new(false));
         let zoom = Self {
             session,
-            view: RwSignal::new(None),
-            follows: RwSignal::new(true),
-            messages: RwSignal::new(false),
+            lesson_focus,
+            fits,
+            fitted,
+            shows_servers,
+            shows_others,
+            frame,
+            follows,
+            messages,
         };
         Effect::new(move || {
             let at = session.playhead.get();
@@ -36,6 +108,8 @@ impl Zoom {
                 zoom.show(at);
             }
         });
+        Effect::new(move || zoom.show_selected_fault());
+        Effect::watch(move || session.openings.get(), move |_, _, _| zoom.fold_again(), false);
         zoom
     }
 
@@ -47,27 +121,90 @@ impl Zoom {
         self.session.run.with_untracked(|run| run.horizon())
     }
 
-    /// Returns the visible part of a run that ends at `horizon`; `None` if all of it is visible.
-    pub(crate) fn of(self, horizon: SimTime) -> Option<View> {
-        let view = self.view.get().map(|view| view.within(horizon));
-        view.filter(|view| !view.is_whole(horizon))
-    }
-
+    /// Returns true if the user has made the view shorter than the fitted one.
     pub(crate) fn is_zoomed_in(self) -> bool {
         let horizon = self.session.run.with(|run| run.horizon());
-        self.of(horizon).is_some()
+        let fitted =
+            if self.session.shows_all.get() { View::whole(horizon) } else { self.fitted.read().frame.view };
+        self.frame.read().view.span() < fitted.span()
     }
 
-    /// Scrolls an instant into view.
+    pub(crate) fn is_whole(self) -> bool {
+        self.frame.read().view.is_whole(self.session.run.with(|run| run.horizon()))
+    }
+
+    /// Returns true if [`Self::fit`] would change the view.
+    pub(crate) fn can_fit(self) -> bool {
+        let wanted = Frame::of(self.lesson_focus.read().as_ref().unwrap_or(&self.session.run.read().focus));
+        let fitted = &self.fitted.read().frame;
+        let is_outdated = (fitted.view, fitted.magnified) != (wanted.view, wanted.magnified);
+        self.session.view.read().is_some() || (is_outdated && !self.session.shows_all.get())
+    }
+
+    /// Fits the view to the steps, or to the whole run if every detail is shown.
+    pub(crate) fn fit(self) {
+        self.session.view.set_if_changed(None);
+        self.fits.update(|fits| *fits += 1);
+    }
+
+    /// Fits the view to the step of a lesson; `None` returns to the run's focus.
+    pub(crate) fn fit_lesson(self, focus: Option<Focus>) {
+        if focus.is_some() || self.lesson_focus.read_untracked().is_some() {
+            self.lesson_focus.set(focus);
+            self.fit();
+        }
+    }
+
+    /// Folds or unfolds the lanes of the servers, or else those of the other processes that take no part.
+    pub(crate) fn unfold(self, are_servers: bool, is_open: bool) {
+        if are_servers { self.shows_servers.set(Some(is_open)) } else { self.shows_others.set(is_open) }
+    }
+
+    fn fold_again(self) {
+        self.shows_servers.set_if_changed(None);
+        self.shows_others.set_if_changed(false);
+    }
+
+    /// Returns true if the user has unfolded the lanes that take no part.
+    pub(crate) fn shows_others(self) -> bool {
+        self.shows_others.get() && !self.session.shows_all.get()
+    }
+
+    /// Scrolls an instant into view. The fitted view stays as long as it has the instant.
     pub(crate) fn show(self, at: SimTime) {
+        let View { from, to } = self.frame.read_untracked().view;
+        if self.session.view.read_untracked().is_some() || !(from..=to).contains(&at) {
+            self.change(|view, horizon| view.scrolled_to(horizon, at));
+        }
+    }
+
+    /// Shows an event that the picture leaves out, and unfolds the servers if the user has folded them.
+    pub(crate) fn reveal(self, at: SimTime) {
+        self.shows_servers.update(|shows| *shows = shows.filter(|shows| *shows));
         self.change(|view, horizon| view.scrolled_to(horizon, at));
     }
 
+    /// Keeps the selected fault in view when it is selected, added, or moved by a key.
+    fn show_selected_fault(self) {
+        let (id, run) = (self.session.selected_fault.get(), self.session.run.get());
+        let is_selected = |fault: usize| Some(&*run.topology.faults[fault].id) == id.as_deref();
+        let Some(block) = run.facts.blocks.iter().find(|block| is_selected(block.fault.0.into())) else {
+            return;
+        };
+        let View { from, to } = self.frame.read_untracked().view;
+        if !self.session.is_dragging.get_untracked()
+            && (block.from > to || block.until.is_some_and(|until| until < from))
+        {
+            self.reveal(block.from);
+        }
+    }
+
     fn change(self, change: impl FnOnce(View, SimTime) -> View) {
-        let horizon = self.horizon();
-        let now = self.view.get_untracked().map_or(View::whole(horizon), |view| view.within(horizon));
-        let new = change(now, horizon);
-        self.view.set_if_changed(Some(new).filter(|view| !view.is_whole(horizon)));
+        let now = self.frame.read_untracked().view;
+        let new = change(now, self.horizon());
+        if new != now {
+            self.session.view.set(Some(new));
+        }
     }
 
     /// Zooms in or out at the playhead.
@@ -101,8 +238,19 @@ impl Zoom {
     pub(crate) fn pinch(self, held: (SimTime, SimTime), scale: &Scale, now: (f64, f64)) {
         self.change(|view, horizon| view.pinched(horizon, held, scale, now));
     }
+}
 
-    pub(crate) fn whole(self) {
-        self.view.set_if_changed(None);
+/// Applies the user's folds to a frame.
+fn folded(mut frame: Frame, run: &Run, shows_servers: Option<bool>, shows_others: bool) -> Frame {
+    let is_server = |process: &ProcessId| {
+        run.topology.members.get(process.index()).is_some_and(|member| member.group == Group::LockService)
+    };
+    let all = || run.topology.members.iter().map(|member| member.process);
+    frame.unfold(
+        all().filter(|process| if is_server(process) { shows_servers == Some(true) } else { shows_others }),
+    );
+    if shows_servers == Some(false) {
+        frame.processes.get_or_insert_with(|| all().collect()).retain(|process| !is_server(process));
     }
+    frame
 }

@@ -4,7 +4,7 @@ use kernel::{FaultId, SimTime};
 use leptos::prelude::*;
 use scenario::Topology;
 use timeline::paint::{self, Accent, Curtain};
-use timeline::{CausalCone, MessageArrow};
+use timeline::{CausalCone, MessageArrow, Rect};
 
 use super::TimelineContext;
 use crate::state::playback::Playback;
@@ -32,6 +32,8 @@ struct Highlights {
     curtain: Option<Curtain>,
     /// Ticks of the axis under the playhead's handle.
     covered_ticks: Vec<usize>,
+    /// The badge of a step, or the subject of a lesson.
+    spot: Option<Rect>,
 }
 
 impl Highlights {
@@ -73,6 +75,12 @@ pub(super) fn Picture() -> impl IntoView {
         Some(end) => Some(Curtain { x: x_of(end) + 10.0, opacity: 1.0 }),
         None => playing.get().then(|| Curtain { x: x_of(session.at()), opacity: 0.75 }),
     };
+    let spot = move || {
+        let (layout, step) = (ctx.layout.read(), session.pointed_step.get());
+        let badge = layout.steps.iter().find(|badge| Some(badge.step) == step).map(|badge| badge.area());
+        let subject = session.lesson_subject.get().filter(|_| ctx.run == session.run && !session.is_edited());
+        badge.or_else(|| subject.and_then(|(process, at)| layout.spot(&ctx.run.read().topology, process, at)))
+    };
     let accent = Memo::new(move |_| Highlights {
         fault: ctx.hover.with(|hover| hover.fault.clone()).or_else(|| session.selected_fault.get()),
         mark: ctx.hover.with(|hover| hover.mark),
@@ -80,6 +88,7 @@ pub(super) fn Picture() -> impl IntoView {
         cone: ctx.cone.get(),
         messages: messages.get(),
         curtain: curtain(),
+        spot: spot(),
         covered_ticks: ctx.layout.with(|layout| {
             let half_width = if layout.starts.is_some() { 52.0 } else { 36.0 };
             layout.ticks_under(layout.scale.x(session.at()), half_width * layout.options.type_scale)
@@ -97,9 +106,10 @@ pub(super) fn Picture() -> impl IntoView {
             return;
         };
         measure("paint", || {
-            let accent = accent.of(&run.topology);
+            let (spot, accent) = (accent.spot, accent.of(&run.topology));
             paint::picture(&mut CanvasPen::new(&picture, &palette), &layout, &accent);
             paint::words(&mut CanvasPen::new(&words, &palette), &layout, &accent);
+            spot.iter().for_each(|spot| paint::highlight(&mut CanvasPen::new(&words, &palette), spot));
         });
     };
     let track = move || {

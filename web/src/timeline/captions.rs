@@ -2,11 +2,12 @@
 
 use kernel::ProcessId;
 use leptos::prelude::*;
-use timeline::{Captions as Place, Heading, Scene};
+use timeline::{Captions as Place, Heading, LockLane, Scene};
 
 use super::TimelineContext;
 use crate::state::session::Session;
 use crate::state::tab::OpenTab;
+use crate::state::zoom::Zoom;
 use crate::ui::format::{px, rect_style};
 use crate::ui::in_place::{Editable, EditableText};
 
@@ -28,11 +29,19 @@ pub(super) fn Captions() -> impl IntoView {
         };
         layout.headings.iter().map(placed).collect::<Vec<_>>()
     });
+    let locks = Memo::new(move |_| {
+        let (layout, run) = (ctx.layout.read(), ctx.run.read());
+        let named =
+            |lane: &LockLane| (timeline::lock_caption(&Scene::of(&run), lane), rect_style(lane.caption));
+        layout.lock_lanes.iter().map(named).collect::<Vec<_>>()
+    });
+    let lock = |((name, note), style)| view! { <p class="caption lock" prop:style=style><b>{name}</b>" "<span>{note}</span></p> };
     let heading = |(title, style)| view! { <p class="heading" prop:style=style>{title}</p> };
     view! {
         <div class="captions" class:above=is_above>
             <div class="headings">{move || headings.get().into_iter().map(heading).collect_view()}</div>
             <div class="names">
+                {move || locks.get().into_iter().map(lock).collect_view()}
                 <For each=move || processes.get() key=|process| *process let:process><Caption process /></For>
             </div>
         </div>
@@ -48,7 +57,11 @@ fn Caption(process: ProcessId) -> impl IntoView {
         let layout = ctx.layout.read();
         layout.lane_of(process).map_or_else(String::new, |lane| rect_style(layout.lanes[lane].caption))
     });
-    let state = Memo::new(move |_| timeline::caption(&Scene::of(&ctx.run.read()), process, session.at()));
+    let zoom = Zoom::from_context();
+    let state = Memo::new(move |_| {
+        let (run, detail) = (ctx.run.read(), zoom.frame.read().detail);
+        timeline::caption(&Scene { detail, ..Scene::of(&run) }, process, session.at())
+    });
     let rename = move |new: String| {
         session.commit_change(&|document| document.rename_process(&name.get_untracked(), &new));
     };

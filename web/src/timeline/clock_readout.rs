@@ -1,4 +1,4 @@
-//! Shows the state of a process at the pointer, true time, and the host's clocks.
+//! Shows the state of a process at the pointer, true time, and the host's clocks, if these are wrong.
 
 use leptos::prelude::*;
 use timeline::Scene;
@@ -14,6 +14,8 @@ pub(super) fn ClockReadout() -> impl IntoView {
         let (lane, at) = ctx.hover.with(|hover| hover.at)?;
         ctx.layout.with(|layout| {
             let lane = layout.lanes.get(lane)?;
+            // Correct clocks are not worth covering a label.
+            layout.clocks.iter().find(|clock| clock.host == lane.host)?;
             let said = ctx.run.with(|run| {
                 let state = timeline::caption(&Scene::of(run), lane.process, at);
                 let state = if state.is_empty() { state } else { format!(" {state}") };

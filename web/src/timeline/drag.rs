@@ -4,7 +4,8 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use kernel::FaultId;
+use gloo_timers::callback::Timeout;
+use kernel::{FaultId, SimTime};
 use leptos::ev::{MouseEvent, PointerEvent};
 use leptos::prelude::*;
 use timeline::{BlockPart, FaultDrag, Hit, Point, SkewDrag, tolerance};
@@ -33,6 +34,10 @@ enum Gesture {
 
 /// Maximum movement of a tap, in pixels.
 const TAP: f64 = 8.0;
+/// Width of the edges at which a drag pans, and the longest step of that, in pixels.
+const EDGE: f64 = 8.0;
+const PAN_MAX: f64 = 24.0;
+const PAN_EVERY_MS: u32 = 30;
 
 /// Handles pointer events of a timeline.
 #[derive(Clone)]
@@ -43,6 +48,8 @@ pub(super) struct PointerHandler {
     zoom: Zoom,
     gesture: Rc<RefCell<Gesture>>,
     touches: Rc<RefCell<Touches>>,
+    /// Next step of the view during a drag at an edge.
+    next_pan: Rc<RefCell<Option<Timeout>>>,
 }
 
 /// Handlers for pointer down, move, up and cancel.
@@ -52,7 +59,15 @@ pub(super) const HANDLERS: [fn(&PointerHandler, &PointerEvent); 4] =
 impl PointerHandler {
     pub(super) fn new(session: Session, ctx: TimelineContext, zoom: Zoom) -> Self {
         let gesture = Rc::new(RefCell::new(Gesture::None));
-        Self { session, outcomes: Outcomes::from_context(), ctx, zoom, gesture, touches: Rc::default() }
+        Self {
+            session,
+            outcomes: Outcomes::from_context(),
+            ctx,
+            zoom,
+            gesture,
+            touches: Rc::default(),
+            next_pan: Rc::default(),
+        }
     }
 
     fn gesture(&self) -> Gesture {
@@ -90,6 +105,13 @@ impl PointerHandler {
                 self.timing_drag(handle, from)
             }
             Some(Hit::Lane(_) | Hit::TimingHandle(_)) => Gesture::Scrub,
+            None if self.is_on_lock_lane(at) => {
+                if coarse {
+                    Gesture::Tap { at }
+                } else {
+                    Gesture::Scrub
+                }
+            }
             None => Gesture::None,
         };
         if let Gesture::Scrub = gesture {
@@ -119,6 +141,7 @@ impl PointerHandler {
         if self.touches.borrow_mut().moved(event, at.x, self.zoom) || !event.is_primary() {
             return;
         }
+        self.next_pan.take();
         match self.gesture() {
             Gesture::Drag(drag) => self.drag(drag, drag_point(at, event), SnapsTo::of(event)),
             Gesture::Scrub => self.scrub(at.x),
@@ -128,7 +151,15 @@ impl PointerHandler {
     }
 
     fn drag(&self, mut drag: Drag, at: Point, snaps_to: SnapsTo) {
-        let edits = drag.edits(at, snaps_to, self.outcomes);
+        let scale = self.ctx.layout.with_untracked(|layout| layout.scale);
+        // At an edge the view follows the pointer, so that a drag can reach the whole run.
+        let beyond = at.x - at.x.clamp(scale.left() + EDGE, scale.right() - EDGE);
+        if beyond != 0.0 && drag.has_moved.0 {
+            self.zoom.pan(scale.micros_of(beyond.clamp(-PAN_MAX, PAN_MAX)));
+            self.repeat_drag(at, snaps_to);
+        }
+        let scale = self.ctx.layout.with_untracked(|layout| layout.scale);
+        let edits = drag.edits(at, &scale, snaps_to, self.outcomes);
         match drag.history_version {
             _ if edits.is_empty() => return,
             None => {
@@ -145,6 +176,25 @@ impl PointerHandler {
         self.session.edit(&edits);
     }
 
+    /// Goes on with a drag while the pointer rests at an edge and the view can move.
+    fn repeat_drag(&self, at: Point, snaps_to: SnapsTo) {
+        let this = self.clone();
+        let drawn = self.ctx.layout.with_untracked(|layout| layout.scale);
+        let is_at_end = if at.x < drawn.left() + EDGE {
+            drawn.from() == SimTime::ZERO
+        } else {
+            drawn.to() >= self.ctx.run.read_untracked().horizon()
+        };
+        let repeat = move || {
+            if let (Gesture::Drag(drag), Some(())) =
+                (this.gesture(), this.ctx.layout.try_with_untracked(|_| ()))
+            {
+                this.drag(drag, at, snaps_to);
+            }
+        };
+        self.next_pan.replace((!is_at_end).then(|| Timeout::new(PAN_EVERY_MS, repeat)));
+    }
+
     fn up(&self, event: &PointerEvent) {
         self.touches.borrow_mut().up(event);
         if let (Gesture::Tap { at }, Some(now)) = (self.gesture(), self.point(event))
@@ -153,6 +203,7 @@ impl PointerHandler {
             match self.hit(now, event) {
                 Some(Hit::Mark(mark)) => self.seek_mark(mark),
                 Some(Hit::Lane(_) | Hit::TimingHandle(_)) => self.scrub(now.x),
+                None if self.is_on_lock_lane(now) => self.scrub(now.x),
                 Some(Hit::Fault(..) | Hit::Axis | Hit::Playhead) | None => {}
             }
             self.show_timing_handle(now);
@@ -192,6 +243,10 @@ impl PointerHandler {
                 hidden_after.is_some_and(|end| layout.scale.x(end) < at.x && at.y > layout.plot.y);
             if is_hidden { None } else { layout.hit(at, tolerance, Some(playhead)) }
         })
+    }
+
+    fn is_on_lock_lane(&self, at: Point) -> bool {
+        self.ctx.layout.with_untracked(|layout| layout.lock_lanes.iter().any(|lane| lane.rect.contains(at)))
     }
 
     fn id_of(&self, fault: FaultId) -> Option<String> {
@@ -268,6 +323,7 @@ impl PointerHandler {
             Some(Hit::TimingHandle(_)) | None => Hover::default(),
         };
         self.ctx.hover.set_if_changed(hover);
+        self.session.pointed_step.set_if_changed(self.ctx.layout.with_untracked(|layout| layout.step_at(at)));
     }
 }
 

@@ -16,7 +16,8 @@ pub(super) struct Drag {
     /// Start of the drag: from the left of the timeline, and from the top of the window, because the lanes can
     /// move during the drag.
     pub(super) from: Point,
-    pub(super) scale: Scale,
+    /// Instant at the start of the drag, in microseconds. The view can move during the drag.
+    pub(super) held: i64,
     /// True once the pointer has begun to move sideways, and up or down.
     pub(super) has_moved: (bool, bool),
     /// State of the edit history after the first move.
@@ -25,16 +26,29 @@ pub(super) struct Drag {
 
 impl Drag {
     pub(super) fn new(what: DragTarget, from: Point, scale: Scale) -> Self {
-        Self { what, skew: None, from, scale, has_moved: (false, false), history_version: None }
+        Self {
+            what,
+            skew: None,
+            from,
+            held: scale.micros_at(from.x),
+            has_moved: (false, false),
+            history_version: None,
+        }
     }
 
     /// Returns the edits for the pointer's position.
-    pub(super) fn edits(&mut self, at: Point, snaps_to: SnapsTo, outcomes: Outcomes) -> Vec<Edit> {
+    pub(super) fn edits(
+        &mut self,
+        at: Point,
+        scale: &Scale,
+        snaps_to: SnapsTo,
+        outcomes: Outcomes,
+    ) -> Vec<Edit> {
         let (right, up) = (at.x - self.from.x, self.from.y - at.y);
-        let micros = self.scale.micros_of(right);
+        let micros = scale.micros_at(at.x) - self.held;
         self.has_moved.0 |= if self.skew.is_some() { right.abs() > SKEW_SLACK } else { micros != 0 };
         self.has_moved.1 |= up.abs() > SKEW_SLACK;
-        let start = self.has_moved.0.then(|| self.what.moved(micros, &self.scale, snaps_to, outcomes));
+        let start = self.has_moved.0.then(|| self.what.moved(micros, scale, snaps_to, outcomes));
         let size = self.skew.as_ref().filter(|_| self.has_moved.1).map(|skew| skew.moved(up));
         start.into_iter().chain(size).flatten().collect()
     }
@@ -75,6 +89,7 @@ impl DragTarget {
 }
 
 /// Target to which a dragged fault snaps.
+#[derive(Clone, Copy)]
 pub(super) enum SnapsTo {
     /// Start times that do damage.
     Harm,

@@ -1,7 +1,9 @@
 //! Drop target for new faults.
 
+use kernel::{ProcessId, SimTime};
 use leptos::ev::PointerEvent;
 use leptos::prelude::*;
+use scenario::{Group, Run};
 
 use super::{DropPoint, TimelineContext};
 use crate::ui::format::{fixed_seconds, px};
@@ -13,11 +15,26 @@ impl TimelineContext {
         let root = self.root.get_untracked()?;
         let at = position(event, &root);
         self.layout.with_untracked(|layout| {
-            let lane = layout.lanes.iter().find(|lane| lane.rect.contains(at))?;
-            let name = self.run.with_untracked(|run| run.name(lane.process).to_string());
-            Some((name, layout.scale.rounded_at(at.x)))
+            let (run, instant) = (self.run.read_untracked(), layout.scale.rounded_at(at.x));
+            let process = match layout.lanes.iter().find(|lane| lane.rect.contains(at)) {
+                Some(lane) => lane.process,
+                None => layout
+                    .lock_lanes
+                    .iter()
+                    .find(|lane| lane.rect.contains(at))
+                    .and_then(|_| leader(&run, instant))?,
+            };
+            Some((run.name(process).to_string(), instant))
         })
     }
+}
+
+/// Returns the server that gets a fault dropped on the lane of a lock: the one that leads, or else the first.
+fn leader(run: &Run, at: SimTime) -> Option<ProcessId> {
+    let servers = || run.topology.group(Group::LockService).map(|server| server.process);
+    let leads =
+        |server: &ProcessId| run.facts.role_at(&run.topology, *server, at).is_some_and(|role| role.leads());
+    servers().find(leads).or_else(|| servers().next())
 }
 
 /// Marks the place where the dragged fault would be added.
@@ -27,11 +44,9 @@ pub(super) fn DropTarget() -> impl IntoView {
     let style = move || {
         let Some((name, at)) = ctx.drop_target.get() else { return String::new() };
         ctx.layout.with(|layout| {
-            let is_it = |process| ctx.run.with(|run| run.name(process) == name);
-            let Some(lane) = layout.lanes.iter().find(|lane| is_it(lane.process)) else {
-                return String::new();
-            };
-            let (x, top, height) = (layout.scale.x(at), lane.rect.y, lane.rect.h);
+            let member = ctx.run.read().topology.members.iter().find(|member| *member.name == name).cloned();
+            let Some(lane) = member.and_then(|member| layout.area_of(&member)) else { return String::new() };
+            let (x, top, height) = (layout.scale.x(at), lane.y, lane.h);
             format!("left:{};top:{};height:{}", px(x), px(top), px(height))
         })
     };

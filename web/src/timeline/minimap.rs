@@ -1,5 +1,5 @@
-//! Minimap: the whole run in small, with a frame around the visible part. Hidden while everything
-//! is visible.
+//! Minimap: the whole run in small, with a frame around the visible part. Hidden until the user
+//! zooms in.
 
 use kernel::SimTime;
 use leptos::ev::{KeyboardEvent, PointerEvent};
@@ -26,7 +26,7 @@ pub(super) fn Minimap() -> impl IntoView {
     let session = Session::from_context();
     let ctx = TimelineContext::from_context();
     let zoom = Zoom::from_context();
-    let view = Memo::new(move |_| zoom.of(session.run.with(|run| run.horizon())));
+    let view = Memo::new(move |_| zoom.is_zoomed_in().then(|| zoom.frame.read().view));
     let whole_layout = Memo::new(move |_| {
         view.with(Option::is_some).then(|| {
             let options = Options { view: None, ..ctx.layout.with(|layout| layout.options) };

@@ -7,6 +7,7 @@ mod drag;
 mod drag_edits;
 mod drop;
 mod faults;
+mod left_out;
 mod log_marks;
 mod minimap;
 mod outcome_strip;
@@ -25,8 +26,8 @@ pub(crate) use timing_controls::lease_durations;
 use kernel::{ProcessId, RecordId, SimTime};
 use leptos::html;
 use leptos::prelude::*;
-use scenario::Run;
-use timeline::{CausalCone, Hue, Layout, Options, Scene};
+use scenario::{Focus, Run};
+use timeline::{CausalCone, Detail, Hue, Layout, Options, Scene};
 use web_sys::{MouseEvent, PointerEvent, WheelEvent};
 
 use crate::state::compare::Compare;
@@ -63,14 +64,14 @@ pub(crate) struct TimelineSource {
     pub(crate) focused_event: Memo<Option<RecordId>>,
     /// Events that the compared run does not have.
     pub(crate) differs: Memo<Vec<usize>>,
-    /// Processes that have a lane; `None` for all.
+    /// Processes of a compared run that have a lane; `None` for all.
     pub(crate) shown: Signal<Option<Vec<ProcessId>>>,
     /// Height that the lanes should fill; `None` for their natural height.
     pub(crate) height: Signal<Option<f64>>,
 }
 
 impl TimelineSource {
-    /// Returns the session's run with all its lanes.
+    /// Returns the session's run.
     pub(crate) fn of(session: Session, differs: Memo<Vec<usize>>, height: Signal<Option<f64>>) -> Self {
         Self { run: session.run, focused_event: session.focused_event, differs, shown: None.into(), height }
     }
@@ -85,22 +86,34 @@ impl TimelineContext {
         let root = NodeRef::<html::Div>::new();
         let width = width_of(root);
         let type_scale = palette::type_scale();
+        let focused_timing = RwSignal::new(None::<timing_controls::FocusedTiming>);
+        let needs_handles =
+            Memo::new(move |_| focused_timing.read().as_ref().is_some_and(|timing| timing.is_detail()));
+        let no_steps = Focus::default();
         let layout = Memo::new(move |_| {
-            let run = run.get();
-            let view = zoom.of(run.horizon());
-            let options =
-                Options { type_scale, view, height: height.get(), ..Options::for_width(width.get()) };
-            let shown = shown.get();
-            let scene =
-                Scene { shown: shown.as_deref(), until: session.hidden_after.get(), ..Scene::of(&run) };
+            let (is_main, run, frame, shown) = (run == session.run, run.get(), zoom.frame.get(), shown.get());
+            let options = Options {
+                type_scale,
+                view: Some(frame.view),
+                height: height.get(),
+                ..Options::for_width(width.get())
+            };
+            let framed = Scene::framed(&run, &frame);
+            let scene = Scene {
+                // The processes of a compared run can have other ids.
+                shown: if is_main { framed.shown } else { shown.as_deref() },
+                focus: if is_main { framed.focus } else { Some(&no_steps) },
+                detail: if needs_handles.get() { Detail::All } else { frame.detail },
+                until: session.hidden_after.get(),
+                ..framed
+            };
             measure("layout", || Shared::new(timeline::layout(&scene, &options)))
         });
         let cone = Memo::new(move |_| {
             let record = focused_event.get()?;
             layout.with(|layout| run.with(|run| timeline::cone(run, layout, record).map(Shared::new)))
         });
-        let (hover, focused_timing, drop_target) =
-            (RwSignal::new(Hover::default()), RwSignal::new(None), RwSignal::new(None));
+        let (hover, drop_target) = (RwSignal::new(Hover::default()), RwSignal::new(None));
         Self { root, run, layout, cone, differs, hover, focused_timing, drop_target }
     }
 
@@ -108,12 +121,9 @@ impl TimelineContext {
         expect_context()
     }
 
-    /// Returns the colour of a process's lane.
+    /// Returns the colour of a process.
     pub(crate) fn hue(self, process: ProcessId) -> Hue {
-        self.layout.with(|layout| {
-            let lane = layout.lane_of(process).and_then(|place| layout.lanes.get(place));
-            lane.map_or(Hue::Plain, |lane| lane.hue)
-        })
+        self.layout.with(|layout| layout.hues.get(process.index()).copied().unwrap_or(Hue::Plain))
     }
 
     /// Marks a drop target.
@@ -184,7 +194,10 @@ pub(crate) fn Timeline(main: bool) -> impl IntoView {
                 on:pointercancel=cancel
                 on:mousedown=keep_focus
                 on:wheel=wheel
-                on:pointerleave=move |_: PointerEvent| ctx.hover.set_if_changed(Hover::default())
+                on:pointerleave=move |_: PointerEvent| {
+                    ctx.hover.set_if_changed(Hover::default());
+                    session.pointed_step.set_if_changed(None);
+                }
             >
                 <canvas::Picture />
                 <captions::Captions />
@@ -193,6 +206,7 @@ pub(crate) fn Timeline(main: bool) -> impl IntoView {
                 {main.then(|| view! { <timing_controls::TimingControls /> })}
                 {main.then(|| view! { <log_marks::LogMarks /> })}
                 <playhead::Playhead main />
+                <left_out::LeftOut main />
                 <drop::DropTarget />
                 {use_context::<Compare>().map(|compare| first_difference(ctx, compare))}
                 <clock_readout::ClockReadout />

@@ -2,16 +2,16 @@
 //! lease, and its description.
 
 use explore::{Interval, Strip};
-use kernel::{FaultId, SimTime, Span};
+use kernel::{SimTime, Span};
 use leptos::prelude::*;
 use scenario::Tone;
-use timeline::{Lane, Scale};
+use timeline::{Captions, Rect, Scale};
 
 use super::TimelineContext;
 use crate::state::conclusion::Conclusion;
-use crate::state::outcomes::{Outcomes, start_of};
+use crate::state::outcomes::Outcomes;
 use crate::state::session::Session;
-use crate::ui::format::px;
+use crate::ui::format::{px, rect_style};
 
 /// Id of the description.
 pub(super) const DESCRIPTION: &str = "outcomes-text";
@@ -22,22 +22,76 @@ pub(super) fn OutcomeStrip() -> impl IntoView {
     let outcomes = Outcomes::from_context();
     let conclusion = Conclusion::from_context();
     let axis = Memo::new(move |_| ctx.axis_of(&outcomes.shown()?.strip.vary.path));
-    let strip_style = move || {
-        let (Some(shown), Some(axis)) = (outcomes.shown(), axis.get()) else { return HIDDEN.into() };
-        ctx.layout.with(|layout| {
-            let Some(lane) = layout.lanes.get(axis.lane) else { return HIDDEN.into() };
-            let view = axis.view(&shown.strip, layout.scale);
-            format!(
-                "left:{};width:{};top:{};--outcomes:{}",
-                px(view.0),
-                px(view.1 - view.0),
-                px(lane.rect.bottom()),
-                colors(&shown.strip, axis, layout.scale, conclusion.is_protected())
-            )
+    let strip = Memo::new(move |_| {
+        let (shown, axis, layout) = (outcomes.shown()?, axis.get()?, ctx.layout.read());
+        let (row, scale, (left, right)) =
+            (layout.outcomes?, layout.scale, axis.view(&shown.strip, layout.scale));
+        let colors = colors(&shown.strip, axis, scale, conclusion.is_protected());
+        let label = match layout.options.captions {
+            Captions::Beside(_) => Rect { x: 0.0, w: row.x, ..row },
+            Captions::Above => Rect { y: row.y - row.h, ..row },
+        };
+        let has_store = !ctx.run.read().scenario.store.is_empty();
+        Some(Drawn {
+            style: format!("{};--outcomes:{colors}", rect_style(Rect { x: left, w: right - left, ..row })),
+            label: (label_of(&shown.strip.vary.path), rect_style(label)),
+            words: if shown.is_complete { words(&shown.strip, axis, scale, has_store) } else { Vec::new() },
         })
-    };
+    });
+    let of = move |read: fn(Drawn) -> String| move || strip.get().map_or_else(|| HIDDEN.to_owned(), read);
+    let word = |(text, class, x): (&'static str, &'static str, f64)| view! { <span class=class style:left=px(x)>{text}</span> };
     let is_outdated = move || outcomes.shown().is_some_and(|shown| shown.is_outdated);
-    view! { <div class="outcomes" class:outdated=is_outdated aria-hidden="true" prop:style=strip_style></div> }
+    view! {
+        <p class="outcomes-label" aria-hidden="true" prop:style=of(|strip| strip.label.1)>{move || strip.get().map(|strip| strip.label.0)}</p>
+        <div class="outcomes" class:outdated=is_outdated aria-hidden="true" prop:style=of(|strip| strip.style)>
+            {move || strip.get().map(|strip| strip.words.into_iter().map(word).collect_view())}
+        </div>
+    }
+}
+
+/// The strip in its row.
+#[derive(Clone, PartialEq)]
+struct Drawn {
+    style: String,
+    /// Text and style of the row's name.
+    label: (&'static str, String),
+    /// Names of the outcomes, each with its class and its x coordinate.
+    words: Vec<(&'static str, &'static str, f64)>,
+}
+
+fn label_of(path: &str) -> &'static str {
+    match path.rsplit('.').next().unwrap_or_default() {
+        "at" => "If it starts at…",
+        "ttl" => "If it expires at…",
+        "margin" => "If it stops at…",
+        _ => "If it renews at…",
+    }
+}
+
+/// Names each outcome on its widest range, if that has room. Damage is named even if it is narrow.
+fn words(strip: &Strip, axis: Axis, scale: Scale, has_store: bool) -> Vec<(&'static str, &'static str, f64)> {
+    const ROOM: f64 = 104.0;
+    let (bad, plain) = if has_store { ("damage", "no damage") } else { ("two at once", "no overlap") };
+    let (left, right) = axis.view(strip, scale);
+    let mut words: Vec<(&str, &str, f64)> = Vec::new();
+    for (tone, text) in [(Tone::Bad, bad), (Tone::Fault, "work is held up"), (Tone::Plain, plain)] {
+        let widest = ranges(strip, axis, scale, tone, 2.0)
+            .into_iter()
+            .max_by(|one, other| (one.1 - one.0).total_cmp(&(other.1 - other.0)));
+        let word = match widest {
+            Some((from, to)) if to - from >= ROOM * 0.8 && tone == Tone::Bad => {
+                (text, "on", (from + to) / 2.0)
+            }
+            Some((_, to)) if tone == Tone::Bad && to + ROOM < right - left => (text, "after", to),
+            Some((from, _)) if tone == Tone::Bad => (text, "before", from),
+            Some((from, to)) if to - from >= ROOM => (text, "", (from + to) / 2.0),
+            _ => continue,
+        };
+        if words.iter().all(|(.., x)| (x - word.2).abs() > ROOM * 1.2) {
+            words.push(word);
+        }
+    }
+    words
 }
 
 /// Describes the strip, below the timeline.
@@ -48,7 +102,7 @@ pub(crate) fn OutcomeCaption() -> impl IntoView {
     let outcomes = Outcomes::from_context();
     let sentence = move || match outcomes.shown() {
         Some(shown) if shown.is_complete && !shown.is_outdated => {
-            shown.strip.sentence(&session.document.read().scenario)
+            shown.strip.caption(&session.document.read().scenario)
         }
         Some(_) => "Trying all values…".to_owned(),
         None => String::new(),
@@ -62,8 +116,6 @@ const HIDDEN: &str = "display:none";
 /// Position of a duration's values on the timeline.
 #[derive(Clone, Copy, PartialEq, Debug)]
 struct Axis {
-    /// Index of the lane below which the strip is.
-    lane: usize,
     /// Instant at which the value 0 is, in microseconds.
     zero: f64,
     /// Distance between two values, per difference of the values.
@@ -95,29 +147,18 @@ impl TimelineContext {
                 let handle = layout.timing_handles.get(handle)?;
                 let factor = 1.0 / handle.factor;
                 let zero = handle.at.as_micros() as f64 - factor * length;
-                Some(Axis { lane: handle.lane, zero, factor })
+                Some(Axis { zero, factor })
             });
         }
-        let lane = self.layout.with(|layout| {
-            self.run.with(|run| {
-                let fault = run.topology.faults.iter().position(|fault| start_of(&fault.id) == path)?;
-                // If the fault's block is not in view, the lane of its process.
-                let block = layout.block(FaultId(fault as u16)).map(|block| block.main.centre().y);
-                let of_block =
-                    |lane: &Lane| block.is_some_and(|y| y >= lane.rect.y && y <= lane.rect.bottom());
-                let of_process = || layout.lane_of(run.topology.faults[fault].on?);
-                layout.lanes.iter().position(of_block).or_else(of_process)
-            })
-        })?;
-        Some(Axis { lane, zero: 0.0, factor: 1.0 })
+        Some(Axis { zero: 0.0, factor: 1.0 })
     }
 }
 
 /// Returns the colours of a strip as CSS gradients, one for each tone, from front to back. Unknown
 /// outcomes have the strip's background.
 fn colors(strip: &Strip, axis: Axis, scale: Scale, is_protected: bool) -> String {
-    let plain = if is_protected { "--good" } else { "--ink-soft" };
-    let colors = [(Tone::Bad, "--bad", 2.0), (Tone::Fault, "--warn", 1.0), (Tone::Plain, plain, 0.0)];
+    let plain = if is_protected { "--good-wash" } else { "--line" };
+    let colors = [(Tone::Bad, "--bad", 2.0), (Tone::Fault, "--warn-wash", 1.0), (Tone::Plain, plain, 0.0)];
     let gradients = colors.map(|(tone, color, width_min)| {
         let mut stops = "linear-gradient(90deg,#0000 0".to_owned();
         for (from, to) in ranges(strip, axis, scale, tone, width_min) {
@@ -165,7 +206,7 @@ mod tests {
         document.set("store.billing.kind", "unfenced").unwrap();
         let strip = Strip::of(&document, &"fault.a-pause.at=0s..10s".parse().unwrap()).unwrap();
         let scale = |from, to| Scale::new(SimTime::from_secs(from), SimTime::from_secs(to), 100.0, 300.0);
-        let starts = Axis { lane: 0, zero: 0.0, factor: 1.0 };
+        let starts = Axis { zero: 0.0, factor: 1.0 };
         let harm = ranges(&strip, starts, scale(0, 600), Tone::Bad, 2.0);
         assert!(!harm.is_empty());
         assert!(harm.iter().all(|(from, to)| to - from >= 2.0), "{harm:?}");

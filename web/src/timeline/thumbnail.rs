@@ -1,7 +1,7 @@
 //! Small picture of a run, without text.
 
 use scenario::Run;
-use timeline::{Captions, Layout, Options, Scene, paint};
+use timeline::{Captions, Frame, Layout, Options, Scene, paint};
 use web_sys::{CanvasRenderingContext2d, HtmlCanvasElement};
 
 use crate::ui::canvas_pen::CanvasPen;
@@ -19,9 +19,14 @@ pub(crate) struct Thumbnail(Layout);
 
 impl Thumbnail {
     pub(crate) fn of(run: &Run) -> Self {
-        let scene = Scene::of(run);
+        let frame = Frame::of(&run.focus);
+        let scene = Scene { focus: None, ..Scene::framed(run, &frame) };
         let layout = |width: f64| {
-            let options = Options { captions: Captions::Beside(0.0), ..Options::for_width(width) };
+            let options = Options {
+                captions: Captions::Beside(0.0),
+                view: Some(frame.view),
+                ..Options::for_width(width)
+            };
             timeline::layout(&scene, &options)
         };
         // The height does not depend on the width. The second layout has the canvas's proportions.

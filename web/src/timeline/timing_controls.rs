@@ -38,6 +38,13 @@ pub(super) struct FocusedTiming {
     nth: usize,
 }
 
+impl FocusedTiming {
+    /// Returns true if the picture has the handles of this duration only with every detail.
+    pub(super) fn is_detail(&self) -> bool {
+        self.length.timing != Timing::Ttl
+    }
+}
+
 impl Length {
     /// Lists the durations of a document.
     fn all(scenario: &Scenario) -> Vec<Self> {

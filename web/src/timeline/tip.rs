@@ -24,10 +24,9 @@ impl TimelineContext {
         let handle = handle.or_else(|| self.focused_handle());
         if let Some(place) = handle.filter(|_| mark.is_none()) {
             let timing_drag = self.timing_drag_of(place)?;
-            // Below the lane, because the outcomes of the durations are described above it.
             let at = self.layout.with(|layout| {
                 let handle = layout.timing_handles.get(place)?;
-                Some(Point { x: handle.x, y: layout.lanes.get(handle.lane)?.rect.bottom() })
+                Some(Point { x: handle.x, y: handle.bottom })
             });
             return Some((timing_drag.sentence(), at?, true));
         }

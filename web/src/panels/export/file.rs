@@ -97,8 +97,7 @@ pub(super) fn name(session: Session, file: File) -> String {
 /// Returns the visible part of the timeline as SVG.
 pub(super) fn picture(session: Session, zoom: Zoom, theme: svg::Theme) -> String {
     let run = concluded(session);
-    let view = untrack(|| zoom.of(run.horizon()));
-    svg::svg(&run, &SvgOptions { theme, view, ..SvgOptions::default() })
+    svg::framed_svg(&run, &SvgOptions { theme, ..SvgOptions::default() }, &zoom.frame.get_untracked())
 }
 
 /// Returns the file's text. For a PNG, returns the SVG. Fails if the browser cannot load a part of the page.

@@ -43,7 +43,7 @@ fn Hint() -> impl IntoView {
     view! {
         <p class="hint">
             <span class="takeaway">{move || session.takeaway()}</span>" "
-            "Drag a fault along the timeline, or drag in another one."
+            {move || if session.run.read().topology.faults.is_empty() { "Drag a fault onto a lane." } else { "Drag a fault along the timeline, or drag in another one." }}
         </p>
     }
 }

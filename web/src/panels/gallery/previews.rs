@@ -53,6 +53,6 @@ impl Preview {
         let scenario = Document::parse(story.text).and_then(|document| document.scenario()).ok()?;
         let run = scenario::simulate(&scenario);
         let picture = Thumbnail::of(&run);
-        Some(Self { sentence: run.headline.sentence, tone: run.headline.tone, picture })
+        Some(Self { sentence: run.focus.summary, tone: run.headline.tone, picture })
     }
 }

@@ -15,6 +15,7 @@ use scenario::{COURSE, Run};
 use crate::state::playback::Playback;
 use crate::state::session::{Choice, Session};
 use crate::state::tab::{OpenTab, Tab};
+use crate::state::zoom::Zoom;
 use crate::ui::format::millis;
 use crate::ui::shared::Shared;
 use crate::ui::signal::Depend as _;
@@ -93,6 +94,25 @@ impl Lesson {
 
     pub(crate) fn from_context() -> Self {
         expect_context()
+    }
+
+    /// Lets the timeline frame and highlight the current step.
+    pub(crate) fn guide(self, zoom: Zoom) {
+        let session = self.session;
+        let step = Memo::new(move |_| {
+            let step = self
+                .step()
+                .1
+                .filter(|step| self.is_open.get() && session.choice.read().variant == step.variant)?;
+            Some((step, self.hidden_after.get(), session.openings.get()))
+        });
+        Effect::new(move || {
+            let (step, run) = (step.get(), session.run.get_untracked());
+            zoom.fit_lesson(
+                step.as_ref().map(|(step, hidden, _)| scenario::lesson::focus(&run, step, *hidden)),
+            );
+            session.lesson_subject.set(step.and_then(|(step, ..)| scenario::lesson::subject(&run, &step)));
+        });
     }
 
     /// Returns true if the story has a lesson.

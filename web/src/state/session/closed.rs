@@ -32,6 +32,8 @@ impl Session {
             document: self.document.get_untracked(),
             at: Some(self.playhead.get_untracked()),
             fault: self.selected_fault.get_untracked(),
+            view: self.view.get_untracked(),
+            shows_all: None,
         };
         let draft = self.draft.get_untracked();
         if history.is_new() && draft.is_none() && !opened.choice.story.is_empty() {

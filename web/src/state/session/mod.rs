@@ -8,9 +8,10 @@ mod simulate;
 mod undo;
 
 use document::Problem;
-use kernel::{RecordId, SimTime};
+use kernel::{ProcessId, RecordId, SimTime};
 use leptos::prelude::*;
 use scenario::Run;
+use timeline::View;
 
 use closed::ClosedDocument;
 pub(crate) use closed::ClosedDocumentInfo;
@@ -52,6 +53,16 @@ pub(crate) struct Session {
     /// Invalid text in the document editor, with its errors.
     pub(crate) draft: RwSignal<Option<Draft>>,
     pub(crate) playhead: RwSignal<SimTime>,
+    /// Time range to which the user has zoomed or moved; `None` for the one that fits the focus.
+    pub(crate) view: RwSignal<Option<View>>,
+    /// True if the timeline shows every detail.
+    pub(crate) shows_all: RwSignal<bool>,
+    /// Index of the focus's step under the pointer, in the picture or in the list.
+    pub(crate) pointed_step: RwSignal<Option<usize>>,
+    /// Process and instant that the step of a lesson is about.
+    pub(crate) lesson_subject: RwSignal<Option<(ProcessId, SimTime)>>,
+    /// Number of documents that were opened after the first.
+    pub(crate) openings: RwSignal<u32>,
     /// Everything after this instant is hidden, and so is the verdict: until a question of a lesson is
     /// answered, or until the host page of a figure reveals it.
     pub(crate) hidden_after: RwSignal<Option<SimTime>>,

@@ -7,6 +7,7 @@ use kernel::SimTime;
 use leptos::prelude::*;
 use scenario::link::Link;
 use scenario::{Run, Tone};
+use timeline::View;
 
 use super::simulate::simulate;
 use super::{CausalReach, Draft, Focus, Session};
@@ -66,6 +67,9 @@ pub(crate) struct OpenRequest {
     pub(super) document: Shared<ValidDocument>,
     pub(super) at: Option<SimTime>,
     pub(super) fault: Option<String>,
+    pub(super) view: Option<View>,
+    /// Level of detail; `None` keeps the user's.
+    pub(super) shows_all: Option<bool>,
 }
 
 impl OpenRequest {
@@ -82,7 +86,15 @@ impl OpenRequest {
         });
         let original = document.and_then(ValidDocument::new).map_err(|problems| problems.to_string())?;
         let original = Shared::new(original);
-        Ok(Self { choice: choice.clone(), document: original.clone(), original, at: None, fault: None })
+        Ok(Self {
+            choice: choice.clone(),
+            document: original.clone(),
+            original,
+            at: None,
+            fault: None,
+            view: None,
+            shows_all: None,
+        })
     }
 
     /// Opens a link.
@@ -96,7 +108,16 @@ impl OpenRequest {
         };
         let choice = Choice { story: link.story.clone().unwrap_or_default(), variant: link.variant.clone() };
         let end = SimTime::ZERO + document.scenario.duration.0;
-        Ok(Self { choice, original, document, at: link.at.map(|at| at.min(end)), fault: link.fault.clone() })
+        let (at, view) = (link.at.map(|at| at.min(end)), link.view.map(|(from, to)| View { from, to }));
+        Ok(Self {
+            choice,
+            original,
+            document,
+            at,
+            fault: link.fault.clone(),
+            view,
+            shows_all: Some(link.shows_all),
+        })
     }
 }
 
@@ -172,6 +193,11 @@ impl Session {
             notice: RwSignal::new(None),
             draft: RwSignal::new(None),
             playhead,
+            view: RwSignal::new(opened.view),
+            shows_all: RwSignal::new(opened.shows_all.unwrap_or_default()),
+            pointed_step: RwSignal::new(None),
+            lesson_subject: RwSignal::new(None),
+            openings: RwSignal::new(0),
             hidden_after: RwSignal::new(None),
             selected_fault: RwSignal::new(opened.fault),
             run,
@@ -233,6 +259,9 @@ impl Session {
         self.rejection.set(None);
         self.draft.set(draft);
         self.selected_fault.set(opened.fault);
+        self.openings.update(|openings| *openings += 1);
+        self.view.set(opened.view);
+        opened.shows_all.into_iter().for_each(|shows_all| self.shows_all.set_if_changed(shows_all));
         self.playhead.set(opened.at.unwrap_or_else(|| decisive_instant(&self.run.get_untracked())));
     }
 
@@ -250,7 +279,13 @@ impl Session {
             },
             (story, variant) => Link::to(story, variant.as_deref(), &original.document, &now.document),
         };
-        Link { at: Some(self.playhead.get_untracked()), fault: self.selected_fault.get_untracked(), ..link }
+        Link {
+            at: Some(self.playhead.get_untracked()),
+            fault: self.selected_fault.get_untracked(),
+            view: self.view.get_untracked().map(|View { from, to }| (from, to)),
+            shows_all: self.shows_all.get_untracked(),
+            ..link
+        }
     }
 }
 
@@ -259,12 +294,13 @@ pub(super) fn checked(text: &str) -> Result<ValidDocument, Problems> {
     Document::parse(text).and_then(ValidDocument::new)
 }
 
-/// Returns the instant at which the playhead starts: the first event with a good or bad tone, or
-/// else the beginning.
+/// Returns the instant at which the playhead starts: the first event of the focus with a good or bad tone, or else
+/// its last step.
 pub(crate) fn decisive_instant(run: &Run) -> SimTime {
-    let turns = run.events.iter().find(|event| match event.tone {
-        Tone::Good | Tone::Bad => true,
-        Tone::Plain | Tone::Fault => false,
-    });
-    turns.map_or(SimTime::ZERO, |event| event.at)
+    let mut in_focus = run.events.iter().filter(|event| (run.focus.from..=run.focus.to).contains(&event.at));
+    let turns = in_focus.find(|event| matches!(event.tone, Tone::Good | Tone::Bad)).map(|event| event.at);
+    turns
+        .or(run.focus.steps.last().map(|step| step.at))
+        .unwrap_or_default()
+        .clamp(run.focus.from, run.focus.to)
 }

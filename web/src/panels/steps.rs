@@ -1,0 +1,43 @@
+//! The steps of the focus as a list. Pointing at a step highlights its number in the picture, and the reverse.
+
+use leptos::prelude::*;
+
+use crate::state::session::Session;
+use crate::state::zoom::Zoom;
+use crate::ui::signal::SetIfChanged as _;
+
+#[component]
+pub(crate) fn Steps() -> impl IntoView {
+    let session = Session::from_context();
+    let count = Memo::new(move |_| {
+        let end = session.hidden_after.get();
+        session.run.read().focus.steps.iter().filter(|step| end.is_none_or(|end| step.at <= end)).count()
+    });
+    view! {
+        <ol id="steps" class="steps" aria-label="What happened">
+            <For each=move || 0..count.get() key=|index| *index let:index><Step index /></For>
+        </ol>
+    }
+}
+
+#[component]
+fn Step(index: usize) -> impl IntoView {
+    let (session, zoom) = (Session::from_context(), Zoom::from_context());
+    let text = Memo::new(move |_| session.run.read().focus.steps.get(index).map(|step| step.text.clone()));
+    let point = move |is_on: bool| session.pointed_step.set_if_changed(is_on.then_some(index));
+    let go = move |_| {
+        if let Some(at) = session.run.with_untracked(|run| run.focus.steps.get(index).map(|step| step.at)) {
+            session.seek(at);
+            zoom.show(at);
+        }
+    };
+    view! {
+        <li class:current=move || session.pointed_step.get() == Some(index)>
+            <button type="button" class="row-button" on:click=go
+                on:pointerenter=move |_| point(true) on:pointerleave=move |_| point(false)
+                on:focus=move |_| point(true) on:blur=move |_| point(false)>
+                <b>{index + 1}</b>" "<span>{text}</span>
+            </button>
+        </li>
+    }
+}
