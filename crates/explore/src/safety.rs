@@ -83,7 +83,10 @@ impl Safety {
     pub fn summary(&self) -> String {
         match self {
             Self::Protected(longest) => {
-                format!("No damage in sampled pauses and partitions up to {}.", rounded_length(*longest))
+                format!(
+                    "No damage by stale writes in sampled worker pauses and partitions up to {}.",
+                    rounded_length(*longest)
+                )
             }
             _ => self.text(),
         }

@@ -214,7 +214,9 @@ fn stop_tick(
     builder.space.occupy(Obstacle::Solid, Rect::span(x - 4.0, top - 7.0, x + 4.0, top));
     builder.space.occupy_line(Point { x, y: top }, Point { x, y: bottom });
     let above = Rect::span(x - 1.0, lane.body.y, x + 1.0, top);
-    builder.label(lane.hue, 5).texts(LabelStyle::Stop, &["should stop here"], &|width| beside(above, width));
+    let text =
+        if belief.ended.is_some_and(|(at, _)| at <= stop.at) { "gives up" } else { "should stop here" };
+    builder.label(lane.hue, 5).texts(LabelStyle::Stop, &[text], &|width| beside(above, width));
 }
 
 fn waits(builder: &mut LayoutBuilder<'_>) {

@@ -20,13 +20,13 @@ pub fn caption(scene: &Scene<'_>, process: ProcessId, at: SimTime) -> String {
         return label.to_string();
     }
     match member.group {
-        Group::Stores if scene.detail != Detail::All => store_caption(scene, process),
+        Group::Stores if scene.detail != Detail::All => role_caption(scene, process),
         // The bars say as much.
         Group::Workers if scene.detail != Detail::All => String::new(),
         Group::LockService => server(scene, process, at),
         Group::Workers => worker(scene, process, at),
         Group::Stores => store(scene, process, at),
-        Group::Sweepers | Group::Others => String::new(),
+        Group::Sweepers | Group::Others => role_caption(scene, process),
     }
 }
 
@@ -39,9 +39,11 @@ pub fn lock_caption(scene: &Scene<'_>, lane: &LockLane) -> (String, &'static str
     (name.to_owned(), if lacks_tokens && terms.tokens_matter() && lane.lock == 0 { "no token" } else { "" })
 }
 
-/// Returns what a store checks, such as "no fence"; empty for any other process.
-pub fn store_caption(scene: &Scene<'_>, process: ProcessId) -> String {
+/// Returns what a store checks, such as "no fence", or whose sidecar a process is; empty for any other process.
+pub fn role_caption(scene: &Scene<'_>, process: ProcessId) -> String {
+    let owner = scene.topology.lock_owner(process);
     match scene.terms.store(process).map(|store| store.check) {
+        None if owner != process => format!("renews for {}", scene.topology.name(owner)),
         None => String::new(),
         Some(Check::Nothing) => "no fence".to_owned(),
         Some(check) => format!("checks {}s", check.noun()),

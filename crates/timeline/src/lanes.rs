@@ -85,6 +85,11 @@ pub(crate) fn lanes(scene: &Scene<'_>, options: &Options, scale: &Scale) -> (Lan
     }
     let sizes = sizes(stretch);
     lanes.stack(scene, &members, options, &sizes, scale);
+    // Rounded sizes leave a few pixels, by which the picture would change its height from run to run.
+    lanes.height = options
+        .height
+        .filter(|height| (0.0..FOOTER).contains(&(height - lanes.height)))
+        .unwrap_or(lanes.height);
     lanes.hosts = brackets(&lanes.lanes);
     (lanes, sizes)
 }

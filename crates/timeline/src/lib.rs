@@ -54,7 +54,7 @@ mod view;
 mod writes;
 
 pub use builder::{Scene, layout};
-pub use caption::{caption, lock_caption, store_caption};
+pub use caption::{caption, lock_caption, role_caption};
 pub use clock_readings::clock_readings;
 pub use cone::{CausalCone, MessageArrow, cone, in_flight, messages};
 pub use data::DataBar;

@@ -1,6 +1,6 @@
 //! Layout of the marks of sweeps, checks and other events.
 
-use scenario::facts::{IncidentKind, SweepKind};
+use scenario::facts::{IncidentKind, Sweep, SweepKind};
 
 use crate::builder::LayoutBuilder;
 use crate::labels::LabelStyle;
@@ -21,15 +21,27 @@ fn sweeps(builder: &mut LayoutBuilder<'_>) {
         if sweep.kind == SweepKind::Skipped && builder.scene.detail != Detail::All {
             continue;
         }
-        let (kind, text) = match sweep.kind {
-            SweepKind::OrphanSeen => (MarkKind::OrphanSeen, "orphan found"),
-            SweepKind::OrphanConfirmed => (MarkKind::OrphanConfirmed, "re-queued"),
-            SweepKind::Skipped => (MarkKind::Skipped, ""),
+        let (kind, one, many) = match sweep.kind {
+            SweepKind::OrphanSeen => (MarkKind::OrphanSeen, "job looks abandoned", "jobs look abandoned"),
+            SweepKind::OrphanConfirmed => (MarkKind::OrphanConfirmed, "re-queued", "jobs re-queued"),
+            SweepKind::Skipped => (MarkKind::Skipped, "", ""),
         };
         let centre = Point { x, y: lane.body.centre().y };
         let radius = builder.sizes.mark * if kind == MarkKind::Skipped { 0.6 } else { 0.9 };
         let mark = Mark::new(lane_index, kind, sweep.at, centre, radius, MarkSource::Sweep(nth));
-        labelled(builder, &lane, mark, text);
+        // A sweep can find several orphans at once.
+        let is_with_it = |other: &&Sweep| {
+            (other.sweeper, other.kind) == (sweep.sweeper, sweep.kind)
+                && builder.x(other.at).is_some_and(|other| (other - x).abs() < 1.0)
+        };
+        let (earlier, later) = builder.scene.facts.sweeps.split_at(nth);
+        let text = match later.iter().take_while(is_with_it).count() {
+            _ if earlier.last().is_some_and(|last| is_with_it(&last)) => String::new(),
+            1 => one.to_owned(),
+            _ if one.is_empty() => String::new(),
+            count => format!("{count} {many}"),
+        };
+        labelled(builder, &lane, mark, &text);
     }
 }
 
@@ -97,11 +109,7 @@ fn appearance(what: &IncidentKind) -> Option<(MarkKind, MarkTone, &'static str)>
 
 /// Adds a mark with its label. Where bars are in the way, the label is at the top of the lane's body.
 fn labelled(builder: &mut LayoutBuilder<'_>, lane: &Lane, mark: Mark, text: &str) {
-    // A sweep can find several orphans at once.
-    let is_repeated = builder.layout.marks.last().is_some_and(|last| {
-        (last.lane, last.kind) == (mark.lane, mark.kind) && (mark.centre.x - last.centre.x).abs() < 1.0
-    });
-    if !builder.mark(mark) || text.is_empty() || is_repeated {
+    if !builder.mark(mark) || text.is_empty() {
         return;
     }
     let style = if mark.tone == MarkTone::Harmful { LabelStyle::MarkHarmful } else { LabelStyle::Mark };

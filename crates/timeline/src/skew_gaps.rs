@@ -43,7 +43,7 @@ pub(crate) fn add(builder: &mut LayoutBuilder<'_>) {
     for belief in &facts.beliefs {
         let Some(lease) = facts.lease_of(belief) else { continue };
         if let Some((stop, deadline)) = skews.iter().find_map(|skew| affected(scene, belief, lease, *skew)) {
-            gap(builder, lease, stop.at, deadline.until);
+            gap(builder, belief, lease, stop.at, deadline.until);
         }
     }
 }
@@ -78,7 +78,7 @@ fn affected<'a>(
     (is_finite && (is_skewed(belief.worker) || is_skewed(deadline.server))).then_some((stop, deadline))
 }
 
-fn gap(builder: &mut LayoutBuilder<'_>, lease: &Lease, stop: SimTime, deadline: SimTime) {
+fn gap(builder: &mut LayoutBuilder<'_>, belief: &Belief, lease: &Lease, stop: SimTime, deadline: SimTime) {
     let is_late = stop > deadline;
     if !is_late && builder.scene.detail != Detail::All {
         return;
@@ -101,10 +101,12 @@ fn gap(builder: &mut LayoutBuilder<'_>, lease: &Lease, stop: SimTime, deadline: 
         return;
     }
     let (name, length) = (builder.scene.topology.name(lease.worker), rounded_length(second.since(first)));
+    // The holder can learn of its loss before its stop time.
+    let verb = if belief.ended.is_some_and(|(at, _)| at < stop) { "would trust" } else { "trusts" };
     let (style, long, short) = match is_late {
         true => (
             LabelStyle::MarkHarmful,
-            format!("{name} trusts its lease {length} too long"),
+            format!("{name} {verb} its lease {length} too long"),
             format!("{length} too long"),
         ),
         false => (LabelStyle::Stop, format!("{name} would stop {length} early"), format!("{length} early")),

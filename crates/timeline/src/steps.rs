@@ -83,6 +83,15 @@ fn place(builder: &LayoutBuilder<'_>, step: &FocusStep, x: f64) -> Option<(Point
             let at = Point { x: on_arrow.unwrap_or(x), y };
             Some((at, at))
         }
+        // A clock that is wrong from the start.
+        StepSubject::Process
+            if step.at == SimTime::ZERO
+                && let host = builder.scene.topology.members[step.process.index()].host
+                && let Some(line) = layout.clocks.iter().find(|line| line.host == host) =>
+        {
+            let anchor = *line.corners.first()?;
+            Some((anchor, Point { x: x + clear, ..anchor }))
+        }
         _ => {
             let (_, lane) = lanes.of(step.process)?;
             Some(above(lane.body.y + if lane.group == Group::Workers { builder.sizes.belief.0 } else { 3.0 }))

@@ -61,13 +61,14 @@ fn changes(scene: &Scene<'_>, store: &StoreLane<'_>) -> Vec<(SimTime, Option<Str
         // A new writer changes the value that the writes of the old one name.
         if matches!(check, Check::Version | Check::Etag | Check::Offset | Check::Epoch | Check::Reservation) {
             let mut writer = None;
-            for write in
-                facts.writes.iter().filter(|write| write.store == process && write.accepted && !write.stale)
-            {
-                if write.kind != WriteKind::Requeue
-                    && writer.replace(write.worker).is_some_and(|old| old != write.worker)
-                {
-                    changes.push((write.at, Some(format!("new {}", check.noun()))));
+            let accepted = facts.writes.iter().filter(|write| write.store == process && write.accepted);
+            for write in accepted.filter(|write| write.kind != WriteKind::Requeue) {
+                let is_new = writer.replace(write.worker).is_some_and(|old| old != write.worker);
+                match (is_new, write.stale) {
+                    (true, false) => changes.push((write.at, Some(format!("new {}", check.noun())))),
+                    // The last change has not kept this write out.
+                    (true, true) if changes.len() > 1 => changes.truncate(changes.len() - 1),
+                    _ => {}
                 }
             }
         }
@@ -140,6 +141,9 @@ pub(crate) fn verdict(scene: &Scene<'_>, write: &Write) -> String {
         (false, ..) => "rejected".to_owned(),
         (true, Some(token), Some(fence)) if write.stale && token == fence => {
             format!("stale, but {0} = {0}: accepted", number(token))
+        }
+        (true, ..) if write.stale && check == Check::Epoch => {
+            "knows no newer epoch: stale write accepted".to_owned()
         }
         (true, ..) if write.stale => "stale write accepted".to_owned(),
         (true, ..) if write.unlocked => "accepted without the lock".to_owned(),

@@ -48,7 +48,7 @@ fn a_pause_a_skew_and_a_failover_are_dragged() {
         film.take(HELD).await;
         let pause = page.seen("[data-fault='gc']").await;
         film.drag(pause.middle(), (pause.middle().0 + 70.0, pause.middle().1)).await;
-        page.says("No update was made twice. No stale write was sent, but storage would accept one.").await;
+        page.says("No stale write was sent, but storage would accept one.").await;
         film.take(HELD).await;
 
         page.click("#remove-fault").await;
@@ -56,12 +56,13 @@ fn a_pause_a_skew_and_a_failover_are_dragged() {
         film.take(HELD / 2).await;
         let skew = page.seen(".fault.skew").await.middle();
         film.drag(skew, (skew.0, skew.1 - crate::one_screen::SKEW_DRAG)).await;
-        page.says_part("1 stale write accepted").await;
+        page.says_part("stale write was accepted").await;
         film.take(HELD).await;
 
         page.more("#reset").await;
         let (chip, pause) = (page.seen("[data-add='failover']").await, page.seen("[data-fault='gc']").await);
-        film.drag(chip.middle(), (pause.x + pause.w / 5.0, page.seen(".caption").await.middle().1)).await;
+        film.drag(chip.middle(), (pause.x + pause.w / 5.0, page.seen(".caption.lock").await.middle().1))
+            .await;
         page.click("#show-vote").await;
         film.take(2 * HELD).await;
         if page.browser == Browser::Chromium && std::env::var_os("UPDATE").is_some() {

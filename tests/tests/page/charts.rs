@@ -189,7 +189,7 @@ fn words_on_charts_can_be_read() {
             page.shown("the size", &format!("return innerWidth === {width}")).await;
             for story in ["felix", "sweeper-storm", "billing"] {
                 page.choose("#story", story).await;
-                page.says(&played(story, None, &[]).headline.sentence).await;
+                page.says(&played(story, None, &[]).focus.summary).await;
                 wait_two_frames(&page).await;
                 let screenshot = page.screenshot(&format!("charts-words-{story}-{width}")).await;
                 let unreadable = page.strings(UNREADABLE, vec![]).await;

@@ -73,9 +73,17 @@ impl Page {
         self.choose("#story", format!("{story}/{variant}").trim_end_matches('/')).await;
     }
 
+    /// Opens the tab Why with the full verdict.
+    pub(crate) async fn open_full_verdict(&self) {
+        self.open_tab("why").await;
+        if self.attr("#why-more", "aria-expanded").await == "false" {
+            self.click("#why-more").await;
+        }
+    }
+
     /// Chooses a run to compare with, in the tab Why.
     pub(crate) async fn compare(&self, value: &str) {
-        self.open_tab("why").await;
+        self.open_full_verdict().await;
         self.choose("#compare", value).await;
     }
 

@@ -4,7 +4,7 @@ use crate::driver::on_page;
 use crate::input::{PAUSE, Pointer};
 
 const MOUSE: Pointer = Pointer::Mouse;
-const NOT_SENT: &str = "No invoice was charged twice. No stale write was sent.";
+const NOT_SENT: &str = "No stale write was sent, and the data is intact.";
 
 /// A last checks its stop time at 3.9 s. If the pause begins before that, A checks after it
 /// resumes, and gives up the lock. The verdict changes while the pointer is still down, and changes

@@ -136,7 +136,7 @@ fn a_recording_is_pasted_with_its_document() {
             let scenario = Document::parse(&text).unwrap().scenario().unwrap();
             let recorded = Run::recorded(&scenario, scenario.recording.as_ref().unwrap()).unwrap();
             type_document(&page, &text).await;
-            sentences.push(recorded.headline.sentence);
+            sentences.push(recorded.focus.summary);
             page.wait_for("the recording", &sentences[sentences.len() - 1..].to_vec(), compared).await;
         }
         assert_ne!(sentences[0], sentences[1]);
@@ -195,7 +195,9 @@ fn the_document_is_edited_as_text_and_survives_a_reload() {
 #[test]
 fn why_leads_to_the_timeline_and_to_alternatives() {
     on_page("why", async |page| {
-        page.open_tab("why").await;
+        page.open_full_verdict().await;
+        let full = explore::examined(&fencepost_tests::played("billing", None, &[])).because;
+        page.wait_for("the causes", &true, async || page.text("#full-verdict").await.contains(&full)).await;
         let chain = page.texts("#why .chain li").await;
         assert!(
             chain.iter().any(|link| link.contains("13.50") && link.contains("A could not know this")),

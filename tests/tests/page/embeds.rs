@@ -51,7 +51,7 @@ pub(crate) async fn shows_run_of(
     edits: &[(&str, &str)],
 ) {
     let run = played(story, variant, edits);
-    let expected = [run.headline.sentence.clone(), explore::examined(&run).because];
+    let expected = [run.focus.summary.clone(), run.focus.cause.clone()];
     let what = format!("figure {nth}, {story} {variant:?} {edits:?}");
     page.wait_for(&what, &expected, async || {
         [text_in(page, nth, ".verdict-sentence").await, text_in(page, nth, ".verdict-because").await]
@@ -154,7 +154,7 @@ fn two_figures_of_a_page_share_a_program_and_nothing_else() {
         page.run("document.querySelectorAll('fence-post')[1].link = arguments[0]", vec![unfenced.into()])
             .await;
         page.wait_for("the strip", &true, async || {
-            text_in(&page, 1, "#outcomes-text").await.starts_with("5,000 invoices are charged twice for")
+            text_in(&page, 1, "#outcomes-text").await.starts_with("Invoices are charged twice for")
         })
         .await;
         page.screenshot("embeds-strip").await;
@@ -516,14 +516,14 @@ fn a_book_and_a_site_have_live_figures() {
         page.scripts(false).await;
         go(&page, "check.html").await;
         let tree = page.read_out().await;
-        let said = played("billing", None, &[]).headline.sentence;
+        let said = played("billing", None, &[]).focus.summary;
         assert!(tree.contains(&said), "the verdict is there without JavaScript");
         page.screenshot("book-no-script").await;
         page.scripts(true).await;
         go(&page, "check.html").await;
         shows_run_of(&page, 0, "billing", None, &[]).await;
         page.run("document.querySelectorAll('fence-post')[1].scrollIntoView()", vec![]).await;
-        let own = "1 stale write accepted: 1 effect applied twice.".to_owned();
+        let own = "1 effect applied twice.".to_owned();
         page.wait_for("a whole document", &own, async || text_in(&page, 1, ".verdict-sentence").await).await;
         page.screenshot("book").await;
     });

@@ -10,8 +10,8 @@ use kernel::SimTime;
 use scenario::why::otherwise;
 use scenario::{Run, report, simulate};
 use serde_json::json;
-use timeline::View;
-use timeline::svg::{SvgOptions, svg};
+use timeline::svg::{SvgOptions, framed_svg, svg};
+use timeline::{Frame, View};
 
 use crate::driver::{on_page, workspace};
 use crate::page::Page;
@@ -60,10 +60,14 @@ async fn press(page: &Page, what: &str) {
     assert_eq!(page.prop(MENU, "open").await, "false", "{what}");
 }
 
+fn picture(run: &Run) -> String {
+    framed_svg(run, &SvgOptions::default(), &Frame::of(&run.focus))
+}
+
 /// Returns a document's exports by file extension, generated natively.
 fn files(document: &Document, run: &Run) -> [(&'static str, String); 5] {
     [
-        ("svg", svg(run, &SvgOptions::default())),
+        ("svg", picture(run)),
         ("md", report::markdown(run, &otherwise(document, run))),
         ("mmd", report::mermaid(run)),
         ("json", report::json_text(run, &otherwise(document, run), false)),
@@ -92,7 +96,8 @@ fn every_file_is_what_the_command_line_makes() {
         let mut edited = story.document.clone();
         edited.set("store.billing.kind", "unfenced").expect("the fence can be switched off");
         let scenario = edited.scenario().expect("the document is valid");
-        let expected = svg(&simulate(&scenario), &SvgOptions::default());
+        let expected = picture(&simulate(&scenario));
+        page.keys("body", "0").await;
         downloads.holds(&page, "svg", "billing-edited.svg", &expected).await;
     });
 }
@@ -114,7 +119,7 @@ fn the_picture_is_what_is_in_view_and_a_png_is_not_blank() {
             };
             (png.starts_with(b"\x89PNG\r\n\x1a\n"), number(16), number(20))
         };
-        let expected = (true, Some(2_000), Some(2 * tall(&svg(&run, &SvgOptions::default()))));
+        let expected = (true, Some(2_000), Some(2 * tall(&picture(&run))));
         let mut pictures = Vec::new();
         for scheme in ["light", "dark"] {
             page.prefer(scheme).await;
@@ -122,18 +127,19 @@ fn the_picture_is_what_is_in_view_and_a_png_is_not_blank() {
                 .await;
             press(&page, "save png").await;
             page.wait_for("the PNG", &expected, async || size(&downloads.read("billing.png"))).await;
-            let picture = downloads.read("billing.png");
+            let png = downloads.read("billing.png");
             fs::remove_file(downloads.0.join("billing.png")).expect("the file exists");
             // The corner above the title has the background colour, and the picture has many
             // colours.
-            let seen = pixels(&page, &picture).await;
+            let seen = pixels(&page, &png).await;
             let paper = if scheme == "light" { [0xfb, 0xfa, 0xf7] } else { [0x11, 0x15, 0x1b] };
             assert_eq!(seen.0, paper, "{scheme}");
             assert!(seen.1 > 50, "{scheme}: {} colours", seen.1);
-            pictures.push(picture);
+            pictures.push(png);
         }
         assert_ne!(pictures.first(), pictures.last());
 
+        page.click("#detail").await;
         page.click("#closer").await;
         let from: u64 = page.attr("#in-view", "aria-valuenow").await.parse().expect("milliseconds");
         let view = View { from: SimTime::from_millis(from), to: SimTime::from_millis(from + 30_000) };

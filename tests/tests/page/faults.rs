@@ -8,7 +8,7 @@ use crate::input::{PAUSE, Pointer};
 
 const AT: &str = "[data-field='a-pause.at']";
 const FOR: &str = "[data-field='a-pause.for']";
-const NOT_SENT: &str = "No invoice was charged twice. No stale write was sent.";
+const NOT_SENT: &str = "No stale write was sent, and the data is intact.";
 
 /// Arrow keys move the focused fault by 0.1 s, with Shift by 1 s. With Alt they move its end.
 #[test]
@@ -62,7 +62,7 @@ fn a_finger_beside_the_faults_scrolls_the_page() {
         page.shown("the narrow page", "return innerWidth === 390").await;
         wait_two_frames(&page).await;
         let (block, second) = page.pause_block().await;
-        let from = (block.x + 35.0 * second, block.middle().1);
+        let from = (block.x + 18.0 * second, block.middle().1);
         page.press(Pointer::Finger, from).await;
         page.move_pointer(Pointer::Finger, from, (from.0, from.1 - 200.0), 20).await;
         page.release(Pointer::Finger).await;
@@ -101,7 +101,7 @@ fn nonsense_in_a_field_is_refused_and_changes_nothing() {
             let message = page.text("#refusal").await;
             assert!(message.contains("Not applied") && message.contains(told), "{nonsense}: {message}");
             assert_eq!(page.value(AT).await, "2s", "{nonsense}: the field shows the document's value");
-            page.says(&good.headline.sentence).await;
+            page.says(&good.focus.summary).await;
             page.click("#refusal button").await;
             page.shown("no message", "return document.querySelector('#refusal p').hidden").await;
         }

@@ -12,9 +12,9 @@ fn without_the_fence_5000_invoices_are_charged_twice() {
     on_page("fence", async |page| {
         assert_eq!(page.attr(SWITCH, "aria-checked").await, "true");
         page.click(SWITCH).await;
-        page.says("1 stale write accepted: 5,000 invoices charged twice.").await;
+        page.says("5,000 invoices charged twice.").await;
         assert_eq!(page.attr(SWITCH, "aria-checked").await, "false");
-        assert_eq!(page.attr("#verdict svg", "aria-label").await, "Harm:");
+        assert_eq!(page.attr("#verdict svg", "aria-label").await, "Unsafe:");
         page.shows_run_of("billing", Some("unfenced"), &[]).await;
         page.click(SWITCH).await;
         page.shows_run_of("billing", None, &[]).await;

@@ -41,7 +41,7 @@ fn every_story_is_a_card_with_its_picture_and_what_came_of_it() {
             let run = played(story, None, &[]);
             let card = format!("[data-story='{story}']");
             assert_eq!(page.text(&format!("{card} h4")).await, run.scenario.title);
-            assert_eq!(page.text(&format!("{card} .story-verdict")).await, run.headline.sentence);
+            assert_eq!(page.text(&format!("{card} .story-verdict")).await, run.focus.summary);
             let kinds = page.text(&format!("{card} .hint")).await;
             let document = Document::parse(scenario::story(story).unwrap().text).unwrap();
             assert!(kinds.starts_with(&document.get("lock.kind").unwrap().replace('-', " ")), "{kinds}");
@@ -122,7 +122,7 @@ fn a_recording_is_compared_with_its_simulation() {
         open(&page).await;
         page.click("[data-story='billing'] a").await;
         let below = async || page.texts(".compared-verdict span:not(.hint)").await;
-        page.wait_for("the recording", &vec![recorded.headline.sentence.clone()], below).await;
+        page.wait_for("the recording", &vec![recorded.focus.summary.clone()], below).await;
         page.shows_run("the simulation", &simulated).await;
         assert!(page.text(".compared-verdict b").await.starts_with("Compared with: recording on etcd 3.5"));
         let differs = divergence(&simulated, &recorded).one;
@@ -135,7 +135,7 @@ fn a_recording_is_compared_with_its_simulation() {
         // The recording stays what it was when the document changes.
         page.click("#fence-switch").await;
         page.shows_run_of("billing", None, &[("store.billing.kind", "unfenced")]).await;
-        assert_eq!(page.text(".compared-verdict span").await, recorded.headline.sentence);
+        assert_eq!(page.text(".compared-verdict span").await, recorded.focus.summary);
         page.click("#compare-close").await;
         page.compare("recording=").await;
         page.shown("the recording", "return !!document.querySelector('.compared-verdict')").await;
@@ -199,6 +199,6 @@ fn the_keyboard_opens_it_chooses_and_leaves() {
         assert_eq!(page.run(OPEN, vec![]).await, false);
         assert_eq!(page.value("#story").await, "redlock");
         assert_eq!(page.run(FOCUS, vec![]).await, "gallery-open");
-        assert_eq!(page.text(SENTENCE).await, played("redlock", None, &[]).headline.sentence);
+        assert_eq!(page.text(SENTENCE).await, played("redlock", None, &[]).focus.summary);
     });
 }

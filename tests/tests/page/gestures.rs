@@ -15,6 +15,7 @@ const MOUSE: Pointer = Pointer::Mouse;
 #[test]
 fn the_wheel_and_the_window_below_show_a_part() {
     on_page("zoom", async |page| {
+        page.click("#detail").await;
         assert_eq!(page.prop(".minimap", "hidden").await, "true");
         let (block, before) = page.pause_block().await;
         let at = (block.x, block.middle().1);
@@ -37,7 +38,7 @@ fn the_wheel_and_the_window_below_show_a_part() {
         page.press(MOUSE, from).await;
         page.move_pointer(MOUSE, from, (from.0 - 0.6 * second, from.1), 6).await;
         page.release(MOUSE).await;
-        page.says("No invoice was charged twice. No stale write was sent.").await;
+        page.says("No stale write was sent, and the data is intact.").await;
         page.click("#undo").await;
 
         // Dragging the minimap's frame to the end updates its text.
@@ -64,6 +65,7 @@ fn the_wheel_and_the_window_below_show_a_part() {
 #[test]
 fn two_fingers_come_closer_and_a_plain_wheel_does_not() {
     on_page("pinch", async |page| {
+        page.click("#detail").await;
         let (block, _) = page.pause_block().await;
         page.wheel(block.middle(), (0, 30), None).await;
         let y = page.seen(PAUSE).await.middle().1 + 70.0;
@@ -152,7 +154,7 @@ fn two_plays_are_compared_under_the_same_faults() {
         let below = async || page.text(".compared-verdict span").await;
         let one = played("billing", None, &[]);
         let other = played("billing", None, &[without]);
-        page.wait_for("the other verdict", &other.headline.sentence, below).await;
+        page.wait_for("the other verdict", &other.focus.summary, below).await;
         let marked: Vec<String> =
             divergence(&one, &other).one.iter().map(|place| (place + 1).to_string()).collect();
         assert!(!marked.is_empty());
@@ -169,7 +171,7 @@ fn two_plays_are_compared_under_the_same_faults() {
         let at = page.value("[data-field='a-pause.at']").await;
         page.shows_run_of("billing", None, &[("fault.a-pause.at", &at)]).await;
         let other = played("billing", None, &[("fault.a-pause.at", &at), without]);
-        page.wait_for("the other verdict", &other.headline.sentence, below).await;
+        page.wait_for("the other verdict", &other.focus.summary, below).await;
         assert!(
             page.text("#parting").await.starts_with("First difference at")
                 || page.text("#parting").await == "No difference"
@@ -178,7 +180,7 @@ fn two_plays_are_compared_under_the_same_faults() {
         // Comparison with another lock service.
         page.compare("lock.kind=redis").await;
         let other = played("billing", None, &[("fault.a-pause.at", &at), ("lock.kind", "redis")]);
-        page.wait_for("the other verdict", &other.headline.sentence, below).await;
+        page.wait_for("the other verdict", &other.focus.summary, below).await;
         page.click("#compare-close").await;
         page.wait_for("closed", &0, async || page.texts(".compared-verdict").await.len()).await;
     });

@@ -14,7 +14,7 @@ fn tries_are_kept_beside_one_another() {
         page.click("#undo").await;
         page.keys(PAUSE, "\u{e017}").await; // Delete
         let without = played("billing", None, &[("fault.a-pause.enabled", "false")]);
-        page.says(&without.headline.sentence).await;
+        page.says(&without.focus.summary).await;
         page.open_tab("tries").await;
         let rows = async || page.texts("#tries .tries b").await;
         page.wait_for(
@@ -43,10 +43,8 @@ fn tries_are_kept_beside_one_another() {
         );
         page.shows_run_of("billing", None, &[("store.billing.kind", "unfenced")]).await;
         page.click("[data-revision='2'] .chip").await;
-        page.wait_for("compared", &without.headline.sentence, async || {
-            page.text(".compared-verdict span").await
-        })
-        .await;
+        page.wait_for("compared", &without.focus.summary, async || page.text(".compared-verdict span").await)
+            .await;
         page.screenshot("look-tries").await;
     });
 }

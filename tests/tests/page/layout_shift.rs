@@ -5,7 +5,7 @@ use crate::appearance::{FIND_MISPLACED, SIZES, wait_two_frames};
 use crate::driver::on_page;
 use crate::page::Page;
 
-const NOT_SENT: &str = "No invoice was charged twice. No stale write was sent.";
+const NOT_SENT: &str = "No stale write was sent, and the data is intact.";
 
 async fn wait_for(page: &Page, (width, height): (u32, u32)) {
     page.resize(width, height).await;

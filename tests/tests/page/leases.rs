@@ -12,9 +12,12 @@ const FINGER: Pointer = Pointer::Finger;
 const LEASE: &str = "[data-length='lock.ttl']";
 const MARGIN: &str = "[data-length='worker.A.margin']";
 
-/// Returns the vertical middle of the lease's row in a worker's lane.
-async fn lease_row(page: &Page, worker: &str) -> f64 {
-    page.seen(&format!("[data-length='worker.{worker}.renew.every']")).await.middle().1
+/// Billing with its renewals and stop times.
+const EVERY_DETAIL: &str = "#v=1&story=billing&detail=all";
+
+/// Returns the vertical middle of the row that has a duration's handle.
+async fn row_of(page: &Page, path: &str) -> f64 {
+    page.seen(&format!("[data-length='{path}']")).await.middle().1
 }
 
 /// Returns the first deadline of C's lease, in seconds. C renewed the lease, so this deadline is a
@@ -40,9 +43,10 @@ fn seconds(length: &str) -> f64 {
 #[test]
 fn a_lease_is_pulled_at_its_ends() {
     on_page("pull", async |page| {
+        page.open(EVERY_DETAIL).await;
         let run = played("billing", None, &[]);
         let (deadline, stop) = (deadline_of_c(&run), stop_of_a(&run));
-        let y = lease_row(&page, "C").await;
+        let y = row_of(&page, "lock.ttl").await;
         let (from, to) = ((page.x_of(deadline).await, y), (page.x_of(deadline + 2.0).await, y));
         page.press(MOUSE, from).await;
         page.move_pointer(MOUSE, from, to, 8).await;
@@ -54,7 +58,7 @@ fn a_lease_is_pulled_at_its_ends() {
         page.click("#undo").await;
         page.shows_run_of("billing", None, &[]).await;
 
-        let y = lease_row(&page, "A").await;
+        let y = row_of(&page, "worker.A.margin").await;
         let (from, to) = ((page.x_of(stop).await, y), (page.x_of(stop + 1.0).await, y));
         page.press(MOUSE, from).await;
         page.move_pointer(MOUSE, from, to, 8).await;
@@ -65,10 +69,26 @@ fn a_lease_is_pulled_at_its_ends() {
     });
 }
 
+/// The end of a lease can be dragged in the first picture, where the stop time is at the same instant.
+#[test]
+fn the_end_of_a_lease_is_dragged() {
+    on_page("lease-end", async |page| {
+        page.open("#v=1&story=kleppmann-gc-pause").await;
+        let (from, pause) = (page.place(LEASE).await.middle(), page.place("[data-fault='gc']").await);
+        page.press(MOUSE, from).await;
+        page.move_pointer(MOUSE, from, (from.0 + pause.w / 15.0 * 8.0, from.1), 8).await;
+        page.release(MOUSE).await;
+        let millis: u64 = page.attr(LEASE, "aria-valuenow").await.parse().unwrap();
+        assert!(millis.abs_diff(18_000) <= 200, "{millis}");
+        page.shows_run_of("kleppmann-gc-pause", None, &[("lock.ttl", &format!("{millis}ms"))]).await;
+    });
+}
+
 /// Each duration is a slider with a name and a value, and arrow keys change it.
 #[test]
 fn a_lease_is_changed_with_keys() {
     on_page("lease-keys", async |page| {
+        page.open(EVERY_DETAIL).await;
         assert_eq!(page.attr(LEASE, "aria-valuetext").await, "10 s");
         page.keys(LEASE, "\u{e014}").await; // ArrowRight
         page.shows_run_of("billing", None, &[("lock.ttl", "10.1s")]).await;
@@ -87,12 +107,12 @@ fn a_lease_is_changed_with_keys() {
 #[test]
 fn a_lease_is_pulled_by_a_finger() {
     on_page("lease-finger", async |page| {
+        page.open(EVERY_DETAIL).await;
         let run = played("billing", None, &[]);
-        for (worker, path, instant, by, to) in [
-            ("C", "lock.ttl", deadline_of_c(&run), 2.0, 12.0),
-            ("A", "worker.A.margin", stop_of_a(&run), 1.0, 1.0),
-        ] {
-            let y = lease_row(&page, worker).await;
+        for (path, instant, by, to) in
+            [("lock.ttl", deadline_of_c(&run), 2.0, 12.0), ("worker.A.margin", stop_of_a(&run), 1.0, 1.0)]
+        {
+            let y = row_of(&page, path).await;
             let (from, end) = ((page.x_of(instant).await, y), (page.x_of(instant + by).await, y));
             page.press(FINGER, from).await;
             page.release(FINGER).await;

@@ -64,7 +64,7 @@ async fn hidden_events(page: &Page) -> usize {
 /// Returns true if the canvas covers the end of the run: elsewhere, the upper canvas is transparent.
 async fn is_covered(page: &Page) -> bool {
     let alpha = "const canvas = document.querySelector('.timelines .words'), pen = canvas.getContext('2d');
-        return pen.getImageData(canvas.width - 40, canvas.height - 12, 1, 1).data[3]";
+        return pen.getImageData(canvas.width - 40, canvas.height / 2, 1, 1).data[3]";
     page.number(alpha).await > 0.0
 }
 
@@ -162,7 +162,7 @@ fn a_lesson_is_left_and_entered_again_where_one_was() {
         page.click("#lesson-leave").await;
         page.wait_for("the panel", &"true".to_owned(), async || page.prop("#lesson", "hidden").await).await;
         let margin = played("dynamodb-item", Some("margin"), &[]);
-        page.says(&margin.headline.sentence).await;
+        page.says(&margin.focus.summary).await;
         page.choose("#story", "redis-failover").await;
         page.shows_run_of("redis-failover", None, &[]).await;
         page.click("#lesson-open").await;
@@ -231,6 +231,6 @@ fn an_edit_does_not_break_a_lesson() {
         assert_eq!(astray().await, "false");
         page.click("#lesson-return").await;
         at_step(&page, "billing", 3).await;
-        assert_ne!(page.text(SENTENCE).await, played("billing", None, &[]).headline.sentence);
+        assert_ne!(page.text(SENTENCE).await, played("billing", None, &[]).focus.summary);
     });
 }

@@ -24,9 +24,10 @@ fn an_address_takes_everything_along() {
         assert_eq!(fragment(&page).await, BILLING[1..], "the URL does not change before the first edit");
         page.click("#fence-switch").await;
         page.keys(PAUSE, "\u{e014}").await; // arrow right
-        page.open_tab("why").await;
+        page.open_full_verdict().await;
+        page.click("#detail").await;
         page.seek_end().await;
-        let expected = "v=1&story=billing&at=60s&fault=a-pause&tab=why&=store.billing.kind=unfenced&=fault.a-pause.at=4.1s";
+        let expected = "v=1&story=billing&at=60s&fault=a-pause&tab=why&detail=all&=store.billing.kind=unfenced&=fault.a-pause.at=4.1s";
         page.wait_for("the address", &expected.to_owned(), async || fragment(&page).await).await;
         let edits = [("store.billing.kind", "unfenced"), ("fault.a-pause.at", "4.1s")];
 

@@ -8,7 +8,6 @@ use fencepost_tests::played;
 
 use crate::appearance::wait_two_frames;
 use crate::driver::{dist, in_browser, on_page};
-use crate::page::SENTENCE;
 use crate::site::Site;
 
 /// On the first visit the page shows two workers, a pause and its damage. The fence switch prevents it.
@@ -19,8 +18,7 @@ fn the_page_opens_with_damage_that_the_fence_prevents() {
         let run = page.shows_run_of("kleppmann-gc-pause", None, &[]).await;
         assert_eq!(page.client.title().await.unwrap(), format!("{} · Fencepost", run.scenario.title));
         assert_eq!(page.text(".takeaway").await, run.scenario.takeaway);
-        let sentence = page.text(SENTENCE).await;
-        assert!(sentence.starts_with("1 stale write accepted"), "{sentence}");
+        assert_eq!(page.attr("#verdict", "class").await, "verdict bad");
         // The playhead starts at the decisive event.
         assert_eq!(page.attr("#playhead", "aria-valuenow").await, "16000");
         page.screenshot("opens").await;
@@ -70,7 +68,8 @@ fn what_the_canvas_shows_is_there_as_elements_too() {
         assert!(page.attrs("[data-fault]", "role").await.iter().all(|role| role == "slider"));
         assert_eq!(page.attr("[data-fault='a-pause']", "aria-valuetext").await, "A's pause from 4 s to 19 s");
         assert_eq!(page.attr("[data-fault='a-pause']", "aria-valuenow").await, "4000");
-        let captions = page.texts(".caption b").await;
+        page.click("#detail").await;
+        let captions = page.texts(".caption:not(.lock) b").await;
         let members: Vec<&str> = run.topology.members.iter().map(|member| &*member.name).collect();
         // Other users of the lock service have a lane only if a fault hits them.
         assert_eq!([captions, vec![scenario::topology::OTHER_USERS.to_owned()]].concat(), members);
@@ -115,11 +114,11 @@ fn the_preview_stands_where_the_timeline_will_be() {
     in_browser("preview", no_program, async move |page| {
         page.client.goto(&page.address).await.expect("the page is served");
         let run = played("kleppmann-gc-pause", None, &[]);
-        assert_eq!(page.text(".preview .verdict-sentence").await, run.headline.sentence);
+        assert_eq!(page.text(".preview .verdict-sentence").await, run.focus.summary);
         let loading =
             page.run("return document.querySelector('[role=status].loading').textContent", vec![]).await;
         assert_eq!(loading, "Loading\u{202f}…");
-        assert_eq!(page.text(".preview .verdict-because").await, run.headline.because);
+        assert_eq!(page.text(".preview .verdict-because").await, run.focus.cause);
         for (scheme, (width, height)) in
             ["light", "dark"].into_iter().flat_map(|scheme| SIZES.map(|size| (scheme, size)))
         {

@@ -35,6 +35,7 @@ mod exports;
 mod faults;
 mod fence;
 mod first_use;
+mod focus;
 mod frames;
 mod gallery;
 mod gestures;

@@ -43,6 +43,7 @@ fn every_story_fits_one_screen() {
 #[test]
 fn the_timeline_grows_with_the_window() {
     on_page("grows", async |page| {
+        page.click("#detail").await;
         let small = page.seen(".stage").await;
         page.resize(1920, 1200).await;
         let has_grown = async || {
@@ -60,6 +61,8 @@ fn every_tab_of_a_link_opens_its_content() {
         for (tab, content) in [
             ("state", "#state .card"),
             ("why", "#why .chain"),
+            ("now", "#now-sentence"),
+            ("steps", "#steps li"),
             ("tries", "#tries .tries"),
             ("charts", "#chart-clocks"),
             ("curves", "#curves-search"),
@@ -143,7 +146,7 @@ impl User {
         self.page.press(pointer, from).await;
         self.page.move_pointer(pointer, from, (from.0, from.1 - SKEW_DRAG), 8).await;
         // The verdict follows during the drag.
-        self.page.says_part("1 stale write accepted").await;
+        self.page.says_part("stale write was accepted").await;
         self.page.release(pointer).await;
     }
 }
@@ -171,7 +174,7 @@ fn a_dragged_skew_causes_a_stale_write() {
         user.press("[data-add='clock-skew']").await;
         user.page.says_part("No stale write was sent").await;
         user.drag_skew_up().await;
-        user.page.says_part("1 stale write accepted").await;
+        user.page.says_part("stale write was accepted").await;
     });
 }
 

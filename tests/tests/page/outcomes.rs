@@ -15,14 +15,13 @@ const LEASE: &str = "[data-length='lock.ttl']";
 const TEXT: &str = "#outcomes-text";
 const HIDDEN: &str = "return !document.querySelector('.outcomes').checkVisibility()";
 const UNFENCED: (&str, &str) = ("store.billing.kind", "unfenced");
-const LUCK: &str = "Nothing was charged twice this time, but it happens for other start times of A's pause.";
 
 /// Returns the strip of A's pause without a fence, and its description.
 fn strip() -> (Strip, String) {
     let mut document = case("billing", None).document;
     document.set(UNFENCED.0, UNFENCED.1).unwrap();
     let strip = Strip::of(&document, &"fault.a-pause.at=0s..60s".parse().unwrap()).unwrap();
-    let sentence = strip.sentence(&document.scenario().unwrap());
+    let sentence = strip.caption(&document.scenario().unwrap());
     (strip, sentence)
 }
 
@@ -34,6 +33,12 @@ async fn starts_at(page: &Page) -> u64 {
     page.attr(PAUSE, "aria-valuenow").await.parse().expect("milliseconds")
 }
 
+/// Waits until the verdict offers a start time that does damage.
+async fn says_luck(page: &Page) {
+    page.shown("the offer", "return document.querySelector('#show-harm').checkVisibility()").await;
+    assert!(page.text(".verdict-outlook").await.contains("A's pause"));
+}
+
 async fn focus(page: &Page) {
     page.run(&format!("document.querySelector(\"{PAUSE}\").focus()"), vec![]).await;
 }
@@ -43,7 +48,7 @@ async fn focus(page: &Page) {
 #[test]
 fn a_fault_shows_the_outcome_of_every_start_time() {
     let (strip, sentence) = strip();
-    assert!(sentence.starts_with("5,000 invoices are charged twice for "), "{sentence}");
+    assert!(sentence.starts_with("Invoices are charged twice for "), "{sentence}");
     let harmful = strip.intervals().iter().filter(|interval| interval.outcome == Outcome::Harm);
     let (from, to) = harmful.map(millis).find(|(from, _)| *from > 5_000).expect("a range after 5 s");
     on_page("outcomes", async move |page| {
@@ -64,7 +69,7 @@ fn a_fault_shows_the_outcome_of_every_start_time() {
         assert_eq!(page.text(TEXT).await, sentence, "the fault's own start changes nothing");
         let at = page.value(AT).await;
         let run = page.shows_run_of("billing", None, &[UNFENCED, ("fault.a-pause.at", &at)]).await;
-        assert!(run.headline.sentence.contains("charged twice"), "{}", run.headline.sentence);
+        assert!(run.focus.summary.contains("charged twice"), "{}", run.focus.summary);
 
         page.keys(PAUSE, "n").await;
         page.wait_for("the next change", &(to + 1), async || starts_at(&page).await).await;
@@ -95,9 +100,9 @@ fn a_lucky_run_is_called_so() {
             wait_two_frames(&page).await;
             page.fill(AT, "31s").await;
             page.fill(AT, "30s").await;
-            page.says(&lucky.headline.sentence).await;
+            page.says(&lucky.focus.summary).await;
             let before = page.seen(".stage").await.y;
-            page.says(LUCK).await;
+            says_luck(&page).await;
             wait_two_frames(&page).await;
             let after = page.seen(".stage").await.y;
             assert!((after - before).abs() < 1.0, "at {size:?} the timeline went from {before} to {after}");
@@ -110,7 +115,7 @@ fn a_lucky_run_is_called_so() {
         )
         .await;
         page.click("#undo").await;
-        page.says(LUCK).await;
+        says_luck(&page).await;
     });
 }
 
@@ -120,7 +125,7 @@ fn green_means_protected() {
     on_page("protected", async |page| {
         page.select("a-pause").await;
         page.shown("green", "return document.querySelector('#verdict.good') !== null").await;
-        assert!(page.text(".verdict-outlook").await.starts_with("No stale write did damage in sampled "));
+        assert!(page.text(".verdict-outlook").await.starts_with("No damage by stale writes in sampled "));
         page.fill("[data-field='a-pause.for']", "1s").await;
         page.shows_run_of("billing", None, &[("fault.a-pause.for", "1s")]).await;
         assert_eq!(page.attr("#verdict", "class").await, "verdict good");
@@ -138,7 +143,7 @@ fn a_run_that_ends_too_early_offers_a_longer_one() {
         page.select("a-pause").await;
         page.click("#fence-switch").await;
         page.fill("[data-field='a-pause.for']", "70s").await;
-        page.says("No damage so far, but the run ends too early: A's pause is not over.").await;
+        page.says("No damage so far, but the run ends too early.").await;
         page.click("#run-longer").await;
         page.shown("damage", "return document.querySelector('#verdict.bad') !== null").await;
     });
@@ -151,7 +156,7 @@ fn a_lease_shows_the_outcome_of_its_durations() {
     let mut document = case("billing", None).document;
     document.set(UNFENCED.0, UNFENCED.1).unwrap();
     let strip = Strip::of(&document, &"lock.ttl=0s..60s".parse().unwrap()).unwrap();
-    let sentence = strip.sentence(&document.scenario().unwrap());
+    let sentence = strip.caption(&document.scenario().unwrap());
     assert!(sentence.contains("lease durations tried"), "{sentence}");
     on_page("lease-outcomes", async move |page| {
         page.click("#fence-switch").await;
@@ -193,8 +198,7 @@ fn a_harmful_fault_is_found() {
             "return document.querySelector('#break-said').textContent.includes('one fault is enough')",
         )
         .await;
-        let harm = format!("return document.querySelector('{SENTENCE}').textContent.includes('stale write')");
-        page.shown("the damage", &harm).await;
+        page.element("#verdict.bad").await;
         page.open_tab("setup").await;
         let own = "return document.querySelector(\"[data-field='a-pause.enabled']\").checked";
         assert_eq!(page.run(own, vec![]).await, false, "the scenario's own faults are disabled");

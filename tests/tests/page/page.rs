@@ -221,7 +221,7 @@ impl Page {
 
     /// Waits until the page shows the verdict, explanation and events of this run.
     pub(crate) async fn shows_run(&self, what: &str, run: &Run) {
-        let expected = [run.headline.sentence.clone(), explore::examined(run).because];
+        let expected = [run.focus.summary.clone(), run.focus.cause.clone()];
         self.wait_for(what, &expected, async || {
             [self.text(SENTENCE).await, self.text("#verdict .verdict-because").await]
         })

@@ -89,8 +89,8 @@ fn the_playhead_is_scrubbed_along_the_axis() {
         let axis = handle.middle().1;
         let from = (x(19.05), axis);
         page.press(Pointer::Mouse, from).await;
-        page.move_pointer(Pointer::Mouse, from, (x(30.0), axis), 10).await;
-        page.move_pointer(Pointer::Mouse, (x(30.0), axis), (x(14.0), axis), 20).await;
+        page.move_pointer(Pointer::Mouse, from, (x(22.0), axis), 10).await;
+        page.move_pointer(Pointer::Mouse, (x(22.0), axis), (x(14.0), axis), 20).await;
         page.release(Pointer::Mouse).await;
         page.wait_for("near 14 s", &true, async || at(&page).await.abs_diff(14_000) <= 100).await;
         let now = at(&page).await;

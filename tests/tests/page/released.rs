@@ -25,7 +25,7 @@ fn saved_state_opens_whole() {
                 for (const [key, text] of Object.entries(arguments[0])) localStorage.setItem(key, text);";
             page.run(save, vec![saved.clone()]).await;
             page.open("").await;
-            page.says(&run_text(&text("fencepost-document")).headline.sentence).await;
+            page.says(&run_text(&text("fencepost-document")).focus.summary).await;
             assert_eq!(page.attr("html", "data-theme").await, text("fencepost-theme"));
             page.open_tab("words").await;
             let editor = async || page.value("#document").await;

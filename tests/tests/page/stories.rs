@@ -18,7 +18,7 @@ fn the_picker_turns_to_another_story_its_variant_and_back() {
     on_page("picker", async |page| {
         open(&page, "kleppmann-gc-pause", None).await;
         let harm = page.text(SENTENCE).await;
-        assert!(harm.starts_with("1 stale write accepted"), "{harm}");
+        assert_eq!(page.attr("#verdict", "class").await, "verdict bad");
         assert_eq!(page.attr("#fence-switch", "aria-checked").await, "false");
         let names: Vec<String> =
             case("kleppmann-gc-pause", None).document.variants().into_iter().map(|(name, _)| name).collect();

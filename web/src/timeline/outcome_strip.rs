@@ -75,15 +75,23 @@ fn words(strip: &Strip, axis: Axis, scale: Scale, has_store: bool) -> Vec<(&'sta
     let (left, right) = axis.view(strip, scale);
     let mut words: Vec<(&str, &str, f64)> = Vec::new();
     for (tone, text) in [(Tone::Bad, bad), (Tone::Fault, "work is held up"), (Tone::Plain, plain)] {
-        let widest = ranges(strip, axis, scale, tone, 2.0)
-            .into_iter()
-            .max_by(|one, other| (one.1 - one.0).total_cmp(&(other.1 - other.0)));
+        let all = ranges(strip, axis, scale, tone, 2.0);
+        let widest = all.iter().copied().max_by(|one, other| (one.1 - one.0).total_cmp(&(other.1 - other.0)));
+        // A word beside a range must not cover another one.
+        let is_free = |x: f64| {
+            let end = x + ROOM * 0.8;
+            x >= 0.0 && end <= right - left && all.iter().all(|(from, to)| *to <= x || *from >= end)
+        };
         let word = match widest {
             Some((from, to)) if to - from >= ROOM * 0.8 && tone == Tone::Bad => {
                 (text, "on", (from + to) / 2.0)
             }
-            Some((_, to)) if tone == Tone::Bad && to + ROOM < right - left => (text, "after", to),
-            Some((from, _)) if tone == Tone::Bad => (text, "before", from),
+            _ if tone == Tone::Bad
+                && let Some((_, to)) = all.iter().find(|(_, to)| is_free(*to)) =>
+            {
+                (text, "after", *to)
+            }
+            Some((from, _)) if tone == Tone::Bad && is_free(from - ROOM * 0.8) => (text, "before", from),
             Some((from, to)) if to - from >= ROOM => (text, "", (from + to) / 2.0),
             _ => continue,
         };

@@ -158,7 +158,7 @@ impl<'a> Assessor<'a> {
     }
 
     /// Returns true if a queue has given up on a message.
-    pub(super) fn is_dead_lettered(&self) -> bool {
+    pub(crate) fn is_dead_lettered(&self) -> bool {
         let mut incidents = self.activity.facts.incidents.iter();
         incidents.any(
             |end| matches!(&end.what, IncidentKind::Stopped { why } if why == IncidentKind::DEAD_LETTERED),

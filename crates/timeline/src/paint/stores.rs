@@ -3,17 +3,18 @@
 use super::bars::harmful;
 use super::pen::upright;
 use super::{Pen, Tint};
-use crate::{Hue, Layout};
+use crate::{DataBar, Hue, Layout, Rect};
 
 pub(super) fn data(pen: &mut dyn Pen, layout: &Layout) {
-    for bar in &layout.data {
-        // A gap separates the data of two writers.
-        let rect = crate::Rect { w: (bar.rect.w - 1.0).max(1.0), ..bar.rect };
-        match bar.hue {
-            _ if bar.is_damaged => harmful(pen, &rect),
-            Hue::Plain => pen.fill_round(&rect, 3.0, Tint::Line),
-            hue => pen.fill_round(&rect, 3.0, Tint::of(hue)),
-        }
+    // A gap separates the data of two writers.
+    let inset = |bar: &DataBar, least: f64| Rect { w: (bar.rect.w - 1.0).max(least), ..bar.rect };
+    for bar in layout.data.iter().filter(|bar| !bar.is_damaged) {
+        let tint = if bar.hue == Hue::Plain { Tint::Line } else { Tint::of(bar.hue) };
+        pen.fill_round(&inset(bar, 1.0), 3.0, tint);
+    }
+    // Damage stays visible even if the next write follows at once.
+    for bar in layout.data.iter().filter(|bar| bar.is_damaged) {
+        harmful(pen, &inset(bar, 4.0));
     }
     for outline in &layout.duplicates {
         pen.with_alpha(0.22, |pen| pen.shape(outline, Tint::Bad));

@@ -9,9 +9,7 @@ use super::text::{escaped, lines, number};
 use super::{SvgOptions, Theme, WIDTH_MAX, WIDTH_MIN};
 use crate::labels::width;
 use crate::paint::{self, Accent, Align, Pen as _, Text, Tint};
-use crate::{
-    Captions, Detail, Frame, Layout, Options, Point, Rect, Scene, View, lock_caption, store_caption,
-};
+use crate::{Captions, Detail, Frame, Layout, Options, Point, Rect, Scene, View, lock_caption, role_caption};
 
 /// Margin around the content, in pixels.
 const MARGIN: f64 = 16.0;
@@ -177,7 +175,7 @@ fn names(pen: &mut SvgPen, scene: &Scene<'_>, layout: &Layout) {
         caption(pen, if above { lane.caption } else { first_line }, &name, note, true, halo);
     }
     for lane in &layout.lanes {
-        let (name, note) = (scene.topology.name(lane.process), store_caption(scene, lane.process));
+        let (name, note) = (scene.topology.name(lane.process), role_caption(scene, lane.process));
         caption(pen, lane.caption, name, &note, above, halo);
     }
     let folds = layout.folds.iter().map(|fold| (&fold.text, fold.rect, Tint::InkSoft));

@@ -48,6 +48,10 @@ fn agree(path: &str, before: &str, real: &str, offered: &str) -> bool {
     match (path.rsplit('.').next().unwrap(), [before, real, offered].map(number)) {
         _ if real == before || offered == before => false,
         _ if real == offered => true,
+        // Any other name separates two workers.
+        ("identity", _) => true,
+        // Both turn checkpoints on.
+        ("checkpoint", _) => before == "None,",
         ("kind", _) => {
             both_among(&["etcd", "zookeeper", "consul", "hazelcast"])
                 || both_among(&["VersionedRow,", "S3Manifest,"])

@@ -282,7 +282,7 @@ impl Session {
         Link {
             at: Some(self.playhead.get_untracked()),
             fault: self.selected_fault.get_untracked(),
-            view: self.view.get_untracked().map(|View { from, to }| (from, to)),
+            view: self.view.get_untracked().map(in_milliseconds),
             shows_all: self.shows_all.get_untracked(),
             ..link
         }
@@ -303,4 +303,9 @@ pub(crate) fn decisive_instant(run: &Run) -> SimTime {
         .or(run.focus.steps.last().map(|step| step.at))
         .unwrap_or_default()
         .clamp(run.focus.from, run.focus.to)
+}
+
+/// Widens a view to whole milliseconds, for a short link.
+fn in_milliseconds(View { from, to }: View) -> (SimTime, SimTime) {
+    (SimTime::from_millis(from.as_micros() / 1_000), SimTime::from_millis(to.as_micros().div_ceil(1_000)))
 }

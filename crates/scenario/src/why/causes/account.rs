@@ -72,6 +72,13 @@ impl Explainer<'_> {
             (Outcome::Stuck { .. } | Outcome::Abandoned(_), _) => {
                 assessor.longest_idle_period().map(|(_, from, until)| (from, until))?
             }
+            // A lease that was taken over at once would be a sliver.
+            (_, Some(write))
+                if let (Some(own), Some(next)) = (self.subject.lease, self.successor())
+                    && next.granted.since(own.granted) < write.at.since(next.granted).scaled(1, 20) =>
+            {
+                (own.granted, next.granted)
+            }
             (_, Some(write)) => (self.successor().filter(|_| write.stale)?.granted, write.at),
             (_, None) => (
                 self.next_lease()

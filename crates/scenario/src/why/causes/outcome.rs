@@ -110,7 +110,7 @@ impl<'a> Subject<'a> {
         Self { at, worker: Some(lease.worker), lease: Some(lease), hold, ..Self::default() }
     }
 
-    fn of_write(activity: &'a Activity<'a>, write: &'a Write) -> Self {
+    pub(super) fn of_write(activity: &'a Activity<'a>, write: &'a Write) -> Self {
         let writes = activity.facts.writes.iter().take_while(|first| first.record < write.record);
         let of = |write: &Write| (write.store, write.kind, write.part, write.accepted);
         let original =
@@ -232,6 +232,13 @@ fn of_availability<'a>(
         Some(lease) => Subject::of_lease(activity, &facts.leases[lease], at),
         None => Subject { at, ..Subject::default() },
     };
+    // Then their ends explain the missing work, and not the attempts before them.
+    let has_no_worker_left = || {
+        let mut jobs = unfinished_jobs(activity).peekable();
+        let is_left =
+            |store| topology.jobs.iter().any(|job| job.store == store && !activity.is_final(job.worker));
+        !assessor.is_dead_lettered() && jobs.peek().is_some() && jobs.all(|job| !is_left(job.store))
+    };
     Some(match availability {
         Availability::Ok => return None,
         Availability::Lost => (Outcome::Lost, first_loss()?),
@@ -242,7 +249,7 @@ fn of_availability<'a>(
                 holder(lock, from + until.since(from).scaled(1, 2), until),
             )
         }
-        Availability::NoProgress if assessor.failed_attempts().is_some() => {
+        Availability::NoProgress if assessor.failed_attempts().is_some() && !has_no_worker_left() => {
             (Outcome::FailedAttempts, first_loss()?)
         }
         Availability::NoProgress => {

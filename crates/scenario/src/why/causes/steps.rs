@@ -9,7 +9,7 @@ use super::outcome::{Outcome, Subject};
 use super::{Candidate, Clause, Explainer, Removal};
 use crate::assessment::Assessor;
 use crate::events::phrases::{effect_words, fault_target, instant, lock_name};
-use crate::facts::{Block, Ending, IncidentKind, Lease, Loss, Write, WriteKind};
+use crate::facts::{Block, Ending, IncidentKind, Lease, LockWait, Loss, Write, WriteKind};
 use crate::focus::{Focus, FocusStep, StepSubject, hit_by};
 use crate::topology::Group;
 use crate::verdict::LostBy;
@@ -236,8 +236,14 @@ impl Steps<'_> {
             let next = explainer.successor()?;
             earlier().filter(is_item).find(|other| other.worker == next.worker && other.at >= next.granted)
         };
+        let any_newer = || {
+            let since = explainer.successor().filter(|_| claim.is_none())?.granted;
+            earlier()
+                .filter(|other| other.accepted && other.worker != write.worker && other.at >= since)
+                .last()
+        };
         let met = match write.accepted {
-            true => subject.original.or_else(same_item).or_else(of_successor),
+            true => subject.original.or_else(same_item).or_else(of_successor).or_else(any_newer),
             false => of_successor().filter(|_| claim.is_none()),
         };
         claim.into_iter().for_each(|(claim, text)| self.add_write(Rank::Cause, text, claim));
@@ -257,6 +263,15 @@ impl Steps<'_> {
             && subject.write.is_some_and(|own| own.record < again.record)
         {
             self.add_write(Rank::Outcome, self.explainer.repetition(first, again), again);
+            // A second stale writer lost its lock in a way of its own.
+            let other =
+                Explainer { subject: Subject::of_write(self.explainer.activity, again), ..self.explainer };
+            if let Some(lease) =
+                other.subject.lease.filter(|_| again.stale && subject.worker != Some(again.worker))
+                && let Some(ending) = other.ending(self.causes)
+            {
+                self.add_lease(Rank::Cause, ending, lease);
+            }
         }
     }
 
@@ -278,14 +293,15 @@ impl Steps<'_> {
     fn wrote(&self, write: &Write) -> String {
         let Explainer { scenario, topology, .. } = self.explainer;
         let what = match (write.kind, effect_words(scenario, topology, write.store).item) {
-            (WriteKind::Item { item, .. }, noun) if noun != "item" => format!(" {noun} {}", item + 1),
-            _ => String::new(),
+            (WriteKind::Item { item, .. }, noun) if noun != "item" => format!("wrote {noun} {}", item + 1),
+            (WriteKind::Raise, _) => "claimed the row".to_owned(),
+            _ => "wrote".to_owned(),
         };
         let fence = match (write.token, write.fence) {
             (Some(token), Some(fence)) if token > fence => format!(", which raised the fence to {token}"),
             _ => String::new(),
         };
-        format!("{} wrote{what} at {}{fence}", topology.name(write.worker), instant(write.at))
+        format!("{} {what} at {}{fence}", topology.name(write.worker), instant(write.at))
     }
 
     fn stale(&self, write: &Write) -> String {
@@ -307,7 +323,7 @@ impl Steps<'_> {
         }
     }
 
-    /// Adds the ends of the workers that could have gone on with the work.
+    /// Adds why the workers that could have gone on with the work did not.
     fn other_workers(&mut self) {
         let explainer = self.explainer;
         let workers: Vec<ProcessId> = match explainer.outcome {
@@ -321,6 +337,17 @@ impl Steps<'_> {
             Outcome::Stuck { .. } => explainer.subject.worker.into_iter().collect(),
             _ => Vec::new(),
         };
+        let (waits, at) = (&explainer.facts.lock_waits, explainer.subject.at);
+        let is_kept_out = |wait: &&LockWait| {
+            Some(wait.worker) != explainer.subject.worker
+                && wait.from <= at
+                && wait.until.is_none_or(|until| until >= at)
+        };
+        if let Some(wait) = waits.iter().find(is_kept_out).filter(|_| !workers.is_empty()) {
+            let text =
+                format!("{} waited for the lock from {} on", explainer.name(wait.worker), instant(wait.from));
+            self.add(Rank::Context, Clause { at: wait.from, text }, wait.worker, StepSubject::Process);
+        }
         for worker in workers {
             if let Some(end) = explainer.end_of(worker).filter(|end| end.at <= explainer.subject.at) {
                 self.add(Rank::Context, end, worker, StepSubject::Process);

@@ -82,6 +82,7 @@ impl Explainer<'_> {
             all.push(text.map(|text| Setting { text, at, is_suspect, reset }));
         };
         let is_lost = (self.subject.lost().is_some() || self.subject.lease.is_none()) && !self.was_stopped();
+        let ran_out = is_lost && self.subject.lease.is_none_or(|lease| lease.taken_early().is_none());
         let has_no_fault = self.facts.blocks.is_empty() && self.facts.wrong_clocks.is_empty();
         let moves_clock =
             |fault: &PlannedFault| matches!(fault.kind, FaultKind::ClockJump | FaultKind::Suspend);
@@ -97,7 +98,7 @@ impl Explainer<'_> {
             }
             _ => format!("does not renew its lease of {}", rounded_length(ttl)),
         };
-        add((set.automatic == Some(false) && !lock.never_expires()).then(no_renewal), is_lost, |worker| {
+        add((set.automatic == Some(false) && !lock.never_expires()).then(no_renewal), ran_out, |worker| {
             renew(worker).automatic = None
         });
         let has_reached = |most: Span| self.subject.lost().is_some_and(|(lost, _)| at + most <= lost);
