@@ -14,10 +14,10 @@ use crate::site::Site;
 /// Pixels by which the skew of the first story is dragged up.
 pub(crate) const SKEW_DRAG: f64 = 64.0;
 
-/// Returns the controls that are visible. A name in a lane and an event in the list are texts.
+/// Returns the controls that are visible. A name in a lane, and an event or a step in its list, are texts.
 const CONTROLS: &str =
     "return [...document.querySelectorAll('button, select, input, summary, a[href], [role=slider]')]
-    .filter(e => e.checkVisibility({ visibilityProperty: true }) && !e.matches('.visually-hidden, .length'))
+    .filter(e => e.checkVisibility({ visibilityProperty: true }) && !e.matches('.visually-hidden, .length, #steps button'))
     .map(e => e.id || e.dataset.fault || e.textContent)";
 
 #[test]

@@ -102,13 +102,25 @@ impl Zoom {
             follows,
             messages,
         };
-        Effect::new(move || {
+        // The view of a link wins over its playhead and its selected fault.
+        let keeps_view = move |last: Option<u32>| {
+            last != Some(session.openings.get()) && session.view.read_untracked().is_some()
+        };
+        Effect::new(move |last: Option<u32>| {
             let at = session.playhead.get();
-            if zoom.follows.get_untracked() {
+            if !keeps_view(last) && zoom.follows.get_untracked() {
                 zoom.show(at);
             }
+            session.openings.get()
         });
-        Effect::new(move || zoom.show_selected_fault());
+        Effect::new(move |last: Option<u32>| {
+            session.selected_fault.track();
+            session.run.track();
+            if !keeps_view(last) {
+                zoom.show_selected_fault();
+            }
+            session.openings.get()
+        });
         Effect::watch(move || session.openings.get(), move |_, _, _| zoom.fold_again(), false);
         zoom
     }

@@ -62,7 +62,7 @@ fn FoldButton(is_of_servers: bool) -> impl IntoView {
         <button id=if is_of_servers { "fold-servers" } else { "fold-others" } class="fold" type="button"
             hidden=move || fold.read().is_none() aria-expanded=move || is_open().to_string()
             prop:style=move || fold.get().map(|(_, rect, _)| rect_style(rect)).unwrap_or_default()
-            on:click=move |_| zoom.unfold(is_of_servers, !is_open())>{move || fold.get().map(|(text, ..)| text)}</button>
+            on:click=move |_| zoom.unfold(is_of_servers, !is_open())>{move || fold.get().map_or_else(|| "Lanes".to_owned(), |(text, ..)| text)}</button>
     }
 }
 
@@ -79,6 +79,6 @@ fn MarkerButton(nth: usize) -> impl IntoView {
         <button class="marker" type="button" title="Not in view: click to go there" hidden=move || marker.read().is_none()
             class:bad=move || marker.get().is_some_and(|marker| marker.has_damage)
             prop:style=move || marker.get().map(|marker| rect_style(marker.rect)).unwrap_or_default()
-            on:click=go>{move || marker.get().map(|marker| marker.text)}</button>
+            on:click=go>{move || marker.get().map_or_else(|| "Not in view".to_owned(), |marker| marker.text)}</button>
     }
 }
