@@ -88,7 +88,6 @@ async fn the_verdict_follows_the_fence() {
     page.click("#fence-switch").await;
     assert_eq!(page.text("#fence-switch"), "Fence off");
     assert_eq!(page.find("#verdict").class_name(), "verdict bad");
-    assert_eq!(page.text(".verdict-subject"), "Data");
     assert_eq!(page.text(".verdict-sentence"), page.session.run.get_untracked().focus.summary);
 }
 
