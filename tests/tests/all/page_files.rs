@@ -36,3 +36,12 @@ fn each_recording_has_a_page_that_opens_it() {
     }
     assert_eq!(fs::read_dir(pages).unwrap().count(), recordings.len(), "a page has no recording");
 }
+
+#[test]
+fn the_gallery_lists_every_recording() {
+    let cards = include_str!("../../../web/src/panels/gallery/cards.rs");
+    for file in fs::read_dir(assets().join("recorded")).unwrap() {
+        let name = file.unwrap().file_name().into_string().unwrap();
+        assert!(cards.contains(&format!("assets/recorded/{name}")), "{name}");
+    }
+}

@@ -80,10 +80,16 @@ mod tests {
 
     #[wasm_bindgen_test::wasm_bindgen_test(unsupported = test)]
     fn every_recording_has_a_link_that_names_its_servers() {
-        let files = std::fs::read_dir("../assets/recorded").unwrap();
-        assert_eq!(files.count(), RECORDED.len());
-        for (story, on) in RECORDED {
-            let text = std::fs::read_to_string(format!("../assets/recorded/{story}.toml")).unwrap();
+        // A browser cannot list the folder. `tests/tests/all/page_files.rs` checks that no file is missing here.
+        let texts = [
+            include_str!("../../../../assets/recorded/kleppmann-gc-pause.toml"),
+            include_str!("../../../../assets/recorded/billing.toml"),
+            include_str!("../../../../assets/recorded/zookeeper.toml"),
+            include_str!("../../../../assets/recorded/redis.toml"),
+            include_str!("../../../../assets/recorded/postgres-row.toml"),
+        ];
+        assert_eq!(texts.len(), RECORDED.len());
+        for ((story, on), text) in RECORDED.into_iter().zip(texts) {
             assert!(text.starts_with(&format!("[recording]\non = \"{on}")), "{story}");
         }
     }
