@@ -69,7 +69,7 @@ fn a_block_is_a_name_a_link_or_a_document() {
 
 #[test]
 fn a_link_keeps_the_view_and_the_level_of_detail() {
-    let fragment = "v=1&story=billing&view=4s..20.5s&detail=all";
+    let fragment = "v=1&check=b8a10288&story=billing&view=4s..20.5s&detail=all";
     let link = Link::parse(fragment).unwrap();
     assert_eq!(link.view.map(|(from, to)| (from.as_micros(), to.as_micros())), Some((4_000_000, 20_500_000)));
     assert!(link.shows_all);

@@ -6,11 +6,15 @@
 //! ```
 //!
 //! Users save such links, so the meaning of version 1 must not change. Unknown parts are rejected.
+//!
+//! A link that [`Link::fragment`] writes has the part `check` before everything else, so that no beginning of it
+//! opens another scenario. A link without it is read as it is.
 
 use std::borrow::Cow;
 use std::fmt::Write as _;
 
 use document::limits::HORIZON_MAX;
+use document::text::TextHash;
 use document::{Change, Document, Dur, Problems};
 use kernel::SimTime;
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, percent_decode_str, utf8_percent_encode};
@@ -20,6 +24,13 @@ use crate::stories::story;
 /// Maximum length of a link, in bytes.
 const LENGTH_MAX: usize = 200_000;
 const VERSION: &str = "1";
+/// Beginning of every link that is written.
+const START: &str = "v=1&check=";
+/// Maximum number of characters that an error quotes.
+const QUOTED_MAX: usize = 40;
+
+const INCOMPLETE: &str =
+    "the link is incomplete: it was cut off or changed (after a change by hand, remove its part `check`)";
 
 /// Contents of a link.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -113,10 +124,14 @@ impl Link {
     /// Returns the document with all changes applied.
     pub fn document(&self) -> Result<Document, String> {
         let is_variant_of_text = self.story.is_none() && self.variant.is_some();
-        if let Some(text) = self.text.as_ref().filter(|_| !is_variant_of_text) {
-            return Document::parse(text).map_err(|problems: Problems| problems.to_string());
-        }
-        let original = self.original()?.ok_or("the link names neither a story nor a document")?;
+        let original = match self.text.as_ref().filter(|_| !is_variant_of_text) {
+            Some(text) => Document::parse(text).map_err(|problems: Problems| {
+                format!("the link's document is incomplete or invalid: {problems}")
+            })?,
+            None => {
+                self.original()?.ok_or("the link names neither a story nor a document: it is incomplete")?
+            }
+        };
         let mut document = original.clone();
         for change in &self.changes {
             let undone = |problem| format!("a change in the link does not apply: {problem}");
@@ -128,7 +143,7 @@ impl Link {
 
     /// Returns the part of the link after `#`.
     pub fn fragment(&self) -> String {
-        let mut out = format!("v={VERSION}");
+        let mut out = String::new();
         let text = |at: SimTime| Dur(at.since(SimTime::ZERO)).to_string();
         let (at, view) =
             (self.at.map(text), self.view.map(|(from, to)| format!("{}..{}", text(from), text(to))));
@@ -156,7 +171,8 @@ impl Link {
                 escape(&mut out, &value);
             }
         }
-        out
+        let check = checks(&out).last().unwrap_or(TextHash::of(&[]));
+        format!("{START}{check}{out}")
     }
 
     /// Parses the part of a link after `#`.
@@ -164,9 +180,13 @@ impl Link {
         if fragment.len() > LENGTH_MAX {
             return Err(format!("the link is longer than {} kB", LENGTH_MAX / 1_000));
         }
+        let fragment = fragment.trim_start_matches('#');
+        if is_cut_off(fragment) {
+            return Err(INCOMPLETE.to_owned());
+        }
         let mut link = Self::default();
         let mut version = None;
-        for part in fragment.trim_start_matches('#').split('&').filter(|part| !part.is_empty()) {
+        for part in fragment.split('&').filter(|part| !part.is_empty()) {
             let (sign, rest) = match part.chars().next() {
                 Some(sign @ ('=' | '-' | '+')) => (Some(sign), &part[1..]),
                 _ => (None, part),
@@ -177,12 +197,13 @@ impl Link {
             };
             if let Some(sign) = sign {
                 let change = Change::from_link(sign, &name, value.as_deref());
-                link.changes.push(change.ok_or_else(|| format!("the link is invalid at `{part}`"))?);
+                link.changes.push(change.ok_or_else(|| invalid_at(part))?);
                 continue;
             }
-            let Some(value) = value else { return Err(format!("the link is invalid at `{part}`")) };
+            let Some(value) = value else { return Err(invalid_at(part)) };
             match name.as_str() {
                 "v" => version = Some(value),
+                "check" => {}
                 "story" => link.story = Some(value),
                 "variant" => link.variant = Some(value),
                 "text" => link.text = Some(value),
@@ -191,7 +212,11 @@ impl Link {
                 "at" => link.at = Some(instant("at", &value)?),
                 "view" => link.view = Some(view(&value)?),
                 "detail" if value == "all" => link.shows_all = true,
-                "detail" => return Err(format!("the link's `detail` can only be `all`, not `{value}`")),
+                "detail" => {
+                    return Err(format!(
+                        "the link's `detail` can only be `all`, not `{value}`; the link may be incomplete"
+                    ));
+                }
                 _ => {
                     return Err(format!("the link has an unknown part `{name}`"));
                 }
@@ -205,9 +230,40 @@ impl Link {
     }
 }
 
+/// Returns the hash after each part that defines the scenario. The parts count as decoded, because programs that
+/// pass a link on encode other characters.
+fn checks(fragment: &str) -> impl Iterator<Item = TextHash> {
+    let defines_scenario = |part: &&str| {
+        ["story=", "variant=", "text=", "=", "-", "+"].iter().any(|start| part.starts_with(start))
+    };
+    fragment.split('&').filter(defines_scenario).scan(TextHash::of(&[]), |hash, part| {
+        *hash = hash.followed_by(&["&", &percent_decode_str(part).decode_utf8_lossy()]);
+        Some(*hash)
+    })
+}
+
+/// Returns true if a link ends before or in its check, or does not have the parts that were checked. More changes
+/// may follow them.
+fn is_cut_off(fragment: &str) -> bool {
+    match fragment.split('&').find_map(|part| part.strip_prefix("check=")) {
+        Some(check) => !checks(fragment).chain([TextHash::of(&[])]).any(|hash| hash.to_string() == check),
+        None => START.starts_with(fragment) && !["", "v=1"].contains(&fragment),
+    }
+}
+
+/// Says that a part cannot be read, and quotes its end.
+fn invalid_at(part: &str) -> String {
+    let quoted = match part.char_indices().nth_back(QUOTED_MAX) {
+        Some((from, _)) => format!("…{}", &part[from..]),
+        None => part.to_owned(),
+    };
+    format!("the link is invalid at `{quoted}`: it may be incomplete")
+}
+
 /// Parses an instant in the part `name` of a link.
 fn instant(name: &str, value: &str) -> Result<SimTime, String> {
-    let at: Dur = value.parse().map_err(|why| format!("the link's `{name}`: {why}"))?;
+    let at: Dur =
+        value.parse().map_err(|why| format!("the link's `{name}`: {why}; the link may be incomplete"))?;
     if at.0 > HORIZON_MAX {
         let most = Dur(HORIZON_MAX);
         return Err(format!("the link's `{name}`: {value} is too late: a simulation lasts at most {most}"));
@@ -216,7 +272,11 @@ fn instant(name: &str, value: &str) -> Result<SimTime, String> {
 }
 
 fn view(value: &str) -> Result<(SimTime, SimTime), String> {
-    let invalid = || format!("the link's `view`: expected a range such as 4s..20s, found `{value}`");
+    let invalid = || {
+        format!(
+            "the link's `view`: expected a range such as 4s..20s, found `{value}`; the link may be incomplete"
+        )
+    };
     let (from, to) = value.split_once("..").ok_or_else(invalid)?;
     Some((instant("view", from)?, instant("view", to)?)).filter(|(from, to)| from < to).ok_or_else(invalid)
 }
@@ -246,5 +306,5 @@ fn unescape(text: &str) -> Result<String, String> {
         .skip(1)
         .all(|rest| rest.len() >= 2 && rest.bytes().take(2).all(|digit| digit.is_ascii_hexdigit()));
     let decoded = percent_decode_str(text).decode_utf8().ok().filter(|_| is_complete);
-    decoded.map(Cow::into_owned).ok_or_else(|| format!("the link is invalid at `{text}`"))
+    decoded.map(Cow::into_owned).ok_or_else(|| invalid_at(text))
 }

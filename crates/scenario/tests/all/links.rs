@@ -32,7 +32,7 @@ fn five_edits_of_the_billing_story_are_short() {
     link.tab = Some("why".into());
     assert_eq!(
         link.fragment(),
-        "v=1&story=billing&at=19.05s&fault=a-pause&tab=why&=lock.ttl=12s&=store.billing.kind=unfenced&=worker.B.margin=1s&=fault.a-pause.at=3.2s&=fault.a-pause.for=8s"
+        "v=1&check=42bb7ed2&story=billing&at=19.05s&fault=a-pause&tab=why&=lock.ttl=12s&=store.billing.kind=unfenced&=worker.B.margin=1s&=fault.a-pause.at=3.2s&=fault.a-pause.for=8s"
     );
     assert_eq!(comes_back(&link).document().as_ref(), Ok(&now));
     assert_eq!(comes_back(&link).original(), Ok(Some(told)));
@@ -46,7 +46,7 @@ fn any_document_comes_back() {
     for (name, document) in &all {
         let plain = Link::to(name, None, document, document);
         assert_eq!(comes_back(&plain).document().as_ref(), Ok(document));
-        assert!(plain.fragment().len() < 40, "{}", plain.fragment());
+        assert!(plain.fragment().len() < 40 + "&check=01234567".len(), "{}", plain.fragment());
         for (variant, _) in document.variants() {
             let now = document.with_variant(&variant).expect("a variant is good");
             let edited = Link::to(name, None, document, &now);
@@ -114,4 +114,78 @@ fn a_variant_of_a_whole_document_comes_back() {
     let read = comes_back(&link);
     assert_eq!(read.original(), Ok(Some(variant)));
     assert_eq!(read.document(), Ok(now));
+}
+
+fn opened(fragment: &str) -> Result<Document, String> {
+    Link::parse(fragment)?.document()
+}
+
+/// Links with every part: a story whose name begins with another one's, changes, and whole documents.
+fn written_links() -> Vec<Link> {
+    let view = Link {
+        at: Some(SimTime::from_millis(90_050)),
+        fault: Some("a-pause".into()),
+        tab: Some("tune,outage:30s".into()),
+        view: Some((SimTime::from_millis(4_500), SimTime::from_millis(20_000))),
+        shows_all: true,
+        ..Link::default()
+    };
+    let mut own = told("kleppmann-gc-pause");
+    own.set("title", "Größe & 100 % = + 日本").unwrap();
+    let changes = told("redis").changes_to(&told("redis-failover"));
+    let whole = Link::to_whole(&own).text;
+    vec![
+        Link { story: Some("redis-failover".into()), ..view.clone() },
+        Link { story: Some("billing".into()), variant: Some("unfenced".into()), ..view.clone() },
+        Link { story: Some("redis".into()), changes, ..view.clone() },
+        Link { text: whole, ..view.clone() },
+        Link { text: Some(own.to_toml()), variant: Some("fenced".into()), ..view },
+    ]
+}
+
+#[test]
+fn a_link_that_is_cut_anywhere_opens_the_same_scenario_or_says_that_it_is_incomplete() {
+    for link in written_links() {
+        let (fragment, whole) = (link.fragment(), link.document().unwrap());
+        for cut in (0..fragment.len()).map(|length| &fragment[..length]) {
+            match opened(cut) {
+                Ok(document) => assert_eq!(document, whole, "{cut}"),
+                Err(why) => assert!(why.contains("incomplete") && why.len() < 250, "{cut}: {why}"),
+            }
+        }
+    }
+}
+
+#[test]
+fn a_link_that_has_lost_a_character_opens_no_other_scenario() {
+    let mut now = told("billing");
+    now.set("fault.a-pause.for", "18s").unwrap();
+    now.set("lock.ttl", "12s").unwrap();
+    let fragment = Link::to("billing", None, &told("billing"), &now).fragment();
+    for lost in 0..fragment.len() {
+        let damaged = [&fragment[..lost], &fragment[lost + 1..]].concat();
+        assert!(opened(&damaged).is_err(), "{damaged}");
+    }
+}
+
+#[test]
+fn a_checked_link_can_be_extended_and_encoded_again() {
+    let mut now = told("billing");
+    now.set("title", "One (1), two").unwrap();
+    let fragment = Link::to("billing", None, &told("billing"), &now).fragment();
+    for same in
+        [fragment.replace('(', "%28"), fragment.replace("%20", " "), format!("{fragment}&at=3s&tab=now")]
+    {
+        assert_eq!(opened(&same).as_ref(), Ok(&now), "{same}");
+    }
+    now.set("lock.ttl", "12s").unwrap();
+    assert_eq!(opened(&format!("{fragment}&=lock.ttl=12s")), Ok(now));
+}
+
+#[test]
+fn changes_apply_to_a_whole_document() {
+    let mut now = told("billing");
+    let whole = Link { text: Some(now.to_toml()), ..Link::default() }.fragment();
+    now.set("lock.ttl", "12s").unwrap();
+    assert_eq!(opened(&format!("{whole}&=lock.ttl=12s")), Ok(now));
 }

@@ -1,6 +1,7 @@
 //! Composition of a picture: the title and the verdict at the top, the lanes with their names
 //! below, and then the steps.
 
+use document::text::TextHash;
 use scenario::{Focus, Run, Tone};
 
 use super::colours::rules;
@@ -134,7 +135,7 @@ impl SvgImage {
         let title = escaped(title);
         let description = escaped(description);
         let shown = background.elements + &pen.elements;
-        let id = format!("fencepost-{:08x}", content_hash(&[&title, &description, &shown]));
+        let id = format!("fencepost-{}", TextHash::of(&[&title, &description, &shown]));
         let rules = rules(&id, &used, theme);
         let (width, height) = (number(width), number(height));
         format!(
@@ -232,11 +233,4 @@ fn svg_layout(scene: &Scene<'_>, view: View, image: f64) -> Layout {
 
 fn name_width(name: &str) -> f64 {
     width(name, NAME, true) * TYPE_SCALE_BOLD
-}
-
-/// Returns a 32-bit FNV-1a hash of these texts. The digest of a trace would add too much code to
-/// the page.
-pub(super) fn content_hash(texts: &[&str]) -> u32 {
-    let bytes = texts.iter().flat_map(|text| text.bytes());
-    bytes.fold(0x811c_9dc5, |name, byte| (name ^ u32::from(byte)).wrapping_mul(0x0100_0193))
 }

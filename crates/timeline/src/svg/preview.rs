@@ -1,9 +1,10 @@
 //! Static HTML of the verdict and the timeline, which the page shows until the program has loaded.
 
+use document::text::TextHash;
 use scenario::{Focus, Run};
 
 use super::colours::rules_by_token;
-use super::image::{TYPE_SCALE_BOLD, content_hash, draw};
+use super::image::{TYPE_SCALE_BOLD, draw};
 use super::pen::SvgPen;
 use super::text::{escaped, number};
 use crate::{Frame, Layout, Options, Scene, tone_style};
@@ -64,7 +65,7 @@ fn timeline(run: &Run, width: f64) -> String {
     let scene = Scene::framed(run, &frame);
     draw(&mut pen, &scene, &layout);
     let label = escaped(&format!("Timeline: {}", run.scenario.title));
-    let id = format!("fencepost-{:08x}", content_hash(&[&pen.elements]));
+    let id = format!("fencepost-{}", TextHash::of(&[&pen.elements]));
     let rules = rules_by_token(&id, &pen.used);
     // The page stretches the picture to its window, but no further than the lanes grow.
     let tallest = Options { height: Some(TALLER_THAN_ANY), ..layout.options };
