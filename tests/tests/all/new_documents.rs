@@ -3,8 +3,10 @@
 
 use std::fmt::Write as _;
 
+use document::Dur;
 use document::new_document::{Answers, INCIDENTS, Incident, LOCKS, STORES, WORKERS_MAX};
 use fencepost_tests::golden;
+use kernel::Span;
 use scenario::{Tone, simulate};
 
 fn all() -> impl Iterator<Item = Answers> {
@@ -62,5 +64,40 @@ fn more_workers_are_valid() {
     for answers in all() {
         let of = |workers| Answers { workers, ..answers }.document().is_ok();
         assert_eq!(of(2), of(WORKERS_MAX), "{answers:?}");
+    }
+}
+
+/// The first holder's work takes the stated time, the fault begins during it, and the run is long enough for it.
+#[test]
+fn the_job_takes_as_long_as_was_answered() {
+    for lock in LOCKS {
+        let answers = Answers { lock, store: &STORES[0], workers: 2, incident: &INCIDENTS[0] };
+        let Some(usual) = answers.usual_job() else { continue };
+        assert_eq!(answers.document_with_job(usual), answers.document());
+        for job in [500, 5_000, 45_000, 600_000].map(Span::from_millis) {
+            let document = answers.document_with_job(job).unwrap();
+            let scenario = document.scenario().unwrap();
+            assert_eq!(document.job(&scenario, "A"), Some(job), "{}", lock.title);
+            let begins: Dur = document.get("fault.incident.at").unwrap().parse().unwrap();
+            assert!(begins.0 < job && job < scenario.duration.0, "{}, {job:?}", lock.title);
+        }
+        assert!(answers.document_with_job(Span::ZERO).is_err());
+    }
+}
+
+/// SQS hides a message for 30 s.
+#[test]
+fn only_a_job_longer_than_the_visibility_timeout_is_done_twice() {
+    let lock = LOCKS.iter().find(|lock| lock.title.starts_with("Amazon SQS")).unwrap();
+    let answers = Answers { lock, store: &STORES[0], workers: 2, incident: INCIDENTS.last().unwrap() };
+    for (seconds, is_twice) in [(25, false), (45, true)] {
+        let job = Span::from_secs(seconds);
+        let mut edited = answers.document().unwrap();
+        edited.set_job("A", job).unwrap();
+        for document in [answers.document_with_job(job).unwrap(), edited] {
+            let scenario = document.scenario().unwrap();
+            assert_eq!((document.job(&scenario, "A"), document.job(&scenario, "B")), (Some(job), None));
+            assert_eq!(simulate(&scenario).verdict.duplicates > 0, is_twice, "{seconds} s");
+        }
     }
 }

@@ -1,9 +1,10 @@
-//! Creates a document from the answers to four questions: which lock, what it protects, how many workers,
-//! and what went wrong. Everything else has the defaults of the real products.
+//! Creates a document from the answers to five questions: which lock, what it protects, how many workers,
+//! what went wrong, and how long the job takes. Everything else has the defaults of the real products.
 
 mod answers;
 
 use std::fmt::Write as _;
+use std::ops::RangeInclusive;
 
 use kernel::Span;
 
@@ -13,6 +14,7 @@ use crate::advice::remedies::{RemedyKind, has_no_token};
 use crate::check::problem::{Problem, Problems};
 use crate::model::Library;
 use crate::syntax::value::Value;
+use crate::text::length;
 use crate::values::duration::Dur;
 
 /// A possible answer to one of the questions.
@@ -84,8 +86,11 @@ pub enum Incident {
 /// Maximum number of workers.
 pub const WORKERS_MAX: usize = 5;
 
-/// Instant of the fault in seconds. The holder is in the middle of its work.
-const BEGINS: u64 = 8;
+/// Instant of the fault, unless the job is too short for it. The holder is in the middle of its work.
+const BEGINS: Span = Span::from_secs(8);
+
+/// Shortest and longest job.
+const JOBS: RangeInclusive<Span> = Span::from_millis(100)..=Span::from_secs(48 * 3_600);
 
 /// Seconds between the starts of a job on a schedule.
 const PERIOD: u64 = 60;
@@ -106,8 +111,22 @@ pub struct Answers {
 impl Answers {
     /// Creates the document. Fails if the answers do not fit together.
     pub fn document(&self) -> Result<Document, Problems> {
-        let has_failover = Document::parse(&self.toml(false, false))?.scenario()?.lock.has_failover();
-        let document = Document::parse(&self.toml(has_failover, false))?;
+        self.document_with_job(Span::from_secs(self.work()))
+    }
+
+    /// Returns the duration of the job in [`Self::document`]; `None` for a leader, whose work has no end.
+    pub fn usual_job(&self) -> Option<Span> {
+        (self.lock.part.purpose != Purpose::Leadership).then(|| Span::from_secs(self.work()))
+    }
+
+    /// Creates the document for a job of this duration.
+    pub fn document_with_job(&self, job: Span) -> Result<Document, Problems> {
+        if !JOBS.contains(&job) {
+            let message = format!("a job takes from {} to {}", length(*JOBS.start()), length(*JOBS.end()));
+            return Err(Problem::of_path("", message, None).into());
+        }
+        let has_failover = Document::parse(&self.toml(job, false, false))?.scenario()?.lock.has_failover();
+        let document = Document::parse(&self.toml(job, has_failover, false))?;
         let scenario = document.scenario()?;
         if !self.store.part.needs_token || !has_no_token(&scenario) {
             return Ok(document);
@@ -116,7 +135,7 @@ impl Answers {
             let message = "the store checks tokens, but this lock has none";
             return Err(Problem::of_path("store", message, None).into());
         }
-        Document::parse(&self.toml(has_failover, true))
+        Document::parse(&self.toml(job, has_failover, true))
     }
 
     /// Returns the seconds that a fault lasts. The holder's pause ends while the next holder works.
@@ -134,11 +153,14 @@ impl Answers {
         }
     }
 
-    fn toml(&self, has_failover: bool, has_counter: bool) -> String {
+    fn toml(&self, job: Span, has_failover: bool, has_counter: bool) -> String {
         let LockPart { keys, client, purpose, .. } = self.lock.part;
         let StorePart { name: store, keys: store_keys, .. } = self.store.part;
         let incident = self.incident.part;
-        let duration = 2 * if incident == Incident::LongJob { self.work() } else { self.span() } + 10;
+        // A job that is longer than the usual one needs that much more time, for each of two holders.
+        let longer = seconds(job).saturating_sub(self.work());
+        let duration =
+            2 * (if incident == Incident::LongJob { self.work() } else { self.span() } + longer) + 10;
         // A schedule ends between two runs.
         let duration =
             if purpose == Purpose::ScheduledJob { duration.next_multiple_of(PERIOD) - 5 } else { duration };
@@ -157,12 +179,12 @@ impl Answers {
             out.push_str("\ntoken = \"counter\"");
         }
         let _ = write!(out, "\n\n[[store]]\nname = \"{store}\"\n{store_keys}\n");
-        self.write_workers(&mut out);
-        self.write_fault(has_failover, &mut out);
+        self.write_workers(job, &mut out);
+        self.write_fault(begins(job), has_failover, &mut out);
         out
     }
 
-    fn write_workers(&self, out: &mut String) {
+    fn write_workers(&self, job: Span, out: &mut String) {
         let LockPart { client, takeover, purpose, .. } = self.lock.part;
         let StorePart { name: store, needs_claim, .. } = self.store.part;
         out.push_str("\n[[worker]]\nname    = \"A\"\n");
@@ -171,9 +193,9 @@ impl Answers {
         }
         if purpose == Purpose::ScheduledJob {
             // A job of a day gets a start each hour.
-            let _ = writeln!(out, "every   = \"{}s\"", (self.work() / 36).max(PERIOD));
+            let _ = writeln!(out, "every   = \"{}s\"", (seconds(job) / 36).max(PERIOD));
         }
-        let work = Dur(Span::from_millis(self.work() * 1_000 / ITEMS));
+        let work = Dur(job.scaled(1, ITEMS));
         let steps = format!("steps = [{{ work = \"{work}\" }}, {{ write = \"{store}\" }}]");
         let mut program = vec!["acquire = \"job\"".to_owned()];
         if needs_claim || purpose != Purpose::Message {
@@ -192,14 +214,14 @@ impl Answers {
         if self.incident.part == Incident::Deploy {
             let _ = writeln!(out, "shutdown = [{{ release = \"job\" }}, {{ repeat = 3, {steps} }}]");
         }
-        let first = if purpose == Purpose::SingleRun { BEGINS + takeover } else { 1 };
+        let first = if purpose == Purpose::SingleRun { seconds(begins(job)) + takeover } else { 1 };
         for (start, name) in (first..).zip('B'..).take(self.workers.clamp(1, WORKERS_MAX) - 1) {
             let _ =
                 write!(out, "\n[[worker]]\nname    = \"{name}\"\nextends = \"A\"\nstart   = \"{start}s\"\n");
         }
     }
 
-    fn write_fault(&self, has_failover: bool, out: &mut String) {
+    fn write_fault(&self, begins: Span, has_failover: bool, out: &mut String) {
         let (incident, span) = (self.incident.part, self.span());
         let (kind, target) = match incident {
             Incident::Nothing | Incident::LongJob => return,
@@ -218,7 +240,7 @@ impl Answers {
         };
         let at = match incident {
             Incident::Failover => "{ after = \"A acquires\", plus = \"50ms\" }".to_owned(),
-            _ => format!("\"{BEGINS}s\""),
+            _ => format!("\"{}\"", Dur(begins)),
         };
         let _ = write!(out, "\n[[fault]]\nid   = \"incident\"\nkind = \"{kind}\"\n");
         if !target.is_empty() {
@@ -232,6 +254,16 @@ impl Answers {
             Incident::LostNode | Incident::Deploy | Incident::Nothing | Incident::LongJob => Ok(()),
         };
     }
+}
+
+/// Returns the instant of the fault.
+fn begins(job: Span) -> Span {
+    if job > BEGINS.times(3).scaled(1, 2) { BEGINS } else { job.scaled(2, 5) }
+}
+
+/// Returns a duration in seconds, rounded up.
+fn seconds(span: Span) -> u64 {
+    span.as_micros().div_ceil(1_000_000)
 }
 
 /// Returns a text with a small first letter.

@@ -6,6 +6,7 @@
 //! problem.
 
 pub(crate) mod changes;
+mod job;
 pub(crate) mod rename;
 pub(crate) mod structure;
 pub(crate) mod variant;

@@ -55,7 +55,9 @@ impl KeyHelp {
             about.strip_prefix("The setting ").and_then(|about| about.split([' ', ':', ',', '.']).next());
         let about = setting.and_then(|_| about.split_once(": ")).map_or(about, |(_, about)| about);
         let default = rest.split([';', ',']).next().unwrap_or_default();
-        let default = default.split(". ").next().unwrap_or_default().trim_end_matches('.').trim_matches('"');
+        let default = default.split(". ").next().unwrap_or_default().trim_end_matches('.');
+        // A value in quotes can be followed by the case in which it applies.
+        let default = default.strip_prefix('"').and_then(|value| value.strip_suffix('"')).unwrap_or(default);
         let kinds = comment.rsplit_once("For `").map(|(_, kinds)| kinds);
         Self {
             setting,
@@ -110,6 +112,7 @@ worker = [{ name = "A", program = [{ acquire = "job" }, { write = "data" }, { re
                     help.setting.is_none_or(|_| !help.about.starts_with("The ")),
                     "{path}.{key}: {help:?}"
                 );
+                assert!(help.default.is_none_or(|default| default.matches('"').count() % 2 == 0), "{help:?}");
                 assert!(!help.about.is_empty() && !help.about.contains("Default:"), "{path}.{key}: {help:?}");
             }
         };

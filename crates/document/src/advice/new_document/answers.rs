@@ -32,7 +32,7 @@ pub const LOCKS: &[Answer<LockPart>] = answers! {
         => lock("kind = \"etcd\"", Some(Library::EtcdMutex), 61);
     "Kubernetes: client-go leader election", "LeaseDuration 15 s, RenewDeadline 10 s, RetryPeriod 2 s."
         => lock("kind = \"kubernetes\"", None, 20).with(Purpose::Leadership);
-    "Kubernetes: controller-runtime", "An operator with client-go's durations. It exits when it loses the lease, and does not release it."
+    "Kubernetes: controller-runtime", "LeaseDuration 15 s, RenewDeadline 10 s. It exits when it loses the lease, and does not release it."
         => lock("kind = \"kubernetes\"", Some(Library::ControllerRuntime), 20).with(Purpose::Leadership);
     "Kubernetes: kube-scheduler", "Releases its lease after SIGTERM, and tries to after RenewDeadline."
         => lock("kind = \"kubernetes\"", Some(Library::KubeScheduler), 20).with(Purpose::Leadership);
@@ -58,11 +58,11 @@ pub const LOCKS: &[Answer<LockPart>] = answers! {
         => lock("kind = \"consul\"", Some(Library::ConsulLock), 46);
     "PostgreSQL: Patroni with etcd", "ttl 30 s, loop_wait 10 s, retry_timeout 10 s."
         => lock("kind = \"etcd\"\nttl  = \"30s\"", Some(Library::Patroni), 31).with(Purpose::Leadership);
-    "PostgreSQL: Patroni with Consul", "The same durations. The session has half of the ttl, and no lock-delay."
+    "PostgreSQL: Patroni with Consul", "ttl 30 s, loop_wait 10 s, retry_timeout 10 s. The session has half of the ttl, and no lock-delay."
         => lock("kind = \"consul\"\nttl  = \"30s\"", Some(Library::Patroni), 32).with(Purpose::Leadership);
-    "PostgreSQL: Patroni with ZooKeeper", "The same durations. The ttl is the session timeout."
+    "PostgreSQL: Patroni with ZooKeeper", "ttl 30 s, loop_wait 10 s, retry_timeout 10 s. The ttl is the session timeout."
         => lock("kind = \"zookeeper\"\nttl  = \"30s\"", Some(Library::Patroni), 32).with(Purpose::Leadership);
-    "PostgreSQL: Patroni with Kubernetes", "The same durations. The replicas judge when the ttl has passed."
+    "PostgreSQL: Patroni with Kubernetes", "ttl 30 s, loop_wait 10 s, retry_timeout 10 s. The replicas judge when the ttl has passed."
         => lock("kind = \"kubernetes\"\nttl  = \"30s\"", Some(Library::Patroni), 32).with(Purpose::Leadership);
     "PostgreSQL: ShedLock", "lockAtMostFor 60 s. A run is skipped if the lock is taken."
         => lock("kind       = \"postgres-row\"\nttl        = \"60s\"\ntimestamps = \"client\"", Some(Library::Shedlock), 61).with(Purpose::ScheduledJob).limit(60);

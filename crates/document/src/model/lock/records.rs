@@ -31,7 +31,7 @@ pub struct Kubernetes {
     #[serde(default = "two_seconds")]
     pub retry: Dur,
     /// The setting RenewDeadline: time for which a leader that cannot renew keeps trying. Default: "10s"
-    /// with the `client` of a Kubernetes program; otherwise two thirds of `ttl`.
+    /// with the `client` of a Kubernetes program and two thirds of `ttl` with others.
     #[serde(default)]
     pub renew_deadline: Option<Dur>,
     /// Adds a random time of up to 1.2 times `retry` to each wait of a candidate, as client-go does.

@@ -1,0 +1,47 @@
+//! The duration of a worker's job: the time that its `work` steps take under one grant.
+
+use kernel::Span;
+
+use crate::check::problem::Problem;
+use crate::model::{Scenario, longest_hold};
+use crate::syntax::value::Value;
+use crate::{Document, Dur};
+
+impl Document {
+    /// Returns the duration of a worker's job; `None` if it inherits its program, or does no work under a lock.
+    pub fn job(&self, scenario: &Scenario, worker: &str) -> Option<Span> {
+        self.at(&format!("worker.{worker}.program"))?;
+        let program = scenario.worker.iter().find(|other| other.name == worker)?.program.as_deref()?;
+        Some(longest_hold(program)).filter(|job| *job > Span::ZERO)
+    }
+
+    /// Changes all `work` steps of a worker by the same factor, so that its job takes this long.
+    pub fn set_job(&mut self, worker: &str, job: Span) -> Result<(), Problem> {
+        let path = format!("worker.{worker}.program");
+        let now = self.scenario().ok().and_then(|scenario| self.job(&scenario, worker));
+        let (Some(now), Some(program)) = (now, self.at(&path)) else {
+            return Err(Problem::of_path(&path, "the worker has no work of its own under a lock", None));
+        };
+        if job == Span::ZERO {
+            return Err(Problem::of_path(&path, "a job must take some time", None));
+        }
+        self.set_value(&path, scaled(program, job, now))
+    }
+}
+
+/// Returns steps whose work takes `to / from` of its time.
+fn scaled(steps: &Value, to: Span, from: Span) -> Value {
+    let Some(steps) = steps.as_array() else { return steps.clone() };
+    let step = |step: &Value| {
+        let Some(mut table) = step.as_table().cloned() else { return step.clone() };
+        if let Some(Ok(Dur(work))) = table.get("work").and_then(Value::as_str).map(str::parse) {
+            let work = work.scaled(to.as_micros(), from.as_micros()).max(Span::from_micros(1));
+            table.insert("work", Value::String(Dur(work).to_string()));
+        }
+        if let Some(nested) = step.get("steps") {
+            table.insert("steps", scaled(nested, to, from));
+        }
+        Value::Table(table)
+    };
+    Value::Array(steps.iter().map(step).collect())
+}
