@@ -5,7 +5,7 @@ use leptos::{ev, html};
 
 use crate::browser::{address, keys, start, storage, transfer};
 use crate::panels::compare::Compared;
-use crate::panels::faults::{BreakItButton, Palette, SelectedFault};
+use crate::panels::faults::{Palette, SelectedFault};
 use crate::panels::fence::FenceSwitch;
 use crate::panels::header::Header;
 use crate::panels::lesson::LessonPanel;
@@ -18,6 +18,7 @@ use crate::state::compare::Compare;
 use crate::state::conclusion::Conclusion;
 use crate::state::fixes::FixFinder;
 use crate::state::importer::Importer;
+use crate::state::intro::Intro;
 use crate::state::lesson::Lesson;
 use crate::state::outcomes::Outcomes;
 use crate::state::playback::Playback;
@@ -36,7 +37,9 @@ pub(crate) fn App() -> impl IntoView {
         Ok(session) => {
             let room = provide_state(session);
             connect_to_browser(session);
-            view! { <Page room /> }.into_any()
+            let intro = Intro::new(session, Playback::from_context(), start::visit());
+            start::stop_at_input(intro);
+            view! { <Page room intro /> }.into_any()
         }
         Err(problem) => {
             view! { <p class="refusal" role="alert">"Cannot load the scenario: " {problem}</p> }.into_any()
@@ -58,6 +61,7 @@ pub(crate) fn provide_state(session: Session) -> Room {
     provide_context(theme::theme());
     let (playback, zoom, compare, tabs) =
         (Playback::new(session), Zoom::new(session), Compare::new(session), OpenTab::new());
+    provide_context(playback);
     let probe = NodeRef::new();
     let whole = height_of(probe);
     let height = Memo::new(move |_| {
@@ -70,9 +74,9 @@ pub(crate) fn provide_state(session: Session) -> Room {
     let outcomes = Outcomes::new(session, timeline.timing_path());
     let lesson = Lesson::new(session, playback, tabs);
     lesson.guide(zoom);
+    playback.follow_decisive_event(lesson.is_open);
     outcomes.examine_when_idle(lesson);
     provide_context(session);
-    provide_context(playback);
     provide_context(zoom);
     provide_context(compare);
     provide_context(tabs);
@@ -101,15 +105,19 @@ fn connect_to_browser(session: Session) {
 }
 
 #[component]
-fn Page(room: Room) -> impl IntoView {
+fn Page(room: Room, intro: Intro) -> impl IntoView {
     let session = Session::from_context();
     let (tabs, lesson, compare) = (OpenTab::from_context(), Lesson::from_context(), Compare::from_context());
     let is_wide = move || matches!(tabs.tab.get(), Tab::Code | Tab::Editor | Tab::Charts);
+    let caption = Playback::from_context().caption;
+    let invitation = Signal::derive(move || intro.invitation());
     view! {
         <Header />
         <Rejection />
-        <main class="page" class:teaching=lesson.is_open class:asking=move || session.hides_result() class:wide=is_wide>
-            <Verdict><FenceSwitch /><VerdictButtons /></Verdict>
+        <main class="page" class:teaching=lesson.is_open class:asking=move || session.hides_result() class:wide=is_wide
+            class:intro=move || caption.read().is_some() class:inviting=move || invitation.get().is_some()
+            class:own=move || session.choice.read().story.is_empty()>
+            <Verdict note=invitation><FenceSwitch invites=intro.invites /><VerdictButtons /></Verdict>
             <LessonPanel />
             <div class="timelines">
                 <div class="room" node_ref=room.probe></div>
@@ -120,7 +128,6 @@ fn Page(room: Room) -> impl IntoView {
             <div class="dock">
                 <Palette />
                 <div class="controls">
-                    <BreakItButton />
                     <PlaybackButtons />
                     <ViewButtons />
                     <EditButtons />

@@ -95,7 +95,7 @@ fn the_gallery_and_a_lesson_fit_every_window() {
             for (width, height) in SIZES {
                 page.resize(width, height).await;
                 page.shown("the size", &format!("return innerWidth === {width}")).await;
-                page.click("#gallery-open").await;
+                page.click("#story").await;
                 page.shown(
                     "a verdict on each card",
                     "const all = [...document.querySelectorAll('.story-verdict')]; return all.length > 0 && all.every(e => e.textContent)",

@@ -188,7 +188,7 @@ fn words_on_charts_can_be_read() {
             page.resize(width, height).await;
             page.shown("the size", &format!("return innerWidth === {width}")).await;
             for story in ["felix", "sweeper-storm", "billing"] {
-                page.choose("#story", story).await;
+                page.choose_story(story).await;
                 page.says(&played(story, None, &[]).focus.summary).await;
                 wait_two_frames(&page).await;
                 let screenshot = page.screenshot(&format!("charts-words-{story}-{width}")).await;

@@ -61,16 +61,26 @@ impl Page {
         self.element(&format!("#selected [data-field^='{fault}.']")).await;
     }
 
-    /// Returns the variant that the list of stories shows; an empty text for none.
+    /// Returns the variant that the picker shows; an empty text for none.
     pub(crate) async fn variant(&self) -> String {
         self.value("#story").await.split_once('/').map_or("", |(_, variant)| variant).to_owned()
     }
 
+    /// Opens a story from the gallery.
+    pub(crate) async fn choose_story(&self, story: &str) {
+        self.choose_in_gallery(&format!(".story-card[data-story='{story}'] [data-do='open']")).await;
+    }
+
     /// Chooses a variant of the open story; with an empty text, the story itself.
     pub(crate) async fn choose_variant(&self, variant: &str) {
-        let value = self.value("#story").await;
-        let story = value.split('/').next().unwrap_or_default();
-        self.choose("#story", format!("{story}/{variant}").trim_end_matches('/')).await;
+        if self.variant().await != variant {
+            self.choose_in_gallery(&format!("#gallery-variants [value='{variant}']")).await;
+        }
+    }
+
+    async fn choose_in_gallery(&self, css: &str) {
+        self.click("#story").await;
+        self.click(css).await;
     }
 
     /// Opens the tab Why with the full verdict.

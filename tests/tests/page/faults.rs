@@ -120,3 +120,17 @@ fn a_fault_is_switched_off_and_on() {
         page.shows_run_of("billing", None, &[]).await;
     });
 }
+
+#[test]
+fn a_drop_beside_the_lanes_says_that_nothing_was_added() {
+    on_page("drop-nowhere", async |page| {
+        let faults = page.attrs("[data-fault]", "data-fault").await;
+        let (chip, nowhere) =
+            (page.seen("[data-add='failover']").await.middle(), page.seen("#verdict").await.middle());
+        page.press(Pointer::Mouse, chip).await;
+        page.move_pointer(Pointer::Mouse, chip, nowhere, 4).await;
+        page.release(Pointer::Mouse).await;
+        page.element(".notice:not([hidden])").await;
+        assert_eq!(page.attrs("[data-fault]", "data-fault").await, faults);
+    });
+}

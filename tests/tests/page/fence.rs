@@ -39,7 +39,7 @@ fn the_space_bar_turns_the_switch() {
 #[test]
 fn the_switch_brings_the_edits_that_it_needs() {
     on_page("fence-operator", async |page| {
-        page.choose("#story", "operator").await;
+        page.choose_story("operator").await;
         page.shows_run_of("operator", None, &[]).await;
         page.click(SWITCH).await;
         page.wait_for("the switch", &"false".to_owned(), async || page.attr(SWITCH, "aria-checked").await)
@@ -48,7 +48,7 @@ fn the_switch_brings_the_edits_that_it_needs() {
         assert!(!page.attrs("[data-fault]", "data-fault").await.contains(&"fence".to_owned()));
         page.click("#undo").await;
         page.shows_run_of("operator", None, &[]).await;
-        page.choose("#story", "journal").await;
+        page.choose_story("journal").await;
         page.shows_run_of("journal", None, &[]).await;
         assert_eq!(page.prop(SWITCH, "hidden").await, "true", "the store has no fence to switch");
     });

@@ -32,11 +32,13 @@ impl Visitor {
         self.page.choose(css, value).await;
     }
 
-    /// Clicks a text, types another one and presses Enter.
+    /// Clicks a text, types another one and presses Enter. The click selects the name of a lane.
     async fn rename(&self, css: &str, name: &str) {
         self.click(css).await;
         self.acts();
-        self.page.keys(css, &format!("{}a", Key::Control)).await;
+        if !css.starts_with(".caption") {
+            self.page.keys(css, &format!("{}a", Key::Control)).await;
+        }
         self.page.keys(css, &format!("{name}{}", Key::Enter)).await;
     }
 

@@ -2,8 +2,10 @@
 //! keyboard control.
 
 use document::Document;
+use document::new_document::{Answers, INCIDENTS, LOCKS, STORES};
 use fantoccini::key::Key;
-use fencepost_tests::played;
+use fencepost_tests::{played, run_text};
+use kernel::Span;
 use scenario::compare::divergence;
 use scenario::{Run, stories};
 
@@ -14,7 +16,7 @@ const OPEN: &str = "return document.querySelector('#gallery').open";
 const FOCUS: &str = "return document.activeElement.id || document.activeElement.dataset.do || ''";
 
 pub(crate) async fn open(page: &Page) {
-    page.click("#gallery-open").await;
+    page.click("#story").await;
     page.shown("the gallery", OPEN).await;
 }
 
@@ -164,7 +166,33 @@ fn words_leave_those_stories_that_have_them() {
         assert_eq!(page.text("#gallery-none").await, "No matches.");
         page.keys("#gallery-filter", &format!("{}a", Key::Control)).await;
         page.keys("#gallery-filter", &Key::Delete.to_string()).await;
-        assert_eq!(page.number(headings).await, all_headings, "the course is shown again");
+        assert_eq!(page.number(headings).await, all_headings, "the variants are shown again");
+    });
+}
+
+/// A product without a story of its own leads to "New", which asks for the job's duration.
+#[test]
+fn a_product_starts_a_new_scenario_with_the_users_job() {
+    on_page("gallery-product", async |page| {
+        open(&page).await;
+        page.keys("#gallery-filter", "ShedLock").await;
+        assert_eq!(page.texts("#gallery-products b").await, ["PostgreSQL: ShedLock"]);
+        page.click("#gallery-products button").await;
+        page.fill("#new-job", "soon").await;
+        page.element("#new-job[aria-invalid='true']").await;
+        page.choose("#new-incident", &(INCIDENTS.len() - 1).to_string()).await;
+        page.fill("#new-job", "90").await;
+        let lock = LOCKS.iter().find(|lock| lock.title.contains("ShedLock")).unwrap();
+        let answers = Answers { lock, store: &STORES[0], workers: 2, incident: INCIDENTS.last().unwrap() };
+        let mut document = answers.document_with_job(Span::from_secs(90)).unwrap();
+        page.shows_run("a job of 90 s", &run_text(document.text())).await;
+        page.element("#verdict.bad").await;
+
+        page.open_tab("setup").await;
+        assert_eq!(page.value("[data-job='A']").await, "90s");
+        page.fill("[data-job='A']", "20s").await;
+        document.set_job("A", Span::from_secs(20)).unwrap();
+        page.shows_run("a job of 20 s", &run_text(&document.to_toml())).await;
     });
 }
 
@@ -173,7 +201,7 @@ fn words_leave_those_stories_that_have_them() {
 #[test]
 fn the_keyboard_opens_it_chooses_and_leaves() {
     on_page("gallery-keys", async |page| {
-        page.keys("#gallery-open", &Key::Enter.to_string()).await;
+        page.keys("#story", &Key::Enter.to_string()).await;
         page.shown("the gallery", OPEN).await;
         assert_eq!(page.run(FOCUS, vec![]).await, "gallery-title");
         let keys = async |key: &str| {
@@ -184,7 +212,7 @@ fn the_keyboard_opens_it_chooses_and_leaves() {
         assert_eq!(page.run(FOCUS, vec![]).await, "gallery-filter");
         keys(&Key::Escape.to_string()).await;
         page.shown("the page", "return !document.querySelector('#gallery').open").await;
-        assert_eq!(page.run(FOCUS, vec![]).await, "gallery-open");
+        assert_eq!(page.run(FOCUS, vec![]).await, "story");
 
         // Choosing the open story again keeps its edits.
         page.click("#fence-switch").await;
@@ -198,7 +226,7 @@ fn the_keyboard_opens_it_chooses_and_leaves() {
         page.shows_run_of("redlock", None, &[]).await;
         assert_eq!(page.run(OPEN, vec![]).await, false);
         assert_eq!(page.value("#story").await, "redlock");
-        assert_eq!(page.run(FOCUS, vec![]).await, "gallery-open");
+        assert_eq!(page.run(FOCUS, vec![]).await, "story");
         assert_eq!(page.text(SENTENCE).await, played("redlock", None, &[]).focus.summary);
     });
 }

@@ -59,7 +59,7 @@ fn what_is_left_for_another_story_stays() {
         page.shows_run_of("billing", None, &unfenced).await;
         page.open_tab("words").await;
         page.keys("#document", "~~").await;
-        page.choose("#story", "redis-failover").await;
+        page.choose_story("redis-failover").await;
         page.shows_run_of("redis-failover", None, &[]).await;
         page.cannot_undo().await;
         assert!(!page.value("#document").await.contains("~~"), "the editor shows the new story");
@@ -71,9 +71,9 @@ fn what_is_left_for_another_story_stays() {
         assert!(page.value("#document").await.contains("~~"), "the draft is restored");
 
         // From the list, a story opens in its original version. Its edits stay in the history.
-        page.choose("#story", "redis-failover").await;
+        page.choose_story("redis-failover").await;
         page.shows_run_of("redis-failover", None, &[]).await;
-        page.choose("#story", "billing").await;
+        page.choose_story("billing").await;
         page.shows_run_of("billing", None, &[]).await;
         assert!(page.text(".notice").await.contains("History"));
         page.click("#redo").await;

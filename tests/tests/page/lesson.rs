@@ -163,7 +163,7 @@ fn a_lesson_is_left_and_entered_again_where_one_was() {
         page.wait_for("the panel", &"true".to_owned(), async || page.prop("#lesson", "hidden").await).await;
         let margin = played("dynamodb-item", Some("margin"), &[]);
         page.says(&margin.focus.summary).await;
-        page.choose("#story", "redis-failover").await;
+        page.choose_story("redis-failover").await;
         page.shows_run_of("redis-failover", None, &[]).await;
         page.click("#lesson-open").await;
         at_step(&page, "redis-failover", 0).await;
@@ -182,7 +182,7 @@ fn a_lesson_is_left_and_entered_again_where_one_was() {
             ["-1"],
             "the question was answered before"
         );
-        page.choose("#story", "dynamodb-item").await;
+        page.choose_story("dynamodb-item").await;
         at_step(&page, "dynamodb-item", 4).await;
         // A new scenario has no lesson.
         page.click("#new-open").await;
@@ -232,5 +232,31 @@ fn an_edit_does_not_break_a_lesson() {
         page.click("#lesson-return").await;
         at_step(&page, "billing", 3).await;
         assert_ne!(page.text(SENTENCE).await, played("billing", None, &[]).focus.summary);
+    });
+}
+
+#[test]
+fn the_course_marks_a_finished_lesson() {
+    on_page("course", async |page| {
+        let finished = "return [...document.querySelectorAll('#course li:has(.finished:not([hidden]))')].map(e => e.dataset.story)";
+        page.click("#course-open").await;
+        page.click("#course [data-story='kleppmann-gc-pause'] button").await;
+        let steps = fencepost_tests::played("kleppmann-gc-pause", None, &[]).scenario.step;
+        for (nth, step) in steps.iter().enumerate().take(steps.len() - 1) {
+            let progress = format!("{} of {}", nth + 1, steps.len());
+            page.wait_for("the step", &progress, async || page.text("#lesson-progress").await).await;
+            assert_eq!(page.strings(finished, vec![]).await, [""; 0]);
+            if step.ask.is_some() {
+                page.click("[data-do='show']").await;
+            }
+            page.click("#lesson-on").await;
+        }
+        // The mark stays after a step back, and after a reload.
+        page.click("#lesson-back").await;
+        page.open("").await;
+        page.click("#course-open").await;
+        page.element("#course li").await;
+        assert_eq!(page.strings(finished, vec![]).await, ["kleppmann-gc-pause"]);
+        assert_eq!(crate::accessibility::findings(&page).await, [""; 0]);
     });
 }

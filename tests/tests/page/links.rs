@@ -5,7 +5,7 @@ use scenario::link::Link;
 
 use crate::driver::{BILLING, on_page};
 use crate::input::PAUSE;
-use crate::page::Page;
+use crate::page::{Page, SENTENCE};
 
 /// Opens another URL of the page with a full reload.
 async fn load(page: &Page, address: &str) {
@@ -28,7 +28,8 @@ fn an_address_takes_everything_along() {
         page.click("#detail").await;
         page.seek_end().await;
         let expected = "v=1&story=billing&at=60s&fault=a-pause&tab=why&detail=all&=store.billing.kind=unfenced&=fault.a-pause.at=4.1s";
-        page.wait_for("the address", &expected.to_owned(), async || fragment(&page).await).await;
+        let expected = Link::parse(expected).unwrap().fragment();
+        page.wait_for("the address", &expected, async || fragment(&page).await).await;
         let edits = [("store.billing.kind", "unfenced"), ("fault.a-pause.at", "4.1s")];
 
         // Another browser: the link needs no local storage.
@@ -57,6 +58,70 @@ fn an_address_takes_everything_along() {
 
 fn case_variant(story: &str) -> String {
     case(story, None).document.variants().first().expect("the story has variants").0.clone()
+}
+
+/// A link to an incident that ends before its fault would show no damage.
+#[test]
+fn a_link_that_was_cut_off_says_so() {
+    on_page("cut-link", async |page| {
+        let link = Link::to_whole(&case("billing", Some("unfenced")).document).fragment();
+        let cut = &link[..link.find("%5B%5Bfault").unwrap()];
+        load(&page, &format!("#{cut}")).await;
+        assert!(page.text("#refusal span").await.contains("incomplete"));
+        assert_eq!(page.value("#story").await, scenario::FIRST_STORY.name);
+        assert_eq!(fragment(&page).await, cut, "the user can still repair the address");
+    });
+}
+
+/// Each scenario has an entry in the browser's history, with its edits. An edit has none.
+#[test]
+fn back_returns_to_the_previous_scenario() {
+    on_page("back", async |page| {
+        let entries = async || page.number("return history.length").await;
+        let before = entries().await;
+        page.click("#fence-switch").await;
+        page.click("#new-open").await;
+        page.click("#new-create").await;
+        page.click("[data-add='failover']").await;
+        page.element("#failover-note").await;
+        let (own, title) = (page.text(SENTENCE).await, page.text("#story b").await);
+        page.choose_story("redis").await;
+        page.shows_run_of("redis", None, &[]).await;
+        assert_eq!(entries().await, before + 2.0);
+
+        page.client.back().await.unwrap();
+        page.wait_for("the own scenario", &title, async || page.text("#story b").await).await;
+        page.says(&own).await;
+        assert_eq!(page.attrs("#undo.idle", "id").await, [""; 0], "its edits can be undone");
+        page.client.back().await.unwrap();
+        page.shows_run_of("billing", None, &[("store.billing.kind", "unfenced")]).await;
+        page.client.forward().await.unwrap();
+        page.client.forward().await.unwrap();
+        page.shows_run_of("redis", None, &[]).await;
+        assert_eq!(entries().await, before + 2.0);
+
+        page.click("#story").await;
+        page.click("#gallery-recent button").await;
+        page.says(&own).await;
+    });
+}
+
+#[test]
+fn back_returns_to_a_document_that_is_too_long_for_the_address() {
+    on_page("back-long", async |page| {
+        let mut own = case("kleppmann-gc-pause", None).document;
+        for nth in 0..3 {
+            own.set(&format!("variant.long{nth}.about"), &"é".repeat(2_000)).unwrap();
+        }
+        let link = Link { text: Some(own.to_toml()), ..Link::default() }.fragment();
+        assert!(link.len() > 30_000);
+        load(&page, &format!("#{link}")).await;
+        page.choose_story("redis").await;
+        page.shows_run_of("redis", None, &[]).await;
+        page.client.back().await.unwrap();
+        page.shows_run_of("kleppmann-gc-pause", None, &[]).await;
+        assert_eq!((fragment(&page).await, page.value("#story").await), (String::new(), String::new()));
+    });
 }
 
 /// An invalid link shows the reason and keeps the open document.

@@ -8,6 +8,7 @@ use fencepost_tests::played;
 
 use crate::appearance::wait_two_frames;
 use crate::driver::{dist, in_browser, on_page};
+use crate::page::Page;
 use crate::site::Site;
 
 /// On the first visit the page shows two workers, a pause and its damage. The fence switch prevents it.
@@ -97,6 +98,13 @@ fn nothing_is_loaded_from_elsewhere() {
 /// Policy that blocks the program, so that the preview stays visible.
 const NO_PROGRAM: &str = "script-src 'unsafe-inline'";
 
+/// Loads the page with the storage that an earlier visit leaves.
+async fn visit_again(page: &Page) {
+    page.client.goto(&page.address).await.expect("the page is served");
+    page.run("localStorage.setItem('fencepost-lessons', '')", vec![]).await;
+    page.client.refresh().await.expect("the page loads again");
+}
+
 /// Returns the positions of the verdict and of the timeline. (The page has no ids before the
 /// program starts.)
 const PLACES: &str = "return ['.verdict', '.timelines svg:not(.verdict-icon), .stage'].map(css =>
@@ -112,7 +120,7 @@ fn the_preview_stands_where_the_timeline_will_be() {
     let before = Rc::new(RefCell::new(Vec::new()));
     let seen = Rc::clone(&before);
     in_browser("preview", no_program, async move |page| {
-        page.client.goto(&page.address).await.expect("the page is served");
+        visit_again(&page).await;
         let run = played("kleppmann-gc-pause", None, &[]);
         assert_eq!(page.text(".preview .verdict-sentence").await, run.focus.summary);
         let loading =
@@ -161,6 +169,8 @@ fn the_preview_is_hidden_where_something_else_opens() {
         let frame = "return document.querySelector('.frame').getBoundingClientRect().width > 0";
         let look = async || (page.run(is_shown, vec![]).await, page.run(frame, vec![]).await);
         page.client.goto(&page.address).await.expect("the page is served");
+        page.wait_for("the frame of a first visit", &(false.into(), true.into()), look).await;
+        visit_again(&page).await;
         page.wait_for("the preview", &(true.into(), false.into()), look).await;
         page.run("localStorage.setItem('fencepost-story', 'redis')", vec![]).await;
         page.client.refresh().await.expect("the page loads again");

@@ -41,6 +41,7 @@ mod gallery;
 mod gestures;
 mod history;
 mod importing;
+mod intro;
 mod layout_shift;
 mod leases;
 mod legend;

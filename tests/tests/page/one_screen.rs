@@ -29,7 +29,7 @@ fn every_story_fits_one_screen() {
         let controls = page.strings(CONTROLS, vec![]).await;
         assert!(controls.len() <= 30, "{} controls: {controls:?}", controls.len());
         for story in scenario::stories() {
-            page.choose("#story", story.name).await;
+            page.choose_story(story.name).await;
             page.shows_run_of(story.name, None, &[]).await;
             wait_two_frames(&page).await;
             page.screenshot(&format!("story-{}", story.name)).await;
@@ -87,7 +87,7 @@ fn an_edited_story_has_no_conclusion() {
         assert_ne!(page.text(".takeaway").await, "");
         page.click("#fence-switch").await;
         page.wait_for("the conclusion", &String::new(), async || page.text(".takeaway").await).await;
-        assert!(page.text("#story option:checked").await.starts_with("Edited: "));
+        assert!(page.text("#story b").await.starts_with("Edited: "));
     });
 }
 
@@ -192,8 +192,8 @@ fn a_failover_leads_to_its_deciding_vote() {
 #[test]
 fn redis_breaks_and_is_fixed() {
     within(4, "first-redis", async |user| {
-        user.actions.update(|actions| actions + 1);
-        user.page.choose("#story", "redis").await;
+        user.press("#story").await;
+        user.press(".story-card[data-story='redis'] [data-do='open']").await;
         user.page.element("#verdict.bad").await;
         user.press("#find-fixes").await;
         user.press("#fixes .chip.main").await;

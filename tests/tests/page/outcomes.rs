@@ -192,7 +192,7 @@ fn a_fix_is_found_and_applied() {
 fn a_harmful_fault_is_found() {
     on_page("break", async |page| {
         page.click("#fence-switch").await;
-        page.click("#open-break").await;
+        page.click_in_menu("#all-faults", "#menu-break").await;
         page.shown(
             "the result",
             "return document.querySelector('#break-said').textContent.includes('one fault is enough')",
@@ -255,7 +255,7 @@ fn a_curve_compares_the_values_of_a_duration() {
         )
         .await;
         page.screenshot("curves-one").await;
-        page.choose("#story", "redis").await;
+        page.choose_story("redis").await;
         page.wait_for("no result of another story", &Vec::new(), async || {
             page.texts("#curves-said li").await
         })

@@ -48,10 +48,18 @@ impl Rect {
 }
 
 impl Page {
-    /// Loads the page with this query, and waits for the verdict.
+    /// Loads the page with this query, and waits for the verdict. Skips the introduction.
     pub(crate) async fn open(&self, query: &str) {
         // Set the exact size: a headless browser's window loses some height to its frame.
         self.resize(1400, 900).await;
+        self.visit(query).await;
+        let skip = "dispatchEvent(new KeyboardEvent('keydown', { key: 'Shift' }));
+            return document.querySelector('.intro') === null";
+        self.shown("the end of the introduction", skip).await;
+    }
+
+    /// Loads the page with this query, and waits for the program.
+    pub(crate) async fn visit(&self, query: &str) {
         // Firefox does not wait for a page whose address has a fragment if the same site is open.
         self.client.goto("about:blank").await.expect("about:blank loads");
         self.client.goto(&format!("{}{query}", self.address)).await.expect("the page is served");

@@ -6,6 +6,8 @@ use fantoccini::key::Key;
 use fencepost_tests::played;
 use kernel::{SimTime, Span};
 
+use scenario::compare::divergence;
+
 use crate::driver::on_page;
 use crate::input::Pointer;
 use crate::page::Page;
@@ -166,4 +168,53 @@ fn playing_moves_the_playhead_and_stopping_stops_everything() {
 
 async fn deadline<T>(what: impl Future<Output = T>) -> T {
     tokio::time::timeout(Duration::from_secs(30), what).await.expect("in time")
+}
+
+/// Records the playhead's positions from now on.
+const RECORD: &str = "window.places = [];
+    const head = document.querySelector('#playhead');
+    new MutationObserver(() => places.push(+head.ariaValueNow)).observe(head, { attributeFilter: ['aria-valuenow'] })";
+
+/// The first story's view is 20 s long, and playback starts a tenth of that before the first difference.
+#[test]
+fn play_starts_just_before_what_an_edit_has_changed() {
+    on_page("play-edit", async |page| {
+        page.open("#v=1&story=kleppmann-gc-pause&at=19s").await;
+        page.click("#fence-switch").await;
+        page.says_part("rejected").await;
+        let changed = divergence(
+            &played("kleppmann-gc-pause", None, &[]),
+            &played("kleppmann-gc-pause", Some("fenced"), &[]),
+        );
+        let start = (changed.first.unwrap().as_micros() / 1_000 - 2_000) as f64;
+        assert!(start > 1_000.0);
+        page.run(RECORD, vec![]).await;
+        page.click("#play").await;
+        page.shown("the end", "return places.at(-1) === 20000").await;
+        assert_eq!(page.number("return places[0]").await, start);
+
+        // The user has placed the playhead since the edit.
+        page.click("#fence-switch").await;
+        page.keys("#playhead", &Key::Left).await;
+        page.wait_for("the playhead", &"19900".to_owned(), async || {
+            page.attr("#playhead", "aria-valuenow").await
+        })
+        .await;
+        page.run(RECORD, vec![]).await;
+        page.click("#play").await;
+        page.shown("the end", "return places.at(-1) === 20000").await;
+        assert!(page.number("return Math.min(...places)").await >= 19_900.0);
+    });
+}
+
+#[test]
+fn the_playhead_stays_with_the_decisive_event() {
+    on_page("playhead-follows", async |page| {
+        page.open("#v=1&story=kleppmann-gc-pause&fault=gc").await;
+        page.fill("[data-field='gc.for']", "12s").await;
+        page.wait_for("the write", &"13000".to_owned(), async || {
+            page.attr("#playhead", "aria-valuenow").await
+        })
+        .await;
+    });
 }

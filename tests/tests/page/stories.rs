@@ -6,7 +6,9 @@ use crate::driver::on_page;
 use crate::page::{Page, SENTENCE};
 
 async fn open(page: &Page, story: &str, variant: Option<&str>) {
-    page.choose("#story", story).await;
+    if page.value("#story").await.split('/').next() != Some(story) {
+        page.choose_story(story).await;
+    }
     page.choose_variant(variant.unwrap_or_default()).await;
     page.shows_run_of(story, variant, &[]).await;
 }
@@ -22,11 +24,9 @@ fn the_picker_turns_to_another_story_its_variant_and_back() {
         assert_eq!(page.attr("#fence-switch", "aria-checked").await, "false");
         let names: Vec<String> =
             case("kleppmann-gc-pause", None).document.variants().into_iter().map(|(name, _)| name).collect();
-        let listed = page.attrs("#story option", "value").await;
-        assert_eq!(
-            listed.iter().filter_map(|value| value.strip_prefix("kleppmann-gc-pause/")).collect::<Vec<_>>(),
-            names
-        );
+        page.click("#story").await;
+        assert_eq!(page.attrs("#gallery-variants button", "value").await, names);
+        page.click("#gallery-close").await;
 
         open(&page, "kleppmann-gc-pause", Some("fenced")).await;
         let held = page.text(SENTENCE).await;

@@ -23,7 +23,7 @@ async fn shows_takeover_of(page: &Page, document: &Document) {
 #[test]
 fn the_figures_follow_a_slider_and_open_their_runs() {
     on_page("tune-figures", async |page| {
-        page.choose("#story", "kubernetes").await;
+        page.choose_story("kubernetes").await;
         page.open_tab("tune").await;
         assert_eq!(page.texts(".slider label").await, ["LeaseDuration", "RenewDeadline", "RetryPeriod"]);
         page.keys("[data-slider='lock.ttl']", &Key::Right.to_string()).await;
@@ -50,7 +50,7 @@ fn the_figures_follow_a_slider_and_open_their_runs() {
 #[test]
 fn values_that_break_a_rule_have_a_reason_and_no_figures() {
     on_page("tune-invalid", async |page| {
-        page.choose("#story", "kubernetes").await;
+        page.choose_story("kubernetes").await;
         page.open_tab("tune").await;
         page.fill("[data-duration='lock.renew_deadline']", "20s").await;
         page.shown("the reason", "return document.querySelector('#settings-problem p').checkVisibility()")

@@ -1,12 +1,15 @@
-//! Keeps the open document in the fragment of the page's URL, so that the URL can be shared.
+//! Keeps the open document in the fragment of the page's URL, so that the URL can be shared. Each scenario has
+//! an entry in the browser's history.
 
 use leptos::ev;
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 use scenario::link::Link;
 use wasm_bindgen::JsValue;
+use web_sys::History;
 
 use crate::state::lesson::Lesson;
+use crate::state::playback::Playback;
 use crate::state::run_log::has_crashed;
 use crate::state::session::{OpenRequest, Session};
 use crate::state::tab::OpenTab;
@@ -20,7 +23,12 @@ const LENGTH_MAX: usize = 30_000;
 
 /// Returns the link in the URL, or the reason why it is invalid; `None` without a fragment.
 pub(crate) fn requested() -> Option<Result<Link, String>> {
-    requested_by(&window().location().hash().ok()?)
+    requested_by(&window().location().hash().ok()?).or_else(in_history)
+}
+
+/// Returns a link that was too long for the URL.
+fn in_history() -> Option<Result<Link, String>> {
+    Link::parse(&window().history().ok()?.state().ok()?.as_string()?).ok().map(Ok)
 }
 
 fn requested_by(url: &str) -> Option<Result<Link, String>> {
@@ -30,9 +38,11 @@ fn requested_by(url: &str) -> Option<Result<Link, String>> {
 
 /// Returns the URL fragment of the open document, with the playhead and the open tab.
 pub(crate) fn link(session: Session, open: OpenTab) -> String {
-    let mut link = session.link();
-    link.tab = Some(open.name_in_link());
-    link.fragment()
+    with_tab(session.link(), open)
+}
+
+fn with_tab(link: Link, open: OpenTab) -> String {
+    Link { tab: Some(open.name_in_link()), ..link }.fragment()
 }
 
 /// Keeps the URL up to date, and opens links that the user enters in the address bar.
@@ -40,11 +50,9 @@ pub(crate) fn sync(session: Session, open: OpenTab, lesson: Lesson) {
     if let Some(Ok(link)) = requested() {
         show_tab(open, lesson, &link);
     }
-    let waiting = Debounce::new(DELAY_MS);
-    let first = StoredValue::new(true);
-    let written = StoredValue::new(session.choice.get_untracked());
-    Effect::new(move || {
-        let choice = session.choice.get();
+    let (waiting, caption) = (Debounce::new(DELAY_MS), Playback::from_context().caption);
+    Effect::new(move |was_intro: Option<bool>| {
+        session.openings.track();
         session.document.track();
         session.playhead.track();
         session.selected_fault.track();
@@ -53,25 +61,28 @@ pub(crate) fn sync(session: Session, open: OpenTab, lesson: Lesson) {
         open.shows_chains.track();
         open.tab.track();
         open.goal.track();
-        // Leave the URL as it is until the first change.
-        if first.get_value() {
-            first.set_value(false);
-            return;
+        let left = session.left.write_value().take();
+        // Leave the URL as it is until the user's first change.
+        let is_intro = caption.read().is_some();
+        if left.is_none() && was_intro != Some(false) {
+            return is_intro;
         }
-        let current = move || {
+        let update = move || {
             if !has_crashed() {
                 write(&link(session, open));
             }
         };
-        // Another story is written immediately, so that a reload opens it. Stories change rarely
-        // enough for the browser's limit.
-        if written.get_value() == choice {
-            waiting.call(current);
-        } else {
-            written.set_value(choice);
-            waiting.cancel();
-            current();
+        match left {
+            // The steps of a lesson open variants of its story.
+            Some(left) if !lesson.is_open.get_untracked() || left.story != session.link().story => {
+                waiting.cancel();
+                write(&with_tab(left, open));
+                change_history(&link(session, open), History::push_state_with_url);
+            }
+            Some(_) => update(),
+            None => waiting.call(update),
         }
+        is_intro
     });
     let _ = window_event_listener(ev::hashchange, move |event| {
         // An update of the URL may have replaced the entered link since.
@@ -79,9 +90,9 @@ pub(crate) fn sync(session: Session, open: OpenTab, lesson: Lesson) {
         if entered.split_once('#').is_some_and(|(_, fragment)| fragment == link(session, open)) {
             return;
         }
-        match requested_by(&entered) {
+        match requested_by(&entered).or_else(in_history) {
             Some(Ok(link)) => go(session, open, lesson, &link),
-            Some(Err(why)) => session.rejection.set(Some(why)),
+            Some(Err(why)) => session.link_problem.set(Some(why)),
             None => {}
         }
     });
@@ -92,9 +103,11 @@ fn go(session: Session, open: OpenTab, lesson: Lesson, link: &Link) {
     match OpenRequest::of(link) {
         Ok(opened) => {
             session.open_and_notify(opened);
+            // The browser has already moved to another entry.
+            session.left.set_value(None);
             show_tab(open, lesson, link);
         }
-        Err(why) => session.rejection.set(Some(why)),
+        Err(why) => session.link_problem.set(Some(why)),
     }
 }
 
@@ -121,11 +134,18 @@ pub(crate) fn copy(session: Session, open: OpenTab) {
     });
 }
 
-/// Replaces the URL's fragment without adding a browser history entry: the page has its own undo.
+/// Replaces the URL's fragment. An edit adds no entry to the browser's history: the page has its own undo.
 pub(crate) fn write(fragment: &str) {
-    if fragment.len() <= LENGTH_MAX
-        && let Ok(history) = window().history()
-    {
-        let _ = history.replace_state_with_url(&JsValue::NULL, "", Some(&format!("#{fragment}")));
+    change_history(fragment, History::replace_state_with_url);
+}
+
+type HistoryChange = fn(&History, &JsValue, &str, Option<&str>) -> Result<(), JsValue>;
+
+/// Puts a fragment into the URL, or into the state of the history's entry if it is too long for that.
+fn change_history(fragment: &str, change: HistoryChange) {
+    let (state, in_url) =
+        if fragment.len() <= LENGTH_MAX { (JsValue::NULL, fragment) } else { (fragment.into(), "") };
+    if let Ok(history) = window().history() {
+        let _ = change(&history, &state, "", Some(&format!("#{in_url}")));
     }
 }

@@ -1,14 +1,34 @@
 //! Reads what the page starts with: its address, its storage, and the scripts of its Web Workers.
 
-use leptos::prelude::document;
+use leptos::prelude::{document, window};
+use wasm_bindgen::JsCast as _;
+use wasm_bindgen::closure::Closure;
 
 use crate::browser::{address, storage};
+use crate::state::intro::{Intro, Visit};
 use crate::state::search;
 use crate::state::session::Session;
 
 /// Opens the link in the address; without one, the saved document or the first story.
 pub(crate) fn open_session() -> Result<Session, String> {
     Session::resume(address::requested(), storage::saved_session())
+}
+
+/// Returns the kind of visit. A script in `index.html` decides it before the first paint.
+pub(crate) fn visit() -> Visit {
+    match document().document_element().and_then(|root| root.get_attribute("data-visit")).as_deref() {
+        Some("first") => Visit::First,
+        Some("first-without-motion") => Visit::FirstWithoutMotion,
+        _ => Visit::Other,
+    }
+}
+
+/// Stops the introduction at any input, before that input has its usual effect.
+pub(crate) fn stop_at_input(intro: Intro) {
+    let stop = Closure::<dyn Fn()>::new(move || intro.stop()).into_js_value();
+    for input in ["pointerdown", "click", "keydown", "wheel", "input", "paste", "drop", "hashchange"] {
+        let _ = window().add_event_listener_with_callback_and_bool(input, stop.unchecked_ref(), true);
+    }
 }
 
 /// Lets searches run in Web Workers. A page that was saved as one file has no scripts for them.

@@ -8,9 +8,9 @@ use crate::state::session::Session;
 use crate::ui::signal::Depend as _;
 use crate::ui::terms::definition;
 
-/// The switch. Hidden if no store has a fence that can be switched.
+/// The switch. Hidden if no store has a fence that can be switched. Its label is a request while it `invites`.
 #[component]
-pub(crate) fn FenceSwitch() -> impl IntoView {
+pub(crate) fn FenceSwitch(#[prop(optional, into)] invites: Signal<bool>) -> impl IntoView {
     let session = Session::from_context();
     let switch = Memo::new(move |_| {
         session.kinds.depend();
@@ -25,11 +25,16 @@ pub(crate) fn FenceSwitch() -> impl IntoView {
             session.switch(&switch.path, &switch.value);
         }
     };
+    let label = move || match is_on() {
+        true => "Fence on",
+        false if invites.get() => "Turn the fence on",
+        false => "Fence off",
+    };
     view! {
         <button id="fence-switch" class="switch" type="button" role="switch"
             hidden=move || !is_there() aria-checked=move || is_on().to_string() on:click=turn>
             <span class="switch-track" aria-hidden="true"><span class="switch-thumb"></span></span>
-            <span data-definition=definition("fence")>{move || if is_on() { "Fence on" } else { "Fence off" }}</span>
+            <span data-definition=definition("fence")>{label}</span>
         </button>
     }
 }

@@ -11,6 +11,9 @@ use crate::state::session::{Session, ValidDocument};
 use crate::ui::options::Options;
 use crate::ui::signal::Depend as _;
 
+/// Number of characters that an empty field can show.
+const PLACEHOLDER_MAX: usize = 14;
+
 /// Texts of a key's field.
 #[derive(Clone, PartialEq)]
 struct KeyText {
@@ -30,10 +33,17 @@ impl KeyText {
             choices.clear();
         }
         let help = help.as_ref();
+        let mut about = capitalised(&help.map_or("", |help| first_sentence(help.about)).replace('`', ""));
+        let mut default = help.and_then(|help| help.default).unwrap_or("default").replace(['`', '"'], "");
+        // A text field has no room for a rule.
+        if choices.is_empty() && default.chars().count() > PLACEHOLDER_MAX {
+            about = format!("{about} Default: {default}.");
+            "default".clone_into(&mut default);
+        }
         Self {
             label: help.and_then(|help| help.setting).map_or_else(|| label(key), str::to_string),
-            about: capitalised(&help.map_or("", |help| first_sentence(help.about)).replace('`', "")),
-            default: help.and_then(|help| help.default).unwrap_or("default").replace('`', ""),
+            about,
+            default,
             choices,
         }
     }

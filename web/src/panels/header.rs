@@ -2,36 +2,51 @@
 
 use leptos::prelude::*;
 
+use crate::panels::course::Course;
 use crate::panels::export::Share;
 use crate::panels::gallery::Gallery;
-use crate::panels::lesson::LessonButton;
-use crate::panels::new_scenario::NewScenario;
+use crate::panels::new_scenario::{NewDialog, NewScenario};
 use crate::panels::side_panel::TabButton;
-use crate::panels::story_list::StoryList;
 use crate::panels::transport::{Reset, Speed};
+use crate::state::lesson::Lesson;
 use crate::state::tab::{OpenTab, Tab};
 use crate::state::zoom::Zoom;
 use crate::ui::buttons::Toggle;
+use crate::ui::dialog::DialogHandle;
 use crate::ui::menu::Menu;
 use crate::ui::theme::ThemeSwitch;
 
 #[component]
 pub(crate) fn Header() -> impl IntoView {
     let (zoom, tabs) = (Zoom::from_context(), OpenTab::from_context());
+    let (lesson, course, new) = (Lesson::from_context(), DialogHandle::new(), NewDialog::new());
+    // A narrow header has these buttons in its menu.
+    let ways_in = move |is_in_menu: bool| {
+        let id = move |name: &str| if is_in_menu { format!("menu-{name}") } else { format!("{name}-open") };
+        view! {
+            <div class=if is_in_menu { "if-narrow" } else { "if-wide" }>
+                <button id=id("lesson") class="chip" type="button" aria-controls="lesson" hidden=move || !lesson.exists()
+                    aria-expanded=move || lesson.is_open.get().to_string()
+                    on:click=move |_| lesson.open(!lesson.is_open.get_untracked())>"Lesson"</button>
+                <button id=id("course") class="chip" type="button" aria-haspopup="dialog" on:click=move |_| course.open()>"Course"</button>
+                <button id=id("new") class="chip" type="button" aria-haspopup="dialog" on:click=move |_| new.handle.open()>"New"</button>
+                <button id=if is_in_menu { "menu-import" } else { "open-import" } class="chip" type="button"
+                    on:click=move |_| tabs.show(Tab::Import)>"Import"</button>
+            </div>
+        }
+    };
     view! {
         <header class="header">
             <h1 class="brand">"fencepost"</h1>
-            <StoryList />
+            <Gallery new />
+            <Course handle=course />
+            <NewScenario new />
             <div class="ways-in">
-                <LessonButton />
-                <Gallery />
-                <NewScenario />
-                <TabButton tab=Tab::Import />
+                {ways_in(false)}
                 <Share />
                 <Menu id="more" label="⋯" name="More">
+                    {ways_in(true)}
                     <Reset />
-                    // A narrow header has no room for this button.
-                    <button id="menu-import" class="chip" type="button" on:click=move |_| tabs.show(Tab::Import)>"Import"</button>
                     <TabButton tab=Tab::History />
                     <TabButton tab=Tab::Editor />
                     <TabButton tab=Tab::Charts />

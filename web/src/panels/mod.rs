@@ -2,6 +2,7 @@
 
 mod code;
 pub(crate) mod compare;
+mod course;
 mod editor;
 pub(crate) mod events;
 mod export;
@@ -22,7 +23,6 @@ pub(crate) mod rejection;
 mod setup;
 pub(crate) mod side_panel;
 pub(crate) mod steps;
-mod story_list;
 pub(crate) mod transport;
 pub(crate) mod tune;
 pub(crate) mod verdict;

@@ -1,11 +1,12 @@
-//! "New": creates a scenario from the answers to four questions.
+//! "New": creates a scenario from the answers to five questions.
 
 use document::new_document::{Answer, Answers, INCIDENTS, LOCKS, STORES, WORKERS_MAX};
-use leptos::ev::MouseEvent;
-use leptos::html;
+use document::{Document, Dur};
 use leptos::prelude::*;
 
 use crate::state::session::Session;
+use crate::ui::dialog::{Dialog, DialogHandle};
+use crate::ui::format::normalize_duration;
 use crate::ui::options::Options;
 
 /// Number of the chosen answer to each question. The number of workers counts from 0, too.
@@ -63,43 +64,85 @@ fn possible(question: usize, mut chosen: Chosen) -> Vec<usize> {
     (0..texts(question).len()).filter(is_possible).collect()
 }
 
-/// The dialog and the button that opens it.
+/// Replaces an answer, and the later ones that are not possible any more.
+fn with_answer(mut chosen: Chosen, question: usize, answer: usize) -> Chosen {
+    chosen[question] = answer;
+    for later in [STORE, INCIDENT] {
+        let possible = possible(later, chosen);
+        if !possible.contains(&chosen[later]) {
+            chosen[later] = possible.first().copied().unwrap_or_default();
+        }
+    }
+    chosen
+}
+
+/// Creates the document. `job` is the text of the field; an empty one stands for the usual duration.
+fn document(answers: Answers, job: &str) -> Result<Document, String> {
+    match job.trim() {
+        job if job.is_empty() || answers.usual_job().is_none() => answers.document(),
+        job => answers.document_with_job(normalize_duration(job).parse::<Dur>()?.0),
+    }
+    .map_err(|problems| problems.to_string())
+}
+
+/// The dialog's state.
+#[derive(Clone, Copy)]
+pub(super) struct NewDialog {
+    pub(super) handle: DialogHandle,
+    chosen: RwSignal<Chosen>,
+}
+
+impl NewDialog {
+    pub(super) fn new() -> Self {
+        Self { handle: DialogHandle::new(), chosen: RwSignal::new([0, 0, 1, 0]) }
+    }
+
+    /// Opens the dialog with the lock of this index.
+    pub(super) fn open_with(self, lock: usize) {
+        self.chosen.set(with_answer(self.chosen.get_untracked(), LOCK, lock));
+        self.handle.open();
+    }
+}
+
 #[component]
-pub(crate) fn NewScenario() -> impl IntoView {
+pub(super) fn NewScenario(new: NewDialog) -> impl IntoView {
     let session = Session::from_context();
-    let dialog = NodeRef::<html::Dialog>::new();
-    let chosen: RwSignal<Chosen> = RwSignal::new([0, 0, 1, 0]);
-    // The possible answers require reading a document for each: find them when the dialog opens.
-    let is_open = RwSignal::new(false);
-    let open = move |_: MouseEvent| {
-        is_open.set(true);
-        if let Some(dialog) = dialog.get_untracked() {
-            // Cannot fail: the dialog is in the page and closed.
-            let _ = dialog.show_modal();
-        }
-    };
-    let close = move || {
-        if let Some(dialog) = dialog.get_untracked() {
-            dialog.close();
-        }
-    };
-    let create = move |_: MouseEvent| {
-        if let Some(Ok(document)) = answers(chosen.get_untracked()).map(|answers| answers.document()) {
+    let NewDialog { handle, chosen } = new;
+    let (job, problem) = (RwSignal::new(String::new()), RwSignal::new(None));
+    let usual = move || answers(chosen.get()).and_then(|answers| answers.usual_job());
+    let create = move || match answers(chosen.get_untracked())
+        .map(|answers| document(answers, &job.get_untracked()))
+    {
+        Some(Ok(document)) => {
             session.open_new(document.text());
+            handle.close();
         }
-        close();
+        other => problem.set(other.and_then(Result::err)),
+    };
+    let hint = move || match (problem.get(), usual()) {
+        (Some(problem), _) => problem,
+        (None, Some(_)) => "The time for which one worker holds the lock, such as 45s or 10m.".to_owned(),
+        (None, None) => "A leader works until it loses the lock.".to_owned(),
+    };
+    let typed = move |event| {
+        job.set(event_target_value(&event));
+        problem.set(None);
     };
     view! {
-        <button id="new-open" class="chip" type="button" aria-haspopup="dialog" on:click=open>"New"</button>
-        <dialog id="new" aria-labelledby="new-title" node_ref=dialog>
-            <h2 id="new-title" tabindex="-1" autofocus>"New scenario"</h2>
-            <Show when=move || is_open.get()>{(0..QUESTIONS.len()).map(|nth| view! { <Question nth chosen /> }).collect_view()}</Show>
-            <p class="hint">"Everything else starts with the defaults of the real product. You can change it under Setup."</p>
-            <div class="chips">
-                <button id="new-create" class="chip main" type="button" on:click=create>"Create"</button>
-                <button class="chip" type="button" on:click=move |_: MouseEvent| close()>"Cancel"</button>
-            </div>
-        </dialog>
+        <Dialog id="new" title="New scenario" handle>
+            <form on:submit=move |event| { event.prevent_default(); create(); }>
+                {(0..QUESTIONS.len()).map(|nth| view! { <Question nth chosen /> }).collect_view()}
+                <label for="new-job">
+                    <b>"How long does the job take?"</b>
+                    <input id="new-job" type="text" autocomplete="off" spellcheck="false" on:input=typed
+                        disabled=move || usual().is_none() placeholder=move || usual().map(|job| Dur(job).to_string())
+                        aria-invalid=move || problem.read().is_some().to_string() />
+                    <span id="new-job-hint" class="hint" aria-live="polite">{hint}</span>
+                </label>
+                <p class="hint">"Everything else starts with the defaults of the real product. You can change it under Setup."</p>
+                <div class="chips"><button id="new-create" class="chip main" type="submit">"Create"</button></div>
+            </form>
+        </Dialog>
     }
 }
 
@@ -115,16 +158,7 @@ fn Question(nth: usize, chosen: RwSignal<Chosen>) -> impl IntoView {
     });
     let about = move || texts(nth)[chosen.get()[nth]].1.to_string();
     let changed = move |answer: String| {
-        let mut now = chosen.get_untracked();
-        now[nth] = answer.parse().unwrap_or_default();
-        // Replace the later answers that are not possible any more.
-        for later in [STORE, INCIDENT] {
-            let possible = possible(later, now);
-            if !possible.contains(&now[later]) {
-                now[later] = possible.first().copied().unwrap_or_default();
-            }
-        }
-        chosen.set(now);
+        chosen.set(with_answer(chosen.get_untracked(), nth, answer.parse().unwrap_or_default()))
     };
     view! {
         <label for=id>

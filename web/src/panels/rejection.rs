@@ -1,5 +1,6 @@
-//! Messages to the user: why an edit was rejected, and short notices.
+//! Messages to the user: why an edit or a link was rejected, and short notices.
 
+use document::text::capitalised;
 use leptos::ev;
 use leptos::prelude::*;
 
@@ -13,7 +14,18 @@ const NOTICE_MS: u32 = 4_000;
 #[component]
 pub(crate) fn Rejection() -> impl IntoView {
     let session = Session::from_context();
-    let close = move |_: ev::MouseEvent| session.rejection.set(None);
+    let close = move |_: ev::MouseEvent| {
+        session.rejection.set(None);
+        session.link_problem.set(None);
+    };
+    let text = Memo::new(move |_| {
+        let of_link = |why: String| format!("This is not your link's scenario. {}", capitalised(&why));
+        session
+            .rejection
+            .get()
+            .map(|why| format!("Not applied: {why}"))
+            .or_else(|| session.link_problem.get().map(of_link))
+    });
     let hide = Debounce::new(NOTICE_MS);
     Effect::new(move || {
         if session.notice.with(Option::is_some) {
@@ -22,8 +34,8 @@ pub(crate) fn Rejection() -> impl IntoView {
     });
     view! {
         <div id="refusal" role="status" aria-live="polite">
-            <p class="refusal" hidden=move || session.rejection.with(Option::is_none)>
-                <span>{move || session.rejection.get().map_or_else(String::new, |why| format!("Not applied: {why}"))}</span>
+            <p class="refusal" hidden=move || text.read().is_none()>
+                <span>{move || text.get().unwrap_or_default()}</span>
                 <button type="button" class="chip" on:click=close>"Dismiss"</button>
             </p>
             <p class="notice" hidden=move || session.notice.with(Option::is_none)>

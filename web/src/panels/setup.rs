@@ -3,12 +3,14 @@
 use document::help::key_help;
 use document::lint::{Finding, Level};
 use document::model::{KINDS, Scenario, StoreKind};
-use document::{Document, Problem};
+use document::{Document, Dur, Problem};
 use leptos::prelude::*;
+use web_sys::HtmlInputElement;
 
 use crate::panels::faults::FaultList;
 use crate::panels::field::{Fields, ValueList, deserves_field, join, words};
 use crate::state::session::{Session, ValidDocument};
+use crate::ui::format::normalize_duration;
 use crate::ui::signal::Depend as _;
 
 /// A section of the document that has a form.
@@ -143,6 +145,7 @@ fn Form(section: Memo<Section>) -> impl IntoView {
                 <p class="hint about-kind">{move || kinds.get().map(|(_, about)| about)}</p>
             </Show>
             <Show when=move || table.read() == "lock".to_owned()><Servers /></Show>
+            <Job table />
             <Fields table keys=Signal::derive(move || keys.get().0) />
             <details class="more" hidden=move || keys.read().1.is_empty()>
                 <summary>"More settings"</summary>
@@ -150,6 +153,38 @@ fn Form(section: Memo<Section>) -> impl IntoView {
             </details>
             {move || member().map(|(_, name)| view! { <EditButton label=format!("Remove {name}") edit=remove attr:data-remove=name /> })}
         </fieldset>
+    }
+}
+
+/// The field for the duration of a worker's job. Nothing for other sections.
+#[component]
+fn Job(table: Memo<String>) -> impl IntoView {
+    let session = Session::from_context();
+    let worker = move || table.read().strip_prefix("worker.").map(str::to_owned);
+    let job = Memo::new(move |_| {
+        let now = session.document.read();
+        now.document.job(&now.scenario, &worker()?).map(|job| Dur(job).to_string())
+    });
+    let change = move |event| {
+        let input: HtmlInputElement = event_target(&event);
+        match (normalize_duration(&input.value()).parse(), untrack(worker)) {
+            (Ok(Dur(job)), Some(worker)) => {
+                session.commit_change(&|document| document.set_job(&worker, job));
+            }
+            (job, _) => session.rejection.set(job.err()),
+        }
+        input.set_value(&job.get_untracked().unwrap_or_default());
+    };
+    view! {
+        <Show when=move || job.read().is_some()>
+            <div class="form-fields">
+                <label class="field">
+                    <span>"job"<small>"Time that the work under one lock takes."</small></span>
+                    <input type="text" spellcheck="false" autocomplete="off" data-job=worker
+                        prop:value=move || job.get().unwrap_or_default() on:change=change />
+                </label>
+            </div>
+        </Show>
     }
 }
 

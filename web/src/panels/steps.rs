@@ -2,6 +2,7 @@
 
 use leptos::prelude::*;
 
+use crate::state::playback::Playback;
 use crate::state::session::Session;
 use crate::state::zoom::Zoom;
 use crate::ui::signal::SetIfChanged as _;
@@ -31,8 +32,14 @@ fn Step(index: usize) -> impl IntoView {
             zoom.show(at);
         }
     };
+    let until = Playback::from_context().shown_until;
+    let is_ahead = move || {
+        until.get().is_some_and(|until| {
+            session.run.read().focus.steps.get(index).is_some_and(|step| step.at > until)
+        })
+    };
     view! {
-        <li class:current=move || session.pointed_step.get() == Some(index)>
+        <li class:current=move || session.pointed_step.get() == Some(index) class:ahead=is_ahead>
             <button type="button" class="row-button" on:click=go
                 on:pointerenter=move |_| point(true) on:pointerleave=move |_| point(false)
                 on:focus=move |_| point(true) on:blur=move |_| point(false)>

@@ -1,11 +1,12 @@
 //! The verdict at the top of the page.
 
 use document::model::EventKind;
-use kernel::SimTime;
+use kernel::{SimTime, Span};
 use leptos::prelude::*;
 use scenario::{Event, Run, Tone};
 use timeline::tone_style;
 
+use crate::panels::faults::BreakItButton;
 use crate::state::conclusion::Conclusion;
 use crate::state::fixes::FixFinder;
 use crate::state::outcomes::{OtherStarts, Outcomes};
@@ -13,6 +14,9 @@ use crate::state::playback::Playback;
 use crate::state::session::Session;
 use crate::state::tab::{OpenTab, Tab};
 use crate::ui::terms::WithTerms;
+
+/// Events that are closer than this follow each other too quickly to be read in a playback.
+const SIMULTANEOUS: Span = Span::from_secs(1);
 
 /// The three lines of the verdict.
 #[derive(Clone, Default, PartialEq)]
@@ -44,16 +48,20 @@ impl Lines {
 
 /// The verdict, at a fixed height. Colour, icon and a word for screen readers show the tone.
 /// Shows the latest event instead while the run is played, and a question while the result is hidden.
-/// The children are further buttons.
+/// `note` replaces the third line. The children are further buttons.
 #[component]
-pub(crate) fn Verdict(#[prop(optional)] children: Option<Children>) -> impl IntoView {
+pub(crate) fn Verdict(
+    #[prop(optional, into)] note: Signal<Option<&'static str>>,
+    #[prop(optional)] children: Option<Children>,
+) -> impl IntoView {
     let session = Session::from_context();
     let outcomes = Outcomes::from_context();
     let conclusion = Conclusion::from_context();
-    let playing = Playback::from_context().playing;
+    let Playback { is_running: playing, caption, .. } = Playback::from_context();
     let other_starts =
         Memo::new(move |_| outcomes.other_starts().filter(|_| !session.hides_result() && !playing.get()));
     let lines = Memo::new(move |_| match session.progress.get() {
+        _ if let Some((summary, cause)) = caption.get() => Lines::plain(summary.to_owned(), cause),
         _ if playing.get() => session.run.with(|run| latest_event(run, session.at())),
         _ if session.hides_result() => Lines::plain(
             "What happens next?".to_owned(),
@@ -64,7 +72,10 @@ pub(crate) fn Verdict(#[prop(optional)] children: Option<Children>) -> impl Into
             format!("Simulating: {} %", progress / 10 * 10),
             "This scenario takes a while. Meanwhile, the page shows the previous result.",
         ),
-        None => Lines::of(session, conclusion, other_starts.get()),
+        None => {
+            let lines = Lines::of(session, conclusion, other_starts.get());
+            Lines { note: note.get().map_or(lines.note, str::to_owned), ..lines }
+        }
     });
     let is_complete = move || session.hides_result() || playing.get() || !conclusion.ends_early();
     let show_harm = move |_| {
@@ -102,7 +113,7 @@ pub(crate) fn VerdictButtons() -> impl IntoView {
     let session = Session::from_context();
     let tabs = OpenTab::from_context();
     let finder: FixFinder = expect_context();
-    let playing = Playback::from_context().playing;
+    let playing = Playback::from_context().is_running;
     let has_no_use = move || session.hides_result() || playing.get() || !finder.is_needed();
     let find = move |_| {
         finder.find();
@@ -111,20 +122,22 @@ pub(crate) fn VerdictButtons() -> impl IntoView {
     let is_whole = move || session.progress.get().is_some() || session.run.read().stopped_at.is_none();
     view! {
         <button id="find-fixes" type="button" class="chip" hidden=has_no_use on:click=find>"Fix this"</button>
+        <BreakItButton id="open-break" attr:hidden=move || session.hides_result() || playing.get() || finder.is_needed() />
         <button id="open-document" type="button" class="chip" hidden=is_whole on:click=move |_| tabs.show(Tab::Editor)>"Open document"</button>
     }
 }
 
-/// Returns the latest event that changes who holds the lock, or that is a fault or its effect.
+/// Returns the latest event that changes who holds the lock, or that is a fault or its effect, and the one just
+/// before it.
 fn latest_event(run: &Run, at: SimTime) -> Lines {
     let is_shown = |event: &&Event| {
         let changes_holder =
             matches!(event.kind, EventKind::Acquired | EventKind::Expired | EventKind::Released);
         event.at <= at && (event.tone != Tone::Plain || changes_holder)
     };
-    let (tone, summary) = match run.events.iter().rfind(is_shown) {
-        Some(event) => (event.tone, event.text.clone()),
-        None => (Tone::Plain, "The simulation starts.".to_string()),
-    };
-    Lines { tone, summary, ..Lines::default() }
+    let mut shown = run.events.iter().rev().filter(is_shown);
+    let Some(last) = shown.next() else { return Lines::plain("The simulation starts.".to_owned(), "") };
+    let before = shown.next().filter(|event| last.at.since(event.at) < SIMULTANEOUS);
+    let cause = before.map_or_else(String::new, |event| format!("Just before: {}", event.text));
+    Lines { tone: last.tone, summary: last.text.clone(), cause, ..Lines::default() }
 }

@@ -86,7 +86,7 @@ fn chain(session: Session, run: &Run, why: &why::Why) -> impl IntoView + use<> {
     let link = |link: &Link| {
         let Event { at, tone, text, .. } = link.event_in(run)?.clone();
         let unknown = (link.observable == Some(false))
-            .then(|| view! { " "<i>{format!("({actor} could not know this)")}</i> });
+            .then(|| view! { ". "<i>{format!("{actor} could not know this.")}</i> });
         Some(view! {
             <li class=tone_class(tone)>
                 <button type="button" class="row-button" on:click=move |_| session.seek(at)>
@@ -106,7 +106,7 @@ fn actor<'a>(run: &'a Run, why: &why::Why) -> &'a str {
         |event: &&Event| run.topology.group(Group::Workers).any(|member| member.process == event.process);
     let own = why.chain.iter().filter(|link| link.observable.is_none());
     let event = own.filter_map(|link| link.event_in(run)).find(is_worker);
-    event.map_or("the worker", |event| run.name(event.process))
+    event.map_or("The worker", |event| run.name(event.process))
 }
 
 #[component]

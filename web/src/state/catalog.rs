@@ -1,4 +1,4 @@
-//! Catalog of the built-in stories, for the story list and the gallery. Needs no simulation.
+//! Catalog of the built-in stories, for the gallery and the course. Needs no simulation.
 
 use document::Document;
 
@@ -15,8 +15,8 @@ pub(crate) struct StoryInfo {
     pub(crate) subject: String,
     /// Kinds of the lock service and of the stores.
     pub(crate) kinds: String,
-    /// Number of questions in the lesson.
-    pub(crate) questions: usize,
+    /// True if the story has a lesson with questions.
+    pub(crate) has_lesson: bool,
 }
 
 thread_local! {
@@ -55,7 +55,7 @@ fn story_info(story: &scenario::BuiltInScenario) -> StoryInfo {
         keywords: text("keywords").unwrap_or_default(),
         subject: text("subject").unwrap_or_else(|| "Others".to_string()),
         kinds: kinds.replace('-', " "),
-        questions: items("step").filter(|step| step.get("ask").is_some()).count(),
+        has_lesson: items("step").any(|step| step.get("ask").is_some()),
     }
 }
 
@@ -99,7 +99,7 @@ mod tests {
             }
             let billing = books.iter().find(|story_info| story_info.name == "billing").unwrap();
             assert_eq!(billing.kinds, "etcd · fenced row");
-            assert_eq!(billing.questions, 4);
+            assert!(billing.has_lesson);
         });
     }
 }

@@ -8,6 +8,7 @@ pub(crate) mod fault_info;
 pub(crate) mod fixes;
 pub(crate) mod history;
 pub(crate) mod importer;
+pub(crate) mod intro;
 pub(crate) mod lesson;
 pub(crate) mod outcomes;
 pub(crate) mod playback;

@@ -59,7 +59,7 @@ pub(super) fn Picture() -> impl IntoView {
     let ctx = TimelineContext::from_context();
     let palette = Palette::current();
     let zoom = Zoom::from_context();
-    let playing = Playback::from_context().playing;
+    let Playback { playing, is_running, .. } = Playback::from_context();
     let all_messages = Memo::new(move |_| {
         (zoom.messages.get() || playing.get()).then(|| {
             ctx.layout.with(|layout| ctx.run.with(|run| Shared::new(timeline::messages(run, layout))))
@@ -70,10 +70,10 @@ pub(super) fn Picture() -> impl IntoView {
         let all = all_messages.get()?;
         Some(if playing.get() { Shared::new(timeline::in_flight(&all, x_of(session.at()))) } else { all })
     });
-    let curtain = move || match session.hidden_after.get() {
-        // The layout ends with the marks of that instant.
-        Some(end) => Some(Curtain { x: x_of(end) + 10.0, opacity: 1.0 }),
-        None => playing.get().then(|| Curtain { x: x_of(session.at()), opacity: 0.75 }),
+    let curtain = move || {
+        let end = is_running.get().then(|| session.at()).or(session.hidden_after.get())?;
+        // The marks of that instant stay whole.
+        Some(Curtain { x: x_of(end) + 10.0, opacity: 1.0 })
     };
     let spot = move || {
         let (layout, step) = (ctx.layout.read(), session.pointed_step.get());

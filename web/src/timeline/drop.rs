@@ -4,10 +4,14 @@ use kernel::{ProcessId, SimTime};
 use leptos::ev::PointerEvent;
 use leptos::prelude::*;
 use scenario::{Group, Run};
+use timeline::Rect;
 
 use super::{DropPoint, TimelineContext};
 use crate::ui::format::{fixed_seconds, px};
 use crate::ui::pointer::position;
+
+/// Distance in pixels above and below a lane within which a drop hits it.
+const REACH: f64 = 20.0;
 
 impl TimelineContext {
     /// Returns the lane and the instant under the pointer.
@@ -16,14 +20,12 @@ impl TimelineContext {
         let at = position(event, &root);
         self.layout.with_untracked(|layout| {
             let (run, instant) = (self.run.read_untracked(), layout.scale.rounded_at(at.x));
-            let process = match layout.lanes.iter().find(|lane| lane.rect.contains(at)) {
-                Some(lane) => lane.process,
-                None => layout
-                    .lock_lanes
-                    .iter()
-                    .find(|lane| lane.rect.contains(at))
-                    .and_then(|_| leader(&run, instant))?,
-            };
+            let lanes = layout.lanes.iter().map(|lane| (lane.rect, Some(lane.process)));
+            let lanes = lanes.chain(layout.lock_lanes.iter().map(|lane| (lane.rect, None)));
+            let distance = |rect: &Rect| (rect.y - at.y).max(at.y - rect.bottom()).max(0.0) as u32;
+            let near = lanes.filter(|(rect, _)| rect.grown(0.0, REACH).contains(at));
+            let (_, process) = near.min_by_key(|(rect, _)| distance(rect))?;
+            let process = process.or_else(|| leader(&run, instant))?;
             Some((run.name(process).to_string(), instant))
         })
     }

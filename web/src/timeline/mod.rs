@@ -31,6 +31,7 @@ use timeline::{CausalCone, Detail, Hue, Layout, Options, Scene};
 use web_sys::{MouseEvent, PointerEvent, WheelEvent};
 
 use crate::state::compare::Compare;
+use crate::state::playback::Playback;
 use crate::state::session::Session;
 use crate::state::zoom::Zoom;
 use crate::ui::canvas::width_of;
@@ -89,6 +90,7 @@ impl TimelineContext {
         let focused_timing = RwSignal::new(None::<timing_controls::FocusedTiming>);
         let needs_handles =
             Memo::new(move |_| focused_timing.read().as_ref().is_some_and(|timing| timing.is_detail()));
+        let shown_until = Playback::from_context().shown_until;
         let no_steps = Focus::default();
         let layout = Memo::new(move |_| {
             let (is_main, run, frame, shown) = (run == session.run, run.get(), zoom.frame.get(), shown.get());
@@ -104,7 +106,7 @@ impl TimelineContext {
                 shown: if is_main { framed.shown } else { shown.as_deref() },
                 focus: if is_main { framed.focus } else { Some(&no_steps) },
                 detail: if needs_handles.get() { Detail::All } else { frame.detail },
-                until: session.hidden_after.get(),
+                until: session.hidden_after.get().into_iter().chain(shown_until.get()).min(),
                 ..framed
             };
             measure("layout", || Shared::new(timeline::layout(&scene, &options)))

@@ -6,6 +6,7 @@ use leptos::ev;
 use leptos::prelude::*;
 
 use super::TimelineContext;
+use crate::state::playback::Playback;
 use crate::state::session::Session;
 use crate::state::zoom::Zoom;
 use crate::ui::format::{fixed_seconds, millis, px};
@@ -16,6 +17,7 @@ pub(super) fn Playhead(main: bool) -> impl IntoView {
     let session = Session::from_context();
     let ctx = TimelineContext::from_context();
     let zoom = Zoom::from_context();
+    let is_running = Playback::from_context().is_running;
     let at = Memo::new(move |_| session.at());
     let x = move || ctx.layout.with(|layout| px(layout.scale.x(at.get())));
     let out_of_view = move || {
@@ -25,6 +27,11 @@ pub(super) fn Playhead(main: bool) -> impl IntoView {
     let shown = move || {
         let starts = ctx.run.with(|run| run.scenario.local_start());
         starts.map_or_else(|| fixed_seconds(at.get()), |starts| starts.time_of_day(at.get()))
+    };
+    // Centred, unless that would cut its text off at an edge.
+    let shift = move || {
+        let right = ctx.layout.with(|layout| px(layout.options.width - layout.scale.x(at.get())));
+        format!("translateX(clamp(-1 * {}, -50%, {right} - 100%))", x())
     };
     let horizon = move || ctx.run.with(|run| run.horizon());
     let key = move |event: ev::KeyboardEvent| {
@@ -48,12 +55,11 @@ pub(super) fn Playhead(main: bool) -> impl IntoView {
         event.stop_propagation();
     };
     view! {
-        <div class="playhead" hidden=out_of_view style:transform=move || format!("translateX({})", x())>
+        <div class="playhead" class:running=is_running hidden=out_of_view style:transform=move || format!("translateX({})", x())>
             <div
                 id=main.then_some("playhead")
                 class="playhead-handle"
-                // Centred, unless that would cut its text off on a narrow screen.
-                style:transform=move || format!("translateX(max(-50%, -1 * {}))", x())
+                style:transform=shift
                 role="slider"
                 tabindex="0"
                 aria-label="Playhead"

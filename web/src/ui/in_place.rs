@@ -1,7 +1,7 @@
 //! Texts that can be edited where they are shown. Enter or a click elsewhere applies the change, Escape
 //! discards it.
 
-use leptos::ev::{FocusEvent, KeyboardEvent};
+use leptos::ev::{FocusEvent, KeyboardEvent, MouseEvent};
 use leptos::prelude::*;
 use web_sys::HtmlElement;
 
@@ -43,9 +43,19 @@ pub(crate) fn EditableText(
         // Show the document's value: a rejected text must not stay.
         text.set_text_content(Some(&value.get_untracked()));
     };
+    // The first click selects a name, so that typing replaces it.
+    let is_new = StoredValue::new(false);
+    let click = move |event: MouseEvent| {
+        if is_new.get_value()
+            && let Ok(Some(selection)) = window().get_selection()
+        {
+            let _ = selection.select_all_children(&event_target::<HtmlElement>(&event));
+        }
+        is_new.set_value(false);
+    };
     view! {
         <span class="editable" role="textbox" aria-label=label title="Click to edit" contenteditable="plaintext-only"
             spellcheck="false" tabindex=if kind == Editable::Name { "-1" } else { "0" } prop:textContent=value
-            on:keydown=key on:blur=left></span>
+            on:focus=move |_| is_new.set_value(kind == Editable::Name) on:click=click on:keydown=key on:blur=left></span>
     }
 }

@@ -4,6 +4,7 @@ pub(crate) mod buttons;
 pub(crate) mod canvas;
 pub(crate) mod canvas_pen;
 pub(crate) mod colours;
+pub(crate) mod dialog;
 pub(crate) mod download;
 pub(crate) mod focus;
 pub(crate) mod format;

@@ -90,6 +90,12 @@ pub(crate) fn Definition() -> impl IntoView {
     };
     // Browsers send mouse events after a tap as well.
     let _ = window_event_listener(ev::mouseover, move |event| show(event.target()));
+    // It must not cover what a button has changed.
+    let _ = window_event_listener(ev::click, move |event| {
+        if event_target::<Element>(&event).closest("button").ok().flatten().is_some() {
+            shown.set(None);
+        }
+    });
     let _ = window_event_listener(ev::scroll, move |_| shown.set(None));
     let _ = window_event_listener(ev::keydown, move |event| {
         if event.key() == "Escape" {

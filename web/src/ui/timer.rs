@@ -4,6 +4,7 @@ use std::cell::RefCell;
 
 use gloo_timers::callback::Timeout;
 use js_sys::Reflect;
+use leptos::prelude::*;
 use wasm_bindgen::JsCast as _;
 use web_sys::Performance;
 
@@ -36,6 +37,30 @@ thread_local! {
 /// Returns the time since the page or the Web Worker was started, in milliseconds.
 pub(crate) fn now() -> f64 {
     CLOCK.with(|clock| clock.as_ref().map_or(0.0, Performance::now))
+}
+
+/// Measures the time between the frames of an animation.
+#[derive(Clone, Copy)]
+pub(crate) struct FrameClock(StoredValue<Option<f64>>);
+
+impl FrameClock {
+    /// A hidden tab gets no frames. An animation does not catch up on more than this.
+    const GAP_MAX_MS: f64 = 250.0;
+
+    pub(crate) fn new() -> Self {
+        Self(StoredValue::new(None))
+    }
+
+    pub(crate) fn reset(self) {
+        self.0.set_value(None);
+    }
+
+    /// Returns the microseconds since the previous call; 0 after a reset.
+    pub(crate) fn tick(self) -> u64 {
+        let now = now();
+        let before = self.0.write_value().replace(now).unwrap_or(now);
+        ((now - before).min(Self::GAP_MAX_MS) * 1_000.0) as u64
+    }
 }
 
 /// Runs a function after a delay, whatever happens until then.

@@ -148,7 +148,13 @@ impl Experiment<'_> {
             _ if figure == Figure::Job => work(span(probe.size)) + &release,
             _ => work(duration.times(2)),
         };
-        let title = format!("Tolerance {}: {}", figure.name(), figure.label());
+        let subject = match figure.group() {
+            FigureGroup::Survival => "The limit for",
+            FigureGroup::Takeover => "The takeover",
+            FigureGroup::Overlap => "The overlap",
+            FigureGroup::Risk => "The risk from",
+        };
+        let title = format!("{subject} {}", figure.label());
         let candidate = self.schedule().map_or(probe.candidate, |schedule| self.first_run(schedule, probe));
         let mut text =
             scenario(configuration, &Probe { candidate, ..*probe }, (&title, duration), &steps, Some(figure));

@@ -140,7 +140,7 @@ fn sentence(run: &Run, flights: &[Flight<'_>], phrases: &[Phrase]) -> Option<Str
     };
     let mut text = phrase.sentence(&names(&|_| true));
     if first.decides(run) {
-        text += " That makes a majority.";
+        text += " When it arrives, it makes a majority.";
     }
     if let Some(why) = copies.iter().find_map(|copy| copy.loss(run)) {
         let receivers = names(&|copy| copy.loss(run) == Some(why));

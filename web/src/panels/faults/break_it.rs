@@ -10,14 +10,14 @@ use crate::ui::options::Options;
 
 /// Starts the search, and opens its tab.
 #[component]
-pub(crate) fn BreakItButton() -> impl IntoView {
+pub(crate) fn BreakItButton(id: &'static str) -> impl IntoView {
     let tabs = OpenTab::from_context();
     let breaker: Breaker = expect_context();
     let break_it = move |_| {
         breaker.find();
         tabs.show(Tab::BreakIt);
     };
-    view! { <button id="open-break" type="button" class="chip" on:click=break_it>"Break it"</button> }
+    view! { <button id=id type="button" class="chip" on:click=break_it>"Break it"</button> }
 }
 
 #[component]

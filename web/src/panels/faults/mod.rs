@@ -5,8 +5,7 @@ mod list;
 mod palette;
 mod selected;
 
-pub(super) use break_it::BreakIt;
-pub(crate) use break_it::BreakItButton;
+pub(super) use break_it::{BreakIt, BreakItButton};
 pub(super) use list::FaultList;
 pub(crate) use palette::Palette;
 pub(crate) use selected::SelectedFault;

@@ -5,6 +5,7 @@ use explore::{CommonFault, Placement};
 use leptos::ev::{self, MouseEvent, PointerEvent};
 use leptos::prelude::*;
 
+use super::BreakItButton;
 use crate::state::session::Session;
 use crate::timeline::TimelineContext;
 use crate::ui::menu::Menu;
@@ -70,6 +71,7 @@ fn AllKinds() -> impl IntoView {
             " at the playhead."
         </p>
         <div class="chips">{FaultKind::ALL.map(chip).into_iter().collect_view()}</div>
+        <p class="hint">"Or search for a fault that does damage: "<BreakItButton id="menu-break" /></p>
     }
 }
 
@@ -114,11 +116,15 @@ fn Chip(
         if pressed_at.get_value().is_none() {
             return;
         }
-        let dropped = drop_point(&event).filter(|_| is_dragged.get_untracked());
+        let is_dropped = is_dragged.get_untracked();
         end();
-        if let Some((name, at)) = dropped {
-            add.run(Placement::On(name, at));
-        }
+        let why = match ctx.drop_point(&event) {
+            _ if !is_dropped => return,
+            Some((name, at)) if accepts.run(name.clone()) => return add.run(Placement::On(name, at)),
+            Some((name, _)) => format!("{name} cannot have this fault."),
+            None => "Drop the fault on a lane of the timeline.".to_owned(),
+        };
+        session.notice.set(Some(format!("Nothing was added. {why}")));
     };
     let listeners = [window_event_listener(ev::pointermove, moved), window_event_listener(ev::pointerup, up)];
     on_cleanup(move || listeners.into_iter().for_each(WindowListenerHandle::remove));

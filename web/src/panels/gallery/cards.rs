@@ -1,11 +1,10 @@
-//! The gallery's list of lessons, and the card of a story.
+//! The card of a story.
 
 use leptos::html;
 use leptos::prelude::*;
-use scenario::COURSE;
 
 use super::GalleryContext;
-use crate::state::catalog::{StoryInfo, books, title_of};
+use crate::state::catalog::{StoryInfo, books};
 use crate::ui::colours::tone_class;
 use crate::ui::theme::Theme;
 
@@ -18,43 +17,27 @@ const RECORDED: [(&str, &str); 5] = [
     ("postgres-row", "PostgreSQL 18.6"),
 ];
 
-/// The lessons that form the course.
-#[component]
-pub(super) fn Course(ctx: GalleryContext) -> impl IntoView {
-    let lesson = |name: &'static str| {
-        view! {
-            <li data-story=name>
-                <button type="button" class="row-button" data-do="lesson" on:click=move |_| ctx.choose(name, true)>{title_of(name)}</button>
-            </li>
-        }
-    };
-    view! {
-        <section class="course" hidden=move || !ctx.words.read().trim().is_empty()>
-            <h3>{format!("Course: {} lessons, about an hour", COURSE.len())}</h3>
-            <ol>{COURSE.into_iter().map(lesson).collect_view()}</ol>
-        </section>
-    }
-}
-
 /// The card of the story with this index.
 #[component]
 pub(super) fn Card(ctx: GalleryContext, place: usize) -> impl IntoView {
-    let StoryInfo { name, title, about, kinds, questions, .. } = books(|books| books[place].clone());
+    let StoryInfo { name, title, about, kinds, has_lesson, .. } = books(|books| books[place].clone());
     let preview = Memo::new(move |_| ctx.previews.get(place));
     let (canvas, theme) = (NodeRef::<html::Canvas>::new(), Theme::signal());
     let is_found = Memo::new(move |_| ctx.finds(place));
     Effect::new(move || {
         theme.track();
-        ctx.previews.opened.track();
+        // A card cannot paint while the gallery is closed.
+        ctx.dialog.openings.track();
         if let (Some(canvas), Some(preview), true) = (canvas.get(), preview.get(), is_found.get()) {
             // In the next frame, when the card is visible and has its width.
             request_animation_frame(move || preview.picture.paint(&canvas));
         }
     });
     let sentence = move || preview.get().map(|preview| preview.sentence.clone());
-    let lesson = (questions > 0).then(|| {
-        let text = format!("Lesson: {questions} question{}", if questions == 1 { "" } else { "s" });
-        view! { <button type="button" class="chip" data-do="lesson" aria-label=format!("{text}, {title}") on:click=move |_| ctx.choose(name, true)>{text.clone()}</button> }
+    let lesson = has_lesson.then(|| {
+        let text = move || if ctx.lesson.is_finished(name) { "Lesson ✓ finished" } else { "Lesson" };
+        let (title, start) = (title.clone(), move |_| ctx.leave(|| ctx.lesson.start(name)));
+        view! { <button type="button" class="chip" data-do="lesson" aria-label=move || format!("{}, {title}", text()) on:click=start>{text}</button> }
     });
     let recorded = RECORDED.iter().find(|(story, _)| *story == name).map(|(_, on)| {
         view! { <a class="chip" href=format!("recorded/{name}.html") aria-label=format!("Recorded on {on}, {title}")>{format!("Recorded on {on}")}</a> }
@@ -63,13 +46,12 @@ pub(super) fn Card(ctx: GalleryContext, place: usize) -> impl IntoView {
         <li class="story-card" data-story=name hidden=move || !is_found.get()
             aria-current=move || (ctx.session.choice.read().story == name).then_some("true")>
             <canvas aria-hidden="true" node_ref=canvas></canvas>
-            <h4><button type="button" class="row-button" data-do="open" on:click=move |_| ctx.choose(name, false)>{title}</button></h4>
+            <h4><button type="button" class="row-button" data-do="open" on:click=move |_| ctx.leave(|| ctx.session.choose_story(name))>{title}</button></h4>
             <p>{about}</p>
             <p class="hint">{kinds}</p>
             // The card truncates long verdicts.
             <p class=move || format!("story-verdict {}", preview.get().map_or("", |preview| tone_class(preview.tone))) title=sentence>{sentence}</p>
-            {lesson}
-            {recorded}
+            <div class="chips">{lesson}{recorded}</div>
         </li>
     }
 }

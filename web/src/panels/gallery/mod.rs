@@ -1,17 +1,18 @@
-//! Gallery of the built-in stories: a card for each, with its picture and its verdict.
+//! The scenario picker: a gallery with a card for each built-in story, and the other scenarios that one can open.
 
 mod cards;
+mod lists;
 mod previews;
 
-use leptos::ev::MouseEvent;
-use leptos::html;
 use leptos::prelude::*;
-use web_sys::Element;
 
+use crate::panels::new_scenario::NewDialog;
 use crate::state::catalog::{StoryInfo, books};
 use crate::state::lesson::Lesson;
-use crate::state::session::{Choice, Session};
-use cards::{Card, Course};
+use crate::state::session::Session;
+use crate::ui::dialog::{Dialog, DialogHandle};
+use cards::Card;
+use lists::{Products, Recent, Variants, products};
 use previews::Previews;
 
 /// State that the parts of the gallery share.
@@ -19,49 +20,46 @@ use previews::Previews;
 struct GalleryContext {
     session: Session,
     lesson: Lesson,
-    dialog: NodeRef<html::Dialog>,
+    dialog: DialogHandle,
     previews: Previews,
     /// Words that the user searches for, in lower case.
     words: RwSignal<String>,
 }
 
 impl GalleryContext {
-    fn close(self) {
-        self.dialog.get_untracked().into_iter().for_each(|dialog| dialog.close());
+    /// Closes the gallery, and opens something else.
+    fn leave(self, open: impl FnOnce()) {
+        self.dialog.close();
+        open();
     }
 
-    /// Opens a story, or its lesson. Keeps the edits if the story is already open.
-    fn choose(self, story: &str, is_lesson: bool) {
-        if self.session.choice.with_untracked(|choice| choice.story != story) {
-            self.session.choose(&Choice { story: story.to_string(), variant: None });
-        }
-        if is_lesson {
-            self.lesson.open(true);
-        }
-        self.close();
+    fn is_searching(self) -> bool {
+        !self.words.read().trim().is_empty()
     }
 
-    /// Returns true if a story's card contains all words of the search.
+    /// Returns true if a text contains all words of the search.
+    fn matches(self, text: &str) -> bool {
+        let text = text.to_lowercase();
+        self.words.read().split_whitespace().all(|word| text.contains(word))
+    }
+
+    /// Returns true if the search finds a story's card.
     fn finds(self, place: usize) -> bool {
-        let words = self.words.read();
-        if words.trim().is_empty() {
+        if !self.is_searching() {
             return true;
         }
         let verdict = self.previews.get(place).map(|preview| preview.sentence.clone()).unwrap_or_default();
-        let text = books(|books| {
+        books(|books| {
             let StoryInfo { title, about, keywords, subject, kinds, .. } = &books[place];
-            format!("{subject} {title} {about} {kinds} {verdict} {keywords}").to_lowercase()
-        });
-        words.split_whitespace().all(|word| text.contains(word))
+            self.matches(&format!("{subject} {title} {about} {kinds} {verdict} {keywords}"))
+        })
     }
 }
 
-/// The gallery's dialog and the button that opens it. The browser traps the focus in the dialog,
-/// closes it on Escape, and returns the focus to the button.
+/// The button with the title of the open scenario, and the gallery that it opens.
 #[component]
-pub(super) fn Gallery() -> impl IntoView {
-    let dialog = NodeRef::<html::Dialog>::new();
-    let (session, lesson) = (Session::from_context(), Lesson::from_context());
+pub(super) fn Gallery(new: NewDialog) -> impl IntoView {
+    let (session, lesson, dialog) = (Session::from_context(), Lesson::from_context(), DialogHandle::new());
     let ctx = GalleryContext {
         session,
         lesson,
@@ -69,43 +67,40 @@ pub(super) fn Gallery() -> impl IntoView {
         previews: Previews::new(dialog),
         words: RwSignal::default(),
     };
-    let was_opened = RwSignal::new(false);
     let open = move |_| {
-        was_opened.set(true);
-        // Cannot fail: the dialog is in the page and closed.
-        let _ = dialog.get_untracked().map(|dialog| dialog.show_modal());
-        ctx.previews.opened.notify();
+        ctx.words.set(String::new());
+        dialog.open();
         ctx.previews.simulate_next();
     };
-    let click = move |event: MouseEvent| {
-        // A click on the backdrop has the dialog itself as its target.
-        if event_target::<Element>(&event).id() == "gallery" {
-            ctx.close();
-        }
+    let title = Memo::new(move |_| {
+        let edited = if session.is_edited() { "Edited: " } else { "" };
+        let variant = session.choice.get().variant.map(|name| format!(" · {}", name.replace('-', " ")));
+        format!("{edited}{}{}", session.document.read().scenario.title, variant.unwrap_or_default())
+    });
+    let value = move || {
+        let choice = session.choice.get();
+        choice.variant.map_or(choice.story.clone(), |variant| format!("{}/{variant}", choice.story))
     };
-    let finds_none = move || !(0..scenario::stories().len()).any(|place| ctx.finds(place));
+    let finds_none =
+        move || !(0..scenario::stories().len()).any(|place| ctx.finds(place)) && products(ctx).is_empty();
+    let head = view! {
+        <input id="gallery-filter" type="search" aria-label="Search scenarios and products" autocomplete="off"
+            placeholder="k8s, shedlock, cron …" prop:value=move || dialog.openings.with(|_| "")
+            on:input=move |event| ctx.words.set(event_target_value(&event).to_lowercase()) />
+    };
     view! {
-        <button id="gallery-open" class="chip" type="button" title="The course, and all scenarios" aria-haspopup="dialog" on:click=open>"Course"</button>
-        <dialog id="gallery" aria-labelledby="gallery-title" node_ref=dialog on:click=click>
-            <div class="gallery">
-                <div class="gallery-head">
-                    <h2 id="gallery-title" tabindex="-1" autofocus>"All scenarios"</h2>
-                    <label>
-                        <span class="visually-hidden">"Search scenarios"</span>
-                        <input id="gallery-filter" type="search" placeholder="k8s, cron …" autocomplete="off"
-                            on:input=move |event| ctx.words.set(event_target_value(&event).to_lowercase()) />
-                    </label>
-                    <button id="gallery-close" class="chip" type="button" on:click=move |_| ctx.close()>"Close"</button>
-                </div>
-                <p id="gallery-none" class="hint" role="status">{move || finds_none().then_some("No matches.")}</p>
-                <Show when=move || was_opened.get()>
-                    <div class="gallery-list">
-                        <Course ctx />
-                        {books(subjects).into_iter().map(|(subject, places)| view! { <Subject ctx subject places /> }).collect_view()}
-                    </div>
-                </Show>
+        <button id="story" class="chip picker" type="button" value=value aria-haspopup="dialog" title="All scenarios" on:click=open>
+            <span class="visually-hidden">"Scenario: "</span><b>{title}</b>
+        </button>
+        <Dialog id="gallery" title="Scenarios" handle=dialog head=head.into_any()>
+            <p id="gallery-none" class="hint" role="status">{move || finds_none().then_some("No matches.")}</p>
+            <div class="gallery-list">
+                <Products ctx new />
+                <Recent ctx />
+                <Variants ctx />
+                {books(subjects).into_iter().map(|(subject, places)| view! { <Subject ctx subject places /> }).collect_view()}
             </div>
-        </dialog>
+        </Dialog>
     }
 }
 

@@ -11,17 +11,6 @@ use crate::state::lesson::{Answer, Lesson};
 use crate::ui::focus::focus_in;
 use question::{Answered, OpenQuestion, TaskView};
 
-/// The button that opens and closes the lesson. Hidden if the story has none.
-#[component]
-pub(crate) fn LessonButton() -> impl IntoView {
-    let lesson = Lesson::from_context();
-    let turn = move |_| lesson.open(!lesson.is_open.get_untracked());
-    view! {
-        <button id="lesson-open" class="chip" type="button" aria-controls="lesson" hidden=move || !lesson.exists()
-            aria-expanded=move || lesson.is_open.get().to_string() on:click=turn>"Lesson"</button>
-    }
-}
-
 /// The panel. Hidden while the lesson is closed.
 #[component]
 pub(crate) fn LessonPanel() -> impl IntoView {

@@ -120,6 +120,19 @@ impl Lesson {
         self.steps.with(|steps| !steps.is_empty())
     }
 
+    /// Returns true if the user has finished the lesson of a story.
+    pub(crate) fn is_finished(self, story: &str) -> bool {
+        let progress = self.saved_progress.read().of(story);
+        // Reading the story takes time.
+        progress.was_finished || (progress.step > 0 && progress.is_finished(&steps(story)))
+    }
+
+    /// Opens a story with its lesson. Keeps the edits if the story is already open.
+    pub(crate) fn start(self, story: &str) {
+        self.session.choose_story(story);
+        self.open(true);
+    }
+
     /// Opens or closes the panel. Keeps the progress.
     pub(crate) fn open(self, is_open: bool) {
         self.saved_progress.update(|saved_progress| saved_progress.is_open = is_open);
@@ -141,6 +154,7 @@ impl Lesson {
 
     fn change(self, change: impl FnOnce(&mut LessonProgress)) {
         let mut progress = self.progress_untracked();
+        progress.was_finished = progress.is_finished(&self.steps.read_untracked());
         change(&mut progress);
         self.saved_progress.update(|saved_progress| saved_progress.take(progress));
     }
@@ -215,7 +229,11 @@ impl Lesson {
     /// Goes to the first step and clears the answers.
     pub(crate) fn start_over(self) {
         self.undo_task();
-        self.change(|progress| *progress = LessonProgress::at_first_step(&progress.story));
+        self.change(|progress| {
+            let was_finished = progress.was_finished;
+            *progress = LessonProgress::at_first_step(&progress.story);
+            progress.was_finished = was_finished;
+        });
         self.show_step();
     }
 

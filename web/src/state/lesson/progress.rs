@@ -1,10 +1,15 @@
 //! The user's progress in each lesson, saved in the browser as one line per story.
 
+use document::model::LessonStep;
 use leptos::prelude::window;
 
+/// The page saves this entry at every start. `index.html` recognizes a first visit by its absence.
 const KEY: &str = "fencepost-lessons";
 /// First line if a lesson was open when the page was closed.
 const OPEN: &str = "open";
+
+/// End of the line of a lesson that was finished.
+const FINISHED: &str = " finished";
 
 /// Answer to a question.
 #[derive(Clone, Copy, PartialEq, Debug)]
@@ -25,6 +30,8 @@ pub(super) struct LessonProgress {
     pub(super) step: usize,
     /// Answers by step.
     answers: Vec<Option<Answer>>,
+    /// True once the user has been at the end.
+    pub(super) was_finished: bool,
 }
 
 impl LessonProgress {
@@ -38,6 +45,11 @@ impl LessonProgress {
     }
     pub(super) fn answer_to(&self, step: usize) -> Option<Answer> {
         self.answers.get(step).copied().flatten()
+    }
+    /// Returns true if the user is or has been at the last step, and has answered its question.
+    pub(super) fn is_finished(&self, steps: &[LessonStep]) -> bool {
+        let is_answered = |last: &LessonStep| last.ask.is_none() || self.answer().is_some();
+        self.was_finished || (self.step + 1 == steps.len() && steps.last().is_some_and(is_answered))
     }
     pub(super) fn put(&mut self, answer: Answer) {
         self.answers.resize(self.answers.len().max(self.step + 1), None);
@@ -53,7 +65,8 @@ impl LessonProgress {
             Some(Answer::Done) => '+',
             Some(Answer::Chosen(nth)) => char::from_digit(*nth as u32, 10).unwrap_or('?'),
         });
-        format!("{} {} {}", self.story, self.step, answers.collect::<String>())
+        let finished = if self.was_finished { FINISHED } else { "" };
+        format!("{} {} {}{finished}", self.story, self.step, answers.collect::<String>())
     }
     fn read(line: &str) -> Option<Self> {
         let mut words = line.split(' ');
@@ -63,7 +76,7 @@ impl LessonProgress {
             '+' => Some(Answer::Done),
             mark => mark.to_digit(10).map(|nth| Answer::Chosen(nth as usize)),
         });
-        Some(Self { story, step, answers: answers.collect() })
+        Some(Self { story, step, answers: answers.collect(), was_finished: line.ends_with(FINISHED) })
     }
 }
 

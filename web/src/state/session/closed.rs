@@ -3,14 +3,14 @@
 use leptos::prelude::*;
 use scenario::Headline;
 
-use super::{Choice, Draft, OpenRequest, Session};
+use super::{Draft, OpenRequest, Session};
 use crate::state::history::History;
 
 /// A document that was open before: a story, or the target of a link.
 pub(super) struct ClosedDocument {
-    opened: OpenRequest,
-    history: History,
-    draft: Option<Draft>,
+    pub(super) opened: OpenRequest,
+    pub(super) history: History,
+    pub(super) draft: Option<Draft>,
     headline: Headline,
 }
 
@@ -24,6 +24,7 @@ pub(crate) struct ClosedDocumentInfo {
 impl Session {
     /// Stores the open document, unless it is a story without edits.
     pub(super) fn save_current(self) {
+        self.left.write_value().get_or_insert_with(|| self.link());
         let (text, summary) = (self.text(), self.summary());
         let mut history = self.with_history(|history| std::mem::replace(history, History::new()));
         let opened = OpenRequest {
@@ -44,13 +45,16 @@ impl Session {
         self.with_closed(|closed| closed.push(ClosedDocument { opened, history, draft, headline }));
     }
 
-    /// Removes a closed document from the list and returns its history and draft.
-    pub(super) fn take_closed(self, choice: &Choice) -> Option<(History, Option<Draft>)> {
-        self.with_closed(|closed| {
-            let nth = closed.iter().position(|each| each.opened.choice == *choice)?;
-            let ClosedDocument { history, draft, .. } = closed.remove(nth);
-            Some((history, draft))
-        })
+    /// Removes a closed document from the list: the same story, or a document of the user that had this text.
+    pub(super) fn take_closed(self, wanted: &OpenRequest) -> Option<ClosedDocument> {
+        let is_same = |each: &ClosedDocument| {
+            let OpenRequest { choice, original, document, .. } = &each.opened;
+            let had_text = || {
+                original.document == wanted.original.document || document.document == wanted.document.document
+            };
+            *choice == wanted.choice && (!choice.story.is_empty() || had_text())
+        };
+        self.with_closed(|closed| closed.iter().rposition(is_same).map(|nth| closed.remove(nth)))
     }
 
     /// Lists the closed documents, most recent first.

@@ -27,7 +27,9 @@ impl Session {
                 self.rejection.set_if_changed(None);
                 true
             }
-            Err(problems) => {
+            Err(mut problems) => {
+                // The user has seen no text, and so no lines.
+                problems.0.iter_mut().for_each(|problem| problem.line = None);
                 self.rejection.set(Some(problems.to_string()));
                 false
             }

@@ -11,6 +11,7 @@ use document::Problem;
 use kernel::{ProcessId, RecordId, SimTime};
 use leptos::prelude::*;
 use scenario::Run;
+use scenario::link::Link;
 use timeline::View;
 
 use closed::ClosedDocument;
@@ -46,8 +47,12 @@ pub(crate) struct Session {
     history_version: RwSignal<u32>,
     /// Documents that were open before, each with its history.
     closed: StoredValue<Vec<ClosedDocument>, LocalStorage>,
+    /// Link to the document that was left for the open one, until the browser's history has it.
+    pub(crate) left: StoredValue<Option<Link>>,
     /// Reason why the last edit was rejected.
     pub(crate) rejection: RwSignal<Option<String>>,
+    /// Reason why the link in the address could not be opened.
+    pub(crate) link_problem: RwSignal<Option<String>>,
     /// Short message, for example after a copy.
     pub(crate) notice: RwSignal<Option<String>>,
     /// Invalid text in the document editor, with its errors.

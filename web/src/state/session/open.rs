@@ -139,7 +139,7 @@ impl Session {
                 Err(Problems(problems)) => draft = Some(Draft { text, problems }),
             }
         }
-        let (requested, rejection) = match requested.map(|link| OpenRequest::of(&link?)) {
+        let (requested, link_problem) = match requested.map(|link| OpenRequest::of(&link?)) {
             Some(Ok(opened)) => (Some(opened), None),
             Some(Err(why)) => (None, Some(why)),
             None => (None, None),
@@ -154,7 +154,7 @@ impl Session {
             }
         };
         let session = Self::of(opened, saved);
-        session.rejection.set(rejection);
+        session.link_problem.set(link_problem);
         session.draft.set(draft);
         Ok(session)
     }
@@ -190,6 +190,8 @@ impl Session {
             closed: StoredValue::new_local(Vec::new()),
             history_version: RwSignal::new(0),
             rejection: RwSignal::new(None),
+            link_problem: RwSignal::new(None),
+            left: StoredValue::new(None),
             notice: RwSignal::new(None),
             draft: RwSignal::new(None),
             playhead,
@@ -222,6 +224,13 @@ impl Session {
         }
     }
 
+    /// Opens a story. Keeps the edits and the variant if it is already open.
+    pub(crate) fn choose_story(self, story: &str) {
+        if self.choice.with_untracked(|choice| choice.story != story) {
+            self.choose(&Choice { story: story.to_owned(), variant: None });
+        }
+    }
+
     /// Opens a valid document as the user's own, with a history of its own.
     pub(crate) fn open_new(self, text: &str) {
         if let Ok(opened) = OpenRequest::text(text, &Choice { story: String::new(), variant: None }) {
@@ -231,7 +240,7 @@ impl Session {
         }
     }
 
-    /// Opens a document, and shows a notice if it has a history.
+    /// Opens a document, and shows a notice if its history has other changes.
     pub(crate) fn open_and_notify(self, opened: OpenRequest) {
         if self.switch_to(opened) {
             self.notice.set(Some(HISTORY_NOTICE.to_string()));
@@ -239,12 +248,14 @@ impl Session {
     }
 
     /// Opens a document. The user can return to the previous one. Restores the history of the
-    /// opened document, and returns true if there was one.
-    pub(crate) fn switch_to(self, opened: OpenRequest) -> bool {
+    /// opened document, and returns true if that was left with other changes.
+    pub(crate) fn switch_to(self, mut opened: OpenRequest) -> bool {
         self.save_current();
-        let closed = self.take_closed(&opened.choice);
-        let was_tried = closed.is_some();
-        let (mut history, draft) = closed.unwrap_or_else(|| (History::new(), None));
+        let (mut history, mut draft, mut was_tried) = (History::new(), None, false);
+        if let Some(closed) = self.take_closed(&opened) {
+            was_tried = closed.opened.document.document != opened.document.document;
+            (history, draft, opened.original) = (closed.history, closed.draft, closed.opened.original);
+        }
         history.open_document(&opened.original, &opened.document);
         self.with_history(|now| *now = history);
         self.show(opened, draft);
@@ -257,6 +268,7 @@ impl Session {
         self.document.set(opened.document);
         self.choice.set_if_changed(opened.choice);
         self.rejection.set(None);
+        self.link_problem.set_if_changed(None);
         self.draft.set(draft);
         self.selected_fault.set(opened.fault);
         self.openings.update(|openings| *openings += 1);

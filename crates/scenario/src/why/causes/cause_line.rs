@@ -86,7 +86,7 @@ impl Explainer<'_> {
             Some(block) => {
                 let kind = self.kind(block);
                 let is_during =
-                    !kind.is_crash() && block.until.is_none_or(|until| at <= until) && !kind.is_instant();
+                    !kind.is_crash() && block.until.is_none_or(|until| at < until) && !kind.is_instant();
                 let equal = causes.iter().filter_map(|cause| self.block_of(cause));
                 let equal = equal.filter(|other| (self.kind(other), other.from) == (kind, block.from));
                 let targets: Vec<_> = equal.map(|other| fault_target(self.topology, other)).collect();

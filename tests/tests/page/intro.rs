@@ -1,0 +1,140 @@
+//! The first visit: the introduction, and the first story on a phone.
+
+use fantoccini::key::Key;
+use fencepost_tests::played;
+
+use crate::accessibility::findings;
+use crate::appearance::wait_two_frames;
+use crate::driver::{dist, in_browser};
+use crate::input::Pointer;
+use crate::page::{Page, SENTENCE};
+use crate::site::Site;
+
+const IS_PLAYING: &str = "return document.querySelector('.intro') !== null";
+
+async fn is_playing(page: &Page) -> bool {
+    page.run(IS_PLAYING, vec![]).await == true
+}
+
+async fn shows_the_end(page: &Page) {
+    page.says(&played("kleppmann-gc-pause", None, &[]).focus.summary).await;
+    assert_eq!(page.attr("#playhead", "aria-valuenow").await, "16000");
+    assert_eq!(page.text("#fence-switch").await, "Turn the fence on");
+    assert!(!is_playing(page).await);
+}
+
+#[test]
+fn a_first_visit_plays_the_story_once() {
+    in_browser("intro", Site::of(dist()), async |page| {
+        page.visit("").await;
+        let watch = "window.seen = [];
+            const look = () => {
+                const said = document.querySelector('.verdict-sentence').textContent;
+                if (said !== seen.at(-1)?.[0]) seen.push([said, +document.querySelector('#playhead').ariaValueNow]);
+                requestAnimationFrame(look);
+            };
+            look()";
+        page.run(watch, vec![]).await;
+        assert!(page.text(SENTENCE).await.starts_with("Fencepost"));
+        assert_eq!(page.attr("#verdict", "class").await, "verdict plain");
+        shows_the_end(&page).await;
+        wait_two_frames(&page).await;
+        let seen: Vec<(String, u64)> = serde_json::from_value(page.run("return seen", vec![]).await).unwrap();
+        assert_eq!(seen.len(), 5, "{seen:?}");
+        for ((_, at), range) in seen.iter().zip([0..1_000, 1_000..10_000, 10_000..12_000, 12_000..16_000]) {
+            assert!(range.contains(at), "{seen:?}");
+        }
+        page.element(".inviting").await;
+        assert_eq!(findings(&page).await, [""; 0]);
+        assert_eq!(page.run("return location.hash", vec![]).await, "");
+
+        page.visit("").await;
+        assert!(!is_playing(&page).await, "a later visit");
+        shows_the_end(&page).await;
+    });
+}
+
+#[test]
+fn any_input_stops_it_and_has_its_usual_effect() {
+    for input in ["mouse", "finger", "key", "wheel", "switch"] {
+        in_browser("intro-input", Site::of(dist()), async move |page| {
+            page.visit("").await;
+            assert!(is_playing(&page).await);
+            let brand = page.seen(".brand").await.middle();
+            match input {
+                "key" => page.keys("body", &Key::Tab).await,
+                "wheel" => page.wheel(brand, (0, 10), None).await,
+                "switch" => page.click("#fence-switch").await,
+                _ => {
+                    let pointer = if input == "mouse" { Pointer::Mouse } else { Pointer::Finger };
+                    page.press(pointer, brand).await;
+                    page.release(pointer).await;
+                }
+            }
+            wait_two_frames(&page).await;
+            assert!(!is_playing(&page).await, "{input}");
+            if input == "switch" {
+                page.shows_run_of("kleppmann-gc-pause", None, &[("store.storage.kind", "fenced-row")]).await;
+            } else {
+                shows_the_end(&page).await;
+            }
+        });
+    }
+}
+
+#[test]
+fn a_link_and_reduced_motion_show_the_finished_picture() {
+    for query in ["#v=1&story=kleppmann-gc-pause", ""] {
+        in_browser("intro-none", Site::of(dist()), async move |page| {
+            if query.is_empty() {
+                page.prefer_less_motion().await;
+            }
+            page.visit(query).await;
+            assert!(!is_playing(&page).await);
+            shows_the_end(&page).await;
+            assert_eq!(page.text(".verdict-outlook").await.starts_with("Fencepost"), query.is_empty());
+        });
+    }
+}
+
+/// Also with the fence on, and with the playhead at the end.
+#[test]
+fn the_first_story_fits_the_screen_of_a_phone() {
+    in_browser("intro-phone", Site::of(dist()), async |page| {
+        page.open("").await;
+        page.resize(360, 740).await;
+        for step in ["start", "end", "fence"] {
+            match step {
+                "end" => page.seek_end().await,
+                "fence" => {
+                    page.click("#fence-switch").await;
+                    page.element("#verdict.good").await;
+                }
+                _ => {}
+            }
+            wait_two_frames(&page).await;
+            page.screenshot(&format!("phone-{step}")).await;
+            assert_eq!(page.number("return document.scrollingElement.scrollWidth + scrollY").await, 360.0);
+            let dock = page.seen(".dock").await.y;
+            for (css, bottom) in
+                [("#verdict", dock), ("#fence-switch", dock), ("#play", 740.0), ("[data-add]", 740.0)]
+            {
+                let rect = page.seen(css).await;
+                assert!(
+                    rect.y >= 0.0 && rect.y + rect.h <= bottom && rect.x + rect.w <= 360.0,
+                    "{css}: {rect:?}"
+                );
+            }
+            let cut = "const lines = document.querySelector('.verdict-lines'); return lines.scrollHeight - lines.clientHeight";
+            assert_eq!(page.number(cut).await, 0.0, "the verdict is whole at the {step}");
+            let run = played("kleppmann-gc-pause", (step == "fence").then_some("fenced"), &[]);
+            let (stage, frame) = (page.seen(".stage").await, timeline::Frame::of(&run.focus));
+            let layout = timeline::layout(
+                &timeline::Scene::framed(&run, &frame),
+                &timeline::Options::for_width(stage.w),
+            );
+            let store = stage.y + layout.lanes.last().unwrap().rect.bottom();
+            assert!(store <= dock, "the store's lane ends at {store}, and the bar begins at {dock}");
+        }
+    });
+}
