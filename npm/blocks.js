@@ -1,5 +1,6 @@
 // Turns code blocks in the language `fencepost` into figures, also when the page changes later. A
-// block contains the name of a built-in scenario, a link, or a whole scenario document.
+// block contains the name of a built-in scenario, a link, or a whole scenario document. Lines such
+// as `theme = "dark"` before the document's first table are options: attributes of the figure.
 //
 // Each figure is inserted before its block. The block is hidden but never moved, because frameworks
 // such as React keep references to their elements.
@@ -8,21 +9,44 @@ import { DEPRECATED } from "./fence-post.js";
 
 /** Elements that contain the code, as documentation tools mark them. */
 const CODE = [
-  // markdown-it, mdBook, Hugo, Eleventy, Docusaurus; Shiki (Astro); Zola; GitHub's renderer.
+  // markdown-it, mdBook, Hugo, Eleventy, Docusaurus; Shiki (Astro), Starlight; Zola; GitHub's renderer.
   ":is(code, pre)[class~=language-fencepost]",
   ":is(code, pre)[class~=lang-fencepost]",
   ":is(code, pre)[data-language=fencepost]",
   ":is(code, pre)[data-lang=fencepost]",
   "pre[lang=fencepost]",
+  // A custom fence of MkDocs; reveal.js.
   "pre.fencepost",
+  "pre > code.fencepost",
   // VitePress, Jekyll and MkDocs; Sphinx.
   "[class~=language-fencepost] pre",
   "[class~=highlight-fencepost] pre",
 ].join(", ");
 /** Elements around the code that belong to the block, with its border, language and buttons. */
-const FRAMES = "[class~=language-fencepost], [class~=highlight-fencepost], .highlight";
-/** Attributes of the figure that a block can set as `data-` attributes. */
-const OPTIONS = ["app", "theme", "loading", "height", "now", DEPRECATED.app];
+const FRAMES = "[class~=language-fencepost], [class~=highlight-fencepost], .highlight, .expressive-code";
+/** Attributes of the figure that a block can set, in a line of its text or as `data-` attributes. */
+const OPTIONS = [
+  "app",
+  "at",
+  "caption",
+  "control",
+  "fault",
+  "height",
+  "hide-after",
+  "label",
+  "lanes",
+  "loading",
+  "now",
+  "theme",
+  "tune",
+  "value",
+  "variant",
+  "view",
+];
+/** A line `name = "value"`. The only escapes in the value are `\"` and `\\`. */
+const OPTION_LINE = /^\s*([a-z-]+)\s*=\s*"((?:[^"\\]|\\["\\])*)"\s*$/;
+/** A line that starts a TOML table or a JSON object. From there on, keys such as `at` are the document's. */
+const END_OF_OPTIONS = /^\s*[[{]/;
 
 /** The figure of each block, with the text from which it was created. */
 const figures = new Map();
@@ -37,8 +61,13 @@ export function createFigures(root = document) {
     if (figures.has(block)) continue;
     const code = pre.querySelector("code") ?? pre;
     const figure = document.createElement("fence-post");
-    for (const name of OPTIONS) if (name in pre.dataset) figure.setAttribute(name, pre.dataset[name]);
-    figure.setAttribute("document", textOf(code));
+    for (const name of [...OPTIONS, DEPRECATED.app]) {
+      const value = pre.getAttribute(`data-${name}`);
+      if (value !== null) figure.setAttribute(name, value);
+    }
+    const { options, source } = splitOptions(textOf(code));
+    for (const [name, value] of options) figure.setAttribute(name, value);
+    figure.setAttribute("document", source);
     // The block is hidden while its figure is loading or live, and visible if the figure fails.
     figure.addEventListener("fencepost-ready", () => hide(block, true));
     figure.addEventListener("fencepost-error", () => hide(block, figure.isLive));
@@ -64,8 +93,26 @@ function frameOf(pre) {
 /** Returns the code as text. Some tools use elements instead of line breaks. */
 function textOf(code) {
   const copy = code.cloneNode(true);
-  for (const line of copy.querySelectorAll("br, div")) if (!line.querySelector("br")) line.after("\n");
+  for (const lineBreak of copy.querySelectorAll("br")) lineBreak.replaceWith("\n");
+  // Inner elements first: a line can consist of nested elements, and needs only one line break.
+  for (const line of [...copy.querySelectorAll("div")].reverse()) {
+    if (!line.textContent.endsWith("\n")) line.append("\n");
+  }
   return copy.textContent;
+}
+
+/** Splits a block's text into its options, as pairs of name and value, and the remaining source. */
+function splitOptions(text) {
+  const options = [];
+  const kept = [];
+  let hasEnded = false;
+  for (const line of text.split("\n")) {
+    hasEnded ||= END_OF_OPTIONS.test(line);
+    const [, name, value] = OPTION_LINE.exec(line) ?? [];
+    if (!hasEnded && OPTIONS.includes(name)) options.push([name, value.replace(/\\(["\\])/g, "$1")]);
+    else kept.push(line);
+  }
+  return { options, source: kept.join("\n") };
 }
 
 function hide(block, isHidden) {
