@@ -34,11 +34,22 @@ export async function openBrowser() {
   return {
     go: (url) => request(`${session}/url`, "POST", { url }),
     run: (script, ...args) => request(`${session}/execute/sync`, "POST", { script, args }),
+    /** Drags with the mouse between two points of the viewport, each with `x` and `y` in whole pixels. */
+    drag(from, to) {
+      const actions = [
+        { type: "pointerMove", ...from },
+        { type: "pointerDown", button: 0 },
+        { type: "pointerMove", x: Math.round((from.x + to.x) / 2), y: Math.round((from.y + to.y) / 2) },
+        { type: "pointerMove", ...to },
+        { type: "pointerUp", button: 0 },
+      ];
+      return request(`${session}/actions`, "POST", { actions: [{ type: "pointer", id: "mouse", actions }] });
+    },
     /** Returns the console errors since the last call. */
     async errors() {
       const entries = await request(`${session}/se/log`, "POST", { type: "browser" });
       const errors = entries.filter(({ level }) => level === "SEVERE").map(({ message }) => message);
-      return errors.filter((message) => !message.includes("favicon.ico"));
+      return errors.filter((message) => !message.includes("/favicon."));
     },
     async close() {
       await request(session, "DELETE").catch(() => {});

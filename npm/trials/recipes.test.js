@@ -1,0 +1,162 @@
+// Tests the recipes of docs/recipes.md for MkDocs, Sphinx, Starlight and reveal.js: installs each tool,
+// builds its site, and uses the figure in Chromium. A trial whose tool cannot be installed is skipped.
+//
+// Run this file in a copy of this folder. FENCEPOST_PACKAGE is the folder of the built package; the
+// default is the package that is installed in `vite-react`.
+import assert from "node:assert/strict";
+import { execFile } from "node:child_process";
+import { cp, readFile, rm } from "node:fs/promises";
+import { createServer } from "node:http";
+import { extname, join, resolve } from "node:path";
+import { after, before, test } from "node:test";
+import { setTimeout as wait } from "node:timers/promises";
+import { isDeepStrictEqual, promisify } from "node:util";
+import { openBrowser } from "./driver.js";
+
+const SECOND = 1000;
+const PACKAGE = resolve(process.env.FENCEPOST_PACKAGE ?? "vite-react/node_modules/fencepost");
+const PYTHON = process.platform === "win32" ? ".venv/Scripts/python" : ".venv/bin/python";
+const PIP = [
+  ["python3", "-m", "venv", ".venv"],
+  [PYTHON, "-m", "pip", "install", "--quiet", "--requirement", "requirements.txt"],
+];
+const NPM = [["npm", "install", "--prefer-offline", "--ignore-scripts", "--no-audit", "--no-fund", "--no-save"]];
+const MKDOCS_BUILD = [PYTHON, "-m", "mkdocs", "build", "--strict"];
+const MKDOCS = { folder: "mkdocs", install: PIP, packageFolder: "docs/fencepost", site: "site" };
+
+/** Each trial's folder, the commands that install its tool and build it, and the folder to serve. */
+const TRIALS = {
+  mkdocs: { ...MKDOCS, build: MKDOCS_BUILD },
+  "mkdocs with superfences": { ...MKDOCS, build: [...MKDOCS_BUILD, "--config-file", "superfences.yml"] },
+  sphinx: {
+    folder: "sphinx",
+    install: PIP,
+    packageFolder: "source/_static/fencepost",
+    build: [PYTHON, "-m", "sphinx", "-W", "-E", "source", "build"],
+    site: "build",
+  },
+  starlight: {
+    folder: "starlight",
+    install: NPM,
+    packageFolder: "node_modules/fencepost",
+    build: [process.execPath, "node_modules/astro/astro.js", "build", "--force"],
+    site: "dist",
+  },
+  "reveal.js": { folder: "reveal", install: NPM, packageFolder: "node_modules/fencepost", site: "." },
+};
+
+const TYPES = {
+  ".css": "text/css",
+  ".html": "text/html",
+  ".js": "text/javascript",
+  ".mjs": "text/javascript",
+  ".svg": "image/svg+xml",
+  ".wasm": "application/wasm",
+};
+const FIGURE = `const figure = document.querySelector("fence-post");`;
+const ATTRIBUTES = `${FIGURE}
+  return figure && Object.fromEntries([...figure.attributes].map(({ name, value }) => [name, value.trimEnd()]))`;
+
+let browser;
+before(async () => {
+  browser = await openBrowser();
+});
+after(() => browser?.close());
+
+/** Runs a command in a folder and returns its output. */
+async function run(cwd, [program, ...args]) {
+  const env = { ...process.env, ASTRO_TELEMETRY_DISABLED: "1" };
+  const { stdout, stderr } = await promisify(execFile)(program, args, { cwd, env, timeout: 200 * SECOND });
+  return stdout + stderr;
+}
+
+/** Serves a folder while `use` runs with its URL. */
+async function serve(folder, use) {
+  const server = createServer(async (request, response) => {
+    const file = join(folder, new URL(request.url, "http://127.0.0.1").pathname.replace(/\/$/, "/index.html"));
+    const body = await readFile(file).catch(() => undefined);
+    response.writeHead(body ? 200 : 404, { "content-type": TYPES[extname(file)] ?? "text/plain" }).end(body);
+  });
+  await new Promise((listening) => server.listen(0, "127.0.0.1", listening));
+  try {
+    await use(`http://127.0.0.1:${server.address().port}/`);
+  } finally {
+    await browser.go("about:blank");
+    server.close();
+    server.closeAllConnections();
+  }
+}
+
+/** Waits until a script in the page returns the expected value. */
+async function waitFor(script, expected) {
+  for (let tries = 0; tries < 300; tries++) {
+    if (isDeepStrictEqual(await browser.run(script), expected)) return;
+    await wait(100);
+  }
+  assert.deepEqual(await browser.run(script), expected);
+}
+
+async function tryFigure(address) {
+  await browser.go(address);
+  await waitFor(`${FIGURE} return [figure?.isLive, figure?.verdict?.tone]`, [true, "bad"]);
+  assert.deepEqual(await browser.run(ATTRIBUTES), {
+    control: "fault.gc.for=1s..18s",
+    label: 'A "long" <b>pause</b> & more',
+    document: "\nkleppmann-gc-pause",
+  });
+  const leftOver = `return [...document.querySelectorAll("pre, .expressive-code, .highlight, .copy, .md-code__nav")]
+    .filter((element) => element.checkVisibility()).map((element) => element.outerHTML)`;
+  assert.deepEqual(await browser.run(leftOver), []);
+  // A tool must not treat the package's README as a page.
+  assert.equal(await browser.run(`return document.querySelector("a[href*='fencepost/']")?.href`), null);
+
+  // A pause that starts after the worker's write does no harm.
+  const { x, y, width, height } = await browser.run(`${FIGURE}
+    const pause = figure.shadowRoot.querySelector("[data-fault='gc']");
+    pause.scrollIntoView({ block: "center", behavior: "instant" });
+    return pause.getBoundingClientRect().toJSON()`);
+  const at = (share) => ({ x: Math.round(x + share * width), y: Math.round(y + height / 2) });
+  await browser.drag(at(0.3), at(0.8));
+  await waitFor(`${FIGURE} return figure.verdict.tone === "bad"`, false);
+  assert.deepEqual(await browser.errors(), []);
+}
+
+for (const [name, { folder, install, packageFolder, build, site }] of Object.entries(TRIALS)) {
+  test(name, { timeout: 400 * SECOND }, async (context) => {
+    try {
+      for (const command of install) await run(folder, command);
+    } catch (error) {
+      context.skip(`skipped, the tool cannot be installed: ${error.message.trim().split("\n").at(-1)}`);
+      return;
+    }
+    await rm(join(folder, packageFolder), { recursive: true, force: true });
+    await cp(PACKAGE, join(folder, packageFolder), { recursive: true });
+    if (build) assert.doesNotMatch(await run(folder, build), /warn.*fencepost/i);
+    await serve(join(folder, site), tryFigure);
+  });
+}
+
+/** Lines of a block, the attributes that they set, and the lines that remain in the document. */
+const BLOCKS = [
+  [['hide-after="4s"', '  now = "" ', "billing"], { "hide-after": "4s", now: "" }, ["billing"]],
+  [[String.raw`caption = "a\\\"b\\"`, "billing"], { caption: 'a\\"b\\' }, ["billing"]],
+  [["billing", 'theme = "light"\r', 'view = "a"', 'view = "b"'], { theme: "light", view: "b" }, ["billing"]],
+  [['title = "T"', 'at = "3s"', "[[fault]]", 'at = "1s"'], { at: "3s" }, ['title = "T"', "[[fault]]", 'at = "1s"']],
+  [["  {", 'at = "1s"'], {}],
+  [["variant=fenced&at=3s"], {}],
+  [['onclick = "a"', 'label = "a\\n"', 'label = "a" # b', "label = 'a'", 'label = "a"b"', "height = 300"], {}],
+];
+
+test("options become attributes", { timeout: 60 * SECOND }, () =>
+  serve(PACKAGE, async (address) => {
+    // Any page of the package's origin can import the module.
+    await browser.go(`${address}README.md`);
+    await browser.run(`import("./blocks.js")`);
+    const fill = `document.body.innerHTML = '<pre class="fencepost" data-theme="dark" data-hide-after="1s"></pre>';
+      document.querySelector("pre").textContent = arguments[0]`;
+    for (const [lines, options, kept = lines] of BLOCKS) {
+      await browser.run(fill, lines.join("\n"));
+      await waitFor(ATTRIBUTES, { theme: "dark", "hide-after": "1s", ...options, document: kept.join("\n") });
+    }
+  }),
+);
