@@ -86,6 +86,10 @@ impl SimTime {
     pub fn since(self, earlier: Self) -> Span {
         since(self.0, earlier.0)
     }
+    /// Returns the instant `span` earlier, or the start.
+    pub fn saturating_sub(self, span: Span) -> Self {
+        Self::ZERO + self.since(Self::ZERO).saturating_sub(span)
+    }
     /// Returns the value and the slope as separate numbers.
     #[inline]
     pub(crate) const fn to_parts(self) -> (u64, u16) {

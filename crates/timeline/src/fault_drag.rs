@@ -80,9 +80,7 @@ impl FaultDrag {
 
     /// Returns `at`, or the time of the event to which the fault is anchored if that is later.
     fn not_before(&self, at: SimTime) -> SimTime {
-        let earliest = self.plus.map_or(SimTime::ZERO, |plus| {
-            SimTime::ZERO + self.from.since(SimTime::ZERO).saturating_sub(plus)
-        });
+        let earliest = self.plus.map_or(SimTime::ZERO, |plus| self.from.saturating_sub(plus));
         at.max(earliest)
     }
 

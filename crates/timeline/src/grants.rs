@@ -62,12 +62,11 @@ pub(crate) fn add(builder: &mut LayoutBuilder<'_>) {
     }
 }
 
-/// Returns the end of a lease. Some services record an expiry only when the next worker asks.
 pub(crate) fn end(builder: &LayoutBuilder<'_>, lease: &Lease) -> SimTime {
-    match (lease.ended, lease.deadlines.last()) {
-        (Some((at, Ending::Expired)), Some(last)) => at.min(last.until),
-        (Some((at, _)), _) => at,
-        (None, _) => builder.scene.end,
+    match lease.ended {
+        Some((at, Ending::Expired)) => lease.expiry(at),
+        Some((at, _)) => at,
+        None => builder.scene.end,
     }
 }
 

@@ -59,10 +59,8 @@ impl Scale {
     #[must_use]
     pub fn magnifying(self, View { from, to }: View) -> Self {
         let margin = to.since(from).scaled(1, 5);
-        let interval = View {
-            from: (SimTime::ZERO + from.since(SimTime::ZERO).saturating_sub(margin)).max(self.from),
-            to: (to + margin).min(self.to()),
-        };
+        let interval =
+            View { from: from.saturating_sub(margin).max(self.from), to: (to + margin).min(self.to()) };
         let (wanted, natural) =
             (MAGNIFIED.min(self.width / 4.0), self.x(interval.to) - self.x(interval.from));
         let is_needed = self.from <= from && from < to && to <= self.to() && natural < wanted / 2.5;

@@ -129,10 +129,7 @@ impl Assessor<'_> {
                 ("lost", at, format!(": {} was granted it, too", self.name(next.worker)))
             }
             LostBy::Service(Ending::Expired) => {
-                // Some services record an expiry only when the next worker asks.
-                let deadline =
-                    self.activity.facts.lease_of(hold.belief).and_then(|lease| lease.deadlines.last());
-                let at = deadline.map_or(at, |deadline| deadline.until.min(at));
+                let at = self.activity.facts.lease_of(hold.belief).map_or(at, |lease| lease.expiry(at));
                 let how = if self.has_unexplained_pause(hold, at) { ", while it was paused" } else { "" };
                 ("lost", at, how.to_owned())
             }

@@ -110,6 +110,12 @@ impl Lease {
         if self.deadlines.is_empty() { "lock" } else { "lease" }
     }
 
+    /// Returns the instant of an expiry that was recorded at `recorded`. Some services record it only when the next
+    /// worker asks.
+    pub fn expiry(&self, recorded: SimTime) -> SimTime {
+        self.deadlines.last().map_or(recorded, |deadline| deadline.until.min(recorded))
+    }
+
     /// Returns the time that was left of the lease when it was taken over, if that is more than a tenth of it.
     pub fn taken_early(&self) -> Option<Span> {
         let ((at, Ending::Replaced), last) = (self.ended?, self.deadlines.last()?) else { return None };

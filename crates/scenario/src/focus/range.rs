@@ -1,6 +1,6 @@
 //! Chooses the time range that shows the steps.
 
-use kernel::{SimTime, Span};
+use kernel::SimTime;
 
 use super::StepSubject;
 use crate::facts::Facts;
@@ -15,7 +15,7 @@ pub(super) fn of(account: &Account, facts: &Facts, end: SimTime) -> (SimTime, Si
     let (mut from, mut to) = (first.at, last.at.max(account.decisive.map_or(last.at, |(_, to)| to)));
     let span = to.since(from).max(whole.scaled(1, 20));
     // The context may at most double the range.
-    let (earliest, latest) = (before(from, span), to + span);
+    let (earliest, latest) = (from.saturating_sub(span), to + span);
     for at in context(account, facts).filter(|at| (earliest..=latest).contains(at)) {
         (from, to) = (from.min(at), to.max(at));
     }
@@ -25,17 +25,13 @@ pub(super) fn of(account: &Account, facts: &Facts, end: SimTime) -> (SimTime, Si
         facts.leases.iter().any(|lease| lease.granted < from && lease.ended.is_none_or(|(at, _)| at >= from));
     let lead = span.scaled(1, if is_held { 4 } else { 16 });
     let trail = span.scaled(1, if matches!(last.subject, StepSubject::Write(_)) { 3 } else { 4 });
-    let (from, to) = (before(from, lead), (to.max(from + span) + trail).min(end));
+    let (from, to) = (from.saturating_sub(lead), (to.max(from + span) + trail).min(end));
     // A small part of the run is not worth hiding.
     let slack = to.since(from).scaled(1, 6);
     (
         if from.since(SimTime::ZERO) < slack { SimTime::ZERO } else { from },
         if end.since(to) < slack { end } else { to },
     )
-}
-
-fn before(at: SimTime, span: Span) -> SimTime {
-    SimTime::ZERO + at.since(SimTime::ZERO).saturating_sub(span)
 }
 
 /// Returns the other ends of the steps' faults and leases, and the time of the last duplicate.

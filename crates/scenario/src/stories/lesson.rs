@@ -39,7 +39,7 @@ pub fn focus(run: &Run, step: &LessonStep, hidden_after: Option<SimTime>) -> Foc
     let Some(at) = instant(run, &step.at) else { return focus };
     let span = focus.to.since(focus.from);
     let margin = span.scaled(1, 5);
-    focus.from = focus.from.min(SimTime::ZERO + at.since(SimTime::ZERO).saturating_sub(margin));
+    focus.from = focus.from.min(at.saturating_sub(margin));
     let to = hidden_after.map_or(focus.to, |hidden| focus.to.min(hidden + margin)).max(at + margin);
     focus.to = to.min(run.horizon());
     // Workers that take part only later would be empty lanes.

@@ -115,8 +115,7 @@ impl Explainer<'_> {
         let disconnects = |cause: &Candidate| matches!(cause.removal, Removal::Fault(index) if self.topology.faults[index].kind == FaultKind::Disconnect);
         let text = match ending {
             Ending::Expired => {
-                // Some services record an expiry only when the next worker asks.
-                at = lease.deadlines.last().map_or(at, |deadline| deadline.until.min(at));
+                at = lease.expiry(at);
                 match lease
                     .deadlines
                     .last()
