@@ -22,6 +22,46 @@ export function run(
 /** Runs a scenario and returns its report as text. Throws a `ScenarioError`. */
 export function run(document: ScenarioDocument, options: Options & { format: "markdown" | "table" }): Promise<string>;
 
+/** Options of a picture. */
+export interface SvgOptions {
+  /** Default: `both`, of which the reader's system selects one. */
+  theme?: "light" | "dark" | "both";
+  /** Width in pixels, from 320 to 4000. Default: 1000. */
+  width?: number;
+  /** `all` draws the whole run with every lane. Default: `steps`. */
+  detail?: "steps" | "all";
+  /** Plays the run again and again, also inside an `<img>`. */
+  animated?: boolean;
+}
+
+/** Returns the verdict, the timeline and the steps as SVG, like `fencepost run --format svg`. Throws a `ScenarioError`. */
+export function svg(document: ScenarioDocument, options?: Options & SvgOptions): Promise<string>;
+
+/** Options of a figure with one control. */
+export interface FigureOptions {
+  /** What the slider changes: `'fault.gc.for=1s..18s'`, `'lock.kind=etcd,redis'`, `'fence'` or `'none'` (default). */
+  control?: string;
+  /** Value at which the slider starts. Default: that of the scenario. */
+  value?: string;
+  /** Name of the slider. */
+  label?: string;
+  /** Text below the figure. */
+  caption?: string;
+  /** Processes that have a lane: `'W1,W2,storage'`. */
+  lanes?: string;
+  /** Time range: `'4s..20s'`. */
+  view?: string;
+  /** Address of a Fencepost page or of `frame.html`. Adds the link "Explore". */
+  app?: string;
+  /** Least number of positions of a range. Default: 40. */
+  frames?: number;
+  /** Address of the folder with this package's `fencepost-figure.css` and `.js`. Default: both are in the HTML. */
+  files?: string;
+}
+
+/** Returns the HTML of a figure that is drawn ahead, like `fencepost figure`. Throws a `ScenarioError`. */
+export function figure(document: ScenarioDocument, options?: Options & FigureOptions): Promise<string>;
+
 /**
  * Finds the outcome for every value of a duration, such as the start of a pause. Returns the same object as
  * `fencepost odds --json`. Throws a `ScenarioError`.

@@ -1,7 +1,11 @@
 /** The verdict of a run. */
 export interface FigureVerdict {
   title: string;
-  /** "good" only after a search has found no damage from other faults. The figure then sends the verdict again. */
+  /**
+   * At first that of this run: "good" if a store has rejected a stale write and nothing has failed. Once the reader
+   * has used a figure without a control, a search for damage from other faults can change it, and the figure sends the
+   * verdict again.
+   */
   tone: "good" | "bad" | "warn" | "plain";
   /** What happened to the data or to the lock, in one or two sentences. */
   sentence: string;
@@ -54,7 +58,19 @@ export interface FencePostAttributes {
   now?: boolean | "" | "true" | "false";
   /** Adds the lock's settings and their tolerances. The value can be a goal: "outage:30s,takeover:90s". */
   tune?: boolean | string;
-  /** Height in pixels to reserve until the figure is live. Default: 620. */
+  /** Makes a small figure with one slider: "fault.gc.for=1s..18s", "lock.kind=etcd,redis", "fence" or "none". */
+  control?: string;
+  /** With `control`: the value at which it starts. */
+  value?: string;
+  /** With `control`: its name. */
+  label?: string;
+  /** With `control`: a text below the figure. */
+  caption?: string;
+  /** With `control`: the processes that have a lane, such as "W1,W2,storage". */
+  lanes?: string;
+  /** With `control`: the time range, such as "4s..20s". */
+  view?: string;
+  /** Height in pixels to reserve until the figure is live. A second number is for narrow screens: "700 800". */
   height?: string | number;
 }
 

@@ -6,6 +6,8 @@
 
 /** Parts of a link that are also attributes. */
 const LINK_PARTS = ["story", "variant", "at", "fault"];
+/** Attributes of a figure with one control. */
+export const CONTROL_OPTIONS = ["control", "value", "label", "caption", "lanes", "view"];
 /** Elements inside <fence-post> that can contain the document as text. */
 const TEXT = "script[type='application/toml'], pre";
 
@@ -45,17 +47,19 @@ async function compile() {
     : WebAssembly.compile(await response.arrayBuffer());
 }
 
-/** Resolves to the class `Figure` and its style sheet. Loaded once for all figures of the page. */
+/** Resolves to the program, the script that shows frames, and the style sheet. Loaded once for all figures of the page. */
 let loading;
+/** Its result. Printing cannot wait for a promise. */
+let loaded;
 /** Message of a crash. Afterwards no figure can use the module. */
 let crash;
 
 function load() {
   if (crash) return Promise.reject(new Error(`Fencepost crashed: ${crash}`));
-  loading ??= Promise.all([import("./figure.js"), compile()])
-    .then(async ([{ default: start, Figure, style }, module]) => {
-      await start({ module_or_path: module });
-      return { Figure, sheet: sheetOf(style) };
+  loading ??= Promise.all([import("./figure.js"), import("./fencepost-figure.js"), compile()])
+    .then(async ([program, frames, module]) => {
+      await program.default({ module_or_path: module });
+      return (loaded = { program, frames, sheet: sheetOf(program.style) });
     })
     .catch((error) => {
       // The next figure retries.
@@ -76,18 +80,27 @@ let baseSheet;
 const BASE_STYLE = `
   :host { display: block; position: relative; }
   :host([hidden]), [hidden] { display: none; }
-  .placeholder { min-height: 620px; }
+  .placeholder { min-height: var(--height, 700px); }
+  .placeholder.small { min-height: var(--height, 314px); }
+  @media (width < 640px) {
+    .placeholder { min-height: var(--narrow-height, var(--height, 800px)); }
+    .placeholder.small { min-height: var(--narrow-height, var(--height, 314px)); }
+  }
+  @media screen { .printed { display: none; } }
+  @media print { .printed ~ *, .placeholder.empty { display: none; } .placeholder { min-height: 0 !important; } }
   .placeholder.empty {
     box-sizing: border-box; border: 1px solid; border-radius: 10px; opacity: 0.2;
     background: repeating-linear-gradient(transparent 0 30px, currentColor 30px 42px, transparent 42px 56px)
       16px 80px / calc(100% - 32px) 224px no-repeat; }
-  .placeholder.failed { min-height: 0; }
+  .placeholder.failed { min-height: 0 !important; }
   .note { margin: 0.5em 0; padding: 0.5em 0.75em; border: 1px solid currentColor; border-radius: 6px;
           font: 0.875em/1.4 system-ui, sans-serif; }
 `;
 
 export class FencePost extends (globalThis.HTMLElement ?? Object) {
-  static observedAttributes = [...LINK_PARTS, "link", "document", "theme", "height", "hide-after", "now", "tune"];
+  static observedAttributes = [
+    ...LINK_PARTS, ...CONTROL_OPTIONS, "link", "document", "theme", "height", "hide-after", "now", "tune",
+  ];
 
   #figure;
   #observer;
@@ -104,7 +117,9 @@ export class FencePost extends (globalThis.HTMLElement ?? Object) {
   #note;
   /** Details of the latest event of each type. */
   #latest = {};
-  #unwatch;
+  /** Ends the listeners of the figure, and those of the element. */
+  #figureListeners;
+  #listeners;
   /** Method calls that wait for the figure to load or to update. */
   #calls = [];
 
@@ -125,6 +140,9 @@ export class FencePost extends (globalThis.HTMLElement ?? Object) {
   }
 
   connectedCallback() {
+    const { signal } = (this.#listeners = new AbortController());
+    addEventListener("beforeprint", () => this.#print(), { signal });
+    addEventListener("afterprint", () => this.shadowRoot.querySelector(".printed")?.remove(), { signal });
     this.#showContent();
     if (this.getAttribute("loading") === "eager") {
       this.#start();
@@ -140,6 +158,7 @@ export class FencePost extends (globalThis.HTMLElement ?? Object) {
   }
 
   disconnectedCallback() {
+    this.#listeners.abort();
     this.#observer?.disconnect();
     // A moved element is disconnected and connected again. Its figure must survive that.
     queueMicrotask(() => {
@@ -164,6 +183,7 @@ export class FencePost extends (globalThis.HTMLElement ?? Object) {
     this.#updateIsQueued = true;
     queueMicrotask(() => {
       this.#updateIsQueued = false;
+      if (this.#figure && this.#hasControl() !== this.#figure instanceof Controlled) this.#free();
       if (this.#figure) this.#show();
       else if (this.isConnected) this.#start();
     });
@@ -271,7 +291,42 @@ export class FencePost extends (globalThis.HTMLElement ?? Object) {
   #source() {
     const hasLink = this.hasAttribute("link") || this.hasAttribute("story");
     const text = hasLink ? undefined : (this.getAttribute("document") ?? this.#text());
-    return text === undefined ? [this.#link(), false] : [text, true];
+    if (text === undefined) return [this.#link(), false];
+    const parts = this.#attributes(LINK_PARTS);
+    return parts.length === 0 ? [text, true] : [loaded.program.link_of(text, parts), false];
+  }
+
+  /** Returns the name and the value of each of these attributes that the element has. */
+  #attributes(names) {
+    return names.filter((name) => this.hasAttribute(name)).flatMap((name) => [name, this.getAttribute(name)]);
+  }
+
+  #hasControl() {
+    return this.hasAttribute("control");
+  }
+
+  #controlOptions() {
+    const app = this.#appUrl();
+    return [...this.#attributes(CONTROL_OPTIONS), ...(app ? ["app", app] : [])];
+  }
+
+  /** Draws the figure for paper, also if it has not been in view: light, and without controls. */
+  #print() {
+    this.shadowRoot.querySelector(".printed")?.remove();
+    if (this.hasAttribute("hide-after") || (this.#figure ? this.#hasControl() : this.firstElementChild?.matches("svg, img"))) return;
+    const printed = Object.assign(document.createElement("div"), { className: "printed" });
+    try {
+      const source = this.#figure ? [this.#figure.link(), false] : this.#source();
+      const figure = new loaded.program.ControlFigure(...source, this.#controlOptions());
+      loaded.frames.build(printed, figure.html());
+      figure.free();
+      this.shadowRoot.adoptedStyleSheets = [baseSheet, loaded.sheet];
+    } catch {
+      if (this.#figure || this.textContent.trim()) return;
+      printed.textContent = "This figure has not loaded yet. Scroll to it, and print again.";
+      this.#start();
+    }
+    this.shadowRoot.prepend(printed);
   }
 
   /** Returns the link that the attributes specify. */
@@ -296,23 +351,26 @@ export class FencePost extends (globalThis.HTMLElement ?? Object) {
 
   async #loadFigure() {
     try {
-      const { Figure, sheet } = await load();
+      const { program, frames, sheet } = await load();
       if (!this.isConnected) return;
       this.shadowRoot.adoptedStyleSheets = [baseSheet, sheet];
       const container = document.createElement("div");
-      container.className = "fence-post";
+      container.className = this.#hasControl() ? "" : "fence-post";
       // The layout depends on the container's width, so the container must be in the page first.
       this.shadowRoot.append(container);
       this.#container = container;
       const emit = (name, detail) => this.#emit(name, detail);
-      this.#figure = new Figure(container, ...this.#source(), this.#isDark(), this.#appUrl(), emit);
+      this.#figure = this.#hasControl()
+        ? new Controlled(container, ...this.#source(), this.#isDark(), () => this.#controlOptions(), emit)
+        : new program.Figure(container, ...this.#source(), this.#isDark(), this.#appUrl(), emit);
       this.#hasFailed = false;
       this.#note.hidden = true;
       this.#showContent();
       this.#hide();
       this.#showNow();
       this.#showTune();
-      this.#unwatch = watchColours(() => this.#setTheme());
+      this.#figureListeners = new AbortController();
+      frames.watchColours(() => this.#setTheme(), this.#figureListeners.signal);
       this.#runCalls();
       // The figure sends its first events asynchronously; `ready` must come after them.
       await new Promise((resolve) => setTimeout(resolve));
@@ -366,7 +424,7 @@ export class FencePost extends (globalThis.HTMLElement ?? Object) {
   #removeCrashed(message) {
     crash = message;
     this.#figure = undefined;
-    this.#unwatch?.();
+    this.#figureListeners?.abort();
     this.#container?.remove();
     this.#note.textContent = `Fencepost crashed: ${message}`;
     this.#note.hidden = false;
@@ -374,7 +432,7 @@ export class FencePost extends (globalThis.HTMLElement ?? Object) {
   }
 
   #free() {
-    this.#unwatch?.();
+    this.#figureListeners?.abort();
     this.#figure?.free();
     this.#figure = undefined;
     this.#latest = {};
@@ -387,9 +445,12 @@ export class FencePost extends (globalThis.HTMLElement ?? Object) {
     const hasFailed = !this.#note.hidden;
     const isEmpty = !hasFailed && !this.firstElementChild && !this.textContent.trim();
     this.#placeholder.hidden = this.isLive;
-    this.#placeholder.className = `placeholder${isEmpty ? " empty" : ""}${hasFailed ? " failed" : ""}`;
-    const height = hasFailed ? NaN : Number.parseFloat(this.getAttribute("height"));
-    this.#placeholder.style.minHeight = height >= 0 ? `${height}px` : "";
+    const classes = { placeholder: true, empty: isEmpty, failed: hasFailed, small: this.#hasControl() };
+    for (const [name, isSet] of Object.entries(classes)) this.#placeholder.classList.toggle(name, isSet);
+    const heights = (this.getAttribute("height") ?? "").trim().split(/\s+/).map(Number.parseFloat);
+    ["--height", "--narrow-height"].forEach((name, nth) => {
+      this.#placeholder.style.setProperty(name, heights[nth] >= 0 ? `${heights[nth]}px` : "initial");
+    });
   }
 
   #setTheme() {
@@ -398,8 +459,60 @@ export class FencePost extends (globalThis.HTMLElement ?? Object) {
 
   #isDark() {
     const theme = this.getAttribute("theme");
-    return theme === "dark" || (theme !== "light" && isDarkAround(this));
+    return theme === "dark" || (theme !== "light" && loaded.frames.isDarkAround(this));
   }
+}
+
+/** A figure with one control, with the methods of the program's `Figure`. It has no playhead and no further parts. */
+class Controlled {
+  #container;
+  #options;
+  #emit;
+  #figure;
+  #frame;
+  #isDark;
+
+  constructor(container, source, isBlock, isDark, options, emit) {
+    [this.#container, this.#isDark, this.#options, this.#emit] = [container, isDark, options, emit];
+    this.show(source, isBlock);
+  }
+
+  show(source, isBlock) {
+    const figure = new loaded.program.ControlFigure(source, isBlock, this.#options());
+    this.free();
+    this.#figure = figure;
+    loaded.frames.build(this.#container, figure.html());
+    loaded.frames.connect(this.#container, (position) => this.#frameAt(position));
+    this.set_dark(this.#isDark);
+    this.#frameAt();
+  }
+
+  #frameAt(position) {
+    const frame = this.#figure.frame(position);
+    // A value with which the scenario is invalid has no verdict.
+    if (!frame.verdict) return frame;
+    this.#frame = frame;
+    queueMicrotask(() => {
+      this.#emit("verdict", frame.verdict);
+      this.#emit("change", { link: frame.link, edited: frame.edited });
+    });
+    return frame;
+  }
+
+  set_dark(isDark) {
+    this.#isDark = isDark;
+    this.#container.firstChild.dataset.theme = isDark ? "dark" : "light";
+  }
+
+  link = () => this.#frame.link;
+  document = () => this.#frame.document;
+  free = () => this.#figure?.free();
+  seek() {}
+  play() {}
+  pause() {}
+  hide_after() {}
+  show_now() {}
+  show_tune() {}
 }
 
 /** Returns `value` as a finite number. Throws a `TypeError` if it is none or is below `min`. */
@@ -413,54 +526,6 @@ function numberFrom(min, value, name) {
 export function linkOf(valueOf) {
   const parts = LINK_PARTS.map((name) => [name, valueOf(name)]).filter(([, value]) => typeof value === "string");
   return ["v=1", ...parts.map(([name, value]) => `${name}=${encodeURIComponent(value)}`)].join("&");
-}
-
-/** Returns a CSS colour as red, green, blue and alpha from 0 to 255. */
-function rgba(colour) {
-  pixel ??= Object.assign(document.createElement("canvas"), { width: 1, height: 1 }).getContext("2d", {
-    willReadFrequently: true,
-  });
-  pixel.clearRect(0, 0, 1, 1);
-  pixel.fillStyle = colour;
-  pixel.fillRect(0, 0, 1, 1);
-  return pixel.getImageData(0, 0, 1, 1).data;
-}
-
-let pixel;
-
-/** Returns true if the background behind an element is dark. Without a background, the colour scheme decides. */
-function isDarkAround(element) {
-  for (let at = element; at; at = at.parentElement ?? at.getRootNode().host) {
-    const [red, green, blue, alpha] = rgba(getComputedStyle(at).backgroundColor);
-    if (alpha > 127) return 0.2126 * red + 0.7152 * green + 0.0722 * blue < 110;
-  }
-  const scheme = getComputedStyle(element).colorScheme;
-  const dark = scheme.includes("dark");
-  return dark && (!scheme.includes("light") || matchMedia("(prefers-color-scheme: dark)").matches);
-}
-
-/** Calls `callback` when the page's background may have changed. Returns a function that stops this. */
-function watchColours(callback) {
-  const later = () => requestAnimationFrame(callback);
-  const scheme = matchMedia("(prefers-color-scheme: dark)");
-  scheme.addEventListener("change", later);
-  const root = new MutationObserver(later);
-  const filter = {
-    attributes: true,
-    attributeFilter: ["class", "style", "data-theme", "data-md-color-scheme", "theme"],
-  };
-  root.observe(document.documentElement, filter);
-  if (document.body) root.observe(document.body, filter);
-  // The page has its final colours only after a transition.
-  const changed = ({ propertyName }) => {
-    if (propertyName.startsWith("background")) later();
-  };
-  document.addEventListener("transitionend", changed);
-  return () => {
-    document.removeEventListener("transitionend", changed);
-    scheme.removeEventListener("change", later);
-    root.disconnect();
-  };
 }
 
 if (globalThis.customElements && !customElements.get("fence-post")) customElements.define("fence-post", FencePost);

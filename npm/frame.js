@@ -20,7 +20,7 @@ function post(type, detail) {
   if (parent !== window) parent.postMessage({ fencepost: VERSION, type, ...detail }, "*");
 }
 
-const { DEPRECATED, linkOf, sendWithDeprecated } = await import("./fence-post.js");
+const { CONTROL_OPTIONS, DEPRECATED, linkOf, sendWithDeprecated } = await import("./fence-post.js");
 const send = (type, detail) => sendWithDeprecated(post, type, detail);
 const figure = document.createElement("fence-post");
 figure.setAttribute("loading", "eager");
@@ -75,7 +75,7 @@ new ResizeObserver(() => send("height", { height: Math.ceil(figure.getBoundingCl
 
 const options = new URLSearchParams(location.search);
 setTheme(options.get("theme"));
-for (const name of ["app", DEPRECATED.app, "hide-after", "now", "tune"]) {
+for (const name of ["app", DEPRECATED.app, "hide-after", "now", "tune", ...CONTROL_OPTIONS]) {
   if (options.has(name)) figure.setAttribute(name, options.get(name));
 }
 openHash();

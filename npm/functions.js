@@ -94,6 +94,8 @@ export function core(files) {
       JSON.parse(await call("tolerances", document, JSON.stringify(options))),
     tune: async (document, goals, options = {}) =>
       JSON.parse(await call("tune", document, JSON.stringify(goals) ?? "", JSON.stringify(options))),
+    svg: (document, options = {}) => call("svg", document, JSON.stringify(options)),
+    figure: (document, options = {}) => call("figure", document, JSON.stringify(options)),
     importLogs,
     check: async (document) => JSON.parse(await call("check", document)),
     lint: async (document) => JSON.parse(await call("lint", document)),

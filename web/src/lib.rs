@@ -21,10 +21,11 @@ use leptos::mount::mount_to;
 use leptos::prelude::document;
 use wasm_bindgen::JsCast as _;
 
-pub use figure::{Figure, Source};
+pub use crate::figure::{ControlFigure, Figure, Source};
 
 /// Mounts the page in `#app`. In a Web Worker, runs the searches that the page sends.
 pub fn open_page() {
+    state::search::enable_page_searches();
     if web_sys::window().is_none() {
         return state::search::serve();
     }

@@ -13,11 +13,17 @@ use crate::setup::{ELEVENTY_VARIABLE, Toolbox};
 /// Folder of the npm package within a site.
 const PACKAGE: &str = "fencepost";
 
-/// Builds the book into `target/book`, with a copy of the package.
-pub(crate) fn build(project: &Project, toolbox: &Toolbox, package: &Path, command: &Path) -> Result<()> {
+/// Builds the book into `target/book`, with a copy of the package. `app` replaces the address that *Explore* opens.
+pub(crate) fn build(
+    project: &Project,
+    toolbox: &Toolbox,
+    package: &Path,
+    command: &Path,
+    app: Option<&str>,
+) -> Result<()> {
     log::line("Building the book");
     let watch = Stopwatch::start();
-    mdbook(project, toolbox, command, &project.root, &project.book())?;
+    mdbook(project, toolbox, command, &project.root, &project.book(), app)?;
     copy(package, &project.book().join(PACKAGE))?;
     log::line(format!("      built in {}", log::duration(watch.elapsed())));
     Ok(())
@@ -36,7 +42,7 @@ pub(crate) fn examples(project: &Project, toolbox: &Toolbox, package: &Path, com
         .succeed()
         .context("cannot draw the static picture of the example")?;
 
-    mdbook(project, toolbox, command, &from.join("mdbook"), &into.join("mdbook"))?;
+    mdbook(project, toolbox, command, &from.join("mdbook"), &into.join("mdbook"), None)?;
     copy(package, &into.join("mdbook").join(PACKAGE))?;
 
     let eleventy = toolbox.var(ELEVENTY_VARIABLE).context("Eleventy was not found")?;
@@ -54,12 +60,21 @@ pub(crate) fn examples(project: &Project, toolbox: &Toolbox, package: &Path, com
     Ok(())
 }
 
-fn mdbook(project: &Project, toolbox: &Toolbox, command: &Path, book: &Path, into: &Path) -> Result<()> {
+fn mdbook(
+    project: &Project,
+    toolbox: &Toolbox,
+    command: &Path,
+    book: &Path,
+    into: &Path,
+    app: Option<&str>,
+) -> Result<()> {
     let command = command.parent().context("the command line has no folder")?.to_owned();
     let path = toolbox.var("PATH").cloned().unwrap_or_default();
     let path = std::env::join_paths(std::iter::once(command).chain(std::env::split_paths(&path)))?;
-    toolbox
-        .program(project, "mdbook")
+    app.into_iter()
+        .fold(toolbox.program(project, "mdbook"), |mdbook, app| {
+            mdbook.env("MDBOOK_PREPROCESSOR__FENCEPOST__APP", app)
+        })
         .arg("build")
         .arg(book)
         .arg("--dest-dir")

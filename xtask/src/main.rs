@@ -146,7 +146,7 @@ fn run() -> Result<ExitCode> {
         Task::Docs { serve } => {
             let toolbox = setup::ensure(&project, &Tool::BOOK)?;
             dist::figure(&project, &toolbox, &project.figure())?;
-            book::build(&project, &toolbox, &project.figure(), &artifacts::command_line(&project)?)?;
+            book::build(&project, &toolbox, &project.figure(), &artifacts::command_line(&project)?, None)?;
             if serve {
                 serve::serve(&project.book(), 8080)?;
             }

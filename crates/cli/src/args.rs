@@ -7,6 +7,7 @@ use clap::{Args as Arguments, Parser, Subcommand, ValueEnum};
 use document::Dur;
 use document::model::FaultKind;
 use explore::{FaultLengths, Figure, Goals, Vary};
+use figure::Drawing;
 use timeline::svg::{WIDTH_MAX, WIDTH_MIN};
 
 use crate::shard::Shard;
@@ -35,6 +36,8 @@ pub(crate) enum Command {
     Stories(StoriesArgs),
     /// Run a scenario and report the result
     Run(RunArgs),
+    /// Print a figure with one control as HTML that needs no download
+    Figure(FigureArgs),
     /// Report the outcome for every value of a duration, such as the start of a pause
     Odds(OddsArgs),
     /// Combine the parts of `odds --shard` into the output of a single process
@@ -62,6 +65,49 @@ pub(crate) enum Command {
     Schema,
     /// Turn `fencepost` code blocks into figures (called by mdBook as a preprocessor)
     Book(BookArgs),
+}
+
+#[derive(Debug, Arguments)]
+pub(crate) struct FigureArgs {
+    #[command(flatten)]
+    pub(crate) scenario: ScenarioArgs,
+    /// What the slider changes: a range such as fault.gc.for=1s..18s, a choice such as
+    /// lock.kind=etcd,redis or variant=original,fenced, `fence`, or `none`
+    #[arg(long, value_name = "PATH=FROM..TO", default_value = "none")]
+    pub(crate) control: String,
+    /// Value at which the slider starts [default: the scenario's]
+    #[arg(long, allow_hyphen_values = true)]
+    pub(crate) value: Option<String>,
+    /// Name of the slider
+    #[arg(long, value_name = "TEXT")]
+    pub(crate) label: Option<String>,
+    /// Text below the figure
+    #[arg(long, value_name = "TEXT")]
+    pub(crate) caption: Option<String>,
+    /// Processes that have a lane; `servers` names all of the lock service [default: those that take part]
+    #[arg(long, value_name = "NAME,...")]
+    pub(crate) lanes: Option<String>,
+    /// Time range of the picture, for example 4s..20s [default: that of the steps]
+    #[arg(long, value_name = "FROM..TO")]
+    pub(crate) view: Option<String>,
+    /// Address of a Fencepost page or of a frame.html; adds the link "Explore"
+    #[arg(long, value_name = "URL")]
+    pub(crate) app: Option<String>,
+    /// Least number of positions of a range; both sides of each change of the outcome are added
+    #[arg(long, value_name = "N", default_value_t = Drawing::FRAMES)]
+    pub(crate) frames: usize,
+    /// Print only the first frame, as an SVG file, for Markdown that runs no scripts
+    #[arg(long, conflicts_with = "files")]
+    pub(crate) svg: bool,
+    /// Write the style sheet and the script into this folder and refer to them, for a strict content security policy
+    #[arg(long, value_name = "DIR")]
+    pub(crate) files: Option<PathBuf>,
+    /// Address of that folder, as the page sees it [default: DIR]
+    #[arg(long, value_name = "URL", requires = "files")]
+    pub(crate) files_url: Option<String>,
+    /// Write to a file instead of standard output
+    #[arg(long, short, value_name = "FILE")]
+    pub(crate) output: Option<PathBuf>,
 }
 
 #[derive(Debug, Arguments)]
@@ -161,6 +207,9 @@ pub(crate) struct RunArgs {
     /// Level of detail of the timeline (svg and png only) [default: steps]
     #[arg(long, value_enum, conflicts_with = "now")]
     pub(crate) detail: Option<DetailArg>,
+    /// Play the run again and again, also inside an <img> (svg only)
+    #[arg(long, conflicts_with = "now")]
+    pub(crate) animated: bool,
     /// Draw the system at this instant, for example 5.45s, instead of the timeline (svg and png only)
     #[arg(long, value_name = "TIME")]
     pub(crate) now: Option<Dur>,

@@ -1,12 +1,13 @@
 //! `fencepost book`: a preprocessor for mdBook. Replaces code blocks in the language `fencepost`
-//! with figures: the `<fence-post>` element, which runs the scenario in the page, around a static
-//! picture.
+//! with figures. A block with a control is drawn ahead. Any other becomes the `<fence-post>` element,
+//! which runs the scenario in the page, around a static picture.
 
 use std::fmt::Write as _;
 use std::io::Read as _;
+use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, Result, anyhow};
-use scenario::link::Link;
+use figure::{Block, Drawing, Figure, Files};
 use scenario::simulate;
 use serde_json::Value;
 use timeline::Frame;
@@ -19,11 +20,37 @@ use crate::output::write_output;
 
 /// Language of the code blocks to replace.
 const LANGUAGE: &str = "fencepost";
+/// First and last line of a block in a comment. The figure replaces it and the line after it, which has a picture for
+/// readers of the Markdown.
+const COMMENT: (&str, &str) = ("<!-- fencepost", "-->");
 /// Width of the text column in mdBook, in CSS pixels. There, the picture is as large as the
 /// timeline of the live figure.
 const WIDTH: f64 = 750.0;
 /// Height of a live figure without its timeline, in CSS pixels: verdict, controls and borders.
 const CONTROLS_HEIGHT: f64 = 245.0;
+
+/// Surroundings of a chapter's blocks.
+#[derive(Clone, Default)]
+struct Chapter {
+    /// Folder in which the option `file` is looked up.
+    folder: PathBuf,
+    /// Address that *Explore* opens, unless a block has its own.
+    app: Option<String>,
+    /// True once a figure has brought the style sheet and the script.
+    has_files: bool,
+}
+
+impl Chapter {
+    /// Returns the surroundings of the chapter at `path` in this book.
+    fn within(&self, path: &Path) -> Self {
+        let folder = path.parent().unwrap_or(path);
+        let from_root = |app: &String| match app.starts_with('/') || app.contains("://") {
+            true => app.clone(),
+            false => "../".repeat(folder.components().count()) + app,
+        };
+        Self { folder: self.folder.join(folder), app: self.app.as_ref().map(from_root), has_files: false }
+    }
+}
 
 pub(crate) fn book(args: &BookArgs) -> Result<CommandOutcome> {
     if let [_, renderer] = args.supports.as_slice() {
@@ -37,22 +64,29 @@ pub(crate) fn book(args: &BookArgs) -> Result<CommandOutcome> {
         return Err(anyhow!("expected a JSON array of a context and a book from mdBook"));
     };
     let Some(mut book) = input.pop() else { return Err(anyhow!("expected a book from mdBook")) };
-    chapters(&mut book)?;
+    let setting = |pointer| input.first()?.pointer(pointer)?.as_str();
+    let folder =
+        Path::new(setting("/root").unwrap_or(".")).join(setting("/config/book/src").unwrap_or("src"));
+    let app = setting("/config/preprocessor/fencepost/app").map(str::to_owned);
+    chapters(&mut book, &Chapter { folder, app, has_files: false })?;
     write_output(book.to_string().as_bytes(), None)?;
     Ok(CommandOutcome::Done)
 }
 
 /// Replaces the code blocks of all chapters. Searches the whole JSON, because the structure around
 /// chapters differs between versions of mdBook.
-fn chapters(value: &mut Value) -> Result<()> {
+fn chapters(value: &mut Value, root: &Chapter) -> Result<()> {
     match value {
-        Value::Array(items) => items.iter_mut().try_for_each(chapters),
+        Value::Array(items) => items.iter_mut().try_for_each(|value| chapters(value, root)),
         Value::Object(object) => {
             let name = object.get("name").and_then(Value::as_str).unwrap_or_default().to_owned();
+            let mut chapter =
+                root.within(Path::new(object.get("path").and_then(Value::as_str).unwrap_or_default()));
             if let Some(Value::String(content)) = object.get_mut("content") {
-                *content = with_figures(content).with_context(|| format!("chapter \"{name}\""))?;
+                *content =
+                    with_figures(content, &mut chapter).with_context(|| format!("chapter \"{name}\""))?;
             }
-            object.values_mut().try_for_each(chapters)
+            object.values_mut().try_for_each(|value| chapters(value, root))
         }
         _ => Ok(()),
     }
@@ -60,31 +94,44 @@ fn chapters(value: &mut Value) -> Result<()> {
 
 /// Replaces the `fencepost` blocks of a chapter with figures. Blocks nested in other blocks stay:
 /// they are examples.
-fn with_figures(chapter: &str) -> Result<String> {
-    let mut out = String::with_capacity(chapter.len());
-    let mut lines = chapter.split_inclusive('\n').enumerate();
+fn with_figures(text: &str, chapter: &mut Chapter) -> Result<String> {
+    let mut out = String::with_capacity(text.len());
+    let mut lines = text.split_inclusive('\n').enumerate();
     while let Some((nth, line)) = lines.next() {
-        let Some((fence, info)) = fence(line) else {
+        let is_comment = line.trim_end() == COMMENT.0;
+        let Some((fence, info)) = fence(line).or(is_comment.then_some(("", LANGUAGE))) else {
             out.push_str(line);
             continue;
         };
-        let is_ours = info.split([' ', ',']).next() == Some(LANGUAGE);
+        let is_end = |line: &str| match is_comment {
+            true => line.trim_end() == COMMENT.1,
+            false => {
+                self::fence(line).is_some_and(|(other, info)| other.starts_with(fence) && info.is_empty())
+            }
+        };
         let mut block = String::new();
         let mut end = "";
         for (_, line) in lines.by_ref() {
-            if self::fence(line).is_some_and(|(other, info)| other.starts_with(fence) && info.is_empty()) {
+            if is_end(line) {
                 end = line;
                 break;
             }
             block.push_str(line);
         }
-        if is_ours {
-            let indent = &line[..line.len() - line.trim_start_matches(' ').len()];
-            out.push_str(
-                &figure(&block, indent).map_err(|why| anyhow!("code block at line {}: {why}", nth + 1))?,
-            );
-        } else {
+        if info.split([' ', ',']).next() != Some(LANGUAGE) {
             out.extend([line, &block, end]);
+            continue;
+        }
+        let html = figure(&block, chapter).map_err(|why| anyhow!("code block at line {}: {why}", nth + 1))?;
+        // An empty line would end the HTML block in Markdown, so there is one before and one after it, and none within.
+        let indent = &line[..line.len() - line.trim_start_matches(' ').len()];
+        out.push('\n');
+        for line in html.lines().filter(|line| !line.trim().is_empty()) {
+            let _ = writeln!(out, "{indent}{line}");
+        }
+        out.push('\n');
+        if is_comment {
+            out.extend(lines.next().map(|(_, line)| line).filter(|line| !line.starts_with("![")));
         }
     }
     Ok(out)
@@ -102,24 +149,41 @@ fn fence(line: &str) -> Option<(&str, &str)> {
     (fence.len() >= 3 && !(mark == '`' && info.contains(mark))).then_some((fence, info.trim()))
 }
 
-/// Returns the HTML of a figure, indented like its block. An empty line would end the HTML block in
-/// Markdown, so there is one before and one after the figure, and none within.
-fn figure(block: &str, indent: &str) -> Result<String, String> {
-    let document = Link::from_embed(block)?.document()?;
+/// Returns the HTML of a block.
+fn figure(text: &str, chapter: &mut Chapter) -> Result<String, String> {
+    let mut block = Block::parse(text);
+    if let Some(file) = block.option("file") {
+        let path = chapter.folder.join(file);
+        block.source = std::fs::read_to_string(&path)
+            .map_err(|error| format!("cannot read {}: {error}", path.display()))?;
+    }
+    let link = block.link()?;
+    if block.option("control").is_some() {
+        let mut options = block.figure_options();
+        options.app = options.app.or_else(|| chapter.app.clone());
+        let files =
+            if std::mem::replace(&mut chapter.has_files, true) { Files::Loaded } else { Files::Inline };
+        return Drawing::new(Figure::new(&link, &options)?, Drawing::FRAMES)?.finish(&files);
+    }
+    let document = link.document()?;
     let scenario = document.scenario().map_err(|problems| problems.to_string())?;
     let mut run = simulate(&scenario);
     explore::conclude(&document, &mut run);
-    let picture =
-        framed_svg(&run, &SvgOptions { width: WIDTH, ..SvgOptions::default() }, &Frame::of(&run.focus));
-    let scene = Scene::of(&run);
-    let height = layout(&scene, &Options::for_width(WIDTH)).height + CONTROLS_HEIGHT;
-    let block = attribute(block.trim());
-    let mut out = format!("\n{indent}<fence-post height=\"{height:.0}\" document=\"{block}\">\n");
-    for line in picture.lines().filter(|line| !line.trim().is_empty()) {
-        let _ = writeln!(out, "{indent}{line}");
+    let frame = Frame::of(&run.focus);
+    let height = layout(&Scene::framed(&run, &frame), &Options::for_width(WIDTH)).height + CONTROLS_HEIGHT;
+    let mut attributes = String::new();
+    for (name, value) in block.options.iter().filter(|(name, _)| name != "file") {
+        let _ = write!(attributes, "{name}=\"{}\" ", attribute(value));
     }
-    let _ = writeln!(out, "{indent}</fence-post>\n");
-    Ok(out)
+    // A picture would give away what `hide-after` hides.
+    let options = SvgOptions { width: WIDTH, ..SvgOptions::default() };
+    let picture =
+        if block.option("hide-after").is_some() { String::new() } else { framed_svg(&run, &options, &frame) };
+    let source = attribute(block.source.trim());
+    // Of two equal attributes, the first one counts.
+    Ok(format!(
+        "<fence-post {attributes}height=\"{height:.0}\" document=\"{source}\">\n{picture}</fence-post>"
+    ))
 }
 
 /// Escapes a text for an HTML attribute, on one line.
@@ -130,6 +194,36 @@ fn attribute(text: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    fn with_figures(text: &str) -> Result<String> {
+        let root = Chapter { app: Some("lab/".to_owned()), ..Chapter::default() };
+        super::with_figures(text, &mut root.within(Path::new("part/one.md")))
+    }
+
+    #[test]
+    fn blocks_with_a_control_are_drawn_ahead_and_share_their_script() {
+        let block = "control = \"fence\"\nkleppmann-gc-pause\n";
+        let out = with_figures(&format!(
+            "```fencepost\n{block}```\n<!-- fencepost\n{block}-->\n![a](a.svg)\nend\n"
+        ))
+        .unwrap();
+        let count = |part| out.matches(part).count();
+        assert_eq!(
+            ["<figure ", "<script", "<fence-post", "a.svg", "href=\"../lab/#v=1"].map(count),
+            [2, 1, 0, 0, 2]
+        );
+        assert!(out.ends_with("</figure>\n\nend\n"));
+    }
+
+    #[test]
+    fn other_options_become_attributes() {
+        let out = with_figures("```fencepost\nhide-after = \"4s\"\nbilling\n```\n").unwrap();
+        assert!(
+            out.contains("<fence-post hide-after=\"4s\" ")
+                && out.contains("document=\"billing\"")
+                && !out.contains("<svg")
+        );
+    }
 
     #[test]
     fn only_blocks_of_its_language_become_figures() {

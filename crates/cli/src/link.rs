@@ -21,3 +21,8 @@ fn to_story(changed: &Document, variant: Option<&str>) -> Option<Link> {
     };
     original.ok().map(|original| Link::to(story.name, variant, &original, changed))
 }
+
+/// Returns a link to a document. It keeps the variants, which a control can choose.
+pub(crate) fn link_to(changed: &Document, variant: Option<&str>) -> Link {
+    to_story(changed, variant).unwrap_or_else(|| Link { text: Some(changed.to_toml()), ..Link::default() })
+}

@@ -10,6 +10,7 @@ mod all_cores;
 mod args;
 mod book;
 mod check;
+mod figure;
 mod fix;
 mod import;
 mod junit;
@@ -58,6 +59,7 @@ fn main() -> ExitCode {
     let outcome = match Args::parse().command {
         Command::Stories(args) => stories::stories(args),
         Command::Run(args) => run::run(&args),
+        Command::Figure(args) => figure::figure(&args),
         Command::Odds(args) => odds::odds(&args),
         Command::Merge(args) => shard::merge(&args),
         Command::Fix(args) => fix::fix(&args),

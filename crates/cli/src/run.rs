@@ -10,10 +10,11 @@ use kernel::SimTime;
 use scenario::why::otherwise;
 use scenario::{Run, report, simulate};
 use timeline::Frame;
-use timeline::svg::{NOW_WIDTH, SvgOptions, Theme, WIDTH, framed_svg, now};
+use timeline::svg::{NOW_WIDTH, SvgOptions, Theme, WIDTH, animated_svg, framed_svg, now, with_link};
 
 use crate::CommandOutcome;
 use crate::args::{DetailArg, RunArgs, RunFormat, ThemeArg};
+use crate::link::link_to;
 use crate::output::{print, write_output};
 use crate::png;
 use crate::scenarios::{NamedDocument, load_changed, problems_error};
@@ -45,7 +46,9 @@ fn told(document: &Document, run: &Run, args: &RunArgs) -> Result<Vec<u8>> {
                 + &trace(run, args.trace, "\n## Trace\n\nSHA-256 ", "\n```text", "```\n")
         }
         RunFormat::Mermaid => report::mermaid(run),
-        RunFormat::Svg => picture(run, args)?,
+        RunFormat::Svg => {
+            with_link(&picture(run, args)?, &link_to(document, args.scenario.variant.as_deref()).fragment())
+        }
         RunFormat::Png => return png::render_png(&picture(run, args)?),
     };
     Ok(text.into_bytes())
@@ -62,7 +65,8 @@ fn picture(run: &Run, args: &RunArgs) -> Result<String> {
     let options = |default| SvgOptions { width: args.width.map_or(default, f64::from), theme, view: None };
     let Some(time) = args.now else {
         let frame = if args.detail == Some(DetailArg::All) { Frame::all(run) } else { Frame::of(&run.focus) };
-        return Ok(framed_svg(run, &options(WIDTH), &frame));
+        let draw = if args.animated { animated_svg } else { framed_svg };
+        return Ok(draw(run, &options(WIDTH), &frame));
     };
     let at = SimTime::ZERO + time.0;
     if at > run.end() {
@@ -89,6 +93,9 @@ fn validate_flags(args: &RunArgs) -> Result<()> {
     }
     if !is_picture && args.now.is_some() {
         bail!("--now requires --format svg or png");
+    }
+    if args.format != RunFormat::Svg && args.animated {
+        bail!("--animated requires --format svg");
     }
     if !has_trace && args.trace {
         bail!("--trace requires --format table, json or markdown");

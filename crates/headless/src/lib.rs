@@ -9,6 +9,7 @@
 mod check;
 mod logs;
 mod options;
+mod pictures;
 mod problems;
 mod searches;
 mod tuning;
@@ -43,6 +44,26 @@ fn report_of(document: &str, options: &str) -> Result<String, problems::VariantP
         Format::Markdown => report::markdown(&run, &otherwise(&document, &run)),
         Format::Table => report::table(&run),
     })
+}
+
+/// Draws the timeline of a document, like `fencepost run --format svg`. `options` is a JSON object with the optional
+/// keys `variant`, `set`, `seed`, `theme`, `width`, `detail` and `animated`.
+///
+/// # Errors
+/// As in [`run`].
+#[wasm_bindgen]
+pub fn svg(document: &str, options: &str) -> Result<String, String> {
+    pictures::svg(document, options).map_err(|wrong| problems::json(&wrong.into()).to_string())
+}
+
+/// Returns the HTML of a figure with one control, like `fencepost figure`. `options` is a JSON object with the
+/// optional keys `variant`, `set`, `seed`, `frames`, `files`, and those of [`figure::Options`].
+///
+/// # Errors
+/// As in [`run`].
+#[wasm_bindgen]
+pub fn figure(document: &str, options: &str) -> Result<String, String> {
+    pictures::figure(document, options).map_err(|wrong| problems::json(&wrong.into()).to_string())
 }
 
 /// Runs a document and each of its variants, and checks their expectations, like `fencepost check`.

@@ -105,7 +105,7 @@ fn setting(path: &str, value: &Value) -> Result<String, Problem> {
     }
 }
 
-fn problem(key: &str, message: impl Into<String>, hint: Option<String>) -> Problem {
+pub(crate) fn problem(key: &str, message: impl Into<String>, hint: Option<String>) -> Problem {
     let path = if key.is_empty() { "options".to_owned() } else { format!("options.{key}") };
     Problem { path, line: None, message: message.into(), hint }
 }

@@ -115,7 +115,7 @@ fn belief(builder: &mut LayoutBuilder<'_>, belief: &Belief) {
 
 /// Joins the end of a lease to the belief that outlives it.
 fn lease_end(builder: &mut LayoutBuilder<'_>, belief: &Belief, at: SimTime, y: f64) {
-    let lane = builder.lanes.locks.iter().find(|lane| builder.scene.terms.locks[lane.lock].0 == belief.lock);
+    let lane = builder.lock_lane(&belief.lock);
     if let (Some(lane), Some(x), false) =
         (lane, builder.x(at), builder.layout.is_crowded || belief.lease.is_none())
     {

@@ -14,8 +14,8 @@ use crate::layout::{Hue, Lane, Layout, Mark, MarkKind};
 use crate::options::{Captions, Options, Sizes};
 use crate::placement::{LabelRequest, Obstacle, Space};
 use crate::{
-    Detail, Frame, Point, Rect, Scale, View, axis, bars, blocks, failovers, grants, left_out, marks, remarks,
-    skew_gaps, skews, steps, stores, timing_handles,
+    Detail, Frame, LockLane, Point, Rect, Scale, View, axis, bars, blocks, failovers, grants, left_out,
+    marks, remarks, skew_gaps, skews, steps, stores, timing_handles,
 };
 
 /// Distance by which bars extend beyond [`Scene::until`], so that one that begins then is visible.
@@ -148,7 +148,7 @@ fn is_crowded(facts: &Facts, View { from, to }: View) -> bool {
 
 impl<'a> LayoutBuilder<'a> {
     fn new(scene: &'a Scene<'a>, options: &Options) -> Self {
-        let sizes = Sizes::of(scene.topology.members.len(), options.captions, 1.0);
+        let sizes = Sizes::of(scene.topology.members.len(), options.captions, scene.detail, 1.0);
         let left = match options.captions {
             Captions::Beside(width) => width,
             Captions::Above => sizes.side_pad,
@@ -225,6 +225,11 @@ impl<'a> LayoutBuilder<'a> {
     /// Returns the lane of a process with its index.
     pub(crate) fn lane(&self, process: ProcessId) -> Option<(usize, Lane)> {
         self.lanes.of(process).map(|(index, lane)| (index, *lane))
+    }
+
+    /// Returns the lane of a lock.
+    pub(crate) fn lock_lane(&self, lock: &str) -> Option<&LockLane> {
+        self.lanes.locks.iter().find(|lane| *self.scene.terms.locks[lane.lock].0 == *lock)
     }
 
     pub(crate) fn hue(&self, process: ProcessId) -> Hue {

@@ -74,8 +74,7 @@ fn leases(builder: &mut LayoutBuilder<'_>, failover: &Failover) {
     for &(index, fate) in &failover.leases {
         let lease = &builder.scene.facts.leases[index];
         let at: SimTime = lease.ended.map_or(since, |(ended, _)| ended.min(since));
-        let lane =
-            builder.lanes.locks.iter().find(|lane| builder.scene.terms.locks[lane.lock].0 == lease.lock);
+        let lane = builder.lock_lane(&lease.lock);
         let (Some(lane), Some(x)) = (lane, builder.x(at)) else { continue };
         // The end of a lost lease has its own label, and a lease that is kept looks as before.
         if fate != LeaseFate::Restarted && builder.scene.detail != Detail::All {

@@ -15,6 +15,8 @@ pub enum Detail {
     Steps,
     /// Also renewals, stop times, checks and every write.
     All,
+    /// Like `Steps`, but low: without headings, numbers and folds.
+    Compact,
 }
 
 /// The part of a run that a picture shows. It is a value of its own, so that a page can keep it while the run

@@ -7,7 +7,7 @@ use scenario::{Group, Member};
 use crate::layout::{Heading, HostBracket, Hue, Lane};
 use crate::options::{Captions, Options, Sizes};
 use crate::rows::Rows;
-use crate::{LockLane, Rect, Scale, Scene};
+use crate::{Detail, LockLane, Rect, Scale, Scene};
 
 pub(crate) struct Lanes {
     pub(crate) lanes: Vec<Lane>,
@@ -72,7 +72,7 @@ pub(crate) fn lanes(scene: &Scene<'_>, options: &Options, scale: &Scale) -> (Lan
         height: 0.0,
     };
     let count = members.len() + lanes.locks.len();
-    let sizes = |stretch: f64| Sizes::of(count, options.captions, stretch);
+    let sizes = |stretch: f64| Sizes::of(count, options.captions, scene.detail, stretch);
     let mut stretch = 1.0;
     if let Some(height) = options.height {
         let (mut fits, mut too_large) = Sizes::STRETCH;
@@ -152,7 +152,12 @@ impl Lanes {
             Captions::Beside(width) => Rect::span(0.0, top, width - 12.0, bottom),
             Captions::Above => across(y, top),
         };
+        let is_compact = scene.detail == Detail::Compact;
         let mut heading = |group: Group, y: f64| {
+            // The row of the first heading also has the labels of the leases.
+            if is_compact && group != Group::LockService {
+                return y;
+            }
             let lanes = members.iter().filter(|member| member.group == group).count();
             let rect = Rect { x: 0.0, y: y + sizes.heading_gap, w: options.width, h: sizes.heading };
             self.headings.push(Heading { group, lanes, rect });
@@ -164,7 +169,8 @@ impl Lanes {
                 y = heading(Group::LockService, y);
             }
             // Beside the first lane, the caption has a second line for the servers.
-            let least = if nth == 0 && options.captions != Captions::Above { TWO_LINES } else { 0.0 };
+            let least =
+                if nth == 0 && options.captions != Captions::Above && !is_compact { TWO_LINES } else { 0.0 };
             let (top, bottom) = (y + sizes.caption, y + sizes.caption + sizes.lock.max(least));
             (lane.rect, lane.caption) = (across(top, bottom), caption(y, top, bottom));
             y = bottom + sizes.gap;
@@ -198,7 +204,7 @@ impl Lanes {
             self.lanes.push(Lane { process, host, group, hue, rect, body, caption });
             y = bottom + sizes.gap;
         }
-        self.footer = across(y, if scene.focus.is_some() { y + FOOTER } else { y });
+        self.footer = across(y, if scene.focus.is_some() && !is_compact { y + FOOTER } else { y });
         y = self.footer.bottom();
         let has_outcomes = options.has_handles && scene.focus.is_some();
         self.outcomes = has_outcomes.then(|| across(y + sizes.caption, y + sizes.caption + OUTCOMES));

@@ -7,7 +7,8 @@ use scenario::facts::FaultTarget;
 
 use crate::builder::LayoutBuilder;
 use crate::labels::{LabelStyle, text_width};
-use crate::{Captions, Rect};
+use crate::placement::Obstacle;
+use crate::{Captions, Detail, Rect};
 
 /// A group of lanes that can be folded, with the place of its switch.
 #[derive(Clone, PartialEq, Debug)]
@@ -42,10 +43,14 @@ enum Event {
 
 /// Height of a switch or a marker.
 const HEIGHT: f64 = 24.0;
+const COMPACT_HEIGHT: f64 = 18.0;
 
 pub(crate) fn add(builder: &mut LayoutBuilder<'_>) {
-    if builder.scene.focus.is_some() {
-        markers(builder);
+    if builder.scene.focus.is_none() {
+        return;
+    }
+    markers(builder);
+    if builder.scene.detail != Detail::Compact {
         servers(builder);
         others(builder);
     }
@@ -99,6 +104,7 @@ fn others(builder: &mut LayoutBuilder<'_>) {
 
 fn markers(builder: &mut LayoutBuilder<'_>) {
     let (scene, layout) = (builder.scene, &builder.layout);
+    let is_compact = scene.detail == Detail::Compact;
     let is_drawn = |store, at| builder.lane(store).is_some() && builder.x(at).is_some();
     let damage =
         scene.facts.writes.iter().filter(|write| write.does_damage() && !is_drawn(write.store, write.at));
@@ -115,9 +121,13 @@ fn markers(builder: &mut LayoutBuilder<'_>) {
         damage.map(|write| (Event::Damage, write.at)).chain(faults.map(|block| (Event::Fault, block.from)));
     let events = events
         .chain(steps.map(|(_, step)| (Event::Step, step.at)))
-        .filter(|(_, at)| !builder.is_after_until(*at));
+        .filter(|(event, at)| !builder.is_after_until(*at) && (!is_compact || *event == Event::Damage));
     let (early, late): (Vec<_>, Vec<_>) = events.partition(|(_, at)| *at < layout.scale.from());
-    let (footer, middle) = (builder.lanes.footer, layout.scale.at(layout.plot.centre().x).as_micros());
+    // A compact picture has no footer: its markers are at the bottom of the last lane.
+    let footer = builder.lanes.footer;
+    let footer =
+        if is_compact { Rect { y: footer.y - COMPACT_HEIGHT, h: COMPACT_HEIGHT, ..footer } } else { footer };
+    let middle = layout.scale.at(layout.plot.centre().x).as_micros();
     for (events, is_early) in [(early, true), (late, false)] {
         let Some(&(nearest, at)) =
             events.iter().min_by_key(|(kind, at)| (*kind, at.as_micros().abs_diff(middle)))
@@ -135,6 +145,7 @@ fn markers(builder: &mut LayoutBuilder<'_>) {
         let text = if is_early { format!("← {text}") } else { format!("{text} →") };
         let w = width(builder, &text);
         let rect = Rect { x: if is_early { footer.x } else { footer.right() - w }, w, ..footer };
+        builder.space.occupy(Obstacle::Solid, rect);
         builder.layout.markers.push(Marker { at, has_damage: nearest == Event::Damage, text, rect });
     }
 }

@@ -1,6 +1,6 @@
 //! Options of a layout, and the sizes that follow from them.
 
-use crate::View;
+use crate::{Detail, View};
 
 /// Options of a layout.
 #[derive(Clone, Copy, PartialEq, Debug)]
@@ -77,13 +77,13 @@ impl Sizes {
     pub(crate) const STRETCH: (f64, f64) = (0.7, 1.5);
 
     /// Returns the sizes with heights multiplied by `stretch`, but not below what their texts need.
-    pub(crate) fn of(lanes: usize, captions: Captions, stretch: f64) -> Self {
+    pub(crate) fn of(lanes: usize, captions: Captions, detail: Detail, stretch: f64) -> Self {
         let above = captions == Captions::Above;
         let stretch = if lanes > MANY { stretch * Self::STRETCH.0 } else { stretch };
         let size = |usual: f64, least: f64| (usual * stretch).round().max(least);
         let belief = (size(18.0, 17.0).min(22.0), size(23.0, 17.0));
         let data = (size(40.0, 34.0), size(23.0, 17.0));
-        Self {
+        let sizes = Self {
             axis: 34.0,
             heading: size(21.0, 19.0).min(26.0),
             heading_gap: size(2.0, 0.0),
@@ -101,6 +101,12 @@ impl Sizes {
             belief,
             data,
             mark: (5.5 * stretch).clamp(4.5, 6.5),
+        };
+        match detail {
+            Detail::Compact => {
+                Self { axis: 24.0, heading: 16.0, heading_gap: 0.0, right_pad: 12.0, lock: belief.1, ..sizes }
+            }
+            Detail::Steps | Detail::All => sizes,
         }
     }
 }

@@ -8,7 +8,7 @@ use crate::builder::LayoutBuilder;
 use crate::labels::LabelStyle;
 use crate::layout::{Layout, MarkSource};
 use crate::placement::{HALF_LINE, Obstacle, inside};
-use crate::{Hue, Point, Rect};
+use crate::{Detail, Hue, Point, Rect};
 
 /// The number of a step in the picture.
 #[derive(Clone, Copy, PartialEq, Debug)]
@@ -30,7 +30,8 @@ impl StepBadge {
 }
 
 pub(crate) fn add(builder: &mut LayoutBuilder<'_>) {
-    for (index, step) in builder.scene.steps().iter().enumerate() {
+    let numbered = if builder.scene.detail == Detail::Compact { &[] } else { builder.scene.steps() };
+    for (index, step) in numbered.iter().enumerate() {
         let Some((anchor, wanted)) = builder.x(step.at).and_then(|x| place(builder, step, x)) else {
             continue;
         };
@@ -66,8 +67,7 @@ fn place(builder: &LayoutBuilder<'_>, step: &FocusStep, x: f64) -> Option<(Point
             Some((anchor, Point { x: x + if has_room { clear + 6.0 } else { -clear - 8.0 }, ..anchor }))
         }
         StepSubject::Lease(lease) => {
-            let lock = &builder.scene.facts.leases[lease].lock;
-            let lane = lanes.locks.iter().find(|lane| builder.scene.terms.locks[lane.lock].0 == *lock)?;
+            let lane = builder.lock_lane(&builder.scene.facts.leases[lease].lock)?;
             Some((Point { x, y: lane.rect.y + 3.0 }, Point { x, y: lane.caption.y.min(lane.rect.y) - clear }))
         }
         StepSubject::Write(write)

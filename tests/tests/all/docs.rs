@@ -308,7 +308,7 @@ fn every_figure_opens() {
         let text = fs::read_to_string(&path).expect("read the page");
         for block in text.split(FENCE).skip(1) {
             let block = block.split("```").next().unwrap_or_default();
-            let opened = scenario::link::Link::from_embed(block).and_then(|link| link.document());
+            let opened = figure::Block::parse(block).link().and_then(|link| link.document());
             let played = opened.and_then(|document| document.scenario().map_err(|why| why.to_string()));
             assert!(played.is_ok(), "{}: {block}\n{}", path.display(), played.err().unwrap_or_default());
             figures += 1;

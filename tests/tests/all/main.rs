@@ -10,6 +10,8 @@ mod clients;
 mod conformance;
 mod determinism;
 mod docs;
+mod essay;
+mod figures;
 mod focus;
 mod golden;
 mod layouts;

@@ -15,13 +15,18 @@ use crate::site::Site;
 
 /// The strictest content security policy that allows a figure: no inline scripts and no inline
 /// styles.
-const POLICY: &str = "default-src 'none'; script-src 'self' 'wasm-unsafe-eval'; style-src 'self'; connect-src 'self'; frame-src 'self'; img-src 'self'";
+pub(crate) const POLICY: &str = "default-src 'none'; script-src 'self' 'wasm-unsafe-eval'; style-src 'self'; connect-src 'self'; frame-src 'self'; img-src 'self'";
 
 /// Returns a built example with the npm package.
 fn example(name: &str) -> Site {
     let built =
         env::var_os("FENCEPOST_EXAMPLES").map_or_else(|| workspace().join("target/examples"), PathBuf::from);
     Site::of(built.join(name))
+}
+
+/// Returns the folder of the built book.
+pub(crate) fn book() -> PathBuf {
+    env::var_os("FENCEPOST_BOOK").map_or_else(|| workspace().join("target/book"), PathBuf::from)
 }
 
 /// Returns the plain HTML example under the strictest policy.
@@ -36,7 +41,7 @@ pub(crate) async fn go(page: &Page, path: &str) {
 }
 
 /// Returns the text of an element in a figure; empty until the figure is live.
-async fn text_in(page: &Page, nth: usize, css: &str) -> String {
+pub(crate) async fn text_in(page: &Page, nth: usize, css: &str) -> String {
     let script = "const figure = document.querySelectorAll('fence-post')[arguments[0]];
         return figure?.shadowRoot?.querySelector(arguments[1])?.textContent.trim() ?? ''";
     page.run(script, vec![nth.into(), css.into()]).await.as_str().unwrap_or_default().to_owned()
@@ -71,7 +76,7 @@ pub(crate) async fn place_in(page: &Page, nth: usize, css: &str) -> Rect {
 }
 
 /// Returns how often a file was loaded.
-async fn loads(page: &Page, name: &str) -> f64 {
+pub(crate) async fn loads(page: &Page, name: &str) -> f64 {
     let script =
         "return performance.getEntriesByType('resource').filter(e => e.name.endsWith(arguments[0])).length";
     page.run(script, vec![name.into()]).await.as_f64().expect("a number")
@@ -106,8 +111,7 @@ fn a_figure_hides_its_result_until_the_page_reveals_it() {
         let hidden = "What happens next?".to_owned();
         page.wait_for("the question", &hidden, async || text_in(&page, 0, ".verdict-sentence").await).await;
         let state = format!("{figure} return [figure.verdict.tone, figure.at_us]");
-        page.wait_for("the search", &json!(["good", 4_000_000]), async || page.run(&state, vec![]).await)
-            .await;
+        assert_eq!(page.run(&state, vec![]).await, json!(["good", 4_000_000]));
         // The playhead cannot pass the instant.
         page.run(&format!("{figure} figure.seek(30_000_000)"), vec![]).await;
         assert_eq!(page.run(&state, vec![]).await, json!(["good", 4_000_000]));
@@ -537,7 +541,7 @@ fn a_book_and_a_site_have_live_figures() {
 /// The project's documentation has live figures, and none of its internal links is broken.
 #[test]
 fn the_book_is_live_and_whole() {
-    let book = env::var_os("FENCEPOST_BOOK").map_or_else(|| workspace().join("target/book"), PathBuf::from);
+    let book = book();
     let mut pages = vec![book.clone()];
     let mut links = 0;
     while let Some(path) = pages.pop() {
@@ -565,8 +569,6 @@ fn the_book_is_live_and_whole() {
     }
     assert!(links > 100, "{links} links");
     in_browser("own-book", Site::of(book), async |page| {
-        go(&page, "").await;
-        shows_run_of(&page, 0, "billing", None, &[]).await;
         go(&page, "locks/redis.html").await;
         page.run("document.querySelector('fence-post').scrollIntoView()", vec![]).await;
         shows_run_of(&page, 0, "redis", None, &[]).await;
@@ -580,5 +582,91 @@ fn the_book_is_live_and_whole() {
                 .any(|link| link.contains("external-api"))
         })
         .await;
+    });
+}
+
+/// The first verdict answers a quiz. The search for damage waits for the reader.
+#[test]
+fn a_figure_searches_only_when_it_is_used() {
+    in_browser("embeds-unasked", html(), async |page| {
+        go(&page, "").await;
+        let add = "document.body.innerHTML = '<fence-post story=billing></fence-post>';
+            window.tones = [];
+            addEventListener('fencepost-verdict', ({ detail }) => tones.push([detail.tone, detail.assessment.data_text]));
+            return new Promise((after) => setTimeout(after, 4000))";
+        page.run(add, vec![]).await;
+        shows_run_of(&page, 0, "billing", None, &[]).await;
+        let first = json!(["good", played("billing", None, &[]).headline.data]);
+        let tones = page.run("return tones", vec![]).await;
+        assert!(
+            tones
+                .as_array()
+                .is_some_and(|tones| !tones.is_empty() && tones.iter().all(|tone| *tone == first)),
+            "{tones}"
+        );
+        page.press(Pointer::Mouse, place_in(&page, 0, ".verdict-icon").await.middle()).await;
+        page.release(Pointer::Mouse).await;
+        page.wait_for("the search", &false, async || text_in(&page, 0, ".verdict-outlook").await.is_empty())
+            .await;
+    });
+}
+
+#[test]
+fn the_parts_of_a_link_apply_to_an_own_document() {
+    in_browser("embeds-own-at", html(), async |page| {
+        go(&page, "").await;
+        let add = "document.body.innerHTML = '<fence-post at=5s variant=fenced></fence-post>';
+            document.body.firstChild.setAttribute('document', arguments[0])";
+        page.run(add, vec![scenario::FIRST_STORY.text.into()]).await;
+        shows_run_of(&page, 0, "kleppmann-gc-pause", Some("fenced"), &[]).await;
+        assert_eq!(page.number("return document.body.firstChild.at_us").await, 5e6);
+    });
+}
+
+#[test]
+fn a_scaled_figure_keeps_its_height_and_a_swipe_moves_no_fault() {
+    in_browser("embeds-swipe", html(), async |page| {
+        go(&page, "").await;
+        let add = "document.body.innerHTML = '<div><fence-post story=kleppmann-gc-pause></fence-post></div><div></div>';
+            document.body.lastChild.style.height = '2000px'";
+        page.run(add, vec![]).await;
+        shows_run_of(&page, 0, "kleppmann-gc-pause", None, &[]).await;
+        let (x, y) = place_in(&page, 0, "[data-fault='gc']").await.middle();
+        page.press(Pointer::Finger, (x, y)).await;
+        page.move_pointer(Pointer::Finger, (x, y), (x + 4.0, y - 6.0), 2).await;
+        page.move_pointer(Pointer::Finger, (x + 4.0, y - 6.0), (x + 4.0, y - 150.0), 8).await;
+        page.release(Pointer::Finger).await;
+        let link = page.run("return document.querySelector('fence-post').link", vec![]).await;
+        assert!(link.as_str().is_some_and(|link| !link.contains("&=")), "{link}");
+        let scale = "const figure = document.querySelector('fence-post'), before = figure.offsetHeight;
+            figure.parentElement.style.transform = 'scale(1.48)';
+            return new Promise((after) => setTimeout(() => after(figure.offsetHeight - before), 1000))";
+        assert_eq!(page.number(scale).await, 0.0);
+    });
+}
+
+/// Also those that have never been in view, and on a dark page.
+#[test]
+fn all_figures_are_printed_as_light_pictures() {
+    in_browser("embeds-print", html(), async |page| {
+        page.prefer("dark").await;
+        go(&page, "").await;
+        page.run("document.body.innerHTML = '<fence-post story=redis></fence-post>'.repeat(5)", vec![]).await;
+        shows_run_of(&page, 0, "redis", None, &[]).await;
+        page.run("dispatchEvent(new Event('beforeprint'))", vec![]).await;
+        for nth in 0..5 {
+            assert_eq!(
+                text_in(&page, nth, ".printed .fp-summary").await,
+                played("redis", None, &[]).focus.summary
+            );
+        }
+        if page.browser == crate::browser::Browser::Chromium {
+            page.devtools("Emulation.setEmulatedMedia", json!({ "media": "print", "features": [{ "name": "prefers-color-scheme", "value": "dark" }] })).await;
+            let seen = "const root = document.querySelector('fence-post').shadowRoot;
+                return [getComputedStyle(root.querySelector('.fp-card')).backgroundColor, root.querySelector('#play').checkVisibility()]";
+            assert_eq!(page.run(seen, vec![]).await, json!(["rgb(251, 250, 247)", false]));
+        }
+        page.run("dispatchEvent(new Event('afterprint'))", vec![]).await;
+        assert_eq!(text_in(&page, 0, ".printed").await, "");
     });
 }

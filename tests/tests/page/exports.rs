@@ -7,13 +7,16 @@ use document::Document;
 use fantoccini::key::Key;
 use fencepost_tests::{case, played};
 use kernel::SimTime;
+use scenario::link::Link;
 use scenario::why::otherwise;
 use scenario::{Run, report, simulate};
 use serde_json::json;
-use timeline::svg::{SvgOptions, framed_svg, svg};
+use timeline::svg::{SvgOptions, animated_svg, framed_svg, svg, with_link};
 use timeline::{Frame, View};
 
+use crate::accessibility::findings;
 use crate::driver::{on_page, workspace};
+use crate::importing::paste;
 use crate::page::Page;
 
 const MENU: &str = "#export";
@@ -64,10 +67,18 @@ fn picture(run: &Run) -> String {
     framed_svg(run, &SvgOptions::default(), &Frame::of(&run.focus))
 }
 
+/// File name of the scenario `billing`.
+const NAME: &str = "etcd-a-nightly-billing-job";
+
+/// Adds the link to a form of `billing` to a picture.
+fn carrying(picture: &str, variant: Option<&str>, document: &Document) -> String {
+    with_link(picture, &Link::to("billing", variant, &case("billing", variant).document, document).fragment())
+}
+
 /// Returns a document's exports by file extension, generated natively.
-fn files(document: &Document, run: &Run) -> [(&'static str, String); 5] {
+fn files(variant: Option<&str>, document: &Document, run: &Run) -> [(&'static str, String); 5] {
     [
-        ("svg", picture(run)),
+        ("svg", carrying(&picture(run), variant, document)),
         ("md", report::markdown(run, &otherwise(document, run))),
         ("mmd", report::mermaid(run)),
         ("json", report::json_text(run, &otherwise(document, run), false)),
@@ -75,30 +86,31 @@ fn files(document: &Document, run: &Run) -> [(&'static str, String); 5] {
     ]
 }
 
-/// Each file has the expected content. Its name contains the story, the variant, and "edited" after
-/// an edit.
+/// Each file has the expected content. Its name has the words of the title, and the variant.
 #[test]
 fn every_file_is_what_the_command_line_makes() {
     on_page("exports", async |page| {
         let downloads = Downloads::of(&page, "files").await;
         let story = case("billing", None);
-        for (word, expected) in files(&story.document, &story.run()) {
-            downloads.holds(&page, word, &format!("billing.{word}"), &expected).await;
+        for (word, expected) in files(None, &story.document, &story.run()) {
+            downloads.holds(&page, word, &format!("{NAME}.{word}"), &expected).await;
         }
         page.choose_variant("unfenced").await;
         page.shows_run_of("billing", Some("unfenced"), &[]).await;
         let variant = case("billing", Some("unfenced"));
-        for (word, expected) in files(&variant.document, &variant.run()) {
-            downloads.holds(&page, word, &format!("billing-unfenced.{word}"), &expected).await;
+        for (word, expected) in files(Some("unfenced"), &variant.document, &variant.run()) {
+            downloads.holds(&page, word, &format!("{NAME}-unfenced.{word}"), &expected).await;
         }
         page.choose_variant("").await;
         page.click("#fence-switch").await;
         let mut edited = story.document.clone();
         edited.set("store.billing.kind", "unfenced").expect("the fence can be switched off");
         let scenario = edited.scenario().expect("the document is valid");
-        let expected = picture(&simulate(&scenario));
+        let expected = carrying(&picture(&simulate(&scenario)), None, &edited);
         page.keys("body", "0").await;
-        downloads.holds(&page, "svg", "billing-edited.svg", &expected).await;
+        let name = format!("{NAME}.svg");
+        fs::remove_file(downloads.0.join(&name)).expect("the file exists");
+        downloads.holds(&page, "svg", &name, &expected).await;
     });
 }
 
@@ -126,9 +138,9 @@ fn the_picture_is_what_is_in_view_and_a_png_is_not_blank() {
             page.wait_for("the theme", &scheme.to_owned(), async || page.attr("html", "data-theme").await)
                 .await;
             press(&page, "save png").await;
-            page.wait_for("the PNG", &expected, async || size(&downloads.read("billing.png"))).await;
-            let png = downloads.read("billing.png");
-            fs::remove_file(downloads.0.join("billing.png")).expect("the file exists");
+            page.wait_for("the PNG", &expected, async || size(&downloads.read(&format!("{NAME}.png")))).await;
+            let png = downloads.read(&format!("{NAME}.png"));
+            fs::remove_file(downloads.0.join(format!("{NAME}.png"))).expect("the file exists");
             // The corner above the title has the background colour, and the picture has many
             // colours.
             let seen = pixels(&page, &png).await;
@@ -145,7 +157,14 @@ fn the_picture_is_what_is_in_view_and_a_png_is_not_blank() {
         let view = View { from: SimTime::from_millis(from), to: SimTime::from_millis(from + 30_000) };
         let closer = svg(&run, &SvgOptions { view: Some(view), ..SvgOptions::default() });
         assert_ne!(closer, svg(&run, &SvgOptions::default()));
-        downloads.holds(&page, "svg", "billing.svg", &closer).await;
+        downloads
+            .holds(
+                &page,
+                "svg",
+                &format!("{NAME}.svg"),
+                &carrying(&closer, None, &case("billing", None).document),
+            )
+            .await;
     });
 }
 
@@ -186,8 +205,9 @@ fn the_menu_works_by_keyboard_and_copies() {
         let take = "window.taken = []; navigator.clipboard.writeText = text => (window.taken.push(text), Promise.resolve())";
         page.run(take, vec![]).await;
         let story = case("billing", None);
-        for (word, expected) in files(&story.document, &story.run()) {
+        for (word, expected) in files(None, &story.document, &story.run()) {
             press(&page, &format!("copy {word}")).await;
+            let expected = if word == "mmd" { format!("```mermaid\n{expected}```\n") } else { expected };
             let last = "return window.taken.pop() === arguments[0]";
             page.wait_for(word, &json!(true), async || page.run(last, vec![expected.as_str().into()]).await)
                 .await;
@@ -249,7 +269,7 @@ fn the_page_works_as_a_single_file() {
         let edits = [("store.billing.kind", "unfenced")];
         page.shows_run_of("billing", None, &edits).await;
         press(&page, "save html").await;
-        let name = "billing-edited.html";
+        let name = &format!("{NAME}.html");
         page.wait_for("the file", &true, async || downloads.read(name).ends_with(b"</script>")).await;
         let file = downloads.0.join(name);
         page.client.goto(&format!("file://{}", file.display())).await.expect("the file opens");
@@ -260,5 +280,67 @@ fn the_page_works_as_a_single_file() {
         let text = String::from_utf8(downloads.read(name)).expect("the file is text");
         let title = played("billing", None, &[]).scenario.title;
         assert!(text.contains(&format!("<meta property=\"og:title\" content=\"{title}\">")));
+    });
+}
+
+#[test]
+fn an_exported_picture_opens_its_scenario() {
+    on_page("export-reopen", async |page| {
+        let mut document = case("billing", Some("unfenced")).document;
+        document.set("fault.a-pause.for", "8s").unwrap();
+        paste(&page, "body", &carrying(&picture(&played("redis", None, &[])), Some("unfenced"), &document))
+            .await;
+        page.shows_run_of("billing", Some("unfenced"), &[("fault.a-pause.for", "8s")]).await;
+        paste(&page, "body", "<svg xmlns='http://www.w3.org/2000/svg'/>").await;
+        page.shown(
+            "the reason",
+            "return document.querySelector('#import-said')?.textContent.includes('no scenario')",
+        )
+        .await;
+    });
+}
+
+/// The dialog copies the figure of the selected fault, the Markdown line of the file that it saves, and a PNG.
+#[test]
+fn share_offers_a_figure_an_animation_and_a_picture() {
+    on_page("export-docs", async |page| {
+        let downloads = Downloads::of(&page, "docs").await;
+        let title = "A <b>bold</b> [title](x) & $& \"more\"";
+        let mut document = case("kleppmann-gc-pause", None).document;
+        let original = document.clone();
+        document.set("title", title).unwrap();
+        let link = Link::to("kleppmann-gc-pause", None, &original, &document);
+        page.open(&format!("#{}&fault=gc", link.fragment())).await;
+        let take = "navigator.clipboard.writeText = async text => { window.taken = text };
+            navigator.clipboard.write = async ([item]) => { window.taken = (await item.getType('image/png')).size > 10000 }";
+        page.run(take, vec![]).await;
+        page.click_in_menu(MENU, "#for-docs-open").await;
+        page.element("#copy-figure:enabled").await;
+        page.screenshot("look-for-docs").await;
+        assert_eq!(findings(&page).await, [""; 0]);
+        let copies = async |button: &str, expected: serde_json::Value| {
+            page.click(button).await;
+            let is_taken =
+                async || page.run("return window.taken === arguments[0]", vec![expected.clone()]).await;
+            page.wait_for(button, &json!(true), is_taken).await;
+        };
+        let mut options = figure::Options::default();
+        options.set("control", "fault.gc.for=1s..18s").unwrap();
+        let mut drawing = figure::Drawing::new(figure::Figure::new(&link, &options).unwrap(), 40).unwrap();
+        copies("#copy-figure", json!(drawing.finish(&figure::Files::Inline).unwrap())).await;
+        let name = "a-b-bold-b-title-x-more.animated.svg";
+        let run = fencepost_tests::run_text(&document.to_toml());
+        let text = r#"A \<b\>bold\</b\> \[title\](x) \& $\& "more""#;
+        copies("#copy-markdown-line", json!(format!("![{text}: {}]({name})", run.focus.summary))).await;
+        copies("#copy-picture", json!(true)).await;
+        page.click("#save-animated").await;
+        let options = SvgOptions { width: 830.0, ..SvgOptions::default() };
+        let animated = with_link(&animated_svg(&run, &options, &Frame::of(&run.focus)), &link.fragment());
+        page.wait_for(name, &true, async || downloads.read(name) == animated.as_bytes()).await;
+
+        page.fill("#figure-control", "lock.tll=1s..2s").await;
+        page.shown("the reason", "return document.querySelector('#figure-said').textContent.includes('ttl')")
+            .await;
+        page.element("#copy-figure:disabled").await;
     });
 }

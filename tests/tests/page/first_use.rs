@@ -190,13 +190,12 @@ fn the_keyboard_is_enough() {
         visitor.acts();
         visitor.page.run("document.activeElement.blur()", vec![]).await;
         visitor.page.keys("body", " ").await;
-        // The playback starts shortly before the pause, which begins at 1 s, and tells what happens.
+        // The playback starts shortly before the write that the fence rejects, and tells what happens.
         visitor
             .page
             .shown("the playback", "return document.querySelector('#playhead').ariaValueNow < 16000")
             .await;
-        let paused = "W1 is paused for 15 s".to_owned();
-        visitor.page.wait_for("the event", &paused, async || visitor.verdict().await).await;
+        visitor.page.says_part("W2 acquires").await;
         visitor.needs_at_most(2);
     });
 }

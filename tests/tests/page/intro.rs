@@ -114,7 +114,7 @@ fn the_first_story_fits_the_screen_of_a_phone() {
             }
             wait_two_frames(&page).await;
             page.screenshot(&format!("phone-{step}")).await;
-            assert_eq!(page.number("return document.scrollingElement.scrollWidth + scrollY").await, 360.0);
+            assert_eq!(page.number("const root = document.scrollingElement; return root.scrollWidth - root.clientWidth + scrollY").await, 0.0);
             let dock = page.seen(".dock").await.y;
             for (css, bottom) in
                 [("#verdict", dock), ("#fence-switch", dock), ("#play", 740.0), ("[data-add]", 740.0)]

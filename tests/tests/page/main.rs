@@ -34,6 +34,7 @@ mod embeds;
 mod exports;
 mod faults;
 mod fence;
+mod figures;
 mod first_use;
 mod focus;
 mod frames;

@@ -157,6 +157,7 @@ impl Page {
 
     /// Scrolls an element into view and returns its position.
     pub(crate) async fn place(&self, css: &str) -> Rect {
+        self.element(css).await;
         let script = "const e = document.querySelector(arguments[0]);
             e.scrollIntoView({ block: 'nearest', behavior: 'instant' });
             const r = e.getBoundingClientRect();

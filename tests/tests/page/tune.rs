@@ -36,12 +36,12 @@ fn the_figures_follow_a_slider_and_open_their_runs() {
         shows_takeover_of(&page, &document).await;
 
         page.click(TAKEOVER).await;
-        page.shown("the run", "return document.title.includes('takeover_crash')").await;
+        page.shown("the run", "return document.title.includes('takeover after a crash')").await;
         assert_eq!(page.attr(TAKEOVER, "aria-current").await, "true");
         page.click("#back-to-scenario").await;
         page.shows_run_of("kubernetes", None, &edits).await;
         page.click("#undo").await;
-        page.shown("the run again", "return document.title.includes('takeover_crash')").await;
+        page.shown("the run again", "return document.title.includes('takeover after a crash')").await;
         page.click("#undo").await;
         page.shows_run_of("kubernetes", None, &edits).await;
     });

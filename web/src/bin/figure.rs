@@ -1,9 +1,10 @@
 //! JavaScript API of the figure, used by `npm/fence-post.js`.
 
 use fencepost_web::Source;
+use figure::Block;
 use js_sys::Function;
-use wasm_bindgen::JsError;
 use wasm_bindgen::prelude::wasm_bindgen;
+use wasm_bindgen::{JsError, JsValue};
 use web_sys::HtmlElement;
 
 fn main() {}
@@ -79,6 +80,45 @@ impl Figure {
     pub fn document(&self) -> String {
         self.0.document()
     }
+}
+
+/// A figure with one control.
+#[wasm_bindgen]
+pub struct ControlFigure(fencepost_web::ControlFigure);
+
+#[wasm_bindgen]
+impl ControlFigure {
+    /// Creates the figure. `options` has a name and a value for each option. Throws if the source or an option is
+    /// invalid.
+    #[wasm_bindgen(constructor)]
+    pub fn new(source: &str, is_block: bool, options: Vec<String>) -> Result<Self, JsError> {
+        let options = block_of(source, options).figure_options();
+        to_js(fencepost_web::ControlFigure::new(source_of(source, is_block), &options)).map(Self)
+    }
+
+    /// Returns the markup of the figure at its start.
+    pub fn html(&self) -> Result<String, JsError> {
+        to_js(self.0.html())
+    }
+
+    /// Returns the frame at a position of the slider; without one, at its start.
+    pub fn frame(&self, position: Option<usize>) -> JsValue {
+        self.0.frame(position)
+    }
+}
+
+/// Returns a link to the scenario of a code block with the options `variant`, `at` and `fault`. `options` is as for
+/// [`ControlFigure::new`]. Throws if the block is invalid.
+#[wasm_bindgen]
+pub fn link_of(source: &str, options: Vec<String>) -> Result<String, JsError> {
+    to_js(block_of(source, options).link().map(|link| link.fragment()))
+}
+
+fn block_of(source: &str, options: Vec<String>) -> Block {
+    let (mut block, mut options) = (Block::default(), options.into_iter());
+    source.clone_into(&mut block.source);
+    block.options = std::iter::from_fn(|| options.next().zip(options.next())).collect();
+    block
 }
 
 fn source_of(source: &str, is_block: bool) -> Source<'_> {

@@ -69,7 +69,7 @@ impl HostEvents {
     }
 }
 
-fn verdict(run: &Run, headline: &Headline) -> Vec<(&'static str, JsValue)> {
+pub(super) fn verdict(run: &Run, headline: &Headline) -> Vec<(&'static str, JsValue)> {
     let assessment = [
         ("data", run.assessment.data.name().into()),
         ("availability", run.assessment.availability.name().into()),
@@ -97,7 +97,7 @@ fn verdict(run: &Run, headline: &Headline) -> Vec<(&'static str, JsValue)> {
     fields
 }
 
-fn object(fields: &[(&str, JsValue)]) -> JsValue {
+pub(super) fn object(fields: &[(&str, JsValue)]) -> JsValue {
     let object = Object::new();
     for (name, value) in fields {
         let _ = Reflect::set(&object, &(*name).into(), value);

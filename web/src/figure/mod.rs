@@ -1,6 +1,7 @@
 //! The figure that other pages embed: verdict, timeline and controls of a run. The figures of a
 //! page share one WebAssembly instance, and each has its own session.
 
+mod control;
 mod host_events;
 mod view;
 
@@ -19,6 +20,7 @@ use web_sys::HtmlElement;
 use crate::state::search::Goal;
 use crate::state::session::OpenRequest;
 use crate::ui::theme::Theme;
+pub use control::ControlFigure;
 use host_events::HostEvents;
 use view::Handles;
 
@@ -32,11 +34,15 @@ pub enum Source<'a> {
 }
 
 impl Source<'_> {
+    fn link(self) -> Result<Link, String> {
+        match self {
+            Self::Link(link) => Link::parse(link),
+            Self::Block(block) => Link::from_embed(block),
+        }
+    }
+
     fn open(self) -> Result<OpenRequest, String> {
-        OpenRequest::of(&match self {
-            Self::Link(link) => Link::parse(link)?,
-            Self::Block(block) => Link::from_embed(block)?,
-        })
+        OpenRequest::of(&self.link()?)
     }
 }
 

@@ -23,6 +23,7 @@ use crate::state::tune::Tuner;
 use crate::state::zoom::Zoom;
 use crate::timeline::{OutcomeCaption, Timeline, TimelineContext, TimelineSource};
 use crate::ui::buttons::Toggle;
+use crate::ui::signal::SetIfChanged as _;
 use crate::ui::theme::{self, Theme};
 
 /// Handles for the figure's JavaScript API.
@@ -56,7 +57,9 @@ pub(super) fn figure(
     let timeline = TimelineContext::new(TimelineSource::of(session, alone, None.into()), session, zoom);
     provide_context(timeline);
     provide_context(Outcomes::new(session, timeline.timing_path()));
-    let conclusion = Conclusion::new(session);
+    let is_used = RwSignal::new(false);
+    let conclusion =
+        Conclusion::on_demand(session, Some(Signal::derive(move || is_used.get() || session.is_edited())));
     provide_context(conclusion);
     host_events.follow(session, playback, conclusion);
     let shows_now = RwSignal::new(false);
@@ -65,7 +68,8 @@ pub(super) fn figure(
     let is_tune = Memo::new(move |_| shows_tune.get());
     let pressed = move |event: ev::KeyboardEvent| keys::pressed(&event, session, playback, zoom, None);
     let seen = view! {
-        <div class="figure-parts" class:asking=move || session.hides_result() on:keydown=pressed>
+        <div class="figure-parts" class:asking=move || session.hides_result() on:keydown=pressed
+            on:click=move |_| is_used.set_if_changed(true)>
             <Verdict />
             <Rejection />
             <div class="figure-pictures">

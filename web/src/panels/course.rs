@@ -7,6 +7,9 @@ use crate::state::catalog::title_of;
 use crate::state::lesson::Lesson;
 use crate::ui::dialog::{Dialog, DialogHandle};
 
+/// Address of the book, whose front page is the essay.
+pub(super) const ESSAY: &str = "docs/";
+
 #[component]
 pub(super) fn Course(handle: DialogHandle) -> impl IntoView {
     let lesson = Lesson::from_context();
@@ -27,6 +30,7 @@ pub(super) fn Course(handle: DialogHandle) -> impl IntoView {
         <Dialog id="course" title="Course" handle>
             <p class="hint">{format!("{} lessons with questions, about an hour in all. The first one needs no knowledge of locks.", COURSE.len())}</p>
             <ol>{COURSE.into_iter().map(row).collect_view()}</ol>
+            <p>"To read instead: the essay "<a href=ESSAY>"Leases and fencing tokens"</a>", about 12 minutes."</p>
         </Dialog>
     }
 }

@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 
-use crate::panels::course::Course;
+use crate::panels::course::{Course, ESSAY};
 use crate::panels::export::Share;
 use crate::panels::gallery::Gallery;
 use crate::panels::new_scenario::{NewDialog, NewScenario};
@@ -46,6 +46,7 @@ pub(crate) fn Header() -> impl IntoView {
                 <Share />
                 <Menu id="more" label="⋯" name="More">
                     {ways_in(true)}
+                    <a id="essay" class="chip" href=ESSAY>"Essay: leases and fencing tokens"</a>
                     <Reset />
                     <TabButton tab=Tab::History />
                     <TabButton tab=Tab::Editor />

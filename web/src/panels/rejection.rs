@@ -1,6 +1,5 @@
 //! Messages to the user: why an edit or a link was rejected, and short notices.
 
-use document::text::capitalised;
 use leptos::ev;
 use leptos::prelude::*;
 
@@ -19,7 +18,7 @@ pub(crate) fn Rejection() -> impl IntoView {
         session.link_problem.set(None);
     };
     let text = Memo::new(move |_| {
-        let of_link = |why: String| format!("This is not your link's scenario. {}", capitalised(&why));
+        let of_link = |why: String| format!("This is not your link's scenario: {why}");
         session
             .rejection
             .get()

@@ -2,9 +2,9 @@
 //! simulates when the document has not changed for a moment.
 
 use document::Document;
-use explore::{LongerRun, Safety, SafetySearch, examined, with_safety};
+use explore::{LongerRun, Safety, SafetySearch, examined, tone_of_run, with_safety};
 use leptos::prelude::*;
-use scenario::{Data, Headline, Run};
+use scenario::{Data, Headline, Run, Tone};
 
 use crate::state::search::{INPUTS_MAX, Report, Task, Ticket, submit};
 use crate::state::session::Session;
@@ -29,6 +29,12 @@ pub(crate) struct Conclusion {
 
 impl Conclusion {
     pub(crate) fn new(session: Session) -> Self {
+        Self::on_demand(session, None)
+    }
+
+    /// With `is_wanted`, the search for damage waits until that is true, and the tone is that of the run alone until
+    /// the search has ended.
+    pub(crate) fn on_demand(session: Session, is_wanted: Option<Signal<bool>>) -> Self {
         let subject =
             Memo::new(move |_| session.document.with(|checked| SafetySearch::subject(&checked.document)));
         let examined: RwSignal<Option<(Shared<Run>, Headline)>> = RwSignal::new(None);
@@ -37,14 +43,19 @@ impl Conclusion {
             let run = session.run.get();
             let known = examined.get().filter(|(of, _)| *of == run);
             let headline = known.map_or_else(|| run.headline.clone(), |(_, headline)| headline);
-            with_safety(&run, headline, &safety_of(subject, safety))
+            match safety_of(subject, safety) {
+                Safety::Unknown if is_wanted.is_some() && headline.tone == Tone::Plain => {
+                    Headline { tone: tone_of_run(&run), ..headline }
+                }
+                safety => with_safety(&run, headline, &safety),
+            }
         });
         let search = StoredValue::new_local(None);
         let this = Self { session, headline, subject, examined, search, safety };
         let idle = Debounce::new(IDLE_MS);
         Effect::new(move || {
-            let run = session.run.get();
-            idle.call(move || this.examine(run));
+            let (run, searches) = (session.run.get(), is_wanted.is_none_or(|is_wanted| is_wanted.get()));
+            idle.call(move || this.examine(run, searches));
         });
         this
     }
@@ -93,13 +104,13 @@ impl Conclusion {
             && self.session.progress.get_untracked().is_none()
     }
 
-    fn examine(self, run: Shared<Run>) {
+    fn examine(self, run: Shared<Run>, searches: bool) {
         if !self.is_current(&run) || run.inputs_taken > INPUTS_MAX {
             return;
         }
         let headline = measure("causes", || examined(&run));
         self.examined.set(Some((run.clone(), headline)));
-        if run.assessment.data == Data::Intact {
+        if searches && run.assessment.data == Data::Intact {
             self.search();
         }
     }

@@ -7,10 +7,12 @@ use document::{Document, decode};
 use import::{BYTES_MAX, Error, Import, Reader};
 use leptos::prelude::*;
 use leptos::task::spawn_local;
+use scenario::link::Link;
+use timeline::svg::link_in;
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{Blob, FileList};
 
-use crate::state::session::Session;
+use crate::state::session::{OpenRequest, Session};
 use crate::state::tab::{OpenTab, Tab};
 use crate::ui::download::blob;
 use crate::ui::shared::Shared;
@@ -53,6 +55,8 @@ impl From<Error> for Failure {
 
 enum Content {
     Scenario(String),
+    /// The link in an exported picture.
+    Link(OpenRequest),
     Import(Import),
     Cancelled,
 }
@@ -116,6 +120,11 @@ impl Importer {
             return Err(Error::TooLarge.into());
         }
         if let [only] = inputs
+            && let Some(link) = link_in_picture(&part(only, 0, PART_BYTES).await?)
+        {
+            return link.map(Content::Link);
+        }
+        if let [only] = inputs
             && total <= FILE_BYTES_MAX as u64
             && let Some(text) = scenario_in(&part(only, 0, total).await?)
         {
@@ -144,6 +153,11 @@ impl Importer {
                 self.session.notice.set(Some("Scenario opened.".to_owned()));
                 self.tabs.show(Tab::Now);
             }
+            Ok(Content::Link(opened)) => {
+                self.session.switch_to(opened);
+                self.session.notice.set(Some("Scenario opened.".to_owned()));
+                self.tabs.show(Tab::Why);
+            }
             Ok(Content::Import(import)) => {
                 self.session.open_new(&import.document);
                 let about = self.session.document.read_untracked().scenario.about.clone();
@@ -161,6 +175,16 @@ async fn part((name, blob): &Input, from: u64, until: u64) -> Result<Vec<u8>, Fa
     let part = blob.slice_with_f64_and_f64(from as f64, until as f64).map_err(unreadable)?;
     let buffer = JsFuture::from(part.array_buffer()).await.map_err(unreadable)?;
     Ok(js_sys::Uint8Array::new(&buffer).to_vec())
+}
+
+/// Returns the scenario in the beginning of an SVG file; `None` for other text.
+fn link_in_picture(bytes: &[u8]) -> Option<Result<OpenRequest, Failure>> {
+    let text = String::from_utf8_lossy(bytes);
+    let is_picture =
+        text.trim_start_matches('\u{feff}').trim_start().starts_with('<') && text.contains("<svg");
+    let link = link_in(&text).ok_or_else(|| "this picture carries no scenario".to_owned());
+    let opened = is_picture.then(|| OpenRequest::of(&Link::parse(&link?)?))?;
+    Some(opened.map_err(|why| Failure::Other(format!("{}.", capitalised(&why)))))
 }
 
 /// Returns the text of a valid scenario document, or the problems of an invalid one; `None` for other text.

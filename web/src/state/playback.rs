@@ -88,7 +88,7 @@ impl Playback {
         match changed.filter(|changed| *changed < self.session.end()) {
             Some(changed) => {
                 let lead = run.focus.to.since(run.focus.from).scaled(1, 10);
-                SimTime::ZERO + changed.since(SimTime::ZERO).saturating_sub(lead)
+                changed.saturating_sub(lead)
             }
             None if at == decisive_instant(&run) => run.focus.from,
             None if at >= self.session.end() => SimTime::ZERO,

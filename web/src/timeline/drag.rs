@@ -120,7 +120,10 @@ impl PointerHandler {
         if let Gesture::Drag(_) | Gesture::Scrub = gesture {
             self.capture(event);
         }
-        self.set_gesture(gesture);
+        self.set_gesture(match gesture {
+            Gesture::Drag(drag) => Gesture::Drag(Drag { is_touch: coarse, ..drag }),
+            gesture => gesture,
+        });
     }
 
     fn capture(&self, event: &PointerEvent) {

@@ -20,6 +20,8 @@ pub(super) struct Drag {
     pub(super) held: i64,
     /// True once the pointer has begun to move sideways, and up or down.
     pub(super) has_moved: (bool, bool),
+    /// True for a finger. It may be about to scroll the page.
+    pub(super) is_touch: bool,
     /// State of the edit history after the first move.
     pub(super) history_version: Option<u32>,
 }
@@ -32,6 +34,7 @@ impl Drag {
             from,
             held: scale.micros_at(from.x),
             has_moved: (false, false),
+            is_touch: false,
             history_version: None,
         }
     }
@@ -46,17 +49,21 @@ impl Drag {
     ) -> Vec<Edit> {
         let (right, up) = (at.x - self.from.x, self.from.y - at.y);
         let micros = scale.micros_at(at.x) - self.held;
-        self.has_moved.0 |= if self.skew.is_some() { right.abs() > SKEW_SLACK } else { micros != 0 };
-        self.has_moved.1 |= up.abs() > SKEW_SLACK;
+        self.has_moved.0 |= match self.skew {
+            Some(_) => right.abs() > SLACK,
+            None if self.is_touch => right.abs() > SLACK.max(up.abs()),
+            None => micros != 0,
+        };
+        self.has_moved.1 |= up.abs() > SLACK;
         let start = self.has_moved.0.then(|| self.what.moved(micros, scale, snaps_to, outcomes));
         let size = self.skew.as_ref().filter(|_| self.has_moved.1).map(|skew| skew.moved(up));
         start.into_iter().chain(size).flatten().collect()
     }
 }
 
-/// Distance in pixels that a drag of a clock skew must go in a direction before that direction counts. So a drag
-/// up does not change the start.
-const SKEW_SLACK: f64 = 6.0;
+/// Distance in pixels that a finger, or a drag of a clock skew, must go in a direction before that direction counts.
+/// So a move up does not change the start.
+const SLACK: f64 = 6.0;
 
 #[derive(Clone)]
 pub(super) enum DragTarget {

@@ -39,9 +39,7 @@ pub(super) fn Playhead(main: bool) -> impl IntoView {
         let now = at.get_untracked();
         match event.key().as_str() {
             "ArrowRight" | "ArrowUp" => session.seek(now + step),
-            "ArrowLeft" | "ArrowDown" => {
-                session.seek(SimTime::ZERO + now.since(SimTime::ZERO).saturating_sub(step))
-            }
+            "ArrowLeft" | "ArrowDown" => session.seek(now.saturating_sub(step)),
             "PageUp" => session.step(true),
             "PageDown" => session.step(false),
             "Home" => session.seek(SimTime::ZERO),

@@ -11,17 +11,19 @@ pub(crate) struct DialogHandle {
     node: NodeRef<html::Dialog>,
     /// Number of times that the dialog was opened.
     pub(crate) openings: RwSignal<u32>,
+    pub(crate) is_shown: RwSignal<bool>,
 }
 
 impl DialogHandle {
     pub(crate) fn new() -> Self {
-        Self { node: NodeRef::new(), openings: RwSignal::new(0) }
+        Self { node: NodeRef::new(), openings: RwSignal::new(0), is_shown: RwSignal::new(false) }
     }
 
     pub(crate) fn open(self) {
         // Cannot fail: the dialog is in the page and closed.
         let _ = self.node.get_untracked().map(|dialog| dialog.show_modal());
         self.openings.update(|openings| *openings += 1);
+        self.is_shown.set(true);
     }
 
     pub(crate) fn close(self) {
@@ -50,7 +52,8 @@ pub(crate) fn Dialog(
         }
     };
     view! {
-        <dialog id=id class="dialog" aria-labelledby=format!("{id}-title") node_ref=handle.node on:click=click>
+        <dialog id=id class="dialog" aria-labelledby=format!("{id}-title") node_ref=handle.node on:click=click
+            on:close=move |_| handle.is_shown.set(handle.is_open())>
             <div class="dialog-content">
                 <div class="dialog-head">
                     <h2 id=format!("{id}-title") tabindex="-1" autofocus>{title}</h2>

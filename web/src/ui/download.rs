@@ -1,8 +1,9 @@
 //! Downloads and the clipboard.
 
 use crate::ui::timer::after;
+use js_sys::{Array, Reflect};
 use leptos::prelude::{document, window};
-use wasm_bindgen::JsCast as _;
+use wasm_bindgen::{JsCast as _, JsValue};
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{Blob, BlobPropertyBag, HtmlAnchorElement, Url};
 
@@ -10,7 +11,7 @@ use web_sys::{Blob, BlobPropertyBag, HtmlAnchorElement, Url};
 pub(crate) fn blob(text: &str, media_type: &str) -> Option<Blob> {
     let options = BlobPropertyBag::new();
     options.set_type(media_type);
-    Blob::new_with_str_sequence_and_options(&js_sys::Array::of1(&text.into()), &options).ok()
+    Blob::new_with_str_sequence_and_options(&Array::of1(&text.into()), &options).ok()
 }
 
 /// Downloads a blob as a file with this name.
@@ -28,9 +29,29 @@ pub(crate) fn save(blob: &Blob, name: &str) {
 
 /// Copies a text to the clipboard. Returns false if the browser blocks that.
 pub(crate) async fn copied(text: &str) -> bool {
-    let clipboard = js_sys::Reflect::get(&window().navigator(), &"clipboard".into()).ok();
-    if clipboard.is_none_or(|clipboard| clipboard.is_undefined()) {
-        return false;
+    has_clipboard() && JsFuture::from(window().navigator().clipboard().write_text(text)).await.is_ok()
+}
+
+/// Copies a PNG to the clipboard. Returns false if the browser blocks that.
+pub(crate) async fn copied_png(png: impl Future<Output = Option<Blob>> + 'static) -> bool {
+    // The clipboard gets a promise, because Safari allows the call only directly after the click.
+    let png =
+        wasm_bindgen_futures::future_to_promise(async { png.await.map(Into::into).ok_or(JsValue::NULL) });
+    let write = || {
+        let parts = js_sys::Object::new();
+        Reflect::set(&parts, &"image/png".into(), &png).ok()?;
+        let item: js_sys::Function =
+            Reflect::get(&window(), &"ClipboardItem".into()).ok()?.dyn_into().ok()?;
+        let item = Reflect::construct(&item, &Array::of1(&parts)).ok()?;
+        has_clipboard().then(|| JsFuture::from(window().navigator().clipboard().write(&Array::of1(&item))))
+    };
+    match write() {
+        Some(written) => written.await.is_ok(),
+        None => false,
     }
-    JsFuture::from(window().navigator().clipboard().write_text(text)).await.is_ok()
+}
+
+/// Only secure pages have a clipboard.
+fn has_clipboard() -> bool {
+    Reflect::get(&window().navigator(), &"clipboard".into()).is_ok_and(|clipboard| !clipboard.is_undefined())
 }

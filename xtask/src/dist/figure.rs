@@ -26,7 +26,7 @@ const PROGRAM: Wasm = Wasm {
 };
 
 /// Parts of the style sheet, in order.
-const STYLES: [&str; 12] = [
+const STYLES: [&str; 13] = [
     "styles/figure.css",
     "tokens.css",
     "styles/base.css",
@@ -39,6 +39,7 @@ const STYLES: [&str; 12] = [
     "styles/legend.css",
     "styles/charts.css",
     "styles/tune.css",
+    "../crates/figure/assets/fencepost-figure.css",
 ];
 /// Files of `npm/` that a page with figures requests.
 const SCRIPTS: [&str; 5] = ["fence-post.js", "blocks.js", "frame.html", "frame.css", "frame.js"];
@@ -54,6 +55,9 @@ pub(super) fn build(project: &Project, toolbox: &Toolbox, into: &Path) -> Result
     write(&script, &add_style(&read(&script)?, &style)?)?;
     for name in SCRIPTS {
         write(&into.join(name), &read(&project.root.join("npm").join(name))?)?;
+    }
+    for name in ["fencepost-figure.js", "fencepost-figure.css"] {
+        write(&into.join(name), &read(&project.root.join("crates/figure/assets").join(name))?)?;
     }
     Ok(())
 }

@@ -22,6 +22,19 @@ const FEATURES: [&str; 7] = [
     "--enable-simd",
 ];
 
+/// No inlining in wasm-opt: inlining makes a module smaller, but larger when compressed. The page has the same
+/// settings (`index.html`).
+const SMALL: [&str; 8] = [
+    "--always-inline-max-function-size",
+    "0",
+    "--flexible-inline-max-function-size",
+    "0",
+    "--one-caller-inline-max-function-size",
+    "0",
+    "--strip-debug",
+    "--strip-producers",
+];
+
 /// A WebAssembly module of the npm package.
 pub(crate) struct Wasm {
     /// Arguments for cargo that select the crate and its target.
@@ -62,7 +75,7 @@ impl Wasm {
             return Ok(());
         }
         let wasm = folder.join(format!("{}_bg.wasm", self.name));
-        let opt = toolbox.program(project, "wasm-opt").args(FEATURES).args(self.opt);
+        let opt = toolbox.program(project, "wasm-opt").args(FEATURES).args(SMALL).args(self.opt);
         run(opt.arg(&wasm).arg("-o").arg(&wasm))
     }
 }

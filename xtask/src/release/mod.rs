@@ -1,6 +1,7 @@
 //! `cargo xtask release`: builds all files that a release publishes into one folder.
 
 mod binary;
+mod site;
 
 use std::fs;
 use std::path::Path;
@@ -58,17 +59,23 @@ fn crates(project: &Project, into: &Path) -> Result<()> {
 
 /// Builds the npm package and the site: the page, and the book in `docs`.
 fn site_and_npm_package(project: &Project, into: &Path) -> Result<()> {
+    let address = site::address(&fs::read_to_string(project.root.join("Cargo.toml"))?)?;
     let toolbox = setup::ensure(project, &Tool::SITE)?;
     let command = crate::artifacts::command_line(project)?;
     dist::build(project, &toolbox)?;
     dist::test(project, &command)?;
     add(&dist::packed(project), &into.join(format!("fencepost-npm-{VERSION}.tgz")))?;
-    book::build(project, &toolbox, &project.package(), &command)?;
+    book::build(project, &toolbox, &project.package(), &command, Some(address.as_deref().unwrap_or("../")))?;
     page::build(project, &toolbox)?;
     download_size::report(&project.dist())?;
     let site = into.join("site");
     copy(&project.dist(), &site)?;
-    copy(&project.book(), &site.join("docs"))
+    copy(&project.book(), &site.join("docs"))?;
+    match address {
+        Some(address) => site::complete_previews(&site, &address)?,
+        None => log::line("      `site` in Cargo.toml is empty: links to this site get no preview image"),
+    }
+    Ok(())
 }
 
 fn add(file: &Path, to: &Path) -> Result<()> {

@@ -16,7 +16,7 @@ struct Layer {
     below: &'static [&'static str],
 }
 
-const LAYERS: [Layer; 16] = [
+const LAYERS: [Layer; 17] = [
     Layer { name: "kernel", dir: "crates/kernel", below: &["derive"] },
     Layer { name: "raft", dir: "crates/raft", below: &["kernel"] },
     Layer { name: "locks", dir: "crates/locks", below: &["kernel", "raft"] },
@@ -31,11 +31,16 @@ const LAYERS: [Layer; 16] = [
     },
     Layer { name: "explore", dir: "crates/explore", below: &["kernel", "document", "scenario"] },
     Layer { name: "timeline", dir: "crates/timeline", below: &["kernel", "actors", "document", "scenario"] },
+    Layer {
+        name: "figure",
+        dir: "crates/figure",
+        below: &["kernel", "document", "scenario", "explore", "timeline"],
+    },
     Layer { name: "import", dir: "crates/import", below: &["kernel", "document", "scenario"] },
     Layer {
         name: "cli",
         dir: "crates/cli",
-        below: &["kernel", "document", "scenario", "explore", "timeline", "import"],
+        below: &["kernel", "document", "scenario", "explore", "timeline", "figure", "import"],
     },
     Layer { name: "servers", dir: "crates/servers", below: &[] },
     Layer {
@@ -45,11 +50,15 @@ const LAYERS: [Layer; 16] = [
             "kernel", "locks", "stores", "actors", "document", "scenario", "explore", "timeline", "servers",
         ],
     },
-    Layer { name: "headless", dir: "crates/headless", below: &["document", "scenario", "explore", "import"] },
+    Layer {
+        name: "headless",
+        dir: "crates/headless",
+        below: &["document", "scenario", "explore", "timeline", "figure", "import"],
+    },
     Layer {
         name: "web",
         dir: "web",
-        below: &["kernel", "document", "scenario", "explore", "timeline", "import"],
+        below: &["kernel", "document", "scenario", "explore", "timeline", "figure", "import"],
     },
 ];
 

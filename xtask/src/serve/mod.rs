@@ -87,7 +87,10 @@ fn answer(request: Request, dist: &Path) -> io::Result<()> {
     if !matches!(request.method(), Method::Get | Method::Head) {
         return request.respond(text(405, "method not allowed\n"));
     }
-    match files::find_file(dist, request.url()) {
+    // The book is beside the served folder, once it is built.
+    let book = dist.with_file_name("book");
+    let in_book = request.url().strip_prefix("/docs").filter(|url| url.starts_with('/') && book.exists());
+    match in_book.map_or_else(|| files::find_file(dist, request.url()), |url| files::find_file(&book, url)) {
         Answer::File { bytes, mime } => {
             let response =
                 Response::from_data(bytes).with_header(header("Content-Type", mime)).with_header(no_cache());

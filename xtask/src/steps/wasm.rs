@@ -54,7 +54,7 @@ pub(super) fn page(context: &Context<'_>) -> Result<()> {
 pub(super) fn book(context: &Context<'_>) -> Result<()> {
     let package = context.project.package();
     let command = native::command_line(context)?;
-    book::build(context.project, context.toolbox, &package, &command)?;
+    book::build(context.project, context.toolbox, &package, &command, None)?;
     book::examples(context.project, context.toolbox, &package, &command)
 }
 

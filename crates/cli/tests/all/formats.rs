@@ -131,3 +131,36 @@ fn a_png_is_not_for_a_terminal() {
     assert!(told.contains("error: cannot write a PNG to a terminal; use --output FILE"), "{told}");
     assert_eq!(ran.status.code(), Some(2));
 }
+
+#[test]
+fn a_picture_carries_its_scenario_and_can_be_animated() {
+    for animated in [&[][..], &["--animated"]] {
+        let args = ["run", "billing", "--format", "svg", "--variant", "unfenced", "--set", "lock.ttl=12s"];
+        let picture = good(&[&args, animated].concat());
+        let link = scenario::link::Link::parse(&timeline::svg::link_in(&picture).unwrap()).unwrap();
+        let document = link.document().unwrap();
+        assert_eq!(
+            ["lock.ttl", "store.billing.kind"].map(|path| document.get(path).unwrap()),
+            ["12s", "unfenced"]
+        );
+        let moves = picture.split_once("@media (prefers-reduced-motion: no-preference)");
+        assert_eq!(
+            moves.is_some_and(|(before, after)| !before.contains("animation") && after.contains("animation")),
+            !animated.is_empty()
+        );
+    }
+}
+
+#[test]
+fn a_figure_has_its_files_inside_or_beside_it() {
+    let folder = tempfile::tempdir().unwrap();
+    let args = ["figure", "kleppmann-gc-pause", "--control", "fence"];
+    let inline = good(&args);
+    let apart =
+        good(&[&args[..], &["--files", folder.path().to_str().unwrap(), "--files-url", "/assets"]].concat());
+    assert!(inline.contains("<style>") && !inline.contains(" src=") && !apart.contains("<style>"));
+    for (name, text) in figure::FILES {
+        assert!(apart.contains(&format!("=\"/assets/{name}\"")));
+        assert_eq!(std::fs::read_to_string(folder.path().join(name)).unwrap(), text);
+    }
+}

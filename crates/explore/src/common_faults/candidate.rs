@@ -138,7 +138,7 @@ pub(super) fn near(run: &Run, fault: CommonFault, playhead: SimTime) -> Vec<Cand
         run.facts
             .sent_writes
             .iter()
-            .any(|write| write.worker == site.process && write.at > SimTime::ZERO + at)
+            .any(|write| write.worker == site.process && write.at > SimTime::ZERO + at + step)
     };
     // After the holder's last write, no size of a skew makes a write stale.
     let is_late = fault == CommonFault::ClockSkew

@@ -70,12 +70,17 @@ impl Link {
 
     /// Creates a link to a whole document, without the parts that do not change the run.
     pub fn to_whole(document: &Document) -> Self {
+        Self { text: Some(Self::essential(document).to_toml()), ..Self::default() }
+    }
+
+    /// Returns a document without the parts that do not change the run.
+    pub fn essential(document: &Document) -> Document {
         let mut document = document.clone();
         for unused in ["expect", "step", "variant"] {
             // A document without this key stays as it is.
             let _ = document.remove(unused);
         }
-        Self { text: Some(document.to_toml()), ..Self::default() }
+        document
     }
 
     /// Parses a code block of a page that embeds a scenario: the name of a story, a link, or a

@@ -1,7 +1,7 @@
 //! Values of the colours. A test compares them with the tokens of `assets/tokens.css`.
 
 use super::Theme;
-use crate::paint::Tint;
+use crate::paint::{HUES, Tint};
 
 /// Returns the name of a colour's token, and its values in the light and the dark theme.
 const fn token(tint: Tint) -> (&'static str, &'static str, &'static str) {
@@ -76,6 +76,42 @@ pub(super) fn rules_by_token(id: &str, used: &[(Tint, ColourUse)]) -> String {
     used.iter().map(rule).collect()
 }
 
+/// Returns the rules for all colours inside the elements with this class. They are dark if the element has
+/// `data-theme="dark"`, or no such attribute on a dark system, and never in print.
+pub fn colour_rules(class: &str) -> String {
+    let values = |dark: bool| -> String {
+        let value =
+            |(name, on_light, on_dark)| format!("--fp-{name}:{};", if dark { on_dark } else { on_light });
+        all_tints().map(token).map(value).collect()
+    };
+    let (light, dark) = (values(false), values(true));
+    let uses = all_tints()
+        .map(token)
+        .map(|(name, ..)| format!(".{class} :is(.{name},.{name}-line){{--fp-paint:var(--fp-{name})}}\n"));
+    let halos = all_tints()
+        .map(token)
+        .map(|(name, ..)| format!(".{class} .{name}-halo{{stroke:var(--fp-{name})}}\n"));
+    format!(
+        ".{class}{{{light}}}\n\
+         @media screen{{.{class}[data-theme=dark]{{{dark}}}}}\n\
+         @media screen and (prefers-color-scheme:dark){{.{class}:not([data-theme]){{{dark}}}}}\n\
+         .{class} svg *{{fill:var(--fp-paint)}}\n\
+         .{class} svg [class$=-line]{{fill:none;stroke:var(--fp-paint)}}\n\
+         .{class} svg [class$=-halo]{{stroke-width:3.5;stroke-linejoin:round;paint-order:stroke}}\n{}",
+        uses.chain(halos).collect::<String>()
+    )
+}
+
+fn all_tints() -> impl Iterator<Item = Tint> {
+    use Tint::{
+        Accent, AccentWash, Bad, BadWash, Fault, FaultWash, Good, Ink, InkSoft, Lane, Line, OnHue, Paper,
+        Worker, WorkerWash,
+    };
+    let plain =
+        [Paper, Lane, Line, Ink, InkSoft, Accent, AccentWash, Good, Bad, BadWash, Fault, FaultWash, OnHue];
+    plain.into_iter().chain((0..HUES).map(Worker)).chain((0..HUES).map(WorkerWash))
+}
+
 fn rule(id: &str, tint: Tint, used: ColourUse, dark: bool) -> String {
     let (_, on_light, on_dark) = token(tint);
     rule_with(id, tint, used, if dark { on_dark } else { on_light })
@@ -95,25 +131,13 @@ fn rule_with(id: &str, tint: Tint, used: ColourUse, value: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::paint::HUES;
-
-    fn all() -> Vec<Tint> {
-        use Tint::{
-            Accent, AccentWash, Bad, BadWash, Fault, FaultWash, Good, Ink, InkSoft, Lane, Line, OnHue, Paper,
-            Worker, WorkerWash,
-        };
-        let plain = [
-            Paper, Lane, Line, Ink, InkSoft, Accent, AccentWash, Good, Bad, BadWash, Fault, FaultWash, OnHue,
-        ];
-        plain.into_iter().chain((0..HUES).map(Worker)).chain((0..HUES).map(WorkerWash)).collect()
-    }
 
     #[test]
     fn colours_are_the_page_s_tokens() {
         let file = concat!(env!("CARGO_MANIFEST_DIR"), "/../../assets/tokens.css");
         let css = std::fs::read_to_string(file).expect("tokens.css is readable");
         let (light, dark) = css.split_once(":root[data-theme=\"dark\"]").expect("a dark theme");
-        for tint in all() {
+        for tint in all_tints() {
             let (name, on_light, on_dark) = token(tint);
             assert!(light.contains(&format!("--{name}: {on_light};")), "{name} on light");
             assert!(dark.contains(&format!("--{name}: {on_dark};")), "{name} on dark");

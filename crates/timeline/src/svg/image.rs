@@ -2,8 +2,9 @@
 //! below, and then the steps.
 
 use document::text::TextHash;
-use scenario::{Focus, Run, Tone};
+use scenario::{Focus, FocusStep, Run, Tone};
 
+use super::animation::Animation;
 use super::colours::rules;
 use super::pen::SvgPen;
 use super::text::{escaped, lines, number};
@@ -31,7 +32,7 @@ const NAMES_LEAST: f64 = 126.0;
 /// Maximum width of the names' column, relative to the picture's width.
 const NAMES_MOST: f64 = 0.25;
 /// Distance between a name and its lane.
-const NAME_GAP: f64 = 14.0;
+pub(super) const NAME_GAP: f64 = 14.0;
 
 /// A picture under construction.
 pub(super) struct SvgImage {
@@ -39,23 +40,54 @@ pub(super) struct SvgImage {
     pub(super) width: f64,
     /// Height of the content so far.
     pub(super) height: f64,
+    /// Style rules in addition to those of the colours. `#id` stands for the picture, and `id-` begins a name of its own.
+    rules: String,
 }
 
 impl SvgImage {
     pub(super) fn empty(picture: &SvgOptions) -> Self {
-        Self { pen: SvgPen::new(), width: picture.width.clamp(WIDTH_MIN, WIDTH_MAX).round(), height: MARGIN }
+        Self {
+            pen: SvgPen::new(),
+            width: picture.width.clamp(WIDTH_MIN, WIDTH_MAX).round(),
+            height: MARGIN,
+            rules: String::new(),
+        }
     }
 
     pub(super) fn of(run: &Run, picture: &SvgOptions, frame: &Frame) -> Self {
         let mut image = Self::empty(picture);
-        image.head(run, frame.detail);
+        image.words(&run.scenario.title, 15.0, true, Tint::Ink);
+        image.verdict(run, frame.detail);
         image.lanes(run, picture, frame);
-        image.steps(run);
+        run.focus.steps.iter().enumerate().for_each(|(index, step)| image.step(index, step));
+        image.height += MARGIN - 4.0;
         image
     }
 
-    /// Adds the title, the verdict and its explanation.
-    fn head(&mut self, run: &Run, detail: Detail) {
+    /// Returns the picture with an animation that uncovers the timeline and then the verdict.
+    pub(super) fn animated(run: &Run, picture: &SvgOptions, frame: &Frame) -> Self {
+        let mut image = Self::empty(picture);
+        image.words(&run.scenario.title, 15.0, true, Tint::Ink);
+        let mut animation = Animation::default();
+        image.pen.elements.push_str(&animation.appears(1.0));
+        image.verdict(run, frame.detail);
+        image.pen.elements.push_str("</g>\n");
+        let (layout, origin) = image.lanes(run, picture, frame);
+        animation.uncover(&mut image.pen, &layout, origin);
+        for (index, step) in run.focus.steps.iter().enumerate() {
+            let (left, right) = (layout.scale.left(), layout.scale.right());
+            image
+                .pen
+                .elements
+                .push_str(&animation.appears((layout.scale.x_within(step.at) - left) / (right - left)));
+            image.step(index, step);
+            image.pen.elements.push_str("</g>\n");
+        }
+        Self { height: image.height + MARGIN - 4.0, rules: animation.rules(), ..image }
+    }
+
+    /// Adds the verdict and its explanation.
+    fn verdict(&mut self, run: &Run, detail: Detail) {
         let headline = &run.headline;
         let tone = match headline.tone {
             Tone::Good => Tint::Good,
@@ -63,7 +95,6 @@ impl SvgImage {
             Tone::Fault => Tint::Fault,
             Tone::Plain => Tint::Ink,
         };
-        self.words(&run.scenario.title, 15.0, true, Tint::Ink);
         self.height += 5.0;
         let top = self.height;
         let Focus { summary, cause, availability, .. } = &run.focus;
@@ -71,7 +102,9 @@ impl SvgImage {
             .map(String::clone);
         let lines: Vec<&str> = match detail {
             Detail::All => headline.lines().collect(),
-            Detail::Steps => short.iter().map(String::as_str).filter(|line| !line.is_empty()).collect(),
+            Detail::Steps | Detail::Compact => {
+                short.iter().map(String::as_str).filter(|line| !line.is_empty()).collect()
+            }
         };
         for (nth, line) in lines.into_iter().enumerate() {
             if nth == 0 {
@@ -99,23 +132,22 @@ impl SvgImage {
         }
     }
 
-    /// Adds the sentences of the steps.
-    fn steps(&mut self, run: &Run) {
-        for (index, step) in run.focus.steps.iter().enumerate() {
-            self.words(&format!("{}. {}", index + 1, step.text), 12.0, false, Tint::Ink);
-        }
-        self.height += MARGIN - 4.0;
+    fn step(&mut self, index: usize, step: &FocusStep) {
+        self.words(&format!("{}. {}", index + 1, step.text), 12.0, false, Tint::Ink);
     }
 
-    fn lanes(&mut self, run: &Run, picture: &SvgOptions, frame: &Frame) {
+    /// Adds the timeline. Returns its layout, and the place of that in the picture.
+    fn lanes(&mut self, run: &Run, picture: &SvgOptions, frame: &Frame) -> (Layout, Point) {
         let scene = Scene::framed(run, frame);
         let layout = svg_layout(&scene, picture.view.unwrap_or(frame.view), self.width);
         let margin = if layout.options.captions == Captions::Above { MARGIN_NARROW } else { MARGIN };
-        let (x, y) = (number(margin), number(self.height));
+        let origin = Point { x: margin, y: self.height };
+        let (x, y) = (number(origin.x), number(origin.y));
         self.pen.elements.push_str(&format!("<g transform=\"translate({x} {y})\">\n"));
         draw(&mut self.pen, &scene, &layout);
         self.pen.elements.push_str("</g>\n");
         self.height += layout.height;
+        (layout, origin)
     }
 
     pub(super) fn finish(self, run: &Run, theme: Theme) -> String {
@@ -123,7 +155,7 @@ impl SvgImage {
     }
 
     pub(super) fn finish_as(self, title: &str, description: &str, theme: Theme) -> String {
-        let Self { pen, width, height } = self;
+        let Self { pen, width, height, rules: own_rules } = self;
         let mut background = SvgPen::new();
         let card = Rect { x: 0.5, y: 0.5, w: width - 1.0, h: height - 1.0 };
         background.fill_round(&card, 10.0, Tint::Paper);
@@ -136,7 +168,8 @@ impl SvgImage {
         let description = escaped(description);
         let shown = background.elements + &pen.elements;
         let id = format!("fencepost-{}", TextHash::of(&[&title, &description, &shown]));
-        let rules = rules(&id, &used, theme);
+        let rules = rules(&id, &used, theme)
+            + &own_rules.replace("#id", &format!("#{id}")).replace("id-", &format!("{id}-"));
         let (width, height) = (number(width), number(height));
         format!(
             "<svg xmlns=\"http://www.w3.org/2000/svg\" id=\"{id}\" width=\"{width}\" height=\"{height}\" viewBox=\"0 0 {width} {height}\" \
@@ -163,7 +196,8 @@ fn names(pen: &mut SvgPen, scene: &Scene<'_>, layout: &Layout) {
     let left = if above { layout.scale.left() } else { 0.0 };
     // Arrows cross the names that are above the lanes.
     let halo = above.then_some(Tint::Paper);
-    for heading in &layout.headings {
+    let is_compact = scene.detail == Detail::Compact;
+    for heading in layout.headings.iter().filter(|_| !is_compact) {
         let at = Point { x: left, y: heading.rect.bottom() - 9.0 };
         let text = heading.title();
         let tint = Tint::InkSoft;
@@ -173,7 +207,7 @@ fn names(pen: &mut SvgPen, scene: &Scene<'_>, layout: &Layout) {
         let (name, note) = lock_caption(scene, lane);
         // The second line belongs to the servers.
         let first_line = Rect { h: lane.caption.h.min(22.0), ..lane.caption };
-        caption(pen, if above { lane.caption } else { first_line }, &name, note, true, halo);
+        caption(pen, if above { lane.caption } else { first_line }, &name, note, !is_compact, halo);
     }
     for lane in &layout.lanes {
         let (name, note) = (scene.topology.name(lane.process), role_caption(scene, lane.process));
@@ -231,6 +265,6 @@ fn svg_layout(scene: &Scene<'_>, view: View, image: f64) -> Layout {
     crate::layout(scene, &options)
 }
 
-fn name_width(name: &str) -> f64 {
+pub(super) fn name_width(name: &str) -> f64 {
     width(name, NAME, true) * TYPE_SCALE_BOLD
 }

@@ -6,7 +6,9 @@
 //! don't support media queries show the light theme. The file's id is a hash of its content, and
 //! all rules are scoped to it, so that one page can contain several pictures.
 
+mod animation;
 mod colours;
+mod compact;
 mod image;
 mod now;
 mod pen;
@@ -17,9 +19,12 @@ use scenario::Run;
 
 use crate::{Frame, View};
 
+pub use colours::colour_rules;
+pub use compact::{compact, compact_layout, compact_svg};
 use image::SvgImage;
 pub use now::{NOW_WIDTH, now};
 pub use preview::{PREVIEW_WIDTHS, preview, preview_layout};
+pub use text::escaped;
 
 /// Default width of a picture in CSS pixels.
 pub const WIDTH: f64 = 1_000.0;
@@ -64,4 +69,24 @@ pub fn svg(run: &Run, picture: &SvgOptions) -> String {
 /// Returns the SVG of the part of a run in a frame, such as that of its focus. A view in the options wins.
 pub fn framed_svg(run: &Run, picture: &SvgOptions, frame: &Frame) -> String {
     SvgImage::of(run, picture, frame).finish(run, picture.theme)
+}
+
+/// Returns the same picture as [`framed_svg`], with an animation that plays the run again and again. For readers who
+/// prefer reduced motion, it rests on the result.
+pub fn animated_svg(run: &Run, picture: &SvgOptions, frame: &Frame) -> String {
+    SvgImage::animated(run, picture, frame).finish(run, picture.theme)
+}
+
+/// Start of the element with the link to the scenario of a picture.
+const LINK: &str = "<metadata><fencepost xmlns=\"urn:fencepost\" link=\"";
+
+/// Adds a link's fragment to a picture, so that the page can open the picture's scenario.
+pub fn with_link(svg: &str, fragment: &str) -> String {
+    svg.replacen("</desc>\n", &format!("</desc>\n{LINK}{}\"/></metadata>\n", escaped(fragment)), 1)
+}
+
+/// Returns the fragment that [`with_link`] has added. Editors may have rewritten the element around it.
+pub fn link_in(svg: &str) -> Option<String> {
+    let element = svg.split_once("<metadata")?.1.split_once("fencepost")?.1;
+    Some(element.split_once("link=\"")?.1.split_once('"')?.0.replace("&amp;", "&"))
 }

@@ -5,7 +5,7 @@ use document::text::words;
 use crate::labels::width;
 
 /// Escapes text for XML. Characters that XML does not allow are replaced with U+FFFD.
-pub(super) fn escaped(text: &str) -> String {
+pub fn escaped(text: &str) -> String {
     let mut out = String::with_capacity(text.len());
     for c in text.chars() {
         match c {

@@ -2,6 +2,7 @@
 
 use js_sys::{Function, Promise, Reflect};
 use leptos::prelude::*;
+use scenario::link::Link;
 use scenario::report;
 use scenario::why::otherwise;
 use timeline::svg::{self, SvgOptions};
@@ -14,6 +15,7 @@ use crate::state::zoom::Zoom;
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum File {
     Svg,
+    Animated,
     Png,
     Now,
     Html,
@@ -28,11 +30,16 @@ pub(super) const FILES: [File; 8] =
 
 /// Width of the picture of the system in pixels.
 const NOW_WIDTH: f64 = 480.0;
+/// Width of the text of a README on GitHub.
+const README_WIDTH: f64 = 830.0;
+/// Maximum number of characters of a file's name.
+const NAME_MAX: usize = 70;
 
 impl File {
     pub(super) fn extension(self) -> &'static str {
         match self {
             Self::Svg => "svg",
+            Self::Animated => "animated.svg",
             Self::Png => "png",
             Self::Now => "now.svg",
             Self::Html => "html",
@@ -46,6 +53,7 @@ impl File {
     pub(super) fn label(self) -> &'static str {
         match self {
             Self::Svg => "SVG",
+            Self::Animated => "Animated SVG",
             Self::Png => "PNG",
             Self::Now => "Now",
             Self::Html => "HTML",
@@ -59,6 +67,7 @@ impl File {
     pub(super) fn about(self) -> &'static str {
         match self {
             Self::Svg => "timeline, vector graphics",
+            Self::Animated => "timeline, for a README",
             Self::Png => "timeline, image",
             Self::Now => "system at the playhead, SVG",
             Self::Html => "this page, works offline",
@@ -71,7 +80,7 @@ impl File {
 
     pub(super) fn media_type(self) -> &'static str {
         match self {
-            Self::Svg | Self::Now => "image/svg+xml",
+            Self::Svg | Self::Animated | Self::Now => "image/svg+xml",
             Self::Png => "image/png",
             Self::Html => "text/html",
             Self::Markdown => "text/markdown",
@@ -81,23 +90,33 @@ impl File {
     }
 }
 
-/// Returns the file name: story, variant, and "edited" if the document was changed.
-pub(super) fn name(session: Session, file: File) -> String {
-    let choice = session.choice.get_untracked();
-    let mut name = if choice.story.is_empty() { "scenario".to_string() } else { choice.story };
-    if let Some(variant) = choice.variant {
-        name = format!("{name}-{variant}");
-    }
-    if session.is_edited_untracked() {
-        name.push_str("-edited");
-    }
-    format!("{name}.{}", file.extension())
+/// Returns the file name: the words of the title, and of the variant.
+pub(super) fn name(session: Session, extension: &str) -> String {
+    let variant = session.choice.get_untracked().variant.unwrap_or_default();
+    let title = format!("{} {variant}", session.document.read_untracked().scenario.title).to_lowercase();
+    let title: String = title.replace(['\'', '’'], "").chars().take(NAME_MAX).collect();
+    let words: Vec<&str> =
+        title.split(|letter: char| !letter.is_alphanumeric()).filter(|word| !word.is_empty()).collect();
+    format!("{}.{extension}", if words.is_empty() { "scenario".to_owned() } else { words.join("-") })
 }
 
-/// Returns the visible part of the timeline as SVG.
-pub(super) fn picture(session: Session, zoom: Zoom, theme: svg::Theme) -> String {
-    let run = concluded(session);
-    svg::framed_svg(&run, &SvgOptions { theme, ..SvgOptions::default() }, &zoom.frame.get_untracked())
+/// Returns the visible part of the timeline as SVG, with a link to its scenario.
+pub(super) fn picture(session: Session, zoom: Zoom, theme: svg::Theme, is_animated: bool) -> String {
+    let draw = if is_animated { svg::animated_svg } else { svg::framed_svg };
+    let width = if is_animated { README_WIDTH } else { svg::WIDTH };
+    carrying(
+        session,
+        &draw(&concluded(session), &SvgOptions { theme, width, view: None }, &zoom.frame.get_untracked()),
+    )
+}
+
+fn carrying(session: Session, picture: &str) -> String {
+    svg::with_link(picture, &scenario_link(session))
+}
+
+/// Returns a link to the open document without the playhead, the selection and the view.
+pub(super) fn scenario_link(session: Session) -> String {
+    Link { at: None, fault: None, view: None, shows_all: false, ..session.link() }.fragment()
 }
 
 /// Returns the file's text. For a PNG, returns the SVG. Fails if the browser cannot load a part of the page.
@@ -105,12 +124,13 @@ pub(super) async fn text(session: Session, zoom: Zoom, file: File) -> Option<Str
     let (run, checked) = (concluded(session), session.document.get_untracked());
     Some(match file {
         File::Html => return offline_page(session).await,
-        File::Svg | File::Png => picture(session, zoom, svg::Theme::Both),
-        File::Now => svg::now(
-            &run,
-            untrack(|| session.at()),
-            &SvgOptions { width: NOW_WIDTH, ..SvgOptions::default() },
-        ),
+        File::Svg | File::Animated | File::Png => {
+            picture(session, zoom, svg::Theme::Both, file == File::Animated)
+        }
+        File::Now => {
+            let options = SvgOptions { width: NOW_WIDTH, ..SvgOptions::default() };
+            carrying(session, &svg::now(&run, untrack(|| session.at()), &options))
+        }
         File::Markdown => report::markdown(&run, &otherwise(&checked.document, &run)),
         File::Mermaid => report::mermaid(&run),
         File::Json => report::json_text(&run, &otherwise(&checked.document, &run), false),

@@ -1,6 +1,7 @@
 //! The Share menu: copies a link, or saves or copies the open document as a picture, a report, a diagram or
 //! TOML. Each file is generated on request.
 
+mod docs;
 mod file;
 mod picture;
 
@@ -12,9 +13,11 @@ use crate::panels::side_panel::TabButton;
 use crate::state::session::Session;
 use crate::state::tab::{OpenTab, Tab};
 use crate::state::zoom::Zoom;
+use crate::ui::dialog::DialogHandle;
 use crate::ui::download;
 use crate::ui::menu::Menu;
 use crate::ui::theme::Theme;
+use docs::ForDocs;
 use file::{FILES, File};
 
 #[component]
@@ -23,10 +26,13 @@ pub(super) fn Share() -> impl IntoView {
     let tabs = OpenTab::from_context();
     // A page that was saved as HTML cannot save itself again.
     let files = || FILES.into_iter().filter(|file| *file != File::Html || file::can_save_page());
+    let handle = DialogHandle::new();
     view! {
+        <ForDocs handle />
         <Menu id="export" label="Share">
             <div class="chips">
                 <button id="copy-link" class="chip" type="button" on:click=move |_| address::copy(session, tabs)>"Copy link"</button>
+                <button id="for-docs-open" class="chip" type="button" aria-haspopup="dialog" on:click=move |_| handle.open()>"For docs and slides"</button>
                 <TabButton tab=Tab::Code />
             </div>
             <div class="export-files">{files().map(|file| view! { <FileRow file /> }).collect_view()}</div>
@@ -34,18 +40,30 @@ pub(super) fn Share() -> impl IntoView {
     }
 }
 
-#[component]
-fn FileRow(file: File) -> impl IntoView {
+/// Returns a function that saves a file, or copies it if its argument is true.
+fn taker(file: File) -> impl Fn(bool) + Copy {
     let (session, zoom, theme) = (Session::from_context(), Zoom::from_context(), Theme::signal());
-    let press = move |is_copied: bool| {
+    move |is_copied| {
         spawn_local(async move {
             if let Some(said) = take(session, zoom, theme.get_untracked(), file, is_copied).await {
                 session.notice.set(Some(said));
             }
         });
-    };
+    }
+}
+
+fn svg_theme(theme: Theme) -> timeline::svg::Theme {
+    match theme {
+        Theme::Light => timeline::svg::Theme::Light,
+        Theme::Dark => timeline::svg::Theme::Dark,
+    }
+}
+
+#[component]
+fn FileRow(file: File) -> impl IntoView {
+    let press = taker(file);
     let (word, label, about) = (file.extension(), file.label(), file.about());
-    let copy = (!matches!(file, File::Png | File::Html)).then(|| {
+    let copy = (file != File::Html).then(|| {
         view! { <button type="button" class="chip" data-copy=word aria-label=format!("Copy {label}") on:click=move |_| press(true)>"Copy"</button> }
     });
     view! {
@@ -57,36 +75,37 @@ fn FileRow(file: File) -> impl IntoView {
 
 /// Saves a file or copies its text. Returns a message for the user, if there is one.
 async fn take(session: Session, zoom: Zoom, theme: Theme, file: File, is_copied: bool) -> Option<String> {
-    let name = file::name(session, file);
+    let name = file::name(session, file.extension());
     if file == File::Png {
-        let theme = match theme {
-            Theme::Light => timeline::svg::Theme::Light,
-            Theme::Dark => timeline::svg::Theme::Dark,
-        };
-        let svg = file::picture(session, zoom, theme);
-        return match picture::png(&svg).await {
-            Some(png) => {
-                download::save(&png, &name);
-                None
-            }
-            None => Some("The browser could not create the PNG.".to_string()),
-        };
+        let svg = file::picture(session, zoom, svg_theme(theme), false);
+        let png = async move { picture::png(&svg).await };
+        if is_copied {
+            return Some(said(download::copied_png(png).await, "Picture"));
+        }
+        return png.await.map_or(Some("The browser could not create the PNG.".to_owned()), |png| {
+            download::save(&png, &name);
+            None
+        });
     }
     let Some(text) = file::text(session, zoom, file).await else {
         return Some("The browser could not load the parts of the page.".to_string());
     };
-    if is_copied {
-        let said = match download::copied(&text).await {
-            true => format!("{} copied.", file.label()),
-            false => "The browser blocked copying.".to_string(),
-        };
-        return Some(said);
-    }
-    match download::blob(&text, file.media_type()) {
-        Some(blob) => {
-            download::save(&blob, &name);
-            None
+    match file {
+        _ if !is_copied => save(&text, file.media_type(), &name),
+        // Markdown draws a diagram only in a code block.
+        File::Mermaid => {
+            Some(said(download::copied(&format!("```mermaid\n{text}```\n")).await, file.label()))
         }
-        None => Some("The browser blocked the download.".to_string()),
+        _ => Some(said(download::copied(&text).await, file.label())),
     }
+}
+
+/// Saves a text. Returns a message for the user if that fails.
+fn save(text: &str, media_type: &str, name: &str) -> Option<String> {
+    let saved = download::blob(text, media_type).map(|blob| download::save(&blob, name));
+    saved.is_none().then(|| "The browser blocked the download.".to_owned())
+}
+
+fn said(is_copied: bool, what: &str) -> String {
+    if is_copied { format!("{what} copied.") } else { "The browser blocked copying.".to_owned() }
 }

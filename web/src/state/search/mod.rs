@@ -1,6 +1,7 @@
 //! Searches over many runs. They run in Web Workers, or in slices of a few milliseconds on the page's thread
 //! where there are none.
 
+mod page_searches;
 mod pool;
 mod running;
 mod task;
@@ -18,6 +19,7 @@ use crate::ui::shared::Shared;
 use crate::ui::signal::SetIfChanged as _;
 use crate::ui::timer::now;
 pub(crate) use pool::{Ticket, submit, use_workers};
+pub(crate) use running::enable_page_searches;
 pub(crate) use task::{FixList, FixRow, Report, Status, Task};
 pub(crate) use tuning::{Advice, CurvePoint, Goal, Offer, Sheet, SheetRow, reason};
 pub(crate) use worker::{Scripts, serve};

@@ -1,13 +1,12 @@
 //! Runs a task in slices, in a Web Worker or on the page's thread.
 
-use document::text::count;
-use document::{Document, Problems};
-use explore::{
-    Bounds, CounterexampleSearch, Fix, FixSearch, Fixes, SafetySearch, SearchResult, StripSearch,
-    ToleranceSearch, TradeOffSearch, TuneSearch, Vary,
-};
+use std::cell::Cell;
 
-use super::task::{FixList, FixRow, Report, Status, Task};
+use document::{Document, Problems};
+use explore::{SafetySearch, StripSearch, ToleranceSearch, TradeOffSearch, TuneSearch};
+
+use super::page_searches;
+use super::task::{Report, Status, Task};
 use super::tuning::{Advice, CurvePoint, Sheet, reason};
 use crate::ui::timer::now;
 
@@ -15,200 +14,179 @@ use crate::ui::timer::now;
 const REPORT_EVERY_MS: f64 = 80.0;
 /// Simulation steps of the search for a holder's fault that does damage.
 const SAFETY_STEPS: u64 = 50_000_000;
-/// Maximum number of simulations for a counterexample: some seconds.
-const COUNTEREXAMPLE_RUNS: u64 = 4_000;
-/// Maximum number of their steps, for scenarios with long runs.
-const COUNTEREXAMPLE_STEPS: u64 = explore::STEPS_MAX / 4;
-
-enum Search {
-    Strip(StripSearch, bool),
-    Safety(Box<SafetySearch>),
-    Fixes(Box<FixSearch>),
-    Counterexample(Box<CounterexampleSearch>),
-    Tolerances(Box<ToleranceSearch>),
-    Tune(Box<TuneSearch>),
-    TradeOff(Box<TradeOffSearch>),
-}
 
 /// A task that has begun.
-struct Running {
-    document: Document,
-    search: Search,
-    reported_ms: Option<f64>,
+pub(super) trait Search {
+    /// Runs at least one simulation, within a slice of this many milliseconds. Returns true if the search is over.
+    fn step(&mut self, slice_ms: f64) -> bool;
+    /// Returns the progress from 0 to 1.
+    fn share_done(&self) -> f64 {
+        0.0
+    }
+    /// Returns the result so far, if it is news. At the end there is one.
+    fn report(&mut self, moment: Moment) -> Option<Report>;
+}
+
+/// The end of a slice, in relation to the reports.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Moment {
+    /// There has been no report yet.
+    First,
+    /// The last report was a short time ago.
+    Early,
+    Due,
+    End,
+}
+
+type Begin = fn(&Task) -> Result<Box<dyn Search>, String>;
+
+thread_local! {
+    static PAGE_SEARCHES: Cell<Option<Begin>> = const { Cell::new(None) };
+}
+
+/// Makes the searches available that a figure does not have.
+pub(crate) fn enable_page_searches() {
+    PAGE_SEARCHES.set(Some(page_searches::begin));
 }
 
 /// Runs one task at a time.
 #[derive(Default)]
-pub(super) struct Slices(Option<Running>);
+pub(super) struct Slices {
+    search: Option<Box<dyn Search>>,
+    reported_ms: Option<f64>,
+}
 
 impl Slices {
     /// Begins a task, or continues the last one, for about `slice_ms` milliseconds.
     pub(super) fn run(&mut self, task: Option<&Task>, slice_ms: f64) -> Status {
-        match task.map(Running::new) {
-            Some(Ok(running)) => self.0 = Some(running),
+        match task.map(begin) {
+            Some(Ok(search)) => *self = Self { search: Some(search), reported_ms: None },
             Some(Err(why)) => return Status::failed(why),
             None => {}
         }
-        let Some(mut running) = self.0.take() else {
+        let Some(mut search) = self.search.take() else {
             return Status::failed("No search is running.".to_owned());
         };
-        let is_over = running.advance(slice_ms);
-        let status = Status {
-            permille: (running.progress() * 1_000.0) as u32,
-            is_over,
-            report: running.report(is_over),
-        };
-        self.0 = (!is_over).then_some(running);
-        status
+        let is_over = advance(&mut *search, slice_ms);
+        let report = search.report(match self.reported_ms {
+            _ if is_over => Moment::End,
+            None => Moment::First,
+            Some(before) if now() - before < REPORT_EVERY_MS => Moment::Early,
+            Some(_) => Moment::Due,
+        });
+        if report.is_some() {
+            self.reported_ms = Some(now());
+        }
+        let permille = (search.share_done() * 1_000.0) as u32;
+        self.search = (!is_over).then_some(search);
+        Status { permille, is_over, report }
     }
 }
 
-impl Running {
-    fn new(task: &Task) -> Result<Self, String> {
-        let text = |problems: Problems| problems.to_string();
-        let (Task::Strip { document, .. }
-        | Task::Safety { document }
-        | Task::Fixes { document, .. }
-        | Task::Counterexample { document, .. }
-        | Task::Tolerances { document }
-        | Task::Tune { document, .. }
-        | Task::TradeOff { document }) = task;
-        let reason = |problems: Problems| reason(&problems);
-        let document = Document::parse(document).map_err(text)?;
-        let search = match task {
-            Task::Strip { vary, budget, is_part, .. } => {
-                let search = StripSearch::new(&document, &vary.parse()?).map_err(text)?;
-                Search::Strip(search.with_budget(*budget), *is_part)
-            }
-            Task::Safety { .. } => {
-                Search::Safety(Box::new(SafetySearch::new(&document, SAFETY_STEPS).map_err(text)?))
-            }
-            Task::Fixes { vary, .. } => {
-                let search = match vary.as_deref().map(str::parse::<Vary>).transpose()? {
-                    Some(vary) => FixSearch::new(&document, &vary),
-                    None => FixSearch::of(&document),
-                };
-                Search::Fixes(Box::new(search.map_err(text)?.with_budget(FixSearch::STEPS_MAX)))
-            }
-            Task::Counterexample { faults, .. } => {
-                let bounds = Bounds { faults: *faults, budget: COUNTEREXAMPLE_RUNS, ..Bounds::default() };
-                let search = CounterexampleSearch::new(&document, bounds).map_err(text)?;
-                Search::Counterexample(Box::new(search.with_budget(COUNTEREXAMPLE_STEPS)))
-            }
-            Task::Tolerances { .. } => {
-                Search::Tolerances(Box::new(ToleranceSearch::new(&document).map_err(reason)?))
-            }
-            Task::Tune { goal, .. } => {
-                Search::Tune(Box::new(TuneSearch::new(&document, &goal.goals()?).map_err(reason)?))
-            }
-            Task::TradeOff { .. } => {
-                Search::TradeOff(Box::new(TradeOffSearch::new(&document).map_err(reason)?))
-            }
-        };
-        Ok(Self { document, search, reported_ms: None })
-    }
-
-    /// Runs at least one simulation. Returns true if the search is over.
-    fn advance(&mut self, slice_ms: f64) -> bool {
-        let start = now();
-        let mut before = start;
-        loop {
-            let is_over = match &mut self.search {
-                Search::Strip(search, _) => search.advance(1),
-                Search::Safety(search) => search.advance(1),
-                Search::Fixes(search) => search.advance(1),
-                Search::Counterexample(search) => search.advance(1),
-                Search::Tolerances(search) => search.advance(1),
-                // These two make their plan anew in each call, which takes longer than a simulation.
-                Search::Tune(search) => search.advance(slice_ms as u64 / 2),
-                Search::TradeOff(search) => search.advance(slice_ms as u64 / 2),
-            };
-            let after = now();
-            // The next simulation probably takes as long as this one.
-            if is_over || after - start + (after - before) > slice_ms {
-                return is_over;
-            }
-            before = after;
+fn begin(task: &Task) -> Result<Box<dyn Search>, String> {
+    let text = |problems: Problems| problems.to_string();
+    let reason = |problems: Problems| reason(&problems);
+    let parse = |document| Document::parse(document).map_err(text);
+    Ok(match task {
+        Task::Strip { document, vary, budget, is_part } => {
+            let search = StripSearch::new(&parse(document)?, &vary.parse()?).map_err(text)?;
+            Box::new(Strip { search: search.with_budget(*budget), is_part: *is_part })
         }
-    }
-
-    fn progress(&self) -> f64 {
-        match &self.search {
-            Search::Strip(..) | Search::Safety(_) | Search::TradeOff(_) => 0.0,
-            Search::Tolerances(search) => search.progress(),
-            Search::Tune(search) => search.progress(),
-            Search::Fixes(search) => search.progress(),
-            Search::Counterexample(search) => search.progress(),
+        Task::Safety { document } => {
+            Box::new(SafetySearch::new(&parse(document)?, SAFETY_STEPS).map_err(text)?)
         }
-    }
+        Task::Tolerances { document } => Box::new(ToleranceSearch::new(&parse(document)?).map_err(reason)?),
+        Task::Tune { document, goal } => {
+            Box::new(TuneSearch::new(&parse(document)?, &goal.goals()?).map_err(reason)?)
+        }
+        Task::TradeOff { document } => Box::new(TradeOffSearch::new(&parse(document)?).map_err(reason)?),
+        Task::Fixes { .. } | Task::Counterexample { .. } | Task::Figure { .. } => {
+            return PAGE_SEARCHES.get().ok_or("A figure does not have this search.")?(task);
+        }
+    })
+}
 
-    fn report(&mut self, is_over: bool) -> Option<Report> {
-        let is_due = self.reported_ms.is_none_or(|before| now() - before >= REPORT_EVERY_MS);
-        let report = match &self.search {
-            Search::Strip(search, is_part) if is_over || (is_due && !is_part) => {
-                Report::Strip(search.save_result())
-            }
-            Search::Safety(search) if is_over => Report::Safety(search.result().save()),
-            // The list appears when its order is final, so that no row moves to another place.
-            Search::Fixes(search) if is_over || (search.has_all_fixes() && self.reported_ms.is_none()) => {
-                Report::Fixes(fix_list(&self.document, &search.result()))
-            }
-            Search::Counterexample(search) if is_over => counterexample(&self.document, &search.result()),
-            Search::Tolerances(search) if is_over || is_due => Report::Sheet(Sheet::of(&search.result())),
-            Search::Tune(search) if is_over => match search.result() {
-                Some(tuning) => Report::Advice(Advice::of(&tuning, search.settings())),
-                None => Report::Failed("This scenario has no tolerances.".to_owned()),
-            },
-            Search::TradeOff(search) if is_over => {
-                Report::TradeOff(search.points().iter().map(CurvePoint::of).collect())
-            }
-            _ => return None,
-        };
-        self.reported_ms = Some(now());
-        Some(report)
+/// Runs a slice. Returns true if the search is over.
+fn advance(search: &mut dyn Search, slice_ms: f64) -> bool {
+    let start = now();
+    let mut before = start;
+    loop {
+        let is_over = search.step(slice_ms);
+        let after = now();
+        // The next simulation probably takes as long as this one.
+        if is_over || after - start + (after - before) > slice_ms {
+            return is_over;
+        }
+        before = after;
     }
 }
 
-fn fix_list(document: &Document, fixes: &Fixes) -> FixList {
-    let row = |fix: &Fix| {
-        let mut document = document.clone();
-        fix.apply(&mut document).ok()?;
-        Some(FixRow {
-            name: fix.name.clone(),
-            effect: format!("({}). {}", fix.sort_text(), fixes.effect_of(fix)),
-            cost: fixes.cost_of(fix),
-            breaks: fixes.breaks_of(fix),
-            is_complete: fixes.is_complete(fix),
-            document: document.to_toml(),
+struct Strip {
+    search: StripSearch,
+    /// A part of a larger search has no intermediate reports.
+    is_part: bool,
+}
+
+impl Search for Strip {
+    fn step(&mut self, _: f64) -> bool {
+        self.search.advance(1)
+    }
+
+    fn report(&mut self, moment: Moment) -> Option<Report> {
+        let is_due = moment == Moment::End || (moment != Moment::Early && !self.is_part);
+        is_due.then(|| Report::Strip(self.search.save_result()))
+    }
+}
+
+impl Search for SafetySearch {
+    fn step(&mut self, _: f64) -> bool {
+        self.advance(1)
+    }
+
+    fn report(&mut self, moment: Moment) -> Option<Report> {
+        (moment == Moment::End).then(|| Report::Safety(self.result().save()))
+    }
+}
+
+impl Search for ToleranceSearch {
+    fn step(&mut self, _: f64) -> bool {
+        self.advance(1)
+    }
+
+    fn share_done(&self) -> f64 {
+        self.progress()
+    }
+
+    fn report(&mut self, moment: Moment) -> Option<Report> {
+        (moment != Moment::Early).then(|| Report::Sheet(Sheet::of(&self.result())))
+    }
+}
+
+// These two make their plan anew in each call, which takes longer than a simulation.
+
+impl Search for TuneSearch {
+    fn step(&mut self, slice_ms: f64) -> bool {
+        self.advance(slice_ms as u64 / 2)
+    }
+
+    fn share_done(&self) -> f64 {
+        self.progress()
+    }
+
+    fn report(&mut self, moment: Moment) -> Option<Report> {
+        (moment == Moment::End).then(|| match self.result() {
+            Some(tuning) => Report::Advice(Advice::of(&tuning, self.settings())),
+            None => Report::Failed("This scenario has no tolerances.".to_owned()),
         })
-    };
-    FixList {
-        summary: fixes.summary(),
-        coverage: fixes.coverage(),
-        rows: fixes.fixes.iter().filter_map(row).collect(),
     }
 }
 
-fn counterexample(document: &Document, result: &SearchResult) -> Report {
-    let (runs, notes) = (count(result.runs), result.notes().join(" "));
-    let Some(found) = result.found.as_ref().or(result.concurrent.as_ref()) else {
-        return Report::Counterexample {
-            text: format!("{} {notes}", result.sentence()),
-            document: None,
-            fault: None,
-        };
-    };
-    let answer = match found.faults.len() {
-        _ if result.found.is_none() => result.sentence(),
-        0 => "The scenario does damage without any fault.".to_owned(),
-        1 => format!("Found after {runs} simulations: one fault is enough."),
-        faults => format!("Found after {runs} simulations: {faults} faults do damage together."),
-    };
-    let is_longer = document.get("duration") != found.document.get("duration");
-    let longer = if is_longer { " The scenario now runs longer, to show it." } else { "" };
-    Report::Counterexample {
-        text: format!("{answer}{longer} {notes}"),
-        document: Some(found.document.to_toml()),
-        fault: found.faults.first().cloned(),
+impl Search for TradeOffSearch {
+    fn step(&mut self, slice_ms: f64) -> bool {
+        self.advance(slice_ms as u64 / 2)
+    }
+
+    fn report(&mut self, moment: Moment) -> Option<Report> {
+        (moment == Moment::End).then(|| Report::TradeOff(self.points().iter().map(CurvePoint::of).collect()))
     }
 }

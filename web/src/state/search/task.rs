@@ -23,6 +23,8 @@ pub(crate) enum Task {
     Tune { document: String, goal: Goal },
     /// The takeover for each outage that can be survived.
     TradeOff { document: String },
+    /// The HTML of a figure with one control.
+    Figure { link: String, control: String, app: Option<String> },
 }
 
 impl Task {
@@ -77,6 +79,7 @@ pub(crate) enum Report {
     Sheet(Sheet),
     Advice(Advice),
     TradeOff(Vec<CurvePoint>),
+    Figure(String),
     Failed(String),
 }
 

@@ -1,0 +1,41 @@
+//! `fencepost figure`: prints a figure with one control, drawn ahead.
+
+use std::fs;
+
+use anyhow::{Context as _, Error, Result};
+use figure::{Drawing, FILES, Figure, Files, Options};
+
+use crate::CommandOutcome;
+use crate::args::FigureArgs;
+use crate::link::link_to;
+use crate::output::write_output;
+use crate::scenarios::{NamedDocument, load_changed, problems_error};
+
+pub(crate) fn figure(args: &FigureArgs) -> Result<CommandOutcome> {
+    let NamedDocument { name, document } = load_changed(&args.scenario)?;
+    document.scenario().map_err(|problems| problems_error(&name, &problems))?;
+    let mut options = Options::default();
+    options.control = Some(args.control.clone());
+    options.value.clone_from(&args.value);
+    options.label.clone_from(&args.label);
+    options.caption.clone_from(&args.caption);
+    options.lanes.clone_from(&args.lanes);
+    options.view.clone_from(&args.view);
+    options.app.clone_from(&args.app);
+    let files = match (&args.files_url, &args.files) {
+        (Some(address), _) => Files::At(address.clone()),
+        (None, Some(folder)) => Files::At(folder.to_string_lossy().replace('\\', "/")),
+        (None, None) => Files::Inline,
+    };
+    let html = Figure::new(&link_to(&document, args.scenario.variant.as_deref()), &options)
+        .and_then(
+            |figure| if args.svg { figure.svg() } else { Drawing::new(figure, args.frames)?.finish(&files) },
+        )
+        .map_err(Error::msg)?;
+    if let Some(folder) = &args.files {
+        fs::create_dir_all(folder).with_context(|| format!("cannot create {}", folder.display()))?;
+        FILES.iter().try_for_each(|(name, text)| write_output(text.as_bytes(), Some(&folder.join(name))))?;
+    }
+    write_output(html.as_bytes(), args.output.as_deref())?;
+    Ok(CommandOutcome::Done)
+}

@@ -1,0 +1,78 @@
+//! A code block of a documentation page: options and a scenario. `npm/blocks.js` reads the same syntax.
+
+use scenario::link::Link;
+
+use crate::Options;
+
+/// Options of a block besides those of [`Options`].
+const OTHER_OPTIONS: [&str; 10] =
+    ["variant", "at", "fault", "hide-after", "now", "tune", "theme", "height", "loading", "file"];
+
+/// The text of a code block, in its parts.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Block {
+    /// Names and values of the lines `name = "value"` before the first section of a document.
+    pub options: Vec<(String, String)>,
+    /// The other lines: the name of a story, a link, or a document.
+    pub source: String,
+}
+
+impl Block {
+    /// Splits the text of a block.
+    pub fn parse(text: &str) -> Self {
+        let (mut block, mut is_head) = (Self::default(), true);
+        for line in text.split_inclusive('\n') {
+            is_head &= !line.trim_start().starts_with(['[', '{']);
+            match option(line).filter(|_| is_head) {
+                Some(option) => block.options.push(option),
+                None => block.source.push_str(line),
+            }
+        }
+        block
+    }
+
+    /// Returns the value of an option.
+    pub fn option(&self, name: &str) -> Option<&str> {
+        self.options.iter().rfind(|(other, _)| other == name).map(|(_, value)| value.as_str())
+    }
+
+    /// Returns the link to the scenario, with the options `variant`, `at` and `fault`.
+    ///
+    /// # Errors
+    /// If the block is empty, or its link or `at` is invalid.
+    pub fn link(&self) -> Result<Link, String> {
+        let mut link = Link::from_embed(&self.source)?;
+        let option = |name| self.option(name).map(str::to_owned);
+        (link.variant, link.fault) = (option("variant").or(link.variant), option("fault").or(link.fault));
+        if let Some(at) = self.option("at") {
+            link.at = Some(
+                kernel::SimTime::ZERO + at.parse::<document::Dur>().map_err(|why| format!("at: {why}"))?.0,
+            );
+        }
+        Ok(link)
+    }
+
+    /// Returns the options of a figure with a control.
+    pub fn figure_options(&self) -> Options {
+        let mut options = Options::default();
+        for (name, value) in &self.options {
+            // The other options are not those of such a figure.
+            let _ = options.set(name, value);
+        }
+        options
+    }
+}
+
+fn option(line: &str) -> Option<(String, String)> {
+    let (name, value) = line.split_once('=')?;
+    let name = Options::NAMES.iter().chain(&OTHER_OPTIONS).find(|known| **known == name.trim())?;
+    let (mut letters, mut value) = (value.trim().strip_prefix('"')?.chars(), String::new());
+    loop {
+        match letters.next()? {
+            '"' => return letters.next().is_none().then(|| ((*name).to_owned(), value)),
+            '\\' => value.push(letters.next().filter(|letter| matches!(letter, '"' | '\\'))?),
+            letter => value.push(letter),
+        }
+    }
+}

@@ -1,0 +1,250 @@
+//! A figure: its scenario and control, and the time range, lanes and height that all its pictures have.
+
+use document::{Document, DurRange, hint};
+use kernel::{ProcessId, SimTime};
+use scenario::link::Link;
+use scenario::{Group, Run, Tone};
+use timeline::svg::{Theme, compact, compact_layout, compact_svg, with_link};
+use timeline::{Frame, View};
+
+use crate::control::{Control, Value};
+use crate::options::{Options, with_hint};
+
+/// Widths of a figure's two pictures in pixels: for a column of text, and for a phone.
+pub const WIDTHS: [f64; 2] = [720.0, 360.0];
+/// Height of a picture that leaves room for the control and the summary within 320 pixels.
+pub(crate) const HEIGHT_MAX: f64 = 260.0;
+/// Number of values whose runs decide the time range, the lanes and the height.
+const SAMPLES: usize = 7;
+/// Maximum number of events that a run may process. A move of the slider waits for it.
+const INPUTS_MAX: u64 = 400_000;
+
+/// A figure with one control, or with none.
+#[derive(Clone, Debug)]
+pub struct Figure {
+    /// Link to the scenario, and the document that it opens.
+    link: Link,
+    linked: Document,
+    pub(crate) document: Document,
+    pub(crate) control: Control,
+    pub(crate) options: Options,
+    pub(crate) start: Value,
+    frame: Frame,
+    /// Height of both pictures.
+    pub(crate) height: f64,
+    /// True if the picture has so few lanes that it is scaled down to [`HEIGHT_MAX`].
+    pub(crate) is_small: bool,
+    /// The longest summary of the sampled runs.
+    pub(crate) longest_summary: String,
+}
+
+/// The figure at one position of its control.
+#[derive(Clone, Debug, PartialEq)]
+#[non_exhaustive]
+pub struct Picture {
+    /// Value of the control.
+    pub value: Value,
+    /// Outcome of this run in a sentence.
+    pub summary: String,
+    /// Tone of the summary.
+    pub tone: Tone,
+    /// The steps of the run, for readers who do not see the picture.
+    pub description: String,
+    /// Fragment of a link to the scenario with this value.
+    pub link: String,
+    /// SVG elements for each of the [`WIDTHS`].
+    pub elements: [String; 2],
+}
+
+impl Figure {
+    /// Creates the figure of a link's scenario. Simulates a few values.
+    ///
+    /// # Errors
+    /// If the scenario or an option is invalid, or the scenario is invalid with one of those values.
+    pub fn new(link: &Link, options: &Options) -> Result<Self, String> {
+        let figure = Self::of(link.document()?, options)?;
+        if link.story.is_none() {
+            return Ok(figure);
+        }
+        // The name of a story is shorter than its text.
+        Ok(Self {
+            link: Link { at: None, tab: None, ..link.clone() },
+            linked: figure.document.clone(),
+            ..figure
+        })
+    }
+
+    /// Creates the figure of a document. A program that calls only this does not contain the built-in stories.
+    ///
+    /// # Errors
+    /// As in [`Self::new`].
+    pub fn of(document: Document, options: &Options) -> Result<Self, String> {
+        let scenario = document.scenario().map_err(|problems| problems.to_string())?;
+        let of = |option: &'static str| move |why: String| format!("{option}: {why}");
+        let control = options.control.as_deref().unwrap_or("none");
+        let control = Control::parse(control, &document, &scenario).map_err(of("control"))?;
+        let start = control.start(&document, options.value.as_deref()).map_err(of("value"))?;
+        options.app.as_deref().map_or(Ok(()), check_address).map_err(of("app"))?;
+        let first = run(&control, &document, &start)?.1;
+        let others = control.values(SAMPLES).into_iter().filter(|value| *value != start);
+        let others: Vec<Run> =
+            others.map(|value| Ok(run(&control, &document, &value)?.1)).collect::<Result<_, String>>()?;
+        let runs = || std::iter::once(&first).chain(&others);
+
+        let mut frame = Frame::of(&first.focus);
+        if !others.is_empty() {
+            frame.magnified = None;
+        }
+        for Run { focus, .. } in runs() {
+            frame.view = View { from: frame.view.from.min(focus.from), to: frame.view.to.max(focus.to) };
+        }
+        if let Some(view) = &options.view {
+            frame.view =
+                parse_view(view, runs().map(Run::horizon).max().unwrap_or_default()).map_err(of("view"))?;
+        }
+        for run in runs() {
+            frame.unfold(run.focus.processes.iter().copied());
+            frame.unfold_active(run);
+        }
+        if let Some(lanes) = &options.lanes {
+            frame.processes = Some(parse_lanes(lanes, &first).map_err(of("lanes"))?);
+        }
+        let layouts = |height| {
+            runs()
+                .map(move |run| (run, height))
+                .map(|(run, height)| compact_layout(run, &frame, WIDTHS[0], height))
+        };
+        let tallest = |height| layouts(height).map(|layout| layout.height).fold(0.0, f64::max);
+        let is_small = layouts(None).all(|layout| layout.lanes.len() <= 3);
+        let usual = tallest(None);
+        let height = if is_small && usual > HEIGHT_MAX { tallest(Some(HEIGHT_MAX)) } else { usual }.ceil();
+        let longest_summary = runs().map(summary).max_by_key(String::len).unwrap_or_default();
+        let (link, linked) = (Link::to_whole(&document), Link::essential(&document));
+        let options = options.clone();
+        Ok(Self { link, linked, document, control, options, start, frame, height, is_small, longest_summary })
+    }
+
+    /// Returns the positions of the control in order: all of a choice; the start and at least `count` round values
+    /// of a range.
+    pub fn positions(&self, count: usize) -> Vec<Value> {
+        self.in_order(self.control.values(count))
+    }
+
+    /// Sorts values of a range, together with the start.
+    pub(crate) fn in_order(&self, mut values: Vec<Value>) -> Vec<Value> {
+        if self.control.number(&self.start).is_some() {
+            values.push(self.start.clone());
+            kernel::order::by_key(&mut values, |value| self.control.number(value));
+            values.dedup();
+        }
+        values
+    }
+
+    /// Returns the value at which the control starts.
+    pub fn start(&self) -> &Value {
+        &self.start
+    }
+
+    /// Returns the scenario with a value, and its run.
+    ///
+    /// # Errors
+    /// If the scenario is invalid with that value, or takes too long.
+    pub fn run(&self, value: &Value) -> Result<(Document, Run), String> {
+        run(&self.control, &self.document, value)
+    }
+
+    /// Draws a result of [`Self::run`].
+    pub fn draw(&self, value: &Value, (document, run): &(Document, Run)) -> Picture {
+        let mut link = self.link.clone();
+        link.changes.extend(self.linked.changes_to(&if link.story.is_some() {
+            document.clone()
+        } else {
+            Link::essential(document)
+        }));
+        let fault = self.control.path.strip_prefix("fault.").and_then(|rest| rest.split('.').next());
+        link.fault = fault.map(str::to_owned).or(link.fault);
+        let steps = run.focus.steps.iter().map(|step| step.text.as_str());
+        Picture {
+            value: value.clone(),
+            summary: summary(run),
+            tone: explore::tone_of_run(run),
+            description: std::iter::once("Timeline.").chain(steps).collect::<Vec<_>>().join(" "),
+            link: link.fragment(),
+            elements: WIDTHS.map(|width| compact(run, &self.frame, width, self.height)),
+        }
+    }
+
+    /// Returns the picture at the start as an SVG file with its scenario, for Markdown that runs no scripts.
+    ///
+    /// # Errors
+    /// As in [`Self::run`].
+    pub fn svg(&self) -> Result<String, String> {
+        let result = self.run(&self.start)?;
+        let svg = compact_svg(&result.1, &self.frame, WIDTHS[0], Theme::Both);
+        Ok(with_link(&svg, &self.draw(&self.start, &result).link))
+    }
+
+    /// Simulates and draws a value.
+    ///
+    /// # Errors
+    /// As in [`Self::run`].
+    pub fn picture(&self, value: &Value) -> Result<Picture, String> {
+        Ok(self.draw(value, &self.run(value)?))
+    }
+}
+
+fn run(control: &Control, document: &Document, value: &Value) -> Result<(Document, Run), String> {
+    let with_value = |why: String| match control.path.as_str() {
+        "" => why,
+        path => format!("with {path} = {}: {why}", value.written),
+    };
+    let document = control.apply(document, value).map_err(with_value)?;
+    let scenario = document.scenario().map_err(|problems| with_value(problems.to_string()))?;
+    let mut simulation = scenario::Simulation::new(&scenario);
+    if !simulation.advance(INPUTS_MAX) {
+        return Err(with_value(
+            "the run has too many events for a figure; shorten its `duration`".to_owned(),
+        ));
+    }
+    Ok((document, simulation.finish()))
+}
+
+/// Returns the summary of a run, with a failure of availability that it does not mention.
+fn summary(run: &Run) -> String {
+    let Some(availability) = &run.focus.availability else { return run.focus.summary.clone() };
+    format!("{} {availability}", run.focus.summary)
+}
+
+/// Accepts relative addresses, and those of the web. Others could run a script.
+fn check_address(address: &str) -> Result<(), String> {
+    let start = address.split(['/', '?', '#']).next().unwrap_or_default();
+    let is_web = ["http:", "https:"].iter().any(|scheme| start.eq_ignore_ascii_case(scheme));
+    if is_web || !start.contains(':') {
+        Ok(())
+    } else {
+        Err(format!("expected a relative address, or one with http or https, found {address:?}"))
+    }
+}
+
+fn parse_view(text: &str, end: SimTime) -> Result<View, String> {
+    let range: DurRange = text.parse()?;
+    let view = View { from: SimTime::ZERO + range.from.0, to: (SimTime::ZERO + range.to.0).min(end) };
+    if view.from < view.to { Ok(view) } else { Err(format!("{text} has no part of the run")) }
+}
+
+fn parse_lanes(text: &str, run: &Run) -> Result<Vec<ProcessId>, String> {
+    let mut processes = Vec::new();
+    for name in text.split([',', ' ']).filter(|name| !name.is_empty()) {
+        match run.topology.process(name) {
+            Some(process) => processes.push(process),
+            None if name == "servers" => {
+                processes.extend(run.topology.group(Group::LockService).map(|server| server.process));
+            }
+            None => {
+                let names = run.topology.members.iter().map(|member| &*member.name).chain(["servers"]);
+                return Err(with_hint(format!("unknown process `{name}`"), hint(name, names)));
+            }
+        }
+    }
+    if processes.is_empty() { Err("expected the names of processes".to_owned()) } else { Ok(processes) }
+}

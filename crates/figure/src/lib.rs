@@ -1,0 +1,23 @@
+//! Figures with one control: a compact timeline, one slider, and the summary of the run that is shown.
+//!
+//! A [`Figure`] has one time axis and one height for all values of its control, and draws the [`Picture`] of any
+//! value. The element `<fence-post>` calls it at each move of the slider. A [`Drawing`] calls it ahead for all
+//! positions, and writes them into HTML, whose script only shows them.
+#![doc = include_str!("../README.md")]
+#![warn(missing_docs)]
+
+mod block;
+mod control;
+mod drawing;
+mod figure;
+mod html;
+mod options;
+mod positions;
+mod table;
+
+pub use crate::block::Block;
+pub use crate::control::{Value, control_for};
+pub use crate::drawing::Drawing;
+pub use crate::figure::{Figure, Picture, WIDTHS};
+pub use crate::html::{FILES, Files};
+pub use crate::options::Options;

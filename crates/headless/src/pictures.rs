@@ -1,0 +1,90 @@
+//! Pictures of a run, and figures that are drawn ahead.
+
+use document::{Document, Problem, Problems};
+use figure::{Drawing, Figure, Files};
+use scenario::link::Link;
+use scenario::simulate;
+use serde_json::{Map, Value};
+use timeline::Frame;
+use timeline::svg::{SvgOptions, Theme, WIDTH_MAX, WIDTH_MIN, animated_svg, framed_svg, with_link};
+
+use crate::options::{Options, problem};
+
+/// Options that change the document.
+const CHANGES: [&str; 3] = ["variant", "set", "seed"];
+
+/// The options of one function, besides those that change the document.
+struct Own(Map<String, Value>);
+
+impl Own {
+    /// Returns the document with its changes, and the options with these names.
+    fn read(document: &str, options: &str, names: &[&str]) -> Result<(Document, Self), Problems> {
+        let all: Map<String, Value> = serde_json::from_str(options)
+            .map_err(|error| problem("", format!("expected a JSON object: {error}"), None))?;
+        let (own, others): (Map<_, _>, Map<_, _>) =
+            all.into_iter().partition(|(name, _)| names.contains(&name.as_str()));
+        let changes = Options::read(&Value::Object(others).to_string(), &[&CHANGES, names].concat())?;
+        Ok((changes.apply_to(Document::parse(document)?)?, Self(own)))
+    }
+
+    /// Returns an option if it is present; fails if `read` does not accept its value.
+    fn get<'a, T>(
+        &'a self,
+        name: &str,
+        expected: &str,
+        read: impl Fn(&'a Value) -> Option<T>,
+    ) -> Result<Option<T>, Problem> {
+        let read = |value| {
+            read(value).ok_or_else(|| problem(name, format!("expected {expected}, found {value}"), None))
+        };
+        self.0.get(name).map(read).transpose()
+    }
+}
+
+pub(crate) fn svg(document: &str, options: &str) -> Result<String, Problems> {
+    let (document, own) = Own::read(document, options, &["theme", "width", "detail", "animated"])?;
+    let themes = [("light", Theme::Light), ("dark", Theme::Dark), ("both", Theme::Both)];
+    let theme =
+        own.get("theme", "light, dark or both", |name| themes.iter().find(|(known, _)| name == known))?;
+    let is_width = |width: &f64| (WIDTH_MIN..=WIDTH_MAX).contains(width);
+    let width = own.get("width", "a number from 320 to 4000", |width| width.as_f64().filter(is_width))?;
+    let detail = own
+        .get("detail", "steps or all", |name| name.as_str().filter(|name| ["steps", "all"].contains(name)))?;
+    let draw = if own.get("animated", "true or false", Value::as_bool)? == Some(true) {
+        animated_svg
+    } else {
+        framed_svg
+    };
+    let mut run = simulate(&document.scenario()?);
+    explore::conclude(&document, &mut run);
+    let usual = SvgOptions::default();
+    let picture = SvgOptions {
+        theme: theme.map_or(usual.theme, |(_, theme)| *theme),
+        width: width.unwrap_or(usual.width),
+        ..usual
+    };
+    let frame = if detail == Some("all") { Frame::all(&run) } else { Frame::of(&run.focus) };
+    Ok(with_link(
+        &draw(&run, &picture, &frame),
+        &Link { text: Some(document.to_toml()), ..Link::default() }.fragment(),
+    ))
+}
+
+pub(crate) fn figure(document: &str, options: &str) -> Result<String, Problems> {
+    let (document, own) =
+        Own::read(document, options, &[&figure::Options::NAMES[..], &["frames", "files"]].concat())?;
+    document.scenario()?;
+    let invalid = |why: String| problem("", why, None);
+    let mut options = figure::Options::default();
+    for name in figure::Options::NAMES {
+        if let Some(value) = own.get(name, "a string", Value::as_str)? {
+            options.set(name, value).map_err(invalid)?;
+        }
+    }
+    let frames = own.get("frames", "a whole number", Value::as_u64)?;
+    let frames = frames.map_or(Drawing::FRAMES, |frames| usize::try_from(frames).unwrap_or(usize::MAX));
+    let files =
+        own.get("files", "an address", Value::as_str)?.map_or(Files::Inline, |at| Files::At(at.to_owned()));
+    let figure = Figure::of(document, &options);
+    Ok(figure.and_then(|figure| Drawing::new(figure, frames)?.finish(&files)).map_err(invalid)?)
+}

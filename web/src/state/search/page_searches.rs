@@ -1,0 +1,132 @@
+//! The searches that only the page starts. A figure never calls [`begin`], and so does not contain them.
+
+use ::figure::{Drawing, Figure, Files, Options};
+use document::text::count;
+use document::{Document, Problems};
+use explore::{Bounds, CounterexampleSearch, Fix, FixSearch, Fixes, SearchResult, Vary};
+use scenario::link::Link;
+
+use super::running::{Moment, Search};
+use super::task::{FixList, FixRow, Report, Task};
+
+/// Maximum number of simulations for a counterexample: some seconds.
+const COUNTEREXAMPLE_RUNS: u64 = 4_000;
+/// Maximum number of their steps, for scenarios with long runs.
+const COUNTEREXAMPLE_STEPS: u64 = explore::STEPS_MAX / 4;
+
+pub(super) fn begin(task: &Task) -> Result<Box<dyn Search>, String> {
+    let text = |problems: Problems| problems.to_string();
+    let parse = |document| Document::parse(document).map_err(text);
+    Ok(match task {
+        Task::Fixes { document, vary } => {
+            let document = parse(document)?;
+            let search = match vary.as_deref().map(str::parse::<Vary>).transpose()? {
+                Some(vary) => FixSearch::new(&document, &vary),
+                None => FixSearch::of(&document),
+            };
+            Box::new((search.map_err(text)?.with_budget(FixSearch::STEPS_MAX), document))
+        }
+        Task::Counterexample { document, faults } => {
+            let document = parse(document)?;
+            let bounds = Bounds { faults: *faults, budget: COUNTEREXAMPLE_RUNS, ..Bounds::default() };
+            let search = CounterexampleSearch::new(&document, bounds).map_err(text)?;
+            Box::new((search.with_budget(COUNTEREXAMPLE_STEPS), document))
+        }
+        Task::Figure { link, control, app } => {
+            let mut options = Options::default();
+            (options.control, options.app) = (Some(control.clone()), app.clone());
+            Box::new(Drawing::new(Figure::new(&Link::parse(link)?, &options)?, Drawing::FRAMES)?)
+        }
+        _ => return Err("This search is unknown. This is a bug in Fencepost.".to_owned()),
+    })
+}
+
+impl Search for (FixSearch, Document) {
+    fn step(&mut self, _: f64) -> bool {
+        self.0.advance(1)
+    }
+
+    fn share_done(&self) -> f64 {
+        self.0.progress()
+    }
+
+    /// The list appears when its order is final, so that no row moves to another place.
+    fn report(&mut self, moment: Moment) -> Option<Report> {
+        let is_ready = moment == Moment::End || (self.0.has_all_fixes() && moment == Moment::First);
+        is_ready.then(|| Report::Fixes(fix_list(&self.1, &self.0.result())))
+    }
+}
+
+impl Search for (CounterexampleSearch, Document) {
+    fn step(&mut self, _: f64) -> bool {
+        self.0.advance(1)
+    }
+
+    fn share_done(&self) -> f64 {
+        self.0.progress()
+    }
+
+    fn report(&mut self, moment: Moment) -> Option<Report> {
+        (moment == Moment::End).then(|| counterexample(&self.1, &self.0.result()))
+    }
+}
+
+impl Search for Drawing {
+    /// `finish` meets an error again, and reports it.
+    fn step(&mut self, _: f64) -> bool {
+        self.advance().unwrap_or(true)
+    }
+
+    fn share_done(&self) -> f64 {
+        self.progress()
+    }
+
+    fn report(&mut self, moment: Moment) -> Option<Report> {
+        (moment == Moment::End)
+            .then(|| self.finish(&Files::Inline).map_or_else(Report::Failed, Report::Figure))
+    }
+}
+
+fn fix_list(document: &Document, fixes: &Fixes) -> FixList {
+    let row = |fix: &Fix| {
+        let mut document = document.clone();
+        fix.apply(&mut document).ok()?;
+        Some(FixRow {
+            name: fix.name.clone(),
+            effect: format!("({}). {}", fix.sort_text(), fixes.effect_of(fix)),
+            cost: fixes.cost_of(fix),
+            breaks: fixes.breaks_of(fix),
+            is_complete: fixes.is_complete(fix),
+            document: document.to_toml(),
+        })
+    };
+    FixList {
+        summary: fixes.summary(),
+        coverage: fixes.coverage(),
+        rows: fixes.fixes.iter().filter_map(row).collect(),
+    }
+}
+
+fn counterexample(document: &Document, result: &SearchResult) -> Report {
+    let (runs, notes) = (count(result.runs), result.notes().join(" "));
+    let Some(found) = result.found.as_ref().or(result.concurrent.as_ref()) else {
+        return Report::Counterexample {
+            text: format!("{} {notes}", result.sentence()),
+            document: None,
+            fault: None,
+        };
+    };
+    let answer = match found.faults.len() {
+        _ if result.found.is_none() => result.sentence(),
+        0 => "The scenario does damage without any fault.".to_owned(),
+        1 => format!("Found after {runs} simulations: one fault is enough."),
+        faults => format!("Found after {runs} simulations: {faults} faults do damage together."),
+    };
+    let is_longer = document.get("duration") != found.document.get("duration");
+    let longer = if is_longer { " The scenario now runs longer, to show it." } else { "" };
+    Report::Counterexample {
+        text: format!("{answer}{longer} {notes}"),
+        document: Some(found.document.to_toml()),
+        fault: found.faults.first().cloned(),
+    }
+}
