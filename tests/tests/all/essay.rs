@@ -1,0 +1,167 @@
+//! The essay, `docs/README.md`: its pictures are current, and its numbers and claims are those of its figures' runs.
+//! `UPDATE=1` rewrites the pictures.
+
+use std::collections::BTreeMap;
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use document::text::{instant, length, rounded_length};
+use document::{Document, Dur};
+use fencepost_tests::golden;
+use figure::{Block, Drawing, Figure, Files};
+use kernel::SimTime;
+use scenario::Run;
+use scenario::facts::WriteKind;
+
+fn docs() -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs")
+}
+
+/// Returns the figures by the names of their pictures, and the text between them.
+fn essay() -> (BTreeMap<String, Block>, String) {
+    let essay = fs::read_to_string(docs().join("README.md")).unwrap();
+    let mut parts = essay.split("<!-- fencepost\n");
+    let (mut figures, mut text) = (BTreeMap::new(), parts.next().unwrap().to_owned());
+    for part in parts {
+        let (block, rest) = part.split_once("-->\n").unwrap();
+        let (name, rest) = rest.split_once("](images/essay/").unwrap().1.split_once(".svg)").unwrap();
+        let mut block = Block::parse(block);
+        block.source = fs::read_to_string(docs().join(block.option("file").unwrap())).unwrap();
+        figures.insert(name.to_owned(), block);
+        text += rest;
+    }
+    (figures, text)
+}
+
+fn figure(block: &Block, value: Option<&str>) -> Figure {
+    let mut options = block.figure_options();
+    options.value = value.map(str::to_owned).or(options.value);
+    Figure::new(&block.link().unwrap(), &options).unwrap()
+}
+
+fn run(name: &str, value: Option<&str>) -> (Document, Run) {
+    let figure = figure(&essay().0[name], value);
+    figure.run(figure.start()).unwrap()
+}
+
+fn charges(run: &Run) -> Vec<SimTime> {
+    let charges = run
+        .facts
+        .writes
+        .iter()
+        .filter(|write| write.accepted && matches!(write.kind, WriteKind::Item { .. }));
+    charges.map(|write| write.at).collect()
+}
+
+fn tokens(run: &Run) -> Vec<String> {
+    run.facts.leases.iter().map(|lease| lease.token.unwrap().to_string()).collect()
+}
+
+#[test]
+fn each_figure_has_its_picture() {
+    let figures = essay().0;
+    assert!((12..=14).contains(&figures.len()));
+    for (name, block) in figures {
+        golden::check_file(
+            &docs().join(format!("images/essay/{name}.svg")),
+            &figure(&block, None).svg().unwrap(),
+        )
+        .unwrap();
+    }
+}
+
+#[test]
+fn every_number_of_the_text_comes_from_a_run() {
+    let setting = |name, value, path| length(run(name, value).0.get(path).unwrap().parse::<Dur>().unwrap().0);
+    let (pause, token, redis) =
+        (run("pause", None).1, tokens(&run("token", None).1), tokens(&run("redis", None).1));
+    let check = run("check", Some("2.5s")).1;
+    let checked = run("check", None)
+        .1
+        .events
+        .iter()
+        .find(|event| event.kind == document::model::EventKind::Checked)
+        .unwrap()
+        .at;
+    let price = run("price", Some("30s")).1;
+    let idle = price.facts.leases[1].granted.since(price.facts.blocks[0].from);
+    let phrases = [
+        format!("which takes {}", length(charges(&run("no-lock", None).1)[0].since(SimTime::ZERO))),
+        format!("Ours lasts {}", setting("lease", None, "lock.ttl")),
+        format!("here every {}", setting("lease", None, "worker.W1.renew.every")),
+        format!("paused for {}.", setting("pause", None, "fault.pause.for")),
+        format!("lease expires at {}", rounded_length(pause.facts.leases[0].ended.unwrap().0.since(SimTime::ZERO))),
+        format!("At {}, W1 resumes", instant(charges(&pause)[1])),
+        format!("checks at {}, and its write leaves at {}", instant(checked), instant(charges(&check)[0])),
+        format!("With a lease of {}, W1 resumes", setting("longer", Some("20s"), "lock.ttl")),
+        format!(
+            "lease of {}, nobody works for {}",
+            setting("price", Some("30s"), "lock.ttl"),
+            rounded_length(idle)
+        ),
+        format!("With a jump of {}", setting("clock", None, "fault.jump.by")),
+        format!("W1 gets token {}, and W2 gets token {}", token[0], token[1]),
+        format!("already seen {}, and rejects {}", token[1], token[0]),
+        format!("paused for just {}", setting("raise", None, "fault.pause.for")),
+        format!("has not seen token {} yet", tokens(&run("raise", None).1)[1]),
+        format!("crashes at {}", setting("redis", None, "fault.failover.at")),
+        format!("with token {} again", redis[1]),
+    ];
+    assert_eq!(redis[0], redis[1]);
+    let mut text = essay().1.split_whitespace().collect::<Vec<_>>().join(" ");
+    for markup in ["<b class=\"w1\">", "<b class=\"w2\">", "</b>"] {
+        text = text.replace(markup, "");
+    }
+    for phrase in phrases {
+        assert!(text.contains(&phrase), "the essay should say: {phrase}");
+        text = text.replace(&phrase, "");
+    }
+    let is_name = |word: &&str| {
+        ["W1", "W2", "n1", "n2"].iter().any(|name| word.starts_with(name)) || word.contains("://")
+    };
+    let unchecked: Vec<_> =
+        text.split(' ').filter(|word| !is_name(word) && word.contains(char::is_numeric)).collect();
+    assert_eq!(unchecked, [""; 0]);
+}
+
+/// The number of charges where the text says what a position of a slider does.
+#[test]
+fn each_figure_shows_what_the_text_says() {
+    for (name, value, count) in [
+        ("twice", None, 2),
+        ("twice", Some("5s"), 1),
+        ("no-lock", None, 2),
+        ("no-lock", Some("2.1s"), 1),
+        ("crash", None, 0),
+        ("lease", Some("never"), 0),
+        ("lease", None, 1),
+        ("pause", Some("2.1s"), 1),
+        ("check", Some("1.4s"), 1),
+        ("check", None, 2),
+        ("longer", None, 2),
+        ("longer", Some("20s"), 1),
+        ("clock", None, 2),
+        ("token", None, 1),
+        ("token", Some("off"), 2),
+        ("raise", None, 2),
+        ("raise", Some("before-the-read"), 1),
+        ("redis", None, 2),
+        ("redis", Some("100ms"), 1),
+    ] {
+        assert_eq!(charges(&run(name, value).1).len(), count, "{name}, {value:?}");
+    }
+    let duplicates = |value| run("idempotency", Some(value)).1.verdict.duplicates;
+    assert_eq!((duplicates("no-key"), duplicates("idempotency-key")), (1, 0));
+    let clock = run("clock", None).1;
+    assert_eq!(instant(clock.facts.leases[0].ended.unwrap().0), instant(clock.facts.blocks[0].from));
+
+    let raft = figure(&essay().0["raft"], None);
+    let mut drawing = Drawing::new(raft.clone(), Drawing::FRAMES).unwrap();
+    drawing.finish(&Files::Loaded).unwrap();
+    let runs: Vec<Run> = drawing.positions().iter().map(|value| raft.run(value).unwrap().1).collect();
+    assert!(
+        runs.iter()
+            .all(|run| run.verdict.duplicates == 0 && tokens(run).windows(2).all(|pair| pair[0] != pair[1]))
+    );
+    assert!(runs.iter().any(|run| run.verdict.stale_rejected == 0), "a lease that outlasts the pause");
+}
