@@ -2,9 +2,9 @@
 export interface FigureVerdict {
   title: string;
   /**
-   * At first that of this run: "good" if a store has rejected a stale write and nothing has failed. Once the reader
-   * has used a figure without a control, a search for damage from other faults can change it, and the figure sends the
-   * verdict again.
+   * "good" only after a search has found no damage from other faults. The figure then sends the verdict again. The search
+   * starts when you read `verdict`, listen for it on the element or set `hide-after`, or when the reader uses the figure.
+   * A figure with `control` does not search.
    */
   tone: "good" | "bad" | "warn" | "plain";
   /** What happened to the data or to the lock, in one or two sentences. */

@@ -80,10 +80,10 @@ let baseSheet;
 const BASE_STYLE = `
   :host { display: block; position: relative; }
   :host([hidden]), [hidden] { display: none; }
-  .placeholder { min-height: var(--height, 700px); }
+  .placeholder { min-height: var(--height, 770px); }
   .placeholder.small { min-height: var(--height, 314px); }
   @media (width < 640px) {
-    .placeholder { min-height: var(--narrow-height, var(--height, 800px)); }
+    .placeholder { min-height: var(--narrow-height, var(--height, 930px)); }
     .placeholder.small { min-height: var(--narrow-height, var(--height, 314px)); }
   }
   @media screen { .printed { display: none; } }
@@ -109,6 +109,7 @@ export class FencePost extends (globalThis.HTMLElement ?? Object) {
   /** True after a figure failed to load. Then a change of the attributes loads it again. */
   #hasFailed = false;
   #updateIsQueued = false;
+  #isVerdictWanted = false;
   /** Contains the figure. */
   #container;
   /** Shows the element's own content, or the outline of a figure, until the figure is live. */
@@ -219,7 +220,19 @@ export class FencePost extends (globalThis.HTMLElement ?? Object) {
 
   /** The current verdict; undefined until the figure is live. */
   get verdict() {
+    this.#wantVerdict();
     return this.#latest.verdict;
+  }
+
+  addEventListener(type, ...rest) {
+    if (type === "fencepost-verdict") this.#wantVerdict();
+    super.addEventListener(type, ...rest);
+  }
+
+  /** The final verdict takes a search. A figure spends that time only if somebody looks at the result. */
+  #wantVerdict() {
+    this.#isVerdictWanted = true;
+    queueMicrotask(() => this.#figure?.complete_verdict());
   }
 
   /** Position of the playhead in microseconds; undefined until the figure is live. */
@@ -261,6 +274,7 @@ export class FencePost extends (globalThis.HTMLElement ?? Object) {
 
   /** Hides what comes after the instant in the attribute `hide-after`. */
   #hide() {
+    if (this.#isVerdictWanted || this.hasAttribute("hide-after")) this.#wantVerdict();
     try {
       this.#figure?.hide_after(this.getAttribute("hide-after") ?? undefined);
     } catch (error) {
@@ -510,6 +524,7 @@ class Controlled {
   seek() {}
   play() {}
   pause() {}
+  complete_verdict() {}
   hide_after() {}
   show_now() {}
   show_tune() {}

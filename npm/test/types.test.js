@@ -82,7 +82,7 @@ test("the JSON of every scenario matches its type", async () => {
   checkType(types, seen, await tune(imported.document, { survive: { outage: "30s" } }), "Tuning", "tune");
   const { problems } = await run("version = 1\nx = 2").catch((error) => error);
   checkType(types, seen, problems, "Problem[]", "problems");
-  const { Options, SearchBounds, Goals, ...answers } = types;
+  const { Options, SvgOptions, FigureOptions, SearchBounds, Goals, ...answers } = types;
   const all = Object.entries(answers).flatMap(([name, keys]) => keys.map(({ key }) => `${name}.${key}`));
   // No built-in scenario has too many events.
   assert.deepEqual(

@@ -16,6 +16,7 @@ use timeline::{Options, Scene, layout};
 
 use crate::CommandOutcome;
 use crate::args::BookArgs;
+use crate::figure::drawn;
 use crate::output::write_output;
 
 /// Language of the code blocks to replace.
@@ -163,7 +164,7 @@ fn figure(text: &str, chapter: &mut Chapter) -> Result<String, String> {
         options.app = options.app.or_else(|| chapter.app.clone());
         let files =
             if std::mem::replace(&mut chapter.has_files, true) { Files::Loaded } else { Files::Inline };
-        return Drawing::new(Figure::new(&link, &options)?, Drawing::FRAMES)?.finish(&files);
+        return drawn(Figure::new(&link, &options)?, Drawing::FRAMES, &files);
     }
     let document = link.document()?;
     let scenario = document.scenario().map_err(|problems| problems.to_string())?;

@@ -27,15 +27,26 @@ pub(crate) fn figure(args: &FigureArgs) -> Result<CommandOutcome> {
         (None, Some(folder)) => Files::At(folder.to_string_lossy().replace('\\', "/")),
         (None, None) => Files::Inline,
     };
-    let html = Figure::new(&link_to(&document, args.scenario.variant.as_deref()), &options)
-        .and_then(
-            |figure| if args.svg { figure.svg() } else { Drawing::new(figure, args.frames)?.finish(&files) },
-        )
-        .map_err(Error::msg)?;
+    let figure =
+        Figure::new(&link_to(&document, args.scenario.variant.as_deref()), &options).map_err(Error::msg)?;
+    let html =
+        if args.svg { figure.svg() } else { drawn(figure, args.frames, &files) }.map_err(Error::msg)?;
     if let Some(folder) = &args.files {
         fs::create_dir_all(folder).with_context(|| format!("cannot create {}", folder.display()))?;
         FILES.iter().try_for_each(|(name, text)| write_output(text.as_bytes(), Some(&folder.join(name))))?;
     }
     write_output(html.as_bytes(), args.output.as_deref())?;
     Ok(CommandOutcome::Done)
+}
+
+/// Draws a figure ahead, and warns if a change of its outcome may lie between two frames.
+pub(crate) fn drawn(figure: Figure, frames: usize, files: &Files) -> Result<String, String> {
+    let mut drawing = Drawing::new(figure, frames)?;
+    let html = drawing.finish(files)?;
+    if drawing.has_gaps() {
+        eprintln!(
+            "warning: the search did not reach all values, so the outcome may change between two frames; a shorter range helps"
+        );
+    }
+    Ok(html)
 }

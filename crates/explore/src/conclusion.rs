@@ -49,14 +49,7 @@ pub fn examined(run: &Run) -> Headline {
     headline
 }
 
-/// Returns the tone of a text that speaks only of this run: good if a store has rejected a stale write, and nothing
-/// has failed.
-pub fn tone_of_run(run: &Run) -> Tone {
-    let is_saved = run.assessment.data == Data::Intact && run.verdict.stale_rejected > 0;
-    if is_saved && run.headline.tone == Tone::Plain { Tone::Good } else { run.headline.tone }
-}
-
-/// Returns a headline with the result of a [`SafetySearch`]. Only this makes a headline about all runs green.
+/// Returns a headline with the result of a [`SafetySearch`]. Only this makes a headline green.
 pub fn with_safety(run: &Run, headline: Headline, safety: &Safety) -> Headline {
     let tone = match safety {
         _ if run.assessment.data != Data::Intact => return headline,

@@ -45,7 +45,7 @@ mod tune;
 mod vary;
 
 pub use common_faults::{CommonFault, IdleSkew, Placement, SkewOffer, add_common_fault, idle_skew};
-pub use conclusion::{LongerRun, conclude, examined, tone_of_run, with_safety};
+pub use conclusion::{LongerRun, conclude, examined, with_safety};
 pub use counterexample::{
     Bounds, Counterexample, CounterexampleSearch, Coverage, Disruption, SearchEnd, SearchResult, SearchScope,
 };

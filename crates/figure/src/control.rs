@@ -58,8 +58,8 @@ impl Unit {
     fn parse(self, text: &str) -> Result<i64, String> {
         let text = text.trim();
         match self {
-            Self::Duration => text.parse().map(|duration: Dur| (duration.as_micros() / 1_000) as i64),
-            Self::Jump => text.parse().map(|SignedDur(micros)| micros / 1_000),
+            Self::Duration => whole_millis(text, text.parse::<Dur>()?.as_micros() as i64),
+            Self::Jump => whole_millis(text, text.parse::<SignedDur>()?.0),
             Self::Drift => match text.strip_suffix('%') {
                 Some(percent) => percent.trim().parse::<i32>().map(|percent| i64::from(percent) * 10_000),
                 None => text.parse::<i32>().map(i64::from),
@@ -80,6 +80,19 @@ impl Unit {
         };
         Value { written, text }
     }
+}
+
+fn whole_millis(text: &str, micros: i64) -> Result<i64, String> {
+    if micros % 1_000 == 0 {
+        Ok(micros / 1_000)
+    } else {
+        Err(format!("a slider has whole milliseconds, and {text} is none"))
+    }
+}
+
+/// Returns a value of a choice as words: "fenced row", but "-3s".
+fn in_words(value: &str) -> String {
+    if value.starts_with(char::is_alphabetic) { value.replace('-', " ") } else { value.to_owned() }
 }
 
 impl Range {
@@ -167,7 +180,7 @@ impl Control {
                 Values::Range(range)
             }
             None => {
-                let value = |value: &str| named(value.trim(), &value.trim().replace('-', " "));
+                let value = |value: &str| named(value.trim(), &in_words(value.trim()));
                 let choices: Vec<Value> = values.split([',', '|']).map(value).collect();
                 if !(2..=CHOICES_MAX).contains(&choices.len()) {
                     return Err(format!("expected a range, or 2 to {CHOICES_MAX} values, found {values:?}"));

@@ -19,6 +19,7 @@ pub struct Drawing {
     figure: Figure,
     /// The search that adds positions, until it is over.
     changes: Option<Changes>,
+    has_gaps: bool,
     positions: Vec<Value>,
     table: Table,
     /// The frames so far: tone, and the runs of pieces of value, summary, description and both pictures.
@@ -44,7 +45,7 @@ impl Drawing {
         check_count(positions.len(), "ask for fewer frames")?;
         let changes = Some(Changes::new(&figure)?);
         let (table, frames, links, longest_summary) = Default::default();
-        Ok(Self { figure, changes, positions, table, frames, links, longest_summary })
+        Ok(Self { figure, changes, has_gaps: false, positions, table, frames, links, longest_summary })
     }
 
     /// Runs one simulation. Returns true when all frames are drawn.
@@ -56,6 +57,7 @@ impl Drawing {
         check_size(self.table.bytes())?;
         if let Some(changes) = &mut self.changes {
             if let Some(mut values) = changes.advance(&self.figure)? {
+                self.has_gaps = changes.has_gaps();
                 values.append(&mut self.positions);
                 (self.changes, self.positions) = (None, self.figure.in_order(values));
             }
@@ -82,6 +84,11 @@ impl Drawing {
     /// Returns the positions of the control. They are complete when the first frame is drawn.
     pub fn positions(&self) -> &[Value] {
         &self.positions
+    }
+
+    /// Returns true if the search for changes of the outcome has not examined the whole range.
+    pub fn has_gaps(&self) -> bool {
+        self.has_gaps
     }
 
     /// Draws the remaining frames, and returns the HTML. It has no empty line, which would end it in Markdown.

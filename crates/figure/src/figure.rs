@@ -3,7 +3,7 @@
 use document::{Document, DurRange, hint};
 use kernel::{ProcessId, SimTime};
 use scenario::link::Link;
-use scenario::{Group, Run, Tone};
+use scenario::{Availability, Data, Group, Run, Tone};
 use timeline::svg::{Theme, compact, compact_layout, compact_svg, with_link};
 use timeline::{Frame, View};
 
@@ -167,7 +167,7 @@ impl Figure {
         Picture {
             value: value.clone(),
             summary: summary(run),
-            tone: explore::tone_of_run(run),
+            tone: tone(run),
             description: std::iter::once("Timeline.").chain(steps).collect::<Vec<_>>().join(" "),
             link: link.fragment(),
             elements: WIDTHS.map(|width| compact(run, &self.frame, width, self.height)),
@@ -180,7 +180,7 @@ impl Figure {
     /// As in [`Self::run`].
     pub fn svg(&self) -> Result<String, String> {
         let result = self.run(&self.start)?;
-        let svg = compact_svg(&result.1, &self.frame, WIDTHS[0], Theme::Both);
+        let svg = compact_svg(&result.1, &summary(&result.1), &self.frame, WIDTHS[0], Theme::Both);
         Ok(with_link(&svg, &self.draw(&self.start, &result).link))
     }
 
@@ -209,10 +209,22 @@ fn run(control: &Control, document: &Document, value: &Value) -> Result<(Documen
     Ok((document, simulation.finish()))
 }
 
-/// Returns the summary of a run, with a failure of availability that it does not mention.
+/// Returns the summary of a run, with what it does not mention: a failure of availability, or an open end.
 fn summary(run: &Run) -> String {
-    let Some(availability) = &run.focus.availability else { return run.focus.summary.clone() };
-    format!("{} {availability}", run.focus.summary)
+    let is_open = run.assessment.data == Data::Open && run.assessment.availability != Availability::Ok;
+    let open = is_open.then_some("The run ends too early to judge the data.");
+    [Some(&*run.focus.summary), run.focus.availability.as_deref(), open]
+        .into_iter()
+        .flatten()
+        .collect::<Vec<_>>()
+        .join(" ")
+}
+
+/// Returns the tone of a text that speaks only of this run: good if a store has rejected a stale write, and nothing
+/// has failed.
+fn tone(run: &Run) -> Tone {
+    let is_saved = run.assessment.data == Data::Intact && run.verdict.stale_rejected > 0;
+    if is_saved && run.headline.tone == Tone::Plain { Tone::Good } else { run.headline.tone }
 }
 
 /// Accepts relative addresses, and those of the web. Others could run a script.

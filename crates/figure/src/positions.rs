@@ -1,7 +1,7 @@
 //! Finds the values of a control between which the outcome changes.
 
 use document::{Dur, DurRange};
-use explore::{StripSearch, Vary};
+use explore::{Interval, StripSearch, Vary};
 use kernel::Span;
 use scenario::Assessment;
 
@@ -51,6 +51,11 @@ impl Changes {
             }
             Values::Choice(_) => Self::None,
         })
+    }
+
+    /// Returns true if the search has ended at its budget, before it had examined the whole range.
+    pub(crate) fn has_gaps(&self) -> bool {
+        matches!(self, Self::Duration(search) if search.strip().intervals().iter().any(Interval::is_unexamined))
     }
 
     /// Runs one simulation. At the end, returns the values on both sides of each change.

@@ -90,7 +90,10 @@ fn every_number_of_the_text_comes_from_a_run() {
         format!("Ours lasts {}", setting("lease", None, "lock.ttl")),
         format!("here every {}", setting("lease", None, "worker.W1.renew.every")),
         format!("paused for {}.", setting("pause", None, "fault.pause.for")),
-        format!("lease expires at {}", rounded_length(pause.facts.leases[0].ended.unwrap().0.since(SimTime::ZERO))),
+        format!(
+            "lease expires at {}",
+            rounded_length(pause.facts.leases[0].ended.unwrap().0.since(SimTime::ZERO))
+        ),
         format!("At {}, W1 resumes", instant(charges(&pause)[1])),
         format!("checks at {}, and its write leaves at {}", instant(checked), instant(charges(&check)[0])),
         format!("With a lease of {}, W1 resumes", setting("longer", Some("20s"), "lock.ttl")),

@@ -130,6 +130,7 @@ fn invalid_options_are_refused_with_their_cause() {
         ("control=\"lock.ttl=0s..2s\"", "lock.ttl = 2s"),
         ("control=\"lock.kind=etcd,redos\"", "redos"),
         ("control=\"fault.gc.for=1s..2s\"\nvalue=\"3s\"", "value: 3s"),
+        ("control=\"network.delay=20us..5ms\"", "20us"),
         ("lanes=\"W3\"", "`W3`"),
         ("view=\"30s..40s\"", "view: 30s..40s"),
         ("app=\"javascript:alert(1)\"", "app: "),
@@ -151,4 +152,16 @@ fn a_block_has_options_only_before_its_first_section() {
     let block = Block::parse("label = \"a \\\"b\\\" \\\\\"\ntitle = \"x\"\nat=3s\n[[fault]]\nat = \"1s\"\n");
     assert_eq!(block.options, [("label".to_owned(), "a \"b\" \\".to_owned())]);
     assert_eq!(block.source, "title = \"x\"\nat=3s\n[[fault]]\nat = \"1s\"\n");
+}
+
+#[test]
+fn a_choice_keeps_its_signs_and_an_open_end_is_told() {
+    let essay = include_str!("../../../docs/essay/charge.toml");
+    let jumps = figure(&format!("variant=\"clock\"\ncontrol=\"fault.jump.by=-12s,12s\"\n{essay}")).unwrap();
+    assert_eq!(jumps.positions(2).into_iter().map(|value| value.text).collect::<Vec<_>>(), ["-12s", "12s"]);
+    let open = figure(include_str!("../../answers/pause-outlasts-run.toml")).unwrap();
+    assert!(
+        open.picture(open.start()).unwrap().summary.contains("too early")
+            && open.svg().unwrap().contains("too early")
+    );
 }

@@ -111,7 +111,8 @@ fn a_figure_hides_its_result_until_the_page_reveals_it() {
         let hidden = "What happens next?".to_owned();
         page.wait_for("the question", &hidden, async || text_in(&page, 0, ".verdict-sentence").await).await;
         let state = format!("{figure} return [figure.verdict.tone, figure.at_us]");
-        assert_eq!(page.run(&state, vec![]).await, json!(["good", 4_000_000]));
+        page.wait_for("the search", &json!(["good", 4_000_000]), async || page.run(&state, vec![]).await)
+            .await;
         // The playhead cannot pass the instant.
         page.run(&format!("{figure} figure.seek(30_000_000)"), vec![]).await;
         assert_eq!(page.run(&state, vec![]).await, json!(["good", 4_000_000]));
@@ -455,7 +456,7 @@ fn figures_without_content_keep_their_place() {
         go(&page, "").await;
         let fill = "document.body.innerHTML = '<fence-post story=billing></fence-post>'.repeat(6);
             return [...document.querySelectorAll('fence-post')].map((figure) => figure.offsetHeight)";
-        assert_eq!(page.run(fill, vec![]).await, json!([620, 620, 620, 620, 620, 620]));
+        assert_eq!(page.run(fill, vec![]).await, json!([770, 770, 770, 770, 770, 770]));
         shows_run_of(&page, 0, "billing", None, &[]).await;
         let live = "return [...document.querySelectorAll('fence-post')].map((figure) => figure.isLive)";
         let live: Vec<bool> = serde_json::from_value(page.run(live, vec![]).await).expect("six answers");
@@ -585,7 +586,25 @@ fn the_book_is_live_and_whole() {
     });
 }
 
-/// The first verdict answers a quiz. The search for damage waits for the reader.
+/// The question of the docs, answered before its figure has loaded.
+#[test]
+fn the_documented_quiz_accepts_the_right_answer() {
+    let docs = include_str!("../../../docs/embedding.md").split_once("### Questions").unwrap().1;
+    let quiz = docs.split_once("```html\n").unwrap().1.split_once("```").unwrap().0;
+    let (markup, script) = quiz.split_once("<script type=\"module\">").unwrap();
+    in_browser("embeds-docs-quiz", html(), async move |page| {
+        go(&page, "").await;
+        let answer = format!(
+            "document.body.innerHTML = arguments[0]; {}; document.querySelector('button').click()",
+            script.replace("</script>", "")
+        );
+        page.run(&answer, vec![markup.into()]).await;
+        page.wait_for("the answer", &"Correct.".to_owned(), async || page.text("#answer").await).await;
+        page.click("button:last-of-type").await;
+        page.wait_for("the answer", &"No.".to_owned(), async || page.text("#answer").await).await;
+    });
+}
+
 #[test]
 fn a_figure_searches_only_when_it_is_used() {
     in_browser("embeds-unasked", html(), async |page| {
@@ -596,7 +615,7 @@ fn a_figure_searches_only_when_it_is_used() {
             return new Promise((after) => setTimeout(after, 4000))";
         page.run(add, vec![]).await;
         shows_run_of(&page, 0, "billing", None, &[]).await;
-        let first = json!(["good", played("billing", None, &[]).headline.data]);
+        let first = json!(["plain", played("billing", None, &[]).headline.data]);
         let tones = page.run("return tones", vec![]).await;
         assert!(
             tones

@@ -107,6 +107,17 @@ fn back_returns_to_the_previous_scenario() {
 }
 
 #[test]
+fn back_returns_to_the_page_without_a_link() {
+    on_page("back-bare", async |page| {
+        page.open("").await;
+        page.run("location.hash = 'v=1&story=redis'", vec![]).await;
+        page.shows_run_of("redis", None, &[]).await;
+        page.client.back().await.unwrap();
+        page.shows_run_of(scenario::FIRST_STORY.name, None, &[]).await;
+    });
+}
+
+#[test]
 fn back_returns_to_a_document_that_is_too_long_for_the_address() {
     on_page("back-long", async |page| {
         let mut own = case("kleppmann-gc-pause", None).document;

@@ -46,6 +46,11 @@ impl Figure {
         to_js(self.0.hide_after(at.as_deref()))
     }
 
+    /// Starts the search for damage, which completes the verdict.
+    pub fn complete_verdict(&self) {
+        self.0.complete_verdict();
+    }
+
     /// Shows or hides the picture of the system at the playhead.
     pub fn show_now(&self, is_shown: bool) {
         self.0.show_now(is_shown);

@@ -23,17 +23,9 @@ const LENGTH_MAX: usize = 30_000;
 
 /// Returns the link in the URL, or the reason why it is invalid; `None` without a fragment.
 pub(crate) fn requested() -> Option<Result<Link, String>> {
-    requested_by(&window().location().hash().ok()?).or_else(in_history)
-}
-
-/// Returns a link that was too long for the URL.
-fn in_history() -> Option<Result<Link, String>> {
-    Link::parse(&window().history().ok()?.state().ok()?.as_string()?).ok().map(Ok)
-}
-
-fn requested_by(url: &str) -> Option<Result<Link, String>> {
-    let (_, fragment) = url.split_once('#')?;
-    (!fragment.is_empty()).then(|| Link::parse(fragment))
+    let in_url = window().location().hash().ok().filter(|hash| hash.len() > 1);
+    // A link that is too long for the URL is the state of the history's entry.
+    in_url.or_else(|| window().history().ok()?.state().ok()?.as_string()).map(|link| Link::parse(&link))
 }
 
 /// Returns the URL fragment of the open document, with the playhead and the open tab.
@@ -84,16 +76,13 @@ pub(crate) fn sync(session: Session, open: OpenTab, lesson: Lesson) {
         }
         is_intro
     });
-    let _ = window_event_listener(ev::hashchange, move |event| {
-        // An update of the URL may have replaced the entered link since.
-        let entered = event.new_url();
-        if entered.split_once('#').is_some_and(|(_, fragment)| fragment == link(session, open)) {
-            return;
-        }
-        match requested_by(&entered).or_else(in_history) {
-            Some(Ok(link)) => go(session, open, lesson, &link),
-            Some(Err(why)) => session.link_problem.set(Some(why)),
-            None => {}
+    // An entry without a link is the one with which the page started.
+    let first = session.link();
+    let _ = window_event_listener(ev::popstate, move |_| {
+        match requested().unwrap_or_else(|| Ok(first.clone())) {
+            Ok(entered) if entered.fragment() == link(session, open) => {}
+            Ok(entered) => go(session, open, lesson, &entered),
+            Err(why) => session.link_problem.set(Some(why)),
         }
     });
 }

@@ -26,7 +26,7 @@ pub(crate) fn visit() -> Visit {
 /// Stops the introduction at any input, before that input has its usual effect.
 pub(crate) fn stop_at_input(intro: Intro) {
     let stop = Closure::<dyn Fn()>::new(move || intro.stop()).into_js_value();
-    for input in ["pointerdown", "click", "keydown", "wheel", "input", "paste", "drop", "hashchange"] {
+    for input in ["pointerdown", "click", "keydown", "wheel", "input", "paste", "drop", "popstate"] {
         let _ = window().add_event_listener_with_callback_and_bool(input, stop.unchecked_ref(), true);
     }
 }

@@ -2,7 +2,6 @@
 
 use ::figure::{Figure, Options, Value};
 use js_sys::Array;
-use scenario::Headline;
 use timeline::tone_style;
 use wasm_bindgen::JsValue;
 
@@ -67,7 +66,7 @@ impl ControlFigure {
             ("link", picture.link.into()),
             ("document", document.to_toml().into()),
             ("edited", (value != self.figure.start()).into()),
-            ("verdict", object(&verdict(run, &Headline { tone: picture.tone, ..run.headline.clone() }))),
+            ("verdict", object(&verdict(run, &run.headline))),
         ])
     }
 }

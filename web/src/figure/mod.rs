@@ -19,6 +19,7 @@ use web_sys::HtmlElement;
 
 use crate::state::search::Goal;
 use crate::state::session::OpenRequest;
+use crate::ui::signal::SetIfChanged as _;
 use crate::ui::theme::Theme;
 pub use control::ControlFigure;
 use host_events::HostEvents;
@@ -118,6 +119,11 @@ impl Figure {
         let at = at.map(str::parse::<Dur>).transpose()?;
         self.parts.session.hide_after(at.map(|at| SimTime::ZERO + at.0));
         Ok(())
+    }
+
+    /// Starts the search for damage, which completes the verdict. Otherwise it waits for the reader.
+    pub fn complete_verdict(&self) {
+        self.parts.is_used.set_if_changed(true);
     }
 
     /// Shows or hides the picture of the system at the playhead.

@@ -34,6 +34,8 @@ pub(super) struct Handles {
     pub(super) shows_now: RwSignal<bool>,
     pub(super) shows_tune: RwSignal<bool>,
     pub(super) tuner: Tuner,
+    /// True once the reader has clicked the figure, or the host page has asked for its verdict.
+    pub(super) is_used: RwSignal<bool>,
 }
 
 /// Creates a figure in `theme_root`, the element that defines the colour tokens.
@@ -59,7 +61,7 @@ pub(super) fn figure(
     provide_context(Outcomes::new(session, timeline.timing_path()));
     let is_used = RwSignal::new(false);
     let conclusion =
-        Conclusion::on_demand(session, Some(Signal::derive(move || is_used.get() || session.is_edited())));
+        Conclusion::on_demand(session, Signal::derive(move || is_used.get() || session.is_edited()));
     provide_context(conclusion);
     host_events.follow(session, playback, conclusion);
     let shows_now = RwSignal::new(false);
@@ -101,7 +103,7 @@ pub(super) fn figure(
             <details id="legend" class="figure-more"><summary>"Legend"</summary><Legend /></details>
         </div>
     };
-    (Handles { session, playback, theme, shows_now, shows_tune, tuner }, seen)
+    (Handles { session, playback, theme, shows_now, shows_tune, tuner, is_used }, seen)
 }
 
 /// Link that opens the figure's document on the full page.

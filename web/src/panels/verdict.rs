@@ -85,16 +85,11 @@ pub(crate) fn Verdict(
         }
     };
     let style = move || tone_style(lines.read().tone);
-    // Only a search makes a run safe, and its result is in the note.
-    let word = move || match &*lines.read() {
-        Lines { tone: Tone::Good, note, .. } if note.is_empty() => tone_style(Tone::Plain).word,
-        lines => tone_style(lines.tone).word,
-    };
     let part = move |read: fn(&Lines) -> &str| Memo::new(move |_| read(&lines.read()).to_owned());
     let (summary, cause) = (part(|lines| &lines.summary), part(|lines| &lines.cause));
     view! {
         <div id="verdict" class=move || format!("verdict {}", style().class)>
-            <svg class="verdict-icon" viewBox="0 0 24 24" role="img" aria-label=word>
+            <svg class="verdict-icon" viewBox="0 0 24 24" role="img" aria-label=move || style().word>
                 <circle cx="12" cy="12" r="12" />
                 <path d=move || style().icon />
             </svg>

@@ -2,9 +2,9 @@
 //! simulates when the document has not changed for a moment.
 
 use document::Document;
-use explore::{LongerRun, Safety, SafetySearch, examined, tone_of_run, with_safety};
+use explore::{LongerRun, Safety, SafetySearch, examined, with_safety};
 use leptos::prelude::*;
-use scenario::{Data, Headline, Run, Tone};
+use scenario::{Data, Headline, Run};
 
 use crate::state::search::{INPUTS_MAX, Report, Task, Ticket, submit};
 use crate::state::session::Session;
@@ -29,12 +29,11 @@ pub(crate) struct Conclusion {
 
 impl Conclusion {
     pub(crate) fn new(session: Session) -> Self {
-        Self::on_demand(session, None)
+        Self::on_demand(session, true.into())
     }
 
-    /// With `is_wanted`, the search for damage waits until that is true, and the tone is that of the run alone until
-    /// the search has ended.
-    pub(crate) fn on_demand(session: Session, is_wanted: Option<Signal<bool>>) -> Self {
+    /// The search for damage waits until `is_wanted`.
+    pub(crate) fn on_demand(session: Session, is_wanted: Signal<bool>) -> Self {
         let subject =
             Memo::new(move |_| session.document.with(|checked| SafetySearch::subject(&checked.document)));
         let examined: RwSignal<Option<(Shared<Run>, Headline)>> = RwSignal::new(None);
@@ -43,18 +42,13 @@ impl Conclusion {
             let run = session.run.get();
             let known = examined.get().filter(|(of, _)| *of == run);
             let headline = known.map_or_else(|| run.headline.clone(), |(_, headline)| headline);
-            match safety_of(subject, safety) {
-                Safety::Unknown if is_wanted.is_some() && headline.tone == Tone::Plain => {
-                    Headline { tone: tone_of_run(&run), ..headline }
-                }
-                safety => with_safety(&run, headline, &safety),
-            }
+            with_safety(&run, headline, &safety_of(subject, safety))
         });
         let search = StoredValue::new_local(None);
         let this = Self { session, headline, subject, examined, search, safety };
         let idle = Debounce::new(IDLE_MS);
         Effect::new(move || {
-            let (run, searches) = (session.run.get(), is_wanted.is_none_or(|is_wanted| is_wanted.get()));
+            let (run, searches) = (session.run.get(), is_wanted.get());
             idle.call(move || this.examine(run, searches));
         });
         this

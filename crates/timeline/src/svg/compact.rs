@@ -46,8 +46,8 @@ pub fn compact(run: &Run, frame: &Frame, width: f64, height: f64) -> String {
     format!("<g transform=\"scale(1 {scale})\">\n{}</g>\n", pen.elements)
 }
 
-/// Returns the compact picture of a run as an SVG file, above the run's summary.
-pub fn compact_svg(run: &Run, frame: &Frame, width: f64, theme: Theme) -> String {
+/// Returns the compact picture of a run as an SVG file, above a summary.
+pub fn compact_svg(run: &Run, summary: &str, frame: &Frame, width: f64, theme: Theme) -> String {
     let mut image = SvgImage::empty(&SvgOptions { width, theme, view: None });
     let layout = compact_layout(run, frame, image.width - 2.0 * MARGIN, None);
     image.pen.elements.push_str(&format!("<g transform=\"translate({0} {0})\">\n", number(MARGIN)));
@@ -55,9 +55,9 @@ pub fn compact_svg(run: &Run, frame: &Frame, width: f64, theme: Theme) -> String
     image.pen.elements.push_str("</g>\n");
     image.height = layout.height + MARGIN;
     let tint = if run.headline.tone == Tone::Bad { Tint::Bad } else { Tint::Ink };
-    image.words(&run.focus.summary, 15.0, true, tint);
+    image.words(summary, 15.0, true, tint);
     image.height += MARGIN;
-    image.finish_as(&run.focus.summary, &run.headline.text(), theme)
+    image.finish_as(summary, &run.headline.text(), theme)
 }
 
 fn scene<'a>(run: &'a Run, frame: &'a Frame) -> Scene<'a> {
