@@ -87,7 +87,7 @@ const BASE_STYLE = `
     .placeholder.small { min-height: var(--narrow-height, var(--height, 314px)); }
   }
   @media screen { .printed { display: none; } }
-  @media print { .printed ~ *, .placeholder.empty { display: none; } .placeholder { min-height: 0 !important; } }
+  @media print { .printed ~ *, .placeholder.empty { display: none !important; } .placeholder { min-height: 0 !important; } }
   .placeholder.empty {
     box-sizing: border-box; border: 1px solid; border-radius: 10px; opacity: 0.2;
     background: repeating-linear-gradient(transparent 0 30px, currentColor 30px 42px, transparent 42px 56px)

@@ -227,7 +227,9 @@ fn verdict_label(builder: &mut LayoutBuilder<'_>, mark: &Mark, write: &Write, pr
     let area = mark.area().grown(1.0, 1.0);
     // Right of the next step's write, the label would seem to belong to that one.
     let later = builder.scene.steps().iter().filter(|step| matches!(step.subject, StepSubject::Write(_)));
-    let next_write = later.map(|step| step.at).find(|at| *at > write.at).and_then(|at| builder.x(at));
+    let mut others = later.map(|step| step.at);
+    let previous_write = others.clone().rfind(|at| *at < write.at).and_then(|at| builder.x(at));
+    let next_write = others.find(|at| *at > write.at).and_then(|at| builder.x(at));
     let next_write = next_write.map_or(f64::INFINITY, |x| (x - 40.0).max(area.x));
     // Above the wall, and then above the wall's labels.
     let positions = |width: f64| {
@@ -239,7 +241,13 @@ fn verdict_label(builder: &mut LayoutBuilder<'_>, mark: &Mark, write: &Write, pr
         all
     };
     let text = verdict(builder.scene, write);
-    builder.label(Hue::Plain, priority).texts(style, &[&text, short], &positions);
+    let label = builder.label(Hue::Plain, priority);
+    // Across the previous step's arrow, it would seem to call that write stale.
+    if let Some(previous) = previous_write.filter(|_| write.accepted && write.stale) {
+        let clear = |width| positions(width).into_iter().filter(|at: &Point| at.x > previous).collect();
+        label.texts(style, &[&text, "stale write"], &clear);
+    }
+    label.texts(style, &[&text, short], &positions);
 }
 
 fn count_label(builder: &mut LayoutBuilder<'_>, mark: &Mark) {

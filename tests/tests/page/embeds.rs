@@ -559,7 +559,9 @@ fn the_book_is_live_and_whole() {
             continue;
         }
         let text = std::fs::read_to_string(&path).expect("pages are text");
-        for link in text.split("href=\"").skip(1).filter_map(|rest| rest.split(['"', '#']).next()) {
+        // Examples of HTML have `href` in their text.
+        let tags = text.split('<').filter_map(|rest| rest.split('>').next());
+        for link in tags.filter_map(|tag| tag.split_once("href=\"")?.1.split(['"', '#']).next()) {
             if link.is_empty() || link.contains(':') {
                 continue;
             }

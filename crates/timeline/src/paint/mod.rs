@@ -21,6 +21,7 @@ use crate::{CausalCone, Layout, MessageArrow};
 pub use pen::{Align, Pen, Text};
 pub use steps::highlight;
 pub use tint::{HUES, Tint};
+pub(crate) use words::label;
 
 /// Items to highlight.
 #[derive(Clone, Copy, Default, Debug)]

@@ -2,14 +2,16 @@
 
 use super::skews::SKEW;
 use super::{Align, Pen, Text, Tint};
-use crate::{Hue, LabelStyle, Layout};
+use crate::{Hue, Label, LabelStyle, Layout};
 
 pub(super) fn labels(pen: &mut dyn Pen, layout: &Layout) {
-    for label in &layout.labels {
-        let (size, bold) = label.style.font();
-        let (tint, halo) = (colour(label.style, label.hue), label.style.has_halo().then_some(Tint::Lane));
-        pen.text(&Text { text: &label.text, at: label.at, align: Align::Left, size, bold, tint, halo });
-    }
+    layout.labels.iter().for_each(|each| label(pen, each));
+}
+
+pub(crate) fn label(pen: &mut dyn Pen, label: &Label) {
+    let (size, bold) = label.style.font();
+    let (tint, halo) = (colour(label.style, label.hue), label.style.has_halo().then_some(Tint::Lane));
+    pen.text(&Text { text: &label.text, at: label.at, align: Align::Left, size, bold, tint, halo });
 }
 
 fn colour(style: LabelStyle, hue: Hue) -> Tint {

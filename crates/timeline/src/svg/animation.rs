@@ -2,15 +2,19 @@
 
 use std::fmt::Write as _;
 
+use super::image::draw;
 use super::pen::SvgPen;
 use super::text::number;
-use crate::paint::{Pen as _, Tint};
-use crate::{Layout, Point, Rect};
+use crate::paint::{self, Pen as _, Tint};
+use crate::{Label, LabelStyle, Layout, Point, Rect, Scene};
 
 /// Duration of one pass.
 const SECONDS: u32 = 14;
 /// Percentage of a pass in which the timeline is uncovered. The result stays for the rest.
 const MOVING: f64 = 60.0;
+
+/// Distance from a label to the middle of its mark, in pixels.
+const MARK: f64 = 14.0;
 
 /// Style rules of the animated parts.
 #[derive(Default)]
@@ -26,11 +30,21 @@ impl Animation {
         self.part("step-end", &format!("0% {{ opacity: 0 }} {percent}%, 100% {{ opacity: 1 }}"), "")
     }
 
-    /// Covers the plot of a layout at `origin` with a curtain that moves to the right.
-    pub(super) fn uncover(&mut self, pen: &mut SvgPen, layout: &Layout, origin: Point) {
-        let plot = layout.plot;
-        let (x, y) = (origin.x + plot.x, origin.y + plot.y);
-        let curtain = Rect::span(x, y, origin.x + layout.options.width - 2.0, origin.y + layout.height);
+    /// Draws a layout under a curtain that moves to the right.
+    pub(super) fn uncover(&mut self, pen: &mut SvgPen, scene: &Scene<'_>, layout: &mut Layout) {
+        // The result of a write can be left of its mark. It appears as a whole, when the curtain has passed that.
+        let is_result =
+            |label: &mut Label| matches!(label.style, LabelStyle::MarkHarmful | LabelStyle::MarkPrevented);
+        let results: Vec<Label> = layout.labels.extract_if(.., is_result).collect();
+        draw(pen, scene, layout);
+        for label in results {
+            pen.elements
+                .push_str(&self.appears(share(layout, label.area(layout.options.type_scale).right() + MARK)));
+            paint::label(pen, &label);
+            pen.elements.push_str("</g>\n");
+        }
+        let (plot, Rect { x, y, .. }) = (layout.plot, layout.plot);
+        let curtain = Rect::span(x, y, layout.options.width - 2.0, layout.height);
         let moving = |from: &str, to: &str| {
             format!(
                 "0% {{ opacity: 1; transform: {from} }} {}% {{ opacity: 1; transform: {to} }} {}%, 100% {{ opacity: 0; transform: {to} }}",
@@ -66,6 +80,11 @@ impl Animation {
     pub(super) fn rules(&self) -> String {
         format!("@media (prefers-reduced-motion: no-preference) {{\n{}}}\n", self.rules)
     }
+}
+
+/// Returns the share of a layout's plot that is left of `x`.
+pub(super) fn share(layout: &Layout, x: f64) -> f64 {
+    ((x - layout.plot.x) / layout.plot.w).clamp(0.0, 1.0)
 }
 
 /// Attribute of a part that only the animation shows.

@@ -4,7 +4,7 @@
 use document::text::TextHash;
 use scenario::{Focus, FocusStep, Run, Tone};
 
-use super::animation::Animation;
+use super::animation::{Animation, share};
 use super::colours::rules;
 use super::pen::SvgPen;
 use super::text::{escaped, lines, number};
@@ -58,7 +58,7 @@ impl SvgImage {
         let mut image = Self::empty(picture);
         image.words(&run.scenario.title, 15.0, true, Tint::Ink);
         image.verdict(run, frame.detail);
-        image.lanes(run, picture, frame);
+        image.lanes(run, picture, frame, None);
         run.focus.steps.iter().enumerate().for_each(|(index, step)| image.step(index, step));
         image.height += MARGIN - 4.0;
         image
@@ -72,14 +72,9 @@ impl SvgImage {
         image.pen.elements.push_str(&animation.appears(1.0));
         image.verdict(run, frame.detail);
         image.pen.elements.push_str("</g>\n");
-        let (layout, origin) = image.lanes(run, picture, frame);
-        animation.uncover(&mut image.pen, &layout, origin);
+        let layout = image.lanes(run, picture, frame, Some(&mut animation));
         for (index, step) in run.focus.steps.iter().enumerate() {
-            let (left, right) = (layout.scale.left(), layout.scale.right());
-            image
-                .pen
-                .elements
-                .push_str(&animation.appears((layout.scale.x_within(step.at) - left) / (right - left)));
+            image.pen.elements.push_str(&animation.appears(share(&layout, layout.scale.x(step.at))));
             image.step(index, step);
             image.pen.elements.push_str("</g>\n");
         }
@@ -136,18 +131,26 @@ impl SvgImage {
         self.words(&format!("{}. {}", index + 1, step.text), 12.0, false, Tint::Ink);
     }
 
-    /// Adds the timeline. Returns its layout, and the place of that in the picture.
-    fn lanes(&mut self, run: &Run, picture: &SvgOptions, frame: &Frame) -> (Layout, Point) {
+    /// Adds the timeline. Returns its layout.
+    fn lanes(
+        &mut self,
+        run: &Run,
+        picture: &SvgOptions,
+        frame: &Frame,
+        animation: Option<&mut Animation>,
+    ) -> Layout {
         let scene = Scene::framed(run, frame);
-        let layout = svg_layout(&scene, picture.view.unwrap_or(frame.view), self.width);
+        let mut layout = svg_layout(&scene, picture.view.unwrap_or(frame.view), self.width);
         let margin = if layout.options.captions == Captions::Above { MARGIN_NARROW } else { MARGIN };
-        let origin = Point { x: margin, y: self.height };
-        let (x, y) = (number(origin.x), number(origin.y));
+        let (x, y) = (number(margin), number(self.height));
         self.pen.elements.push_str(&format!("<g transform=\"translate({x} {y})\">\n"));
-        draw(&mut self.pen, &scene, &layout);
+        match animation {
+            Some(animation) => animation.uncover(&mut self.pen, &scene, &mut layout),
+            None => draw(&mut self.pen, &scene, &layout),
+        }
         self.pen.elements.push_str("</g>\n");
         self.height += layout.height;
-        (layout, origin)
+        layout
     }
 
     pub(super) fn finish(self, run: &Run, theme: Theme) -> String {
