@@ -206,7 +206,7 @@ fn the_deciding_vote_is_in_flight_while_nobody_leads() {
         let (successor, _) = failover.successor.expect("an election");
         let vote = &view.messages[0];
         assert_eq!((vote.name.as_str(), vote.to, vote.progress), ("vote: yes", successor, 0.5), "{lock}");
-        assert!(view.sentence.ends_with("That makes a majority."), "{}", view.sentence);
+        assert!(view.sentence.ends_with("it makes a majority."), "{}", view.sentence);
         assert_eq!(view.servers[successor.index()].role, Some(ServerRole::Candidate));
         assert_eq!(view.workers[0].service, Some(ServiceLease::Unknown));
     }

@@ -191,6 +191,7 @@ fn the_essay_is_light_and_loads_no_program_until_explore() {
                 "const [title, figure] = ['main h1', 'figure'].map((css) => document.querySelector(css));
                 document.body.replaceChildren(title, figure);
                 document.body.style.cssText = 'zoom: 1.55; background: #fbfaf7; overflow: hidden';
+                title.textContent = title.innerText;
                 title.style.cssText = 'margin: 14px 0 0; text-align: center';
                 figure.style.margin = '12px auto';
                 figure.querySelector('a').remove()";

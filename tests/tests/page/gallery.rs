@@ -203,12 +203,10 @@ fn the_keyboard_opens_it_chooses_and_leaves() {
     on_page("gallery-keys", async |page| {
         page.keys("#story", &Key::Enter.to_string()).await;
         page.shown("the gallery", OPEN).await;
-        assert_eq!(page.run(FOCUS, vec![]).await, "gallery-title");
         let keys = async |key: &str| {
             let focused = page.client.active_element().await.expect("an element has the focus");
             focused.send_keys(key).await.expect("the element accepts keys");
         };
-        keys(&Key::Tab.to_string()).await;
         assert_eq!(page.run(FOCUS, vec![]).await, "gallery-filter");
         keys(&Key::Escape.to_string()).await;
         page.shown("the page", "return !document.querySelector('#gallery').open").await;

@@ -129,7 +129,7 @@ mod tests {
         for (nth, (caption, millis)) in SCENES.into_iter().enumerate() {
             let begins = nth.checked_sub(1).map_or(SimTime::ZERO, |step| steps[step].at);
             assert_eq!(scene(&run.focus, elapsed), Some((caption, begins)));
-            elapsed = elapsed + Span::from_millis(millis);
+            elapsed += Span::from_millis(millis);
         }
         assert_eq!(scene(&run.focus, elapsed), None);
         assert!(elapsed < Span::from_secs(15));

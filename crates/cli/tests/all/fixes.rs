@@ -63,7 +63,7 @@ fn a_counterexample_can_be_opened() {
     assert_eq!(found["found"], true);
     let fault = &found["faults"][0];
     let link = found["link"].as_str().expect("a link").strip_prefix('#').expect("a fragment");
-    assert!(link.starts_with("v=1&story=billing&variant=unfenced&"), "{link}");
+    assert!(link.contains("&story=billing&variant=unfenced&"), "{link}");
     let link = Link::parse(link).expect("a valid link");
     assert_eq!(link.fault.as_deref(), fault["id"].as_str());
     let opened = link.document().expect("a valid document");

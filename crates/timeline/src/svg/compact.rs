@@ -12,9 +12,9 @@ use crate::{Captions, Detail, Frame, Layout, Options, Scene};
 /// Margin of a file.
 const MARGIN: f64 = 10.0;
 /// Minimum width of the names' column, which the note below a store needs.
-const NAMES_LEAST: f64 = 62.0;
+const NAMES_LEAST: f64 = 96.0;
 /// Maximum width of that column, relative to the picture's width.
-const NAMES_MOST: f64 = 0.22;
+const NAMES_MOST: f64 = 0.21;
 
 /// Returns the compact layout of a run, as high as `height` if its lanes can be fitted to that.
 pub fn compact_layout(run: &Run, frame: &Frame, width: f64, height: Option<f64>) -> Layout {

@@ -27,6 +27,8 @@ const FONT: &str = "\"Helvetica Neue\", Helvetica, Arial, \"Liberation Sans\", \
 const NAME: f64 = 12.5;
 /// Font size of notes beside them.
 const NOTE: f64 = 12.0;
+/// A note that fits only in a smaller font is left out.
+const NOTE_LEAST: f64 = 8.0;
 /// Minimum width of the names' column, which the headings need.
 const NAMES_LEAST: f64 = 126.0;
 /// Maximum width of the names' column, relative to the picture's width.
@@ -240,9 +242,18 @@ fn caption(pen: &mut SvgPen, area: Rect, name: &str, note: &str, is_one_line: bo
             Point { y: at.y + 2.0 * shift, ..at }
         };
         let size = NOTE
-            * ((area.right() + NAME_GAP - 4.0 - at.x) / (width(note, NOTE, false) * TYPE_SCALE))
-                .clamp(0.5, 1.0);
-        pen.text(&Text { text: note, at, align: Align::Left, size, bold: false, tint: Tint::InkSoft, halo });
+            * ((area.right() + NAME_GAP - 4.0 - at.x) / (width(note, NOTE, false) * TYPE_SCALE)).min(1.0);
+        if size >= NOTE_LEAST {
+            pen.text(&Text {
+                text: note,
+                at,
+                align: Align::Left,
+                size,
+                bold: false,
+                tint: Tint::InkSoft,
+                halo,
+            });
+        }
     }
 }
 

@@ -11,6 +11,7 @@ use crate::state::catalog::{StoryInfo, books};
 use crate::state::lesson::Lesson;
 use crate::state::session::Session;
 use crate::ui::dialog::{Dialog, DialogHandle};
+use crate::ui::focus::focus;
 use cards::Card;
 use lists::{Products, Recent, Variants, products};
 use previews::Previews;
@@ -70,6 +71,10 @@ pub(super) fn Gallery(new: NewDialog) -> impl IntoView {
     let open = move |_| {
         ctx.words.set(String::new());
         dialog.open();
+        // On a touch screen, the keyboard would cover the cards.
+        if window().match_media("(pointer: coarse)").ok().flatten().is_none_or(|coarse| !coarse.matches()) {
+            focus(document().get_element_by_id("gallery-filter"));
+        }
         ctx.previews.simulate_next();
     };
     let title = Memo::new(move |_| {
