@@ -221,8 +221,14 @@ impl PointerHandler {
         self.set_gesture(Gesture::None);
     }
 
+    /// The browser has taken the gesture over, to scroll. Its beginning was no drag.
     fn cancel(&self, event: &PointerEvent) {
         self.touches.borrow_mut().up(event);
+        if let Gesture::Drag(Drag { history_version: Some(version), .. }) = self.gesture()
+            && version == self.session.history_version()
+        {
+            self.session.undo();
+        }
         self.set_gesture(Gesture::None);
     }
 

@@ -49,11 +49,8 @@ impl Drag {
     ) -> Vec<Edit> {
         let (right, up) = (at.x - self.from.x, self.from.y - at.y);
         let micros = scale.micros_at(at.x) - self.held;
-        self.has_moved.0 |= match self.skew {
-            Some(_) => right.abs() > SLACK,
-            None if self.is_touch => right.abs() > SLACK.max(up.abs()),
-            None => micros != 0,
-        };
+        self.has_moved.0 |=
+            if self.skew.is_some() || self.is_touch { right.abs() > SLACK } else { micros != 0 };
         self.has_moved.1 |= up.abs() > SLACK;
         let start = self.has_moved.0.then(|| self.what.moved(micros, scale, snaps_to, outcomes));
         let size = self.skew.as_ref().filter(|_| self.has_moved.1).map(|skew| skew.moved(up));
