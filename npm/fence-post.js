@@ -56,8 +56,8 @@ let crash;
 
 function load() {
   if (crash) return Promise.reject(new Error(`Fencepost crashed: ${crash}`));
-  loading ??= Promise.all([import("./figure.js"), import("./fencepost-figure.js"), compile()])
-    .then(async ([program, frames, module]) => {
+  loading ??= Promise.all([compile(), import("./figure.js"), import("./fencepost-figure.js")])
+    .then(async ([module, program, frames]) => {
       await program.default({ module_or_path: module });
       return (loaded = { program, frames, sheet: sheetOf(program.style) });
     })

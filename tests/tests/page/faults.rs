@@ -42,14 +42,16 @@ fn a_finger_drags_a_fault() {
         let (block, second) = page.pause_block().await;
         let scrolled = page.number("return scrollY").await;
         let from = block.middle();
-        // A slanted movement, as with a real finger, must not scroll the page.
-        let end = (from.0 - 1.5 * second, from.1 + 30.0);
+        // A slanted movement, as with a real finger, must not scroll the page. A steeper one than 45° is a swipe.
+        let end = (from.0 - 1.5 * second, from.1 + second);
         page.press(Pointer::Finger, from).await;
         page.move_pointer(Pointer::Finger, from, end, 10).await;
         page.says(NOT_SENT).await;
         page.release(Pointer::Finger).await;
         assert_eq!(page.number("return scrollY").await, scrolled);
         let at = page.value(AT).await;
+        let seconds: f64 = at.trim_end_matches('s').parse().expect("seconds");
+        assert!((seconds - 2.5).abs() < 0.2, "the fault follows the finger to its end: {at}");
         page.shows_run_of("billing", None, &[("fault.a-pause.at", &at)]).await;
     });
 }
