@@ -96,6 +96,17 @@ async function waitFor(script, expected) {
   assert.deepEqual(await browser.run(script), expected);
 }
 
+/** Drags from one share of an element's width to another, and waits until the verdict is not bad any more. */
+async function dragAlong(css, from, to) {
+  const { x, y, width, height } = await browser.run(`${FIGURE}
+    const part = figure.shadowRoot.querySelector("${css}");
+    part.scrollIntoView({ block: "center", behavior: "instant" });
+    return part.getBoundingClientRect().toJSON()`);
+  const at = (share) => ({ x: Math.round(x + share * width), y: Math.round(y + height / 2) });
+  await browser.drag(at(from), at(to));
+  await waitFor(`${FIGURE} return figure.verdict.tone === "bad"`, false);
+}
+
 async function tryFigure(address) {
   await browser.go(address);
   await waitFor(`${FIGURE} return [figure?.isLive, figure?.verdict?.tone]`, [true, "bad"]);
@@ -110,14 +121,12 @@ async function tryFigure(address) {
   // A tool must not treat the package's README as a page.
   assert.equal(await browser.run(`return document.querySelector("a[href*='fencepost/']")?.href`), null);
 
-  // A pause that starts after the worker's write does no harm.
-  const { x, y, width, height } = await browser.run(`${FIGURE}
-    const pause = figure.shadowRoot.querySelector("[data-fault='gc']");
-    pause.scrollIntoView({ block: "center", behavior: "instant" });
-    return pause.getBoundingClientRect().toJSON()`);
-  const at = (share) => ({ x: Math.round(x + share * width), y: Math.round(y + height / 2) });
-  await browser.drag(at(0.3), at(0.8));
-  await waitFor(`${FIGURE} return figure.verdict.tone === "bad"`, false);
+  // A short pause does no harm.
+  await dragAlong("input", 0.8, 0.2);
+  // In the full figure, neither does a pause that starts after the worker's write.
+  await browser.run(`${FIGURE} figure.removeAttribute("control")`);
+  await waitFor(`${FIGURE} return figure.shadowRoot.querySelector(".verdict.bad") !== null`, true);
+  await dragAlong("[data-fault='gc']", 0.3, 0.8);
   assert.deepEqual(await browser.errors(), []);
 }
 
