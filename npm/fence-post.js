@@ -142,8 +142,8 @@ export class FencePost extends (globalThis.HTMLElement ?? Object) {
 
   connectedCallback() {
     const { signal } = (this.#listeners = new AbortController());
-    addEventListener("beforeprint", () => this.#print(), { signal });
-    addEventListener("afterprint", () => this.shadowRoot.querySelector(".printed")?.remove(), { signal });
+    window.addEventListener("beforeprint", () => this.#print(), { signal });
+    window.addEventListener("afterprint", () => this.shadowRoot.querySelector(".printed")?.remove(), { signal });
     this.#showContent();
     if (this.getAttribute("loading") === "eager") {
       this.#start();

@@ -317,6 +317,8 @@ fn share_offers_a_figure_an_animation_and_a_picture() {
         page.click_in_menu(MENU, "#for-docs-open").await;
         page.element("#copy-figure:enabled").await;
         page.screenshot("look-for-docs").await;
+        // Axe cannot reach into the sandbox, and Firefox reports its attempt. `figures.rs` checks the figure.
+        page.run("document.querySelector('#figure-preview').remove()", vec![]).await;
         assert_eq!(findings(&page).await, [""; 0]);
         let copies = async |button: &str, expected: serde_json::Value| {
             page.click(button).await;

@@ -183,6 +183,7 @@ fn a_failover_leads_to_its_deciding_vote() {
     within(4, "first-failover", async |user| {
         user.press("[data-add='failover']").await;
         user.press("#show-vote").await;
+        user.page.element("#now-sentence").await;
         let is_in_view = "const said = document.querySelector('#now-sentence'), { top, bottom } = said.getBoundingClientRect();
             return said.textContent.includes('vote') && top >= 0 && bottom <= innerHeight";
         user.page.shown("the vote", is_in_view).await;
