@@ -39,7 +39,7 @@ export function svg(document: ScenarioDocument, options?: Options & SvgOptions):
 
 /** Options of a figure with one control. */
 export interface FigureOptions {
-  /** What the slider changes: `'fault.gc.for=1s..18s'`, `'lock.kind=etcd,redis'`, `'fence'` or `'none'` (default). */
+  /** Setting of the slider: `'fault.gc.for=1s..18s'`, `'lock.kind=etcd,redis'`, `'fence'` or `'none'` (default). */
   control?: string;
   /** Value at which the slider starts. Default: that of the scenario. */
   value?: string;

@@ -71,7 +71,7 @@ pub(crate) enum Command {
 pub(crate) struct FigureArgs {
     #[command(flatten)]
     pub(crate) scenario: ScenarioArgs,
-    /// What the slider changes: a range such as fault.gc.for=1s..18s, a choice such as
+    /// Value that the slider changes: a range such as fault.gc.for=1s..18s, a choice such as
     /// lock.kind=etcd,redis or variant=original,fenced, `fence`, or `none`
     #[arg(long, value_name = "PATH=FROM..TO", default_value = "none")]
     pub(crate) control: String,

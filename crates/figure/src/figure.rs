@@ -109,15 +109,13 @@ impl Figure {
         if let Some(lanes) = &options.lanes {
             frame.processes = Some(parse_lanes(lanes, &first).map_err(of("lanes"))?);
         }
-        let layouts = |height| {
-            runs()
-                .map(move |run| (run, height))
-                .map(|(run, height)| compact_layout(run, &frame, WIDTHS[0], height))
-        };
-        let tallest = |height| layouts(height).map(|layout| layout.height).fold(0.0, f64::max);
-        let is_small = layouts(None).all(|layout| layout.lanes.len() <= 3);
-        let usual = tallest(None);
-        let height = if is_small && usual > HEIGHT_MAX { tallest(Some(HEIGHT_MAX)) } else { usual }.ceil();
+        let lay_out = |height| runs().map(|run| compact_layout(run, &frame, WIDTHS[0], height)).collect();
+        let mut layouts: Vec<_> = lay_out(None);
+        let is_small = layouts.iter().all(|layout| layout.lanes.len() <= 3);
+        if is_small && layouts.iter().any(|layout| layout.height > HEIGHT_MAX) {
+            layouts = lay_out(Some(HEIGHT_MAX));
+        }
+        let height = layouts.iter().map(|layout| layout.height).fold(0.0, f64::max).ceil();
         let longest_summary = runs().map(summary).max_by_key(String::len).unwrap_or_default();
         let (link, linked) = (Link::to_whole(&document), Link::essential(&document));
         let options = options.clone();

@@ -162,7 +162,7 @@ impl Search for ToleranceSearch {
     }
 }
 
-// These two make their plan anew in each call, which takes longer than a simulation.
+// These two rebuild their plan in each call, which takes longer than a simulation.
 
 impl Search for TuneSearch {
     fn step(&mut self, slice_ms: f64) -> bool {
