@@ -20,53 +20,37 @@
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 
-mod common_faults;
-mod conclusion;
-mod counterexample;
-mod fault_choice;
-mod fixes;
-mod incidents;
-mod lengths;
-mod longest_safe;
-mod odds;
-mod outcome;
-mod promise;
-pub mod report;
-mod safety;
-mod search;
-mod sentence;
-mod shortest;
-mod snapshots;
-mod strip;
-mod timed_fault;
-mod tolerances;
-mod trial;
-mod tune;
-mod vary;
+mod kit;
+mod questions;
+mod wording;
 
-pub use common_faults::{CommonFault, IdleSkew, Placement, SkewOffer, add_common_fault, idle_skew};
-pub use conclusion::{LongerRun, conclude, examined, with_safety};
-pub use counterexample::{
+pub use kit::claim::{AddedFault, Basis, Claim, Extent, LeftOut, Scope, Statement, Varied, Witness};
+pub use kit::outcome::{Failure, Outcome};
+pub use kit::search::{STEPS_MAX, Search};
+pub use kit::strip::{Interval, Strip, StripSearch};
+pub use kit::vary::Vary;
+pub use questions::common_faults::{
+    CommonFault, IdleSkew, Placement, SkewOffer, add_common_fault, idle_skew,
+};
+pub use questions::conclusion::{LongerRun, conclude, examined, with_safety};
+pub use questions::counterexample::{
     Bounds, Counterexample, CounterexampleSearch, Coverage, Disruption, SearchEnd, SearchResult, SearchScope,
 };
-pub use fixes::{Cost, FailedRun, Failure, Fix, FixSearch, Fixes, Shares};
-pub use incidents::{Certainty, Exposure, HarmfulTime, HarmfulTimeSearch, Incidents};
-pub use lengths::FaultLengths;
-pub use longest_safe::{ExaminedLength, HarmfulFault, LongestSafe, LongestSafeSearch};
-pub use odds::{Odds, OddsSearch};
-pub use outcome::Outcome;
-pub use promise::check_expectations;
-pub use safety::{HolderFault, Safety, SafetySearch};
-pub use search::{STEPS_MAX, Search};
-pub use strip::{Interval, Strip, StripSearch};
-pub use tolerances::{
-    Effort, Extent, Figure, FigureGroup, Limit, Requests, Tolerance, ToleranceSearch, Tolerances, preset,
-    presets,
+pub use questions::fixes::{Cost, FailedRun, Fix, FixSearch, Fixes, Shares};
+pub use questions::incidents::{
+    Certainty, Exposure, FaultLengths, HarmfulTime, HarmfulTimeSearch, Incidents,
 };
-pub use tune::{
+pub use questions::longest_safe::{ExaminedLength, HarmfulFault, LongestSafe, LongestSafeSearch};
+pub use questions::odds::{Odds, OddsSearch};
+pub use questions::promise::check_expectations;
+pub use questions::safety::{HolderFault, Safety, SafetySearch};
+pub use questions::tolerances::{
+    Effort, Figure, FigureGroup, Limit, Requests, Tolerance, ToleranceSearch, Tolerances, preset, presets,
+};
+pub use questions::tune::{
     Goals, Proposal, Setting, Settings, Snippet, TradeOff, TradeOffSearch, TuneSearch, Tuning, settings_for,
 };
-pub use vary::Vary;
+pub use wording::report;
 
 /// Tests the example in the README.
 #[cfg(doctest)]

@@ -1,0 +1,14 @@
+//! The parts of which every search is built. None knows a particular question.
+
+pub(crate) mod bisect;
+pub(crate) mod claim;
+pub(crate) mod cover;
+pub(crate) mod fault_choice;
+pub(crate) mod outcome;
+pub(crate) mod search;
+pub(crate) mod shortest;
+pub(crate) mod snapshots;
+pub(crate) mod strip;
+pub(crate) mod timed_fault;
+pub(crate) mod trial;
+pub(crate) mod vary;

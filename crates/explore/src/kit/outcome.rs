@@ -1,0 +1,120 @@
+//! Outcomes of a run, from the numbers of its verdict.
+
+use scenario::{Assessment, Availability, Judged, Verdict, VerdictNumber};
+
+/// Outcome of a run, in one word.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub enum Outcome {
+    /// No damage, and no work is abandoned.
+    Safe,
+    /// Work remains, and no worker can do it before the run ends.
+    Stalled,
+    /// Data is damaged: an effect was applied twice, a stale write changed data that the newer
+    /// holder had already used, or an acknowledged write was lost.
+    Harm,
+    /// The document does not allow this value.
+    Invalid,
+    /// Not examined, or the run did no harm but did not settle.
+    Unknown,
+}
+
+impl Outcome {
+    pub const ALL: [Self; 5] = [Self::Safe, Self::Stalled, Self::Harm, Self::Invalid, Self::Unknown];
+
+    /// Returns the outcome of a verdict.
+    pub fn of(verdict: &Verdict) -> Self {
+        let is_given = |outcome: &Self| outcome.numbers().iter().any(|number| !number.of(verdict).is_zero());
+        [Self::Harm, Self::Stalled].into_iter().find(is_given).unwrap_or(Self::Safe)
+    }
+
+    /// Returns the outcome of a run that a search has continued.
+    pub fn of_settled(judged: &Judged) -> Self {
+        Self::of_assessed(&judged.verdict, judged.assessment)
+    }
+
+    pub(crate) fn of_assessed(verdict: &Verdict, assessment: Assessment) -> Self {
+        match Self::of(verdict) {
+            Self::Harm => Self::Harm,
+            _ if assessment.unsettled.is_some() => Self::Unknown,
+            outcome => outcome,
+        }
+    }
+
+    /// Returns the numbers of the verdict that mean this outcome if one of them is not zero.
+    pub const fn numbers(self) -> &'static [VerdictNumber] {
+        match self {
+            Self::Harm => &[
+                VerdictNumber::Duplicates,
+                VerdictNumber::Corrupting,
+                VerdictNumber::LostAcks,
+                VerdictNumber::UnlockedAccepted,
+            ],
+            Self::Stalled => &[VerdictNumber::Unfinished],
+            Self::Safe | Self::Invalid | Self::Unknown => &[],
+        }
+    }
+
+    /// Returns the name that reports use.
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Safe => "safe",
+            Self::Stalled => "stalled",
+            Self::Harm => "harm",
+            Self::Invalid => "invalid",
+            Self::Unknown => "unknown",
+        }
+    }
+}
+
+/// Part of an assessment that calls for a remedy, the worst one first.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub enum Failure {
+    /// See [`Assessment::is_unsafe`].
+    Damage,
+    NoProgress,
+    Stuck,
+    Lost,
+}
+
+impl Failure {
+    pub const ALL: [Self; 4] = [Self::Damage, Self::NoProgress, Self::Stuck, Self::Lost];
+
+    /// Returns true if a run has this failure.
+    pub fn is_in(self, assessment: Assessment) -> bool {
+        match self {
+            Self::Damage => assessment.is_unsafe,
+            Self::NoProgress => assessment.availability == Availability::NoProgress,
+            Self::Stuck => assessment.availability == Availability::Stuck,
+            Self::Lost => assessment.availability == Availability::Lost,
+        }
+    }
+
+    /// Returns true if a run has this failure, also behind a worse availability.
+    pub fn occurs_in(self, run: &Judged) -> bool {
+        match self {
+            Self::Lost => run.losses > 0,
+            Self::Stuck => run.assessment.availability >= Availability::Stuck,
+            Self::Damage | Self::NoProgress => self.is_in(run.assessment),
+        }
+    }
+
+    /// Returns the worst failure of a run.
+    pub fn of(assessment: Assessment) -> Option<Self> {
+        Self::ALL.into_iter().find(|failure| failure.is_in(assessment))
+    }
+
+    /// Returns true if a run with both failures shows only `other`, as the worse availability.
+    pub(crate) fn is_hidden_by(self, other: Self) -> bool {
+        other != Self::Damage && other < self
+    }
+
+    /// Returns the name in reports.
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Damage => "damage",
+            Self::NoProgress => "no-progress",
+            Self::Stuck => "stuck",
+            Self::Lost => "lost",
+        }
+    }
+}

@@ -1,0 +1,232 @@
+//! The outcome for every value of one duration.
+
+mod search;
+mod state;
+
+use document::{Document, Problems};
+use kernel::{STEP_MICROS, Span};
+use scenario::{Amount, Assessment, Availability, Tone, Unsettled, Verdict, VerdictNumber};
+
+pub use self::search::StripSearch;
+use crate::{Basis, Claim, Extent, Outcome, Scope, Statement, Varied, Vary};
+
+/// Range of values with the same outcome, the same assessment and the same counts in the verdict.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub struct Interval {
+    /// First and last value, in milliseconds. Between the whole milliseconds, the outcome changes
+    /// at most once.
+    pub(crate) steps: (u64, u64),
+    pub outcome: Outcome,
+    /// True if every value in whole milliseconds has this outcome. False if only some were
+    /// simulated.
+    pub proven: bool,
+    /// Lowest value of each number of the verdict.
+    pub least: Verdict,
+    /// Highest value of each number of the verdict.
+    pub most: Verdict,
+    /// Judgement of the settled runs; the worst one after [`Strip::outcomes`]. `None` for values that
+    /// are invalid or not examined.
+    pub assessment: Option<Assessment>,
+}
+
+impl Interval {
+    fn unknown(steps: (u64, u64)) -> Self {
+        let (least, most) = Default::default();
+        Self { steps, outcome: Outcome::Unknown, proven: false, least, most, assessment: None }
+    }
+
+    /// Returns true if no value was simulated. An unknown outcome can also be that of a run that did
+    /// not settle.
+    pub fn is_unexamined(&self) -> bool {
+        self.outcome == Outcome::Unknown && self.assessment.is_none()
+    }
+
+    /// Returns the tone of the assessment; `None` if the values are invalid or their outcome is unknown.
+    pub fn tone(&self) -> Option<Tone> {
+        self.assessment
+            .filter(|assessment| assessment.is_unsafe || assessment.unsettled.is_none())
+            .map(Assessment::tone)
+    }
+
+    /// Returns true if the runs have this availability, and their outcome is known.
+    pub fn has(&self, availability: Availability) -> bool {
+        self.tone().is_some()
+            && self.assessment.is_some_and(|assessment| assessment.availability == availability)
+    }
+
+    /// Returns true for damage, and for two workers that work at once in a scenario without a store.
+    pub fn is_unsafe(&self) -> bool {
+        self.tone() == Some(Tone::Bad)
+    }
+
+    /// Returns the reason for which examined values have an unknown outcome.
+    pub fn unsettled(&self) -> Option<Unsettled> {
+        self.assessment.filter(|_| self.outcome == Outcome::Unknown)?.unsettled
+    }
+
+    /// Returns the first value.
+    pub const fn from(&self) -> Span {
+        Span::from_micros(self.steps.0 * STEP_MICROS)
+    }
+
+    /// Returns the last value.
+    pub const fn to(&self) -> Span {
+        Span::from_micros(self.steps.1 * STEP_MICROS)
+    }
+
+    /// Returns the step in the middle.
+    pub(crate) const fn middle(&self) -> u64 {
+        self.steps.0.midpoint(self.steps.1)
+    }
+
+    /// Returns the number of values in whole milliseconds.
+    pub const fn count(&self) -> u64 {
+        self.steps.1 - self.steps.0 + 1
+    }
+
+    /// Reports if the intervals can be shown as one: with the same outcome and, if they are proven,
+    /// the same counts.
+    fn is_like(&self, other: &Self) -> bool {
+        let same = |number: &VerdictNumber| match (number.of(&self.least), number.of(&other.least)) {
+            (Amount::Count(one), Amount::Count(another)) => one == another,
+            (Amount::Time(_), _) | (_, Amount::Time(_)) => true,
+        };
+        (self.outcome, self.proven, self.assessment) == (other.outcome, other.proven, other.assessment)
+            && (!self.proven || VerdictNumber::ALL.iter().all(same))
+    }
+
+    /// Extends the interval by the next one.
+    fn append(&mut self, next: &Self) {
+        self.steps.1 = next.steps.1;
+        self.proven &= next.proven;
+        self.least = self.least.min(next.least);
+        self.most = self.most.max(next.most);
+        self.assessment = self.assessment.into_iter().chain(next.assessment).reduce(Assessment::worst);
+    }
+}
+
+/// Joins neighbors that are alike.
+fn joined(intervals: &[Interval], are_alike: impl Fn(&Interval, &Interval) -> bool) -> Vec<Interval> {
+    let mut joined: Vec<Interval> = Vec::new();
+    for interval in intervals {
+        match joined.last_mut() {
+            Some(last) if are_alike(last, interval) => last.append(interval),
+            Some(_) | None => joined.push(*interval),
+        }
+    }
+    joined
+}
+
+/// Outcome for every value of one duration.
+#[derive(Clone, PartialEq, Debug)]
+pub struct Strip {
+    pub vary: Vary,
+    /// Intervals in order, without gaps.
+    intervals: Vec<Interval>,
+    /// Number of simulations.
+    pub runs: u64,
+}
+
+impl Strip {
+    /// Examines the complete range.
+    ///
+    /// # Errors
+    /// As in [`StripSearch::new`].
+    pub fn of(document: &Document, vary: &Vary) -> Result<Self, Problems> {
+        let mut search = StripSearch::new(document, vary)?;
+        while !search.advance(u64::MAX) {}
+        Ok(search.strip())
+    }
+
+    /// Joins the strips of consecutive ranges. Returns `None` without strips.
+    pub fn merge(strips: impl IntoIterator<Item = Self>) -> Option<Self> {
+        let mut strips = strips.into_iter();
+        let mut merged = strips.next()?;
+        for next in strips {
+            merged.vary.to = next.vary.to;
+            merged.intervals.extend(next.intervals);
+            merged.runs += next.runs;
+        }
+        merged.intervals = joined(&merged.intervals, Interval::is_like);
+        Some(merged)
+    }
+
+    /// Returns the intervals with different outcomes, whatever the numbers of their verdicts. Such
+    /// an interval is proven if all of its parts are.
+    pub fn outcomes(&self) -> Vec<Interval> {
+        joined(&self.intervals, |one, next| one.outcome == next.outcome)
+    }
+
+    /// Returns a claim for each range of values with one known outcome.
+    pub fn claims(&self) -> Vec<Claim> {
+        let ranges =
+            joined(&self.intervals, |one, next| (one.outcome, one.proven) == (next.outcome, next.proven));
+        let claim = |range: Interval| {
+            let sizes = Some((Extent::Time(range.from()), Extent::Time(range.to())));
+            let scope = Scope { sizes, ..Scope::of(Varied::Duration(self.vary.path.clone())) };
+            Claim::new(scope, Statement::Always(range.outcome), Basis::of(range.proven, self.runs))
+        };
+        ranges.into_iter().filter(|range| range.outcome != Outcome::Unknown).map(claim).collect()
+    }
+
+    /// Returns the intervals with different outcomes or [tones](Interval::tone), or with different reasons
+    /// for a warning.
+    pub fn tones(&self) -> Vec<Interval> {
+        let key = |of: &Interval| {
+            let warning = of.assessment.filter(|_| of.tone() == Some(Tone::Fault));
+            (of.outcome, of.tone(), warning.map(|assessment| assessment.availability))
+        };
+        joined(&self.intervals, |one, next| key(one) == key(next))
+    }
+
+    /// Returns the intervals in order. Together they cover the range.
+    pub fn intervals(&self) -> &[Interval] {
+        &self.intervals
+    }
+
+    /// Returns the share of values with this outcome, from 0 to 1.
+    pub fn share(&self, outcome: Outcome) -> f64 {
+        self.share_of(|interval| interval.outcome == outcome)
+    }
+
+    /// Returns the share of values whose outcome is proven, from 0 to 1.
+    pub fn proven(&self) -> f64 {
+        self.share_of(|interval| interval.proven)
+    }
+
+    /// Returns the share of values that were examined, from 0 to 1.
+    pub fn examined(&self) -> f64 {
+        self.share_of(|interval| !interval.is_unexamined())
+    }
+
+    /// Returns a reason for which runs have not settled.
+    pub fn unsettled(&self) -> Option<Unsettled> {
+        self.intervals.iter().find_map(Interval::unsettled)
+    }
+
+    /// Returns the longest ranges of values that have a property.
+    pub fn ranges(&self, has: impl Fn(&Interval) -> bool) -> Vec<Interval> {
+        let those: Vec<Interval> = self.intervals.iter().copied().filter(has).collect();
+        joined(&those, |one, next| one.steps.1 + 1 == next.steps.0)
+    }
+
+    /// Returns at most `count` steps, from all parts of the range, with which a store decides a stale write.
+    pub(crate) fn with_stale_writes(&self, count: usize) -> Vec<u64> {
+        let stale = self.ranges(|interval| interval.most.stale_rejected + interval.most.stale_accepted > 0);
+        stale.iter().rev().step_by(stale.len().div_ceil(count).max(1)).map(|range| range.steps.1).collect()
+    }
+
+    /// Returns the share of values that have a property, from 0 to 1.
+    pub fn share_of(&self, counts: impl Fn(&Interval) -> bool) -> f64 {
+        let all: u64 = self.intervals.iter().map(Interval::count).sum();
+        let these: u64 = self.intervals.iter().filter(|interval| counts(interval)).map(Interval::count).sum();
+        these as f64 / all as f64
+    }
+
+    /// Returns the worst outcome among the known ones.
+    pub fn worst(&self) -> Outcome {
+        let known = [Outcome::Harm, Outcome::Stalled, Outcome::Safe, Outcome::Invalid];
+        let occurs = |outcome: &Outcome| self.intervals.iter().any(|interval| interval.outcome == *outcome);
+        known.into_iter().find(occurs).unwrap_or(Outcome::Unknown)
+    }
+}

@@ -1,0 +1,93 @@
+//! A fault whose start and length can vary.
+
+use document::model::{At, Fault, FaultKind};
+use document::{Document, Problems, Value};
+use kernel::{STEP_MICROS, Span};
+
+use crate::Vary;
+use crate::kit::trial::with_step;
+
+/// A fault with a start and a length, and the document in which it is enabled.
+#[derive(Clone, Debug)]
+pub(crate) struct TimedFault {
+    pub(crate) document: Document,
+    pub(crate) id: String,
+    pub(crate) kind: FaultKind,
+    /// Length in the document, in steps.
+    pub(crate) length: u64,
+    /// Simulated duration of the scenario, in steps.
+    pub(crate) duration: u64,
+}
+
+impl TimedFault {
+    /// Finds a fault, and enables it if necessary.
+    ///
+    /// # Errors
+    /// If the document is invalid, or if the fault has no length or starts after an event.
+    pub(crate) fn new(document: &Document, id: &str) -> Result<Self, Problems> {
+        let mut document = document.clone();
+        let path = format!("fault.{id}");
+        let scenario = document.scenario()?;
+        let fault = scenario.fault.iter().find(|fault| fault.id() == id);
+        let problem = |key: &str, message: &str, hint: Option<&str>| {
+            Problems(vec![document.problem_at(&format!("{path}{key}"), message, hint.map(str::to_owned))])
+        };
+        let fault = fault.ok_or_else(|| {
+            let known = scenario.fault.iter().map(Fault::id);
+            Problems(vec![document.problem_at(&path, "unknown fault", document::hint(id, known))])
+        })?;
+        if fault.kind().is_instant() {
+            return Err(problem("", "a fault of this kind happens at an instant and has no length", None));
+        }
+        if let At::After(_) = fault.at() {
+            let hint = Some("set an instant, such as \"4s\"");
+            return Err(problem(".at", "the fault starts after an event, so its start cannot vary", hint));
+        }
+        let Some(length) = fault.span() else {
+            let hint = Some("set a length, such as \"15s\"");
+            return Err(problem(".for", "the fault lasts until the end of the simulation", hint));
+        };
+        let kind = fault.kind();
+        document.set_value(&format!("{path}.enabled"), Value::Boolean(true))?;
+        let steps = |micros: u64| (micros / STEP_MICROS).max(1);
+        let (length, duration) = (steps(length.as_micros()), steps(scenario.duration.as_micros()));
+        Ok(Self { document, id: id.to_owned(), kind, length, duration })
+    }
+
+    /// Returns the path of the start.
+    pub(crate) fn at(&self) -> String {
+        format!("fault.{}.at", self.id)
+    }
+
+    /// Returns the path of the length.
+    pub(crate) fn span(&self) -> String {
+        format!("fault.{}.for", self.id)
+    }
+
+    /// Returns all starts.
+    pub(crate) fn starts(&self) -> Vary {
+        Vary { path: self.at(), from: Span::ZERO, to: span(self.duration) }
+    }
+
+    /// Returns the document with another length.
+    pub(crate) fn with_length(&self, steps: u64) -> Result<Document, Problems> {
+        with_step(&self.document, &self.span(), steps)
+    }
+
+    /// Returns the document with another start.
+    pub(crate) fn with_start(&self, steps: u64) -> Result<Document, Problems> {
+        with_step(&self.document, &self.at(), steps)
+    }
+
+    /// Returns the document without the fault.
+    pub(crate) fn without(&self) -> Result<Document, Problems> {
+        let mut document = self.document.clone();
+        document.set_value(&format!("fault.{}.enabled", self.id), Value::Boolean(false))?;
+        Ok(document)
+    }
+}
+
+/// Returns the duration of a number of steps.
+pub(crate) const fn span(steps: u64) -> Span {
+    Span::from_micros(steps * STEP_MICROS)
+}

@@ -1,0 +1,241 @@
+//! The faults to try, in order.
+
+use document::model::FaultKind;
+use document::{Document, Dur, Problem, SignedDur};
+use kernel::{ProcessId, STEP_MICROS, SimTime, Span};
+use scenario::{Group, Run};
+
+use super::deciding_clock::{DecidingClock, Owner, stops_by_wall};
+use super::{CommonFault, sizes};
+use crate::kit::fault_choice::FaultChoice;
+
+/// Drifts in parts per million with which a clock runs 2, 4 and 10 times too fast or too slow.
+const FAST: [i32; 3] = [1_000_000, 3_000_000, 9_000_000];
+const SLOW: [i32; 3] = [-500_000, -750_000, -900_000];
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) enum Form {
+    Pause,
+    Failover,
+    /// With the other end of the links.
+    Partition(&'static str),
+    /// With the size in microseconds.
+    Jump(i64),
+    /// With the rate in parts per million.
+    Drift(i32),
+}
+
+impl Form {
+    pub(super) const fn kind(self) -> FaultKind {
+        match self {
+            Self::Pause => FaultKind::Pause,
+            Self::Failover => FaultKind::Failover,
+            Self::Partition(_) => FaultKind::Partition,
+            Self::Jump(_) => FaultKind::ClockJump,
+            Self::Drift(_) => FaultKind::ClockDrift,
+        }
+    }
+
+    /// Writes the key that only this form has to the fault with this id.
+    pub(super) fn set(self, document: &mut Document, id: &str) -> Result<(), Problem> {
+        let (key, value) = match self {
+            Self::Pause | Self::Failover => return Ok(()),
+            Self::Partition(to) => ("to", to.to_owned()),
+            Self::Jump(by) => ("by", SignedDur(by).to_string()),
+            Self::Drift(ppm) => ("ppm", ppm.to_string()),
+        };
+        document.set(&format!("fault.{id}.{key}"), &value)
+    }
+}
+
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub(super) struct Candidate {
+    pub(super) form: Form,
+    /// Name of the target process.
+    pub(super) on: String,
+    pub(super) at: Span,
+    pub(super) length: Span,
+}
+
+impl Candidate {
+    /// Adds the fault to a document. Returns its id.
+    pub(super) fn add_to(&self, document: &mut Document) -> Result<String, Problem> {
+        let id = document.add_fault(self.form.kind(), &self.on, Dur(self.at), Dur(self.length))?;
+        self.form.set(document, &id)?;
+        Ok(id)
+    }
+
+    /// Returns true for a drift that most renewals withstand.
+    pub(super) fn is_modest(&self) -> bool {
+        [Form::Drift(FAST[0]), Form::Drift(SLOW[0])].contains(&self.form)
+    }
+}
+
+/// Target and start of a fault.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) struct Site {
+    pub(super) process: ProcessId,
+    pub(super) at: Span,
+    /// False if the process is a holder, and a skew may as well be on the clock that ends its lease.
+    is_fixed: bool,
+}
+
+impl Site {
+    pub(super) fn on(process: ProcessId, at: SimTime) -> Self {
+        let at = at.since(SimTime::ZERO).rounded_up_to(Span::from_micros(STEP_MICROS));
+        Self { process, at, is_fixed: true }
+    }
+
+    /// Returns the holder at an instant.
+    pub(super) fn of_holder(run: &Run, at: Span) -> Option<Self> {
+        let now = SimTime::ZERO + at;
+        let mut leases = run.facts.leases.iter();
+        let lease =
+            leases.rfind(|lease| lease.granted <= now && lease.ended.is_none_or(|(end, _)| end > now))?;
+        (now < run.end()).then_some(Self {
+            process: run.topology.lock_owner(lease.worker),
+            at,
+            is_fixed: false,
+        })
+    }
+
+    /// Returns the first holder early in its hold, or else the first worker early in the run.
+    pub(super) fn early(run: &Run) -> Option<Self> {
+        let (process, from, until) = match run.facts.beliefs.first() {
+            Some(hold) => (hold.worker, hold.from, hold.ended.map_or(run.end(), |(at, _)| at)),
+            None => (run.topology.group(Group::Workers).next()?.process, SimTime::ZERO, run.end()),
+        };
+        Some(Self::early_in(run, process, from, until))
+    }
+
+    /// Returns the second worker that gets a lock, early in its wait.
+    fn of_next_holder(run: &Run) -> Option<Self> {
+        let first = run.facts.leases.first()?;
+        let next = run.facts.leases.iter().find(|lease| lease.worker != first.worker)?;
+        let wait = run
+            .facts
+            .lock_waits
+            .iter()
+            .rfind(|wait| wait.worker == next.worker && wait.from <= next.granted)?;
+        Some(Self::early_in(run, next.worker, wait.from, next.granted))
+    }
+
+    /// Returns a worker at a round instant early in a period.
+    fn early_in(run: &Run, worker: ProcessId, from: SimTime, until: SimTime) -> Self {
+        let step =
+            sizes::round_step(sizes::lease(&run.scenario).scaled(1, 20).min(until.since(from).scaled(1, 2)));
+        let at = step.times(from.since(SimTime::ZERO).div_floor(step) + 1).min(run.scenario.duration.0);
+        Self { process: run.topology.lock_owner(worker), at, is_fixed: false }
+    }
+}
+
+/// Returns the candidates near an instant, then those early in the first hold, then further ones.
+pub(super) fn near(run: &Run, fault: CommonFault, playhead: SimTime) -> Vec<Candidate> {
+    let step = sizes::round_step(run.scenario.duration.0.scaled(1, 40));
+    let at = step.times((playhead.since(SimTime::ZERO) + step.scaled(1, 2)).div_floor(step));
+    let here = Site::of_holder(run, at);
+    let writes_later = |site: &Site| {
+        run.facts
+            .sent_writes
+            .iter()
+            .any(|write| write.worker == site.process && write.at > SimTime::ZERO + at + step)
+    };
+    // After the holder's last write, no size of a skew makes a write stale.
+    let is_late = fault == CommonFault::ClockSkew
+        && !run.facts.sent_writes.is_empty()
+        && !here.as_ref().is_some_and(writes_later);
+    let sites = if is_late { [Site::early(run), here] } else { [here, Site::early(run)] };
+    let mut sites: Vec<Site> = sites.into_iter().flatten().collect();
+    sites.dedup();
+    // Another fault can have stopped the first holder or the leader already.
+    match fault {
+        CommonFault::Pause | CommonFault::Partition => sites.extend(Site::of_next_holder(run)),
+        CommonFault::Failover => {
+            // The last leader is there to be hit, also if nobody leads at the other instants.
+            let last = run.facts.leader_terms.last();
+            let led = last.map(|term| term.from.since(SimTime::ZERO).rounded_up_to(step) + step);
+            let starts = [Some(at), led].into_iter().flatten().filter(|at| SimTime::ZERO + *at < run.end());
+            sites.extend(starts.filter_map(|at| Some(Site { at, ..Site::early(run)? })));
+        }
+        CommonFault::ClockSkew => {}
+    }
+    at_sites(run, fault, &sites)
+}
+
+/// Returns the candidates that end within the run, site by site, and then those that do not.
+pub(super) fn at_sites(run: &Run, fault: CommonFault, sites: &[Site]) -> Vec<Candidate> {
+    let scenario = &run.scenario;
+    let (mut candidates, mut longer) = (Vec::new(), Vec::new());
+    for site in sites {
+        for (form, process, length) in forms(run, fault, site) {
+            let candidate =
+                |length| Candidate { form, on: run.name(process).to_owned(), at: site.at, length };
+            let fitted = candidate(sizes::fitted(scenario, site.at, length));
+            if fitted.length < length && !form.kind().is_instant() {
+                longer.push(candidate(length.min(sizes::rounded_up(scenario.duration.0))));
+            }
+            if !candidates.contains(&fitted) {
+                candidates.push(fitted);
+            }
+        }
+    }
+    candidates.append(&mut longer);
+    candidates
+}
+
+/// Returns forms with their targets and lengths.
+fn forms(run: &Run, fault: CommonFault, site: &Site) -> Vec<(Form, ProcessId, Span)> {
+    let (scenario, target) = (&run.scenario, site.process);
+    let long = sizes::takeover(scenario);
+    let is_worker = group(run, target) == Group::Workers;
+    let lengths = |form, lengths: &[Span]| lengths.iter().map(|length| (form, target, *length)).collect();
+    match fault {
+        CommonFault::Pause if is_worker => lengths(Form::Pause, &[long, long.times(2)]),
+        CommonFault::Pause => lengths(Form::Pause, &[long.min(FaultChoice::SERVER_PAUSE_MAX)]),
+        CommonFault::Partition => {
+            let to = if is_worker && !scenario.lock.nodes().is_empty() { "lock" } else { "others" };
+            lengths(Form::Partition(to), &[long, long.times(2)])
+        }
+        CommonFault::Failover => {
+            // An election takes seconds, however short the lease is.
+            let short = sizes::rounded_up(sizes::lease(scenario).scaled(1, 2)).max(Span::from_secs(5));
+            lengths(Form::Failover, &[short, long.max(short.times(2)), long.max(short).times(4)])
+        }
+        CommonFault::ClockSkew => skews(run, site).into_iter().map(|(form, on)| (form, on, long)).collect(),
+    }
+}
+
+/// Returns jumps if a wall clock counts, and then drifts, the modest ones first.
+fn skews(run: &Run, site: &Site) -> Vec<(Form, ProcessId)> {
+    let (clock, target) = (DecidingClock::of(run), site.process);
+    let lease = sizes::rounded_up(sizes::lease(&run.scenario)).display_micros();
+    let (ahead, back) = (Form::Jump(lease), Form::Jump(-lease));
+    let holder = Site::of_holder(run, site.at).map(|holder| holder.process);
+    // A lease ends early if the deciding clock is fast, or if the holder's is slow.
+    let (fast, slow) = if site.is_fixed {
+        (Some(target), target)
+    } else {
+        (clock.process(run, target, SimTime::ZERO + site.at), target)
+    };
+    let is_wall = |process| match group(run, process) {
+        Group::LockService => clock.is_wall && clock.owner == Owner::Server,
+        Group::Workers => (clock.is_wall && clock.owner == Owner::Waiter) || stops_by_wall(run, process),
+        Group::Stores => true,
+        Group::Sweepers | Group::Others => false,
+    };
+    let ordered = |on_fast: Form, on_slow: Form| {
+        let mut pair = [fast.map(|fast| (on_fast, fast)), Some((on_slow, slow))];
+        if site.is_fixed && holder == Some(target) {
+            pair.reverse();
+        }
+        pair.into_iter().flatten()
+    };
+    let mut skews: Vec<_> = ordered(ahead, back).filter(|(_, on)| is_wall(*on)).collect();
+    let rates = FAST.into_iter().zip(SLOW).skip(usize::from(!skews.is_empty()));
+    skews.extend(rates.flat_map(|(fast, slow)| ordered(Form::Drift(fast), Form::Drift(slow))));
+    skews
+}
+
+fn group(run: &Run, process: ProcessId) -> Group {
+    run.topology.members[process.index()].group
+}

@@ -1,0 +1,288 @@
+//! Faults that make a scenario do harm.
+//!
+//! [`CounterexampleSearch`] disables the faults of the document and adds its own. Single faults come
+//! first: each kind with each target, at the events of the run without faults, and then at the other
+//! times. Combinations follow: the same fault of several processes at once, and then further faults
+//! for the runs that came closest to harm. The faults that are found are reduced to the fewest and
+//! shortest ones.
+//!
+//! The search proceeds in rounds of independent parts, whose results are collected in a fixed order.
+//! So the answer is the same on any number of threads.
+//!
+//! ```
+//! use document::Document;
+//! use explore::{Bounds, CounterexampleSearch};
+//!
+//! let mut document = Document::parse(scenario::story("billing").ok_or("no such story")?.text)?;
+//! document.set("store.billing.kind", "unfenced")?;
+//! let mut search = CounterexampleSearch::new(&document, Bounds::default())?;
+//! while !search.advance(100) {}
+//! let found = search.result().found.ok_or("no harm")?;
+//! assert_eq!(found.faults, ["a-pause-2"]);
+//! # Ok::<(), Box<dyn std::error::Error>>(())
+//! ```
+
+mod part;
+mod plan;
+mod result;
+mod shrink;
+
+use std::sync::Arc;
+
+use document::model::FaultKind;
+use document::text::{join_words, length, rounded_length};
+use document::{Document, Problems};
+use kernel::Span;
+use scenario::{Availability, Unsettled, topology};
+
+use self::part::{Effort, Part, Placed, Space, Task, Tried};
+use self::plan::Plan;
+pub use self::result::{Counterexample, Coverage, Disruption, SearchEnd, SearchResult, SearchScope};
+use self::shrink::{Goal, Shrinking};
+use crate::kit::fault_choice::FaultChoice;
+use crate::kit::timed_fault::span;
+use crate::{Outcome, STEPS_MAX, Search};
+
+/// Limits of a search for counterexamples.
+#[derive(Clone, PartialEq, Debug)]
+pub struct Bounds {
+    /// Maximum number of faults in one run.
+    pub faults: usize,
+    pub kinds: Vec<FaultKind>,
+    /// Maximum number of simulations, including those that reduce the faults.
+    pub budget: u64,
+}
+
+/// Two faults that every system has to expect, in 10,000 simulations.
+impl Default for Bounds {
+    fn default() -> Self {
+        let kinds = vec![FaultKind::Pause, FaultKind::Crash, FaultKind::Partition, FaultKind::ClockJump];
+        Self { faults: 2, kinds, budget: 10_000 }
+    }
+}
+
+/// Search for a [`Counterexample`], which can be interrupted at any time.
+#[derive(Clone, Debug)]
+pub struct CounterexampleSearch {
+    space: Arc<Space>,
+    scope: SearchScope,
+    plan: Plan,
+    /// Parts of the current round.
+    parts: Vec<Part>,
+    budget: Effort,
+    /// Effort of the earlier rounds.
+    spent: Effort,
+    /// Longest takeover without faults.
+    takeover: Span,
+    /// Faults to reduce in the next round, and those that have had their round. At most one for each goal.
+    to_reduce: Vec<Shrinking>,
+    reduced: Vec<Shrinking>,
+    covered: Coverage,
+    judged: u64,
+    unjudged: Vec<(Unsettled, u64)>,
+    disruptions: Vec<Disruption>,
+    end: Option<SearchEnd>,
+}
+
+impl CounterexampleSearch {
+    /// Starts a search.
+    ///
+    /// # Errors
+    /// If the document is invalid, or if the bounds allow no fault.
+    pub fn new(document: &Document, bounds: Bounds) -> Result<Self, Problems> {
+        let Bounds { faults, mut kinds, budget } = bounds;
+        let mut document = document.clone();
+        for fault in document.scenario()?.fault.iter().filter(|fault| fault.enabled()) {
+            document.set(&format!("fault.{}.enabled", fault.id()), "false")?;
+        }
+        let scenario = document.scenario()?;
+        let choices = FaultChoice::all(&document, &scenario, &kinds);
+        let problem = |message, hint: &str| document.problem_at("fault", message, Some(hint.to_owned()));
+        if choices.is_empty() || faults == 0 {
+            return Err(problem("there is no fault to try", "allow at least one fault of one kind").into());
+        }
+        if budget == 0 {
+            return Err(problem("the search has no budget", "allow at least one simulation").into());
+        }
+        kinds.retain(|kind| choices.iter().any(|choice| choice.kind == *kind));
+        let mut lengths = FaultChoice::lengths(&scenario);
+        lengths.retain(|length| choices.iter().any(|choice| choice.size() == Some(*length)));
+        let (last_start, has_store) = (scenario.duration.0, !scenario.store.is_empty());
+        let space = Arc::new(Space { document, choices });
+        let without_faults =
+            Part::new(space.clone(), Task::Judge(Vec::new()), Effort { runs: 1, steps: STEPS_MAX });
+        Ok(Self {
+            scope: SearchScope { kinds, lengths, last_start, faults, has_store },
+            plan: Plan::new(space.clone(), faults, last_start),
+            space,
+            parts: vec![without_faults],
+            budget: Effort { runs: budget, steps: STEPS_MAX },
+            spent: Effort::default(),
+            takeover: Span::ZERO,
+            to_reduce: Vec::new(),
+            reduced: Vec::new(),
+            covered: Coverage::default(),
+            judged: 0,
+            unjudged: Vec::new(),
+            disruptions: Vec::new(),
+            end: None,
+        })
+    }
+
+    /// Ends the search when its runs have taken this number of simulation steps. Each part of the last
+    /// round completes the run that it has begun.
+    #[must_use]
+    pub fn with_budget(mut self, steps: u64) -> Self {
+        self.budget.steps = steps;
+        self
+    }
+
+    /// Returns the number of simulation steps of all runs so far.
+    pub fn cost(&self) -> u64 {
+        self.spent.steps + self.parts.iter().map(|part| part.spent.steps).sum::<u64>()
+    }
+
+    /// Runs at most `runs` simulations. Returns true if the search is over.
+    pub fn advance(&mut self, runs: u64) -> bool {
+        for _ in 0..runs {
+            let Some(part) = self.round().into_iter().next() else { break };
+            part.advance(1);
+        }
+        self.round().is_empty()
+    }
+
+    /// Returns independent parts, which can run on different threads. When they are over, the next call
+    /// returns further ones. The search is over when there are none.
+    pub fn round(&mut self) -> Vec<&mut dyn Search> {
+        if self.end.is_none() && self.parts.iter().all(|part| part.is_over) {
+            self.collect();
+            self.end = self.begin_round().err();
+        }
+        self.parts.iter_mut().filter(|part| !part.is_over).map(|part| part as &mut dyn Search).collect()
+    }
+
+    /// Returns the used part of the budget, from 0 to 1.
+    pub fn progress(&self) -> f64 {
+        let runs = self.spent.runs + self.parts.iter().map(|part| part.spent.runs).sum::<u64>();
+        let used = (runs as f64 / self.budget.runs as f64).max(self.cost() as f64 / self.budget.steps as f64);
+        if self.end.is_some() { 1.0 } else { used.min(1.0) }
+    }
+
+    /// Returns the intermediate or final result.
+    pub fn result(&self) -> SearchResult {
+        let mut search = self.clone();
+        search.collect();
+        let (single_faults, starts) = search.plan.examined_singles();
+        let untried_faults = self.space.choices.len() - single_faults;
+        SearchResult {
+            found: search.found(Goal::Harm).and_then(Shrinking::result),
+            concurrent: search.found(Goal::ConcurrentWork).and_then(Shrinking::result),
+            runs: search.spent.runs,
+            covered: Coverage { single_faults, starts, untried_faults, ..search.covered },
+            judged: search.judged,
+            unjudged: search.unjudged,
+            disruptions: search.disruptions,
+            scope: search.scope,
+            end: search.end.unwrap_or(SearchEnd::Interrupted),
+        }
+    }
+
+    fn found(&self, goal: Goal) -> Option<&Shrinking> {
+        self.reduced.iter().chain(&self.to_reduce).find(|found| found.goal == goal)
+    }
+
+    /// Divides the rest of the budget among the next tasks.
+    fn begin_round(&mut self) -> Result<(), SearchEnd> {
+        let runs = self.budget.runs - self.spent.runs;
+        let steps = self.budget.steps.saturating_sub(self.spent.steps);
+        let tasks = if runs == 0 {
+            return Err(SearchEnd::Runs);
+        } else if steps == 0 {
+            return Err(SearchEnd::Steps);
+        } else if let Some(found) = self.to_reduce.pop() {
+            vec![(Task::Shrink(Box::new(found)), runs)]
+        } else if self.found(Goal::Harm).is_some() {
+            Vec::new()
+        } else {
+            let affordable = steps.div_ceil((self.spent.steps / self.spent.runs.max(1)).max(1));
+            // Rounds leave runs with which to reduce what they find, and combinations get half of the budget.
+            self.plan.tasks(runs.min(affordable).div_ceil(4), self.progress() >= 0.5)
+        };
+        let all: u64 = tasks.iter().map(|(_, runs)| runs).sum();
+        let part = |(task, runs)| {
+            let steps = if runs == all { steps } else { steps / all * runs };
+            Part::new(self.space.clone(), task, Effort { runs, steps })
+        };
+        self.parts = tasks.into_iter().map(part).collect();
+        if self.parts.is_empty() { Err(SearchEnd::Complete) } else { Ok(()) }
+    }
+
+    /// Takes the results of the current round.
+    fn collect(&mut self) {
+        for Part { task, spent, tried, .. } in std::mem::take(&mut self.parts) {
+            self.spent.runs += spent.runs;
+            self.spent.steps += spent.steps;
+            match task {
+                Task::Judge(_) => {}
+                Task::Events(faults, events) => self.plan.add_faults(&faults, events),
+                Task::Single(single) => self.plan.take_back(single),
+                Task::Shrink(found) => self.reduced.push(*found),
+            }
+            for run in tried {
+                self.count(&run);
+                for goal in [Goal::ConcurrentWork, Goal::Harm] {
+                    if goal.is_met(run.outcome, Some(run.assessment))
+                        && self.found(goal).is_none()
+                        && let Ok((document, ids)) = self.space.with_faults(&run.faults)
+                    {
+                        self.to_reduce.push(Shrinking::new(goal, document, ids));
+                    }
+                }
+                self.plan.consider(run.faults, &run.verdict);
+            }
+        }
+    }
+
+    /// Counts what a run has reached.
+    fn count(&mut self, Tried { faults, outcome, verdict, assessment }: &Tried) {
+        if faults.is_empty() {
+            self.takeover = verdict.longest_takeover;
+        }
+        self.covered.combinations += u64::from(faults.len() > 1);
+        self.covered.takeovers += u64::from(verdict.longest_takeover > self.takeover);
+        self.covered.late_writes += u64::from(verdict.stale_accepted + verdict.stale_rejected > 0);
+        self.covered.rejected_tokens += u64::from(verdict.stale_rejected > 0);
+        if let Some(why) =
+            assessment.unsettled.filter(|_| *outcome == Outcome::Unknown && !assessment.is_unsafe)
+        {
+            match self.unjudged.iter_mut().find(|(known, _)| *known == why) {
+                Some((_, runs)) => *runs += 1,
+                None => self.unjudged.push((why, 1)),
+            }
+            return;
+        }
+        self.judged += 1;
+        let availability = assessment.availability;
+        if let Some(known) = self.disruptions.iter_mut().find(|known| known.availability == availability) {
+            known.runs += 1;
+        } else if availability != Availability::Ok {
+            let first = self.describe(faults).unwrap_or_else(|| "no fault".to_owned());
+            let place = self.disruptions.partition_point(|worse| worse.availability > availability);
+            self.disruptions.insert(place, Disruption { availability, runs: 1, first });
+        }
+    }
+
+    /// Returns faults in words, if there are any.
+    fn describe(&self, faults: &[Placed]) -> Option<String> {
+        let (topology, _) = topology::plan(&self.space.with_faults(faults).ok()?.0.scenario().ok()?);
+        let named = topology.faults.iter().zip(faults);
+        let texts: Vec<String> = named
+            .map(|(fault, (_, start))| {
+                let lasts =
+                    fault.span.map_or_else(String::new, |span| format!(" for {}", rounded_length(span)));
+                format!("{} at {}{lasts}", fault.noun(), length(span(*start)))
+            })
+            .collect();
+        (!texts.is_empty()).then(|| join_words(&texts, "and"))
+    }
+}

@@ -1,0 +1,172 @@
+//! Parts of a round. No part depends on another one of its round.
+
+use std::collections::VecDeque;
+use std::sync::Arc;
+
+use document::{Document, Problems};
+use kernel::STEP_MICROS;
+use scenario::{Assessment, Simulation, Trial, Verdict};
+
+use super::shrink::Shrinking;
+use crate::kit::fault_choice::FaultChoice;
+use crate::kit::snapshots;
+use crate::kit::timed_fault::span;
+use crate::{Outcome, Search, StripSearch};
+
+/// Index of a choice, and its start in steps.
+pub(super) type Placed = (usize, u64);
+
+/// A document with its own faults disabled, and the faults that can be added.
+#[derive(Debug)]
+pub(super) struct Space {
+    pub(super) document: Document,
+    pub(super) choices: Vec<FaultChoice>,
+}
+
+impl Space {
+    /// Returns the document with these faults, and their ids.
+    pub(super) fn with_faults(&self, faults: &[Placed]) -> Result<(Document, Vec<String>), Problems> {
+        let mut document = self.document.clone();
+        let add = |(choice, start): &Placed| self.choices[*choice].add_to(&mut document, span(*start));
+        let ids = faults.iter().map(add).collect::<Result<_, _>>()?;
+        Ok((document, ids))
+    }
+}
+
+/// A fault with an open start.
+#[derive(Clone, Debug)]
+pub(super) struct Single {
+    pub(super) choice: usize,
+    /// Starts to try first, in steps.
+    pub(super) first: VecDeque<u64>,
+    pub(super) search: StripSearch,
+}
+
+/// First steps after the events of a run.
+#[derive(Clone, Default, Debug)]
+pub(super) struct Events {
+    pub(super) all: Vec<u64>,
+    /// For the target of each choice.
+    pub(super) by_choice: Vec<Vec<u64>>,
+}
+
+#[derive(Clone, Debug)]
+pub(super) enum Task {
+    /// Judges the run with these faults.
+    Judge(Vec<Placed>),
+    /// Finds the events of the run with these faults.
+    Events(Vec<Placed>, Events),
+    Single(Single),
+    Shrink(Box<Shrinking>),
+}
+
+/// Result of a run that was continued to let it settle.
+#[derive(Clone, Debug)]
+pub(super) struct Tried {
+    pub(super) faults: Vec<Placed>,
+    pub(super) outcome: Outcome,
+    pub(super) verdict: Verdict,
+    pub(super) assessment: Assessment,
+}
+
+/// Numbers of simulations and of their steps.
+#[derive(Clone, Copy, Default, Debug)]
+pub(super) struct Effort {
+    pub(super) runs: u64,
+    pub(super) steps: u64,
+}
+
+/// A task with its share of the budget.
+#[derive(Clone, Debug)]
+pub(super) struct Part {
+    space: Arc<Space>,
+    pub(super) task: Task,
+    budget: Effort,
+    pub(super) spent: Effort,
+    pub(super) tried: Vec<Tried>,
+    pub(super) is_over: bool,
+}
+
+impl Part {
+    /// Steps of a run with events, which is several times slower than one without.
+    const EVENT_STEPS: u64 = Simulation::STEPS_MAX / 8;
+
+    pub(super) fn new(space: Arc<Space>, task: Task, budget: Effort) -> Self {
+        Self { space, task, budget, spent: Effort::default(), tried: Vec::new(), is_over: false }
+    }
+
+    /// Runs one simulation and returns its steps, or `None` if the task is complete.
+    fn examine(&mut self) -> Option<u64> {
+        // A fault can be impossible together with others.
+        let scenario = |faults: &[Placed]| self.space.with_faults(faults).ok()?.0.scenario().ok();
+        match &mut self.task {
+            Task::Judge(faults) => {
+                let Some(scenario) = scenario(faults) else { return Some(0) };
+                let judged = Trial::new(&scenario).settle();
+                let (outcome, verdict, assessment) =
+                    (Outcome::of_settled(&judged), judged.verdict, judged.assessment);
+                self.tried.push(Tried { faults: faults.clone(), outcome, verdict, assessment });
+                Some(judged.steps)
+            }
+            Task::Events(faults, events) => {
+                let mut simulation = Simulation::with_budget(&scenario(faults)?, Self::EVENT_STEPS);
+                simulation.advance(u64::MAX);
+                let steps = Self::EVENT_STEPS - simulation.budget();
+                let run = simulation.finish();
+                let starts = |target: Option<&str>| {
+                    let events = run
+                        .events
+                        .iter()
+                        .filter(|event| target.is_none_or(|name| name == run.name(event.process)));
+                    let mut starts: Vec<u64> =
+                        events.map(|event| event.at.as_micros() / STEP_MICROS + 1).collect();
+                    starts.dedup();
+                    starts
+                };
+                events.all = starts(None);
+                events.by_choice = self.space.choices.iter().map(|choice| starts(Some(&choice.on))).collect();
+                Some(steps)
+            }
+            Task::Single(Single { choice, first, search }) => {
+                let before = search.cost();
+                let first = std::iter::from_fn(|| first.pop_front()).find_map(|step| search.examine_at(step));
+                let interval = first.or_else(|| search.examine_next())?;
+                // The first start is next to one with other decisions, unless the simulation begins with it.
+                let start = if interval.steps.0 == 0 { interval.middle() } else { interval.steps.0 };
+                if let Some(assessment) = interval.assessment {
+                    let faults = vec![(*choice, start)];
+                    self.tried.push(Tried {
+                        faults,
+                        outcome: interval.outcome,
+                        verdict: interval.most,
+                        assessment,
+                    });
+                }
+                Some(search.cost() - before)
+            }
+            Task::Shrink(shrinking) => shrinking.examine(),
+        }
+    }
+}
+
+impl Search for Part {
+    fn advance(&mut self, runs: u64) -> bool {
+        for _ in 0..runs {
+            if self.is_over {
+                break;
+            }
+            let steps = self.examine();
+            self.spent.runs += u64::from(steps.is_some());
+            self.spent.steps += steps.unwrap_or(0);
+            self.is_over = steps.is_none()
+                || self.spent.runs >= self.budget.runs
+                || self.spent.steps >= self.budget.steps
+                || self.tried.last().is_some_and(|tried| tried.outcome == Outcome::Harm);
+        }
+        if self.is_over {
+            // The next part must not depend on the thread that runs it.
+            snapshots::forget();
+        }
+        self.is_over
+    }
+}

@@ -1,0 +1,168 @@
+//! Chooses the runs to repair, and compares them with and without a remedy.
+
+use document::model::{Fault, Scenario};
+use document::{Document, ValueChange};
+use kernel::Span;
+use scenario::{Data, Judged};
+
+use super::assumed::is_open_ended;
+use super::runner::{Runner, Step};
+use super::variations::{Range, noun, with_length};
+use super::{FailedRun, Failure, changed};
+
+/// The scenario without a fix.
+#[derive(Clone, Debug)]
+pub(super) struct Subject {
+    pub(super) document: Document,
+    pub(super) scenario: Scenario,
+    pub(super) ranges: Vec<Range>,
+    /// True if the user has chosen the values to vary.
+    pub(super) is_chosen: bool,
+    pub(super) written: Option<Judged>,
+    pub(super) without_faults: Option<Judged>,
+}
+
+impl Subject {
+    /// Returns the maximum number of runs for one range.
+    pub(super) const fn runs_per_range(&self, has_fix: bool) -> u64 {
+        match (self.is_chosen, has_fix) {
+            (true, _) => 1_000,
+            (false, false) => 400,
+            (false, true) => 100,
+        }
+    }
+}
+
+/// A run to repair.
+#[derive(Clone, Debug)]
+pub(super) struct Goal {
+    pub(super) run: FailedRun,
+    /// Document of that run.
+    pub(super) document: Document,
+    /// Fault whose length decides about the failure.
+    pub(super) fault: Option<Fault>,
+    /// Changes to other starts with the same failure. They expose a remedy that helps by chance.
+    pub(super) other_starts: Vec<Vec<ValueChange>>,
+    /// True if the real fault can have been any longer.
+    pub(super) is_open_ended: bool,
+}
+
+/// Returns the failures to repair, the most urgent one first. A lost lock next to damage is left out,
+/// because a paused holder should lose its lock.
+pub(super) fn failures(subject: &Subject, written: &Judged) -> Vec<Failure> {
+    let varies =
+        |failure: &Failure| subject.ranges.iter().any(|range| !range.failing(*failure, 1).is_empty());
+    let varied = Failure::ALL.into_iter().find(varies);
+    match (Failure::of(written.assessment), varied) {
+        (Some(Failure::Damage), _) => {
+            Failure::ALL[..3].iter().copied().filter(|failure| failure.is_in(written.assessment)).collect()
+        }
+        (Some(own), Some(Failure::Damage)) if subject.is_chosen => vec![Failure::Damage, own],
+        (Some(own), Some(worse)) if worse < own => vec![own, worse],
+        (own, varied) => own.or(varied).into_iter().collect(),
+    }
+}
+
+/// Finds a run with a failure: the scenario as written if it has it.
+pub(super) fn goal(runner: &mut Runner, subject: &Subject, failure: Failure) -> Step<Option<Goal>> {
+    let written = subject.written.filter(|written| failure.is_in(written.assessment));
+    let varied = subject.ranges.iter().find_map(|range| Some((range, *range.failing(failure, 1).first()?)));
+    let varied = varied.filter(|_| written.is_none());
+    let (condition, changes) =
+        varied.map(|(range, step)| (range.condition(step), range.changes(step))).unwrap_or_default();
+    let Some(document) = changed(&subject.document, &changes) else { return Ok(None) };
+    let judged = if written.is_some() { written } else { runner.settle(&|| document.scenario().ok())? };
+    let (Some(judged), Ok(scenario)) = (judged, document.scenario()) else { return Ok(None) };
+    let mut run = FailedRun { failure, condition, changes, judged, tolerated: None };
+    let mut decisive = None;
+    for fault in scenario.fault.iter().filter(|fault| fault.enabled()) {
+        let Some(length) = fault.span() else { continue };
+        if let (Some(tolerated), _) = threshold(runner, &document, fault, failure, (Span::ZERO, length.0))? {
+            (run.tolerated, decisive) = (Some((noun(fault), tolerated)), Some(fault.clone()));
+            break;
+        }
+    }
+    let is_alike = |range: &&Range| match (varied, &decisive, &range.fault) {
+        (_, _, None) => false,
+        (Some((own, _)), ..) => (&own.vary, own.length) == (&range.vary, range.length),
+        (None, decisive, Some(fault)) => {
+            range.length.is_none() && decisive.as_ref().is_none_or(|own| own.id() == fault.id())
+        }
+    };
+    let starts =
+        |range: &Range| range.failing(failure, 5).into_iter().map(|step| range.changes(step)).collect();
+    let other_starts = subject.ranges.iter().find(is_alike).map_or_else(Vec::new, starts);
+    let is_open_ended = is_open_ended(&scenario);
+    if is_open_ended {
+        run.tolerated = None;
+    }
+    Ok(Some(Goal { run, document, fault: decisive, other_starts, is_open_ended }))
+}
+
+/// Longest length of a fault without a failure, and the shortest one with it, among those simulated.
+type Threshold = (Option<Span>, Option<(Span, Judged)>);
+
+/// Bisects the round lengths of a fault between one without a failure and one with it.
+pub(super) fn threshold(
+    runner: &mut Runner,
+    document: &Document,
+    fault: &Fault,
+    failure: Failure,
+    (mut good, mut bad): (Span, Span),
+) -> Step<Threshold> {
+    let unit = Span::from_millis(if bad > Span::from_secs(5) { 1_000 } else { 100 });
+    let mut found = (None, None);
+    for _ in 0..8 {
+        let middle = (good + bad).scaled(1, 2).rounded_up_to(unit);
+        if middle >= bad {
+            break;
+        }
+        match runner.settled(&|| changed(document, &[with_length(fault, middle)])?.scenario().ok())? {
+            Some(run) if failure.occurs_in(&run) => (bad, found.1) = (middle, Some((middle, run))),
+            Some(_) => (good, found.0) = (middle, Some(middle)),
+            None => break,
+        }
+    }
+    Ok(found)
+}
+
+/// Returns the numbers that measure the damage of a run.
+pub(super) fn damage(run: &Judged) -> [u64; 4] {
+    let verdict = run.verdict;
+    match run.assessment.data {
+        _ if !run.assessment.is_unsafe => [0; 4],
+        Data::NotModelled => [verdict.concurrent_work.as_micros().max(1), 0, 0, 0],
+        _ => [verdict.duplicates, verdict.corrupting, verdict.unlocked_accepted, verdict.lost_acks],
+    }
+}
+
+/// Returns true if a change adds no damage, and leaves no work undone that was done before.
+pub(super) fn is_no_worse(before: &Judged, after: &Judged) -> bool {
+    let stalls = |run: &Judged| Failure::NoProgress.is_in(run.assessment);
+    damage(after).iter().zip(damage(before)).all(|(after, before)| *after <= before)
+        && after.verdict.unfinished <= before.verdict.unfinished
+        && (stalls(before) || !stalls(after))
+        && (before.items_done == 0 || after.items_done > 0)
+}
+
+/// Returns true if a change lets the work finish as before in a run without faults.
+pub(super) fn works_as_before(before: &Judged, after: &Judged) -> bool {
+    let finishes = before.losses > 0 && after.programs_finished >= before.programs_finished.min(1);
+    is_no_worse(before, after)
+        && (after.losses == 0 || finishes)
+        && (after.verdict.valid_rejected <= before.verdict.valid_rejected || before.assessment.is_unsafe)
+}
+
+/// Returns true if a run still has a failure, but clearly less of it.
+pub(super) fn reduces(failure: Failure, before: &Judged, after: &Judged) -> bool {
+    let is_shorter =
+        !after.ends_idle && after.longest_idle.scaled(4, 3) + Span::from_secs(1) < before.longest_idle;
+    match failure {
+        Failure::Damage => damage(after).iter().sum::<u64>() * 4 <= damage(before).iter().sum::<u64>() * 3,
+        Failure::Stuck => {
+            is_shorter || (before.ends_idle && !after.ends_idle && after.longest_idle < before.longest_idle)
+        }
+        Failure::Lost => after.losses <= before.losses && (is_shorter || after.losses < before.losses),
+        Failure::NoProgress => false,
+    }
+}

@@ -1,0 +1,216 @@
+//! Remedies for damage, a lost lock, a stuck lock and a job without progress.
+//!
+//! [`FixSearch`] runs the scenario as written, and then with other starts of its faults. It simulates
+//! the entries of the [catalogue](document::remedies) on the runs that went wrong, alone and combined.
+//! Those that help are examined with other starts, with longer faults and with other faults.
+//!
+//! ```
+//! use document::Document;
+//! use explore::FixSearch;
+//!
+//! let mut document = Document::parse(scenario::story("redis").ok_or("no such story")?.text)?;
+//! let mut search = FixSearch::of(&document)?;
+//! while !search.advance(100) {}
+//! let fix = &search.result().fixes[0];
+//! assert_eq!(fix.name, "A fence at billing, and a counter that serves as the token");
+//! fix.apply(&mut document)?;
+//! # Ok::<(), Box<dyn std::error::Error>>(())
+//! ```
+
+mod assumed;
+mod breaks;
+mod candidate;
+mod choice;
+mod cost;
+mod goal;
+mod order;
+mod other_faults;
+mod runner;
+mod search;
+mod text;
+mod tuned;
+mod variations;
+
+use document::product::{Evidence, Snippet};
+use document::remedies::{Remedy, Sort};
+use document::{Document, Problem, ValueChange};
+use kernel::Span;
+use scenario::Judged;
+
+pub use self::search::FixSearch;
+use crate::{Basis, Claim, Failure, Scope, Statement, Varied};
+
+/// Failures of a scenario, and the changes that repair them.
+#[derive(Clone, PartialEq, Debug, Default)]
+pub struct Fixes {
+    /// Share of harmful values without a fix, from 0 to 1, over all examined lengths of the fault. That of
+    /// the scenario as written if no value varies, or if only that run does harm.
+    pub before: f64,
+    /// Cost without a fix.
+    pub cost: Cost,
+    /// Changes that remove the cause come first, then the general protection.
+    pub fixes: Vec<Fix>,
+    /// Number of simulations.
+    pub runs: u64,
+    /// Settled run of the scenario as written. `None` until it was simulated.
+    pub written: Option<Judged>,
+    /// Failure of the scenario at its duration. A longer run can recover from a lack of progress.
+    pub at_duration: Option<Failure>,
+    /// Runs that went wrong, and on which the remedies were tried.
+    pub failures: Vec<FailedRun>,
+    /// Values that were varied, as noun phrases.
+    pub varied: Vec<String>,
+    /// Outcome of these values without a fix.
+    pub shares: Option<Shares>,
+    /// Indices of the failures that no remedy removes.
+    pub unrepaired: Vec<usize>,
+    /// Single remedies that were simulated and did not help.
+    pub tried: Vec<String>,
+    /// False while the search runs.
+    pub is_over: bool,
+    /// Name of a store that checks nothing.
+    pub unchecked: Option<String>,
+    /// True if the budget did not suffice for all remedies.
+    pub is_cut_short: bool,
+    /// Number of simulation steps.
+    pub steps: u64,
+    /// Basis of the model of the workers' product.
+    pub evidence: Evidence,
+    /// Sentences about the values that an import has assumed.
+    pub assumed: Vec<String>,
+    /// True if a log gives only a lower bound for the length of a fault, or a cause that no duration repairs. Only
+    /// remedies for damage that have no duration are then tried.
+    pub is_open_ended: bool,
+}
+
+/// Change of a document that repairs a failure.
+#[derive(Clone, PartialEq, Debug)]
+pub struct Fix {
+    /// Name for a label or a button: "A fence at billing".
+    pub name: String,
+    /// Changes for [`Document::set`], in order.
+    pub changes: Vec<ValueChange>,
+    /// Share of values that still do harm, from 0 to 1, over all examined lengths of the fault.
+    pub harm: f64,
+    /// True if every value was examined. False if some were sampled.
+    pub proven: bool,
+    /// Longest length of the fault for which the change prevents harm at every examined start. `None`
+    /// if no such limit was found.
+    pub limit: Option<Span>,
+    /// Cost with this fix.
+    pub cost: Cost,
+    /// Entries of the catalogue of which it consists.
+    pub remedies: Vec<Remedy>,
+    /// Index of the run in [`Fixes::failures`] that it repairs.
+    pub repairs: usize,
+    /// True if it removes the failure from that run, false if it only reduces it.
+    pub removes: bool,
+    /// True if that run has no damage only by luck: no store checks anything, and two workers still work at once.
+    pub is_luck: bool,
+    /// True if a store still checks nothing.
+    pub has_unchecked_store: bool,
+    /// That run with the fix.
+    pub after: Judged,
+    /// Outcome of the varied values. `None` if none was examined.
+    pub shares: Option<Shares>,
+    /// Faults that defeat the fix.
+    pub still_breaks: Vec<FailedRun>,
+    /// Number of settled runs in which other faults were tried. 0 if the budget ended before they had shown
+    /// anything.
+    pub other_faults: u64,
+}
+
+impl Fixes {
+    /// Returns the claims about the failures and about each fix.
+    pub fn claims(&self) -> Vec<Claim> {
+        let example = |run: &FailedRun| Claim::example(run.failure, run.changes.clone());
+        let mut claims: Vec<Claim> = self.failures.iter().map(example).collect();
+        for (fix, run) in self.fixes.iter().filter_map(|fix| Some((fix, self.failures.get(fix.repairs)?))) {
+            let removes =
+                Claim::new(Scope::of(Varied::Nothing), Statement::Never(run.failure), Basis::Example);
+            claims.extend(fix.removes.then(|| removes.about(&fix.changes).about(&run.changes)));
+            claims.extend(fix.still_breaks.iter().map(|run| example(run).about(&fix.changes)));
+        }
+        claims
+    }
+}
+
+impl Fix {
+    /// Applies the changes to a document.
+    ///
+    /// # Errors
+    /// If the document differs from the examined one, so that a path is unknown.
+    pub fn apply(&self, document: &mut Document) -> Result<(), Problem> {
+        self.changes.iter().try_for_each(|change| document.set(&change.path, &change.value))
+    }
+
+    /// Returns every setting that the fix changes, as the product takes it.
+    pub fn snippets(&self) -> Vec<Snippet> {
+        Snippet::join(&self.remedies.iter().flat_map(|remedy| remedy.texts.clone()).collect::<Vec<_>>())
+    }
+
+    /// Returns the highest effort among the remedies.
+    pub fn sort(&self) -> Sort {
+        self.remedies.iter().map(|remedy| remedy.sort).max().unwrap_or(Sort::CodeChange)
+    }
+}
+
+/// Simulated cost of a configuration.
+#[derive(Clone, Copy, PartialEq, Debug, Default)]
+pub struct Cost {
+    /// Time until a waiting worker takes over from a holder that crashes just after its grant.
+    pub takeover: Span,
+    /// False if nobody took over in the simulated time. `takeover` is then a lower bound.
+    pub takes_over: bool,
+    /// Average number of renewals per second without faults.
+    pub renewals_per_second: f64,
+    /// Number of renewals per second while a worker holds the lock. 0 if the work ends before the first one.
+    pub renewals_per_held_second: f64,
+}
+
+/// A run that went wrong.
+#[derive(Clone, PartialEq, Debug)]
+pub struct FailedRun {
+    pub failure: Failure,
+    /// Clause such as "A's pause starts at 4 s". Empty for the scenario as written.
+    pub condition: String,
+    /// Changes of the document that give this run.
+    pub changes: Vec<ValueChange>,
+    pub judged: Judged,
+    /// Name of a fault, and a shorter length with which this run does not have the failure.
+    pub tolerated: Option<(String, Span)>,
+}
+
+/// Outcomes of the examined values, as shares from 0 to 1.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub struct Shares {
+    pub harm: f64,
+    /// In the order of [`Failure::ALL`].
+    pub failures: [f64; 4],
+    /// Share of the runs that did not settle.
+    pub unknown: f64,
+    /// True if every value was examined.
+    pub proven: bool,
+}
+
+impl Shares {
+    pub const fn of(&self, failure: Failure) -> f64 {
+        self.failures[failure as usize]
+    }
+
+    /// Returns true if all runs have settled, and none has a failure or one that hides it.
+    fn is_free_of(&self, failure: Failure) -> bool {
+        let counts = |other: &Failure| *other == failure || failure.is_hidden_by(*other);
+        self.unknown == 0.0 && Failure::ALL.into_iter().filter(counts).all(|other| self.of(other) == 0.0)
+    }
+}
+
+fn change(path: String, span: Span) -> ValueChange {
+    ValueChange { path, value: document::Dur(span).to_string() }
+}
+
+fn changed(document: &Document, changes: &[ValueChange]) -> Option<Document> {
+    let mut document = document.clone();
+    changes.iter().try_for_each(|change| document.set(&change.path, &change.value)).ok()?;
+    Some(document)
+}

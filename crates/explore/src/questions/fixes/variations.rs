@@ -1,0 +1,170 @@
+//! Values that a search for fixes varies, and their outcomes.
+
+use std::sync::Arc;
+
+use document::fault_text::FaultDetails;
+use document::model::{At, Fault, Scenario};
+use document::text::{join_words, length};
+use document::{Document, ValueChange};
+use kernel::Span;
+
+use super::other_faults::beyond_takeover;
+use super::{Failure, Shares, change, changed};
+use crate::kit::timed_fault::{TimedFault, span};
+use crate::kit::trial::is_unsafe;
+use crate::{Interval, Outcome, Strip, StripSearch, Vary};
+
+/// Number of faults whose starts vary if the user has chosen none.
+const FAULTS_MAX: usize = 4;
+
+/// Values to examine, with one length of the fault.
+#[derive(Clone, Debug)]
+pub(super) struct Range {
+    pub(super) vary: Vary,
+    /// Fault whose start varies.
+    pub(super) fault: Option<Fault>,
+    /// Length of the fault; `None` for that of the document.
+    pub(super) length: Option<Span>,
+    /// Outcomes without a fix.
+    pub(super) before: Option<Arc<Strip>>,
+}
+
+/// Returns the name of a fault: "A's pause".
+pub(super) fn noun(fault: &Fault) -> String {
+    FaultDetails::of(fault).fill(fault.kind().text().noun)
+}
+
+pub(super) fn with_length(fault: &Fault, length: Span) -> ValueChange {
+    change(format!("fault.{}.for", fault.id()), length)
+}
+
+fn start_of(fault: &Fault) -> String {
+    format!("fault.{}.at", fault.id())
+}
+
+impl Range {
+    /// Returns all starts of the first faults.
+    pub(super) fn of_faults(scenario: &Scenario) -> Vec<Self> {
+        let faults =
+            scenario.fault.iter().filter(|fault| fault.enabled() && matches!(fault.at(), At::Instant(_)));
+        let range = |fault: &Fault| {
+            let vary = Vary { path: start_of(fault), from: Span::ZERO, to: scenario.duration.0 };
+            Self { vary, fault: Some(fault.clone()), length: None, before: None }
+        };
+        faults.take(FAULTS_MAX).map(range).collect()
+    }
+
+    /// Returns several lengths if the start of a fault varies, and all starts if its length varies.
+    pub(super) fn of_choice(document: &Document, scenario: &Scenario, vary: &Vary) -> Vec<Self> {
+        let is_varied =
+            |fault: &&Fault| [start_of(fault), with_length(fault, Span::ZERO).path].contains(&vary.path);
+        let fault = scenario.fault.iter().find(is_varied);
+        let is_start = fault.is_some_and(|fault| start_of(fault) == vary.path);
+        let Some(timed) = fault.and_then(|fault| TimedFault::new(document, fault.id()).ok()) else {
+            return vec![Self {
+                vary: vary.clone(),
+                fault: fault.filter(|_| is_start).cloned(),
+                length: None,
+                before: None,
+            }];
+        };
+        let (vary, mut lengths) = if is_start {
+            let long = (timed.length * 2).min(timed.length.max(timed.duration / 2));
+            (vary.clone(), [timed.length, long, timed.length.div_ceil(2)].map(span).to_vec())
+        } else {
+            (
+                timed.starts(),
+                vary.samples(4).into_iter().rev().filter(|length| *length > Span::ZERO).collect(),
+            )
+        };
+        lengths.dedup();
+        let range = |length| {
+            let length = (length != span(timed.length)).then_some(length);
+            Self { vary: vary.clone(), fault: fault.cloned(), length, before: None }
+        };
+        lengths.into_iter().map(range).collect()
+    }
+
+    /// Returns the same starts with a fault that outlasts a takeover, if it is a shorter pause or partition.
+    pub(super) fn lengthened(&self, scenario: &Scenario) -> Option<Self> {
+        let (fault, long) = (self.fault.as_ref()?, beyond_takeover(scenario));
+        let is_short = matches!(fault, Fault::Pause(_) | Fault::Partition(_)) && fault.span()?.0 < long;
+        is_short.then(|| Self { length: Some(long), before: None, ..self.clone() })
+    }
+
+    fn length_change(&self) -> Option<ValueChange> {
+        Some(with_length(self.fault.as_ref()?, self.length?))
+    }
+
+    pub(super) fn search(&self, document: &Document) -> Option<StripSearch> {
+        StripSearch::new(&changed(document, self.length_change().as_slice())?, &self.vary).ok()
+    }
+
+    /// Returns the changes of the document for one value.
+    pub(super) fn changes(&self, step: u64) -> Vec<ValueChange> {
+        self.length_change().into_iter().chain([change(self.vary.path.clone(), span(step))]).collect()
+    }
+
+    /// Describes one value: "A's pause starts at 4 s".
+    pub(super) fn condition(&self, step: u64) -> String {
+        let value = length(span(step));
+        match (&self.fault, self.length) {
+            (Some(fault), Some(span)) => {
+                format!("{} starts at {value} and lasts {}", noun(fault), length(span))
+            }
+            (Some(fault), None) => format!("{} starts at {value}", noun(fault)),
+            (None, _) => format!("{} is {value}", self.vary.path),
+        }
+    }
+
+    /// Returns at most `count` values with a failure, from all parts of the range.
+    pub(super) fn failing(&self, failure: Failure, count: usize) -> Vec<u64> {
+        let intervals = self.before.iter().flat_map(|strip| strip.intervals());
+        let failing = intervals.filter(|interval| interval.proven && has(interval, failure));
+        let steps: Vec<u64> = failing.map(Interval::middle).collect();
+        steps.iter().copied().step_by(steps.len().div_ceil(count).max(1)).collect()
+    }
+}
+
+/// Describes the ranges that were examined: "the start of A's pause from 0 s to 40 s".
+pub(super) fn described(ranges: &[Range]) -> Vec<String> {
+    let ranges: Vec<&Range> = ranges.iter().filter(|range| range.before.is_some()).collect();
+    let describe = |same: &[&Range]| {
+        let Range { vary, fault, .. } = same[0];
+        let what =
+            fault.as_ref().map_or_else(|| vary.path.clone(), |fault| format!("the start of {}", noun(fault)));
+        let mut lengths: Vec<Span> =
+            same.iter().filter_map(|range| range.length.or(Some(fault.as_ref()?.span()?.0))).collect();
+        kernel::order::by_key(&mut lengths, |length| *length);
+        let lengths = join_words(&lengths.into_iter().map(length).collect::<Vec<_>>(), "or");
+        let lasting = if lengths.is_empty() { lengths } else { format!(" (lasting {lengths})") };
+        format!("{what}{lasting} from {} to {}", length(vary.from), length(vary.to))
+    };
+    ranges.chunk_by(|one, next| one.vary == next.vary).map(describe).collect()
+}
+
+fn has(interval: &Interval, failure: Failure) -> bool {
+    interval.assessment.is_some_and(|assessment| failure.is_in(assessment))
+}
+
+/// Returns the average shares among the examined values, or `None` without such values.
+pub(super) fn shares(strips: &[Option<Arc<Strip>>]) -> Option<Shares> {
+    let examined = |strip: &Strip| strip.share_of(|interval| interval.assessment.is_some());
+    let known: Vec<_> = strips.iter().flatten().filter(|strip| examined(strip) > 0.0).collect();
+    let share = |counts: &dyn Fn(&Interval) -> bool| {
+        known.iter().map(|strip| strip.share_of(counts) / examined(strip)).sum::<f64>() / known.len() as f64
+    };
+    let is_harmful = |interval: &Interval| is_unsafe(interval.outcome, interval.assessment);
+    (!known.is_empty()).then(|| Shares {
+        harm: share(&is_harmful),
+        failures: Failure::ALL.map(|failure| share(&|interval| has(interval, failure))),
+        unknown: share(&|interval| interval.unsettled().is_some() && !is_harmful(interval)),
+        proven: strips.iter().all(|strip| strip.as_ref().is_some_and(|strip| strip.proven() == 1.0)),
+    })
+}
+
+/// Returns the share of harmful values, or 1 if only the run as written does harm.
+pub(super) fn harm(shares: Option<Shares>, written: &scenario::Judged) -> f64 {
+    let is_harmful = is_unsafe(Outcome::of_settled(written), Some(written.assessment));
+    shares.map(|shares| shares.harm).filter(|harm| *harm > 0.0).unwrap_or(f64::from(u8::from(is_harmful)))
+}

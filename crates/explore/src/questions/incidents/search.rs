@@ -1,0 +1,270 @@
+//! Finds the harmful starts of a fault for several of its lengths.
+
+use document::{Document, Dur, Problems};
+use kernel::{STEP_MICROS, Span};
+
+use super::HarmfulTime;
+use crate::kit::timed_fault::{TimedFault, span};
+use crate::kit::trial::outcome;
+use crate::{FaultLengths, Interval, LongestSafeSearch, Outcome, STEPS_MAX, Search, StripSearch, Vary};
+
+/// Search for the [`HarmfulTime`] of a fault, which can be interrupted at any time.
+#[derive(Clone, Debug)]
+pub struct HarmfulTimeSearch {
+    fault: TimedFault,
+    starts: Vary,
+    source: Source,
+    /// Lengths in ascending order, each with the searches for consecutive ranges of starts.
+    lengths: Vec<(Span, Vec<StripSearch>)>,
+    /// Number of lengths that can still be added.
+    left: u64,
+    /// Simulation steps for each length.
+    budget: u64,
+    has_store: bool,
+    is_harmful_anyway: bool,
+}
+
+/// Source of the lengths to examine.
+#[derive(Clone, Debug)]
+enum Source {
+    Given(FaultLengths),
+    /// Lengths from the shortest harmful one on, and whether that is known.
+    Shortest(Box<LongestSafeSearch>, bool),
+}
+
+impl HarmfulTimeSearch {
+    /// Number of lengths to examine if none are given.
+    const LENGTHS: u64 = 5;
+    /// Maximum number of lengths to examine between the given ones.
+    const BETWEEN: u64 = 10;
+    /// Number of independent searches for each length.
+    const PARTS: u64 = 8;
+    /// Share of the result that the interpolation between two lengths may leave in doubt.
+    const TOLERANCE: f64 = 0.05;
+
+    /// Starts a search for a fault of the document. Examines lengths up to half of the simulated
+    /// time, or up to that of the document if it is longer. [`HarmfulTimeSearch::for_lengths`] is more
+    /// precise.
+    ///
+    /// # Errors
+    /// As in [`LongestSafeSearch::new`].
+    pub fn new(document: &Document, fault: &str) -> Result<Self, Problems> {
+        let budget = STEPS_MAX / (2 * Self::LENGTHS);
+        let shortest = LongestSafeSearch::new(document, fault)?.with_budget(STEPS_MAX / 2);
+        Ok(Self {
+            budget,
+            ..Self::of(document, fault, Source::Shortest(Box::new(shortest), false), Self::LENGTHS)?
+        })
+    }
+
+    /// Starts a search that simulates each given length, and further ones between them where the harmful
+    /// time changes. Covers the first to the last of `starts`, or else the scenario's duration.
+    ///
+    /// # Errors
+    /// As in [`LongestSafeSearch::new`], and if the fault cannot have one of the lengths.
+    pub fn for_lengths(
+        document: &Document,
+        fault: &str,
+        starts: Option<&Vary>,
+        lengths: &FaultLengths,
+    ) -> Result<Self, Problems> {
+        let mut given: Vec<Span> = lengths.ranges.iter().flat_map(|range| [range.from, range.to]).collect();
+        given.dedup();
+        let count = given.len() as u64 + if lengths.vary() { Self::BETWEEN } else { 0 };
+        let mut search = Self::of(document, fault, Source::Given(lengths.clone()), count)?;
+        if let Some(starts) = starts {
+            (search.starts.from, search.starts.to) = (starts.from, starts.to);
+        }
+        // Harm need not grow with the length, so harmless ends do not speak for a whole range.
+        let last = lengths.ranges.iter().rfind(|range| range.from < range.to);
+        given.extend(last.and_then(|range| middle(range.from, range.to)));
+        let own = span(search.fault.length);
+        given.extend(lengths.ranges.iter().any(|range| range.from < own && own < range.to).then_some(own));
+        given.into_iter().try_for_each(|length| search.add(length))?;
+        Ok(search)
+    }
+
+    fn of(document: &Document, fault: &str, source: Source, count: u64) -> Result<Self, Problems> {
+        let fault = TimedFault::new(document, fault)?;
+        Ok(Self {
+            starts: fault.starts(),
+            source,
+            lengths: Vec::new(),
+            left: count,
+            budget: STEPS_MAX / count,
+            has_store: !document.scenario()?.store.is_empty(),
+            is_harmful_anyway: outcome(&fault.without()?)? == Outcome::Harm,
+            fault,
+        })
+    }
+
+    /// Adds the searches for a length. A fault without length needs none.
+    fn add(&mut self, length: Span) -> Result<(), Problems> {
+        let Err(place) = self.lengths.binary_search_by_key(&length, |(known, _)| *known) else {
+            return Ok(());
+        };
+        self.left = self.left.saturating_sub(1);
+        let mut searches = Vec::new();
+        if length > Span::ZERO {
+            let mut document = self.fault.document.clone();
+            document.set(&self.fault.span(), &Dur(length).to_string())?;
+            document.scenario()?;
+            for starts in self.starts.split(Self::PARTS) {
+                searches.push(StripSearch::new(&document, &starts)?.with_budget(self.budget / Self::PARTS));
+            }
+        }
+        self.lengths.insert(place, (length, searches));
+        Ok(())
+    }
+
+    fn searches(&self) -> impl Iterator<Item = &StripSearch> {
+        self.lengths.iter().flat_map(|(_, searches)| searches)
+    }
+
+    /// Runs at most `runs` simulations. Returns true if the search is over.
+    pub fn advance(&mut self, runs: u64) -> bool {
+        if let Source::Shortest(shortest, is_known @ false) = &mut self.source {
+            *is_known = shortest.advance(runs);
+            return false;
+        }
+        self.round().first_mut().map(|part| part.advance(runs)).is_none()
+    }
+
+    /// Returns independent parts, which can run on different threads. When they are over, the next call
+    /// returns further ones. The search is over when there are none.
+    pub fn round(&mut self) -> Vec<&mut dyn Search> {
+        if matches!(self.source, Source::Shortest(_, false)) {
+            return vec![self];
+        }
+        self.strip_round().into_iter().map(|search| search as &mut dyn Search).collect()
+    }
+
+    /// Returns the same parts as [`HarmfulTimeSearch::round`], for a search that was started by
+    /// [`HarmfulTimeSearch::for_lengths`]. Any other search has none until it knows the shortest harmful length.
+    pub fn strip_round(&mut self) -> Vec<&mut StripSearch> {
+        if matches!(self.source, Source::Shortest(_, false)) {
+            return Vec::new();
+        }
+        if self.left > 0 && self.searches().all(StripSearch::is_over) {
+            let next = self.next_lengths();
+            if next.is_empty() || next.into_iter().try_for_each(|length| self.add(length)).is_err() {
+                self.left = 0;
+            }
+        }
+        let searches = self.lengths.iter_mut().flat_map(|(_, searches)| searches);
+        searches.filter(|search| !search.is_over()).collect()
+    }
+
+    fn next_lengths(&self) -> Vec<Span> {
+        match &self.source {
+            Source::Given(lengths) => self.most_doubtful(lengths).into_iter().collect(),
+            Source::Shortest(..) if !self.lengths.is_empty() => Vec::new(),
+            Source::Shortest(shortest, _) => {
+                let last = self.fault.length.max(self.fault.duration / 2);
+                let first =
+                    shortest.result().harmful.map_or(last, |fault| fault.length.as_micros() / STEP_MICROS);
+                let length = |part| span(first + last.saturating_sub(first) * part / (Self::LENGTHS - 1));
+                (0..Self::LENGTHS).map(length).collect()
+            }
+        }
+    }
+
+    /// Returns a length between the two whose interpolation can be wrong by the most, if that matters.
+    fn most_doubtful(&self, lengths: &FaultLengths) -> Option<Span> {
+        let times = self.times(if self.has_store { is_harm } else { is_unsafe });
+        let mut most = (lengths.mean_seconds(&times) * Self::TOLERANCE, None);
+        for (&(from, first), &(to, second)) in times.iter().zip(times.iter().skip(1)) {
+            let seconds = first.as_micros().abs_diff(second.as_micros()) as f64 / 1e6;
+            let doubt = lengths.between(from, to).0 * seconds / 2.0;
+            if doubt > most.0
+                && let Some(middle) = middle(from, to)
+            {
+                most = (doubt, Some(middle));
+            }
+        }
+        most.1
+    }
+
+    /// Returns the finished part of the search, from 0 to 1.
+    pub fn progress(&self) -> f64 {
+        let done: f64 = self
+            .searches()
+            .map(|search| if search.is_over() { 1.0 } else { search.strip().examined() })
+            .sum();
+        let all = self.searches().count() as u64 + self.left * Self::PARTS;
+        let share = if all == 0 { 1.0 } else { done / all as f64 };
+        match &self.source {
+            Source::Given(_) => share,
+            Source::Shortest(_, true) => 0.5 + 0.5 * share,
+            // The number of lengths that this search examines is not known before.
+            Source::Shortest(shortest, false) => {
+                0.5 * (1.0 - 1.0 / (1.0 + shortest.result().runs as f64 / 1_000.0))
+            }
+        }
+    }
+
+    /// Returns each length with the time of the starts that have a property.
+    fn times(&self, has: fn(&Interval) -> bool) -> Vec<(Span, Span)> {
+        let starts = |search: &StripSearch| -> u64 {
+            search.strip().intervals().iter().filter(|interval| has(interval)).map(Interval::count).sum()
+        };
+        self.lengths
+            .iter()
+            .map(|(length, searches)| (*length, span(searches.iter().map(starts).sum())))
+            .collect()
+    }
+
+    /// Returns the intermediate or final result.
+    pub fn result(&self) -> HarmfulTime {
+        let occurs = |has: fn(&Interval) -> bool| self.times(has).iter().any(|(_, time)| *time > Span::ZERO);
+        let unknown = if let Some(why) = self.searches().find_map(|search| search.strip().unsettled()) {
+            Some(why.text())
+        } else if self.lengths.is_empty() || occurs(Interval::is_unexamined) {
+            Some("the search ended before it had examined them".to_owned())
+        } else {
+            occurs(|interval| interval.outcome == Outcome::Invalid)
+                .then(|| "the document does not allow them".to_owned())
+        };
+        let mut by_length = self.times(is_harm);
+        let [mut shortest, longest] =
+            [by_length.first(), by_length.last()].map(|end| end.map_or(Span::ZERO, |(length, _)| *length));
+        let mut runs = 1 + self.searches().map(StripSearch::runs).sum::<u64>();
+        if let Source::Shortest(search, _) = &self.source {
+            runs += search.result().runs;
+            shortest = Span::ZERO;
+            if !occurs(is_harm) {
+                by_length.clear();
+            }
+        }
+        HarmfulTime {
+            by_length,
+            runs,
+            starts: (self.starts.from, self.starts.to),
+            lengths: (shortest, longest),
+            unknown,
+            is_sampled: occurs(|interval| !interval.proven && interval.outcome != Outcome::Unknown),
+            is_harmful_anyway: self.is_harmful_anyway,
+            concurrent: (!self.has_store).then(|| self.times(is_unsafe)),
+        }
+    }
+}
+
+fn is_harm(interval: &Interval) -> bool {
+    interval.outcome == Outcome::Harm
+}
+
+fn is_unsafe(interval: &Interval) -> bool {
+    interval.assessment.is_some_and(|assessment| assessment.is_unsafe)
+}
+
+/// Returns a whole number of steps between two lengths. If they are far apart, it is near the shorter
+/// one, because the harmful time hardly changes among faults that outlast all leases.
+fn middle(from: Span, to: Span) -> Option<Span> {
+    let [first, last] = [from, to].map(|length| length.as_micros() / STEP_MICROS);
+    let far = if first > 0 && last / first > 16 {
+        first.saturating_mul(last).isqrt()
+    } else {
+        first.midpoint(last)
+    };
+    Some(span(far)).filter(|middle| from < *middle && *middle < to)
+}

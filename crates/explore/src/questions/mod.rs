@@ -1,0 +1,13 @@
+//! One module for each question. Its answer consists of values and [claims](crate::Claim).
+
+pub(crate) mod common_faults;
+pub(crate) mod conclusion;
+pub(crate) mod counterexample;
+pub(crate) mod fixes;
+pub(crate) mod incidents;
+pub(crate) mod longest_safe;
+pub(crate) mod odds;
+pub(crate) mod promise;
+pub(crate) mod safety;
+pub(crate) mod tolerances;
+pub(crate) mod tune;

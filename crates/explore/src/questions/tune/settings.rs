@@ -1,0 +1,176 @@
+//! The ranges of a product's settings, its rules for them, and their places in a document.
+
+use document::model::{Lock, Worker};
+use document::product::{self, Role, SettingValue, key_text};
+use document::{Document, Dur, Problems, ValueChange};
+use kernel::Span;
+
+use super::family::round_up;
+use crate::questions::tolerances::Configuration;
+
+const SECOND: Span = Span::from_secs(1);
+
+/// A duration that the user of a product can set.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Setting {
+    /// Name in the product, such as "RenewDeadline".
+    pub name: &'static str,
+    /// Path in the document. [`Settings::changes`] says what is written there.
+    pub key: String,
+    pub value: Span,
+    /// Range and step of a slider. Values in the range can still break a rule.
+    pub least: Span,
+    pub most: Span,
+    pub step: Span,
+    pub(super) role: Role,
+    pub(super) of_product: &'static product::Setting,
+}
+
+impl Setting {
+    /// Returns a value in the unit that the product takes: "31 min".
+    pub fn text(&self, value: Span) -> String {
+        self.of_product.with(value).text()
+    }
+}
+
+/// The settings of a configuration.
+#[derive(Clone, Debug)]
+pub struct Settings {
+    document: Document,
+    pub(super) configuration: Configuration,
+    list: Vec<Setting>,
+}
+
+impl Settings {
+    /// Lists the settings of the lock and the holder's client.
+    ///
+    /// # Errors
+    /// If the document is invalid, or if no worker acquires a lock.
+    pub fn of(document: &Document) -> Result<Self, Problems> {
+        let configuration = Configuration::of(document)?;
+        Ok(Self { document: document.clone(), list: list(&configuration), configuration })
+    }
+
+    pub fn document(&self) -> &Document {
+        &self.document
+    }
+
+    /// Returns the settings; none for a lock without durations.
+    pub fn list(&self) -> &[Setting] {
+        &self.list
+    }
+
+    /// Returns the current values, in the order of the list.
+    pub fn values(&self) -> Vec<Span> {
+        self.list.iter().map(|setting| setting.value).collect()
+    }
+
+    /// Returns true if an import has assumed the current value of a setting.
+    pub fn is_assumed(&self, setting: &Setting) -> bool {
+        self.configuration.client().is_assumed(setting.of_product)
+    }
+
+    /// Returns true if an import has assumed the current value of any setting.
+    pub fn has_assumed(&self) -> bool {
+        self.list.iter().any(|setting| self.is_assumed(setting))
+    }
+
+    pub(super) fn of_product(&self, values: &[Span]) -> Vec<SettingValue> {
+        self.list.iter().zip(values).map(|(setting, value)| setting.of_product.with(*value)).collect()
+    }
+
+    pub(super) fn find(&self, role: Role) -> Option<&Setting> {
+        self.list.iter().find(|setting| setting.role == role)
+    }
+
+    /// Returns the value of the setting with this role; zero if there is none.
+    pub(super) fn pick(&self, values: &[Span], role: Role) -> Span {
+        let found = self.list.iter().zip(values).find(|(setting, _)| setting.role == role);
+        found.map_or(Span::ZERO, |(_, value)| *value)
+    }
+
+    /// Returns the changes that give all workers of the lock these values. Every setting is written, so that none
+    /// follows another one by default.
+    pub fn changes(&self, values: &[Span]) -> Vec<ValueChange> {
+        let Configuration { scenario, lock_name, .. } = &self.configuration;
+        let uses = |worker: &&Worker| worker.locks().contains(&lock_name.as_str());
+        let users = || scenario.worker.iter().filter(uses);
+        let mut changes = Vec::new();
+        let mut set = |path: &str, value: String| {
+            let (is_of_lock, key) = (path.starts_with("lock."), path.split_once('.').unwrap_or_default().1);
+            if is_of_lock {
+                changes.push(ValueChange { path: format!("lock.{key}"), value: value.clone() });
+            }
+            for worker in users() {
+                let path = format!("worker.{}.{key}", worker.name);
+                let inherits = users().any(|other| worker.extends.as_ref() == Some(&other.name));
+                if self.document.at(&path).is_some() || !(is_of_lock || inherits) {
+                    changes.push(ValueChange { path, value: value.clone() });
+                }
+            }
+        };
+        let (client, values) = (self.configuration.client(), self.of_product(values));
+        // A setting that is not varied keeps its value, also if its key follows the lease.
+        let follows = |known: &SettingValue| {
+            known.setting.role.is_none()
+                && known.setting.is_derived()
+                && self.document.at(known.setting.key).is_some()
+        };
+        let all = values.iter().copied().chain(client.settings().into_iter().filter(follows));
+        for (key, value) in all.flat_map(|value| client.keys_of(value, &values)) {
+            set(key, key_text(key, &Dur(value).to_string()));
+        }
+        changes
+    }
+
+    /// Returns the document with these values.
+    ///
+    /// # Errors
+    /// If the values break a rule of the library or the service. The problem names the rule.
+    pub fn with(&self, values: &[Span]) -> Result<Document, Problems> {
+        let mut document = self.document.clone();
+        for ValueChange { path, value } in self.changes(values) {
+            document.set(&path, &value)?;
+        }
+        // A document may break these rules, because it can describe an older version.
+        let values = self.of_product(values);
+        if let Some(broken) = self.configuration.client().rejection(&values, &values) {
+            return Err(document.problem_at("lock.ttl", broken, None).into());
+        }
+        document.scenario()?;
+        Ok(document)
+    }
+}
+
+/// Returns the settings that can be changed.
+fn list(configuration: &Configuration) -> Vec<Setting> {
+    use Role::{Deadline, Lease};
+    let client = configuration.client();
+    let kind = client.lock.kind();
+    let setting = |SettingValue { setting, value, .. }| {
+        let role = setting.role.filter(|_| !setting.is_fixed)?;
+        let takes_seconds =
+            role == Lease && (kind.ttl_min.0 >= SECOND || matches!(*client.lock, Lock::Etcd(_)));
+        let step = client.unit(setting).max(match value {
+            _ if takes_seconds || value >= SECOND.times(5) => SECOND,
+            _ if value >= Span::from_millis(500) => Span::from_millis(100),
+            _ => Span::from_millis(10),
+        });
+        let least = setting.least.unwrap_or(if role == Lease { step.max(kind.ttl_min.0) } else { step });
+        let most = match role {
+            Lease | Deadline => round_up(value.max(least).times(10)),
+            Role::Lead => client.requested,
+            _ => round_up(value.max(least).times(5)),
+        };
+        let most = limit(configuration, setting).map_or(most, |limit| limit.min(most));
+        let key = setting.key.replacen("worker", &format!("worker.{}", configuration.holder.name), 1);
+        Some(Setting { name: setting.name, key, value, least, most, step, role, of_product: setting })
+    };
+    configuration.settings().into_iter().filter_map(setting).collect()
+}
+
+/// Returns the highest value that the product and its lock service accept, if there is one.
+pub(super) fn limit(configuration: &Configuration, setting: &product::Setting) -> Option<Span> {
+    let of_service = configuration.scenario.lock.kind().ttl_max.filter(|_| setting.role == Some(Role::Lease));
+    setting.most.or(of_service.map(Span::from))
+}
