@@ -307,6 +307,20 @@ pub(crate) struct FixArgs {
     /// Print a JSON object
     #[arg(long)]
     pub(crate) json: bool,
+    /// Output format [default: summary on a terminal, table in a pipe]
+    #[arg(long, value_enum, conflicts_with = "json")]
+    pub(crate) format: Option<FixFormat>,
+    /// List every remedy, with all details
+    #[arg(long)]
+    pub(crate) all: bool,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+pub(crate) enum FixFormat {
+    /// The best remedies, in a few lines each
+    Summary,
+    /// The full report
+    Table,
 }
 
 #[derive(Debug, Arguments)]

@@ -1,16 +1,17 @@
 //! `fencepost fix`: lists the changes that repair damage, a lost or stuck lock, or a job without progress.
 
 use std::fmt::Write as _;
+use std::io::{self, IsTerminal as _};
 
 use anyhow::Result;
 use document::ValueChange;
 use document::product::Snippet;
 use document::text::count;
-use explore::{FixSearch, Fixes, report};
+use explore::{Fix, FixSearch, Fixes, RemedyLines, report};
 
 use crate::CommandOutcome;
 use crate::all_cores::finish;
-use crate::args::FixArgs;
+use crate::args::{FixArgs, FixFormat};
 use crate::output::{print, write_output};
 use crate::scenarios::{NamedDocument, load_changed, problems_error};
 
@@ -25,25 +26,64 @@ pub(crate) fn fix(args: &FixArgs) -> Result<CommandOutcome> {
     if args.json {
         write_output(format!("{:#}\n", report::fixes_json(&fixes)).as_bytes(), None)?;
     } else {
-        print(&format!("{}\n\n{}", scenario.title, text(&fixes)))?;
+        let is_short =
+            args.format.map_or_else(|| io::stdout().is_terminal(), |format| format == FixFormat::Summary);
+        let text = if is_short && !args.all { summary(&fixes) } else { table(&fixes) };
+        print(&format!("{}\n\n{text}", scenario.title))?;
     }
     Ok(CommandOutcome::Done)
 }
 
-fn text(fixes: &Fixes) -> String {
+/// Returns the first remedies in four lines each, and then their settings and options.
+fn summary(fixes: &Fixes) -> String {
+    let first = &fixes.fixes[..fixes.fixes.len().min(Fixes::FIRST)];
+    if first.is_empty() {
+        return format!("{}\n", fixes.summary());
+    }
+    let mut out = format!("{}\n\n", fixes.headline());
+    for (nth, fix) in (1..).zip(first) {
+        let RemedyLines { heading, effect, price, limit, .. } = fixes.lines_of(fix);
+        let _ = writeln!(out, "{nth}. {heading}\n   {effect}\n   {price}\n   {limit}\n");
+    }
+    out.push_str("Options for `fencepost run`:\n");
+    for (nth, fix) in (1..).zip(first) {
+        let _ = write!(out, "{nth}. {}\n{}", options(fix), snippets(fix));
+    }
+    out.push('\n');
+    for sentence in &fixes.assumed {
+        let _ = writeln!(out, "{sentence}");
+    }
+    out + &match fixes.fixes.len() - first.len() {
+        0 => "--all shows the details.\n".to_owned(),
+        more => format!("--all shows the details, and {more} more.\n"),
+    }
+}
+
+fn options(fix: &Fix) -> String {
+    fix.changes.iter().map(ValueChange::option).collect::<Vec<_>>().join(" ")
+}
+
+/// Returns the lines with the settings in the product's syntax.
+fn snippets(fix: &Fix) -> String {
+    let mut out = String::new();
+    for Snippet { place, text, .. } in fix.snippets() {
+        let start = if text.contains('\n') { "\n" } else { " " };
+        let _ = writeln!(out, "   {place}:{}", format!("{start}{text}").replace('\n', "\n     "));
+    }
+    out
+}
+
+fn table(fixes: &Fixes) -> String {
     let mut out = format!("{}\n\n", fixes.summary());
     for (index, fix) in fixes.fixes.iter().enumerate() {
         let _ = writeln!(out, "{}. {} ({})", index + 1, fix.name, fix.sort_text());
         for line in [fixes.effect_of(fix), fixes.cost_of(fix), fixes.breaks_of(fix)] {
             let _ = writeln!(out, "   {line}");
         }
-        for Snippet { place, text, .. } in fix.snippets() {
-            let start = if text.contains('\n') { "\n" } else { " " };
-            let _ = writeln!(out, "   {place}:{}", format!("{start}{text}").replace('\n', "\n     "));
-        }
-        let _ =
-            writeln!(out, "   {}", fix.changes.iter().map(ValueChange::option).collect::<Vec<_>>().join(" "));
-        out.push('\n');
+        let _ = writeln!(out, "{}   {}\n", snippets(fix), options(fix));
+    }
+    if let Some(note) = fixes.repeated_writes() {
+        let _ = writeln!(out, "{note}");
     }
     if !fixes.fixes.is_empty() {
         let (takeover, renewals) = (fixes.cost.takeover_text(), fixes.cost.renewals_text());

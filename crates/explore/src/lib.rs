@@ -24,6 +24,7 @@ mod kit;
 mod questions;
 mod wording;
 
+pub use kit::added_fault::HolderFault;
 pub use kit::claim::{AddedFault, Basis, Claim, Extent, LeftOut, Scope, Statement, Varied, Witness};
 pub use kit::outcome::{Failure, Outcome};
 pub use kit::search::{STEPS_MAX, Search};
@@ -36,20 +37,21 @@ pub use questions::conclusion::{LongerRun, conclude, examined, with_safety};
 pub use questions::counterexample::{
     Bounds, Counterexample, CounterexampleSearch, Coverage, Disruption, SearchEnd, SearchResult, SearchScope,
 };
-pub use questions::fixes::{Cost, FailedRun, Fix, FixSearch, Fixes, Shares};
+pub use questions::fixes::{Cost, Doubt, FailedRun, Fix, FixSearch, Fixes, Origin, Shares};
 pub use questions::incidents::{
     Certainty, Exposure, FaultLengths, HarmfulTime, HarmfulTimeSearch, Incidents,
 };
-pub use questions::longest_safe::{ExaminedLength, HarmfulFault, LongestSafe, LongestSafeSearch};
+pub use questions::longest_safe::{ExaminedLength, HarmfulFault, LongestSafe, LongestSafeSearch, OtherPoint};
 pub use questions::odds::{Odds, OddsSearch};
 pub use questions::promise::check_expectations;
-pub use questions::safety::{HolderFault, Safety, SafetySearch};
+pub use questions::safety::{Safety, SafetySearch};
 pub use questions::tolerances::{
     Effort, Figure, FigureGroup, Limit, Requests, Tolerance, ToleranceSearch, Tolerances, preset, presets,
 };
 pub use questions::tune::{
     Goals, Proposal, Setting, Settings, Snippet, TradeOff, TradeOffSearch, TuneSearch, Tuning, settings_for,
 };
+pub use wording::remedy_lines::RemedyLines;
 pub use wording::report;
 
 /// Tests the example in the README.

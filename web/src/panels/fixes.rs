@@ -14,11 +14,20 @@ pub(super) fn Fixes() -> impl IntoView {
     let finder: FixFinder = expect_context();
     let search = finder.search;
     let found = Memo::new(move |_| finder.found());
-    let list = |FixList { summary, coverage, evidence, rows }| {
+    let is_open = RwSignal::new(false);
+    let list = move |FixList { summary, details, rows }| {
+        let row = |(place, fix)| view! { <Row fix is_first={place < explore::Fixes::FIRST} is_open /> };
+        let more = (!details.is_empty()).then(|| view! {
+            <button type="button" id="fixes-more" class="chip" aria-expanded=move || is_open.get().to_string()
+                on:click=move |_| is_open.update(|is_open| *is_open = !*is_open)>
+                {move || if is_open.get() { "Less" } else { "More" }}
+            </button>
+            <p id="fixes-evidence" class="hint" hidden=move || !is_open.get()>{details.join(" ")}</p>
+        });
         view! {
-            <p>{summary}" "<span class="hint">{coverage}</span></p>
-            <ul class="otherwise">{rows.into_iter().map(|fix| view! { <Row fix /> }).collect_view()}</ul>
-            <p id="fixes-evidence" class="hint">{evidence}</p>
+            <p>{summary}</p>
+            <ul class="otherwise">{rows.into_iter().enumerate().map(row).collect_view()}</ul>
+            {more}
         }
     };
     view! {
@@ -35,11 +44,11 @@ pub(super) fn Fixes() -> impl IntoView {
 }
 
 #[component]
-fn Row(fix: FixRow) -> impl IntoView {
+fn Row(fix: FixRow, is_first: bool, is_open: RwSignal<bool>) -> impl IntoView {
     let finder: FixFinder = expect_context();
     let compare = Compare::from_context();
     let changed = StoredValue::new(fix.clone());
-    let FixRow { name, effect, cost, breaks, snippets, is_complete, .. } = fix;
+    let FixRow { name, heading, lines: [effect, price, limit], details, snippets, is_complete, .. } = fix;
     let apply = move |_| finder.apply(&changed.get_value());
     let compare = move |_| {
         let FixRow { name, document, .. } = changed.get_value();
@@ -48,9 +57,11 @@ fn Row(fix: FixRow) -> impl IntoView {
         }
     };
     view! {
-        <li class:good=is_complete>
-            <p><b>{name.clone()}</b>" "<span class="effect">{effect}</span></p>
-            <p class="hint">{cost}" "{breaks}</p>
+        <li class:good=is_complete hidden=move || !is_first && !is_open.get()>
+            <p><b>{heading}</b></p>
+            <p class="effect">{effect}</p>
+            <p class="hint">{price}<br />{limit}</p>
+            <p class="hint" hidden=move || !is_open.get()>{details}</p>
             {snippets.into_iter().map(|(place, text)| view! { <SettingsText place text /> }).collect_view()}
             <div class="chips">
                 <button type="button" class="chip main" aria-label=format!("Apply: {name}") on:click=apply>"Apply"</button>

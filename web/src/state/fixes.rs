@@ -58,7 +58,7 @@ impl FixFinder {
         let Ok(fixed) = Document::parse(&fix.document) else { return };
         self.session.replace(&fixed, self.session.selected_fault.get_untracked());
         let applied =
-            FixList { summary: format!("Applied: {}. {}", fix.name, fix.breaks), ..FixList::default() };
+            FixList { summary: format!("Applied: {}. {}", fix.name, fix.lines[2]), ..FixList::default() };
         self.found.set(Some((self.session.document.get_untracked(), applied)));
     }
 

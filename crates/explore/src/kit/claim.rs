@@ -6,6 +6,7 @@
 use document::{Document, ValueChange};
 use kernel::Span;
 
+use super::timed_fault::span;
 use crate::{Failure, Outcome};
 
 /// A statement about a set of runs, and how it is known.
@@ -149,6 +150,12 @@ impl Claim {
     /// Returns the claim that the run with these edits has a failure.
     pub(crate) fn example(failure: Failure, changes: Vec<ValueChange>) -> Self {
         Self::new(Scope::of(Varied::Nothing), Statement::Shows(failure), Basis::Example).shown_by(changes)
+    }
+
+    /// Returns the length of the fault in the witness: just beyond a limit, or that of an example.
+    pub(crate) fn witness_size(&self) -> Option<Span> {
+        let Some((_, Extent::Time(most))) = self.scope.sizes else { return None };
+        Some(if self.basis == Basis::Example { most } else { most + span(1) })
     }
 
     pub(crate) fn shown_by(self, changes: Vec<ValueChange>) -> Self {

@@ -1,12 +1,14 @@
 //! The parts of which every search is built. None knows a particular question.
 
+pub(crate) mod added_fault;
 pub(crate) mod bisect;
 pub(crate) mod claim;
 pub(crate) mod cover;
 pub(crate) mod fault_choice;
+pub(crate) mod least_length;
 pub(crate) mod outcome;
+pub(crate) mod runner;
 pub(crate) mod search;
-pub(crate) mod shortest;
 pub(crate) mod snapshots;
 pub(crate) mod strip;
 pub(crate) mod timed_fault;

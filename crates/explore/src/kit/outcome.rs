@@ -1,6 +1,9 @@
-//! Outcomes of a run, from the numbers of its verdict.
+//! The outcome and the failures of a run. Both follow from its [`Assessment`].
 
-use scenario::{Assessment, Availability, Judged, Verdict, VerdictNumber};
+use scenario::{Assessment, Availability, Data, Judged, Verdict, VerdictNumber};
+
+use super::runner::Sought;
+use crate::Interval;
 
 /// Outcome of a run, in one word.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -21,7 +24,7 @@ pub enum Outcome {
 impl Outcome {
     pub const ALL: [Self; 5] = [Self::Safe, Self::Stalled, Self::Harm, Self::Invalid, Self::Unknown];
 
-    /// Returns the outcome of a verdict.
+    /// Returns the outcome that the numbers of a verdict show. [`Outcome::of_settled`] also knows the assessment.
     pub fn of(verdict: &Verdict) -> Self {
         let is_given = |outcome: &Self| outcome.numbers().iter().any(|number| !number.of(verdict).is_zero());
         [Self::Harm, Self::Stalled].into_iter().find(is_given).unwrap_or(Self::Safe)
@@ -33,10 +36,12 @@ impl Outcome {
     }
 
     pub(crate) fn of_assessed(verdict: &Verdict, assessment: Assessment) -> Self {
-        match Self::of(verdict) {
-            Self::Harm => Self::Harm,
-            _ if assessment.unsettled.is_some() => Self::Unknown,
-            outcome => outcome,
+        match assessment {
+            // A grant that the service has lost is harm, also if no data was damaged.
+            _ if assessment.data == Data::Damaged || verdict.lost_acks > 0 => Self::Harm,
+            Assessment { unsettled: Some(_), .. } => Self::Unknown,
+            Assessment { availability: Availability::NoProgress, .. } => Self::Stalled,
+            _ => Self::Safe,
         }
     }
 
@@ -95,6 +100,16 @@ impl Failure {
             Self::Lost => run.losses > 0,
             Self::Stuck => run.assessment.availability >= Availability::Stuck,
             Self::Damage | Self::NoProgress => self.is_in(run.assessment),
+        }
+    }
+
+    /// Returns the test for runs with this failure, or with a worse availability that can hide it.
+    pub(crate) fn sought(self) -> Sought {
+        match self {
+            Self::Damage => Interval::is_unsafe,
+            Self::NoProgress => |runs| runs.has(Availability::NoProgress),
+            Self::Stuck => |runs| runs.has(Availability::NoProgress) || runs.has(Availability::Stuck),
+            Self::Lost => |runs| runs.tone().is_some() && !runs.has(Availability::Ok),
         }
     }
 

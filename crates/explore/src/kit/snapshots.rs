@@ -7,9 +7,9 @@ use document::Document;
 use kernel::{FaultId, SimTime, observe};
 use scenario::Trial;
 
-use crate::Vary;
 use crate::kit::timed_fault::span;
-use crate::kit::trial::{Sample, observed, sample, with_step};
+use crate::kit::trial::{observed, sample, with_step};
+use crate::{Interval, Vary};
 
 thread_local! {
     /// Snapshots of the latest search. They are not a part of it, because a search can continue on
@@ -36,7 +36,7 @@ pub(crate) fn sample_from_snapshot(
     vary: &Vary,
     step: u64,
     limits: (u64, u64),
-) -> Sample {
+) -> (Interval, u64) {
     LATEST.with_borrow_mut(|latest| {
         let is_latest = |latest: &Snapshots| Arc::ptr_eq(&latest.document, document) && latest.vary == *vary;
         if !latest.as_ref().is_some_and(is_latest) {
@@ -82,7 +82,7 @@ impl Snapshots {
     }
 
     /// Continues the last trial before the start.
-    fn sample(&self, step: u64, limits: (u64, u64)) -> Sample {
+    fn sample(&self, step: u64, limits: (u64, u64)) -> (Interval, u64) {
         let later = self.trials[1..].partition_point(|trial| trial.now() < instant(step));
         let mut trial = self.trials[later].clone();
         let limits = (limits.0.max(self.starts.0), limits.1.min(self.starts.1));

@@ -3,6 +3,7 @@
 use document::model::{At, Fault, FaultKind};
 use document::{Document, Problems, Value};
 use kernel::{STEP_MICROS, Span};
+use scenario::{Judged, Trial};
 
 use crate::Vary;
 use crate::kit::trial::with_step;
@@ -49,8 +50,7 @@ impl TimedFault {
         };
         let kind = fault.kind();
         document.set_value(&format!("{path}.enabled"), Value::Boolean(true))?;
-        let steps = |micros: u64| (micros / STEP_MICROS).max(1);
-        let (length, duration) = (steps(length.as_micros()), steps(scenario.duration.as_micros()));
+        let (length, duration) = (steps(length.0).max(1), steps(scenario.duration.0).max(1));
         Ok(Self { document, id: id.to_owned(), kind, length, duration })
     }
 
@@ -79,15 +79,20 @@ impl TimedFault {
         with_step(&self.document, &self.at(), steps)
     }
 
-    /// Returns the document without the fault.
-    pub(crate) fn without(&self) -> Result<Document, Problems> {
+    /// Returns the settled run without the fault.
+    pub(crate) fn run_without(&self) -> Result<Judged, Problems> {
         let mut document = self.document.clone();
         document.set_value(&format!("fault.{}.enabled", self.id), Value::Boolean(false))?;
-        Ok(document)
+        Ok(Trial::new(&document.scenario()?).settle())
     }
 }
 
 /// Returns the duration of a number of steps.
 pub(crate) const fn span(steps: u64) -> Span {
     Span::from_micros(steps * STEP_MICROS)
+}
+
+/// Returns the number of whole steps in a duration.
+pub(crate) fn steps(span: Span) -> u64 {
+    span.as_micros() / STEP_MICROS
 }

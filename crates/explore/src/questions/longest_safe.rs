@@ -1,12 +1,5 @@
 //! The longest length of a fault for which no start does harm.
 //!
-//! [`LongestSafeSearch`] looks for a harmful start, shortens the fault until it does no harm, and
-//! examines the next shorter length with a strip over all starts. It repeats this until a strip has
-//! no harm. Harm need not grow with the length of a fault, so it also examines all starts with the
-//! document's own length, all lengths at some starts that cause a stale write, and a few runs with other
-//! lengths. If each start has a slightly different limit, the answer can be a little below the
-//! lowest one.
-//!
 //! ```
 //! use document::Document;
 //! use explore::LongestSafe;
@@ -17,22 +10,23 @@
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 
-use std::fmt;
+use std::sync::Arc;
 
 use document::limits::DURATION_MAX;
 use document::model::FaultKind;
-use document::text::{instant, length as text_of};
-use document::{Document, Problems};
+use document::{Document, Problems, ValueChange};
 use kernel::{SimTime, Span};
-use scenario::{Data, Trial, Unsettled};
+use scenario::{Data, Unsettled};
 use serde_json::json;
 
-use crate::kit::shortest::ShortestHarm;
-use crate::kit::snapshots;
-use crate::kit::timed_fault::{TimedFault, span};
-use crate::kit::trial::change;
-use crate::kit::trial::{is_unsafe, sample, with_step};
-use crate::{Basis, Claim, Extent, Failure, Outcome, STEPS_MAX, Scope, Statement, StripSearch, Varied, Vary};
+use crate::kit::added_fault::without_repeats;
+use crate::kit::least_length::{LengthSearch, Lengths, Placed};
+use crate::kit::runner::{Runner, Step, Task, Work};
+use crate::kit::timed_fault::{TimedFault, span, steps};
+use crate::kit::trial::{change, changed, with_step};
+use crate::{
+    Basis, Claim, Extent, Failure, Interval, LeftOut, Outcome, STEPS_MAX, Scope, Search, Statement, Varied,
+};
 
 /// Longest length of a fault for which no start does harm.
 #[derive(Clone, PartialEq, Debug)]
@@ -52,6 +46,26 @@ pub struct LongestSafe {
     pub has_store: bool,
     /// Last start that was examined. It is after the scenario's duration if the work goes on.
     pub last_start: Span,
+    /// Result for the point of a pause that the document does not have. `None` if it was not examined.
+    pub other_point: Option<OtherPoint>,
+}
+
+/// Result for pauses that begin before a message leaves, if the document's pause begins before an input, or the reverse.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub struct OtherPoint {
+    pub is_before_send: bool,
+    /// True if the shortest harmful pause has this point.
+    pub sets_limit: bool,
+    /// True if a shorter pause lets the holder repeat its own write. The limit leaves that out.
+    pub repeats_write: bool,
+}
+
+impl OtherPoint {
+    fn change(self, id: &str) -> ValueChange {
+        let value = if self.is_before_send { "before-send" } else { "before-input" };
+        ValueChange { path: format!("fault.{id}.point"), value: value.to_owned() }
+    }
 }
 
 /// Length of a fault for which no start does harm.
@@ -68,6 +82,18 @@ pub struct ExaminedLength {
 pub struct HarmfulFault {
     pub at: SimTime,
     pub length: Span,
+}
+
+impl HarmfulFault {
+    pub(crate) fn of((start, length): Placed) -> Self {
+        Self { at: SimTime::ZERO + span(start), length: span(length) }
+    }
+
+    /// Returns the changes that give these values to the fault with an id.
+    pub(crate) fn changes(self, id: &str) -> Vec<ValueChange> {
+        let keys = [("at", self.at.since(SimTime::ZERO)), ("for", self.length)];
+        keys.map(|(key, time)| change(&format!("fault.{id}.{key}"), time)).into()
+    }
 }
 
 impl LongestSafe {
@@ -88,121 +114,39 @@ impl LongestSafe {
 
     /// Returns the claims about the fault with this id: that it is safe up to a length, and that a longer one is not.
     pub fn claims(&self, id: &str) -> Vec<Claim> {
-        let scope = Scope {
-            starts: Some((Span::ZERO, self.last_start)),
-            ..Scope::of(Varied::OwnFault { id: id.to_owned(), any_point: true })
-        };
-        let safe = self.length().map(|length| {
-            Claim::new(
+        let varied = Varied::OwnFault { id: id.to_owned(), any_point: self.other_point.is_some() };
+        let scope = Scope { starts: Some((Span::ZERO, self.last_start)), ..Scope::of(varied) };
+        let repeats = self.other_point.filter(|other| other.repeats_write).map(|_| LeftOut::RepeatedWrites);
+        let safe = self.length().map(|length| Claim {
+            left_out: repeats.into_iter().collect(),
+            ..Claim::new(
                 scope.up_to(Extent::Time(length)),
                 Statement::Never(Failure::Damage),
                 Basis::Sampled(self.runs),
             )
         });
-        let harmful = self.harmful.map(|HarmfulFault { at, length }| {
-            let keys = [("at", at.since(SimTime::ZERO)), ("for", length)];
-            Claim::example(
-                Failure::Damage,
-                keys.map(|(key, time)| change(&format!("fault.{id}.{key}"), time)).into(),
-            )
+        let point = self.other_point.filter(|other| other.sets_limit).map(|other| other.change(id));
+        let statement =
+            if self.has_store { Statement::Always(Outcome::Harm) } else { Statement::Shows(Failure::Damage) };
+        let harmful = self.harmful.map(|harmful| {
+            let changes = [point.as_slice(), &harmful.changes(id)].concat();
+            Claim::new(Scope::of(Varied::Nothing), statement, Basis::Example)
+                .about(&changes)
+                .shown_by(Vec::new())
         });
         safe.into_iter().chain(harmful).collect()
-    }
-}
-
-/// Answers in a sentence.
-impl fmt::Display for LongestSafe {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let faults = self.kind.text().plural;
-        match (self.examined.last(), self.harmful, self.unsettled) {
-            (Some(safe), harmful, _) => {
-                let claim = if self.has_store { "Safe for" } else { "No two workers work at once with" };
-                let starts = if safe.proven < 1.0 { "at sampled start times" } else { "whenever they start" };
-                write!(
-                    f,
-                    "{claim} {faults} up to {}, {starts} in the first {}. ",
-                    text_of(safe.length),
-                    text_of(self.last_start)
-                )?;
-                f.write_str("Shorter ones were sampled. ")?;
-                f.write_str(match harmful {
-                    Some(_) => "The limit depends on when the other workers start and poll.",
-                    None => "Longer ones were not examined.",
-                })
-            }
-            (None, Some(HarmfulFault { at, length }), _) => {
-                let harm = if self.has_store { "violates safety" } else { "lets two workers work at once" };
-                write!(f, "Not safe for {faults} of {}: one at {} {harm}.", text_of(length), instant(at))
-            }
-            (None, None, Some(why)) => {
-                write!(f, "No length of {faults} is known to be safe: {}.", why.text())
-            }
-            (None, None, None) => write!(f, "No length of {faults} was examined completely."),
-        }
     }
 }
 
 /// Search for a [`LongestSafe`], which can be interrupted at any time.
 #[derive(Clone, Debug)]
 pub struct LongestSafeSearch {
-    fault: TimedFault,
-    stage: Stage,
-    /// Examined lengths without harm, in steps, with the proven share of starts.
-    harmless: Vec<(u64, f64)>,
-    /// Starts at which the longest safe length causes a stale write, and whose shorter lengths are unknown.
-    stale_starts: Vec<u64>,
-    /// Start and length of the shortest harmful fault so far, in steps.
-    harmful: Option<(u64, u64)>,
-    /// Number of examined lengths with harm.
-    harmful_lengths: u32,
-    runs: u64,
-    unsettled: Option<Unsettled>,
-    has_store: bool,
-    /// First length to examine, in steps.
-    longest: u64,
-    /// Simulation steps of all runs so far, and their maximum.
-    cost: u64,
-    budget: u64,
-}
-
-#[derive(Clone, Debug)]
-enum Stage {
-    /// Examines all starts with one length.
-    Starts {
-        length: u64,
-        search: Box<StripSearch>,
-        /// Number of further runs. A length below another one without harm gets few.
-        runs_left: u64,
-    },
-    /// Examines the lengths below the longest safe one, at one start.
-    Sweep {
-        start: u64,
-        search: Box<StripSearch>,
-    },
-    /// Looks for the shortest harmful length at one start.
-    Lengths {
-        start: u64,
-        search: ShortestHarm,
-    },
-    /// Tries the next start, or the previous one, with a fault that is shorter by one step: the
-    /// shortest harmful length often changes with the start.
-    Neighbor {
-        later: bool,
-    },
-    Over,
+    /// The result before any search.
+    empty: LongestSafe,
+    task: Task<(Lengths, Option<OtherPoint>)>,
 }
 
 impl LongestSafeSearch {
-    /// Number of lengths with harm after which the next one is shorter by more than one step.
-    const SMALL_DECREASES: u32 = 30;
-    /// Number of lengths to examine besides the longest safe one.
-    const SHORTER_LENGTHS: u64 = 5;
-    /// Number of simulations for each of them.
-    const SHORTER_RUNS: u64 = 60;
-    /// Number of starts at which the length varies, and of simulations for each.
-    const SWEEPS: usize = 4;
-    const SWEEP_RUNS: u64 = 60;
-
     /// Starts a search for a fault of the document. Other faults stay as they are.
     ///
     /// # Errors
@@ -210,8 +154,8 @@ impl LongestSafeSearch {
     /// scenario does harm without the fault.
     pub fn new(document: &Document, fault: &str) -> Result<Self, Problems> {
         let mut fault = TimedFault::new(document, fault)?;
-        let without = Trial::new(&fault.without()?.scenario()?).settle();
-        if is_unsafe(Outcome::of_settled(&without), Some(without.assessment)) {
+        let without = fault.run_without()?;
+        if without.assessment.is_unsafe || Outcome::of_settled(&without) == Outcome::Harm {
             let path = format!("fault.{}", fault.id);
             let problem = document.problem_at(&path, "the scenario violates safety without this fault", None);
             return Err(problem.into());
@@ -223,230 +167,131 @@ impl LongestSafeSearch {
             fault.duration = last_write.min(2 * fault.duration);
             fault.document = with_step(&fault.document, "duration", fault.duration)?;
         }
-        let mut search = Self {
-            fault,
-            longest,
-            stage: Stage::Over,
-            harmless: Vec::new(),
-            stale_starts: Vec::new(),
+        let empty = LongestSafe {
+            kind: fault.kind,
+            examined: Vec::new(),
             harmful: None,
-            harmful_lengths: 0,
             runs: 1,
             unsettled: None,
             has_store: without.assessment.data != Data::NotModelled,
-            cost: without.steps,
-            budget: STEPS_MAX,
+            last_start: span(fault.duration),
+            other_point: None,
         };
-        search.examine_next_length();
-        Ok(search)
+        let other = at_other_point(&fault);
+        let body = move |runner: &mut Runner, (found, point): &mut (Lengths, Option<OtherPoint>)| {
+            search(&fault).run(runner, longest, found)?;
+            if let Some(other) = &other {
+                *point = other.examine(runner, found)?;
+            }
+            Ok(())
+        };
+        Ok(Self { empty, task: Task::new(Work::steps(STEPS_MAX), Default::default(), Arc::new(body)) })
     }
 
     /// Ends the search when its runs have taken this number of simulation steps.
     #[must_use]
-    pub fn with_budget(self, budget: u64) -> Self {
-        Self { budget, ..self }
-    }
-
-    /// Continues below a start and a length, in steps, that are known to do harm.
-    pub(crate) fn below(mut self, start: u64, length: u64) -> Self {
-        self.shorten(start, length);
+    pub fn with_budget(mut self, budget: u64) -> Self {
+        self.task.budget.steps = budget;
         self
     }
 
     /// Returns the number of simulation steps of all runs so far.
     pub const fn cost(&self) -> u64 {
-        self.cost
+        self.task.runner.spent.steps
     }
 
     /// Runs at most `runs` simulations. Returns true if the search is over.
     pub fn advance(&mut self, runs: u64) -> bool {
-        for _ in 0..runs {
-            if matches!(self.stage, Stage::Over) {
-                break;
-            }
-            self.examine();
-            self.runs += 1;
-            if self.cost >= self.budget {
-                self.stage = Stage::Over;
-            }
-        }
-        let is_over = matches!(self.stage, Stage::Over);
-        if is_over {
-            snapshots::forget();
-        }
-        is_over
+        self.task.advance(runs)
     }
 
     /// Returns the intermediate or final result.
     pub fn result(&self) -> LongestSafe {
-        let limit = self.harmful.map_or(u64::MAX, |(_, length)| length);
-        let mut harmless: Vec<_> = self.harmless.iter().filter(|(length, _)| *length < limit).collect();
-        kernel::order::by_key(&mut harmless, |(length, _)| *length);
-        let examined = |&(length, proven)| ExaminedLength { length: span(length), proven };
-        let harmful =
-            |(start, length)| HarmfulFault { at: SimTime::ZERO + span(start), length: span(length) };
-        LongestSafe {
-            kind: self.fault.kind,
-            examined: harmless.into_iter().map(examined).collect(),
-            harmful: self.harmful.map(harmful),
-            runs: self.runs,
-            unsettled: self.unsettled,
-            has_store: self.has_store,
-            last_start: span(self.fault.duration),
-        }
+        let (Lengths { mut passing, failing, unsettled }, other_point) = self.task.found.clone();
+        kernel::order::by_key(&mut passing, |(length, _)| *length);
+        let examined =
+            passing.iter().map(|&(length, proven)| ExaminedLength { length: span(length), proven }).collect();
+        let (harmful, runs) = (failing.map(HarmfulFault::of), 1 + self.task.runner.spent.runs);
+        LongestSafe { examined, harmful, runs, unsettled, other_point, ..self.empty.clone() }
     }
 
     /// Returns the result as JSON.
     pub(crate) fn save(&self) -> serde_json::Value {
+        let (Lengths { passing, failing, unsettled }, point) = &self.task.found;
         // The bits keep the share exact.
-        let harmless = self.harmless.iter().map(|(length, proven)| (*length, proven.to_bits()));
-        json!((self.runs, self.harmful, harmless.collect::<Vec<_>>(), self.unsettled.map(|why| why as usize)))
+        let passing: Vec<_> = passing.iter().map(|(length, proven)| (*length, proven.to_bits())).collect();
+        let point = point.map(|point| [point.is_before_send, point.sets_limit, point.repeats_write]);
+        json!((self.task.runner.spent.runs, failing, passing, unsettled.map(|why| why as usize), point))
     }
 
     /// Ends the search with the result that [`LongestSafeSearch::save`] returned for the same search.
     /// Returns `None` if the result is invalid.
     pub(crate) fn restore(&mut self, result: &serde_json::Value) -> Option<()> {
-        type Result = (u64, Option<(u64, u64)>, Vec<(u64, u64)>, Option<usize>);
-        let (runs, harmful, harmless, unsettled): Result = serde_json::from_value(result.clone()).ok()?;
-        let harmless = harmless.into_iter().map(|(length, proven)| (length, f64::from_bits(proven)));
-        let is_time = |steps: u64| steps <= DURATION_MAX.as_micros() / kernel::STEP_MICROS;
-        if u32::try_from(runs).is_err()
-            || harmful.is_some_and(|(start, length)| !is_time(start) || !is_time(length))
-            || harmless.clone().any(|(length, proven)| !is_time(length) || !(0.0..=1.0).contains(&proven))
-        {
-            return None;
-        }
-        if let Some(why) = unsettled {
-            self.unsettled = Some(*Unsettled::ALL.get(why)?);
-        }
-        *self = Self { stage: Stage::Over, harmless: harmless.collect(), harmful, runs, ..self.clone() };
-        Some(())
+        type Saved = (u32, Option<Placed>, Vec<(u64, u64)>, Option<usize>, Option<[bool; 3]>);
+        let (runs, failing, passing, unsettled, point): Saved =
+            serde_json::from_value(result.clone()).ok()?;
+        let passing: Vec<_> =
+            passing.into_iter().map(|(length, proven)| (length, f64::from_bits(proven))).collect();
+        let most = steps(DURATION_MAX);
+        let fits = failing.is_none_or(|(start, length)| start.max(length) <= most)
+            && passing.iter().all(|(length, proven)| *length <= most && (0.0..=1.0).contains(proven));
+        let unsettled = unsettled.map_or(Some(None), |why| Unsettled::ALL.get(why).copied().map(Some))?;
+        let point = point.map(|[is_before_send, sets_limit, repeats_write]| OtherPoint {
+            is_before_send,
+            sets_limit,
+            repeats_write,
+        });
+        fits.then(|| {
+            self.task.found = (Lengths { passing, failing, unsettled }, point);
+            (self.task.runner.spent.runs, self.task.is_over) = (runs.into(), true);
+        })
     }
+}
 
-    /// Runs one simulation.
-    fn examine(&mut self) {
-        match &mut self.stage {
-            Stage::Starts { length, search, runs_left } => {
-                *runs_left -= 1;
-                let cost = search.cost();
-                let over = search.advance(1) || *runs_left == 0;
-                self.cost += search.cost() - cost;
-                if let Some((_, last)) = search.harm() {
-                    let length = *length;
-                    self.shorten(last, length);
-                } else if over {
-                    let strip = search.strip();
-                    self.unsettled = strip.unsettled();
-                    if self.unsettled.is_some() {
-                        // A length that is unknown makes a claim about longer ones false.
-                        self.harmless.retain(|(known, _)| known < length);
-                        self.stage = Stage::Over;
-                    } else {
-                        let length = *length;
-                        if length == self.longest_candidate() {
-                            self.stale_starts = strip.with_stale_writes(Self::SWEEPS);
-                        }
-                        self.harmless.push((length, strip.proven()));
-                        self.examine_next_length();
-                    }
-                }
-            }
-            Stage::Sweep { start, search } => {
-                let (start, cost) = (*start, search.cost());
-                let is_over = search.advance(1) || search.runs() >= Self::SWEEP_RUNS;
-                self.cost += search.cost() - cost;
-                match search.harm() {
-                    Some((length, _)) => self.shorten(start, length),
-                    None if is_over => self.examine_next_length(),
-                    None => {}
-                }
-            }
-            Stage::Lengths { start, search } => {
-                let is_over = search.examine();
-                self.cost += std::mem::take(&mut search.cost);
-                self.harmful = Some((*start, search.harmful));
-                if is_over {
-                    self.stage = Stage::Neighbor { later: true };
-                }
-            }
-            Stage::Neighbor { later } => {
-                let later = *later;
-                match self.neighbor(later) {
-                    Some((start, length)) => self.shorten(start, length),
-                    None if later => self.stage = Stage::Neighbor { later: false },
-                    None => self.examine_next_length(),
-                }
-            }
-            Stage::Over => {}
-        }
-    }
+fn search(fault: &TimedFault) -> LengthSearch<'_> {
+    LengthSearch { fault, fails: Interval::violates_safety, is_thorough: true }
+}
 
-    /// Looks for the shortest length that does harm at `start`, where `length` does.
-    fn shorten(&mut self, start: u64, length: u64) {
-        self.harmful_lengths += 1;
-        self.harmful = Some((start, length));
-        // These lengths were only sampled, or are no longer below the shortest harmful one.
-        self.harmless.clear();
-        self.stale_starts.clear();
-        let document = self.fault.with_start(start);
-        let search = document.map(|document| ShortestHarm::new(document, self.fault.span(), length));
-        // The start comes from a simulation, so the document is valid with it.
-        self.stage = search.map_or(Stage::Over, |search| Stage::Lengths { start, search });
-    }
+/// A pause with the point that the document does not give it.
+struct MovedPause {
+    point: OtherPoint,
+    fault: TimedFault,
+    /// The same if no worker repeats a write.
+    patient: TimedFault,
+}
 
-    /// Returns a start next to that of the shortest harmful fault, and a shorter length, if they do
-    /// harm. Of all starts with the same decisions, returns the farthest.
-    fn neighbor(&mut self, later: bool) -> Option<(u64, u64)> {
-        let (start, length) = self.harmful.filter(|_| self.harmful_lengths <= Self::SMALL_DECREASES)?;
-        let shorter = length.checked_sub(1).filter(|length| *length > 0)?;
-        let next = if later { start + 1 } else { start.checked_sub(1)? };
-        let limits = if later { (next, self.fault.duration) } else { (0, next) };
-        let document = self.fault.with_length(shorter).ok().filter(|_| next <= self.fault.duration)?;
-        let sample = sample(&document, &self.fault.at(), next, limits);
-        let farthest = if later { sample.steps.1 } else { sample.steps.0 };
-        self.cost += sample.cost;
-        sample.is_unsafe().then_some((farthest, shorter))
-    }
+fn at_other_point(fault: &TimedFault) -> Option<MovedPause> {
+    let scenario = fault.document.scenario().ok().filter(|_| fault.kind == FaultKind::Pause)?;
+    let is_before_send =
+        fault.document.get(&format!("fault.{}.point", fault.id)).is_none_or(|own| own != "before-send");
+    let point = OtherPoint { is_before_send, sets_limit: false, repeats_write: false };
+    let moved =
+        TimedFault { document: changed(&fault.document, &[point.change(&fault.id)])?, ..fault.clone() };
+    let patient =
+        TimedFault { document: changed(&moved.document, &without_repeats(&scenario))?, ..fault.clone() };
+    Some(MovedPause { point, fault: moved, patient })
+}
 
-    /// Returns how much shorter than the shortest harmful length the next one is: one step at first,
-    /// and more if many starts do harm, each with a slightly shorter fault.
-    fn decrease(&self, harmful: u64) -> u64 {
-        let doublings = self.harmful_lengths.saturating_sub(Self::SMALL_DECREASES).min(32);
-        (1 << doublings).min(harmful.div_ceil(2))
-    }
-
-    /// Returns the longest length that can be safe.
-    fn longest_candidate(&self) -> u64 {
-        self.harmful.map_or(self.longest, |(_, harmful)| harmful - self.decrease(harmful))
-    }
-
-    fn examine_next_length(&mut self) {
-        self.stage = self.next_stage().unwrap_or(Stage::Over);
-    }
-
-    /// Returns the examination of the longest length that can be safe and of the document's own one, then
-    /// the sweeps, and then the examination of shorter lengths.
-    fn next_stage(&mut self) -> Result<Stage, Problems> {
-        let is_new = |length: &u64| *length > 0 && !self.harmless.iter().any(|(known, _)| known == length);
-        let longest = self.longest_candidate();
-        let own = self.fault.length.min(longest);
-        // A search that ends early must not call the document's own fault safe without a look at it.
-        let complete = if self.harmful.is_none() { [own, longest] } else { [longest, own] };
-        let parts = (1..=Self::SHORTER_LENGTHS).rev();
-        let mut shorter = parts.map(|part| longest * part / (Self::SHORTER_LENGTHS + 1));
-        let (length, runs_left) = if let Some(length) = complete.into_iter().find(is_new) {
-            (length, u64::MAX)
-        } else if let Some(start) = self.stale_starts.pop() {
-            let lengths = Vary { path: self.fault.span(), from: span(1), to: span(longest) };
-            let search =
-                Box::new(StripSearch::new(&self.fault.with_start(start)?, &lengths)?.seeking_rejections());
-            return Ok(Stage::Sweep { start, search });
-        } else if let Some(length) = shorter.find(is_new) {
-            (length, Self::SHORTER_RUNS)
-        } else {
-            return Ok(Stage::Over);
+impl MovedPause {
+    /// Lowers the limit if this point has a lower one. Returns `None` if that is not known.
+    fn examine(&self, runner: &mut Runner, found: &mut Lengths) -> Step<Option<OtherPoint>> {
+        let (Some((longest, _)), mut point, patient) = (found.longest(), self.point, search(&self.patient))
+        else {
+            return Ok(None);
         };
-        let search = Box::new(StripSearch::new(&self.fault.with_length(length)?, &self.fault.starts())?);
-        Ok(Stage::Starts { length, search, runs_left })
+        let Some(strip) = patient.starts(runner, longest, Work::runs(u64::MAX))? else { return Ok(None) };
+        if let Some(start) = patient.failing(&strip) {
+            (point.sets_limit, found.failing) = (true, Some((start, longest)));
+            patient.run(runner, longest, found)?;
+        } else if strip.unsettled().is_some() || runner.is_spent() {
+            return Ok(None);
+        } else {
+            found.passing.iter_mut().for_each(|(_, proven)| *proven = proven.min(strip.proven()));
+        }
+        if let Some((longest, _)) = found.longest() {
+            let strip = search(&self.fault).starts(runner, longest, Work::runs(200))?;
+            point.repeats_write = strip.is_none_or(|strip| patient.failing(&strip).is_some());
+        }
+        Ok(Some(point))
     }
 }

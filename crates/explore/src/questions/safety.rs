@@ -5,46 +5,24 @@
 //! actions first. Where the fault causes a stale write, it also tries the shorter lengths, because some
 //! stores fail only if that write arrives during the takeover.
 
-use std::collections::VecDeque;
+use std::sync::Arc;
 
 use document::limits::{DURATION_MAX, HORIZON_MAX};
-use document::model::FaultKind;
-use document::text::{instant, length, rounded_length};
-use document::{Document, Dur, Problems};
-use kernel::{ProcessId, STEP_MICROS, SimTime, Span};
+use document::model::Scenario;
+use document::{Document, Dur, Problems, ValueChange};
+use kernel::{ProcessId, SimTime, Span};
 use scenario::{Data, Run, Trial, simulate};
 use serde_json::{Value, json};
 
-use crate::kit::snapshots;
-use crate::kit::timed_fault::span;
-use crate::kit::trial::with_step;
+use crate::kit::added_fault::{add_faults, without_repeats};
+use crate::kit::least_length::{LengthSearch, Lengths};
+use crate::kit::runner::{Runner, Step, Task, Work};
+use crate::kit::timed_fault::{TimedFault, span, steps};
+use crate::kit::trial::changed;
 use crate::{
-    AddedFault, Basis, Claim, Extent, Failure, HarmfulFault, Interval, LeftOut, LongestSafeSearch, Scope,
-    Statement, StripSearch, Varied, Vary,
+    Basis, Claim, Extent, Failure, HarmfulFault, HolderFault, Interval, LeftOut, Scope, Search, Statement,
+    StripSearch, Varied, Vary,
 };
-
-/// Fault that a [`SafetySearch`] tries.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum HolderFault {
-    Pause,
-    /// A pause between the last check of the lease and the write.
-    PauseBeforeSend,
-    /// A partition between the worker and the lock service.
-    Partition,
-}
-
-impl HolderFault {
-    const ALL: [Self; 3] = [Self::Pause, Self::PauseBeforeSend, Self::Partition];
-
-    /// Returns the kind of the fault in a document, and a further key with its value.
-    pub(crate) const fn keys(self) -> (FaultKind, &'static str, &'static str) {
-        match self {
-            Self::Pause => (FaultKind::Pause, "point", "before-input"),
-            Self::PauseBeforeSend => (FaultKind::Pause, "point", "before-send"),
-            Self::Partition => (FaultKind::Partition, "to", "lock"),
-        }
-    }
-}
 
 /// Result of a [`SafetySearch`].
 #[derive(Clone, PartialEq, Debug)]
@@ -60,59 +38,17 @@ pub enum Safety {
 }
 
 impl Safety {
-    /// Returns the claims for pauses and partitions: none of the sampled ones up to a length does damage.
-    pub fn claims(&self) -> Vec<Claim> {
-        let (faults, most) = match self {
-            Self::Protected(longest) => (vec![AddedFault::Pause, AddedFault::Partition], *longest),
-            Self::Exposed { kind, fault, .. } => {
-                let added =
-                    if *kind == HolderFault::Partition { AddedFault::Partition } else { AddedFault::Pause };
-                (vec![added], fault.length.saturating_sub(span(1)))
-            }
-            Self::Damaged | Self::Unknown => return Vec::new(),
-        };
-        let claim = |fault| {
-            let scope = Scope::of(Varied::Added(fault)).up_to(Extent::Time(most));
-            let claim =
-                Claim::new(scope, Statement::Never(Failure::Damage), Basis::Sampled(SafetySearch::RUNS));
-            Claim { left_out: vec![LeftOut::RepeatedWrites], ..claim }
-        };
-        faults.into_iter().map(claim).collect()
-    }
-
-    /// Returns the result in a sentence; nothing if it is unknown.
-    pub fn text(&self) -> String {
-        match self {
-            Self::Protected(longest) => format!(
-                "No stale write did damage in sampled pauses and partitions of a worker, up to {}. Other faults were not tried.",
-                rounded_length(*longest)
-            ),
-            Self::Exposed { kind, worker, fault } => {
-                let (length, at) = (length(fault.length), instant(fault.at));
-                let fault = match kind {
-                    HolderFault::Pause => format!("A pause of {length}"),
-                    HolderFault::PauseBeforeSend => {
-                        format!("A pause of {length} just before a message leaves")
-                    }
-                    HolderFault::Partition => format!("A partition of {length} from the lock service"),
-                };
-                format!("{fault} would do damage ({worker}, at {at}).")
-            }
-            Self::Damaged => "Without its faults, the scenario does damage.".to_owned(),
-            Self::Unknown => String::new(),
-        }
-    }
-
-    /// Returns the result in a few words, for the line below a verdict.
-    pub fn summary(&self) -> String {
+    /// Returns the claims about the document that was examined: no sampled fault up to a length does damage.
+    pub fn claims(&self, document: &Document) -> Vec<Claim> {
         match self {
             Self::Protected(longest) => {
-                format!(
-                    "No damage by stale writes in sampled worker pauses and partitions up to {}.",
-                    rounded_length(*longest)
-                )
+                [HolderFault::Pause, HolderFault::Partition].map(|kind| safe_up_to(kind, *longest)).into()
             }
-            _ => self.text(),
+            Self::Exposed { kind, worker, fault } => {
+                let shorter = safe_up_to(*kind, fault.length.saturating_sub(span(1)));
+                vec![shorter.shown_by(with_fault(document, *kind, worker, *fault))]
+            }
+            Self::Damaged | Self::Unknown => Vec::new(),
         }
     }
 
@@ -148,41 +84,28 @@ impl Safety {
     }
 }
 
-/// One fault of a holder, of which the start or the length varies.
-#[derive(Clone, Debug)]
-struct Probe {
-    document: Document,
-    id: String,
-    kind: HolderFault,
-    worker: String,
-    /// Start in steps, if the length varies.
-    start: Option<u64>,
-    /// Values to try first, in steps.
-    first: Vec<u64>,
-    search: StripSearch,
+fn safe_up_to(kind: HolderFault, most: Span) -> Claim {
+    let scope = Scope::of(Varied::Added(kind.added())).up_to(Extent::Time(most));
+    let claim = Claim::new(scope, Statement::Never(Failure::Damage), Basis::Sampled(PROBE.runs));
+    Claim { left_out: vec![LeftOut::RepeatedWrites], ..claim }
+}
+
+/// Returns the changes that replace the faults of a document by one of a worker.
+fn with_fault(document: &Document, kind: HolderFault, worker: &str, fault: HarmfulFault) -> Vec<ValueChange> {
+    let at = format!("\"{}\"", Dur(fault.at.since(SimTime::ZERO)));
+    add_faults(document, &[kind.keys(worker, fault.length)], &at, false)
 }
 
 /// Search for the [`Safety`] of a document, which can be interrupted at any time.
 #[derive(Clone, Debug)]
-pub struct SafetySearch {
-    probes: VecDeque<Probe>,
-    /// Length of the faults whose start varies.
-    longest: Span,
-    /// Search for a shorter fault, once one does damage.
-    shorter: Option<LongestSafeSearch>,
-    result: Safety,
-    all_settled: bool,
-    /// Simulation steps of all runs so far, and their maximum.
-    cost: u64,
-    budget: u64,
-}
+pub struct SafetySearch(Task<Safety>);
+
+/// Number of simulations of each probe.
+const PROBE: Work = Work::runs(120);
+/// Number of starts of each fault at which its length varies.
+const STARTS: usize = 2;
 
 impl SafetySearch {
-    /// Number of simulations of each probe.
-    const RUNS: u64 = 120;
-    /// Number of starts of each fault at which its length varies.
-    const STARTS: usize = 2;
-
     /// Returns the part of a document on which the result depends.
     pub fn subject(document: &Document) -> Document {
         let mut subject = document.clone();
@@ -199,137 +122,111 @@ impl SafetySearch {
     /// If the document is invalid.
     pub fn new(document: &Document, budget: u64) -> Result<Self, Problems> {
         let document = Self::subject(document);
-        let run = simulate(&document.scenario()?);
-        let scenario = &run.scenario;
-        // Consul expires a session after twice its TTL, and the successor needs time to write.
-        let longest = (scenario.longest_lease() + scenario.lock.delay().0).times(3).max(scenario.duration.0);
-        let longest = longest.min(HORIZON_MAX.scaled(1, 2));
-        let (probes, shorter, result) = (VecDeque::new(), None, Safety::Unknown);
-        let mut search = Self { probes, longest, shorter, result, all_settled: true, cost: 0, budget };
-        match Trial::new(scenario).settle().assessment.data {
-            Data::Damaged => search.result = Safety::Damaged,
-            Data::Intact if scenario.worker.len() > 1 => search.add_probes(&document, &run)?,
-            Data::Intact | Data::Open | Data::NotModelled => {}
-        }
-        Ok(search)
-    }
-
-    fn add_probes(&mut self, document: &Document, run: &Run) -> Result<(), Problems> {
-        let has_servers = !run.scenario.lock.nodes().is_empty();
-        for kind in HolderFault::ALL.into_iter().filter(|kind| has_servers || *kind != HolderFault::Partition)
-        {
-            let (fault, key, value) = kind.keys();
-            for member in run.topology.group(scenario::Group::Workers) {
-                let first = starts_near_actions(run, member.process);
-                let Some(last) = first.first().copied() else { continue };
-                let mut document = document.clone();
-                let id = document.add_fault(fault, &member.name, Dur(Span::ZERO), Dur(self.longest))?;
-                document.set(&format!("fault.{id}.{key}"), value)?;
-                if kind == HolderFault::PauseBeforeSend {
-                    // The worker would repeat its own write when it resumes, which no lock prevents.
-                    let timeout = Dur(self.longest.times(2)).to_string();
-                    document.set(&format!("worker.{}.store_timeout", member.name), &timeout)?;
-                }
-                let vary = Vary {
-                    path: format!("fault.{id}.at"),
-                    from: Span::ZERO,
-                    to: span(last).min(run.scenario.duration.0),
-                };
-                let search = StripSearch::new(&document, &vary)?;
-                self.probes.push_back(Probe {
-                    document,
-                    id,
-                    kind,
-                    worker: member.name.to_string(),
-                    start: None,
-                    first,
-                    search,
-                });
-            }
-        }
-        Ok(())
+        let scenario = document.scenario()?;
+        let (first, probes) = match Trial::new(&scenario).settle().assessment.data {
+            Data::Damaged => (Safety::Damaged, Vec::new()),
+            Data::Intact => (Safety::Unknown, Probe::all(&document, &scenario).0),
+            Data::Open | Data::NotModelled => (Safety::Unknown, Vec::new()),
+        };
+        let body = move |runner: &mut Runner, found: &mut Safety| examine(runner, &probes, found).map(|_| ());
+        Ok(Self(Task::new(Work::steps(budget), first, Arc::new(body))))
     }
 
     /// Runs at most `runs` simulations. Returns true if the search is over.
     pub fn advance(&mut self, runs: u64) -> bool {
-        for _ in 0..runs {
-            if let Some(shorter) = self.shorter.take() {
-                self.shorten(shorter);
-            } else if let Some(probe) = self.probes.pop_front().filter(|_| self.cost < self.budget) {
-                self.examine(probe);
-            } else {
-                snapshots::forget();
-                return true;
-            }
-        }
-        false
+        self.0.advance(runs)
     }
 
     /// Returns the intermediate or final result.
     pub fn result(&self) -> &Safety {
-        &self.result
-    }
-
-    /// Returns the number of simulation steps of all runs so far.
-    pub(crate) const fn cost(&self) -> u64 {
-        self.cost
-    }
-
-    fn examine(&mut self, mut probe: Probe) {
-        let cost = probe.search.cost();
-        let first = std::iter::from_fn(|| probe.first.pop()).find_map(|step| probe.search.examine_at(step));
-        let interval = first.or_else(|| probe.search.examine_next());
-        self.cost += probe.search.cost() - cost;
-        match interval.map(|interval| (interval, interval.assessment.map(|assessment| assessment.data))) {
-            Some((interval, Some(Data::Damaged))) => return self.expose(probe, &interval),
-            Some((_, data)) => self.all_settled &= data == Some(Data::Intact),
-            None => {}
-        }
-        if interval.is_some() && probe.search.runs() < Self::RUNS {
-            return self.probes.push_front(probe);
-        }
-        if probe.start.is_none() {
-            let starts = probe.search.strip().with_stale_writes(Self::STARTS).into_iter();
-            self.probes.extend(starts.filter_map(|start| probe.of_lengths(start, self.longest).ok()));
-        }
-        if self.probes.is_empty() && self.all_settled {
-            self.result = Safety::Protected(self.longest);
-        }
-    }
-
-    fn expose(&mut self, probe: Probe, interval: &Interval) {
-        let (start, length) = match probe.start {
-            Some(start) => (start, interval.steps.0),
-            None => (interval.steps.1, self.longest.as_micros() / STEP_MICROS),
-        };
-        let shorter = LongestSafeSearch::new(&probe.document, &probe.id).ok();
-        let left = self.budget.saturating_sub(self.cost);
-        self.shorter = shorter.map(|search| search.with_budget(left).below(start, length));
-        let fault = HarmfulFault { at: SimTime::ZERO + span(start), length: span(length) };
-        self.result = Safety::Exposed { kind: probe.kind, worker: probe.worker, fault };
-        self.probes.clear();
-    }
-
-    fn shorten(&mut self, mut search: LongestSafeSearch) {
-        let cost = search.cost();
-        let is_over = search.advance(1);
-        self.cost += search.cost() - cost;
-        let found = search.result();
-        if let (Safety::Exposed { fault, .. }, Some(harmful)) = (&mut self.result, found.harmful) {
-            *fault = harmful;
-        }
-        self.shorter = (!is_over && found.length().is_none()).then_some(search);
+        &self.0.found
     }
 }
 
+/// One fault of a holder, of which the start and the length vary.
+#[derive(Clone, Debug)]
+pub(crate) struct Probe {
+    fault: TimedFault,
+    pub(crate) kind: HolderFault,
+    worker: String,
+    /// Starts to try first, in steps, the latest first.
+    first: Vec<u64>,
+}
+
 impl Probe {
-    /// Returns the probe of the same fault with a fixed start.
-    fn of_lengths(&self, start: u64, longest: Span) -> Result<Self, Problems> {
-        let document = with_step(&self.document, &format!("fault.{}.at", self.id), start)?;
-        let vary = Vary { path: format!("fault.{}.for", self.id), from: span(1), to: longest };
-        let search = StripSearch::new(&document, &vary)?.seeking_rejections();
-        Ok(Self { document, start: Some(start), first: Vec::new(), search, ..self.clone() })
+    /// Returns the probes of a document without faults, pauses first, and the work of finding them.
+    pub(crate) fn all(document: &Document, scenario: &Scenario) -> (Vec<Self>, Work) {
+        let (run, mut all) = (simulate(scenario), Vec::new());
+        // Consul expires a session after twice its TTL, and the successor needs time to write.
+        let longest = (scenario.longest_lease() + scenario.lock.delay().0).times(3).max(scenario.duration.0);
+        let fault = HarmfulFault { at: SimTime::ZERO, length: longest.min(HORIZON_MAX.scaled(1, 2)) };
+        let applies =
+            |kind: &HolderFault| *kind != HolderFault::Partition || !scenario.lock.nodes().is_empty();
+        for kind in HolderFault::ALL.into_iter().filter(applies).filter(|_| scenario.worker.len() > 1) {
+            for member in run.topology.group(scenario::Group::Workers) {
+                let mut changes = with_fault(document, kind, &member.name, fault);
+                // The worker would repeat its own write when it resumes, which no lock prevents.
+                changes.extend(
+                    without_repeats(scenario).into_iter().filter(|_| kind == HolderFault::PauseBeforeSend),
+                );
+                let fault =
+                    changed(document, &changes).and_then(|added| TimedFault::new(&added, "other-0").ok());
+                let (worker, first) = (member.name.to_string(), starts_near_actions(&run, member.process));
+                all.extend(fault.filter(|_| !first.is_empty()).map(|fault| Self {
+                    fault,
+                    kind,
+                    worker,
+                    first,
+                }));
+            }
+        }
+        (all, Work::of_run(run.inputs_taken))
     }
+}
+
+/// Searches the shortest fault that does damage, of the first kind that does. Returns true if it has also looked for a
+/// shorter one with each probe.
+pub(crate) fn examine(runner: &mut Runner, probes: &[Probe], found: &mut Safety) -> Step<bool> {
+    let mut all_settled = true;
+    for Probe { fault, kind, worker, first } in probes {
+        let length = match found {
+            Safety::Exposed { kind: known, .. } if known.added() != kind.added() => break,
+            // A fault that is shorter by less is no news.
+            Safety::Exposed { fault, .. } => (steps(fault.length) * 9 / 10).max(1),
+            _ => fault.length,
+        };
+        let search = LengthSearch { fault, fails: Interval::is_unsafe, is_thorough: false };
+        let starts = Vary { to: span(first[0].min(fault.duration)), ..fault.starts() };
+        let probe = || {
+            Some(
+                StripSearch::new(&fault.with_length(length).ok()?, &starts)
+                    .ok()?
+                    .beginning_with(first.clone()),
+            )
+        };
+        let Some(strip) = runner.within(PROBE, |runner| runner.strip(&probe, search.fails))? else {
+            return Ok(false);
+        };
+        all_settled &= strip.intervals().iter().all(|runs| runs.is_unexamined() || runs.tone().is_some());
+        let mut lengths =
+            Lengths { failing: search.failing(&strip).map(|start| (start, length)), ..Lengths::default() };
+        for start in strip.with_stale_writes(STARTS) {
+            if lengths.failing.is_none() {
+                lengths.failing = search.sweep(runner, start, length)?;
+            }
+        }
+        if lengths.failing.is_some() {
+            let shortened = search.run(runner, length, &mut lengths);
+            let fault = HarmfulFault::of(lengths.failing.unwrap_or_default());
+            *found = Safety::Exposed { kind: *kind, worker: worker.clone(), fault };
+            shortened?;
+        }
+    }
+    if let (Safety::Unknown, Some(probe), true) = (&found, probes.first(), all_settled && !runner.is_spent())
+    {
+        *found = Safety::Protected(span(probe.fault.length));
+    }
+    Ok(!runner.is_spent())
 }
 
 /// Returns the steps just before and after a worker's grants and writes, the latest first. Of many
@@ -339,8 +236,8 @@ fn starts_near_actions(run: &Run, worker: ProcessId) -> Vec<u64> {
     let beliefs = run.facts.beliefs.iter().filter(|belief| belief.worker == worker);
     let holds = beliefs.flat_map(|belief| [belief.from, belief.ended.map_or(run.end(), |(at, _)| at)]);
     let writes = run.facts.sent_writes.iter().filter(|write| write.worker == worker).map(|write| write.at);
-    let steps = holds.chain(writes).map(|at| at.as_micros() / STEP_MICROS);
-    let mut steps: Vec<u64> = steps.flat_map(|step| [step.saturating_sub(1), step, step + 1]).collect();
+    let actions = holds.chain(writes).map(|at| steps(at.since(SimTime::ZERO)));
+    let mut steps: Vec<u64> = actions.flat_map(|step| [step.saturating_sub(1), step, step + 1]).collect();
     kernel::order::by_key(&mut steps, |step| u64::MAX - step);
     steps.dedup();
     if steps.len() > 2 * AT_EACH_END {

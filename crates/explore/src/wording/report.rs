@@ -9,13 +9,14 @@ use kernel::Span;
 use scenario::{Amount, VerdictNumber};
 use serde_json::{Map, Value, json};
 
+use super::claims;
 use crate::{
-    Cost, Coverage, FailedRun, Fix, Fixes, Interval, LongestSafe, Odds, Outcome, SearchResult, Strip,
+    Cost, Coverage, FailedRun, Fix, Fixes, Interval, LongestSafe, Odds, Origin, Outcome, SearchResult, Strip,
 };
 
 /// Returns an object with the fields `runs`, `proven`, `harm`, `longest_safe_us` and `intervals`. If
 /// two durations vary, `rows` replaces the last two: each row has the `value_us` of the second
-/// duration, and `proven`, `harm` and `intervals` for this value. The last field is `unknown`.
+/// duration, and `proven`, `harm` and `intervals` for this value. `unknown` and `claims` follow.
 pub fn json(odds: &Odds) -> Value {
     let mut out = Map::new();
     out.insert("runs".to_owned(), odds.runs().into());
@@ -40,6 +41,7 @@ pub fn json(odds: &Odds) -> Value {
         }
     }
     out.insert("unknown".to_owned(), odds.share(Outcome::Unknown).into());
+    out.insert("claims".to_owned(), claims::json(&odds.claims()));
     Value::Object(out)
 }
 
@@ -127,6 +129,8 @@ pub fn fixes_json(fixes: &Fixes) -> Value {
             "removes": fix.removes,
             "text": fixes.effect_of(fix),
             "still_breaks": fix.still_breaks.iter().map(failed_run).collect::<Vec<_>>(),
+            "action": fixes.lines_of(fix).heading,
+            "lint_error": fix.lint_error.map(document::lint::Rule::name),
         })
     };
     json!({
@@ -141,6 +145,7 @@ pub fn fixes_json(fixes: &Fixes) -> Value {
         "text": fixes.summary(),
         "covers": fixes.coverage(),
         "evidence": fixes.evidence.json(),
+        "claims": claims::json(&fixes.claims()),
     })
 }
 
@@ -154,7 +159,12 @@ pub(crate) fn set(changes: &[document::ValueChange]) -> Map<String, Value> {
 }
 
 fn failed_run(run: &FailedRun) -> Value {
-    json!({ "failure": run.failure.name(), "condition": run.condition, "set": set(&run.changes) })
+    let origin = match run.origin {
+        Origin::New => "new",
+        Origin::Remains => "remains",
+        Origin::RepeatedWrite => "repeated-write",
+    };
+    json!({ "failure": run.failure.name(), "condition": run.condition, "set": set(&run.changes), "origin": origin })
 }
 
 fn cost(cost: &Cost) -> Value {
@@ -220,6 +230,7 @@ pub fn search_json(result: &SearchResult, link: Option<&str>) -> Value {
         "end": result.end.name(),
         "sentence": result.sentence(),
         "notes": result.notes(),
+        "claims": claims::json(&result.claims()),
     })
 }
 

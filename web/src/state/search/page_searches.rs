@@ -3,7 +3,7 @@
 use ::figure::{Drawing, Figure, Files, Options};
 use document::text::count;
 use document::{Document, Problems};
-use explore::{Bounds, CounterexampleSearch, Fix, FixSearch, Fixes, SearchResult, Vary};
+use explore::{Bounds, CounterexampleSearch, Fix, FixSearch, Fixes, RemedyLines, SearchResult, Vary};
 use scenario::link::Link;
 
 use super::running::{Moment, Search};
@@ -91,11 +91,12 @@ fn fix_list(document: &Document, fixes: &Fixes) -> FixList {
     let row = |fix: &Fix| {
         let mut document = document.clone();
         fix.apply(&mut document).ok()?;
+        let RemedyLines { heading, effect, price, limit, .. } = fixes.lines_of(fix);
         Some(FixRow {
             name: fix.name.clone(),
-            effect: format!("({}). {}", fix.sort_text(), fixes.effect_of(fix)),
-            cost: fixes.cost_of(fix),
-            breaks: fixes.breaks_of(fix),
+            heading,
+            lines: [effect, price, limit],
+            details: [fixes.effect_of(fix), fixes.breaks_of(fix)].join(" "),
             snippets: fix
                 .snippets()
                 .into_iter()
@@ -105,10 +106,13 @@ fn fix_list(document: &Document, fixes: &Fixes) -> FixList {
             document: document.to_toml(),
         })
     };
+    let lead = std::iter::once(fixes.headline()).chain(fixes.assumed.iter().cloned());
     FixList {
-        summary: fixes.summary(),
-        coverage: fixes.coverage(),
-        evidence: fixes.evidence.text(),
+        summary: if fixes.fixes.is_empty() { fixes.summary() } else { lead.collect::<Vec<_>>().join(" ") },
+        details: [fixes.repeated_writes(), Some(fixes.coverage()), Some(fixes.evidence.text())]
+            .into_iter()
+            .flatten()
+            .collect(),
         rows: fixes.fixes.iter().filter_map(row).collect(),
     }
 }

@@ -100,20 +100,21 @@ impl Report {
 #[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
 pub(crate) struct FixList {
     pub(crate) summary: String,
-    pub(crate) coverage: String,
-    /// Basis of the product's model, in one line.
-    pub(crate) evidence: String,
+    /// Paragraphs behind *More*: the varied values, the repeated writes, and the basis of the product's model.
+    pub(crate) details: Vec<String>,
     pub(crate) rows: Vec<FixRow>,
 }
 
 #[derive(Clone, PartialEq, Serialize, Deserialize)]
 pub(crate) struct FixRow {
+    /// Noun phrase, for a comparison.
     pub(crate) name: String,
-    /// Sort of the change, and its effect.
-    pub(crate) effect: String,
-    pub(crate) cost: String,
-    /// Faults with which the scenario still breaks.
-    pub(crate) breaks: String,
+    /// Imperative.
+    pub(crate) heading: String,
+    /// Effect, price, and the most important risk.
+    pub(crate) lines: [String; 3],
+    /// The same with all details.
+    pub(crate) details: String,
     /// Settings in the product's syntax, each after its place.
     pub(crate) snippets: Vec<(String, String)>,
     pub(crate) is_complete: bool,

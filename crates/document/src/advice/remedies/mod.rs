@@ -43,6 +43,8 @@ pub struct Remedy {
     pub kind: RemedyKind,
     /// Noun phrase: "a lease of 20 s".
     pub phrase: String,
+    /// Imperative: "raise the lease to 20 s".
+    pub action: String,
     pub sort: Sort,
     /// Name of the setting in the library or server, or the version to upgrade to.
     pub setting: Option<&'static str>,
@@ -95,6 +97,26 @@ pub enum Role {
     Protection,
 }
 
+/// Result that a remedy is meant to have. Against any other failure, it could help only by moving events past the fault.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub enum Aim {
+    /// Any of the others.
+    Any,
+    /// The holder keeps its lock, and so has no rival.
+    Keep,
+    /// The holder keeps its lock, at the price of a later stop.
+    KeepOnly,
+    /// The next worker takes over sooner.
+    Takeover,
+    /// The work goes on, or resumes sooner.
+    Uptime,
+    /// The holder stops before the next worker starts.
+    Exclusion,
+    /// The store tells valid writes from stale ones.
+    Data,
+}
+
 impl Remedy {
     /// Applies the changes to a document.
     ///
@@ -145,19 +167,23 @@ impl Document {
         let duration = duration.unwrap_or_default();
         let is_in_minutes = duration.as_micros().is_multiple_of(60_000_000);
         let duration = if is_in_minutes { rounded_length(duration) } else { length(duration) };
-        let phrase = match (kind, &scenario.lock) {
-            (RemedyKind::Renew, Lock::PostgresAdvisory(_)) => "checks of the connection while the work lasts",
+        let (phrase, action) = match (kind, &scenario.lock) {
+            (RemedyKind::Renew, Lock::PostgresAdvisory(_)) => {
+                ("checks of the connection while the work lasts", "check the connection while the work lasts")
+            }
             (RemedyKind::RenewSooner, Lock::PostgresAdvisory(_)) => {
-                "a check of the connection every {duration}"
+                ("a check of the connection every {duration}", "check the connection every {duration}")
             }
             (RemedyKind::HoldLonger, _) if changes[0].path.ends_with("hold_at_least") => {
-                "a lock that is kept for at least {duration}"
+                ("a lock that is kept for at least {duration}", "keep the lock for at least {duration}")
             }
-            _ => phrase.unwrap_or(kind.phrase()),
+            _ => phrase.map_or((kind.phrase(), kind.action()), |of_product| (of_product, "use {phrase}")),
         };
-        let phrase = phrase.replace("{duration}", &duration);
-        let phrase = phrase.replace("{stores}", &join_words(&stores, "and"));
-        Some(Remedy { kind, phrase, sort, setting, changes, durations, is_toward_default, texts })
+        let [phrase, action] = [phrase, action].map(|text| {
+            let text = text.replace("{phrase}", phrase).replace("{duration}", &duration);
+            text.replace("{stores}", &join_words(&stores, "and"))
+        });
+        Some(Remedy { kind, phrase, action, sort, setting, changes, durations, is_toward_default, texts })
     }
 
     /// Returns true if a worker states a key itself, or inherits it from one that does.

@@ -52,6 +52,9 @@ pub(super) fn edit(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
                 Kind::CheckBeforeWrite if !worker.locks().is_empty() => {
                     insert_before(&mut steps, &["write", "finish"], &step("check", "stop-time"))
                 }
+                Kind::SkipShutdownWrites if key == "shutdown" => {
+                    steps.retain(|step| !has(step, &["write", "finish"], ""))
+                }
                 _ if key == "shutdown" => {}
                 Kind::HoldLonger => insert_before(&mut steps, &["release"], &step("work", &text(hold))),
                 _ => {

@@ -150,12 +150,15 @@ fn giving_up(client: &Client<'_>, all: &mut Risks) {
         Anchor::Received => "the answer",
         Anchor::Attempt => "a late attempt to renew",
         Anchor::Failure => "the first failure",
-        // The first attempt ends the lease early, which does no harm.
-        Anchor::Sent | Anchor::FirstAttempt => return,
+        Anchor::FirstAttempt => "its first attempt to acquire the lock",
+        Anchor::Sent => return,
     };
     let risk = add(all, "renew.anchor", |worker| renew(worker).anchor = Some(Anchor::Sent))
         .remedy(Remedy::CountFromRequest, "sent");
-    if client.anchor != usual.anchor || client.anchor == Anchor::Failure {
+    // The first attempt ends the lease early, so it is no cause of a late stop.
+    if client.anchor != Anchor::FirstAttempt
+        && (client.anchor != usual.anchor || client.anchor == Anchor::Failure)
+    {
         let sign = if give_up == GiveUp::Never { Sign::Never } else { Sign::Unaware };
         risk.cause(sign, &format!("counts its lease from {from}"));
     }

@@ -30,7 +30,7 @@ pub struct Interval {
 }
 
 impl Interval {
-    fn unknown(steps: (u64, u64)) -> Self {
+    pub(super) fn unknown(steps: (u64, u64)) -> Self {
         let (least, most) = Default::default();
         Self { steps, outcome: Outcome::Unknown, proven: false, least, most, assessment: None }
     }
@@ -57,6 +57,11 @@ impl Interval {
     /// Returns true for damage, and for two workers that work at once in a scenario without a store.
     pub fn is_unsafe(&self) -> bool {
         self.tone() == Some(Tone::Bad)
+    }
+
+    /// Returns true for harm, and for two workers that work at once in a scenario without a store.
+    pub(crate) fn violates_safety(&self) -> bool {
+        self.outcome == Outcome::Harm || self.is_unsafe()
     }
 
     /// Returns the reason for which examined values have an unknown outcome.

@@ -7,8 +7,9 @@ use serde_json::{Value, json};
 
 use super::state::{self, IntervalState};
 use super::{Interval, Strip, joined};
+use crate::kit::cover::{Cover, Steps};
 use crate::kit::snapshots::{self, sample_from_snapshot};
-use crate::kit::trial::{Sample, is_unsafe, sample, with_step};
+use crate::kit::trial::{sample, with_step};
 use crate::{Outcome, STEPS_MAX, Vary};
 
 /// Search for a [`Strip`], which can be interrupted at any time.
@@ -16,8 +17,11 @@ use crate::{Outcome, STEPS_MAX, Vary};
 pub struct StripSearch {
     document: Arc<Document>,
     vary: Vary,
-    /// Intervals in order, without gaps. Neighbors can be alike.
-    intervals: Vec<Interval>,
+    /// Intervals outside the gaps of `cover`, in order. Neighbors can be alike.
+    known: Vec<Interval>,
+    cover: Cover,
+    /// Values to examine first, the last one before the others.
+    pub(crate) first: Vec<u64>,
     runs: u64,
     /// Gaps between intervals with the same outcome get that outcome without a simulation.
     closes_gaps: bool,
@@ -43,11 +47,12 @@ impl StripSearch {
     /// If the document has no duration at the path, or one without an effect.
     pub fn new(document: &Document, vary: &Vary) -> Result<Self, Problems> {
         document.check_varied(&vary.path)?;
-        let steps = vary.steps();
         Ok(Self {
             document: Arc::new(document.clone()),
             vary: vary.clone(),
-            intervals: vec![Interval::unknown(steps)],
+            known: Vec::new(),
+            cover: Cover::new(vary.steps()),
+            first: Vec::new(),
             runs: 0,
             closes_gaps: false,
             seeks_rejections: false,
@@ -68,6 +73,12 @@ impl StripSearch {
     #[must_use]
     pub(crate) fn seeking_rejections(self) -> Self {
         Self { seeks_rejections: true, ..self }
+    }
+
+    /// Examines these values first, from the last one on, unless an earlier run covers them.
+    #[must_use]
+    pub(crate) fn beginning_with(self, first: Vec<u64>) -> Self {
+        Self { first, ..self }
     }
 
     /// Returns the document in which the duration varies.
@@ -107,17 +118,22 @@ impl StripSearch {
     /// Runs one simulation, and returns the interval for which its result holds. Returns `None` if
     /// the search is over.
     pub(crate) fn examine_next(&mut self) -> Option<Interval> {
-        self.next_gap().map(|place| self.examine(place))
-    }
-
-    /// Runs the value at `step`, and returns the interval for which its result holds. Returns `None`
-    /// if the value is known or out of range.
-    pub(crate) fn examine_at(&mut self, step: u64) -> Option<Interval> {
-        let place = self.intervals.partition_point(|interval| interval.steps.1 < step);
-        let gap = self.intervals.get(place).filter(|interval| interval.steps.0 <= step)?;
-        let steps = gap.is_unexamined().then_some(gap.steps)?;
-        let sample = sample(&self.document, &self.vary.path, step, steps);
-        Some(self.insert(place, &sample))
+        let longest = self.next_gap()?;
+        let first =
+            std::iter::from_fn(|| self.first.pop()).find_map(|step| Some((step, self.cover.gap_at(step)?)));
+        let (interval, cost) = match first {
+            Some((step, gap)) => sample(&self.document, &self.vary.path, step, gap),
+            None => sample_from_snapshot(&self.document, &self.vary, longest.0.midpoint(longest.1), longest),
+        };
+        self.runs += 1;
+        self.cost += cost;
+        self.insert(interval);
+        self.closes_gaps |= self.runs >= Self::RUNS_MAX
+            || (self.runs == Self::RUNS_MAX_UNPROVEN && self.strip().examined() < 0.5);
+        if self.closes_gaps {
+            self.close_gaps();
+        }
+        Some(interval)
     }
 
     /// Returns the number of simulations.
@@ -132,7 +148,7 @@ impl StripSearch {
 
     /// Returns the number of simulations, the intervals and the cost as JSON.
     pub(crate) fn save(&self) -> Value {
-        self.save_with(&self.intervals)
+        self.save_with(&self.intervals())
     }
 
     /// Returns the result as JSON, for [`StripSearch::restore`]. Neighbors that are alike are joined, so it
@@ -151,11 +167,12 @@ impl StripSearch {
         let (runs, intervals, cost): (u64, Vec<IntervalState>, u64) =
             serde_json::from_value(state.clone()).ok()?;
         let intervals = intervals.into_iter().map(state::restored).collect::<Option<Vec<_>>>()?;
-        let ends = |intervals: &[Interval]| Some((intervals.first()?.steps.0, intervals.last()?.steps.1));
         let fits = runs <= Self::RUNS_MAX_IN_ALL
-            && ends(&intervals)? == ends(&self.intervals)?
+            && (intervals.first()?.steps.0, intervals.last()?.steps.1) == self.vary.steps()
             && intervals.is_sorted_by(|one, next| one.steps.1.checked_add(1) == Some(next.steps.0));
-        fits.then(|| (self.runs, self.intervals, self.cost) = (runs, intervals, cost))
+        let (gaps, known): (Vec<_>, _) = intervals.into_iter().partition(Interval::is_unexamined);
+        let cover = Cover { gaps: gaps.iter().map(|gap| gap.steps).collect() };
+        fits.then(|| (self.runs, self.known, self.cover, self.cost) = (runs, known, cover, cost))
     }
 
     /// Checks the document with the first value of the range.
@@ -165,84 +182,55 @@ impl StripSearch {
 
     /// Returns the intermediate or final result.
     pub fn strip(&self) -> Strip {
-        let intervals = joined(&self.intervals, Interval::is_like);
+        let intervals = joined(&self.intervals(), Interval::is_like);
         Strip { vary: self.vary.clone(), intervals, runs: self.runs }
     }
 
-    /// Returns the first and last step of a known interval with harm, or in which two workers work at once
-    /// without a store.
-    pub(crate) fn harm(&self) -> Option<(u64, u64)> {
-        self.intervals
-            .iter()
-            .find(|interval| is_unsafe(interval.outcome, interval.assessment))
-            .map(|interval| interval.steps)
+    /// Returns the known intervals and the gaps, in order.
+    fn intervals(&self) -> Vec<Interval> {
+        let gaps = self.cover.gaps.iter().copied().map(Interval::unknown);
+        let mut all: Vec<Interval> = self.known.iter().copied().chain(gaps).collect();
+        kernel::order::by_key(&mut all, |interval| interval.steps.0);
+        all
     }
 
-    /// Returns the longest gap, so that the strip is first complete and then precise.
-    fn next_gap(&self) -> Option<usize> {
-        if self.runs >= Self::RUNS_MAX_IN_ALL || self.cost >= self.budget {
-            return None;
-        }
-        let gaps = self.intervals.iter().enumerate().filter(|(_, interval)| interval.is_unexamined());
-        let rejects =
-            |place: usize| self.intervals.get(place).is_some_and(|known| known.most.stale_rejected > 0);
-        let is_sought = |place: usize| {
-            self.seeks_rejections && rejects(place + 1) && !place.checked_sub(1).is_some_and(rejects)
-        };
-        gaps.max_by_key(|(place, gap)| (is_sought(*place), gap.count(), std::cmp::Reverse(*place)))
-            .map(|(place, _)| place)
+    fn next_gap(&self) -> Option<Steps> {
+        let rejects = |known: Option<Interval>| known.is_some_and(|known| known.most.stale_rejected > 0);
+        let is_sought = |gap| self.seeks_rejections && self.around(gap).map(rejects) == [false, true];
+        self.cover.next(&is_sought).filter(|_| self.runs < Self::RUNS_MAX_IN_ALL && self.cost < self.budget)
     }
 
-    /// Runs the value in the middle of a gap.
-    fn examine(&mut self, place: usize) -> Interval {
-        let gap = self.intervals[place].steps;
-        let step = gap.0.midpoint(gap.1);
-        self.insert(place, &sample_from_snapshot(&self.document, &self.vary, step, gap))
+    /// Returns the intervals that end just before a range, and that begin just after it.
+    fn around(&self, (first, last): Steps) -> [Option<Interval>; 2] {
+        let next = self.known.partition_point(|known| known.steps.0 <= last);
+        let before = self.known[..next].iter().rfind(|known| known.steps.1 < first);
+        let after = self.known.get(next).filter(|known| known.steps.0 == last + 1);
+        [before.filter(|known| known.steps.1 + 1 == first).copied(), after.copied()]
     }
 
-    /// Inserts a result into a gap.
-    fn insert(&mut self, place: usize, sample: &Sample) -> Interval {
-        let gap = self.intervals[place].steps;
-        self.runs += 1;
-        self.cost += sample.cost;
-        let Sample { steps, outcome, verdicts: (least, most), assessment, .. } = *sample;
-        let known = Interval { steps, outcome, proven: outcome != Outcome::Unknown, least, most, assessment };
-        let before = (gap.0 < known.steps.0).then(|| Interval::unknown((gap.0, known.steps.0 - 1)));
-        let after = (known.steps.1 < gap.1).then(|| Interval::unknown((known.steps.1 + 1, gap.1)));
-        self.intervals.splice(place..=place, before.into_iter().chain([known]).chain(after));
-        self.closes_gaps |= self.runs >= Self::RUNS_MAX
-            || (self.runs == Self::RUNS_MAX_UNPROVEN && self.strip().examined() < 0.5);
-        if self.closes_gaps {
-            self.close_gaps();
-        }
-        known
+    fn insert(&mut self, interval: Interval) {
+        self.cover.remove(interval.steps);
+        self.known.insert(self.known.partition_point(|known| known.steps.0 < interval.steps.0), interval);
     }
 
     /// Gives gaps between intervals with the same outcome that outcome.
     fn close_gaps(&mut self) {
-        for place in 0..self.intervals.len() {
-            if !self.intervals[place].is_unexamined() {
-                continue;
-            }
-            let before = place.checked_sub(1).map(|before| self.intervals[before]);
-            let after = self.intervals.get(place + 1).copied();
+        for steps in self.cover.gaps.clone() {
+            let [before, after] = self.around(steps);
             let (Some(before), Some(after)) = (before.or(after), after.or(before)) else { continue };
             if (before.outcome, before.assessment) == (after.outcome, after.assessment) {
                 let (least, most) = (before.least.min(after.least), before.most.max(after.most));
-                let steps = self.intervals[place].steps;
-                self.intervals[place] = Interval { steps, proven: false, least, most, ..before };
+                self.insert(Interval { steps, proven: false, least, most, ..before });
             }
         }
         // A few proven values among sampled ones prove nothing that is worth showing.
-        for place in 0..self.intervals.len() {
-            let neighbors = [place.checked_sub(1), Some(place + 1)];
-            let mut neighbors = neighbors.into_iter().flatten().filter_map(|place| self.intervals.get(place));
-            let count = self.intervals[place].count();
-            if neighbors.any(|neighbor| {
-                neighbor.outcome != Outcome::Unknown && !neighbor.proven && neighbor.count() >= count
-            }) {
-                self.intervals[place].proven = false;
-            }
+        for place in 0..self.known.len() {
+            let own = self.known[place];
+            let outweighs = |other: Interval| {
+                other.outcome != Outcome::Unknown && !other.proven && other.count() >= own.count()
+            };
+            self.known[place].proven =
+                own.proven && !self.around(own.steps).into_iter().flatten().any(outweighs);
         }
     }
 }

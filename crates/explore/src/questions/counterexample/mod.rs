@@ -35,11 +35,12 @@ use document::{Document, Problems};
 use kernel::Span;
 use scenario::{Availability, Unsettled, topology};
 
-use self::part::{Effort, Part, Placed, Space, Task, Tried};
+use self::part::{Part, Placed, Space, Task, Tried};
 use self::plan::Plan;
 pub use self::result::{Counterexample, Coverage, Disruption, SearchEnd, SearchResult, SearchScope};
 use self::shrink::{Goal, Shrinking};
 use crate::kit::fault_choice::FaultChoice;
+use crate::kit::runner::Work;
 use crate::kit::timed_fault::span;
 use crate::{Outcome, STEPS_MAX, Search};
 
@@ -69,9 +70,9 @@ pub struct CounterexampleSearch {
     plan: Plan,
     /// Parts of the current round.
     parts: Vec<Part>,
-    budget: Effort,
-    /// Effort of the earlier rounds.
-    spent: Effort,
+    budget: Work,
+    /// Work of the earlier rounds.
+    spent: Work,
     /// Longest takeover without faults.
     takeover: Span,
     /// Faults to reduce in the next round, and those that have had their round. At most one for each goal.
@@ -110,14 +111,14 @@ impl CounterexampleSearch {
         let (last_start, has_store) = (scenario.duration.0, !scenario.store.is_empty());
         let space = Arc::new(Space { document, choices });
         let without_faults =
-            Part::new(space.clone(), Task::Judge(Vec::new()), Effort { runs: 1, steps: STEPS_MAX });
+            Part::new(space.clone(), Task::Judge(Vec::new()), Work { runs: 1, steps: STEPS_MAX });
         Ok(Self {
             scope: SearchScope { kinds, lengths, last_start, faults, has_store },
             plan: Plan::new(space.clone(), faults, last_start),
             space,
             parts: vec![without_faults],
-            budget: Effort { runs: budget, steps: STEPS_MAX },
-            spent: Effort::default(),
+            budget: Work { runs: budget, steps: STEPS_MAX },
+            spent: Work::default(),
             takeover: Span::ZERO,
             to_reduce: Vec::new(),
             reduced: Vec::new(),
@@ -211,7 +212,7 @@ impl CounterexampleSearch {
         let all: u64 = tasks.iter().map(|(_, runs)| runs).sum();
         let part = |(task, runs)| {
             let steps = if runs == all { steps } else { steps / all * runs };
-            Part::new(self.space.clone(), task, Effort { runs, steps })
+            Part::new(self.space.clone(), task, Work { runs, steps })
         };
         self.parts = tasks.into_iter().map(part).collect();
         if self.parts.is_empty() { Err(SearchEnd::Complete) } else { Ok(()) }
@@ -220,8 +221,7 @@ impl CounterexampleSearch {
     /// Takes the results of the current round.
     fn collect(&mut self) {
         for Part { task, spent, tried, .. } in std::mem::take(&mut self.parts) {
-            self.spent.runs += spent.runs;
-            self.spent.steps += spent.steps;
+            self.spent = self.spent.plus(spent);
             match task {
                 Task::Judge(_) => {}
                 Task::Events(faults, events) => self.plan.add_faults(&faults, events),
@@ -231,7 +231,7 @@ impl CounterexampleSearch {
             for run in tried {
                 self.count(&run);
                 for goal in [Goal::ConcurrentWork, Goal::Harm] {
-                    if goal.is_met(run.outcome, Some(run.assessment))
+                    if goal.is_met(run.outcome, run.assessment)
                         && self.found(goal).is_none()
                         && let Ok((document, ids)) = self.space.with_faults(&run.faults)
                     {

@@ -1,6 +1,5 @@
 //! Parts of a round. No part depends on another one of its round.
 
-use std::collections::VecDeque;
 use std::sync::Arc;
 
 use document::{Document, Problems};
@@ -9,6 +8,7 @@ use scenario::{Assessment, Simulation, Trial, Verdict};
 
 use super::shrink::Shrinking;
 use crate::kit::fault_choice::FaultChoice;
+use crate::kit::runner::Work;
 use crate::kit::snapshots;
 use crate::kit::timed_fault::span;
 use crate::{Outcome, Search, StripSearch};
@@ -37,8 +37,6 @@ impl Space {
 #[derive(Clone, Debug)]
 pub(super) struct Single {
     pub(super) choice: usize,
-    /// Starts to try first, in steps.
-    pub(super) first: VecDeque<u64>,
     pub(super) search: StripSearch,
 }
 
@@ -69,20 +67,13 @@ pub(super) struct Tried {
     pub(super) assessment: Assessment,
 }
 
-/// Numbers of simulations and of their steps.
-#[derive(Clone, Copy, Default, Debug)]
-pub(super) struct Effort {
-    pub(super) runs: u64,
-    pub(super) steps: u64,
-}
-
 /// A task with its share of the budget.
 #[derive(Clone, Debug)]
 pub(super) struct Part {
     space: Arc<Space>,
     pub(super) task: Task,
-    budget: Effort,
-    pub(super) spent: Effort,
+    budget: Work,
+    pub(super) spent: Work,
     pub(super) tried: Vec<Tried>,
     pub(super) is_over: bool,
 }
@@ -91,8 +82,8 @@ impl Part {
     /// Steps of a run with events, which is several times slower than one without.
     const EVENT_STEPS: u64 = Simulation::STEPS_MAX / 8;
 
-    pub(super) fn new(space: Arc<Space>, task: Task, budget: Effort) -> Self {
-        Self { space, task, budget, spent: Effort::default(), tried: Vec::new(), is_over: false }
+    pub(super) fn new(space: Arc<Space>, task: Task, budget: Work) -> Self {
+        Self { space, task, budget, spent: Work::default(), tried: Vec::new(), is_over: false }
     }
 
     /// Runs one simulation and returns its steps, or `None` if the task is complete.
@@ -127,10 +118,9 @@ impl Part {
                 events.by_choice = self.space.choices.iter().map(|choice| starts(Some(&choice.on))).collect();
                 Some(steps)
             }
-            Task::Single(Single { choice, first, search }) => {
+            Task::Single(Single { choice, search }) => {
                 let before = search.cost();
-                let first = std::iter::from_fn(|| first.pop_front()).find_map(|step| search.examine_at(step));
-                let interval = first.or_else(|| search.examine_next())?;
+                let interval = search.examine_next()?;
                 // The first start is next to one with other decisions, unless the simulation begins with it.
                 let start = if interval.steps.0 == 0 { interval.middle() } else { interval.steps.0 };
                 if let Some(assessment) = interval.assessment {
@@ -144,7 +134,12 @@ impl Part {
                 }
                 Some(search.cost() - before)
             }
-            Task::Shrink(shrinking) => shrinking.examine(),
+            Task::Shrink(shrinking) if shrinking.task.is_over => None,
+            Task::Shrink(shrinking) => {
+                let before = shrinking.task.runner.spent.steps;
+                shrinking.task.advance(1);
+                Some(shrinking.task.runner.spent.steps - before)
+            }
         }
     }
 }
@@ -159,8 +154,7 @@ impl Search for Part {
             self.spent.runs += u64::from(steps.is_some());
             self.spent.steps += steps.unwrap_or(0);
             self.is_over = steps.is_none()
-                || self.spent.runs >= self.budget.runs
-                || self.spent.steps >= self.budget.steps
+                || self.spent.reaches(self.budget)
                 || self.tried.last().is_some_and(|tried| tried.outcome == Outcome::Harm);
         }
         if self.is_over {

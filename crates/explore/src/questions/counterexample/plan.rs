@@ -70,7 +70,7 @@ impl Plan {
             && let Some(single) = self.singles.pop_front()
         {
             // Consecutive runs of the same search are faster.
-            let is_exploring = single.first.is_empty() && single.search.runs() > 0;
+            let is_exploring = single.search.first.is_empty() && single.search.runs() > 0;
             let turn = if is_exploring { Self::RUNS_PER_TURN.min(runs) } else { 1 };
             runs -= turn;
             tasks.push((Task::Single(single), turn));
@@ -117,7 +117,9 @@ impl Plan {
     fn single(&self, choice: usize, first: Vec<u64>) -> Option<Single> {
         let (document, id) = self.space.with_faults(&[(choice, 0)]).ok()?;
         let vary = Vary { path: format!("fault.{}.at", id.first()?), from: Span::ZERO, to: self.last_start };
-        Some(Single { choice, first: first.into(), search: StripSearch::new(&document, &vary).ok()? })
+        let search =
+            StripSearch::new(&document, &vary).ok()?.beginning_with(first.into_iter().rev().collect());
+        Some(Single { choice, search })
     }
 
     /// Returns faults with a common cause: several processes of the same group have the same fault at

@@ -1,12 +1,14 @@
 //! Reduces faults that do harm to the fewest and shortest ones.
 
-use std::collections::VecDeque;
+use std::sync::Arc;
 
 use document::{Document, Dur};
 use kernel::{HORIZON_MAX, STEP_MICROS};
 use scenario::{Assessment, Judged, Trial, Verdict};
 
-use crate::kit::trial::{is_unsafe, sample, with_step};
+use crate::kit::runner::{Runner, Sought, Step, Task, Work};
+use crate::kit::timed_fault::steps;
+use crate::kit::trial::with_step;
 use crate::{Counterexample, Outcome};
 
 /// Property of a run that must remain.
@@ -18,29 +20,16 @@ pub(super) enum Goal {
 }
 
 impl Goal {
-    pub(super) fn is_met(self, outcome: Outcome, assessment: Option<Assessment>) -> bool {
+    pub(super) fn is_met(self, outcome: Outcome, assessment: Assessment) -> bool {
         match self {
             Self::Harm => outcome == Outcome::Harm,
-            Self::ConcurrentWork => outcome != Outcome::Harm && is_unsafe(outcome, assessment),
+            Self::ConcurrentWork => outcome != Outcome::Harm && assessment.is_unsafe,
         }
     }
 
     fn is_met_by(self, judged: &Judged) -> bool {
-        self.is_met(Outcome::of_settled(judged), Some(judged.assessment))
+        self.is_met(Outcome::of_settled(judged), judged.assessment)
     }
-}
-
-/// A change to try. All but the first and the last have the path of a duration.
-#[derive(Clone, Debug)]
-enum Change {
-    Remove(String),
-    /// Bisects a length, above one without harm.
-    Shorten(String, u64),
-    /// Moves a start to the roundest one with the same decisions.
-    RoundStart(String),
-    Set(String, u64),
-    /// Lengthens the scenario until a plain run shows the harm.
-    Lengthen,
 }
 
 /// Removes and shortens faults as long as the document does harm. Starts and lengths become round
@@ -48,120 +37,83 @@ enum Change {
 #[derive(Clone, Debug)]
 pub(super) struct Shrinking {
     pub(super) goal: Goal,
-    /// Meets the goal at all times, if its run is continued.
-    document: Document,
-    faults: Vec<String>,
-    changes: VecDeque<Change>,
-    /// Verdict of the plain run, once the duration is final.
-    verdict: Option<Verdict>,
+    /// Its document meets the goal at all times, if its run is continued.
+    pub(super) task: Task<Counterexample>,
 }
 
 impl Shrinking {
     pub(super) fn new(goal: Goal, document: Document, faults: Vec<String>) -> Self {
-        let mut changes: VecDeque<Change> = faults.iter().cloned().map(Change::Remove).collect();
-        for id in &faults {
-            changes.push_back(Change::Shorten(format!("fault.{id}.for"), 0));
-            changes.push_back(Change::RoundStart(format!("fault.{id}.at")));
-        }
-        changes.push_back(Change::Lengthen);
-        Self { goal, document, faults, changes, verdict: None }
-    }
-
-    /// Runs one simulation and returns its steps, or `None` if no change is left.
-    pub(super) fn examine(&mut self) -> Option<u64> {
-        loop {
-            let steps = match self.changes.pop_front()? {
-                Change::Remove(id) => self.remove(&id),
-                Change::Shorten(path, harmless) => self.shorten(path, harmless),
-                Change::RoundStart(path) => self.round_start(path),
-                Change::Set(path, value) => {
-                    with_step(&self.document, &path, value).ok().and_then(|changed| self.accept(changed))
-                }
-                Change::Lengthen => self.lengthen(),
-            };
-            if steps.is_some() {
-                return steps;
-            }
-        }
+        let first = Counterexample { document, faults, verdict: Verdict::default(), is_reduced: false };
+        let body = move |runner: &mut Runner, found: &mut Counterexample| shrink(runner, goal, found);
+        Self { goal, task: Task::new(Work::steps(u64::MAX), first, Arc::new(body)) }
     }
 
     /// Returns the smallest faults so far. If changes are left, replays their run to find its duration.
     pub(super) fn result(&self) -> Option<Counterexample> {
-        let mut document = self.document.clone();
-        let verdict = self.verdict.or_else(|| {
-            let scenario = document.scenario().ok()?;
-            let plain = Trial::new(&scenario).judge();
-            if self.goal.is_met_by(&plain) {
-                return Some(plain.verdict);
+        let mut found = self.task.found.clone();
+        if !found.is_reduced {
+            let scenario = found.document.scenario().ok()?;
+            if !self.goal.is_met_by(&Trial::new(&scenario).judge()) {
+                let end = Trial::new(&scenario).settle().end.as_micros().div_ceil(STEP_MICROS);
+                found.document = with_step(&found.document, "duration", end).ok()?;
             }
-            let end = Trial::new(&scenario).settle().end.as_micros().div_ceil(STEP_MICROS);
-            document = with_step(&document, "duration", end).ok()?;
-            Some(Trial::new(&document.scenario().ok()?).verdict())
-        })?;
-        Some(Counterexample {
-            document,
-            faults: self.faults.clone(),
-            verdict,
-            is_reduced: self.changes.is_empty() || self.faults.is_empty(),
-        })
-    }
-
-    /// Continues with a changed document if it meets the goal.
-    fn accept(&mut self, changed: Document) -> Option<u64> {
-        let judged = Trial::new(&changed.scenario().ok()?).settle();
-        if self.goal.is_met_by(&judged) {
-            self.faults.retain(|id| changed.at(&format!("fault.{id}")).is_some());
-            self.document = changed;
+            found.verdict = Trial::new(&found.document.scenario().ok()?).verdict();
+            found.is_reduced = found.faults.is_empty();
         }
-        Some(judged.steps)
+        Some(found)
     }
+}
 
-    fn steps(&self, path: &str) -> Option<u64> {
-        let value: Dur = self.document.get(path)?.parse().ok()?;
-        Some(value.as_micros() / STEP_MICROS)
-    }
-
-    fn remove(&mut self, id: &str) -> Option<u64> {
-        let mut without = self.document.clone();
-        without.remove_fault(id).ok()?;
-        self.accept(without)
-    }
-
-    fn shorten(&mut self, path: String, mut harmless: u64) -> Option<u64> {
-        let harmful = self.steps(&path)?;
-        if harmless + 1 >= harmful {
-            self.changes.push_front(Change::Set(path, rounded_up(harmful)));
-            return None;
+fn shrink(runner: &mut Runner, goal: Goal, found: &mut Counterexample) -> Step<()> {
+    // Continues with a changed document if it meets the goal.
+    let accept = |runner: &mut Runner, found: &mut Counterexample, changed: Option<Document>| {
+        let run = runner.settle(&|| changed.as_ref()?.scenario().ok())?;
+        if let Some(changed) = changed.filter(|_| run.is_some_and(|run| goal.is_met_by(&run))) {
+            found.faults.retain(|id| changed.at(&format!("fault.{id}")).is_some());
+            found.document = changed;
         }
-        let sample = sample(&self.document, &path, harmless.midpoint(harmful), (harmless + 1, harmful - 1));
-        if self.goal.is_met(sample.outcome, sample.assessment) {
-            self.document = with_step(&self.document, &path, sample.steps.0).ok()?;
-        } else {
-            harmless = sample.steps.1;
+        Ok(())
+    };
+    let value = |document: &Document, path: &str| Some(steps(document.get(path)?.parse::<Dur>().ok()?.0));
+    let is_met: Sought = match goal {
+        Goal::Harm => |runs| runs.outcome == Outcome::Harm,
+        Goal::ConcurrentWork => |runs| runs.outcome != Outcome::Harm && runs.is_unsafe(),
+    };
+    for id in found.faults.clone() {
+        let mut without = found.document.clone();
+        accept(runner, found, without.remove_fault(&id).ok().map(|_| without))?;
+    }
+    for id in found.faults.clone() {
+        let (length, start) = (format!("fault.{id}.for"), format!("fault.{id}.at"));
+        if let Some(known) = value(&found.document, &length) {
+            let least = runner.shortest(&|| Some(found.document.clone()), &length, known, is_met)?;
+            found.document =
+                with_step(&found.document, &length, least).unwrap_or_else(|_| found.document.clone());
+            accept(runner, found, with_step(&found.document, &length, rounded_up(least)).ok())?;
         }
-        self.changes.push_front(Change::Shorten(path, harmless));
-        Some(sample.cost)
-    }
-
-    fn round_start(&mut self, path: String) -> Option<u64> {
-        let sample = sample(&self.document, &path, self.steps(&path)?, (0, u64::MAX));
-        self.changes.push_front(Change::Set(path, roundest(sample.steps.0, sample.steps.1)));
-        Some(sample.cost)
-    }
-
-    fn lengthen(&mut self) -> Option<u64> {
-        let scenario = self.document.scenario().ok()?;
-        let judged = Trial::new(&scenario).judge();
-        if self.goal.is_met_by(&judged) || scenario.duration.0 >= HORIZON_MAX {
-            self.verdict = Some(judged.verdict);
-        } else {
-            let longer = rounded_up((scenario.duration.as_micros() * 3 / 2).div_ceil(STEP_MICROS));
-            let longer = longer.clamp(1, HORIZON_MAX.as_micros() / STEP_MICROS);
-            self.document = with_step(&self.document, "duration", longer).ok()?;
-            self.changes.push_front(Change::Lengthen);
+        if let Some(at) = value(&found.document, &start)
+            && let Some(same) = runner.sample(&|| Some(found.document.clone()), &start, at, (0, u64::MAX))?
+        {
+            accept(
+                runner,
+                found,
+                with_step(&found.document, &start, roundest(same.steps.0, same.steps.1)).ok(),
+            )?;
         }
-        Some(judged.steps)
     }
+    // The scenario has to be long enough for a plain run to show the harm.
+    while let Some(run) = runner.judge(&|| found.document.scenario().ok())? {
+        let duration = value(&found.document, "duration").unwrap_or_default();
+        let longer = rounded_up((duration * 3).div_ceil(2)).clamp(1, steps(HORIZON_MAX));
+        match with_step(&found.document, "duration", longer) {
+            Ok(lengthened) if !goal.is_met_by(&run) && longer > duration => found.document = lengthened,
+            _ => {
+                (found.verdict, found.is_reduced) = (run.verdict, true);
+                break;
+            }
+        }
+    }
+    Ok(())
 }
 
 /// Rounds up to two significant digits.

@@ -1,19 +1,25 @@
-//! Looks for the limits of a fix: other starts, a longer fault, and other faults.
+//! Looks for the limits of a fix: a longer fault, and other faults.
 
-use document::model::{At, Fault, FaultKind, Scenario};
+use document::model::{At, Fault, Scenario};
 use document::remedies::Role;
-use document::text::length;
-use document::{Document, Dur, Value, ValueChange};
-use kernel::{STEP_MICROS, SimTime, Span};
+use document::{Document, ValueChange};
+use kernel::Span;
 use scenario::Judged;
 
-use super::goal::{Goal, Subject, threshold};
-use super::other_faults::{OtherFault, beyond_takeover, of_holder, other_faults, starts};
-use super::runner::{Runner, Step};
-use super::variations::{noun, shares, with_length};
-use super::{FailedRun, Failure, Fix, changed};
-use crate::kit::timed_fault::span;
-use crate::{Interval, LongestSafeSearch, Safety, StripSearch, Vary};
+use super::goal::{Goal, Subject};
+use super::other_faults::{OtherFault, beyond, other_faults, starts};
+use super::variations::with_length;
+use super::{FailedRun, Failure, Fix, Origin};
+use crate::kit::added_fault::{add_faults, without_repeats};
+use crate::kit::least_length::{LengthSearch, Lengths};
+use crate::kit::runner::{Runner, Step, Work};
+use crate::kit::timed_fault::{TimedFault, span, steps};
+use crate::kit::trial::{changed, scenario_with};
+use crate::questions::safety::{Probe, examine};
+use crate::wording::fixes::condition;
+use crate::{
+    AddedFault, Basis, Claim, Extent, HarmfulFault, Safety, SafetySearch, Scope, Statement, Varied, Witness,
+};
 
 /// Number of faults that are reported for one fix.
 const BREAKS_MAX: usize = 3;
@@ -26,189 +32,213 @@ pub(super) struct Fixed {
     /// The repaired run.
     repaired: Document,
     scenario: Scenario,
+    /// Fault of that run whose length decides about the failure, if its start can vary.
+    timed: Option<TimedFault>,
     others: Vec<OtherFault>,
     /// Starts of the other faults as TOML, and whether the faults of the document stay enabled.
     starts: Vec<(String, bool)>,
+    /// Most work for each search for the shortest fault.
+    effort: Work,
 }
 
 impl Fixed {
-    pub(super) fn new(subject: &Subject, goal: &Goal, fix: &Fix) -> Option<Self> {
+    pub(super) fn new(subject: &Subject, goal: &Goal, fix: &Fix, effort: Work) -> Option<Self> {
         let (written, repaired) =
             (changed(&subject.document, &fix.changes)?, changed(&goal.document, &fix.changes)?);
         let scenario = repaired.scenario().ok()?;
-        let starts = starts(&repaired, &scenario);
-        Some(Self { fix: fix.clone(), written, repaired, starts, others: other_faults(&scenario), scenario })
+        let timed = goal.fault.as_ref().and_then(|fault| TimedFault::new(&repaired, fault.id()).ok());
+        let (others, starts) = (other_faults(&scenario), starts(&repaired, &scenario));
+        Some(Self { fix: fix.clone(), written, repaired, scenario, timed, others, starts, effort })
     }
 
     /// Returns the fix with its limits.
     pub(super) fn examine(&self, runner: &mut Runner, subject: &Subject, goal: &Goal) -> Step<Fix> {
         let mut fix = self.fix.clone();
-        if fix.unlocks_by_force() {
-            return Ok(fix);
+        if let Some(fault) = goal.fault.as_ref().filter(|_| fix.removes && !fix.needs_operator()) {
+            runner.within(runner.share(2), |runner| self.try_longer_fault(runner, goal, fault, &mut fix))?;
         }
-        let longer = self.longer_fault(runner, goal)?;
-        fix.still_breaks.extend(longer.iter().map(|(_, run)| run.clone()));
-        if !fix.after.assessment.is_unsafe {
-            let harmful = longer.as_ref().filter(|(_, run)| run.failure == Failure::Damage);
-            let exposing = self.exposing_fault(runner, harmful.map(|(length, _)| *length))?;
-            self.try_other_faults(runner, goal, exposing.as_ref(), &mut fix)?;
-        }
-        let has_duration = fix.remedies.iter().any(|remedy| remedy.kind.role() == Role::Duration);
-        let limited =
-            goal.fault.as_ref().zip(longer).filter(|_| has_duration && goal.run.failure == Failure::Damage);
-        let mut strips = Vec::new();
-        for (index, range) in subject.ranges.iter().enumerate() {
-            let is_replaced = fix.changes.iter().any(|change| change.path == range.vary.path);
-            let search = || {
-                Some((
-                    range.search(&self.written).filter(|_| !is_replaced)?,
-                    range.failing(goal.run.failure, 12),
-                ))
-            };
-            let left = subject.ranges.len() - index + if limited.is_some() { 2 } else { 0 };
-            strips.push(runner.strip(&search, subject.runs_per_range(true), left as u64)?);
-        }
-        fix.shares = shares(&strips);
-        if let Some(shares) = fix.shares {
-            fix.proven = shares.proven;
-            fix.harm = if shares.harm > 0.0 { shares.harm } else { fix.harm };
-        }
-        if let Some((fault, (harmful, _))) = limited
-            && let At::Instant(start) = fault.at()
+        for other in
+            self.others.iter().filter(|_| !self.fix.after.assessment.is_unsafe && !self.fix.needs_operator())
         {
-            let [start, harmful] = [start.0, harmful].map(|span| span.as_micros() / STEP_MICROS);
-            let search =
-                || Some(LongestSafeSearch::new(&self.repaired, fault.id()).ok()?.below(start, harmful));
-            let safe = runner.limit(&search)?.and_then(|limit| limit.examined.last().copied());
-            fix.limit = safe.filter(|safe| safe.proven == 1.0).map(|safe| safe.length);
-        }
-        Ok(fix)
-    }
-
-    /// Returns a length of the run's own fault with which the failure is back.
-    fn longer_fault(&self, runner: &mut Runner, goal: &Goal) -> Step<Option<(Span, FailedRun)>> {
-        let Some(fault) = goal.fault.as_ref().filter(|_| self.fix.removes) else { return Ok(None) };
-        let (failure, now) = (goal.run.failure, fault.span().unwrap_or_default().0);
-        let long = now.times(3).max(beyond_takeover(&self.scenario));
-        let run =
-            runner.settled(&|| changed(&self.repaired, &[with_length(fault, long)])?.scenario().ok())?;
-        let (long, run) = match run {
-            Some(run) if failure.occurs_in(&run) => (long, run),
-            // Some stores fail only if the stale write arrives during the takeover.
-            Some(run) if failure == Failure::Damage && run.verdict.stale_rejected > 0 => {
-                let Some(found) = self.harmful_length(runner, fault, (now, long))? else { return Ok(None) };
-                found
-            }
-            Some(_) | None => return Ok(None),
-        };
-        let (span, judged) =
-            threshold(runner, &self.repaired, fault, failure, (now, long))?.1.unwrap_or((long, run));
-        let changes = [goal.run.changes.as_slice(), &[with_length(fault, span)]].concat();
-        let condition = format!("{} lasts {}", noun(fault), length(span));
-        Ok(Some((span, FailedRun { failure, condition, changes, judged, tolerated: None })))
-    }
-
-    /// Returns a length in a range with which the fault does damage.
-    fn harmful_length(
-        &self,
-        runner: &mut Runner,
-        fault: &Fault,
-        (from, to): (Span, Span),
-    ) -> Step<Option<(Span, Judged)>> {
-        const RUNS_MAX: u64 = 30;
-        let lengths = Vary { path: with_length(fault, to).path, from, to };
-        let search =
-            || Some((StripSearch::new(&self.repaired, &lengths).ok()?.seeking_rejections(), Vec::new()));
-        let strip = runner.strip(&search, RUNS_MAX, 3)?;
-        let harmful = strip.and_then(|strip| Some(strip.ranges(Interval::is_unsafe).first()?.middle()));
-        let Some(length) = harmful.map(span) else { return Ok(None) };
-        let run =
-            runner.settled(&|| changed(&self.repaired, &[with_length(fault, length)])?.scenario().ok())?;
-        Ok(run.filter(|run| run.assessment.is_unsafe).map(|run| (length, run)))
-    }
-
-    /// Returns the shortest pause or partition of a holder that the verdict would name for a store that
-    /// checks nothing, unless it is nearly as long as the `known` harmful length of the run's own fault.
-    fn exposing_fault(&self, runner: &mut Runner, known: Option<Span>) -> Step<Option<OtherFault>> {
-        if !self.fix.has_unchecked_store {
-            return Ok(None);
-        }
-        let Some(Safety::Exposed { kind, worker, fault }) = runner.safety(&self.written)? else {
-            return Ok(None);
-        };
-        if known.is_some_and(|known| fault.length.times(2) > known) {
-            return Ok(None);
-        }
-        let start = format!("\"{}\"", Dur(fault.at.since(SimTime::ZERO)));
-        Ok(Some(OtherFault { start: Some(start), ..of_holder(kind, &worker, fault.length, length) }))
-    }
-
-    /// Adds the other faults that do damage, each tried at a few points of the work.
-    fn try_other_faults(
-        &self,
-        runner: &mut Runner,
-        goal: &Goal,
-        exposing: Option<&OtherFault>,
-        fix: &mut Fix,
-    ) -> Step<()> {
-        let is_too_long = goal.run.failure == Failure::Damage && !fix.still_breaks.is_empty();
-        let mut reported: Vec<_> = goal.fault.iter().filter(|_| is_too_long).map(Fault::kind).collect();
-        for other in exposing.into_iter().chain(&self.others) {
-            let is_reported = other.is_on_holder && reported.contains(&other.kind);
-            // The shortest fault can be far shorter than the run's own one, at another start.
-            if (is_reported && other.start.is_none()) || fix.still_breaks.len() >= BREAKS_MAX {
-                continue;
-            }
-            // A restart can reset the tokens on which the protection against the other faults relies.
-            let usual =
-                self.starts.iter().filter(|(_, is_combined)| !is_combined || other.kind == FaultKind::Crash);
-            let starts = other.start.clone().map_or_else(|| usual.cloned().collect(), |at| vec![(at, false)]);
-            for (at, is_combined) in &starts {
-                let changes = || self.with_fault(other, at, *is_combined);
-                let Some(judged) = runner.settled(&|| changed(&self.written, &changes())?.scenario().ok())?
-                else {
-                    continue;
-                };
-                fix.other_faults += 1;
-                if judged.assessment.is_unsafe {
-                    let condition =
-                        format!("{}{}", other.condition, if *is_combined { " as well" } else { "" });
-                    fix.still_breaks.push(FailedRun {
-                        failure: Failure::Damage,
-                        condition,
-                        changes: changes(),
-                        judged,
-                        tolerated: None,
-                    });
-                    reported.extend(other.is_on_holder.then_some(other.kind));
-                    break;
-                }
+            let own = fix
+                .still_breaks
+                .first()
+                .filter(|own| own.failure == Failure::Damage)
+                .and_then(FailedRun::size);
+            let own = own.filter(|_| {
+                goal.fault.as_ref().is_some_and(|fault| fault.kind().name() == other.kind.name())
+            });
+            if fix.still_breaks.len() < BREAKS_MAX
+                && let Some(run) = self.try_other_fault(runner, subject, other, &mut fix.other_faults)?
+                // A fault like the run's own one is news only if it is clearly shorter.
+                && own.is_none_or(|own| run.size() < Some(own.scaled(9, 10)))
+            {
+                fix.still_breaks.push(run);
             }
         }
         // A sample that the budget has cut short must not read as one in which nothing broke.
         if runner.is_cut_short && fix.still_breaks.is_empty() {
             fix.other_faults = 0;
         }
+        Ok(fix)
+    }
+
+    /// Returns the run that a claim shows: the limit of what it excludes, or its example.
+    fn failed_run(
+        &self,
+        claim: Claim,
+        judged: Judged,
+        origin: Origin,
+        is_combined: bool,
+    ) -> Option<FailedRun> {
+        let (Statement::Never(failure) | Statement::Shows(failure), Some(Witness::Changes(changes))) =
+            (claim.statement, claim.witness.clone())
+        else {
+            return None;
+        };
+        let condition = condition(&claim, &self.scenario, is_combined);
+        Some(FailedRun { failure, condition, changes, judged, tolerated: None, origin, claim })
+    }
+
+    /// Adds the shortest length of the run's own fault with which the failure is back.
+    fn try_longer_fault(&self, runner: &mut Runner, goal: &Goal, fault: &Fault, fix: &mut Fix) -> Step<()> {
+        let failure = goal.run.failure;
+        let long = fault
+            .span()
+            .unwrap_or_default()
+            .0
+            .times(3)
+            .max(beyond(&self.scenario, self.scenario.longest_lease()));
+        let mut changes = vec![with_length(fault, long)];
+        let Some(mut judged) = runner.settled(&|| scenario_with(&self.repaired, &changes))? else {
+            return Ok(());
+        };
+        let scope = Scope::of(Varied::OwnFault { id: fault.id().to_owned(), any_point: false });
+        let mut claim = example(scope.clone(), failure, Some(long));
+        if let (Some(timed), At::Instant(start)) = (&self.timed, fault.at()) {
+            let is_thorough = failure == Failure::Damage
+                && fix.remedies.iter().any(|remedy| remedy.kind.role() == Role::Duration);
+            let (search, mut found) =
+                (LengthSearch { fault: timed, fails: failure.sought(), is_thorough }, Lengths::default());
+            if failure.occurs_in(&judged) {
+                found.failing = Some((steps(start.0), steps(long)));
+            } else if failure == Failure::Damage && judged.verdict.stale_rejected > 0 {
+                found.failing = search.sweep(runner, steps(start.0), steps(long))?;
+            }
+            if found.failing.is_some() {
+                let most = Work { steps: runner.share(1).steps / 10 * 9, ..self.effort };
+                runner.within(most, |runner| search.run(runner, steps(long), &mut found))?;
+            }
+            let least = found.failing.map(HarmfulFault::of).filter(|least| least.length > span(1));
+            if let Some(least) = least
+                && let Some(run) =
+                    runner.settled(&|| scenario_with(&self.repaired, &least.changes(fault.id())))?
+                && failure.occurs_in(&run)
+            {
+                (changes, judged, claim) =
+                    (least.changes(fault.id()), run, example(scope.clone(), failure, Some(least.length)));
+                if let Some((longest, proven)) = found.longest() {
+                    fix.limit = (is_thorough && proven == 1.0).then(|| span(longest));
+                    let scope = Scope { starts: Some((Span::ZERO, span(timed.duration))), ..scope };
+                    let shorter = scope.up_to(Extent::Time(least.length.saturating_sub(span(1))));
+                    claim = Claim::new(shorter, Statement::Never(failure), Basis::Sampled(runner.spent.runs));
+                }
+            }
+        }
+        let claim = claim.about(&goal.run.changes).shown_by([goal.run.changes.as_slice(), &changes].concat());
+        fix.still_breaks.extend(
+            self.failed_run(claim, judged, Origin::Remains, false).filter(|_| failure.occurs_in(&judged)),
+        );
         Ok(())
     }
 
-    /// Returns the changes that add a fault, and that disable the others unless they are kept.
-    fn with_fault(&self, other: &OtherFault, at: &str, keeps_others: bool) -> Vec<ValueChange> {
-        let own = self.repaired.at("fault").and_then(Value::as_array).unwrap_or_default();
-        let kind = other.kind.name();
-        let part = |(nth, keys): (usize, &String)| {
-            format!("{{ id = \"other-{}\", kind = \"{kind}\", at = {at}, {keys} }}", own.len() + nth)
-        };
-        let all: Vec<String> =
-            own.iter().map(Value::to_string).chain(other.parts.iter().enumerate().map(part)).collect();
-        let mut changes =
-            vec![ValueChange { path: "fault".to_owned(), value: format!("[{}]", all.join(", ")) }];
-        for fault in self.scenario.fault.iter().filter(|fault| fault.enabled() && !keeps_others) {
-            changes.push(ValueChange {
-                path: format!("fault.{}.enabled", fault.id()),
-                value: "false".to_owned(),
-            });
+    /// Returns the first of the usual starts at which a fault damages a document, with the changes and the run.
+    fn first_damage(
+        &self,
+        runner: &mut Runner,
+        document: &Document,
+        other: &OtherFault,
+        runs: &mut u64,
+    ) -> Step<Option<(Vec<ValueChange>, Judged, bool)>> {
+        // A restart can reset the tokens on which the protection against the other faults relies.
+        for (at, is_combined) in
+            self.starts.iter().filter(|(_, is_combined)| !is_combined || other.kind == AddedFault::Restart)
+        {
+            let changes = || add_faults(&self.repaired, &other.parts, at, *is_combined);
+            let Some(judged) = runner.settled(&|| scenario_with(document, &changes()))? else { continue };
+            *runs += 1;
+            if judged.assessment.is_unsafe {
+                return Ok(Some((changes(), judged, *is_combined)));
+            }
         }
-        changes
+        Ok(None)
     }
+
+    /// Returns a run in which a fault does damage; for a fault of the holder, with the shortest one that is found.
+    fn try_other_fault(
+        &self,
+        runner: &mut Runner,
+        subject: &Subject,
+        other: &OtherFault,
+        runs: &mut u64,
+    ) -> Step<Option<FailedRun>> {
+        let is_safe = |run: Option<Judged>| run.is_some_and(|run| !run.assessment.is_unsafe);
+        let is_exposed = other.kind == AddedFault::Pause && self.fix.has_unchecked_store;
+        let (mut found, mut origin) = (None, Origin::Remains);
+        if let Some((changes, judged, is_combined)) = self.first_damage(runner, &self.written, other, runs)? {
+            let patient = || {
+                scenario_with(&self.written, &[changes.as_slice(), &without_repeats(&self.scenario)].concat())
+            };
+            if judged.verdict.duplicates > 0 && is_safe(runner.settled(&patient)?) {
+                origin = Origin::RepeatedWrite;
+            } else if !is_exposed
+                && is_safe(runner.settled(&|| scenario_with(&subject.document, &changes))?)
+                && self.first_damage(runner, &subject.document, other, &mut 0)?.is_none()
+                && !runner.is_spent()
+            {
+                origin = Origin::New;
+            }
+            let claim =
+                example(Scope::of(Varied::Added(other.kind)), Failure::Damage, other.size).shown_by(changes);
+            found = self.failed_run(claim, judged, origin, is_combined);
+        }
+        let is_of_holder = matches!(other.kind, AddedFault::Pause | AddedFault::Partition);
+        if !is_exposed && !(is_of_holder && found.is_some() && origin != Origin::RepeatedWrite) {
+            return Ok(found);
+        }
+        let most = Work { steps: runner.share(2).steps, ..self.effort };
+        let Some(claim) = runner.within(most, |runner| self.shortest(runner, other.kind))? else {
+            return Ok(found);
+        };
+        let Some(Witness::Changes(changes)) = &claim.witness else { return Ok(found) };
+        let judged =
+            runner.settled(&|| scenario_with(&self.written, changes))?.filter(|run| run.assessment.is_unsafe);
+        let origin = if origin == Origin::New { origin } else { Origin::Remains };
+        Ok(judged.and_then(|judged| self.failed_run(claim, judged, origin, false)).or(found))
+    }
+
+    /// Returns the claim about the shortest fault of a holder that does damage, by the same search as for a verdict.
+    fn shortest(&self, runner: &mut Runner, kind: AddedFault) -> Step<Option<Claim>> {
+        let probes = runner.ask(&|| {
+            let calm = SafetySearch::subject(&self.written);
+            let (mut probes, work) = Probe::all(&calm, &calm.scenario().ok()?);
+            probes.retain(|probe| probe.kind.added() == kind);
+            Some((std::sync::Arc::new(probes), work))
+        })?;
+        let mut safety = Safety::Unknown;
+        let is_complete = examine(runner, &probes.unwrap_or_default(), &mut safety)?;
+        let Safety::Exposed { fault, .. } = &safety else { return Ok(None) };
+        let limit = safety.claims(&self.written).pop().filter(|_| fault.length > span(1));
+        Ok(limit.map(|limit| match is_complete {
+            true => limit,
+            false => {
+                Claim { witness: limit.witness, ..example(limit.scope, Failure::Damage, Some(fault.length)) }
+            }
+        }))
+    }
+}
+
+fn example(scope: Scope, failure: Failure, size: Option<Span>) -> Claim {
+    let sizes = size.map(|size| (Extent::Time(size), Extent::Time(size)));
+    Claim::new(Scope { sizes, ..scope }, Statement::Shows(failure), Basis::Example)
 }

@@ -1,17 +1,19 @@
 //! Simulates remedies on a run that went wrong.
 
-use document::model::{Scenario, Store};
-use document::remedies::{Remedy, RemedyKind, Role};
-use document::text::capitalised;
-use document::{Document, ValueChange};
+use document::lint::{Level, Rule};
+use document::model::{Items, Repeat, Scenario, Step as ProgramStep, Store};
+use document::remedies::{Aim, Remedy, RemedyKind, Role, Sort};
+use document::{Document, ValueChange, limits};
 use kernel::Span;
-use scenario::{Judged, Run};
+use scenario::{Judged, Run, Trial};
 
-use super::cost::{cost, without_faults};
-use super::goal::{Goal, Subject, damage, is_no_worse, reduces, works_as_before};
-use super::runner::{Runner, Step};
+use super::cost::{cost, measure, without_faults};
+use super::goal::{Goal, Subject, adds_damage, damage, is_no_worse, is_shorter, reduces, works_as_before};
 use super::variations::harm;
-use super::{Failure, Fix, changed, tuned};
+use super::{Failure, Fix, tuned};
+use crate::kit::runner::{Runner, Step, Work};
+use crate::kit::trial::{changed, scenario_with};
+use crate::wording::fixes::{name, phrase};
 
 /// Remedies to try together.
 #[derive(Clone, Debug)]
@@ -27,18 +29,32 @@ pub(super) struct Candidate {
 #[derive(Clone, Debug)]
 pub(super) struct Tried {
     pub(super) candidate: Candidate,
-    /// Phrase of the last edit that was simulated, if none has helped.
+    /// Phrase of the edit, or of the last one that was simulated.
     pub(super) phrase: Option<String>,
     /// True if the run differs, so that a further remedy may complete this one.
     pub(super) has_effect: bool,
-    /// True if the failure remains for most other starts of the fault.
-    pub(super) is_by_chance: bool,
+    /// True if it probably helps only because it moves the events of this run, or at the price of a slow takeover.
+    pub(super) is_weak: bool,
+    /// True if the run shows that it undoes the cause, or if it moves a setting toward its default.
+    pub(super) is_likely_cause: bool,
+    /// True if the varied values were examined with it.
+    pub(super) is_varied: bool,
     pub(super) fix: Option<Fix>,
 }
 
 impl Tried {
     pub(super) fn removes(&self) -> bool {
         self.fix.as_ref().is_some_and(|fix| fix.removes)
+    }
+
+    /// Returns the remedy that a set is about: a check at the store, a lease, or else its first one.
+    pub(super) fn idea(&self) -> RemedyKind {
+        let kinds = &self.candidate.kinds;
+        kinds.iter().copied().find(|kind| matches!(kind.topic(), "store" | "lease")).unwrap_or(kinds[0])
+    }
+
+    pub(super) fn checks_at_store(&self) -> bool {
+        self.idea().topic() == "store"
     }
 }
 
@@ -94,13 +110,6 @@ fn changes_of(remedies: &[Remedy]) -> Vec<ValueChange> {
     changes
 }
 
-fn phrase(remedies: &[Remedy]) -> String {
-    match remedies.iter().map(|remedy| remedy.phrase.as_str()).collect::<Vec<_>>().as_slice() {
-        [others @ .., last] if !others.is_empty() => format!("{}, and {last}", others.join(", ")),
-        one => one.concat(),
-    }
-}
-
 /// A duration with which a candidate helps.
 #[derive(Clone, Copy)]
 struct Helpful {
@@ -113,150 +122,243 @@ struct Helpful {
     failing: usize,
 }
 
-/// Tries the durations in order, until one removes the failure for the other starts as well.
-pub(super) fn try_out(
-    runner: &mut Runner,
-    subject: &Subject,
-    goal: &Goal,
-    candidate: &Candidate,
-    durations: &[Option<Span>],
-) -> Step<Tried> {
-    /// Number of further durations to try after one that repairs only some starts.
-    const FURTHER: usize = 2;
-    let durations = tuned::durations(runner, goal, candidate, durations)?;
-    let (failure, before) = (goal.run.failure, &goal.run.judged);
-    let fixed = |document: &Document, duration| {
-        changed(document, &changes_of(&candidate.remedies(&goal.document, duration)?))
-    };
-    let (mut best, mut last, mut has_effect, mut end) = (None::<Helpful>, None, false, durations.len());
-    for (index, duration) in durations.iter().copied().enumerate() {
-        if index >= end {
-            break;
+/// A candidate, and the runs on which it is tried.
+pub(super) struct Attempt<'a> {
+    pub(super) subject: &'a Subject,
+    pub(super) goal: &'a Goal,
+    pub(super) candidate: &'a Candidate,
+}
+
+impl Attempt<'_> {
+    fn fixed(&self, document: &Document, duration: Option<Span>) -> Option<Document> {
+        changed(document, &changes_of(&self.candidate.remedies(&self.goal.document, duration)?))
+    }
+
+    /// Tries the durations in order, until one removes the failure for the other starts as well.
+    pub(super) fn run(&self, runner: &mut Runner, durations: &[Option<Span>]) -> Step<Tried> {
+        /// Number of further durations to try after one that repairs only some starts.
+        const FURTHER: usize = 2;
+        let Self { subject, goal, candidate } = *self;
+        let (durations, before) = (tuned::durations(runner, goal, candidate, durations)?, &goal.run.judged);
+        let (mut best, mut last, mut has_effect, mut end) = (None::<Helpful>, None, false, durations.len());
+        for (index, duration) in durations.iter().copied().enumerate() {
+            if index >= end {
+                break;
+            }
+            let runs = runner.spent.runs;
+            let after = runner.settled(&|| self.fixed(&goal.document, duration)?.scenario().ok())?;
+            last = if runner.spent.runs > runs { Some(duration) } else { last };
+            let Some(after) = after else { continue };
+            has_effect |= (after.assessment, damage(&after), after.losses)
+                != (before.assessment, damage(before), before.losses);
+            let Some(new) = self.helpful(runner, duration, after, best)? else { continue };
+            if best
+                .is_none_or(|best| !best.removes || (new.is_luck, new.failing) < (best.is_luck, best.failing))
+            {
+                best = Some(new);
+            }
+            if new.removes && !new.is_luck {
+                end = end.min(index + 1 + if new.failing == 0 { 0 } else { FURTHER });
+            }
         }
-        let scenario = || fixed(&goal.document, duration)?.scenario().ok();
-        let as_written = || fixed(&subject.document, duration)?.scenario().ok();
-        let runs = runner.simulated();
-        let after = runner.settled(&scenario)?;
-        if runner.simulated() > runs {
-            last = Some(duration);
-        }
-        let Some(after) = after else { continue };
-        has_effect |= (after.assessment, damage(&after), after.losses)
-            != (before.assessment, damage(before), before.losses);
+        let duration = best.map(|best| best.duration).or(last);
+        // A remedy that was found is not dropped for lack of its cost.
+        runner.limit = Work::steps(u64::MAX);
+        let fixed = || self.fixed(&subject.document, best?.duration)?.scenario().ok();
+        let cost = if best.is_some() { cost(runner, &fixed)? } else { None };
+        let remedies =
+            duration.and_then(|duration| candidate.remedies(&goal.document, duration)).unwrap_or_default();
+        let (phrase, is_weak, is_likely_cause, is_varied) =
+            (last.map(|_| phrase(&remedies)), false, false, false);
+        let tried = Tried {
+            candidate: candidate.clone(),
+            phrase,
+            has_effect,
+            is_weak,
+            is_likely_cause,
+            is_varied,
+            fix: None,
+        };
+        let (Some(best), Some(cost)) = (best, cost) else { return Ok(tried) };
+        let changes = changes_of(&remedies);
+        let errors = |document: &Document| {
+            let findings = document.scenario().map(|scenario| document.lint(&scenario)).unwrap_or_default();
+            findings
+                .iter()
+                .map(|finding| finding.rule)
+                .filter(|rule| rule.level() == Level::Error)
+                .collect::<Vec<Rule>>()
+        };
+        let known = errors(&subject.document);
+        let fix = Fix {
+            name: name(&remedies),
+            harm: harm(None, &best.written),
+            proven: false,
+            limit: None,
+            cost,
+            repairs: candidate.goal,
+            removes: best.removes,
+            is_luck: best.is_luck,
+            has_unchecked_store: fixed().is_some_and(|fixed| fixed.store.iter().any(Store::checks_nothing)),
+            after: best.after,
+            shares: None,
+            still_breaks: Vec::new(),
+            other_faults: 0,
+            claims: Vec::new(),
+            lint_error: changed(&subject.document, &changes)
+                .iter()
+                .flat_map(errors)
+                .find(|rule| !known.contains(rule)),
+            changes,
+            remedies,
+        };
+        let (first, anomalies) =
+            (&fix.remedies[0], before.verdict.lost_acks + before.verdict.token_regressions);
+        Ok(Tried {
+            is_weak: self.is_weak(&fix, best.failing * 2 > goal.other_starts.len()),
+            is_likely_cause: candidate.kinds.len() == 1
+                && (first.is_toward_default || (first.sort == Sort::OtherLock && anomalies > 0)),
+            fix: (fix.removes || fix.lint_error.is_none()).then_some(fix),
+            ..tried
+        })
+    }
+
+    /// Returns the result of one duration, if it helps more than the best one so far and makes nothing worse.
+    fn helpful(
+        &self,
+        runner: &mut Runner,
+        duration: Option<Span>,
+        after: Judged,
+        best: Option<Helpful>,
+    ) -> Step<Option<Helpful>> {
+        let Self { subject, goal, candidate } = *self;
+        let (failure, before) = (goal.run.failure, &goal.run.judged);
+        let repaired = || self.fixed(&goal.document, duration)?.scenario().ok();
+        let ends_stuck = after.ends_idle && Failure::Stuck.occurs_in(&after);
         // Work for which a worker still waits at the end has not been done.
-        let waits = failure != Failure::Damage && after.ends_idle && Failure::Stuck.occurs_in(&after);
-        let removes = !failure.occurs_in(&after) && !waits && after.assessment.unsettled.is_none();
-        let helps = removes
-            || match best {
-                Some(best) => !best.removes && reduces(failure, &best.after, &after),
-                None if failure == Failure::Damage
-                    && duration.is_some()
-                    && candidate.kinds != [RemedyKind::Renew, RemedyKind::RenewSooner]
-                    && !subject.scenario.store.is_empty() =>
-                {
-                    false
-                }
-                None => reduces(failure, before, &after) || regains(runner, goal, candidate, &scenario)?,
-            };
+        let removes = !failure.occurs_in(&after)
+            && after.assessment.unsettled.is_none()
+            && (failure == Failure::Damage || !ends_stuck);
+        // Less damage with another duration only means that less of the work falls into the fault.
+        let moves_damage = failure == Failure::Damage
+            && duration.is_some()
+            && candidate.kinds[0].role() != Role::Correction
+            && !subject.scenario.store.is_empty();
+        let helps = match best {
+            _ if removes => true,
+            Some(best) => !best.removes && reduces(failure, &best.after, &after),
+            None => {
+                !moves_damage
+                    && (reduces(failure, before, &after) || self.regains(runner, &after, &repaired)?)
+            }
+        };
         // A few milliseconds around the goal are no repair.
         let is_as_slow = failure == Failure::Stuck && after.longest_idle > before.longest_idle.scaled(19, 20);
-        if !helps || is_as_slow || !is_no_worse(before, &after) {
-            continue;
+        // A store that is made to reject the damaging write can leave that work undone.
+        let may_reject = failure == Failure::Damage
+            && removes
+            && candidate.kinds.iter().all(|kind| kind.topic() == "check");
+        let blocks =
+            ends_stuck && !before.ends_idle && subject.without_faults.is_some_and(|calm| !calm.ends_idle);
+        if !helps || is_as_slow || (!may_reject && (blocks || !is_no_worse(before, &after))) {
+            return Ok(None);
         }
-        let Some(written) = check_other_runs(runner, subject, goal, after, &as_written)? else { continue };
+        let as_written = || self.fixed(&subject.document, duration)?.scenario().ok();
+        let written = if goal.run.changes.is_empty() { Some(after) } else { runner.settled(&as_written)? };
+        let calm = runner.settle(&|| as_written().map(without_faults))?;
+        let (Some((written, was_written)), Some((calm, was_calm))) =
+            (written.zip(subject.written), calm.zip(subject.without_faults))
+        else {
+            return Ok(None);
+        };
+        let holders =
+            subject.scenario.worker.iter().filter(|worker| !worker.locks().is_empty()).count() as u64;
+        let never_finishes = (calm.losses >= holders.max(1) && calm.programs_finished + calm.items_done == 0)
+            || (Failure::NoProgress.occurs_in(&calm) && Failure::NoProgress.occurs_in(&after));
+        let works = match may_reject && was_calm.assessment.is_unsafe {
+            true => !adds_damage(&was_calm, &calm) && !adds_damage(&was_written, &written),
+            false => {
+                works_as_before(&was_calm, &calm) && !never_finishes && is_no_worse(&was_written, &written)
+            }
+        };
+        if !works
+            || (failure == Failure::Damage
+                && duration.is_some()
+                && goal.fault.is_none()
+                && outlasts_job(runner, &repaired)?)
+        {
+            return Ok(None);
+        }
         let mut failing = 0;
         for start in goal
             .other_starts
             .iter()
             .filter(|_| removes && !candidate.kinds.contains(&RemedyKind::ForceUnlock))
         {
-            let other =
-                runner.settled(&|| changed(&fixed(&goal.document, duration)?, start)?.scenario().ok())?;
+            let other = runner.settled(&|| scenario_with(&self.fixed(&goal.document, duration)?, start))?;
             failing += usize::from(other.is_none_or(|other| failure.occurs_in(&other)));
         }
         let is_luck = removes
             && failure == Failure::Damage
             && after.verdict.concurrent_work > Span::ZERO
-            && scenario().is_some_and(|fixed| fixed.store.iter().all(Store::checks_nothing));
-        if best.is_none_or(|best| !best.removes || (is_luck, failing) < (best.is_luck, best.failing)) {
-            best = Some(Helpful { duration, after, written, removes, is_luck, failing });
-        }
-        if removes && !is_luck {
-            end = end.min(index + 1 + if failing == 0 { 0 } else { FURTHER });
+            && candidate.kinds[0].role() != Role::Correction
+            && repaired().is_some_and(|fixed| fixed.store.iter().all(Store::checks_nothing));
+        Ok(Some(Helpful { duration, after, written, removes, is_luck, failing }))
+    }
+
+    fn is_weak(&self, fix: &Fix, is_by_chance: bool) -> bool {
+        let (kind, run, goal) =
+            (self.candidate.kinds[0], &self.goal.run, self.subject.scenario.takeover_goal());
+        let is_lease = kind.topic() == "lease";
+        let keeps_nothing = kind.aim() == Aim::Keep
+            && run.failure == Failure::Damage
+            && fix.after.losses >= run.judged.losses;
+        match kind.role() {
+            _ if fix.is_luck || Failure::NoProgress.is_in(fix.after.assessment) => true,
+            Role::Correction => fix.cost.takeover > goal.max(self.subject.cost.takeover.times(2)),
+            _ if is_lease => false,
+            _ => is_by_chance || keeps_nothing || !fix.removes,
         }
     }
-    // A remedy that was found is not dropped for lack of its cost.
-    runner.may_overdraw = true;
-    let cost = match best {
-        Some(best) => cost(runner, &|| fixed(&subject.document, best.duration)?.scenario().ok())?,
-        None => None,
-    };
-    let duration = best.map(|best| best.duration).or(last);
-    let remedies =
-        duration.and_then(|duration| candidate.remedies(&goal.document, duration)).unwrap_or_default();
-    let phrase = phrase(&remedies);
-    let fix = best.zip(cost).map(|(best, cost)| Fix {
-        name: if candidate.kinds[0] == RemedyKind::Etcd { phrase.clone() } else { capitalised(&phrase) },
-        changes: changes_of(&remedies),
-        harm: harm(None, &best.written),
-        proven: false,
-        limit: None,
-        cost,
-        remedies,
-        repairs: candidate.goal,
-        removes: best.removes,
-        is_luck: best.is_luck,
-        has_unchecked_store: fixed(&goal.document, best.duration)
-            .and_then(|fixed| fixed.scenario().ok())
-            .is_some_and(|fixed| fixed.store.iter().any(Store::checks_nothing)),
-        after: best.after,
-        shares: None,
-        still_breaks: Vec::new(),
-        other_faults: 0,
-    });
-    Ok(Tried {
-        candidate: candidate.clone(),
-        phrase: last.filter(|_| best.is_none()).map(|_| phrase),
-        has_effect,
-        is_by_chance: best.is_some_and(|best| best.failing * 2 > goal.other_starts.len()),
-        fix,
-    })
+
+    /// Returns true if the work resumes after a lost lock. No number shows this if nobody waited for it.
+    fn regains(
+        &self,
+        runner: &mut Runner,
+        after: &Judged,
+        fixed: &dyn Fn() -> Option<Scenario>,
+    ) -> Step<bool> {
+        let Goal { run, document, .. } = self.goal;
+        let held =
+            |run: &Run| [run.facts.beliefs.iter().filter(|belief| belief.ended.is_none()).count() as u64, 0];
+        Ok(run.failure == Failure::Lost
+            && self.candidate.kinds == [RemedyKind::AcquireAgain]
+            && (is_shorter(&run.judged, after)
+                || (run.judged.programs_finished == 0
+                    && measure(runner, &|| document.scenario().ok(), held)? == Some([0, 0])
+                    && measure(runner, fixed, held)? > Some([0, 0]))))
+    }
 }
 
-/// Checks that a remedy does not worsen the scenario as written, with or without its faults. Returns the
-/// run with them.
-fn check_other_runs(
-    runner: &mut Runner,
-    subject: &Subject,
-    goal: &Goal,
-    after: Judged,
-    fixed: &dyn Fn() -> Option<Scenario>,
-) -> Step<Option<Judged>> {
-    let written = if goal.run.changes.is_empty() { Some(after) } else { runner.settled(fixed)? };
-    let calm = runner.settle(&|| fixed().map(without_faults))?;
-    let holders = subject.scenario.worker.iter().filter(|worker| !worker.locks().is_empty()).count() as u64;
-    let never_finishes = |calm: &Judged| {
-        let all_give_up = calm.losses >= holders.max(1) && calm.programs_finished + calm.items_done == 0;
-        all_give_up || (Failure::NoProgress.occurs_in(calm) && Failure::NoProgress.occurs_in(&after))
+/// Returns true if a fix prevents damage only because the job ends before the takeover: a longer job has it again, and
+/// only with the faults.
+fn outlasts_job(runner: &mut Runner, fixed: &dyn Fn() -> Option<Scenario>) -> Step<bool> {
+    let longer = || {
+        let mut scenario = fixed().filter(|fixed| {
+            fixed
+                .fault
+                .iter()
+                .any(|fault| fault.enabled() && fault.span().is_none() && !fault.kind().is_instant())
+        })?;
+        for step in scenario.worker.iter_mut().flat_map(|worker| worker.program.iter_mut().flatten()) {
+            if let ProgramStep::Repeat(Repeat { repeat: times, .. })
+            | ProgramStep::Items(Items { items: times, .. }) = step
+            {
+                *times = (*times * Trial::LONGER as u32).min(limits::REPEAT_MAX);
+            }
+        }
+        Some(scenario)
     };
-    let works = subject
-        .without_faults
-        .zip(calm)
-        .is_some_and(|(before, calm)| works_as_before(&before, &calm) && !never_finishes(&calm));
-    Ok(written.filter(|written| works && subject.written.is_some_and(|before| is_no_worse(&before, written))))
-}
-
-/// Returns true if a lost lock is held again at the end. No number shows this if nobody waited for it.
-fn regains(
-    runner: &mut Runner,
-    goal: &Goal,
-    candidate: &Candidate,
-    fixed: &dyn Fn() -> Option<Scenario>,
-) -> Step<bool> {
-    let held = |run: &Run| [run.facts.beliefs.iter().filter(|belief| belief.ended.is_none()).count() as u64];
-    Ok(goal.run.failure == Failure::Lost
-        && goal.run.judged.programs_finished == 0
-        && candidate.kinds == [RemedyKind::AcquireAgain]
-        && runner.measure(&|| goal.document.scenario().ok(), held)? == Some([0])
-        && runner.measure(fixed, held)? > Some([0]))
+    let is_unsafe = |run: Option<Judged>| run.is_some_and(|run| run.assessment.is_unsafe);
+    Ok(is_unsafe(runner.settle(&longer)?) && !is_unsafe(runner.settle(&|| longer().map(without_faults))?))
 }

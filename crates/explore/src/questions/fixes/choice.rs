@@ -1,7 +1,7 @@
 //! Chooses the remedies to try.
 
 use document::model::Lock;
-use document::remedies::{RemedyKind as Kind, Role};
+use document::remedies::{Aim, RemedyKind as Kind, Role};
 
 use super::Failure;
 use super::candidate::{Candidate, Tried};
@@ -9,7 +9,8 @@ use super::goal::Goal;
 use super::order::FIRST;
 
 /// Durations of which the first makes room for the second.
-const DURATION_PAIRS: [[Kind; 2]; 3] = [
+const DURATION_PAIRS: [[Kind; 2]; 4] = [
+    [Kind::LongerLease, Kind::HoldLonger],
     [Kind::LongerDeadline, Kind::LongerTimeout],
     [Kind::LongerLease, Kind::LongerTimeout],
     [Kind::LongerLease, Kind::Margin],
@@ -18,45 +19,16 @@ const DURATION_PAIRS: [[Kind; 2]; 3] = [
 /// Returns false for remedies that could remove a failure only by moving events past the fault.
 fn can_repair(kind: Kind, goal: &Goal) -> bool {
     let failure = goal.run.failure;
-    match kind {
+    let keeps = failure != Failure::Stuck || goal.run.judged.losses > 0;
+    match kind.aim() {
         // These would help only because the assumed fault ends when it does.
         _ if goal.is_open_ended && (kind.role() == Role::Duration || failure != Failure::Damage) => false,
-        Kind::LongerLease
-        | Kind::LongerDeadline
-        | Kind::RenewSooner
-        | Kind::RetrySooner
-        | Kind::SmallerMargin
-            if failure == Failure::Stuck =>
-        {
-            goal.run.judged.losses > 0
-        }
-        Kind::ShorterLease
-        | Kind::ShorterLockDelay
-        | Kind::PollSooner
-        | Kind::SweepSooner
-        | Kind::Checkpoints
-        | Kind::ConnectionLock
-        | Kind::Expiry
-        | Kind::ForceUnlock
-        | Kind::Keepalives
-        | Kind::IdleTimeout => {
-            matches!(failure, Failure::Stuck | Failure::NoProgress)
-        }
-        Kind::SmallerMargin
-        | Kind::LongerDeadline
-        | Kind::SoonerFailover
-        | Kind::StableIdentity
-        | Kind::ReconnectLonger
-        | Kind::TolerateDisconnects => failure != Failure::Damage,
-        Kind::Margin
-        | Kind::ShorterDeadline
-        | Kind::LongerLockDelay
-        | Kind::HoldLonger
-        | Kind::CheckSooner
-        | Kind::DriftAllowance
-        | Kind::CheckBeforeWrite
-        | Kind::StopAtFirstError => failure == Failure::Damage,
-        Kind::Fence | Kind::Versions => matches!(failure, Failure::Damage | Failure::NoProgress),
+        Aim::Keep => keeps,
+        Aim::KeepOnly => keeps && failure != Failure::Damage,
+        Aim::Takeover => matches!(failure, Failure::Stuck | Failure::NoProgress),
+        Aim::Uptime => failure != Failure::Damage,
+        Aim::Exclusion => failure == Failure::Damage,
+        Aim::Data => matches!(failure, Failure::Damage | Failure::NoProgress),
         _ => true,
     }
 }
@@ -66,25 +38,29 @@ pub(super) fn singles(index: usize, goal: &Goal) -> Vec<Candidate> {
     let Ok(scenario) = goal.document.scenario() else { return Vec::new() };
     let mut remedies = goal.document.remedies(&scenario);
     remedies.retain(|remedy| can_repair(remedy.kind, goal));
-    let mut all: Vec<_> = remedies
-        .iter()
-        .map(|remedy| Candidate { goal: index, kinds: vec![remedy.kind], of_lint: None })
-        .collect();
-    if goal.run.failure == Failure::Damage && goal.document.tokens_from_lock_service(&scenario).is_some() {
-        all.push(Candidate { goal: index, kinds: vec![Kind::Fence, Kind::Etcd], of_lint: None });
+    let applies = |kind: &Kind| remedies.iter().any(|remedy| remedy.kind == *kind);
+    let mut sets: Vec<Vec<Kind>> = remedies.iter().map(|remedy| vec![remedy.kind]).collect();
+    match goal.run.failure {
+        // Every queue can deliver twice. A consumer that is too slow needs both the time and a protection.
+        Failure::Damage
+            if matches!(scenario.lock, Lock::MessageQueue(_)) && applies(&Kind::IdempotencyKeys) =>
+        {
+            sets.extend(
+                [Kind::Renew, Kind::RenewLonger]
+                    .into_iter()
+                    .find(applies)
+                    .map(|kind| vec![kind, Kind::IdempotencyKeys]),
+            );
+        }
+        Failure::Damage if goal.document.tokens_from_lock_service(&scenario).is_some() => {
+            sets.push(vec![Kind::Fence, Kind::Etcd])
+        }
+        // The long runs of a stuck lock leave no budget for pairs, and work can be too long for any lease alone.
+        Failure::Stuck if applies(&Kind::Renew) => sets.push(vec![Kind::Renew, Kind::ShorterLease]),
+        _ => {}
     }
-    // The long runs of a stuck lock leave no budget for pairs, and work can be too long for any lease alone.
-    if goal.run.failure == Failure::Stuck && remedies.iter().any(|remedy| remedy.kind == Kind::Renew) {
-        all.push(Candidate { goal: index, kinds: vec![Kind::Renew, Kind::ShorterLease], of_lint: None });
-    }
-    // Every queue can deliver twice. A consumer that is too slow needs both the time and a protection.
-    if goal.run.failure == Failure::Damage && matches!(scenario.lock, Lock::MessageQueue(_)) {
-        let first = |kinds: &[Kind]| {
-            kinds.iter().copied().find(|kind| remedies.iter().any(|remedy| remedy.kind == *kind))
-        };
-        let pair = first(&[Kind::Renew, Kind::RenewLonger]).zip(first(&[Kind::IdempotencyKeys]));
-        all.extend(pair.map(|pair| Candidate { goal: index, kinds: vec![pair.0, pair.1], of_lint: None }));
-    }
+    let mut all: Vec<_> =
+        sets.into_iter().map(|kinds| Candidate { goal: index, kinds, of_lint: None }).collect();
     for fix in goal.document.remedies_of_findings(&scenario) {
         if (!goal.is_open_ended || goal.run.failure == Failure::Damage)
             && all.iter().all(|known| known.of_lint.as_ref() != Some(&fix))

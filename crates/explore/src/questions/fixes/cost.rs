@@ -7,10 +7,13 @@ use document::model::{
 };
 use kernel::Span;
 use scenario::facts::Belief;
-use scenario::{Run, report};
+use scenario::{Run, Simulation, report};
 
 use super::Cost;
-use super::runner::{Runner, Step};
+use crate::kit::runner::{Runner, Step, Work as Effort};
+
+/// Maximum steps of a run with a complete trace, which needs much memory.
+const RECORDED_MAX: u64 = 100_000;
 
 pub(super) fn without_faults(scenario: Scenario) -> Scenario {
     Scenario { fault: Vec::new(), ..scenario }
@@ -19,7 +22,7 @@ pub(super) fn without_faults(scenario: Scenario) -> Scenario {
 /// Returns `None` if the budget is spent.
 pub(super) fn cost(runner: &mut Runner, scenario: &dyn Fn() -> Option<Scenario>) -> Step<Option<Cost>> {
     let crash = runner.settle(&|| with_crash(scenario()?))?;
-    let renewals = runner.measure(&|| scenario().map(without_faults), renewal_rates)?;
+    let renewals = measure(runner, &|| scenario().map(without_faults), renewal_rates)?;
     Ok(renewals.map(|[average, while_held]| Cost {
         takeover: crash.map_or(Span::ZERO, |crash| crash.longest_idle),
         takes_over: crash.is_some_and(|crash| !crash.ends_idle && crash.programs_finished > 0),
@@ -28,12 +31,29 @@ pub(super) fn cost(runner: &mut Runner, scenario: &dyn Fn() -> Option<Scenario>)
     }))
 }
 
-/// Returns the renewals in a million seconds: of the run, and of the time from each grant to its last renewal.
+/// Returns numbers from the complete trace of a run, or of its beginning if it is long.
+pub(super) fn measure(
+    runner: &mut Runner,
+    scenario: &dyn Fn() -> Option<Scenario>,
+    of: fn(&Run) -> [u64; 2],
+) -> Step<Option<[u64; 2]>> {
+    runner.ask(&|| {
+        let mut simulation = Simulation::with_budget(&scenario()?, RECORDED_MAX);
+        simulation.advance(u64::MAX);
+        let effort = Effort::of_run(RECORDED_MAX - simulation.budget());
+        Some((of(&simulation.finish()), effort))
+    })
+}
+
+/// Returns the renewals in a million seconds: of the run, and of the holder that renews most often.
 fn renewal_rates(run: &Run) -> [u64; 2] {
-    let renewals = report::load(run).renewals as u64;
-    let renewed = |belief: &Belief| Some(belief.last_renewal()?.set.since(belief.from).as_micros());
-    let held: u64 = run.facts.beliefs.iter().filter_map(renewed).sum();
-    [run.end().as_micros(), held].map(|micros| renewals * 1_000_000_000_000 / micros.max(1))
+    let rate = |renewals: usize, time: u64| renewals as u64 * 1_000_000_000_000 / time.max(1);
+    let while_held = |belief: &Belief| {
+        let renewals = belief.stops.iter().filter(|stop| stop.put_off.is_none()).count().checked_sub(1)?;
+        Some(rate(renewals, belief.last_renewal()?.set.since(belief.from).as_micros()))
+    };
+    let most = run.facts.beliefs.iter().filter_map(while_held).max();
+    [rate(report::load(run).renewals, run.end().as_micros()), most.unwrap_or(0)]
 }
 
 /// Returns a scenario in which the first holder of the first lock crashes while the other workers wait.

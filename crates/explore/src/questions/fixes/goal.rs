@@ -3,12 +3,15 @@
 use document::model::{Fault, Scenario};
 use document::{Document, ValueChange};
 use kernel::Span;
-use scenario::{Data, Judged};
+use scenario::{Assessment, Data, Judged};
 
-use super::assumed::is_open_ended;
-use super::runner::{Runner, Step};
-use super::variations::{Range, noun, with_length};
-use super::{FailedRun, Failure, changed};
+use super::variations::{Range, with_length};
+use super::{Cost, FailedRun, Failure, Origin};
+use crate::Claim;
+use crate::kit::bisect::bisect;
+use crate::kit::runner::{Runner, Step, Work};
+use crate::kit::trial::{changed, scenario_with};
+use crate::wording::fixes::noun;
 
 /// The scenario without a fix.
 #[derive(Clone, Debug)]
@@ -18,18 +21,30 @@ pub(super) struct Subject {
     pub(super) ranges: Vec<Range>,
     /// True if the user has chosen the values to vary.
     pub(super) is_chosen: bool,
+    pub(super) at_duration: Option<Assessment>,
     pub(super) written: Option<Judged>,
     pub(super) without_faults: Option<Judged>,
+    pub(super) cost: Cost,
 }
 
 impl Subject {
     /// Returns the maximum number of runs for one range.
-    pub(super) const fn runs_per_range(&self, has_fix: bool) -> u64 {
-        match (self.is_chosen, has_fix) {
+    pub(super) const fn runs_per_range(&self, has_fix: bool) -> Work {
+        Work::runs(match (self.is_chosen, has_fix) {
             (true, _) => 1_000,
             (false, false) => 400,
             (false, true) => 100,
-        }
+        })
+    }
+
+    /// Returns true if the log gives only a lower bound for the length of a fault, or a cause that no duration repairs.
+    pub(super) fn is_open_ended(&self) -> bool {
+        let Self { scenario, .. } = self;
+        let is_open = |fault: &Fault| {
+            fault.enabled()
+                && scenario.assumed_length(fault.id()).is_some_and(|length| length.is_lower_bound())
+        };
+        scenario.fault.iter().any(is_open) || scenario.advice_of_log().is_some()
     }
 }
 
@@ -48,14 +63,19 @@ pub(super) struct Goal {
 }
 
 /// Returns the failures to repair, the most urgent one first. A lost lock next to damage is left out,
-/// because a paused holder should lose its lock.
+/// because a paused holder should lose its lock, and so is a failure that only a longer run has.
 pub(super) fn failures(subject: &Subject, written: &Judged) -> Vec<Failure> {
     let varies =
         |failure: &Failure| subject.ranges.iter().any(|range| !range.failing(*failure, 1).is_empty());
     let varied = Failure::ALL.into_iter().find(varies);
     match (Failure::of(written.assessment), varied) {
         (Some(Failure::Damage), _) => {
-            Failure::ALL[..3].iter().copied().filter(|failure| failure.is_in(written.assessment)).collect()
+            let is_shown = |failure: &Failure| {
+                failure.is_in(written.assessment) && subject.at_duration.is_some_and(|own| failure.is_in(own))
+            };
+            std::iter::once(Failure::Damage)
+                .chain(Failure::ALL[1..3].iter().copied().filter(is_shown))
+                .collect()
         }
         (Some(own), Some(Failure::Damage)) if subject.is_chosen => vec![Failure::Damage, own],
         (Some(own), Some(worse)) if worse < own => vec![own, worse],
@@ -73,12 +93,14 @@ pub(super) fn goal(runner: &mut Runner, subject: &Subject, failure: Failure) -> 
     let Some(document) = changed(&subject.document, &changes) else { return Ok(None) };
     let judged = if written.is_some() { written } else { runner.settle(&|| document.scenario().ok())? };
     let (Some(judged), Ok(scenario)) = (judged, document.scenario()) else { return Ok(None) };
-    let mut run = FailedRun { failure, condition, changes, judged, tolerated: None };
+    let (claim, is_open_ended) = (Claim::example(failure, changes.clone()), subject.is_open_ended());
+    let mut run =
+        FailedRun { failure, condition, changes, judged, tolerated: None, origin: Origin::Remains, claim };
     let mut decisive = None;
     for fault in scenario.fault.iter().filter(|fault| fault.enabled()) {
-        let Some(length) = fault.span() else { continue };
-        if let (Some(tolerated), _) = threshold(runner, &document, fault, failure, (Span::ZERO, length.0))? {
-            (run.tolerated, decisive) = (Some((noun(fault), tolerated)), Some(fault.clone()));
+        if let Some(tolerated) = tolerated(runner, &document, fault, failure)? {
+            (run.tolerated, decisive) =
+                ((!is_open_ended).then(|| (noun(fault), tolerated)), Some(fault.clone()));
             break;
         }
     }
@@ -92,42 +114,27 @@ pub(super) fn goal(runner: &mut Runner, subject: &Subject, failure: Failure) -> 
     let starts =
         |range: &Range| range.failing(failure, 5).into_iter().map(|step| range.changes(step)).collect();
     let other_starts = subject.ranges.iter().find(is_alike).map_or_else(Vec::new, starts);
-    let is_open_ended = is_open_ended(&scenario);
-    if is_open_ended {
-        run.tolerated = None;
-    }
     Ok(Some(Goal { run, document, fault: decisive, other_starts, is_open_ended }))
 }
 
-/// Longest length of a fault without a failure, and the shortest one with it, among those simulated.
-type Threshold = (Option<Span>, Option<(Span, Judged)>);
-
-/// Bisects the round lengths of a fault between one without a failure and one with it.
-pub(super) fn threshold(
+/// Returns the longest round length of a fault with which a run does not have its failure.
+fn tolerated(
     runner: &mut Runner,
     document: &Document,
     fault: &Fault,
     failure: Failure,
-    (mut good, mut bad): (Span, Span),
-) -> Step<Threshold> {
-    let unit = Span::from_millis(if bad > Span::from_secs(5) { 1_000 } else { 100 });
-    let mut found = (None, None);
-    for _ in 0..8 {
-        let middle = (good + bad).scaled(1, 2).rounded_up_to(unit);
-        if middle >= bad {
-            break;
-        }
-        match runner.settled(&|| changed(document, &[with_length(fault, middle)])?.scenario().ok())? {
-            Some(run) if failure.occurs_in(&run) => (bad, found.1) = (middle, Some((middle, run))),
-            Some(_) => (good, found.0) = (middle, Some(middle)),
-            None => break,
-        }
-    }
-    Ok(found)
+) -> Step<Option<Span>> {
+    let length = fault.span().unwrap_or_default().0;
+    let unit = Span::from_millis(if length > Span::from_secs(5) { 1_000 } else { 100 });
+    let first = bisect((1, length.rounded_up_to(unit).div_floor(unit)), None, &mut |units, open| {
+        let run = runner.settled(&|| scenario_with(document, &[with_length(fault, unit.times(units))]))?;
+        Ok(run.map_or((true, open), |run| (failure.occurs_in(&run), (units, units))))
+    })?;
+    Ok((first > 1).then(|| unit.times(first - 1)))
 }
 
 /// Returns the numbers that measure the damage of a run.
-pub(super) fn damage(run: &Judged) -> [u64; 4] {
+pub(crate) fn damage(run: &Judged) -> [u64; 4] {
     let verdict = run.verdict;
     match run.assessment.data {
         _ if !run.assessment.is_unsafe => [0; 4],
@@ -136,10 +143,14 @@ pub(super) fn damage(run: &Judged) -> [u64; 4] {
     }
 }
 
+pub(super) fn adds_damage(before: &Judged, after: &Judged) -> bool {
+    damage(after).iter().zip(damage(before)).any(|(after, before)| *after > before)
+}
+
 /// Returns true if a change adds no damage, and leaves no work undone that was done before.
 pub(super) fn is_no_worse(before: &Judged, after: &Judged) -> bool {
     let stalls = |run: &Judged| Failure::NoProgress.is_in(run.assessment);
-    damage(after).iter().zip(damage(before)).all(|(after, before)| *after <= before)
+    !adds_damage(before, after)
         && after.verdict.unfinished <= before.verdict.unfinished
         && (stalls(before) || !stalls(after))
         && (before.items_done == 0 || after.items_done > 0)
@@ -153,16 +164,20 @@ pub(super) fn works_as_before(before: &Judged, after: &Judged) -> bool {
         && (after.verdict.valid_rejected <= before.verdict.valid_rejected || before.assessment.is_unsafe)
 }
 
+/// Returns true if the work resumes clearly sooner.
+pub(super) fn is_shorter(before: &Judged, after: &Judged) -> bool {
+    !after.ends_idle && after.longest_idle.scaled(4, 3) + Span::from_secs(1) < before.longest_idle
+}
+
 /// Returns true if a run still has a failure, but clearly less of it.
 pub(super) fn reduces(failure: Failure, before: &Judged, after: &Judged) -> bool {
-    let is_shorter =
-        !after.ends_idle && after.longest_idle.scaled(4, 3) + Span::from_secs(1) < before.longest_idle;
     match failure {
         Failure::Damage => damage(after).iter().sum::<u64>() * 4 <= damage(before).iter().sum::<u64>() * 3,
         Failure::Stuck => {
-            is_shorter || (before.ends_idle && !after.ends_idle && after.longest_idle < before.longest_idle)
+            is_shorter(before, after)
+                || (before.ends_idle && !after.ends_idle && after.longest_idle < before.longest_idle)
         }
-        Failure::Lost => after.losses <= before.losses && (is_shorter || after.losses < before.losses),
+        Failure::Lost => after.losses < before.losses,
         Failure::NoProgress => false,
     }
 }

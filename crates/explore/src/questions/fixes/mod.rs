@@ -17,20 +17,18 @@
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 
-mod assumed;
 mod breaks;
 mod candidate;
 mod choice;
 mod cost;
-mod goal;
-mod order;
+pub(crate) mod goal;
+pub(crate) mod order;
 mod other_faults;
-mod runner;
 mod search;
-mod text;
 mod tuned;
 mod variations;
 
+use document::lint::Rule;
 use document::product::{Evidence, Snippet};
 use document::remedies::{Remedy, Sort};
 use document::{Document, Problem, ValueChange};
@@ -81,6 +79,20 @@ pub struct Fixes {
     /// True if a log gives only a lower bound for the length of a fault, or a cause that no duration repairs. Only
     /// remedies for damage that have no duration are then tried.
     pub is_open_ended: bool,
+    /// Duration of the scenario. The runs of the search continue until they have settled.
+    pub duration: Span,
+    /// Sign that the document itself causes the damage.
+    pub doubt: Option<Doubt>,
+}
+
+/// Reason to look at the document before its faults.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub enum Doubt {
+    /// A program does not read its progress, so that each holder repeats the work of the others.
+    StartsOver,
+    /// The scenario does damage without its faults.
+    NeedsNoFault,
 }
 
 /// Change of a document that repairs a failure.
@@ -118,20 +130,64 @@ pub struct Fix {
     /// Number of settled runs in which other faults were tried. 0 if the budget ended before they had shown
     /// anything.
     pub other_faults: u64,
+    /// Claims about the varied values.
+    pub claims: Vec<Claim>,
+    /// Error that `lint` reports with the fix, and not without it.
+    pub lint_error: Option<Rule>,
 }
 
 impl Fixes {
     /// Returns the claims about the failures and about each fix.
     pub fn claims(&self) -> Vec<Claim> {
-        let example = |run: &FailedRun| Claim::example(run.failure, run.changes.clone());
-        let mut claims: Vec<Claim> = self.failures.iter().map(example).collect();
+        let mut claims: Vec<Claim> = self.failures.iter().map(|run| run.claim.clone()).collect();
         for (fix, run) in self.fixes.iter().filter_map(|fix| Some((fix, self.failures.get(fix.repairs)?))) {
             let removes =
                 Claim::new(Scope::of(Varied::Nothing), Statement::Never(run.failure), Basis::Example);
             claims.extend(fix.removes.then(|| removes.about(&fix.changes).about(&run.changes)));
-            claims.extend(fix.still_breaks.iter().map(|run| example(run).about(&fix.changes)));
+            let limits = fix.still_breaks.iter().map(|run| &run.claim);
+            claims.extend(fix.claims.iter().chain(limits).map(|claim| claim.clone().about(&fix.changes)));
         }
         claims
+    }
+
+    /// Returns true if the search is over, and all of its runs settled without a failure.
+    pub fn needs_no_fix(&self) -> bool {
+        self.is_over
+            && self.before == 0.0
+            && self.at_duration.is_none()
+            && self.written.is_some_and(|run| {
+                run.assessment.unsettled.is_none() && Failure::of(run.assessment).is_none()
+            })
+            && self.shares.is_none_or(|shares| shares.unknown == 0.0 && shares.failures == [0.0; 4])
+    }
+
+    /// Returns true if a fix removes its failure from all varied runs, also with a longer fault, and none of
+    /// them has damage or a new failure. A fix for damage must also leave no store that checks nothing.
+    pub fn is_complete(&self, fix: &Fix) -> bool {
+        let Some(run) = self.failures.get(fix.repairs) else { return false };
+        let is_gap = |run: &FailedRun| {
+            run.origin == Origin::New || matches!(run.claim.scope.varied, Varied::OwnFault { .. })
+        };
+        self.is_over
+            && fix.removes
+            && !(fix.has_unchecked_store && run.failure == Failure::Damage)
+            && fix.harm == 0.0
+            && !fix.still_breaks.iter().any(is_gap)
+            && self.new_failure(fix).is_none()
+            && fix.shares.map_or(self.shares.is_none(), |shares| shares.is_free_of(run.failure))
+    }
+
+    /// Returns the worst failure that a fix adds to the repaired run, or makes clearly more frequent in the varied ones. A
+    /// lost lock does not count, because it can be the price of a safe takeover.
+    pub(crate) fn new_failure(&self, fix: &Fix) -> Option<Failure> {
+        let before = &self.failures.get(fix.repairs)?.judged;
+        let grows = |failure| {
+            self.shares.zip(fix.shares).is_some_and(|(was, now)| now.of(failure) > was.of(failure) + NOISE)
+        };
+        let is_new = |failure: &Failure| {
+            grows(*failure) || (failure.occurs_in(&fix.after) && !failure.occurs_in(before))
+        };
+        Failure::ALL[..3].iter().copied().find(is_new)
     }
 }
 
@@ -152,6 +208,12 @@ impl Fix {
     /// Returns the highest effort among the remedies.
     pub fn sort(&self) -> Sort {
         self.remedies.iter().map(|remedy| remedy.sort).max().unwrap_or(Sort::CodeChange)
+    }
+
+    /// Returns true if an operator acts after the crash. The fault that stands for this has a fixed time, so it
+    /// does not fit runs with other faults.
+    pub(crate) fn needs_operator(&self) -> bool {
+        self.sort() == Sort::Operation
     }
 }
 
@@ -179,7 +241,32 @@ pub struct FailedRun {
     pub judged: Judged,
     /// Name of a fault, and a shorter length with which this run does not have the failure.
     pub tolerated: Option<(String, Span)>,
+    pub origin: Origin,
+    /// Claim whose witness this run is: the limit of a fault, or an example.
+    pub claim: Claim,
 }
+
+/// Reason for which a run fails.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub enum Origin {
+    /// The fix creates the failure.
+    New,
+    /// The scenario has the failure without a fix, too.
+    Remains,
+    /// A worker gets no answer in time, and sends its own write again.
+    RepeatedWrite,
+}
+
+impl FailedRun {
+    /// Returns the size of the fault in this run, if the claim is about one.
+    pub(crate) fn size(&self) -> Option<Span> {
+        self.claim.witness_size()
+    }
+}
+
+/// Difference between two shares that can be an error of the sampling.
+const NOISE: f64 = 0.05;
 
 /// Outcomes of the examined values, as shares from 0 to 1.
 #[derive(Clone, Copy, PartialEq, Debug)]
@@ -199,18 +286,14 @@ impl Shares {
     }
 
     /// Returns true if all runs have settled, and none has a failure or one that hides it.
-    fn is_free_of(&self, failure: Failure) -> bool {
+    pub(crate) fn is_free_of(&self, failure: Failure) -> bool {
         let counts = |other: &Failure| *other == failure || failure.is_hidden_by(*other);
         self.unknown == 0.0 && Failure::ALL.into_iter().filter(counts).all(|other| self.of(other) == 0.0)
     }
-}
 
-fn change(path: String, span: Span) -> ValueChange {
-    ValueChange { path, value: document::Dur(span).to_string() }
-}
-
-fn changed(document: &Document, changes: &[ValueChange]) -> Option<Document> {
-    let mut document = document.clone();
-    changes.iter().try_for_each(|change| document.set(&change.path, &change.value)).ok()?;
-    Some(document)
+    /// Returns true if the worst failure whose share clearly differs has become more frequent.
+    fn is_worse_than(&self, before: &Self) -> bool {
+        let growth = Failure::ALL.map(|failure| self.of(failure) - before.of(failure));
+        growth.into_iter().find(|growth| growth.abs() > NOISE).is_some_and(|growth| growth > 0.0)
+    }
 }

@@ -1,22 +1,23 @@
 //! The rounds of a search for fixes, and their budgets.
 
-use std::fmt;
 use std::panic::RefUnwindSafe;
 use std::sync::Arc;
 
+use document::lint::Rule;
 use document::model::Store;
 use document::product::Evidence;
 use document::{Document, Problems};
-use scenario::Judged;
+use scenario::{Assessment, Judged, Simulation};
 
-use super::assumed;
 use super::breaks::Fixed;
-use super::candidate::{Candidate, Tried, try_out};
+use super::candidate::{Attempt, Candidate, Tried};
 use super::cost::{cost, without_faults};
 use super::goal::{Goal, Subject, failures, goal};
-use super::runner::{OVERHEAD, Runner, Step};
-use super::variations::{Range, described, harm, shares};
-use super::{Cost, Failure, Fix, Fixes, choice, order};
+use super::order::FIRST;
+use super::variations::{Range, described, harm, shares, varied};
+use super::{Cost, Doubt, Failure, Fix, Fixes, choice, order};
+use crate::kit::runner::{OVERHEAD, Runner, Step, Task, Work};
+use crate::wording::assumed;
 use crate::{Search, Strip, Vary};
 
 /// Search for [`Fixes`], which can be interrupted at any time.
@@ -27,7 +28,7 @@ use crate::{Search, Strip, Vary};
 pub struct FixSearch {
     subject: Arc<Subject>,
     round: Round,
-    parts: Vec<Part>,
+    parts: Vec<Task<Option<Output>>>,
     goals: Vec<Arc<Goal>>,
     untried: Vec<Candidate>,
     tried: Vec<Tried>,
@@ -47,46 +48,24 @@ enum Round {
     Goals,
     /// Tries sets of this number of remedies.
     Remedies(usize),
+    /// Varies the faults with each fix.
+    Shares,
     /// Looks for the limits of the fixes.
     Limits,
     Over,
 }
 
-type Task = dyn Fn(&mut Runner) -> Step<Output> + Send + Sync + RefUnwindSafe;
+type Part = dyn Fn(&mut Runner) -> Step<Output> + Send + Sync + RefUnwindSafe;
 
-#[derive(Clone)]
-struct Part {
-    task: Arc<Task>,
-    runner: Runner,
-    output: Option<Output>,
-}
-
-#[derive(Clone)]
+#[derive(Clone, Debug)]
 enum Output {
-    AtDuration(Option<Failure>),
-    Written(Option<Box<Judged>>),
-    WithoutFaults(Option<Box<Judged>>),
-    Cost(Option<Cost>),
+    /// Runs at the duration, as written and without faults, and the cost.
+    Written(Option<Assessment>, Box<[Option<Judged>; 2]>, Option<Cost>),
     Strip(usize, Option<Arc<Strip>>),
     Goal(Option<Arc<Goal>>),
     Tried(Box<Tried>),
+    Varied(usize, Box<Fix>),
     Fix(usize, Box<Fix>),
-}
-
-impl fmt::Debug for Part {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.runner.fmt(f)
-    }
-}
-
-impl Search for Part {
-    fn advance(&mut self, runs: u64) -> bool {
-        let end = self.runner.runs.saturating_add(runs);
-        while self.output.is_none() && self.runner.runs < end {
-            self.output = self.runner.resume().and_then(|()| (self.task)(&mut self.runner)).ok();
-        }
-        self.output.is_some()
-    }
 }
 
 impl FixSearch {
@@ -118,8 +97,17 @@ impl FixSearch {
         let ranges = vary
             .map_or_else(|| Range::of_faults(&scenario), |vary| Range::of_choice(document, &scenario, vary));
         let (document, is_chosen) = (document.clone(), vary.is_some());
-        let subject =
-            Arc::new(Subject { document, scenario, ranges, is_chosen, written: None, without_faults: None });
+        let (at_duration, written, without_faults, cost) = Default::default();
+        let subject = Arc::new(Subject {
+            document,
+            scenario,
+            ranges,
+            is_chosen,
+            at_duration,
+            written,
+            without_faults,
+            cost,
+        });
         let (parts, goals, untried, tried, found) = Default::default();
         Ok(Self { subject, round: Round::New, parts, goals, untried, tried, found, budget: Self::STEPS_MAX })
     }
@@ -143,27 +131,24 @@ impl FixSearch {
     /// Returns the unfinished parts of the current round, which can run in any order and on any thread.
     /// Returns none if the search is over.
     pub fn parts(&mut self) -> Vec<&mut dyn Search> {
-        while self.round != Round::Over && self.parts.iter().all(|part| part.output.is_some()) {
+        while self.round != Round::Over && self.parts.iter().all(|part| part.is_over) {
             self.collect();
             self.start_round();
         }
-        self.parts
-            .iter_mut()
-            .filter(|part| part.output.is_none())
-            .map(|part| part as &mut dyn Search)
-            .collect()
+        self.parts.iter_mut().filter(|part| !part.is_over).map(|part| part as &mut dyn Search).collect()
     }
 
     /// Returns the finished part of the search, from 0 to 1.
     pub fn progress(&self) -> f64 {
-        let done = self.parts.iter().filter(|part| part.output.is_some()).count() as f64
-            / self.parts.len().max(1) as f64;
+        let done =
+            self.parts.iter().filter(|part| part.is_over).count() as f64 / self.parts.len().max(1) as f64;
         match self.round {
             Round::New | Round::Written => 0.0,
             Round::Varied => 0.05 + done / 10.0,
             Round::Goals => 0.2,
             Round::Remedies(size) => 0.15 + size as f64 / 10.0,
-            Round::Limits => 0.5 + done / 2.0,
+            Round::Shares => 0.5,
+            Round::Limits => 0.6 + done * 0.4,
             Round::Over => 1.0,
         }
     }
@@ -192,10 +177,17 @@ impl FixSearch {
         };
         let unrepaired: Vec<usize> = (0..goals.len()).filter(|goal| !is_repaired(goal)).collect();
         let first = unrepaired.first().copied().unwrap_or(0);
-        let is_single = |Tried { candidate, .. }: &Tried| {
-            candidate.goal == first && candidate.kinds.len() == 1 && candidate.of_lint.is_none()
+        let is_single = |Tried { candidate, fix, .. }: &Tried| {
+            fix.is_none()
+                && candidate.goal == first
+                && candidate.kinds.len() == 1
+                && candidate.of_lint.is_none()
         };
         Fixes {
+            at_duration: subject.at_duration.and_then(Failure::of),
+            cost: subject.cost,
+            duration: subject.scenario.duration.0,
+            doubt: doubt(&subject),
             before: subject.written.map_or(0.0, |written| harm(shares, &written)),
             written: subject.written,
             failures: goals.iter().map(|goal| goal.run.clone()).collect(),
@@ -212,7 +204,7 @@ impl FixSearch {
             is_over: self.round == Round::Over,
             evidence: Evidence::of(&subject.scenario),
             assumed: assumed::sentences(&subject.scenario),
-            is_open_ended: assumed::is_open_ended(&subject.scenario),
+            is_open_ended: subject.is_open_ended(),
             ..found
         }
     }
@@ -220,28 +212,39 @@ impl FixSearch {
     /// Takes over the results of the parts.
     fn collect(&mut self) {
         let parts = std::mem::take(&mut self.parts).into_iter();
-        let results: Vec<_> = parts.map(|part| (part.runner, part.output)).collect();
+        let results: Vec<_> = parts.map(|part| (part.runner, part.found)).collect();
         let subject = Arc::make_mut(&mut self.subject);
         for (runner, output) in results {
-            self.found.runs += runner.runs;
-            self.found.steps += runner.steps;
+            self.found.runs += runner.spent.runs;
+            self.found.steps += runner.spent.steps;
             self.found.is_cut_short |= runner.is_cut_short && matches!(self.round, Round::Remedies(_));
             match output {
-                Some(Output::AtDuration(failure)) => self.found.at_duration = failure,
-                Some(Output::Written(run)) => subject.written = run.map(|run| *run),
-                Some(Output::WithoutFaults(run)) => subject.without_faults = run.map(|run| *run),
-                Some(Output::Cost(cost)) => self.found.cost = cost.unwrap_or_default(),
+                Some(Output::Written(at_duration, runs, cost)) => {
+                    (subject.at_duration, subject.cost) = (at_duration, cost.unwrap_or_default());
+                    [subject.written, subject.without_faults] = *runs;
+                }
                 Some(Output::Strip(index, strip)) => subject.ranges[index].before = strip,
                 Some(Output::Goal(goal)) => self.goals.extend(goal),
                 Some(Output::Tried(tried)) => self.tried.push(*tried),
+                Some(Output::Varied(index, fix)) => {
+                    let before =
+                        shares(&subject.ranges.iter().map(|range| range.before.clone()).collect::<Vec<_>>());
+                    let is_worse =
+                        fix.shares.zip(before).is_some_and(|(after, before)| after.is_worse_than(&before));
+                    (self.tried[index].fix, self.tried[index].is_varied) =
+                        ((!is_worse).then_some(*fix), true);
+                }
                 Some(Output::Fix(index, fix)) => self.found.fixes[index] = *fix,
                 None => {}
             }
         }
     }
 
-    fn rank(&mut self) {
-        self.found.fixes = order::ranked(&self.subject, &self.goals, &self.tried);
+    /// Lists the fixes to offer, and returns the indices of their candidates.
+    fn rank(&mut self) -> Vec<usize> {
+        let ranked = order::ranked(&self.goals, &self.tried);
+        self.found.fixes = ranked.iter().filter_map(|index| self.tried[*index].fix.clone()).collect();
+        ranked
     }
 
     /// Returns the steps of a typical run.
@@ -255,9 +258,13 @@ impl FixSearch {
         (self.budget / 100 * percent).saturating_sub(self.found.steps)
     }
 
-    fn add(&mut self, budget: u64, task: Arc<Task>) {
-        let runner = Runner::new(budget, self.run_steps().saturating_mul(20).max(400_000));
-        self.parts.push(Part { task, runner, output: None });
+    fn add(&mut self, budget: u64, part: Arc<Part>) {
+        let body = move |runner: &mut Runner, output: &mut Option<Output>| {
+            part(runner).map(|done| *output = Some(done))
+        };
+        let mut task = Task::new(Work::steps(budget), None, Arc::new(body));
+        task.runner.run_max = self.run_steps().saturating_mul(20).clamp(400_000, Simulation::STEPS_MAX);
+        self.parts.push(task);
     }
 
     fn start_round(&mut self) {
@@ -268,27 +275,20 @@ impl FixSearch {
             Round::Goals => self.plan(1),
             Round::Remedies(size) if !self.untried.is_empty() => self.try_remedies(size),
             Round::Remedies(size @ (1 | 2)) => self.plan(size + 1),
-            Round::Remedies(_) => self.examine_fixes(),
+            Round::Remedies(_) | Round::Shares => self.examine_fixes(),
             Round::Limits | Round::Over => Round::Over,
         };
     }
 
     fn run_as_written(&mut self) -> Round {
-        let tasks: [fn(&mut Runner, &Subject) -> Step<Output>; 4] = [
-            |runner, subject| Ok(Output::AtDuration(runner.judge(&subject.scenario)?.and_then(Failure::of))),
-            |runner, subject| {
-                Ok(Output::Written(runner.settle(&|| Some(subject.scenario.clone()))?.map(Box::new)))
-            },
-            |runner, subject| {
-                let run = runner.settle(&|| Some(without_faults(subject.scenario.clone())))?;
-                Ok(Output::WithoutFaults(run.map(Box::new)))
-            },
-            |runner, subject| Ok(Output::Cost(cost(runner, &|| Some(subject.scenario.clone()))?)),
-        ];
-        for task in tasks {
-            let subject = self.subject.clone();
-            self.add(self.budget / 4, Arc::new(move |runner| task(runner, &subject)));
-        }
+        let subject = self.subject.clone();
+        let part = move |runner: &mut Runner| {
+            let scenario = || Some(subject.scenario.clone());
+            let at_duration = runner.judge(&scenario)?.map(|run| run.assessment);
+            let runs = [runner.settle(&scenario)?, runner.settle(&|| scenario().map(without_faults))?];
+            Ok(Output::Written(at_duration, Box::new(runs), cost(runner, &scenario)?))
+        };
+        self.add(u64::MAX, Arc::new(part));
         Round::Written
     }
 
@@ -296,12 +296,14 @@ impl FixSearch {
     fn vary(&mut self, first: usize) -> Round {
         let count = self.subject.ranges.len();
         // Other runs would stop at the same limit of steps.
-        if self.subject.written.is_some_and(|run| run.steps < scenario::Simulation::STEPS_MAX) {
+        if self.subject.written.is_some_and(|run| run.steps < Simulation::STEPS_MAX) {
             for index in first..count {
                 let subject = self.subject.clone();
                 let task = move |runner: &mut Runner| {
-                    let search = || Some((subject.ranges[index].search(&subject.document)?, Vec::new()));
-                    Ok(Output::Strip(index, runner.strip(&search, subject.runs_per_range(false), 1)?))
+                    let search = || subject.ranges[index].search(&subject.document);
+                    let strip = runner
+                        .within(subject.runs_per_range(false), |runner| runner.strip(&search, |_| false))?;
+                    Ok(Output::Strip(index, strip))
                 };
                 self.add(self.left(if first == 0 { 15 } else { 30 }) / count as u64, Arc::new(task));
             }
@@ -354,7 +356,8 @@ impl FixSearch {
             let (subject, goal) = (self.subject.clone(), self.goals[candidate.goal].clone());
             let durations = candidate.durations(&subject, &goal);
             let task = move |runner: &mut Runner| {
-                Ok(Output::Tried(Box::new(try_out(runner, &subject, &goal, &candidate, &durations)?)))
+                let attempt = Attempt { subject: &subject, goal: &goal, candidate: &candidate };
+                Ok(Output::Tried(Box::new(attempt.run(runner, &durations)?)))
             };
             // One candidate must leave something for those that wait.
             self.add(left.div_ceil(count + u64::from(!self.untried.is_empty())), Arc::new(task));
@@ -362,18 +365,38 @@ impl FixSearch {
         Round::Remedies(size)
     }
 
+    /// Varies the faults with each listed fix. One that makes those runs worse is dropped, so that another one moves up.
+    /// Then looks for the limits of the final ones.
     fn examine_fixes(&mut self) -> Round {
-        self.rank();
-        let count = self.found.fixes.len();
-        for index in 0..count {
-            let fix = &self.found.fixes[index];
+        let ranked = self.rank();
+        let (count, is_final) =
+            (ranked.len() as u64, ranked.iter().all(|index| self.tried[*index].is_varied));
+        for (place, (index, fix)) in ranked.into_iter().zip(self.found.fixes.clone()).enumerate() {
             let (subject, goal) = (self.subject.clone(), self.goals[fix.repairs].clone());
-            let Some(fixed) = Fixed::new(&subject, &goal, fix) else { continue };
-            let task = move |runner: &mut Runner| {
-                Ok(Output::Fix(index, Box::new(fixed.examine(runner, &subject, &goal)?)))
-            };
-            self.add((self.left(100) / count as u64).min(self.budget / 8), Arc::new(task));
+            let budget = (self.left(100) / count).min(self.budget / 8);
+            if !self.tried[index].is_varied {
+                let part = move |runner: &mut Runner| {
+                    Ok(Output::Varied(index, Box::new(varied(runner, &subject, goal.run.failure, &fix)?)))
+                };
+                self.add(budget / 2, Arc::new(part));
+            } else if is_final
+                && let effort = Work::runs(if place < FIRST || subject.is_chosen { 1_000 } else { 100 })
+                && let Some(fixed) = Fixed::new(&subject, &goal, &fix, effort)
+            {
+                let part = move |runner: &mut Runner| {
+                    Ok(Output::Fix(place, Box::new(fixed.examine(runner, &subject, &goal)?)))
+                };
+                self.add(budget, Arc::new(part));
+            }
         }
-        Round::Limits
+        if is_final { Round::Limits } else { Round::Shares }
     }
+}
+
+fn doubt(Subject { document, scenario, written, without_faults, .. }: &Subject) -> Option<Doubt> {
+    let repeats = written.is_some_and(|run| run.verdict.duplicates > 0);
+    if repeats && document.lint(scenario).iter().any(|finding| finding.rule == Rule::StartsOver) {
+        return Some(Doubt::StartsOver);
+    }
+    without_faults.filter(|calm| calm.assessment.is_unsafe).map(|_| Doubt::NeedsNoFault)
 }

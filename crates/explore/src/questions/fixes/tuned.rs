@@ -6,9 +6,9 @@ use kernel::Span;
 
 use super::candidate::Candidate;
 use super::goal::Goal;
-use super::runner::{Runner, Step};
-use super::{Failure, changed};
-use crate::{Figure, Goals, Settings, settings_for};
+use crate::kit::runner::{Runner, Step, Work};
+use crate::kit::trial::changed;
+use crate::{Failure, Figure, Goals, Settings, settings_for};
 
 /// Returns the durations to try for a candidate. If it is meant to survive a fault, they begin with the
 /// shortest one that does so in every phase.
@@ -30,14 +30,18 @@ pub(super) fn durations(
         _ => None,
     };
     let (Some(is_deadline), Some(fault)) = (is_deadline, &goal.fault) else { return Ok(round.to_vec()) };
-    let tuned = runner.duration(&|| {
-        let now =
-            survival_setting(&Settings::of(&goal.document).ok()?).filter(|(kind, _)| *kind == is_deadline)?.1;
-        let goals =
-            Goals { survive: vec![survival(&goal.document.scenario().ok()?, fault)?], takeover: None };
-        let tuned = changed(&goal.document, &settings_for(&goal.document, &goals)?)?;
-        Some(survival_setting(&Settings::of(&tuned).ok()?)?.1).filter(|tuned| *tuned > now)
-    })?;
+    let tuned = runner
+        .ask(&|| {
+            let now = survival_setting(&Settings::of(&goal.document).ok()?)
+                .filter(|(kind, _)| *kind == is_deadline)?
+                .1;
+            let goals =
+                Goals { survive: vec![survival(&goal.document.scenario().ok()?, fault)?], takeover: None };
+            let tuned = changed(&goal.document, &settings_for(&goal.document, &goals)?)?;
+            let tuned = survival_setting(&Settings::of(&tuned).ok()?)?.1;
+            Some((Some(tuned).filter(|tuned| *tuned > now), Work::of_run(0)))
+        })?
+        .flatten();
     let longer = round.iter().copied().filter(|duration| tuned.is_none() || *duration > tuned);
     Ok(tuned.map(Some).into_iter().chain(longer).collect())
 }

@@ -2,17 +2,19 @@
 
 use std::sync::Arc;
 
-use document::fault_text::FaultDetails;
 use document::model::{At, Fault, Scenario};
 use document::text::{join_words, length};
 use document::{Document, ValueChange};
 use kernel::Span;
 
-use super::other_faults::beyond_takeover;
-use super::{Failure, Shares, change, changed};
+use super::goal::Subject;
+use super::other_faults::beyond;
+use super::{Failure, Fix, Shares};
+use crate::kit::runner::{Runner, Step, Work};
 use crate::kit::timed_fault::{TimedFault, span};
-use crate::kit::trial::is_unsafe;
-use crate::{Interval, Outcome, Strip, StripSearch, Vary};
+use crate::kit::trial::{change, changed};
+use crate::wording::fixes::noun;
+use crate::{Basis, Claim, Extent, Interval, Outcome, Scope, Statement, Strip, StripSearch, Varied, Vary};
 
 /// Number of faults whose starts vary if the user has chosen none.
 const FAULTS_MAX: usize = 4;
@@ -29,13 +31,8 @@ pub(super) struct Range {
     pub(super) before: Option<Arc<Strip>>,
 }
 
-/// Returns the name of a fault: "A's pause".
-pub(super) fn noun(fault: &Fault) -> String {
-    FaultDetails::of(fault).fill(fault.kind().text().noun)
-}
-
 pub(super) fn with_length(fault: &Fault, length: Span) -> ValueChange {
-    change(format!("fault.{}.for", fault.id()), length)
+    change(&format!("fault.{}.for", fault.id()), length)
 }
 
 fn start_of(fault: &Fault) -> String {
@@ -87,7 +84,7 @@ impl Range {
 
     /// Returns the same starts with a fault that outlasts a takeover, if it is a shorter pause or partition.
     pub(super) fn lengthened(&self, scenario: &Scenario) -> Option<Self> {
-        let (fault, long) = (self.fault.as_ref()?, beyond_takeover(scenario));
+        let (fault, long) = (self.fault.as_ref()?, beyond(scenario, scenario.longest_lease()));
         let is_short = matches!(fault, Fault::Pause(_) | Fault::Partition(_)) && fault.span()?.0 < long;
         is_short.then(|| Self { length: Some(long), before: None, ..self.clone() })
     }
@@ -102,7 +99,15 @@ impl Range {
 
     /// Returns the changes of the document for one value.
     pub(super) fn changes(&self, step: u64) -> Vec<ValueChange> {
-        self.length_change().into_iter().chain([change(self.vary.path.clone(), span(step))]).collect()
+        self.length_change().into_iter().chain([change(&self.vary.path, span(step))]).collect()
+    }
+
+    /// Returns the claim that no value of a strip has a failure.
+    pub(super) fn claim(&self, strip: &Strip, failure: Failure) -> Claim {
+        let sizes = Some((Extent::Time(self.vary.from), Extent::Time(self.vary.to)));
+        let scope = Scope { sizes, ..Scope::of(Varied::Duration(self.vary.path.clone())) };
+        Claim::new(scope, Statement::Never(failure), Basis::of(strip.proven() == 1.0, strip.runs))
+            .about(self.length_change().as_slice())
     }
 
     /// Describes one value: "A's pause starts at 4 s".
@@ -154,17 +159,39 @@ pub(super) fn shares(strips: &[Option<Arc<Strip>>]) -> Option<Shares> {
     let share = |counts: &dyn Fn(&Interval) -> bool| {
         known.iter().map(|strip| strip.share_of(counts) / examined(strip)).sum::<f64>() / known.len() as f64
     };
-    let is_harmful = |interval: &Interval| is_unsafe(interval.outcome, interval.assessment);
     (!known.is_empty()).then(|| Shares {
-        harm: share(&is_harmful),
+        harm: share(&Interval::violates_safety),
         failures: Failure::ALL.map(|failure| share(&|interval| has(interval, failure))),
-        unknown: share(&|interval| interval.unsettled().is_some() && !is_harmful(interval)),
+        unknown: share(&|interval| interval.unsettled().is_some() && !interval.violates_safety()),
         proven: strips.iter().all(|strip| strip.as_ref().is_some_and(|strip| strip.proven() == 1.0)),
     })
 }
 
 /// Returns the share of harmful values, or 1 if only the run as written does harm.
 pub(super) fn harm(shares: Option<Shares>, written: &scenario::Judged) -> f64 {
-    let is_harmful = is_unsafe(Outcome::of_settled(written), Some(written.assessment));
+    let is_harmful = written.assessment.is_unsafe || Outcome::of_settled(written) == Outcome::Harm;
     shares.map(|shares| shares.harm).filter(|harm| *harm > 0.0).unwrap_or(f64::from(u8::from(is_harmful)))
+}
+
+/// Returns a fix with its outcome for the varied values.
+pub(super) fn varied(runner: &mut Runner, subject: &Subject, failure: Failure, fix: &Fix) -> Step<Fix> {
+    let mut strips = Vec::new();
+    for (index, range) in subject.ranges.iter().enumerate() {
+        let is_replaced =
+            fix.needs_operator() || fix.changes.iter().any(|change| change.path == range.vary.path);
+        let search = || {
+            let search = range.search(&changed(&subject.document, &fix.changes)?).filter(|_| !is_replaced)?;
+            Some(search.beginning_with(range.failing(failure, 12)))
+        };
+        let most = Work {
+            steps: runner.share((subject.ranges.len() - index) as u64).steps,
+            ..subject.runs_per_range(true)
+        };
+        strips.push(runner.within(most, |runner| runner.strip(&search, |_| false))?);
+    }
+    let Some(shares) = shares(&strips) else { return Ok(fix.clone()) };
+    let examined = subject.ranges.iter().zip(&strips).filter(|_| shares.is_free_of(failure));
+    let claims = examined.filter_map(|(range, strip)| Some(range.claim(strip.as_ref()?, failure))).collect();
+    let harm = if shares.harm > 0.0 { shares.harm } else { fix.harm };
+    Ok(Fix { shares: Some(shares), proven: shares.proven, harm, claims, ..fix.clone() })
 }

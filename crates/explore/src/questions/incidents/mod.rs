@@ -16,7 +16,6 @@
 //! ```
 
 mod lengths;
-mod notes;
 mod search;
 
 use std::fmt;
@@ -41,7 +40,7 @@ pub struct Exposure {
 
 impl Exposure {
     /// Returns the faults per year and worker that start within some time of each run.
-    fn per_year(&self, by_length: &[(Span, Span)]) -> f64 {
+    pub(crate) fn per_year(&self, by_length: &[(Span, Span)]) -> f64 {
         const SECONDS_PER_DAY: f64 = 86_400.0;
         const DAYS_PER_YEAR: f64 = 365.25;
         let seconds = self.lengths.mean_seconds(by_length);
@@ -95,7 +94,7 @@ impl HarmfulTime {
         lengths.mean_seconds(&self.by_length)
     }
 
-    fn covers(&self, lengths: &FaultLengths) -> bool {
+    pub(crate) fn covers(&self, lengths: &FaultLengths) -> bool {
         lengths.ranges.iter().all(|range| self.lengths.0 <= range.from && range.to <= self.lengths.1)
     }
 }
@@ -167,7 +166,7 @@ impl fmt::Display for Incidents {
 }
 
 /// Describes a frequency: "once in 390 years", "5 times a day".
-fn frequency(per_year: f64) -> String {
+pub(crate) fn frequency(per_year: f64) -> String {
     const DAYS: f64 = 365.25;
     let rounded = |number: f64| count(two_digits(number));
     match per_year {

@@ -5,7 +5,6 @@ use kernel::{STEP_MICROS, Span};
 
 use super::HarmfulTime;
 use crate::kit::timed_fault::{TimedFault, span};
-use crate::kit::trial::outcome;
 use crate::{FaultLengths, Interval, LongestSafeSearch, Outcome, STEPS_MAX, Search, StripSearch, Vary};
 
 /// Search for the [`HarmfulTime`] of a fault, which can be interrupted at any time.
@@ -93,7 +92,7 @@ impl HarmfulTimeSearch {
             left: count,
             budget: STEPS_MAX / count,
             has_store: !document.scenario()?.store.is_empty(),
-            is_harmful_anyway: outcome(&fault.without()?)? == Outcome::Harm,
+            is_harmful_anyway: Outcome::of_settled(&fault.run_without()?) == Outcome::Harm,
             fault,
         })
     }
@@ -171,7 +170,7 @@ impl HarmfulTimeSearch {
 
     /// Returns a length between the two whose interpolation can be wrong by the most, if that matters.
     fn most_doubtful(&self, lengths: &FaultLengths) -> Option<Span> {
-        let times = self.times(if self.has_store { is_harm } else { is_unsafe });
+        let times = self.times(if self.has_store { is_harm } else { Interval::is_unsafe });
         let mut most = (lengths.mean_seconds(&times) * Self::TOLERANCE, None);
         for (&(from, first), &(to, second)) in times.iter().zip(times.iter().skip(1)) {
             let seconds = first.as_micros().abs_diff(second.as_micros()) as f64 / 1e6;
@@ -244,17 +243,13 @@ impl HarmfulTimeSearch {
             unknown,
             is_sampled: occurs(|interval| !interval.proven && interval.outcome != Outcome::Unknown),
             is_harmful_anyway: self.is_harmful_anyway,
-            concurrent: (!self.has_store).then(|| self.times(is_unsafe)),
+            concurrent: (!self.has_store).then(|| self.times(Interval::is_unsafe)),
         }
     }
 }
 
 fn is_harm(interval: &Interval) -> bool {
     interval.outcome == Outcome::Harm
-}
-
-fn is_unsafe(interval: &Interval) -> bool {
-    interval.assessment.is_some_and(|assessment| assessment.is_unsafe)
 }
 
 /// Returns a whole number of steps between two lengths. If they are far apart, it is near the shorter

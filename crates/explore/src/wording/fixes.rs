@@ -1,13 +1,69 @@
-//! Fixes in words.
+//! Fixes in words, with all details.
 
+use document::fault_text::FaultDetails;
+use document::model::{Fault, Scenario};
 use document::remedies::{Remedy, RemedyKind};
 use document::text::{capitalised, count, join_words, length, rounded_length};
-use kernel::Span;
+use kernel::{SimTime, Span};
 use scenario::{Data, Judged};
 
-use super::goal::damage;
-use super::{Cost, FailedRun, Failure, Fix, Fixes};
-use crate::wording::strips::percent;
+use super::strips::percent;
+use crate::questions::fixes::goal::damage;
+use crate::{AddedFault, Basis, Claim, Cost, Doubt, FailedRun, Failure, Fix, Fixes, Origin, Varied};
+
+/// Returns the name of a fault: "A's pause".
+pub(crate) fn noun(fault: &Fault) -> String {
+    FaultDetails::of(fault).fill(fault.kind().text().noun)
+}
+
+/// Joins one text of each remedy: "a fence, and a counter".
+pub(super) fn joined(remedies: &[Remedy], text: fn(&Remedy) -> &str) -> String {
+    match remedies.iter().map(text).collect::<Vec<_>>().as_slice() {
+        [others @ .., last] if !others.is_empty() => format!("{}, and {last}", others.join(", ")),
+        one => one.concat(),
+    }
+}
+
+pub(crate) fn phrase(remedies: &[Remedy]) -> String {
+    joined(remedies, |remedy| &remedy.phrase)
+}
+
+pub(crate) fn name(remedies: &[Remedy]) -> String {
+    if remedies[0].kind == RemedyKind::Etcd { phrase(remedies) } else { capitalised(&phrase(remedies)) }
+}
+
+/// Returns the fault in the witness of a claim as a clause. Only a size that was searched for reads as a limit.
+pub(crate) fn condition(claim: &Claim, scenario: &Scenario, is_combined: bool) -> String {
+    let size = claim.witness_size().unwrap_or_default();
+    let (text, example) = (length(size), if claim.basis == Basis::Example { ", for example" } else { "" });
+    match &claim.scope.varied {
+        Varied::OwnFault { id, .. } => {
+            let Some(fault) = scenario.fault.iter().find(|fault| fault.id() == id) else {
+                return String::new();
+            };
+            match claim.basis {
+                _ if fault.span().is_some_and(|own| size <= own.0) => {
+                    format!("{} has another start{example}, even at {text}", noun(fault))
+                }
+                Basis::Example => format!("{} is longer, for example {text}", noun(fault)),
+                _ => format!("{} lasts {text}", noun(fault)),
+            }
+        }
+        Varied::Added(AddedFault::Restart) => {
+            format!("the lock service restarts{}", if is_combined { " as well" } else { "" })
+        }
+        Varied::Added(AddedFault::ClockJump) => {
+            format!("the lock service's time jumps ahead{example} by {text}")
+        }
+        Varied::Added(AddedFault::StorePause) => {
+            format!("{} is paused{example} for {text}", scenario.store[0].name)
+        }
+        Varied::Added(AddedFault::Partition) => {
+            format!("the holder cannot reach the lock service{example} for {text}")
+        }
+        _ => format!("the holder is paused{example} for {text}"),
+    }
+}
 
 impl Fixes {
     fn has_store(&self) -> bool {
@@ -15,7 +71,7 @@ impl Fixes {
     }
 
     /// Returns a failure as a noun without an article.
-    fn noun(&self, failure: Failure) -> &'static str {
+    pub(super) fn noun(&self, failure: Failure) -> &'static str {
         match failure {
             Failure::Damage if self.has_store() => "damage",
             Failure::Damage => "concurrent work",
@@ -26,7 +82,7 @@ impl Fixes {
     }
 
     /// Names a run: "as written", or "if A's pause starts at 4 s".
-    fn scope(&self, run: &FailedRun) -> String {
+    pub(super) fn scope(&self, run: &FailedRun) -> String {
         match (run.condition.as_str(), self.assumed.is_empty()) {
             ("", true) => "as written".to_owned(),
             ("", false) => "with the import's assumptions".to_owned(),
@@ -44,20 +100,25 @@ impl Fixes {
         }
     }
 
-    /// Returns true if the search is over, and all of its runs settled without a failure.
-    pub fn needs_no_fix(&self) -> bool {
-        self.is_over
-            && self.before == 0.0
-            && self.at_duration.is_none()
-            && self.written.is_some_and(|run| {
-                run.assessment.unsettled.is_none() && Failure::of(run.assessment).is_none()
-            })
-            && self.shares.is_none_or(|shares| shares.unknown == 0.0 && shares.failures == [0.0; 4])
-    }
-
     /// Says what goes wrong without a change, and if no remedy was found for it.
     pub fn summary(&self) -> String {
-        let mut out = Vec::new();
+        let tried = (self.is_over && self.fixes.is_empty() && !self.tried.is_empty() && !self.is_open_ended)
+            .then(|| format!("Tried without success: {}.", self.tried.join("; ")));
+        let rest = tried.into_iter().chain(self.assumed.iter().cloned());
+        self.lead(true).into_iter().chain(rest).collect::<Vec<_>>().join(" ")
+    }
+
+    /// Returns the sentences about the scenario without a change.
+    pub(super) fn lead(&self, has_details: bool) -> Vec<String> {
+        let mut out: Vec<String> = Vec::from_iter(self.doubt.map(|doubt| {
+            match doubt {
+                Doubt::StartsOver => {
+                    "The program has no `read` step, so each holder starts over. Does yours?"
+                }
+                Doubt::NeedsNoFault => "This goes wrong without any fault.",
+            }
+            .to_owned()
+        }));
         if self.needs_no_fix() {
             out.push(format!("There is nothing to fix: no safety violation in {} runs, and no lock was lost or stuck. Other faults were not tried.", count(self.runs)));
             out.extend(self.unchecked.iter().map(|store| {
@@ -77,23 +138,26 @@ impl Fixes {
             ),
             _ => {}
         }
-        let mut tried = self.tried.as_slice();
         for (index, run) in self.failures.iter().enumerate() {
             let is_later = run.condition.is_empty() && self.at_duration.is_none_or(|own| own > run.failure);
             let when = if is_later { " but run for longer" } else { "" };
-            out.push(format!(
-                "{}{when}, {}.",
-                capitalised(&self.scope(run)),
-                self.clause(run.failure, &run.judged)
-            ));
-            if let Some((fault, span)) = run.tolerated.as_ref().filter(|_| run.failure == Failure::Lost) {
+            let clause = self.clause(run.failure, &run.judged);
+            out.push(
+                match has_details || is_later || !run.condition.is_empty() || !self.assumed.is_empty() {
+                    true => format!("{}{when}, {clause}.", capitalised(&self.scope(run))),
+                    false => format!("{}.", capitalised(&clause)),
+                },
+            );
+            if let Some((fault, span)) =
+                run.tolerated.as_ref().filter(|_| has_details && run.failure == Failure::Lost)
+            {
                 out.push(format!("No lock is lost if {fault} lasts {}, with the same start.", length(*span)));
             }
             if self.is_over && self.unrepaired.contains(&index) && !self.is_open_ended {
-                out.push("No remedy that was tried removes this and lets the work finish.".to_owned());
-                if !tried.is_empty() {
-                    out.push(format!("Tried without success: {}.", std::mem::take(&mut tried).join("; ")));
-                }
+                out.push(format!(
+                    "No remedy that was tried removes the {} without making something worse.",
+                    self.noun(run.failure)
+                ));
             }
         }
         if let Some(shares) = self.shares.filter(|shares| shares.unknown > 0.0) {
@@ -116,8 +180,7 @@ impl Fixes {
                 .to_owned(),
             );
         }
-        out.extend_from_slice(&self.assumed);
-        out.join(" ")
+        out
     }
 
     /// Says which runs the claims cover.
@@ -138,20 +201,6 @@ impl Fixes {
         format!("{varied}{rest}")
     }
 
-    /// Returns true if a fix removes its failure from all varied runs, also with a longer fault, and none of
-    /// them has damage. A fix for damage must also leave no store that checks nothing.
-    pub fn is_complete(&self, fix: &Fix) -> bool {
-        let Some(run) = self.failures.get(fix.repairs) else { return false };
-        let is_longer =
-            |run: &FailedRun| run.changes.last().is_some_and(|change| change.path.ends_with(".for"));
-        self.is_over
-            && fix.removes
-            && !(fix.has_unchecked_store && run.failure == Failure::Damage)
-            && fix.harm == 0.0
-            && !fix.still_breaks.iter().any(is_longer)
-            && fix.shares.map_or(self.shares.is_none(), |shares| shares.is_free_of(run.failure))
-    }
-
     /// Describes what a fix achieves: "No damage as written. None in any varied run."
     pub fn effect_of(&self, fix: &Fix) -> String {
         let Some(run) = self.failures.get(fix.repairs) else { return String::new() };
@@ -166,6 +215,9 @@ impl Fixes {
                 self.reduction(run, fix)
             )
         }];
+        if fix.removes && !after.assessment.is_unsafe && after.verdict.lost_acks > 0 {
+            out.push("The lock service still loses a grant.".to_owned());
+        }
         if fix.is_luck {
             let concurrent = rounded_length(after.verdict.concurrent_work);
             out.push(format!("That is luck: two workers still work at once for {concurrent}."));
@@ -183,7 +235,12 @@ impl Fixes {
         }
         for other in [Failure::Damage, Failure::NoProgress] {
             if other != failure && other.occurs_in(after) {
-                out.push(format!("The {} remains.", self.noun(other)));
+                let noun = self.noun(other);
+                out.push(if other.occurs_in(before) {
+                    format!("The {noun} remains.")
+                } else {
+                    format!("New: {noun}.")
+                });
             }
         }
         match (self.shares, fix.shares) {
@@ -228,7 +285,9 @@ impl Fixes {
                 let numbers = numbers.filter(|(_, (before, _))| *before > 0);
                 let all: Vec<_> =
                     numbers.map(|(noun, (before, after))| compared(noun, before, after)).collect();
-                format!(" in part ({})", all.join("; "))
+                // The counts can be higher than those of the verdict.
+                let is_longer = before.end.max(after.end) > SimTime::ZERO + self.duration;
+                format!(" in part ({}{})", if is_longer { "in a longer run, " } else { "" }, all.join("; "))
             }
             Failure::Damage => {
                 let [before, after] = [before, after].map(|run| rounded_length(run.verdict.concurrent_work));
@@ -244,50 +303,76 @@ impl Fixes {
         }
     }
 
-    /// Describes what a fix costs: "Takeover 20 s after a crash instead of 10 s."
+    /// Describes what a fix costs: "Takeover after a crash: 20 s instead of 10 s."
     pub fn cost_of(&self, fix: &Fix) -> String {
-        if fix.unlocks_by_force() {
-            return "Nobody takes over until an operator acts. If the holder is only slow, two workers then work at once.".to_owned();
-        }
-        let [(takeover, renewals), (takeover_before, renewals_before)] =
-            [fix.cost, self.cost].map(|cost| (cost.takeover_text(), cost.renewals_text()));
-        let mut costs = Vec::new();
-        if takeover != takeover_before {
-            costs.push(format!("Takeover after a crash: {takeover} instead of {takeover_before}."));
-        }
-        if renewals != renewals_before {
-            costs.push(format!("Renewals per hour: {renewals} instead of {renewals_before}."));
-        }
-        if costs.is_empty() {
-            "Same time to takeover, same number of renewals.".to_owned()
-        } else {
-            costs.join(" ")
-        }
+        self.price(fix).unwrap_or_else(|| "Same time to takeover, same number of renewals.".to_owned())
     }
 
-    /// Names the faults that defeat a fix: "Still breaks if n1 restarts (damage)."
+    /// Returns `None` if takeover and renewals stay the same within a twentieth.
+    pub(super) fn price(&self, fix: &Fix) -> Option<String> {
+        if fix.needs_operator() {
+            return Some("Nobody takes over until an operator acts. If the holder is only slow, two workers then work at once.".to_owned());
+        }
+        let (now, was) = (fix.cost, self.cost);
+        let differs = |now: f64, was: f64| (now - was).abs() > now.max(was) / 20.0;
+        let takeover = (differs(now.takeover.as_micros() as f64, was.takeover.as_micros() as f64)
+            && now.takeover_text() != was.takeover_text())
+        .then(|| {
+            format!("Takeover after a crash: {} instead of {}.", now.takeover_text(), was.takeover_text())
+        });
+        let renewals = differs(now.renewals_per_held_second, was.renewals_per_held_second).then(|| {
+            format!("Renewals per hour: {} instead of {}.", now.renewals_text(), was.renewals_text())
+        });
+        takeover.into_iter().chain(renewals).reduce(|takeover, renewals| format!("{takeover} {renewals}"))
+    }
+
+    /// Names the faults that defeat a fix: "Still breaks if n1 restarts (damage)." Those that only make a worker repeat
+    /// its write are left to [`Fixes::repeated_writes`].
     pub fn breaks_of(&self, fix: &Fix) -> String {
-        let of_failure = |runs: &[FailedRun]| {
-            let conditions: Vec<_> = runs.iter().map(|run| format!("if {}", run.condition)).collect();
-            format!("{} ({})", join_words(&conditions, "or"), self.noun(runs[0].failure))
+        let sentence = |origin, start: &str| {
+            let runs: Vec<&FailedRun> = fix.still_breaks.iter().filter(|run| run.origin == origin).collect();
+            let of_failure = |runs: &[&FailedRun]| {
+                let conditions: Vec<_> = runs.iter().map(|run| format!("if {}", run.condition)).collect();
+                format!("{} ({})", join_words(&conditions, "or"), self.noun(runs[0].failure))
+            };
+            let parts: Vec<_> =
+                runs.chunk_by(|one, next| one.failure == next.failure).map(of_failure).collect();
+            (!parts.is_empty()).then(|| format!("{start} {}.", parts.join(", and ")))
         };
-        let parts: Vec<_> =
-            fix.still_breaks.chunk_by(|one, next| one.failure == next.failure).map(of_failure).collect();
+        let error = fix.lint_error.map(|rule| format!("With it, lint reports the error `{}`.", rule.name()));
+        let breaks =
+            [sentence(Origin::New, "New risk: it breaks"), sentence(Origin::Remains, "Still breaks")];
+        let none = breaks.iter().all(Option::is_none).then(|| self.without_breaks(fix));
+        breaks.into_iter().chain([none, error]).flatten().collect::<Vec<_>>().join(" ")
+    }
+
+    pub(super) fn without_breaks(&self, fix: &Fix) -> String {
         match fix.other_faults {
-            _ if !parts.is_empty() => format!("Still breaks {}.", parts.join(", and ")),
+            _ if !fix.still_breaks.is_empty() => {
+                "Still breaks if the holder repeats its own write.".to_owned()
+            }
             0 => "Other faults were not tried.".to_owned(),
             runs => format!("No {} in a sample of other faults ({runs} tried).", self.noun(Failure::Damage)),
         }
     }
+
+    /// Explains once why a slow store defeats some of the fixes; `None` if it defeats none.
+    pub fn repeated_writes(&self) -> Option<String> {
+        let repeats =
+            |fix: &Fix| fix.still_breaks.iter().find(|run| run.origin == Origin::RepeatedWrite).cloned();
+        let numbers: Vec<String> =
+            (1..).zip(&self.fixes).filter_map(|(nth, fix)| repeats(fix).map(|_| count(nth))).collect();
+        Some(format!(
+            "If {}, the holder gets no answer and sends its own write again. No lock or fence prevents that duplicate \
+             ({} {}); an idempotency key or a read before the retry does.",
+            self.fixes.iter().find_map(repeats)?.condition,
+            if numbers.len() == 1 { "remedy" } else { "remedies" },
+            join_words(&numbers, "and")
+        ))
+    }
 }
 
 impl Fix {
-    /// Returns true if an operator unlocks after the crash. The fault that stands for this has a fixed time, so it
-    /// does not fit runs with other faults.
-    pub(super) fn unlocks_by_force(&self) -> bool {
-        self.remedies.iter().any(|remedy| remedy.kind == RemedyKind::ForceUnlock)
-    }
-
     /// Says what the user has to change: "setting: LeaseDuration", or "code change".
     pub fn sort_text(&self) -> String {
         let mut all: Vec<String> = Vec::new();
@@ -326,11 +411,11 @@ fn compared(noun: &str, before: u64, after: u64) -> String {
     }
 }
 
-fn idle(run: &Judged) -> String {
+pub(super) fn idle(run: &Judged) -> String {
     format!("{}{}", if run.ends_idle { "at least " } else { "" }, rounded_length(run.longest_idle))
 }
 
-fn share(share: f64) -> String {
+pub(super) fn share(share: f64) -> String {
     match share {
         ..=0.0 => "none".to_owned(),
         1.0.. => "all".to_owned(),

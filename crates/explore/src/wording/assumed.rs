@@ -1,23 +1,18 @@
-//! Keeps the assumptions of an import from becoming advice.
+//! The assumptions of an import on which remedies rest, in words.
 
 use document::Dur;
 use document::model::{Assumption, Client, Fault, FaultKind, Scenario};
 use document::text::{join_words, rounded_length};
 
-use super::variations::noun;
+use super::fixes::noun;
 
 fn assumed_lengths(scenario: &Scenario) -> impl Iterator<Item = (&Fault, &Assumption)> {
     let faults = scenario.fault.iter().filter(|fault| fault.enabled());
     faults.filter_map(|fault| Some((fault, scenario.assumed_length(fault.id())?)))
 }
 
-/// Returns true if the log gives only a lower bound for the length of a fault, or a cause that no duration repairs.
-pub(super) fn is_open_ended(scenario: &Scenario) -> bool {
-    assumed_lengths(scenario).any(|(_, length)| length.is_lower_bound()) || scenario.advice_of_log().is_some()
-}
-
 /// Says on which assumptions the remedies rest.
-pub(super) fn sentences(scenario: &Scenario) -> Vec<String> {
+pub(crate) fn sentences(scenario: &Scenario) -> Vec<String> {
     let mut sentences = Vec::new();
     for fault in scenario.fault.iter().filter(|fault| fault.enabled()) {
         if let Some(logged) = scenario.assumed_fault(fault.id()).and_then(|assumed| assumed.logged.as_ref()) {

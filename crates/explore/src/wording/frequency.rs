@@ -2,7 +2,8 @@
 
 use document::text::{count, join_words, length};
 
-use super::{Exposure, HarmfulTime, frequency};
+use crate::questions::incidents::frequency;
+use crate::{Exposure, HarmfulTime};
 
 impl HarmfulTime {
     /// Returns sentences that say how the [frequency](HarmfulTime::incidents) was calculated.

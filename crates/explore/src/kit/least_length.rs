@@ -1,0 +1,164 @@
+//! The shortest length of a fault with which some start fails.
+//!
+//! The search looks for a failing start, shortens the fault until it passes, and examines the next shorter length with a
+//! strip over all starts. It repeats this until a strip has no failure. A failure need not grow with the length, so a
+//! thorough search also examines all starts with the document's own length, all lengths at some starts that cause a
+//! stale write, and a few runs with other lengths. If each start has a slightly different limit, the longest length that
+//! passes can be a little below the lowest one.
+
+use std::sync::Arc;
+
+use scenario::Unsettled;
+
+use super::runner::{Runner, Sought, Step, Work};
+use super::timed_fault::{TimedFault, span};
+use crate::{Strip, StripSearch, Vary};
+
+/// Start and length of a fault, in steps.
+pub(crate) type Placed = (u64, u64);
+
+/// Number of failing lengths after which the next one is shorter by more than one step.
+const SMALL_DECREASES: u32 = 30;
+/// Number of lengths to examine besides the longest one that passes.
+const SHORTER_LENGTHS: u64 = 5;
+/// Number of starts at which the length varies.
+const SWEEPS: usize = 4;
+/// Number of simulations for each of these lengths and starts, and for each length of a search that is not thorough.
+const SAMPLE: Work = Work::runs(60);
+
+/// Findings of a [`LengthSearch`].
+#[derive(Clone, Default, Debug)]
+pub(crate) struct Lengths {
+    /// Lengths for which no start fails, with the proven share of starts. All are below the failing one.
+    pub(crate) passing: Vec<(u64, f64)>,
+    /// Shortest failing fault that is known.
+    pub(crate) failing: Option<Placed>,
+    /// Reason for which runs with a further length did not settle.
+    pub(crate) unsettled: Option<Unsettled>,
+}
+
+impl Lengths {
+    pub(crate) fn longest(&self) -> Option<(u64, f64)> {
+        self.passing.iter().copied().max_by_key(|(length, _)| *length)
+    }
+}
+
+#[derive(Clone, Copy)]
+pub(crate) struct LengthSearch<'a> {
+    pub(crate) fault: &'a TimedFault,
+    pub(crate) fails: Sought,
+    pub(crate) is_thorough: bool,
+}
+
+impl LengthSearch<'_> {
+    /// Searches below the failing fault that `found` has, or else up to `longest`.
+    pub(crate) fn run(&self, runner: &mut Runner, mut longest: u64, found: &mut Lengths) -> Step<()> {
+        let (mut next, mut failures) = (found.failing, 0);
+        loop {
+            while let Some((start, length)) = next {
+                failures += 1;
+                *found = Lengths { failing: next, ..Lengths::default() };
+                let length = runner.shortest(
+                    &|| self.fault.with_start(start).ok(),
+                    &self.fault.span(),
+                    length,
+                    self.fails,
+                )?;
+                found.failing = Some((start, length));
+                // Many starts can fail, each with a slightly shorter fault.
+                let decrease = match self.is_thorough {
+                    true => 1 << u32::saturating_sub(failures, SMALL_DECREASES).min(32),
+                    false => (length / 100).max(1),
+                };
+                longest = length - decrease.min(length.div_ceil(2));
+                next =
+                    if failures <= SMALL_DECREASES { self.neighbor(runner, (start, longest))? } else { None };
+            }
+            next = self.examine(runner, longest, found)?;
+            if next.is_none() {
+                return Ok(());
+            }
+        }
+    }
+
+    /// Tries the next start and the previous one, because the shortest failing length often changes with the start. Of
+    /// all starts with the same decisions, returns the farthest.
+    fn neighbor(&self, runner: &mut Runner, (start, length): Placed) -> Step<Option<Placed>> {
+        let (fault, earlier) = (self.fault, start.saturating_sub(1));
+        for (next, limits) in [(start + 1, (start + 1, fault.duration)), (earlier, (0, earlier))] {
+            if length > 0
+                && next != start
+                && next <= fault.duration
+                && let Some(runs) =
+                    runner.sample(&|| fault.with_length(length).ok(), &fault.at(), next, limits)?
+                && (self.fails)(&runs)
+            {
+                return Ok(Some((if next > start { runs.steps.1 } else { runs.steps.0 }, length)));
+            }
+        }
+        Ok(None)
+    }
+
+    /// Examines all starts with one length, until one fails.
+    pub(crate) fn starts(&self, runner: &mut Runner, length: u64, most: Work) -> Step<Option<Arc<Strip>>> {
+        let search = || StripSearch::new(&self.fault.with_length(length).ok()?, &self.fault.starts()).ok();
+        runner.within(most, |runner| runner.strip(&search, self.fails))
+    }
+
+    /// Returns the last value of the first failing range.
+    pub(crate) fn failing(&self, strip: &Strip) -> Option<u64> {
+        strip.intervals().iter().find(|runs| (self.fails)(runs)).map(|runs| runs.steps.1)
+    }
+
+    /// Returns a failing length at one start. Some stores fail only if the stale write arrives during the takeover.
+    pub(crate) fn sweep(&self, runner: &mut Runner, start: u64, longest: u64) -> Step<Option<Placed>> {
+        let lengths = Vary { path: self.fault.span(), from: span(1), to: span(longest) };
+        let search = || {
+            Some(StripSearch::new(&self.fault.with_start(start).ok()?, &lengths).ok()?.seeking_rejections())
+        };
+        let strip = runner.within(SAMPLE, |runner| runner.strip(&search, self.fails))?;
+        Ok(strip.and_then(|strip| Some((start, self.failing(&strip)?))))
+    }
+
+    /// Examines lengths up to `longest`. Returns the first failing fault.
+    fn examine(&self, runner: &mut Runner, longest: u64, found: &mut Lengths) -> Step<Option<Placed>> {
+        let (own, all) = (self.fault.length.min(longest), Work::runs(u64::MAX));
+        let mut plan = match found.failing {
+            _ if !self.is_thorough => vec![(longest, SAMPLE)],
+            // A search that ends early must not call the document's own fault safe without a look at it.
+            None => vec![(own, all), (longest, all)],
+            Some(_) => vec![(longest, all), (own, all)],
+        };
+        let parts = (1..=SHORTER_LENGTHS).rev().filter(|_| self.is_thorough);
+        plan.extend(parts.map(|part| (longest * part / (SHORTER_LENGTHS + 1), SAMPLE)));
+        for (length, most) in plan {
+            if length == 0 || found.passing.iter().any(|(known, _)| *known == length) {
+                continue;
+            }
+            let Some(strip) = self.starts(runner, length, most)? else { break };
+            if let Some(start) = self.failing(&strip) {
+                return Ok(Some((start, length)));
+            }
+            found.unsettled = strip.unsettled();
+            if found.unsettled.is_some() {
+                // A length that is unknown makes a claim about longer ones false.
+                found.passing.retain(|(known, _)| *known < length);
+                break;
+            } else if runner.is_spent() {
+                break;
+            }
+            found.passing.push((length, strip.proven()));
+            for start in strip
+                .with_stale_writes(SWEEPS)
+                .into_iter()
+                .rev()
+                .filter(|_| self.is_thorough && length == longest)
+            {
+                if let Some(failing) = self.sweep(runner, start, longest)? {
+                    return Ok(Some(failing));
+                }
+            }
+        }
+        Ok(None)
+    }
+}

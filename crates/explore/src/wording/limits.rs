@@ -1,0 +1,84 @@
+//! The limits for pauses and partitions in words.
+
+use std::fmt;
+
+use document::model::FaultKind;
+use document::text::{instant, length, rounded_length};
+
+use crate::{HarmfulFault, HolderFault, LongestSafe, Safety};
+
+/// Answers in a sentence.
+impl fmt::Display for LongestSafe {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let faults = self.kind.text().plural;
+        match (self.examined.last(), self.harmful, self.unsettled) {
+            (Some(safe), harmful, _) => {
+                let claim = if self.has_store { "Safe for" } else { "No two workers work at once with" };
+                let starts = if safe.proven < 1.0 { "at sampled start times" } else { "whenever they start" };
+                let (most, last) = (length(safe.length), length(self.last_start));
+                let caveat = match self.other_point {
+                    Some(other) if other.repeats_write => ", unless the holder repeats its own write",
+                    None if self.kind == FaultKind::Pause => ", at this pause's `point`",
+                    _ => "",
+                };
+                write!(
+                    f,
+                    "{claim} {faults} up to {most}, {starts} in the first {last}{caveat}. Shorter ones were sampled. "
+                )?;
+                f.write_str(match self.other_point {
+                    _ if harmful.is_none() => "Longer ones were not examined.",
+                    Some(other) if other.sets_limit && other.is_before_send => {
+                        "The limit is that of a pause just before a message leaves."
+                    }
+                    _ => "The limit depends on when the other workers start and poll.",
+                })
+            }
+            (None, Some(HarmfulFault { at, length: span }), _) => {
+                let harm = if self.has_store { "violates safety" } else { "lets two workers work at once" };
+                write!(f, "Not safe for {faults} of {}: one at {} {harm}.", length(span), instant(at))
+            }
+            (None, None, Some(why)) => {
+                write!(f, "No length of {faults} is known to be safe: {}.", why.text())
+            }
+            (None, None, None) => write!(f, "No length of {faults} was examined completely."),
+        }
+    }
+}
+
+impl Safety {
+    /// Returns the result in a sentence; nothing if it is unknown.
+    pub fn text(&self) -> String {
+        match self {
+            Self::Protected(longest) => format!(
+                "No stale write did damage in sampled pauses and partitions of a worker, up to {}. Other faults were not tried.",
+                rounded_length(*longest)
+            ),
+            Self::Exposed { kind, worker, fault } => {
+                let (length, at) = (length(fault.length), instant(fault.at));
+                let fault = match kind {
+                    HolderFault::Pause => format!("A pause of {length}"),
+                    HolderFault::PauseBeforeSend => {
+                        format!("A pause of {length} just before a message leaves")
+                    }
+                    HolderFault::Partition => format!("A partition of {length} from the lock service"),
+                };
+                format!("{fault} would do damage ({worker}, at {at}).")
+            }
+            Self::Damaged => "Without its faults, the scenario does damage.".to_owned(),
+            Self::Unknown => String::new(),
+        }
+    }
+
+    /// Returns the result in a few words, for the line below a verdict.
+    pub fn summary(&self) -> String {
+        match self {
+            Self::Protected(longest) => {
+                format!(
+                    "No damage by stale writes in sampled worker pauses and partitions up to {}.",
+                    rounded_length(*longest)
+                )
+            }
+            _ => self.text(),
+        }
+    }
+}

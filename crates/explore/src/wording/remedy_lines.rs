@@ -1,0 +1,89 @@
+//! The first fixes in a few words: what to do, its effect, its price, and what it does not cover.
+
+use document::text::capitalised;
+
+use super::fixes::{idle, joined, share};
+use crate::questions::fixes::order::FIRST;
+use crate::{FailedRun, Failure, Fix, Fixes, Origin};
+
+/// A fix in four short lines.
+#[derive(Clone, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub struct RemedyLines {
+    /// Imperative, with the names of the product's settings: "Raise the lease to 20 s (lockAtMostFor)".
+    pub heading: String,
+    pub effect: String,
+    pub price: String,
+    /// The most important risk that the fix adds or leaves.
+    pub limit: String,
+}
+
+impl Fixes {
+    /// Number of fixes that a short answer shows.
+    pub const FIRST: usize = FIRST;
+
+    /// Says in a sentence or two what goes wrong. [`Fixes::summary`] has all details.
+    pub fn headline(&self) -> String {
+        self.lead(false).join(" ")
+    }
+
+    /// Describes a fix briefly. [`Fixes::effect_of`], [`Fixes::cost_of`] and [`Fixes::breaks_of`] have all details.
+    pub fn lines_of(&self, fix: &Fix) -> RemedyLines {
+        let settings: Vec<&str> = fix.remedies.iter().filter_map(|remedy| remedy.setting).collect();
+        let names = if settings.is_empty() { String::new() } else { format!(" ({})", settings.join("; ")) };
+        let run = self.failures.get(fix.repairs);
+        RemedyLines {
+            heading: capitalised(&joined(&fix.remedies, |remedy| &remedy.action)) + &names,
+            effect: run.map(|run| self.short_effect(run.failure, fix)).unwrap_or_default(),
+            price: self.price(fix).unwrap_or_else(|| "Same takeover, same renewals.".to_owned()),
+            limit: run.map(|run| self.short_limit(run.failure, fix)).unwrap_or_default(),
+        }
+    }
+
+    fn short_effect(&self, failure: Failure, fix: &Fix) -> String {
+        let noun = self.noun(failure);
+        let effect = match fix.shares {
+            _ if failure == Failure::Stuck => format!("In this run, nobody works for {}", idle(&fix.after)),
+            _ if !fix.removes && failure == Failure::Lost => {
+                "The lock is still lost, but the work resumes".to_owned()
+            }
+            _ if !fix.removes => format!("Less {noun}, but some remains"),
+            _ if fix.is_luck => format!("No {noun} in this run, by luck"),
+            Some(shares) if shares.is_free_of(failure) => {
+                format!("No {noun} in {} run", if shares.proven { "any varied" } else { "any sampled" })
+            }
+            Some(shares) if shares.of(failure) > 0.0 => {
+                format!("No {noun} here, but in {} of varied runs", share(shares.of(failure)))
+            }
+            _ => format!("No {noun} in this run"),
+        };
+        let remains = [Failure::Damage, Failure::NoProgress]
+            .into_iter()
+            .find(|other| *other != failure && other.occurs_in(&fix.after));
+        match remains.filter(|other| self.new_failure(fix) != Some(*other)) {
+            Some(other) => format!("{effect}; the {} remains.", self.noun(other)),
+            None if fix.removes && fix.after.verdict.lost_acks > 0 => {
+                format!("{effect}; a grant is still lost.")
+            }
+            None => format!("{effect}."),
+        }
+    }
+
+    fn short_limit(&self, failure: Failure, fix: &Fix) -> String {
+        let breaks = fix.still_breaks.iter().filter(|run| run.origin != Origin::RepeatedWrite);
+        let first = breaks.min_by_key(|run| {
+            (run.origin != Origin::New, run.failure != failure, run.size().is_none(), run.size())
+        });
+        let error = fix.lint_error.map(|rule| format!(" (lint: {})", rule.name())).unwrap_or_default();
+        let text = match (first, self.new_failure(fix)) {
+            (Some(FailedRun { origin: Origin::New, failure, condition, .. }), _) => {
+                format!("New risk: {} if {condition}", self.noun(*failure))
+            }
+            (_, Some(new)) => format!("New risk: {}", self.noun(new)),
+            (Some(run), None) => format!("Still breaks if {}", run.condition),
+            (None, None) if error.is_empty() => return self.without_breaks(fix),
+            (None, None) => "New risk".to_owned(),
+        };
+        format!("{text}{error}.")
+    }
+}
