@@ -124,7 +124,7 @@ impl LengthSearch<'_> {
     fn examine(&self, runner: &mut Runner, longest: u64, found: &mut Lengths) -> Step<Option<Placed>> {
         let (own, all) = (self.fault.length.min(longest), Work::runs(u64::MAX));
         let mut plan = match found.failing {
-            _ if !self.is_thorough => vec![(longest, SAMPLE)],
+            _ if !self.is_thorough => vec![(longest, Work::runs(SAMPLE.runs / 2))],
             // A search that ends early must not call the document's own fault safe without a look at it.
             None => vec![(own, all), (longest, all)],
             Some(_) => vec![(longest, all), (own, all)],

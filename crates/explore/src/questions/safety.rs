@@ -184,16 +184,18 @@ impl Probe {
     }
 }
 
-/// Searches the shortest fault that does damage, of the first kind that does. Returns true if it has also looked for a
-/// shorter one with each probe.
+/// Searches the shortest fault that does damage, of the first kind that does. Returns true if the budget sufficed to sample
+/// a shorter one than that.
 pub(crate) fn examine(runner: &mut Runner, probes: &[Probe], found: &mut Safety) -> Step<bool> {
-    let mut all_settled = true;
+    let (mut all_settled, mut is_least) = (true, false);
     for Probe { fault, kind, worker, first } in probes {
-        let length = match found {
+        let (length, most) = match found {
             Safety::Exposed { kind: known, .. } if known.added() != kind.added() => break,
             // A fault that is shorter by less is no news.
-            Safety::Exposed { fault, .. } => (steps(fault.length) * 9 / 10).max(1),
-            _ => fault.length,
+            Safety::Exposed { fault, .. } => {
+                ((steps(fault.length) * 9 / 10).max(1), Work::runs(PROBE.runs / 3))
+            }
+            _ => (fault.length, PROBE),
         };
         let search = LengthSearch { fault, fails: Interval::is_unsafe, is_thorough: false };
         let starts = Vary { to: span(first[0].min(fault.duration)), ..fault.starts() };
@@ -204,8 +206,8 @@ pub(crate) fn examine(runner: &mut Runner, probes: &[Probe], found: &mut Safety)
                     .beginning_with(first.clone()),
             )
         };
-        let Some(strip) = runner.within(PROBE, |runner| runner.strip(&probe, search.fails))? else {
-            return Ok(false);
+        let Some(strip) = runner.within(most, |runner| runner.strip(&probe, search.fails))? else {
+            break;
         };
         all_settled &= strip.intervals().iter().all(|runs| runs.is_unexamined() || runs.tone().is_some());
         let mut lengths =
@@ -220,13 +222,14 @@ pub(crate) fn examine(runner: &mut Runner, probes: &[Probe], found: &mut Safety)
             let fault = HarmfulFault::of(lengths.failing.unwrap_or_default());
             *found = Safety::Exposed { kind: *kind, worker: worker.clone(), fault };
             shortened?;
+            is_least = lengths.longest().is_some();
         }
     }
     if let (Safety::Unknown, Some(probe), true) = (&found, probes.first(), all_settled && !runner.is_spent())
     {
         *found = Safety::Protected(span(probe.fault.length));
     }
-    Ok(!runner.is_spent())
+    Ok(is_least)
 }
 
 /// Returns the steps just before and after a worker's grants and writes, the latest first. Of many

@@ -348,9 +348,7 @@ impl Fixes {
 
     pub(super) fn without_breaks(&self, fix: &Fix) -> String {
         match fix.other_faults {
-            _ if !fix.still_breaks.is_empty() => {
-                "Still breaks if the holder repeats its own write.".to_owned()
-            }
+            _ if !fix.still_breaks.is_empty() => "Still breaks by a repeated write: see below.".to_owned(),
             0 => "Other faults were not tried.".to_owned(),
             runs => format!("No {} in a sample of other faults ({runs} tried).", self.noun(Failure::Damage)),
         }

@@ -81,6 +81,19 @@ impl Fixes {
             }
             (_, Some(new)) => format!("New risk: {}", self.noun(new)),
             (Some(run), None) => format!("Still breaks if {}", run.condition),
+            (None, None) if !fix.still_breaks.is_empty() => {
+                let only_repeats = |other: &&Fix| {
+                    !other.still_breaks.is_empty()
+                        && other.still_breaks.iter().all(|run| run.origin == Origin::RepeatedWrite)
+                };
+                match (1..)
+                    .zip(&self.fixes)
+                    .find(|(_, other)| only_repeats(other) && self.new_failure(other).is_none())
+                {
+                    Some((nth, other)) if other.changes != fix.changes => format!("Same limit as {nth}"),
+                    _ => "Still breaks if the holder repeats its own write".to_owned(),
+                }
+            }
             (None, None) if error.is_empty() => return self.without_breaks(fix),
             (None, None) => "New risk".to_owned(),
         };

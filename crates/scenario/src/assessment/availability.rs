@@ -79,8 +79,10 @@ fn wanted(activity: &Activity<'_>, scenario: &Scenario, lock: &str) -> Vec<Perio
     for wait in waits() {
         wanted.extend(present(wait.worker, (wait.from, wait.until.unwrap_or(*end))));
     }
+    let mut ends: Vec<_> = waits().filter_map(|wait| Some((wait.until?, wait.worker))).collect();
+    kernel::order::by_key(&mut ends, |end| *end);
     for skip in facts.incidents.iter().filter(|incident| incident.what.is_skip()) {
-        if waits().any(|wait| wait.worker == skip.process && wait.until == Some(skip.at))
+        if ends.binary_search(&(skip.at, skip.process)).is_ok()
             && let Some(lease) = facts.newest_lease(lock, skip.at).map(|newest| &facts.leases[newest])
         {
             // Some services record an expiry only when the next worker asks.

@@ -154,7 +154,7 @@ catalogue! {
         "workers that read what is done before they write", "read what is done before writing";
     NoSidecar Correction Any "sidecar" settings::worker,
         "renewals by the worker itself, without a sidecar", "renew in the worker, not in a sidecar";
-    TrustLease Correction Any "heartbeat" settings::sweeper,
+    TrustLease Correction Exclusion "heartbeat" settings::sweeper,
         "a sweeper that leaves valid leases alone", "let the sweeper leave valid leases alone";
     AddSweeper Correction Any "sweep" settings::sweeper,
         "a sweeper that re-queues the work of lost workers", "add a sweeper for the work of lost workers";

@@ -116,18 +116,29 @@ impl Fixed {
         let scope = Scope::of(Varied::OwnFault { id: fault.id().to_owned(), any_point: false });
         let mut claim = example(scope.clone(), failure, Some(long));
         if let (Some(timed), At::Instant(start)) = (&self.timed, fault.at()) {
-            let is_thorough = failure == Failure::Damage
-                && fix.remedies.iter().any(|remedy| remedy.kind.role() == Role::Duration);
-            let (search, mut found) =
-                (LengthSearch { fault: timed, fails: failure.sought(), is_thorough }, Lengths::default());
+            let (search, mut found) = (
+                LengthSearch { fault: timed, fails: failure.sought(), is_thorough: false },
+                Lengths::default(),
+            );
             if failure.occurs_in(&judged) {
                 found.failing = Some((steps(start.0), steps(long)));
             } else if failure == Failure::Damage && judged.verdict.stale_rejected > 0 {
                 found.failing = search.sweep(runner, steps(start.0), steps(long))?;
             }
+            let most = |runner: &Runner| Work { steps: runner.share(10).steps * 9, ..self.effort };
             if found.failing.is_some() {
-                let most = Work { steps: runner.share(1).steps / 10 * 9, ..self.effort };
-                runner.within(most, |runner| search.run(runner, steps(long), &mut found))?;
+                runner.within(most(runner), |runner| search.run(runner, 0, &mut found))?;
+            }
+            let is_least = found.longest().is_some();
+            if is_least
+                && failure == Failure::Damage
+                && fix.remedies.iter().any(|remedy| remedy.kind.role() == Role::Duration)
+            {
+                runner.within(most(runner), |runner| {
+                    LengthSearch { is_thorough: true, ..search }.run(runner, 0, &mut found)
+                })?;
+                fix.limit =
+                    found.longest().filter(|(_, proven)| *proven == 1.0).map(|(longest, _)| span(longest));
             }
             let least = found.failing.map(HarmfulFault::of).filter(|least| least.length > span(1));
             if let Some(least) = least
@@ -137,8 +148,7 @@ impl Fixed {
             {
                 (changes, judged, claim) =
                     (least.changes(fault.id()), run, example(scope.clone(), failure, Some(least.length)));
-                if let Some((longest, proven)) = found.longest() {
-                    fix.limit = (is_thorough && proven == 1.0).then(|| span(longest));
+                if is_least {
                     let scope = Scope { starts: Some((Span::ZERO, span(timed.duration))), ..scope };
                     let shorter = scope.up_to(Extent::Time(least.length.saturating_sub(span(1))));
                     claim = Claim::new(shorter, Statement::Never(failure), Basis::Sampled(runner.spent.runs));
@@ -213,7 +223,11 @@ impl Fixed {
         let Some(Witness::Changes(changes)) = &claim.witness else { return Ok(found) };
         let judged =
             runner.settled(&|| scenario_with(&self.written, changes))?.filter(|run| run.assessment.is_unsafe);
-        let origin = if origin == Origin::New { origin } else { Origin::Remains };
+        // With a sooner takeover, a fault that was too short to matter can do damage.
+        let is_sooner = self.fix.cost.takeover < subject.cost.takeover.scaled(9, 10);
+        let is_new = origin == Origin::New
+            || (is_sooner && is_safe(runner.settled(&|| scenario_with(&subject.document, changes))?));
+        let origin = if is_new { Origin::New } else { Origin::Remains };
         Ok(judged.and_then(|judged| self.failed_run(claim, judged, origin, false)).or(found))
     }
 

@@ -258,8 +258,10 @@ impl Attempt<'_> {
         let may_reject = failure == Failure::Damage
             && removes
             && candidate.kinds.iter().all(|kind| kind.topic() == "check");
-        let blocks =
-            ends_stuck && !before.ends_idle && subject.without_faults.is_some_and(|calm| !calm.ends_idle);
+        // A successor can also wait for ever because the program never releases its lock.
+        let blocks = ends_stuck
+            && !before.ends_idle
+            && (after.programs_finished == 0 || candidate.kinds == [RemedyKind::Etcd]);
         if !helps || is_as_slow || (!may_reject && (blocks || !is_no_worse(before, &after))) {
             return Ok(None);
         }
@@ -309,15 +311,12 @@ impl Attempt<'_> {
     fn is_weak(&self, fix: &Fix, is_by_chance: bool) -> bool {
         let (kind, run, goal) =
             (self.candidate.kinds[0], &self.goal.run, self.subject.scenario.takeover_goal());
-        let is_lease = kind.topic() == "lease";
-        let keeps_nothing = kind.aim() == Aim::Keep
-            && run.failure == Failure::Damage
-            && fix.after.losses >= run.judged.losses;
-        match kind.role() {
+        match kind.aim() {
             _ if fix.is_luck || Failure::NoProgress.is_in(fix.after.assessment) => true,
-            Role::Correction => fix.cost.takeover > goal.max(self.subject.cost.takeover.times(2)),
-            _ if is_lease => false,
-            _ => is_by_chance || keeps_nothing || !fix.removes,
+            Aim::Exclusion if fix.cost.takeover > goal.max(self.subject.cost.takeover.times(2)) => true,
+            _ if kind.role() == Role::Correction || kind.topic() == "store" => false,
+            Aim::Keep if run.failure == Failure::Damage && fix.after.losses >= run.judged.losses => true,
+            _ => kind.topic() != "lease" && (is_by_chance || !fix.removes),
         }
     }
 

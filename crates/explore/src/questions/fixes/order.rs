@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use document::Document;
-use document::remedies::{Role, Sort};
+use document::remedies::{Aim, RemedyKind, Role, Sort};
 
 use super::candidate::Tried;
 use super::goal::Goal;
@@ -20,10 +20,26 @@ const FIXES_MAX: usize = 5;
 pub(super) fn ranked(goals: &[Arc<Goal>], tried: &[Tried]) -> Vec<usize> {
     let mut all: Vec<(usize, &Tried, &Fix)> =
         (0..).zip(tried).filter_map(|(index, one)| Some((index, one, one.fix.as_ref()?))).collect();
-    // The most urgent failure first. Then what works whenever the fault starts, the likely cause, and the catalogue.
+    // The most urgent failure first, and what works whenever the fault starts. Then corrections, the likely cause, and
+    // the rest in the order of the catalogue. Against a fault that does damage, a timer only moves its length.
     kernel::order::by_key(&mut all, |(_, one, fix)| {
-        let place = one.candidate.kinds.iter().max().filter(|_| !one.is_likely_cause).copied();
-        (one.candidate.of_lint.is_some(), fix.repairs, one.is_weak, place, one.candidate.kinds.len())
+        let (goal, kinds) = (&goals[fix.repairs], &one.candidate.kinds);
+        let is_timer = |kind: &RemedyKind| matches!(kind.aim(), Aim::Keep | Aim::Exclusion);
+        let class = match goal.run.failure {
+            _ if kinds.iter().all(|kind| kind.role() == Role::Correction) => 0,
+            _ if one.is_likely_cause => 1,
+            Failure::Damage if goal.fault.is_some() && kinds.iter().any(is_timer) => 3,
+            _ if fix.sort() == Sort::OtherLock => 3,
+            _ => 2,
+        };
+        (
+            one.candidate.of_lint.is_some(),
+            fix.repairs,
+            one.is_weak,
+            class,
+            kinds.iter().max().copied(),
+            kinds.len(),
+        )
     });
     // One fix of each topic, then other ideas, then the corrections and whatever a failure still needs.
     let mut chosen: Vec<(usize, &Tried, &Fix)> = Vec::new();
@@ -65,21 +81,7 @@ pub(super) fn ranked(goals: &[Arc<Goal>], tried: &[Tried]) -> Vec<usize> {
     if let Some(place) = chosen.iter().position(is_check).filter(|place| *place >= FIRST) {
         chosen[FIRST - 1..=place].rotate_right(1);
     }
-    // A duration against damage only moves the length of the fault that does it.
-    let rest = chosen.split_off(chosen.len().min(FIRST));
-    kernel::order::by_key(&mut chosen, |(_, one, fix)| {
-        let goal = &goals[fix.repairs];
-        let moves_limit = goal.run.failure == Failure::Damage
-            && goal.fault.is_some()
-            && one.idea().role() == Role::Duration;
-        (
-            !fix.removes,
-            fix.repairs,
-            one.is_weak,
-            moves_limit && !one.is_likely_cause && one.idea().topic() == "lease",
-        )
-    });
-    chosen.into_iter().chain(rest).map(|(index, ..)| index).collect()
+    chosen.into_iter().map(|(index, ..)| index).collect()
 }
 
 /// Returns true if `part` changes nothing after `whole`.
