@@ -11,7 +11,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        step: [idle, firefox, embeds, live, odds, defaults, proven, laws, released, docs, mutants]
+        step: [idle, firefox, embeds, live, odds, defaults, proven, claims, laws, released, docs, mutants]
     runs-on: ubuntu-latest
     timeout-minutes: 30
     steps:

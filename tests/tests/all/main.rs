@@ -6,6 +6,7 @@ mod assessment;
 mod availability;
 mod behavior;
 mod cases;
+mod claims;
 mod clients;
 mod conformance;
 mod determinism;

@@ -7,7 +7,7 @@ const IN_CHROMIUM: [Tool; 4] = [Tool::WasmTarget, Tool::WasmBindgen, Tool::WasmP
 const IN_FIREFOX: [Tool; 5] =
     [Tool::WasmTarget, Tool::WasmBindgen, Tool::WasmPack, Tool::Firefox, Tool::Geckodriver];
 
-pub(super) const STEPS: [Step; 29] = [
+pub(super) const STEPS: [Step; 30] = [
     Step::new(Tier::Quick, "fmt", native::fmt),
     Step::new(Tier::Quick, "rules", native::rules),
     Step::new(Tier::Quick, "native", native::tests),
@@ -40,6 +40,7 @@ pub(super) const STEPS: [Step; 29] = [
     Step::new(Tier::Deep, "odds", native::odds),
     Step::new(Tier::Deep, "defaults", native::defaults),
     Step::new(Tier::Deep, "proven", native::proven),
+    Step::new(Tier::Deep, "claims", native::claims),
     Step::new(Tier::Deep, "laws", native::laws),
     Step::new(Tier::Deep, "released", native::released),
     Step::new(Tier::Deep, "docs", native::docs),

@@ -93,6 +93,11 @@ pub(super) fn proven(context: &Context<'_>) -> Result<()> {
     ignored_test(context, "random_runs_are_not_worse_than_proven_figures_of_any_preset")
 }
 
+/// Attacks the claims about all documents with plain runs; `native` attacks a sample. Each test uses all cores.
+pub(super) fn claims(context: &Context<'_>) -> Result<()> {
+    test_report::run(integration_tests(context).args(["--ignored", "--test-threads=1", "claims::all_"]))
+}
+
 /// Checks the properties of verdicts and remedies on all documents; `native` checks a sample.
 pub(super) fn laws(context: &Context<'_>) -> Result<()> {
     let filters = ["--include-ignored", "::laws", "remedies::incidents"];

@@ -1,0 +1,319 @@
+//! Runs in which one fault replaces those of the document, with any seed and any starts of the workers.
+
+use document::Value;
+use document::limits::{HORIZON_MAX, PPM_MIN};
+use document::model::{Client, Scenario, Worker};
+use explore::{AddedFault, Failure, Statement};
+use kernel::{Rng, Span};
+use scenario::Run;
+use scenario::facts::Belief;
+
+use super::draft::{Draft, Micros, SECOND, affordable, micros, text};
+use super::draw::{between, instant, one_in, pause_point, pick, size};
+use super::judge::{holders, lost_at, takeover};
+use super::refuter::{Refutation, Refuter};
+
+/// Id of the added fault.
+const ID: &str = "added";
+
+/// Number of faults that are tried on one draw of the seed and the starts.
+const FAULTS_PER_WORLD: u64 = 4;
+
+/// The document without faults, and the roles in it.
+struct Cast {
+    draft: Draft,
+    scenario: Scenario,
+    /// The first worker that gets a lock, and its copies. Figures are about their settings.
+    holders: Vec<String>,
+    lock: String,
+    /// Time for which a silent holder keeps the lock; the duration if that is for ever.
+    lease: Micros,
+}
+
+impl Cast {
+    /// Returns `None` if no worker gets a lock.
+    fn of(calm: &Draft) -> Option<Self> {
+        let run = calm.run()?;
+        let run = if run.facts.beliefs.is_empty() { calm.lasting(affordable(&run)).run()? } else { run };
+        let first = run.facts.beliefs.first()?;
+        let holder = run.scenario.worker.iter().find(|worker| worker.name == run.name(first.worker))?;
+        let mut draft = calm.lasting(micros(first.from) + SECOND);
+        // A takeover, an overlap and a stale write need a second worker.
+        if !run
+            .scenario
+            .worker
+            .iter()
+            .any(|other| other.name != holder.name && other.locks().contains(&&*first.lock))
+        {
+            let start = text(holder.start.unwrap_or_default().as_micros() + SECOND / 2);
+            let copy = format!(r#"{{ name = "copy", extends = "{}", start = "{start}" }}"#, holder.name);
+            draft = draft
+                .clone()
+                .with_items("worker", &[copy])
+                .filter(|with| with.scenario().is_some())
+                .unwrap_or(draft);
+        }
+        let scenario = draft.scenario()?;
+        let settings = |worker: &Worker| {
+            let mut settings = worker.clone();
+            (settings.name, settings.extends, settings.start) = (String::new(), None, None);
+            settings
+        };
+        let are_hosts_alike = scenario.host.is_empty() && scenario.network.link.is_empty();
+        let is_holder = |worker: &&Worker| {
+            worker.name == holder.name || (are_hosts_alike && settings(worker) == settings(holder))
+        };
+        let holders = scenario.worker.iter().filter(is_holder).map(|worker| worker.name.clone()).collect();
+        let lease = Some(scenario.longest_silence())
+            .filter(|lease| *lease < HORIZON_MAX)
+            .unwrap_or(scenario.duration.0);
+        Some(Self { draft, holders, lock: first.lock.to_string(), lease: lease.as_micros(), scenario })
+    }
+
+    fn is_holder(&self, run: &Run, belief: &Belief) -> bool {
+        *belief.lock == *self.lock && self.holders.iter().any(|name| name == run.name(belief.worker))
+    }
+
+    /// Returns the document with another seed, and often with other starts or more items.
+    fn world(&self, rng: &mut Rng) -> Draft {
+        let (mut draft, workers) = (self.draft.clone(), &self.scenario.worker);
+        draft.try_set("seed", &rng.below(1_000).to_string());
+        // The distance between scheduled runs is a setting, and so is the job of a client that stops renewing.
+        let is_scheduled = workers.iter().any(|worker| worker.every.is_some());
+        let renews = |worker| {
+            let client = Client::of(&self.scenario, worker);
+            client.renews && client.renew.max_duration.is_none()
+        };
+        let (starts, spread) = (rng.below(4), self.lease.min(self.scenario.duration.as_micros() / 2));
+        for worker in workers.iter().filter(|_| !is_scheduled && starts > 0) {
+            let is_first = starts == 1 || (starts == 2 && worker.name == self.holders[0]);
+            draft.try_set(
+                &format!("worker.{}.start", worker.name),
+                &text(if is_first { 0 } else { rng.below(spread + 1) }),
+            );
+        }
+        if !is_scheduled && workers.iter().all(renews) && one_in(rng, 2) {
+            for worker in workers {
+                add_items(&mut draft, &format!("worker.{}.program", worker.name));
+            }
+        }
+        draft
+    }
+
+    /// Returns the faults as TOML. `size` is in microseconds or parts per million.
+    fn faults(
+        &self,
+        rng: &mut Rng,
+        kind: AddedFault,
+        holder: &str,
+        at: Micros,
+        size: Option<u64>,
+        bound: Micros,
+    ) -> Option<Vec<String>> {
+        let fault =
+            |id: &str, at: Micros, keys: String| format!(r#"{{ id = "{id}", at = "{}", {keys} }}"#, text(at));
+        let length = size.map_or_else(String::new, |size| format!(r#", for = "{}""#, text(size)));
+        let (nodes, is_negative) = (self.scenario.lock.nodes(), one_in(rng, 2));
+        let workers: Vec<_> = self.scenario.worker.iter().map(|worker| worker.name.clone()).collect();
+        let hosts = if nodes.is_empty() || !one_in(rng, 3) { &workers } else { nodes };
+        let host = pick(rng, hosts)?;
+        let cut = |from: &str, mode: &str| {
+            format!(r#"kind = "partition", from = "{from}", to = "lock", mode = "{mode}"{length}"#)
+        };
+        let keys = match kind {
+            AddedFault::Pause => {
+                format!(r#"kind = "pause", on = "{holder}", point = "{}"{length}"#, pause_point(rng))
+            }
+            AddedFault::Partition => cut(holder, "silent"),
+            AddedFault::OutageRefused => cut("workers", "refused"),
+            AddedFault::OutageSilent => cut("workers", "silent"),
+            AddedFault::Latency => {
+                format!(r#"kind = "delay", from = "workers", to = "lock", extra = "{}""#, text(size? / 2))
+            }
+            AddedFault::Crash | AddedFault::CrashAndFailover => {
+                format!(r#"kind = "crash", on = "{holder}"{length}"#)
+            }
+            AddedFault::Stop => format!(r#"kind = "terminate", on = "{holder}""#),
+            AddedFault::ClockJump => {
+                let sign = if is_negative { "-" } else { "" };
+                format!(r#"kind = "clock-jump", on = "{host}", by = "{sign}{}""#, text(size?))
+            }
+            AddedFault::ClockDrift => {
+                let ppm = if is_negative { (-(size? as i64)).max(PPM_MIN.into()) } else { size? as i64 };
+                format!(r#"kind = "clock-drift", on = "{host}", ppm = {ppm}"#)
+            }
+            AddedFault::StorePause => {
+                format!(r#"kind = "pause", on = "{}"{length}"#, pick(rng, &self.scenario.store)?.name)
+            }
+            AddedFault::Restart => {
+                let down = text(size.unwrap_or(SECOND));
+                let id = |index| if index == 0 { ID.to_owned() } else { format!("{ID}-{index}") };
+                let crash = |(index, node)| {
+                    fault(&id(index), at, format!(r#"kind = "crash", on = "{node}", for = "{down}""#))
+                };
+                return Some(nodes.iter().enumerate().map(crash).collect());
+            }
+            other => panic!("the refuter cannot add {other:?}"),
+        };
+        let mut faults = vec![fault(ID, at, keys)];
+        if kind == AddedFault::CrashAndFailover {
+            // It is worst just before the takeover, which is about a lease after the crash.
+            let after =
+                if one_in(rng, 2) { between(rng, self.lease / 2, self.lease) } else { rng.below(bound + 1) };
+            faults.push(fault("added-failover", at + after, r#"kind = "failover", for = "10s""#.to_owned()));
+        }
+        Some(faults)
+    }
+}
+
+/// Gives the outer loops of a program ten times as many rounds.
+fn add_items(draft: &mut Draft, program: &str) {
+    for step in 0..draft.items(program).len() {
+        for key in ["items", "repeat"] {
+            let path = format!("{program}.{step}.{key}");
+            if let Some(&Value::Integer(count)) = draft.document.at(&path) {
+                draft.try_set(&path, &(count * 10).to_string());
+            }
+        }
+    }
+}
+
+/// Returns the draft without its faults. They are only disabled if other parts refer to them.
+fn without_faults(subject: &Draft) -> Draft {
+    let (mut calm, count) = (subject.clone(), subject.items("fault").len());
+    if count > 0 && !calm.try_set("fault", "[]") {
+        for index in 0..count {
+            calm.try_set(&format!("fault.{index}.enabled"), "false");
+        }
+    }
+    calm
+}
+
+impl Refuter<'_> {
+    /// Checks runs with a fault that hits the holder, the lock service, a clock or a store.
+    pub(super) fn add_fault(&mut self, subject: &Draft, kind: AddedFault) -> Result<(), Refutation> {
+        let calm = without_faults(subject);
+        // "No damage up to 10 s" is false for a document that needs no fault for it.
+        if self.claim.statement == Statement::Never(Failure::Damage) {
+            self.check(&calm, true).map_err(|found| Refutation {
+                reason: format!("without a fault, {}", found.reason),
+                ..found
+            })?;
+        }
+        let Some(cast) = Cast::of(&calm) else { return Ok(()) };
+        for index in 0..self.draws.div_ceil(FAULTS_PER_WORLD) {
+            let world = if index == 0 { cast.draft.clone() } else { cast.world(&mut self.rng) };
+            if kind == AddedFault::Job {
+                self.try_job(&cast, &world)?;
+            } else if let Some(run) = world.run() {
+                for fault in 0..FAULTS_PER_WORLD {
+                    let is_long = fault == 0 && index % 2 == 0;
+                    self.try_fault(&cast, (&world, &run), kind, is_long).map_or(Ok(()), Err)?;
+                }
+            }
+        }
+        Ok(())
+    }
+
+    fn try_fault(
+        &mut self,
+        cast: &Cast,
+        (world, calm): (&Draft, &Run),
+        kind: AddedFault,
+        is_long: bool,
+    ) -> Option<Refutation> {
+        let (scope, sizes) = (&self.claim.scope, self.sizes_under_limit());
+        let rng = &mut self.rng;
+        let beliefs: Vec<_> =
+            calm.facts.beliefs.iter().filter(|belief| cast.is_holder(calm, belief)).collect();
+        let belief = *if one_in(rng, 2) { beliefs.first() } else { pick(rng, &beliefs) }?;
+        let is_clock = matches!(kind, AddedFault::ClockJump | AddedFault::ClockDrift);
+        let mut at = if is_clock && one_in(rng, 3) {
+            rng.below(micros(belief.from) + 1)
+        } else {
+            instant(rng, calm, belief)
+        };
+        // A worker that is asked to stop can release only a lock of which it knows.
+        if kind == AddedFault::Stop {
+            at = at.max(micros(belief.from) + 1);
+        }
+        if let Some((first, last)) = scope.starts.map(|(first, last)| (first.as_micros(), last.as_micros())) {
+            at = if (first..=last).contains(&at) { at } else { between(rng, first, last) };
+        }
+        let size = sizes.map(|sizes| size(rng, sizes));
+        if size == Some(0) {
+            return None;
+        }
+        let bound = match self.claim.statement {
+            Statement::TakeoverWithin(bound) | Statement::OverlapWithin(bound) => bound.as_micros(),
+            _ => 0,
+        };
+        let faults = cast.faults(rng, kind, calm.name(belief.worker), at, size, bound)?;
+        let lasts = size.filter(|_| !is_clock).unwrap_or(0);
+        let needed = (at + lasts + 2 * bound + 3 * cast.lease + 10 * SECOND).max(micros(calm.end()));
+        let duration = (needed * if is_long { 10 } else { 1 }).min(affordable(calm));
+        let world = if scope.duration.is_some() { world.clone() } else { world.lasting(duration) };
+        let draft = world.clone().with_items("fault", &faults)?;
+        let run = draft.run()?;
+        let reason = match self.claim.statement {
+            // "The holder keeps the lock" is about a worker that holds it when the fault begins.
+            Statement::Never(Failure::Lost) => {
+                let began = micros(run.facts.blocks.first()?.from);
+                let held = holders(&run, began)
+                    .find(|held| held.worker == belief.worker && held.lock == belief.lock)?;
+                self.judged += 1;
+                let lost = lost_at(&run, held)?;
+                let without = world.run()?;
+                let is_same = |other: &&Belief| (other.worker, other.from) == (held.worker, held.from);
+                let is_lost_anyway = without
+                    .facts
+                    .beliefs
+                    .iter()
+                    .find(is_same)
+                    .is_some_and(|same| lost_at(&without, same).is_some());
+                (!is_lost_anyway)
+                    .then(|| format!("{} loses the lock at {}", run.name(held.worker), text(lost)))
+            }
+            Statement::TakeoverWithin(_) => {
+                self.judged += u64::from(takeover(&run).is_some());
+                self.contradiction(&run)
+            }
+            // The fault is not to blame for what the drawn starts do alone.
+            _ => {
+                self.judged += 1;
+                self.contradiction(&run)
+                    .filter(|_| world.run().is_some_and(|without| self.contradiction(&without).is_none()))
+            }
+        };
+        reason.map(|reason| Refutation::new(reason, &draft))
+    }
+
+    /// Checks a job of a drawn length. The length is the whole time under the lock, so it includes the writes.
+    fn try_job(&mut self, cast: &Cast, world: &Draft) -> Result<(), Refutation> {
+        let Some(sizes) = self.sizes_under_limit() else { return self.check(world, false) };
+        let (job, mut draft) = (size(&mut self.rng, sizes), world.clone());
+        for name in &cast.holders {
+            let (path, mut edited) = (format!("worker.{name}.program"), draft.document.clone());
+            if let (Ok(()), Some(program)) = (edited.set_job(name, Span::from_micros(job)), edited.get(&path))
+            {
+                draft.try_set(&path, &program);
+            }
+        }
+        let draft = draft.lasting(cast.scenario.duration.as_micros() + job + cast.lease);
+        if self.claim.statement != Statement::Never(Failure::Lost) {
+            return self.check(&draft, false);
+        }
+        let Some(run) = draft.run() else { return Ok(()) };
+        self.judged += 1;
+        let beliefs = run.facts.beliefs.iter().filter(|belief| cast.is_holder(&run, belief));
+        match beliefs
+            .filter_map(|belief| Some(lost_at(&run, belief)?.saturating_sub(micros(belief.from))))
+            .min()
+        {
+            Some(held) if held < sizes.1 => {
+                Err(Refutation::new(format!("the lock is lost after {}", text(held)), &draft))
+            }
+            _ => Ok(()),
+        }
+    }
+}

@@ -1,0 +1,76 @@
+//! The claims that each command makes about a document.
+
+use document::Document;
+use document::model::{At, Scenario, Store};
+use explore::{
+    Bounds, Claim, CounterexampleSearch, Figure, FixSearch, Goals, OddsSearch, SafetySearch, Tolerances,
+    TuneSearch, Vary,
+};
+use kernel::Span;
+use scenario::{Data, simulate};
+
+use super::draft::SECOND;
+
+pub(super) const COMMANDS: [&str; 6] = ["tolerances", "tune", "fix", "odds", "run", "search"];
+
+/// Simulation steps that `fencepost run` spends on the sentence under its verdict.
+const SAFETY_STEPS: u64 = 5_000_000;
+
+/// Simulations of a search for a counterexample. Its only claim is what it finds.
+const SEARCH_RUNS: u64 = 300;
+
+/// Returns the claims of a command. `None` if it does not apply to the document.
+pub(super) fn claims(command: &str, document: &Document) -> Option<Vec<Claim>> {
+    let scenario = document.scenario().ok()?;
+    match command {
+        "tolerances" => Some(Tolerances::of(document).ok()?.claims()),
+        "tune" => {
+            let outage = Span::from_secs(scenario.longest_lease().as_micros().div_ceil(SECOND).min(300) * 2);
+            let survive = vec![(Figure::OutageRefused, outage), (Figure::OutageSilent, outage)];
+            let mut search = TuneSearch::new(document, &Goals { survive, ..Goals::default() }).ok()?;
+            while !search.advance(u64::MAX) {}
+            // The other claims are those of `tolerances`.
+            Some(search.result()?.claims().into_iter().filter(|claim| !claim.subject.is_empty()).collect())
+        }
+        "fix" => {
+            let mut search = FixSearch::of(document).ok()?;
+            while !search.advance(u64::MAX) {}
+            Some(search.result().claims())
+        }
+        "odds" => {
+            let mut search = OddsSearch::new(document, &varied(&scenario)?, None).ok()?;
+            search.finish();
+            Some(search.odds().ok()?.claims())
+        }
+        "run" => {
+            let is_shown = simulate(&scenario).assessment.data == Data::Intact
+                && scenario.store.iter().any(Store::checks_nothing);
+            let mut search = SafetySearch::new(document, SAFETY_STEPS).ok().filter(|_| is_shown)?;
+            while !search.advance(u64::MAX) {}
+            Some(search.result().claims())
+        }
+        "search" => {
+            let mut search =
+                CounterexampleSearch::new(document, Bounds { budget: SEARCH_RUNS, ..Bounds::default() })
+                    .ok()?;
+            while !search.advance(u64::MAX) {}
+            Some(search.result().claims())
+        }
+        _ => panic!("unknown command `{command}`; there are {COMMANDS:?}"),
+    }
+}
+
+/// Returns the start of the first fault with a fixed one, or else that of the last worker, over five seconds.
+fn varied(scenario: &Scenario) -> Option<Vary> {
+    let of_fault = scenario.fault.iter().filter(|fault| fault.enabled()).find_map(|fault| match fault.at() {
+        At::Instant(at) => Some((format!("fault.{}.at", fault.id()), *at)),
+        At::After(_) => None,
+    });
+    let of_worker = scenario
+        .worker
+        .last()
+        .map(|last| (format!("worker.{}.start", last.name), last.start.unwrap_or_default()));
+    let (path, now) = of_fault.or(of_worker)?;
+    let from = (now.as_micros() / SECOND).saturating_sub(2);
+    format!("{path}={from}s..{}s", from + 5).parse().ok()
+}

@@ -1,0 +1,79 @@
+//! Random choices that prefer the values at which claims tend to fail.
+
+use explore::Extent;
+use kernel::Rng;
+use scenario::Run;
+use scenario::facts::{Belief, IncidentKind};
+
+use super::draft::{MILLISECOND, Micros, micros};
+use super::judge::held_until;
+
+pub(super) fn one_in(rng: &mut Rng, count: u64) -> bool {
+    rng.below(count) == 0
+}
+
+/// Returns a number from `least` to `most`, both included.
+pub(super) fn between(rng: &mut Rng, least: u64, most: u64) -> u64 {
+    least + rng.below(most.saturating_sub(least) + 1)
+}
+
+pub(super) fn pick<'a, T>(rng: &mut Rng, all: &'a [T]) -> Option<&'a T> {
+    all.get(rng.below(all.len().max(1) as u64) as usize)
+}
+
+/// Returns microseconds, or parts per million.
+pub(super) fn number(extent: Extent) -> u64 {
+    match extent {
+        Extent::Time(time) => time.as_micros(),
+        Extent::Ppm(ppm) => ppm.into(),
+    }
+}
+
+/// Returns a size: often the largest one, but also any other, and one of a smaller order of magnitude. A
+/// larger fault is not always worse.
+pub(super) fn size(rng: &mut Rng, (least, most): (u64, u64)) -> u64 {
+    match rng.below(6) {
+        0..3 => most,
+        3 | 4 => between(rng, least, most),
+        _ => {
+            let smaller = most >> between(rng, 1, 6);
+            between(rng, least, smaller)
+        }
+    }
+}
+
+/// Returns an instant at which a worker acquires or holds a lock. Most are next to a message of the worker.
+pub(super) fn instant(rng: &mut Rng, run: &Run, belief: &Belief) -> Micros {
+    let (facts, from, until) = (&run.facts, micros(belief.from), held_until(run, belief));
+    let network = &run.scenario.network;
+    let trip =
+        2 * (network.delay.map_or(MILLISECOND, |delay| delay.as_micros()) + network.jitter.as_micros());
+    let marks: Vec<_> = match rng.below(10) {
+        0 | 1 => {
+            let waits = facts.lock_waits.iter().filter(|wait| wait.worker == belief.worker);
+            let asked = waits.map(|wait| micros(wait.from)).rfind(|asked| *asked <= from).unwrap_or(from);
+            return between(rng, asked.max(from.saturating_sub(4 * trip)), from);
+        }
+        2..5 => belief.stops.iter().flat_map(|stop| [stop.sent, stop.set]).collect(),
+        5..7 => {
+            let writes = facts.sent_writes.iter().filter(|write| write.worker == belief.worker);
+            let checks = facts.incidents.iter().filter(|check| {
+                check.process == belief.worker && matches!(check.what, IncidentKind::Checked { .. })
+            });
+            let release = belief.ended.map(|(at, _)| at);
+            writes.map(|write| write.at).chain(checks.map(|check| check.at)).chain(release).collect()
+        }
+        _ => Vec::new(),
+    };
+    let marks: Vec<_> = marks.into_iter().map(micros).filter(|mark| (from..=until).contains(mark)).collect();
+    match pick(rng, &marks) {
+        Some(mark) if one_in(rng, 2) => mark.saturating_sub(1),
+        Some(mark) => between(rng, mark.saturating_sub(trip), mark + trip),
+        None => between(rng, from, until),
+    }
+    .clamp(from, until.max(from))
+}
+
+pub(super) fn pause_point(rng: &mut Rng) -> &'static str {
+    if one_in(rng, 2) { "before-input" } else { "before-send" }
+}

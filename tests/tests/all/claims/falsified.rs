@@ -1,0 +1,131 @@
+//! Checks the refuter itself: it accepts true claims, and refutes the same claims after they were falsified.
+
+use document::{Document, ValueChange};
+use explore::{AddedFault, Basis, Claim, Extent, Failure, LeftOut, Outcome, Statement, Varied, Witness};
+use kernel::Span;
+
+use super::commands::claims;
+use super::refuter::Refuter;
+
+/// The lease is renewed every 2 s, so between 4 s and 6 s of it are left. The pause does damage.
+fn document() -> Document {
+    let text = r#"
+        version = 1
+        title = "A paused holder"
+        duration = "30s"
+        lock = { kind = "redis", ttl = "6s" }
+        store = [{ name = "db", kind = "unfenced" }]
+        fault = [{ id = "f", kind = "pause", on = "A", at = "2500ms", for = "10s", point = "before-send" }]
+        [[worker]]
+        name = "A"
+        program = [{ acquire = "m" }, { claim = "db" }, { items = 20, steps = [{ work = "1s" }, { write = "db" }] }, { release = "m" }]
+        [[worker]]
+        name = "B"
+        extends = "A"
+        start = "1s"
+    "#;
+    Document::parse(text).unwrap()
+}
+
+/// Returns a proven claim without a witness, for sizes in milliseconds.
+fn claim(varied: Varied, sizes: Option<(u64, u64)>, statement: Statement) -> Claim {
+    static ANY: std::sync::LazyLock<Claim> =
+        std::sync::LazyLock::new(|| claims("search", &document()).unwrap().remove(0));
+    let (mut claim, time) = (ANY.clone(), |millis| Extent::Time(Span::from_millis(millis)));
+    (claim.scope.varied, claim.scope.sizes) = (varied, sizes.map(|(least, most)| (time(least), time(most))));
+    (claim.statement, claim.basis, claim.witness) = (statement, Basis::Proven, None);
+    (claim.subject, claim.left_out) = (Vec::new(), Vec::new());
+    claim
+}
+
+fn sampled(mut claim: Claim) -> Claim {
+    claim.basis = Basis::Sampled(1);
+    claim
+}
+
+fn set(path: &str, value: &str) -> Vec<ValueChange> {
+    vec![ValueChange { path: path.to_owned(), value: value.to_owned() }]
+}
+
+fn is_refuted(claim: &Claim) -> bool {
+    let mut refuter = Refuter::new(claim, 48);
+    let is_refuted = refuter.attack(&document()).is_err();
+    assert!(is_refuted || refuter.judged > 0, "no run was judged for {claim:?}");
+    is_refuted
+}
+
+#[test]
+fn limits_that_are_too_high_are_refuted() {
+    for (fault, failure, holds, fails) in [
+        (AddedFault::Pause, Failure::Lost, 3_900, 4_300),
+        (AddedFault::Pause, Failure::Damage, 3_900, 8_000),
+        (AddedFault::Partition, Failure::Lost, 2_000, 6_000),
+        (AddedFault::OutageRefused, Failure::Lost, 3_000, 4_500),
+        (AddedFault::OutageSilent, Failure::Lost, 2_000, 4_500),
+        (AddedFault::Latency, Failure::Lost, 900, 1_100),
+        (AddedFault::ClockJump, Failure::Damage, 3_000, 20_000),
+    ] {
+        let up_to = |most| claim(Varied::Added(fault), Some((0, most)), Statement::Never(failure));
+        assert_eq!((is_refuted(&up_to(holds)), is_refuted(&up_to(fails))), (false, true), "{fault:?}");
+    }
+}
+
+#[test]
+fn a_sampled_limit_may_be_a_fifth_too_high() {
+    let up_to = |most| {
+        sampled(claim(Varied::Added(AddedFault::Pause), Some((0, most)), Statement::Never(Failure::Lost)))
+    };
+    assert_eq!((is_refuted(&up_to(4_900)), is_refuted(&up_to(5_500))), (false, true));
+}
+
+#[test]
+fn times_that_are_too_short_are_refuted() {
+    let within = |fault, millis| {
+        claim(Varied::Added(fault), None, Statement::TakeoverWithin(Span::from_millis(millis)))
+    };
+    assert!(!is_refuted(&within(AddedFault::Crash, 7_100)) && is_refuted(&within(AddedFault::Crash, 5_500)));
+    assert!(!is_refuted(&within(AddedFault::Stop, 1_100)) && is_refuted(&within(AddedFault::Stop, 1)));
+    assert!(is_refuted(&within(AddedFault::CrashAndFailover, 7_100)));
+    let mut overlap = claim(Varied::Added(AddedFault::Partition), None, Statement::OverlapWithin(Span::ZERO));
+    assert!(!is_refuted(&overlap));
+    overlap.subject = set("worker.A.on_lock_loss", "ignore");
+    assert!(is_refuted(&overlap));
+}
+
+#[test]
+fn ranges_with_another_outcome_are_refuted() {
+    let lengths = |sizes, outcome| {
+        claim(Varied::Duration("fault.f.for".to_owned()), Some(sizes), Statement::Always(outcome))
+    };
+    assert!(
+        !is_refuted(&lengths((1, 3_000), Outcome::Safe))
+            && !is_refuted(&lengths((9_000, 12_000), Outcome::Harm))
+    );
+    assert!(
+        is_refuted(&lengths((1, 7_000), Outcome::Safe))
+            && is_refuted(&lengths((3_000, 12_000), Outcome::Harm))
+    );
+    assert!(!is_refuted(&sampled(lengths((1, 6_000), Outcome::Safe))));
+    assert!(is_refuted(&sampled(lengths((1, 12_000), Outcome::Safe))));
+    let own = Varied::OwnFault { id: "f".to_owned(), any_point: true };
+    let up_to = |most| claim(own.clone(), Some((0, most)), Statement::Never(Failure::Damage));
+    assert!(!is_refuted(&up_to(3_900)) && is_refuted(&up_to(9_000)));
+}
+
+#[test]
+fn examples_and_witnesses_must_show_their_failure() {
+    let mut example = claim(Varied::Nothing, None, Statement::Shows(Failure::Damage));
+    assert!(!is_refuted(&example));
+    example.witness = Some(Witness::Changes(set("fault.f.for", "1s")));
+    assert!(is_refuted(&example));
+    let mut limit = claim(Varied::Added(AddedFault::Pause), Some((0, 500)), Statement::Never(Failure::Lost));
+    limit.witness = example.witness;
+    assert!(is_refuted(&limit));
+}
+
+#[test]
+fn only_a_claim_without_a_proof_may_leave_out_a_part() {
+    let mut never = claim(Varied::Nothing, None, Statement::Never(Failure::Damage));
+    never.left_out = vec![LeftOut::Part("fault.f".to_owned())];
+    assert!(is_refuted(&never) && !is_refuted(&sampled(never)));
+}

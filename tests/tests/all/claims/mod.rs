@@ -1,0 +1,149 @@
+//! The refuter: attacks every claim of every command with plain runs of the user's own document. It shares no
+//! code with the searches.
+//!
+//! A proven claim or an example fails if one run contradicts it. A sampled limit fails if it is beaten by more
+//! than a fifth, and a sampled range if more than a fifth of its values contradict it. Every witness must show
+//! what its claim says. Each refutation is printed with the command that repeats its run.
+//!
+//! The normal tests take a sample. The ignored ones take everything, and `cargo xtask test claims` runs them.
+//! These variables narrow or widen the ignored tests:
+//!
+//! | variable | selects | example |
+//! |---|---|---|
+//! | `CLAIMS_NAMES` | documents whose names contain one of these texts | `presets/redis,cases/k8s` |
+//! | `CLAIMS_SEEDS` | generated documents; default `0..500` | `40..60`, `7` |
+//! | `CLAIMS_FILES` | further files, for `claims::all_inputs`; absolute paths | `/tmp/a.toml,/tmp/b.toml` |
+//! | `CLAIMS_COMMANDS` | commands | `tolerances,tune,fix,odds,run,search` |
+//! | `CLAIMS_DRAWS` | runs for each claim about a fault; default 64 | `500` |
+//!
+//! ```sh
+//! CLAIMS_NAMES=redis CLAIMS_COMMANDS=tolerances cargo test -p fencepost-tests --test all claims::all_presets -- --ignored --nocapture
+//! ```
+
+mod added_fault;
+mod commands;
+mod documents;
+mod draft;
+mod draw;
+mod falsified;
+mod generated;
+mod judge;
+mod own_values;
+mod refuter;
+mod report;
+
+use std::path::Path;
+use std::sync::atomic::{AtomicUsize, Ordering};
+use std::{env, thread};
+
+use self::commands::COMMANDS;
+use self::documents::Named;
+use self::report::Report;
+
+/// Runs for each claim about a fault, in the sample and otherwise.
+const SAMPLE_DRAWS: u64 = 24;
+const DRAWS: u64 = 64;
+
+/// Attacks the claims that these commands make about these documents, on all cores.
+fn attack(documents: &[Named], commands: &[&str], draws: u64) -> Report {
+    let jobs: Vec<_> =
+        documents.iter().flat_map(|named| commands.iter().map(move |command| (named, *command))).collect();
+    let next = AtomicUsize::new(0);
+    let work = || {
+        let taken = std::iter::from_fn(|| jobs.get(next.fetch_add(1, Ordering::Relaxed)));
+        taken.map(|(named, command)| Report::of(named, command, draws)).fold(Report::default(), Report::join)
+    };
+    thread::scope(|scope| {
+        let count = thread::available_parallelism().map_or(1, usize::from);
+        let threads: Vec<_> = (0..count).map(|_| scope.spawn(work)).collect();
+        threads.into_iter().map(|thread| thread.join().unwrap()).fold(Report::default(), Report::join)
+    })
+}
+
+fn sample(mut documents: Vec<Named>, names: &[&str], commands: &[&str]) {
+    documents.retain(|(name, _)| names.iter().any(|wanted| name.rsplit('/').next() == Some(wanted)));
+    assert_eq!(documents.len(), names.len());
+    attack(&documents, commands, SAMPLE_DRAWS).assert_holds(names.len());
+}
+
+fn listed(variable: &str) -> Option<Vec<String>> {
+    Some(env::var(variable).ok()?.split(',').map(str::to_owned).collect())
+}
+
+/// Attacks all documents and commands that the environment selects.
+fn all(mut documents: Vec<Named>) {
+    let (names, commands) = (listed("CLAIMS_NAMES"), listed("CLAIMS_COMMANDS"));
+    documents
+        .retain(|(name, _)| names.as_ref().is_none_or(|names| names.iter().any(|part| name.contains(part))));
+    let is_narrowed = names.is_some() || commands.is_some();
+    let commands =
+        commands.as_ref().map_or(COMMANDS.to_vec(), |all| all.iter().map(String::as_str).collect());
+    let draws = env::var("CLAIMS_DRAWS").map_or(DRAWS, |draws| draws.parse().unwrap());
+    attack(&documents, &commands, draws).assert_holds(if is_narrowed { 0 } else { documents.len() });
+}
+
+#[test]
+fn sheets_of_inputs_hold() {
+    let names = ["check-step", "claim-in-two-steps", "consul-latency", "scheduled-job", "server-restart"];
+    sample(documents::inputs(), &names, &["tolerances"]);
+}
+
+#[test]
+fn proposals_for_inputs_hold() {
+    sample(documents::inputs(), &["slow-clock", "slow-shutdown"], &["tune"]);
+}
+
+#[test]
+fn answers_about_inputs_hold() {
+    sample(
+        documents::inputs(),
+        &["pause-after-check", "pause-without-check"],
+        &["fix", "odds", "run", "search"],
+    );
+}
+
+#[test]
+fn claims_about_a_sample_of_the_other_documents_hold() {
+    sample(documents::presets(), &["controller-runtime", "redis"], &["tolerances", "run"]);
+    sample(documents::cases(), &["kleppmann-gc-pause"], &["fix", "odds"]);
+    let generated = documents::generated([6, 9, 12, 16].into_iter());
+    attack(&generated, &["tolerances", "odds", "run"], SAMPLE_DRAWS).assert_holds(generated.len());
+}
+
+#[test]
+#[ignore = "slow: `cargo xtask test claims` runs it"]
+fn all_inputs() {
+    let files = listed("CLAIMS_FILES").unwrap_or_default().into_iter();
+    all(files
+        .map(|file| (file.clone(), documents::of_file(Path::new(&file))))
+        .chain(documents::inputs())
+        .collect());
+}
+
+#[test]
+#[ignore = "slow: `cargo xtask test claims` runs it"]
+fn all_stories() {
+    all(documents::stories());
+}
+
+#[test]
+#[ignore = "slow: `cargo xtask test claims` runs it"]
+fn all_cases() {
+    all(documents::cases());
+}
+
+#[test]
+#[ignore = "slow: `cargo xtask test claims` runs it"]
+fn all_presets() {
+    all(documents::presets());
+}
+
+#[test]
+#[ignore = "slow: `cargo xtask test claims` runs it"]
+fn all_generated() {
+    let seeds = env::var("CLAIMS_SEEDS").map_or(0..generated::COUNT, |seeds| match seeds.split_once("..") {
+        Some((first, end)) => first.parse().unwrap()..end.parse().unwrap(),
+        None => seeds.parse().map(|seed: u64| seed..seed + 1).unwrap(),
+    });
+    all(documents::generated(seeds));
+}

@@ -1,0 +1,188 @@
+//! Decides whether plain runs contradict a claim.
+
+use document::Document;
+use explore::{Basis, Claim, Failure, Outcome, Statement, Varied, Witness};
+use kernel::{Rng, Stream};
+use scenario::Run;
+
+use super::draft::{Draft, MILLISECOND, Micros, affordable, micros, text};
+use super::draw::number;
+use super::judge::{fits, has, has_harm, takeover};
+
+/// A run that contradicts a claim.
+pub(super) struct Refutation {
+    pub(super) reason: String,
+    pub(super) draft: Box<Draft>,
+}
+
+impl Refutation {
+    pub(super) fn new(reason: impl Into<String>, draft: &Draft) -> Self {
+        Self { reason: reason.into(), draft: Box::new(draft.clone()) }
+    }
+}
+
+/// Attack on one claim.
+pub(super) struct Refuter<'a> {
+    pub(super) claim: &'a Claim,
+    pub(super) rng: Rng,
+    /// Number of runs to draw from a scope with faults.
+    pub(super) draws: u64,
+    /// Number of runs in the scope that were judged.
+    pub(super) judged: u64,
+}
+
+impl<'a> Refuter<'a> {
+    pub(super) fn new(claim: &'a Claim, draws: u64) -> Self {
+        Self { claim, rng: Rng::new(Stream::new(1, 0, 0)), draws, judged: 0 }
+    }
+
+    /// Attacks the claim about a document, then checks its witness.
+    pub(super) fn attack(&mut self, document: &Document) -> Result<(), Refutation> {
+        let written = Draft::of(document);
+        let subject = written.clone().with_all(&self.claim.subject);
+        let subject = subject.ok_or_else(|| Refutation::new("the subject cannot be applied", &written))?;
+        let mut covered = subject.clone();
+        covered.leave_out(self.claim);
+        if let Some(duration) = self.claim.scope.duration {
+            covered.try_set("duration", &text(duration.as_micros()));
+        }
+        match (self.claim.statement, &self.claim.witness, &self.claim.scope.varied) {
+            (Statement::Shows(_), Some(_), _) => {}
+            (Statement::Shows(_), None, Varied::Nothing) => return self.check_witness(&[covered]),
+            (Statement::Shows(_), None, _) => return Err(Refutation::new("there is no witness", &subject)),
+            (.., Varied::Nothing) => self.check(&covered, true)?,
+            (.., Varied::Duration(path)) => self.vary_duration(&covered, path)?,
+            (.., Varied::OwnFault { id, any_point }) => self.vary_own_fault(&covered, id, *any_point)?,
+            (.., Varied::Added(fault)) => self.add_fault(&covered, *fault)?,
+            (.., other) => panic!("the refuter cannot draw from {other:?}"),
+        }
+        match &self.claim.witness {
+            None => Ok(()),
+            Some(Witness::Document(own)) => self.check_witness(&[Draft::of_other(own)]),
+            Some(Witness::Changes(changes)) => {
+                match (subject.clone().with_all(changes), covered.with_all(changes)) {
+                    (Some(plain), Some(covered)) if plain.document != covered.document => {
+                        self.check_witness(&[plain, covered])
+                    }
+                    (Some(plain), _) => self.check_witness(&[plain]),
+                    (None, _) => Err(Refutation::new("the witness cannot be applied", &subject)),
+                }
+            }
+            Some(other) => panic!("the refuter cannot run {other:?}"),
+        }
+    }
+
+    pub(super) fn is_sampled(&self) -> bool {
+        matches!(self.claim.basis, Basis::Sampled(_))
+    }
+
+    /// Returns the sizes at which one failure refutes a limit. A sampled one may be a fifth too high.
+    pub(super) fn sizes_under_limit(&self) -> Option<(u64, u64)> {
+        let (least, most) = self.claim.scope.sizes.map(|(least, most)| (number(least), number(most)))?;
+        Some((least, if self.is_sampled() { least.max(most - most / 5) } else { most }))
+    }
+
+    /// Returns the way in which a run contradicts the statement.
+    pub(super) fn contradiction(&self, run: &Run) -> Option<String> {
+        let exceeds =
+            |time: Micros, bound: Micros| time > bound + if self.is_sampled() { bound / 5 } else { 0 };
+        match self.claim.statement {
+            Statement::Never(failure) => has(run, failure).then(|| format!("the run has {failure:?}")),
+            Statement::Always(outcome) => {
+                (!fits(run, outcome)).then(|| format!("the run is not {outcome:?}"))
+            }
+            Statement::TakeoverWithin(bound) => takeover(run)
+                .filter(|time| exceeds(*time, bound.as_micros()))
+                .map(|time| format!("nobody takes over for {}", text(time))),
+            Statement::OverlapWithin(bound) => Some(run.verdict.concurrent_work.as_micros())
+                .filter(|time| exceeds(*time, bound.as_micros()))
+                .map(|time| format!("two workers work at once for {}", text(time))),
+            other => panic!("the refuter cannot judge {other:?}"),
+        }
+    }
+
+    /// Returns true if no longer run can take a contradiction back. Work that is left can still be done, and
+    /// harm can still come.
+    fn is_final(&self, run: &Run) -> bool {
+        match self.claim.statement {
+            Statement::Never(failure) => matches!(failure, Failure::Damage | Failure::Lost),
+            Statement::Always(_) => has_harm(run),
+            _ => true,
+        }
+    }
+
+    /// Returns the same document with growing durations, each with its run, until `is_enough` accepts one or
+    /// the limits are reached. `None` if the document is invalid.
+    fn prolong(&self, draft: &Draft, mut is_enough: impl FnMut(&Run, u64) -> bool) -> Option<(Draft, Run)> {
+        let (mut last, mut run) = (draft.clone(), draft.run()?);
+        let (first, silence) = (micros(run.end()), run.scenario.longest_silence().as_micros());
+        let faults: Micros =
+            run.topology.faults.iter().filter_map(|fault| fault.span).map(|span| span.as_micros()).sum();
+        let mut factor = 1;
+        for (next, duration) in [(3, 3 * first), (10, 10 * first), (40, 40 * first + 4 * (silence + faults))]
+        {
+            let duration = duration.min(affordable(&run));
+            if is_enough(&run, factor)
+                || self.claim.scope.duration.is_some()
+                || duration <= micros(run.horizon())
+            {
+                break;
+            }
+            last = draft.lasting(duration);
+            (run, factor) = (last.run()?, next);
+        }
+        Some((last, run))
+    }
+
+    /// Checks one document of the scope. Its run continues until it has settled and, if `is_long`, until it is
+    /// ten times as long. A contradiction that a longer run can take back must be there at every length.
+    pub(super) fn check(&mut self, draft: &Draft, is_long: bool) -> Result<(), Refutation> {
+        let (mut has_held, least) = (false, if is_long { 10 } else { 1 });
+        let last = self.prolong(draft, |run, factor| {
+            if self.contradiction(run).is_some() {
+                return self.is_final(run);
+            }
+            has_held |= run.assessment.unsettled.is_none();
+            run.assessment.unsettled.is_none() && factor >= least
+        });
+        let expects_invalid = self.claim.statement == Statement::Always(Outcome::Invalid);
+        let Some((last, run)) = last else {
+            self.judged += u64::from(expects_invalid);
+            let needs_run = matches!(self.claim.statement, Statement::Always(_))
+                || self.claim.scope.varied == Varied::Nothing;
+            return if needs_run && !expects_invalid {
+                Err(Refutation::new("the document is invalid", draft))
+            } else {
+                Ok(())
+            };
+        };
+        self.judged += 1;
+        match self.contradiction(&run) {
+            Some(reason) if self.is_final(&run) || !has_held => Err(Refutation::new(reason, &last)),
+            _ => Ok(()),
+        }
+    }
+
+    /// Checks that one of the forms of a witness has the failure of an example or beyond a limit, or a time
+    /// near the bound. It may need a longer duration for that.
+    fn check_witness(&mut self, forms: &[Draft]) -> Result<(), Refutation> {
+        // A bound adds a few round trips, which matter if it is small.
+        let is_near =
+            |time: Micros, bound: Micros| time <= bound && time + bound / 5 + 30 * MILLISECOND >= bound;
+        let shows = |run: &Run| match self.claim.statement {
+            Statement::Shows(failure) | Statement::Never(failure) => has(run, failure),
+            Statement::TakeoverWithin(bound) => {
+                takeover(run).is_some_and(|time| is_near(time, bound.as_micros()))
+            }
+            Statement::OverlapWithin(bound) => {
+                is_near(run.verdict.concurrent_work.as_micros(), bound.as_micros())
+            }
+            _ => true,
+        };
+        let is_shown = forms
+            .iter()
+            .any(|form| self.prolong(form, |run, _| shows(run)).is_some_and(|(_, run)| shows(&run)));
+        self.judged += u64::from(matches!(self.claim.statement, Statement::Shows(_)));
+        if is_shown { Ok(()) } else { Err(Refutation::new("the witness does not show it", &forms[0])) }
+    }
+}

@@ -1,0 +1,100 @@
+//! Counts of what was attacked, and each refutation with the command that repeats it.
+
+use std::fs;
+use std::path::Path;
+
+use cpu_time::ThreadTime;
+use document::ValueChange;
+use explore::{Claim, Extent};
+
+use super::commands::claims;
+use super::documents::Named;
+use super::refuter::{Refutation, Refuter};
+
+#[derive(Default)]
+pub(super) struct Report {
+    claims: usize,
+    /// Claims in whose scope no run could be judged, such as a limit of zero.
+    untested: usize,
+    runs: u64,
+    refutations: Vec<String>,
+}
+
+impl Report {
+    /// Attacks the claims of one command about one document, and prints a line of progress.
+    pub(super) fn of((name, document): &Named, command: &str, draws: u64) -> Self {
+        let (mut report, start) = (Self::default(), ThreadTime::now());
+        let claims = claims(command, document).unwrap_or_default();
+        let searched = start.elapsed();
+        for (index, claim) in claims.iter().enumerate() {
+            let mut refuter = Refuter::new(claim, draws);
+            match refuter.attack(document) {
+                Ok(()) => report.untested += usize::from(refuter.judged == 0),
+                Err(Refutation { reason, draft }) => {
+                    let file = if draft.origin.is_some() {
+                        format!("{name}-{command}-{index}")
+                    } else {
+                        name.clone()
+                    };
+                    let path = save(&file, &draft.origin.as_ref().unwrap_or(document).to_toml());
+                    let options: Vec<_> = draft.edits.iter().map(ValueChange::option).collect();
+                    let (claim, options) = (describe(claim), options.join(" "));
+                    report.refutations.push(format!(
+                        "{name}, {command}: {claim}: {reason}\n    fencepost run {path} {options}"
+                    ));
+                }
+            }
+            report.claims += 1;
+            report.runs += refuter.judged;
+        }
+        let refuted = start.elapsed() - searched;
+        println!("{name}, {command} ({searched:.1?} + {refuted:.1?}): {}", report.counts());
+        report
+    }
+
+    pub(super) fn join(mut self, other: Self) -> Self {
+        self.claims += other.claims;
+        self.untested += other.untested;
+        self.runs += other.runs;
+        self.refutations.extend(other.refutations);
+        self
+    }
+
+    fn counts(&self) -> String {
+        let Self { claims, untested, runs, refutations } = self;
+        format!("{claims} claims, {} refuted, {untested} untested, {runs} runs", refutations.len())
+    }
+
+    /// Fails if a claim was refuted, or if success means nothing: there are fewer than `least` claims, or a
+    /// quarter of them met no run.
+    pub(super) fn assert_holds(mut self, least: usize) {
+        self.refutations.sort();
+        let counts = self.counts();
+        assert!(self.refutations.is_empty(), "{counts}\n{}", self.refutations.join("\n"));
+        assert!(least == 0 || (self.claims >= least && self.untested * 4 < self.claims), "{counts}");
+        println!("{counts}");
+    }
+}
+
+/// Writes a document to a file in the build directory, and returns its path.
+fn save(name: &str, text: &str) -> String {
+    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("claims");
+    let path = folder.join(format!("{}.toml", name.replace('/', "-")));
+    fs::create_dir_all(&folder).and_then(|()| fs::write(&path, text)).unwrap();
+    path.display().to_string()
+}
+
+fn describe(Claim { scope, statement, basis, .. }: &Claim) -> String {
+    let size = |extent| match extent {
+        Extent::Time(time) => time.to_string(),
+        Extent::Ppm(ppm) => format!("{ppm} ppm"),
+    };
+    let sizes = scope.sizes.map(|(least, most)| format!(" from {} to {}", size(least), size(most)));
+    let starts = scope.starts.map(|(first, last)| format!(", starting from {first} to {last}"));
+    format!(
+        "{basis:?} {statement:?} for {:?}{}{}",
+        scope.varied,
+        sizes.unwrap_or_default(),
+        starts.unwrap_or_default()
+    )
+}
