@@ -9,7 +9,7 @@ use scenario::Run;
 use scenario::facts::Belief;
 
 use super::draft::{Draft, Micros, SECOND, affordable, micros, text};
-use super::draw::{between, instant, one_in, pause_point, pick, size};
+use super::draw::{between, during_acquisition, instant, one_in, pause_point, pick, size};
 use super::judge::{holders, lost_at, takeover};
 use super::refuter::{Refutation, Refuter};
 
@@ -207,20 +207,21 @@ impl Refuter<'_> {
                 self.try_job(&cast, &world)?;
             } else if let Some(run) = world.run() {
                 for fault in 0..FAULTS_PER_WORLD {
-                    let is_long = fault == 0 && index % 2 == 0;
-                    self.try_fault(&cast, (&world, &run), kind, is_long).map_or(Ok(()), Err)?;
+                    self.try_fault(&cast, (&world, &run), kind, (index, fault)).map_or(Ok(()), Err)?;
                 }
             }
         }
         Ok(())
     }
 
+    /// Checks one fault. In each world one fault hits an acquisition, and in every second one a run is ten times
+    /// as long.
     fn try_fault(
         &mut self,
         cast: &Cast,
         (world, calm): (&Draft, &Run),
         kind: AddedFault,
-        is_long: bool,
+        (world_index, index): (u64, u64),
     ) -> Option<Refutation> {
         let (scope, sizes) = (&self.claim.scope, self.sizes_under_limit());
         let rng = &mut self.rng;
@@ -228,10 +229,11 @@ impl Refuter<'_> {
             calm.facts.beliefs.iter().filter(|belief| cast.is_holder(calm, belief)).collect();
         let belief = *if one_in(rng, 2) { beliefs.first() } else { pick(rng, &beliefs) }?;
         let is_clock = matches!(kind, AddedFault::ClockJump | AddedFault::ClockDrift);
-        let mut at = if is_clock && one_in(rng, 3) {
-            rng.below(micros(belief.from) + 1)
-        } else {
-            instant(rng, calm, belief)
+        let is_long = index == 0 && world_index % 2 == 0;
+        let mut at = match index {
+            1 => during_acquisition(rng, calm, belief, world_index),
+            2 if is_clock => rng.below(micros(belief.from) + 1),
+            _ => instant(rng, calm, belief),
         };
         // A worker that is asked to stop can release only a lock of which it knows.
         if kind == AddedFault::Stop {

@@ -42,20 +42,34 @@ pub(super) fn size(rng: &mut Rng, (least, most): (u64, u64)) -> u64 {
     }
 }
 
-/// Returns an instant at which a worker acquires or holds a lock. Most are next to a message of the worker.
+/// Returns the longest round trip of the network.
+fn round_trip(run: &Run) -> Micros {
+    let network = &run.scenario.network;
+    2 * (network.delay.map_or(MILLISECOND, |delay| delay.as_micros()) + network.jitter.as_micros())
+}
+
+/// Returns an instant at which a worker is about to get a lock: just before it asks, between the grant and the
+/// answer, or elsewhere in its last requests.
+pub(super) fn during_acquisition(rng: &mut Rng, run: &Run, belief: &Belief, part: u64) -> Micros {
+    let (from, trip) = (micros(belief.from), round_trip(run));
+    let waits = run.facts.lock_waits.iter().filter(|wait| wait.worker == belief.worker);
+    let asked = waits.map(|wait| micros(wait.from)).rfind(|asked| *asked <= from).unwrap_or(from);
+    let first = asked.max(from.saturating_sub(4 * trip));
+    let granted = run.facts.lease_of(belief).map_or(first, |lease| micros(lease.granted));
+    match part % 3 {
+        0 => between(rng, granted, from.min(granted + trip / 2)),
+        1 => first.saturating_sub(1),
+        _ => between(rng, first, from),
+    }
+}
+
+/// Returns an instant at which a worker holds a lock. Most are next to a renewal, a check, a write or the release.
 pub(super) fn instant(rng: &mut Rng, run: &Run, belief: &Belief) -> Micros {
     let (facts, from, until) = (&run.facts, micros(belief.from), held_until(run, belief));
-    let network = &run.scenario.network;
-    let trip =
-        2 * (network.delay.map_or(MILLISECOND, |delay| delay.as_micros()) + network.jitter.as_micros());
-    let marks: Vec<_> = match rng.below(10) {
-        0 | 1 => {
-            let waits = facts.lock_waits.iter().filter(|wait| wait.worker == belief.worker);
-            let asked = waits.map(|wait| micros(wait.from)).rfind(|asked| *asked <= from).unwrap_or(from);
-            return between(rng, asked.max(from.saturating_sub(4 * trip)), from);
-        }
-        2..5 => belief.stops.iter().flat_map(|stop| [stop.sent, stop.set]).collect(),
-        5..7 => {
+    let trip = round_trip(run);
+    let marks: Vec<_> = match rng.below(3) {
+        0 => belief.stops.iter().flat_map(|stop| [stop.sent, stop.set]).collect(),
+        1 => {
             let writes = facts.sent_writes.iter().filter(|write| write.worker == belief.worker);
             let checks = facts.incidents.iter().filter(|check| {
                 check.process == belief.worker && matches!(check.what, IncidentKind::Checked { .. })

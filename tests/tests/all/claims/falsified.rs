@@ -7,7 +7,8 @@ use kernel::Span;
 use super::commands::claims;
 use super::refuter::Refuter;
 
-/// The lease is renewed every 2 s, so between 4 s and 6 s of it are left. The pause does damage.
+/// The lease is renewed every 2 s, so between 4 s and 6 s of it are left. A renewal that times out in a pause
+/// is repeated 500 ms later. The pause does damage.
 fn document() -> Document {
     let text = r#"
         version = 1
@@ -18,6 +19,7 @@ fn document() -> Document {
         fault = [{ id = "f", kind = "pause", on = "A", at = "2500ms", for = "10s", point = "before-send" }]
         [[worker]]
         name = "A"
+        store_timeout = "1h"
         program = [{ acquire = "m" }, { claim = "db" }, { items = 20, steps = [{ work = "1s" }, { write = "db" }] }, { release = "m" }]
         [[worker]]
         name = "B"
@@ -57,8 +59,8 @@ fn is_refuted(claim: &Claim) -> bool {
 #[test]
 fn limits_that_are_too_high_are_refuted() {
     for (fault, failure, holds, fails) in [
-        (AddedFault::Pause, Failure::Lost, 3_900, 4_300),
-        (AddedFault::Pause, Failure::Damage, 3_900, 8_000),
+        (AddedFault::Pause, Failure::Lost, 3_400, 4_300),
+        (AddedFault::Pause, Failure::Damage, 3_400, 8_000),
         (AddedFault::Partition, Failure::Lost, 2_000, 6_000),
         (AddedFault::OutageRefused, Failure::Lost, 3_000, 4_500),
         (AddedFault::OutageSilent, Failure::Lost, 2_000, 4_500),
@@ -75,7 +77,7 @@ fn a_sampled_limit_may_be_a_fifth_too_high() {
     let up_to = |most| {
         sampled(claim(Varied::Added(AddedFault::Pause), Some((0, most)), Statement::Never(Failure::Lost)))
     };
-    assert_eq!((is_refuted(&up_to(4_900)), is_refuted(&up_to(5_500))), (false, true));
+    assert_eq!((is_refuted(&up_to(4_200)), is_refuted(&up_to(5_500))), (false, true));
 }
 
 #[test]
@@ -109,7 +111,7 @@ fn ranges_with_another_outcome_are_refuted() {
     assert!(is_refuted(&sampled(lengths((1, 12_000), Outcome::Safe))));
     let own = Varied::OwnFault { id: "f".to_owned(), any_point: true };
     let up_to = |most| claim(own.clone(), Some((0, most)), Statement::Never(Failure::Damage));
-    assert!(!is_refuted(&up_to(3_900)) && is_refuted(&up_to(9_000)));
+    assert!(!is_refuted(&up_to(3_400)) && is_refuted(&up_to(9_000)));
 }
 
 #[test]

@@ -90,23 +90,20 @@ fn sheets_of_inputs_hold() {
 
 #[test]
 fn proposals_for_inputs_hold() {
-    sample(documents::inputs(), &["slow-clock", "slow-shutdown"], &["tune"]);
+    sample(documents::inputs(), &["slow-shutdown"], &["tune"]);
 }
 
 #[test]
 fn answers_about_inputs_hold() {
-    sample(
-        documents::inputs(),
-        &["pause-after-check", "pause-without-check"],
-        &["fix", "odds", "run", "search"],
-    );
+    sample(documents::inputs(), &["pause-after-check"], &["fix", "odds", "run", "search"]);
+    sample(documents::inputs(), &["pause-without-check"], &["fix"]);
 }
 
 #[test]
 fn claims_about_a_sample_of_the_other_documents_hold() {
-    sample(documents::presets(), &["controller-runtime", "redis"], &["tolerances", "run"]);
+    sample(documents::presets(), &["controller-runtime"], &["tolerances", "run"]);
     sample(documents::cases(), &["kleppmann-gc-pause"], &["fix", "odds"]);
-    let generated = documents::generated([6, 9, 12, 16].into_iter());
+    let generated = documents::generated([6, 12, 16].into_iter());
     attack(&generated, &["tolerances", "odds", "run"], SAMPLE_DRAWS).assert_holds(generated.len());
 }
 

@@ -3,7 +3,7 @@
 use document::model::FaultKind;
 
 use super::draft::{Draft, MILLISECOND, Micros, text};
-use super::draw::{between, instant, number, one_in, pause_point, pick, size};
+use super::draw::{between, during_acquisition, instant, number, one_in, pause_point, pick, size};
 use super::refuter::{Refutation, Refuter};
 
 /// Number of values that are drawn from a range. A document has many ranges.
@@ -59,8 +59,11 @@ impl Refuter<'_> {
         for even in self.spread((first, last), self.draws) {
             let rng = &mut self.rng;
             let belief = pick(rng, &calm.facts.beliefs).filter(|_| !is_share && one_in(rng, 2));
-            let aimed =
-                belief.map(|belief| instant(rng, &calm, belief)).filter(|at| (first..=last).contains(at));
+            let aimed = belief.map(|belief| match rng.below(12) {
+                part @ 0..3 => during_acquisition(rng, &calm, belief, part),
+                _ => instant(rng, &calm, belief),
+            });
+            let aimed = aimed.filter(|at| (first..=last).contains(at));
             let at = aimed.map_or(even, |at| in_steps(at, first));
             let mut draft = subject.lasting(at).with(&path("at"), &text(at));
             if let Some((least, most)) = limit.or(sizes) {
