@@ -6,7 +6,7 @@ use document::model::{Client, Scenario, Worker};
 use explore::{AddedFault, Failure, Statement};
 use kernel::{Rng, Span};
 use scenario::Run;
-use scenario::facts::Belief;
+use scenario::facts::{Belief, Loss};
 
 use super::draft::{Draft, Micros, SECOND, affordable, micros, text};
 use super::draw::{between, during_acquisition, instant, one_in, pause_point, pick, size};
@@ -115,7 +115,7 @@ impl Cast {
         let length = size.map_or_else(String::new, |size| format!(r#", for = "{}""#, text(size)));
         let (nodes, is_negative) = (self.scenario.lock.nodes(), one_in(rng, 2));
         let workers: Vec<_> = self.scenario.worker.iter().map(|worker| worker.name.clone()).collect();
-        let hosts = if nodes.is_empty() || !one_in(rng, 3) { &workers } else { nodes };
+        let hosts = if nodes.is_empty() || one_in(rng, 2) { &workers } else { nodes };
         let host = pick(rng, hosts)?;
         let cut = |from: &str, mode: &str| {
             format!(r#"kind = "partition", from = "{from}", to = "lock", mode = "{mode}"{length}"#)
@@ -231,7 +231,7 @@ impl Refuter<'_> {
         let is_clock = matches!(kind, AddedFault::ClockJump | AddedFault::ClockDrift);
         let is_long = index == 0 && world_index % 2 == 0;
         let mut at = match index {
-            1 => during_acquisition(rng, calm, belief, world_index),
+            1 if !is_clock => during_acquisition(rng, calm, belief, world_index),
             2 if is_clock => rng.below(micros(belief.from) + 1),
             _ => instant(rng, calm, belief),
         };
@@ -307,7 +307,10 @@ impl Refuter<'_> {
         }
         let Some(run) = draft.run() else { return Ok(()) };
         self.judged += 1;
-        let beliefs = run.facts.beliefs.iter().filter(|belief| cast.is_holder(&run, belief));
+        // A store that rejects a valid write does so after a job of any length.
+        let is_rejected = |belief: &Belief| matches!(belief.ended, Some((_, Loss::WriteRefused)));
+        let beliefs =
+            run.facts.beliefs.iter().filter(|belief| cast.is_holder(&run, belief) && !is_rejected(belief));
         match beliefs
             .filter_map(|belief| Some(lost_at(&run, belief)?.saturating_sub(micros(belief.from))))
             .min()

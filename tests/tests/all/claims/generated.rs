@@ -161,6 +161,7 @@ pub(super) fn document(seed: u64) -> Document {
 }
 
 #[test]
+#[ignore = "slow: `cargo xtask test claims` runs it"]
 fn generated_documents_are_valid_and_have_nearly_all_keys() {
     let locks = alternatives(definition("Lock")).iter().flat_map(|lock| keys("lock", lock));
     let mut missing: BTreeSet<String> = locks.chain(common_keys().concat()).map(|(path, _)| path).collect();

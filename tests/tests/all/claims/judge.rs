@@ -1,6 +1,6 @@
 //! What a user reads from a run: its failures, the loss of a lock, and the time of a takeover.
 
-use document::model::FaultKind;
+use document::model::{FaultKind, Wait};
 use explore::{Failure, Outcome};
 use kernel::ProcessId;
 use scenario::facts::{Belief, Ending, FaultTarget, IncidentKind, Loss};
@@ -102,7 +102,8 @@ pub(super) fn victim(run: &Run) -> Option<(ProcessId, Micros)> {
 /// of the run if one still waits then.
 ///
 /// A takeover needs a waiting worker, so the time counts from the first request of a worker that comes later. A
-/// worker on a schedule waits for its next run. `None` if nobody waits, or if another worker has the lock already.
+/// worker that skips a scheduled run waits for the next one. `None` if nobody waits,
+/// or if another worker has the lock already.
 pub(super) fn takeover(run: &Run) -> Option<Micros> {
     let (victim, at) = victim(run)?;
     let waits = &run.facts.lock_waits;
@@ -116,11 +117,14 @@ pub(super) fn takeover(run: &Run) -> Option<Micros> {
         .iter()
         .find(|next| next.worker != victim && next.lock == *lock && micros(next.from) >= at);
     let until = micros(next.map_or(run.end(), |next| next.from));
+    let skips_runs = |process| {
+        let worker = run.scenario.worker.iter().find(|worker| worker.name == run.name(process));
+        worker.is_some_and(|worker| worker.every.is_some() && run.scenario.wait(worker) == Wait::Skip)
+    };
     let waiting = waits.iter().filter(|wait| {
         wait.worker != victim
             && wait.lock == *lock
-            && (run.topology.scheduled.contains(&wait.worker)
-                || wait.until.is_none_or(|end| micros(end) >= until))
+            && (skips_runs(wait.worker) || wait.until.is_none_or(|end| micros(end) >= until))
     });
     let from = waiting.map(|wait| micros(wait.from)).min()?;
     Some(until.saturating_sub(from.max(at)))

@@ -21,7 +21,7 @@ pub(super) struct Report {
 }
 
 impl Report {
-    /// Attacks the claims of one command about one document, and prints a line of progress.
+    /// Attacks the claims of one command about one document, and prints the result at once.
     pub(super) fn of((name, document): &Named, command: &str, draws: u64) -> Self {
         let (mut report, start) = (Self::default(), ThreadTime::now());
         let claims = claims(command, document).unwrap_or_default();
@@ -49,6 +49,7 @@ impl Report {
         }
         let refuted = start.elapsed() - searched;
         println!("{name}, {command} ({searched:.1?} + {refuted:.1?}): {}", report.counts());
+        report.refutations.iter().for_each(|refutation| println!("{refutation}"));
         report
     }
 
