@@ -66,13 +66,10 @@ impl LengthSearch<'_> {
                 )?;
                 found.failing = Some((start, length));
                 // Many starts can fail, each with a slightly shorter fault.
-                let decrease = match self.is_thorough {
-                    true => 1 << u32::saturating_sub(failures, SMALL_DECREASES).min(32),
-                    false => (length / 100).max(1),
-                };
-                longest = length - decrease.min(length.div_ceil(2));
-                next =
-                    if failures <= SMALL_DECREASES { self.neighbor(runner, (start, longest))? } else { None };
+                let small = if self.is_thorough { SMALL_DECREASES } else { SMALL_DECREASES / 10 };
+                let doublings = u32::saturating_sub(failures, small) * if self.is_thorough { 1 } else { 3 };
+                longest = length - (1 << doublings.min(32)).min(length.div_ceil(2));
+                next = if failures <= small { self.neighbor(runner, (start, longest))? } else { None };
             }
             next = self.examine(runner, longest, found)?;
             if next.is_none() {

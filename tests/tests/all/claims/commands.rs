@@ -47,7 +47,7 @@ pub(super) fn claims(command: &str, document: &Document) -> Option<Vec<Claim>> {
                 && scenario.store.iter().any(Store::checks_nothing);
             let mut search = SafetySearch::new(document, SAFETY_STEPS).ok().filter(|_| is_shown)?;
             while !search.advance(u64::MAX) {}
-            Some(search.result().claims())
+            Some(search.result().claims(document))
         }
         "search" => {
             let mut search =

@@ -47,14 +47,14 @@ impl Tried {
         self.fix.as_ref().is_some_and(|fix| fix.removes)
     }
 
-    /// Returns the remedy that a set is about: a check at the store, a lease, or else its first one.
+    /// Returns the remedy that a set is about: another lock, a check at the store, a lease, or else its first one.
     pub(super) fn idea(&self) -> RemedyKind {
-        let kinds = &self.candidate.kinds;
-        kinds.iter().copied().find(|kind| matches!(kind.topic(), "store" | "lease")).unwrap_or(kinds[0])
+        let of_topic = |topic| self.candidate.kinds.iter().copied().find(|kind| kind.topic() == topic);
+        ["service", "store", "lease"].into_iter().find_map(of_topic).unwrap_or(self.candidate.kinds[0])
     }
 
     pub(super) fn checks_at_store(&self) -> bool {
-        self.idea().topic() == "store"
+        self.candidate.kinds.iter().any(|kind| kind.topic() == "store")
     }
 }
 
@@ -258,10 +258,9 @@ impl Attempt<'_> {
         let may_reject = failure == Failure::Damage
             && removes
             && candidate.kinds.iter().all(|kind| kind.topic() == "check");
-        // A successor can also wait for ever because the program never releases its lock.
-        let blocks = ends_stuck
-            && !before.ends_idle
-            && (after.programs_finished == 0 || candidate.kinds == [RemedyKind::Etcd]);
+        // A successor can also wait for ever because the programs never release their lock.
+        let is_kept = after.programs_finished > 0 && !subject.releases && candidate.kinds != [RemedyKind::Etcd];
+        let blocks = ends_stuck && !before.ends_idle && !is_kept;
         if !helps || is_as_slow || (!may_reject && (blocks || !is_no_worse(before, &after))) {
             return Ok(None);
         }
@@ -315,8 +314,9 @@ impl Attempt<'_> {
             _ if fix.is_luck || Failure::NoProgress.is_in(fix.after.assessment) => true,
             Aim::Exclusion if fix.cost.takeover > goal.max(self.subject.cost.takeover.times(2)) => true,
             _ if kind.role() == Role::Correction || kind.topic() == "store" => false,
+            _ if kind.topic() == "lease" => false,
             Aim::Keep if run.failure == Failure::Damage && fix.after.losses >= run.judged.losses => true,
-            _ => kind.topic() != "lease" && (is_by_chance || !fix.removes),
+            _ => is_by_chance || !fix.removes,
         }
     }
 

@@ -25,6 +25,8 @@ pub(super) struct Subject {
     pub(super) written: Option<Judged>,
     pub(super) without_faults: Option<Judged>,
     pub(super) cost: Cost,
+    /// True if a program releases a lock.
+    pub(super) releases: bool,
 }
 
 impl Subject {

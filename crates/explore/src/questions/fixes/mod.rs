@@ -291,9 +291,11 @@ impl Shares {
         self.unknown == 0.0 && Failure::ALL.into_iter().filter(counts).all(|other| self.of(other) == 0.0)
     }
 
-    /// Returns true if the worst failure whose share clearly differs has become more frequent.
-    fn is_worse_than(&self, before: &Self) -> bool {
-        let growth = Failure::ALL.map(|failure| self.of(failure) - before.of(failure));
-        growth.into_iter().find(|growth| growth.abs() > NOISE).is_some_and(|growth| growth > 0.0)
+    /// Returns true if the worst failure whose share clearly differs has become more frequent. A wait for the lock does not
+    /// outweigh damage that is repaired.
+    fn is_worse_than(&self, before: &Self, repaired: Failure) -> bool {
+        let counted = &Failure::ALL[..if repaired == Failure::Damage { 2 } else { 4 }];
+        let mut growth = counted.iter().map(|failure| self.of(*failure) - before.of(*failure));
+        growth.find(|growth| growth.abs() > NOISE).is_some_and(|growth| growth > 0.0)
     }
 }

@@ -16,12 +16,26 @@ pub(crate) const FIRST: usize = 3;
 /// Number of fixes after which only corrections, and those that a failure cannot do without, are added.
 const FIXES_MAX: usize = 5;
 
-/// Returns the indices of the candidates to offer, the best first.
-pub(super) fn ranked(goals: &[Arc<Goal>], tried: &[Tried]) -> Vec<usize> {
+/// Kind of a fix, the most useful one first.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+enum Class {
+    Correction,
+    LikelyCause,
+    /// Acts on the failure itself, as a check at the store does.
+    Direct,
+    /// Only moves the length of the fault that does damage.
+    Lease,
+    OtherLockWithCheck,
+    OtherLock,
+    /// The same as `Lease`, for another duration or a check by the holder.
+    Timer,
+}
+
+/// Returns the indices of the candidates to offer, the best first. `needs_fault` is true if no holder loses its lock without one.
+pub(super) fn ranked(goals: &[Arc<Goal>], tried: &[Tried], needs_fault: bool) -> Vec<usize> {
     let mut all: Vec<(usize, &Tried, &Fix)> =
         (0..).zip(tried).filter_map(|(index, one)| Some((index, one, one.fix.as_ref()?))).collect();
-    // The most urgent failure first, and what works whenever the fault starts. Then corrections, the likely cause, and
-    // the rest in the order of the catalogue. Against a fault that does damage, a timer only moves its length.
+    // The most urgent failure first, then what works whenever the fault starts, then by class and by the catalogue.
     kernel::order::by_key(&mut all, |(_, one, fix)| {
         let (goal, kinds) = (&goals[fix.repairs], &one.candidate.kinds);
         let is_timer = |kind: &RemedyKind| matches!(kind.aim(), Aim::Keep | Aim::Exclusion);
@@ -49,12 +63,11 @@ pub(super) fn ranked(goals: &[Arc<Goal>], tried: &[Tried]) -> Vec<usize> {
             let mut known = chosen.iter().flat_map(|(_, known, _)| &known.candidate.kinds);
             let mut removing = chosen.iter().map(|(.., known)| *known).filter(|known| known.removes);
             let is_wanted = match pass {
+                // A set that only reduces a failure is too much to ask for.
+                _ if !fix.removes && one.candidate.kinds.len() > 1 && removing.next().is_some() => false,
                 0 | 1 if chosen.len() >= FIXES_MAX || is_of_lint => false,
                 0 => known.all(|known| known.topic() != idea.topic()),
-                1 => {
-                    known.all(|known| *known != idea)
-                        || (one.checks_at_store() && fix.sort() == Sort::OtherLock)
-                }
+                1 => known.all(|known| *known != idea),
                 _ if !fix.removes => false,
                 _ if is_of_lint => removing.all(|known| !includes(&goals[0].document, known, fix)),
                 _ if one.checks_at_store() => {
@@ -65,12 +78,7 @@ pub(super) fn ranked(goals: &[Arc<Goal>], tried: &[Tried]) -> Vec<usize> {
                         || removing.all(|known| known.repairs != fix.repairs)
                 }
             };
-            // A set that only reduces a failure is of no use next to one of its parts.
-            let is_known = |(_, _, known): &(_, _, &Fix)| {
-                known.changes == fix.changes
-                    || (!fix.removes && known.changes.iter().all(|change| fix.changes.contains(change)))
-            };
-            if is_wanted && !chosen.iter().any(is_known) {
+            if is_wanted && chosen.iter().all(|(.., known)| known.changes != fix.changes) {
                 chosen.push((index, one, fix));
             }
         }

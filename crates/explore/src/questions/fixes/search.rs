@@ -97,6 +97,7 @@ impl FixSearch {
         let ranges = vary
             .map_or_else(|| Range::of_faults(&scenario), |vary| Range::of_choice(document, &scenario, vary));
         let (document, is_chosen) = (document.clone(), vary.is_some());
+        let releases = document.get("worker").is_some_and(|workers| workers.contains(" release = "));
         let (at_duration, written, without_faults, cost) = Default::default();
         let subject = Arc::new(Subject {
             document,
@@ -107,6 +108,7 @@ impl FixSearch {
             written,
             without_faults,
             cost,
+            releases,
         });
         let (parts, goals, untried, tried, found) = Default::default();
         Ok(Self { subject, round: Round::New, parts, goals, untried, tried, found, budget: Self::STEPS_MAX })
@@ -230,7 +232,7 @@ impl FixSearch {
                     let before =
                         shares(&subject.ranges.iter().map(|range| range.before.clone()).collect::<Vec<_>>());
                     let is_worse =
-                        fix.shares.zip(before).is_some_and(|(after, before)| after.is_worse_than(&before));
+                        fix.shares.zip(before).is_some_and(|(after, before)| after.is_worse_than(&before, self.goals[fix.repairs].run.failure));
                     (self.tried[index].fix, self.tried[index].is_varied) =
                         ((!is_worse).then_some(*fix), true);
                 }
@@ -242,7 +244,7 @@ impl FixSearch {
 
     /// Lists the fixes to offer, and returns the indices of their candidates.
     fn rank(&mut self) -> Vec<usize> {
-        let ranked = order::ranked(&self.goals, &self.tried);
+        let ranked = order::ranked(&self.goals, &self.tried, self.subject.without_faults.is_none_or(|calm| calm.losses == 0));
         self.found.fixes = ranked.iter().filter_map(|index| self.tried[*index].fix.clone()).collect();
         ranked
     }
