@@ -242,6 +242,8 @@ export interface Headline {
   because: string;
   /** Fault and settings that no log states, and on which the outcome rests. */
   assumed?: string;
+  /** Likely mistake in the document of an unsafe run. */
+  flaw?: string;
 }
 
 /** The outcome of a run in numbers. */

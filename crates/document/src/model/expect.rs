@@ -103,7 +103,7 @@ pub struct ExpectAssessment {
 pub enum Data {
     /// The run has settled without damage.
     Intact,
-    /// The scenario has no store.
+    /// The scenario has no store, or two workers worked at once and have no store in common.
     NotModelled,
     /// No damage so far, but the run ended before it had settled.
     Open,

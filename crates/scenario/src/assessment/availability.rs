@@ -6,7 +6,9 @@ use kernel::{Map, ProcessId, SimTime, Span};
 use super::Assessor;
 use crate::facts::{IncidentKind, Lease, Loss, RowState, WriteKind};
 use crate::topology::Group;
-use crate::verdict::{Activity, Hold, Period, covered, valid_rejections, without};
+use crate::verdict::{
+    Activity, Hold, Period, covered, periods_of, valid_rejections, waits, without, without_waits,
+};
 
 /// Period in which nobody works under a lock that a worker wants.
 #[derive(Clone, Copy)]
@@ -21,6 +23,10 @@ impl Idle<'_> {
     pub(super) fn length(&self) -> Span {
         self.until.since(self.from)
     }
+
+    pub(super) fn middle(&self) -> SimTime {
+        self.from + self.length().scaled(1, 2)
+    }
 }
 
 pub(super) fn idle<'a>(activity: &Activity<'_>, scenario: &'a Scenario) -> Vec<Idle<'a>> {
@@ -31,14 +37,34 @@ pub(super) fn idle<'a>(activity: &Activity<'_>, scenario: &'a Scenario) -> Vec<I
     let late: Vec<SimTime> = finishes.map(|end| end.at).filter(|at| *at >= duration).collect();
     let mut idle = Vec::new();
     for lock in scenario.locks() {
-        let working = activity.working.get(&lock).map_or_else(Vec::new, |periods| covered(periods, 1));
-        let periods = without(&covered(&wanted(activity, scenario, lock), 1), &working);
+        let periods = without(&covered(&wanted(activity, scenario, lock), 1), &unblocked(activity, lock));
         let counted =
             periods.into_iter().filter(|(from, until)| *until < activity.end || !late.contains(from));
         idle.extend(counted.map(|(from, until)| Idle { lock, from, until }));
     }
     idle.extend(behind_row_locks(activity));
     idle
+}
+
+/// Returns the periods in which somebody works under a lock and is not blocked.
+pub(super) fn unblocked(activity: &Activity<'_>, lock: &str) -> Vec<Period> {
+    let waits = waits(activity.facts, lock, activity.end);
+    if waits.is_empty() {
+        return activity.working.get(&lock).map_or_else(Vec::new, |periods| covered(periods, 1));
+    }
+    let mut by_worker: Map<ProcessId, Vec<Period>> = Map::new();
+    for hold in activity.holds.iter().filter(|hold| *hold.belief.lock == *lock) {
+        by_worker.entry(hold.belief.worker).or_default().extend(periods_of(
+            hold,
+            &activity.absences,
+            activity.end,
+        ));
+    }
+    let mut all = Vec::new();
+    for (worker, periods) in &by_worker {
+        all.extend(without_waits(&covered(periods, 1), *worker, &waits));
+    }
+    covered(&all, 1)
 }
 
 /// Returns the periods in which a worker waits for a store's row lock whose owner is stopped or cut off.
@@ -149,9 +175,15 @@ impl<'a> Assessor<'a> {
         self.idle.iter().map(Idle::length).max().unwrap_or_default()
     }
 
-    /// Returns the lock, the start and the end of the first such time.
+    /// Returns the first such time.
+    pub(super) fn longest(&self) -> Option<&Idle<'a>> {
+        // `max_by_key` returns the last one of several.
+        self.idle.iter().rev().max_by_key(|idle| idle.length())
+    }
+
+    /// Returns its lock, its start and its end.
     pub(crate) fn longest_idle_period(&self) -> Option<(&str, SimTime, SimTime)> {
-        self.idle.iter().rev().max_by_key(|idle| idle.length()).map(|idle| (idle.lock, idle.from, idle.until))
+        self.longest().map(|idle| (idle.lock, idle.from, idle.until))
     }
 
     /// Returns true if nobody works under a wanted lock at the end of the run.

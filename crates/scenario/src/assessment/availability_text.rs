@@ -1,21 +1,19 @@
 //! Says whether the work went on.
 
 use document::limits::DURATION_MAX;
-use document::model::{Availability, Lock, MessageQueue};
+use document::model::{Availability, Data, Lock, MessageQueue};
 use document::text::{capitalised, count, possessive, rounded_length};
 use kernel::{ProcessId, SimTime, Span};
 
-use super::availability::Idle;
-use super::{Assessor, assumed_text};
-use crate::events::Tone;
+use super::availability::{Idle, unblocked};
+use super::{Assessment, Assessor, assumed_text};
 use crate::events::phrases::{effect_words, instant, lock_name, plural};
 use crate::facts::{Block, DeadlineBy, Ending, IncidentKind, Loss};
 use crate::verdict::{Activity, Hold, LostBy, UnfinishedJob, unfinished_jobs};
 
-impl Assessor<'_> {
-    pub(super) fn availability_text(&self, availability: Availability) -> String {
-        // `max_by_key` returns the last one of several.
-        let longest = self.idle.iter().rev().max_by_key(|idle| idle.length());
+impl<'a> Assessor<'a> {
+    pub(super) fn availability_text(&self, Assessment { data, availability, .. }: Assessment) -> String {
+        let longest = self.longest();
         let has_service = !self.scenario.lock.nodes().is_empty() && !self.scenario.locks().is_empty();
         // Messages and polls take time, so short waits say nothing.
         let is_long = self.longest_idle() > Span::from_secs(1).min(self.scenario.takeover_goal());
@@ -40,7 +38,14 @@ impl Assessor<'_> {
                 }
             },
         };
-        sentences.into_iter().flatten().collect::<Vec<_>>().join(" ")
+        // Without a store that judges it, the sentence about the data has this.
+        let at_once = self.verdict.concurrent_work > Span::ZERO && data != Data::NotModelled;
+        sentences
+            .into_iter()
+            .flatten()
+            .chain(at_once.then(|| self.concurrent_work() + "."))
+            .collect::<Vec<_>>()
+            .join(" ")
     }
 
     /// Returns the first part of a sentence about work without progress, and its continuation.
@@ -118,6 +123,9 @@ impl Assessor<'_> {
             LostBy::Holder(Loss::StopTime) if !self.renews(hold) => {
                 ("gave up", at, ": it does not renew its lease".to_owned())
             }
+            LostBy::Holder(Loss::StopTime) if at == hold.belief.from => {
+                ("gave up", at, ": its stop time had passed when it got the lock".to_owned())
+            }
             LostBy::Holder(Loss::StopTime | Loss::Expired) => {
                 ("gave up", at, ": it could not renew in time".to_owned())
             }
@@ -151,7 +159,8 @@ impl Assessor<'_> {
         let Activity { facts, absences, .. } = &self.activity;
         absences.get(&hold.belief.worker).is_some_and(|absent| absent.is_inactive_at(at))
             && !facts.writes.iter().any(|write| write.stale)
-            && self.assessment().tone() == Tone::Plain
+            && !self.leads_with_availability(self.assessment())
+            && !self.assessment().is_unsafe
     }
 
     fn renews(&self, hold: &Hold<'_>) -> bool {
@@ -203,12 +212,20 @@ impl Assessor<'_> {
     }
 
     pub(super) fn idle_lead(&self, idle: &Idle<'_>) -> String {
-        let length = rounded_length(idle.length());
+        let mut length = rounded_length(idle.length());
         if idle.until == self.activity.end {
-            self.nobody_worked(&format!("the last {length} of the run"))
-        } else {
-            self.nobody_worked(&length)
+            length = format!("the last {length} of the run");
         }
+        let works_elsewhere = self.activity.working.iter().any(|(lock, _)| {
+            *lock != idle.lock
+                && unblocked(&self.activity, lock)
+                    .iter()
+                    .any(|(from, until)| (*from..*until).contains(&idle.middle()))
+        });
+        if works_elsewhere && !idle.lock.is_empty() {
+            length = format!("{length} under {}", lock_name(self.scenario, idle.lock));
+        }
+        self.nobody_worked(&length)
     }
 
     fn nobody_worked(&self, length: &str) -> String {
@@ -220,21 +237,27 @@ impl Assessor<'_> {
         format!("{subject} worked for {length}")
     }
 
-    fn idle_text(&self, idle: &Idle<'_>) -> String {
-        let why = self.obstacle(idle).filter(|_| idle.length() > self.scenario.takeover_goal());
+    fn idle_text(&self, idle: &Idle<'a>) -> String {
+        let why = self.reason(idle);
         format!("{}{}.", self.idle_lead(idle), why.map_or_else(String::new, |why| format!(": {why}")))
     }
 
-    /// Describes the grant that kept the workers out for longest, if that exceeds the goal for a takeover.
+    /// Gives the [reason](Self::reason) for the longest time without work.
     pub(crate) fn longest_obstacle(&self) -> Option<String> {
-        let longest = self.idle.iter().rev().max_by_key(|idle| idle.length())?;
-        self.obstacle(longest).filter(|_| longest.length() > self.scenario.takeover_goal())
+        self.reason(self.longest()?)
+    }
+
+    /// Describes the holders that were blocked. Without any, describes the grant that kept the workers out, if that
+    /// exceeds the goal for a takeover.
+    fn reason(&self, idle: &Idle<'a>) -> Option<String> {
+        let obstacle = || self.obstacle(idle).filter(|_| idle.length() > self.scenario.takeover_goal());
+        self.blocked_text(&self.blocked(idle)).or_else(obstacle)
     }
 
     /// Describes the grant that kept the workers out for most of an idle period.
     fn obstacle(&self, idle: &Idle<'_>) -> Option<String> {
         let facts = self.activity.facts;
-        let middle = idle.from + idle.length().scaled(1, 2);
+        let middle = idle.middle();
         let lease = &facts.leases[facts.newest_lease(idle.lock, middle)?];
         let deadline = lease.deadlines.iter().rfind(|deadline| deadline.set < idle.until);
         if lease.ended.is_some_and(|(at, _)| at <= middle)

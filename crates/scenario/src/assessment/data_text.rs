@@ -1,6 +1,6 @@
 //! Says what happened to the data.
 
-use document::model::Data;
+use document::model::{Data, Shape};
 use document::text::{capitalised, count, possessive, rounded_length, singular, token};
 use kernel::{ProcessId, Span};
 
@@ -19,6 +19,9 @@ impl Assessor<'_> {
         let store = self.stale_writes().next().map(|write| write.store).or(first_store);
         let sentences = match (assessment.data, store, self.unsettled_text()) {
             (_, None, open) => [Some(self.without_store(open)), anomalies],
+            (Data::NotModelled, ..) => {
+                [Some(format!("{}, and no common store kept them apart.", self.unjudged_work())), anomalies]
+            }
             (Data::Open, _, Some(open)) => {
                 let text = match assessment.unsettled {
                     Some(Unsettled::OnlyConsumer) => {
@@ -60,7 +63,20 @@ impl Assessor<'_> {
     }
 
     pub(super) fn concurrent_work(&self) -> String {
-        format!("Two workers worked under the same lock for {}", rounded_length(self.verdict.concurrent_work))
+        let how =
+            if self.activity.topology.shape == Shape::NoService { "at once" } else { "under the same lock" };
+        format!("Two workers worked {how} for {}", rounded_length(self.verdict.concurrent_work))
+    }
+
+    /// Describes the work of two workers that no store judges. A write can outlast the work of its sender.
+    pub(super) fn unjudged_work(&self) -> String {
+        match self.unjudged_write().filter(|_| self.verdict.concurrent_work == Span::ZERO) {
+            Some(write) => format!(
+                "{} stale write took effect while another worker had the lock",
+                possessive(self.name(write.worker))
+            ),
+            None => self.concurrent_work(),
+        }
     }
 
     pub(super) fn unlocked_writes(&self) -> Option<String> {
@@ -203,7 +219,7 @@ impl Assessor<'_> {
         incidents.iter().find(|incident| matches!(incident.what, IncidentKind::Replayed { stale: true, .. }))
     }
 
-    fn stale_writes(&self) -> impl Iterator<Item = &Write> {
+    pub(super) fn stale_writes(&self) -> impl Iterator<Item = &Write> {
         self.activity.facts.writes.iter().filter(|write| write.stale)
     }
 }

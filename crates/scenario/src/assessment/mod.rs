@@ -4,10 +4,12 @@
 mod assumed;
 mod availability;
 mod availability_text;
+mod blocked;
 mod data_text;
 mod messages;
 mod settled;
 mod summary;
+mod unjudged;
 
 use document::model::Scenario;
 pub use document::model::{Availability, Data};
@@ -17,14 +19,14 @@ pub(crate) use self::assumed::assumed_text;
 use self::availability::Idle;
 pub use self::settled::Unsettled;
 use crate::events::{Headline, Tone};
-use crate::verdict::{Activity, Verdict, verdict_of};
+use crate::verdict::{Activity, Hold, Verdict, verdict_of};
 
 /// Judgement of a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Assessment {
     pub data: Data,
     pub availability: Availability,
-    /// True if the data is damaged, or if the scenario has no store and two workers worked at once.
+    /// True if the data is damaged, or if two workers worked at once and no common store judges that.
     pub is_unsafe: bool,
     /// Reason for which the run has not settled; `None` if it has.
     pub unsettled: Option<Unsettled>,
@@ -88,21 +90,25 @@ impl<'a> Assessor<'a> {
             Data::NotModelled
         } else if [duplicates, corrupting, unlocked_accepted, self.activity.facts.lost_writes] != [0; 4] {
             Data::Damaged
+        } else if self.has_unjudged_work() {
+            Data::NotModelled
         } else if unsettled.is_some() {
             Data::Open
         } else {
             Data::Intact
         };
-        let is_unsafe = data == Data::Damaged || (data == Data::NotModelled && concurrent_work > Span::ZERO);
+        let is_unsafe = match data {
+            Data::NotModelled => concurrent_work > Span::ZERO || !self.scenario.store.is_empty(),
+            data => data == Data::Damaged,
+        };
         Assessment { data, availability: self.availability(), is_unsafe, unsettled }
     }
 
     /// Returns the judgement in words, without its causes.
     pub(crate) fn headline(&self) -> Headline {
         let assessment = self.assessment();
-        let (data, availability) =
-            (self.data_text(assessment), self.availability_text(assessment.availability));
-        let sentence = if assessment.tone() == Tone::Fault { &availability } else { &data }.clone();
+        let (data, availability) = (self.data_text(assessment), self.availability_text(assessment));
+        let sentence = if self.leads_with_availability(assessment) { &availability } else { &data }.clone();
         let is_at_risk = !self.anomalies().is_empty() || self.unchecked_store().is_some();
         let tone = match assessment.tone() {
             Tone::Plain if is_at_risk => Tone::Fault,
@@ -110,6 +116,23 @@ impl<'a> Assessor<'a> {
         };
         let assumed = assumed_text(self.scenario, "with `fencepost tune --survive`");
         Headline { tone, sentence, data, availability, assumed, ..Headline::default() }
+    }
+
+    /// Returns true if the availability is the more important result. The loss of a lock is, if its holder was
+    /// running and the stores have nothing to report.
+    pub(crate) fn leads_with_availability(&self, assessment: Assessment) -> bool {
+        let was_running = |hold: &Hold<'_>| {
+            let absent = self.activity.absences.get(&hold.belief.worker).zip(hold.lost);
+            absent.is_none_or(|(absent, (at, _))| {
+                !absent.inactive.iter().any(|(from, until)| *from < at && at <= *until)
+            })
+        };
+        assessment.tone() == Tone::Fault
+            || ((assessment.data, assessment.availability) == (Data::Intact, Availability::Lost)
+                && self.losses().min_by_key(|hold| hold.lost.map(|(at, _)| at)).is_some_and(was_running)
+                && self.stale_writes().next().is_none()
+                && self.stale_replay().is_none()
+                && self.anomalies().is_empty())
     }
 
     /// Returns the name of a store that checks nothing, and to which a worker writes.

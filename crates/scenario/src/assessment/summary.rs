@@ -5,7 +5,6 @@ use document::text::{capitalised, possessive, rounded_length};
 use kernel::Span;
 
 use super::{Assessment, Assessor, Unsettled};
-use crate::events::Tone;
 use crate::events::phrases::plural;
 use crate::facts::Write;
 
@@ -15,7 +14,7 @@ impl Assessor<'_> {
         let assessment = self.assessment();
         let availability = self.availability_lead(assessment.availability).map(|lead| lead + ".");
         match availability {
-            Some(availability) if assessment.tone() == Tone::Fault => (availability, None),
+            Some(availability) if self.leads_with_availability(assessment) => (availability, None),
             // The loss of a lock is already a step of the outcome.
             _ => {
                 let is_failure = assessment.availability >= Availability::Stuck;
@@ -50,7 +49,7 @@ impl Assessor<'_> {
             _ if !assessment.is_unsafe && assessment.unsettled.is_some_and(Unsettled::is_lasting) => {
                 return "No damage in this run, but the message could be delivered again".to_owned();
             }
-            Data::NotModelled if assessment.is_unsafe => return self.concurrent_work(),
+            Data::NotModelled if assessment.is_unsafe => return self.unjudged_work(),
             Data::Open => return "No damage so far, but the run ends too early".to_owned(),
             _ => {}
         }
@@ -93,9 +92,10 @@ impl Assessor<'_> {
         match availability {
             Availability::Ok => None,
             Availability::Lost => self.first_loss().map(|(lead, _)| lead),
-            Availability::Stuck => {
-                self.idle.iter().rev().max_by_key(|idle| idle.length()).map(|idle| self.idle_lead(idle))
-            }
+            Availability::Stuck => self.longest().map(|idle| {
+                let deadlock = if self.blocked(idle).is_deadlock() { ": a deadlock" } else { "" };
+                self.idle_lead(idle) + deadlock
+            }),
             Availability::NoProgress => Some(self.no_progress().0),
         }
     }

@@ -22,8 +22,7 @@ pub fn headline(facts: &Facts, verdict: &Verdict, topology: &Topology, scenario:
 
 /// Returns the judgement in words, with its causes.
 pub(crate) fn explained(assessor: &Assessor<'_>, scenario: &Scenario) -> Headline {
-    let headline = assessor.headline();
-    Headline { because: provisional(assessor, scenario, &headline), ..headline }
+    Headline { because: provisional(assessor, scenario), ..assessor.headline() }
 }
 
 /// Returns the headline of a simulation that spent its budget. Names the process with the most

@@ -26,7 +26,7 @@ pub(crate) use fold::needed_for_verdict;
 pub use incidents::{Incident, IncidentKind, Sweep, SweepKind};
 pub use leases::{Deadline, DeadlineBy, Ending, GrantCopy, LeaderTerm, Lease, MessageStep};
 pub use roles::{Campaign, ServerRole};
-pub use writes::{EntryKind, ExpiredEntry, Part, RowStep, SentWrite, Write, WriteKind};
+pub use writes::{EntryKind, ExpiredEntry, Part, RowStep, SentWrite, StoreWait, Write, WriteKind};
 
 /// All facts from which the verdict, the events and the timeline are made.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -49,6 +49,8 @@ pub struct Facts {
     pub writes: Vec<Write>,
     /// Writes in the order in which the workers sent them.
     pub sent_writes: Vec<SentWrite>,
+    /// Times during which workers waited for a store for longer than one attempt.
+    pub store_waits: Vec<StoreWait>,
     /// Every change of a store's fence or row.
     pub rows: Vec<RowStep>,
     /// Fences and idempotency keys that had expired when a write needed them, in order.

@@ -73,6 +73,18 @@ pub struct SentWrite {
     pub record: RecordId,
 }
 
+/// Time in which a worker repeated a request, because its store did not answer or was not ready.
+#[derive(Clone, Copy, Debug, PartialEq)]
+#[non_exhaustive]
+pub struct StoreWait {
+    pub worker: ProcessId,
+    pub store: ProcessId,
+    /// Time of the first attempt.
+    pub from: SimTime,
+    /// End of the wait; `None` if it lasts until the end of the simulation.
+    pub until: Option<SimTime>,
+}
+
 /// Entry of a store that had expired when a write needed it.
 #[derive(Clone, Debug, PartialEq)]
 pub struct ExpiredEntry {

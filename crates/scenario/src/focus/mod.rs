@@ -77,9 +77,9 @@ impl Focus {
     /// Maximum number of steps.
     pub const STEPS_MAX: usize = 6;
 
-    pub(crate) fn of(assessor: &Assessor<'_>, scenario: &Scenario, headline: &Headline) -> Self {
+    pub(crate) fn of(assessor: &Assessor<'_>, scenario: &Scenario) -> Self {
         let (facts, topology) = (assessor.activity.facts, assessor.activity.topology);
-        let account = account(assessor, scenario, headline);
+        let account = account(assessor, scenario);
         let (from, to) = range::of(&account, facts, assessor.activity.end);
         let Account { cause, steps, decisive, settings, mut processes } = account;
         processes.extend(steps.iter().map(|step| step.process));

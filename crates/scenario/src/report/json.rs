@@ -27,6 +27,9 @@ pub fn json(run: &Run, otherwise: &[Counterfactual], with_trace: bool) -> Value 
     if !run.headline.assumed.is_empty() {
         headline["assumed"] = run.headline.assumed.as_str().into();
     }
+    if let Some(flaw) = crate::why::flaw(run) {
+        headline["flaw"] = flaw.into();
+    }
     add("headline", headline);
     add("verdict", verdict(run));
     add("grants", grants(run));

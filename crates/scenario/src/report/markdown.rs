@@ -14,8 +14,8 @@ pub fn markdown(run: &Run, otherwise: &[Counterfactual]) -> String {
     let mut out = format!("# {}\n\n", escaped(&run.scenario.title));
     let headline = &run.headline;
     let _ = writeln!(out, "**{}**", escaped(&headline.sentence));
-    for line in headline.lines().skip(1) {
-        let _ = writeln!(out, "\n{}", escaped(line));
+    for line in super::verdict_lines(run).skip(1) {
+        let _ = writeln!(out, "\n{}", escaped(&line));
     }
     let _ = writeln!(out, "\nSeed {}, {}.", run.scenario.seed, length(run.scenario.duration.0));
     out.push_str("\n## Verdict\n\n| number | value |\n|---|---:|\n");

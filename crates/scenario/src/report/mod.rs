@@ -7,6 +7,7 @@ mod json;
 mod load;
 mod markdown;
 mod mermaid;
+mod summary;
 mod table;
 
 use kernel::SimTime;
@@ -19,7 +20,13 @@ pub use self::json::{assessment_json, json, json_text};
 pub use self::load::{Load, load};
 pub use self::markdown::markdown;
 pub use self::mermaid::mermaid;
+pub use self::summary::summary;
 pub use self::table::{Columns, table};
+
+/// Returns the lines of the headline, and the likely mistake in the document.
+fn verdict_lines(run: &Run) -> impl Iterator<Item = String> {
+    run.headline.lines().map(str::to_owned).chain(crate::why::flaw(run))
+}
 
 /// Formats an instant for a table column, always with three decimals: "19.050".
 fn column(at: SimTime) -> String {

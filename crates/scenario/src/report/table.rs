@@ -11,9 +11,8 @@ use unicode_width::UnicodeWidthStr as _;
 /// Returns the verdict, the grants, the writes and the events as aligned columns. Times are in
 /// seconds, with three decimals.
 pub fn table(run: &Run) -> String {
-    let scenario = &run.scenario;
-    let mut out = format!("{} (seed {}, {})\n\n", scenario.title, scenario.seed, length(scenario.duration.0));
-    for line in run.headline.lines() {
+    let mut out = title(run) + "\n\n";
+    for line in super::verdict_lines(run) {
         let _ = writeln!(out, "{line}");
     }
     let mut verdict = Columns::new("Verdict", &[]);
@@ -35,6 +34,10 @@ pub fn table(run: &Run) -> String {
     }
     events.write(&mut out);
     out
+}
+
+pub(super) fn title(Run { scenario, .. }: &Run) -> String {
+    format!("{} (seed {}, {})", scenario.title, scenario.seed, length(scenario.duration.0))
 }
 
 fn grants(run: &Run) -> Columns {

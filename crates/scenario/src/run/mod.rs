@@ -185,7 +185,7 @@ impl Run {
         };
         let focus = match stopped_at {
             Some(_) => Focus::without_steps(&headline, &topology, SimTime::ZERO + scenario.duration.0),
-            None => Focus::of(&assessor, &scenario, &headline),
+            None => Focus::of(&assessor, &scenario),
         };
         Self {
             focus,

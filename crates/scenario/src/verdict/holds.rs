@@ -112,19 +112,26 @@ fn first_loss<'a>(facts: &'a Facts, belief: &Belief) -> Option<(SimTime, LostBy<
     unnoticed.or(given_up.map(|(at, why)| (at, LostBy::Holder(why))))
 }
 
-/// Returns for each lock the periods in which running workers work under it. Those of one worker do
-/// not overlap.
+/// Returns the periods in which a holder runs and works under its grant.
+pub(crate) fn periods_of(hold: &Hold<'_>, absences: &Map<ProcessId, Absences>, end: SimTime) -> Vec<Period> {
+    let inactive = absences.get(&hold.belief.worker).map_or(&[][..], |absences| &absences.inactive);
+    without(&[(hold.belief.from, hold.until.unwrap_or(end))], inactive)
+}
+
+/// Returns for each lock the periods in which running workers work under it: in their holds, and in the `unlocked`
+/// periods. Those of one worker do not overlap.
 pub(crate) fn working<'a>(
     holds: &[Hold<'a>],
+    unlocked: Vec<(&'a str, ProcessId, Period)>,
     absences: &Map<ProcessId, Absences>,
     end: SimTime,
 ) -> Map<&'a str, Vec<Period>> {
+    let held = holds.iter().map(|Hold { belief, until, .. }| {
+        (&*belief.lock, belief.worker, (belief.from, until.unwrap_or(end)))
+    });
     let mut by_worker: Map<(&str, ProcessId), Vec<Period>> = Map::new();
-    for Hold { belief, until, .. } in holds {
-        by_worker
-            .entry((&*belief.lock, belief.worker))
-            .or_default()
-            .push((belief.from, until.unwrap_or(end)));
+    for (lock, worker, period) in held.chain(unlocked) {
+        by_worker.entry((lock, worker)).or_default().push(period);
     }
     let mut by_lock: Map<&str, Vec<Period>> = Map::new();
     for ((lock, worker), periods) in &by_worker {
@@ -132,6 +139,38 @@ pub(crate) fn working<'a>(
         by_lock.entry(*lock).or_default().extend(without(&covered(periods, 1), inactive));
     }
     by_lock
+}
+
+/// Returns the periods of work that lead to accepted writes without the lock, each with the lock and the worker. They
+/// begin with the worker's shutdown or start, at the end of its last hold, or else with its first write.
+pub(super) fn unlocked_work<'a>(
+    facts: &Facts,
+    topology: &'a Topology,
+    holds: &[Hold<'_>],
+) -> Vec<(&'a str, ProcessId, Period)> {
+    let unlocked = facts
+        .writes
+        .iter()
+        .filter(|write| write.unlocked && write.accepted && write.kind != WriteKind::Requeue);
+    let mut last_sent: Map<ProcessId, SimTime> = Map::new();
+    let periods = unlocked.filter_map(|write| {
+        let (lock, worker) = (topology.lock_of(write.store)?, write.worker);
+        let previous = last_sent.insert(worker, write.sent);
+        let is_recent = |at: SimTime| previous.is_none_or(|previous| previous < at);
+        let incidents = &facts.incidents[..facts.incidents.partition_point(|one| one.at <= write.sent)];
+        let begun = incidents.iter().rev().take_while(|one| is_recent(one.at)).find(|one| {
+            use IncidentKind::{Restarted, Restarts, ShutsDown, Starts};
+            one.process == worker
+                && matches!(one.what, ShutsDown { .. } | Starts { .. } | Restarts { .. } | Restarted)
+        });
+        let held = holds.iter().rfind(|hold| {
+            hold.belief.worker == worker && hold.belief.lock == *lock && hold.belief.from <= write.sent
+        });
+        let held = held.map(|hold| hold.until.map_or(write.sent, |until| until.min(write.sent)));
+        let from = previous.max(begun.map(|one| one.at)).max(held);
+        Some((&**lock, worker, (from.unwrap_or(write.sent), write.at)))
+    });
+    periods.collect()
 }
 
 impl Activity<'_> {

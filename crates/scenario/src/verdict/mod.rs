@@ -5,13 +5,15 @@ mod holds;
 mod orphans;
 mod times;
 pub(crate) mod verdict_number;
+mod waits;
 mod work;
 
 use kernel::{Map, ProcessId, SimTime, Span};
 
 pub(crate) use self::activity::{Absences, Period, absences, covered, without};
-pub(crate) use self::holds::{Hold, LostBy};
+pub(crate) use self::holds::{Hold, LostBy, periods_of};
 use self::times::{Times, times};
+pub(crate) use self::waits::{Awaited, Wait, waits, without_waits};
 pub(crate) use self::work::{UnfinishedJob, last_claim, unfinished_jobs};
 use crate::facts::{Belief, Ending, Facts, Incident, IncidentKind, Lease, Loss, Write, WriteKind};
 use crate::topology::Topology;
@@ -46,8 +48,8 @@ pub struct Verdict {
     /// Reads that returned an older value than one already acknowledged.
     pub stale_reads: u64,
     /// Time during which a worker waited for a lock and no worker could act under it: no worker
-    /// believed that it held the lock, or the only holder had crashed, was paused or had ended its
-    /// program. The lock service's record does not matter.
+    /// believed that it held the lock, or the only holder had crashed, was paused, had ended its
+    /// program or was waiting for another lock or a store. The lock service's record does not matter.
     pub gap: Span,
     /// Longest single period of `gap`.
     pub longest_takeover: Span,
@@ -59,7 +61,8 @@ pub struct Verdict {
     /// unless every attempt loses the lock before it completes anything.
     pub unfinished: u64,
     /// Time during which two running workers both worked under the same lock, whatever they
-    /// believed. Includes the shutdown steps of a worker that has lost the lock.
+    /// believed. Includes the shutdown steps of a worker that has lost the lock, and the work that
+    /// leads to an accepted write without the lock.
     pub concurrent_work: Span,
 }
 
@@ -79,7 +82,7 @@ impl<'a> Activity<'a> {
     pub(crate) fn new(facts: &'a Facts, topology: &'a Topology, end: SimTime) -> Self {
         let absences = absences(facts, topology, end);
         let holds = holds::holds(facts, topology, &absences);
-        let working = holds::working(&holds, &absences, end);
+        let working = holds::working(&holds, holds::unlocked_work(facts, topology, &holds), &absences, end);
         Self { facts, topology, end, absences, holds, working }
     }
 

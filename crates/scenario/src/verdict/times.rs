@@ -4,6 +4,7 @@
 use kernel::{Map, ProcessId, SimTime, Span};
 
 use super::activity::{Absences, Period, covered, total, without};
+use super::{waits, without_waits};
 use crate::facts::Facts;
 
 /// Durations of the verdict.
@@ -23,6 +24,8 @@ struct LockPeriods {
     held: Vec<Period>,
     /// Parts of `held` in which the worker runs.
     acting: Vec<Period>,
+    /// Parts of `acting` in which the worker waits for no other lock and for no store.
+    unblocked: Vec<Period>,
     /// Periods in which a worker waits for the lock.
     wanted: Vec<Period>,
 }
@@ -37,11 +40,15 @@ pub(super) fn times(facts: &Facts, absences: &Map<ProcessId, Absences>, end: Sim
         beliefs.entry((&*belief.lock, belief.worker)).or_default().push((belief.from, until));
     }
     let mut locks: Map<&str, LockPeriods> = Map::new();
-    for ((lock, worker), periods) in &beliefs {
+    let mut blocking = Map::new();
+    for ((name, worker), periods) in &beliefs {
         let believed = covered(periods, 1);
-        let lock = locks.entry(*lock).or_default();
+        let lock = locks.entry(*name).or_default();
         lock.held.extend(without(&believed, gone(*worker)));
-        lock.acting.extend(without(&believed, inactive(*worker)));
+        let acting = without(&believed, inactive(*worker));
+        let waits = blocking.entry(*name).or_insert_with(|| waits(facts, name, end));
+        lock.unblocked.extend(without_waits(&acting, *worker, waits));
+        lock.acting.extend(acting);
     }
     for wait in &facts.lock_waits {
         let waited = (wait.from, wait.until.unwrap_or(end));
@@ -51,7 +58,7 @@ pub(super) fn times(facts: &Facts, absences: &Map<ProcessId, Absences>, end: Sim
     for lock in locks.values() {
         times.overlap += total(&covered(&lock.held, 2));
         times.concurrent_holders += total(&covered(&lock.acting, 2));
-        let gaps = without(&covered(&lock.wanted, 1), &covered(&lock.acting, 1));
+        let gaps = without(&covered(&lock.wanted, 1), &covered(&lock.unblocked, 1));
         times.gap += total(&gaps);
         let longest = gaps.iter().map(|(from, until)| until.since(*from)).max();
         times.longest_takeover = times.longest_takeover.max(longest.unwrap_or_default());

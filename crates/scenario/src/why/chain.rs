@@ -115,7 +115,9 @@ pub fn why(run: &Run) -> Vec<Why> {
     let concurrent = u64::from(verdict.concurrent_holders.as_micros() > 0);
     tell(VerdictNumber::ConcurrentHolders, concurrent, &|| builder.of_overlap());
     let at_once = u64::from(verdict.concurrent_work.as_micros() > 0);
-    tell(VerdictNumber::ConcurrentWork, at_once, &|| builder.of_concurrent_work());
+    tell(VerdictNumber::ConcurrentWork, at_once, &|| {
+        builder.of_concurrent_work().or_else(|| write(&|write| write.unlocked && write.accepted))
+    });
     tell(VerdictNumber::TokenRegressions, verdict.token_regressions, &|| builder.of_regression());
     tell(VerdictNumber::LostAcks, verdict.lost_acks, &|| builder.of_forgotten());
     tell(VerdictNumber::StaleReads, verdict.stale_reads, &|| builder.of_stale_read());

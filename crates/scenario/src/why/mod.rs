@@ -5,8 +5,10 @@ mod causes;
 mod chain;
 mod clocks;
 mod counterfactuals;
+mod flaw;
 mod overlaps;
 
+pub use self::flaw::flaw;
 pub use causes::causes;
 pub(crate) use causes::{Account, account, provisional};
 pub use chain::{Link, Why, why};

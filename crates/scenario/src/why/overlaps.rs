@@ -20,7 +20,8 @@ pub(super) fn first_overlap(facts: &Facts) -> Option<(usize, usize)> {
     })
 }
 
-/// Returns the indices of the beliefs under which two workers first worked at once, and the time.
+/// Returns the indices of the beliefs under which two workers first worked at once, and the time. Returns `None`
+/// if one of them worked without the lock.
 pub(super) fn first_concurrent_work(activity: &Activity<'_>) -> Option<(usize, usize, SimTime)> {
     let starts = activity.working.iter().filter_map(|(lock, periods)| {
         Some((covered(periods, 2).iter().find(|(from, until)| from < until)?.0, *lock))
@@ -32,5 +33,6 @@ pub(super) fn first_concurrent_work(activity: &Activity<'_>) -> Option<(usize, u
             && (belief.from..until.unwrap_or(SimTime::NEVER)).contains(&at)
             && !inactive.iter().any(|(from, until)| (*from..*until).contains(&at))
     };
-    Some((activity.holds.iter().position(works)?, activity.holds.iter().rposition(works)?, at))
+    let (first, second) = (activity.holds.iter().position(works)?, activity.holds.iter().rposition(works)?);
+    (first != second).then_some((first, second, at))
 }

@@ -152,10 +152,7 @@ fn the_trace_alone_explains_the_stories() {
         }
     }
     // These have the same outcome without the fault of their first holder, which no trace can show.
-    assert_eq!(corrected.len(), 2, "{corrected:?}");
-    assert!(
-        corrected.iter().all(|name| ["postgres-advisory/died-pooled", "stream/failover"].contains(&&**name))
-    );
+    assert_eq!(corrected, ["postgres-advisory/died-pooled", "handover", "stream/failover"]);
 }
 
 #[test]

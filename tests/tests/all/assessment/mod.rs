@@ -2,6 +2,7 @@
 
 mod answers;
 mod causes;
+mod judgement;
 pub(crate) mod laws;
 mod laws_of_causes;
 

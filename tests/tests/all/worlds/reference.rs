@@ -8,7 +8,9 @@ use std::collections::BTreeSet;
 
 use actors::types::Note;
 use kernel::{ProcessId, RecordKind, SimTime, Span};
-use scenario::facts::{Belief, Ending, FaultTarget, IncidentKind, Lease, Loss, RowState, Write, WriteKind};
+use scenario::facts::{
+    Belief, Ending, FaultTarget, IncidentKind, Lease, Loss, RowState, StoreWait, Write, WriteKind,
+};
 use scenario::{Run, Verdict};
 use stores::Op;
 
@@ -218,6 +220,11 @@ fn instants(run: &Run) -> Vec<SimTime> {
     for block in &facts.blocks {
         instants.extend([Some(block.from), block.until].into_iter().flatten());
     }
+    for wait in &facts.store_waits {
+        instants.extend([Some(wait.from), wait.until].into_iter().flatten());
+    }
+    instants
+        .extend(facts.writes.iter().filter(|write| write.unlocked).flat_map(|write| [write.sent, write.at]));
     instants.extend(facts.incidents.iter().map(|incident| incident.at));
     instants.into_iter().filter(|at| *at <= run.horizon()).collect()
 }
@@ -297,7 +304,8 @@ fn overlap(run: &Run, counts: &dyn Fn(ProcessId, SimTime) -> bool) -> Span {
     sum
 }
 
-/// Returns the time in which two running workers hold a lock, or go on after they have lost it.
+/// Returns the time in which two running workers hold a lock, or go on after they have lost it, or write
+/// without it.
 fn concurrent_work(run: &Run) -> Span {
     let goes_on = |belief: &Belief, at: SimTime| {
         let Some((lost, why)) = belief.ended.filter(|(lost, _)| *lost <= at) else {
@@ -313,6 +321,27 @@ fn concurrent_work(run: &Run) -> Span {
         });
         !matches!(why, Loss::Released | Loss::Jeopardy | Loss::Expired) && !has_left && !has_asked
     };
+    let is_unlocked = |write: &Write| write.unlocked && write.accepted && write.kind != WriteKind::Requeue;
+    // True if work at this instant belongs to a write without the lock: it follows the latest sign of a beginning.
+    let leads_to = |write: &Write, at: SimTime| {
+        if !is_unlocked(write) || write.at <= at {
+            return false;
+        }
+        let starts = run.facts.incidents.iter().filter(|start| {
+            use IncidentKind::{Restarted, Restarts, ShutsDown, Starts};
+            start.process == write.worker
+                && matches!(start.what, ShutsDown { .. } | Starts { .. } | Restarts { .. } | Restarted)
+        });
+        let earlier = run.facts.writes.iter().filter(|other| {
+            is_unlocked(other) && other.worker == write.worker && other.record < write.record
+        });
+        let beliefs = run.facts.beliefs.iter().filter(|belief| {
+            belief.worker == write.worker && run.topology.lock_of(write.store) == Some(&belief.lock)
+        });
+        let ends = beliefs.filter_map(|belief| belief.ended).map(|(at, _)| at);
+        let signs = starts.map(|start| start.at).chain(earlier.map(|other| other.sent)).chain(ends);
+        signs.filter(|sign| *sign <= write.sent).max().unwrap_or(write.sent) <= at
+    };
     let mut sum = Span::ZERO;
     for lock in locks(run) {
         for stretch in instants(run).windows(2) {
@@ -321,7 +350,13 @@ fn concurrent_work(run: &Run) -> Span {
                     && goes_on(belief, stretch[0])
                     && is_active(run, belief.worker, stretch[0])
             });
-            if working.map(|belief| belief.worker).collect::<BTreeSet<_>>().len() > 1 {
+            let unlocked = run.facts.writes.iter().filter(|write| {
+                run.topology.lock_of(write.store).is_some_and(|of| **of == *lock)
+                    && leads_to(write, stretch[0])
+                    && is_active(run, write.worker, stretch[0])
+            });
+            let workers = working.map(|belief| belief.worker).chain(unlocked.map(|write| write.worker));
+            if workers.collect::<BTreeSet<_>>().len() > 1 {
                 sum += stretch[1].since(stretch[0]);
             }
         }
@@ -342,7 +377,22 @@ fn gaps(run: &Run) -> (Span, Span) {
                     && covers(lock_wait.from, lock_wait.until, stretch)
                     && !is_gone(run, lock_wait.worker, stretch[0])
             });
-            if is_wanted && !holders.into_iter().any(|holder| is_active(run, holder, stretch[0])) {
+            let is_blocked = |holder| {
+                let for_store =
+                    |wait: &StoreWait| wait.worker == holder && covers(wait.from, wait.until, stretch);
+                run.facts.store_waits.iter().any(for_store)
+                    || run.facts.lock_waits.iter().any(|wait| {
+                        wait.worker == holder
+                            && *wait.lock != *lock
+                            && covers(wait.from, wait.until, stretch)
+                            && wait.until.unwrap_or(run.horizon()).since(wait.from) > Span::from_secs(1)
+                    })
+            };
+            if is_wanted
+                && !holders
+                    .into_iter()
+                    .any(|holder| is_active(run, holder, stretch[0]) && !is_blocked(holder))
+            {
                 sum += stretch[1].since(stretch[0]);
                 piece += stretch[1].since(stretch[0]);
             } else {

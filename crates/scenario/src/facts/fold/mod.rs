@@ -8,6 +8,7 @@ mod journal;
 mod locks;
 mod request_map;
 mod roles;
+mod store_waits;
 mod stores;
 mod work;
 
@@ -21,6 +22,7 @@ use self::effects::Applied;
 use self::grant_copies::GrantCopies;
 use self::index::FactIndex;
 use self::request_map::RequestMap;
+use self::store_waits::OpenRequest;
 use self::stores::StoredEntry;
 use super::clocks::Clocks;
 use super::{Facts, Incident, IncidentKind, Loss, WrongClock};
@@ -38,6 +40,7 @@ pub fn fold(trace: &Trace<SimTypes>, topology: &Topology) -> Facts {
         index: FactIndex::default(),
         copies: Map::new(),
         asked: RequestMap::new(),
+        open_requests: Map::new(),
         applied: Map::new(),
         touched: Map::new(),
         acked: Map::new(),
@@ -88,6 +91,8 @@ struct Fold<'a> {
     /// Copies of each grant, for Redlock and handover.
     copies: Map<(Key, GrantId), GrantCopies>,
     asked: RequestMap<SentRequest>,
+    /// Request for whose answer each worker waits.
+    open_requests: Map<ProcessId, OpenRequest>,
     /// Effects that each store has applied, by item.
     applied: Map<(ProcessId, u32), Applied>,
     /// Index of the newest lease under which a worker has accessed each store.
@@ -148,6 +153,7 @@ impl Fold<'_> {
                     SentRequest { sent: record.at, under: None },
                 );
             }
+            RecordKind::Sent { msg: Msg::Store(_), .. } => self.request_is_sent(record.process),
             RecordKind::Sent { .. }
             | RecordKind::Input(_)
             | RecordKind::Dropped
@@ -171,6 +177,9 @@ impl Fold<'_> {
     }
 
     fn incident(&mut self, record: RecordId, at: SimTime, process: ProcessId, what: IncidentKind) {
+        if what.ends_pass() || matches!(what, IncidentKind::ShutsDown { .. }) {
+            self.request_ends(process, at);
+        }
         self.facts.incidents.push(Incident { at, process, what, record });
     }
 
@@ -208,6 +217,9 @@ impl Fold<'_> {
                 }
             }
             Msg::Store(::stores::Msg::Reply { answer, .. }) => {
+                if !matches!(**answer, ::stores::Answer::Retry(_)) {
+                    self.request_ends(record.process, record.at);
+                }
                 if let ::stores::Answer::Accepted(before) = &**answer {
                     // An answer to a statement does not mean that its transaction is committed.
                     let is = self.versions.get(from).copied().unwrap_or(0);
@@ -224,9 +236,8 @@ impl Fold<'_> {
                     self.beliefs_end(id, record.at, record.process, Loss::Crashed);
                 }
             }
-            Msg::Store(
-                ::stores::Msg::Request { .. } | ::stores::Msg::Journal(_) | ::stores::Msg::Fence(_),
-            ) => {}
+            Msg::Store(::stores::Msg::Journal(_)) => self.request_ends(record.process, record.at),
+            Msg::Store(::stores::Msg::Request { .. } | ::stores::Msg::Fence(_)) => {}
         }
     }
 }

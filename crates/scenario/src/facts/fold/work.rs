@@ -21,6 +21,7 @@ impl Fold<'_> {
             }
             WorkerNote::Requested { store, id: asked, op, under } => {
                 let under = under.map(|grant| grant.0);
+                self.request_begins(process, *store, at);
                 self.asked.insert(process, u64::from(*asked), SentRequest { sent: at, under });
                 if matches!(op, Op::Read) {
                     let acked = self.acked.get(store).copied().unwrap_or(0);

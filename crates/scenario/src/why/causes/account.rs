@@ -6,7 +6,6 @@ use kernel::{ProcessId, SimTime};
 use super::outcome::{self, Outcome};
 use super::{Candidate, Explainer, Removal, steps};
 use crate::assessment::Assessor;
-use crate::events::Headline;
 use crate::facts::{Block, Ending, Lease};
 use crate::focus::FocusStep;
 use crate::topology::Group;
@@ -24,20 +23,20 @@ pub(crate) struct Account {
     pub(crate) processes: Vec<ProcessId>,
 }
 
-pub(crate) fn account(assessor: &Assessor<'_>, scenario: &Scenario, headline: &Headline) -> Account {
+pub(crate) fn account(assessor: &Assessor<'_>, scenario: &Scenario) -> Account {
     let activity = &assessor.activity;
-    let explainer = Explainer::new(assessor, scenario, headline).unwrap_or_else(|| {
-        Explainer::about(activity, scenario, Outcome::Uneventful, outcome::uneventful(activity))
+    let explainer = Explainer::new(assessor, scenario).unwrap_or_else(|| {
+        Explainer::about(assessor, scenario, Outcome::Uneventful, outcome::uneventful(activity))
     });
     let mut causes =
         if explainer.outcome == Outcome::Uneventful { explainer.faults() } else { explainer.candidates() };
     causes.retain(|candidate| candidate.is_cause || explainer.hastened_takeover(candidate));
-    let (cause, decisive) = (explainer.cause_line(assessor, &causes), explainer.decisive(assessor));
+    let (cause, decisive) = (explainer.cause_line(&causes), explainer.decisive());
     let servers = activity.topology.group(Group::LockService).filter(|_| explainer.servers_disagree());
     let mut settings: Vec<_> = causes.iter().filter_map(setting).collect();
     settings.dedup_by_key(|(group, _)| *group);
     Account {
-        steps: steps::of(explainer, assessor, &causes),
+        steps: steps::of(explainer, &causes),
         cause,
         decisive,
         settings,
@@ -67,10 +66,10 @@ impl Explainer<'_> {
         )
     }
 
-    fn decisive(&self, assessor: &Assessor<'_>) -> Option<(SimTime, SimTime)> {
+    fn decisive(&self) -> Option<(SimTime, SimTime)> {
         let (from, to) = match (self.outcome, self.subject.write) {
             (Outcome::Stuck { .. } | Outcome::Abandoned(_), _) => {
-                assessor.longest_idle_period().map(|(_, from, until)| (from, until))?
+                self.assessor.longest_idle_period().map(|(_, from, until)| (from, until))?
             }
             // A lease that was taken over at once would be a sliver.
             (_, Some(write))

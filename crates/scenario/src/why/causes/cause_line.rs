@@ -6,7 +6,6 @@ use kernel::ProcessId;
 
 use super::outcome::Outcome;
 use super::{Candidate, Explainer, Removal};
-use crate::assessment::Assessor;
 use crate::events::phrases::fault_target;
 use crate::facts::{Block, Ending, FaultTarget, Write};
 use crate::terms::Check;
@@ -14,7 +13,7 @@ use crate::topology::Group;
 use crate::verdict::LostBy;
 
 impl Explainer<'_> {
-    pub(super) fn cause_line(&self, assessor: &Assessor<'_>, causes: &[Candidate]) -> String {
+    pub(super) fn cause_line(&self, causes: &[Candidate]) -> String {
         let setting = |is_of_store: bool| {
             let is_it = |cause: &&Candidate| {
                 self.block_of(cause).is_none() && matches!(cause.removal, Removal::Store(..)) == is_of_store
@@ -29,7 +28,7 @@ impl Explainer<'_> {
                 None,
             ],
             (Outcome::Stuck { .. } | Outcome::Abandoned(_), _) => {
-                match assessor.longest_obstacle().filter(|_| self.late_end().is_none()) {
+                match self.assessor.longest_obstacle().filter(|_| self.late_end().is_none()) {
                     Some(obstacle) => [Some(obstacle), None],
                     None => [
                         self.late_end().map(|end| end.text).or_else(last_consequence).or_else(first_cause),

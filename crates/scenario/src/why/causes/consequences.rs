@@ -10,7 +10,7 @@ use super::{Candidate, Clause, Explainer, Removal};
 use crate::assessment::Assessor;
 use crate::events::phrases::{effect_words, instant, lock_name, plural};
 use crate::facts::{Ending, Incident, IncidentKind, Lease, Loss, Write, WriteKind};
-use crate::verdict::{Activity, LostBy};
+use crate::verdict::{Activity, Awaited, LostBy, Wait};
 use document::model::Shape;
 
 /// Number of workers whose ends an explanation lists.
@@ -44,7 +44,10 @@ impl Explainer<'_> {
         }
         match (self.outcome, subject.write) {
             (Outcome::Abandoned(store), _) => all.extend(self.ends_of_workers(store)),
-            (Outcome::Stuck { .. }, _) => all.extend(self.unreleased().into_iter().chain(self.late_end())),
+            (Outcome::Stuck { .. }, _) => {
+                all.extend(self.blocked_holders().into_iter().map(|(_, clause)| clause));
+                all.extend(self.unreleased().into_iter().chain(self.late_end()));
+            }
             (Outcome::Lost | Outcome::FailedAttempts, _) => {
                 all.extend(self.ending(causes).or_else(|| self.giving_up()))
             }
@@ -336,6 +339,20 @@ impl Explainer<'_> {
             at,
             text: format!("{owner} {ended} at {}, and a lock-delay of {delay} followed", instant(at)),
         })
+    }
+
+    /// Says what the holders waited for while nobody worked.
+    pub(super) fn blocked_holders(&self) -> Vec<(ProcessId, Clause)> {
+        let clause = |(held, Wait { worker, awaited, from, .. })| {
+            let awaited = match awaited {
+                Awaited::Lock(lock) => lock_name(self.scenario, lock),
+                Awaited::Store(store) => self.name(store).to_owned(),
+            };
+            let (name, held) = (self.name(worker), lock_name(self.scenario, held));
+            let text = format!("{name} held {held} and waited for {awaited} from {} on", instant(from));
+            (worker, Clause { at: from, text })
+        };
+        self.assessor.longest_blocked().chain.into_iter().take(WORKERS_MAX).map(clause).collect()
     }
 
     /// Says that a holder left its program and kept the lock.

@@ -9,6 +9,7 @@ use super::{Candidate, Clause, Explainer, Removal};
 use crate::events::phrases::{fault_target, instant, length};
 use crate::facts::{Block, Ending, FaultTarget, IncidentKind};
 use crate::topology::Group;
+use crate::verdict::LostBy;
 use crate::why::clocks::{deciding_clocks, timestamp_clock};
 
 impl Explainer<'_> {
@@ -126,9 +127,24 @@ impl Explainer<'_> {
         let ended = subject.ended().map_or(subject.at, |(at, _)| at);
         let is_of_service =
             self.outcome == Outcome::Anomaly && subject.write.is_none_or(|write| !write.accepted);
-        let mut suspects = records(&|block| !is_of_service && self.disturbs_holder(block, ended));
+        let mut outages =
+            records(&|block| self.lasts_until_loss(block) && self.disturbs_holder(block, ended));
+        if outages.is_empty() {
+            outages = records(&|block| {
+                self.lasts_until_loss(block) && self.affects_group(block, Group::LockService)
+            });
+        }
+        let has_outage = !outages.is_empty();
+        let mut suspects = if has_outage {
+            outages
+        } else {
+            records(&|block| !is_of_service && self.disturbs_holder(block, ended))
+        };
         if let Some(lease) = subject.lease.filter(|_| !self.was_stopped()) {
             suspects.extend(deciding_clocks(facts, topology, lease, subject.at));
+        }
+        if has_outage {
+            return suspects;
         }
         let has_regressed = self.has_regression();
         let has_service_failed = suspects.is_empty()
@@ -167,6 +183,18 @@ impl Explainer<'_> {
         !self.is_of_clock(block)
             && block.overlaps(self.subject.renewed(), until)
             && self.subject.worker.is_some_and(|worker| self.affects_client(block, worker))
+    }
+
+    /// Returns true for a fault that began after the subject's last renewal and lasted until it gave up, if that is the
+    /// outcome.
+    fn lasts_until_loss(&self, block: &Block) -> bool {
+        let (Outcome::Lost, Some((at, LostBy::Holder(_)))) = (self.outcome, self.subject.lost()) else {
+            return false;
+        };
+        !self.is_of_clock(block)
+            && !self.kind(block).is_instant()
+            && self.subject.renewed() <= block.from
+            && block.overlaps(at, at)
     }
 
     /// Returns true for a fault that can have delayed the subject's write or changed the store's decision.

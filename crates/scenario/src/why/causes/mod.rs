@@ -22,7 +22,6 @@ pub(crate) use self::account::{Account, account};
 use self::outcome::{Outcome, Subject};
 use crate::VerdictNumber;
 use crate::assessment::Assessor;
-use crate::events::Headline;
 use crate::facts::Facts;
 use crate::run::Run;
 use crate::topology::Topology;
@@ -34,19 +33,15 @@ use crate::verdict::Activity;
 /// Simulates the scenario without each of them. All these runs together take no more steps than one
 /// simulation may. A recording and a stopped run keep their explanation.
 pub fn causes(run: &Run) -> String {
-    let decide = |explainer: &Explainer<'_>| {
-        let mut candidates = explainer.candidates();
-        reduce::decide(run, explainer.outcome, &mut candidates);
-        explainer.text(candidates)
-    };
+    let decide = |explainer: &Explainer<'_>| explainer.text(&explainer.decided(run));
     let decided = if run.is_recorded() { None } else { with_explainer(run, decide) };
     decided.unwrap_or_else(|| run.headline.because.clone())
 }
 
 /// Returns the explanation that the trace alone suggests.
-pub(crate) fn provisional(assessor: &Assessor<'_>, scenario: &Scenario, headline: &Headline) -> String {
-    match Explainer::new(assessor, scenario, headline) {
-        Some(explainer) => explainer.text(explainer.candidates()),
+pub(crate) fn provisional(assessor: &Assessor<'_>, scenario: &Scenario) -> String {
+    match Explainer::new(assessor, scenario) {
+        Some(explainer) => explainer.text(&explainer.candidates()),
         None => consequences::stop_in_time(assessor).unwrap_or_default(),
     }
 }
@@ -61,16 +56,16 @@ pub(super) struct HeadlineFaults {
 }
 
 impl HeadlineFaults {
-    /// Reads the explanation that the run has, provisional or final, so that nothing is simulated.
+    /// Follows the explanation that the run has. Simulates only if that is a final one, and differs from the estimate.
     pub(super) fn of(run: &Run) -> Self {
         let divide = |explainer: &Explainer<'_>| {
             let mut faults = Self { numbers: explainer.numbers(), ..Self::default() };
-            for Candidate { clause, record, .. } in explainer.faults() {
-                let is_it = |part: &str| {
-                    part.starts_with(&clause.text) || part.starts_with(&capitalised(&clause.text))
-                };
-                let is_named = run.headline.because.split("; ").any(is_it);
-                if is_named { &mut faults.named } else { &mut faults.others }.push(record);
+            let mut candidates = explainer.candidates();
+            if !run.is_recorded() && run.headline.because != explainer.text(&candidates) {
+                candidates = explainer.decided(run);
+            }
+            for fault in candidates.iter().filter(|candidate| candidate.is_fault()) {
+                if fault.is_cause { &mut faults.named } else { &mut faults.others }.push(fault.record);
             }
             faults
         };
@@ -83,10 +78,11 @@ fn with_explainer<T>(run: &Run, explain: impl FnOnce(&Explainer<'_>) -> T) -> Op
         return None;
     }
     let assessor = Assessor::new(Activity::new(&run.facts, &run.topology, run.end()), &run.scenario, false);
-    Explainer::new(&assessor, &run.scenario, &run.headline).as_ref().map(explain)
+    Explainer::new(&assessor, &run.scenario).as_ref().map(explain)
 }
 
 /// Part of an explanation.
+#[derive(Clone)]
 struct Clause {
     /// Time of the event, or at which the setting took effect.
     at: SimTime,
@@ -94,6 +90,7 @@ struct Clause {
 }
 
 /// A fault, a wrong clock or a setting that may be a cause.
+#[derive(Clone)]
 struct Candidate {
     clause: Clause,
     removal: Removal,
@@ -106,6 +103,11 @@ struct Candidate {
 impl Candidate {
     fn setting(at: SimTime, text: String, is_cause: bool, removal: Removal) -> Self {
         Self { clause: Clause { at, text }, removal, is_cause, record: RecordId::NONE }
+    }
+
+    /// Returns true for a fault or a wrong clock.
+    fn is_fault(&self) -> bool {
+        self.record != RecordId::NONE
     }
 }
 
@@ -131,6 +133,7 @@ enum Removal {
 
 #[derive(Clone, Copy)]
 struct Explainer<'a> {
+    assessor: &'a Assessor<'a>,
     activity: &'a Activity<'a>,
     facts: &'a Facts,
     topology: &'a Topology,
@@ -141,18 +144,27 @@ struct Explainer<'a> {
 
 impl<'a> Explainer<'a> {
     /// Returns `None` if the first sentence reports nothing that has a cause.
-    fn new(assessor: &'a Assessor<'a>, scenario: &'a Scenario, headline: &Headline) -> Option<Self> {
-        let (outcome, subject) = outcome::of(assessor, headline)?;
-        Some(Self::about(&assessor.activity, scenario, outcome, subject))
+    fn new(assessor: &'a Assessor<'a>, scenario: &'a Scenario) -> Option<Self> {
+        let (outcome, subject) = outcome::of(assessor)?;
+        Some(Self::about(assessor, scenario, outcome, subject))
     }
 
     fn about(
-        activity: &'a Activity<'a>,
+        assessor: &'a Assessor<'a>,
         scenario: &'a Scenario,
         outcome: Outcome,
         subject: Subject<'a>,
     ) -> Self {
-        Self { activity, facts: activity.facts, topology: activity.topology, scenario, outcome, subject }
+        let activity = &assessor.activity;
+        Self {
+            assessor,
+            activity,
+            facts: activity.facts,
+            topology: activity.topology,
+            scenario,
+            outcome,
+            subject,
+        }
     }
 
     fn candidates(&self) -> Vec<Candidate> {
@@ -164,15 +176,22 @@ impl<'a> Explainer<'a> {
         all
     }
 
+    /// Returns the candidates after runs without them.
+    fn decided(&self, run: &Run) -> Vec<Candidate> {
+        let mut candidates = self.candidates();
+        reduce::decide(run, self, &mut candidates);
+        candidates
+    }
+
     fn name(&self, process: ProcessId) -> &'a str {
         self.topology.name(process)
     }
 
     /// Joins the causes and their consequences in order of time.
-    fn text(&self, mut causes: Vec<Candidate>) -> String {
-        causes.retain(|candidate| candidate.is_cause);
+    fn text(&self, candidates: &[Candidate]) -> String {
+        let causes: Vec<_> = candidates.iter().filter(|candidate| candidate.is_cause).cloned().collect();
         let consequences = self.consequences(&causes);
-        let causes = causes.iter().map(|cause| (&cause.clause, cause.record != RecordId::NONE));
+        let causes = causes.iter().map(|cause| (&cause.clause, cause.is_fault()));
         let mut clauses: Vec<_> =
             causes.chain(consequences.iter().map(|clause| (clause, false))).enumerate().collect();
         kernel::order::by_key(&mut clauses, |(place, (clause, _))| (clause.at, *place));

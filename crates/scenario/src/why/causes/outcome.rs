@@ -5,7 +5,6 @@ use kernel::{ProcessId, SimTime, Span};
 
 use super::Explainer;
 use crate::assessment::Assessor;
-use crate::events::Headline;
 use crate::facts::{Ending, IncidentKind, Lease, Write, WriteKind};
 use crate::run::Run;
 use crate::topology::Group;
@@ -66,11 +65,12 @@ impl Outcome {
             Self::Anomaly => {
                 ANOMALIES.iter().all(remains) && (changed.assessment.is_unsafe || !run.assessment.is_unsafe)
             }
-            Self::ConcurrentWork => remains(&VerdictNumber::ConcurrentWork),
+            Self::ConcurrentWork => remains(&VerdictNumber::ConcurrentWork) && changed.assessment.is_unsafe,
             Self::Overlap => remains(&VerdictNumber::Overlap),
             Self::StaleRejected => remains(&VerdictNumber::StaleRejected),
+            Self::Lost => changed.losses > 0 && remains(&VerdictNumber::ConcurrentWork),
             // No number counts replays, so the loss that made the write stale stands for them.
-            Self::Lost | Self::StaleReplayed => changed.losses > 0,
+            Self::StaleReplayed => changed.losses > 0,
             // A clearly different time is another outage, with other causes.
             Self::Stuck { longest_idle: idle, ends_idle } => {
                 changed.ends_idle == ends_idle
@@ -146,14 +146,16 @@ impl<'a> Subject<'a> {
     }
 }
 
-pub(super) fn of<'a>(assessor: &'a Assessor<'a>, headline: &Headline) -> Option<(Outcome, Subject<'a>)> {
+pub(super) fn of<'a>(assessor: &'a Assessor<'a>) -> Option<(Outcome, Subject<'a>)> {
     let (activity, assessment) = (&assessor.activity, assessor.assessment());
     let Activity { facts, holds, .. } = activity;
-    if headline.sentence != headline.data {
+    if assessor.leads_with_availability(assessment) {
         return of_availability(assessor, assessment.availability);
     }
-    if assessment.data == Data::NotModelled && assessment.is_unsafe {
-        let (first, _, at) = first_concurrent_work(activity)?;
+    if assessment.data == Data::NotModelled
+        && assessment.is_unsafe
+        && let Some((first, _, at)) = first_concurrent_work(activity)
+    {
         return Some((Outcome::ConcurrentWork, Subject::of_hold(activity, &holds[first], at)));
     }
     if ANOMALIES.iter().any(|number| !number.of(&assessor.verdict).is_zero()) {

@@ -4,8 +4,7 @@ use std::cmp::Reverse;
 
 use document::model::Scenario;
 
-use super::outcome::Outcome;
-use super::{Candidate, Removal};
+use super::{Candidate, Explainer, Removal};
 use crate::run::{Run, Simulation};
 use crate::topology::Topology;
 use crate::{Judged, Trial};
@@ -13,11 +12,11 @@ use crate::{Judged, Trial};
 /// Marks each candidate without which the outcome disappears. If these alone do not bring it about,
 /// because several others each suffice, also marks enough of the others. A candidate that the budget
 /// leaves undecided keeps its estimate.
-pub(super) fn decide(run: &Run, outcome: Outcome, candidates: &mut [Candidate]) {
+pub(super) fn decide(run: &Run, explainer: &Explainer<'_>, candidates: &mut [Candidate]) {
     let removals = candidates.iter().map(|candidate| candidate.removal).collect();
     let mut trials =
         Trials { run, removals, removed: Vec::new(), known: Vec::new(), budget: Simulation::STEPS_MAX };
-    find_sufficient(&mut trials, outcome, candidates);
+    find_sufficient(&mut trials, explainer, candidates);
     // A fault that was left out can be the reason for which the damage needs another one.
     trials.removed.clear();
     for (index, candidate) in candidates.iter_mut().enumerate() {
@@ -28,8 +27,8 @@ pub(super) fn decide(run: &Run, outcome: Outcome, candidates: &mut [Candidate]) 
 }
 
 /// Marks candidates that bring the outcome about, and of which none is superfluous.
-fn find_sufficient(trials: &mut Trials<'_>, outcome: Outcome, candidates: &mut [Candidate]) {
-    let run = trials.run;
+fn find_sufficient(trials: &mut Trials<'_>, explainer: &Explainer<'_>, candidates: &mut [Candidate]) {
+    let (run, outcome, ends_idle) = (trials.run, explainer.outcome, explainer.assessor.ends_idle());
     // Of candidates that each suffice, the one remains that the trace suggests, and then the earliest.
     let mut open: Vec<usize> = (0..candidates.len()).collect();
     kernel::order::by_key(&mut open, |index| {
@@ -51,10 +50,17 @@ fn find_sufficient(trials: &mut Trials<'_>, outcome: Outcome, candidates: &mut [
 
     let mut optional = Vec::new();
     for index in open {
-        match trials.without(&[index]).as_ref().map(remains) {
-            Some(true) => optional.push(index),
-            Some(false) => candidates[index].is_cause = true,
-            None => {}
+        let Some(judged) = trials.without(&[index]) else { continue };
+        // A setting whose safe value only keeps everybody from working did not cause the damage.
+        let only_blocks = run.assessment.is_unsafe
+            && !candidates[index].is_cause
+            && !candidates[index].is_fault()
+            && judged.ends_idle
+            && !ends_idle;
+        if remains(&judged) {
+            optional.push(index);
+        } else if !only_blocks {
+            candidates[index].is_cause = true;
         }
     }
     if optional.is_empty() || trials.without(&optional).as_ref().is_some_and(remains) {

@@ -1,21 +1,37 @@
 //! Looks in a run for the signs that suggest a [risky setting](document::risks) as a cause.
 
-use document::model::{FaultKind, Store};
+use document::model::{Client, FaultKind, GiveUp, Store};
 use document::risks::Sign;
 use kernel::{ProcessId, SimTime};
 
 use super::{Candidate, Explainer, Removal};
-use crate::facts::{Ending, Loss};
-use crate::verdict::{LostBy, valid_rejections};
+use crate::facts::{Ending, Lease, Loss};
+use crate::verdict::{LostBy, regressions, valid_rejections};
 
 impl Explainer<'_> {
     /// Adds the risky settings of the lock service.
     pub(super) fn lock_settings(&self, all: &mut Vec<Candidate>) {
         for risk in self.scenario.lock_risks() {
-            all.extend(risk.cause.map(|(sign, text)| {
+            let cause = risk.cause.filter(|(sign, _)| *sign != Sign::Forgotten || self.may_have_forgotten());
+            all.extend(cause.map(|(sign, text)| {
                 Candidate::setting(SimTime::ZERO, text, self.shows(sign, None), Removal::Lock(risk.reset))
             }));
         }
+    }
+
+    /// Returns false if the service has evidently kept all grants and renewals: it lost none, repeated no token,
+    /// and granted no lock before the end of the last lease.
+    fn may_have_forgotten(&self) -> bool {
+        let leases = &self.facts.leases;
+        let is_early = |(index, next): (usize, &Lease)| {
+            leases[..index].iter().rfind(|lease| lease.lock == next.lock).is_some_and(|lease| {
+                !matches!(lease.ended, Some((at, Ending::Released)) if at <= next.granted)
+                    && lease.deadlines.iter().any(|deadline| next.granted < deadline.until)
+            })
+        };
+        leases.iter().any(|lease| matches!(lease.ended, Some((_, Ending::Forgotten))))
+            || regressions(self.facts, self.topology).next().is_some()
+            || leases.iter().enumerate().any(is_early)
     }
 
     /// Returns true if the run has a sign. Those about a write concern `store`.
@@ -57,7 +73,13 @@ impl Explainer<'_> {
                     && !self.was_stopped()
             }
             Sign::UnawareOrEarly => {
-                shows(Sign::Unaware) || (matches!(lost_by, Some(LostBy::Holder(_))) && !self.is_late_work())
+                let name = subject.worker.map(|worker| self.name(worker));
+                let is_early = self.scenario.worker.iter().any(|worker| {
+                    Some(&*worker.name) == name
+                        && Client::of(self.scenario, worker).give_up != GiveUp::Deadline
+                });
+                shows(Sign::Unaware)
+                    || (matches!(lost_by, Some(LostBy::Holder(_))) && is_early && !self.is_late_work())
             }
             Sign::WentOn => self.is_late_work() && self.noticed().is_some_and(|how| how != Loss::Released),
             Sign::Fenced => subject.write.is_some_and(|write| write.fence.is_some()),

@@ -7,7 +7,6 @@ use kernel::{ProcessId, SimTime, Span};
 
 use super::outcome::{Outcome, Subject};
 use super::{Candidate, Clause, Explainer, Removal};
-use crate::assessment::Assessor;
 use crate::events::phrases::{effect_words, fault_target, instant, lock_name};
 use crate::facts::{Block, Ending, IncidentKind, Lease, LockWait, Loss, Write, WriteKind};
 use crate::focus::{Focus, FocusStep, StepSubject, hit_by};
@@ -28,12 +27,8 @@ enum Rank {
 const FILLED: usize = 4;
 
 /// Returns the most important steps in order of time.
-pub(super) fn of<'a>(
-    explainer: Explainer<'a>,
-    assessor: &'a Assessor<'a>,
-    causes: &'a [Candidate],
-) -> Vec<FocusStep> {
-    let mut steps = Steps { explainer, assessor, causes, all: Vec::new() };
+pub(super) fn of<'a>(explainer: Explainer<'a>, causes: &'a [Candidate]) -> Vec<FocusStep> {
+    let mut steps = Steps { explainer, causes, all: Vec::new() };
     steps.faults();
     steps.leases();
     steps.holder();
@@ -47,7 +42,6 @@ pub(super) fn of<'a>(
 /// Collects the steps. Each method adds those of one subject.
 struct Steps<'a> {
     explainer: Explainer<'a>,
-    assessor: &'a Assessor<'a>,
     causes: &'a [Candidate],
     all: Vec<(Rank, FocusStep)>,
 }
@@ -175,7 +169,7 @@ impl Steps<'_> {
         }
         let given_up =
             matches!(hold.belief.ended, Some((_, why)) if ![Loss::Released, Loss::Crashed].contains(&why));
-        match (hold.lost, self.assessor.loss_of(hold)) {
+        match (hold.lost, explainer.assessor.loss_of(hold)) {
             (Some((at, LostBy::Holder(_))), Some((lead, how))) => {
                 self.add(Rank::Outcome, Clause { at, text: lead + &how }, worker, StepSubject::Process);
             }
@@ -337,9 +331,15 @@ impl Steps<'_> {
             Outcome::Stuck { .. } => explainer.subject.worker.into_iter().collect(),
             _ => Vec::new(),
         };
+        let is_stuck = matches!(explainer.outcome, Outcome::Stuck { .. });
+        let blocked = if is_stuck { explainer.blocked_holders() } else { Vec::new() };
+        for (worker, clause) in &blocked {
+            self.add(Rank::Outcome, clause.clone(), *worker, StepSubject::Process);
+        }
         let (waits, at) = (&explainer.facts.lock_waits, explainer.subject.at);
         let is_kept_out = |wait: &&LockWait| {
             Some(wait.worker) != explainer.subject.worker
+                && blocked.iter().all(|(worker, _)| *worker != wait.worker)
                 && wait.from <= at
                 && wait.until.is_none_or(|until| until >= at)
         };

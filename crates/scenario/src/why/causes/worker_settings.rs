@@ -153,9 +153,13 @@ impl Explainer<'_> {
         let mut add = |key, text: Option<String>, at, is_suspect, reset: fn(&mut Worker)| {
             all.extend(text.map(|text| Setting { key, text, at, is_suspect, reset }));
         };
-        let is_shortened = client.anchor == Anchor::FirstAttempt && self.outcome == Outcome::Lost;
+        let is_shortened = client.anchor == Anchor::FirstAttempt && !self.is_late_work();
         let first = text_if(is_shortened, "counts its lease from its first attempt to acquire the lock");
-        add("renew.anchor", first, at, false, |worker| renew(worker).anchor = Some(Anchor::Sent));
+        let belief = self.subject.hold.map(|hold| hold.belief);
+        let is_used_up =
+            belief.is_some_and(|belief| belief.stops.first().is_some_and(|stop| stop.at <= belief.from));
+        let granted = belief.map_or(at, |belief| belief.from);
+        add("renew.anchor", first, granted, is_used_up, |worker| renew(worker).anchor = Some(Anchor::Sent));
         let check = client.renew.check_every.filter(|every| every.0 > Span::ZERO);
         add(
             "renew.check_every",
