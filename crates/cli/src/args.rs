@@ -188,9 +188,9 @@ pub(crate) struct ScenarioArgs {
 pub(crate) struct RunArgs {
     #[command(flatten)]
     pub(crate) scenario: ScenarioArgs,
-    /// Output format
-    #[arg(long, value_enum, default_value_t = RunFormat::Table)]
-    pub(crate) format: RunFormat,
+    /// Output format [default: summary on a terminal; table in a pipe, or with --output or --trace]
+    #[arg(long, value_enum)]
+    pub(crate) format: Option<RunFormat>,
     /// Write to a file instead of standard output
     #[arg(long, short, value_name = "FILE")]
     pub(crate) output: Option<PathBuf>,
@@ -217,7 +217,9 @@ pub(crate) struct RunArgs {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub(crate) enum RunFormat {
-    /// Text for a terminal
+    /// The verdict, its steps and the numbers that are not 0, on one screen
+    Summary,
+    /// The verdict with all numbers, grants, writes and events
     Table,
     /// JSON object
     Json,

@@ -20,26 +20,31 @@ use crate::png;
 use crate::scenarios::{NamedDocument, load_changed, problems_error};
 
 pub(crate) fn run(args: &RunArgs) -> Result<CommandOutcome> {
-    validate_flags(args)?;
+    let is_read_at_once = io::stdout().is_terminal() && args.output.is_none() && !args.trace;
+    let format = args.format.unwrap_or(if is_read_at_once { RunFormat::Summary } else { RunFormat::Table });
+    validate_flags(args, format)?;
     let NamedDocument { name, document } = load_changed(&args.scenario)?;
     let scenario = document.scenario().map_err(|problems| problems_error(&name, &problems))?;
     let mut run = simulate(&scenario);
-    if args.format != RunFormat::Toml {
+    if format != RunFormat::Toml {
         explore::conclude(&document, &mut run);
     }
-    let report = told(&document, &run, args)?;
-    match (args.format, &args.output) {
-        (RunFormat::Table, None) => print(&String::from_utf8_lossy(&report))?,
+    let report = told(&document, &run, args, format)?;
+    match (format, &args.output) {
+        (RunFormat::Summary | RunFormat::Table, None) => print(&String::from_utf8_lossy(&report))?,
         (_, output) => write_output(&report, output.as_deref())?,
     }
     Ok(CommandOutcome::Done)
 }
 
 /// Formats a run as the arguments ask.
-fn told(document: &Document, run: &Run, args: &RunArgs) -> Result<Vec<u8>> {
-    let text = match args.format {
+fn told(document: &Document, run: &Run, args: &RunArgs, format: RunFormat) -> Result<Vec<u8>> {
+    let text = match format {
         RunFormat::Toml => document.to_toml(),
         RunFormat::Json => report::json_text(run, &otherwise(document, run), args.trace),
+        RunFormat::Summary => {
+            report::summary(run, "To see every grant, write and event, use --format table.")
+        }
         RunFormat::Table => report::table(run) + &trace(run, args.trace, "\nTrace, SHA-256 ", "", ""),
         RunFormat::Markdown => {
             report::markdown(run, &otherwise(document, run))
@@ -59,7 +64,7 @@ fn picture(run: &Run, args: &RunArgs) -> Result<String> {
         Some(ThemeArg::Light) => Theme::Light,
         Some(ThemeArg::Dark) => Theme::Dark,
         Some(ThemeArg::Both) => Theme::Both,
-        None if args.format == RunFormat::Png => Theme::Light,
+        None if args.format == Some(RunFormat::Png) => Theme::Light,
         None => Theme::Both,
     };
     let options = |default| SvgOptions { width: args.width.map_or(default, f64::from), theme, view: None };
@@ -76,11 +81,11 @@ fn picture(run: &Run, args: &RunArgs) -> Result<String> {
 }
 
 /// Checks that the options fit the format.
-fn validate_flags(args: &RunArgs) -> Result<()> {
-    let (is_picture, has_trace) = match args.format {
+fn validate_flags(args: &RunArgs, format: RunFormat) -> Result<()> {
+    let (is_picture, has_trace) = match format {
         RunFormat::Svg | RunFormat::Png => (true, false),
         RunFormat::Table | RunFormat::Json | RunFormat::Markdown => (false, true),
-        RunFormat::Mermaid | RunFormat::Toml => (false, false),
+        RunFormat::Summary | RunFormat::Mermaid | RunFormat::Toml => (false, false),
     };
     if !is_picture && args.theme.is_some() {
         bail!("--theme requires --format svg or png");
@@ -94,16 +99,16 @@ fn validate_flags(args: &RunArgs) -> Result<()> {
     if !is_picture && args.now.is_some() {
         bail!("--now requires --format svg or png");
     }
-    if args.format != RunFormat::Svg && args.animated {
+    if format != RunFormat::Svg && args.animated {
         bail!("--animated requires --format svg");
     }
     if !has_trace && args.trace {
         bail!("--trace requires --format table, json or markdown");
     }
-    if args.format == RunFormat::Png && args.theme == Some(ThemeArg::Both) {
+    if format == RunFormat::Png && args.theme == Some(ThemeArg::Both) {
         bail!("--theme both requires --format svg; for png, use light or dark");
     }
-    if args.format == RunFormat::Png && args.output.is_none() && io::stdout().is_terminal() {
+    if format == RunFormat::Png && args.output.is_none() && io::stdout().is_terminal() {
         bail!("cannot write a PNG to a terminal; use --output FILE");
     }
     Ok(())

@@ -16,5 +16,6 @@ mod schema;
 mod search;
 mod shards;
 mod spellings;
+mod summary;
 mod tolerances;
 mod upgrade;
