@@ -37,7 +37,7 @@ pub use questions::conclusion::{LongerRun, conclude, examined, with_safety};
 pub use questions::counterexample::{
     Bounds, Counterexample, CounterexampleSearch, Coverage, Disruption, SearchEnd, SearchResult, SearchScope,
 };
-pub use questions::fixes::{Cost, Doubt, FailedRun, Fix, FixSearch, Fixes, Origin, Shares};
+pub use questions::fixes::{Cost, FailedRun, Fix, FixSearch, Fixes, Origin, Shares};
 pub use questions::incidents::{
     Certainty, Exposure, FaultLengths, HarmfulTime, HarmfulTimeSearch, Incidents,
 };

@@ -35,9 +35,11 @@ pub struct Scope {
     pub starts: Option<(Span, Span)>,
     /// Length of the runs, if they end before they have settled.
     pub duration: Option<Span>,
+    /// True if the seed, the starts of the workers and the lengths of their jobs stay as in the document.
+    pub keeps_workers: bool,
 }
 
-/// Difference between the runs of a scope. Only an added fault comes with any seed and any starts of the workers.
+/// Difference between the runs of a scope.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub enum Varied {
@@ -170,7 +172,8 @@ impl Claim {
 
 impl Scope {
     pub(crate) const fn of(varied: Varied) -> Self {
-        Self { varied, sizes: None, starts: None, duration: None }
+        let keeps_workers = !matches!(varied, Varied::Added(_));
+        Self { varied, sizes: None, starts: None, duration: None, keeps_workers }
     }
 
     /// Returns the scope with all sizes from zero to `most`.

@@ -85,7 +85,8 @@ impl Safety {
 }
 
 fn safe_up_to(kind: HolderFault, most: Span) -> Claim {
-    let scope = Scope::of(Varied::Added(kind.added())).up_to(Extent::Time(most));
+    let scope =
+        Scope { keeps_workers: true, ..Scope::of(Varied::Added(kind.added())) }.up_to(Extent::Time(most));
     let claim = Claim::new(scope, Statement::Never(Failure::Damage), Basis::Sampled(PROBE.runs));
     Claim { left_out: vec![LeftOut::RepeatedWrites], ..claim }
 }

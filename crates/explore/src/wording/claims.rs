@@ -31,7 +31,7 @@ impl AddedFault {
 impl Claim {
     /// Returns an item of the field `claims` of a report.
     pub fn json(&self) -> Value {
-        let Scope { varied, sizes, starts, duration } = &self.scope;
+        let Scope { varied, sizes, starts, duration, keeps_workers } = &self.scope;
         let (varied, name) = match varied {
             Varied::Nothing => ("nothing", None),
             Varied::Duration(path) => ("duration", Some(path.as_str())),
@@ -70,6 +70,7 @@ impl Claim {
                 unit: sizes.map(|(least, most)| vec![least.number(), most.number()]),
                 "starts_us": starts.map(|(first, last)| vec![first.as_micros(), last.as_micros()]),
                 "duration_us": duration.map(Span::as_micros),
+                "keeps_workers": keeps_workers,
             },
             "statement": { statement: of },
             "basis": basis,

@@ -9,7 +9,7 @@ use scenario::{Data, Judged};
 
 use super::strips::percent;
 use crate::questions::fixes::goal::damage;
-use crate::{AddedFault, Basis, Claim, Cost, Doubt, FailedRun, Failure, Fix, Fixes, Origin, Varied};
+use crate::{AddedFault, Basis, Claim, Cost, FailedRun, Failure, Fix, Fixes, Origin, Varied};
 
 /// Returns the name of a fault: "A's pause".
 pub(crate) fn noun(fault: &Fault) -> String {
@@ -110,15 +110,7 @@ impl Fixes {
 
     /// Returns the sentences about the scenario without a change.
     pub(super) fn lead(&self, has_details: bool) -> Vec<String> {
-        let mut out: Vec<String> = Vec::from_iter(self.doubt.map(|doubt| {
-            match doubt {
-                Doubt::StartsOver => {
-                    "The program has no `read` step, so each holder starts over. Does yours?"
-                }
-                Doubt::NeedsNoFault => "This goes wrong without any fault.",
-            }
-            .to_owned()
-        }));
+        let mut out = Vec::from_iter(self.flaw.clone());
         if self.needs_no_fix() {
             out.push(format!("There is nothing to fix: no safety violation in {} runs, and no lock was lost or stuck. Other faults were not tried.", count(self.runs)));
             out.extend(self.unchecked.iter().map(|store| {

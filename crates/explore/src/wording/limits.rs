@@ -16,15 +16,13 @@ impl fmt::Display for LongestSafe {
                 let claim = if self.has_store { "Safe for" } else { "No two workers work at once with" };
                 let starts = if safe.proven < 1.0 { "at sampled start times" } else { "whenever they start" };
                 let (most, last) = (length(safe.length), length(self.last_start));
-                let caveat = match self.other_point {
-                    Some(other) if other.repeats_write => ", unless the holder repeats its own write",
-                    None if self.kind == FaultKind::Pause => ", at this pause's `point`",
+                write!(f, "{claim} {faults} up to {most}, {starts} in the first {last}. ")?;
+                f.write_str(match self.other_point {
+                    Some(other) if other.repeats_write => "A holder that repeats its own write is left out. ",
+                    None if self.kind == FaultKind::Pause => "Only this pause's `point` was examined. ",
                     _ => "",
-                };
-                write!(
-                    f,
-                    "{claim} {faults} up to {most}, {starts} in the first {last}{caveat}. Shorter ones were sampled. "
-                )?;
+                })?;
+                f.write_str("Shorter ones were sampled. ")?;
                 f.write_str(match self.other_point {
                     _ if harmful.is_none() => "Longer ones were not examined.",
                     Some(other) if other.sets_limit && other.is_before_send => {

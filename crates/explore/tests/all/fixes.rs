@@ -98,7 +98,10 @@ fn protections_that_prevent_most_of_the_harm_say_how_much_remains() {
 
 #[test]
 fn a_scenario_without_harm_gets_remedies_for_its_lost_lock() {
-    let fixes = fixes(&story("session-checked"), "fault.a-pause.at=0s..5s", 100);
+    let mut document = story("session-checked");
+    // With the story's goal, a lease that outlasts the pause would leave the lock stuck more often.
+    document.set("takeover_goal", "60s").unwrap();
+    let fixes = fixes(&document, "fault.a-pause.at=0s..5s", 100);
     assert_eq!((fixes.before, fixes.failures[0].failure), (0.0, Failure::Lost));
     assert!(names(&fixes)[0].starts_with("A lease of "), "{:?}", names(&fixes));
 }

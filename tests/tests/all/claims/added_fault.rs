@@ -202,7 +202,11 @@ impl Refuter<'_> {
         }
         let Some(cast) = Cast::of(&calm) else { return Ok(()) };
         for index in 0..self.draws.div_ceil(FAULTS_PER_WORLD) {
-            let world = if index == 0 { cast.draft.clone() } else { cast.world(&mut self.rng) };
+            let world = if index == 0 || self.claim.scope.keeps_workers {
+                cast.draft.clone()
+            } else {
+                cast.world(&mut self.rng)
+            };
             if kind == AddedFault::Job {
                 self.try_job(&cast, &world)?;
             } else if let Some(run) = world.run() {

@@ -215,12 +215,10 @@ fn a_lease_that_only_moves_the_harmful_lengths_is_not_complete() {
 }
 
 #[test]
-fn a_stuck_lock_does_not_hide_that_it_was_lost() {
+fn a_lease_that_trades_a_lost_lock_for_a_stuck_one_is_not_offered() {
     let fixes = finished(FixSearch::of(&document("renewal-during-election", &[])).unwrap());
-    let lease = of_kind(&fixes, RemedyKind::LongerLease);
-    let text = fixes.effect_of(lease);
-    assert!(text.contains("Stuck lock in ") && !text.contains("No lost lock in the"), "{text}");
-    assert!(!fixes.is_complete(lease));
+    assert!(fixes.fixes.iter().all(|fix| fix.remedies[0].kind != RemedyKind::LongerLease), "{fixes:#?}");
+    assert!(fixes.fixes[0].removes && fixes.tried.iter().any(|tried| tried.starts_with("a lease of")));
 }
 
 #[test]

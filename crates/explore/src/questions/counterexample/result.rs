@@ -2,14 +2,14 @@
 
 use std::fmt;
 
-use document::Document;
 use document::model::FaultKind;
 use document::text::{count, join_words, rounded_length};
+use document::{Document, ValueChange};
 use kernel::Span;
 use scenario::{Availability, Unsettled, Verdict};
 
 use crate::kit::fault_choice::FaultChoice;
-use crate::{Claim, Failure, Witness};
+use crate::{Basis, Claim, Failure, Outcome, Scope, Statement, Varied};
 
 /// Result of a search for counterexamples.
 #[derive(Clone, Debug)]
@@ -149,11 +149,17 @@ impl fmt::Display for Coverage {
 impl SearchResult {
     /// Returns the claim that the faults that were found violate safety. Without them, the search claims nothing.
     pub fn claims(&self) -> Vec<Claim> {
-        let claim = |found: &Counterexample| Claim {
-            witness: Some(Witness::Document(Box::new(found.document.clone()))),
-            ..Claim::example(Failure::Damage, Vec::new())
+        let claim = |found: &Counterexample, statement| {
+            let of_key =
+                |key: &str| Some(ValueChange { path: key.to_owned(), value: found.document.get(key)? });
+            let changes: Vec<_> = ["duration", "fault"].into_iter().filter_map(of_key).collect();
+            Claim::new(Scope::of(Varied::Nothing), statement, Basis::Example)
+                .about(&changes)
+                .shown_by(Vec::new())
         };
-        self.found.iter().chain(&self.concurrent).map(claim).collect()
+        let harm = self.found.iter().map(|found| claim(found, Statement::Always(Outcome::Harm)));
+        harm.chain(self.concurrent.iter().map(|found| claim(found, Statement::Shows(Failure::Damage))))
+            .collect()
     }
 
     /// Returns the answer in a sentence or two.

@@ -259,7 +259,8 @@ impl Attempt<'_> {
             && removes
             && candidate.kinds.iter().all(|kind| kind.topic() == "check");
         // A successor can also wait for ever because the programs never release their lock.
-        let is_kept = after.programs_finished > 0 && !subject.releases && candidate.kinds != [RemedyKind::Etcd];
+        let is_kept =
+            after.programs_finished > 0 && !subject.releases && candidate.kinds != [RemedyKind::Etcd];
         let blocks = ends_stuck && !before.ends_idle && !is_kept;
         if !helps || is_as_slow || (!may_reject && (blocks || !is_no_worse(before, &after))) {
             return Ok(None);

@@ -81,18 +81,8 @@ pub struct Fixes {
     pub is_open_ended: bool,
     /// Duration of the scenario. The runs of the search continue until they have settled.
     pub duration: Span,
-    /// Sign that the document itself causes the damage.
-    pub doubt: Option<Doubt>,
-}
-
-/// Reason to look at the document before its faults.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[non_exhaustive]
-pub enum Doubt {
-    /// A program does not read its progress, so that each holder repeats the work of the others.
-    StartsOver,
-    /// The scenario does damage without its faults.
-    NeedsNoFault,
+    /// Sentence about a [likely mistake](scenario::why::flaw) in the document itself.
+    pub flaw: Option<String>,
 }
 
 /// Change of a document that repairs a failure.

@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use document::Document;
-use document::remedies::{Aim, RemedyKind, Role, Sort};
+use document::remedies::{Aim, Role, Sort};
 
 use super::candidate::Tried;
 use super::goal::Goal;
@@ -31,6 +31,20 @@ enum Class {
     Timer,
 }
 
+fn class(one: &Tried, fix: &Fix, goal: &Goal, needs_fault: bool) -> Class {
+    let kinds = &one.candidate.kinds;
+    let is_timer = kinds.iter().any(|kind| matches!(kind.aim(), Aim::Keep | Aim::Exclusion));
+    match is_timer && needs_fault && goal.run.failure == Failure::Damage {
+        _ if kinds.iter().all(|kind| kind.role() == Role::Correction) => Class::Correction,
+        _ if one.is_likely_cause => Class::LikelyCause,
+        _ if fix.sort() == Sort::OtherLock && one.checks_at_store() => Class::OtherLockWithCheck,
+        _ if fix.sort() == Sort::OtherLock => Class::OtherLock,
+        true if one.idea().topic() == "lease" => Class::Lease,
+        true => Class::Timer,
+        false => Class::Direct,
+    }
+}
+
 /// Returns the indices of the candidates to offer, the best first. `needs_fault` is true if no holder loses its lock without one.
 pub(super) fn ranked(goals: &[Arc<Goal>], tried: &[Tried], needs_fault: bool) -> Vec<usize> {
     let mut all: Vec<(usize, &Tried, &Fix)> =
@@ -38,20 +52,13 @@ pub(super) fn ranked(goals: &[Arc<Goal>], tried: &[Tried], needs_fault: bool) ->
     // The most urgent failure first, then what works whenever the fault starts, then by class and by the catalogue.
     kernel::order::by_key(&mut all, |(_, one, fix)| {
         let (goal, kinds) = (&goals[fix.repairs], &one.candidate.kinds);
-        let is_timer = |kind: &RemedyKind| matches!(kind.aim(), Aim::Keep | Aim::Exclusion);
-        let class = match goal.run.failure {
-            _ if kinds.iter().all(|kind| kind.role() == Role::Correction) => 0,
-            _ if one.is_likely_cause => 1,
-            Failure::Damage if goal.fault.is_some() && kinds.iter().any(is_timer) => 3,
-            _ if fix.sort() == Sort::OtherLock => 3,
-            _ => 2,
-        };
+        let place = kinds.iter().max().copied();
         (
             one.candidate.of_lint.is_some(),
             fix.repairs,
             one.is_weak,
-            class,
-            kinds.iter().max().copied(),
+            class(one, fix, goal, needs_fault),
+            place,
             kinds.len(),
         )
     });

@@ -3,11 +3,10 @@
 use std::panic::RefUnwindSafe;
 use std::sync::Arc;
 
-use document::lint::Rule;
 use document::model::Store;
 use document::product::Evidence;
 use document::{Document, Problems};
-use scenario::{Assessment, Judged, Simulation};
+use scenario::{Assessment, Judged, Simulation, simulate, why};
 
 use super::breaks::Fixed;
 use super::candidate::{Attempt, Candidate, Tried};
@@ -15,7 +14,7 @@ use super::cost::{cost, without_faults};
 use super::goal::{Goal, Subject, failures, goal};
 use super::order::FIRST;
 use super::variations::{Range, described, harm, shares, varied};
-use super::{Cost, Doubt, Failure, Fix, Fixes, choice, order};
+use super::{Cost, Failure, Fix, Fixes, choice, order};
 use crate::kit::runner::{OVERHEAD, Runner, Step, Task, Work};
 use crate::wording::assumed;
 use crate::{Search, Strip, Vary};
@@ -59,8 +58,8 @@ type Part = dyn Fn(&mut Runner) -> Step<Output> + Send + Sync + RefUnwindSafe;
 
 #[derive(Clone, Debug)]
 enum Output {
-    /// Runs at the duration, as written and without faults, and the cost.
-    Written(Option<Assessment>, Box<[Option<Judged>; 2]>, Option<Cost>),
+    /// Runs at the duration, as written and without faults, the cost, and a flaw of the document.
+    Written(Option<Assessment>, Box<[Option<Judged>; 2]>, Option<Cost>, Option<String>),
     Strip(usize, Option<Arc<Strip>>),
     Goal(Option<Arc<Goal>>),
     Tried(Box<Tried>),
@@ -189,7 +188,6 @@ impl FixSearch {
             at_duration: subject.at_duration.and_then(Failure::of),
             cost: subject.cost,
             duration: subject.scenario.duration.0,
-            doubt: doubt(&subject),
             before: subject.written.map_or(0.0, |written| harm(shares, &written)),
             written: subject.written,
             failures: goals.iter().map(|goal| goal.run.clone()).collect(),
@@ -221,7 +219,8 @@ impl FixSearch {
             self.found.steps += runner.spent.steps;
             self.found.is_cut_short |= runner.is_cut_short && matches!(self.round, Round::Remedies(_));
             match output {
-                Some(Output::Written(at_duration, runs, cost)) => {
+                Some(Output::Written(at_duration, runs, cost, flaw)) => {
+                    self.found.flaw = flaw;
                     (subject.at_duration, subject.cost) = (at_duration, cost.unwrap_or_default());
                     [subject.written, subject.without_faults] = *runs;
                 }
@@ -231,8 +230,9 @@ impl FixSearch {
                 Some(Output::Varied(index, fix)) => {
                     let before =
                         shares(&subject.ranges.iter().map(|range| range.before.clone()).collect::<Vec<_>>());
-                    let is_worse =
-                        fix.shares.zip(before).is_some_and(|(after, before)| after.is_worse_than(&before, self.goals[fix.repairs].run.failure));
+                    let is_worse = fix.shares.zip(before).is_some_and(|(after, before)| {
+                        after.is_worse_than(&before, self.goals[fix.repairs].run.failure)
+                    });
                     (self.tried[index].fix, self.tried[index].is_varied) =
                         ((!is_worse).then_some(*fix), true);
                 }
@@ -244,7 +244,11 @@ impl FixSearch {
 
     /// Lists the fixes to offer, and returns the indices of their candidates.
     fn rank(&mut self) -> Vec<usize> {
-        let ranked = order::ranked(&self.goals, &self.tried, self.subject.without_faults.is_none_or(|calm| calm.losses == 0));
+        let ranked = order::ranked(
+            &self.goals,
+            &self.tried,
+            self.subject.without_faults.is_none_or(|calm| calm.losses == 0),
+        );
         self.found.fixes = ranked.iter().filter_map(|index| self.tried[*index].fix.clone()).collect();
         ranked
     }
@@ -288,7 +292,11 @@ impl FixSearch {
             let scenario = || Some(subject.scenario.clone());
             let at_duration = runner.judge(&scenario)?.map(|run| run.assessment);
             let runs = [runner.settle(&scenario)?, runner.settle(&|| scenario().map(without_faults))?];
-            Ok(Output::Written(at_duration, Box::new(runs), cost(runner, &scenario)?))
+            let flaw = runner.ask(&|| {
+                let run = at_duration.filter(|own| own.is_unsafe).map(|_| simulate(&subject.scenario))?;
+                Some((why::flaw(&run)?, Work::of_run(run.inputs_taken)))
+            })?;
+            Ok(Output::Written(at_duration, Box::new(runs), cost(runner, &scenario)?, flaw))
         };
         self.add(u64::MAX, Arc::new(part));
         Round::Written
@@ -393,12 +401,4 @@ impl FixSearch {
         }
         if is_final { Round::Limits } else { Round::Shares }
     }
-}
-
-fn doubt(Subject { document, scenario, written, without_faults, .. }: &Subject) -> Option<Doubt> {
-    let repeats = written.is_some_and(|run| run.verdict.duplicates > 0);
-    if repeats && document.lint(scenario).iter().any(|finding| finding.rule == Rule::StartsOver) {
-        return Some(Doubt::StartsOver);
-    }
-    without_faults.filter(|calm| calm.assessment.is_unsafe).map(|_| Doubt::NeedsNoFault)
 }
