@@ -97,3 +97,16 @@ fn wrong_bounds_are_explained() {
         assert!(error.contains(message), "{error}");
     }
 }
+
+#[test]
+fn the_summary_has_three_remedies_in_150_words_and_the_table_has_all() {
+    for story in ["redis", "message-processed-twice", "leader-election-lost"] {
+        let summary = good(&["fix", story, "--format", "summary"]);
+        let (answer, options) = summary.split_once("\nOptions").expect("the options");
+        let count = json(&good(&["fix", story, "--json"]))["fixes"].as_array().expect("a list").len();
+        assert!(answer.split_whitespace().count() <= 150, "{summary}");
+        assert_eq!(options.matches(". --set ").count(), count.min(3), "{summary}");
+    }
+    let table = good(&["fix", "leader-election-lost"]);
+    assert_eq!(good(&["fix", "leader-election-lost", "--format", "summary", "--all"]), table);
+}

@@ -48,6 +48,8 @@ pub(crate) struct LengthSearch<'a> {
     pub(crate) fault: &'a TimedFault,
     pub(crate) fails: Sought,
     pub(crate) is_thorough: bool,
+    /// Starts to try before the others.
+    pub(crate) first: &'a [u64],
 }
 
 impl LengthSearch<'_> {
@@ -98,7 +100,11 @@ impl LengthSearch<'_> {
 
     /// Examines all starts with one length, until one fails.
     pub(crate) fn starts(&self, runner: &mut Runner, length: u64, most: Work) -> Step<Option<Arc<Strip>>> {
-        let search = || StripSearch::new(&self.fault.with_length(length).ok()?, &self.fault.starts()).ok();
+        let search = || {
+            let search =
+                StripSearch::new(&self.fault.with_length(length).ok()?, &self.fault.starts()).ok()?;
+            Some(search.beginning_with(self.first.to_vec()))
+        };
         runner.within(most, |runner| runner.strip(&search, self.fails))
     }
 
@@ -121,7 +127,7 @@ impl LengthSearch<'_> {
     fn examine(&self, runner: &mut Runner, longest: u64, found: &mut Lengths) -> Step<Option<Placed>> {
         let (own, all) = (self.fault.length.min(longest), Work::runs(u64::MAX));
         let mut plan = match found.failing {
-            _ if !self.is_thorough => vec![(longest, Work::runs(SAMPLE.runs / 2))],
+            _ if !self.is_thorough => vec![(longest, Work::runs(SAMPLE.runs / 2 + self.first.len() as u64))],
             // A search that ends early must not call the document's own fault safe without a look at it.
             None => vec![(own, all), (longest, all)],
             Some(_) => vec![(longest, all), (own, all)],

@@ -249,8 +249,11 @@ impl LongestSafeSearch {
 }
 
 fn search(fault: &TimedFault) -> LengthSearch<'_> {
-    LengthSearch { fault, fails: Interval::violates_safety, is_thorough: true }
+    LengthSearch { fault, fails: Interval::violates_safety, is_thorough: true, first: &[] }
 }
+
+/// Number of simulations where no proof is sought.
+const SAMPLE: Work = Work::runs(300);
 
 /// A pause with the point that the document does not give it.
 struct MovedPause {
@@ -275,11 +278,13 @@ fn at_other_point(fault: &TimedFault) -> Option<MovedPause> {
 impl MovedPause {
     /// Lowers the limit if this point has a lower one. Returns `None` if that is not known.
     fn examine(&self, runner: &mut Runner, found: &mut Lengths) -> Step<Option<OtherPoint>> {
-        let (Some((longest, _)), mut point, patient) = (found.longest(), self.point, search(&self.patient))
+        let (Some((longest, proven)), mut point, patient) =
+            (found.longest(), self.point, search(&self.patient))
         else {
             return Ok(None);
         };
-        let Some(strip) = patient.starts(runner, longest, Work::runs(u64::MAX))? else { return Ok(None) };
+        let most = if proven < 1.0 { SAMPLE } else { Work::runs(u64::MAX) };
+        let Some(strip) = patient.starts(runner, longest, most)? else { return Ok(None) };
         if let Some(start) = patient.failing(&strip) {
             (point.sets_limit, found.failing) = (true, Some((start, longest)));
             patient.run(runner, longest, found)?;
@@ -289,7 +294,7 @@ impl MovedPause {
             found.passing.iter_mut().for_each(|(_, proven)| *proven = proven.min(strip.proven()));
         }
         if let Some((longest, _)) = found.longest() {
-            let strip = search(&self.fault).starts(runner, longest, Work::runs(200))?;
+            let strip = search(&self.fault).starts(runner, longest, SAMPLE)?;
             point.repeats_write = strip.is_none_or(|strip| patient.failing(&strip).is_some());
         }
         Ok(Some(point))

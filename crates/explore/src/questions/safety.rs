@@ -21,7 +21,7 @@ use crate::kit::timed_fault::{TimedFault, span, steps};
 use crate::kit::trial::changed;
 use crate::{
     Basis, Claim, Extent, Failure, HarmfulFault, HolderFault, Interval, LeftOut, Scope, Search, Statement,
-    StripSearch, Varied, Vary,
+    Varied,
 };
 
 /// Result of a [`SafetySearch`].
@@ -173,12 +173,10 @@ impl Probe {
                 let fault =
                     changed(document, &changes).and_then(|added| TimedFault::new(&added, "other-0").ok());
                 let (worker, first) = (member.name.to_string(), starts_near_actions(&run, member.process));
-                all.extend(fault.filter(|_| !first.is_empty()).map(|fault| Self {
-                    fault,
-                    kind,
-                    worker,
-                    first,
-                }));
+                if let Some((fault, last)) = fault.zip(first.first()) {
+                    let fault = TimedFault { duration: fault.duration.min(*last), ..fault };
+                    all.push(Self { fault, kind, worker, first });
+                }
             }
         }
         (all, Work::of_run(run.inputs_taken))
@@ -198,18 +196,8 @@ pub(crate) fn examine(runner: &mut Runner, probes: &[Probe], found: &mut Safety)
             }
             _ => (fault.length, PROBE),
         };
-        let search = LengthSearch { fault, fails: Interval::is_unsafe, is_thorough: false };
-        let starts = Vary { to: span(first[0].min(fault.duration)), ..fault.starts() };
-        let probe = || {
-            Some(
-                StripSearch::new(&fault.with_length(length).ok()?, &starts)
-                    .ok()?
-                    .beginning_with(first.clone()),
-            )
-        };
-        let Some(strip) = runner.within(most, |runner| runner.strip(&probe, search.fails))? else {
-            break;
-        };
+        let search = LengthSearch { fault, fails: Interval::is_unsafe, is_thorough: false, first };
+        let Some(strip) = search.starts(runner, length, most)? else { break };
         all_settled &= strip.intervals().iter().all(|runs| runs.is_unexamined() || runs.tone().is_some());
         let mut lengths =
             Lengths { failing: search.failing(&strip).map(|start| (start, length)), ..Lengths::default() };

@@ -16,6 +16,8 @@ pub(super) const COMMANDS: [&str; 6] = ["tolerances", "tune", "fix", "odds", "ru
 /// Simulation steps that `fencepost run` spends on the sentence under its verdict.
 const SAFETY_STEPS: u64 = 5_000_000;
 
+/// Simulations of each part of `odds`. Most parts need fewer, and the claims of an interrupted one must hold, too.
+const ODDS_RUNS: u64 = 600;
 /// Simulations of a search for a counterexample. Its only claim is what it finds.
 const SEARCH_RUNS: u64 = 300;
 
@@ -39,7 +41,7 @@ pub(super) fn claims(command: &str, document: &Document) -> Option<Vec<Claim>> {
         }
         "odds" => {
             let mut search = OddsSearch::new(document, &varied(&scenario)?, None).ok()?;
-            search.finish();
+            search.searches().for_each(|search| _ = search.advance(ODDS_RUNS));
             Some(search.odds().ok()?.claims())
         }
         "run" => {

@@ -117,7 +117,7 @@ impl Fixed {
         let mut claim = example(scope.clone(), failure, Some(long));
         if let (Some(timed), At::Instant(start)) = (&self.timed, fault.at()) {
             let (search, mut found) = (
-                LengthSearch { fault: timed, fails: failure.sought(), is_thorough: false },
+                LengthSearch { fault: timed, fails: failure.sought(), is_thorough: false, first: &[] },
                 Lengths::default(),
             );
             if failure.occurs_in(&judged) {
