@@ -171,6 +171,11 @@ impl Document {
         self.items_removed || !self.edits.is_empty()
     }
 
+    /// Returns the keys at the top level.
+    pub fn top_level_keys(&self) -> impl Iterator<Item = &str> {
+        self.table().keys()
+    }
+
     fn table(&self) -> &Table {
         static EMPTY: Table = Table::new();
         self.root.as_table().unwrap_or(&EMPTY)

@@ -241,7 +241,7 @@ impl Document {
     }
 
     /// Returns whether a process or a host entry has this name.
-    pub(crate) fn is_name_taken(&self, name: &str) -> bool {
+    pub fn is_name_taken(&self, name: &str) -> bool {
         ["worker", "store", "sweeper", "host"]
             .into_iter()
             .any(|list| self.at(&format!("{list}.{name}")).is_some())

@@ -5,8 +5,8 @@ use std::borrow::Cow;
 use kernel::Span;
 
 use super::{
-    Anchor, GiveUp, Library, Lock, LossAction, PatroniTimeouts, Renew, Scenario, Wait, Worker, longest_hold,
-    longest_wait,
+    Anchor, FailureAction, GiveUp, Library, Lock, LossAction, PatroniTimeouts, Renew, Scenario, Wait, Worker,
+    longest_hold, longest_wait, work_in,
 };
 
 /// Effective settings of a worker: after inheritance, its `client` preset and the defaults of the lock service. The
@@ -73,6 +73,41 @@ impl<'a> Client<'a> {
     /// Returns true if the client hides an answer that the lease is gone, unlike the service's usual client.
     pub fn hides_loss(&self) -> bool {
         self.on_loss == LossAction::Retry && self.lock.client_defaults().on_loss == LossAction::Report
+    }
+
+    /// Returns the longest time after its last renewal at which a holder that cannot renew gives up; `None` if it
+    /// never does.
+    pub fn gives_up_after(&self) -> Option<Span> {
+        let failure = self.every + self.timeout;
+        let limit = match self.give_up {
+            GiveUp::StopTime => self.ttl.saturating_sub(self.margin),
+            GiveUp::After(span) => span.0,
+            GiveUp::Deadline => self.ttl,
+            GiveUp::FirstError => return Some(failure.min(self.ttl)),
+            GiveUp::Never => return None,
+        };
+        Some(match self.renews {
+            true if self.renew.blocking == Some(true) => limit + self.timeout,
+            true if self.anchor == Anchor::Failure && failure < limit => failure + limit,
+            _ => limit,
+        })
+    }
+
+    /// Returns the longest time for which a holder that has given up waits for its release, and works meanwhile.
+    pub fn release_wait(&self) -> Span {
+        if self.renew.release_on_give_up == Some(true) { self.timeout } else { Span::ZERO }
+    }
+
+    /// Returns the time of the `work` in the `shutdown` steps, if they follow the loss of a lock.
+    pub fn shutdown_after_loss(&self) -> Span {
+        let follows = self.worker.on_lock_loss == Some(FailureAction::ShutDown);
+        self.worker.shutdown.as_deref().filter(|_| follows).map_or(Span::ZERO, work_in)
+    }
+
+    /// Returns the longest time after its last renewal at which a holder that cannot renew stops working; `None` if
+    /// it never does.
+    pub fn stops_after(&self) -> Option<Span> {
+        Some(self.gives_up_after()? + self.release_wait() + self.shutdown_after_loss())
     }
 
     /// Returns the shortest lease that the library accepts with its other settings (`patroni/config.py`).

@@ -62,6 +62,8 @@ pub enum Role {
     Timeout,
     /// ZooKeeper's unit of session timeouts.
     Tick,
+    /// Time between the holder's stop time and the end of its lease.
+    Margin,
 }
 
 /// Relation of a setting to the value of its key.
@@ -109,6 +111,15 @@ impl Setting {
         on: &[],
         of_client: false,
         write: &[],
+    };
+
+    /// The key `margin`, which belongs to the worker's own code and not to a product.
+    pub const MARGIN: Self = Self {
+        name: "margin",
+        key: "worker.margin",
+        role: Some(Role::Margin),
+        least: Some(Span::ZERO),
+        ..Self::EMPTY
     };
 
     /// Returns the name in remedies: "the ttl passed to createLock".

@@ -3,11 +3,9 @@
 use kernel::Span;
 
 use super::{Linter, RemedyKind, Rule};
-use crate::model::{
-    Anchor, Client, FailureAction, GiveUp, Lock, PatroniTimeouts, Step, Worker, nested_steps, work_in,
-    written_store,
-};
+use crate::model::{Client, GiveUp, Lock, PatroniTimeouts, Step, Worker, nested_steps, written_store};
 use crate::text::{length, rounded_length};
+use crate::values::duration::Dur;
 
 impl Linter<'_> {
     pub(super) fn clients(&mut self) {
@@ -61,47 +59,35 @@ impl Linter<'_> {
     /// Finds workers that can work on after another one has taken over, because they notice too late that
     /// they cannot renew.
     fn late_stop(&mut self, client: &Client<'_>) {
-        let &Client { worker, ttl, free_after, margin, every, timeout, .. } = client;
-        let gives_up = match client.give_up {
-            GiveUp::StopTime => ttl.saturating_sub(margin),
-            GiveUp::After(span) => span.0,
-            GiveUp::Deadline => ttl,
-            GiveUp::FirstError => (every + timeout).min(ttl),
-            GiveUp::Never => return,
-        };
-        let can_be_late = client.renews && client.give_up != GiveUp::FirstError;
-        let (mut stops, mut key, mut remedy) = if can_be_late && client.renew.blocking == Some(true) {
-            (gives_up + timeout, "renew.blocking", RemedyKind::NonBlocking)
-        } else if can_be_late && client.anchor == Anchor::Failure && every + timeout < gives_up {
-            (every + timeout + gives_up, "renew.anchor", RemedyKind::CountFromRequest)
+        let &Client { worker, free_after, .. } = client;
+        let (Some(gives_up), Some(stops)) = (client.gives_up_after(), client.stops_after()) else { return };
+        if stops <= free_after {
+            return;
+        }
+        let shutdown = client.shutdown_after_loss();
+        let (key, remedy) = if gives_up + client.release_wait() <= free_after {
+            ("on_lock_loss", RemedyKind::StopAtOnce)
+        } else if gives_up <= free_after {
+            ("renew.release_on_give_up", RemedyKind::StopAtOnce)
+        } else if client.give_up == GiveUp::After(Dur(gives_up)) {
+            ("renew.give_up", RemedyKind::StopOnLoss)
+        } else if client.renew.blocking == Some(true) {
+            ("renew.blocking", RemedyKind::NonBlocking)
         } else {
-            (gives_up, "renew.give_up", RemedyKind::StopOnLoss)
+            ("renew.anchor", RemedyKind::CountFromRequest)
         };
-        if client.renew.release_on_give_up == Some(true) {
-            if stops <= free_after {
-                (key, remedy) = ("renew.release_on_give_up", RemedyKind::StopAtOnce);
-            }
-            stops += timeout;
-        }
-        let shutdown = work_in(worker.shutdown.as_deref().unwrap_or_default());
-        let mut including = String::new();
-        if worker.on_lock_loss == Some(FailureAction::ShutDown) && shutdown > Span::ZERO {
-            if stops <= free_after {
-                (key, remedy) = ("on_lock_loss", RemedyKind::StopAtOnce);
-            }
-            stops += shutdown;
-            including = format!(", including {} of shutdown steps", length(shutdown));
-        }
-        if stops > free_after {
-            let text = format!(
-                "If {0} cannot renew its lease, it stops {1} after its last renewal{including}. Another worker can take over after {2}, so both work for up to {3}.",
-                worker.name,
-                length(stops),
-                length(free_after),
-                length(stops.saturating_sub(free_after)),
-            );
-            self.find(Rule::LateStop, &format!("worker.{}.{key}", worker.name), text, &[remedy]);
-        }
+        let including = match shutdown > Span::ZERO {
+            true => format!(", including {} of shutdown steps", length(shutdown)),
+            false => String::new(),
+        };
+        let text = format!(
+            "If {0} cannot renew its lease, it stops {1} after its last renewal{including}. Another worker can take over after {2}, so both work for up to {3}.",
+            worker.name,
+            length(stops),
+            length(free_after),
+            length(stops.saturating_sub(free_after)),
+        );
+        self.find(Rule::LateStop, &format!("worker.{}.{key}", worker.name), text, &[remedy]);
     }
 
     /// Returns the remedy for work that outlasts its lease: renewals, if the product can make them.

@@ -187,7 +187,7 @@ impl Document {
     }
 
     /// Returns true if a worker states a key itself, or inherits it from one that does.
-    pub(crate) fn states(&self, scenario: &Scenario, worker: &Worker, key: &str) -> bool {
+    pub fn states(&self, scenario: &Scenario, worker: &Worker, key: &str) -> bool {
         let parent = || scenario.worker.iter().find(|parent| worker.extends.as_ref() == Some(&parent.name));
         self.at(&format!("worker.{}.{key}", worker.name)).is_some()
             || parent().is_some_and(|parent| self.states(scenario, parent, key))
