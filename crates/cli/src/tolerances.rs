@@ -4,9 +4,10 @@ use std::fmt::Write as _;
 
 use anyhow::{Result, anyhow, bail};
 use document::hint;
-use explore::{Figure, Limit, Tolerance, ToleranceSearch, Tolerances};
+use explore::{Extent, Figure, Limit, Margin, Tolerance, ToleranceSearch, Tolerances};
 
 use crate::CommandOutcome;
+use crate::all_cores::finish;
 use crate::args::{ConfigurationArgs, ScenarioArgs, TolerancesArgs};
 use crate::output::print;
 use crate::scenarios::{NamedDocument, changed, load_changed, problems_error};
@@ -15,7 +16,9 @@ pub(crate) fn tolerances(args: &TolerancesArgs) -> Result<CommandOutcome> {
     let NamedDocument { name, document } = load(&args.configuration)?;
     let figures = args.run.as_ref().map_or(&Figure::ALL[..], std::slice::from_ref);
     let search = ToleranceSearch::of_figures(&document, figures, explore::Effort::Full);
-    let sheet = search.map_err(|problems| problems_error(&name, &problems))?.finish();
+    let mut search = search.map_err(|problems| problems_error(&name, &problems))?;
+    finish(search.parts())?;
+    let sheet = search.result();
     match (&sheet.figures[..], args.json) {
         ([Tolerance { run: Some(run), .. }], _) => print(&run.to_toml())?,
         ([only], _) => bail!("{name}: no run shows `{}` ({})", only.figure.name(), only.value_text()),
@@ -54,15 +57,32 @@ pub(crate) fn figure(name: &str) -> Result<Figure, String> {
     })
 }
 
-/// Returns the figures that apply under their headings. `cells` returns the rest of a line.
-pub(crate) fn table(sheet: &Tolerances, cells: impl Fn(&Tolerance) -> String) -> String {
+/// Returns the figures that apply to the last sheet under their headings, each with its caveats, and the margins.
+/// `cells` returns the rest of the line of a figure, and `columns` joins one value of each sheet.
+pub(crate) fn table(
+    sheets: &[&Tolerances],
+    cells: impl Fn(&Tolerance) -> String,
+    columns: impl Fn(Vec<String>) -> String,
+) -> String {
     let (mut text, mut group) = (String::new(), None);
-    for tolerance in sheet.figures.iter().filter(|tolerance| tolerance.limit != Limit::NotApplicable) {
+    let Some(last) = sheets.last() else { return text };
+    for tolerance in last.figures.iter().filter(|tolerance| tolerance.limit != Limit::NotApplicable) {
         let figure = tolerance.figure;
         if group.replace(figure.group()) != Some(figure.group()) {
             let _ = writeln!(text, "\n{}", figure.group().title());
         }
         let _ = writeln!(text, "  {:<32}{}", figure.label(), cells(tolerance).trim_end());
+        text.extend(tolerance.caveat().map(|caveat| format!("    ({caveat})\n")));
+        if figure == Figure::Overlap && last.margin.is_some() {
+            let row = |cell: fn(Margin) -> Extent| {
+                let cell = |sheet: &&Tolerances| sheet.margin.map(|margin| cell(margin).to_string());
+                columns(sheets.iter().map(|sheet| cell(sheet).unwrap_or_default()).collect())
+            };
+            let (time, drift) =
+                (row(|margin| Extent::Time(margin.time)), row(|margin| Extent::Ppm(margin.ppm)));
+            let _ = writeln!(text, "\n{}\n  {:<32}{time}", Margin::TITLE, "time until the takeover");
+            let _ = writeln!(text, "  {:<32}{drift}", "clock drift that it covers");
+        }
     }
     text
 }
@@ -73,20 +93,18 @@ fn text(sheet: &Tolerances) -> String {
         none if none.is_empty() => none,
         settings => format!("Settings of the holder: {settings}\n"),
     };
-    text += &table(sheet, |tolerance| {
+    let cells = |tolerance: &Tolerance| {
         let shortest =
             tolerance.shortest.map(|time| format!("shortest {}", document::text::rounded_length(time)));
         let (value, certainty, name) =
             (tolerance.value_text(), tolerance.certainty(), tolerance.figure.name());
         format!("{value:<width$}  {certainty:<9}{name:<19}{}", shortest.unwrap_or_default())
-    });
+    };
+    text += &table(&[sheet], cells, |values| values.concat());
     if let Some(requests) = sheet.requests {
         let _ = writeln!(text, "\nRequests: {}.", requests.text());
     }
     let _ = writeln!(text, "\n{}\n{}", sheet.evidence.text(), sheet.notes.join("\n"));
-    if sheet.figures.iter().any(|tolerance| tolerance.assumes.is_some()) {
-        text += "An assumed figure follows from a default of our model.\n";
-    }
     text + "A proven figure holds for all phases and random waits. A sampled one is the worst that was found.\n\
             `--run NAME` prints the scenario that shows a figure, for `fencepost run -`.\n"
 }

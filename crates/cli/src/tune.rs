@@ -3,9 +3,10 @@
 use std::fmt::Write as _;
 
 use anyhow::{Context as _, Result, anyhow};
-use explore::{Goals, Proposal, Tolerances, TuneSearch, Tuning};
+use explore::{Goals, Proposal, Tolerance, Tolerances, TuneSearch, Tuning};
 
 use crate::CommandOutcome;
+use crate::all_cores::finish_round;
 use crate::args::TuneArgs;
 use crate::output::print;
 use crate::scenarios::{NamedDocument, problems_error};
@@ -19,8 +20,9 @@ pub(crate) fn tune(args: &TuneArgs) -> Result<CommandOutcome> {
     let NamedDocument { name, document } = load(&args.configuration)?;
     let mut search =
         TuneSearch::new(&document, &goals).map_err(|problems| problems_error(&name, &problems))?;
-    search.advance(u64::MAX);
-    let tuning = search.result().with_context(|| format!("{name} has no tolerances"))?;
+    while finish_round(search.parts())? {}
+    let tuning =
+        search.result().with_context(|| format!("the search for settings of {name} has no result"))?;
     match args.json {
         true => print(&format!("{:#}\n", tuning.json()))?,
         false => print(&format!("Goal for {name}: {}\n{}", goals.text(), text(&tuning, &search)))?,
@@ -30,7 +32,8 @@ pub(crate) fn tune(args: &TuneArgs) -> Result<CommandOutcome> {
 
 fn text(tuning: &Tuning, search: &TuneSearch) -> String {
     let (mut text, settings) = (String::new(), search.settings());
-    if search.goals().are_met(&tuning.before) {
+    let is_met = search.goals().are_met(&tuning.before);
+    if is_met {
         let but = tuning.before.hazard().map(|hazard| format!(", but {hazard}")).unwrap_or_default();
         let _ = match settings.has_assumed() {
             true => writeln!(
@@ -41,18 +44,16 @@ fn text(tuning: &Tuning, search: &TuneSearch) -> String {
         };
     }
     if let Some(conflict) = &tuning.conflict {
-        let _ = writeln!(
-            text,
-            "\nNo settings were found that meet this goal.\n{}",
-            conflict.replace(". ", ".\n")
-        );
+        let _ = writeln!(text, "\nNo settings were found that meet this goal.\n{conflict}");
     }
-    let proposals: Vec<&Proposal> = tuning.proposals.iter().chain(&tuning.nearest).collect();
+    let proposals: Vec<&Proposal> =
+        tuning.proposals.iter().chain(&tuning.nearest).filter(|_| !is_met).collect();
     for (nth, proposal) in (1..).zip(&proposals) {
         let title = match (&tuning.conflict, &proposals[..]) {
             (Some(_), _) => format!("Option {nth}, for the nearest goal: {}", proposal.goals.text()),
             (None, [_]) => "Settings".to_owned(),
-            (None, _) => format!("Option {nth}"),
+            (None, _) if nth == 1 => "Option 1".to_owned(),
+            (None, _) => format!("Option {nth}, the closest to the goal"),
         };
         let _ = writeln!(text, "\n{title}");
         for (setting, value) in settings.list().iter().zip(&proposal.values) {
@@ -60,7 +61,7 @@ fn text(tuning: &Tuning, search: &TuneSearch) -> String {
             let (name, old) = (setting.name, setting.text(setting.value));
             let _ = writeln!(text, "  {name}: {} ({now} {old})", setting.text(*value));
         }
-        if let Some(hazard) = proposal.tolerances.hazard() {
+        if let Some(hazard) = proposal.hazard(&tuning.before) {
             let _ = writeln!(text, "  With these settings, {hazard}.");
         }
         // Plain words would repeat the lines above.
@@ -76,6 +77,7 @@ fn text(tuning: &Tuning, search: &TuneSearch) -> String {
 
 fn title(nth: usize, sheets: usize) -> String {
     match (nth, sheets) {
+        (_, 1) => "now".to_owned(),
         (0, _) => "before".to_owned(),
         (_, 2) => "after".to_owned(),
         _ => format!("option {nth}"),
@@ -111,17 +113,19 @@ fn comparison(sheets: &[&Tolerances]) -> String {
     let cells =
         sheets.iter().flat_map(|sheet| sheet.figures.iter().filter_map(|known| cell(sheet, known.figure)));
     let width = cells.map(|cell| cell.len()).max().unwrap_or(0) + 2;
-    let row = |cells: &mut dyn Iterator<Item = String>| {
-        cells.fold(String::new(), |row, cell| format!("{row}{cell:<width$}")).trim_end().to_owned()
+    let row = |cells: Vec<String>| {
+        cells.iter().fold(String::new(), |row, cell| format!("{row}{cell:<width$}")).trim_end().to_owned()
     };
-    let titles = row(&mut (0..sheets.len()).map(|nth| title(nth, sheets.len())));
-    let figures = table(sheets[sheets.len() - 1], |tolerance| {
-        row(&mut sheets.iter().map(|sheet| cell(sheet, tolerance.figure).unwrap_or_default()))
-    });
-    let requests = row(&mut sheets.iter().map(|sheet| {
+    let titles = row((0..sheets.len()).map(|nth| title(nth, sheets.len())).collect());
+    let cells = |known: &Tolerance| {
+        row(sheets.iter().map(|sheet| cell(sheet, known.figure).unwrap_or_default()).collect())
+    };
+    let figures = table(sheets, cells, row);
+    let rate = |sheet: &&Tolerances| {
         let rate = sheet.requests.map(|requests| document::text::seconds(requests.holder as i64 * 1_000, 0));
         rate.unwrap_or_else(|| "-".to_owned())
-    }));
+    };
+    let requests = row(sheets.iter().map(rate).collect());
     format!(
         "\n{:34}{titles}{figures}\n{:34}{requests}\n\nFigures that are not proven are the worst of the sampled runs.\n",
         "", "Holder's requests per second"

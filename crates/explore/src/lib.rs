@@ -46,7 +46,8 @@ pub use questions::odds::{Odds, OddsSearch};
 pub use questions::promise::check_expectations;
 pub use questions::safety::{Safety, SafetySearch};
 pub use questions::tolerances::{
-    Effort, Figure, FigureGroup, Limit, Requests, Tolerance, ToleranceSearch, Tolerances, preset, presets,
+    Effort, Figure, FigureGroup, Limit, Margin, Requests, Tolerance, ToleranceSearch, Tolerances, preset,
+    presets,
 };
 pub use questions::tune::{
     Goals, Proposal, Setting, Settings, Snippet, TradeOff, TradeOffSearch, TuneSearch, Tuning, settings_for,

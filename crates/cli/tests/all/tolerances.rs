@@ -28,11 +28,22 @@ fn the_run_of_a_figure_loses_the_lock() {
 fn tune_prints_flags_or_exits_with_1() {
     let text =
         good(&["tune", "--preset", "kube-scheduler", "--set", "lock.retry=1s", "--survive", "pause=20s"]);
-    assert!(text.contains("--leader-elect-renew-deadline=20s --leader-elect-retry-period=1s"), "{text}");
+    assert!(text.contains("--leader-elect-renew-deadline=22s --leader-elect-retry-period=1s"), "{text}");
     let ran = fencepost(&["tune", "--preset", "shedlock", "--survive", "outage=30s", "--json"]);
     let json: Value = serde_json::from_str(&ran.stdout).unwrap();
     assert_eq!((ran.code, &json["settings"]), (Some(1), &Value::Array(Vec::new())));
     assert!(json["conflict"].as_str().unwrap().contains("does not renew"));
+}
+
+#[test]
+fn tune_shows_the_margin_and_leaves_settings_alone_that_meet_the_goal() {
+    let args = ["tune", "--preset", "kubernetes", "--survive", "outage=5s"];
+    let text = good(&args);
+    assert!(text.contains("time until the takeover         3 s\n") && !text.contains("--set"), "{text}");
+    let json: Value = serde_json::from_str(&good(&[&args[..], &["--json"]].concat())).unwrap();
+    assert_eq!(json["before"]["margin"], serde_json::json!({ "us": 3_000_000, "ppm": 200_000 }));
+    assert_eq!(json["settings"][0]["set"]["lock.ttl"], "15s");
+    assert_eq!(json["claims"][0]["scope"]["name"], "outage-refused");
 }
 
 #[test]

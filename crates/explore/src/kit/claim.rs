@@ -132,6 +132,14 @@ pub enum LeftOut {
     /// A worker that gets no answer in time sends its write again, which no lock prevents.
     RepeatedWrites,
     PacketLoss,
+    /// The servers keep running during an outage. `loses_lock` is true if a run shows that their restart loses the lock.
+    Restart {
+        loses_lock: bool,
+    },
+    /// TCP delivers as soon as a silent outage ends.
+    TcpBackoff,
+    /// A crash closes the holder's connection. Without that, the lock stays taken for up to this time.
+    LostHost(Span),
 }
 
 /// A run that the user can open.

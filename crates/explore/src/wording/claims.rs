@@ -56,6 +56,10 @@ impl Claim {
             LeftOut::Assumed(key) => format!("assumed:{key}"),
             LeftOut::RepeatedWrites => "repeated-writes".to_owned(),
             LeftOut::PacketLoss => "packet-loss".to_owned(),
+            LeftOut::Restart { loses_lock: false } => "restart".to_owned(),
+            LeftOut::Restart { loses_lock: true } => "restart-loses-lock".to_owned(),
+            LeftOut::TcpBackoff => "tcp-backoff".to_owned(),
+            LeftOut::LostHost(_) => "lost-host".to_owned(),
         });
         let witness = self.witness.as_ref().map(|witness| match witness {
             Witness::Changes(changes) => json!({ "set": set(changes) }),

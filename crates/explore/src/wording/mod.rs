@@ -7,4 +7,7 @@ mod frequency;
 mod limits;
 pub(crate) mod remedy_lines;
 pub mod report;
+mod sheet;
+pub(crate) mod sheet_notes;
 pub(crate) mod strips;
+pub(crate) mod tuning;

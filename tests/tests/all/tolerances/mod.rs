@@ -3,6 +3,7 @@
 
 mod defaults;
 mod measured;
+mod programs;
 mod random_runs;
 mod sheets;
 mod tuning;

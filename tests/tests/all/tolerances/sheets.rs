@@ -1,7 +1,7 @@
 //! Data sheets of presets and stories, and expectations about them.
 
 use document::Document;
-use explore::{Effort, Extent, Figure, Limit, ToleranceSearch};
+use explore::{Effort, Extent, Figure, LeftOut, Limit, ToleranceSearch};
 use kernel::Span;
 use scenario::check::cases;
 
@@ -174,21 +174,20 @@ fn no_figure_is_proven_that_a_part_of_the_document_can_break() {
     use Figure::{OutageRefused, Overlap, TakeoverCrash, TakeoverStop};
     let all = &[OutageRefused, TakeoverCrash, Overlap][..];
     let shutdown = [("worker.A.shutdown", r#"[{ work = "20s" }]"#), ("worker.A.on_lock_loss", "shut-down")];
-    for (sets, figures, note) in [
-        (&[("network.loss", "20%")][..], all, "Packet loss is left out"),
-        (
-            &[("network.link", r#"[{ from = "A", to = "lock", loss = "1%" }]"#)],
-            all,
-            "Packet loss is left out",
-        ),
-        (&[("network.duplicate", "1%")], all, "duplicated packets"),
-        (&[("host", r#"[{ name = "A", wall_offset = "-8s" }]"#)], all, "the clock of A (8 s behind)"),
-        (&[("worker.B.every", "10m")], &[TakeoverCrash], "the schedule of B"),
-        (&shutdown, &[TakeoverStop, Overlap], "`shutdown` steps"),
+    for (sets, figures) in [
+        (&[("network.loss", "20%")][..], all),
+        (&[("network.link", r#"[{ from = "A", to = "lock", loss = "1%" }]"#)], all),
+        (&[("network.duplicate", "1%")], all),
+        (&[("host", r#"[{ name = "A", wall_offset = "-8s" }]"#)], all),
+        (&[("worker.B.every", "10m")], &[TakeoverCrash]),
+        (&[("worker.B.margin", "5s")], &[OutageRefused]),
+        (&[("worker.B.identity", "b")], &[TakeoverCrash]),
+        (&shutdown, &[TakeoverStop, Overlap]),
     ] {
         let sheet = sheet(&preset("kubernetes", sets), figures);
         assert!(sheet.figures.iter().all(|tolerance| !tolerance.proven), "{sets:?}");
-        assert!(sheet.json()["notes"].to_string().contains(note), "{:?}", sheet.notes);
+        let is_lossy = sets[0].1.contains('%') && sets[0].0 != "network.duplicate";
+        assert_eq!(sheet.claims()[0].left_out.contains(&LeftOut::PacketLoss), is_lossy, "{sets:?}");
     }
 }
 
@@ -231,13 +230,4 @@ fn a_takeover_waits_for_the_schedule() {
 fn a_pause_can_outlast_an_idle_timeout() {
     let sheet = sheet(&preset("mysql-get-lock", &[]), &[Figure::RiskPause]);
     assert!((28_798.0..=28_801.0).contains(&seconds(&sheet, Figure::RiskPause)));
-}
-
-#[test]
-fn the_notes_name_the_processes_that_are_left_out() {
-    let billing = Document::parse(scenario::story("billing").unwrap().text).unwrap();
-    assert_eq!(
-        sheet(&billing, &[]).notes[0],
-        "Left out: the faults of the scenario; the worker C; the sweeper sweeper; `background_writes`."
-    );
 }

@@ -71,7 +71,7 @@ fn values_that_break_a_rule_of_the_library_get_its_reason() {
 }
 
 #[test]
-fn tuned_settings_are_the_shortest_that_survive() {
+fn round_settings_come_before_the_shortest_that_survive() {
     let (document, goals) =
         (preset("controller-runtime", &[]), goals(&["outage=30s", "latency=8s"], Some(90)));
     let mut search = TuneSearch::new(&document, &goals).unwrap();
@@ -83,14 +83,16 @@ fn tuned_settings_are_the_shortest_that_survive() {
     search.restore(&elsewhere.save()).unwrap();
     let tuning = search.result().unwrap();
     let values: Vec<&[Span]> = tuning.proposals.iter().map(|proposal| &proposal.values[..]).collect();
-    assert_eq!(values, [secs([33, 31, 1]), secs([35, 32, 2])]);
+    assert_eq!(values, [secs([50, 35, 2]), secs([40, 31, 1])]);
     for proposal in &tuning.proposals {
         assert!(seconds(&proposal.tolerances, Figure::OutageRefused) >= 30.0);
         assert_eq!(proposal.tolerances.time(Figure::Overlap), Some(Span::ZERO));
+        let margin = proposal.tolerances.margin.unwrap();
+        assert!(margin.time >= Span::from_secs(3) && margin.ppm >= 200_000);
     }
-    let shorter = search.settings().with(&secs([33, 30, 1])).unwrap();
+    let shorter = search.settings().with(&secs([40, 30, 1])).unwrap();
     assert!(seconds(&sheet(&shorter, &[Figure::OutageRefused]), Figure::OutageRefused) < 30.0);
-    assert_eq!(explore::settings_for(&document, &goals).as_ref(), Some(&tuning.proposals[1].set));
+    assert_eq!(explore::settings_for(&document, &goals).as_ref(), Some(&tuning.proposals[0].set));
 }
 
 #[test]
@@ -126,11 +128,11 @@ fn a_longer_outage_costs_a_longer_takeover() {
 #[test]
 fn values_between_the_round_ones_come_before_a_conflict() {
     let document = preset("controller-runtime", &[]);
-    let tuning = tune(&document, &goals(&["outage=60s"], Some(70)));
-    assert_eq!((tuning.conflict, &tuning.proposals[0].values[..]), (None, &secs([63, 61, 1])[..]));
-    let conflict = tune(&document, &goals(&["outage=60s"], Some(65))).conflict.unwrap();
+    let tuning = tune(&document, &goals(&["outage=60s"], Some(85)));
+    assert_eq!((tuning.conflict, &tuning.proposals[0].values[..]), (None, &secs([78, 61, 1])[..]));
+    let conflict = tune(&document, &goals(&["outage=60s"], Some(80))).conflict.unwrap();
     assert!(
-        conflict.contains("LeaseDuration = 63 s, RenewDeadline = 61 s and RetryPeriod = 1 s"),
+        conflict.contains("LeaseDuration = 78 s, RenewDeadline = 61 s and RetryPeriod = 1 s"),
         "{conflict}"
     );
 }
@@ -149,7 +151,7 @@ fn the_shortest_lease_is_that_of_the_product() {
         assert_eq!(tune(&preset(name, &[]), &goals).nearest[0].values[0], Span::from_secs(least), "{name}");
     }
     assert_eq!(
-        tune(&preset("consul", &[]), &goals(&[], Some(40))).proposals[0].values[0],
+        tune(&preset("consul", &[]), &goals(&[], Some(40))).proposals[1].values[0],
         Span::from_secs(12)
     );
 }
@@ -158,6 +160,45 @@ fn the_shortest_lease_is_that_of_the_product() {
 fn a_lease_outlasts_a_holder_that_does_not_count_it() {
     let document = preset("redis", &[("worker.A.renew.give_up", r#"{ after = "20s" }"#)]);
     let tuning = tune(&document, &goals(&[], Some(10)));
-    assert!(tuning.conflict.unwrap().contains("With a shorter lease, two workers could act at once."));
-    assert_eq!(tuning.nearest[0].tolerances.hazard(), None);
+    assert!(tuning.conflict.unwrap().contains("With a shorter lease, the margin would shrink"));
+    assert!(tuning.nearest.iter().all(|near| near.values[0] == Span::from_secs(30)));
+}
+
+/// Returns the document with the settings for an outage of 30 s.
+fn tuned(mut document: Document) -> Option<Document> {
+    for change in explore::settings_for(&document, &goals(&["outage=30s"], None))? {
+        document.set(&change.path, &change.value).unwrap();
+    }
+    Some(document)
+}
+
+#[test]
+fn settings_keep_the_margin_and_leave_time_for_a_shutdown() {
+    let shutdown = [("worker.A.shutdown", r#"[{ work = "15s" }]"#), ("worker.A.on_lock_loss", "shut-down")];
+    for (name, sets, least, ppm) in [
+        ("redis", &[("worker.A.margin", "6s")][..], 6, 200_000),
+        ("redis", &shutdown, 1, 0),
+        ("controller-runtime", &shutdown, 1, 0),
+    ] {
+        let margin = sheet(&tuned(preset(name, sets)).unwrap(), &[Figure::Overlap]).margin.unwrap();
+        assert!(margin.time >= Span::from_secs(least) && margin.ppm >= ppm, "{name}: {margin:?}");
+    }
+}
+
+#[test]
+fn no_settings_stop_a_holder_too_late() {
+    // This client counts from its first failure, so every session timeout is too short for it.
+    assert_eq!(tuned(preset("zookeeper", &[])), None);
+}
+
+#[test]
+fn the_servers_keep_their_tick_if_they_can() {
+    let document = tuned(preset("curator", &[("lock.tick", "2400ms"), ("lock.ttl", "20s")])).unwrap();
+    assert_eq!(Settings::of(&document).unwrap().values(), [46_000, 2_400].map(Span::from_millis));
+}
+
+#[test]
+fn no_option_repeats_settings_that_miss_the_goal() {
+    let tuning = tune(&preset("redisson", &[]), &goals(&["outage=30s"], None));
+    assert!(tuning.conflict.is_some() && tuning.proposals.is_empty() && tuning.nearest.is_empty());
 }

@@ -1,20 +1,48 @@
-//! The lines of a data sheet as claims.
+//! The result of the search for a figure, as a line of a data sheet and as a claim.
 
-use kernel::Span;
+use document::model::{Client, Lock};
 
-use super::{Figure, FigureGroup, Limit, Tolerance, Tolerances};
+use super::experiment::{Experiment, Probe};
+use super::worst_case::{Stage, WorstCase, whole_seconds};
+use super::{Figure, FigureGroup, Limit, Tolerance};
 use crate::{AddedFault, Basis, Claim, Extent, Failure, LeftOut, Scope, Statement, Varied, Witness};
 
-impl Tolerances {
-    /// Returns a claim for each figure that has a value.
-    pub fn claims(&self) -> Vec<Claim> {
-        self.figures.iter().filter_map(|tolerance| tolerance.claim(self.runs)).collect()
+impl WorstCase {
+    /// Returns the intermediate or final result.
+    pub(super) fn result(&self) -> Tolerance {
+        let (experiment, (limit, is_proven)) = (&self.experiment, self.limit());
+        let has_value = matches!(limit, Limit::At(_) | Limit::Beyond(_));
+        let (worst, times) = (self.worst.filter(|_| has_value), self.times.filter(|_| has_value));
+        let is_takeover = experiment.figure.group() == FigureGroup::Takeover;
+        let (longest, shortest) = times.unzip();
+        let is_extended = longest.is_some_and(|longest| longest.is_extended);
+        let mut tolerance = Tolerance {
+            figure: experiment.figure,
+            limit,
+            proven: is_proven && experiment.is_argued,
+            is_final: self.stage >= Stage::Done,
+            shortest: shortest.filter(|_| is_takeover && matches!(limit, Limit::At(_))),
+            run: worst.and_then(|worst| experiment.document(&worst, is_extended).ok()),
+            shown: longest.map(|run| Extent::Time(run.time)).or(worst.map(|run| experiment.extent(run.size))),
+            assumes: self.is_decided_by_timeout(limit).then_some("renew.timeout"),
+            claim: None,
+            is_invalid: self.stage == Stage::Invalid,
+        };
+        tolerance.claim = self.claim(&tolerance);
+        tolerance
     }
-}
 
-impl Tolerance {
-    fn claim(&self, runs: u64) -> Option<Claim> {
-        let fault = match self.figure {
+    /// Returns true if the model's default for the timeout of a request decides a limit.
+    fn is_decided_by_timeout(&self, limit: Limit) -> bool {
+        let Experiment { configuration, figure, .. } = &self.experiment;
+        let (Figure::Latency, Limit::At(Extent::Time(limit))) = (figure, limit) else { return false };
+        // A slower answer than the timeout counts as none. A request can wait for a second one.
+        let (client, reached) = (configuration.client(), limit + configuration.round_trip().times(8));
+        client.has_assumed_timeout() && limit <= client.timeout && reached >= client.timeout.scaled(1, 2)
+    }
+
+    fn claim(&self, tolerance: &Tolerance) -> Option<Claim> {
+        let fault = match tolerance.figure {
             Figure::OutageRefused => AddedFault::OutageRefused,
             Figure::OutageSilent => AddedFault::OutageSilent,
             Figure::Latency => AddedFault::Latency,
@@ -27,38 +55,54 @@ impl Tolerance {
             Figure::RiskClockJump => AddedFault::ClockJump,
             Figure::RiskDrift => AddedFault::ClockDrift,
         };
-        let scope = Scope::of(Varied::Added(fault));
-        let (scope, statement) = match (self.figure.group(), self.limit) {
-            _ if self.needs_no_fault() => (scope, Statement::Shows(Failure::Damage)),
-            (FigureGroup::Survival, Limit::At(most) | Limit::Beyond(most)) => {
-                (scope.up_to(most), Statement::Never(Failure::Lost))
+        let (mut scope, is_risk) =
+            (Scope::of(Varied::Added(fault)), tolerance.figure.group() == FigureGroup::Risk);
+        // A run with a fault that lasts does not settle.
+        if let AddedFault::Latency | AddedFault::ClockDrift = fault {
+            let probe = Probe { size: 0, ..self.worst.unwrap_or(Probe::FIRST) };
+            scope.duration = Some(whole_seconds(self.experiment.duration(&probe, false)));
+        }
+        let never = Statement::Never(if is_risk { Failure::Damage } else { Failure::Lost });
+        let (scope, statement) = match (tolerance.figure.group(), tolerance.limit) {
+            _ if tolerance.needs_no_fault() => (Scope::of(scope.varied), Statement::Shows(Failure::Damage)),
+            (FigureGroup::Takeover, _) => (scope, Statement::TakeoverWithin(tolerance.time()?)),
+            (FigureGroup::Overlap, _) => (scope, Statement::OverlapWithin(tolerance.time()?)),
+            (_, Limit::At(_)) if is_risk => {
+                (scope.up_to(self.experiment.extent(self.worst?.size - 1)), never)
             }
-            (FigureGroup::Takeover, Limit::At(Extent::Time(time))) => {
-                (scope, Statement::TakeoverWithin(time))
-            }
-            (FigureGroup::Overlap, Limit::At(Extent::Time(time))) => (scope, Statement::OverlapWithin(time)),
-            (FigureGroup::Risk, Limit::Beyond(most)) => {
-                (scope.up_to(most), Statement::Never(Failure::Damage))
-            }
-            (FigureGroup::Risk, Limit::At(least)) => {
-                let most = match least {
-                    Extent::Time(time) => Extent::Time(time.saturating_sub(Span::from_millis(1))),
-                    Extent::Ppm(ppm) => Extent::Ppm(ppm.saturating_sub(1_000)),
-                };
-                (scope.up_to(most), Statement::Never(Failure::Damage))
-            }
+            (_, Limit::At(most) | Limit::Beyond(most)) => (scope.up_to(most), never),
             _ => return None,
         };
-        let repeats = (self.figure.group() == FigureGroup::Risk).then_some(LeftOut::RepeatedWrites);
         Some(Claim {
-            left_out: self
-                .assumes
-                .map(|key| LeftOut::Assumed(key.to_owned()))
-                .into_iter()
-                .chain(repeats)
-                .collect(),
-            witness: self.run.clone().map(|run| Witness::Document(Box::new(run))),
-            ..Claim::new(scope, statement, Basis::of(self.proven, runs))
+            witness: tolerance.run.clone().map(|run| Witness::Document(Box::new(run))),
+            left_out: if tolerance.needs_no_fault() { Vec::new() } else { self.left_out(tolerance) },
+            ..Claim::new(scope, statement, Basis::of(tolerance.proven, self.experiment.runs))
         })
+    }
+
+    fn left_out(&self, tolerance: &Tolerance) -> Vec<LeftOut> {
+        let Experiment { configuration, steady, figure, own, .. } = &self.experiment;
+        let (client, figure, group) = (configuration.client(), *figure, figure.group());
+        let candidate = Client::of(&configuration.scenario, &configuration.candidate);
+        let is_outage = matches!(figure, Figure::OutageRefused | Figure::OutageSilent);
+        let times_out = matches!(figure, Figure::OutageSilent | Figure::Pause) || tolerance.assumes.is_some();
+        let loses_host = figure == Figure::TakeoverCrash && matches!(*client.lock, Lock::PostgresAdvisory(_));
+        let can_reject = configuration.scenario.store.iter().any(|store| !store.checks_nothing());
+        let is_limited = client.renews && client.renew.max_duration.is_some() && figure != Figure::Job;
+        let assumed = |key: &str| LeftOut::Assumed(key.to_owned());
+        let part = |key: &str| LeftOut::Part(format!("worker.{}.{key}", configuration.holder.name));
+        let all = [
+            (is_outage, LeftOut::Restart { loses_lock: steady.restart_loses_lock }),
+            (figure == Figure::OutageSilent && client.retransmit, LeftOut::TcpBackoff),
+            (times_out && client.has_assumed_timeout(), assumed("renew.timeout")),
+            (is_outage && client.has_assumed_retry(), assumed("renew.retry")),
+            (group == FigureGroup::Takeover && candidate.has_assumed_poll(), assumed("wait")),
+            (loses_host, LeftOut::LostHost(configuration.free_after())),
+            (group == FigureGroup::Risk || (figure == Figure::Pause && can_reject), LeftOut::RepeatedWrites),
+            (configuration.loses_packets(), LeftOut::PacketLoss),
+            (is_limited && !figure.is_waiting_time(), part("renew.max_duration")),
+            (own.is_some() && self.experiment.own_probe(0, 0).is_none(), part("program")),
+        ];
+        all.into_iter().filter_map(|(applies, part)| applies.then_some(part)).collect()
     }
 }

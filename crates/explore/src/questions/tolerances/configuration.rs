@@ -1,94 +1,52 @@
 //! The part of a document that a data sheet describes: the lock, two clients and their stores.
 
-use document::model::{Anchor, Client, GiveUp, Lock, Renew, Scenario, Wait, Worker};
+use document::model::{Client, Host, Lock, Scenario, Wait, Worker, time_in};
 use document::product::SettingValue;
 use document::text::rounded_length;
-use document::{Document, Dur, Problems, Table, Value, limits};
+use document::{Chance, Document, Problems, SignedDur, limits};
 use kernel::Span;
 
+use super::edits::without_faults;
 use super::program::Writes;
 
 /// Longest time until a lock is free for which the runs fit into a simulation.
 const FREE_AFTER_MAX: Span = Span::from_secs(30 * 3_600);
 
-/// Keys that describe the job or the place of a worker, and not its client.
-const NOT_OF_CLIENT: [&str; 7] = ["name", "extends", "start", "every", "host", "program", "shutdown"];
-/// Keys that a worker does not inherit.
-const OWN: [&str; 3] = ["sidecar", "identity", "address"];
-
-/// A worker with its inherited keys, and without its job.
-#[derive(Clone, Debug)]
-pub(crate) struct Party {
-    pub(crate) name: String,
-    pub(crate) keys: Table,
-    /// The worker with the settings of its client library.
-    pub(crate) resolved: Worker,
-}
-
 /// The lock, the clients and the stores of a document.
 #[derive(Clone, Debug)]
 pub(crate) struct Configuration {
     pub(crate) scenario: Scenario,
-    pub(crate) lock: Table,
+    pub(super) without_faults: Document,
     pub(crate) lock_name: String,
-    /// The section `network` of the document.
-    pub(super) network: Table,
     /// The first worker that acquires a lock.
-    pub(crate) holder: Party,
+    pub(crate) holder: Worker,
     /// The next worker that acquires the same lock, or a copy of the holder.
-    pub(crate) candidate: Party,
+    pub(crate) candidate: Worker,
     /// Further candidates, if each server has a worker of its own.
-    pub(super) others: Vec<Party>,
-    pub(super) writes: Writes,
+    pub(super) others: Vec<Worker>,
+    pub(crate) writes: Writes,
 }
 
 impl Configuration {
     pub(crate) fn of(document: &Document) -> Result<Self, Problems> {
         let scenario = document.scenario()?;
-        let mut workers = scenario.worker.iter().filter(|worker| !worker.locks().is_empty());
-        let Some(first) = workers.next() else {
+        let Some(first) = scenario.worker.iter().find(|worker| !worker.locks().is_empty()) else {
             let message = "no worker acquires a lock, so there are no tolerances";
             return Err(document.problem_at("worker", message, None).into());
         };
         let lock_name = first.locks()[0].to_owned();
-        let mut holder = party(document, first);
-        let mut candidate = match workers.find(|worker| worker.locks().contains(&lock_name.as_str())) {
-            Some(second) => party(document, second),
-            None => copy(&holder, &[], &scenario),
-        };
-        let table = |key| document.at(key).and_then(Value::as_table).cloned().unwrap_or_default();
-        let mut lock = table("lock");
-        if lock.get("leader").and_then(Value::as_str) == Some("none") {
-            lock = without(&lock, &["leader"]);
-        }
-        if scenario.wait(&candidate.resolved) == Wait::Skip {
-            let every = Span::from_millis((scenario.longest_lease().as_micros() / 200_000).clamp(1, 60_000));
-            let poll = [("poll".to_owned(), Value::String(Dur(every).to_string()))];
-            candidate.keys.insert("wait", Value::Table(poll.into_iter().collect()));
-        }
-        let mut others = Vec::new();
-        if let Lock::Raft(raft) = &scenario.lock {
-            let mut nodes: Vec<&String> = raft.nodes.iter().collect();
-            kernel::order::by_key(&mut nodes, |node| raft.leader.as_ref() != Some(*node));
-            for _ in 2..nodes.len() {
-                let taken: Vec<&Party> = others.iter().chain([&holder]).collect();
-                let next = copy(&candidate, &taken, &scenario);
-                others.push(next);
-            }
-            for (party, node) in [&mut holder, &mut candidate].into_iter().chain(&mut others).zip(nodes) {
-                party.keys.insert("host", Value::String(node.clone()));
-            }
-        }
-        let configuration = Self {
-            others,
-            writes: Writes::of(document, &scenario, first, &lock_name),
-            lock: without(&lock, &["background_writes"]),
-            network: table("network"),
-            scenario,
-            lock_name,
-            holder,
-            candidate,
-        };
+        let mut hosts = if let Lock::Raft(raft) = &scenario.lock { raft.nodes.clone() } else { Vec::new() };
+        kernel::order::by_key(&mut hosts, |node| document.get("lock.leader").as_ref() != Some(node));
+        let users = scenario.worker.iter().filter(|worker| worker.locks().contains(&lock_name.as_str()));
+        let names = ('B'..='Z').map(String::from).chain((1..).map(|nth| format!("W{nth}")));
+        let names = names.filter(|name| !document.is_name_taken(name));
+        let copies = names.map(|name| Worker { name, host: None, sidecar: None, ..first.clone() });
+        let mut others: Vec<Worker> = users.cloned().chain(copies).take(hosts.len().max(2)).collect();
+        others.iter_mut().zip(hosts).for_each(|(worker, host)| worker.host = Some(host));
+        let (holder, candidate) = (others.remove(0), others.remove(0));
+        let (writes, without_faults) =
+            (Writes::of(document, &scenario, &holder, &lock_name), without_faults(document));
+        let configuration = Self { scenario, without_faults, lock_name, holder, candidate, others, writes };
         if configuration.free_after() > FREE_AFTER_MAX {
             let message = format!(
                 "the lock of a silent holder is free after {}, but tolerances are computed only up to {}",
@@ -100,28 +58,45 @@ impl Configuration {
         Ok(configuration)
     }
 
-    pub(super) fn parties(&self) -> impl Iterator<Item = &Party> {
+    /// Returns true if the document does not have this worker.
+    pub(super) fn is_copy(&self, party: &Worker) -> bool {
+        self.scenario.worker.iter().all(|worker| worker.name != party.name)
+    }
+
+    pub(super) fn parties(&self) -> impl Iterator<Item = &Worker> {
         [&self.holder, &self.candidate].into_iter().chain(&self.others)
+    }
+
+    /// Returns the hosts whose clocks are wrong from the start.
+    pub(crate) fn wrong_clocks(&self) -> impl Iterator<Item = &Host> {
+        let hosts = self.scenario.host.iter();
+        hosts.filter(|host| host.wall_offset != SignedDur::default() || host.drift_ppm != 0)
+    }
+
+    pub(crate) fn loses_packets(&self) -> bool {
+        let network = &self.scenario.network;
+        let mut losses = network.link.iter().filter_map(|link| link.loss).chain([network.loss]);
+        losses.any(|loss| loss != Chance::default())
     }
 
     /// Returns true if the holder releases the lock at an orderly stop.
     pub(super) fn releases_at_stop(&self) -> bool {
-        self.holder.resolved.release_on_terminate != Some(false)
+        self.holder.release_on_terminate != Some(false)
     }
 
-    /// Returns true if the holder has `shutdown` steps, which no experiment has.
-    pub(super) fn has_shutdown(&self) -> bool {
-        self.holder.resolved.shutdown.as_ref().is_some_and(|steps| !steps.is_empty())
+    /// Returns the time of the holder's `shutdown` steps.
+    pub(super) fn shutdown_time(&self) -> Span {
+        self.holder.shutdown.as_deref().map_or(Span::ZERO, time_in)
     }
 
     /// Returns true if the holder is the worker beside the leader of the servers.
-    pub(super) fn is_leadership(&self) -> bool {
+    pub(crate) fn is_leadership(&self) -> bool {
         matches!(self.scenario.lock, Lock::Raft(_))
     }
 
     /// Returns the effective settings of the holder.
     pub(crate) fn client(&self) -> Client<'_> {
-        Client::of(&self.scenario, &self.holder.resolved)
+        Client::of(&self.scenario, &self.holder)
     }
 
     /// Returns the settings that a sheet lists; none for a lock without durations.
@@ -135,42 +110,17 @@ impl Configuration {
         settings
     }
 
-    /// Returns the lock service with the lease that the holder requests.
-    pub(crate) fn holders_lock(&self) -> Lock {
-        self.client().lock.into_owned()
-    }
-
     /// Returns the holder's lease as granted; `None` if it does not expire.
     pub(crate) fn lease(&self) -> Option<Span> {
         Some(self.client().ttl).filter(|ttl| *ttl > Span::ZERO && *ttl < limits::HORIZON_MAX)
-    }
-
-    pub(crate) fn renew(&self) -> Renew {
-        self.client().renew
     }
 
     pub(crate) fn renews(&self) -> bool {
         self.client().renews
     }
 
-    pub(crate) fn renew_every(&self) -> Span {
-        self.client().every
-    }
-
-    pub(crate) fn timeout(&self) -> Span {
-        self.client().timeout
-    }
-
-    pub(crate) fn give_up(&self) -> GiveUp {
-        self.client().give_up
-    }
-
-    pub(super) fn anchor(&self) -> Anchor {
-        self.client().anchor
-    }
-
     /// Returns the time for which the holder works under one grant, up to two leases.
-    pub(super) fn job(&self) -> Span {
+    pub(crate) fn job(&self) -> Span {
         let work = self.client().work_under_lock();
         work.clamp(Span::from_millis(8), self.free_after().times(2).max(Span::from_millis(8)))
     }
@@ -191,7 +141,7 @@ impl Configuration {
     pub(crate) fn hold_limit(&self) -> Option<Span> {
         match &self.scenario.lock {
             Lock::PostgresAdvisory(_) if !self.renews() => self.idle_timeout(),
-            _ => self.renew().max_duration.map(|most| most.0),
+            _ => self.client().renew.max_duration.map(|most| most.0),
         }
     }
 
@@ -219,9 +169,15 @@ impl Configuration {
         }
     }
 
+    /// Returns the interval at which the candidate asks in experiments, if it would skip its run.
+    pub(super) fn poll_of_skip(&self) -> Option<Span> {
+        let every = (self.scenario.longest_lease().as_micros() / 200_000).clamp(1, 60_000);
+        (self.scenario.wait(&self.candidate) == Wait::Skip).then_some(Span::from_millis(every))
+    }
+
     /// Estimates the time after a fault in which a run shows all its consequences.
     pub(super) fn aftermath(&self) -> Span {
-        let polls = match self.scenario.wait(&self.candidate.resolved) {
+        let polls = match self.scenario.wait(&self.candidate) {
             Wait::Poll(every) => every.0.times(5),
             _ => Span::ZERO,
         };
@@ -232,60 +188,8 @@ impl Configuration {
         self.free_after().scaled(11, 10)
             + elections
             + polls
+            + self.shutdown_time()
             + self.round_trip().times(20)
             + Span::from_secs(2)
-    }
-}
-
-/// Returns a table without some keys.
-pub(super) fn without(table: &Table, keys: &[&str]) -> Table {
-    let kept = table.iter().filter(|(key, _)| !keys.contains(key));
-    kept.map(|(key, value)| (key.to_owned(), value.clone())).collect()
-}
-
-/// Returns the table of the item of a list that has this name.
-pub(super) fn named<'d>(document: &'d Document, list: &str, name: &str) -> Option<&'d Table> {
-    let mut items = document.at(list)?.as_array()?.iter();
-    items.find(|item| item.get("name").and_then(Value::as_str) == Some(name))?.as_table()
-}
-
-fn party(document: &Document, worker: &Worker) -> Party {
-    let mut keys = Table::new();
-    let mut next = named(document, "worker", &worker.name);
-    let mut skipped: &[&str] = &[];
-    while let Some(table) = next {
-        inherit(&mut keys, &without(&without(table, &NOT_OF_CLIENT), skipped));
-        next = table.get("extends").and_then(|name| named(document, "worker", name.as_str()?));
-        skipped = &OWN;
-    }
-    Party { name: worker.name.clone(), keys, resolved: worker.clone() }
-}
-
-/// Adds the keys that are missing, also within `renew` and `restart`.
-fn inherit(keys: &mut Table, model: &Table) {
-    for (key, value) in model.iter() {
-        match (keys.get(key), value) {
-            (None, _) => keys.insert(key, value.clone()),
-            (Some(Value::Table(own)), Value::Table(model)) if ["renew", "restart"].contains(&key) => {
-                let mut own = own.clone();
-                inherit(&mut own, model);
-                keys.insert(key, Value::Table(own));
-            }
-            (Some(_), _) => {}
-        }
-    }
-}
-
-/// Returns another worker with the client of `holder`, and with a new name.
-fn copy(holder: &Party, others: &[&Party], scenario: &Scenario) -> Party {
-    let stores = scenario.store.iter().map(|store| &store.name);
-    let taken: Vec<&String> =
-        stores.chain(scenario.lock.nodes()).chain([&holder.name]).chain(&holder.resolved.sidecar).collect();
-    let is_free = |name: &String| !taken.contains(&name) && others.iter().all(|other| other.name != *name);
-    let name = ('B'..='Z').map(String::from).find(is_free);
-    Party {
-        name: name.unwrap_or_else(|| "candidate".to_owned()),
-        keys: without(&holder.keys, &OWN),
-        resolved: holder.resolved.clone(),
     }
 }

@@ -1,37 +1,41 @@
 //! The data sheet of a configuration: which faults its holder survives, how long a takeover takes, and
 //! from which fault its data is at risk.
 //!
-//! `configuration` takes the lock, the clients and the stores out of a document. `experiment` puts them into
-//! a small scenario with one fault. `worst_case` searches the phases and seeds of that scenario, and
-//! `bounds` says when the result holds for all of them. `notes` names what the scenario assumes and leaves out.
+//! `configuration` finds the lock, the clients and the stores of a document. `edits` reduces the document to a small
+//! scenario with one fault, and `experiment` runs it. `worst_case` searches its phases and seeds, and `bounds` says
+//! when the result holds for all of them. `argued` lists the keys with which it then holds for the document as well.
+//! With other keys, and for the risks, `own_runs` also puts the fault into the document as it is.
 
+mod argued;
 mod bounds;
 mod claims;
 mod configuration;
+mod edits;
 mod expectations;
 mod experiment;
 mod figure;
-mod notes;
+mod own_runs;
 mod phases;
 mod presets;
 mod program;
-mod report;
 mod schedule;
 mod search;
 mod steady;
-mod surroundings;
 mod worst_case;
 
+use document::model::Client;
 use document::product::{Evidence, SettingValue};
 use document::{Document, Problems};
 use kernel::Span;
 
 pub(crate) use self::configuration::Configuration;
 pub(crate) use self::expectations::check_tolerances;
+pub(crate) use self::experiment::FAILOVER;
 pub use self::figure::{Figure, FigureGroup};
 pub use self::presets::{preset, presets};
 pub use self::search::{Effort, ToleranceSearch};
-use crate::Extent;
+pub(crate) use self::steady::Steady;
+use crate::{Claim, Extent};
 
 /// The data sheet of a configuration.
 #[derive(Clone, Debug, PartialEq)]
@@ -50,6 +54,28 @@ pub struct Tolerances {
     pub values: Vec<SettingValue>,
     /// Basis of the model of the holder's product.
     pub evidence: Evidence,
+    /// `None` without a value for [`Figure::Overlap`].
+    pub margin: Option<Margin>,
+}
+
+/// Least time from the stop of a holder that is cut off to the takeover.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Margin {
+    /// Zero if two workers can act at once.
+    pub time: Span,
+    /// Share of the lease in parts per million, without a lock-delay. The margin covers that much drift.
+    pub ppm: u32,
+}
+
+impl Margin {
+    /// Returns the margin that the settings leave, but at most the shortest `idle` time that a run has shown.
+    fn of(client: &Client<'_>, idle: Span) -> Self {
+        let (stop, lease) = (client.stops_after().unwrap_or(client.free_after), client.expires_after);
+        let before = |end: Span| end.saturating_sub(stop).min(idle);
+        let per_mille = before(lease).as_micros() * 1_000 / lease.as_micros().max(1);
+        Self { time: before(client.free_after), ppm: per_mille as u32 * 1_000 }
+    }
 }
 
 /// Requests to the lock service in 1,000 s.
@@ -78,6 +104,10 @@ pub struct Tolerance {
     pub shown: Option<Extent>,
     /// Key of the holder whose value decides the limit, and is a default of the model instead of the product.
     pub assumes: Option<&'static str>,
+    /// `None` without a value, and for a takeover or an overlap without an end.
+    pub(crate) claim: Option<Claim>,
+    /// True if the limit is unknown because the scenario of a run was invalid.
+    pub(crate) is_invalid: bool,
 }
 
 /// Value of a figure.
@@ -87,7 +117,7 @@ pub enum Limit {
     Pending,
     /// The configuration has no such figure, for example a failover without a leader.
     NotApplicable,
-    /// A run had too many events.
+    /// A run had too many events, or its scenario was invalid.
     Unknown,
     /// The limit.
     At(Extent),
@@ -102,6 +132,11 @@ impl Tolerances {
     /// See [`ToleranceSearch::new`].
     pub fn of(document: &Document) -> Result<Self, Problems> {
         Ok(ToleranceSearch::new(document)?.finish())
+    }
+
+    /// Returns a claim for each figure that has a limit.
+    pub fn claims(&self) -> Vec<Claim> {
+        self.figures.iter().filter_map(|tolerance| tolerance.claim.clone()).collect()
     }
 
     /// Returns a figure; `None` if it was not asked for.
@@ -122,7 +157,7 @@ impl Tolerance {
     }
 
     /// Returns true if this is a risk, and data is damaged even without its fault.
-    pub(super) fn needs_no_fault(&self) -> bool {
+    pub(crate) fn needs_no_fault(&self) -> bool {
         let nothing = [Extent::Time(Span::ZERO), Extent::Ppm(0)].map(Limit::At);
         self.figure.group() == FigureGroup::Risk && nothing.contains(&self.limit)
     }

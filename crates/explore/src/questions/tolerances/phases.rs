@@ -1,10 +1,9 @@
 //! Chooses the phases and the seed of each run of an experiment.
 
-use document::model::Lock;
 use kernel::{Rng, Stream};
 
 use super::Figure;
-use super::experiment::{Experiment, Probe};
+use super::experiment::{CLOCK_TARGETS, Experiment, Probe};
 use super::steady::{Steady, millis};
 
 /// Rounds that move the start of one worker by ever smaller steps, in both directions.
@@ -13,13 +12,13 @@ const SWEEP: u64 = 20;
 /// Returns the run of a round. `size` is the largest one that is of interest, and `worst` the worst run so far.
 /// With `seeks_seed`, most rounds change only the seed.
 pub(super) fn probe(
-    experiment: &Experiment<'_>,
+    experiment: &Experiment,
     round: u64,
     size: u64,
     worst: Option<Probe>,
     seeks_seed: bool,
 ) -> Probe {
-    let (steady, is_time) = (experiment.steady, experiment.figure.is_waiting_time());
+    let (steady, is_time) = (&experiment.steady, experiment.figure.is_waiting_time());
     let mut rng = Rng::new(Stream::new(round, experiment.figure as u64, 0));
     let ((first, last), seed) = (starts(steady), round + 1);
     // The holder's start decides where its renewals fall between the ticks of the service.
@@ -42,7 +41,7 @@ pub(super) fn probe(
             let size = if is_time || rng.below(2) == 0 { 1 + rng.below(size.max(1)) } else { size };
             let (holder, target) = (rng.below(shifts), rng.below(experiment.targets()));
             let candidate = steady.first_start + rng.below(at - steady.first_start + 1);
-            Probe { seed, holder, candidate, at, size, target }
+            Probe { seed, holder, candidate, at, size, target, own: None }
         }
         (_, _, Some(mut near)) => {
             let (value, range) = match rng.below(5) {
@@ -70,23 +69,19 @@ pub(super) const fn starts(steady: &Steady) -> (u64, u64) {
 /// Number of phases of [`decisive`].
 const DECISIVE: u64 = 4;
 
-pub(super) fn first_rounds(experiment: &Experiment<'_>) -> u64 {
-    if experiment.targets() > 1 { experiment.targets() } else { DECISIVE }
+pub(super) fn first_rounds(experiment: &Experiment) -> u64 {
+    if experiment.targets() == CLOCK_TARGETS { CLOCK_TARGETS } else { experiment.targets() * DECISIVE }
 }
 
 /// Returns a run in which the fault and the candidate's first request are next to a renewal.
-pub(super) fn decisive(experiment: &Experiment<'_>, nth: u64, size: u64) -> Probe {
-    let (first, last) = starts(experiment.steady);
+pub(super) fn decisive(experiment: &Experiment, nth: u64, size: u64) -> Probe {
+    let (first, last) = starts(&experiment.steady);
     let (before, answered) = (first.saturating_sub(2), first + millis(experiment.configuration.round_trip()));
     let (target, phase) = (nth % experiment.targets(), (nth / experiment.targets() % DECISIVE) as usize);
     let (candidate, at, size) = match experiment.figure {
         Figure::TakeoverFailover => {
-            let lease = millis(match experiment.configuration.scenario.lock {
-                Lock::MessageQueue(_) => experiment.configuration.free_after(),
-                _ => experiment.configuration.lease().unwrap_or_default(),
-            });
-            let late = experiment.before_next_run(&Probe { candidate: before, at: first, ..Probe::FIRST });
-            (before, first, [0, lease.saturating_sub(10), lease / 2, late.unwrap_or(size * 3 / 4)][phase])
+            let lease = millis(experiment.configuration.lease().unwrap_or_default());
+            (before, first, [0, lease.saturating_sub(10), lease / 2, size][phase])
         }
         Figure::TakeoverCrash | Figure::TakeoverStop => {
             let (candidate, at) =

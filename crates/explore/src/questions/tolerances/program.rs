@@ -1,17 +1,15 @@
 //! The program of a worker that writes steadily, in the way in which the holder of a document writes.
 
-use document::model::{Scenario, Step, Worker};
-use document::{Document, Dur, Table, Value};
+use document::model::{Items, Repeat, Scenario, Step, Worker};
+use document::{Document, Dur, Value};
 use kernel::Span;
-
-use super::configuration::{named, without};
 
 /// The stores under a lock, and the steps with which the holder uses them.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Writes {
-    pub(super) stores: Vec<Table>,
+pub(crate) struct Writes {
+    pub(crate) stores: Vec<String>,
     /// True if the holder writes to no store, so that one was added.
-    pub(super) is_assumed: bool,
+    pub(crate) is_assumed: bool,
     /// Steps after the lock is acquired, as TOML.
     once: Vec<String>,
     /// Steps after each piece of work.
@@ -26,20 +24,16 @@ impl Writes {
         let is_used = |name: &str| jobs.iter().any(|job| job.store == name);
         let used = scenario.store.iter().filter(|store| is_used(&store.name));
         let stores = used.filter(|store| store.lock.as_deref().is_none_or(|of| of == lock));
-        let stores =
-            stores.filter_map(|store| Some(without(named(document, "store", &store.name)?, &["host"])));
-        let mut writes = Self { stores: stores.collect(), ..Self::default() };
+        let mut writes = Self { stores: stores.map(|store| store.name.clone()).collect(), ..Self::default() };
         writes.add(holder.program.as_deref().unwrap_or_default(), false);
         if writes.stores.is_empty() {
-            let is_taken = scenario.worker.iter().any(|worker| worker.name == "data");
-            let name = if is_taken { "assumed-data" } else { "data" };
-            let keys = [("name", name), ("kind", "unfenced")];
-            writes.stores.push(keys.iter().map(|(key, text)| ((*key).to_owned(), string(text))).collect());
+            let name = if document.is_name_taken("data") { "assumed-data" } else { "data" };
+            writes.stores.push(name.to_owned());
             writes.once.push(step("claim", name));
             writes.is_assumed = true;
         }
         let is_job = holder.renew.as_ref().is_some_and(|renew| renew.automatic == Some(false));
-        for name in writes.names().map(str::to_owned).collect::<Vec<_>>() {
+        for name in writes.stores.clone() {
             // The next job continues where the first one has ended, instead of repeating it.
             if is_job && !writes.once.contains(&step("claim", &name)) {
                 add_once(&mut writes.once, step("read", &name));
@@ -49,20 +43,20 @@ impl Writes {
         writes
     }
 
-    pub(super) fn names(&self) -> impl Iterator<Item = &str> {
-        self.stores.iter().filter_map(|store| store.get("name")?.as_str())
+    /// Returns the same program without its stores.
+    pub(super) fn checks(&self) -> Self {
+        let repeated = self.repeated.iter().filter(|step| *step == CHECK).cloned().collect();
+        Self { repeated, ..Self::default() }
     }
 
-    /// Returns true if the worker checks its stop time between its writes.
-    pub(super) fn checks(&self) -> bool {
-        self.repeated.iter().any(|step| step == CHECK)
-    }
-
-    /// Returns the steps, as lines of a TOML list, that write `times` times, each after `work`.
+    /// Returns the steps, as items of a TOML list, that write `times` times, each after `work`.
     pub(super) fn steps(&self, times: u64, work: Span) -> String {
-        let once: String = self.once.iter().flat_map(|step| ["  ", step, ",\n"]).collect();
-        let (work, repeated) = (Dur(work), self.repeated.join(", "));
-        format!("{once}  {{ repeat = {times}, steps = [{{ work = \"{work}\" }}, {repeated}] }},\n")
+        let once: String = self.once.iter().flat_map(|step| [step, ", "]).collect();
+        let work = |times| step("work", &Dur(work.times(times)).to_string());
+        match &self.repeated.join(", ")[..] {
+            "" => work(times),
+            steps => format!("{once}{{ repeat = {times}, steps = [{}, {steps}] }}", work(1)),
+        }
     }
 
     fn add(&mut self, steps: &[Step], is_in_loop: bool) {
@@ -78,17 +72,13 @@ impl Writes {
                     add_once(&mut self.repeated, CHECK.to_owned());
                     continue;
                 }
-                Step::Repeat(inner) => {
-                    self.add(&inner.steps, true);
-                    continue;
-                }
-                Step::Items(inner) => {
-                    self.add(&inner.steps, true);
+                Step::Repeat(Repeat { steps, .. }) | Step::Items(Items { steps, .. }) => {
+                    self.add(steps, true);
                     continue;
                 }
                 _ => continue,
             };
-            if self.names().any(|name| name == store) {
+            if self.stores.contains(store) {
                 let list = if is_in_loop || verb == "write" { &mut self.repeated } else { &mut self.once };
                 add_once(list, step(verb, store));
             }
@@ -104,9 +94,5 @@ fn add_once(steps: &mut Vec<String>, step: String) {
 
 /// Returns a step as TOML.
 pub(super) fn step(verb: &str, name: &str) -> String {
-    format!("{{ {verb} = {} }}", string(name))
-}
-
-pub(super) fn string(text: &str) -> Value {
-    Value::String(text.to_owned())
+    format!("{{ {verb} = {} }}", Value::String(name.to_owned()))
 }

@@ -1,23 +1,27 @@
 //! Searches all figures of a data sheet: first each of them quickly, then each of them thoroughly.
 
+use std::cell::OnceCell;
 use std::sync::Arc;
 
 use document::{Document, Problems};
 use serde_json::Value;
 
+use super::argued::is_argued;
 use super::configuration::Configuration;
 use super::experiment::Experiment;
-use super::notes::notes;
+use super::own_runs::OwnRuns;
 use super::steady::Steady;
 use super::worst_case::{Stage, WorstCase};
-use super::{Figure, Tolerances};
+use super::{Figure, FigureGroup, Margin, Tolerances};
+use crate::Search;
+use crate::wording::sheet_notes::notes;
 
 /// Thoroughness of a search.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Effort {
     /// Only faults next to a renewal: about 25 simulations for each figure.
     Quick,
-    /// Also every start, and many seeds and phases.
+    /// Also every start, many seeds and phases, and the user's own programs.
     Full,
 }
 
@@ -27,12 +31,11 @@ pub struct ToleranceSearch {
     document: Arc<Document>,
     configuration: Arc<Configuration>,
     steady: Steady,
-    effort: Effort,
     cases: Vec<WorstCase>,
 }
 
 impl ToleranceSearch {
-    /// Starts a search for all figures. Runs one simulation.
+    /// Starts a search for all figures. Runs a few simulations.
     ///
     /// # Errors
     /// If the document is invalid, if no worker gets a lock, or if the lease is too long to simulate.
@@ -45,16 +48,21 @@ impl ToleranceSearch {
     /// # Errors
     /// See [`ToleranceSearch::new`].
     pub fn of_figures(document: &Document, figures: &[Figure], effort: Effort) -> Result<Self, Problems> {
-        let configuration = Configuration::of(document)?;
-        let steady = Steady::of(&configuration, document)?;
-        let wanted = Figure::ALL.into_iter().filter(|figure| figures.contains(figure));
-        let cases = wanted
-            .map(|figure| {
-                WorstCase::new(&Experiment { configuration: &configuration, steady: &steady, figure })
-            })
-            .collect();
-        let (document, configuration) = (Arc::new(document.clone()), Arc::new(configuration));
-        Ok(Self { document, configuration, steady, effort, cases })
+        let configuration = Arc::new(Configuration::of(document)?);
+        let (is_full, own) = (effort == Effort::Full, OnceCell::new());
+        let steady = Steady::of(&configuration, document, is_full)?;
+        let case = |figure: Figure| {
+            let is_argued = is_argued(document, &configuration, figure);
+            // No argument covers the writes, and the length of its job is what `job` varies.
+            let differs = figure.group() == FigureGroup::Risk || (!is_argued && figure != Figure::Job);
+            let start = || OwnRuns::of(&configuration).map(Arc::new);
+            let own = (is_full && differs).then(|| own.get_or_init(start).clone()).flatten();
+            let configuration = configuration.clone();
+            let experiment = Experiment { configuration, steady, figure, is_argued, own, runs: 0, cost: 0 };
+            WorstCase::new(experiment, if is_full { Stage::Done } else { Stage::Covering })
+        };
+        let cases = Figure::ALL.into_iter().filter(|figure| figures.contains(figure)).map(case).collect();
+        Ok(Self { document: Arc::new(document.clone()), configuration, steady, cases })
     }
 
     /// Returns the document whose configuration is examined.
@@ -66,10 +74,14 @@ impl ToleranceSearch {
     pub fn advance(&mut self, runs: u64) -> bool {
         let until = self.runs().saturating_add(runs);
         while let Some(place) = self.next().filter(|_| self.runs() < until) {
-            let (configuration, steady, case) = (&*self.configuration, &self.steady, &mut self.cases[place]);
-            case.advance(&Experiment { configuration, steady, figure: case.figure });
+            self.cases[place].run_round();
         }
         self.is_over()
+    }
+
+    /// Returns the searches for the figures that are not final. They can advance in any order, or at the same time.
+    pub fn parts(&mut self) -> Vec<&mut dyn Search> {
+        self.cases.iter_mut().filter(|case| !case.is_over()).map(|case| case as &mut dyn Search).collect()
     }
 
     /// Runs the search to its end.
@@ -80,9 +92,7 @@ impl ToleranceSearch {
 
     fn next(&self) -> Option<usize> {
         let first = self.cases.iter().position(|case| case.stage == Stage::First);
-        first.or_else(|| {
-            self.cases.iter().position(|case| self.effort == Effort::Full && case.stage < Stage::Done)
-        })
+        first.or_else(|| self.cases.iter().position(|case| !case.is_over()))
     }
 
     pub fn is_over(&self) -> bool {
@@ -96,26 +106,24 @@ impl ToleranceSearch {
 
     /// Returns the number of simulations so far.
     pub fn runs(&self) -> u64 {
-        self.cases.iter().map(|case| case.spent.runs).sum()
+        self.cases.iter().map(|case| case.experiment.runs).sum()
+    }
+
+    /// Returns the number of their steps.
+    pub(crate) fn steps(&self) -> u64 {
+        self.cases.iter().map(|case| case.experiment.cost).sum()
     }
 
     /// Estimates the fraction of the work that is done, from 0 to 1.
     pub fn progress(&self) -> f64 {
-        let percent = |case: &WorstCase| match self.effort {
-            Effort::Quick if case.stage > Stage::First => 100,
-            Effort::Quick | Effort::Full => case.percent(),
-        };
-        self.cases.iter().map(percent).sum::<u64>() as f64 / (100 * self.cases.len().max(1)) as f64
-    }
-
-    fn experiment(&self, figure: Figure) -> Experiment<'_> {
-        Experiment { configuration: &self.configuration, steady: &self.steady, figure }
+        self.cases.iter().map(WorstCase::percent).sum::<u64>() as f64 / (100 * self.cases.len().max(1)) as f64
     }
 
     /// Returns the intermediate or final result. A sampled figure can only get worse.
     pub fn result(&self) -> Tolerances {
-        let figures: Vec<_> =
-            self.cases.iter().map(|case| case.result(&self.experiment(case.figure))).collect();
+        let figures: Vec<_> = self.cases.iter().map(WorstCase::result).collect();
+        let overlap = self.cases.iter().find(|case| case.experiment.figure == Figure::Overlap);
+        let idle = overlap.and_then(|case| case.times).map(|(_, shortest)| shortest);
         let values = self.configuration.settings();
         Tolerances {
             settings: values.iter().map(|known| (known.setting.name, known.value)).collect(),
@@ -123,6 +131,7 @@ impl ToleranceSearch {
             evidence: self.configuration.client().evidence(),
             notes: notes(&self.configuration, &self.steady, &figures),
             figures,
+            margin: idle.map(|idle| Margin::of(&self.configuration.client(), idle)),
             requests: self.steady.requests,
             runs: self.runs(),
         }
@@ -137,7 +146,7 @@ impl ToleranceSearch {
     /// if the state is invalid.
     pub fn restore(&mut self, state: &Value) -> Option<()> {
         let states = state.as_array().filter(|states| states.len() == self.cases.len())?;
-        let restored = |(case, state): (&WorstCase, _)| case.restored(&self.experiment(case.figure), state);
+        let restored = |(case, state): (&WorstCase, _)| case.restored(state);
         self.cases = self.cases.iter().zip(states).map(restored).collect::<Option<_>>()?;
         Some(())
     }

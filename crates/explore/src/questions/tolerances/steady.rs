@@ -1,19 +1,22 @@
 //! The run without a fault: when the holder renews, and how many requests the workers send.
 
+use document::limits::HORIZON_MAX;
 use document::{Document, Problems};
 use kernel::{RecordKind, STEP_MICROS, SimTime, Span};
-use scenario::{Group, Run, Simulation};
+use scenario::{Group, Run, Simulation, Trial};
 
 use super::Requests;
 use super::configuration::Configuration;
-use super::experiment::{Probe, without_fault};
+use super::edits::{add, text};
+use super::experiment::Probe;
+use crate::kit::timed_fault::span;
 
 /// Steps of the run without a fault above which a sheet would take minutes.
 const STEPS_MAX: u64 = 600_000;
 
 /// Instants of the run without a fault, in milliseconds after the holder's start.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Steady {
+pub(crate) struct Steady {
     /// First start with which the candidate finds the lock taken.
     pub(super) first_start: u64,
     /// Instant at which the holder sends a renewal, or gets a lease that it does not renew.
@@ -23,11 +26,13 @@ pub(super) struct Steady {
     /// True if all renewals are exactly one period apart.
     pub(super) is_periodic: bool,
     /// True if the candidate does not get the lock while the holder has it.
-    pub(super) is_exclusive: bool,
+    pub(crate) is_exclusive: bool,
     /// True if the holder keeps the lock.
-    pub(super) is_kept: bool,
+    pub(crate) is_kept: bool,
     /// True if two workers act at once.
-    pub(super) overlaps: bool,
+    pub(crate) overlaps: bool,
+    /// True if the holder loses its lock when all servers restart right after the grant.
+    pub(super) restart_loses_lock: bool,
     pub(super) requests: Option<Requests>,
 }
 
@@ -36,14 +41,21 @@ pub(super) fn millis(span: Span) -> u64 {
 }
 
 impl Steady {
-    pub(super) fn of(configuration: &Configuration, document: &Document) -> Result<Self, Problems> {
+    /// Makes the run, and one `with_restart` of the servers.
+    pub(super) fn of(
+        configuration: &Configuration,
+        document: &Document,
+        with_restart: bool,
+    ) -> Result<Self, Problems> {
         let lease = configuration.lease();
-        let every = Some(configuration.renew_every()).filter(|every| *every > Span::ZERO);
+        let every = Some(configuration.client().every).filter(|every| *every > Span::ZERO);
         let every = every.unwrap_or(Span::from_secs(10)).min(configuration.free_after());
         let start = configuration.round_trip().times(10) + Span::from_millis(1);
         let duration = start + lease.unwrap_or_default().times(4).max(every.times(8));
         let probe = Probe { candidate: millis(start), ..Probe::FIRST };
-        let scenario = Document::parse(&without_fault(configuration, &probe, duration))?.scenario()?;
+        let mut small = configuration.small(&probe, duration.min(HORIZON_MAX), None)?;
+        configuration.renew_for_ever(&mut small)?;
+        let scenario = small.scenario()?;
         let mut simulation = Simulation::with_budget(&scenario, STEPS_MAX);
         simulation.advance(u64::MAX);
         let run = simulation.finish();
@@ -63,10 +75,11 @@ impl Steady {
             _ if !configuration.renews() => {
                 (acquired, millis(configuration.job().min(configuration.free_after())))
             }
-            [_, _, one, next, ..] => (
-                since_start(last_request(&run, configuration, one)),
-                millis(next.since(one) + Span::from_micros(999)),
-            ),
+            // Some clients count their lease from the answer, and not from the request before it.
+            [_, _, one, next, ..] => {
+                let request = sent_by(&run, &configuration.holder.name).take_while(|at| *at <= one).last();
+                (since_start(request.unwrap_or(one)), millis(next.since(one) + Span::from_micros(999)))
+            }
             _ => (acquired + millis(every), millis(every)),
         };
         let gaps: Vec<Span> = sent.windows(2).skip(1).map(|pair| pair[1].since(pair[0])).collect();
@@ -78,11 +91,16 @@ impl Steady {
         let requests =
             (is_kept && configuration.renews()).then(|| requests(&run, configuration, renewal, period));
         // A late first renewal leaves the least time for a fault.
-        let first = configuration.renew().first.map(|first| millis(first.0));
+        let first = configuration.client().renew.first.map(|first| millis(first.0));
         let late = first.filter(|first| configuration.renews() && *first > period);
         let (renewal, period) =
             late.map_or((renewal, period), |first| (acquired, first.saturating_sub(acquired).max(2)));
+        for on in configuration.scenario.lock.nodes() {
+            let at = ("at", &*text(span(acquired)));
+            add(&mut small, "fault", &[("id", on), ("kind", "crash"), ("on", on), at, ("for", "1ms")])?;
+        }
         Ok(Self {
+            restart_loses_lock: with_restart && is_kept && Trial::new(&small.scenario()?).judge().losses > 0,
             first_start: (2 * acquired).min(renewal),
             renewal,
             period,
@@ -107,11 +125,6 @@ fn sent_by<'r>(run: &'r Run, name: &str) -> impl Iterator<Item = SimTime> + use<
     })
 }
 
-/// Returns the instant of the renewal from which a lease counts. Some clients count from the answer.
-fn last_request(run: &Run, configuration: &Configuration, anchor: SimTime) -> SimTime {
-    sent_by(run, &configuration.holder.name).take_while(|at| *at <= anchor).last().unwrap_or(anchor)
-}
-
 /// Counts the requests of whole periods.
 fn requests(run: &Run, configuration: &Configuration, renewal: u64, period: u64) -> Requests {
     let length = (millis(run.scenario.duration.0).saturating_sub(renewal) / period).max(1) * period;
@@ -120,5 +133,9 @@ fn requests(run: &Run, configuration: &Configuration, renewal: u64, period: u64)
         let sent = sent_by(run, name).filter(|at| counted.contains(at));
         (sent.count() as u64 * 1_000_000 + length / 2) / length
     };
-    Requests { holder: of(&configuration.holder.name), candidate: of(&configuration.candidate.name) }
+    // A candidate that skips its run asks once in each run, and not at the interval of the experiment.
+    let (asked, runs) = (of(&configuration.candidate.name), configuration.schedule());
+    let per_run = |poll| runs.map_or(0, |runs| asked * millis(poll) / millis(runs.every).max(1));
+    let candidate = configuration.poll_of_skip().map_or(asked, per_run);
+    Requests { holder: of(&configuration.holder.name), candidate }
 }

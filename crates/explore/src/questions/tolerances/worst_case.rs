@@ -2,15 +2,20 @@
 //!
 //! The first rounds put the fault and the candidate's start next to a renewal, where the worst runs of most
 //! locks are. For an outage or a pause, the regions of `kernel::observe` then cover every start of the fault.
-//! Unless that proves the figure, further rounds try new seeds, random phases and neighbors of the worst run.
+//! Unless that proves the figure, further rounds try new seeds, random phases and neighbors of the worst run. The last
+//! rounds run the user's scenario.
 
-use kernel::Span;
+use document::limits::HORIZON_MAX;
+use kernel::{Span, observe};
 use serde_json::{Value, json};
 
-use super::experiment::{Experiment, Measured, Probe, Spent};
+use super::experiment::{Experiment, Measured, Probe};
 use super::phases::{self, first_rounds, starts};
 use super::steady::millis;
-use super::{Extent, Figure, FigureGroup, Limit, Tolerance, bounds};
+use super::{Extent, Figure, FigureGroup, Limit, bounds};
+use crate::Search;
+use crate::kit::bisect::bisect;
+use crate::kit::cover::{Cover, within};
 use crate::kit::timed_fault::span;
 
 /// Simulation steps after which the sampling of a figure ends, if it has had `ROUNDS_MIN` rounds.
@@ -22,31 +27,42 @@ const COST_MAX: u64 = 2_500_000;
 const COVER_COST: u64 = 300_000;
 const PROOF_COST: u64 = 1_200_000;
 
-/// Part of a search.
+/// Part of a search. A run without a result returns one of the last two as its error.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Stage {
     First,
     Covering,
     Sampling,
+    OwnRuns,
     Done,
-
     /// A run had too many events.
-    Failed,
+    CutShort,
+    /// The scenario of a run was invalid.
+    Invalid,
 }
 
 /// Search for the worst run of a figure.
 #[derive(Clone, Debug)]
 pub(super) struct WorstCase {
-    pub(super) figure: Figure,
+    pub(super) experiment: Experiment,
     pub(super) stage: Stage,
+    /// First stage that the search leaves out.
+    end: Stage,
     round: u64,
-    pub(super) spent: Spent,
     /// Run with the smallest fault that fails, or with the longest time.
-    worst: Option<Probe>,
-    /// Time of that run, and the shortest time.
-    times: Option<(Measured, Span)>,
-    /// Starts of the fault that are not covered yet.
-    gaps: Vec<(u64, u64)>,
+    pub(super) worst: Option<Probe>,
+    /// Time of that run, and the shortest idle time of all runs.
+    pub(super) times: Option<(Measured, Span)>,
+    /// Starts of the fault. Those of each further point of a pause follow at a distance of `POINT`.
+    cover: Cover,
+}
+
+const POINT: u64 = 1 << 40;
+
+fn uncovered(experiment: &Experiment) -> Cover {
+    let (first, last) = starts(&experiment.steady);
+    let starts = |point: u64| (point * POINT + first, point * POINT + last);
+    Cover { gaps: (0..experiment.targets()).map(starts).collect() }
 }
 
 /// Returns the unit to which a figure of about this many milliseconds is rounded.
@@ -61,238 +77,214 @@ const fn survived(failing: u64) -> u64 {
     size - size % unit(size)
 }
 
-fn rounded_up(time: Span) -> Span {
-    time.rounded_up_to(span(unit(millis(time))))
+pub(super) fn whole_seconds(time: Span) -> Span {
+    Span::from_secs(millis(time) / 1_000)
+}
+
+impl Search for WorstCase {
+    fn advance(&mut self, runs: u64) -> bool {
+        let until = self.experiment.runs.saturating_add(runs);
+        while !self.is_over() && self.experiment.runs < until {
+            self.run_round();
+        }
+        self.is_over()
+    }
 }
 
 impl WorstCase {
-    pub(super) fn new(experiment: &Experiment<'_>) -> Self {
-        let stage = if experiment.applies() { Stage::First } else { Stage::Done };
-        let (figure, spent) = (experiment.figure, Spent::default());
-        Self {
-            figure,
-            stage,
-            round: 0,
-            spent,
-            worst: None,
-            times: None,
-            gaps: vec![starts(experiment.steady)],
-        }
+    pub(super) fn new(experiment: Experiment, end: Stage) -> Self {
+        let is_risk = experiment.figure.group() == FigureGroup::Risk;
+        let needs_no_fault =
+            is_risk && experiment.own.as_ref().is_some_and(|own| own.faultless.assessment.is_unsafe);
+        let worst = needs_no_fault.then_some(Probe { own: Some((0, 0)), ..Probe::FIRST });
+        let stage = if experiment.applies() && !needs_no_fault { Stage::First } else { Stage::Done };
+        Self { cover: uncovered(&experiment), experiment, stage, end, round: 0, worst, times: None }
     }
 
-    /// Runs one round: a single simulation, and a bisection if that finds a worse run.
-    pub(super) fn advance(&mut self, experiment: &Experiment<'_>) {
-        let done = match self.stage {
-            Stage::First | Stage::Sampling => self.sample(experiment),
-            Stage::Covering => self.cover(experiment),
-            Stage::Done | Stage::Failed => Some(()),
+    pub(super) fn is_over(&self) -> bool {
+        self.stage >= self.end
+    }
+
+    /// Runs a single simulation, and a bisection if that finds a worse run.
+    pub(super) fn run_round(&mut self) {
+        let next = match self.stage {
+            Stage::Covering => self.cover(),
+            Stage::OwnRuns => match self.experiment.own_probe(self.round, self.examined_size()) {
+                Some(probe) => self.examine(probe).map(|()| Stage::OwnRuns),
+                None => Ok(Stage::Done),
+            },
+            _ => self.sample(),
         };
         let cannot_get_worse = match self.times {
             Some((longest, _)) => longest.is_endless,
             None => self.worst.is_some_and(|worst| worst.size <= 1),
         };
-        if done.is_none() {
-            self.stage = Stage::Failed;
-        } else if cannot_get_worse {
-            self.stage = Stage::Done;
+        let (Ok(next) | Err(next)) = next.map(|next| if cannot_get_worse { Stage::Done } else { next });
+        if next == Stage::OwnRuns && self.stage != next {
+            self.round = 0;
         }
+        self.stage = next;
     }
 
-    fn sample(&mut self, experiment: &Experiment<'_>) -> Option<()> {
-        let probe = self.next_probe(experiment);
+    /// Runs a round of the small scenario. Returns the next stage.
+    fn sample(&mut self) -> Result<Stage, Stage> {
+        let (size, budget) = (self.examined_size(), self.budget());
+        let seeks_seed = self.experiment.cost > COST && budget > COST;
+        self.examine(phases::probe(&self.experiment, self.round, size, self.worst, seeks_seed))?;
+        let Experiment { figure, cost, .. } = self.experiment;
+        let is_covered = matches!(figure, Figure::OutageRefused | Figure::OutageSilent | Figure::Pause);
+        let is_enough = (self.round >= ROUNDS_MIN && cost >= budget) || cost >= COST_MAX;
+        Ok(match self.stage {
+            Stage::First if self.round < first_rounds(&self.experiment) => Stage::First,
+            Stage::First if is_covered => Stage::Covering,
+            Stage::Sampling if is_enough => Stage::OwnRuns,
+            _ => Stage::Sampling,
+        })
+    }
+
+    fn examine(&mut self, probe: Probe) -> Result<(), Stage> {
         self.round += 1;
-        if self.figure.is_waiting_time() {
-            let measured = experiment.time(&probe, &mut self.spent)?;
-            let (longest, shortest) = self.times.unwrap_or((measured, measured.time));
-            let is_worse = measured.time >= longest.time || measured.is_endless;
-            self.times = Some((if is_worse { measured } else { longest }, shortest.min(measured.time)));
-            self.worst = if is_worse { Some(probe) } else { self.worst };
-        } else if experiment.fails(&probe, &mut self.spent)? {
-            self.shrink(experiment, probe)?;
-            // A failure that the cover has missed refutes it.
-            if self.derived_size(experiment).is_none() {
-                self.gaps = vec![starts(experiment.steady)];
-            }
+        if !self.experiment.figure.is_waiting_time() {
+            return if self.experiment.fails(&probe, false)? { self.shrink(probe) } else { Ok(()) };
         }
-        let is_covered = matches!(self.figure, Figure::OutageRefused | Figure::OutageSilent | Figure::Pause);
-        let is_enough = self.round >= ROUNDS_MIN && self.spent.cost >= self.budget(experiment);
-        if self.stage == Stage::First && self.round >= first_rounds(experiment) {
-            self.stage = if is_covered { Stage::Covering } else { Stage::Sampling };
-        } else if self.stage == Stage::Sampling && (is_enough || self.spent.cost >= COST_MAX) {
-            self.stage = Stage::Done;
-        }
-        Some(())
+        let time = self.measure(probe)?;
+        // A failover after the takeover does nothing, and one just before it does the most.
+        let size = millis(time.saturating_sub(self.experiment.configuration.round_trip().times(10)));
+        if size < probe.size { self.measure(Probe { size, ..probe }).map(|_| ()) } else { Ok(()) }
+    }
+
+    /// Returns the takeover or the overlap of a run, and keeps it if it is the longest.
+    fn measure(&mut self, probe: Probe) -> Result<Span, Stage> {
+        let measured = self.experiment.time(&probe)?;
+        let (longest, shortest) = self.times.unwrap_or((measured, measured.idle));
+        // The user's programs can leave the lock unused without any fault, and can lack a waiting worker.
+        let own = self.experiment.own.as_ref().filter(|_| self.experiment.figure != Figure::Overlap);
+        let anyway = own.map_or(Span::ZERO, |own| own.faultless.longest_idle);
+        let (is_worse, shortest) = match probe.own {
+            Some(_) => (measured.time > longest.time.max(anyway), shortest),
+            None => (measured.time >= longest.time || measured.is_endless, shortest.min(measured.idle)),
+        };
+        self.times = Some((if is_worse { measured } else { longest }, shortest));
+        self.worst = if is_worse { Some(probe) } else { self.worst };
+        Ok(measured.time)
     }
 
     /// Returns the steps for sampling. A run that comes close to a derived bound can need many seeds.
-    fn budget(&self, experiment: &Experiment<'_>) -> u64 {
+    fn budget(&self) -> u64 {
         let longest = self.times.map(|(longest, _)| longest.time);
         let is_far = longest
-            .zip(bounds::longest(experiment))
+            .zip(bounds::longest(&self.experiment))
             .is_some_and(|(time, bound)| time.scaled(101, 100) + Span::from_millis(50) < bound);
-        let failing = self.worst.map_or(0, |worst| worst.size);
-        let is_far =
-            is_far || self.derived_size(experiment).is_some_and(|size| size + size / 100 + 50 < failing);
         if is_far { COST_MAX / 2 } else { COST }
     }
 
-    /// Returns the derived limit of a pause or a job, if it is not above the sampled one.
-    fn derived_size(&self, experiment: &Experiment<'_>) -> Option<u64> {
-        let size = survived(millis(bounds::within_lease(experiment)?) + 2);
-        (size <= survived(self.worst?.size)).then_some(size)
-    }
-
-    /// Returns the size that has to be survived for the figure to stand.
-    fn examined_size(&self, experiment: &Experiment<'_>) -> u64 {
-        self.worst.map_or_else(|| experiment.size_max(), |worst| survived(worst.size) + 1)
+    /// Returns the largest size that is of interest: the one that has to be survived for the figure to stand.
+    fn examined_size(&self) -> u64 {
+        let failing = self.worst.filter(|_| !self.experiment.figure.is_waiting_time());
+        failing.map_or_else(|| self.experiment.size_max(), |worst| survived(worst.size) + 1)
     }
 
     /// Bisects for the smallest fault that fails.
-    fn shrink(&mut self, experiment: &Experiment<'_>, mut probe: Probe) -> Option<()> {
-        let mut kept = 0;
+    fn shrink(&mut self, probe: Probe) -> Result<(), Stage> {
         // Later rounds mostly improve the figure by little.
-        let mut step = if self.worst.is_some() { 16 } else { u64::MAX };
-        while kept + 1 < probe.size {
-            let size = kept.midpoint(probe.size).max(probe.size.saturating_sub(step));
-            step = step.saturating_mul(8);
-            if experiment.fails(&Probe { size, ..probe }, &mut self.spent)? {
-                probe.size = size;
-            } else {
-                kept = size;
-            }
-        }
-        if probe.size == 1 && experiment.fails(&Probe { size: 0, ..probe }, &mut self.spent)? {
-            probe.size = 0;
-        }
-        self.worst = Some(probe);
-        Some(())
+        let guess = self.worst.map(|_| (probe.size.saturating_sub(16), 128));
+        let size = bisect((0, probe.size), guess, &mut |size, _| {
+            Ok((self.experiment.fails(&Probe { size, ..probe }, false)?, (size, size)))
+        })?;
+        self.worst = Some(Probe { size, ..probe });
+        // A failure that the cover has missed refutes it.
+        self.cover = uncovered(&self.experiment);
+        Ok(())
     }
 
-    /// Examines the middle of the longest range of starts that is left.
-    fn cover(&mut self, experiment: &Experiment<'_>) -> Option<()> {
-        let size = self.examined_size(experiment);
-        let longest = (0..self.gaps.len()).max_by_key(|place| self.gaps[*place].1 - self.gaps[*place].0);
-        let can_prove = self.worst.is_some() && bounds::depends_only_on_start(experiment);
-        let Some(place) =
-            longest.filter(|_| self.spent.cost < if can_prove { PROOF_COST } else { COVER_COST })
-        else {
-            let is_exact = self.gaps.is_empty() && can_prove && self.derived_size(experiment).is_none();
-            self.stage = if is_exact { Stage::Done } else { Stage::Sampling };
-            return Some(());
+    /// Examines the middle of the longest range of starts that is left. Returns the next stage.
+    fn cover(&mut self) -> Result<Stage, Stage> {
+        let can_prove = self.worst.is_some() && bounds::depends_only_on_start(&self.experiment);
+        let has_budget = self.experiment.cost < if can_prove { PROOF_COST } else { COVER_COST };
+        let Some(gap) = self.cover.next(&|_| true).filter(|_| has_budget) else {
+            let is_exact = self.cover.gaps.is_empty() && can_prove;
+            return Ok(if is_exact { Stage::OwnRuns } else { Stage::Sampling });
         };
-        let (from, to) = self.gaps.swap_remove(place);
-        let (at, candidate) = (from.midpoint(to), experiment.steady.renewal + 1);
-        let probe = Probe { at, size, candidate, ..Probe::FIRST };
-        let (fails, region) = experiment.fails_around(&probe, &mut self.spent)?;
-        let (first, last) = (at - region.before.min(at - from), at + region.after.min(to - at));
-        if fails {
+        let (step, size) = (gap.0.midpoint(gap.1), self.examined_size());
+        let candidate = self.experiment.steady.renewal + 1;
+        let probe = Probe { at: step % POINT, target: step / POINT, size, candidate, ..Probe::FIRST };
+        let (fails, region) = observe(|| self.experiment.fails(&probe, true));
+        let region = within(region, step, gap);
+        self.cover.remove((step - region.before, step + region.after));
+        if fails? {
             // Of two faults that hit the same request, the later one can be shorter.
-            let latest = Probe { at: last, ..probe };
-            let is_same = experiment.fails(&latest, &mut self.spent)?;
-            self.shrink(experiment, if is_same { latest } else { probe })?;
-            self.gaps = vec![starts(experiment.steady)];
-        } else {
-            self.gaps.extend((from < first).then(|| (from, first - 1)));
-            self.gaps.extend((last < to).then(|| (last + 1, to)));
+            let latest = Probe { at: probe.at + region.after, ..probe };
+            let is_same = self.experiment.fails(&latest, false)?;
+            self.shrink(if is_same { latest } else { probe })?;
         }
-        Some(())
-    }
-
-    fn next_probe(&self, experiment: &Experiment<'_>) -> Probe {
-        let size = match self.figure.is_waiting_time() {
-            true => experiment.size_max(),
-            false => self.examined_size(experiment),
-        };
-        let seeks_seed = self.spent.cost > COST && self.budget(experiment) > COST;
-        phases::probe(experiment, self.round, size, self.worst, seeks_seed)
+        Ok(Stage::Covering)
     }
 
     /// Returns the fraction of the work that is done, in hundredths.
     pub(super) fn percent(&self) -> u64 {
-        match self.stage {
-            Stage::First => 0,
-            Stage::Covering => 10,
-            Stage::Sampling => 10 + (self.round * 80 / ROUNDS_MIN).min(self.spent.cost * 80 / COST).min(80),
-            Stage::Done | Stage::Failed => 100,
-        }
+        let sampled = (self.round * 80 / ROUNDS_MIN).min(self.experiment.cost * 80 / COST).min(80);
+        if self.is_over() { 100 } else { [0, 10, 10 + sampled, 90][self.stage as usize] }
     }
 
-    pub(super) fn result(&self, experiment: &Experiment<'_>) -> Tolerance {
-        let (figure, is_final) = (self.figure, self.stage >= Stage::Done);
-        let without_run = |limit| Tolerance {
-            figure,
-            limit,
-            proven: false,
-            is_final,
-            shortest: None,
-            run: None,
-            shown: None,
-            assumes: None,
-        };
-        let worst = match (self.stage, self.worst) {
-            _ if !experiment.applies() => return without_run(Limit::NotApplicable),
-            (Stage::First, _) => return without_run(Limit::Pending),
-            (Stage::Failed, _) => return without_run(Limit::Unknown),
-            (_, None) => return without_run(Limit::Beyond(experiment.extent(experiment.size_max()))),
-            (_, Some(worst)) => worst,
-        };
-        let Some((longest, shortest)) = self.times else {
-            let size = match figure.group() {
-                FigureGroup::Risk => worst.size,
-                _ => self.derived_size(experiment).unwrap_or(survived(worst.size)),
-            };
-            return Tolerance {
-                proven: self.gaps.is_empty() && bounds::depends_only_on_start(experiment),
-                run: experiment.document(&worst, false),
-                shown: Some(experiment.extent(worst.size)),
-                assumes: experiment.deciding_default(span(size)),
-                ..without_run(Limit::At(experiment.extent(size)))
-            };
-        };
-        let bound = bounds::longest(experiment).filter(|bound| longest.time <= *bound && !longest.is_endless);
-        let limit = match longest.is_endless {
-            true => Limit::Beyond(Extent::Time(span(millis(longest.time) / 1_000 * 1_000))),
-            false => Limit::At(Extent::Time(rounded_up(bound.unwrap_or(longest.time)))),
-        };
-        Tolerance {
-            proven: bound.is_some(),
-            shortest: (figure.group() == FigureGroup::Takeover && !longest.is_endless).then_some(shortest),
-            run: experiment.document(&worst, longest.is_extended),
-            shown: Some(Extent::Time(longest.time)),
-            ..without_run(limit)
+    /// Returns the limit, and whether an argument covers all runs of the small scenario.
+    pub(super) fn limit(&self) -> (Limit, bool) {
+        let experiment = &self.experiment;
+        match (self.stage, self.worst, self.times.map(|(longest, _)| longest)) {
+            _ if !experiment.applies() => (Limit::NotApplicable, false),
+            (Stage::First, ..) => (Limit::Pending, false),
+            (Stage::CutShort | Stage::Invalid, ..) => (Limit::Unknown, false),
+            (_, None, _) => (Limit::Beyond(experiment.extent(experiment.size_max())), false),
+            (.., Some(longest)) if longest.is_endless => {
+                (Limit::Beyond(Extent::Time(whole_seconds(longest.time))), false)
+            }
+            (.., Some(longest)) => {
+                let bound = bounds::longest(experiment).filter(|bound| longest.time <= *bound);
+                let time = bound.unwrap_or(longest.time);
+                (Limit::At(Extent::Time(time.rounded_up_to(span(unit(millis(time)))))), bound.is_some())
+            }
+            (_, Some(worst), None) if experiment.figure.group() == FigureGroup::Risk => {
+                (Limit::At(experiment.extent(worst.size)), false)
+            }
+            (_, Some(worst), None) => {
+                let job = bounds::longest_job(experiment).map_or(u64::MAX, |job| millis(job) + 2);
+                let is_covered = self.cover.gaps.is_empty() && bounds::depends_only_on_start(experiment);
+                (Limit::At(experiment.extent(survived(worst.size.min(job)))), is_covered)
+            }
         }
     }
 
     pub(super) fn save(&self) -> Value {
-        let worst = self.worst.map(|p| [p.seed, p.holder, p.candidate, p.at, p.size, p.target]);
-        let times = self.times.map(|(longest, shortest)| {
-            (longest.time.as_micros(), longest.is_extended, longest.is_endless, shortest.as_micros())
+        let counts = [self.stage as u64, self.round, self.experiment.runs, self.experiment.cost];
+        let worst = self.worst.map(|p| ([p.seed, p.holder, p.candidate, p.at, p.size, p.target], p.own));
+        let times = self.times.map(|(run, shortest)| {
+            ([run.time, run.idle, shortest].map(Span::as_micros), run.is_extended, run.is_endless)
         });
-        json!(([self.stage as u64, self.round, self.spent.runs, self.spent.cost], worst, times, &self.gaps))
+        json!((counts, worst, times, &self.cover.gaps))
     }
 
     /// Returns the search with a saved state; `None` if the state is invalid.
-    pub(super) fn restored(&self, experiment: &Experiment<'_>, state: &Value) -> Option<Self> {
-        type State = ([u32; 4], Option<[u32; 6]>, Option<(u64, bool, bool, u64)>, Vec<(u64, u64)>);
+    pub(super) fn restored(&self, state: &Value) -> Option<Self> {
+        use Stage::{Covering, CutShort, Done, First, Invalid, OwnRuns, Sampling};
+        type Worst = ([u32; 6], Option<(usize, u64)>);
+        type State = ([u32; 4], Option<Worst>, Option<([u64; 3], bool, bool)>, Vec<(u64, u64)>);
         let (counts, worst, times, gaps): State = serde_json::from_value(state.clone()).ok()?;
         let [stage, round, runs, cost] = counts.map(u64::from);
-        let stages = [Stage::First, Stage::Covering, Stage::Sampling, Stage::Done, Stage::Failed];
-        let worst = worst.map(|numbers| numbers.map(u64::from));
-        let worst = worst.map(|[seed, holder, candidate, at, size, target]| Probe {
-            seed,
-            holder,
-            candidate,
-            at,
-            size,
-            target,
+        let stage = *[First, Covering, Sampling, OwnRuns, Done, CutShort, Invalid].get(stage as usize)?;
+        let worst = worst.map(|(numbers, own)| {
+            let [seed, holder, candidate, at, size, target] = numbers.map(u64::from);
+            Probe { seed, holder, candidate, at, size, target, own }
         });
-        let times = times.map(|(time, is_extended, is_endless, shortest)| {
-            (Measured { time: Span::from_micros(time), is_extended, is_endless }, Span::from_micros(shortest))
+        let times = times.map(|(micros, is_extended, is_endless)| {
+            let [time, idle, shortest] = micros.map(Span::from_micros);
+            (Measured { time, idle, is_extended, is_endless }, shortest)
         });
-        let (first, last) = starts(experiment.steady);
-        let fits = gaps.iter().all(|(from, to)| first <= *from && from <= to && *to <= last)
-            && worst.is_none_or(|worst| worst.size <= experiment.size_max());
-        let (figure, stage, spent) = (self.figure, *stages.get(stage as usize)?, Spent { runs, cost });
-        fits.then_some(Self { figure, stage, round, spent, worst, times, gaps })
+        let experiment = Experiment { runs, cost, ..self.experiment.clone() };
+        let all = uncovered(&experiment);
+        let is_start =
+            |&(from, to): &(u64, u64)| all.gap_at(from).is_some_and(|gap| from <= to && to <= gap.1);
+        let fits = gaps.iter().all(is_start)
+            && gaps.is_sorted_by(|one, next| one.1 < next.0)
+            && worst.is_none_or(|worst| worst.size <= experiment.size_max() && worst.begins() <= HORIZON_MAX);
+        fits.then_some(Self { experiment, stage, end: self.end, round, worst, times, cover: Cover { gaps } })
     }
 }

@@ -3,6 +3,7 @@
 //! Such a search is a plain function of these sheets. When it needs one that is missing, it returns [`Missing`], and is
 //! called again after that sheet has been computed. So it can be interrupted and saved without a state of its own.
 
+use document::Problems;
 use kernel::Span;
 use serde_json::Value;
 
@@ -50,15 +51,17 @@ impl Evaluations {
         effort: Effort,
     ) -> Result<Option<&Tolerances>, Missing> {
         let asked = Missing { values: values.map(<[_]>::to_vec), figures: figures.to_vec(), effort };
-        let known = self.all.iter().find(|known| known.asked == asked);
-        known
-            .filter(|known| known.search.is_none() || known.sheet.is_some())
-            .map(|known| known.sheet.as_ref())
-            .ok_or(asked)
+        let is_complete = |known: &&Evaluation| known.search.is_none() || known.sheet.is_some();
+        let known = self.all.iter().filter(is_complete).find(|known| known.asked == asked);
+        known.map(|known| known.sheet.as_ref()).ok_or(asked)
     }
 
     pub(super) fn runs(&self) -> u64 {
         self.all.iter().map(|known| 1 + known.search.as_ref().map_or(0, ToleranceSearch::runs)).sum()
+    }
+
+    pub(super) fn steps(&self) -> u64 {
+        self.all.iter().filter_map(|known| known.search.as_ref()).map(ToleranceSearch::steps).sum()
     }
 
     /// Returns the sum of the progress of all sheets with all figures.
@@ -70,55 +73,52 @@ impl Evaluations {
     /// Runs about `runs` simulations. Returns true if the plan needs no more.
     pub(super) fn advance(&mut self, runs: u64, plan: Plan<'_>) -> bool {
         let until = self.runs().saturating_add(runs);
-        while let Some(missing) = plan(self) {
+        loop {
             let left = until.saturating_sub(self.runs());
-            if left == 0 {
-                return false;
-            }
-            self.continue_with(missing, |search| {
-                search.advance(left);
-                Some(())
-            });
+            match self.next(plan) {
+                Some(search) if left > 0 => search.advance(left),
+                search => return search.is_none(),
+            };
         }
-        true
     }
 
-    fn continue_with(
-        &mut self,
-        asked: Missing,
-        work: impl FnOnce(&mut ToleranceSearch) -> Option<()>,
-    ) -> Option<()> {
-        if self.all.last().is_none_or(|last| last.asked != asked) {
-            let document = match &asked.values {
-                Some(values) => self.settings.with(values),
-                None => Ok(self.settings.document().clone()),
-            };
-            let search = document
-                .and_then(|document| ToleranceSearch::of_figures(&document, &asked.figures, asked.effort));
-            self.all.push(Evaluation { asked, search: search.ok(), sheet: None });
+    /// Returns the search for the next sheet that the plan needs; `None` if it needs no more.
+    pub(super) fn next(&mut self, plan: Plan<'_>) -> Option<&mut ToleranceSearch> {
+        loop {
+            match self.all.last_mut() {
+                Some(Evaluation { search: Some(search), .. }) if !search.is_over() => break,
+                Some(Evaluation { search: Some(search), sheet: sheet @ None, .. }) => {
+                    *sheet = Some(search.result())
+                }
+                _ => {}
+            }
+            let asked = plan(self)?;
+            let search = self.start(&asked).ok();
+            self.all.push(Evaluation { asked, search, sheet: None });
         }
-        if let Some(Evaluation { search: Some(search), sheet, .. }) = self.all.last_mut() {
-            work(search)?;
-            *sheet = search.is_over().then(|| search.result());
-        }
-        Some(())
+        self.all.last_mut()?.search.as_mut()
+    }
+
+    fn start(&self, Missing { values, figures, effort }: &Missing) -> Result<ToleranceSearch, Problems> {
+        let changed = values.as_ref().map(|values| self.settings.with(values)).transpose()?;
+        ToleranceSearch::of_figures(changed.as_ref().unwrap_or(self.settings.document()), figures, *effort)
     }
 
     pub(super) fn save(&self) -> Value {
-        self.all
-            .iter()
-            .map(|known| known.search.as_ref().map_or(Value::Null, ToleranceSearch::save))
-            .collect()
+        self.all.iter().filter_map(|known| known.search.as_ref()).map(ToleranceSearch::save).collect()
     }
 
     /// Continues with a saved state, which is at least as far as this one. Returns `None` if it is invalid.
     pub(super) fn restore(&mut self, state: &Value, plan: Plan<'_>) -> Option<()> {
         let mut restored = self.clone();
-        let complete =
-            self.all.iter().filter(|known| known.search.is_none() || known.sheet.is_some()).count();
-        for state in state.as_array()?.get(complete..)? {
-            restored.continue_with(plan(&restored)?, |search| search.restore(state))?;
+        let complete = self.all.iter().filter(|known| known.sheet.is_some()).count();
+        for (nth, state) in state.as_array()?.iter().enumerate().skip(complete) {
+            restored.next(plan);
+            let mut searches = restored.all.iter_mut().filter_map(|known| known.search.as_mut());
+            searches.nth(nth)?.restore(state)?;
         }
+        // This takes the result of a search that is over.
+        restored.next(plan);
         *self = restored;
         Some(())
     }

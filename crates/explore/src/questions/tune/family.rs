@@ -1,7 +1,6 @@
 //! Round settings that follow from one duration: the time for which a holder tries to renew, if the product has
 //! such a setting, and otherwise the lease.
 
-use document::model::Lock;
 use document::product::Role;
 use kernel::Span;
 
@@ -42,31 +41,35 @@ pub(super) struct Family<'a> {
     interval: Span,
     /// Added latency for which requests have to wait.
     latency: Span,
-    /// True if long durations can be any whole number of seconds.
-    is_fine: bool,
+    /// True for the values that people choose, false if long durations can be any whole number of seconds.
+    pub(super) is_round: bool,
 }
 
 impl<'a> Family<'a> {
-    /// Returns the family that renews as often as now, after one that renews every second if that is more often.
-    pub(super) fn all(settings: &'a Settings, latency: Option<Span>) -> Vec<Self> {
-        let Some(varied) = settings.find(Role::Deadline).or(settings.find(Role::Lease)) else {
-            return Vec::new();
-        };
+    /// Returns the round settings that renew as often as now; `None` for a lock without a lease.
+    pub(super) fn round(settings: &'a Settings, latency: Option<Span>) -> Option<Self> {
+        let varied = settings.find(Role::Deadline).or(settings.find(Role::Lease))?;
         let now = settings.find(Role::Interval).map_or(Span::ZERO, |setting| setting.value);
-        let intervals = (now > SECOND).then_some(SECOND).into_iter().chain([now]);
-        let round = |interval| if interval > SECOND { round_down(interval) } else { interval };
-        let latency = latency.unwrap_or_default();
-        let family = |interval| Self { settings, varied, interval: round(interval), latency, is_fine: false };
-        intervals.map(family).collect()
+        let interval = if now > SECOND { round_down(now) } else { now };
+        Some(Self { settings, varied, interval, latency: latency.unwrap_or_default(), is_round: true })
     }
 
     /// Returns the same family with the values between the round ones.
     pub(super) const fn fine(self) -> Self {
-        Self { is_fine: true, ..self }
+        Self { is_round: false, ..self }
+    }
+
+    /// Returns the family with the shortest takeovers, which renews at least every second.
+    pub(super) fn tight(self) -> Self {
+        Self { interval: self.interval.min(SECOND), ..self.fine() }
     }
 
     fn spacing(&self, time: Span) -> Span {
-        let spacing = if self.is_fine { spacing(time).min(SECOND) } else { spacing(time) };
+        let spacing = match self.is_round {
+            true if time >= SECOND.times(10) => spacing(time).max(SECOND.times(5)),
+            true => spacing(time),
+            false => spacing(time).min(SECOND),
+        };
         if self.varied.step > SECOND { spacing.max(self.varied.step) } else { spacing }
     }
 
@@ -85,29 +88,32 @@ impl<'a> Family<'a> {
     pub(super) fn grid(&self, most: Span) -> Vec<Span> {
         let least = self.round_up(self.least_for_job().unwrap_or(self.varied.least));
         let lease = self.settings.find(Role::Lease).unwrap_or(self.varied);
-        let limit =
-            limit(&self.settings.configuration, lease.of_product).unwrap_or(LONGEST).min(LONGEST).min(most);
-        let values = std::iter::successors(Some(least), |last| Some(*last + self.spacing(*last)));
-        values.take_while(|value| *value <= limit).collect()
+        let limit = limit(&self.settings.configuration, lease.of_product).unwrap_or(LONGEST).min(LONGEST);
+        let next = |last: &Span| Some(self.round_up(*last + Span::from_micros(1)));
+        std::iter::successors(Some(least), next).take_while(|value| *value <= limit.min(most)).collect()
+    }
+
+    /// Returns the shortest lease that leaves the current margin after this renew deadline, as a time and as a share
+    /// of the lease. At least a second remains after the shutdown.
+    fn lease_for(&self, deadline: Span) -> Span {
+        let client = self.settings.configuration.client();
+        let stop_now = client.gives_up_after().unwrap_or(client.expires_after) + client.release_wait();
+        // The release that a leader waits for is a request like any other.
+        let timeout = deadline.scaled(1, 2).max(SECOND);
+        let release = if client.release_wait() > Span::ZERO { timeout } else { Span::ZERO };
+        let (stop, lease_now) = (self.interval + deadline + release, client.expires_after);
+        let margin = lease_now.saturating_sub(stop_now).max(client.shutdown_after_loss() + SECOND);
+        let in_ratio = stop.scaled(lease_now.as_micros(), stop_now.as_micros().max(1));
+        let of_patroni = client.retry_timeout().map_or(Span::ZERO, |_| self.interval + deadline.times(2));
+        let least = self.settings.find(Role::Lease).map_or(Span::ZERO, |lease| lease.least);
+        self.round_up((stop + margin).max(in_ratio).max(of_patroni).max(least).rounded_up_to(SECOND))
     }
 
     /// Returns the values of all settings.
     pub(super) fn values(&self, varied: Span) -> Vec<Span> {
         let Self { settings, interval, latency, .. } = *self;
-        let lock = &settings.configuration.scenario.lock;
-        let lease = match lock {
-            _ if settings.configuration.client().retry_timeout().is_some() => {
-                let least = settings.find(Role::Lease).map(|lease| lease.least).unwrap_or_default();
-                self.round_up(interval + varied.times(2)).max(least)
-            }
-            // The leader stops a second before its lease ends, also if it first waits for a release.
-            Lock::Kubernetes(_) => {
-                let releases = settings.configuration.renew().release_on_give_up == Some(true);
-                let release = if releases { varied.scaled(1, 2).max(SECOND) } else { Span::ZERO };
-                self.round_up((interval + varied + release + SECOND).rounded_up_to(SECOND))
-            }
-            _ => varied,
-        };
+        let client = settings.configuration.client();
+        let lease = if self.varied.role == Role::Deadline { self.lease_for(varied) } else { varied };
         let value = |setting: &Setting| match setting.role {
             Role::Lease => lease,
             Role::Deadline => varied,
@@ -117,14 +123,16 @@ impl<'a> Family<'a> {
             // The client then renews after about a third of the lease.
             Role::Lead => round_down(lease.scaled(2, 3)),
             // The servers grant 2 to 20 ticks.
-            Role::Tick => setting.value.max(round_up(lease.scaled(1, 20))).min(lease.scaled(1, 2)),
+            Role::Tick if lease > setting.value.times(20) => round_up(lease.scaled(1, 20)),
+            Role::Tick => setting.value.min(lease.scaled(1, 2)),
+            Role::Margin => {
+                let in_ratio = setting.value.scaled(lease.as_micros(), client.requested.as_micros().max(1));
+                let shutdown = Some(client.shutdown_after_loss()).filter(|time| *time > Span::ZERO);
+                round_up(in_ratio.max(setting.value).max(shutdown.map_or(Span::ZERO, |time| time + SECOND)))
+            }
             _ => setting.value,
         };
-        let client = settings.configuration.client();
-        settings
-            .list()
-            .iter()
-            .map(|setting| value(setting).rounded_up_to(client.unit(setting.of_product)))
-            .collect()
+        let in_units = |setting: &Setting| value(setting).rounded_up_to(client.unit(setting.of_product));
+        settings.list().iter().map(in_units).collect()
     }
 }

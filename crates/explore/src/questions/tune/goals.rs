@@ -1,9 +1,8 @@
 //! Goals for the tolerances of a configuration.
 
-use document::text::{join_words, length, rounded_length};
+use document::text::rounded_length;
 use document::{Dur, hint};
 use kernel::Span;
-use serde_json::{Map, Value, json};
 
 use crate::{Extent, Figure, FigureGroup, Tolerances};
 
@@ -33,10 +32,8 @@ impl Goals {
         };
         if !known().any(|figure| is_meant(&figure)) {
             let hint = hint(name, std::iter::once("outage").chain(known().map(Figure::name)));
-            return Err(format!(
-                "unknown fault `{name}`{}",
-                hint.map_or_else(String::new, |hint| format!("; {hint}"))
-            ));
+            let hint = hint.map_or_else(String::new, |hint| format!("; {hint}"));
+            return Err(format!("unknown fault `{name}`{hint}"));
         }
         for figure in known().filter(is_meant) {
             match self.survive.iter_mut().find(|(other, _)| *other == figure) {
@@ -59,7 +56,7 @@ impl Goals {
         }
     }
 
-    pub(super) fn of(&self, figure: Figure) -> Option<Span> {
+    pub(crate) fn of(&self, figure: Figure) -> Option<Span> {
         self.survive.iter().find(|(other, _)| *other == figure).map(|(_, time)| *time)
     }
 
@@ -74,36 +71,6 @@ impl Goals {
     /// Returns true if a sheet meets all goals.
     pub fn are_met(&self, sheet: &Tolerances) -> bool {
         self.is_survived(sheet) && self.is_in_time(sheet)
-    }
-
-    /// Returns the faults in words: "an outage of 30 s and added latency of 8 s".
-    pub fn survival_text(&self) -> String {
-        let is_both = self.of(Figure::OutageRefused) == self.of(Figure::OutageSilent);
-        let fault = |(figure, time): &(Figure, Span)| {
-            let noun = match figure {
-                Figure::OutageSilent if is_both => return None,
-                Figure::OutageRefused if is_both => "an outage",
-                Figure::OutageRefused => "refused connections for",
-                Figure::OutageSilent => "a silent outage",
-                Figure::Latency => "added latency",
-                _ => figure.label(),
-            };
-            Some(format!("{noun}{} {}", if noun.ends_with("for") { "" } else { " of" }, length(*time)))
-        };
-        join_words(&self.survive.iter().filter_map(fault).collect::<Vec<_>>(), "and")
-    }
-
-    /// Returns all goals in words: "survive an outage of 30 s, take over within 90 s".
-    pub fn text(&self) -> String {
-        let survival = (!self.survive.is_empty()).then(|| format!("survive {}", self.survival_text()));
-        let takeover = self.takeover.map(|time| format!("take over within {}", length(time)));
-        survival.into_iter().chain(takeover).collect::<Vec<_>>().join(", ")
-    }
-
-    pub(super) fn json(&self) -> Value {
-        let all = self.survive.iter().copied().chain(self.takeover.map(|time| (Figure::TakeoverCrash, time)));
-        let all = all.map(|(figure, time)| (format!("{}_us", figure.name()), json!(time.as_micros())));
-        Value::Object(all.collect::<Map<_, _>>())
     }
 }
 

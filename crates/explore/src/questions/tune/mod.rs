@@ -1,8 +1,8 @@
 //! Finds settings that meet goals for the tolerances.
 //!
 //! `settings` has the ranges and the rules of a product's settings. `family` orders round settings by one
-//! duration, with which survival and takeover both grow. `search` bisects that duration, and `conflict` explains
-//! a search without a result.
+//! duration, with which survival and takeover both grow. `search` bisects that duration, and `conflict` finds
+//! the reason for a search without a result.
 
 mod conflict;
 mod evaluations;
@@ -10,19 +10,17 @@ mod family;
 mod goals;
 mod search;
 mod settings;
-mod snippets;
 mod trade_off;
 
 pub use document::product::Snippet;
 use document::{Document, ValueChange};
 use kernel::Span;
-use serde_json::{Value, json};
 
 pub use self::goals::Goals;
+pub(crate) use self::search::settings_with_cost;
 pub use self::search::{TuneSearch, settings_for};
 pub use self::settings::{Setting, Settings};
 pub use self::trade_off::{TradeOff, TradeOffSearch};
-use crate::report::{by_format, set};
 use crate::{Claim, Tolerances};
 
 /// Result of a [`TuneSearch`].
@@ -30,7 +28,8 @@ use crate::{Claim, Tolerances};
 pub struct Tuning {
     /// Data sheet of the current settings.
     pub before: Tolerances,
-    /// Settings that meet all goals, the shortest takeover first. A second entry renews as often as now.
+    /// Settings that meet all goals: round ones that renew as often as now, then the tightest ones. If the current
+    /// settings meet the goals, only they, or none if `lint` finds that they stop a holder too late.
     pub proposals: Vec<Proposal>,
     /// Reason for which no settings meet all goals; `None` if some do.
     pub conflict: Option<String>,
@@ -61,32 +60,5 @@ impl Tuning {
         let claims =
             proposals.flat_map(|one| one.tolerances.claims().into_iter().map(|claim| claim.about(&one.set)));
         self.before.claims().into_iter().chain(claims).collect()
-    }
-
-    /// Returns the report of `fencepost tune --json`.
-    pub fn json(&self) -> Value {
-        let list = |proposals: &[Proposal]| proposals.iter().map(Proposal::json).collect::<Value>();
-        json!({
-            "settings": list(&self.proposals),
-            "before": self.before.json(),
-            "conflict": self.conflict,
-            "nearest": list(&self.nearest),
-            "evidence": self.before.evidence.json(),
-        })
-    }
-}
-
-impl Proposal {
-    fn json(&self) -> Value {
-        let mut texts = by_format(&self.snippets, |snippet| &snippet.text);
-        // Programs read this field also for products that have no flags.
-        texts.entry("flags").or_insert_with(|| json!(""));
-        json!({
-            "set": set(&self.set),
-            "tolerances": self.tolerances.json(),
-            "goals": self.goals.json(),
-            "as": texts,
-            "places": by_format(&self.snippets, |snippet| snippet.place),
-        })
     }
 }

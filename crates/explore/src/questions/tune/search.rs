@@ -1,4 +1,4 @@
-//! Searches the round settings that meet goals with the shortest takeover.
+//! Searches the settings that meet goals: round ones that renew as often as now, and the tightest ones.
 
 use document::product::Role;
 use document::{Document, Problems, ValueChange};
@@ -9,7 +9,8 @@ use super::evaluations::{Evaluations, Missing};
 use super::family::Family;
 use super::goals::meets;
 use super::{Goals, Proposal, Settings, Tuning};
-use crate::{Effort, Figure, Limit, ToleranceSearch};
+use crate::kit::bisect::bisect;
+use crate::{Effort, Figure, Limit, Search, ToleranceSearch, Tolerances};
 
 /// Factor by which the varied setting can exceed the longest goal.
 const REACH: u64 = 8;
@@ -29,18 +30,15 @@ impl TuneSearch {
     pub fn new(document: &Document, goals: &Goals) -> Result<Self, Problems> {
         ToleranceSearch::of_figures(document, &[], Effort::Quick)?;
         let settings = Settings::of(document)?;
+        let refuse = |path, message| Err(document.problem_at(path, message, None).into());
         if settings.list().is_empty() {
             let client = settings.configuration.client();
             let fixed = settings.configuration.settings();
             let why = client.rejection(&fixed, &fixed).map_or_else(String::new, |why| format!(": {why}"));
-            return Err(document
-                .problem_at("lock", format!("this lock has no durations to tune{why}"), None)
-                .into());
+            return refuse("lock", format!("this lock has no durations to tune{why}"));
         }
         if *goals == Goals::default() {
-            return Err(document
-                .problem_at("goals", "expected a fault to survive or a takeover", None)
-                .into());
+            return refuse("goals", "expected a fault to survive or a takeover".to_owned());
         }
         Ok(Self { goals: goals.clone(), evaluations: Evaluations::new(settings) })
     }
@@ -56,6 +54,12 @@ impl TuneSearch {
     /// Runs about `runs` simulations. Returns true if the search is over.
     pub fn advance(&mut self, runs: u64) -> bool {
         self.evaluations.advance(runs, &|sheets| Tuner { sheets, goals: &self.goals }.tuning().err())
+    }
+
+    /// Returns parts of the search that can advance at the same time. When they are over, there can be further ones.
+    pub fn parts(&mut self) -> Vec<&mut dyn Search> {
+        let next = self.evaluations.next(&|sheets| Tuner { sheets, goals: &self.goals }.tuning().err());
+        next.map_or_else(Vec::new, ToleranceSearch::parts)
     }
 
     /// Returns the result; `None` until the search is over.
@@ -85,16 +89,20 @@ impl TuneSearch {
     }
 }
 
-/// Returns round, valid settings that meet the goals and renew as often as now; `None` if there are none. This is
-/// the search of [`TuneSearch`] without its data sheets.
+/// Returns valid settings that meet the goals, keep the margin and renew as often as now; `None` if there are none.
+/// They are the first option of a [`TuneSearch`], without its data sheets.
 pub fn settings_for(document: &Document, goals: &Goals) -> Option<Vec<ValueChange>> {
-    let mut sheets = TuneSearch::new(document, goals).ok()?.evaluations;
-    let values = |sheets: &Evaluations| {
-        let tuner = Tuner { sheets, goals };
-        tuner.families().last().map_or(Ok(None), |family| tuner.meeting_all(family))
+    settings_with_cost(document, goals).0
+}
+
+/// Returns the result of [`settings_for`], and the numbers of the simulations and of the steps that it took.
+pub(crate) fn settings_with_cost(document: &Document, goals: &Goals) -> (Option<Vec<ValueChange>>, u64, u64) {
+    let Ok(TuneSearch { evaluations: mut sheets, .. }) = TuneSearch::new(document, goals) else {
+        return (None, 0, 0);
     };
-    sheets.advance(u64::MAX, &|sheets| values(sheets).err());
-    Some(sheets.settings.changes(&values(&sheets).ok()??))
+    sheets.advance(u64::MAX, &|sheets| Tuner { sheets, goals }.usual().err());
+    let values = Tuner { sheets: &sheets, goals }.usual().ok().flatten();
+    (values.map(|values| sheets.settings.changes(&values)), sheets.runs(), sheets.steps())
 }
 
 /// The search as a function of the sheets that are known.
@@ -105,48 +113,49 @@ pub(super) struct Tuner<'a> {
 }
 
 impl<'a> Tuner<'a> {
-    fn families(&self) -> Vec<Family<'a>> {
-        Family::all(&self.sheets.settings, self.goals.of(Figure::Latency))
+    pub(super) fn family(&self) -> Option<Family<'a>> {
+        Family::round(&self.sheets.settings, self.goals.of(Figure::Latency))
     }
 
     fn tuning(&self) -> Result<Option<Tuning>, Missing> {
         let Some(before) = self.sheets.sheet(None, &Figure::ALL, Effort::Full)?.cloned() else {
             return Ok(None);
         };
-        let fine: Vec<Family<'_>> = self.families().into_iter().map(Family::fine).collect();
-        let mut proposals = self.proposals(&self.families())?;
-        if proposals.is_empty() {
-            proposals = self.proposals(&fine)?;
+        let (settings, mut proposals) = (&self.sheets.settings, Vec::new());
+        if self.goals.are_met(&before) {
+            let is_sound = settings.lint_error(&settings.values()).is_none();
+            proposals.extend(self.proposal(is_sound.then(|| settings.values()))?);
+        } else if let Some(family) = self.family().map(Family::tight) {
+            let (usual, tight) = (self.usual()?, self.meeting_all(&family)?);
+            proposals.extend(self.proposal(usual.clone())?);
+            proposals.extend(self.proposal(tight.filter(|tight| Some(tight) != usual.as_ref()))?);
+            if proposals.is_empty() {
+                let (why, mut nearest) = self.conflict(&family, &before)?;
+                nearest.retain(|proposal| proposal.values != settings.values());
+                return Ok(Some(Tuning { before, proposals, conflict: Some(why), nearest }));
+            }
         }
-        if proposals.is_empty() && self.goals.are_met(&before) {
-            proposals.extend(self.proposal(Some(self.sheets.settings.values()))?);
-        }
-        if !self.goals.survive.is_empty() {
-            let takeover = |proposal: &Proposal| proposal.tolerances.time(Figure::TakeoverCrash);
-            kernel::order::by_key(&mut proposals, |proposal| {
-                (takeover(proposal).is_none(), takeover(proposal))
-            });
-        }
-        let (conflict, nearest) = match fine.first().filter(|_| proposals.is_empty()) {
-            Some(family) => self.conflict(family, &before).map(|(why, nearest)| (Some(why), nearest))?,
-            None => (None, Vec::new()),
-        };
-        Ok(Some(Tuning { before, proposals, conflict, nearest }))
+        Ok(Some(Tuning { before, proposals, conflict: None, nearest: Vec::new() }))
     }
 
-    fn proposals(&self, families: &[Family<'_>]) -> Result<Vec<Proposal>, Missing> {
-        let mut proposals: Vec<Proposal> = Vec::new();
-        for family in families {
-            let values = self.meeting_all(family)?;
-            let is_new = |values: &Vec<Span>| proposals.iter().all(|other| other.values != *values);
-            proposals.extend(self.proposal(values.filter(is_new))?);
+    /// Returns the settings that renew as often as now: round ones, unless only others meet the goals or spare the
+    /// servers a change.
+    fn usual(&self) -> Result<Option<Vec<Span>>, Missing> {
+        let (settings, Some(family)) = (&self.sheets.settings, self.family()) else { return Ok(None) };
+        let tick = settings.pick(&settings.values(), Role::Tick);
+        let spares_servers = |values: &Vec<Span>| settings.pick(values, Role::Tick) == tick;
+        let round = self.meeting_all(&family)?;
+        if round.as_ref().is_some_and(spares_servers) {
+            return Ok(round);
         }
-        Ok(proposals)
+        let fine = self.meeting_all(&family.fine())?;
+        Ok(if round.is_none() || fine.as_ref().is_some_and(spares_servers) { fine } else { round })
     }
 
     pub(super) fn proposal(&self, values: Option<Vec<Span>>) -> Result<Option<Proposal>, Missing> {
         let (settings, Some(values)) = (&self.sheets.settings, values) else { return Ok(None) };
-        let sheet = self.sheets.sheet(Some(&values), &Figure::ALL, Effort::Full)?;
+        let changed = Some(&values[..]).filter(|values| *values != settings.values());
+        let sheet = self.sheets.sheet(changed, &Figure::ALL, Effort::Full)?;
         Ok(sheet.zip(settings.with(&values).ok()).map(|(sheet, document)| Proposal {
             goals: self.goals.clone(),
             set: settings.changes(&values),
@@ -161,26 +170,28 @@ impl<'a> Tuner<'a> {
         let found =
             if self.goals.survive.is_empty() { self.in_time(family)? } else { self.surviving(family)? };
         let Some(values) = found else { return Ok(None) };
-        let is_in_time =
-            self.goals.takeover.is_none() || self.is_in_time(&values, Effort::Full)? == Some(true);
-        Ok((is_in_time && self.keeps_exclusion(&values)?).then_some(values))
+        let is_late = self.goals.takeover.is_some() && self.is_in_time(&values, Effort::Full)? != Some(true);
+        Ok((!is_late && self.keeps_exclusion(&values)?).then_some(values))
     }
 
     /// Returns `None` if the values are invalid.
     fn is_in_time(&self, values: &[Span], effort: Effort) -> Result<Option<bool>, Missing> {
         let sheet = self.sheets.sheet(Some(values), &[Figure::TakeoverCrash], effort)?;
-        Ok(sheet
-            .filter(|sheet| sheet.figures[0].limit != Limit::NotApplicable)
-            .map(|sheet| self.goals.is_in_time(sheet)))
+        let sheet = sheet.filter(|sheet| sheet.figures[0].limit != Limit::NotApplicable);
+        Ok(sheet.map(|sheet| self.goals.is_in_time(sheet)))
     }
 
-    /// Returns false if two workers can act at once with these values, but not with the current ones.
+    /// Returns false if `lint` finds an error in these values, if they leave a smaller share of the lease as the margin
+    /// than the current ones, or if only they let two workers act at once.
     pub(super) fn keeps_exclusion(&self, values: &[Span]) -> Result<bool, Missing> {
-        let overlaps = |values| {
-            let sheet = self.sheets.sheet(values, &[Figure::Overlap], Effort::Full)?;
-            Ok(sheet.is_none_or(|sheet| !meets(sheet, Figure::Overlap, Span::ZERO)))
-        };
-        Ok(!overlaps(Some(values))? || overlaps(None)?)
+        if self.sheets.settings.lint_error(values).is_some() {
+            return Ok(false);
+        }
+        let share = |sheet: &Tolerances| sheet.margin.map(|margin| margin.ppm);
+        let exclusion = |sheet: &Tolerances| (meets(sheet, Figure::Overlap, Span::ZERO), share(sheet));
+        let of = |values| Ok(self.sheets.sheet(values, &[Figure::Overlap], Effort::Full)?.map(exclusion));
+        let before = of(None)?;
+        Ok(before.is_none_or(|(is_exclusive, _)| !is_exclusive) || of(Some(values))? >= before)
     }
 
     pub(super) fn figures(&self) -> Vec<Figure> {
@@ -202,8 +213,11 @@ impl<'a> Tuner<'a> {
             let sheet = self.sheets.sheet(Some(&family.values(grid[place])), &figures, effort)?;
             Ok(sheet.is_some_and(|sheet| self.goals.is_survived(sheet)))
         };
+        // Nobody shortens a setting in order to survive more.
+        let keeps_current = family.is_round && self.goals.takeover.is_none();
+        let floor = grid.partition_point(|value| keeps_current && *value < family.varied.value);
         // A thorough search can only find a shorter fault that is not survived.
-        let least = first(0, start, grid.len(), &|place| survives(place, Effort::Quick))?;
+        let least = first(floor, start, grid.len(), &|place| survives(place, Effort::Quick))?;
         let place = first(least, least, grid.len(), &|place| survives(place, Effort::Full))?;
         // A holder that does not count its lease needs one that outlasts its attempts.
         let excludes = |place: usize| self.keeps_exclusion(&family.values(grid[place]));
@@ -226,22 +240,11 @@ impl<'a> Tuner<'a> {
     }
 }
 
-/// Returns the first place in `from..end` at which a condition holds that holds at all later ones; `end` if there is
-/// none. Starts at `guess`, so that places far above the answer, whose runs are long, are not examined.
-fn first(
-    mut from: usize,
-    guess: usize,
-    mut end: usize,
-    holds: &dyn Fn(usize) -> Result<bool, Missing>,
-) -> Result<usize, Missing> {
-    let (mut next, mut step, mut is_bounded) = (guess, 1, false);
-    while from < end {
-        let place = if is_bounded { from.midpoint(end) } else { next.min(end - 1) };
-        if holds(place)? {
-            (end, is_bounded) = (place, true);
-        } else {
-            (from, next, step) = (place + 1, place + step, step * 2);
-        }
-    }
-    Ok(end)
+/// Condition for a place in a list of values.
+type Holds<'a> = &'a dyn Fn(usize) -> Result<bool, Missing>;
+
+/// [Bisects](bisect) the places in `from..end`, beginning at `guess`.
+fn first(from: usize, guess: usize, end: usize, holds: Holds<'_>) -> Result<usize, Missing> {
+    let test = &mut |place, _| Ok((holds(place as usize)?, (place, place)));
+    Ok(bisect((from as u64, end as u64), Some((guess as u64, 1)), test)? as usize)
 }

@@ -1,7 +1,8 @@
 //! The ranges of a product's settings, its rules for them, and their places in a document.
 
-use document::model::{Lock, Worker};
-use document::product::{self, Role, SettingValue, key_text};
+use document::lint::{Finding, Level, Rule};
+use document::model::{GiveUp, Lock, Worker};
+use document::product::{self, Role, SettingValue, Snippet, key_text};
 use document::{Document, Dur, Problems, ValueChange};
 use kernel::Span;
 
@@ -23,7 +24,7 @@ pub struct Setting {
     pub most: Span,
     pub step: Span,
     pub(super) role: Role,
-    pub(super) of_product: &'static product::Setting,
+    pub(crate) of_product: &'static product::Setting,
 }
 
 impl Setting {
@@ -37,7 +38,7 @@ impl Setting {
 #[derive(Clone, Debug)]
 pub struct Settings {
     document: Document,
-    pub(super) configuration: Configuration,
+    pub(crate) configuration: Configuration,
     list: Vec<Setting>,
 }
 
@@ -48,7 +49,7 @@ impl Settings {
     /// If the document is invalid, or if no worker acquires a lock.
     pub fn of(document: &Document) -> Result<Self, Problems> {
         let configuration = Configuration::of(document)?;
-        Ok(Self { document: document.clone(), list: list(&configuration), configuration })
+        Ok(Self { document: document.clone(), list: list(document, &configuration), configuration })
     }
 
     pub fn document(&self) -> &Document {
@@ -75,7 +76,7 @@ impl Settings {
         self.list.iter().any(|setting| self.is_assumed(setting))
     }
 
-    pub(super) fn of_product(&self, values: &[Span]) -> Vec<SettingValue> {
+    fn of_product(&self, values: &[Span]) -> Vec<SettingValue> {
         self.list.iter().zip(values).map(|(setting, value)| setting.of_product.with(*value)).collect()
     }
 
@@ -123,6 +124,23 @@ impl Settings {
         changes
     }
 
+    /// Returns values in the formats of the product, the usual one first. The last format is always "set".
+    pub fn snippets(&self, values: &[Span]) -> Vec<Snippet> {
+        let mut snippets = self.configuration.client().snippets(&self.of_product(values));
+        let options: Vec<String> = self.changes(values).iter().map(|change| change.option()).collect();
+        snippets.push(Snippet { format: "set", place: "For fencepost", text: options.join(" ") });
+        snippets
+    }
+
+    /// Returns the first error that `lint` finds with these values, unless it has nothing to do with them.
+    pub(super) fn lint_error(&self, values: &[Span]) -> Option<Finding> {
+        let findings = |document: &Document| Some(document.lint(&document.scenario().ok()?));
+        let before = findings(&self.document)?;
+        let is_new = |rule: Rule| rule == Rule::LateStop || before.iter().all(|known| known.rule != rule);
+        let mut after = findings(&self.with(values).ok()?)?.into_iter();
+        after.find(|finding| finding.rule.level() == Level::Error && is_new(finding.rule))
+    }
+
     /// Returns the document with these values.
     ///
     /// # Errors
@@ -143,7 +161,7 @@ impl Settings {
 }
 
 /// Returns the settings that can be changed.
-fn list(configuration: &Configuration) -> Vec<Setting> {
+fn list(document: &Document, configuration: &Configuration) -> Vec<Setting> {
     use Role::{Deadline, Lease};
     let client = configuration.client();
     let kind = client.lock.kind();
@@ -159,14 +177,23 @@ fn list(configuration: &Configuration) -> Vec<Setting> {
         let least = setting.least.unwrap_or(if role == Lease { step.max(kind.ttl_min.0) } else { step });
         let most = match role {
             Lease | Deadline => round_up(value.max(least).times(10)),
-            Role::Lead => client.requested,
+            Role::Lead | Role::Margin => client.requested,
             _ => round_up(value.max(least).times(5)),
         };
         let most = limit(configuration, setting).map_or(most, |limit| limit.min(most));
         let key = setting.key.replacen("worker", &format!("worker.{}", configuration.holder.name), 1);
         Some(Setting { name: setting.name, key, value, least, most, step, role, of_product: setting })
     };
-    configuration.settings().into_iter().filter_map(setting).collect()
+    let mut list: Vec<Setting> = configuration.settings().into_iter().filter_map(setting).collect();
+    // The worker's own code has a margin, or needs one for its shutdown and has no deadline that provides it.
+    let is_stated = client.margin > Span::ZERO && document.states(client.scenario, client.worker, "margin");
+    let is_needed = client.shutdown_after_loss() > Span::ZERO
+        && client.worker.client.is_none()
+        && list.iter().all(|known| known.role != Deadline);
+    if (is_stated || is_needed) && client.give_up == GiveUp::StopTime && !list.is_empty() {
+        list.extend(setting(product::Setting::MARGIN.with(client.margin)));
+    }
+    list
 }
 
 /// Returns the highest value that the product and its lock service accept, if there is one.

@@ -65,7 +65,7 @@ impl TradeOffSearch {
 /// Returns the known points, and the sheet of the next one.
 fn points(sheets: &Evaluations) -> (Vec<TradeOff>, Option<Missing>) {
     let mut points = Vec::new();
-    let Some(family) = Family::all(&sheets.settings, None).pop() else { return (points, None) };
+    let Some(family) = Family::round(&sheets.settings, None).map(Family::fine) else { return (points, None) };
     let grid = family.grid(family.varied.value.times(10));
     let at_least =
         |quarters| grid.iter().copied().find(|value| *value >= family.varied.value.scaled(quarters, 4));

@@ -2,12 +2,13 @@
 
 use std::fmt;
 
-use document::text::{length, seconds};
+use document::text::{length, rounded_length, seconds};
 use kernel::Span;
 use scenario::link::Link;
-use serde_json::{Map, Value, json};
+use serde_json::{Value, json};
 
-use super::{Extent, Figure, FigureGroup, Limit, Requests, Tolerance, Tolerances};
+use super::claims;
+use crate::{Extent, Figure, FigureGroup, LeftOut, Limit, Margin, Requests, Tolerance, Tolerances};
 
 impl fmt::Display for Extent {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -25,6 +26,7 @@ impl Tolerance {
         match self.limit {
             Limit::Pending => "not examined yet".to_owned(),
             Limit::NotApplicable => "does not apply".to_owned(),
+            Limit::Unknown if self.is_invalid => "unknown: invalid experiment".to_owned(),
             Limit::Unknown => "unknown: too many events".to_owned(),
             Limit::At(_) if self.needs_no_fault() => "even without it".to_owned(),
             Limit::At(limit) => limit.to_string(),
@@ -44,16 +46,34 @@ impl Tolerance {
         }
     }
 
+    /// Returns what limits the figure, in a few words: "the servers keep running".
+    pub fn caveat(&self) -> Option<String> {
+        let claim = self.claim.as_ref()?;
+        let role = if self.assumes.is_some() { "decided by the assumed" } else { "assumed" };
+        let words = |part: &LeftOut| {
+            Some(match part {
+                LeftOut::Restart { loses_lock: false } => "the servers keep running".to_owned(),
+                LeftOut::Restart { .. } => "the servers keep running: a restart loses the lock".to_owned(),
+                LeftOut::TcpBackoff => "TCP's back-off can lower it".to_owned(),
+                LeftOut::LostHost(time) => format!("up to {} if the host is lost", rounded_length(*time)),
+                LeftOut::Assumed(key) => format!("{role} `{key}`"),
+                LeftOut::Part(path) => format!("without `{path}`"),
+                LeftOut::RepeatedWrites if self.figure == Figure::Pause => "no write is repeated".to_owned(),
+                // These concern whole groups of figures, and have a note.
+                _ => return None,
+            })
+        };
+        let alone = if self.figure == Figure::RiskDrift { "nobody is cut off; " } else { "" };
+        let duration = claim.scope.duration.map(|time| format!("{alone}in runs of {}", rounded_length(time)));
+        claim.left_out.iter().filter_map(words).chain(duration).reduce(|all, next| format!("{all}; {next}"))
+    }
+
     /// Returns the link that opens the [run](Tolerance::run): the part of the page's address from `#` on.
     pub fn link(&self) -> Option<String> {
         Some(format!("#{}", Link::to_whole(self.run.as_ref()?).fragment()))
     }
 
     fn json(&self) -> Value {
-        let number = |extent: Extent| match extent {
-            Extent::Time(time) => time.as_micros(),
-            Extent::Ppm(ppm) => ppm.into(),
-        };
         let unit = if self.figure == Figure::RiskDrift { "ppm" } else { "us" };
         let (status, limit, examined) = match self.limit {
             Limit::Pending => ("pending", None, None),
@@ -63,13 +83,14 @@ impl Tolerance {
             Limit::Beyond(most) => ("not-found", None, Some(most)),
         };
         let mut json = json!({
-            unit: limit.map(number),
+            unit: limit.map(Extent::number),
             "proven": self.proven,
             "link": self.link(),
             "status": status,
             "assumes": self.assumes,
-            format!("examined_{unit}"): examined.map(number),
-            format!("shown_{unit}"): self.shown.map(number),
+            "caveat": self.caveat(),
+            format!("examined_{unit}"): examined.map(Extent::number),
+            format!("shown_{unit}"): self.shown.map(Extent::number),
         });
         if self.figure.group() == FigureGroup::Takeover {
             json["shortest_us"] = json!(self.shortest.map(Span::as_micros));
@@ -78,15 +99,17 @@ impl Tolerance {
     }
 }
 
+impl Margin {
+    /// Words before its time.
+    pub const TITLE: &str = "A holder that is cut off stops with a margin of";
+}
+
 impl Requests {
     /// Returns the load in words: "0.5 per second from the holder, 0.3 from each candidate".
     pub fn text(&self) -> String {
-        let rate = |per_ks: u64| seconds(per_ks as i64 * 1_000, 0);
-        format!(
-            "{} per second from the holder, {} from each candidate",
-            rate(self.holder),
-            rate(self.candidate)
-        )
+        let [holder, candidate] =
+            [self.holder, self.candidate].map(|per_ks| seconds(per_ks as i64 * 1_000, 0));
+        format!("{holder} per second from the holder, {candidate} from each candidate")
     }
 }
 
@@ -112,20 +135,16 @@ impl Tolerances {
 
     /// Returns the report of `fencepost tolerances --json`.
     pub fn json(&self) -> Value {
-        let figures =
-            self.figures.iter().map(|tolerance| (tolerance.figure.name().to_owned(), tolerance.json()));
-        let mut json: Map<String, Value> = figures.collect();
         let rate = |per_ks: u64| per_ks as f64 / 1_000.0;
-        let requests = self.requests.map(
-            |requests| json!({ "holder": rate(requests.holder), "candidate": rate(requests.candidate) }),
-        );
-        json.insert("requests_per_second".to_owned(), json!(requests));
-        let settings =
-            self.settings.iter().map(|(name, value)| ((*name).to_owned(), json!(value.as_micros())));
-        json.insert("settings_us".to_owned(), Value::Object(settings.collect()));
-        json.insert("evidence".to_owned(), self.evidence.json());
-        json.insert("notes".to_owned(), json!(self.notes));
-        json.insert("runs".to_owned(), json!(self.runs));
-        Value::Object(json)
+        let load = |load: Requests| json!({ "holder": rate(load.holder), "candidate": rate(load.candidate) });
+        let mut json: Value = self.figures.iter().map(|known| (known.figure.name(), known.json())).collect();
+        json["requests_per_second"] = json!(self.requests.map(load));
+        json["settings_us"] = self.settings.iter().map(|(name, value)| (*name, value.as_micros())).collect();
+        json["margin"] = json!(self.margin.map(|own| json!({ "us": own.time.as_micros(), "ppm": own.ppm })));
+        json["claims"] = claims::json(&self.claims());
+        json["evidence"] = self.evidence.json();
+        json["notes"] = json!(self.notes);
+        json["runs"] = json!(self.runs);
+        json
     }
 }

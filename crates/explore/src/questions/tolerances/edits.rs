@@ -1,0 +1,228 @@
+//! The scenarios of experiments, as edits of the user's document.
+
+use document::model::{Client, Lock, Worker};
+use document::{Document, Dur, Problem, Value, limits};
+use kernel::Span;
+
+use super::configuration::Configuration;
+use super::experiment::{DRIFT_PPM, Experiment, FAILOVER, Probe};
+use super::program::{Writes, step};
+use super::steady::millis;
+use super::{Figure, FigureGroup};
+use crate::kit::timed_fault::span;
+
+/// A time that no run reaches.
+const NEVER: Span = limits::HORIZON_MAX;
+
+type Edited<T = ()> = Result<T, Problem>;
+
+/// Returns the document without its faults, without what describes their run, and without packet loss, with which any
+/// figure can be exceeded.
+pub(super) fn without_faults(document: &Document) -> Document {
+    let links = document.at("network.link").and_then(Value::as_array).map_or(0, <[_]>::len);
+    let losses = (0..links).map(|nth| format!("network.link.{nth}.loss"));
+    let keys = "about takeaway fault assumed focus expect variant recording step network.loss".split(' ');
+    let mut document = document.clone();
+    losses.chain(keys.map(str::to_owned)).for_each(|path| remove(&mut document, &path));
+    document
+}
+
+fn remove(document: &mut Document, path: &str) {
+    // A key that the document does not have is as good as removed.
+    let _ = document.remove(path);
+}
+
+pub(super) fn add(document: &mut Document, list: &str, keys: &[(&str, &str)]) -> Edited {
+    let keys = keys.iter().map(|(key, text)| ((*key).to_owned(), Value::String((*text).to_owned())));
+    document.add(list, Value::Table(keys.collect()))
+}
+
+fn set(document: &mut Document, worker: &Worker, key: &str, value: &str) -> Edited {
+    document.set(&format!("worker.{}.{key}", worker.name), value)
+}
+
+pub(super) fn text(time: Span) -> String {
+    Dur(time).to_string()
+}
+
+impl Configuration {
+    /// Returns the scenario in which the holder and the candidates acquire the lock and run some steps, by default
+    /// until the end. Other workers do not start.
+    pub(super) fn small(&self, probe: &Probe, duration: Span, steps: Option<String>) -> Edited<Document> {
+        let mut document = self.without_faults.clone();
+        document.set("duration", &text(duration))?;
+        if document.get("lock.leader").is_some_and(|leader| leader == "none") {
+            remove(&mut document, "lock.leader");
+        }
+        for worker in &self.scenario.worker {
+            remove(&mut document, &format!("worker.{}.every", worker.name));
+            set(&mut document, worker, "start", &text(NEVER))?;
+        }
+        let steps = steps.unwrap_or_else(|| Writes::default().steps(2, duration));
+        let mut program = format!("[{}, {steps}", step("acquire", &self.lock_name));
+        // Stores and `shutdown` steps can name the other locks.
+        for lock in self.scenario.locks().into_iter().filter(|lock| *lock != self.lock_name) {
+            program += &format!(", {}, {}", step("until", &text(NEVER)), step("acquire", lock));
+        }
+        for (nth, party) in self.parties().enumerate() {
+            let start = span(probe.holder + if nth == 0 { 0 } else { probe.candidate });
+            self.start(&mut document, party, start)?;
+            set(&mut document, party, "program", &format!("{program}]"))?;
+        }
+        if let Some(every) = self.poll_of_skip() {
+            set(&mut document, &self.candidate, "wait", &step("poll", &text(every)))?;
+        }
+        Ok(document)
+    }
+
+    /// Lets a worker start at an instant of true time. A copy of the holder is added first.
+    fn start(&self, document: &mut Document, party: &Worker, at: Span) -> Edited {
+        if self.is_copy(party) {
+            add(document, "worker", &[("name", &party.name), ("extends", &self.holder.name)])?;
+        }
+        party.host.iter().try_for_each(|host| set(document, party, "host", host))?;
+        let clock = self.wrong_clocks().find(|host| host.name == *party.host.as_ref().unwrap_or(&party.name));
+        let rate = 1_000_000 + clock.map_or(0, |clock| clock.drift_ppm);
+        set(document, party, "start", &text(at.scaled(rate.unsigned_abs().into(), 1_000_000)))
+    }
+
+    /// Lets no limit on renewals end a hold.
+    pub(super) fn renew_for_ever(&self, document: &mut Document) -> Edited {
+        let is_limited = |party: &&Worker| Client::of(&self.scenario, party).renew.max_duration.is_some();
+        let mut limited = self.parties().filter(is_limited);
+        limited.try_for_each(|party| set(document, party, "renew.max_duration", &text(NEVER)))
+    }
+}
+
+impl Experiment {
+    pub(super) fn document(&self, probe: &Probe, is_extended: bool) -> Edited<Document> {
+        let (configuration, figure) = (&self.configuration, self.figure);
+        let duration = self.duration(probe, is_extended);
+        let mut document = configuration.without_faults.clone();
+        if probe.own.is_none() {
+            document = self.small(probe, duration)?;
+        } else if probe.size == 0 && !figure.is_waiting_time() {
+            return Ok(document);
+        } else if figure.is_waiting_time() && configuration.is_copy(&configuration.candidate) {
+            let start = probe.begins() + configuration.round_trip().times(4);
+            configuration.start(&mut document, &configuration.candidate, start)?;
+        }
+        let subject = match figure.group() {
+            FigureGroup::Survival => "The limit for",
+            FigureGroup::Takeover => "The takeover",
+            FigureGroup::Overlap => "The overlap",
+            FigureGroup::Risk => "The risk from",
+        };
+        document.set("title", &format!("{subject} {}", figure.label()))?;
+        document.set("duration", &text(duration))?;
+        document.set("seed", &probe.seed.to_string())?;
+        // A paused worker would repeat its own write when it resumes, which no lock prevents.
+        let repeats_no_write = figure == Figure::Pause || figure.group() == FigureGroup::Risk;
+        for worker in configuration.scenario.worker.iter().filter(|_| repeats_no_write) {
+            set(&mut document, worker, "store_timeout", &text(NEVER))?;
+        }
+        if probe.size > 0 || figure.is_waiting_time() {
+            self.add_faults(&mut document, probe)?;
+        }
+        Ok(document)
+    }
+
+    /// Returns the small scenario, without the behavior that would hide the figure.
+    fn small(&self, probe: &Probe, duration: Span) -> Edited<Document> {
+        let configuration @ Configuration { candidate, writes, lock_name, .. } = &*self.configuration;
+        let start = self.schedule().map_or(probe.candidate, |schedule| self.first_run(schedule, probe));
+        let mut document = configuration.small(
+            &Probe { candidate: start, ..*probe },
+            duration,
+            self.steps(probe, duration),
+        )?;
+        if self.figure != Figure::Job {
+            configuration.renew_for_ever(&mut document)?;
+        }
+        if let Some(schedule) = self.schedule() {
+            set(&mut document, candidate, "every", &text(schedule.every))?;
+            set(&mut document, candidate, "wait", "skip")?;
+        }
+        // A failover after the takeover would otherwise cause a second one.
+        for party in configuration.parties().filter(|_| self.figure == Figure::TakeoverFailover) {
+            set(&mut document, party, "on_lock_loss", "stop")?;
+        }
+        if writes.is_assumed && self.figure.group() == FigureGroup::Risk {
+            let store = [("name", &*writes.stores[0]), ("kind", "unfenced"), ("lock", lock_name)];
+            add(&mut document, "store", &store)?;
+        }
+        if let Some((key, time)) = self.worst_check(probe) {
+            document.set(key, &text(time))?;
+        }
+        Ok(document)
+    }
+
+    /// Returns the steps after the acquisition, unless the worker only works.
+    fn steps(&self, probe: &Probe, duration: Span) -> Option<String> {
+        let (configuration, writes) = (&self.configuration, &self.configuration.writes);
+        let as_job = |steps: String| format!("{steps}, {}", step("release", &configuration.lock_name));
+        // Several steps fall between two renewals, and between a renewal and the end of the lease.
+        let rest = millis(configuration.free_after()).saturating_sub(self.steady.period);
+        let work = span((self.steady.period.min(rest) / 8).max(millis(duration) / 800 + 1));
+        Some(match self.figure.group() {
+            FigureGroup::Risk if configuration.renews() => writes.steps(1_600, work),
+            FigureGroup::Risk => as_job(writes.steps(8, span(millis(configuration.job()) / 8))),
+            _ if self.figure == Figure::Job => as_job(writes.checks().steps(1, span(probe.size))),
+            FigureGroup::Survival => writes.checks().steps(1_600, work),
+            FigureGroup::Takeover | FigureGroup::Overlap => return None,
+        })
+    }
+
+    /// Returns the key and the value that give the periodic check of a queue its worst phase.
+    fn worst_check(&self, probe: &Probe) -> Option<(&'static str, Span)> {
+        let Lock::MessageQueue(queue) = &self.configuration.scenario.lock else { return None };
+        let (every, lease) = (queue.check_interval()?, self.configuration.lease()?);
+        // A check can come at the instant of the expiry. A few takeovers have this phase, too, and give the shortest.
+        if self.figure.group() != FigureGroup::Takeover || probe.seed % 8 == 2 {
+            return Some(("lock.check_every", Span::ZERO));
+        }
+        // The last pass comes as late as it can. Checks before the first pass would change nothing.
+        let last = span(probe.holder + self.steady.renewal) + lease + queue.longest_check_delay(lease);
+        let passes = u64::from(queue.check_passes.unwrap_or(1));
+        Some(("lock.first_check", last.saturating_sub(every.times(passes - 1))))
+    }
+
+    fn add_faults(&self, document: &mut Document, probe: &Probe) -> Edited {
+        let (configuration, lock) = (&self.configuration, &self.configuration.scenario.lock);
+        let hit = probe.own.and_then(|(worker, _)| configuration.scenario.worker.get(worker));
+        let holder = hit.unwrap_or(&configuration.holder).name.as_str();
+        let candidate = Some(&*configuration.candidate.name).filter(|name| document.is_name_taken(name));
+        let server =
+            lock.nodes().first().map(|one| if lock.kind().shape.has_leader() { "leader" } else { one });
+        let clock = [server, None, candidate][(probe.target / 2 % 3) as usize].unwrap_or(holder);
+        let (size, half) = (text(span(probe.size)), text(span(probe.size).scaled(1, 2)));
+        let (is_odd, ppm) = (probe.target % 2 == 1, (probe.size * DRIFT_PPM) as i32);
+        let (sign, ppm) = if is_odd { ("-", (-ppm).max(limits::PPM_MIN)) } else { ("", ppm) };
+        let point = ("point", if is_odd { "before-send" } else { "before-input" });
+        let from = ("from", if configuration.is_leadership() { "lock" } else { "workers" });
+        let (on, to, lasts) = (("on", holder), ("to", "lock"), ("for", &*size));
+        let mut fault = |id: &str, after: u64, kind: &str, keys: &[(&str, &str)]| {
+            let at = text(probe.begins() + span(after));
+            add(document, "fault", &[&[("id", id), ("kind", kind), ("at", &at)], keys].concat())
+        };
+        let mut first = |kind, keys: &[(&str, &str)]| fault("fault", 0, kind, keys);
+        match self.figure {
+            Figure::OutageRefused => first("partition", &[from, to, ("mode", "refused"), lasts]),
+            Figure::OutageSilent => first("partition", &[from, to, lasts]),
+            Figure::Latency => first("delay", &[from, to, ("extra", &half)]),
+            Figure::Pause | Figure::RiskPause => first("pause", &[on, point, lasts]),
+            Figure::Job => Ok(()),
+            Figure::TakeoverCrash | Figure::TakeoverFailover => first("crash", &[on]),
+            Figure::TakeoverStop => first("terminate", &[on]),
+            Figure::Overlap => first("partition", &[("from", holder), to]),
+            Figure::RiskClockJump => first("clock-jump", &[("on", clock), ("by", &format!("{sign}{size}"))]),
+            Figure::RiskDrift => first("clock-drift", &[("on", clock), ("ppm", &format!("{ppm} ppm"))]),
+        }?;
+        if self.figure == Figure::TakeoverFailover {
+            fault("failover", probe.size, "failover", &[("for", &text(FAILOVER))])?;
+        } else if self.figure.group() == FigureGroup::Takeover && configuration.is_leadership() {
+            fault("server", 0, "crash", &[("on", "leader")])?;
+        }
+        Ok(())
+    }
+}

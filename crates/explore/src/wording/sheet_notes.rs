@@ -1,0 +1,160 @@
+//! The sentences under a data sheet: what makes all its figures doubtful, and what it assumes.
+
+use document::model::{Client, Host, Lock, PatroniTimeouts, Wait};
+use document::text::{drift, join_words, length, offset, rounded_length};
+
+use crate::questions::tolerances::{Configuration, FAILOVER, Steady};
+use crate::{Figure, LeftOut, Limit, Tolerance};
+
+const PACKET_LOSS: &str = "Packet loss is left out. With it, every figure can be worse, and the holder can lose the lock \
+    without a fault.";
+const NO_DEADLINE: &str = "`lock.renew_deadline` is not set, so it is two thirds of the lease. Most programs keep 10 s \
+    instead.";
+const LEADERSHIP: &str =
+    "Each server has a worker, and stops with it. Outages and latency are between the servers.";
+const HEALTH_CHECK: &str = "The check serfHealth ends the session of a host that is cut off, whatever its TTL. \
+    `lock.health_check = false` turns it off, as an empty list of checks does in Consul and Patroni (`consul.checks: []`).";
+
+/// Returns the notes for some figures, the most important ones first.
+pub(crate) fn notes(configuration: &Configuration, steady: &Steady, figures: &[Tolerance]) -> Vec<String> {
+    let mut notes = without_fault(configuration, steady, figures);
+    let advice = configuration.scenario.advice_of_log();
+    notes.extend(advice.map(|advice| format!("For the cause in the log: {advice}")));
+    notes.extend(imported(configuration));
+    notes.extend(configuration.loses_packets().then(|| PACKET_LOSS.to_owned()));
+    let clocks = join_words(&configuration.wrong_clocks().map(clock).collect::<Vec<_>>(), "and");
+    notes.extend((!clocks.is_empty()).then(|| format!("The figures include {clocks}, for this holder.")));
+    notes.extend(settings(configuration));
+    notes.extend(defaults_of_model(configuration, figures));
+    notes.extend(parties(configuration));
+    notes.extend(faults(configuration, figures));
+    notes
+}
+
+/// Names the harm that needs no fault.
+fn without_fault(configuration: &Configuration, steady: &Steady, figures: &[Tolerance]) -> Vec<String> {
+    let mut notes = Vec::new();
+    if !steady.is_exclusive || (steady.overlaps && configuration.renews()) {
+        notes.push("Both workers hold the lock at once, even without a fault.".to_owned());
+    } else if !steady.is_kept && configuration.renews() {
+        notes.push("The holder loses the lock even without a fault.".to_owned());
+    }
+    if figures.iter().any(Tolerance::needs_no_fault) {
+        notes.push(match configuration.unrenewed_job().zip(configuration.lease()) {
+            Some((job, lease)) if job >= lease => format!(
+                "Data is at risk even without a fault: the job of {} takes {}, and nobody renews its lease of {}.",
+                configuration.holder.name,
+                rounded_length(job),
+                length(lease)
+            ),
+            _ => "Data is at risk even without a fault. The run of each such figure shows how.".to_owned(),
+        });
+    }
+    notes
+}
+
+/// Names the settings that an import has assumed.
+fn imported(configuration: &Configuration) -> Option<String> {
+    let client = configuration.client();
+    let assumed = configuration.settings().into_iter().filter(|known| client.is_assumed(known.setting));
+    let names: Vec<&str> = assumed.map(|known| known.setting.name).collect();
+    (!names.is_empty())
+        .then(|| format!("The import assumed {}. Check the real values.", join_words(&names, "and")))
+}
+
+/// Names the values of the durations that come from the model and not from a product.
+fn defaults_of_model(configuration: &Configuration, figures: &[Tolerance]) -> Option<String> {
+    let (holder, candidate) =
+        (configuration.client(), Client::of(&configuration.scenario, &configuration.candidate));
+    let claims = || figures.iter().filter_map(|tolerance| tolerance.claim.as_ref());
+    let named = |(key, client): (&str, &Client<'_>)| {
+        claims().find(|claim| claim.left_out.contains(&LeftOut::Assumed(key.to_owned())))?;
+        Some(format!("`{key}` of {}", length(client.duration(&format!("worker.{key}"))?)))
+    };
+    let keys = [("renew.timeout", &holder), ("renew.retry", &holder), ("wait", &candidate)];
+    let keys: Vec<String> = keys.into_iter().filter_map(named).collect();
+    (!keys.is_empty())
+        .then(|| format!("Defaults of our model, not of the product: {}.", join_words(&keys, "and")))
+}
+
+fn clock(host: &Host) -> String {
+    let (micros, name) = (host.wall_offset.0, &host.name);
+    let way = if micros < 0 { "behind" } else { "ahead" };
+    let shifted = (micros != 0).then(|| format!("{} {way}", offset(micros.abs())));
+    let errors: Vec<String> =
+        shifted.into_iter().chain((host.drift_ppm != 0).then(|| drift(host.drift_ppm))).collect();
+    format!("the clock of {name} ({})", errors.join(", "))
+}
+
+/// Names the settings that a real product would not have.
+fn settings(configuration: &Configuration) -> Option<String> {
+    let client = configuration.client();
+    let lock = &*client.lock;
+    if let Some(retry_timeout) = client.retry_timeout() {
+        let given = PatroniTimeouts { ttl: client.requested, loop_wait: client.every, retry_timeout };
+        if given.adjusted() != given {
+            return Some(format!("Patroni 4.1 would change these settings to {}.", given.adjusted()));
+        }
+    } else if let Lock::Kubernetes(record) = lock
+        && record.renew_deadline.is_none()
+        && record.effective_renew_deadline() != kernel::Span::from_secs(10)
+    {
+        return Some(NO_DEADLINE.to_owned());
+    }
+    let granted = configuration.lease().filter(|granted| *granted != lock.ttl().0)?;
+    Some(format!("The lock service grants a lease of {}, not {}.", length(granted), length(lock.ttl().0)))
+}
+
+/// Describes what the workers do.
+fn parties(configuration: &Configuration) -> Vec<String> {
+    let (holder, candidate) = (&configuration.holder.name, &configuration.candidate.name);
+    let mut notes = vec![format!(
+        "{holder} holds the lock and {candidate} waits for it. Each figure is for one fault alone, instead of those of the scenario."
+    )];
+    if configuration.is_leadership() {
+        notes.push(LEADERSHIP.to_owned());
+    }
+    let skips = "skips its run if the lock is taken. Takeovers count until a run gets the lock";
+    if let Some(every) = configuration.schedule().map(|schedule| rounded_length(schedule.every)) {
+        notes.push(format!(
+            "{candidate} runs every {every}, and {skips}. For the other figures, a run can begin at any time."
+        ));
+    } else if configuration.scenario.wait(&configuration.candidate) == Wait::Skip {
+        notes.push(format!("{candidate} {skips}."));
+    }
+    let stores = join_words(&configuration.writes.stores, "and");
+    let how = match configuration.renews() {
+        true => "steadily".to_owned(),
+        false => format!("during a job of {}", rounded_length(configuration.job())),
+    };
+    let assumed = if configuration.writes.is_assumed { ", an assumed store that checks nothing" } else { "" };
+    notes.push(format!(
+        "For the risk to data, the holder writes {how} to {stores}{assumed}, and never repeats a write."
+    ));
+    notes
+}
+
+/// Describes the faults.
+fn faults(configuration: &Configuration, figures: &[Tolerance]) -> Vec<String> {
+    let (lock, mut notes) = (&configuration.scenario.lock, Vec::new());
+    if let Lock::MessageQueue(queue) = lock
+        && let Some(every) = queue.check_interval()
+    {
+        notes.push(format!(
+            "Takeovers include the longest wait for a check, which runs every {}. For the other figures, an expired message is back at once.",
+            length(every)
+        ));
+    }
+    if configuration.client().is_on("lock.health_check") {
+        notes.push(HEALTH_CHECK.to_owned());
+    }
+    let failover = figures.iter().find(|known| known.figure == Figure::TakeoverFailover);
+    if failover.is_some_and(|known| known.limit != Limit::NotApplicable) {
+        let server = if lock.nodes().len() > 1 { "leader" } else { "server" };
+        notes.push(format!(
+            "In the failover, the {server} of the lock service is down for {}, at any time before the takeover.",
+            length(FAILOVER)
+        ));
+    }
+    notes
+}

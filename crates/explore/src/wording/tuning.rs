@@ -1,0 +1,179 @@
+//! Goals, proposals and conflicts of `tune`, as text and as JSON.
+
+use document::lint::Finding;
+use document::text::{join_words, length, rounded_length};
+use kernel::Span;
+use serde_json::{Value, json};
+
+use super::claims;
+use super::report::{by_format, set};
+use crate::{Figure, Goals, Proposal, Settings, Tolerance, Tolerances, Tuning};
+
+impl Goals {
+    /// Returns the faults in words: "an outage of 30 s and added latency of 8 s".
+    pub fn survival_text(&self) -> String {
+        let is_both = self.of(Figure::OutageRefused) == self.of(Figure::OutageSilent);
+        let fault = |(figure, time): &(Figure, Span)| {
+            let noun = match figure {
+                Figure::OutageSilent if is_both => return None,
+                Figure::OutageRefused if is_both => "an outage",
+                Figure::OutageRefused => "refused connections for",
+                Figure::OutageSilent => "a silent outage",
+                Figure::Latency => "added latency",
+                _ => figure.label(),
+            };
+            Some(format!("{noun}{} {}", if noun.ends_with("for") { "" } else { " of" }, length(*time)))
+        };
+        join_words(&self.survive.iter().filter_map(fault).collect::<Vec<_>>(), "and")
+    }
+
+    /// Returns all goals in words: "survive an outage of 30 s, take over within 90 s".
+    pub fn text(&self) -> String {
+        let survival = (!self.survive.is_empty()).then(|| format!("survive {}", self.survival_text()));
+        let takeover = self.takeover.map(|time| format!("take over within {}", length(time)));
+        survival.into_iter().chain(takeover).collect::<Vec<_>>().join(", ")
+    }
+
+    fn json(&self) -> Value {
+        let all = self.survive.iter().copied().chain(self.takeover.map(|time| (Figure::TakeoverCrash, time)));
+        all.map(|(figure, time)| (format!("{}_us", figure.name()), time.as_micros())).collect()
+    }
+}
+
+impl Tuning {
+    /// Returns the report of `fencepost tune --json`.
+    pub fn json(&self) -> Value {
+        let list = |proposals: &[Proposal]| proposals.iter().map(Proposal::json).collect::<Value>();
+        json!({
+            "settings": list(&self.proposals),
+            "before": self.before.json(),
+            "conflict": self.conflict,
+            "nearest": list(&self.nearest),
+            "claims": claims::json(&self.claims()),
+            "evidence": self.before.evidence.json(),
+        })
+    }
+}
+
+impl Proposal {
+    /// Returns what is wrong with the settings, or worse than `before`: "the margin shrinks from 30 s to 27 s".
+    pub fn hazard(&self, before: &Tolerances) -> Option<String> {
+        let times = before.margin.zip(self.tolerances.margin).map(|(old, new)| (old.time, new.time));
+        let text = |(old, new)| format!("the margin shrinks from {} to {}", length(old), length(new));
+        let shrinks = times.filter(|(old, new)| new < old).map(text);
+        self.tolerances.hazard().or(shrinks)
+    }
+
+    fn json(&self) -> Value {
+        let mut texts = by_format(&self.snippets, |snippet| &snippet.text);
+        // Programs read this field also for products that have no flags.
+        texts.entry("flags").or_insert_with(|| json!(""));
+        json!({
+            "set": set(&self.set),
+            "tolerances": self.tolerances.json(),
+            "goals": self.goals.json(),
+            "as": texts,
+            "places": by_format(&self.snippets, |snippet| snippet.place),
+        })
+    }
+}
+
+const LESS_MARGIN: &str = "the margin would shrink, or two workers could act at once";
+
+/// Words the reasons for which no settings meet the goals.
+pub(crate) struct Reasons<'a> {
+    pub(crate) settings: &'a Settings,
+    pub(crate) goals: &'a Goals,
+}
+
+impl Reasons<'_> {
+    /// Returns values under their names: "ttl = 30 s, loop_wait = 10 s and retry_timeout = 10 s".
+    fn named(&self, values: &[Span]) -> String {
+        let named = self.settings.list().iter().zip(values);
+        let named = named.map(|(setting, value)| format!("{} = {}", setting.name, setting.text(*value)));
+        join_words(&named.collect::<Vec<_>>(), "and")
+    }
+
+    pub(crate) fn exclusion(&self, values: &[Span], error: Option<Finding>) -> String {
+        let of_lint = |Finding { rule, problem, .. }| {
+            format!("`lint` reports the error `{}` at `{}`. {}", rule.name(), problem.path, problem.message)
+        };
+        format!("With {}, {}", self.named(values), error.map_or(format!("{LESS_MARGIN}."), of_lint))
+    }
+
+    pub(crate) fn job(&self) -> String {
+        let configuration = &self.settings.configuration;
+        let job = rounded_length(configuration.unrenewed_job().unwrap_or_default());
+        format!("A shorter lease is not tried, because the job of {} takes {job}.", configuration.holder.name)
+    }
+
+    pub(crate) fn shorter_lease() -> String {
+        format!("With a shorter lease, {LESS_MARGIN}.")
+    }
+
+    /// Describes the takeover with the shortest settings that survive. `floor` says why no shorter ones are tried.
+    pub(crate) fn slow(&self, values: &[Span], takeover: Option<Span>, floor: Option<String>) -> String {
+        let (configuration, named, faults) =
+            (&self.settings.configuration, self.named(values), self.goals.survival_text());
+        let takes = takeover
+            .map_or("was not found to end".to_owned(), |time| format!("takes up to {}", length(time)));
+        let first = match self.goals.survive.is_empty() {
+            true => format!("Even with {named}, a takeover {takes}."),
+            false => format!(
+                "The shortest settings that were found to survive {faults} are {named}. A candidate cannot tell a \
+                 crashed holder from one that waits, so a takeover then {takes}."
+            ),
+        };
+        let every = configuration.schedule().map(|runs| rounded_length(runs.every));
+        let runs = every.map(|every| format!("{} runs only every {every}.", configuration.candidate.name));
+        let goal = self.goals.takeover.map(|time| format!("The goal is {}.", length(time)));
+        sentences([Some(first), floor, runs, goal])
+    }
+
+    pub(crate) fn lacks(&self, figure: Figure) -> &'static str {
+        match (figure, self.settings.configuration.renews()) {
+            (Figure::Job, true) => "The client renews its lease without a limit, so a job can take any time.",
+            (_, false) => {
+                "The client does not renew its lease. Only the length of its job counts: use `job`."
+            }
+            (_, true) => "Both workers hold the lock at once, even without a fault.",
+        }
+    }
+
+    pub(crate) fn hold_limit(&self, most: Span) -> String {
+        let all = self.settings.configuration.client().settings();
+        let own = all.iter().find(|known| known.setting.key.ends_with("max_duration"));
+        let name = own.map_or("renew.max_duration", |known| known.setting.name);
+        format!("The client stops renewing after {}: raise `{name}`.", length(most))
+    }
+
+    pub(crate) fn unknown(&self, longest: &[Span]) -> String {
+        let (faults, named) = (self.goals.survival_text(), self.named(longest));
+        format!("It is unknown which settings survive {faults}: {named} could not be simulated.")
+    }
+
+    /// Describes the figures that even the longest settings miss.
+    pub(crate) fn out_of_reach(&self, longest: &[Span], missed: &[&Tolerance]) -> String {
+        let first =
+            format!("No settings up to {} survive {}.", self.named(longest), self.goals.survival_text());
+        let lease = self.settings.list()[0].of_product;
+        let is_at_limit = !lease.limited_by.is_empty() && lease.most == longest.first().copied();
+        let limit = is_at_limit.then(|| format!("That is the default limit of {}.", lease.limited_by));
+        let client = self.settings.configuration.client();
+        let assumed = missed.iter().find_map(|known| known.assumes).map(|key| {
+            let (timeout, holder) = (length(client.timeout), &client.worker.name);
+            format!(
+                "But a default of our model decides this, not the product: `{key}` of {timeout}. Set \
+                 `worker.{holder}.{key}` to your client's value."
+            )
+        });
+        let reaches =
+            |known: &&Tolerance| format!("`{}` reaches {}", known.figure.name(), known.value_text());
+        let reached = missed.iter().map(reaches).reduce(|all, next| format!("{all}, {next}"));
+        sentences([Some(first), limit, assumed, reached.map(|all| all + ".")])
+    }
+}
+
+fn sentences(all: [Option<String>; 4]) -> String {
+    all.into_iter().flatten().collect::<Vec<_>>().join(" ")
+}

@@ -1,0 +1,86 @@
+//! Figures that depend on the programs of a document, and the caveats of figures.
+
+use explore::{Basis, Figure, LeftOut, Limit, ToleranceSearch, Tolerances};
+use kernel::Span;
+
+use super::{preset, seconds, sheet};
+
+#[test]
+fn a_pause_is_survived_at_every_point() {
+    // A request that is held back until its timeout is repeated only after RetryPeriod, of 2 s.
+    let sheet = sheet(&preset("controller-runtime", &[]), &[Figure::Pause]);
+    assert_eq!((sheet.time(Figure::Pause), sheet.figures[0].proven), (Some(Span::from_millis(7_990)), true));
+}
+
+#[test]
+fn a_check_of_the_stop_time_shortens_the_pause() {
+    let program =
+        r#"[{ acquire = "l" }, { repeat = 100, steps = [{ work = "1s" }, { check = "stop-time" }] }]"#;
+    let pause = |sets: &[(&str, &str)]| {
+        let sets = [&[("worker.A.margin", "10s"), ("worker.A.renew.give_up", "deadline")], sets].concat();
+        let sheet = sheet(&preset("redis", &sets), &[Figure::Pause]);
+        (seconds(&sheet, Figure::Pause).round() as u64, sheet.figures[0].proven)
+    };
+    assert_eq!((pause(&[]), pause(&[("worker.A.program", program)])), ((19, true), (10, false)));
+}
+
+#[test]
+fn a_crash_within_a_claim_of_two_requests_leaves_the_lock_taken() {
+    let sheet = sheet(&preset("redis", &[("lock.claim", "set-then-expire")]), &[Figure::TakeoverCrash]);
+    assert!(matches!(sheet.figures[0].limit, Limit::Beyond(_)) && !sheet.figures[0].proven);
+}
+
+#[test]
+fn an_outage_says_what_a_restart_does() {
+    for (persistence, loses_lock) in [("none", true), ("always", false)] {
+        let sheet = sheet(&preset("redis", &[("lock.persistence", persistence)]), &[Figure::OutageRefused]);
+        assert!(sheet.claims()[0].left_out.contains(&LeftOut::Restart { loses_lock }), "{persistence}");
+    }
+}
+
+#[test]
+fn a_shutdown_delays_the_takeover_and_takes_from_the_margin() {
+    let sets = [("worker.A.shutdown", r#"[{ work = "2s" }]"#), ("worker.A.on_lock_loss", "shut-down")];
+    let sheet = sheet(&preset("client-go", &sets), &[Figure::TakeoverStop, Figure::Overlap]);
+    assert_eq!(sheet.time(Figure::TakeoverStop), Some(Span::from_millis(6_410)));
+    assert_eq!(sheet.margin.unwrap().time, Span::from_secs(1));
+}
+
+const JOB: &str = r#"[{ acquire = "l" }, { work = "10s" }, { write = "data" }, { release = "l" }]"#;
+
+#[test]
+fn a_scheduled_job_is_at_risk_from_its_own_length() {
+    let sets = [("lock.ttl", "10m"), ("duration", "3h"), ("worker.A.every", "1h"), ("worker.A.program", JOB)];
+    let sheet = sheet(&preset("shedlock", &sets), &[Figure::RiskPause, Figure::RiskClockJump]);
+    for figure in [Figure::RiskPause, Figure::RiskClockJump] {
+        assert!((9.0..11.0).contains(&seconds(&sheet, figure)), "{figure:?}");
+    }
+}
+
+#[test]
+fn shifted_schedules_need_no_fault() {
+    let runs = [("worker.A.every", "1m"), ("worker.A.wait", "skip"), ("worker.B.start", "23s")];
+    let sheet =
+        sheet(&preset("redis", &[&runs[..], &[("worker.A.program", JOB)]].concat()), &[Figure::RiskPause]);
+    assert_eq!(sheet.time(Figure::RiskPause), Some(Span::ZERO));
+    // One request in a minute.
+    assert!((16..=17).contains(&sheet.requests.unwrap().candidate));
+}
+
+#[test]
+fn latency_lasts_until_the_client_gives_up() {
+    let sheet = sheet(&preset("consul-lock", &[]), &[Figure::Latency]);
+    assert_eq!(sheet.time(Figure::Latency), Some(Span::from_millis(996)));
+    let claim = &sheet.claims()[0];
+    assert!(claim.scope.duration > Some(Span::from_secs(120)));
+    assert_eq!(claim.left_out, [LeftOut::Assumed("renew.timeout".to_owned())]);
+    assert_eq!(claim.basis, Basis::Sampled(sheet.runs));
+}
+
+#[test]
+fn parts_in_any_order_give_the_same_sheet() {
+    let document = preset("postgres-row", &[]);
+    let mut search = ToleranceSearch::new(&document).unwrap();
+    assert!(search.parts().into_iter().rev().all(|part| part.advance(u64::MAX)));
+    assert_eq!(search.result(), Tolerances::of(&document).unwrap());
+}
