@@ -633,11 +633,54 @@ export interface Tolerances {
   requests_per_second: Requests | null;
   /** The holder's settings in microseconds, under their names in the product. */
   settings_us: Record<string, number>;
+  /** Null without a value for `overlap`. */
+  margin?: Margin | null;
+  /** One claim for each figure that has a limit. */
+  claims?: Claim[];
   evidence?: Evidence;
   /** Assumptions behind the figures, as sentences. */
   notes: string[];
   /** Number of simulations. */
   runs: number;
+}
+
+/** Least time from the stop of a holder that is cut off to the takeover. */
+export interface Margin {
+  us: number;
+  /** Its share of the lease in parts per million. The margin covers that much clock drift. */
+  ppm: number;
+}
+
+/** A statement about a set of runs, and how it is known. */
+export interface Claim {
+  /** Changes of the document that the claim is about, by path. */
+  subject: Record<string, string>;
+  scope: ClaimScope;
+  /** One key with its value: `never`, `shows`, `always`, `takeover_within_us` or `overlap_within_us`. */
+  statement: object;
+  /** `proven`, `sampled` or `example`. */
+  basis: string;
+  /** Number of runs of a sampled claim. */
+  runs: number | null;
+  /** Parts of the document that the search changed or dropped, and values that it assumed. */
+  left_out: string[];
+  /** A run at the limit, as `link` or as further changes in `set`. */
+  witness: object | null;
+}
+
+/** The runs that a claim is about. */
+export interface ClaimScope {
+  /** `nothing`, `duration`, `fault`, `fault-at-any-point` or `added-fault`. */
+  varied: string;
+  /** Path of the duration, id of the fault, or kind of the added fault. */
+  name: string | null;
+  /** Smallest and largest size. */
+  sizes_us?: number[] | null;
+  sizes_ppm?: number[];
+  /** First and last start of the fault; null for any time. */
+  starts_us: number[] | null;
+  /** Length of the runs, if they end before they have settled. */
+  duration_us: number | null;
 }
 
 /** A time in a data sheet. */
@@ -648,7 +691,7 @@ export interface Tolerance {
   proven: boolean;
   /** Link to the run that shows the limit, from `#` on. */
   link: string | null;
-  /** `found`, `not-found`, `not-applicable`, or `unknown` if a run had too many events. */
+  /** `found`, `not-found`, `not-applicable`, or `unknown` if a run had too many events or was invalid. */
   status: string;
   /** For `not-found`, the longest time that was examined. */
   examined_us: number | null;
@@ -658,6 +701,8 @@ export interface Tolerance {
   shortest_us?: number | null;
   /** Key whose value decides the limit, and is a default of the model instead of the product. */
   assumes?: string | null;
+  /** What limits the figure, in a few words. */
+  caveat?: string | null;
 }
 
 /** A `Tolerance` in parts per million. */
@@ -669,6 +714,7 @@ export interface DriftTolerance {
   examined_ppm: number | null;
   shown_ppm: number | null;
   assumes?: string | null;
+  caveat?: string | null;
 }
 
 /** Requests per second. */
@@ -680,7 +726,7 @@ export interface Requests {
 
 /** Result of `tune`. */
 export interface Tuning {
-  /** Settings that meet all goals, the shortest takeover first. */
+  /** Settings that meet all goals: round ones, then the tightest. Only the current ones, if they meet the goals. */
   settings: Proposal[];
   /** Data sheet of the current settings. */
   before: Tolerances;
@@ -688,6 +734,8 @@ export interface Tuning {
   conflict: string | null;
   /** After a conflict, settings that meet the nearest possible goals. */
   nearest: Proposal[];
+  /** The claims of all sheets. */
+  claims?: Claim[];
   evidence?: Evidence;
 }
 

@@ -115,6 +115,7 @@ fn Row(bars: Bars, figure: Figure) -> impl IntoView {
             <b>{move || row.get().and_then(|row| row.text).unwrap_or_else(|| "–".to_owned())}</b>" "
             <small>{certainty}</small>
             <i prop:style=width></i>
+            {move || row.get().and_then(|row| row.caveat).map(|caveat| view! { " "<small class="caveat">{caveat}</small> })}
         </button>
     }
 }

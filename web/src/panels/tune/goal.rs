@@ -43,6 +43,9 @@ pub(super) fn GoalForm(adviser: Adviser) -> impl IntoView {
     let status = move || match advice.get() {
         _ if is_running() => "Searching…".to_owned(),
         Some(Ok(Advice { conflict: Some(why), .. })) => format!("No settings meet this goal. {why}"),
+        Some(Ok(Advice { hazard: Some(hazard), .. })) => {
+            format!("The current settings meet this goal, but {hazard}.")
+        }
         Some(Ok(_)) => "These settings meet the goal.".to_owned(),
         Some(Err(why)) => why,
         None => String::new(),

@@ -5,7 +5,8 @@ use std::fmt;
 use document::Problems;
 use document::text::capitalised;
 use explore::{
-    Extent, Figure, FigureGroup, Goals, Limit, Proposal, Settings, Tolerance, Tolerances, TradeOff, Tuning,
+    Extent, Figure, FigureGroup, Goals, Limit, Margin, Proposal, Settings, Tolerance, Tolerances, TradeOff,
+    Tuning,
 };
 use kernel::Span;
 use serde::{Deserialize, Serialize};
@@ -71,6 +72,15 @@ pub(crate) fn reason(problems: &Problems) -> String {
     sentences.join(" ")
 }
 
+fn margin_text(margin: Margin) -> String {
+    format!(
+        "{} {}, which covers a drift of {}",
+        Margin::TITLE,
+        Extent::Time(margin.time),
+        Extent::Ppm(margin.ppm)
+    )
+}
+
 /// The figures that apply, and their assumptions.
 #[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Sheet {
@@ -87,6 +97,7 @@ pub(crate) struct SheetRow {
     /// The value in words; `None` until the search has a first one.
     pub(crate) text: Option<String>,
     pub(crate) certainty: String,
+    pub(crate) caveat: Option<String>,
     /// The limit in microseconds, if one was found and it is a time.
     pub(crate) micros: Option<u64>,
     /// True if the time is longer than all that were examined.
@@ -101,6 +112,7 @@ impl Sheet {
             name: tolerance.figure.name().to_owned(),
             text: (tolerance.limit != Limit::Pending).then(|| tolerance.value_text()),
             certainty: tolerance.certainty().to_owned(),
+            caveat: tolerance.caveat(),
             micros: tolerance.time().map(Span::as_micros),
             is_endless: matches!(tolerance.limit, Limit::Beyond(Extent::Time(_)))
                 && tolerance.figure.group() != FigureGroup::Risk,
@@ -111,7 +123,13 @@ impl Sheet {
         Self {
             rows: rows.map(row).collect(),
             evidence: tolerances.evidence.text(),
-            notes: requests.into_iter().chain(tolerances.notes.clone()).collect(),
+            notes: tolerances
+                .margin
+                .map(|margin| margin_text(margin) + ".")
+                .into_iter()
+                .chain(requests)
+                .chain(tolerances.notes.clone())
+                .collect(),
         }
     }
 
@@ -126,6 +144,8 @@ pub(crate) struct Advice {
     /// Reason for which no settings meet the goal. Then the offers are for the nearest goals.
     pub(crate) conflict: Option<String>,
     pub(crate) offers: Vec<Offer>,
+    /// What is wrong with the current settings, if they meet the goal and are not offered.
+    pub(crate) hazard: Option<String>,
 }
 
 /// Proposed settings.
@@ -147,7 +167,8 @@ impl Advice {
     pub(super) fn of(tuning: &Tuning, settings: &Settings) -> Self {
         let offers = tuning.proposals.iter().chain(&tuning.nearest);
         let offers = offers.map(|proposal| Offer::of(proposal, &tuning.before, settings)).collect();
-        Self { conflict: tuning.conflict.clone(), offers }
+        let hazard = tuning.before.hazard().filter(|_| tuning.proposals.is_empty());
+        Self { conflict: tuning.conflict.clone(), offers, hazard }
     }
 }
 
@@ -163,7 +184,10 @@ impl Offer {
             (!certainty.is_empty()).then(|| format!("{verb} {label}: {after} ({certainty}; {was} {before})."))
         };
         let figures = proposal.goals.survive.iter().map(|(figure, _)| *figure).chain([Figure::TakeoverCrash]);
-        let hazard = proposal.tolerances.hazard().map(|hazard| format!("But {hazard}."));
+        let margins = proposal.tolerances.margin.zip(before.margin);
+        let margin =
+            margins.map(|(new, old)| format!("{} ({was} {}).", margin_text(new), Extent::Time(old.time)));
+        let hazard = proposal.hazard(before).map(|hazard| format!("But {hazard}."));
         // The options of `fencepost` are of no use in a product.
         let of_product = proposal.snippets.iter().filter(|snippet| snippet.format != "set");
         let snippets = of_product
@@ -175,7 +199,7 @@ impl Offer {
                 .map(|(setting, value)| format!("{} {}", setting.name, setting.text(*value)))
                 .collect::<Vec<_>>()
                 .join(", "),
-            effect: figures.filter_map(effect).chain(hazard).collect::<Vec<_>>().join(" "),
+            effect: figures.filter_map(effect).chain(margin).chain(hazard).collect::<Vec<_>>().join(" "),
             values: proposal.values.iter().map(|value| value.as_micros()).collect(),
             snippets,
         }
