@@ -681,6 +681,8 @@ export interface ClaimScope {
   starts_us: number[] | null;
   /** Length of the runs, if they end before they have settled. */
   duration_us: number | null;
+  /** True if the seed, the starts of the workers and the lengths of their jobs stay as in the document. */
+  keeps_workers: boolean;
 }
 
 /** A time in a data sheet. */
