@@ -2,11 +2,12 @@
 
 use document::limits::DURATION_MAX;
 use document::model::{Availability, Data, Lock, MessageQueue};
-use document::text::{capitalised, count, possessive, rounded_length};
+use document::text::{capitalised, count, rounded_length};
 use kernel::{ProcessId, SimTime, Span};
 
 use super::availability::{Idle, unblocked};
 use super::{Assessment, Assessor, assumed_text};
+use crate::events::Phrase;
 use crate::events::phrases::{effect_words, instant, lock_name, plural};
 use crate::facts::{Block, DeadlineBy, Ending, IncidentKind, Loss};
 use crate::verdict::{Activity, Hold, LostBy, UnfinishedJob, unfinished_jobs};
@@ -111,12 +112,12 @@ impl<'a> Assessor<'a> {
         Some(format!("{lead}{how}.{more}"))
     }
 
-    pub(super) fn first_loss(&self) -> Option<(String, String)> {
+    pub(super) fn first_loss(&self) -> Option<(Phrase, String)> {
         self.loss_of(self.losses().min_by_key(|hold| hold.lost.map(|(at, _)| at))?)
     }
 
     /// Returns the first part of a sentence about the loss of a hold, and its continuation with the reason.
-    pub(crate) fn loss_of(&self, hold: &Hold<'_>) -> Option<(String, String)> {
+    pub(crate) fn loss_of(&self, hold: &Hold<'_>) -> Option<(Phrase, String)> {
         let (at, by) = hold.lost?;
         let (name, lock) = (self.name(hold.belief.worker), lock_name(self.scenario, &hold.belief.lock));
         let (verb, at, how) = match by {
@@ -151,7 +152,7 @@ impl<'a> Assessor<'a> {
             Some(start) => format!("{:.8} ({})", start.time_of_day(at), instant(at)),
             None => instant(at),
         };
-        Some((format!("{name} {verb} {lock} at {at}"), how))
+        Some((Phrase::by(name, format!("{verb} {lock} at {at}")), how))
     }
 
     /// Returns true if a holder was paused at an instant, and the sentence about the data has no reason to say so.
@@ -243,19 +244,19 @@ impl<'a> Assessor<'a> {
     }
 
     /// Gives the [reason](Self::reason) for the longest time without work.
-    pub(crate) fn longest_obstacle(&self) -> Option<String> {
+    pub(crate) fn longest_obstacle(&self) -> Option<Phrase> {
         self.reason(self.longest()?)
     }
 
     /// Describes the holders that were blocked. Without any, describes the grant that kept the workers out, if that
     /// exceeds the goal for a takeover.
-    fn reason(&self, idle: &Idle<'a>) -> Option<String> {
+    fn reason(&self, idle: &Idle<'a>) -> Option<Phrase> {
         let obstacle = || self.obstacle(idle).filter(|_| idle.length() > self.scenario.takeover_goal());
         self.blocked_text(&self.blocked(idle)).or_else(obstacle)
     }
 
     /// Describes the grant that kept the workers out for most of an idle period.
-    fn obstacle(&self, idle: &Idle<'_>) -> Option<String> {
+    fn obstacle(&self, idle: &Idle<'_>) -> Option<Phrase> {
         let facts = self.activity.facts;
         let middle = idle.middle();
         let lease = &facts.leases[facts.newest_lease(idle.lock, middle)?];
@@ -284,22 +285,22 @@ impl<'a> Assessor<'a> {
             Some(_) | None => "has no expiry".to_owned(),
         };
         let lock = match lease.beliefs.last().map(|last| facts.beliefs[*last].ended) {
-            None => format!("{} lock, of which {name} never learned,", possessive(name)),
+            None => Phrase::of(name, format!("lock, of which {name} never learned,")),
             _ if self.crash_of(lease.worker, lease.granted, middle).is_some() => {
-                format!("the lock of the crashed {name}")
+                Phrase::words(format!("the lock of the crashed {name}"))
             }
             Some(Some((at, Loss::Released))) if at <= middle => {
-                format!("the lock that {name} tried to release")
+                Phrase::words(format!("the lock that {name} tried to release"))
             }
-            Some(Some((at, _))) if at <= middle => format!("the lock that {name} gave up"),
+            Some(Some((at, _))) if at <= middle => Phrase::words(format!("the lock that {name} gave up")),
             _ if absent.is_some_and(|absent| absent.is_gone_at(middle)) => {
-                format!("the lock that {name} did not release")
+                Phrase::words(format!("the lock that {name} did not release"))
             }
             _ if absent.is_some_and(|absent| absent.is_inactive_at(middle)) => {
-                format!("the lock of the paused {name}")
+                Phrase::words(format!("the lock of the paused {name}"))
             }
-            _ => format!("{} lock", possessive(name)),
+            _ => Phrase::of(name, "lock"),
         };
-        Some(format!("{lock} {lasts}"))
+        Some(lock.then(" ").then(&lasts))
     }
 }

@@ -4,6 +4,7 @@ use document::text::join_words;
 
 use super::Assessor;
 use super::availability::Idle;
+use crate::events::Phrase;
 use crate::events::phrases::lock_name;
 use crate::verdict::{Awaited, Wait, waits};
 
@@ -54,7 +55,7 @@ impl<'a> Assessor<'a> {
     }
 
     /// Names the workers of a deadlock, or says what the first holder waits for.
-    pub(super) fn blocked_text(&self, blocked: &Blocked<'_>) -> Option<String> {
+    pub(super) fn blocked_text(&self, blocked: &Blocked<'_>) -> Option<Phrase> {
         let (lock, wait) = blocked.chain.first()?;
         let (name, lock) = (self.name(wait.worker), lock_name(self.scenario, lock));
         Some(match (blocked.cycle, wait.awaited) {
@@ -63,13 +64,14 @@ impl<'a> Assessor<'a> {
                     blocked.chain[first..].iter().map(|(_, wait)| wait.worker).collect();
                 kernel::order::by_key(&mut workers, |worker| *worker);
                 let names: Vec<_> = workers.into_iter().map(|worker| self.name(worker).to_owned()).collect();
-                format!("{} wait for each other's locks, a deadlock", join_words(&names, "and"))
+                Phrase::by(&join_words(&names, "and"), "wait for each other's locks, a deadlock")
             }
-            (None, Awaited::Lock(next)) => {
-                format!("{name} keeps {lock} while it waits for {}", lock_name(self.scenario, next))
-            }
+            (None, Awaited::Lock(next)) => Phrase::by(
+                name,
+                format!("keeps {lock} while it waits for {}", lock_name(self.scenario, next)),
+            ),
             (None, Awaited::Store(store)) => {
-                format!("{name} keeps {lock} while it waits for {}", self.name(store))
+                Phrase::by(name, format!("keeps {lock} while it waits for {}", self.name(store)))
             }
         })
     }

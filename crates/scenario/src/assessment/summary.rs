@@ -91,7 +91,7 @@ impl Assessor<'_> {
     fn availability_lead(&self, availability: Availability) -> Option<String> {
         match availability {
             Availability::Ok => None,
-            Availability::Lost => self.first_loss().map(|(lead, _)| lead),
+            Availability::Lost => self.first_loss().map(|(lead, _)| lead.to_string()),
             Availability::Stuck => self.longest().map(|idle| {
                 let deadlock = if self.blocked(idle).is_deadlock() { ": a deadlock" } else { "" };
                 self.idle_lead(idle) + deadlock

@@ -9,6 +9,7 @@ mod messages;
 mod missed_faults;
 pub(crate) mod phrases;
 mod sent_writes;
+mod sentence;
 mod stores;
 mod write_groups;
 
@@ -21,6 +22,7 @@ use document::model::{EventKind, Scenario};
 pub(crate) use headline::explained;
 pub use headline::{headline, stopped_headline};
 pub use missed_faults::missed;
+pub(crate) use sentence::Phrase;
 
 /// Rating of an event or a verdict.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]

@@ -52,7 +52,7 @@ fn setting(cause: &Candidate) -> Option<(Group, String)> {
         Removal::Worker(..) => Group::Workers,
         Removal::Store(..) => Group::Stores,
     };
-    Some((group, cause.clause.text.clone()))
+    Some((group, cause.clause.text.to_string()))
 }
 
 impl Explainer<'_> {

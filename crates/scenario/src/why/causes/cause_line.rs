@@ -5,7 +5,8 @@ use document::text::{join_words, possessive};
 use kernel::ProcessId;
 
 use super::outcome::Outcome;
-use super::{Candidate, Explainer, Removal};
+use super::{Candidate, Explainer, Removal, sentence};
+use crate::events::Phrase;
 use crate::events::phrases::fault_target;
 use crate::facts::{Block, Ending, FaultTarget, Write};
 use crate::terms::Check;
@@ -45,37 +46,37 @@ impl Explainer<'_> {
             }
             (_, None) => [self.loss(causes, setting(false)).or_else(first_cause), self.handover()],
         };
-        self.sentence(parts.into_iter().flatten().collect::<Vec<_>>().join(", and "))
+        sentence(parts.into_iter().flatten(), ", and ")
     }
 
     /// Says how the subject lost its lock: during a fault, or else with a `setting`.
-    fn loss(&self, causes: &[Candidate], setting: Option<String>) -> Option<String> {
+    fn loss(&self, causes: &[Candidate], setting: Option<Phrase>) -> Option<Phrase> {
         let name = self.name(self.subject.worker?);
         let (owner, next) = (possessive(name), self.next_lease());
         let Some(lease) = self.subject.lease else {
-            return Some(format!("{name} held the lock without a grant"));
+            return Some(Phrase::by(name, "held the lock without a grant"));
         };
         let (at, what) = match (self.subject.lost(), self.subject.ended()) {
             (Some((at, LostBy::Holder(_))), _) if self.subject.write.is_none() => {
-                (at, format!("{name} gave up"))
+                (at, Phrase::by(name, "gave up"))
             }
             (_, ended)
                 if let Some(next) = next.filter(|next| {
                     next.granted <= self.subject.at && ended.is_none_or(|(at, _)| next.granted < at)
                 }) =>
             {
-                (next.granted, format!("{} got the lock too", self.name(next.worker)))
+                (next.granted, Phrase::by(self.name(next.worker), "got the lock too"))
             }
             (_, None) => return setting,
             (_, Some((at, ending))) => match ending {
-                Ending::Expired => (at, self.expiry(&owner)),
-                Ending::Replaced => (at, format!("{owner} lease was taken over")),
-                Ending::Disconnected => (at, format!("{owner} connection was closed")),
-                Ending::HostFailed => (at, format!("the health check ended {owner} session")),
-                Ending::Forgotten => (at, format!("the lock service lost {owner} grant")),
-                Ending::Deleted(_) => (at, format!("{owner} lock was deleted")),
+                Ending::Expired => (at, self.expiry(name)),
+                Ending::Replaced => (at, Phrase::of(name, "lease was taken over")),
+                Ending::Disconnected => (at, Phrase::of(name, "connection was closed")),
+                Ending::HostFailed => (at, Phrase::words(format!("the health check ended {owner} session"))),
+                Ending::Forgotten => (at, Phrase::words(format!("the lock service lost {owner} grant"))),
+                Ending::Deleted(_) => (at, Phrase::of(name, "lock was deleted")),
                 Ending::Released if self.subject.write.is_none() => return setting,
-                Ending::Released => (at, format!("{name} had released the lock")),
+                Ending::Released => (at, Phrase::by(name, "had released the lock")),
             },
         };
         let is_forgotten = matches!(lease.ended, Some((_, Ending::Forgotten)));
@@ -97,7 +98,7 @@ impl Explainer<'_> {
                     }
                     _ => self.noun(block, lease.worker),
                 };
-                format!("{what} {} {noun}", if is_during { "during" } else { "after" })
+                what.then(if is_during { " during " } else { " after " }).then(&noun)
             }
             None => setting.unwrap_or(what),
         })
@@ -117,58 +118,64 @@ impl Explainer<'_> {
     }
 
     /// Says that the subject had the lock throughout a fault.
-    fn survival(&self, causes: &[Candidate]) -> Option<String> {
+    fn survival(&self, causes: &[Candidate]) -> Option<Phrase> {
         let (hold, lease) = (self.subject.hold.filter(|hold| hold.lost.is_none())?, self.subject.lease?);
         let until =
             lease.ended.map_or(self.activity.end, |(at, _)| at).min(hold.until.unwrap_or(self.activity.end));
         let is_outlasted =
             |block: &&Block| lease.granted <= block.from && block.until.is_some_and(|end| end <= until);
         let block = causes.iter().filter_map(|cause| self.block_of(cause)).find(is_outlasted)?;
-        Some(format!("{} kept the lock through {}", self.name(lease.worker), self.noun(block, lease.worker)))
+        Some(Phrase::by(
+            self.name(lease.worker),
+            format!("kept the lock through {}", self.noun(block, lease.worker)),
+        ))
     }
 
-    fn handover(&self) -> Option<String> {
+    fn handover(&self) -> Option<Phrase> {
         let (own, next) = (self.subject.lease?, self.next_lease()?);
         let name = self.name(next.worker);
         match own.ended {
             _ if own.worker == next.worker => None,
-            Some((at, Ending::Released)) if at <= next.granted => {
-                Some(format!("{name} got the lock after {} had released it", self.name(own.worker)))
-            }
+            Some((at, Ending::Released)) if at <= next.granted => Some(Phrase::by(
+                name,
+                format!("got the lock after {} had released it", self.name(own.worker)),
+            )),
             Some((at, ending)) if at <= next.granted && ending != Ending::Replaced => {
-                Some(format!("{name} took over"))
+                Some(Phrase::by(name, "took over"))
             }
             _ => None,
         }
     }
 
     /// Says why a store accepted or rejected a stale write, if no setting is the reason.
-    fn decision(&self, write: &Write) -> String {
+    fn decision(&self, write: &Write) -> Phrase {
         let (store, check) = (self.name(write.store), Check::of(write.store, self.topology));
         let newer = self.successor().and_then(|next| Some((self.name(next.worker), next.token?)));
         match (write.accepted, write.token, write.fence) {
-            (true, Some(_), _) if check == Check::Nothing => format!("{store} does not check fencing tokens"),
+            (true, Some(_), _) if check == Check::Nothing => {
+                Phrase::by(store, "does not check fencing tokens")
+            }
             (true, ..) if let Some(reason) = self.acceptance(write) => reason,
             (true, Some(own), Some(_))
                 if let Some((name, token)) = newer.filter(|(_, token)| *token <= own) =>
             {
                 if token == own {
-                    format!("{name} got the same token")
+                    Phrase::by(name, "got the same token")
                 } else {
-                    format!("{name} got a lower token")
+                    Phrase::by(name, "got a lower token")
                 }
             }
             (true, Some(own), Some(fence)) if own >= fence => {
-                format!("token {own} was not below the fence {fence}")
+                Phrase::words(format!("token {own} was not below the fence {fence}"))
             }
-            (true, ..) => format!("{store} did not stop the write"),
+            (true, ..) => Phrase::by(store, "did not stop the write"),
             (false, Some(own), Some(fence)) if own < fence => {
-                format!("{store} had already seen a higher token")
+                Phrase::by(store, "had already seen a higher token")
             }
             (false, ..) if matches!(check, Check::Etag | Check::Version) => {
-                format!("the {} had changed", check.noun())
+                Phrase::words(format!("the {} had changed", check.noun()))
             }
-            (false, ..) => write.reason.clone(),
+            (false, ..) => Phrase::words(write.reason.clone()),
         }
     }
 }

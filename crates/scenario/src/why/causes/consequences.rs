@@ -8,6 +8,7 @@ use stores::Kind;
 use super::outcome::Outcome;
 use super::{Candidate, Clause, Explainer, Removal};
 use crate::assessment::Assessor;
+use crate::events::Phrase;
 use crate::events::phrases::{effect_words, instant, lock_name, plural};
 use crate::facts::{Ending, Incident, IncidentKind, Lease, Loss, Write, WriteKind};
 use crate::verdict::{Activity, Awaited, LostBy, Wait};
@@ -40,7 +41,7 @@ impl Explainer<'_> {
                 .zip(subject.write)
                 .map_or(self.is_late_work(), |(one, other)| one.worker != other.worker)
         {
-            all.push(Clause { at: SimTime::ZERO, text: "no lock keeps the workers apart".to_owned() });
+            all.push(Clause { at: SimTime::ZERO, text: Phrase::words("no lock keeps the workers apart") });
         }
         match (self.outcome, subject.write) {
             (Outcome::Abandoned(store), _) => all.extend(self.ends_of_workers(store)),
@@ -68,16 +69,19 @@ impl Explainer<'_> {
                 }
                 all.extend(last(match subject.original {
                     _ if !write.accepted => {
-                        format!("{} write at {at} was rejected: {}", possessive(name), write.reason)
+                        Phrase::of(name, format!("write at {at} was rejected: {}", write.reason))
                     }
-                    _ if write.unlocked => {
-                        format!("{name} wrote at {at} without the lock, while another worker held it")
-                    }
+                    _ if write.unlocked => Phrase::by(
+                        name,
+                        format!("wrote at {at} without the lock, while another worker held it"),
+                    ),
                     Some(first) => self.repetition(first, write),
-                    None => format!(
-                        "{} write at {at} repeated earlier {}",
-                        possessive(name),
-                        effect_words(self.scenario, self.topology, write.store).many
+                    None => Phrase::of(
+                        name,
+                        format!(
+                            "write at {at} repeated earlier {}",
+                            effect_words(self.scenario, self.topology, write.store).many
+                        ),
                     ),
                 }));
             }
@@ -107,7 +111,10 @@ impl Explainer<'_> {
             let at = self.subject.hold?.belief.from;
             return Some(Clause {
                 at,
-                text: format!("{name} assumed at {} that it held the lock, without a grant", instant(at)),
+                text: Phrase::by(
+                    name,
+                    format!("assumed at {} that it held the lock, without a grant", instant(at)),
+                ),
             });
         };
         let (mut at, ending) = self.subject.ended()?;
@@ -127,41 +134,41 @@ impl Explainer<'_> {
                     // A deposed leader still renews it.
                     Some(last) => {
                         let [new, old] = [lease.ended_by, last.server].map(|server| self.name(server));
-                        format!("{owner} lease expired on {} successor {new}", possessive(old))
+                        Phrase::of(name, format!("lease expired on {} successor {new}", possessive(old)))
                     }
-                    None => self.expiry(&owner),
+                    None => self.expiry(name),
                 }
             }
             Ending::Released if self.outcome == Outcome::Lost => return None,
-            Ending::Released => format!("{name} released the lock"),
+            Ending::Released => Phrase::by(name, "released the lock"),
             Ending::Replaced => {
-                format!("{} took over", self.name(next.filter(|next| next.worker != lease.worker)?.worker))
+                Phrase::by(self.name(next.filter(|next| next.worker != lease.worker)?.worker), "took over")
             }
             Ending::Disconnected if causes.iter().any(disconnects) => return None,
-            Ending::Disconnected => format!("{owner} connection was closed"),
-            Ending::HostFailed => format!("the health check ended {owner} session"),
+            Ending::Disconnected => Phrase::of(name, "connection was closed"),
+            Ending::HostFailed => Phrase::words(format!("the health check ended {owner} session")),
             // The forced unlock has its own clause.
             Ending::Deleted(ProcessId::NONE) => return None,
-            Ending::Deleted(by) => format!("{} deleted {owner} lock", self.name(by)),
-            Ending::Forgotten => format!("the lock service lost {owner} grant"),
+            Ending::Deleted(by) => Phrase::by(self.name(by), format!("deleted {owner} lock")),
+            Ending::Forgotten => Phrase::words(format!("the lock service lost {owner} grant")),
         };
         // The sentence about a lost lock has the time.
         let mut text =
-            if self.outcome == Outcome::Lost { text } else { format!("{text} at {}", instant(at)) };
+            if self.outcome == Outcome::Lost { text } else { text.then(" at ").then(&instant(at)) };
         if ending == Ending::Replaced
             && !self.was_stopped()
             && lease.deadlines.last().is_some_and(|deadline| deadline.until > at)
         {
-            text = format!("{text}, while {owner} lease was valid");
+            text = text.then(&format!(", while {owner} lease was valid"));
         }
         Some(Clause { at, text })
     }
 
     /// Says that a lease ran out, in the words of the lock service.
-    pub(super) fn expiry(&self, owner: &str) -> String {
+    pub(super) fn expiry(&self, name: &str) -> Phrase {
         match self.scenario.lock {
-            Lock::MessageQueue(_) => format!("{owner} delivery timed out"),
-            _ => format!("{owner} lease expired"),
+            Lock::MessageQueue(_) => Phrase::of(name, "delivery timed out"),
+            _ => Phrase::of(name, "lease expired"),
         }
     }
 
@@ -185,7 +192,7 @@ impl Explainer<'_> {
         };
         Some(Clause {
             at,
-            text: format!("{} released the lock at {}{early}", self.name(first.worker), instant(at)),
+            text: Phrase::by(self.name(first.worker), format!("released the lock at {}{early}", instant(at))),
         })
     }
 
@@ -201,10 +208,13 @@ impl Explainer<'_> {
         let (name, lock) = (self.name(next.worker), lock_name(self.scenario, &next.lock));
         Some(Clause {
             at: next.granted,
-            text: format!(
-                "{name} {} {lock} at {}{how}",
-                if matches!(self.scenario.lock, Lock::MessageQueue(_)) { "received" } else { "acquired" },
-                instant(next.granted)
+            text: Phrase::by(
+                name,
+                format!(
+                    "{} {lock} at {}{how}",
+                    if matches!(self.scenario.lock, Lock::MessageQueue(_)) { "received" } else { "acquired" },
+                    instant(next.granted)
+                ),
             ),
         })
     }
@@ -214,7 +224,7 @@ impl Explainer<'_> {
     }
 
     /// Says why a store accepted a stale write, unless a fault or a setting is the reason.
-    pub(super) fn acceptance(&self, write: &Write) -> Option<String> {
+    pub(super) fn acceptance(&self, write: &Write) -> Option<Phrase> {
         let store = self.name(write.store);
         let newer = self.successor().and_then(|next| next.token);
         let has_seen = |token| {
@@ -223,9 +233,9 @@ impl Explainer<'_> {
         };
         match newer.filter(|_| write.fence.is_some() && write.token.is_some()) {
             _ if !write.accepted => None,
-            _ if self.checks_nothing(write.store) => Some(format!("{store} accepts every write")),
+            _ if self.checks_nothing(write.store) => Some(Phrase::by(store, "accepts every write")),
             Some(token) if Some(token) > write.token && !has_seen(token) => {
-                Some(format!("{store} had not seen token {token} yet"))
+                Some(Phrase::by(store, format!("had not seen token {token} yet")))
             }
             _ => None,
         }
@@ -263,12 +273,12 @@ impl Explainer<'_> {
         };
         Some(Clause {
             at: claim.at,
-            text: format!("{} {what} at {}", self.name(claim.worker), instant(claim.at)),
+            text: Phrase::by(self.name(claim.worker), format!("{what} at {}", instant(claim.at))),
         })
     }
 
     /// Says how a write was repeated.
-    pub(super) fn repetition(&self, first: &Write, second: &Write) -> String {
+    pub(super) fn repetition(&self, first: &Write, second: &Write) -> Phrase {
         let [before, name, store] =
             [first.worker, second.worker, second.store].map(|process| self.name(process));
         let item = effect_words(self.scenario, self.topology, second.store).item;
@@ -282,17 +292,23 @@ impl Explainer<'_> {
             end.process == first.worker && end.what.ends_pass() && (earlier..=later).contains(&end.at)
         };
         if first.worker != second.worker {
-            format!("{name} wrote {item} at {}, which {before} had already written", instant(second.at))
+            Phrase::by(
+                name,
+                format!("wrote {item} at {}, which {before} had already written", instant(second.at)),
+            )
         } else if earlier == later {
-            format!("{store} received {} {item} twice", possessive(name))
+            Phrase::by(store, format!("received {} {item} twice", possessive(name)))
         } else if self.facts.incidents.iter().any(restarts) {
-            format!("{name} wrote {item} at {sent}, restarted, and wrote it again at {again}")
+            Phrase::by(name, format!("wrote {item} at {sent}, restarted, and wrote it again at {again}"))
         } else if first.under == second.under {
-            format!(
-                "{name} sent {item} at {sent}, got no answer from {store} in time, and sent it again at {again}"
+            Phrase::by(
+                name,
+                format!(
+                    "sent {item} at {sent}, got no answer from {store} in time, and sent it again at {again}"
+                ),
             )
         } else {
-            format!("{name} wrote {item} at {sent}, and again at {again}")
+            Phrase::by(name, format!("wrote {item} at {sent}, and again at {again}"))
         }
     }
 
@@ -303,17 +319,20 @@ impl Explainer<'_> {
         let worker = self.scenario.worker.iter().find(|worker| worker.name == name)?;
         let renew = worker.renew.clone().unwrap_or_default();
         let text = match loss {
-            Loss::LeaseGone => format!("{name} concluded from an answer that its lease was gone"),
+            Loss::LeaseGone => Phrase::by(name, "concluded from an answer that its lease was gone"),
             _ if self.outcome == Outcome::FailedAttempts => {
-                format!("{name} gave up at {}, before the end of its work", instant(at))
+                Phrase::by(name, format!("gave up at {}, before the end of its work", instant(at)))
             }
             // Each of these two settings has its own clause.
             Loss::StopTime
                 if renew.automatic != Some(false) && !matches!(renew.give_up, Some(GiveUp::After(_))) =>
             {
-                format!(
-                    "{name} went {} without a confirmed renewal",
-                    rounded_length(at.since(self.subject.renewed()))
+                Phrase::by(
+                    name,
+                    format!(
+                        "went {} without a confirmed renewal",
+                        rounded_length(at.since(self.subject.renewed()))
+                    ),
                 )
             }
             _ => return None,
@@ -323,11 +342,14 @@ impl Explainer<'_> {
 
     /// Says what kept a stuck lock taken, other than the length of its lease.
     pub(super) fn late_end(&self) -> Option<Clause> {
-        let ((at, ending), owner) = (self.subject.ended()?, possessive(self.name(self.subject.worker?)));
+        let ((at, ending), name) = (self.subject.ended()?, self.name(self.subject.worker?));
         if ending == Ending::Disconnected {
             return Some(Clause {
                 at,
-                text: format!("the connection with the lock stayed open until {}", instant(at)),
+                text: Phrase::words(format!(
+                    "the connection with the lock stayed open until {}",
+                    instant(at)
+                )),
             });
         }
         let delay = Some(self.scenario.lock.delay().0).filter(|delay| {
@@ -337,7 +359,10 @@ impl Explainer<'_> {
         let delay = rounded_length(delay);
         Some(Clause {
             at,
-            text: format!("{owner} {ended} at {}, and a lock-delay of {delay} followed", instant(at)),
+            text: Phrase::of(
+                name,
+                format!("{ended} at {}, and a lock-delay of {delay} followed", instant(at)),
+            ),
         })
     }
 
@@ -349,7 +374,8 @@ impl Explainer<'_> {
                 Awaited::Store(store) => self.name(store).to_owned(),
             };
             let (name, held) = (self.name(worker), lock_name(self.scenario, held));
-            let text = format!("{name} held {held} and waited for {awaited} from {} on", instant(from));
+            let text =
+                Phrase::by(name, format!("held {held} and waited for {awaited} from {} on", instant(from)));
             (worker, Clause { at: from, text })
         };
         self.assessor.longest_blocked().chain.into_iter().take(WORKERS_MAX).map(clause).collect()
@@ -377,13 +403,13 @@ impl Explainer<'_> {
                 return None;
             }
             IncidentKind::Stopped { why } if why == IncidentKind::SKIPPED => {
-                format!("{name} found the lock taken at {at} and does not wait")
+                Phrase::by(name, format!("found the lock taken at {at} and does not wait"))
             }
             IncidentKind::Stopped { .. } if lacked_token => {
-                format!("{name} stopped at {at}: it had no token for the fence")
+                Phrase::by(name, format!("stopped at {at}: it had no token for the fence"))
             }
-            IncidentKind::Stopped { why } => format!("{name} stopped at {at}: {why}"),
-            _ => format!("{name} finished its program at {at}"),
+            IncidentKind::Stopped { why } => Phrase::by(name, format!("stopped at {at}: {why}")),
+            _ => Phrase::by(name, format!("finished its program at {at}")),
         };
         Some(Clause { at: end.at, text })
     }
@@ -401,19 +427,19 @@ impl Explainer<'_> {
             } else if waits {
                 ends.push(Clause {
                     at,
-                    text: format!("{name} waits for the lock, which is not released before the end"),
+                    text: Phrase::by(name, "waits for the lock, which is not released before the end"),
                 });
             } else if job.needs_queued_row {
                 ends.push(Clause {
                     at,
-                    text: format!("{name} waits for the row, which no process re-queues"),
+                    text: Phrase::by(name, "waits for the row, which no process re-queues"),
                 });
             }
         }
         if ends.len() > WORKERS_MAX {
             let more = plural((ends.len() - WORKERS_MAX) as u64, "more worker", "more workers");
             ends.truncate(WORKERS_MAX);
-            ends.push(Clause { at, text: format!("{more} cannot continue either") });
+            ends.push(Clause { at, text: Phrase::words(more).then(" cannot continue either") });
         }
         ends
     }

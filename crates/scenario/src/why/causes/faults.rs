@@ -1,11 +1,12 @@
 //! Faults and wrong clocks as candidates for causes.
 
 use document::model::FaultKind;
-use document::text::{drift, possessive};
+use document::text::drift;
 use kernel::{ProcessId, RecordId, SimTime, Span};
 
 use super::outcome::Outcome;
 use super::{Candidate, Clause, Explainer, Removal};
+use crate::events::Phrase;
 use crate::events::phrases::{fault_target, instant, length};
 use crate::facts::{Block, Ending, FaultTarget, IncidentKind};
 use crate::topology::Group;
@@ -27,9 +28,9 @@ impl Explainer<'_> {
         };
         for clock in &self.facts.wrong_clocks {
             let index = usize::from(clock.host.0);
-            let host = possessive(&self.topology.hosts[index]);
+            let host = &self.topology.hosts[index];
             if clock.drift_ppm != 0 {
-                let text = format!("{host} clocks ran {}", drift(clock.drift_ppm));
+                let text = Phrase::of(host, format!("clocks ran {}", drift(clock.drift_ppm)));
                 add(SimTime::ZERO, text, Removal::Drift(index), clock.record);
             }
             if clock.offset != 0 {
@@ -37,7 +38,7 @@ impl Explainer<'_> {
                 let by = length(Span::from_micros(clock.offset.unsigned_abs()));
                 add(
                     SimTime::ZERO,
-                    format!("{host} wall clock was {by} {way}"),
+                    Phrase::of(host, format!("wall clock was {by} {way}")),
                     Removal::Offset(index),
                     clock.record,
                 );
@@ -55,19 +56,31 @@ impl Explainer<'_> {
     }
 
     /// Describes a fault that hit the processes named `target`.
-    pub(super) fn fault_text(&self, block: &Block, target: &str) -> String {
+    pub(super) fn fault_text(&self, block: &Block, target: &str) -> Phrase {
         let fault = &self.topology.faults[usize::from(block.fault.0)];
-        let are_several = matches!(&block.target, FaultTarget::Processes(processes) if processes.len() > 1);
-        let past =
-            fault.kind.text().past.replace("{on} was", if are_several { "{on} were" } else { "{on} was" });
-        let what = fault.details.fill_for(&past, target);
+        let (past, fill) =
+            (fault.kind.text().past, |template: &str| fault.details.fill_for(template, target));
+        let (has_names, are_several) = match &block.target {
+            FaultTarget::Processes(processes) => (true, processes.len() > 1),
+            FaultTarget::Host(_) => (true, false),
+            FaultTarget::Links(_) | FaultTarget::NotFound => (false, false),
+        };
+        // The templates of faults that hit processes begin with a placeholder for them.
+        let what = match past.split_once(' ').filter(|_| has_names) {
+            Some(("{on}", rest)) => match rest.split_once(' ') {
+                Some(("was", state)) if are_several => Phrase::by(target, "were ").then(&fill(state)),
+                _ => Phrase::by(target, fill(rest)),
+            },
+            Some(("{on's}", rest)) => Phrase::of(target, fill(rest)),
+            _ => Phrase::words(fill(past)),
+        };
         let from = instant(block.from);
         let check = if self.follows_check(block) { ", after checking its lease" } else { "" };
-        match block.until {
-            _ if fault.kind.is_instant() => format!("{what} at {from}"),
-            Some(until) => format!("{what} from {from} to {}{check}", instant(until)),
-            None => format!("{what} from {from} on"),
-        }
+        what.then(&match block.until {
+            _ if fault.kind.is_instant() => format!(" at {from}"),
+            Some(until) => format!(" from {from} to {}{check}", instant(until)),
+            None => format!(" from {from} on"),
+        })
     }
 
     /// Returns true for a pause between a stale write and the check on which it relied.

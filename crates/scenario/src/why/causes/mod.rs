@@ -15,19 +15,19 @@ mod store_settings;
 mod worker_settings;
 
 use document::model::{Lock, Scenario, Store, Worker};
-use document::text::{capitalised, possessive};
 use kernel::{ProcessId, RecordId, SimTime};
 
 pub(crate) use self::account::{Account, account};
 use self::outcome::{Outcome, Subject};
 use crate::VerdictNumber;
 use crate::assessment::Assessor;
+use crate::events::Phrase;
 use crate::facts::Facts;
 use crate::run::Run;
 use crate::topology::Topology;
 use crate::verdict::Activity;
 
-/// Returns the final text for [`Headline::because`]. It names the faults and settings without which the
+/// Returns the final text for [`Headline::because`](crate::Headline::because). It names the faults and settings without which the
 /// first sentence of the headline would be false.
 ///
 /// Simulates the scenario without each of them. All these runs together take no more steps than one
@@ -86,7 +86,7 @@ fn with_explainer<T>(run: &Run, explain: impl FnOnce(&Explainer<'_>) -> T) -> Op
 struct Clause {
     /// Time of the event, or at which the setting took effect.
     at: SimTime,
-    text: String,
+    text: Phrase,
 }
 
 /// A fault, a wrong clock or a setting that may be a cause.
@@ -101,7 +101,7 @@ struct Candidate {
 }
 
 impl Candidate {
-    fn setting(at: SimTime, text: String, is_cause: bool, removal: Removal) -> Self {
+    fn setting(at: SimTime, text: Phrase, is_cause: bool, removal: Removal) -> Self {
         Self { clause: Clause { at, text }, removal, is_cause, record: RecordId::NONE }
     }
 
@@ -195,32 +195,21 @@ impl<'a> Explainer<'a> {
         let mut clauses: Vec<_> =
             causes.chain(consequences.iter().map(|clause| (clause, false))).enumerate().collect();
         kernel::order::by_key(&mut clauses, |(place, (clause, _))| (clause.at, *place));
-        clauses.dedup_by_key(|(_, (clause, _))| clause.text.as_str());
+        clauses.dedup_by_key(|(_, (clause, _))| &clause.text);
 
         let name = self.subject.worker.map_or("", |worker| self.name(worker));
-        let (subject, owner) = (format!("{name} "), possessive(name));
-        let mut parts: Vec<String> = Vec::new();
         // "it" is clear only after a clause whose subject is the same worker.
         let mut follows_worker = false;
-        for (_, (Clause { text, .. }, is_fault)) in clauses {
-            parts.push(match (text.strip_prefix(&subject), text.strip_prefix(&owner)) {
-                (Some(rest), _) if follows_worker && !is_fault => format!("it {rest}"),
-                (_, Some(rest)) if follows_worker && !is_fault => format!("its{rest}"),
-                (_, _) => text.clone(),
-            });
-            follows_worker = text.starts_with(&subject);
-        }
-        self.sentence(parts.join("; "))
+        let parts = clauses.into_iter().map(|(_, (Clause { text, .. }, is_fault))| {
+            let part = if follows_worker && !is_fault { text.with_pronoun(name) } else { text.clone() };
+            follows_worker = text.is_by(name);
+            part
+        });
+        sentence(parts, "; ")
     }
+}
 
-    /// Turns clauses into a sentence. A name keeps its spelling at the beginning.
-    fn sentence(&self, text: String) -> String {
-        let first = text.split([' ', '\'', ',']).next().unwrap_or_default();
-        let is_article = text.starts_with("a network ") || text.starts_with("an operator ");
-        match self.topology.host(first).is_some() && !is_article {
-            _ if text.is_empty() => text,
-            true => text + ".",
-            false => capitalised(&text) + ".",
-        }
-    }
+/// Joins phrases to one sentence; empty without any.
+fn sentence(parts: impl Iterator<Item = Phrase>, separator: &str) -> String {
+    parts.reduce(|all, next| all.join(separator, &next)).map_or_else(String::new, |all| all.sentence())
 }

@@ -5,6 +5,7 @@ use document::risks::Sign;
 use kernel::{ProcessId, SimTime};
 
 use super::{Candidate, Explainer, Removal};
+use crate::events::Phrase;
 use crate::facts::{Ending, Lease, Loss};
 use crate::verdict::{LostBy, regressions, valid_rejections};
 
@@ -14,7 +15,12 @@ impl Explainer<'_> {
         for risk in self.scenario.lock_risks() {
             let cause = risk.cause.filter(|(sign, _)| *sign != Sign::Forgotten || self.may_have_forgotten());
             all.extend(cause.map(|(sign, text)| {
-                Candidate::setting(SimTime::ZERO, text, self.shows(sign, None), Removal::Lock(risk.reset))
+                Candidate::setting(
+                    SimTime::ZERO,
+                    Phrase::words(text),
+                    self.shows(sign, None),
+                    Removal::Lock(risk.reset),
+                )
             }));
         }
     }

@@ -1,12 +1,13 @@
 //! Selects the few steps that lead to the outcome. Each states a fact of the run, so it stays true whatever other
 //! runs show about the causes.
 
-use document::model::Shape;
+use document::model::{Lock, Shape};
 use document::text::{join_words, possessive};
 use kernel::{ProcessId, SimTime, Span};
 
 use super::outcome::{Outcome, Subject};
 use super::{Candidate, Clause, Explainer, Removal};
+use crate::events::Phrase;
 use crate::events::phrases::{effect_words, fault_target, instant, lock_name};
 use crate::facts::{Block, Ending, IncidentKind, Lease, LockWait, Loss, Write, WriteKind};
 use crate::focus::{Focus, FocusStep, StepSubject, hit_by};
@@ -48,7 +49,7 @@ struct Steps<'a> {
 
 impl Steps<'_> {
     fn add(&mut self, rank: Rank, Clause { at, text }: Clause, process: ProcessId, subject: StepSubject) {
-        self.all.push((rank, FocusStep::new(at, process, self.explainer.sentence(text), subject)));
+        self.all.push((rank, FocusStep::new(at, process, text.sentence(), subject)));
     }
 
     fn add_lease(&mut self, rank: Rank, clause: Clause, lease: &Lease) {
@@ -56,7 +57,7 @@ impl Steps<'_> {
         self.add(rank, clause, lease.worker, index.map_or(StepSubject::Process, StepSubject::Lease));
     }
 
-    fn add_write(&mut self, rank: Rank, text: String, write: &Write) {
+    fn add_write(&mut self, rank: Rank, text: Phrase, write: &Write) {
         let index = self.explainer.facts.writes.iter().position(|other| std::ptr::eq(other, write));
         let subject = index.map_or(StepSubject::Process, StepSubject::Write);
         self.add(rank, Clause { at: write.at, text }, write.worker, subject);
@@ -95,7 +96,7 @@ impl Steps<'_> {
                 let targets: Vec<_> = equal.iter().map(|block| fault_target(topology, block)).collect();
                 let mut text = explainer.fault_text(block, &targets[0]);
                 if targets.len() > 1 {
-                    text += &format!(", and the same happened to {}", join_words(&targets[1..], "and"));
+                    text = text.then(", and the same happened to ").then(&join_words(&targets[1..], "and"));
                 }
                 self.add(
                     rank,
@@ -111,7 +112,8 @@ impl Steps<'_> {
             facts.leader_terms.iter().find(|term| since < term.from && term.from <= explainer.subject.at)
         {
             let role = if topology.shape == Shape::PrimaryWithReplicas { "primary" } else { "leader" };
-            let text = format!("{} became {role} at {}", topology.name(term.process), instant(term.from));
+            let text =
+                Phrase::by(topology.name(term.process), format!("became {role} at {}", instant(term.from)));
             self.add(Rank::Filler, Clause { at: term.from, text }, term.process, StepSubject::Process);
         }
     }
@@ -129,8 +131,8 @@ impl Steps<'_> {
             return;
         };
         let (name, lock) = (own.name(lease.worker), lock_name(own.scenario, &lease.lock));
-        let verb = if lock.contains("message") { "received" } else { "acquired" };
-        let text = format!("{name} {verb} {lock} at {}", instant(lease.granted));
+        let verb = if matches!(own.scenario.lock, Lock::MessageQueue(_)) { "received" } else { "acquired" };
+        let text = Phrase::by(name, format!("{verb} {lock} at {}", instant(lease.granted)));
         let rank =
             if matches!(lease.ended, Some((_, Ending::Forgotten))) { Rank::Context } else { Rank::Filler };
         // First in the list, because a fault can begin at the same instant.
@@ -147,8 +149,8 @@ impl Steps<'_> {
         let near = Span::from_micros(subject.at.since(lease.granted).as_micros() / 25);
         match (ending, explainer.takeover(false).zip(next)) {
             (Some(ending), Some((takeover, _))) if takeover.at.since(ending.at) <= near => {
-                let text = format!("{}, and {}", ending.text, takeover.text);
-                self.add_lease(Rank::Cause, Clause { text, ..ending }, lease);
+                let text = ending.text.join(", and ", &takeover.text);
+                self.add_lease(Rank::Cause, Clause { at: ending.at, text }, lease);
             }
             (ending, takeover) => {
                 ending.into_iter().for_each(|ending| self.add_lease(Rank::Cause, ending, lease));
@@ -164,30 +166,30 @@ impl Steps<'_> {
         let (worker, name) = (hold.belief.worker, explainer.name(hold.belief.worker));
         let end = explainer.end_of_hold().unwrap_or(explainer.subject.at);
         if explainer.outcome == Outcome::ConcurrentWork {
-            let text = format!("{name} worked on until {}", instant(end));
+            let text = Phrase::by(name, format!("worked on until {}", instant(end)));
             self.add(Rank::Outcome, Clause { at: end, text }, worker, StepSubject::Process);
         }
         let given_up =
             matches!(hold.belief.ended, Some((_, why)) if ![Loss::Released, Loss::Crashed].contains(&why));
         match (hold.lost, explainer.assessor.loss_of(hold)) {
             (Some((at, LostBy::Holder(_))), Some((lead, how))) => {
-                self.add(Rank::Outcome, Clause { at, text: lead + &how }, worker, StepSubject::Process);
+                self.add(Rank::Outcome, Clause { at, text: lead.then(&how) }, worker, StepSubject::Process);
             }
             _ if explainer.outcome == Outcome::StaleReplayed => {
                 let (at, text) = (
                     explainer.subject.at,
-                    format!(
-                        "{} stale write had no effect: the store knew its idempotency key",
-                        possessive(name)
-                    ),
+                    Phrase::of(name, "stale write had no effect: the store knew its idempotency key"),
                 );
                 self.add(Rank::Outcome, Clause { at, text }, worker, StepSubject::Process);
             }
             (Some(_), _) if given_up && explainer.outcome != Outcome::ConcurrentWork => {
-                let text = format!(
-                    "{name} gave up {} at {}",
-                    lock_name(explainer.scenario, &hold.belief.lock),
-                    instant(end)
+                let text = Phrase::by(
+                    name,
+                    format!(
+                        "gave up {} at {}",
+                        lock_name(explainer.scenario, &hold.belief.lock),
+                        instant(end)
+                    ),
                 );
                 self.add(Rank::Outcome, Clause { at: end, text }, worker, StepSubject::Process);
             }
@@ -279,12 +281,15 @@ impl Steps<'_> {
         let mut requeues =
             facts.writes.iter().filter(|write| write.kind == WriteKind::Requeue && write.accepted);
         if let Some(write) = requeues.find(|write| (lost..=last).contains(&write.at) && is_own(write.store)) {
-            let text = format!("{} re-queued the job at {}", topology.name(write.worker), instant(write.at));
+            let text = Phrase::by(
+                topology.name(write.worker),
+                format!("re-queued the job at {}", instant(write.at)),
+            );
             self.add_write(Rank::Context, text, write);
         }
     }
 
-    fn wrote(&self, write: &Write) -> String {
+    fn wrote(&self, write: &Write) -> Phrase {
         let Explainer { scenario, topology, .. } = self.explainer;
         let what = match (write.kind, effect_words(scenario, topology, write.store).item) {
             (WriteKind::Item { item, .. }, noun) if noun != "item" => format!("wrote {noun} {}", item + 1),
@@ -295,25 +300,28 @@ impl Steps<'_> {
             (Some(token), Some(fence)) if token > fence => format!(", which raised the fence to {token}"),
             _ => String::new(),
         };
-        format!("{} {what} at {}{fence}", topology.name(write.worker), instant(write.at))
+        Phrase::by(topology.name(write.worker), format!("{what} at {}{fence}", instant(write.at)))
     }
 
-    fn stale(&self, write: &Write) -> String {
+    fn stale(&self, write: &Write) -> Phrase {
         let Explainer { facts, topology, subject, .. } = self.explainer;
         let since = subject.lost().map_or(write.sent, |(at, _)| at);
         let mut incidents = facts
             .incidents
             .iter()
             .filter(|one| one.process == write.worker && (since..=write.sent).contains(&one.at));
-        let resumed = if incidents.any(|one| one.what == IncidentKind::Woke) { " resumed and" } else { "" };
+        let resumed = if incidents.any(|one| one.what == IncidentKind::Woke) { "resumed and " } else { "" };
         let what = write.kind.noun("write");
         let [name, store] = [write.worker, write.store].map(|process| topology.name(process));
         let verb = if write.accepted { "accepted" } else { "rejected" };
         // A write that was delayed on its way was not stale when it was sent.
         if write.sent < since {
-            format!("{store} {verb} {} delayed {what} at {}", possessive(name), instant(write.at))
+            Phrase::by(store, format!("{verb} {} delayed {what} at {}", possessive(name), instant(write.at)))
         } else {
-            format!("{name}{resumed} sent a stale {what}, which {store} {verb} at {}", instant(write.at))
+            Phrase::by(
+                name,
+                format!("{resumed}sent a stale {what}, which {store} {verb} at {}", instant(write.at)),
+            )
         }
     }
 
@@ -344,8 +352,10 @@ impl Steps<'_> {
                 && wait.until.is_none_or(|until| until >= at)
         };
         if let Some(wait) = waits.iter().find(is_kept_out).filter(|_| !workers.is_empty()) {
-            let text =
-                format!("{} waited for the lock from {} on", explainer.name(wait.worker), instant(wait.from));
+            let text = Phrase::by(
+                explainer.name(wait.worker),
+                format!("waited for the lock from {} on", instant(wait.from)),
+            );
             self.add(Rank::Context, Clause { at: wait.from, text }, wait.worker, StepSubject::Process);
         }
         for worker in workers {

@@ -1,11 +1,12 @@
 //! Settings of stores and of the network as candidates for causes.
 
 use document::model::{Scenario, Store};
-use document::text::{possessive, rounded_length};
+use document::text::rounded_length;
 use document::{Chance, Dur};
 use kernel::{SimTime, Span};
 
 use super::{Candidate, Explainer, Removal, text_if};
+use crate::events::Phrase;
 use crate::events::phrases::instant;
 use crate::facts::EntryKind;
 
@@ -25,11 +26,11 @@ impl Explainer<'_> {
                     EntryKind::IdempotencyKey(_) => "idempotency key",
                 };
                 let key = if store.fence_ttl.is_some() { " (fence_ttl)" } else { "" };
-                (entry.at, format!("{} {what} expired at {}{key}", possessive(name), instant(entry.at)))
+                (entry.at, Phrase::of(name, format!("{what} expired at {}{key}", instant(entry.at))))
             });
-            let lifetime = store
-                .fence_ttl
-                .map(|ttl| (self.subject.at, format!("{name} has a fence_ttl of {}", rounded_length(ttl.0))));
+            let lifetime = store.fence_ttl.map(|ttl| {
+                (self.subject.at, Phrase::by(name, format!("has a fence_ttl of {}", rounded_length(ttl.0))))
+            });
             if let Some((at, text)) = expiry.or(lifetime) {
                 all.push(Candidate::setting(
                     at,
@@ -41,7 +42,7 @@ impl Explainer<'_> {
             let mut add = |text: Option<String>, is_suspect, reset: fn(&mut Store)| {
                 let at = if self.subject.write.is_some() { self.subject.at } else { SimTime::ZERO };
                 all.extend(text.map(|text| {
-                    Candidate::setting(at, format!("{name} {text}"), is_suspect, Removal::Store(index, reset))
+                    Candidate::setting(at, Phrase::by(name, text), is_suspect, Removal::Store(index, reset))
                 }));
             };
             for risk in store.risks() {
@@ -68,12 +69,11 @@ impl Explainer<'_> {
     /// Adds the properties of links. They are suspected if nothing else is.
     pub(super) fn network_settings(&self, all: &mut Vec<Candidate>) {
         let (network, is_suspect) = (&self.scenario.network, all.iter().all(|other| !other.is_cause));
-        let mut add =
-            |text: Option<String>, reset: fn(&mut Scenario)| {
-                all.extend(text.map(|text| {
-                    Candidate::setting(SimTime::ZERO, text, is_suspect, Removal::Scenario(reset))
-                }));
-            };
+        let mut add = |text: Option<String>, reset: fn(&mut Scenario)| {
+            all.extend(text.map(|text| {
+                Candidate::setting(SimTime::ZERO, Phrase::words(text), is_suspect, Removal::Scenario(reset))
+            }));
+        };
         let (links, never) = (|| network.link.iter(), Chance::default());
         let loses = links().filter_map(|link| link.loss).chain([network.loss]).any(|loss| loss != never);
         add(text_if(loses, "the network loses messages"), |Scenario { network, .. }| {

@@ -7,6 +7,7 @@ use kernel::{SimTime, Span};
 
 use super::outcome::Outcome;
 use super::{Candidate, Explainer, Removal, text_if};
+use crate::events::Phrase;
 use crate::events::phrases::instant;
 use crate::facts::{IncidentKind, Loss};
 use crate::verdict::LostBy;
@@ -35,7 +36,7 @@ impl Explainer<'_> {
         let writer = self.subject.write.map(|write| self.name(write.worker));
         let own = subject.map_or_else(Vec::new, |worker| self.settings_of(worker));
         for setting in &own {
-            let text = format!("{} {}", name.unwrap_or_default(), setting.text);
+            let text = Phrase::by(name.unwrap_or_default(), setting.text.clone());
             all.push(Candidate::setting(
                 setting.at,
                 text,
@@ -50,7 +51,7 @@ impl Explainer<'_> {
             for setting in self.settings_of(worker).into_iter().filter(is_new) {
                 all.push(Candidate::setting(
                     setting.at,
-                    format!("{} {}", worker.name, setting.text),
+                    Phrase::by(&worker.name, setting.text),
                     setting.is_suspect && Some(&*worker.name) == writer,
                     Removal::Worker(Some(index), setting.reset),
                 ));
