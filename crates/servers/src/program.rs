@@ -4,10 +4,15 @@ use std::ffi::OsString;
 use std::fs::{self, File};
 use std::path::{Path, PathBuf};
 use std::process::{ChildStderr, ChildStdin, ChildStdout, Command, ExitStatus, Stdio};
+use std::time::Duration;
 
 use anyhow::{Context as _, Result, bail, ensure};
 use nix::sys::signal::Signal;
 use process_wrap::std::{ChildWrapper, CommandWrap, ProcessGroup};
+
+/// Time between two signals to a program that does not stop, and the number of them before it is killed.
+const STOP_INTERVAL: Duration = Duration::from_millis(20);
+const STOP_ATTEMPTS: u32 = 250;
 
 /// A server or a client. Signals reach its children too, and it stops when the value is dropped.
 pub struct Program {
@@ -96,7 +101,7 @@ impl Program {
         self
     }
 
-    /// Sets the signal for [`Self::stop`]. The program must end soon after it.
+    /// Sets the signal for [`Self::stop`]. The program must accept it more than once.
     pub fn stopped_by(mut self, signal: Signal) -> Self {
         self.stop_signal = signal;
         self
@@ -189,11 +194,19 @@ impl Program {
         self.wait();
     }
 
-    /// Stops the program so that it leaves nothing outside its folder.
+    /// Stops the program so that it leaves nothing outside its folder. Kills it if it has not ended after 5 s.
     pub fn stop(&mut self) {
-        self.signal(self.stop_signal);
-        self.resume();
-        self.wait();
+        // A shell starts background jobs with SIGQUIT ignored, so a program misses it until it has its own handler.
+        let attempts = if self.stop_signal == Signal::SIGKILL { 0 } else { STOP_ATTEMPTS };
+        for _ in 0..attempts {
+            self.signal(self.stop_signal);
+            self.resume();
+            if self.child.as_mut().is_none_or(|child| !matches!(child.try_wait(), Ok(None))) {
+                break;
+            }
+            std::thread::sleep(STOP_INTERVAL);
+        }
+        self.kill();
     }
 
     /// Waits until the program has ended.
@@ -250,6 +263,30 @@ mod tests {
         program.pause();
         drop(program);
         assert_eq!(output.read_to_end(&mut Vec::new()).unwrap(), 0);
+    }
+
+    /// Stops a script that ignores its signal at first, and returns its further output.
+    fn stopped(script: &str) -> String {
+        let program = Program::new("shell", "sh", Path::new(".")).like_shell().stopped_by(Signal::SIGTERM);
+        let mut program =
+            program.args(["-c", &format!("trap '' TERM; exec 2>/dev/null; echo started; {script}")]);
+        let mut output = BufReader::new(program.start_with_pipes().unwrap().output);
+        output.read_line(&mut String::new()).unwrap();
+        program.stop();
+        std::io::read_to_string(output).unwrap()
+    }
+
+    #[test]
+    fn a_program_that_misses_its_signal_gets_it_again() {
+        assert_eq!(
+            stopped("sleep 0.3; trap 'trap \"\" TERM; echo orderly; exit' TERM; while :; do sleep 1; done"),
+            "orderly\n"
+        );
+    }
+
+    #[test]
+    fn a_program_that_ignores_its_signal_is_killed() {
+        assert_eq!(stopped("sleep 60; echo survived"), "");
     }
 
     #[test]
