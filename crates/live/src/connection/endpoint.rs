@@ -11,6 +11,8 @@ use super::tunnel::{self, Failure};
 use crate::machine::secrets::{self, decoded};
 
 const ENCODE: &str = "write special characters of a password as in a URL, such as %2F for /";
+/// File in the home folder with the certificates that libpq trusts by default.
+const ROOT_CERTIFICATE: &str = ".postgresql/root.crt";
 
 /// Returns the value of an environment variable.
 type Environment<'a> = &'a dyn Fn(&str) -> Option<String>;
@@ -151,9 +153,12 @@ fn postgres_tls(
         setting("channel_binding").as_deref() != Some("require"),
         "channel_binding=require is not supported; use sslmode=verify-full instead"
     );
-    let (mode, root) = (setting("sslmode"), setting("sslrootcert"));
+    let (mode, root) = (setting("sslmode"), setting("sslrootcert").filter(|root| !root.is_empty()));
     let is_system = root.as_deref() == Some("system");
-    let cacert = root.map(PathBuf::from).or_else(|| files.cacert.clone()).filter(|_| !is_system);
+    let usual =
+        || Some(PathBuf::from(environment("HOME")?).join(ROOT_CERTIFICATE)).filter(|file| file.exists());
+    let cacert =
+        root.map(PathBuf::from).or_else(|| files.cacert.clone()).or_else(usual).filter(|_| !is_system);
     let files =
         Files { cacert, cert: setting("sslcert").map(Into::into), key: setting("sslkey").map(Into::into) };
     address.parameters.push(("sslmode".to_owned(), "disable".to_owned()));
@@ -161,6 +166,11 @@ fn postgres_tls(
         "disable" => return Ok(None),
         "allow" | "prefer" => return Ok(Some(Tls::new(host, Check::Nothing, &files)?.optional())),
         "require" if files.cacert.is_none() && !is_system => Check::Nothing,
+        // With the issuers of the system and no check of the name, any public certificate would pass.
+        "verify-ca" if files.cacert.is_none() && !is_system => bail!(
+            "sslmode=verify-ca needs a root certificate, and ~/{ROOT_CERTIFICATE} does not exist; name one with \
+             sslrootcert or --cacert, or use sslmode=verify-full for the issuers of the system"
+        ),
         "require" | "verify-ca" if !is_system => Check::Issuer,
         "require" | "verify-ca" | "verify-full" => Check::IssuerAndName,
         _ => bail!("sslmode: expected disable, allow, prefer, require, verify-ca or verify-full"),
@@ -202,6 +212,24 @@ mod tests {
         assert_eq!(login("http://etcd", &[("ETCDCTL_USER", "me"), ("ETCDCTL_PASSWORD", "one")]), "me one");
         assert_eq!(login("http://you:t%40o@etcd", &[("ETCDCTL_USER", "me:one")]), "you t@o");
         assert_eq!(login("postgres://db/x?user=you&password=two", &[("PGPASSWORD", "one")]), "you two");
+    }
+
+    #[test]
+    fn verify_ca_needs_a_root_certificate() {
+        let home = tempfile::tempdir().unwrap();
+        let error = |settings: &str| {
+            let parsed =
+                parse(&format!("postgres://db/x?{settings}"), &[("HOME", home.path().to_str().unwrap())]);
+            parsed.err().map(|error| error.to_string())
+        };
+        assert!(error("sslmode=verify-ca").unwrap().contains("needs a root certificate"));
+        assert!(error("sslmode=verify-ca&sslrootcert=").unwrap().contains("needs a root certificate"));
+        assert_eq!((error("sslmode=require"), error("sslmode=verify-full")), (None, None));
+        std::fs::create_dir(home.path().join(".postgresql")).unwrap();
+        std::fs::write(home.path().join(ROOT_CERTIFICATE), "").unwrap();
+        for settings in ["sslmode=require", "sslmode=verify-ca", "sslmode=verify-full"] {
+            assert!(error(settings).unwrap().contains("root.crt has no certificate"), "{settings}");
+        }
     }
 
     #[test]

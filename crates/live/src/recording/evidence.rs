@@ -42,6 +42,7 @@ impl Evidence<'_> {
             reasons.extend(self.missed_faults());
             reasons.extend(self.unfinished_fault());
             reasons.extend(self.no_writes());
+            reasons.extend(self.context.works.keys().filter_map(|command| self.only_rejected(command)));
             reasons.extend(self.recorded.facts.writes.iter().find_map(|write| self.late_write(write)));
             if reasons.is_empty() {
                 reasons.extend(self.no_loss());
@@ -281,20 +282,46 @@ impl Evidence<'_> {
                  which the recording does not show."
             ));
         }
-        let lease = run
-            .facts
-            .leases
-            .iter()
-            .rfind(|lease| lease.worker == write.worker && lease.granted <= write.at)?;
-        lost_at(lease).filter(|lost| *lost < write.at)?;
+        let own = || run.facts.leases.iter().filter(|lease| lease.worker == write.worker);
+        // The record can show a grant only after the first write under it.
+        let lease = own().rfind(|lease| lease.granted <= write.at || Some(lease.grant) == write.under)?;
+        let (ended, how) = lease.ended?;
+        // The report of a write can be read after the release that followed it.
+        let delay = if how == Ending::Released { LATE_MAX } else { 0 };
+        if write.at.as_micros() <= ended.as_micros() + delay {
+            return None;
+        }
         let expected = successor(self.simulated, lease)
-            .filter(|expected| expected.granted <= write.at || successor(run, lease).is_none())?;
+            .filter(|expected| expected.granted <= write.at || successor(run, lease).is_none());
+        let luck = expected.map_or_else(
+            || "no other worker had taken the lock".to_owned(),
+            |expected| {
+                let (next, granted) = (run.name(expected.worker), time(expected.granted.as_micros()));
+                format!("{next} had not taken the lock, as it does at {granted} in the simulation")
+            },
+        );
         Some(format!(
-            "{name} wrote at {at}, after it had lost the lock. The write is not stale only because {} had not taken the \
-             lock, as it does at {} in the simulation.",
-            run.name(expected.worker),
-            time(expected.granted.as_micros())
+            "{name} wrote at {at}, after its lease had ended at {}. The write is not stale only because {luck}.",
+            time(ended.as_micros())
         ))
+    }
+
+    /// Requires that a command can write at all. A store that rejects each of its writes also rejects the late ones.
+    fn only_rejected(&self, command: &str) -> Option<String> {
+        let run = self.recorded;
+        let writes = || run.facts.writes.iter().filter(|write| run.name(write.worker) == command);
+        let rejected = writes().find(|write| !write.accepted)?;
+        // An accepted claim shows that the token works, unless a write of the same holder was rejected.
+        let can_write = writes().any(|write| {
+            write.accepted && (is_item(write) || writes().all(|other| other.accepted || other.stale))
+        });
+        (!can_write).then(|| {
+            let advice = match rejected.token {
+                None => "Send the lock's token with each write",
+                Some(_) => "Check its token, and let it write once before the fault",
+            };
+            format!("The store rejected every write of {command}. {advice}.")
+        })
     }
 }
 

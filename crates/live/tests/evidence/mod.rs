@@ -1,7 +1,7 @@
 //! A run with the user's workers passes only what its recording shows.
 
 use std::io::{BufRead as _, BufReader, Read as _};
-use std::process::Stdio;
+use std::process::{Command, Stdio};
 use std::time::Duration;
 
 use nix::sys::signal::{Signal, kill};
@@ -131,6 +131,45 @@ fn workers_that_report_no_write_are_inconclusive() {
 fn a_late_write_without_a_successor_is_inconclusive() {
     let live = with_workers([&redis_worker("careless"), &redis_worker("hangs")], &[], &[]);
     is_inconclusive(&live, "only because B had not taken the lock");
+}
+
+#[test]
+fn a_late_write_is_inconclusive_even_if_the_simulation_has_no_successor() {
+    for change in ["--set=worker.B.wait=skip", "--set=worker.B.wait.poll=30s"] {
+        let live = with_workers([&redis_worker("careless"), ""], &[change], &[]);
+        is_inconclusive(&live, "after its lease had ended");
+        with_workers([&redis_worker(""), ""], &[change], &[]).exits(0);
+    }
+}
+
+#[test]
+fn a_worker_whose_writes_are_all_rejected_is_inconclusive() {
+    let fenced = ["--set=store.db.kind=fenced-row", "--set=lock.token=counter"];
+    let with = |habits| with_workers([&redis_worker(habits), ""], &fenced, &[]);
+    is_inconclusive(&with("careless token=NULL"), "rejected every write of A");
+    let live = with("careless token=0");
+    assert!(live.exits(0).recorded().verdict.stale_rejected > 0, "{}", live.text);
+}
+
+/// A shell starts a background job with SIGQUIT ignored, and PostgreSQL inherits that until it has its handler.
+#[test]
+fn a_background_run_that_is_stopped_during_its_start_ends() {
+    for delay in ["0.1", "0.3", "0.5"] {
+        let live = live_by(&[&worker_file("scenario.toml")], |command| {
+            let mut shell = Command::new("timeout");
+            shell.args([
+                "--signal=KILL",
+                "30",
+                "sh",
+                "-c",
+                &format!("\"$@\" & sleep {delay}; kill $!; wait $!"),
+                "sh",
+            ]);
+            shell.arg(command.get_program()).args(command.get_args());
+            shell.envs(command.get_envs().filter_map(|(name, value)| Some((name, value?)))).output().unwrap()
+        });
+        live.exits(2).says("interrupted");
+    }
 }
 
 #[test]

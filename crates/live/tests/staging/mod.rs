@@ -104,6 +104,15 @@ fn sslmode_means_what_it_means_for_psql() {
     ] {
         refuses(&[&endpoint], &variables, cause);
     }
+    let home = tempfile::tempdir().unwrap();
+    let variables = [("PGPASSWORD", PASSWORD), ("HOME", home.path().to_str().unwrap())];
+    let (endpoint, root) = (url("127.0.0.1", "sslmode=verify-ca"), home.path().join(".postgresql/root.crt"));
+    refuses(&[&endpoint], &variables, "needs a root certificate");
+    std::fs::create_dir(root.parent().unwrap()).unwrap();
+    std::fs::copy(staging.file("ca.pem"), &root).unwrap();
+    refuses(&[&endpoint], &variables, "is not trusted");
+    std::fs::copy(staging.file("own.pem"), &root).unwrap();
+    with_workers(["", ""], &["--on=postgres-advisory", "--until=400ms", &endpoint], &variables).exits(0);
     refuses(&[&url("localhost", "")], &[], "set PGPASSWORD");
     refuses(&[&url("localhost", "")], &[("PGPASSWORD", "zebra-wrong")], "password authentication failed");
 }

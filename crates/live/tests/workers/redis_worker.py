@@ -2,6 +2,7 @@
 
 import json
 import socket
+import subprocess
 import sys
 import time
 import uuid
@@ -47,7 +48,10 @@ for item in range(int(habits.get("items", 20))):
     elif "careless" not in habits:
         report("lost")
         sys.exit("the lock is lost")
-    if "numbers" in habits:
+    if "token" in habits:
+        write = f"SELECT write_item('{environ['FENCEPOST_STORE']}', '{environ['FENCEPOST_WORKER']}', {habits['token']}, {item}, 1)"
+        subprocess.run(["psql", environ["FENCEPOST_DATABASE"], "-Atc", write], check=True)
+    elif "numbers" in habits:
         report("wrote", item=item)
     elif "silent" not in habits:
         report("wrote")
