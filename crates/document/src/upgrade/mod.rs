@@ -41,8 +41,8 @@ impl Document {
         }
     }
 
-    /// Translates a path.
-    pub(crate) fn upgraded_path(&self, path: &str) -> String {
+    /// Returns a path with the current names of its keys.
+    pub fn upgraded_path(&self, path: &str) -> String {
         translate_path(&self.root, path).0
     }
 }

@@ -57,7 +57,7 @@ pub struct OtherPoint {
     pub is_before_send: bool,
     /// True if the shortest harmful pause has this point.
     pub sets_limit: bool,
-    /// True if a shorter pause lets the holder repeat its own write. The limit leaves that out.
+    /// True if a shorter pause may let the holder repeat its own write. The limit leaves that out.
     pub repeats_write: bool,
 }
 
@@ -180,10 +180,7 @@ impl LongestSafeSearch {
         let other = at_other_point(&fault);
         let body = move |runner: &mut Runner, (found, point): &mut (Lengths, Option<OtherPoint>)| {
             search(&fault).run(runner, longest, found)?;
-            if let Some(other) = &other {
-                *point = other.examine(runner, found)?;
-            }
-            Ok(())
+            other.as_ref().map_or(Ok(()), |other| other.examine(runner, found, point))
         };
         Ok(Self { empty, task: Task::new(Work::steps(STEPS_MAX), Default::default(), Arc::new(body)) })
     }
@@ -267,7 +264,7 @@ fn at_other_point(fault: &TimedFault) -> Option<MovedPause> {
     let scenario = fault.document.scenario().ok().filter(|_| fault.kind == FaultKind::Pause)?;
     let is_before_send =
         fault.document.get(&format!("fault.{}.point", fault.id)).is_none_or(|own| own != "before-send");
-    let point = OtherPoint { is_before_send, sets_limit: false, repeats_write: false };
+    let point = OtherPoint { is_before_send, sets_limit: false, repeats_write: true };
     let moved =
         TimedFault { document: changed(&fault.document, &[point.change(&fault.id)])?, ..fault.clone() };
     let patient =
@@ -276,20 +273,21 @@ fn at_other_point(fault: &TimedFault) -> Option<MovedPause> {
 }
 
 impl MovedPause {
-    /// Lowers the limit if this point has a lower one. Returns `None` if that is not known.
-    fn examine(&self, runner: &mut Runner, found: &mut Lengths) -> Step<Option<OtherPoint>> {
-        let (Some((longest, proven)), mut point, patient) =
-            (found.longest(), self.point, search(&self.patient))
-        else {
-            return Ok(None);
+    /// Lowers the limit if this point has a lower one. Sets `point` as soon as `found` holds for it.
+    fn examine(&self, runner: &mut Runner, found: &mut Lengths, point: &mut Option<OtherPoint>) -> Step<()> {
+        let (Some((longest, proven)), patient) = (found.longest(), search(&self.patient)) else {
+            return Ok(());
         };
         let most = if proven < 1.0 { SAMPLE } else { Work::runs(u64::MAX) };
-        let Some(strip) = patient.starts(runner, longest, most)? else { return Ok(None) };
-        if let Some(start) = patient.failing(&strip) {
-            (point.sets_limit, found.failing) = (true, Some((start, longest)));
+        let Some(strip) = patient.starts(runner, longest, most)? else { return Ok(()) };
+        let failing = patient.failing(&strip).map(|start| (start, longest));
+        if failing.is_none() && (strip.unsettled().is_some() || runner.is_spent()) {
+            return Ok(());
+        }
+        let point = point.insert(OtherPoint { sets_limit: failing.is_some(), ..self.point });
+        if failing.is_some() {
+            found.failing = failing;
             patient.run(runner, longest, found)?;
-        } else if strip.unsettled().is_some() || runner.is_spent() {
-            return Ok(None);
         } else {
             found.passing.iter_mut().for_each(|(_, proven)| *proven = proven.min(strip.proven()));
         }
@@ -297,6 +295,6 @@ impl MovedPause {
             let strip = search(&self.fault).starts(runner, longest, SAMPLE)?;
             point.repeats_write = strip.is_none_or(|strip| patient.failing(&strip).is_some());
         }
-        Ok(Some(point))
+        Ok(())
     }
 }

@@ -86,6 +86,7 @@ impl OddsSearch {
     /// # Errors
     /// If a path is not that of a duration with an effect.
     pub fn new(document: &Document, first: &Vary, second: Option<&Vary>) -> Result<Self, Problems> {
+        let first = &Vary { path: document.upgraded_path(&first.path), ..*first };
         let Some(second) = second else {
             let pieces = first.split(PIECES);
             let searches = pieces.iter().map(|piece| {
