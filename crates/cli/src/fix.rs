@@ -38,7 +38,9 @@ pub(crate) fn fix(args: &FixArgs) -> Result<CommandOutcome> {
 fn summary(fixes: &Fixes) -> String {
     let first = &fixes.fixes[..fixes.fixes.len().min(Fixes::FIRST)];
     if first.is_empty() {
-        return format!("{}\n", fixes.summary());
+        let all = (!fixes.tried.is_empty()).then(|| "--all shows what was tried.".to_owned());
+        let lines = [fixes.headline()].into_iter().chain(fixes.assumed.iter().cloned()).chain(all);
+        return lines.collect::<Vec<_>>().join("\n") + "\n";
     }
     let mut out = format!("{}\n\n", fixes.headline());
     for (nth, fix) in (1..).zip(first) {

@@ -4,6 +4,9 @@
 //! runs are necessary for it: [`kernel::observe`] finds the range of values for which a run makes
 //! the same decisions, and the next run continues outside that range.
 //!
+//! Every search returns [`Claim`]s. `kit` has the parts that searches share, `questions` the searches, and `wording`
+//! their English and JSON.
+//!
 //! Nothing here uses threads or real time. Searches advance in small steps, so that a page can show
 //! their progress, and programs can distribute their pieces.
 //!

@@ -39,10 +39,10 @@ fn luck_on_a_store_that_checks_nothing_is_no_safety() {
 
 /// One of the three servers is dead, so no grant can reach two replicas.
 #[test]
-fn a_change_after_which_nobody_works_comes_later() {
+fn a_change_after_which_nobody_works_is_not_offered() {
     let file = concat!(env!("CARGO_MANIFEST_DIR"), "/../../tests/answers/failover-of-three-servers.toml");
     let told = good(&["fix", file]);
-    assert!(told.split("lock.wait=2").next().is_some_and(|before| before.contains("lock.wait=1")), "{told}");
+    assert!(told.contains("lock.kind=etcd") && !told.contains("lock.wait=2"), "{told}");
 }
 
 #[test]

@@ -56,6 +56,7 @@ impl LengthSearch<'_> {
     /// Searches below the failing fault that `found` has, or else up to `longest`.
     pub(crate) fn run(&self, runner: &mut Runner, mut longest: u64, found: &mut Lengths) -> Step<()> {
         let (mut next, mut failures) = (found.failing, 0);
+        let small = if self.is_thorough { SMALL_DECREASES } else { SMALL_DECREASES / 10 };
         loop {
             while let Some((start, length)) = next {
                 failures += 1;
@@ -68,16 +69,20 @@ impl LengthSearch<'_> {
                 )?;
                 found.failing = Some((start, length));
                 // Many starts can fail, each with a slightly shorter fault.
-                let small = if self.is_thorough { SMALL_DECREASES } else { SMALL_DECREASES / 10 };
                 let doublings = u32::saturating_sub(failures, small) * if self.is_thorough { 1 } else { 3 };
                 longest = length - (1 << doublings.min(32)).min(length.div_ceil(2));
                 next = if failures <= small { self.neighbor(runner, (start, longest))? } else { None };
             }
             next = self.examine(runner, longest, found)?;
             if next.is_none() {
-                return Ok(());
+                break;
             }
         }
+        // A larger decrease can have passed a limit that is just below the known one.
+        if let Some((start, length)) = found.failing.filter(|(_, length)| *length > longest + 1) {
+            found.failing = self.neighbor(runner, (start, length - 1))?.or(found.failing);
+        }
+        Ok(())
     }
 
     /// Tries the next start and the previous one, because the shortest failing length often changes with the start. Of

@@ -41,13 +41,9 @@ pub(crate) fn condition(claim: &Claim, scenario: &Scenario, is_combined: bool) -
             let Some(fault) = scenario.fault.iter().find(|fault| fault.id() == id) else {
                 return String::new();
             };
-            match claim.basis {
-                _ if fault.span().is_some_and(|own| size <= own.0) => {
-                    format!("{} has another start{example}, even at {text}", noun(fault))
-                }
-                Basis::Example => format!("{} is longer, for example {text}", noun(fault)),
-                _ => format!("{} lasts {text}", noun(fault)),
-            }
+            let start =
+                if fault.span().is_some_and(|own| size <= own.0) { " from another start" } else { "" };
+            format!("{} lasts {text}{start}{example}", noun(fault))
         }
         Varied::Added(AddedFault::Restart) => {
             format!("the lock service restarts{}", if is_combined { " as well" } else { "" })

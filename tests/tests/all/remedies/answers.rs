@@ -26,7 +26,7 @@ fn the_known_remedy_is_among_the_first_three() {
         ("fix-omits-idempotency", Damage, &["store.data.idempotency={ retention = \"24h\" }"]),
         ("pause-outlasts-run", Damage, &["store.db.kind=fenced-row", "lock.ttl=90s"]),
         // The value of `tune` for an outage of 14 s.
-        ("k8s-api-restart", Lost, &["lock.renew_deadline=16s"]),
+        ("k8s-api-restart", Lost, &["lock.renew_deadline=20s"]),
         // A request may take half of RenewDeadline, which is then longer than the delay of 6 s.
         ("k8s-slow-api", Lost, &["worker.A.renew.timeout=10s", "lock.renew_deadline=15s"]),
         ("kafka-advice-livelock", NoProgress, &["lock.ttl=60s"]),
@@ -34,7 +34,7 @@ fn the_known_remedy_is_among_the_first_three() {
         ("laravel-24h", Stuck, &["lock.ttl=45s"]),
         ("mysql-wait-timeout", Damage, &[RENEW]),
         // The values of `tune` for an outage of 12 s.
-        ("patroni-consul", Lost, &["worker.A.renew.give_up={ after = \"23s\" }", "lock.ttl=36s"]),
+        ("patroni-consul", Lost, &["worker.A.renew.give_up={ after = \"25s\" }", "lock.ttl=40s"]),
         ("servicebus-renew-cap", Damage, &[RENEW, "lock.ttl=20m"]),
         ("symfony-ttl", Damage, &[RENEW, "lock.ttl=30m"]),
         ("terraform-orphan", NoProgress, &["lock.ttl=45m"]),
@@ -201,7 +201,7 @@ fn the_pause_that_the_verdict_names_defeats_a_fix() {
     let document = document("servicebus-renew-cap", &[]);
     let fixes = finished(FixSearch::of(&document).unwrap());
     let renew = of_kind(&fixes, RemedyKind::Renew);
-    assert_eq!(renew.still_breaks[0].condition, "the holder is paused for 200.003 s");
+    assert_eq!(renew.still_breaks[0].condition, "the holder is paused for 200.002 s");
     assert_eq!(renew.cost.renewals_text(), "36", "three renewals in each lease of 5 min");
 }
 
@@ -251,5 +251,5 @@ fn only_a_check_at_the_store_is_a_complete_fix_for_damage() {
     let is_complete = |kind| fixes.is_complete(of_kind(&fixes, kind));
     assert_eq!([RemedyKind::Fence, RemedyKind::CheckBeforeWrite].map(is_complete), [true, false]);
     let lease = fixes.breaks_of(of_kind(&fixes, RemedyKind::LongerLease));
-    assert_eq!(lease, "Still breaks if W1's pause lasts 17 s (damage).");
+    assert_eq!(lease, "Still breaks if W1's pause lasts 15.001 s (damage).");
 }

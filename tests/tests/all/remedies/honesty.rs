@@ -113,7 +113,7 @@ fn a_failure_that_a_remedy_creates_is_a_new_risk() {
 
 #[test]
 fn a_slow_store_defeats_a_fence_only_by_a_repeated_write() {
-    let fixes = examined(&ledger(&[("fault", PAUSE)]));
+    let fixes = examined(&ledger(&[("fault", PAUSE), ("lock.kind", "etcd")]));
     let origins: Vec<_> = of_kind(&fixes, Kind::Fence).still_breaks.iter().map(|run| run.origin).collect();
     assert!(
         !origins.is_empty() && origins.iter().all(|origin| *origin == Origin::RepeatedWrite),

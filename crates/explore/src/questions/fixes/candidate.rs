@@ -1,7 +1,7 @@
 //! Simulates remedies on a run that went wrong.
 
 use document::lint::{Level, Rule};
-use document::model::{Items, Repeat, Scenario, Step as ProgramStep, Store};
+use document::model::{Fault, Items, Repeat, Scenario, Step as ProgramStep, Store};
 use document::remedies::{Aim, Remedy, RemedyKind, Role, Sort};
 use document::{Document, ValueChange, limits};
 use kernel::Span;
@@ -110,6 +110,12 @@ fn changes_of(remedies: &[Remedy]) -> Vec<ValueChange> {
     changes
 }
 
+/// Returns the rules of lint that find an error in a document.
+fn errors(document: &Document) -> Vec<Rule> {
+    let findings = document.scenario().map(|scenario| document.lint(&scenario)).unwrap_or_default();
+    findings.iter().map(|finding| finding.rule).filter(|rule| rule.level() == Level::Error).collect()
+}
+
 /// A duration with which a candidate helps.
 #[derive(Clone, Copy)]
 struct Helpful {
@@ -181,14 +187,6 @@ impl Attempt<'_> {
         };
         let (Some(best), Some(cost)) = (best, cost) else { return Ok(tried) };
         let changes = changes_of(&remedies);
-        let errors = |document: &Document| {
-            let findings = document.scenario().map(|scenario| document.lint(&scenario)).unwrap_or_default();
-            findings
-                .iter()
-                .map(|finding| finding.rule)
-                .filter(|rule| rule.level() == Level::Error)
-                .collect::<Vec<Rule>>()
-        };
         let known = errors(&subject.document);
         let fix = Fix {
             name: name(&remedies),
@@ -261,7 +259,15 @@ impl Attempt<'_> {
         // A successor can also wait for ever because the programs never release their lock.
         let is_kept =
             after.programs_finished > 0 && !subject.releases && candidate.kinds != [RemedyKind::Etcd];
-        let blocks = ends_stuck && !before.ends_idle && !is_kept;
+        // While a partition lasts, a lock without errors may have to wait.
+        let must_wait = |fixed: Document| {
+            errors(&fixed).len() < errors(&goal.document).len()
+                && subject.scenario.fault.iter().any(|fault| matches!(fault, Fault::Partition(_)))
+        };
+        let blocks = ends_stuck
+            && !before.ends_idle
+            && !is_kept
+            && !self.fixed(&goal.document, duration).is_some_and(must_wait);
         if !helps || is_as_slow || (!may_reject && (blocks || !is_no_worse(before, &after))) {
             return Ok(None);
         }
@@ -284,10 +290,10 @@ impl Attempt<'_> {
             }
         };
         if !works
-            || (failure == Failure::Damage
+            || (matches!(failure, Failure::Damage | Failure::Lost)
                 && duration.is_some()
                 && goal.fault.is_none()
-                && outlasts_job(runner, &repaired)?)
+                && outlasts_job(runner, failure, &repaired)?)
         {
             return Ok(None);
         }
@@ -340,9 +346,9 @@ impl Attempt<'_> {
     }
 }
 
-/// Returns true if a fix prevents damage only because the job ends before the takeover: a longer job has it again, and
+/// Returns true if a fix prevents a failure only because the job ends before the takeover: a longer job has it again, and
 /// only with the faults.
-fn outlasts_job(runner: &mut Runner, fixed: &dyn Fn() -> Option<Scenario>) -> Step<bool> {
+fn outlasts_job(runner: &mut Runner, failure: Failure, fixed: &dyn Fn() -> Option<Scenario>) -> Step<bool> {
     let longer = || {
         let mut scenario = fixed().filter(|fixed| {
             fixed
@@ -359,6 +365,6 @@ fn outlasts_job(runner: &mut Runner, fixed: &dyn Fn() -> Option<Scenario>) -> St
         }
         Some(scenario)
     };
-    let is_unsafe = |run: Option<Judged>| run.is_some_and(|run| run.assessment.is_unsafe);
-    Ok(is_unsafe(runner.settle(&longer)?) && !is_unsafe(runner.settle(&|| longer().map(without_faults))?))
+    let fails = |run: Option<Judged>| run.is_some_and(|run| failure.occurs_in(&run));
+    Ok(fails(runner.settle(&longer)?) && !fails(runner.settle(&|| longer().map(without_faults))?))
 }

@@ -62,6 +62,16 @@ pub(super) fn ranked(goals: &[Arc<Goal>], tried: &[Tried], needs_fault: bool) ->
             kinds.len(),
         )
     });
+    // A set that only reduces a failure is too much to ask for if one of its parts does, or if another fix removes it.
+    let fixes = all.clone();
+    all.retain(|(_, one, fix)| {
+        let (kinds, others) =
+            (&one.candidate.kinds, fixes.iter().filter(|(.., other)| other.repairs == fix.repairs));
+        let is_part = |other: &Tried| matches!(other.candidate.kinds[..], [only] if kinds.contains(&only));
+        fix.removes
+            || kinds.len() == 1
+            || !others.into_iter().any(|(_, other, its)| its.removes || is_part(other))
+    });
     // One fix of each topic, then other ideas, then the corrections and whatever a failure still needs.
     let mut chosen: Vec<(usize, &Tried, &Fix)> = Vec::new();
     for pass in 0..3 {
@@ -70,8 +80,6 @@ pub(super) fn ranked(goals: &[Arc<Goal>], tried: &[Tried], needs_fault: bool) ->
             let mut known = chosen.iter().flat_map(|(_, known, _)| &known.candidate.kinds);
             let mut removing = chosen.iter().map(|(.., known)| *known).filter(|known| known.removes);
             let is_wanted = match pass {
-                // A set that only reduces a failure is too much to ask for.
-                _ if !fix.removes && one.candidate.kinds.len() > 1 && removing.next().is_some() => false,
                 0 | 1 if chosen.len() >= FIXES_MAX || is_of_lint => false,
                 0 => known.all(|known| known.topic() != idea.topic()),
                 1 => known.all(|known| *known != idea),

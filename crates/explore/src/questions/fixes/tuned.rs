@@ -8,7 +8,8 @@ use super::candidate::Candidate;
 use super::goal::Goal;
 use crate::kit::runner::{Runner, Step, Work};
 use crate::kit::trial::changed;
-use crate::{Failure, Figure, Goals, Settings, settings_for};
+use crate::questions::tune::settings_with_runs;
+use crate::{Failure, Figure, Goals, Settings};
 
 /// Returns the durations to try for a candidate. If it is meant to survive a fault, they begin with the
 /// shortest one that does so in every phase.
@@ -37,9 +38,11 @@ pub(super) fn durations(
                 .1;
             let goals =
                 Goals { survive: vec![survival(&goal.document.scenario().ok()?, fault)?], takeover: None };
-            let tuned = changed(&goal.document, &settings_for(&goal.document, &goals)?)?;
-            let tuned = survival_setting(&Settings::of(&tuned).ok()?)?.1;
-            Some((Some(tuned).filter(|tuned| *tuned > now), Work::of_run(0)))
+            let (changes, runs) = settings_with_runs(&goal.document, &goals);
+            let tuned = changes.and_then(|changes| Settings::of(&changed(&goal.document, &changes)?).ok());
+            let tuned = tuned.as_ref().and_then(survival_setting).map(|(_, tuned)| tuned);
+            // The runs of `tune` are counted, but have their own budget.
+            Some((tuned.filter(|tuned| *tuned > now), Work { runs, steps: 0 }))
         })?
         .flatten();
     let longer = round.iter().copied().filter(|duration| tuned.is_none() || *duration > tuned);

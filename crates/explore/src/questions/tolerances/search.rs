@@ -109,11 +109,6 @@ impl ToleranceSearch {
         self.cases.iter().map(|case| case.experiment.runs).sum()
     }
 
-    /// Returns the number of their steps.
-    pub(crate) fn steps(&self) -> u64 {
-        self.cases.iter().map(|case| case.experiment.cost).sum()
-    }
-
     /// Estimates the fraction of the work that is done, from 0 to 1.
     pub fn progress(&self) -> f64 {
         self.cases.iter().map(WorstCase::percent).sum::<u64>() as f64 / (100 * self.cases.len().max(1)) as f64

@@ -60,10 +60,6 @@ impl Evaluations {
         self.all.iter().map(|known| 1 + known.search.as_ref().map_or(0, ToleranceSearch::runs)).sum()
     }
 
-    pub(super) fn steps(&self) -> u64 {
-        self.all.iter().filter_map(|known| known.search.as_ref()).map(ToleranceSearch::steps).sum()
-    }
-
     /// Returns the sum of the progress of all sheets with all figures.
     pub(super) fn whole_sheets(&self) -> f64 {
         let whole = self.all.iter().filter(|known| known.asked.figures.len() == Figure::ALL.len());

@@ -17,7 +17,7 @@ use document::{Document, ValueChange};
 use kernel::Span;
 
 pub use self::goals::Goals;
-pub(crate) use self::search::settings_with_cost;
+pub(crate) use self::search::settings_with_runs;
 pub use self::search::{TuneSearch, settings_for};
 pub use self::settings::{Setting, Settings};
 pub use self::trade_off::{TradeOff, TradeOffSearch};

@@ -92,17 +92,17 @@ impl TuneSearch {
 /// Returns valid settings that meet the goals, keep the margin and renew as often as now; `None` if there are none.
 /// They are the first option of a [`TuneSearch`], without its data sheets.
 pub fn settings_for(document: &Document, goals: &Goals) -> Option<Vec<ValueChange>> {
-    settings_with_cost(document, goals).0
+    settings_with_runs(document, goals).0
 }
 
-/// Returns the result of [`settings_for`], and the numbers of the simulations and of the steps that it took.
-pub(crate) fn settings_with_cost(document: &Document, goals: &Goals) -> (Option<Vec<ValueChange>>, u64, u64) {
+/// Returns the result of [`settings_for`], and the number of its simulations.
+pub(crate) fn settings_with_runs(document: &Document, goals: &Goals) -> (Option<Vec<ValueChange>>, u64) {
     let Ok(TuneSearch { evaluations: mut sheets, .. }) = TuneSearch::new(document, goals) else {
-        return (None, 0, 0);
+        return (None, 0);
     };
     sheets.advance(u64::MAX, &|sheets| Tuner { sheets, goals }.usual().err());
     let values = Tuner { sheets: &sheets, goals }.usual().ok().flatten();
-    (values.map(|values| sheets.settings.changes(&values)), sheets.runs(), sheets.steps())
+    (values.map(|values| sheets.settings.changes(&values)), sheets.runs())
 }
 
 /// The search as a function of the sheets that are known.
