@@ -391,6 +391,8 @@ export interface Odds {
   rows?: OddsRow[];
   /** Share of the values whose outcome is unknown, from 0 to 1. They may do harm. */
   unknown: number;
+  /** The answers as data. */
+  claims?: Claim[];
 }
 
 /** Outcomes for one value of the second duration. */
@@ -449,6 +451,8 @@ export interface Fixes {
   /** The varied values in words. */
   covers: string;
   evidence?: Evidence;
+  /** The answers as data. */
+  claims?: Claim[];
 }
 
 /** How well the model of the workers' product is known. */
@@ -473,6 +477,8 @@ export interface FailedRun {
   condition: string;
   /** Changes that give this run, in the format of the option `set`. */
   set: Record<string, string>;
+  /** `new` if the fix creates the failure, `repeated-write` if the holder repeats its own write, or else `remains`. */
+  origin?: string;
 }
 
 /** A change that repairs a failure. */
@@ -503,6 +509,10 @@ export interface Fix {
   text: string;
   /** Faults that defeat it, from a short search. Apply their `set` after that of the change. */
   still_breaks: FailedRun[];
+  /** What to do, as a heading: "Add a fence at ledger". */
+  action?: string;
+  /** Rule of `lint` that finds an error with this fix, and none without it. */
+  lint_error?: string | null;
 }
 
 /** Cost of a configuration. */
@@ -540,6 +550,8 @@ export interface SearchResult {
   sentence: string;
   /** Sentences about runs that did not settle, lost and stuck locks, and what the search covers. */
   notes: string[];
+  /** The answers as data. */
+  claims?: Claim[];
 }
 
 /** A fault of a scenario document. It has further keys, depending on its kind. */

@@ -13,7 +13,7 @@ jobs:
       matrix:
         step: [idle, firefox, embeds, live, odds, defaults, proven, claims, laws, released, docs, mutants]
     runs-on: ubuntu-latest
-    timeout-minutes: 30
+    timeout-minutes: ${{ matrix.step == 'claims' && 90 || 30 }}
     steps:
       - uses: actions/checkout@v6
         with:

@@ -95,7 +95,8 @@ pub(super) fn proven(context: &Context<'_>) -> Result<()> {
 
 /// Attacks the claims about all documents with plain runs; `native` attacks a sample. Each test uses all cores.
 pub(super) fn claims(context: &Context<'_>) -> Result<()> {
-    test_report::run(integration_tests(context).args(["--ignored", "--test-threads=1", "claims::"]))
+    let tests = integration_tests(context).deadline_secs(2 * DEADLINE_SECS);
+    test_report::run(tests.args(["--ignored", "--test-threads=1", "claims::"]))
 }
 
 /// Checks the properties of verdicts and remedies on all documents; `native` checks a sample.
