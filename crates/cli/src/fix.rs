@@ -38,8 +38,12 @@ pub(crate) fn fix(args: &FixArgs) -> Result<CommandOutcome> {
 fn summary(fixes: &Fixes) -> String {
     let first = &fixes.fixes[..fixes.fixes.len().min(Fixes::FIRST)];
     if first.is_empty() {
-        let all = (!fixes.tried.is_empty()).then(|| "--all shows what was tried.".to_owned());
-        let lines = [fixes.headline()].into_iter().chain(fixes.assumed.iter().cloned()).chain(all);
+        let last = if fixes.needs_no_fix() {
+            fixes.evidence.text()
+        } else {
+            "--all shows what was tried.".to_owned()
+        };
+        let lines = [fixes.headline()].into_iter().chain(fixes.assumed.iter().cloned()).chain([last]);
         return lines.collect::<Vec<_>>().join("\n") + "\n";
     }
     let mut out = format!("{}\n\n", fixes.headline());

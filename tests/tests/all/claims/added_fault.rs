@@ -179,7 +179,7 @@ fn add_items(draft: &mut Draft, program: &str) {
 }
 
 /// Returns the draft without its faults. They are only disabled if other parts refer to them.
-fn without_faults(subject: &Draft) -> Draft {
+pub(super) fn without_faults(subject: &Draft) -> Draft {
     let (mut calm, count) = (subject.clone(), subject.items("fault").len());
     if count > 0 && !calm.try_set("fault", "[]") {
         for index in 0..count {

@@ -5,6 +5,7 @@ use explore::{Basis, Claim, Failure, Outcome, Statement, Varied, Witness};
 use kernel::{Rng, Stream};
 use scenario::Run;
 
+use super::added_fault::without_faults;
 use super::draft::{Draft, MILLISECOND, Micros, affordable, micros, text};
 use super::draw::number;
 use super::judge::{fits, has, has_harm, takeover};
@@ -157,7 +158,15 @@ impl<'a> Refuter<'a> {
             };
         };
         self.judged += 1;
-        match self.contradiction(&run) {
+        // A program that ends without a release leaves its lock stuck, whatever the faults were. A run that
+        // settles while the work goes on says nothing about that.
+        let is_stuck_anyway = || {
+            self.claim.statement == Statement::Never(Failure::Stuck)
+                && [(draft, false), (&last, true)].iter().all(|(draft, is_stuck)| {
+                    without_faults(draft).run().is_some_and(|calm| has(&calm, Failure::Stuck) == *is_stuck)
+                })
+        };
+        match self.contradiction(&run).filter(|_| !is_stuck_anyway()) {
             Some(reason) if self.is_final(&run) || !has_held => Err(Refutation::new(reason, &last)),
             _ => Ok(()),
         }

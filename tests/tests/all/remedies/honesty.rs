@@ -238,3 +238,18 @@ fn the_longest_safe_pause_includes_one_between_check_and_write() {
     assert!((Span::from_secs(5)..Span::from_secs(6)).contains(&safe.length().unwrap()), "{safe:?}");
     assert!(safe.other_point.is_some_and(|other| other.is_before_send && other.sets_limit));
 }
+
+#[test]
+fn no_lease_is_offered_to_a_holder_that_has_stopped_renewing() {
+    let program = r#"[{ acquire = "m" }, { items = 60, steps = [{ work = "1s" }, { write = "ledger" }] }]"#;
+    let fixes = listed(&ledger(&[
+        ("duration", "90s"),
+        ("lock", r#"{ kind = "kubernetes" }"#),
+        ("worker.A.on_lock_loss", "ignore"),
+        ("worker.A.program", program),
+        ("fault", r#"[{ id = "f", kind = "partition", from = "A", to = "lock", at = "10s", for = "25s" }]"#),
+    ]));
+    let kinds = |fix: &Fix| fix.remedies.iter().map(|remedy| remedy.kind).collect::<Vec<_>>();
+    assert_eq!(kinds(&fixes.fixes[0]), [Kind::StopOnLoss, Kind::ReadProgress]);
+    assert!(fixes.fixes.iter().all(|fix| !kinds(fix).contains(&Kind::LongerLease)));
+}

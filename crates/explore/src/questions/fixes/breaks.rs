@@ -129,7 +129,9 @@ impl Fixed {
             if found.failing.is_some() {
                 runner.within(most(runner), |runner| search.run(runner, 0, &mut found))?;
             }
-            let is_least = found.longest().is_some();
+            // Other failures than damage can need a start within a few milliseconds, which a sample misses.
+            let is_least =
+                found.longest().is_some_and(|(_, proven)| failure == Failure::Damage || proven == 1.0);
             if is_least
                 && failure == Failure::Damage
                 && fix.remedies.iter().any(|remedy| remedy.kind.role() == Role::Duration)

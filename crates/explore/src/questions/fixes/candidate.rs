@@ -290,9 +290,10 @@ impl Attempt<'_> {
             }
         };
         if !works
-            || (matches!(failure, Failure::Damage | Failure::Lost)
+            || (removes
+                && matches!(failure, Failure::Damage | Failure::Lost)
                 && duration.is_some()
-                && goal.fault.is_none()
+                && (after.losses > 0 || subject.scenario.fault.iter().any(is_endless))
                 && outlasts_job(runner, failure, &repaired)?)
         {
             return Ok(None);
@@ -346,16 +347,15 @@ impl Attempt<'_> {
     }
 }
 
+fn is_endless(fault: &Fault) -> bool {
+    fault.enabled() && fault.span().is_none() && !fault.kind().is_instant()
+}
+
 /// Returns true if a fix prevents a failure only because the job ends before the takeover: a longer job has it again, and
 /// only with the faults.
 fn outlasts_job(runner: &mut Runner, failure: Failure, fixed: &dyn Fn() -> Option<Scenario>) -> Step<bool> {
     let longer = || {
-        let mut scenario = fixed().filter(|fixed| {
-            fixed
-                .fault
-                .iter()
-                .any(|fault| fault.enabled() && fault.span().is_none() && !fault.kind().is_instant())
-        })?;
+        let mut scenario = fixed()?;
         for step in scenario.worker.iter_mut().flat_map(|worker| worker.program.iter_mut().flatten()) {
             if let ProgramStep::Repeat(Repeat { repeat: times, .. })
             | ProgramStep::Items(Items { items: times, .. }) = step

@@ -49,13 +49,14 @@ fn class(one: &Tried, fix: &Fix, goal: &Goal, needs_fault: bool) -> Class {
 pub(super) fn ranked(goals: &[Arc<Goal>], tried: &[Tried], needs_fault: bool) -> Vec<usize> {
     let mut all: Vec<(usize, &Tried, &Fix)> =
         (0..).zip(tried).filter_map(|(index, one)| Some((index, one, one.fix.as_ref()?))).collect();
-    // The most urgent failure first, then what works whenever the fault starts, then by class and by the catalogue.
+    // The most urgent failure first, then what removes it, whenever the fault starts, then by class and by the catalogue.
     kernel::order::by_key(&mut all, |(_, one, fix)| {
         let (goal, kinds) = (&goals[fix.repairs], &one.candidate.kinds);
         let place = kinds.iter().max().copied();
         (
             one.candidate.of_lint.is_some(),
             fix.repairs,
+            !fix.removes,
             one.is_weak,
             class(one, fix, goal, needs_fault),
             place,
