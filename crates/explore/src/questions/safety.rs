@@ -150,7 +150,7 @@ pub(crate) struct Probe {
     fault: TimedFault,
     pub(crate) kind: HolderFault,
     worker: String,
-    /// Starts to try first, in steps, the latest first.
+    /// Starts to try first, in steps. The list begins with the latest one.
     first: Vec<u64>,
 }
 
@@ -222,10 +222,16 @@ pub(crate) fn examine(runner: &mut Runner, probes: &[Probe], found: &mut Safety)
 }
 
 /// Returns the steps just before and after a worker's grants and writes, the latest first. Of many
-/// writes, returns the first and the last ones.
+/// writes, returns the first and the last ones. The step before an early renewal comes last, and is tried first: the
+/// fault can be shortest there, and long runs leave budget for few starts.
 fn starts_near_actions(run: &Run, worker: ProcessId) -> Vec<u64> {
     const AT_EACH_END: usize = 20;
     let beliefs = run.facts.beliefs.iter().filter(|belief| belief.worker == worker);
+    // Some clients renew at once after the grant, and some count from the answer.
+    let before_renewal = beliefs.clone().find_map(|belief| {
+        let sent = belief.stops.get(2).or(belief.stops.get(1))?.sent;
+        Some(steps(sent.since(SimTime::ZERO)).saturating_sub(1 + steps(sent.since(belief.from)) / 100))
+    });
     let holds = beliefs.flat_map(|belief| [belief.from, belief.ended.map_or(run.end(), |(at, _)| at)]);
     let writes = run.facts.sent_writes.iter().filter(|write| write.worker == worker).map(|write| write.at);
     let actions = holds.chain(writes).map(|at| steps(at.since(SimTime::ZERO)));
@@ -235,5 +241,6 @@ fn starts_near_actions(run: &Run, worker: ProcessId) -> Vec<u64> {
     if steps.len() > 2 * AT_EACH_END {
         steps.drain(AT_EACH_END..steps.len() - AT_EACH_END);
     }
+    steps.extend(before_renewal);
     steps
 }

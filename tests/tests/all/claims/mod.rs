@@ -102,6 +102,7 @@ fn answers_about_inputs_hold() {
 #[test]
 fn claims_about_a_sample_of_the_other_documents_hold() {
     sample(documents::presets(), &["controller-runtime"], &["tolerances", "run"]);
+    sample(documents::presets(), &["etcd-mutex"], &["run"]);
     sample(documents::cases(), &["kleppmann-gc-pause"], &["fix", "odds"]);
     let generated = documents::generated([6, 12, 16].into_iter());
     attack(&generated, &["tolerances", "odds", "run"], SAMPLE_DRAWS).assert_holds(generated.len());

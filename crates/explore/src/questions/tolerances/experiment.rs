@@ -32,7 +32,7 @@ pub(super) struct Probe {
     pub(super) at: u64,
     /// Size of the fault, or the time between the crash and the failover.
     pub(super) size: u64,
-    /// Host and direction of a clock fault, or point of a pause.
+    /// Host and direction of a clock fault, or point of a pause. For a stop, 1 if both workers start at once.
     pub(super) target: u64,
     /// In a run of the user's scenario: the worker that the fault hits, and its start in microseconds.
     pub(super) own: Option<(usize, u64)>,
@@ -155,8 +155,8 @@ impl Experiment {
         Ok(if self.figure.group() == FigureGroup::Risk { run.assessment.is_unsafe } else { run.losses > 0 })
     }
 
-    /// Returns the takeover or the overlap of a run.
-    pub(super) fn time(&mut self, probe: &Probe) -> Result<Measured, Stage> {
+    /// Returns the takeover or the overlap of a run. An overlap of at most `ended` is known to end by itself.
+    pub(super) fn time(&mut self, probe: &Probe, ended: Span) -> Result<Measured, Stage> {
         let is_overlap = self.figure == Figure::Overlap;
         let shuts_down =
             self.figure == Figure::TakeoverStop && self.configuration.shutdown_time() > Span::ZERO;
@@ -165,11 +165,11 @@ impl Experiment {
         }
         let usual = self.judge(probe, false, false)?;
         let time = |run: &Judged| if is_overlap { run.verdict.concurrent_work } else { run.longest_idle };
-        let may_grow = if is_overlap { time(&usual) > Span::ZERO } else { usual.ends_idle };
+        let may_grow = if is_overlap { time(&usual) > ended } else { usual.ends_idle };
         let longer = if may_grow { self.judge(probe, true, false)? } else { usual };
         let is_extended = time(&longer) > time(&usual);
         let is_endless = may_grow && time(&longer) >= time(&usual) + longer.end.since(usual.end);
-        let idle = if is_overlap && may_grow { Span::ZERO } else { longer.longest_idle };
+        let idle = if is_overlap && time(&usual) > Span::ZERO { Span::ZERO } else { longer.longest_idle };
         Ok(Measured { time: time(&longer), idle, is_extended, is_endless })
     }
 }

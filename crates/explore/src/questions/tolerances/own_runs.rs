@@ -4,7 +4,7 @@ use kernel::{RecordKind, Rng, SimTime, Stream};
 use scenario::{Judged, Run, Simulation, Trial};
 
 use super::experiment::{Experiment, OVERHEAD, Probe};
-use super::{Configuration, FigureGroup};
+use super::{Configuration, Figure, FigureGroup};
 
 /// Steps of the run without a fault, and of its part in which faults begin.
 const STEPS_MAX: u64 = 500_000;
@@ -60,7 +60,8 @@ impl Experiment {
         if is_lost_anyway || cost > RUN_COST_MAX || round >= (COST / cost).max(12) {
             return None;
         }
-        let (target, nth) = (round % self.targets(), round / self.targets());
+        let targets = if self.figure == Figure::TakeoverStop { 2 } else { self.targets() };
+        let (target, nth) = (round % targets, round / targets);
         let mut rng = Rng::new(Stream::new(round, self.figure as u64, 1));
         let (worker, sends) = &holds[if nth < SENDS { 0 } else { (nth / 2) as usize % holds.len() }];
         let (send, count) = (|place: u64| sends[place as usize % sends.len()], sends.len() as u64);

@@ -53,8 +53,11 @@ impl ToleranceSearch {
         let steady = Steady::of(&configuration, document, is_full)?;
         let case = |figure: Figure| {
             let is_argued = is_argued(document, &configuration, figure);
-            // No argument covers the writes, and the length of its job is what `job` varies.
-            let differs = figure.group() == FigureGroup::Risk || (!is_argued && figure != Figure::Job);
+            // No argument covers the writes, and the length of its job is what `job` varies. A stop can come while
+            // the next worker makes its first attempt.
+            let differs = figure.group() == FigureGroup::Risk
+                || figure == Figure::TakeoverStop
+                || (!is_argued && figure != Figure::Job);
             let start = || OwnRuns::of(&configuration).map(Arc::new);
             let own = (is_full && differs).then(|| own.get_or_init(start).clone()).flatten();
             let configuration = configuration.clone();

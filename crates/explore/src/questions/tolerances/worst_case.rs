@@ -155,7 +155,8 @@ impl WorstCase {
 
     /// Returns the takeover or the overlap of a run, and keeps it if it is the longest.
     fn measure(&mut self, probe: Probe) -> Result<Span, Stage> {
-        let measured = self.experiment.time(&probe)?;
+        let ended = self.times.filter(|(longest, _)| !longest.is_extended).map(|(longest, _)| longest.time);
+        let measured = self.experiment.time(&probe, ended.unwrap_or_default())?;
         let (longest, shortest) = self.times.unwrap_or((measured, measured.idle));
         // The user's programs can leave the lock unused without any fault, and can lack a waiting worker.
         let own = self.experiment.own.as_ref().filter(|_| self.experiment.figure != Figure::Overlap);
