@@ -96,6 +96,20 @@ export function tolerances(document: ScenarioDocument, options?: Options): Promi
  */
 export function tune(document: ScenarioDocument, goals: Goals, options?: Options): Promise<Tuning>;
 
+/**
+ * Computes one table of locks against faults. Returns the same object as `fencepost compare --json`. Throws a
+ * `ScenarioError`.
+ */
+export function compare(document: ScenarioDocument, options?: Options & CompareOptions): Promise<LockTable>;
+
+/** Rows and store of a table of locks. */
+export interface CompareOptions {
+  /** Kinds of lock service or client libraries. */
+  locks?: string[];
+  /** Turns the store's fence on or off in all rows. Default: as in the document. */
+  fence?: boolean;
+}
+
 /** Goals for the tolerances. At least one is required. */
 export interface Goals {
   /** Durations by fault: `{ outage: '30s' }`. Faults: `outage`, `outage_refused`, `outage_silent`, `latency`, `pause`, `job`. */
@@ -668,7 +682,7 @@ export interface Claim {
   /** Changes of the document that the claim is about, by path. */
   subject: Record<string, string>;
   scope: ClaimScope;
-  /** One key with its value: `never`, `shows`, `always`, `takeover_within_us` or `overlap_within_us`. */
+  /** One key with its value: `never`, `shows`, `always`, `takeover_within_us`, `overlap_within_us` or `idle_within_us`. */
   statement: object;
   /** `proven`, `sampled` or `example`. */
   basis: string;
@@ -695,6 +709,57 @@ export interface ClaimScope {
   duration_us: number | null;
   /** True if the seed, the starts of the workers and the lengths of their jobs stay as in the document. */
   keeps_workers: boolean;
+}
+
+/** A table of locks against faults. */
+export interface LockTable {
+  setup: LockSetup;
+  rows: LockRow[];
+}
+
+/** Everything that is the same in all rows. */
+export interface LockSetup {
+  lease_us: number;
+  job_us: number;
+  /** Length of a pause, a partition and a failover, and size of a clock jump. */
+  fault_us: number;
+  /** True if all stores check fencing tokens. */
+  fence: boolean;
+  text: string;
+  /** A line for each fault, and for each row with needs or settings. */
+  notes: string[];
+}
+
+/** One lock. */
+export interface LockRow {
+  lock: string;
+  title: string;
+  /** What the lock lacks for this store or this lease, and what it would need. */
+  needs: string | null;
+  /** Settings that decide the cells. */
+  settings: string | null;
+  /** Link to the scenario without faults, from `#` on. The claims of the cells are about it. */
+  link: string | null;
+  /** Cells by fault: `pause`, `partition`, `clock-jump`, `failover` and `crash`. */
+  cells: Record<string, LockCell>;
+}
+
+/** The worst results over the starts of a fault. They are null if the lock cannot run with this setup. */
+export interface LockCell {
+  /** `intact`, `damaged`, or `open` if a run has not settled. */
+  data: string | null;
+  /** `ok`, `lost`, `stuck` or `no-progress`. */
+  availability: string | null;
+  text: string;
+  /** Link to the run that is worst for the data, from `#` on. */
+  link: string | null;
+  /** True if no run has damage, but two workers work at once and the store checks nothing. */
+  at_risk?: boolean;
+  /** Longest time in which nobody works, rounded up; null if the work does not go on. */
+  idle_us?: number | null;
+  /** Link to the run with that time, if `link` has a shorter one. */
+  idle_link?: string | null;
+  claims: Claim[];
 }
 
 /** A time in a data sheet. */

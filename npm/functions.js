@@ -94,6 +94,7 @@ export function core(files) {
       JSON.parse(await call("tolerances", document, JSON.stringify(options))),
     tune: async (document, goals, options = {}) =>
       JSON.parse(await call("tune", document, JSON.stringify(goals) ?? "", JSON.stringify(options))),
+    compare: async (document, options = {}) => JSON.parse(await call("compare", document, JSON.stringify(options))),
     svg: (document, options = {}) => call("svg", document, JSON.stringify(options)),
     figure: (document, options = {}) => call("figure", document, JSON.stringify(options)),
     importLogs,

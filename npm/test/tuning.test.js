@@ -1,9 +1,9 @@
-// Compares `importLogs`, `tolerances` and `tune` with the command line.
+// Compares `importLogs`, `tolerances`, `tune` and `compare` with the command line.
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { Readable } from "node:stream";
 import test from "node:test";
-import { importLogs, tolerances, tune } from "fencepost/core";
+import { compare, importLogs, tolerances, tune } from "fencepost/core";
 
 const log = `I0302 14:02:50.1 1 leaderelection.go:271] successfully acquired lease shop/operator
 E0302 14:03:12.5 1 leaderelection.go:448] error retrieving resource lock shop/operator: connection refused
@@ -48,4 +48,10 @@ test("`tune` says what is wrong with a goal", async () => {
   ]) {
     await assert.rejects(tune(document, goals), { name: "ScenarioError", message });
   }
+});
+
+test("`compare` returns the report of the command line", async () => {
+  const native = commandLine(document, "compare", "--locks", "redis,kubernetes", "--fence");
+  assert.deepEqual(await compare(document, { locks: ["redis", "kubernetes"], fence: true }), native);
+  await assert.rejects(compare(document, { locks: ["ectd"] }), /^ScenarioError: locks: unknown lock/);
 });

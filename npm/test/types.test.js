@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 import test from "node:test";
-import { check, fix, importLogs, lint, odds, run, search, tune } from "fencepost/core";
+import { check, compare, fix, importLogs, lint, odds, run, search, tune } from "fencepost/core";
 import { stories } from "fencepost/stories";
 
 /** Returns the fields of each interface in a file. */
@@ -81,9 +81,10 @@ test("the JSON of every scenario matches its type", async () => {
   checkType(types, seen, imported, "Import", "importLogs");
   checkType(types, seen, await run(imported.document), "Report", "an imported scenario");
   checkType(types, seen, await tune(imported.document, { survive: { outage: "30s" } }), "Tuning", "tune");
+  checkType(types, seen, await compare(document, { locks: ["redis"] }), "LockTable", "compare");
   const { problems } = await run("version = 1\nx = 2").catch((error) => error);
   checkType(types, seen, problems, "Problem[]", "problems");
-  const { Options, SvgOptions, FigureOptions, SearchBounds, Goals, ...answers } = types;
+  const { Options, SvgOptions, FigureOptions, SearchBounds, Goals, CompareOptions, ...answers } = types;
   const all = Object.entries(answers).flatMap(([name, keys]) => keys.map(({ key }) => `${name}.${key}`));
   // No built-in scenario has too many events.
   assert.deepEqual(

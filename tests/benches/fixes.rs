@@ -1,11 +1,11 @@
 //! Measures the searches for remedies by their CPU time on one core: `fencepost fix` over all stories and
-//! cases, with its memory, and `tolerances` and `tune` over all presets.
+//! cases, with its memory, `tolerances` and `tune` over all presets, and the default table of `compare`.
 
 use std::time::Duration;
 
 use cpu_time::ThreadTime;
 use document::Document;
-use explore::{FixSearch, Goals, ToleranceSearch, TuneSearch};
+use explore::{FixSearch, Goals, LockTable, ToleranceSearch, TuneSearch};
 use fencepost_tests::benchmarks::{bytes_line, time_line};
 
 /// The allocator of the command line.
@@ -31,6 +31,14 @@ fn main() {
     print_times("first figures", first);
     print_times("tolerances", whole);
     print_times("tune", presets.iter().filter_map(time_of_tune).collect());
+    println!("{}", time_line("compare/billing", time_of_table()));
+}
+
+fn time_of_table() -> Duration {
+    let document = Document::parse(scenario::story("billing").expect("a story").text).expect("valid TOML");
+    let began = ThreadTime::now();
+    std::hint::black_box(LockTable::new(&document, &LockTable::LOCKS, None).expect("a table").cells());
+    began.elapsed()
 }
 
 fn print_times(name: &str, mut times: Vec<Duration>) {

@@ -50,6 +50,8 @@ pub(crate) enum Command {
     Tolerances(TolerancesArgs),
     /// Find round settings that survive given faults, with the shortest takeover
     Tune(TuneArgs),
+    /// Print one table of locks against faults, for the job, the store and the lease of a scenario
+    Compare(CompareArgs),
     /// Turn logs or settings into a scenario
     Import(ImportArgs),
     /// Run scenarios with all their variants and check their expectations
@@ -370,6 +372,34 @@ pub(crate) struct TolerancesArgs {
     /// Print the scenario that shows a figure, for example outage_refused
     #[arg(long, value_name = "FIGURE", value_parser = crate::tolerances::figure, conflicts_with = "json")]
     pub(crate) run: Option<Figure>,
+}
+
+#[derive(Debug, Arguments)]
+pub(crate) struct CompareArgs {
+    #[command(flatten)]
+    pub(crate) configuration: ConfigurationArgs,
+    /// Rows: kinds of lock service or client libraries, separated by commas
+    #[arg(long, value_name = "NAMES", value_delimiter = ',', value_parser = crate::compare::lock,
+          default_values = explore::LockTable::LOCKS)]
+    pub(crate) locks: Vec<String>,
+    /// Let the store check fencing tokens in all rows
+    #[arg(long)]
+    pub(crate) fence: bool,
+    /// Turn the store's fence off in all rows
+    #[arg(long, conflicts_with = "fence")]
+    pub(crate) no_fence: bool,
+    /// Print a JSON object
+    #[arg(long)]
+    pub(crate) json: bool,
+    /// Print Markdown
+    #[arg(long, conflicts_with = "json")]
+    pub(crate) markdown: bool,
+    /// Address of the page; each cell of the Markdown then links to its run
+    #[arg(long, value_name = "URL", requires = "markdown")]
+    pub(crate) page: Option<String>,
+    /// Print the scenario that shows a cell, for example etcd:pause
+    #[arg(long, value_name = "LOCK:FAULT", value_parser = crate::compare::cell, conflicts_with_all = ["json", "markdown"])]
+    pub(crate) run: Option<(String, explore::LockFault)>,
 }
 
 #[derive(Debug, Arguments)]

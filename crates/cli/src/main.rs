@@ -10,6 +10,7 @@ mod all_cores;
 mod args;
 mod book;
 mod check;
+mod compare;
 mod figure;
 mod fix;
 mod import;
@@ -66,6 +67,7 @@ fn main() -> ExitCode {
         Command::Search(args) => search::search(&args),
         Command::Tolerances(args) => tolerances::tolerances(&args),
         Command::Tune(args) => tune::tune(&args),
+        Command::Compare(args) => compare::compare(&args),
         Command::Import(args) => import::import(&args),
         Command::Check(args) => check::check(&args),
         Command::Live(args) => live::live(&args.arguments),

@@ -7,6 +7,7 @@
 #![warn(missing_docs)]
 
 mod check;
+mod compare;
 mod logs;
 mod options;
 mod pictures;
@@ -123,6 +124,16 @@ pub fn tolerances(document: &str, options: &str) -> Result<String, String> {
 #[wasm_bindgen]
 pub fn tune(document: &str, goals: &str, options: &str) -> Result<String, String> {
     as_text(tuning::tune(document, goals, options))
+}
+
+/// Computes a table of locks against faults, like `fencepost compare --json`. `options` is a JSON object with the
+/// optional keys `variant`, `set`, `seed`, `locks` and `fence`.
+///
+/// # Errors
+/// As in [`run`].
+#[wasm_bindgen]
+pub fn compare(document: &str, options: &str) -> Result<String, String> {
+    as_text(compare::compare(document, options))
 }
 
 fn as_text(result: Result<Value, problems::VariantProblems>) -> Result<String, String> {

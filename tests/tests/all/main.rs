@@ -17,6 +17,7 @@ mod focus;
 mod golden;
 mod layouts;
 mod links;
+mod lock_table;
 mod new_documents;
 mod now;
 mod page_files;

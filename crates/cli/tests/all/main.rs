@@ -3,6 +3,7 @@
 
 mod check;
 mod common;
+mod compare;
 mod files;
 mod fixes;
 mod formats;

@@ -260,7 +260,7 @@ impl<'a> Linter<'a> {
 }
 
 /// Returns whether a store requires tokens of the lock service. Kafka and journals issue their own.
-pub(crate) fn requires_tokens(store: &Store) -> bool {
+pub fn requires_tokens(store: &Store) -> bool {
     match store.kind {
         StoreKind::FencedRow | StoreKind::Dynamodb => true,
         StoreKind::Sql => !store.is_claimed_without_token(),

@@ -83,6 +83,8 @@ pub enum AddedFault {
     Restart,
     /// A pause of a store.
     StorePause,
+    /// A crash of the leader, or else of the first server of the lock service.
+    Failover,
 }
 
 /// A time, or the drift of a clock.
@@ -107,6 +109,8 @@ pub enum Statement {
     TakeoverWithin(Span),
     /// In every run, two workers work at once for at most this time.
     OverlapWithin(Span),
+    /// In every run, nobody works under a wanted lock for at most this time at a stretch.
+    IdleWithin(Span),
 }
 
 /// Source of the knowledge.

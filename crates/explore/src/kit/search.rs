@@ -1,8 +1,8 @@
 //! Searches that advance in small steps.
 
 use crate::{
-    CounterexampleSearch, FixSearch, HarmfulTimeSearch, LongestSafeSearch, StripSearch, ToleranceSearch,
-    TradeOffSearch, TuneSearch,
+    CellSearch, CounterexampleSearch, FixSearch, HarmfulTimeSearch, LongestSafeSearch, StripSearch,
+    ToleranceSearch, TradeOffSearch, TuneSearch,
 };
 
 /// Budget of a search: the number of simulation steps of all its runs together.
@@ -25,6 +25,7 @@ macro_rules! searches {
 }
 
 searches!(
+    CellSearch,
     CounterexampleSearch,
     FixSearch,
     HarmfulTimeSearch,

@@ -5,6 +5,7 @@ pub(crate) mod conclusion;
 pub(crate) mod counterexample;
 pub(crate) mod fixes;
 pub(crate) mod incidents;
+pub(crate) mod locks;
 pub(crate) mod longest_safe;
 pub(crate) mod odds;
 pub(crate) mod promise;

@@ -24,6 +24,7 @@ impl AddedFault {
             Self::ClockDrift => "clock-drift",
             Self::Restart => "restart",
             Self::StorePause => "store-pause",
+            Self::Failover => "failover",
         }
     }
 }
@@ -45,6 +46,7 @@ impl Claim {
             Statement::Always(outcome) => ("always", json!(outcome.name())),
             Statement::TakeoverWithin(time) => ("takeover_within_us", json!(time.as_micros())),
             Statement::OverlapWithin(time) => ("overlap_within_us", json!(time.as_micros())),
+            Statement::IdleWithin(time) => ("idle_within_us", json!(time.as_micros())),
         };
         let (basis, runs) = match self.basis {
             Basis::Proven => ("proven", None),

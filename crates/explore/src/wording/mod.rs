@@ -5,6 +5,7 @@ pub(crate) mod claims;
 pub(crate) mod fixes;
 mod frequency;
 mod limits;
+mod locks;
 pub(crate) mod remedy_lines;
 pub mod report;
 mod sheet;

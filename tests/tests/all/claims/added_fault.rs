@@ -145,6 +145,10 @@ impl Cast {
             AddedFault::StorePause => {
                 format!(r#"kind = "pause", on = "{}"{length}"#, pick(rng, &self.scenario.store)?.name)
             }
+            AddedFault::Failover if self.scenario.lock.has_failover() => {
+                format!(r#"kind = "failover"{length}"#)
+            }
+            AddedFault::Failover => format!(r#"kind = "crash", on = "{}"{length}"#, pick(rng, nodes)?),
             AddedFault::Restart => {
                 let down = text(size.unwrap_or(SECOND));
                 let id = |index| if index == 0 { ID.to_owned() } else { format!("{ID}-{index}") };
@@ -251,7 +255,9 @@ impl Refuter<'_> {
             return None;
         }
         let bound = match self.claim.statement {
-            Statement::TakeoverWithin(bound) | Statement::OverlapWithin(bound) => bound.as_micros(),
+            Statement::TakeoverWithin(bound)
+            | Statement::OverlapWithin(bound)
+            | Statement::IdleWithin(bound) => bound.as_micros(),
             _ => 0,
         };
         let faults = cast.faults(rng, kind, calm.name(belief.worker), at, size, bound)?;

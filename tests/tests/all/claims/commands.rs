@@ -3,15 +3,16 @@
 use document::Document;
 use document::model::{At, Scenario, Store};
 use explore::{
-    Bounds, Claim, CounterexampleSearch, Figure, FixSearch, Goals, OddsSearch, SafetySearch, Tolerances,
-    TuneSearch, Vary,
+    Bounds, Cell, Claim, CounterexampleSearch, Figure, FixSearch, Goals, LockTable, OddsSearch, SafetySearch,
+    Tolerances, TuneSearch, Vary,
 };
 use kernel::Span;
 use scenario::{Data, simulate};
 
+use super::documents::Named;
 use super::draft::SECOND;
 
-pub(super) const COMMANDS: [&str; 6] = ["tolerances", "tune", "fix", "odds", "run", "search"];
+pub(super) const COMMANDS: [&str; 7] = ["tolerances", "tune", "fix", "odds", "run", "search", "compare"];
 
 /// Simulation steps that `fencepost run` spends on the sentence under its verdict.
 const SAFETY_STEPS: u64 = 5_000_000;
@@ -20,6 +21,20 @@ const SAFETY_STEPS: u64 = 5_000_000;
 const ODDS_RUNS: u64 = 600;
 /// Simulations of a search for a counterexample. Its only claim is what it finds.
 const SEARCH_RUNS: u64 = 300;
+
+/// Returns the claims of a command, with the documents that they are about. Each row of `compare` has its own.
+pub(super) fn claims_with_documents((name, document): &Named, command: &str) -> Vec<(Named, Vec<Claim>)> {
+    if command != "compare" {
+        return vec![((name.clone(), document.clone()), claims(command, document).unwrap_or_default())];
+    }
+    let Ok(table) = LockTable::new(document, &LockTable::LOCKS, None) else { return Vec::new() };
+    let cells = table.cells();
+    let rows = table.with_cells(&cells).map(|(row, cells)| {
+        let claims = cells.iter().flatten().flat_map(Cell::claims).collect();
+        ((format!("{name}-{}", row.lock), row.document.clone()), claims)
+    });
+    rows.collect()
+}
 
 /// Returns the claims of a command. `None` if it does not apply to the document.
 pub(super) fn claims(command: &str, document: &Document) -> Option<Vec<Claim>> {

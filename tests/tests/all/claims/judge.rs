@@ -4,7 +4,7 @@ use document::model::{FaultKind, Wait};
 use explore::{Failure, Outcome};
 use kernel::ProcessId;
 use scenario::facts::{Belief, Ending, FaultTarget, IncidentKind, Loss};
-use scenario::{Availability, Run};
+use scenario::{Availability, Run, Trial};
 
 use super::draft::{Micros, micros};
 
@@ -87,6 +87,11 @@ pub(super) fn held_until(run: &Run, belief: &Belief) -> Micros {
 /// Returns the beliefs of the workers that hold a lock at an instant.
 pub(super) fn holders(run: &Run, at: Micros) -> impl Iterator<Item = &Belief> {
     run.facts.beliefs.iter().filter(move |belief| micros(belief.from) <= at && at <= held_until(run, belief))
+}
+
+/// Returns the longest time in which nobody works under a wanted lock.
+pub(super) fn idle(run: &Run) -> Micros {
+    Trial::new(&run.scenario).judge().longest_idle.as_micros()
 }
 
 /// Returns the first worker that is killed or terminated, and the time of that.

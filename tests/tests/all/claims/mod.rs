@@ -13,7 +13,7 @@
 //! | `CLAIMS_NAMES` | documents whose names contain one of these texts | `presets/redis,cases/k8s` |
 //! | `CLAIMS_SEEDS` | generated documents; default `0..500` | `40..60`, `7` |
 //! | `CLAIMS_FILES` | further files, for `claims::all_inputs`; absolute paths | `/tmp/a.toml,/tmp/b.toml` |
-//! | `CLAIMS_COMMANDS` | commands | `tolerances,tune,fix,odds,run,search` |
+//! | `CLAIMS_COMMANDS` | commands | `tolerances,tune,fix,odds,run,search,compare` |
 //! | `CLAIMS_DRAWS` | runs for each claim about a fault; default 64 | `500` |
 //!
 //! ```sh
@@ -91,6 +91,11 @@ fn sheets_of_inputs_hold() {
 #[test]
 fn proposals_for_inputs_hold() {
     sample(documents::inputs(), &["slow-shutdown"], &["tune"]);
+}
+
+#[test]
+fn tables_of_locks_hold() {
+    sample(documents::inputs(), &["pause-after-check"], &["compare"]);
 }
 
 #[test]

@@ -8,7 +8,7 @@ use scenario::Run;
 use super::added_fault::without_faults;
 use super::draft::{Draft, MILLISECOND, Micros, affordable, micros, text};
 use super::draw::number;
-use super::judge::{fits, has, has_harm, takeover};
+use super::judge::{fits, has, has_harm, idle, takeover};
 
 /// A run that contradicts a claim.
 pub(super) struct Refutation {
@@ -98,6 +98,9 @@ impl<'a> Refuter<'a> {
             Statement::OverlapWithin(bound) => Some(run.verdict.concurrent_work.as_micros())
                 .filter(|time| exceeds(*time, bound.as_micros()))
                 .map(|time| format!("two workers work at once for {}", text(time))),
+            Statement::IdleWithin(bound) => Some(idle(run))
+                .filter(|time| exceeds(*time, bound.as_micros()))
+                .map(|time| format!("nobody works for {}", text(time))),
             other => panic!("the refuter cannot judge {other:?}"),
         }
     }
@@ -186,6 +189,7 @@ impl<'a> Refuter<'a> {
             Statement::OverlapWithin(bound) => {
                 is_near(run.verdict.concurrent_work.as_micros(), bound.as_micros())
             }
+            Statement::IdleWithin(bound) => is_near(idle(run), bound.as_micros()),
             _ => true,
         };
         let is_shown = forms

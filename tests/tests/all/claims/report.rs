@@ -7,7 +7,7 @@ use cpu_time::ThreadTime;
 use document::ValueChange;
 use explore::{Claim, Extent};
 
-use super::commands::claims;
+use super::commands::claims_with_documents;
 use super::documents::Named;
 use super::refuter::{Refutation, Refuter};
 
@@ -22,11 +22,12 @@ pub(super) struct Report {
 
 impl Report {
     /// Attacks the claims of one command about one document, and prints the result at once.
-    pub(super) fn of((name, document): &Named, command: &str, draws: u64) -> Self {
+    pub(super) fn of(named: &Named, command: &str, draws: u64) -> Self {
         let (mut report, start) = (Self::default(), ThreadTime::now());
-        let claims = claims(command, document).unwrap_or_default();
+        let claims = claims_with_documents(named, command);
         let searched = start.elapsed();
-        for (index, claim) in claims.iter().enumerate() {
+        let claims = claims.iter().flat_map(|(about, claims)| claims.iter().map(move |claim| (about, claim)));
+        for (index, ((name, document), claim)) in claims.enumerate() {
             let mut refuter = Refuter::new(claim, draws);
             match refuter.attack(document) {
                 Ok(()) => report.untested += usize::from(refuter.judged == 0),
@@ -48,7 +49,7 @@ impl Report {
             report.runs += refuter.judged;
         }
         let refuted = start.elapsed() - searched;
-        println!("{name}, {command} ({searched:.1?} + {refuted:.1?}): {}", report.counts());
+        println!("{}, {command} ({searched:.1?} + {refuted:.1?}): {}", named.0, report.counts());
         report.refutations.iter().for_each(|refutation| println!("{refutation}"));
         report
     }

@@ -31,7 +31,7 @@ use kernel::Span;
 pub use self::catalogue::RemedyKind;
 use self::edits::Edits;
 use self::product::{Fitted, Refusal};
-pub(super) use self::settings::has_no_token;
+pub use self::settings::has_no_token;
 use crate::model::{Lock, Scenario, Worker};
 use crate::product::SettingText;
 use crate::text::{join_words, length, rounded_length};

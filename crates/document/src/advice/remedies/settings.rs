@@ -11,7 +11,7 @@ use crate::model::{
 };
 
 /// Returns true if the lock service issues no tokens, or a client library does not pass them on.
-pub(crate) fn has_no_token(scenario: &Scenario) -> bool {
+pub fn has_no_token(scenario: &Scenario) -> bool {
     match &scenario.lock {
         _ if scenario.worker.iter().any(Worker::lacks_token) => true,
         Lock::Redis(Redis { token, .. }) | Lock::RedisReplicated(RedisReplicated { token, .. }) => {

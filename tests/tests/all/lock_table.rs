@@ -1,0 +1,259 @@
+//! The table of locks against faults: its setup, what is known about each lock, and its cells against plain runs.
+
+use std::sync::LazyLock;
+
+use document::model::{Client, Fault, FaultKind, StoreKind};
+use document::{Document, Dur};
+use explore::{Cell, LockFault, LockTable};
+use kernel::Span;
+use scenario::link::Link;
+use scenario::{Availability, Data, Trial, simulate};
+
+type Table = (LockTable, Vec<Option<Cell>>);
+
+const STORE: &str = r#"store = [{ name = "data", kind = "unfenced" }]"#;
+const JOB: &str = r#"program = [{ acquire = "l" }, { claim = "data" },
+    { items = 6, steps = [{ work = "3s" }, { check = "stop-time" }, { write = "data" }] }, { release = "l" }]"#;
+
+fn document(lock: &str, stores: &str, worker: &str) -> Document {
+    let text = format!(
+        "version = 1\ntitle = 'T'\nduration = '1m'\nlock = {{ {lock} }}\n{stores}\n[[worker]]\nname = 'W'\n{worker}"
+    );
+    Document::parse(&text).unwrap()
+}
+
+fn job() -> Document {
+    document("kind = 'etcd', ttl = '10s'", STORE, JOB)
+}
+
+fn table(document: &Document, locks: &[&str], fence: Option<bool>) -> Table {
+    let table = LockTable::new(document, locks, fence).unwrap();
+    let cells = table.cells();
+    (table, cells)
+}
+
+static UNFENCED: LazyLock<Table> = LazyLock::new(|| table(&job(), &LockTable::LOCKS, None));
+static FENCED: LazyLock<Table> = LazyLock::new(|| table(&job(), &LockTable::LOCKS, Some(true)));
+
+fn cells((table, cells): &Table) -> impl Iterator<Item = (&str, &Cell)> {
+    let rows = table.with_cells(cells);
+    rows.flat_map(|(row, cells)| cells.iter().map(|cell| (row.lock.as_str(), cell.as_ref().unwrap())))
+}
+
+fn cell<'a>(table: &'a Table, lock: &str, fault: LockFault) -> &'a Cell {
+    cells(table).find(|(of, cell)| *of == lock && cell.fault == fault).unwrap().1
+}
+
+fn damaging(table: &Table, lock: &str) -> Vec<&'static str> {
+    let damaged = cells(table).filter(|(of, cell)| *of == lock && cell.data == Data::Damaged);
+    damaged.map(|(_, cell)| cell.fault.name()).collect()
+}
+
+fn idle(document: &Document) -> Span {
+    Trial::new(&document.scenario().unwrap()).judge().longest_idle
+}
+
+fn assert_links_show_cells(table: &Table) {
+    for (lock, cell) in cells(table) {
+        let name = format!("{lock}, {}: {}", cell.fault.name(), cell.text());
+        let opened = Link::parse(&cell.link()[1..]).unwrap().document().unwrap();
+        let run = simulate(&opened.scenario().unwrap());
+        assert_eq!(
+            (run.assessment.data, run.assessment.availability),
+            (cell.data, cell.availability),
+            "{name}"
+        );
+        assert_ne!(cell.data, Data::Open, "{name}");
+        let longest = idle(cell.idle_run.as_ref().unwrap_or(&opened));
+        assert!(longest <= cell.idle && cell.idle <= longest.scaled(11, 10) + Span::from_millis(1), "{name}");
+    }
+}
+
+#[test]
+fn without_a_fence_each_lock_has_its_known_weaknesses() {
+    for (lock, faults) in [
+        ("redis-replicated", &["pause", "clock-jump", "failover"][..]),
+        ("redlock", &["pause", "clock-jump", "failover"]),
+        ("etcd", &["pause"]),
+        ("zookeeper", &["pause"]),
+        ("postgres-row", &["pause", "clock-jump"]),
+        ("kubernetes", &["pause"]),
+        ("none", &["pause", "partition", "clock-jump", "failover", "crash"]),
+    ] {
+        assert_eq!(damaging(&UNFENCED, lock), faults, "{lock}");
+    }
+    assert!(cells(&UNFENCED).all(|(lock, cell)| cell.needs_no_fault == (lock == "none")));
+}
+
+#[test]
+fn a_fence_helps_the_locks_whose_tokens_last() {
+    for lock in ["etcd", "zookeeper", "postgres-row", "kubernetes"] {
+        assert!(cells(&FENCED).all(|(of, cell)| of != lock || cell.data == Data::Intact), "{lock}");
+    }
+    assert_eq!(damaging(&FENCED, "redis-replicated"), ["failover"]);
+    let needy = FENCED.0.rows.iter().filter(|row| row.needs().is_some());
+    assert_eq!(needy.map(|row| &row.lock).collect::<Vec<_>>(), ["redis-replicated", "redlock", "none"]);
+    assert_eq!(FENCED.0.rows[0].document.get("lock.token").as_deref(), Some("counter"));
+    for (_, cell) in cells(&FENCED).filter(|(lock, _)| ["redlock", "none"].contains(lock)) {
+        assert_eq!(cell.availability, Availability::NoProgress);
+    }
+}
+
+#[test]
+fn clients_and_locks_outside_the_default_rows_have_their_known_weaknesses() {
+    let other = table(&job(), &["curator", "consul", "postgres-advisory", "shedlock"], None);
+    // Curator's mutex does not tell its holder of the loss.
+    assert!(damaging(&other, "curator").contains(&"partition"));
+    // Consul frees a lock after two leases and its lock-delay.
+    assert!(damaging(&other, "consul").contains(&"pause"));
+    // A paused holder keeps its connection, and a lost host does not close it.
+    assert!(cell(&other, "postgres-advisory", LockFault::Pause).idle >= other.0.setup.fault);
+    assert_eq!(cell(&other, "postgres-advisory", LockFault::Pause).data, Data::Intact);
+    assert!(cell(&other, "postgres-advisory", LockFault::Crash).availability >= Availability::Stuck);
+    // ShedLock does not renew, and the job is longer than the lease.
+    assert!(cell(&other, "shedlock", LockFault::Crash).needs_no_fault);
+    assert_links_show_cells(&other);
+}
+
+#[test]
+fn the_link_of_each_cell_shows_what_it_says() {
+    assert_links_show_cells(&UNFENCED);
+    assert_links_show_cells(&FENCED);
+}
+
+#[test]
+fn no_other_start_is_worse_than_the_cell() {
+    for (lock, cell) in cells(&UNFENCED).chain(cells(&FENCED)) {
+        let faults = cell.run.scenario().unwrap().fault;
+        for at in (0..12).map(|nth| Dur(Span::from_micros(37_300 + nth * 1_571_900))) {
+            let mut moved = cell.run.clone();
+            for fault in &faults {
+                moved.set(&format!("fault.{}.at", fault.id()), &at.to_string()).unwrap();
+            }
+            let run = Trial::new(&moved.scenario().unwrap()).judge();
+            let name = format!("{lock}, {} at {at}", cell.fault.name());
+            assert!(run.assessment.data <= cell.data, "{name}");
+            assert!(run.assessment.availability <= cell.availability, "{name}");
+            assert!(run.longest_idle <= cell.idle, "{name}: {}", Dur(run.longest_idle));
+        }
+    }
+}
+
+#[test]
+fn the_faults_have_one_size_and_outlast_the_lease() {
+    let setup = &UNFENCED.0.setup;
+    assert_eq!([setup.lease, setup.job, setup.fault], [10, 18, 25].map(Span::from_secs));
+    for (lock, cell) in cells(&UNFENCED) {
+        let run = simulate(&cell.run.scenario().unwrap());
+        assert_eq!(run.facts.blocks.len(), run.scenario.fault.len(), "{lock}: each fault begins");
+        let restarts =
+            cell.fault == LockFault::Failover && run.scenario.fault.len() == run.scenario.lock.nodes().len();
+        for fault in &run.scenario.fault {
+            match fault {
+                Fault::ClockJump(jump) => assert_eq!(jump.by.0.unsigned_abs(), setup.fault.as_micros()),
+                _ if cell.fault == LockFault::Crash => assert_eq!(fault.span(), None),
+                _ if restarts && fault.kind() == FaultKind::Crash => {
+                    assert_eq!(fault.span(), Some(Dur(Span::from_millis(100))));
+                }
+                _ => assert_eq!(fault.span(), Some(Dur(setup.fault)), "{lock}"),
+            }
+        }
+    }
+}
+
+fn assert_rows_are_alike(name: &str, table: &LockTable) {
+    let scenarios: Vec<_> = table.rows.iter().map(|row| row.document.scenario()).collect();
+    let first = scenarios.iter().flatten().next().unwrap_or_else(|| panic!("{name}: no row can run"));
+    for (row, scenario) in table.rows.iter().zip(&scenarios) {
+        let Ok(scenario) = scenario else {
+            assert!(row.problem.is_some(), "{name}, {}", row.lock);
+            continue;
+        };
+        let client = Client::of(scenario, &scenario.worker[0]);
+        assert_eq!((&scenario.store, &scenario.worker[0].program), (&first.store, &first.worker[0].program));
+        assert_eq!(client.work_under_lock(), table.setup.job, "{name}, {}", row.lock);
+        assert!([Span::ZERO, table.setup.lease].contains(&client.ttl), "{name}, {}", row.lock);
+        assert!(table.setup.fault > client.free_after, "{name}, {}", row.lock);
+    }
+}
+
+#[test]
+fn all_rows_have_the_same_job_stores_and_lease() {
+    for lease in ["500ms", "3s", "17.5s", "90s", "24h"] {
+        let document = document(&format!("kind = 'redis', ttl = '{lease}'"), STORE, JOB);
+        let usual = LockTable::new(&document, &LockTable::LOCKS, None).unwrap();
+        assert!(usual.rows.iter().all(|row| row.problem.is_none()), "{lease}");
+        assert_rows_are_alike(lease, &usual);
+        let all: Vec<_> = explore::presets().into_iter().filter(|name| *name != "raft").collect();
+        assert_rows_are_alike(lease, &LockTable::new(&document, &all, None).unwrap());
+    }
+}
+
+#[test]
+fn every_story_has_a_table() {
+    for story in scenario::stories() {
+        let document = Document::parse(story.text).unwrap();
+        assert_rows_are_alike(story.name, &LockTable::new(&document, &LockTable::LOCKS, None).unwrap());
+        let fenced = LockTable::new(&document, &["postgres-row"], Some(true)).unwrap();
+        let run = simulate(&fenced.rows[0].document.scenario().unwrap());
+        assert_eq!(
+            (run.assessment.data, run.assessment.availability),
+            (Data::Intact, Availability::Ok),
+            "{}",
+            story.name
+        );
+    }
+}
+
+#[test]
+fn other_kinds_of_documents_have_a_table() {
+    let once = r#"program = [{ acquire = "l" }, { work = "20s" }, { write = "data" }, { release = "l" }]"#;
+    let two = r#"store = [{ name = "data", kind = "fenced-row" }, { name = "B", kind = "external-api" }]"#;
+    for document in [
+        document("kind = 'etcd'", "", r#"program = [{ acquire = "l" }, { work = "1h" }]"#),
+        document("kind = 'postgres-advisory'", "", r#"program = [{ acquire = "l" }]"#),
+        document("kind = 'message-queue'", STORE, once),
+        document("kind = 'postgres-row'", STORE, &format!("client = 'shedlock'\nevery = '1m'\n{once}")),
+        document("kind = 'etcd'", two, &once.replace("{ release", "{ write = 'B' }, { release")),
+        document("kind = 'none'", STORE, r#"program = [{ work = "20s" }, { write = "data" }]"#),
+    ] {
+        let plain = table(&document, &["postgres-row"], None);
+        assert_eq!(damaging(&plain, "postgres-row")[0], "pause", "{}", document.text());
+        assert!(cells(&plain).all(|(_, cell)| !cell.needs_no_fault), "{}", document.text());
+        assert_links_show_cells(&plain);
+        let fenced = table(&document, &["postgres-row"], Some(true));
+        assert!(fenced.0.setup.stores.iter().all(|(_, kind)| *kind == StoreKind::FencedRow));
+        assert!(cells(&fenced).all(|(_, cell)| cell.data == Data::Intact), "{}", document.text());
+    }
+}
+
+#[test]
+fn a_lock_that_cannot_serve_the_store_has_no_cells() {
+    let document = document("kind = 'etcd'", &STORE.replace("unfenced", "session-checked"), JOB);
+    let (table, cells) = table(&document, &["redis", "raft"], None);
+    assert!(table.rows.iter().all(|row| row.problem.is_some()));
+    assert!(cells.iter().all(Option::is_none));
+}
+
+#[test]
+fn a_document_without_a_job_and_wrong_names_are_refused() {
+    let path = |document: &Document, locks: &[&str]| {
+        LockTable::new(document, locks, None).unwrap_err().0[0].path.clone()
+    };
+    assert_eq!(path(&document("kind = 'etcd'", "", "program = [{ work = '1s' }]"), &["etcd"]), "worker");
+    for locks in [&[][..], &["etcd", "etcd"], &["ectd"]] {
+        assert_eq!(path(&job(), locks), "locks");
+    }
+}
+
+#[test]
+fn a_cell_is_the_same_in_single_steps_and_after_it_was_saved() {
+    let row = &UNFENCED.0.rows[0];
+    let (mut search, mut other) = (row.search(LockFault::Failover), row.search(LockFault::Failover));
+    while !search.advance(1) {
+        assert_eq!(search.result(), None);
+    }
+    other.restore(&search.save()).unwrap();
+    assert_eq!(other.result().as_ref(), Some(cell(&UNFENCED, &row.lock, LockFault::Failover)));
+    assert_eq!(other.restore(&"x".into()), None);
+}
