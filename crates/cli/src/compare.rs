@@ -89,7 +89,8 @@ fn text(table: &LockTable, cells: &[Option<Cell>]) -> String {
     let switch =
         if table.setup.is_fenced { "--no-fence turns the fence off" } else { "--fence turns a fence on" };
     let _ = writeln!(text, "\n{}", wrapped(&format!("{} {}", LockTable::LEGEND, table.setup.text()), ""));
-    text.extend(table.notes().iter().map(|note| wrapped(&format!("- {note}"), "  ") + "\n"));
+    let notes = [table.notes(), table.faultless_notes(cells)].concat();
+    text.extend(notes.iter().map(|note| wrapped(&format!("- {note}"), "  ") + "\n"));
     text + &format!("\n{switch}. --run LOCK:FAULT prints a cell's scenario.\n")
 }
 

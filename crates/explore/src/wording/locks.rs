@@ -74,13 +74,14 @@ impl LockSetup {
         let assumed = if self.assumes_store { ", assumed" } else { "" };
         let stores = self.stores.iter().map(|(name, kind)| format!("{name} ({}{assumed})", kind.name()));
         format!(
-            "The lease is {}. A job of {} writes {} times to {}. A second worker waits, and continues the job. A worker that \
-             learns of the loss of its lock {}.",
+            "The lease is {}. A job of {} writes {} times to {}{}. The holder {} when it learns that it has lost the lock. \
+             A second worker waits, and continues the job.",
             time(self.lease, self.own.0),
             time(self.job, self.own.1),
             Self::ITEMS,
             join_words(&stores.collect::<Vec<_>>(), "and"),
-            if self.ignores_loss { "goes on" } else { "stops, and asks for it again" },
+            if self.checks_lease() { ", each time after a check of the lease" } else { "" },
+            if self.ignores_loss { "goes on" } else { "stops" },
         )
     }
 }
@@ -127,7 +128,7 @@ impl LockRow {
             )),
             Lock::Redis(_) | Lock::Redlock(_) => Some("Nothing is on disk.".to_owned()),
             Lock::Zookeeper(_) if worker.client.is_none() => {
-                Some("The holder stops when its connection is suspended.".to_owned())
+                Some("The holder stops before its session can expire, unlike `curator`.".to_owned())
             }
             Lock::PostgresRow(_) if worker.client.is_none() => {
                 Some("One server, without a replica.".to_owned())
@@ -159,6 +160,7 @@ impl Cell {
             Availability::NoProgress => "job not done".to_owned(),
             _ if self.is_endless => "stays idle".to_owned(),
             _ if self.idle == Span::ZERO => "never idle".to_owned(),
+            _ if self.idle < Span::from_secs(1) => "idle < 1 s".to_owned(),
             _ => format!("idle {}", rounded_length(self.idle)),
         }
     }
@@ -246,6 +248,14 @@ impl LockTable {
         faults.into_iter().chain(rows).collect()
     }
 
+    /// Returns a line for each row whose data is damaged without any fault.
+    pub fn faultless_notes(&self, cells: &[Option<Cell>]) -> Vec<String> {
+        let rows = self
+            .with_cells(cells)
+            .filter(|(_, cells)| cells.iter().flatten().any(|cell| cell.needs_no_fault));
+        rows.map(|(row, _)| format!("{}: Data is damaged even without a fault.", row.title())).collect()
+    }
+
     /// Returns the report of `fencepost compare --json`.
     pub fn json(&self, cells: &[Option<Cell>]) -> Value {
         let row = |(row, cells): (&LockRow, &[Option<Cell>])| {
@@ -302,7 +312,13 @@ impl LockTable {
             }
             out.push('\n');
         }
-        let _ = write!(out, "\n{} {}\n\n- {}\n", Self::LEGEND, self.setup.text(), self.notes().join("\n- "));
+        let _ = write!(
+            out,
+            "\n{} {}\n\n- {}\n",
+            Self::LEGEND,
+            self.setup.text(),
+            [self.notes(), self.faultless_notes(cells)].concat().join("\n- ")
+        );
         if page.is_some() { out + &links + "\n" } else { out }
     }
 }

@@ -11,7 +11,7 @@ use serde_json::{Value, json};
 
 use super::{Form, LockFault, LockRow};
 use crate::kit::added_fault::add_faults;
-use crate::kit::cover::{Cover, within};
+use crate::kit::cover::{Cover, Steps, within};
 use crate::kit::runner::Work;
 use crate::kit::timed_fault::{span, steps};
 use crate::kit::trial::{change, changed};
@@ -48,6 +48,7 @@ pub struct Cell {
     /// True if the store rejects all writes, because the lock has no token.
     pub(crate) lacks_token: bool,
     size: Span,
+    range: Steps,
 }
 
 /// Result of one run. Of two samples, the greater one is the worse one.
@@ -58,7 +59,7 @@ struct Badness {
     risk: u64,
     availability: u64,
     is_endless: u64,
-    /// Microseconds.
+    /// Microseconds, [rounded up](rounded_up).
     idle: u64,
 }
 
@@ -86,6 +87,8 @@ pub struct CellSearch {
     row: LockRow,
     fault: LockFault,
     forms: Vec<Form>,
+    /// First and last start: the time in which A holds the lock without a fault.
+    range: Steps,
     /// One item for each form, after the run without faults.
     starts: Vec<Starts>,
     /// Ends of a region, at one of which the idle time is longer than in any run so far.
@@ -105,6 +108,7 @@ impl CellSearch {
             row: row.clone(),
             fault,
             forms: fault.forms(&row.preset.lock),
+            range: (0, 0),
             starts: Vec::new(),
             edges: Vec::new(),
             found: None,
@@ -146,11 +150,16 @@ impl CellSearch {
         let writes =
             run.facts.sent_writes.iter().filter(|write| write.worker == holder).map(|write| write.at);
         let instants = writes.chain(hold.stops.iter().map(|stop| stop.sent));
-        let instants = instants.chain([hold.from, hold.ended.map_or(run.end(), |(at, _)| at)]);
         let around = |at: SimTime| [at.as_micros().saturating_sub(1) / 1_000, at.as_micros() / 1_000 + 1];
         let mut first: Vec<u64> = instants.flat_map(around).collect();
         kernel::order::by_key(&mut first, |at| u64::MAX - at);
-        let cover = Cover::new((1, *first.first()?));
+        let (from, until) = (around(hold.from)[1], around(hold.ended.map_or(run.end(), |(at, _)| at))[0]);
+        // A holder can go on writing after the end of its lease.
+        let last = until.max(from).max(*first.first()?);
+        // Of equally bad runs, the first one is shown. A fault in the midst of the work is the easiest to read.
+        first.extend([from, until, from + (last - from) / 4]);
+        self.range = (from, last);
+        let cover = Cover::new(self.range);
         let starts = |form| {
             let scenario = self.document(Sample { form, at: 1, ..Sample::default() })?.scenario().ok()?;
             Some(Starts { scenario, first: first.clone(), cover: cover.clone() })
@@ -160,7 +169,7 @@ impl CellSearch {
     }
 
     /// Returns the next form in turn that has a start left, that start, and the gap around it.
-    fn next_start(&mut self) -> Option<(usize, u64, (u64, u64))> {
+    fn next_start(&mut self) -> Option<(usize, u64, Steps)> {
         let count = self.starts.len();
         if self.spent.steps >= COST && self.spent.runs > RUNS_MIN * count as u64 {
             return None;
@@ -208,7 +217,7 @@ impl CellSearch {
             risk: (assessment.data == Data::Intact && overlaps && is_unchecked).into(),
             availability: assessment.availability as u64,
             is_endless: judged.ends_idle.into(),
-            idle: judged.longest_idle.as_micros(),
+            idle: rounded_up(judged.longest_idle.as_micros()),
         };
         let sample = Sample { form, at, end: steps(judged.end.since(SimTime::ZERO)), badness };
         let [worst, idlest] = self.found.get_or_insert([sample; 2]);
@@ -226,7 +235,8 @@ impl CellSearch {
     /// not granted even without a fault.
     pub fn result(&self) -> Option<Cell> {
         let [worst, idlest] = self.found.filter(|_| self.is_over)?;
-        let (idle, shown_idle) = (rounded_up(idlest.badness.idle), rounded_up(worst.badness.idle));
+        let (idle, shown_idle) =
+            (Span::from_micros(idlest.badness.idle), Span::from_micros(worst.badness.idle));
         Some(Cell {
             fault: self.fault,
             data: *Data::ALL.get(worst.badness.data as usize)?,
@@ -242,12 +252,14 @@ impl CellSearch {
             shown_idle,
             lacks_token: self.row.token == super::Token::Missing,
             size: self.row.fault,
+            range: self.range,
         })
     }
 
     /// Returns the result of a search that is over as JSON, for [`CellSearch::restore`].
     pub fn save(&self) -> Value {
-        let mut numbers = vec![self.spent.runs, self.availability, self.needs_no_fault.into()];
+        let mut numbers =
+            vec![self.spent.runs, self.availability, self.needs_no_fault.into(), self.range.0, self.range.1];
         for Sample { form, at, end, badness } in self.found.into_iter().flatten() {
             let Badness { data, risk, availability, is_endless, idle } = badness;
             numbers.extend([form as u64, at, end, data, risk, availability, is_endless, idle]);
@@ -265,15 +277,16 @@ impl CellSearch {
             number(first + 7).map(|_| Sample { form: form as usize, at, end, badness })
         };
         (self.spent.runs, self.availability, self.needs_no_fault) = (number(0)?, number(1)?, number(2)? > 0);
-        (self.found, self.is_over) = (sample(3).zip(sample(11)).map(Into::into), true);
+        self.range = (number(3)?, number(4)?);
+        (self.found, self.is_over) = (sample(5).zip(sample(13)).map(Into::into), true);
         Some(())
     }
 }
 
 /// Rounds microseconds up to two digits, and to whole milliseconds.
-fn rounded_up(micros: u64) -> Span {
+fn rounded_up(micros: u64) -> u64 {
     let unit = 10_u64.pow(micros.max(10_000).ilog10() - 1);
-    Span::from_micros(micros.next_multiple_of(unit))
+    micros.next_multiple_of(unit)
 }
 
 impl Cell {
@@ -282,7 +295,8 @@ impl Cell {
         let claim = |fault, statement, basis, run: Option<&Document>| {
             let size = Extent::Time(if fault == AddedFault::Restart { super::RESTART } else { self.size });
             let sizes = (fault != AddedFault::Crash).then_some((size, size));
-            let scope = Scope { sizes, keeps_workers: true, ..Scope::of(Varied::Added(fault)) };
+            let starts = Some((span(self.range.0), span(self.range.1)));
+            let scope = Scope { sizes, starts, keeps_workers: true, ..Scope::of(Varied::Added(fault)) };
             let witness = run.map(|run| Witness::Document(Box::new(run.clone())));
             Claim { witness, ..Claim::new(scope, statement, basis) }
         };

@@ -57,8 +57,9 @@ pub(super) fn configure(document: &mut Document, preset: &Scenario, lease: Span)
             set("lock.down_after", &text(DOWN_AFTER))
         }
         Lock::Zookeeper(servers) => {
+            // The usual client is Curator, which reports a lost session only after the next holder has begun.
             if preset.worker[0].client.is_none() {
-                set("worker.A.renew.give_up", "first-error")?;
+                set("worker.A.renew.anchor", "sent")?;
             }
             set("lock.tick", &text(servers.tick.0.clamp(lease.scaled(1, 20), lease.scaled(1, 2))))
         }
@@ -105,10 +106,8 @@ impl LockRow {
             }
             Ok(_) => {}
         }
-        // With two workers that stop for ever, two losses of the lock would leave the job unfinished.
-        document.set("worker.A.restart.delay", "1s")?;
         if token != Token::Missing {
-            document.set("worker.A.on_rejected_write", "restart")?;
+            document.set("worker.B.on_rejected_write", "restart")?;
         }
         let mut row = Self {
             lock: lock.to_owned(),

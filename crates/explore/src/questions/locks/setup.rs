@@ -130,6 +130,11 @@ impl LockSetup {
         }
     }
 
+    /// Returns true if the job checks its lease before it writes.
+    pub(crate) fn checks_lease(&self) -> bool {
+        self.steps[1].contains(&step("check", "stop-time"))
+    }
+
     fn has_store(&self, name: &str) -> bool {
         self.stores.iter().any(|(known, _)| known == name)
     }
@@ -162,11 +167,12 @@ impl LockSetup {
     }
 
     /// Sizes the faults for the lock with the longest `takeover`. The job has time for a second worker to overlap with
-    /// it, and ends three leases after the longest limit on `renewals`, when nothing new can happen.
+    /// it, and ends two leases after the longest limit on `renewals` and a takeover, when nothing new can happen.
     pub(super) fn fit_times(&mut self, takeover: Span, renewals: Span) {
         self.fault = (takeover + self.lease + SECOND.times(5)).rounded_up_to(SECOND);
-        let job = self.job.max(self.lease.scaled(1, 2).min(LEASE)).min(renewals + self.lease.times(3));
-        self.job = job.rounded_up_to(Span::from_millis(Self::ITEMS));
+        let job =
+            self.job.max(self.lease.scaled(1, 2).min(LEASE)).min(renewals + takeover + self.lease.times(2));
+        self.job = job.rounded_up_to(Span::from_micros(Self::ITEMS));
     }
 
     /// Writes the stores and the job into the document of a preset.
@@ -188,13 +194,17 @@ impl LockSetup {
         }
         document.set_value("store", Value::Array(sections))?;
         let text = |time| Dur(time).to_string();
+        let on_loss = |usual| String::from(if self.ignores_loss { "ignore" } else { usual });
         [
             ("duration", text((self.job + self.fault.times(2)).rounded_up_to(SECOND))),
             ("takeover_goal", text(self.fault.times(2))),
             ("seed", self.seed.to_string()),
             ("network.delay", text(self.delay)),
             ("worker.A.program", program),
-            ("worker.A.on_lock_loss", if self.ignores_loss { "ignore" } else { "restart" }.to_owned()),
+            // B must finish the job. If A asked again while it is cut off, the lock would count as wanted and unused.
+            ("worker.A.on_lock_loss", on_loss("stop")),
+            ("worker.B.on_lock_loss", on_loss("restart")),
+            ("worker.B.restart.delay", text(SECOND)),
             // A paused worker would repeat its own write when it resumes, which no lock prevents.
             ("worker.A.store_timeout", text(HORIZON_MAX)),
             ("worker.B.start", text(self.delay.times(20).rounded_up_to(Span::from_millis(100)))),
