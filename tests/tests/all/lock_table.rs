@@ -4,7 +4,7 @@ use std::sync::LazyLock;
 
 use document::model::{Client, Fault, FaultKind, StoreKind};
 use document::{Document, Dur};
-use explore::{Cell, LockFault, LockTable};
+use explore::{Cell, Failure, LockFault, LockTable, Statement};
 use kernel::Span;
 use scenario::link::Link;
 use scenario::{Availability, Data, Trial, simulate};
@@ -101,7 +101,9 @@ fn a_fence_helps_the_locks_whose_tokens_last() {
 
 #[test]
 fn clients_and_locks_outside_the_default_rows_have_their_known_weaknesses() {
-    let other = table(&job(), &["curator", "consul", "postgres-advisory", "shedlock"], None);
+    let unchecked =
+        document("kind = 'etcd', ttl = '10s'", STORE, &JOB.replace(r#"{ check = "stop-time" }, "#, ""));
+    let other = table(&unchecked, &["curator", "consul", "postgres-advisory", "shedlock"], None);
     // Curator's mutex does not tell its holder of the loss.
     assert!(damaging(&other, "curator").contains(&"partition"));
     // Consul frees a lock after two leases and its lock-delay.
@@ -113,6 +115,26 @@ fn clients_and_locks_outside_the_default_rows_have_their_known_weaknesses() {
     // ShedLock does not renew, and the job is longer than the lease.
     assert!(cell(&other, "shedlock", LockFault::Crash).needs_no_fault);
     assert_links_show_cells(&other);
+}
+
+#[test]
+fn two_workers_at_once_without_damage_are_a_risk() {
+    // The job's own check stops the writes, but not the work, of a holder whose client reports no loss.
+    let other = table(&job(), &["redisson4"], None);
+    let cut_off = cell(&other, "redisson4", LockFault::Partition);
+    assert!(cut_off.is_at_risk && cut_off.data == Data::Intact);
+    assert!(simulate(&cut_off.run.scenario().unwrap()).verdict.concurrent_work > Span::ZERO);
+    assert!(cut_off.claims().iter().all(|claim| claim.statement != Statement::Never(Failure::Damage)));
+}
+
+#[test]
+fn a_store_that_checks_versions_serves_the_locks_without_tokens() {
+    let document = document("kind = 'etcd', ttl = '10s'", &STORE.replace("unfenced", "versioned-row"), JOB);
+    let versioned = table(&document, &["redlock", "none"], None);
+    assert!(
+        cells(&versioned)
+            .all(|(_, cell)| cell.data == Data::Intact && cell.availability < Availability::Stuck)
+    );
 }
 
 #[test]

@@ -14,6 +14,8 @@ use super::claims;
 use crate::questions::locks::{DOWN_AFTER, Form, LAG, RESTART, Token};
 use crate::{Cell, HolderFault, LockFault, LockRow, LockSetup, LockTable};
 
+const NO_RESULT: &str = "The lock is not granted even without a fault, or the search was interrupted.";
+
 impl LockFault {
     /// Returns the heading of the column.
     pub const fn title(self) -> &'static str {
@@ -242,25 +244,32 @@ impl LockTable {
     pub fn notes(&self) -> Vec<String> {
         let faults = LockFault::ALL.map(|fault| format!("{}: {}.", fault.title(), fault.text(&self.setup)));
         let rows = self.rows.iter().filter_map(|row| {
-            let notes: Vec<String> = row.needs().into_iter().chain(row.settings_text()).collect();
+            let notes: Vec<String> = row
+                .needs()
+                .into_iter()
+                .chain(row.settings_text().filter(|_| row.problem.is_none()))
+                .collect();
             (!notes.is_empty()).then(|| format!("{}: {}", row.title(), notes.join(" ")))
         });
         faults.into_iter().chain(rows).collect()
     }
 
-    /// Returns a line for each row whose data is damaged without any fault.
+    /// Returns a line for each row that fails without any fault.
     pub fn faultless_notes(&self, cells: &[Option<Cell>]) -> Vec<String> {
-        let rows = self
-            .with_cells(cells)
-            .filter(|(_, cells)| cells.iter().flatten().any(|cell| cell.needs_no_fault));
-        rows.map(|(row, _)| format!("{}: Data is damaged even without a fault.", row.title())).collect()
+        let note = |(row, cells): (&LockRow, &[Option<Cell>])| match cells.iter().flatten().next() {
+            Some(cell) if cell.needs_no_fault => {
+                Some(format!("{}: Data is damaged even without a fault.", row.title()))
+            }
+            None if row.problem.is_none() => Some(format!("{}: {NO_RESULT}", row.title())),
+            _ => None,
+        };
+        self.with_cells(cells).filter_map(note).collect()
     }
 
     /// Returns the report of `fencepost compare --json`.
     pub fn json(&self, cells: &[Option<Cell>]) -> Value {
         let row = |(row, cells): (&LockRow, &[Option<Cell>])| {
-            let text =
-                row.needs().filter(|_| row.problem.is_some()).unwrap_or_else(|| "No result.".to_owned());
+            let text = row.needs().filter(|_| row.problem.is_some()).unwrap_or_else(|| NO_RESULT.to_owned());
             let empty =
                 || json!({ "data": null, "availability": null, "text": text, "link": null, "claims": [] });
             let cells = LockFault::ALL.iter().zip(cells);

@@ -17,9 +17,11 @@ use crate::kit::timed_fault::{span, steps};
 use crate::kit::trial::{change, changed};
 use crate::{AddedFault, Basis, Claim, Extent, Failure, Scope, Statement, Varied, Witness};
 
-/// Simulation steps after which the search of a cell ends, if each form of the fault has had `RUNS_MIN` runs.
+/// Simulation steps after which the search of a cell ends, if it has made `RUNS_MIN` runs.
 const COST: u64 = 600_000;
-const RUNS_MIN: u64 = 12;
+const RUNS_MIN: u64 = 48;
+/// Number of consecutive starts that are examined while the lock passes to the second worker.
+const HANDOVER: usize = 10;
 
 /// The worst results of one lock over the starts of one fault.
 #[derive(Clone, PartialEq, Debug)]
@@ -87,7 +89,7 @@ pub struct CellSearch {
     row: LockRow,
     fault: LockFault,
     forms: Vec<Form>,
-    /// First and last start: the time in which A holds the lock without a fault.
+    /// First and last start: the time in which A holds the lock without a fault, for a failover also B.
     range: Steps,
     /// One item for each form, after the run without faults.
     starts: Vec<Starts>,
@@ -155,7 +157,13 @@ impl CellSearch {
         kernel::order::by_key(&mut first, |at| u64::MAX - at);
         let (from, until) = (around(hold.from)[1], around(hold.ended.map_or(run.end(), |(at, _)| at))[0]);
         // A holder can go on writing after the end of its lease.
-        let last = until.max(from).max(*first.first()?);
+        let mut last = until.max(from).max(*first.first()?);
+        if self.fault == LockFault::Failover {
+            // The service can also fail while it passes the lock on.
+            let ends = run.facts.beliefs.iter().filter_map(|hold| Some(around(hold.ended?.0)[1]));
+            last = ends.fold(last, u64::max);
+            first.extend((until + 1..=last).take(HANDOVER));
+        }
         // Of equally bad runs, the first one is shown. A fault in the midst of the work is the easiest to read.
         first.extend([from, until, from + (last - from) / 4]);
         self.range = (from, last);
@@ -171,7 +179,7 @@ impl CellSearch {
     /// Returns the next form in turn that has a start left, that start, and the gap around it.
     fn next_start(&mut self) -> Option<(usize, u64, Steps)> {
         let count = self.starts.len();
-        if self.spent.steps >= COST && self.spent.runs > RUNS_MIN * count as u64 {
+        if self.spent.steps >= COST && self.spent.runs > RUNS_MIN {
             return None;
         }
         (0..count).map(|nth| (nth + self.spent.runs as usize - 1) % count).find_map(|form| {

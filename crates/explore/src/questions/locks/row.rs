@@ -93,7 +93,12 @@ impl LockRow {
         setup.write_to(&mut document)?;
         let (mut token, mut problem) = (Token::Sufficient, None);
         match document.scenario() {
-            Err(problems) => problem = problems.0.into_iter().next().map(|first| first.message),
+            Err(problems) => {
+                let text = |first: Problem| {
+                    [Some(first.message), first.hint].into_iter().flatten().collect::<Vec<_>>().join("; ")
+                };
+                problem = problems.0.into_iter().next().map(text);
+            }
             Ok(Scenario { lock: Lock::Raft(_), .. }) => {
                 problem = Some("only the worker beside the leader can hold it".to_owned());
             }

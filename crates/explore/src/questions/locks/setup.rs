@@ -153,7 +153,7 @@ impl LockSetup {
         }
     }
 
-    /// Moves the lease into the range that the locks of these presets allow. A job is shortened with its lease.
+    /// Moves the lease into the range that the locks of these presets allow. A long job is shortened with its lease.
     pub(super) fn fit_lease<'a>(&mut self, presets: impl Iterator<Item = &'a Scenario>) {
         let (mut least, mut most) = LEASES;
         for preset in presets {
@@ -162,7 +162,8 @@ impl LockSetup {
             most = most.min(kind.ttl_max.map_or(most, |most| most.0));
         }
         let lease = self.lease.min(most).max(least);
-        self.job = self.job.scaled(lease.min(self.lease).as_micros(), self.lease.as_micros());
+        let scaled = self.job.scaled(lease.min(self.lease).as_micros(), self.lease.as_micros());
+        self.job = scaled.max(self.job.min(lease.scaled(1, 2)));
         self.lease = lease;
     }
 
@@ -207,7 +208,10 @@ impl LockSetup {
             ("worker.B.restart.delay", text(SECOND)),
             // A paused worker would repeat its own write when it resumes, which no lock prevents.
             ("worker.A.store_timeout", text(HORIZON_MAX)),
-            ("worker.B.start", text(self.delay.times(20).rounded_up_to(Span::from_millis(100)))),
+            (
+                "worker.B.start",
+                text(self.delay.times(4).max(Span::from_millis(1)).rounded_up_to(Span::from_millis(100))),
+            ),
         ]
         .iter()
         .try_for_each(|(path, value)| document.set(path, value))
