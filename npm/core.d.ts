@@ -661,10 +661,10 @@ export interface Tolerances {
   settings_us: Record<string, number>;
   /** Null without a value for `overlap`. */
   margin?: Margin | null;
-  /** One claim for each figure that has a limit. */
+  /** One claim for each tolerance that has a limit. */
   claims?: Claim[];
   evidence?: Evidence;
-  /** Assumptions behind the figures, as sentences. */
+  /** Assumptions behind the tolerances, as sentences. */
   notes: string[];
   /** Number of simulations. */
   runs: number;
@@ -780,7 +780,7 @@ export interface Tolerance {
   shortest_us?: number | null;
   /** Key whose value decides the limit, and is a default of the model instead of the product. */
   assumes?: string | null;
-  /** What limits the figure, in a few words. */
+  /** What limits the value, in a few words. */
   caveat?: string | null;
 }
 

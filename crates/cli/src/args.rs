@@ -369,8 +369,8 @@ pub(crate) struct TolerancesArgs {
     /// Print a JSON object
     #[arg(long)]
     pub(crate) json: bool,
-    /// Print the scenario that shows a figure, for example outage_refused
-    #[arg(long, value_name = "FIGURE", value_parser = crate::tolerances::figure, conflicts_with = "json")]
+    /// Print the scenario that shows a tolerance, for example outage_refused
+    #[arg(long, value_name = "NAME", value_parser = crate::tolerances::figure, conflicts_with = "json")]
     pub(crate) run: Option<Figure>,
 }
 

@@ -53,7 +53,7 @@ pub(crate) fn load(args: &ConfigurationArgs) -> Result<NamedDocument> {
 pub(crate) fn figure(name: &str) -> Result<Figure, String> {
     Figure::named(name).ok_or_else(|| {
         let hint = hint(name, Figure::ALL.map(Figure::name));
-        format!("unknown figure{}", hint.map_or_else(String::new, |hint| format!("; {hint}")))
+        format!("unknown tolerance{}", hint.map_or_else(String::new, |hint| format!("; {hint}")))
     })
 }
 
@@ -105,6 +105,6 @@ fn text(sheet: &Tolerances) -> String {
         let _ = writeln!(text, "\nRequests: {}.", requests.text());
     }
     let _ = writeln!(text, "\n{}\n{}", sheet.evidence.text(), sheet.notes.join("\n"));
-    text + "A proven figure holds for all phases and random waits. A sampled one is the worst that was found.\n\
-            `--run NAME` prints the scenario that shows a figure, for `fencepost run -`.\n"
+    text + "A proven value holds for all phases and random waits. A sampled one is the worst that was found.\n\
+            `--run NAME` prints the scenario that shows a value, for `fencepost run -`.\n"
 }

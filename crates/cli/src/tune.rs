@@ -127,7 +127,7 @@ fn comparison(sheets: &[&Tolerances]) -> String {
     };
     let requests = row(sheets.iter().map(rate).collect());
     format!(
-        "\n{:34}{titles}{figures}\n{:34}{requests}\n\nFigures that are not proven are the worst of the sampled runs.\n",
+        "\n{:34}{titles}{figures}\n{:34}{requests}\n\nValues that are not proven are the worst of the sampled runs.\n",
         "", "Holder's requests per second"
     )
 }

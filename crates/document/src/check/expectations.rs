@@ -15,7 +15,7 @@ impl Checker<'_> {
             if expect.tolerances.as_ref().is_some_and(|tolerances| tolerances.required().is_empty()) {
                 self.report(
                     location.key("tolerances"),
-                    "expected a figure such as `outage` or `takeover_crash`",
+                    "expected a tolerance such as `outage` or `takeover_crash`",
                 );
             }
         }

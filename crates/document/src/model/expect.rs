@@ -36,7 +36,7 @@ pub struct Expect {
     pub tolerances: Option<ExpectTolerances>,
 }
 
-/// Required tolerances. Each figure must be as good as its value, or better.
+/// Required tolerances. Each one must be as good as its value, or better.
 #[derive(Clone, Debug, Default, PartialEq, Read)]
 #[cfg_attr(feature = "schema", derive(JsonSchema))]
 #[serde(deny_unknown_fields, default)]

@@ -6,7 +6,7 @@ use document::text::{drift, join_words, length, offset, rounded_length};
 use crate::questions::tolerances::{Configuration, FAILOVER, Steady};
 use crate::{Figure, LeftOut, Limit, Tolerance};
 
-const PACKET_LOSS: &str = "Packet loss is left out. With it, every figure can be worse, and the holder can lose the lock \
+const PACKET_LOSS: &str = "Packet loss is left out. With it, every value can be worse, and the holder can lose the lock \
     without a fault.";
 const NO_DEADLINE: &str = "`lock.renew_deadline` is not set, so it is two thirds of the lease. Most programs keep 10 s \
     instead.";
@@ -23,7 +23,7 @@ pub(crate) fn notes(configuration: &Configuration, steady: &Steady, figures: &[T
     notes.extend(imported(configuration));
     notes.extend(configuration.loses_packets().then(|| PACKET_LOSS.to_owned()));
     let clocks = join_words(&configuration.wrong_clocks().map(clock).collect::<Vec<_>>(), "and");
-    notes.extend((!clocks.is_empty()).then(|| format!("The figures include {clocks}, for this holder.")));
+    notes.extend((!clocks.is_empty()).then(|| format!("The values include {clocks}, for this holder.")));
     notes.extend(settings(configuration));
     notes.extend(defaults_of_model(configuration, figures));
     notes.extend(parties(configuration));
@@ -47,7 +47,7 @@ fn without_fault(configuration: &Configuration, steady: &Steady, figures: &[Tole
                 rounded_length(job),
                 length(lease)
             ),
-            _ => "Data is at risk even without a fault. The run of each such figure shows how.".to_owned(),
+            _ => "Data is at risk even without a fault. The run of each such value shows how.".to_owned(),
         });
     }
     notes
@@ -109,7 +109,7 @@ fn settings(configuration: &Configuration) -> Option<String> {
 fn parties(configuration: &Configuration) -> Vec<String> {
     let (holder, candidate) = (&configuration.holder.name, &configuration.candidate.name);
     let mut notes = vec![format!(
-        "{holder} holds the lock and {candidate} waits for it. Each figure is for one fault alone, instead of those of the scenario."
+        "{holder} holds the lock and {candidate} waits for it. Each value is for one fault alone, instead of those of the scenario."
     )];
     if configuration.is_leadership() {
         notes.push(LEADERSHIP.to_owned());
@@ -117,7 +117,7 @@ fn parties(configuration: &Configuration) -> Vec<String> {
     let skips = "skips its run if the lock is taken. Takeovers count until a run gets the lock";
     if let Some(every) = configuration.schedule().map(|schedule| rounded_length(schedule.every)) {
         notes.push(format!(
-            "{candidate} runs every {every}, and {skips}. For the other figures, a run can begin at any time."
+            "{candidate} runs every {every}, and {skips}. For the other values, a run can begin at any time."
         ));
     } else if configuration.scenario.wait(&configuration.candidate) == Wait::Skip {
         notes.push(format!("{candidate} {skips}."));
@@ -141,7 +141,7 @@ fn faults(configuration: &Configuration, figures: &[Tolerance]) -> Vec<String> {
         && let Some(every) = queue.check_interval()
     {
         notes.push(format!(
-            "Takeovers include the longest wait for a check, which runs every {}. For the other figures, an expired message is back at once.",
+            "Takeovers include the longest wait for a check, which runs every {}. For the other values, an expired message is back at once.",
             length(every)
         ));
     }

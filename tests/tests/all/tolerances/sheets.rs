@@ -122,7 +122,7 @@ fn a_required_tolerance_is_never_passed_unchecked() {
 #[test]
 fn tolerances_are_refused_where_nothing_would_check_them() {
     for (path, value, message) in [
-        ("expect", "[{ tolerances = {} }]", "expected a figure"),
+        ("expect", "[{ tolerances = {} }]", "expected a tolerance"),
         (
             "expect",
             r#"[{ tolerances = { pause = "1s" }, for_every = { "lock.ttl" = "15s..20s" } }]"#,

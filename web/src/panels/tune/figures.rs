@@ -53,7 +53,7 @@ pub(super) fn FigureList(figures: Figures, is_valid: Memo<bool>) -> impl IntoVie
         <details class="more" hidden=move || notes.read().is_empty()>
             <summary>"Assumptions"</summary>
             <p class="hint">
-                "A proven figure holds for all phases and random waits. A sampled one is the worst that was found, and can get worse while the search runs. An assumed one follows from a default of our model. "
+                "A proven value holds for all phases and random waits. A sampled one is the worst that was found, and can get worse while the search runs. An assumed one follows from a default of our model. "
                 {notes}
             </p>
         </details>

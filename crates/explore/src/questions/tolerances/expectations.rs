@@ -29,7 +29,7 @@ pub(crate) fn check_tolerances(document: &Document, expected: &[ExpectTolerances
                 let got = format!("{name}: {}", found.value_text());
                 Outcome { what, got, link: found.link(), ..Outcome::default() }
             }
-            Ok(None) => Outcome { what, got: "no such figure".to_owned(), ..Outcome::default() },
+            Ok(None) => Outcome { what, got: "no such tolerance".to_owned(), ..Outcome::default() },
             Err(problems) => Outcome { what, got: problems.to_string(), ..Outcome::default() },
         }
     };
