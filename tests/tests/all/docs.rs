@@ -1,6 +1,7 @@
 //! Checks the documentation. Each lock service has a page that starts with a table of the same
 //! rows. The table in docs/locks/README.md is generated from these, and the diagram in docs/exports.md
-//! from its scenario. `UPDATE=1 cargo test -p fencepost-tests --test all docs::` rewrites them.
+//! and the pictures of the tasks from their scenarios. `UPDATE=1 cargo test -p fencepost-tests --test all docs::`
+//! rewrites them.
 //! `UPDATE=1 cargo xtask test odds` rewrites the table in docs/every-run.md.
 
 use std::fs;
@@ -348,6 +349,38 @@ fn the_book_has_every_page() {
         let path = path.strip_prefix(root().join("docs")).expect("a path in docs");
         let link = format!("({})", path.display()).replace('\\', "/");
         assert!(path.ends_with("SUMMARY.md") || contents.contains(&link), "docs/SUMMARY.md lacks {link}");
+    }
+}
+
+/// Returns the pages below a title of the table of contents.
+fn pages_of(part: &str) -> Vec<PathBuf> {
+    let contents = fs::read_to_string(root().join("docs/SUMMARY.md")).expect("read the table of contents");
+    let list =
+        contents.split("\n# ").find_map(|section| section.strip_prefix(part)).expect("a part of the book");
+    let files = list.lines().filter_map(|line| line.split_once("](")?.1.strip_suffix(')'));
+    files.map(|file| root().join("docs").join(file)).collect()
+}
+
+/// Counts as `wc -w` does, so commands and their output are included.
+#[test]
+fn the_manual_before_the_reference_has_less_than_8000_words() {
+    let pages = ["Start", "Tasks", "Concepts"].into_iter().flat_map(pages_of);
+    let words: usize =
+        pages.map(|page| fs::read_to_string(page).expect("read the page").split_whitespace().count()).sum();
+    assert!((1..8000).contains(&words), "start, tasks and concepts have {words} words");
+}
+
+/// The tests of the command line compare the output of the commands (`transcripts`).
+#[test]
+fn each_task_has_a_command_a_current_picture_and_a_next_step() {
+    let mut pages = pages_of("Tasks");
+    pages.sort();
+    assert_eq!(pages, files("docs/tasks", ".md"));
+    for page in pages {
+        let (figures, text) = crate::essay::figures_of(&page, "tasks");
+        let has_all = text.contains("\n$ fencepost ") && !figures.is_empty() && text.contains("\n## Next\n");
+        assert!(has_all, "{}", page.display());
+        crate::essay::check_pictures(&figures, "tasks");
     }
 }
 

@@ -17,20 +17,35 @@ fn docs() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs")
 }
 
-/// Returns the figures by the names of their pictures, and the text between them.
-fn essay() -> (BTreeMap<String, Block>, String) {
-    let essay = fs::read_to_string(docs().join("README.md")).unwrap();
-    let mut parts = essay.split("<!-- fencepost\n");
+/// Returns the figures of a page by the names of their pictures in `images/{folder}`, and the text between them.
+pub(crate) fn figures_of(page: &Path, folder: &str) -> (BTreeMap<String, Block>, String) {
+    let whole = fs::read_to_string(page).unwrap();
+    let mut parts = whole.split("<!-- fencepost\n");
     let (mut figures, mut text) = (BTreeMap::new(), parts.next().unwrap().to_owned());
     for part in parts {
         let (block, rest) = part.split_once("-->\n").unwrap();
-        let (name, rest) = rest.split_once("](images/essay/").unwrap().1.split_once(".svg)").unwrap();
+        let (name, rest) =
+            rest.split_once(&format!("images/{folder}/")).unwrap().1.split_once(".svg)").unwrap();
         let mut block = Block::parse(block);
-        block.source = fs::read_to_string(docs().join(block.option("file").unwrap())).unwrap();
+        if let Some(file) = block.option("file") {
+            block.source = fs::read_to_string(page.with_file_name(file)).unwrap();
+        }
         figures.insert(name.to_owned(), block);
         text += rest;
     }
     (figures, text)
+}
+
+/// Compares the picture of each figure with its file in `images/{folder}`.
+pub(crate) fn check_pictures(figures: &BTreeMap<String, Block>, folder: &str) {
+    for (name, block) in figures {
+        let path = docs().join(format!("images/{folder}/{name}.svg"));
+        golden::check_file(&path, &figure(block, None).svg().unwrap()).unwrap();
+    }
+}
+
+fn essay() -> (BTreeMap<String, Block>, String) {
+    figures_of(&docs().join("README.md"), "essay")
 }
 
 fn figure(block: &Block, value: Option<&str>) -> Figure {
@@ -61,13 +76,7 @@ fn tokens(run: &Run) -> Vec<String> {
 fn each_figure_has_its_picture() {
     let figures = essay().0;
     assert!((12..=14).contains(&figures.len()));
-    for (name, block) in figures {
-        golden::check_file(
-            &docs().join(format!("images/essay/{name}.svg")),
-            &figure(&block, None).svg().unwrap(),
-        )
-        .unwrap();
-    }
+    check_pictures(&figures, "essay");
 }
 
 #[test]

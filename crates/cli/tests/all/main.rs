@@ -19,4 +19,6 @@ mod shards;
 mod spellings;
 mod summary;
 mod tolerances;
+#[cfg(unix)]
+mod transcripts;
 mod upgrade;

@@ -88,20 +88,12 @@ fn a_summary_has_no_trace() {
 #[cfg(unix)]
 #[test]
 fn a_terminal_gets_the_summary_unless_an_option_asks_for_more() {
-    use std::io::Read as _;
-
     let on_terminal = |args: &[&str]| {
-        let terminal = nix::pty::openpty(None, None).unwrap();
-        let mut child = std::process::Command::new(env!("CARGO_BIN_EXE_fencepost"))
-            .args(args)
-            .stdout(terminal.slave)
-            .spawn()
-            .unwrap();
-        let mut bytes = Vec::new();
-        // Linux reports the end of a terminal's output as an error.
-        let _ = fs::File::from(terminal.master).read_to_end(&mut bytes);
-        assert!(child.wait().unwrap().success());
-        String::from_utf8(bytes).unwrap().replace("\r\n", "\n")
+        let mut command = std::process::Command::new(env!("CARGO_BIN_EXE_fencepost"));
+        command.args(args);
+        let ran = crate::common::on_terminal(command);
+        assert_eq!(ran.code, Some(0), "{}", ran.stderr);
+        ran.stdout
     };
     assert_eq!(on_terminal(&["run", "redis"]), good(&["run", "redis", "--format", "summary"]));
     assert_eq!(on_terminal(&["run", "redis", "--trace"]), good(&["run", "redis", "--trace"]));

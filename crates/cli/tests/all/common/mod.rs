@@ -34,6 +34,24 @@ pub(crate) fn with_input(args: &[&str], input: &str) -> Ran {
     Ran { code: output.status.code(), stdout: text(output.stdout), stderr: text(output.stderr) }
 }
 
+/// Runs a command whose standard output is a terminal.
+#[cfg(unix)]
+pub(crate) fn on_terminal(mut command: Command) -> Ran {
+    use std::io::Read as _;
+
+    let terminal = nix::pty::openpty(None, None).expect("open a pseudo-terminal");
+    command.stdin(Stdio::null()).stdout(terminal.slave).stderr(Stdio::piped());
+    let child = command.spawn().expect("start the command");
+    // The output does not end while the command keeps the terminal open.
+    drop(command);
+    let mut bytes = Vec::new();
+    // Linux reports the end of a terminal's output as an error.
+    let _ = std::fs::File::from(terminal.master).read_to_end(&mut bytes);
+    let output = child.wait_with_output().expect("wait for the command");
+    let text = |bytes| String::from_utf8(bytes).expect("the output is UTF-8").replace("\r\n", "\n");
+    Ran { code: output.status.code(), stdout: text(bytes), stderr: text(output.stderr) }
+}
+
 /// Returns the root of the repository.
 pub(crate) fn root() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../..")
