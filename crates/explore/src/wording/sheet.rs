@@ -101,7 +101,7 @@ impl Tolerance {
 
 impl Margin {
     /// Words before its time.
-    pub const TITLE: &str = "A holder that is cut off stops with a margin of";
+    pub const TITLE: &str = "A holder that is cut off has a margin of";
 }
 
 impl Requests {
