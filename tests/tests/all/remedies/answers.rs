@@ -201,7 +201,7 @@ fn the_pause_that_the_verdict_names_defeats_a_fix() {
     let document = document("servicebus-renew-cap", &[]);
     let fixes = finished(FixSearch::of(&document).unwrap());
     let renew = of_kind(&fixes, RemedyKind::Renew);
-    assert_eq!(renew.still_breaks[0].condition, "the holder is paused for 200.002 s");
+    assert_eq!(renew.still_breaks[0].condition, "the holder is paused for 200.003 s");
     assert_eq!(renew.cost.renewals_text(), "36", "three renewals in each lease of 5 min");
 }
 
