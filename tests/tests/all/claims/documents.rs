@@ -33,7 +33,7 @@ pub(super) fn cases() -> Vec<Named> {
 }
 
 pub(super) fn stories() -> Vec<Named> {
-    let stories = scenario::stories().into_iter();
+    let stories = scenario::stories().iter();
     stories.map(|story| (format!("stories/{}", story.name), Document::parse(story.text).unwrap())).collect()
 }
 

@@ -215,7 +215,8 @@ impl Fixed {
             found = self.failed_run(claim, judged, origin, is_combined);
         }
         let is_of_holder = matches!(other.kind, AddedFault::Pause | AddedFault::Partition);
-        if !is_exposed && !(is_of_holder && found.is_some() && origin != Origin::RepeatedWrite) {
+        let has_limit = is_exposed || (is_of_holder && found.is_some() && origin != Origin::RepeatedWrite);
+        if !has_limit {
             return Ok(found);
         }
         let most = Work { steps: runner.share(2).steps, ..self.effort };

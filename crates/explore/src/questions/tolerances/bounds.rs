@@ -17,7 +17,7 @@ fn is_plain(configuration: &Configuration) -> bool {
     let Configuration { scenario, candidate, .. } = configuration;
     configuration.parties().all(|party| party.sidecar.is_none() && party.hold_at_least.is_none())
         && configuration.wrong_clocks().next().is_none()
-        && scenario.lock.for_worker(&candidate) == configuration.client().lock
+        && scenario.lock.for_worker(candidate) == configuration.client().lock
 }
 
 /// Returns the longest time after its last renewal at which a holder that cannot renew gives up; `None` if that is
@@ -79,7 +79,7 @@ pub(super) fn longest(experiment: &Experiment) -> Option<Span> {
         return is_reached.then_some(overlap);
     }
     let (lease, trip) = (configuration.lease()?, configuration.round_trip());
-    let timeout = Client::of(scenario, &candidate).timeout;
+    let timeout = Client::of(scenario, candidate).timeout;
     let shortest = timeout.min(client.timeout).min(client.every);
     let always_waits = candidate.every.is_none();
     if figure == Figure::TakeoverFailover
@@ -92,7 +92,7 @@ pub(super) fn longest(experiment: &Experiment) -> Option<Span> {
     let releases = figure == Figure::TakeoverStop && configuration.releases_at_stop();
     let unless_released = |time: Span| if releases { Span::ZERO } else { time };
     let shutdown = if figure == Figure::TakeoverStop { configuration.shutdown_time() } else { Span::ZERO };
-    let after_stop = match (&*client.lock, scenario.wait(&candidate)) {
+    let after_stop = match (&*client.lock, scenario.wait(candidate)) {
         (Lock::Kubernetes(record), Wait::Poll(every))
             if record.takeover != Takeover::Timestamp && record.duration_of == DurationOf::Holder =>
         {
