@@ -19,8 +19,8 @@ const SENDS: u64 = 5;
 #[derive(Debug)]
 pub(super) struct OwnRuns {
     pub(super) faultless: Judged,
-    /// Each worker that gets the lock, with the microseconds of its messages until it asks again.
-    holds: Vec<(usize, Vec<u64>)>,
+    /// Each worker that gets the lock, with the microseconds of its messages until it asks again, and of its acquisition.
+    holds: Vec<(usize, Vec<u64>, u64)>,
 }
 
 impl OwnRuns {
@@ -29,13 +29,13 @@ impl OwnRuns {
         let mut simulation = Simulation::with_budget(&scenario, STEPS_OF_STARTS);
         simulation.advance(u64::MAX);
         let run = simulation.finish();
-        let hold = |worker| Some((worker, sends(&run, worker, &configuration.lock_name)?));
+        let hold = |worker| hold(&run, worker, &configuration.lock_name);
         let holds = (0..scenario.worker.len()).filter_map(hold).collect();
         Some(Self { faultless: Trial::with_budget(&scenario, STEPS_MAX).judge(), holds })
     }
 }
 
-fn sends(run: &Run, worker: usize, lock: &str) -> Option<Vec<u64>> {
+fn hold(run: &Run, worker: usize, lock: &str) -> Option<(usize, Vec<u64>, u64)> {
     let process = run.topology.process(&run.scenario.worker[worker].name)?;
     let held = run.facts.beliefs.iter().find(|belief| belief.worker == process && *belief.lock == *lock)?;
     let next = run.facts.lock_waits.iter().find(|wait| wait.worker == process && wait.from > held.from);
@@ -45,7 +45,7 @@ fn sends(run: &Run, worker: usize, lock: &str) -> Option<Vec<u64>> {
     let sent = sent.take_while(|at| next.is_none_or(|next| *at < next.from));
     let mut sends: Vec<u64> = sent.map(|at| at.since(SimTime::ZERO).as_micros()).collect();
     sends.dedup();
-    Some(sends).filter(|sends| !sends.is_empty())
+    (!sends.is_empty()).then(|| (worker, sends, held.from.since(SimTime::ZERO).as_micros()))
 }
 
 impl Experiment {
@@ -63,7 +63,8 @@ impl Experiment {
         let targets = if self.figure == Figure::TakeoverStop { 2 } else { self.targets() };
         let (target, nth) = (round % targets, round / targets);
         let mut rng = Rng::new(Stream::new(round, self.figure as u64, 1));
-        let (worker, sends) = &holds[if nth < SENDS { 0 } else { (nth / 2) as usize % holds.len() }];
+        let (worker, sends, acquired) =
+            &holds[if nth < SENDS { 0 } else { (nth / 2) as usize % holds.len() }];
         let (send, count) = (|place: u64| sends[place as usize % sends.len()], sends.len() as u64);
         let at = match nth {
             0 => send(0).saturating_sub(1),
@@ -71,6 +72,8 @@ impl Experiment {
             _ if nth % 2 == 1 => send(0) + rng.below(send(count - 1) - send(0) + self.steady.period * 1_000),
             _ => (send((count - 1) * SENDS + rng.below(2 * SENDS)) + rng.below(3)).saturating_sub(1),
         };
+        // Only a worker that knows of its lock can release it.
+        let at = if self.figure == Figure::TakeoverStop { at.max(acquired + 1) } else { at };
         // Damage need not grow with the size of the fault.
         let size = if nth > 1 && rng.below(2) == 0 { size.min(1 + rng.below(size.max(1))) } else { size };
         Some(Probe { seed: round + 1, own: Some((*worker, at)), size, target, ..Probe::FIRST })
