@@ -103,7 +103,7 @@ impl Experiment {
             document = self.small(probe, duration)?;
         } else if probe.size == 0 && !figure.is_waiting_time() {
             return Ok(document);
-        } else if figure == Figure::TakeoverStop && probe.target == 1 {
+        } else if self.starts_at_once(probe) {
             let start = configuration.holder.start.unwrap_or_default().0;
             configuration.start(&mut document, &configuration.candidate, start)?;
         } else if figure.is_waiting_time() && configuration.is_copy(&configuration.candidate) {

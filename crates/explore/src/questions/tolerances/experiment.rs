@@ -90,6 +90,11 @@ impl Experiment {
         }
     }
 
+    /// Returns true for a stop in the user's scenario in which the candidate starts with the holder.
+    pub(super) fn starts_at_once(&self, probe: &Probe) -> bool {
+        self.figure == Figure::TakeoverStop && probe.target == 1
+    }
+
     /// Returns the largest size that is examined.
     pub(super) fn size_max(&self) -> u64 {
         let configuration = &self.configuration;
@@ -160,7 +165,7 @@ impl Experiment {
         let is_overlap = self.figure == Figure::Overlap;
         let shuts_down =
             self.figure == Figure::TakeoverStop && self.configuration.shutdown_time() > Span::ZERO;
-        if probe.own.is_none() && (self.schedule().is_some() || shuts_down) {
+        if self.starts_at_once(probe) || (probe.own.is_none() && (self.schedule().is_some() || shuts_down)) {
             return self.until_next_grant(probe);
         }
         let usual = self.judge(probe, false, false)?;
@@ -168,7 +173,13 @@ impl Experiment {
         let may_grow = if is_overlap { time(&usual) > ended } else { usual.ends_idle };
         let longer = if may_grow { self.judge(probe, true, false)? } else { usual };
         let is_extended = time(&longer) > time(&usual);
-        let is_endless = may_grow && time(&longer) >= time(&usual) + longer.end.since(usual.end);
+        // If nobody has taken over before the latest failover, a later one would take longer still.
+        let waits_for_failover = self.figure == Figure::TakeoverFailover
+            && probe.own.is_none()
+            && probe.size == self.size_max()
+            && time(&usual) > span(probe.size);
+        let is_endless =
+            waits_for_failover || (may_grow && time(&longer) >= time(&usual) + longer.end.since(usual.end));
         let idle = if is_overlap && time(&usual) > Span::ZERO { Span::ZERO } else { longer.longest_idle };
         Ok(Measured { time: time(&longer), idle, is_extended, is_endless })
     }

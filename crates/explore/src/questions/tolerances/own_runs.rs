@@ -4,6 +4,7 @@ use kernel::{RecordKind, Rng, SimTime, Stream};
 use scenario::{Judged, Run, Simulation, Trial};
 
 use super::experiment::{Experiment, OVERHEAD, Probe};
+use super::steady::millis;
 use super::{Configuration, Figure, FigureGroup};
 
 /// Steps of the run without a fault, and of its part in which faults begin.
@@ -63,8 +64,8 @@ impl Experiment {
         let targets = if self.figure == Figure::TakeoverStop { 2 } else { self.targets() };
         let (target, nth) = (round % targets, round / targets);
         let mut rng = Rng::new(Stream::new(round, self.figure as u64, 1));
-        let (worker, sends, acquired) =
-            &holds[if nth < SENDS { 0 } else { (nth / 2) as usize % holds.len() }];
+        let is_first = nth < SENDS || self.starts_at_once(&Probe { target, ..Probe::FIRST });
+        let (worker, sends, acquired) = &holds[if is_first { 0 } else { (nth / 2) as usize % holds.len() }];
         let (send, count) = (|place: u64| sends[place as usize % sends.len()], sends.len() as u64);
         let at = match nth {
             0 => send(0).saturating_sub(1),
@@ -75,7 +76,20 @@ impl Experiment {
         // Only a worker that knows of its lock can release it.
         let at = if self.figure == Figure::TakeoverStop { at.max(acquired + 1) } else { at };
         // Damage need not grow with the size of the fault.
-        let size = if nth > 1 && rng.below(2) == 0 { size.min(1 + rng.below(size.max(1))) } else { size };
+        let size = match rng.below(2) {
+            _ if nth < 2 => size,
+            0 => size.min(1 + rng.below(size.max(1))),
+            // Some stores accept a stale write only between the takeover and the next holder's first write.
+            _ if self.figure == Figure::RiskPause && size == self.size_max() => {
+                let period = self.steady.period;
+                size.min(
+                    millis(self.configuration.free_after()).saturating_sub(period / 2)
+                        + 1
+                        + rng.below(period + 1_000),
+                )
+            }
+            _ => size,
+        };
         Some(Probe { seed: round + 1, own: Some((*worker, at)), size, target, ..Probe::FIRST })
     }
 }

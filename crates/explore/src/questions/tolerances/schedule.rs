@@ -58,9 +58,12 @@ impl Experiment {
         (self.runs, self.cost) = (self.runs + 1, self.cost + run.inputs_taken + OVERHEAD);
         let holder = run.topology.process(&self.configuration.holder.name);
         let taken = run.facts.beliefs.iter().find(|belief| Some(belief.worker) != holder);
-        let until = taken.map_or(run.scenario.duration.0, |belief| belief.from.since(SimTime::ZERO));
+        // In the user's scenario, the other worker need not wait for the lock.
+        let is_endless = taken.is_none() && probe.own.is_none();
+        let end = if is_endless { run.scenario.duration.0 } else { Span::ZERO };
+        let until = taken.map_or(end, |belief| belief.from.since(SimTime::ZERO));
         let time = until.saturating_sub(probe.begins());
-        let measured = Measured { time, idle: time, is_extended: false, is_endless: taken.is_none() };
+        let measured = Measured { time, idle: time, is_extended: false, is_endless };
         run.stopped_at.map_or(Ok(measured), |_| Err(Stage::CutShort))
     }
 }
