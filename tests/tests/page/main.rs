@@ -36,6 +36,7 @@ mod faults;
 mod fence;
 mod figures;
 mod first_use;
+mod fixes;
 mod focus;
 mod frames;
 mod gallery;

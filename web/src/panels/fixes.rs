@@ -20,13 +20,13 @@ pub(super) fn Fixes() -> impl IntoView {
         let more = (!details.is_empty()).then(|| view! {
             <button type="button" id="fixes-more" class="chip" aria-expanded=move || is_open.get().to_string()
                 on:click=move |_| is_open.update(|is_open| *is_open = !*is_open)>
-                {move || if is_open.get() { "Less" } else { "More" }}
+                {move || if is_open.get() { "Show less" } else { "All remedies, with details" }}
             </button>
             <p id="fixes-evidence" class="hint" hidden=move || !is_open.get()>{details.join(" ")}</p>
         });
         view! {
             <p>{summary}</p>
-            <ul class="otherwise">{rows.into_iter().enumerate().map(row).collect_view()}</ul>
+            <ol class="otherwise">{rows.into_iter().enumerate().map(row).collect_view()}</ol>
             {more}
         }
     };
@@ -48,7 +48,17 @@ fn Row(fix: FixRow, is_first: bool, is_open: RwSignal<bool>) -> impl IntoView {
     let finder: FixFinder = expect_context();
     let compare = Compare::from_context();
     let changed = StoredValue::new(fix.clone());
-    let FixRow { name, heading, lines: [effect, price, limit], details, snippets, is_complete, .. } = fix;
+    let FixRow {
+        name,
+        heading,
+        lines: [effect, price, limit],
+        details: [full_effect, full_limit],
+        snippets,
+        is_complete,
+        ..
+    } = fix;
+    let either =
+        |short: String, full: String| move || if is_open.get() { full.clone() } else { short.clone() };
     let apply = move |_| finder.apply(&changed.get_value());
     let compare = move |_| {
         let FixRow { name, document, .. } = changed.get_value();
@@ -59,9 +69,8 @@ fn Row(fix: FixRow, is_first: bool, is_open: RwSignal<bool>) -> impl IntoView {
     view! {
         <li class:good=is_complete hidden=move || !is_first && !is_open.get()>
             <p><b>{heading}</b></p>
-            <p class="effect">{effect}</p>
-            <p class="hint">{price}<br />{limit}</p>
-            <p class="hint" hidden=move || !is_open.get()>{details}</p>
+            <p class="effect">{either(effect, full_effect)}</p>
+            <p class="hint">{price}<br />{either(limit, full_limit)}</p>
             {snippets.into_iter().map(|(place, text)| view! { <SettingsText place text /> }).collect_view()}
             <div class="chips">
                 <button type="button" class="chip main" aria-label=format!("Apply: {name}") on:click=apply>"Apply"</button>

@@ -96,7 +96,7 @@ fn fix_list(document: &Document, fixes: &Fixes) -> FixList {
             name: fix.name.clone(),
             heading,
             lines: [effect, price, limit],
-            details: [fixes.effect_of(fix), fixes.breaks_of(fix)].join(" "),
+            details: [fixes.effect_of(fix), fixes.breaks_of(fix)],
             snippets: fix
                 .snippets()
                 .into_iter()

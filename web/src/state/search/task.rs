@@ -113,8 +113,8 @@ pub(crate) struct FixRow {
     pub(crate) heading: String,
     /// Effect, price, and the most important risk.
     pub(crate) lines: [String; 3],
-    /// The same with all details.
-    pub(crate) details: String,
+    /// The effect and the risks with all details.
+    pub(crate) details: [String; 2],
     /// Settings in the product's syntax, each after its place.
     pub(crate) snippets: Vec<(String, String)>,
     pub(crate) is_complete: bool,
