@@ -1,5 +1,5 @@
 //! Links to scenarios: the part of a page's address after `#`. A link has a built-in story with
-//! changes, or a whole document, and the playhead, selected fault and open tab.
+//! changes, or a whole document, and the playhead, selected fault, open tab and compared run.
 //!
 //! ```text
 //! #v=1&story=billing&variant=election&at=19.05s&fault=a-pause&tab=why&=fault.a-pause.for=8s&-fault.n1-dies
@@ -15,7 +15,7 @@ use std::fmt::Write as _;
 
 use document::limits::HORIZON_MAX;
 use document::text::TextHash;
-use document::{Change, Document, Dur, Problems};
+use document::{Change, Document, Dur, Problem, Problems};
 use kernel::SimTime;
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, percent_decode_str, utf8_percent_encode};
 
@@ -26,6 +26,8 @@ const LENGTH_MAX: usize = 200_000;
 const VERSION: &str = "1";
 /// Beginning of every link that is written.
 const START: &str = "v=1&check=";
+/// Beginning of a change that only the compared run has.
+const OF_COMPARISON: &str = "other";
 /// Maximum number of characters that an error quotes.
 const QUOTED_MAX: usize = 40;
 
@@ -53,6 +55,31 @@ pub struct Link {
     pub view: Option<(SimTime, SimTime)>,
     /// True if the timeline shows every detail.
     pub shows_all: bool,
+    /// Run that the page shows beside the document's.
+    pub comparison: Option<Comparison>,
+}
+
+/// A second run: that of the same document with some changes.
+#[derive(Clone, Debug, Default, PartialEq)]
+#[non_exhaustive]
+pub struct Comparison {
+    /// Noun phrase for the run, such as "lease of 20s".
+    pub name: String,
+    pub changes: Vec<Change>,
+}
+
+impl Comparison {
+    /// Creates the comparison of a document with another one.
+    pub fn between(document: &Document, other: &Document, name: String) -> Self {
+        Self { name, changes: document.changes_to(other) }
+    }
+
+    /// Returns the document of the second run.
+    pub fn other(&self, document: &Document) -> Result<Document, Problem> {
+        let mut other = document.clone();
+        self.changes.iter().try_for_each(|change| other.apply(change))?;
+        Ok(other)
+    }
 }
 
 impl Link {
@@ -166,15 +193,11 @@ impl Link {
             let _ = write!(out, "&{name}=");
             escape(&mut out, value);
         }
-        for change in &self.changes {
-            let (sign, path, value) = change.to_link();
-            out.push('&');
-            out.push(sign);
-            escape(&mut out, path);
-            if let Some(value) = value {
-                out.push('=');
-                escape(&mut out, &value);
-            }
+        write_changes(&mut out, "", &self.changes);
+        if let Some(Comparison { name, changes }) = &self.comparison {
+            out.push_str("&compare=");
+            escape(&mut out, name);
+            write_changes(&mut out, OF_COMPARISON, changes);
         }
         let check = checks(&out).last().unwrap_or(TextHash::of(&[]));
         format!("{START}{check}{out}")
@@ -192,8 +215,10 @@ impl Link {
         let mut link = Self::default();
         let mut version = None;
         for part in fragment.split('&').filter(|part| !part.is_empty()) {
-            let (sign, rest) = match part.chars().next() {
-                Some(sign @ ('=' | '-' | '+')) => (Some(sign), &part[1..]),
+            let of_comparison = part.strip_prefix(OF_COMPARISON);
+            let signed = of_comparison.unwrap_or(part);
+            let (sign, rest) = match signed.chars().next() {
+                Some(sign @ ('=' | '-' | '+')) => (Some(sign), &signed[1..]),
                 _ => (None, part),
             };
             let (name, value) = match rest.split_once('=') {
@@ -202,7 +227,12 @@ impl Link {
             };
             if let Some(sign) = sign {
                 let change = Change::from_link(sign, &name, value.as_deref());
-                link.changes.push(change.ok_or_else(|| invalid_at(part))?);
+                let changes = match of_comparison {
+                    Some(_) => link.comparison.as_mut().map(|comparison| &mut comparison.changes),
+                    None => Some(&mut link.changes),
+                };
+                let changes = changes.ok_or("the link has a part `other` without `compare` before it")?;
+                changes.push(change.ok_or_else(|| invalid_at(part))?);
                 continue;
             }
             let Some(value) = value else { return Err(invalid_at(part)) };
@@ -214,6 +244,7 @@ impl Link {
                 "text" => link.text = Some(value),
                 "fault" => link.fault = Some(value),
                 "tab" => link.tab = Some(value),
+                "compare" => link.comparison.get_or_insert_default().name = value,
                 "at" => link.at = Some(instant("at", &value)?),
                 "view" => link.view = Some(view(&value)?),
                 "detail" if value == "all" => link.shows_all = true,
@@ -235,11 +266,25 @@ impl Link {
     }
 }
 
-/// Returns the hash after each part that defines the scenario. The parts count as decoded, because programs that
-/// pass a link on encode other characters.
+fn write_changes(out: &mut String, prefix: &str, changes: &[Change]) {
+    for change in changes {
+        let (sign, path, value) = change.to_link();
+        let _ = write!(out, "&{prefix}{sign}");
+        escape(out, path);
+        if let Some(value) = value {
+            out.push('=');
+            escape(out, &value);
+        }
+    }
+}
+
+/// Returns the hash after each part that defines the scenario or the compared one. The parts count as decoded, because
+/// programs that pass a link on encode other characters.
 fn checks(fragment: &str) -> impl Iterator<Item = TextHash> {
     let defines_scenario = |part: &&str| {
-        ["story=", "variant=", "text=", "=", "-", "+"].iter().any(|start| part.starts_with(start))
+        ["story=", "variant=", "text=", "=", "-", "+", "compare=", OF_COMPARISON]
+            .iter()
+            .any(|start| part.starts_with(start))
     };
     fragment.split('&').filter(defines_scenario).scan(TextHash::of(&[]), |hash, part| {
         *hash = hash.followed_by(&["&", &percent_decode_str(part).decode_utf8_lossy()]);

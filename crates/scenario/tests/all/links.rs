@@ -2,7 +2,7 @@
 
 use document::Document;
 use kernel::SimTime;
-use scenario::link::Link;
+use scenario::link::{Comparison, Link};
 use scenario::stories;
 
 fn told(name: &str) -> Document {
@@ -134,7 +134,9 @@ fn written_links() -> Vec<Link> {
     own.set("title", "Größe & 100 % = + 日本").unwrap();
     let changes = told("redis").changes_to(&told("redis-failover"));
     let whole = Link::to_whole(&own).text;
+    let comparison = Some(Comparison::between(&told("redis"), &told("redis-failover"), "A & B = 1".into()));
     vec![
+        Link { story: Some("redis".into()), comparison, ..view.clone() },
         Link { story: Some("redis-failover".into()), ..view.clone() },
         Link { story: Some("billing".into()), variant: Some("unfenced".into()), ..view.clone() },
         Link { story: Some("redis".into()), changes, ..view.clone() },
@@ -154,6 +156,24 @@ fn a_link_that_is_cut_anywhere_opens_the_same_scenario_or_says_that_it_is_incomp
             }
         }
     }
+}
+
+#[test]
+fn a_comparison_comes_back_whole_and_leaves_the_document_as_it_is() {
+    let (now, other) = (told("redis"), told("redis-failover"));
+    let comparison = Some(Comparison::between(&now, &other, "A & B = 1".into()));
+    let link = Link { story: Some("redis".into()), comparison, ..Link::default() };
+    let read = comes_back(&link);
+    assert_eq!(read.document().as_ref(), Ok(&now));
+    assert_eq!(read.comparison.unwrap().other(&now), Ok(other));
+
+    let fragment = link.fragment();
+    for length in "v=1&".len()..fragment.len() {
+        assert!(Link::parse(&fragment[..length]).is_err(), "{}", &fragment[..length]);
+    }
+    let extended = Link::parse(&format!("{fragment}&=lock.ttl=7s")).unwrap();
+    assert_eq!((extended.changes.len(), extended.comparison), (1, link.comparison));
+    assert!(Link::parse("v=1&story=redis&other=lock.ttl=7s").is_err(), "a change needs its comparison");
 }
 
 #[test]
