@@ -48,6 +48,23 @@ impl Frame {
         Self { view: View::whole(run.horizon()), magnified: None, processes: None, detail: Detail::All }
     }
 
+    /// Returns the frame of `other` beside `run` in this frame: the same view, the same workers and stores, and the
+    /// lanes that its own steps need. Processes correspond by their names.
+    #[must_use]
+    pub fn for_compared(&self, run: &Run, other: &Run) -> Self {
+        let in_other =
+            |process: &ProcessId| other.topology.process(&run.topology.members.get(process.index())?.name);
+        let mut frame = Self {
+            magnified: Self::of(&other.focus).magnified.filter(|_| self.processes.is_some()),
+            processes: self.processes.as_ref().map(|_| Vec::new()),
+            ..*self
+        };
+        frame.unfold(self.processes.iter().flatten().filter_map(in_other));
+        frame.unfold(other.focus.processes.iter().copied());
+        frame.unfold_active(other);
+        frame
+    }
+
     /// Unfolds the lanes of the processes that take part in the view, and of the servers and stores of the focus.
     pub fn unfold_active(&mut self, run: &Run) {
         let active = active_processes(&run.facts, &run.topology, self.view.from, self.view.to);

@@ -11,7 +11,7 @@ use roxmltree::{Document as Xml, Node};
 use scenario::Run;
 use scenario::report::mermaid;
 use timeline::Frame;
-use timeline::svg::{SvgOptions, Theme, framed_svg, svg};
+use timeline::svg::{SvgOptions, Theme, compared_svg, framed_svg, svg};
 
 const FROM_320_TO_4000: [f64; 4] = [320.0, 700.0, 1_000.0, 4_000.0];
 
@@ -23,6 +23,30 @@ fn drawn(run: &Run) -> String {
 fn said<'a>(xml: &'a Xml<'_>, tag: &str) -> Vec<&'a str> {
     let of = |node: &Node<'_, '_>| node.has_tag_name(("http://www.w3.org/2000/svg", tag));
     xml.descendants().filter(of).map(|node| node.text().unwrap_or_default()).collect()
+}
+
+/// The second run has other processes, because Redis has fewer servers.
+#[test]
+fn a_comparison_has_the_verdict_the_lanes_and_the_steps_of_each_run() {
+    let one = played("billing", None, &[]);
+    let other = played("billing", None, &[("store.billing.kind", "unfenced"), ("lock.kind", "redis")]);
+    let (frame, options) = (Frame::of(&one.focus), SvgOptions { width: 4_000.0, ..SvgOptions::default() });
+    for is_animated in [false, true] {
+        let picture = compared_svg(&one, ("Redis", &other), &options, &frame, is_animated);
+        let xml = Xml::parse(&picture).unwrap();
+        let texts = said(&xml, "text");
+        let (above, below) = texts.split_at(texts.iter().position(|text| text.ends_with(": Redis")).unwrap());
+        for (texts, run, not) in [(above, &one, &other), (below, &other, &one)] {
+            let has = |part: &str| texts.iter().any(|text| text.ends_with(part));
+            assert!(has(&run.focus.summary) && !has(&not.focus.summary), "{texts:?}");
+            assert!(run.focus.steps.iter().all(|step| has(&step.text)), "{texts:?}");
+            assert!(
+                run.focus.processes.iter().all(|process| texts.contains(&run.name(*process))),
+                "{texts:?}"
+            );
+        }
+        assert!(said(&xml, "desc")[0].contains(&other.headline.text()));
+    }
 }
 
 #[test]

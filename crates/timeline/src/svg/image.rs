@@ -56,31 +56,46 @@ impl SvgImage {
         }
     }
 
-    pub(super) fn of(run: &Run, picture: &SvgOptions, frame: &Frame) -> Self {
+    /// Returns the picture of a run, and of a compared one with its name below it. An animation uncovers the
+    /// timelines and then the verdicts.
+    pub(super) fn of(
+        run: &Run,
+        compared: Option<(&str, &Run)>,
+        picture: &SvgOptions,
+        frame: &Frame,
+        is_animated: bool,
+    ) -> Self {
         let mut image = Self::empty(picture);
+        let mut animation = is_animated.then(Animation::default);
         image.words(&run.scenario.title, 15.0, true, Tint::Ink);
-        image.verdict(run, frame.detail);
-        image.lanes(run, picture, frame, None);
-        run.focus.steps.iter().enumerate().for_each(|(index, step)| image.step(index, step));
-        image.height += MARGIN - 4.0;
-        image
+        image.run(run, picture, frame, animation.as_mut());
+        if let Some((name, other)) = compared {
+            let line = Rect { x: MARGIN, y: image.height + MARGIN, w: image.width - 2.0 * MARGIN, h: 1.0 };
+            image.pen.fill(&line, Tint::Line);
+            image.height += 2.0 * MARGIN;
+            image.words(&format!("Compared with: {name}"), 15.0, true, Tint::Ink);
+            image.run(other, picture, &frame.for_compared(run, other), animation.as_mut());
+        }
+        let rules = animation.as_ref().map(Animation::rules).unwrap_or_default();
+        Self { height: image.height + MARGIN - 4.0, rules, ..image }
     }
 
-    /// Returns the picture with an animation that uncovers the timeline and then the verdict.
-    pub(super) fn animated(run: &Run, picture: &SvgOptions, frame: &Frame) -> Self {
-        let mut image = Self::empty(picture);
-        image.words(&run.scenario.title, 15.0, true, Tint::Ink);
-        let mut animation = Animation::default();
-        image.pen.elements.push_str(&animation.appears(1.0));
-        image.verdict(run, frame.detail);
-        image.pen.elements.push_str("</g>\n");
-        let layout = image.lanes(run, picture, frame, Some(&mut animation));
+    /// Adds the verdict, the timeline and the steps of a run.
+    fn run(&mut self, run: &Run, picture: &SvgOptions, frame: &Frame, mut animation: Option<&mut Animation>) {
+        self.appearing(animation.as_deref_mut(), 1.0, &|image| image.verdict(run, frame.detail));
+        let layout = self.lanes(run, picture, frame, animation.as_deref_mut());
         for (index, step) in run.focus.steps.iter().enumerate() {
-            image.pen.elements.push_str(&animation.appears(share(&layout, layout.scale.x(step.at))));
-            image.step(index, step);
-            image.pen.elements.push_str("</g>\n");
+            let share = share(&layout, layout.scale.x(step.at));
+            self.appearing(animation.as_deref_mut(), share, &|image| image.step(index, step));
         }
-        Self { height: image.height + MARGIN - 4.0, rules: animation.rules(), ..image }
+    }
+
+    /// Adds a part that an animation shows when this share of the timeline is uncovered.
+    fn appearing(&mut self, animation: Option<&mut Animation>, share: f64, add: &dyn Fn(&mut Self)) {
+        let Some(animation) = animation else { return add(self) };
+        self.pen.elements.push_str(&animation.appears(share));
+        add(self);
+        self.pen.elements.push_str("</g>\n");
     }
 
     /// Adds the verdict and its explanation.

@@ -68,13 +68,27 @@ pub fn svg(run: &Run, picture: &SvgOptions) -> String {
 
 /// Returns the SVG of the part of a run in a frame, such as that of its focus. A view in the options wins.
 pub fn framed_svg(run: &Run, picture: &SvgOptions, frame: &Frame) -> String {
-    SvgImage::of(run, picture, frame).finish(run, picture.theme)
+    SvgImage::of(run, None, picture, frame, false).finish(run, picture.theme)
 }
 
 /// Returns the same picture as [`framed_svg`], with an animation that plays the run again and again. For readers who
 /// prefer reduced motion, it rests on the result.
 pub fn animated_svg(run: &Run, picture: &SvgOptions, frame: &Frame) -> String {
-    SvgImage::animated(run, picture, frame).finish(run, picture.theme)
+    SvgImage::of(run, None, picture, frame, true).finish(run, picture.theme)
+}
+
+/// Returns the picture of [`framed_svg`] or [`animated_svg`], with a second run below the first one: its name, its own
+/// verdict, its timeline on the same axis, and its steps.
+pub fn compared_svg(
+    run: &Run,
+    (name, other): (&str, &Run),
+    picture: &SvgOptions,
+    frame: &Frame,
+    is_animated: bool,
+) -> String {
+    let description = format!("{} Compared with: {name}. {}", run.headline.text(), other.headline.text());
+    let image = SvgImage::of(run, Some((name, other)), picture, frame, is_animated);
+    image.finish_as(&run.scenario.title, &description, picture.theme)
 }
 
 /// Start of the element with the link to the scenario of a picture.
