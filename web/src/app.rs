@@ -59,14 +59,14 @@ pub(crate) struct Room {
 /// Creates the state of the page, and provides it to the components.
 pub(crate) fn provide_state(session: Session) -> Room {
     provide_context(theme::theme());
-    let (playback, zoom, compare, tabs) =
-        (Playback::new(session), Zoom::new(session), Compare::new(session), OpenTab::new());
+    let (playback, compare, tabs) = (Playback::new(session), Compare::new(session), OpenTab::new());
+    let zoom = Zoom::new(session, Signal::derive(move || compare.other_run()));
     provide_context(playback);
     let probe = NodeRef::new();
     let whole = height_of(probe);
     let height = Memo::new(move |_| {
         let minimap = if zoom.is_zoomed_in() { MINIMAP_HEIGHT + 4.0 } else { 0.0 };
-        whole.get().map(|whole| (whole - minimap) / if compare.is_open() { 2.0 } else { 1.0 })
+        whole.get().map(|whole| whole - minimap)
     })
     .into();
     let source = TimelineSource::of(session, compare.differs(|divergence| &divergence.one), height);
@@ -116,14 +116,14 @@ fn Page(room: Room, intro: Intro) -> impl IntoView {
         <Rejection />
         <main class="page" class:teaching=lesson.is_open class:asking=move || session.hides_result() class:wide=is_wide
             class:intro=move || caption.read().is_some() class:inviting=move || invitation.get().is_some()
-            class:own=move || session.choice.read().story.is_empty()>
+            class:comparing=move || compare.is_open() class:own=move || session.choice.read().story.is_empty()>
             <Verdict note=invitation><FenceSwitch invites=intro.invites /><VerdictButtons /></Verdict>
             <LessonPanel />
             <div class="timelines">
                 <div class="room" node_ref=room.probe></div>
                 <Timeline main=true />
-                <Show when=move || compare.is_open()><Compared height=room.height /></Show>
             </div>
+            <Show when=move || compare.is_open()><Compared height=room.height /></Show>
             <SelectedFault />
             <div class="dock">
                 <Palette />

@@ -7,11 +7,11 @@ use document::Document;
 use fantoccini::key::Key;
 use fencepost_tests::{case, played};
 use kernel::SimTime;
-use scenario::link::Link;
+use scenario::link::{Comparison, Link};
 use scenario::why::otherwise;
 use scenario::{Run, report, simulate};
 use serde_json::json;
-use timeline::svg::{SvgOptions, animated_svg, framed_svg, svg, with_link};
+use timeline::svg::{SvgOptions, animated_svg, compared_svg, framed_svg, svg, with_link};
 use timeline::{Frame, View};
 
 use crate::accessibility::findings;
@@ -111,6 +111,26 @@ fn every_file_is_what_the_command_line_makes() {
         let name = format!("{NAME}.svg");
         fs::remove_file(downloads.0.join(&name)).expect("the file exists");
         downloads.holds(&page, "svg", &name, &expected).await;
+    });
+}
+
+#[test]
+fn the_picture_of_a_comparison_has_both_runs_and_their_link() {
+    on_page("export-compared", async |page| {
+        let downloads = Downloads::of(&page, "compared").await;
+        let (story, name) = (case("billing", None), "billing: fence off");
+        let (run, other) = (story.run(), played("billing", None, &[("store.billing.kind", "unfenced")]));
+        let mut unfenced = story.document.clone();
+        unfenced.set("store.billing.kind", "unfenced").unwrap();
+        let comparison = Some(Comparison::between(&story.document, &unfenced, name.to_owned()));
+        let link = Link { story: Some("billing".into()), comparison, ..Link::default() };
+        let mut frame = Frame::of(&run.focus);
+        frame.view =
+            View { from: run.focus.from.min(other.focus.from), to: run.focus.to.max(other.focus.to) };
+        frame.unfold_active(&run);
+        let picture = compared_svg(&run, (name, &other), &SvgOptions::default(), &frame, false);
+        page.compare("store.billing.kind=unfenced").await;
+        downloads.holds(&page, "svg", &format!("{NAME}.svg"), &with_link(&picture, &link.fragment())).await;
     });
 }
 

@@ -28,6 +28,7 @@ mod animation;
 mod appearance;
 mod blocks;
 mod charts;
+mod comparison;
 mod dragging;
 mod editing;
 mod embeds;

@@ -50,6 +50,7 @@ pub(crate) fn sync(session: Session, open: OpenTab, lesson: Lesson) {
         session.selected_fault.track();
         session.view.track();
         session.shows_all.track();
+        session.comparison.track();
         open.shows_chains.track();
         open.tab.track();
         open.goal.track();

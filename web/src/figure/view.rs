@@ -52,7 +52,7 @@ pub(super) fn figure(
     let theme = RwSignal::new(theme);
     provide_context(session);
     provide_context(playback);
-    let zoom = Zoom::new(session);
+    let zoom = Zoom::new(session, None.into());
     provide_context(zoom);
     provide_context(theme);
     let alone = Memo::new(|_| Vec::new());

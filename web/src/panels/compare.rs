@@ -1,14 +1,16 @@
-//! The list of runs to compare with, and the compared run below the document's.
+//! The list of runs to compare with, and the compared run beside the document's.
 
 use document::model::StoreKind;
 use document::{Protection, ProtectionEffect, ValueChange};
 use leptos::prelude::*;
+use scenario::{Focus, Tone};
+use timeline::tone_style;
 
+use crate::panels::verdict::ToneIcon;
 use crate::state::compare::Compare;
 use crate::state::session::{Session, ValidDocument};
 use crate::state::zoom::Zoom;
 use crate::timeline::{Timeline, TimelineContext, TimelineSource};
-use crate::ui::colours::tone_class;
 use crate::ui::format::fixed_seconds;
 use crate::ui::options::Options;
 use crate::ui::signal::Depend as _;
@@ -103,7 +105,7 @@ fn remedies(now: &ValidDocument) -> Vec<Protection> {
     all
 }
 
-/// The compared run. `height` is the one that its lanes should fill.
+/// The compared run, below its own verdict. `height` is the one that its lanes should fill.
 #[component]
 pub(crate) fn Compared(height: Signal<Option<f64>>) -> impl IntoView {
     let session = Session::from_context();
@@ -113,10 +115,12 @@ pub(crate) fn Compared(height: Signal<Option<f64>>) -> impl IntoView {
         run,
         focused_event: Memo::new(|_| None),
         differs: compare.differs(|divergence| &divergence.other),
-        shown: Signal::derive(move || compare.differing_processes(&run.read())),
         height,
     };
     let ctx = TimelineContext::new(source, session, Zoom::from_context());
+    let has_run = move || compare.problem().is_none();
+    let tone = Signal::derive(move || if has_run() { run.read().headline.tone } else { Tone::Plain });
+    let line = move |read: fn(&Focus) -> String| move || has_run().then(|| read(&run.read().focus));
     let sentence = move || compare.problem().unwrap_or_else(|| run.read().focus.summary.clone());
     let difference = move || match compare.first_difference() {
         Some(first) => format!("First difference at {}", fixed_seconds(first)),
@@ -124,21 +128,26 @@ pub(crate) fn Compared(height: Signal<Option<f64>>) -> impl IntoView {
     };
     let go =
         move |_| untrack(|| compare.first_difference()).into_iter().for_each(|first| session.seek(first));
-    // The two timelines can be higher than the window.
+    // On a narrow screen, it is below the first run.
     let root = NodeRef::<leptos::html::Section>::new();
     root.on_load(|root| request_animation_frame(move || root.scroll_into_view_with_bool(false)));
     view! {
         <section class="compared" aria-label="Comparison" node_ref=root>
-            <div class="compared-head">
-                <p class=move || format!("compared-verdict {}", tone_class(run.read().headline.tone)) aria-live="polite">
-                    <b>"Compared with: "{move || compare.name()}". "</b><span>{sentence}</span>
-                    <span class="hint" hidden=move || run.read().is_recorded()>" Only lanes with a difference are shown."</span>
-                </p>
-                <button type="button" class="chip" id="parting" hidden=move || compare.problem().is_some() on:click=go>{difference}</button>
-                <button type="button" class="chip" id="compare-close" on:click=move |_| compare.close()>"Close"</button>
+            <div class=move || format!("verdict compared-verdict {}", tone_style(tone.get()).class)>
+                <ToneIcon tone />
+                <div class="verdict-buttons">
+                    <b title=move || compare.name()>"Compared with: "{move || compare.name()}</b>
+                    <button type="button" class="chip" id="compare-close" aria-label="Close the comparison" on:click=move |_| compare.close()>"Close"</button>
+                </div>
+                <div class="verdict-lines" aria-live="polite" aria-atomic="true">
+                    <h2 class="verdict-sentence"><span>{sentence}</span></h2>" "
+                    <p class="verdict-because">{line(|focus| focus.cause.clone())}</p>" "
+                    <p class="verdict-outlook">{line(|focus| focus.availability.clone().unwrap_or_default())}</p>
+                </div>
             </div>
-            <div hidden=move || compare.problem().is_some()>
+            <div class="compared-run" hidden=move || !has_run()>
                 <leptos::context::Provider value=ctx><Timeline main=false /></leptos::context::Provider>
+                <button type="button" class="link" id="parting" on:click=go>{difference}</button>
             </div>
         </section>
     }

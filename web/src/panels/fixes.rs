@@ -59,7 +59,7 @@ fn Row(fix: FixRow, is_first: bool, is_open: RwSignal<bool>) -> impl IntoView {
     } = fix;
     let either =
         |short: String, full: String| move || if is_open.get() { full.clone() } else { short.clone() };
-    let apply = move |_| finder.apply(&changed.get_value());
+    let apply = move |_| finder.apply(&changed.get_value(), compare);
     let compare = move |_| {
         let FixRow { name, document, .. } = changed.get_value();
         if let Ok(fixed) = Document::parse(&document) {

@@ -84,15 +84,12 @@ pub(crate) fn Verdict(
             session.commit(&[edit]);
         }
     };
-    let style = move || tone_style(lines.read().tone);
+    let tone = Signal::derive(move || lines.read().tone);
     let part = move |read: fn(&Lines) -> &str| Memo::new(move |_| read(&lines.read()).to_owned());
     let (summary, cause) = (part(|lines| &lines.summary), part(|lines| &lines.cause));
     view! {
-        <div id="verdict" class=move || format!("verdict {}", style().class)>
-            <svg class="verdict-icon" viewBox="0 0 24 24" role="img" aria-label=move || style().word>
-                <circle cx="12" cy="12" r="12" />
-                <path d=move || style().icon />
-            </svg>
+        <div id="verdict" class=move || format!("verdict {}", tone_style(tone.get()).class)>
+            <ToneIcon tone />
             <div class="verdict-lines" aria-live="polite" aria-atomic="true">
                 <h2 class="verdict-sentence"><WithTerms text=summary before=String::new() /></h2>" "
                 <p class="verdict-because"><WithTerms text=cause before=summary /></p>" "
@@ -104,6 +101,18 @@ pub(crate) fn Verdict(
                 <button id="show-harm" type="button" class="chip" hidden=move || other_starts.read().is_none() on:click=show_harm>"Show one"</button>
             </div>
         </div>
+    }
+}
+
+/// The icon of a verdict, with a word for screen readers.
+#[component]
+pub(super) fn ToneIcon(tone: Signal<Tone>) -> impl IntoView {
+    let style = move || tone_style(tone.get());
+    view! {
+        <svg class="verdict-icon" viewBox="0 0 24 24" role="img" aria-label=move || style().word>
+            <circle cx="12" cy="12" r="12" />
+            <path d=move || style().icon />
+        </svg>
     }
 }
 

@@ -1,29 +1,20 @@
 //! Comparison of two runs with the same faults: the document's, and the same document with one
 //! edit, or its recording. Later edits of the document change both, except for a recording.
 
+use document::Document;
 use document::model::{Recording, Scenario};
-use document::{Change, Document};
-use kernel::{ProcessId, SimTime};
+use kernel::SimTime;
 use leptos::prelude::*;
+use scenario::Run;
 use scenario::compare::{Divergence, divergence};
-use scenario::{Group, Run};
+use scenario::link::Comparison;
 
-use crate::state::session::Session;
+use crate::state::session::{Session, ValidDocument};
 use crate::ui::shared::Shared;
+use crate::ui::signal::SetIfChanged as _;
 
-/// Difference between the document and the compared one.
-#[derive(Clone, PartialEq)]
-struct Counterfactual {
-    what: String,
-    /// `None`: the other run is the document's recording.
-    changes: Option<Vec<Change>>,
-}
-
-impl Counterfactual {
-    fn is_recording(&self) -> bool {
-        self.changes.is_none()
-    }
-}
+/// Name of a run that was open until an edit made the compared document the open one.
+const BEFORE: &str = "the run before the change";
 
 /// The compared run, or the reason why the edited document is invalid.
 type ComparedRun = Result<Shared<Run>, String>;
@@ -32,24 +23,27 @@ type ComparedRun = Result<Shared<Run>, String>;
 #[derive(Clone, Copy)]
 pub(crate) struct Compare {
     session: Session,
-    with: RwSignal<Option<Counterfactual>>,
+    /// Name that the open run gets if the two runs change places, once they have done so.
+    own_name: StoredValue<Option<String>>,
     recording: Memo<Option<Recording>>,
+    /// True if the recording is compared, unless the session has a comparison.
+    shows_recording: RwSignal<bool>,
     other: Memo<Option<Shared<ComparedRun>>>,
     divergence: Memo<Option<Shared<Divergence>>>,
 }
 
 impl Compare {
     pub(crate) fn new(session: Session) -> Self {
-        let with: RwSignal<Option<Counterfactual>> = RwSignal::new(None);
         let recording = Memo::new(move |_| session.document.with(|now| now.scenario.recording.clone()));
+        let shows_recording = RwSignal::new(false);
         let other = Memo::new(move |_| {
-            let otherwise = with.get()?;
-            Some(Shared::new(match &otherwise.changes {
-                Some(changes) => session.document.with(|now| simulate(&now.document, changes)),
-                None => {
+            Some(Shared::new(match &*session.comparison.read() {
+                Some(comparison) => simulate(&session.document.read().document, comparison),
+                None if shows_recording.get() => {
                     recording.with(|_| ());
-                    session.document.with_untracked(|now| recorded(&now.scenario))
+                    recorded(&session.document.read_untracked().scenario)?
                 }
+                None => return None,
             }))
         });
         let divergence = Memo::new(move |_| {
@@ -57,14 +51,22 @@ impl Compare {
             let Ok(other) = &*other else { return None };
             Some(Shared::new(session.run.with(|run| divergence(run, other))))
         });
-        let compare = Self { session, with, recording, other, divergence };
-        // Opens the recording together with its document, and closes it with it.
-        Effect::new(move || {
-            session.choice.track();
-            let is_open = with.with_untracked(|with| with.as_ref().is_some_and(Counterfactual::is_recording));
-            if recording.with(Option::is_some) || is_open {
-                compare.recorded();
+        let own_name = StoredValue::new(None);
+        let compare = Self { session, own_name, recording, shows_recording, other, divergence };
+        Effect::new(move |last: Option<(u32, Shared<ValidDocument>)>| {
+            let (openings, now) = (session.openings.get(), session.document.get());
+            match last.filter(|(last, _)| *last == openings) {
+                Some((_, before)) if before.scenario.recording != now.scenario.recording => {
+                    compare.recorded()
+                }
+                Some((_, before)) => compare.follow_edit(&before.document, &now.document),
+                // A recording opens together with its document.
+                None => {
+                    own_name.set_value(None);
+                    shows_recording.set_if_changed(now.scenario.recording.is_some());
+                }
             }
+            (openings, now)
         });
         compare
     }
@@ -74,27 +76,48 @@ impl Compare {
     }
 
     /// Compares the document with an edited copy.
-    pub(crate) fn edited(self, what: String, edit: impl FnOnce(&mut Document)) {
-        let changes = self.session.document.with_untracked(|now| {
-            let mut other = now.document.clone();
-            edit(&mut other);
-            now.document.changes_to(&other)
-        });
-        self.with.set(Some(Counterfactual { what, changes: Some(changes) }));
+    pub(crate) fn edited(self, name: String, edit: impl FnOnce(&mut Document)) {
+        let mut other = self.session.document.read_untracked().document.clone();
+        edit(&mut other);
+        self.with(&other, name, None);
+    }
+
+    fn with(self, other: &Document, name: String, own_name: Option<String>) {
+        let comparison = Comparison::between(&self.session.document.read_untracked().document, other, name);
+        self.own_name.set_value(own_name);
+        self.session.comparison.set(Some(comparison));
+    }
+
+    /// Lets the runs change places if an edit has made the compared document the open one.
+    fn follow_edit(self, before: &Document, now: &Document) {
+        let Some(comparison) = self.session.comparison.get_untracked() else { return };
+        let is_edit = !self.session.is_dragging.get_untracked() && before != now;
+        if is_edit && comparison.other(before).is_ok_and(|other| other == *now) {
+            let name = self.own_name.get_value().unwrap_or_else(|| BEFORE.to_owned());
+            self.with(before, name, Some(comparison.name));
+        }
+    }
+
+    /// Turns an open comparison into one of a remedy, which was just applied, with the original.
+    pub(crate) fn applied(self, remedy: String, original: &Document) {
+        if self.session.comparison.read_untracked().is_some() {
+            self.with(original, "the original".to_owned(), Some(remedy));
+        }
     }
 
     /// Compares the document with its recording, or with nothing if it has none.
     pub(crate) fn recorded(self) {
-        let what = self.recording.with_untracked(|recording| recording.as_ref().map(name_of_recording));
-        self.with.set(what.map(|what| Counterfactual { what, changes: None }));
+        self.session.comparison.set_if_changed(None);
+        self.shows_recording.set_if_changed(true);
     }
 
     pub(crate) fn close(self) {
-        self.with.set(None);
+        self.session.comparison.set_if_changed(None);
+        self.shows_recording.set_if_changed(false);
     }
 
     pub(crate) fn is_open(self) -> bool {
-        self.with.with(Option::is_some)
+        self.other.with(Option::is_some)
     }
 
     /// Returns the events that only one of the runs has.
@@ -111,25 +134,10 @@ impl Compare {
         self.divergence.with(|divergence| divergence.as_ref()?.first)
     }
 
-    /// Returns the stores and the processes whose events differ, as processes of the compared run. Returns
-    /// `None` for a recording, which is shown as a whole.
-    pub(crate) fn differing_processes(self, other: &Run) -> Option<Vec<ProcessId>> {
-        if other.is_recorded() {
-            return None;
-        }
-        let divergence = self.divergence.get()?;
-        let own = self.session.run.with(|run| {
-            let names = divergence.one.iter().filter_map(|nth| Some(run.name(run.events.get(*nth)?.process)));
-            names.filter_map(|name| other.topology.process(name)).collect::<Vec<_>>()
-        });
-        let others = divergence.other.iter().filter_map(|nth| Some(other.events.get(*nth)?.process));
-        let stores = other.topology.group(Group::Stores).map(|store| store.process);
-        Some(own.into_iter().chain(others).chain(stores).collect())
-    }
-
     /// Returns the name of the compared run.
     pub(crate) fn name(self) -> String {
-        self.with.with(|with| with.as_ref().map_or_else(String::new, |with| with.what.clone()))
+        let name = self.session.comparison.read().as_ref().map(|comparison| comparison.name.clone());
+        name.or_else(|| self.recording_name().filter(|_| self.shows_recording.get())).unwrap_or_default()
     }
 
     /// Returns the name of the document's recording, if it has one.
@@ -147,16 +155,14 @@ impl Compare {
     }
 }
 
-fn simulate(document: &Document, changes: &[Change]) -> ComparedRun {
-    let mut other = document.clone();
-    changes.iter().try_for_each(|change| other.apply(change)).map_err(|problem| problem.to_string())?;
+fn simulate(document: &Document, comparison: &Comparison) -> ComparedRun {
+    let other = comparison.other(document).map_err(|problem| problem.to_string())?;
     let scenario = other.scenario().map_err(|problems| problems.to_string())?;
     Ok(Shared::new(scenario::simulate(&scenario)))
 }
 
-fn recorded(scenario: &Scenario) -> ComparedRun {
-    let recording = scenario.recording.as_ref().ok_or("the document has no recording")?;
-    Run::recorded(scenario, recording).map(Shared::new)
+fn recorded(scenario: &Scenario) -> Option<ComparedRun> {
+    Some(Run::recorded(scenario, scenario.recording.as_ref()?).map(Shared::new))
 }
 
 fn name_of_recording(recording: &Recording) -> String {

@@ -4,6 +4,7 @@ use document::Document;
 use leptos::prelude::*;
 use scenario::{Availability, Run, Tone};
 
+use crate::state::compare::Compare;
 use crate::state::outcomes::{Outcomes, starts_of};
 use crate::state::search::{FixList, FixRow, Report, Task, UserSearch};
 use crate::state::session::{Session, ValidDocument};
@@ -54,9 +55,11 @@ impl FixFinder {
     }
 
     /// Applies a fix. What still breaks it stays in view until the next edit.
-    pub(crate) fn apply(self, fix: &FixRow) {
+    pub(crate) fn apply(self, fix: &FixRow, compare: Compare) {
         let Ok(fixed) = Document::parse(&fix.document) else { return };
+        let original = self.session.document.get_untracked();
         self.session.replace(&fixed, self.session.selected_fault.get_untracked());
+        compare.applied(fix.name.clone(), &original.document);
         let applied =
             FixList { summary: format!("Applied: {}. {}", fix.name, fix.lines[2]), ..FixList::default() };
         self.found.set(Some((self.session.document.get_untracked(), applied)));

@@ -56,7 +56,8 @@ impl Fitted {
 }
 
 impl Zoom {
-    pub(crate) fn new(session: Session) -> Self {
+    /// The fitted view also has the focus of the `compared` run.
+    pub(crate) fn new(session: Session, compared: Signal<Option<Shared<Run>>>) -> Self {
         let (lesson_focus, fits) = (RwSignal::new(None::<Focus>), RwSignal::new(0));
         let fitted = Memo::new(move |last: Option<&Fitted>| {
             let (run, is_dragging, lesson) =
@@ -78,6 +79,13 @@ impl Zoom {
             let run = session.run.get();
             let mut frame =
                 if session.shows_all.get() { Frame::all(&run) } else { fitted.read().frame.clone() };
+            if let Some(other) = compared.get().filter(|_| session.view.read().is_none()) {
+                let View { from, to } = frame.view;
+                let both =
+                    View { from: from.min(other.focus.from), to: to.max(other.focus.to).min(run.horizon()) };
+                frame.view = last.filter(|_| session.is_dragging.get()).map_or(both, |last| last.view);
+                frame.unfold_active(&run);
+            }
             if let Some(view) = session.view.get().map(|view| view.within(run.horizon())) {
                 if view.span() * 2 <= frame.view.span() {
                     frame.detail = Detail::All;

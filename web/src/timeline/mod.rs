@@ -65,8 +65,6 @@ pub(crate) struct TimelineSource {
     pub(crate) focused_event: Memo<Option<RecordId>>,
     /// Events that the compared run does not have.
     pub(crate) differs: Memo<Vec<usize>>,
-    /// Processes of a compared run that have a lane; `None` for all.
-    pub(crate) shown: Signal<Option<Vec<ProcessId>>>,
     /// Height that the lanes should fill; `None` for their natural height.
     pub(crate) height: Signal<Option<f64>>,
 }
@@ -74,7 +72,7 @@ pub(crate) struct TimelineSource {
 impl TimelineSource {
     /// Returns the session's run.
     pub(crate) fn of(session: Session, differs: Memo<Vec<usize>>, height: Signal<Option<f64>>) -> Self {
-        Self { run: session.run, focused_event: session.focused_event, differs, shown: None.into(), height }
+        Self { run: session.run, focused_event: session.focused_event, differs, height }
     }
 }
 
@@ -83,7 +81,7 @@ pub(crate) type DropPoint = (String, SimTime);
 
 impl TimelineContext {
     pub(crate) fn new(source: TimelineSource, session: Session, zoom: Zoom) -> Self {
-        let TimelineSource { run, focused_event, differs, shown, height } = source;
+        let TimelineSource { run, focused_event, differs, height } = source;
         let root = NodeRef::<html::Div>::new();
         let width = width_of(root);
         let type_scale = palette::type_scale();
@@ -93,7 +91,8 @@ impl TimelineContext {
         let shown_until = Playback::from_context().shown_until;
         let no_steps = Focus::default();
         let layout = Memo::new(move |_| {
-            let (is_main, run, frame, shown) = (run == session.run, run.get(), zoom.frame.get(), shown.get());
+            let (is_main, run, frame) = (run == session.run, run.get(), zoom.frame.get());
+            let frame = if is_main { frame } else { frame.for_compared(&session.run.read(), &run) };
             let options = Options {
                 type_scale,
                 view: Some(frame.view),
@@ -102,8 +101,6 @@ impl TimelineContext {
             };
             let framed = Scene::framed(&run, &frame);
             let scene = Scene {
-                // The processes of a compared run can have other ids.
-                shown: if is_main { framed.shown } else { shown.as_deref() },
                 focus: if is_main { framed.focus } else { Some(&no_steps) },
                 detail: if needs_handles.get() { Detail::All } else { frame.detail },
                 until: session.hidden_after.get().into_iter().chain(shown_until.get()).min(),

@@ -6,11 +6,10 @@ use js_sys::encode_uri_component;
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 
-use super::file::{self, File};
+use super::file::{self, File, Shown};
 use super::{said, save, svg_theme, taker};
 use crate::state::search::{Report, Task, UserSearch};
 use crate::state::session::Session;
-use crate::state::zoom::Zoom;
 use crate::ui::dialog::{Dialog, DialogHandle};
 use crate::ui::download::copied;
 use crate::ui::theme::Theme;
@@ -102,7 +101,7 @@ fn FigureSection() -> impl IntoView {
 #[component]
 fn Preview(id: &'static str, is_animated: bool) -> impl IntoView {
     let (session, theme) = (Session::from_context(), svg_theme(Theme::signal().get_untracked()));
-    let svg = file::picture(session, Zoom::from_context(), theme, is_animated);
+    let svg = file::picture(session, Shown::from_context(), theme, is_animated);
     let address = format!("data:image/svg+xml,{}", String::from(encode_uri_component(&svg)));
     view! { <img id=id alt=session.run.read_untracked().focus.summary.clone() src=address /> }
 }

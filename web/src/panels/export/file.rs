@@ -9,6 +9,7 @@ use timeline::svg::{self, SvgOptions};
 use wasm_bindgen::{JsCast as _, JsValue};
 use wasm_bindgen_futures::JsFuture;
 
+use crate::state::compare::Compare;
 use crate::state::session::Session;
 use crate::state::zoom::Zoom;
 
@@ -100,14 +101,30 @@ pub(super) fn name(session: Session, extension: &str) -> String {
     format!("{}.{extension}", if words.is_empty() { "scenario".to_owned() } else { words.join("-") })
 }
 
-/// Returns the visible part of the timeline as SVG, with a link to its scenario.
-pub(super) fn picture(session: Session, zoom: Zoom, theme: svg::Theme, is_animated: bool) -> String {
-    let draw = if is_animated { svg::animated_svg } else { svg::framed_svg };
+/// What the timelines show.
+#[derive(Clone, Copy)]
+pub(super) struct Shown {
+    zoom: Zoom,
+    compare: Compare,
+}
+
+impl Shown {
+    pub(super) fn from_context() -> Self {
+        Self { zoom: Zoom::from_context(), compare: Compare::from_context() }
+    }
+}
+
+/// Returns the visible part of the timelines as SVG, with a link to their scenario.
+pub(super) fn picture(session: Session, shown: Shown, theme: svg::Theme, is_animated: bool) -> String {
     let width = if is_animated { README_WIDTH } else { svg::WIDTH };
-    carrying(
-        session,
-        &draw(&concluded(session), &SvgOptions { theme, width, view: None }, &zoom.frame.get_untracked()),
-    )
+    let (run, options) = (concluded(session), SvgOptions { theme, width, view: None });
+    let frame = shown.zoom.frame.get_untracked();
+    let picture = match untrack(|| concluded_other(session, shown.compare)) {
+        Some((name, other)) => svg::compared_svg(&run, (&name, &other), &options, &frame, is_animated),
+        None if is_animated => svg::animated_svg(&run, &options, &frame),
+        None => svg::framed_svg(&run, &options, &frame),
+    };
+    carrying(session, &picture)
 }
 
 fn carrying(session: Session, picture: &str) -> String {
@@ -120,12 +137,12 @@ pub(super) fn scenario_link(session: Session) -> String {
 }
 
 /// Returns the file's text. For a PNG, returns the SVG. Fails if the browser cannot load a part of the page.
-pub(super) async fn text(session: Session, zoom: Zoom, file: File) -> Option<String> {
+pub(super) async fn text(session: Session, shown: Shown, file: File) -> Option<String> {
     let (run, checked) = (concluded(session), session.document.get_untracked());
     Some(match file {
         File::Html => return offline_page(session).await,
         File::Svg | File::Animated | File::Png => {
-            picture(session, zoom, svg::Theme::Both, file == File::Animated)
+            picture(session, shown, svg::Theme::Both, file == File::Animated)
         }
         File::Now => {
             let options = SvgOptions { width: NOW_WIDTH, ..SvgOptions::default() };
@@ -159,4 +176,13 @@ fn concluded(session: Session) -> scenario::Run {
     let mut run = scenario::Run::clone(&session.run.get_untracked());
     session.document.with_untracked(|checked| explore::conclude(&checked.document, &mut run));
     run
+}
+
+/// Returns the name of the compared run, and the run with the verdict that the command line gives it.
+fn concluded_other(session: Session, compare: Compare) -> Option<(String, scenario::Run)> {
+    let mut run = scenario::Run::clone(&*compare.other_run()?);
+    if let Some(comparison) = session.comparison.get() {
+        explore::conclude(&comparison.other(&session.document.read().document).ok()?, &mut run);
+    }
+    Some((compare.name(), run))
 }

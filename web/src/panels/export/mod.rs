@@ -10,20 +10,20 @@ use leptos::task::spawn_local;
 
 use crate::browser::address;
 use crate::panels::side_panel::TabButton;
+use crate::state::compare::Compare;
 use crate::state::session::Session;
 use crate::state::tab::{OpenTab, Tab};
-use crate::state::zoom::Zoom;
 use crate::ui::dialog::DialogHandle;
 use crate::ui::download;
 use crate::ui::menu::Menu;
 use crate::ui::theme::Theme;
 use docs::ForDocs;
-use file::{FILES, File};
+use file::{FILES, File, Shown};
 
 #[component]
 pub(super) fn Share() -> impl IntoView {
     let session = Session::from_context();
-    let tabs = OpenTab::from_context();
+    let (tabs, compare) = (OpenTab::from_context(), Compare::from_context());
     // A page that was saved as HTML cannot save itself again.
     let files = || FILES.into_iter().filter(|file| *file != File::Html || file::can_save_page());
     let handle = DialogHandle::new();
@@ -36,16 +36,17 @@ pub(super) fn Share() -> impl IntoView {
                 <TabButton tab=Tab::Code />
             </div>
             <div class="export-files">{files().map(|file| view! { <FileRow file /> }).collect_view()}</div>
+            <p class="hint" hidden=move || !compare.is_open()>"The link, SVG, PNG and HTML have both runs."<br />"The other files have only the first."</p>
         </Menu>
     }
 }
 
 /// Returns a function that saves a file, or copies it if its argument is true.
 fn taker(file: File) -> impl Fn(bool) + Copy {
-    let (session, zoom, theme) = (Session::from_context(), Zoom::from_context(), Theme::signal());
+    let (session, shown, theme) = (Session::from_context(), Shown::from_context(), Theme::signal());
     move |is_copied| {
         spawn_local(async move {
-            if let Some(said) = take(session, zoom, theme.get_untracked(), file, is_copied).await {
+            if let Some(said) = take(session, shown, theme.get_untracked(), file, is_copied).await {
                 session.notice.set(Some(said));
             }
         });
@@ -74,10 +75,10 @@ fn FileRow(file: File) -> impl IntoView {
 }
 
 /// Saves a file or copies its text. Returns a message for the user, if there is one.
-async fn take(session: Session, zoom: Zoom, theme: Theme, file: File, is_copied: bool) -> Option<String> {
+async fn take(session: Session, shown: Shown, theme: Theme, file: File, is_copied: bool) -> Option<String> {
     let name = file::name(session, file.extension());
     if file == File::Png {
-        let svg = file::picture(session, zoom, svg_theme(theme), false);
+        let svg = file::picture(session, shown, svg_theme(theme), false);
         let png = async move { picture::png(&svg).await };
         if is_copied {
             return Some(said(download::copied_png(png).await, "Picture"));
@@ -87,7 +88,7 @@ async fn take(session: Session, zoom: Zoom, theme: Theme, file: File, is_copied:
             None
         });
     }
-    let Some(text) = file::text(session, zoom, file).await else {
+    let Some(text) = file::text(session, shown, file).await else {
         return Some("The browser could not load the parts of the page.".to_string());
     };
     match file {

@@ -35,6 +35,7 @@ impl Session {
             fault: self.selected_fault.get_untracked(),
             view: self.view.get_untracked(),
             shows_all: None,
+            comparison: self.comparison.get_untracked(),
         };
         let draft = self.draft.get_untracked();
         if history.is_new() && draft.is_none() && !opened.choice.story.is_empty() {

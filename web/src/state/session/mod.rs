@@ -11,7 +11,7 @@ use document::Problem;
 use kernel::{ProcessId, RecordId, SimTime};
 use leptos::prelude::*;
 use scenario::Run;
-use scenario::link::Link;
+use scenario::link::{Comparison, Link};
 use timeline::View;
 
 use closed::ClosedDocument;
@@ -62,6 +62,8 @@ pub(crate) struct Session {
     pub(crate) view: RwSignal<Option<View>>,
     /// True if the timeline shows every detail.
     pub(crate) shows_all: RwSignal<bool>,
+    /// The changed document whose run is shown beside the document's.
+    pub(crate) comparison: RwSignal<Option<Comparison>>,
     /// Index of the focus's step under the pointer, in the picture or in the list.
     pub(crate) pointed_step: RwSignal<Option<usize>>,
     /// Process and instant that the step of a lesson is about.

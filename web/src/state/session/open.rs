@@ -5,7 +5,7 @@ use document::Problems;
 use document::{Document, model::Scenario};
 use kernel::SimTime;
 use leptos::prelude::*;
-use scenario::link::Link;
+use scenario::link::{Comparison, Link};
 use scenario::{Run, Tone};
 use timeline::View;
 
@@ -70,6 +70,7 @@ pub(crate) struct OpenRequest {
     pub(super) view: Option<View>,
     /// Level of detail; `None` keeps the user's.
     pub(super) shows_all: Option<bool>,
+    pub(super) comparison: Option<Comparison>,
 }
 
 impl OpenRequest {
@@ -94,6 +95,7 @@ impl OpenRequest {
             fault: None,
             view: None,
             shows_all: None,
+            comparison: None,
         })
     }
 
@@ -117,6 +119,7 @@ impl OpenRequest {
             fault: link.fault.clone(),
             view,
             shows_all: Some(link.shows_all),
+            comparison: link.comparison.clone(),
         })
     }
 }
@@ -197,6 +200,7 @@ impl Session {
             playhead,
             view: RwSignal::new(opened.view),
             shows_all: RwSignal::new(opened.shows_all.unwrap_or_default()),
+            comparison: RwSignal::new(opened.comparison),
             pointed_step: RwSignal::new(None),
             lesson_subject: RwSignal::new(None),
             openings: RwSignal::new(0),
@@ -273,6 +277,7 @@ impl Session {
         self.selected_fault.set(opened.fault);
         self.openings.update(|openings| *openings += 1);
         self.view.set(opened.view);
+        self.comparison.set_if_changed(opened.comparison);
         opened.shows_all.into_iter().for_each(|shows_all| self.shows_all.set_if_changed(shows_all));
         self.playhead.set(opened.at.unwrap_or_else(|| decisive_instant(&self.run.get_untracked())));
     }
@@ -296,6 +301,7 @@ impl Session {
             fault: self.selected_fault.get_untracked(),
             view: self.view.get_untracked().map(in_milliseconds),
             shows_all: self.shows_all.get_untracked(),
+            comparison: self.comparison.get_untracked(),
             ..link
         }
     }
