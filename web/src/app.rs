@@ -62,6 +62,7 @@ pub(crate) fn provide_state(session: Session) -> Room {
     let (playback, compare, tabs) = (Playback::new(session), Compare::new(session), OpenTab::new());
     let zoom = Zoom::new(session, Signal::derive(move || compare.other_run()));
     provide_context(playback);
+    provide_context(compare);
     let probe = NodeRef::new();
     let whole = height_of(probe);
     let height = Memo::new(move |_| {
@@ -78,7 +79,6 @@ pub(crate) fn provide_state(session: Session) -> Room {
     outcomes.examine_when_idle(lesson);
     provide_context(session);
     provide_context(zoom);
-    provide_context(compare);
     provide_context(tabs);
     provide_context(timeline);
     provide_context(outcomes);

@@ -127,7 +127,6 @@ fn the_picture_of_a_comparison_has_both_runs_and_their_link() {
         let mut frame = Frame::of(&run.focus);
         frame.view =
             View { from: run.focus.from.min(other.focus.from), to: run.focus.to.max(other.focus.to) };
-        frame.unfold_active(&run);
         let picture = compared_svg(&run, (name, &other), &SvgOptions::default(), &frame, false);
         page.compare("store.billing.kind=unfenced").await;
         downloads.holds(&page, "svg", &format!("{NAME}.svg"), &with_link(&picture, &link.fragment())).await;

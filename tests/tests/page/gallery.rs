@@ -112,7 +112,7 @@ fn stories_are_played_one_a_frame_and_only_once() {
     });
 }
 
-/// The link on a card opens the recording below the simulation. Events that only one of them has are marked.
+/// The link on a card opens the recording beside the simulation. Events that only one of them has are marked.
 #[test]
 fn a_recording_is_compared_with_its_simulation() {
     on_page("gallery-recording", async |page| {

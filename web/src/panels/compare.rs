@@ -130,7 +130,9 @@ pub(crate) fn Compared(height: Signal<Option<f64>>) -> impl IntoView {
         move |_| untrack(|| compare.first_difference()).into_iter().for_each(|first| session.seek(first));
     // On a narrow screen, it is below the first run.
     let root = NodeRef::<leptos::html::Section>::new();
-    root.on_load(|root| request_animation_frame(move || root.scroll_into_view_with_bool(false)));
+    if compare.is_requested.get_value() {
+        root.on_load(|root| request_animation_frame(move || root.scroll_into_view()));
+    }
     view! {
         <section class="compared" aria-label="Comparison" node_ref=root>
             <div class=move || format!("verdict compared-verdict {}", tone_style(tone.get()).class)>

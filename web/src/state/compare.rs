@@ -25,6 +25,8 @@ pub(crate) struct Compare {
     session: Session,
     /// Name that the open run gets if the two runs change places, once they have done so.
     own_name: StoredValue<Option<String>>,
+    /// False if the comparison came with its document.
+    pub(crate) is_requested: StoredValue<bool>,
     recording: Memo<Option<Recording>>,
     /// True if the recording is compared, unless the session has a comparison.
     shows_recording: RwSignal<bool>,
@@ -51,8 +53,8 @@ impl Compare {
             let Ok(other) = &*other else { return None };
             Some(Shared::new(session.run.with(|run| divergence(run, other))))
         });
-        let own_name = StoredValue::new(None);
-        let compare = Self { session, own_name, recording, shows_recording, other, divergence };
+        let (own_name, is_requested) = (StoredValue::new(None), StoredValue::new(false));
+        let compare = Self { session, own_name, is_requested, recording, shows_recording, other, divergence };
         Effect::new(move |last: Option<(u32, Shared<ValidDocument>)>| {
             let (openings, now) = (session.openings.get(), session.document.get());
             match last.filter(|(last, _)| *last == openings) {
@@ -63,6 +65,7 @@ impl Compare {
                 // A recording opens together with its document.
                 None => {
                     own_name.set_value(None);
+                    is_requested.set_value(false);
                     shows_recording.set_if_changed(now.scenario.recording.is_some());
                 }
             }
@@ -85,6 +88,7 @@ impl Compare {
     fn with(self, other: &Document, name: String, own_name: Option<String>) {
         let comparison = Comparison::between(&self.session.document.read_untracked().document, other, name);
         self.own_name.set_value(own_name);
+        self.is_requested.set_value(true);
         self.session.comparison.set(Some(comparison));
     }
 
@@ -108,6 +112,7 @@ impl Compare {
     /// Compares the document with its recording, or with nothing if it has none.
     pub(crate) fn recorded(self) {
         self.session.comparison.set_if_changed(None);
+        self.is_requested.set_value(true);
         self.shows_recording.set_if_changed(true);
     }
 

@@ -84,7 +84,6 @@ impl Zoom {
                 let both =
                     View { from: from.min(other.focus.from), to: to.max(other.focus.to).min(run.horizon()) };
                 frame.view = last.filter(|_| session.is_dragging.get()).map_or(both, |last| last.view);
-                frame.unfold_active(&run);
             }
             if let Some(view) = session.view.get().map(|view| view.within(run.horizon())) {
                 if view.span() * 2 <= frame.view.span() {

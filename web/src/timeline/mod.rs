@@ -27,7 +27,7 @@ use kernel::{ProcessId, RecordId, SimTime};
 use leptos::html;
 use leptos::prelude::*;
 use scenario::{Focus, Run};
-use timeline::{CausalCone, Detail, Hue, Layout, Options, Scene};
+use timeline::{Captions, CausalCone, Detail, Hue, Layout, Options, Scene};
 use web_sys::{MouseEvent, PointerEvent, WheelEvent};
 
 use crate::state::compare::Compare;
@@ -41,6 +41,10 @@ use crate::ui::measure::measure;
 use crate::ui::palette;
 use crate::ui::shared::Shared;
 use crate::ui::signal::SetIfChanged as _;
+
+/// Width of the captions' column in a comparison, and the smallest width of a timeline that has room for it.
+const NARROW_CAPTIONS: f64 = 104.0;
+const BESIDE_MIN: f64 = 400.0;
 
 /// State that the parts of a timeline share.
 #[derive(Clone, Copy)]
@@ -89,16 +93,26 @@ impl TimelineContext {
         let needs_handles =
             Memo::new(move |_| focused_timing.read().as_ref().is_some_and(|timing| timing.is_detail()));
         let shown_until = Playback::from_context().shown_until;
+        let compare = use_context::<Compare>();
+        let is_compared = move || compare.is_some_and(Compare::is_open);
         let no_steps = Focus::default();
         let layout = Memo::new(move |_| {
             let (is_main, run, frame) = (run == session.run, run.get(), zoom.frame.get());
             let frame = if is_main { frame } else { frame.for_compared(&session.run.read(), &run) };
-            let options = Options {
+            let mut options = Options {
                 type_scale,
                 view: Some(frame.view),
                 height: height.get(),
                 ..Options::for_width(width.get())
             };
+            // Two runs side by side have no height for captions above their lanes.
+            if options.captions == Captions::Above
+                && options.width >= BESIDE_MIN
+                && options.height.is_some()
+                && is_compared()
+            {
+                options.captions = Captions::Beside(NARROW_CAPTIONS);
+            }
             let framed = Scene::framed(&run, &frame);
             let scene = Scene {
                 focus: if is_main { framed.focus } else { Some(&no_steps) },
