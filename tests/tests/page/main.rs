@@ -51,6 +51,7 @@ mod legend;
 mod lesson;
 mod links;
 mod loading;
+mod locks;
 mod long_runs;
 mod one_screen;
 mod outcomes;

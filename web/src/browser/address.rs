@@ -28,6 +28,13 @@ pub(crate) fn requested() -> Option<Result<Link, String>> {
     in_url.or_else(|| window().history().ok()?.state().ok()?.as_string()).map(|link| Link::parse(&link))
 }
 
+/// Returns the page's address, if other people can open it.
+pub(crate) fn public() -> Option<String> {
+    let place = window().location();
+    let is_local = ["", "localhost", "127.0.0.1", "[::1]"].contains(&place.hostname().ok()?.as_str());
+    (!is_local).then_some(format!("{}{}", place.origin().ok()?, place.pathname().ok()?))
+}
+
 /// Returns the URL fragment of the open document, with the playhead and the open tab.
 pub(crate) fn link(session: Session, open: OpenTab) -> String {
     with_tab(session.link(), open)

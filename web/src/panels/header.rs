@@ -5,6 +5,7 @@ use leptos::prelude::*;
 use crate::panels::course::{Course, ESSAY};
 use crate::panels::export::Share;
 use crate::panels::gallery::Gallery;
+use crate::panels::locks::WhichLock;
 use crate::panels::new_scenario::{NewDialog, NewScenario};
 use crate::panels::side_panel::TabButton;
 use crate::panels::transport::{Reset, Speed};
@@ -42,6 +43,7 @@ pub(crate) fn Header() -> impl IntoView {
             <Course handle=course />
             <NewScenario new />
             <div class="ways-in">
+                <WhichLock />
                 {ways_in(false)}
                 <Share />
                 <Menu id="more" label="⋯" name="More">

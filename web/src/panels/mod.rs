@@ -17,6 +17,7 @@ mod how_often;
 mod import;
 pub(crate) mod legend;
 pub(crate) mod lesson;
+mod locks;
 mod new_scenario;
 pub(crate) mod now;
 pub(crate) mod rejection;

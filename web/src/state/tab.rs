@@ -67,6 +67,8 @@ pub(crate) struct OpenTab {
     pub(crate) shows_details: RwSignal<bool>,
     /// True if "Why" shows more than the steps.
     pub(crate) shows_chains: RwSignal<bool>,
+    /// True while the table of locks covers the page.
+    pub(crate) shows_locks: RwSignal<bool>,
     /// The goal of Tune.
     pub(crate) goal: RwSignal<Option<Goal>>,
     /// Notifies the side panel that a button elsewhere has opened a tab.
@@ -79,6 +81,7 @@ impl OpenTab {
             tab: RwSignal::new(Tab::Why),
             shows_chains: RwSignal::new(false),
             shows_details: RwSignal::new(false),
+            shows_locks: RwSignal::new(false),
             goal: RwSignal::new(None),
             requested: Trigger::new(),
         }
@@ -103,6 +106,7 @@ impl OpenTab {
     pub(crate) fn follow_link(self, name: Option<&str>) {
         let (name, goal) = name.map(|name| name.split_once(',').unwrap_or((name, ""))).unzip();
         self.goal.set(goal.and_then(Goal::from_link));
+        self.shows_locks.set(name == Some("locks"));
         if let Some(tab) = name.and_then(Tab::named) {
             self.tab.set(tab);
             self.shows_details.set(name == Some("state"));

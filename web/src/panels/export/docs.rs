@@ -4,14 +4,13 @@ use ::figure::control_for;
 use document::text::capitalised;
 use js_sys::encode_uri_component;
 use leptos::prelude::*;
-use leptos::task::spawn_local;
 
 use super::file::{self, File, Shown};
-use super::{said, save, svg_theme, taker};
+use super::{copy, save, svg_theme, taker};
+use crate::browser::address;
 use crate::state::search::{Report, Task, UserSearch};
 use crate::state::session::Session;
 use crate::ui::dialog::{Dialog, DialogHandle};
-use crate::ui::download::copied;
 use crate::ui::theme::Theme;
 
 #[component]
@@ -26,17 +25,6 @@ pub(super) fn ForDocs(handle: DialogHandle) -> impl IntoView {
     }
 }
 
-fn copy(session: Session, text: String, what: &'static str) {
-    spawn_local(async move { session.notice.set(Some(said(copied(&text).await, what))) });
-}
-
-/// Returns the page's address, if other people can open it.
-fn public_address() -> Option<String> {
-    let place = window().location();
-    let is_local = ["", "localhost", "127.0.0.1", "[::1]"].contains(&place.hostname().ok()?.as_str());
-    (!is_local).then_some(format!("{}{}", place.origin().ok()?, place.pathname().ok()?))
-}
-
 #[component]
 fn FigureSection() -> impl IntoView {
     let (session, theme) = (Session::from_context(), Theme::signal());
@@ -44,7 +32,7 @@ fn FigureSection() -> impl IntoView {
     let draw = move |control: String| {
         html.set(None);
         search.run(
-            Task::Figure { link: file::scenario_link(session), control, app: public_address() },
+            Task::Figure { link: file::scenario_link(session), control, app: address::public() },
             move |report| {
                 html.set(match report {
                     Report::Figure(figure) => Some(Ok(figure)),

@@ -107,6 +107,11 @@ fn save(text: &str, media_type: &str, name: &str) -> Option<String> {
     saved.is_none().then(|| "The browser blocked the download.".to_owned())
 }
 
+/// Copies a text, and tells the user.
+pub(super) fn copy(session: Session, text: String, what: &'static str) {
+    spawn_local(async move { session.notice.set(Some(said(download::copied(&text).await, what))) });
+}
+
 fn said(is_copied: bool, what: &str) -> String {
     if is_copied { format!("{what} copied.") } else { "The browser blocked copying.".to_owned() }
 }

@@ -18,6 +18,7 @@ use crate::state::session::{Session, ValidDocument};
 use crate::ui::shared::Shared;
 use crate::ui::signal::SetIfChanged as _;
 use crate::ui::timer::now;
+pub(crate) use page_searches::cell_search;
 pub(crate) use pool::{Ticket, submit, use_workers};
 pub(crate) use running::enable_page_searches;
 pub(crate) use task::{FixList, FixRow, Report, Status, Task};

@@ -3,7 +3,10 @@
 use ::figure::{Drawing, Figure, Files, Options};
 use document::text::count;
 use document::{Document, Problems};
-use explore::{Bounds, CounterexampleSearch, Fix, FixSearch, Fixes, RemedyLines, SearchResult, Vary};
+use explore::{
+    Bounds, CellSearch, CounterexampleSearch, Fix, FixSearch, Fixes, LockFault, LockTable, RemedyLines,
+    SearchResult, Vary,
+};
 use scenario::link::Link;
 
 use super::running::{Moment, Search};
@@ -37,8 +40,28 @@ pub(super) fn begin(task: &Task) -> Result<Box<dyn Search>, String> {
             (options.control, options.app) = (Some(control.clone()), app.clone());
             Box::new(Drawing::new(Figure::new(&Link::parse(link)?, &options)?, Drawing::FRAMES)?)
         }
+        Task::LockCell { document, fence, place } => {
+            let table = LockTable::new(&parse(document)?, &LockTable::LOCKS, *fence).map_err(text)?;
+            Box::new(cell_search(&table, *place))
+        }
         _ => return Err("This search is unknown. This is a bug in Fencepost.".to_owned()),
     })
+}
+
+/// Returns the search for a cell of a table, counted row by row.
+pub(crate) fn cell_search(table: &LockTable, place: usize) -> CellSearch {
+    let columns = LockFault::ALL.len();
+    table.rows[place / columns].search(LockFault::ALL[place % columns])
+}
+
+impl Search for CellSearch {
+    fn step(&mut self, _: f64) -> bool {
+        self.advance(1)
+    }
+
+    fn report(&mut self, moment: Moment) -> Option<Report> {
+        (moment == Moment::End).then(|| Report::LockCell(self.save()))
+    }
 }
 
 impl Search for (FixSearch, Document) {

@@ -25,6 +25,8 @@ pub(crate) enum Task {
     TradeOff { document: String },
     /// The HTML of a figure with one control.
     Figure { link: String, control: String, app: Option<String> },
+    /// One cell of the table of locks against faults, counted row by row.
+    LockCell { document: String, fence: Option<bool>, place: usize },
 }
 
 impl Task {
@@ -43,7 +45,7 @@ impl Task {
     }
 
     pub(super) const fn is_part(&self) -> bool {
-        matches!(self, Self::Strip { is_part: true, .. })
+        matches!(self, Self::Strip { is_part: true, .. } | Self::LockCell { .. })
     }
 }
 
@@ -80,6 +82,8 @@ pub(crate) enum Report {
     Advice(Advice),
     TradeOff(Vec<CurvePoint>),
     Figure(String),
+    /// A saved [`CellSearch`](explore::CellSearch).
+    LockCell(Value),
     Failed(String),
 }
 

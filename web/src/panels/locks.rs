@@ -1,0 +1,169 @@
+//! The dialog "Which lock?": one table of locks against faults. A cell opens its run.
+
+use document::Document;
+use explore::{Cell, LockFault, LockTable};
+use leptos::prelude::*;
+
+use crate::browser::address;
+use crate::panels::export::copy;
+use crate::state::locks::{Filled, Locks};
+use crate::state::session::Session;
+use crate::state::tab::OpenTab;
+use crate::ui::colours::tone_class;
+use crate::ui::dialog::{Dialog, DialogHandle};
+use crate::ui::focus::focus;
+use crate::ui::signal::SetIfChanged as _;
+
+/// The header's button, and the dialog.
+#[component]
+pub(super) fn WhichLock() -> impl IntoView {
+    let (session, tabs) = (Session::from_context(), OpenTab::from_context());
+    let (locks, handle) = (Locks::new(session), DialogHandle::new());
+    Effect::new(move || {
+        if tabs.shows_locks.get() {
+            untrack(|| locks.show());
+            handle.open();
+            // The reader goes on at the cell whose run is open.
+            request_animation_frame(|| {
+                focus(document().query_selector("#locks [aria-current] button").ok().flatten())
+            });
+        } else {
+            locks.cancel();
+            handle.close();
+        }
+    });
+    Effect::watch(
+        move || handle.is_shown.get(),
+        move |is_shown, _, _| tabs.shows_locks.set_if_changed(*is_shown),
+        false,
+    );
+    let shows_cell = move || locks.open_cell().is_some();
+    view! {
+        <button id="locks-open" class="chip" class:main=shows_cell type="button" aria-haspopup="dialog" on:click=move |_| tabs.shows_locks.set(true)>
+            <span class="long">{move || if shows_cell() { "Back to the table" } else { "Which lock?" }}</span>
+            <span class="short">{move || if shows_cell() { "Table" } else { "Locks" }}</span>
+        </button>
+        <Dialog id="locks" title="Which lock should I use?" handle><Content locks handle /></Dialog>
+    }
+}
+
+/// Returns a text about the table; an empty one if there is no table.
+fn text(locks: Locks, read: impl Fn(&Filled) -> String + Send + Sync + 'static) -> Memo<String> {
+    Memo::new(move |_| locks.filled.read().as_ref().map(&read).unwrap_or_default())
+}
+
+#[component]
+fn Content(locks: Locks, handle: DialogHandle) -> impl IntoView {
+    let session = Session::from_context();
+    let is_finished = move || locks.filled.read().as_ref().is_some_and(|filled| filled.pending.is_empty());
+    let title = move || locks.subject.read().as_ref().map(|(subject, _)| subject.scenario.title.clone());
+    let progress = text(locks, |Filled { cells, pending, .. }| {
+        format!("{} of {} cells", cells.len() - pending.len(), cells.len())
+    });
+    let status = move || {
+        let state = if is_finished() {
+            "Choose a cell to see its run."
+        } else if locks.is_running() {
+            "Simulating…"
+        } else {
+            "Cancelled."
+        };
+        locks.problem.get().or(session.notice.get()).unwrap_or_else(|| state.to_owned())
+    };
+    let notes = Memo::new(move |_| {
+        locks.filled.read().as_ref().map(|filled| filled.table.notes()).unwrap_or_default()
+    });
+    let copy = move || {
+        if let Some(Filled { table, cells, .. }) = &*locks.filled.read_untracked() {
+            copy(session, table.markdown(cells, address::public().as_deref()), "Markdown");
+        }
+    };
+    // One button, so that it keeps the focus when the search ends.
+    let press = move |_| match untrack(|| (is_finished(), locks.is_running())) {
+        (true, _) => copy(),
+        (_, true) => locks.cancel(),
+        _ => locks.search(),
+    };
+    let go_back = move |_| {
+        locks.go_back();
+        handle.close();
+    };
+    let row = move |row: usize| {
+        view! {
+            <tr>
+                <th scope="row">
+                    {text(locks, move |filled| filled.table.rows[row].title())}" "
+                    <small>{text(locks, move |filled| filled.table.rows[row].needs().unwrap_or_default())}</small>
+                </th>
+                {(0..LockFault::ALL.len()).map(|column| view! { <TableCell locks handle place=row * LockFault::ALL.len() + column /> }).collect_view()}
+            </tr>
+        }
+    };
+    let has_no_table = move || locks.filled.read().is_none();
+    view! {
+        <p id="locks-setup">
+            "Every row has the job of “"{title}"”. "{text(locks, |filled| filled.table.setup.text())}" "
+            <button id="locks-back" type="button" class="link" hidden=move || locks.open_cell().is_none() on:click=go_back>"Back to that scenario"</button>
+        </p>
+        <div class="locks-controls">
+            <button id="locks-fence" class="switch" type="button" role="switch" hidden=has_no_table
+                aria-checked=move || locks.is_fenced().to_string() on:click=move |_| locks.switch_fence()>
+                <span class="switch-track" aria-hidden="true"><span class="switch-thumb"></span></span>
+                "Fence in all rows"
+            </button>
+            <p class="hint">
+                <span id="locks-said" role="status">{status}</span>" "
+                <span id="locks-progress" hidden=is_finished>{progress}</span>
+            </p>
+            <button id="locks-action" class="chip" type="button" hidden=has_no_table on:click=press>
+                {move || if is_finished() { "Copy as Markdown" } else if locks.is_running() { "Cancel" } else { "Continue" }}
+            </button>
+        </div>
+        <table hidden=has_no_table aria-busy=move || locks.is_running().to_string()>
+            <caption class="hint">{LockTable::LEGEND}</caption>
+            <thead><tr>
+                <th scope="col">"Lock"</th>
+                {LockFault::ALL.iter().map(|fault| view! { <th scope="col">{fault.title()}</th> }).collect_view()}
+            </tr></thead>
+            <tbody>{(0..LockTable::LOCKS.len()).map(row).collect_view()}</tbody>
+        </table>
+        <ul class="hint">{move || notes.get().into_iter().map(|note| view! { <li>{note}</li> }).collect_view()}</ul>
+    }
+}
+
+/// A cell. If another run has its longest idle time, that has a button of its own.
+#[component]
+fn TableCell(locks: Locks, handle: DialogHandle, place: usize) -> impl IntoView {
+    let state = Memo::new(move |_| {
+        let filled = locks.filled.read();
+        filled
+            .as_ref()
+            .filter(|filled| !filled.pending.contains(&place))
+            .map(|filled| filled.cells[place].clone())
+    });
+    let button = move |run: &Document, lines: [String; 2], title: String| {
+        let (run, [data, idle]) = (run.clone(), lines);
+        let open = move |_| {
+            locks.open_run(place, &run);
+            handle.close();
+        };
+        view! { <button type="button" class="row-button" title=title on:click=open><b>{data}</b>" "<span>{idle}</span></button> }
+    };
+    let buttons = move |cell: Cell| {
+        let (data, idle) = (cell.data_text().to_owned(), cell.idle_text());
+        match &cell.idle_run {
+            None => vec![button(&cell.run, [data, idle], cell.text())],
+            Some(run) => vec![
+                button(&cell.run, [data, String::new()], cell.text()),
+                button(run, [String::new(), idle], "The run in which nobody works for longest.".to_owned()),
+            ],
+        }
+    };
+    let tone = move || state.read().iter().flatten().next().map_or("", |cell| tone_class(cell.tone()));
+    let content = move || match state.get() {
+        Some(Some(cell)) => buttons(cell).into_any(),
+        Some(None) => "no result".into_any(),
+        None => view! { <span class="visually-hidden">"not finished"</span> }.into_any(),
+    };
+    view! { <td class=tone aria-current=move || (locks.open_cell() == Some(place)).then_some("true")>{content}</td> }
+}
