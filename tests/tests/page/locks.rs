@@ -67,6 +67,7 @@ fn on_a_phone_a_cell_follows_the_fence_and_opens_its_run() {
 
         page.click(&format!("{FIRST} button")).await;
         page.says(&simulate(&unfenced.run.scenario().unwrap()).focus.summary).await;
+        assert!(page.text(".takeaway").await.ends_with(&unfenced.text()));
         page.click("#locks-open").await;
         page.element(&format!("{FIRST}[aria-current] button:focus")).await;
         shows_first(&page, &unfenced).await;

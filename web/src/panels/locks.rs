@@ -102,7 +102,7 @@ fn Content(locks: Locks, handle: DialogHandle) -> impl IntoView {
     let has_no_table = move || locks.filled.read().is_none();
     view! {
         <p id="locks-setup">
-            "Every row has the job of “"{title}"”. "{text(locks, |filled| filled.table.setup.text())}" "
+            "Based on “"{title}"”. "{text(locks, |filled| filled.table.setup.text())}" "
             <button id="locks-back" type="button" class="link" hidden=move || locks.open_cell().is_none() on:click=go_back>"Back to that scenario"</button>
         </p>
         <div class="locks-controls">
@@ -142,9 +142,9 @@ fn TableCell(locks: Locks, handle: DialogHandle, place: usize) -> impl IntoView 
             .map(|filled| filled.cells[place].clone())
     });
     let button = move |run: &Document, lines: [String; 2], title: String| {
-        let (run, [data, idle]) = (run.clone(), lines);
+        let (run, said, [data, idle]) = (run.clone(), title.clone(), lines);
         let open = move |_| {
-            locks.open_run(place, &run);
+            locks.open_run(place, run.clone(), &said);
             handle.close();
         };
         view! { <button type="button" class="row-button" title=title on:click=open><b>{data}</b>" "<span>{idle}</span></button> }
@@ -155,7 +155,11 @@ fn TableCell(locks: Locks, handle: DialogHandle, place: usize) -> impl IntoView 
             None => vec![button(&cell.run, [data, idle], cell.text())],
             Some(run) => vec![
                 button(&cell.run, [data, String::new()], cell.text()),
-                button(run, [String::new(), idle], "The run in which nobody works for longest.".to_owned()),
+                button(
+                    run,
+                    [String::new(), idle.clone()],
+                    format!("This run has the longest time in which nobody works ({idle})."),
+                ),
             ],
         }
     };

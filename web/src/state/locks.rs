@@ -131,9 +131,11 @@ impl Locks {
             .map(|(place, _)| place)
     }
 
-    /// Opens a run of a cell.
-    pub(crate) fn open_run(self, place: usize, run: &Document) {
-        self.open(&Link::to_whole(run));
+    /// Opens a run of a cell, with the cell's text as its conclusion.
+    pub(crate) fn open_run(self, place: usize, mut run: Document, text: &str) {
+        // Every text is a valid conclusion.
+        let _ = run.set("takeaway", &format!("From the table of locks: {text}"));
+        self.open(&Link::to_whole(&run));
         self.opened.set(Some((place, self.session.openings.get_untracked())));
     }
 
