@@ -70,8 +70,12 @@ fn Content(locks: Locks, handle: DialogHandle) -> impl IntoView {
         };
         locks.problem.get().or(session.notice.get()).unwrap_or_else(|| state.to_owned())
     };
-    let notes = Memo::new(move |_| {
-        locks.filled.read().as_ref().map(|filled| filled.table.notes()).unwrap_or_default()
+    let notes = Memo::new(move |_| match &*locks.filled.read() {
+        Some(Filled { table, cells, pending, .. }) if pending.is_empty() => {
+            [table.notes(), table.faultless_notes(cells)].concat()
+        }
+        Some(filled) => filled.table.notes(),
+        None => Vec::new(),
     });
     let copy = move || {
         if let Some(Filled { table, cells, .. }) = &*locks.filled.read_untracked() {
