@@ -1,8 +1,8 @@
 //! Comparison of two runs with the same faults: the document's, and the same document with one
 //! edit, or its recording. Later edits of the document change both, except for a recording.
 
-use document::Document;
 use document::model::{Recording, Scenario};
+use document::{Document, Problem, Problems};
 use kernel::SimTime;
 use leptos::prelude::*;
 use scenario::Run;
@@ -161,8 +161,12 @@ impl Compare {
 }
 
 fn simulate(document: &Document, comparison: &Comparison) -> ComparedRun {
-    let other = comparison.other(document).map_err(|problem| problem.to_string())?;
-    let scenario = other.scenario().map_err(|problems| problems.to_string())?;
+    let other = comparison.other(document).map_err(Problems::from);
+    let scenario = other.and_then(|other| other.scenario()).map_err(|Problems(problems)| {
+        // The user has seen no text, and so no lines.
+        let first = problems.into_iter().next().map(|first| Problem { line: None, ..first }.to_string());
+        format!("The compared scenario is invalid: {}", first.unwrap_or_default())
+    })?;
     Ok(Shared::new(scenario::simulate(&scenario)))
 }
 

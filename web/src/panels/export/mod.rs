@@ -36,7 +36,10 @@ pub(super) fn Share() -> impl IntoView {
                 <TabButton tab=Tab::Code />
             </div>
             <div class="export-files">{files().map(|file| view! { <FileRow file /> }).collect_view()}</div>
-            <p class="hint" hidden=move || !compare.is_open()>"The link, SVG, PNG and HTML have both runs."<br />"The other files have only the first."</p>
+            {move || compare.is_open().then(|| view! {
+                <p class="hint">"The link, SVG, PNG and HTML have both runs."</p>
+                <p class="hint">"The other files have only the first."</p>
+            })}
         </Menu>
     }
 }
