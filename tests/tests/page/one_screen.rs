@@ -172,7 +172,7 @@ fn a_dragged_skew_causes_a_stale_write() {
         user.press("[data-fault='gc']").await;
         user.press("#remove-fault").await;
         user.press("[data-add='clock-skew']").await;
-        user.page.says_part("No stale write was sent").await;
+        user.page.says_part("W2 lost the lock at 3 s.").await;
         user.drag_skew_up().await;
         user.page.says_part("stale write was accepted").await;
     });
