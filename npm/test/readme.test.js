@@ -10,7 +10,7 @@ const expected = [
   "Invoices charged twice, with a fence: 0\nInvoices charged twice, without: 5000\n",
   "11.4 % of the start times violate safety\nPauses up to 7.55 s are safe, whenever they start\n",
   "gave-up 14:03:22.500\nThe holder survives an outage of 8 s\n" +
-    "--leader-elect-lease-duration=33s --leader-elect-renew-deadline=31s --leader-elect-retry-period=1s\n",
+    "--leader-elect-lease-duration=50s --leader-elect-renew-deadline=35s --leader-elect-retry-period=2s\n",
   "true stale_accepted = 0\ninvalid lock.tll did you mean `ttl`?\n",
 ];
 

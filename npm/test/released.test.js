@@ -18,9 +18,10 @@ for (const [file, output] of Object.entries({
   "f2a0024/programs/readme-2.js":
     "11.4 % of the start times do harm\nPauses up to 7.55 s are safe, whenever they start\n",
   "f2a0024/programs/readme-3.js": "true stale_accepted = 0\ninvalid lock.tll did you mean `ttl`?\n",
+  // Corrected: see corrected.txt of this release.
   "a67416d/programs/readme-import.js":
     "gave-up 14:03:22.500\nThe holder survives an outage of 8 s\n" +
-    "--leader-elect-lease-duration=33s --leader-elect-renew-deadline=31s --leader-elect-retry-period=1s\n",
+    "--leader-elect-lease-duration=50s --leader-elect-renew-deadline=35s --leader-elect-retry-period=2s\n",
 })) {
   test(`${file} prints the output of its release`, async () => {
     const options = { input: await released(file), encoding: "utf8", env: { ...process.env, FORCE_COLOR: "0" } };
