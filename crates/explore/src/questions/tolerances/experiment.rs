@@ -11,6 +11,7 @@ use super::own_runs::OwnRuns;
 use super::steady::{Steady, millis};
 use super::worst_case::Stage;
 use super::{Extent, Figure, FigureGroup};
+use crate::kit::runner::OVERHEAD;
 use crate::kit::timed_fault::span;
 
 /// Time for which the server of a failover is down.
@@ -19,8 +20,6 @@ pub(crate) const FAILOVER: Span = Span::from_secs(10);
 pub(super) const CLOCK_TARGETS: u64 = 6;
 /// Unit of the size of a drift.
 pub(super) const DRIFT_PPM: u64 = 1_000;
-/// Cost of reading a document and judging its run, in simulation steps.
-pub(super) const OVERHEAD: u64 = 500;
 
 /// Everything that differs between the runs of an experiment. Times are milliseconds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -3,9 +3,10 @@
 use kernel::{RecordKind, Rng, SimTime, Stream};
 use scenario::{Judged, Run, Simulation, Trial};
 
-use super::experiment::{Experiment, OVERHEAD, Probe};
+use super::experiment::{Experiment, Probe};
 use super::steady::millis;
 use super::{Configuration, Figure, FigureGroup};
+use crate::kit::runner::OVERHEAD;
 
 /// Steps of the run without a fault, and of its part in which faults begin.
 const STEPS_MAX: u64 = 500_000;

@@ -3,10 +3,11 @@
 use document::model::{Wait, Worker};
 use kernel::{SimTime, Span};
 
-use super::experiment::{Experiment, Measured, OVERHEAD, Probe};
+use super::experiment::{Experiment, Measured, Probe};
 use super::steady::millis;
 use super::worst_case::Stage;
 use super::{Configuration, Figure, FigureGroup};
+use crate::kit::runner::OVERHEAD;
 
 /// Times at which the candidate runs.
 #[derive(Clone, Copy, Debug)]
