@@ -1,22 +1,16 @@
 //! One table of locks against faults.
 
-use document::{Problem, hint};
 use explore::LockTable;
-use serde_json::{Map, Value};
+use serde_json::Value;
 
 use crate::problems::{VariantProblems, problem};
-use crate::searches::changed;
+use crate::searches::{changed, known_options};
 
 const KEYS: [&str; 5] = ["variant", "set", "seed", "locks", "fence"];
 
 /// Returns the report of `fencepost compare --json`.
 pub(crate) fn compare(document: &str, options: &str) -> Result<Value, VariantProblems> {
-    let mut options: Map<String, Value> = serde_json::from_str(options)
-        .map_err(|error| problem("options", format!("expected a JSON object: {error}")))?;
-    if let Some(key) = options.keys().find(|key| !KEYS.contains(&key.as_str())) {
-        let hint = hint(key, KEYS);
-        return Err(Problem { hint, ..problem(&format!("options.{key}"), "unknown option") }.into());
-    }
+    let mut options = known_options(options, &KEYS)?;
     let (locks, fence) = (options.remove("locks"), options.remove("fence"));
     let locks: Option<Vec<&str>> = match &locks {
         Some(locks) => locks.as_array().and_then(|names| names.iter().map(Value::as_str).collect()),

@@ -44,14 +44,20 @@ pub(crate) fn fix(document: &str, vary: &str, options: &str) -> Result<Value, Va
     Ok(report::fixes_json(&search.result()))
 }
 
+/// Reads a JSON object of options that has only these keys.
+pub(crate) fn known_options(options: &str, keys: &[&'static str]) -> Result<Map<String, Value>, Problem> {
+    let options: Map<String, Value> = serde_json::from_str(options)
+        .map_err(|error| problem("options", format!("expected a JSON object: {error}")))?;
+    if let Some(key) = options.keys().find(|key| !keys.contains(&key.as_str())) {
+        let hint = hint(key, keys.iter().copied());
+        return Err(Problem { hint, ..problem(&format!("options.{key}"), "unknown option") });
+    }
+    Ok(options)
+}
+
 /// Returns the report of `fencepost search --json`.
 pub(crate) fn search(document: &str, options: &str) -> Result<Value, VariantProblems> {
-    let mut options: Map<String, Value> = serde_json::from_str(options)
-        .map_err(|error| problem("options", format!("expected a JSON object: {error}")))?;
-    if let Some(key) = options.keys().find(|key| !SEARCH_KEYS.contains(&key.as_str())) {
-        let hint = hint(key, SEARCH_KEYS);
-        return Err(Problem { hint, ..problem(&format!("options.{key}"), "unknown option") }.into());
-    }
+    let mut options = known_options(options, &SEARCH_KEYS)?;
     let bounds = bounds(&mut options)?;
     let document = changed(document, &Value::Object(options).to_string())?;
     let mut search = CounterexampleSearch::new(&document, bounds)?;
