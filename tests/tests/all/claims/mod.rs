@@ -12,7 +12,7 @@
 //! |---|---|---|
 //! | `CLAIMS_NAMES` | documents whose names contain one of these texts | `presets/redis,cases/k8s` |
 //! | `CLAIMS_SEEDS` | generated documents; default `0..500` | `40..60`, `7` |
-//! | `CLAIMS_FILES` | further files, for `claims::all_inputs`; absolute paths | `/tmp/a.toml,/tmp/b.toml` |
+//! | `CLAIMS_FILES` | further files, for `claims::all_inputs`; absolute paths | `$PWD/a.toml,$PWD/b.toml` |
 //! | `CLAIMS_COMMANDS` | commands | `tolerances,tune,fix,odds,run,search,compare` |
 //! | `CLAIMS_DRAWS` | runs for each claim about a fault; default 64 | `500` |
 //!

@@ -101,7 +101,7 @@ pub(super) fn name(session: Session, extension: &str) -> String {
     format!("{}.{extension}", if words.is_empty() { "scenario".to_owned() } else { words.join("-") })
 }
 
-/// What the timelines show.
+/// Contents of the timelines.
 #[derive(Clone, Copy)]
 pub(super) struct Shown {
     zoom: Zoom,

@@ -144,7 +144,7 @@ pub(crate) struct Advice {
     /// Reason for which no settings meet the goal. Then the offers are for the nearest goals.
     pub(crate) conflict: Option<String>,
     pub(crate) offers: Vec<Offer>,
-    /// What is wrong with the current settings, if they meet the goal and are not offered.
+    /// Problem of the current settings, if they meet the goal and are not offered.
     pub(crate) hazard: Option<String>,
 }
 
