@@ -14,7 +14,8 @@ impl Client {
     }
 
     pub(super) fn schedule_prefetch(&mut self, now: Now, out: &mut impl Outbox<ClientTypes>) {
-        if self.kind.protocol().prefetches() {
+        // A consumer that asks only once has no interval.
+        if self.kind.protocol().prefetches() && !self.config.policy.tries_once {
             out.arm(ClientTimer::Prefetch, now.mono + self.poll_interval());
         }
     }

@@ -189,6 +189,12 @@ fn a_busy_consumer_prefetches_its_own_message_and_runs_it_afterwards() {
 }
 
 #[test]
+fn a_consumer_that_skips_does_not_prefetch() {
+    let skips = run(QUEUE, &[SLOW, ALWAYS, PREFETCH, ALONE, ("worker.A.wait", "skip")]);
+    assert_eq!((holders(&skips), skips.stopped_at), (vec![("A", 0)], None));
+}
+
+#[test]
 fn a_second_delivery_that_does_no_damage_settles_the_run() {
     let keys =
         [("store.orders.kind", "external-api"), ("store.orders.idempotency", r#"{ retention = "24h" }"#)];
