@@ -388,6 +388,12 @@ impl Worker {
 
     /// Runs the shutdown steps instead of the rest of the program. Without such steps, stops at once.
     pub(super) fn shut_down(&mut self, why: StopReason, now: Now, out: &mut impl Outbox<SimTypes>) {
+        // After the end of its program, a worker lives on for the locks that it has not released.
+        let holds_on =
+            self.waiting == Waiting::Done && self.clients.iter().any(|client| client.grant().is_some());
+        if holds_on && why == StopReason::Terminated {
+            return self.stop(why, now, out);
+        }
         if self.shutdown.is_some() || matches!(self.waiting, Waiting::Stopped | Waiting::Done) {
             return;
         }

@@ -77,3 +77,15 @@ fn patroni_takes_its_lock_back_on_every_service_and_a_replica_follows_within_the
         assert!(matches!(holders(&killed)[..], [("A", 0), ("B", 40..=43)]), "{kind}: {:?}", holders(&killed));
     }
 }
+
+#[test]
+fn a_stop_after_the_end_of_the_program_releases_the_lock() {
+    let text = r#"
+duration = "60s"
+lock = { kind = "etcd", ttl = "5s" }
+worker = [{ name = "A", program = [{ acquire = "m" }, { work = "1s" }] }, { name = "B", extends = "A", start = "1s" }]
+"#;
+    assert_eq!(holders(&run(text, &[])), [("A", 0)]);
+    let stop = ("fault", r#"[{ id = "f", kind = "terminate", on = "A", at = "20s" }]"#);
+    assert_eq!(holders(&run(text, &[stop])), [("A", 0), ("B", 20)]);
+}
