@@ -1,6 +1,6 @@
 //! The sentences under a data sheet: what makes all its figures doubtful, and what it assumes.
 
-use document::model::{Client, Host, Lock, PatroniTimeouts, Wait};
+use document::model::{Client, Host, Lock, PatroniTimeouts, Scenario, Wait};
 use document::text::{drift, join_words, length, offset, rounded_length};
 
 use crate::questions::tolerances::{Configuration, FAILOVER, Steady};
@@ -8,16 +8,28 @@ use crate::{Figure, LeftOut, Limit, Tolerance};
 
 const PACKET_LOSS: &str = "Packet loss is left out. With it, every value can be worse, and the holder can lose the lock \
     without a fault.";
+const UNSAFE_VARIANT: &str = "Data is at risk even without a fault if the workers start at other times, or have more \
+    items. The values leave those runs out.";
 const NO_DEADLINE: &str = "`lock.renew_deadline` is not set, so it is two thirds of the lease. Most programs keep 10 s \
     instead.";
 const LEADERSHIP: &str =
     "Each server has a worker, and stops with it. Outages and latency are between the servers.";
+const APART: &str =
+    "A worker whose `host` is not its server also fails alone, and that server keeps leading.";
 const HEALTH_CHECK: &str = "The check serfHealth ends the session of a host that is cut off, whatever its TTL. \
     `lock.health_check = false` turns it off, as an empty list of checks does in Consul and Patroni (`consul.checks: []`).";
 
 /// Returns the notes for some figures, the most important ones first.
-pub(crate) fn notes(configuration: &Configuration, steady: &Steady, figures: &[Tolerance]) -> Vec<String> {
+pub(crate) fn notes(
+    configuration: &Configuration,
+    steady: &Steady,
+    figures: &[Tolerance],
+    has_unsafe_variant: bool,
+) -> Vec<String> {
     let mut notes = without_fault(configuration, steady, figures);
+    if has_unsafe_variant && notes.is_empty() {
+        notes.push(UNSAFE_VARIANT.to_owned());
+    }
     let advice = configuration.scenario.advice_of_log();
     notes.extend(advice.map(|advice| format!("For the cause in the log: {advice}")));
     notes.extend(imported(configuration));
@@ -113,6 +125,10 @@ fn parties(configuration: &Configuration) -> Vec<String> {
     )];
     if configuration.is_leadership() {
         notes.push(LEADERSHIP.to_owned());
+        let Scenario { worker, lock, .. } = &configuration.scenario;
+        let is_apart =
+            worker.iter().any(|one| one.host.as_ref().is_none_or(|host| !lock.nodes().contains(host)));
+        notes.extend(is_apart.then(|| APART.to_owned()));
     }
     let skips = "skips its run if the lock is taken. Takeovers count until a run gets the lock";
     if let Some(every) = configuration.schedule().map(|schedule| rounded_length(schedule.every)) {

@@ -1,5 +1,6 @@
 //! Figures that depend on the programs of a document, and the caveats of figures.
 
+use document::Document;
 use explore::{Basis, Figure, LeftOut, Limit, ToleranceSearch, Tolerances};
 use kernel::Span;
 
@@ -83,4 +84,23 @@ fn parts_in_any_order_give_the_same_sheet() {
     let mut search = ToleranceSearch::new(&document).unwrap();
     assert!(search.parts().into_iter().rev().all(|part| part.advance(u64::MAX)));
     assert_eq!(search.result(), Tolerances::of(&document).unwrap());
+}
+
+#[test]
+fn a_pause_in_the_middle_of_a_write_is_a_risk() {
+    let story = Document::parse(scenario::story("dynamodb").unwrap().text).unwrap();
+    assert!(seconds(&sheet(&story, &[Figure::RiskPause]), Figure::RiskPause) < 10.0);
+}
+
+#[test]
+fn a_limit_on_renewals_is_no_risk_from_a_fault() {
+    let sheet = sheet(&preset("kafka-consumer", &[]), &[Figure::RiskPause]);
+    assert!((40.0..45.0).contains(&seconds(&sheet, Figure::RiskPause)));
+}
+
+#[test]
+fn starts_that_do_damage_without_a_fault_are_named() {
+    let notes =
+        |claim| sheet(&preset("postgres-row", &[("lock.claim", claim)]), &[Figure::RiskDrift]).notes.len();
+    assert_eq!(notes("check-then-write"), notes("atomic") + 1);
 }

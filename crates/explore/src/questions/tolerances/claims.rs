@@ -2,8 +2,8 @@
 
 use document::model::{Client, Lock};
 
-use super::experiment::{Experiment, Probe};
-use super::worst_case::{Stage, WorstCase, whole_seconds};
+use super::experiment::Experiment;
+use super::worst_case::{Stage, WorstCase};
 use super::{Figure, FigureGroup, Limit, Tolerance};
 use crate::{AddedFault, Basis, Claim, Extent, Failure, LeftOut, Scope, Statement, Varied, Witness};
 
@@ -55,13 +55,8 @@ impl WorstCase {
             Figure::RiskClockJump => AddedFault::ClockJump,
             Figure::RiskDrift => AddedFault::ClockDrift,
         };
-        let (mut scope, is_risk) =
-            (Scope::of(Varied::Added(fault)), tolerance.figure.group() == FigureGroup::Risk);
-        // A run with a fault that lasts does not settle.
-        if let AddedFault::Latency | AddedFault::ClockDrift = fault {
-            let probe = Probe { size: 0, ..self.worst.unwrap_or(Probe::FIRST) };
-            scope.duration = Some(whole_seconds(self.experiment.duration(&probe, false)));
-        }
+        let scope = Scope { duration: self.experiment.claimed_duration(), ..Scope::of(Varied::Added(fault)) };
+        let is_risk = tolerance.figure.group() == FigureGroup::Risk;
         let never = Statement::Never(if is_risk { Failure::Damage } else { Failure::Lost });
         let (scope, statement) = match (tolerance.figure.group(), tolerance.limit) {
             _ if tolerance.needs_no_fault() => (Scope::of(scope.varied), Statement::Shows(Failure::Damage)),
@@ -81,7 +76,7 @@ impl WorstCase {
     }
 
     fn left_out(&self, tolerance: &Tolerance) -> Vec<LeftOut> {
-        let Experiment { configuration, steady, figure, own, .. } = &self.experiment;
+        let Experiment { configuration, steady, figure, variants, .. } = &self.experiment;
         let (client, figure, group) = (configuration.client(), *figure, figure.group());
         let candidate = Client::of(&configuration.scenario, &configuration.candidate);
         let is_outage = matches!(figure, Figure::OutageRefused | Figure::OutageSilent);
@@ -89,6 +84,7 @@ impl WorstCase {
         let loses_host = figure == Figure::TakeoverCrash && matches!(*client.lock, Lock::PostgresAdvisory(_));
         let can_reject = configuration.scenario.store.iter().any(|store| !store.checks_nothing());
         let is_limited = client.renews && client.renew.max_duration.is_some() && figure != Figure::Job;
+        let lacks_own_runs = variants.is_some() && self.experiment.own_rounds() == 0;
         let assumed = |key: &str| LeftOut::Assumed(key.to_owned());
         let part = |key: &str| LeftOut::Part(format!("worker.{}.{key}", configuration.holder.name));
         let all = [
@@ -101,8 +97,9 @@ impl WorstCase {
             (group == FigureGroup::Risk || (figure == Figure::Pause && can_reject), LeftOut::RepeatedWrites),
             (configuration.loses_packets(), LeftOut::PacketLoss),
             (is_limited && !figure.is_waiting_time(), part("renew.max_duration")),
-            (own.is_some() && self.experiment.own_probe(0, 0).is_none(), part("program")),
+            (lacks_own_runs, part("program")),
         ];
-        all.into_iter().filter_map(|(applies, part)| applies.then_some(part)).collect()
+        let removed = self.experiment.unbounded_keys().into_iter().map(LeftOut::Part);
+        all.into_iter().filter_map(|(applies, part)| applies.then_some(part)).chain(removed).collect()
     }
 }

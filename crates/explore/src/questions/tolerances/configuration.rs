@@ -79,6 +79,14 @@ impl Configuration {
         losses.any(|loss| loss != Chance::default())
     }
 
+    /// Returns the keys that let the network deliver a message twice.
+    pub(super) fn duplicates(&self) -> Vec<String> {
+        let network = &self.scenario.network;
+        let links = network.link.iter().enumerate().filter(|(_, link)| link.duplicate.is_some());
+        let all = (network.duplicate != Chance::default()).then(|| "network.duplicate".to_owned());
+        links.map(|(nth, _)| format!("network.link.{nth}.duplicate")).chain(all).collect()
+    }
+
     /// Returns true if the holder releases the lock at an orderly stop.
     pub(super) fn releases_at_stop(&self) -> bool {
         self.holder.release_on_terminate != Some(false)

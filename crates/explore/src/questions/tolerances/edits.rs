@@ -41,6 +41,11 @@ fn set(document: &mut Document, worker: &Worker, key: &str, value: &str) -> Edit
     document.set(&format!("worker.{}.{key}", worker.name), value)
 }
 
+/// Lets a worker renew its lease for ever.
+pub(super) fn lift_limit(document: &mut Document, worker: &Worker) -> Edited {
+    set(document, worker, "renew.max_duration", &text(NEVER))
+}
+
 pub(super) fn text(time: Span) -> String {
     Dur(time).to_string()
 }
@@ -76,7 +81,7 @@ impl Configuration {
     }
 
     /// Lets a worker start at an instant of true time. A copy of the holder is added first.
-    fn start(&self, document: &mut Document, party: &Worker, at: Span) -> Edited {
+    pub(super) fn start(&self, document: &mut Document, party: &Worker, at: Span) -> Edited {
         if self.is_copy(party) {
             add(document, "worker", &[("name", &party.name), ("extends", &self.holder.name)])?;
         }
@@ -90,7 +95,7 @@ impl Configuration {
     pub(super) fn renew_for_ever(&self, document: &mut Document) -> Edited {
         let is_limited = |party: &&Worker| Client::of(&self.scenario, party).renew.max_duration.is_some();
         let mut limited = self.parties().filter(is_limited);
-        limited.try_for_each(|party| set(document, party, "renew.max_duration", &text(NEVER)))
+        limited.try_for_each(|party| lift_limit(document, party))
     }
 }
 
@@ -98,18 +103,14 @@ impl Experiment {
     pub(super) fn document(&self, probe: &Probe, is_extended: bool) -> Edited<Document> {
         let (configuration, figure) = (&self.configuration, self.figure);
         let duration = self.duration(probe, is_extended);
-        let mut document = configuration.without_faults.clone();
-        if probe.own.is_none() {
-            document = self.small(probe, duration)?;
-        } else if probe.size == 0 && !figure.is_waiting_time() {
-            return Ok(document);
-        } else if self.starts_at_once(probe) {
-            let start = configuration.holder.start.unwrap_or_default().0;
-            configuration.start(&mut document, &configuration.candidate, start)?;
-        } else if figure.is_waiting_time() && configuration.is_copy(&configuration.candidate) {
-            let start = probe.begins() + configuration.round_trip().times(4);
-            configuration.start(&mut document, &configuration.candidate, start)?;
-        }
+        let mut document = match self.variant(probe) {
+            Some(_) if probe.size == 0 && !figure.is_waiting_time() => {
+                return Ok(configuration.without_faults.clone());
+            }
+            Some(variant) => variant.document.clone(),
+            None => self.small(probe, duration)?,
+        };
+        self.unbounded_keys().iter().for_each(|key| remove(&mut document, key));
         let subject = match figure.group() {
             FigureGroup::Survival => "The limit for",
             FigureGroup::Takeover => "The takeover",
@@ -118,7 +119,9 @@ impl Experiment {
         };
         document.set("title", &format!("{subject} {}", figure.label()))?;
         document.set("duration", &text(duration))?;
-        document.set("seed", &probe.seed.to_string())?;
+        if probe.own.is_none() || probe.seed != Probe::FIRST.seed {
+            document.set("seed", &probe.seed.to_string())?;
+        }
         // A paused worker would repeat its own write when it resumes, which no lock prevents.
         let repeats_no_write = figure == Figure::Pause || figure.group() == FigureGroup::Risk;
         for worker in configuration.scenario.worker.iter().filter(|_| repeats_no_write) {
@@ -128,6 +131,16 @@ impl Experiment {
             self.add_faults(&mut document, probe)?;
         }
         Ok(document)
+    }
+
+    /// Returns the keys with which the figure has no worst case. Each repeated request can leave a lock of which nobody
+    /// knows, and so delay a takeover by a lease.
+    pub(super) fn unbounded_keys(&self) -> Vec<String> {
+        if self.figure.group() == FigureGroup::Takeover {
+            self.configuration.duplicates()
+        } else {
+            Vec::new()
+        }
     }
 
     /// Returns the small scenario, without the behavior that would hide the figure.
@@ -192,8 +205,8 @@ impl Experiment {
 
     fn add_faults(&self, document: &mut Document, probe: &Probe) -> Edited {
         let (configuration, lock) = (&self.configuration, &self.configuration.scenario.lock);
-        let hit = probe.own.and_then(|(worker, _)| configuration.scenario.worker.get(worker));
-        let holder = hit.unwrap_or(&configuration.holder).name.as_str();
+        let Worker { name: holder, host, .. } = self.victim(probe);
+        let holder = holder.as_str();
         let candidate = Some(&*configuration.candidate.name).filter(|name| document.is_name_taken(name));
         let server =
             lock.nodes().first().map(|one| if lock.kind().shape.has_leader() { "leader" } else { one });
@@ -202,7 +215,9 @@ impl Experiment {
         let (is_odd, ppm) = (probe.target % 2 == 1, (probe.size * DRIFT_PPM) as i32);
         let (sign, ppm) = if is_odd { ("-", (-ppm).max(limits::PPM_MIN)) } else { ("", ppm) };
         let point = ("point", if is_odd { "before-send" } else { "before-input" });
-        let from = ("from", if configuration.is_leadership() { "lock" } else { "workers" });
+        let is_on_server =
+            configuration.is_leadership() && host.as_ref().is_some_and(|host| lock.nodes().contains(host));
+        let from = ("from", if is_on_server { "lock" } else { "workers" });
         let (on, to, lasts) = (("on", holder), ("to", "lock"), ("for", &*size));
         let mut fault = |id: &str, after: u64, kind: &str, keys: &[(&str, &str)]| {
             let at = text(probe.begins() + span(after));
@@ -223,7 +238,7 @@ impl Experiment {
         }?;
         if self.figure == Figure::TakeoverFailover {
             fault("failover", probe.size, "failover", &[("for", &text(FAILOVER))])?;
-        } else if self.figure.group() == FigureGroup::Takeover && configuration.is_leadership() {
+        } else if self.figure.group() == FigureGroup::Takeover && is_on_server {
             fault("server", 0, "crash", &[("on", "leader")])?;
         }
         Ok(())

@@ -2,14 +2,16 @@
 
 use std::sync::Arc;
 
-use document::limits;
+use document::model::Worker;
+use document::{Document, limits};
 use kernel::Span;
 use scenario::{Judged, Trial, Unsettled};
 
 use super::configuration::Configuration;
-use super::own_runs::OwnRuns;
+use super::edits::text;
 use super::steady::{Steady, millis};
-use super::worst_case::Stage;
+use super::variants::Variants;
+use super::worst_case::{Stage, whole_seconds};
 use super::{Extent, Figure, FigureGroup};
 use crate::kit::runner::OVERHEAD;
 use crate::kit::timed_fault::span;
@@ -31,10 +33,19 @@ pub(super) struct Probe {
     pub(super) at: u64,
     /// Size of the fault, or the time between the crash and the failover.
     pub(super) size: u64,
-    /// Host and direction of a clock fault, or point of a pause. For a stop, 1 if both workers start at once.
+    /// Host and direction of a clock fault, or point of a pause.
     pub(super) target: u64,
-    /// In a run of the user's scenario: the worker that the fault hits, and its start in microseconds.
-    pub(super) own: Option<(usize, u64)>,
+    /// `None` in the small scenario. Otherwise it replaces the starts, and the first seed.
+    pub(super) own: Option<Own>,
+}
+
+/// A fault in the user's scenario.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct Own {
+    pub(super) variant: usize,
+    pub(super) worker: usize,
+    /// Start in microseconds.
+    pub(super) at: u64,
 }
 
 impl Probe {
@@ -43,7 +54,14 @@ impl Probe {
 
     /// Returns the start of the fault.
     pub(super) fn begins(&self) -> Span {
-        self.own.map_or(span(self.holder + self.at), |(_, at)| Span::from_micros(at))
+        self.own.map_or(span(self.holder + self.at), |own| Span::from_micros(own.at))
+    }
+
+    /// Returns the fault that ends at the same time, and has a smaller size.
+    pub(super) fn later(self, size: u64) -> Self {
+        let delay = self.size - size;
+        let own = self.own.map(|own| Own { at: own.at + span(delay).as_micros(), ..own });
+        Self { at: self.at + delay, size, own, ..self }
     }
 }
 
@@ -56,10 +74,12 @@ pub(super) struct Experiment {
     /// True if a proof for the small scenario holds for the document.
     pub(super) is_argued: bool,
     /// The user's scenario, if its runs can differ from those of the small one.
-    pub(super) own: Option<Arc<OwnRuns>>,
+    pub(super) variants: Option<Arc<Variants>>,
     /// Simulations and their steps so far.
     pub(super) runs: u64,
     pub(super) cost: u64,
+    /// A bit for each [target](Probe::target) with which a holder has lost the lock.
+    pub(super) losing_targets: u64,
 }
 
 impl Experiment {
@@ -89,9 +109,10 @@ impl Experiment {
         }
     }
 
-    /// Returns true for a stop in the user's scenario in which the candidate starts with the holder.
-    pub(super) fn starts_at_once(&self, probe: &Probe) -> bool {
-        self.figure == Figure::TakeoverStop && probe.target == 1
+    /// Returns the worker that the fault hits.
+    pub(super) fn victim(&self, probe: &Probe) -> &Worker {
+        let Configuration { scenario, holder, .. } = &*self.configuration;
+        probe.own.and_then(|own| scenario.worker.get(own.worker)).unwrap_or(holder)
     }
 
     /// Returns the largest size that is examined.
@@ -131,20 +152,39 @@ impl Experiment {
             Figure::Latency => aftermath + until_stop + size,
             Figure::TakeoverFailover => aftermath + size + FAILOVER,
             Figure::Overlap => until_stop,
-            Figure::RiskPause if probe.own.is_none() => size + period + Span::from_secs(2),
+            // A holder that never gives up can lose the lock long after its pause.
+            Figure::RiskPause if probe.own.is_none() && client.stops_after().is_some() => {
+                size + period + Span::from_secs(2)
+            }
             _ => aftermath + size,
         };
         // In the user's scenario, every worker starts and ends a job. A clock jump moves the second next run.
         let workers = configuration.scenario.worker.iter().filter(|_| probe.own.is_some());
-        let begins = workers.clone().filter_map(|one| Some(one.start?.0)).fold(probe.begins(), Span::max);
+        let begins = probe.begins().max(self.variant(probe).map_or(Span::ZERO, |variant| variant.last_start));
         let every = workers.filter_map(|one| Some(one.every?.0)).max();
         let every = every.or(self.schedule().map(|runs| runs.every));
         let wait = every.unwrap_or_default().times(2) + probe.own.map_or(Span::ZERO, |_| configuration.job());
-        (begins + (usual + wait).times(if is_extended { 3 } else { 1 })).min(limits::HORIZON_MAX)
+        let least = probe.own.and_then(|_| self.claimed_duration()).unwrap_or_default();
+        (begins + (usual + wait).times(if is_extended { 3 } else { 1 })).max(least).min(limits::HORIZON_MAX)
     }
 
-    fn judge(&mut self, probe: &Probe, is_extended: bool, varies: bool) -> Result<Judged, Stage> {
+    /// Returns the length of the runs for which a figure holds, if its fault lasts. Such runs do not settle.
+    pub(super) fn claimed_duration(&self) -> Option<Span> {
+        let starts = self.configuration.scenario.worker.iter().filter_map(|worker| Some(worker.start?.0));
+        matches!(self.figure, Figure::Latency | Figure::RiskDrift).then(|| {
+            let shortest = self.duration(&Probe { at: self.steady.renewal, ..Probe::FIRST }, false);
+            whole_seconds(shortest + starts.max().unwrap_or_default()).min(limits::HORIZON_MAX)
+        })
+    }
+
+    pub(super) fn judge(&mut self, probe: &Probe, is_extended: bool, varies: bool) -> Result<Judged, Stage> {
         let document = self.document(probe, is_extended).map_err(|_| Stage::Invalid)?;
+        let run = self.judge_document(&document, varies)?;
+        self.losing_targets |= u64::from(run.losses > 0) << probe.target;
+        Ok(run)
+    }
+
+    fn judge_document(&mut self, document: &Document, varies: bool) -> Result<Judged, Stage> {
         let scenario = if varies { document.scenario_varying("fault.fault.at") } else { document.scenario() };
         let judged = Trial::new(&scenario.map_err(|_| Stage::Invalid)?).judge();
         (self.runs, self.cost) = (self.runs + 1, self.cost + judged.steps + OVERHEAD);
@@ -156,42 +196,24 @@ impl Experiment {
     /// [`kernel::observe`] finds the starts with the same result.
     pub(super) fn fails(&mut self, probe: &Probe, varies: bool) -> Result<bool, Stage> {
         let run = self.judge(probe, false, varies)?;
-        Ok(if self.figure.group() == FigureGroup::Risk { run.assessment.is_unsafe } else { run.losses > 0 })
+        Ok(self.has_failure(&run))
     }
 
-    /// Returns the takeover or the overlap of a run. An overlap of at most `ended` is known to end by itself.
-    pub(super) fn time(&mut self, probe: &Probe, ended: Span) -> Result<Measured, Stage> {
-        let is_overlap = self.figure == Figure::Overlap;
-        let shuts_down =
-            self.figure == Figure::TakeoverStop && self.configuration.shutdown_time() > Span::ZERO;
-        if self.starts_at_once(probe) || (probe.own.is_none() && (self.schedule().is_some() || shuts_down)) {
-            return self.until_next_grant(probe);
+    /// Returns true if a run of the user's scenario fails without its fault as well, because it is longer than the document.
+    pub(super) fn fails_anyway(&mut self, probe: &Probe) -> Result<bool, Stage> {
+        let Some(variant) = self.variant(probe) else { return Ok(false) };
+        let mut document = variant.document.clone();
+        document.set("duration", &text(self.duration(probe, false))).map_err(|_| Stage::Invalid)?;
+        let run = self.judge_document(&document, false)?;
+        Ok(self.has_failure(&run))
+    }
+
+    pub(super) fn has_failure(&self, run: &Judged) -> bool {
+        match self.figure.group() {
+            FigureGroup::Survival => run.losses > 0,
+            FigureGroup::Risk => run.assessment.is_unsafe,
+            FigureGroup::Overlap => run.verdict.concurrent_work > Span::ZERO,
+            FigureGroup::Takeover => false,
         }
-        let usual = self.judge(probe, false, false)?;
-        let time = |run: &Judged| if is_overlap { run.verdict.concurrent_work } else { run.longest_idle };
-        let may_grow = if is_overlap { time(&usual) > ended } else { usual.ends_idle };
-        let longer = if may_grow { self.judge(probe, true, false)? } else { usual };
-        let is_extended = time(&longer) > time(&usual);
-        // If nobody has taken over before the latest failover, a later one would take longer still.
-        let waits_for_failover = self.figure == Figure::TakeoverFailover
-            && probe.own.is_none()
-            && probe.size == self.size_max()
-            && time(&usual) > span(probe.size);
-        let is_endless =
-            waits_for_failover || (may_grow && time(&longer) >= time(&usual) + longer.end.since(usual.end));
-        let idle = if is_overlap && time(&usual) > Span::ZERO { Span::ZERO } else { longer.longest_idle };
-        Ok(Measured { time: time(&longer), idle, is_extended, is_endless })
     }
-}
-
-/// A takeover or an overlap.
-#[derive(Clone, Copy, Debug)]
-pub(super) struct Measured {
-    pub(super) time: Span,
-    /// Time from the end of the holder's work to the start of the next one's.
-    pub(super) idle: Span,
-    /// True if only the extended run shows all of it.
-    pub(super) is_extended: bool,
-    /// True if it lasts until the end of that run.
-    pub(super) is_endless: bool,
 }

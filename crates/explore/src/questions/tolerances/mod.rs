@@ -4,7 +4,7 @@
 //! `configuration` finds the lock, the clients and the stores of a document. `edits` reduces the document to a small
 //! scenario with one fault, and `experiment` runs it. `worst_case` searches its phases and seeds, and `bounds` says
 //! when the result holds for all of them. `argued` lists the keys with which it then holds for the document as well.
-//! With other keys, and for the risks, `own_runs` also puts the fault into the document as it is.
+//! With other keys, and for the risks, `own_runs` also puts the fault into the document and its `variants`.
 
 mod argued;
 mod bounds;
@@ -21,6 +21,8 @@ mod program;
 mod schedule;
 mod search;
 mod steady;
+mod times;
+mod variants;
 mod worst_case;
 
 use document::model::Client;

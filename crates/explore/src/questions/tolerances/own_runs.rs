@@ -1,96 +1,187 @@
 //! Runs of the user's scenario, with all its programs and processes, and with one fault instead of its own.
 
-use kernel::{RecordKind, Rng, SimTime, Stream};
-use scenario::{Judged, Run, Simulation, Trial};
+use kernel::{Rng, Stream};
 
-use super::experiment::{Experiment, Probe};
+use super::experiment::{CLOCK_TARGETS, Experiment, Own, Probe};
 use super::steady::millis;
-use super::{Configuration, Figure, FigureGroup};
+use super::variants::{Hold, Variant};
+use super::{Figure, FigureGroup, bounds};
 use crate::kit::runner::OVERHEAD;
 
-/// Steps of the run without a fault, and of its part in which faults begin.
-const STEPS_MAX: u64 = 500_000;
-const STEPS_OF_STARTS: u64 = 30_000;
 /// Steps for the runs of one figure, and for a single one of them.
-const COST: u64 = 60_000;
+const COST: u64 = 120_000;
 const RUN_COST_MAX: u64 = 150_000;
+/// Least number of runs. Up to `ROUNDS` are made if they take at most `COST_MAX` steps.
+const ROUNDS_MIN: u64 = 12;
+const ROUNDS: u64 = 48;
+const COST_MAX: u64 = 400_000;
 /// Number of messages at either end of a hold next to which faults begin.
 const SENDS: u64 = 5;
 
-/// The run of the scenario without its faults.
-#[derive(Debug)]
-pub(super) struct OwnRuns {
-    pub(super) faultless: Judged,
-    /// Each worker that gets the lock, with the microseconds of its messages until it asks again, and of its acquisition.
-    holds: Vec<(usize, Vec<u64>, u64)>,
-}
-
-impl OwnRuns {
-    pub(super) fn of(configuration: &Configuration) -> Option<Self> {
-        let scenario = configuration.without_faults.scenario().ok()?;
-        let mut simulation = Simulation::with_budget(&scenario, STEPS_OF_STARTS);
-        simulation.advance(u64::MAX);
-        let run = simulation.finish();
-        let hold = |worker| hold(&run, worker, &configuration.lock_name);
-        let holds = (0..scenario.worker.len()).filter_map(hold).collect();
-        Some(Self { faultless: Trial::with_budget(&scenario, STEPS_MAX).judge(), holds })
-    }
-}
-
-fn hold(run: &Run, worker: usize, lock: &str) -> Option<(usize, Vec<u64>, u64)> {
-    let process = run.topology.process(&run.scenario.worker[worker].name)?;
-    let held = run.facts.beliefs.iter().find(|belief| belief.worker == process && *belief.lock == *lock)?;
-    let next = run.facts.lock_waits.iter().find(|wait| wait.worker == process && wait.from > held.from);
-    let records = run.trace.records().iter().filter(|record| record.process == process);
-    let sent =
-        records.filter(|record| matches!(record.what, RecordKind::Sent { .. })).map(|record| record.at);
-    let sent = sent.take_while(|at| next.is_none_or(|next| *at < next.from));
-    let mut sends: Vec<u64> = sent.map(|at| at.since(SimTime::ZERO).as_micros()).collect();
-    sends.dedup();
-    (!sends.is_empty()).then(|| (worker, sends, held.from.since(SimTime::ZERO).as_micros()))
-}
-
 impl Experiment {
-    /// Returns the run of a round; `None` after the last one, or if such runs cannot tell or take too long. Faults
-    /// begin next to the first messages of a hold, then also next to its last ones, or at any time.
-    pub(super) fn own_probe(&self, round: u64, size: u64) -> Option<Probe> {
-        let OwnRuns { faultless, holds } = self.own.as_deref()?;
-        let longest = Probe { own: Some((0, holds.first()?.1[0])), size: self.size_max(), ..Probe::FIRST };
-        let per_mille = self.duration(&longest, false).as_micros() / (faultless.end.as_micros() / 1_000 + 1);
-        let cost = OVERHEAD + faultless.steps * per_mille / 1_000;
-        let is_lost_anyway = self.figure.group() == FigureGroup::Survival && faultless.losses > 0;
-        if is_lost_anyway || cost > RUN_COST_MAX || round >= (COST / cost).max(12) {
-            return None;
+    /// Returns true if the runs of the user's scenario can be worse than those of the small one.
+    pub(super) fn needs_own_runs(&self) -> bool {
+        match self.figure {
+            // This figure varies the program.
+            Figure::Job => false,
+            // A stop can come while the next worker makes its first attempt.
+            Figure::TakeoverStop => true,
+            // The small scenario has no fault before the first renewal.
+            Figure::Overlap => !self.is_argued || bounds::longest(self).is_none(),
+            // No argument covers the writes.
+            figure => !self.is_argued || figure.group() == FigureGroup::Risk,
         }
-        let targets = if self.figure == Figure::TakeoverStop { 2 } else { self.targets() };
-        let (target, nth) = (round % targets, round / targets);
-        let mut rng = Rng::new(Stream::new(round, self.figure as u64, 1));
-        let is_first = nth < SENDS || self.starts_at_once(&Probe { target, ..Probe::FIRST });
-        let (worker, sends, acquired) = &holds[if is_first { 0 } else { (nth / 2) as usize % holds.len() }];
-        let (send, count) = (|place: u64| sends[place as usize % sends.len()], sends.len() as u64);
-        let at = match nth {
-            0 => send(0).saturating_sub(1),
-            1..SENDS => send(nth - 1) + 1,
-            _ if nth % 2 == 1 => send(0) + rng.below(send(count - 1) - send(0) + self.steady.period * 1_000),
-            _ => (send((count - 1) * SENDS + rng.below(2 * SENDS)) + rng.below(3)).saturating_sub(1),
-        };
-        // Only a worker that knows of its lock can release it.
-        let at = if self.figure == Figure::TakeoverStop { at.max(acquired + 1) } else { at };
-        // Damage need not grow with the size of the fault.
-        let size = match rng.below(2) {
-            _ if nth < 2 => size,
-            0 => size.min(1 + rng.below(size.max(1))),
-            // Some stores accept a stale write only between the takeover and the next holder's first write.
-            _ if self.figure == Figure::RiskPause && size == self.size_max() => {
-                let period = self.steady.period;
-                size.min(
-                    millis(self.configuration.free_after()).saturating_sub(period / 2)
-                        + 1
-                        + rng.below(period + 1_000),
-                )
-            }
-            _ => size,
-        };
-        Some(Probe { seed: round + 1, own: Some((*worker, at)), size, target, ..Probe::FIRST })
     }
+
+    /// Returns the variant of a probe; `None` for the small scenario.
+    pub(super) fn variant(&self, probe: &Probe) -> Option<&Variant> {
+        self.variants.as_ref()?.all.get(probe.own?.variant)
+    }
+
+    /// Returns the holds of a variant that a fault can hit: none if the variant fails without the fault.
+    fn holds<'a>(&self, variant: &'a Variant) -> Vec<&'a Hold> {
+        let fails_anyway = self.has_failure(&variant.faultless);
+        // A holder that has lost the lock does not release it.
+        let can_be_hit =
+            |hold: &&Hold| !(fails_anyway || (hold.is_lost && self.figure == Figure::TakeoverStop));
+        variant.holds.iter().filter(can_be_hit).collect()
+    }
+
+    /// Returns the number of runs; 0 if such runs cannot tell or take too long.
+    pub(super) fn own_rounds(&self) -> u64 {
+        let mut variants = self.variants.iter().flat_map(|variants| &variants.all).enumerate();
+        let cost = variants.find_map(|(nth, variant)| {
+            let own = Own { variant: nth, worker: 0, at: self.holds(variant).first()?.acquired };
+            let longest =
+                self.duration(&Probe { own: Some(own), size: self.size_max(), ..Probe::FIRST }, false);
+            let per_mille = longest.as_micros() / (variant.faultless.end.as_micros() / 1_000 + 1);
+            Some(OVERHEAD + variant.faultless.steps * per_mille / 1_000)
+        });
+        // A stale write needs the right message and the right length.
+        let factor = if self.figure == Figure::RiskPause { 2 } else { 1 };
+        let rounds = |cost: u64| factor * (COST / cost).max((COST_MAX / cost).clamp(ROUNDS_MIN, ROUNDS));
+        match cost {
+            Some(cost) if cost <= RUN_COST_MAX => rounds(cost),
+            Some(cost) if factor > 1 && cost <= 4 * RUN_COST_MAX => ROUNDS_MIN / 2,
+            _ => 0,
+        }
+    }
+
+    /// Returns the run of a round; `None` after the last one. At first, two of three faults have a
+    /// [start that matters most](Self::first_start). The others hit any hold of any variant, or differ a little from
+    /// the `worst` one.
+    pub(super) fn own_probe(&self, round: u64, size: u64, worst: Option<Probe>) -> Option<Probe> {
+        let variants = self.variants.as_ref().filter(|_| round < self.own_rounds())?.all.iter().enumerate();
+        let mut variants: Vec<_> = variants.map(|(nth, variant)| (nth, self.holds(variant))).collect();
+        variants.retain(|(_, holds)| !holds.is_empty());
+        let rng = &mut Rng::new(Stream::new(round, self.figure as u64, 1));
+        let (nth, is_clock) = (round - round / 3, self.targets() == CLOCK_TARGETS);
+        if self.figure == Figure::Overlap && round % 3 != 2 && nth < 2 * SENDS {
+            // The first lease ends at another phase of the service's timers in each variant.
+            let (variant, holds) = &variants[nth as usize % variants.len()];
+            return Some(self.hit(*variant, holds[0], holds[0].acquired + 1));
+        }
+        if round % 3 != 2 && nth < if is_clock { CLOCK_TARGETS } else { 2 * SENDS } {
+            // If the longest pause does no damage, one that ends while the successor works still can.
+            let is_second = nth >= SENDS && !is_clock;
+            let is_shorter = is_second && self.figure == Figure::RiskPause && worst.is_none();
+            let (variant, holds) = &variants[usize::from(is_second && !is_shorter) % variants.len()];
+            let size = if is_shorter { size.min(millis(self.configuration.aftermath())) } else { size };
+            let (start, target) = if is_clock { (0, nth) } else { (nth % SENDS, self.targets() - 1) };
+            return Some(Probe {
+                size,
+                target,
+                ..self.hit(*variant, holds[0], self.first_start(holds[0], start as usize))
+            });
+        }
+        // A fault that has not even cost the lock is unlikely to do damage.
+        let targets: Vec<_> = (0..self.targets()).collect();
+        let losing: Vec<_> =
+            targets.iter().copied().filter(|target| self.losing_targets >> target & 1 == 1).collect();
+        let targets = if losing.is_empty() || rng.below(4) == 0 { targets } else { losing };
+        let (target, (variant, holds)) = (*pick(rng, &targets), pick(rng, &variants));
+        let hold = if rng.below(2) == 0 { holds[0] } else { *pick(rng, holds) };
+        let any = self.hit(*variant, hold, self.any_start(rng, hold));
+        // Random waits decide a takeover.
+        let seed = if self.figure.group() == FigureGroup::Takeover && rng.below(2) == 0 {
+            round + 1
+        } else {
+            any.seed
+        };
+        let any = Probe { size: self.any_size(rng, size), target, seed, ..any };
+        let Some(worst) = worst.filter(|_| rng.below(3) == 0) else { return Some(any) };
+        let hit = worst.own.zip(self.variant(&worst)).and_then(|(own, variant)| {
+            let mut holds = variant.holds.iter().filter(|hold| hold.worker == own.worker);
+            Some((own.at, holds.rfind(|hold| hold.sends[0] <= own.at + 1)?.acquired))
+        });
+        let near = match hit {
+            Some(_) if size > 0 && rng.below(3) == 0 => Probe { size: any.size, ..worst },
+            Some((at, acquired)) => Probe {
+                size,
+                ..self.hit(*variant, holds[0], (holds[0].acquired + at).saturating_sub(acquired))
+            },
+            None => any,
+        };
+        Some(Probe { target: worst.target, ..near })
+    }
+
+    /// Returns a fault without a size that hits a hold of a variant.
+    fn hit(&self, variant: usize, hold: &Hold, at: u64) -> Probe {
+        // Only a worker that knows of its lock can release it.
+        let at = if self.figure == Figure::TakeoverStop { at.max(hold.acquired + 1) } else { at };
+        Probe { own: Some(Own { variant, worker: hold.worker, at }), ..Probe::FIRST }
+    }
+
+    /// Returns one of the starts that matter most: around the first renewal if the lock must be kept, and otherwise
+    /// around the acquisition.
+    fn first_start(&self, Hold { acquired, sends, renewals, .. }: &Hold, nth: usize) -> u64 {
+        let is_survival = self.figure.group() == FigureGroup::Survival;
+        let marks = if is_survival && !renewals.is_empty() { renewals } else { sends };
+        match nth.checked_sub(1) {
+            None => marks[0].saturating_sub(1),
+            Some(0) if is_survival => acquired + 1,
+            Some(nth) => marks[(nth - usize::from(is_survival)) % marks.len()] + 1,
+        }
+    }
+
+    /// Returns any time of a hold, or one just before a message or while it is under way.
+    fn any_start(&self, rng: &mut Rng, Hold { acquired, until, sends, renewals, rivals, .. }: &Hold) -> u64 {
+        let at_end = sends.len().min(SENDS as usize);
+        let (first, last) = (&sends[..at_end], &sends[sends.len() - at_end..]);
+        let marks: [&[u64]; 5] = match self.figure.group() {
+            FigureGroup::Survival => [&[], &renewals[..renewals.len().min(2)], renewals, rivals, sends],
+            FigureGroup::Overlap => [&[], &[], renewals, renewals, first],
+            FigureGroup::Takeover => [&[], renewals, first, first, last],
+            FigureGroup::Risk => [renewals, sends, sends, first, last],
+        };
+        match *pick(rng, &marks) {
+            [] => acquired + rng.below(until - acquired + 1),
+            some => {
+                let after = [0, 0, 2, self.configuration.round_trip().as_micros() / 2 + 2];
+                (pick(rng, some) + pick(rng, &after)).saturating_sub(1)
+            }
+        }
+    }
+
+    /// Returns a size up to `most`. Damage need not grow with the size of the fault.
+    fn any_size(&self, rng: &mut Rng, most: u64) -> u64 {
+        let (free, period) = (millis(self.configuration.free_after()), self.steady.period);
+        let size = match rng.below(4) {
+            0 => 1 + rng.below(most.max(1)),
+            // A worker can harm the holder when a request has failed and the service is back.
+            2 if self.figure.group() == FigureGroup::Survival => 1 + (most >> (1 + rng.below(6))),
+            // Some stores accept a stale write only between the takeover and the next holder's first write.
+            kind @ (1 | 2) if self.figure == Figure::RiskPause && (kind == 2 || most == self.size_max()) => {
+                free.saturating_sub(period / 2) + 1 + rng.below(period + 1_000)
+            }
+            1 | 2 if self.figure == Figure::TakeoverFailover => free / 2 + rng.below(free / 2 + 1),
+            1 => most - rng.below(most / 3 + 1),
+            _ => most,
+        };
+        size.min(most)
+    }
+}
+
+fn pick<'a, T>(rng: &mut Rng, all: &'a [T]) -> &'a T {
+    &all[rng.below(all.len() as u64) as usize]
 }

@@ -2,9 +2,9 @@
 
 use kernel::{Rng, Stream};
 
-use super::Figure;
 use super::experiment::{CLOCK_TARGETS, Experiment, Probe};
 use super::steady::{Steady, millis};
+use super::{Figure, FigureGroup};
 
 /// Rounds that move the start of one worker by ever smaller steps, in both directions.
 const SWEEP: u64 = 20;
@@ -19,11 +19,23 @@ pub(super) fn probe(
     seeks_seed: bool,
 ) -> Probe {
     let (steady, is_time) = (&experiment.steady, experiment.figure.is_waiting_time());
+    if experiment.figure == Figure::RiskPause && round == first_rounds(experiment) {
+        // This pause holds back the first request after the grant, which can be a claim.
+        return Probe {
+            candidate: steady.first_start,
+            at: steady.before_grant,
+            size,
+            target: 1,
+            ..Probe::FIRST
+        };
+    }
     let mut rng = Rng::new(Stream::new(round, experiment.figure as u64, 0));
     let ((first, last), seed) = (starts(steady), round + 1);
     // The holder's start decides where its renewals fall between the ticks of the service.
     let shifts = steady.period.max(4_000);
     let worst = worst.map(|worst| Probe { size: if is_time { worst.size } else { size }, ..worst });
+    // Elections and the waits of a candidate take random times.
+    let is_random = experiment.figure.group() == FigureGroup::Takeover;
     let mut probe = match (round.checked_sub(first_rounds(experiment)), round % 4, worst) {
         (None, ..) => decisive(experiment, round, size),
         (Some(nth), _, Some(mut near)) if nth < 2 * SWEEP => {
@@ -31,7 +43,7 @@ pub(super) fn probe(
                 if nth < SWEEP { (&mut near.holder, 4_000) } else { (&mut near.candidate, steady.period) };
             let step = range >> (1 + nth % SWEEP / 2);
             *value = if nth % 2 == 0 { *value + step } else { value.saturating_sub(step) };
-            near
+            if is_random { Probe { seed, ..near } } else { near }
         }
         _ if seeks_seed && round % 8 != 2 => Probe { seed, ..decisive(experiment, 0, size) },
         (_, 0, _) => Probe { seed, ..decisive(experiment, round / 4, size) },
@@ -43,6 +55,7 @@ pub(super) fn probe(
             let candidate = steady.first_start + rng.below(at - steady.first_start + 1);
             Probe { seed, holder, candidate, at, size, target, own: None }
         }
+        (_, 3, Some(near)) if is_random && round % 8 == 3 => Probe { seed, ..near },
         (_, _, Some(mut near)) => {
             let (value, range) = match rng.below(5) {
                 0 | 1 if experiment.figure == Figure::TakeoverFailover => (&mut near.size, size),

@@ -1,8 +1,10 @@
 //! Documents with the defaults of a client library or a lock service.
 
-use document::model::{Client, KINDS, Library};
+use document::model::{Client, KINDS, Library, Lock};
 use document::new_document::{Answers, INCIDENTS, Incident, LOCKS, STORES};
 use document::{Document, Problem, Problems, hint};
+
+use super::edits::add;
 
 /// Returns the names of all client libraries, then those of all lock services.
 pub fn presets() -> Vec<&'static str> {
@@ -10,7 +12,7 @@ pub fn presets() -> Vec<&'static str> {
 }
 
 /// Returns a document with the defaults of a client library, or of a lock service and its usual client.
-/// The workers A and B write to a store that checks nothing.
+/// The workers A and B write to a store that checks nothing. With Raft, each server has a worker on its host.
 ///
 /// # Errors
 /// If the name is not one of [`presets`].
@@ -52,8 +54,14 @@ start   = "500ms"
 "#
         ))
     };
-    let steady = with_job("repeat = 1000")?;
+    let mut steady = with_job("repeat = 1000")?;
     let scenario = steady.scenario()?;
+    if let Lock::Raft(raft) = &scenario.lock {
+        add(&mut steady, "worker", &[("name", "C"), ("extends", "B")])?;
+        for (worker, node) in ["A", "B", "C"].into_iter().zip(&raft.nodes) {
+            steady.set(&format!("worker.{worker}.host"), node)?;
+        }
+    }
     if Client::of(&scenario, &scenario.worker[0]).renews { Ok(steady) } else { with_job("repeat = 1") }
 }
 

@@ -1,13 +1,11 @@
 //! A candidate that asks for the lock only at the times of its schedule, and skips its run if the lock is taken.
 
 use document::model::{Wait, Worker};
-use kernel::{SimTime, Span};
+use kernel::Span;
 
-use super::experiment::{Experiment, Measured, Probe};
+use super::experiment::{Experiment, Probe};
 use super::steady::millis;
-use super::worst_case::Stage;
 use super::{Configuration, Figure, FigureGroup};
-use crate::kit::runner::OVERHEAD;
 
 /// Times at which the candidate runs.
 #[derive(Clone, Copy, Debug)]
@@ -49,22 +47,5 @@ impl Experiment {
                 probe.candidate + millis(configuration.free_after().saturating_sub(early))
             }
         }
-    }
-
-    /// Returns the time from the fault to the candidate's grant. It is more than the idle time, as nobody waits
-    /// between two runs of a schedule, and as a holder works while it shuts down.
-    pub(super) fn until_next_grant(&mut self, probe: &Probe) -> Result<Measured, Stage> {
-        let scenario = self.document(probe, false).ok().and_then(|document| document.scenario().ok());
-        let run = scenario::simulate(&scenario.ok_or(Stage::Invalid)?);
-        (self.runs, self.cost) = (self.runs + 1, self.cost + run.inputs_taken + OVERHEAD);
-        let holder = run.topology.process(&self.configuration.holder.name);
-        let taken = run.facts.beliefs.iter().find(|belief| Some(belief.worker) != holder);
-        // In the user's scenario, the other worker need not wait for the lock.
-        let is_endless = taken.is_none() && probe.own.is_none();
-        let end = if is_endless { run.scenario.duration.0 } else { Span::ZERO };
-        let until = taken.map_or(end, |belief| belief.from.since(SimTime::ZERO));
-        let time = until.saturating_sub(probe.begins());
-        let measured = Measured { time, idle: time, is_extended: false, is_endless };
-        run.stopped_at.map_or(Ok(measured), |_| Err(Stage::CutShort))
     }
 }

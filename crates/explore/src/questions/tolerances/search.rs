@@ -9,10 +9,10 @@ use serde_json::Value;
 use super::argued::is_argued;
 use super::configuration::Configuration;
 use super::experiment::Experiment;
-use super::own_runs::OwnRuns;
 use super::steady::Steady;
+use super::variants::Variants;
 use super::worst_case::{Stage, WorstCase};
-use super::{Figure, FigureGroup, Margin, Tolerances};
+use super::{Figure, Margin, Tolerances};
 use crate::Search;
 use crate::wording::sheet_notes::notes;
 
@@ -53,15 +53,21 @@ impl ToleranceSearch {
         let steady = Steady::of(&configuration, document, is_full)?;
         let case = |figure: Figure| {
             let is_argued = is_argued(document, &configuration, figure);
-            // No argument covers the writes, and the length of its job is what `job` varies. A stop can come while
-            // the next worker makes its first attempt.
-            let differs = figure.group() == FigureGroup::Risk
-                || figure == Figure::TakeoverStop
-                || (!is_argued && figure != Figure::Job);
-            let start = || OwnRuns::of(&configuration).map(Arc::new);
-            let own = (is_full && differs).then(|| own.get_or_init(start).clone()).flatten();
             let configuration = configuration.clone();
-            let experiment = Experiment { configuration, steady, figure, is_argued, own, runs: 0, cost: 0 };
+            let mut experiment = Experiment {
+                configuration,
+                steady,
+                figure,
+                is_argued,
+                variants: None,
+                runs: 0,
+                cost: 0,
+                losing_targets: 0,
+            };
+            if is_full && experiment.needs_own_runs() {
+                let start = || Variants::of(&experiment.configuration).map(Arc::new);
+                experiment.variants = own.get_or_init(start).clone();
+            }
             WorstCase::new(experiment, if is_full { Stage::Done } else { Stage::Covering })
         };
         let cases = Figure::ALL.into_iter().filter(|figure| figures.contains(figure)).map(case).collect();
@@ -122,12 +128,15 @@ impl ToleranceSearch {
         let figures: Vec<_> = self.cases.iter().map(WorstCase::result).collect();
         let overlap = self.cases.iter().find(|case| case.experiment.figure == Figure::Overlap);
         let idle = overlap.and_then(|case| case.times).map(|(_, shortest)| shortest);
+        let variants = self.cases.iter().find_map(|case| case.experiment.variants.as_ref());
+        let has_unsafe_variant = variants
+            .is_some_and(|variants| variants.all.iter().any(|one| one.faultless.assessment.is_unsafe));
         let values = self.configuration.settings();
         Tolerances {
             settings: values.iter().map(|known| (known.setting.name, known.value)).collect(),
             values,
             evidence: self.configuration.client().evidence(),
-            notes: notes(&self.configuration, &self.steady, &figures),
+            notes: notes(&self.configuration, &self.steady, &figures, has_unsafe_variant),
             figures,
             margin: idle.map(|idle| Margin::of(&self.configuration.client(), idle)),
             requests: self.steady.requests,

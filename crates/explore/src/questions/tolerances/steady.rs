@@ -19,6 +19,8 @@ const STEPS_MAX: u64 = 600_000;
 pub(crate) struct Steady {
     /// First start with which the candidate finds the lock taken.
     pub(super) first_start: u64,
+    /// Last whole millisecond before the holder learns of its grant.
+    pub(super) before_grant: u64,
     /// Instant at which the holder sends a renewal, or gets a lease that it does not renew.
     pub(super) renewal: u64,
     /// Time until the next renewal. Faults begin within it.
@@ -100,6 +102,7 @@ impl Steady {
             add(&mut small, "fault", &[("id", on), ("kind", "crash"), ("on", on), at, ("for", "1ms")])?;
         }
         Ok(Self {
+            before_grant: millis(belief.from.since(SimTime::ZERO).saturating_sub(Span::from_micros(1))),
             restart_loses_lock: with_restart && is_kept && Trial::new(&small.scenario()?).judge().losses > 0,
             first_start: (2 * acquired).min(renewal),
             renewal,

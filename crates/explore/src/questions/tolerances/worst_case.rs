@@ -9,9 +9,10 @@ use document::limits::HORIZON_MAX;
 use kernel::{Span, observe};
 use serde_json::{Value, json};
 
-use super::experiment::{Experiment, Measured, Probe};
+use super::experiment::{Experiment, Own, Probe};
 use super::phases::{self, first_rounds, starts};
 use super::steady::millis;
+use super::times::Measured;
 use super::{Extent, Figure, FigureGroup, Limit, bounds};
 use crate::Search;
 use crate::kit::bisect::bisect;
@@ -95,8 +96,9 @@ impl WorstCase {
     pub(super) fn new(experiment: Experiment, end: Stage) -> Self {
         let is_risk = experiment.figure.group() == FigureGroup::Risk;
         let needs_no_fault =
-            is_risk && experiment.own.as_ref().is_some_and(|own| own.faultless.assessment.is_unsafe);
-        let worst = needs_no_fault.then_some(Probe { own: Some((0, 0)), ..Probe::FIRST });
+            is_risk && experiment.variants.as_ref().is_some_and(|variants| variants.is_unsafe);
+        let worst = needs_no_fault
+            .then_some(Probe { own: Some(Own { variant: 0, worker: 0, at: 0 }), ..Probe::FIRST });
         let stage = if experiment.applies() && !needs_no_fault { Stage::First } else { Stage::Done };
         Self { cover: uncovered(&experiment), experiment, stage, end, round: 0, worst, times: None }
     }
@@ -109,7 +111,7 @@ impl WorstCase {
     pub(super) fn run_round(&mut self) {
         let next = match self.stage {
             Stage::Covering => self.cover(),
-            Stage::OwnRuns => match self.experiment.own_probe(self.round, self.examined_size()) {
+            Stage::OwnRuns => match self.experiment.own_probe(self.round, self.examined_size(), self.worst) {
                 Some(probe) => self.examine(probe).map(|()| Stage::OwnRuns),
                 None => Ok(Stage::Done),
             },
@@ -145,12 +147,37 @@ impl WorstCase {
     fn examine(&mut self, probe: Probe) -> Result<(), Stage> {
         self.round += 1;
         if !self.experiment.figure.is_waiting_time() {
-            return if self.experiment.fails(&probe, false)? { self.shrink(probe) } else { Ok(()) };
+            return self.try_fault(probe, self.worst.is_none() && self.round % 3 == 0);
         }
         let time = self.measure(probe)?;
         // A failover after the takeover does nothing, and one just before it does the most.
-        let size = millis(time.saturating_sub(self.experiment.configuration.round_trip().times(10)));
-        if size < probe.size { self.measure(Probe { size, ..probe }).map(|_| ()) } else { Ok(()) }
+        let trip = self.experiment.configuration.round_trip();
+        for early in [trip.times(10), trip] {
+            let size = millis(time.saturating_sub(early));
+            if size < probe.size {
+                self.measure(Probe { size, ..probe })?;
+            }
+            if early < time.scaled(1, 50) {
+                break;
+            }
+        }
+        Ok(())
+    }
+
+    /// Makes a run, and shortens its fault if it fails. If the store rejects a stale write, a search that `follows_up`
+    /// also ends the pause just after the takeover, when the store may not know the new token yet.
+    fn try_fault(&mut self, probe: Probe, follows_up: bool) -> Result<(), Stage> {
+        let run = self.experiment.judge(&probe, false, false)?;
+        if self.experiment.has_failure(&run) {
+            return if self.experiment.fails_anyway(&probe)? { Ok(()) } else { self.shrink(probe) };
+        }
+        let size = millis(run.longest_idle + self.experiment.configuration.round_trip().times(2));
+        let is_rejected = self.experiment.figure == Figure::RiskPause && run.verdict.stale_rejected > 0;
+        if follows_up && is_rejected && size < probe.size {
+            self.try_fault(Probe { size, ..probe }, false)
+        } else {
+            Ok(())
+        }
     }
 
     /// Returns the takeover or the overlap of a run, and keeps it if it is the longest.
@@ -158,11 +185,12 @@ impl WorstCase {
         let ended = self.times.filter(|(longest, _)| !longest.is_extended).map(|(longest, _)| longest.time);
         let measured = self.experiment.time(&probe, ended.unwrap_or_default())?;
         let (longest, shortest) = self.times.unwrap_or((measured, measured.idle));
-        // The user's programs can leave the lock unused without any fault, and can lack a waiting worker.
-        let own = self.experiment.own.as_ref().filter(|_| self.experiment.figure != Figure::Overlap);
-        let anyway = own.map_or(Span::ZERO, |own| own.faultless.longest_idle);
+        let is_overlap = self.experiment.figure == Figure::Overlap;
         let (is_worse, shortest) = match probe.own {
-            Some(_) => (measured.time > longest.time.max(anyway), shortest),
+            Some(_) => (
+                measured.time > longest.time && !(is_overlap && self.experiment.fails_anyway(&probe)?),
+                shortest,
+            ),
             None => (measured.time >= longest.time || measured.is_endless, shortest.min(measured.idle)),
         };
         self.times = Some((if is_worse { measured } else { longest }, shortest));
@@ -192,7 +220,20 @@ impl WorstCase {
         let size = bisect((0, probe.size), guess, &mut |size, _| {
             Ok((self.experiment.fails(&Probe { size, ..probe }, false)?, (size, size)))
         })?;
-        self.worst = Some(Probe { size, ..probe });
+        let mut worst = Probe { size, ..probe };
+        // A fault that begins later can be shorter. A cover that proves the figure tries all starts anyway.
+        let has_length = matches!(
+            self.experiment.figure,
+            Figure::OutageRefused | Figure::OutageSilent | Figure::Pause | Figure::RiskPause
+        );
+        let (shorter, is_sampled) =
+            (size * 9 / 10, probe.own.is_some() || !bounds::depends_only_on_start(&self.experiment));
+        if has_length && is_sampled && shorter > 0 && self.experiment.fails(&worst.later(shorter), false)? {
+            worst = worst.later(bisect((1, shorter), None, &mut |size, _| {
+                Ok((self.experiment.fails(&worst.later(size), false)?, (size, size)))
+            })?);
+        }
+        self.worst = Some(worst);
         // A failure that the cover has missed refutes it.
         self.cover = uncovered(&self.experiment);
         Ok(())
@@ -239,7 +280,11 @@ impl WorstCase {
                 (Limit::Beyond(Extent::Time(whole_seconds(longest.time))), false)
             }
             (.., Some(longest)) => {
-                let bound = bounds::longest(experiment).filter(|bound| longest.time <= *bound);
+                let bound = bounds::longest(experiment).filter(|bound| {
+                    // A part that no argument covers can end the wait much sooner.
+                    let near = longest.time.scaled(5, 4) + experiment.configuration.round_trip().times(5);
+                    longest.time <= *bound && (experiment.is_argued || *bound <= near)
+                });
                 let time = bound.unwrap_or(longest.time);
                 (Limit::At(Extent::Time(time.rounded_up_to(span(unit(millis(time)))))), bound.is_some())
             }
@@ -255,8 +300,14 @@ impl WorstCase {
     }
 
     pub(super) fn save(&self) -> Value {
-        let counts = [self.stage as u64, self.round, self.experiment.runs, self.experiment.cost];
-        let worst = self.worst.map(|p| ([p.seed, p.holder, p.candidate, p.at, p.size, p.target], p.own));
+        let Experiment { runs, cost, losing_targets, .. } = self.experiment;
+        let counts = [self.stage as u64, self.round, runs, cost, losing_targets];
+        let worst = self.worst.map(|p| {
+            (
+                [p.seed, p.holder, p.candidate, p.at, p.size, p.target],
+                p.own.map(|own| (own.variant, own.worker, own.at)),
+            )
+        });
         let times = self.times.map(|(run, shortest)| {
             ([run.time, run.idle, shortest].map(Span::as_micros), run.is_extended, run.is_endless)
         });
@@ -266,26 +317,31 @@ impl WorstCase {
     /// Returns the search with a saved state; `None` if the state is invalid.
     pub(super) fn restored(&self, state: &Value) -> Option<Self> {
         use Stage::{Covering, CutShort, Done, First, Invalid, OwnRuns, Sampling};
-        type Worst = ([u32; 6], Option<(usize, u64)>);
-        type State = ([u32; 4], Option<Worst>, Option<([u64; 3], bool, bool)>, Vec<(u64, u64)>);
+        type Worst = ([u32; 6], Option<(usize, usize, u64)>);
+        type State = ([u32; 5], Option<Worst>, Option<([u64; 3], bool, bool)>, Vec<(u64, u64)>);
         let (counts, worst, times, gaps): State = serde_json::from_value(state.clone()).ok()?;
-        let [stage, round, runs, cost] = counts.map(u64::from);
+        let [stage, round, runs, cost, losing_targets] = counts.map(u64::from);
         let stage = *[First, Covering, Sampling, OwnRuns, Done, CutShort, Invalid].get(stage as usize)?;
         let worst = worst.map(|(numbers, own)| {
             let [seed, holder, candidate, at, size, target] = numbers.map(u64::from);
+            let own = own.map(|(variant, worker, at)| Own { variant, worker, at });
             Probe { seed, holder, candidate, at, size, target, own }
         });
         let times = times.map(|(micros, is_extended, is_endless)| {
             let [time, idle, shortest] = micros.map(Span::from_micros);
             (Measured { time, idle, is_extended, is_endless }, shortest)
         });
-        let experiment = Experiment { runs, cost, ..self.experiment.clone() };
+        let experiment = Experiment { runs, cost, losing_targets, ..self.experiment.clone() };
         let all = uncovered(&experiment);
         let is_start =
             |&(from, to): &(u64, u64)| all.gap_at(from).is_some_and(|gap| from <= to && to <= gap.1);
         let fits = gaps.iter().all(is_start)
             && gaps.is_sorted_by(|one, next| one.1 < next.0)
-            && worst.is_none_or(|worst| worst.size <= experiment.size_max() && worst.begins() <= HORIZON_MAX);
+            && worst.is_none_or(|worst| {
+                worst.size <= experiment.size_max()
+                    && worst.target < experiment.targets()
+                    && worst.begins() <= HORIZON_MAX
+            });
         fits.then_some(Self { experiment, stage, end: self.end, round, worst, times, cover: Cover { gaps } })
     }
 }
