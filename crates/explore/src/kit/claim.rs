@@ -166,6 +166,12 @@ impl Claim {
         Self::new(Scope::of(Varied::Nothing), Statement::Shows(failure), Basis::Example).shown_by(changes)
     }
 
+    /// Returns the claim that a fault of this size has a failure in some run of a scope.
+    pub(crate) fn of_size(scope: Scope, failure: Failure, size: Option<Span>) -> Self {
+        let sizes = size.map(|size| (Extent::Time(size), Extent::Time(size)));
+        Self::new(Scope { sizes, ..scope }, Statement::Shows(failure), Basis::Example)
+    }
+
     /// Returns the length of the fault in the witness: just beyond a limit, or that of an example.
     pub(crate) fn witness_size(&self) -> Option<Span> {
         let Some((_, Extent::Time(most))) = self.scope.sizes else { return None };

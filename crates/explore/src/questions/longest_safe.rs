@@ -129,7 +129,9 @@ impl LongestSafe {
         let statement =
             if self.has_store { Statement::Always(Outcome::Harm) } else { Statement::Shows(Failure::Damage) };
         let harmful = self.harmful.map(|harmful| {
-            let changes = [point.as_slice(), &harmful.changes(id)].concat();
+            // The start can be after the document's duration.
+            let changes =
+                [&[change("duration", self.last_start)], point.as_slice(), &harmful.changes(id)].concat();
             Claim::new(Scope::of(Varied::Nothing), statement, Basis::Example)
                 .about(&changes)
                 .shown_by(Vec::new())

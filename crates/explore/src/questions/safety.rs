@@ -11,6 +11,7 @@ use document::limits::{DURATION_MAX, HORIZON_MAX};
 use document::model::Scenario;
 use document::{Document, Dur, Problems, ValueChange};
 use kernel::{ProcessId, SimTime, Span};
+use scenario::facts::Ending;
 use scenario::{Data, Run, Trial, simulate};
 use serde_json::{Value, json};
 
@@ -38,15 +39,19 @@ pub enum Safety {
 }
 
 impl Safety {
-    /// Returns the claims about the document that was examined: no sampled fault up to a length does damage.
-    pub fn claims(&self, document: &Document) -> Vec<Claim> {
+    /// Returns the claims about the document that was examined. A fault that does damage is an example, unless it
+    /// `is_least`: shorter ones were sampled, too.
+    pub(crate) fn claims(&self, document: &Document, is_least: bool) -> Vec<Claim> {
         match self {
             Self::Protected(longest) => {
                 [HolderFault::Pause, HolderFault::Partition].map(|kind| safe_up_to(kind, *longest)).into()
             }
             Self::Exposed { kind, worker, fault } => {
-                let shorter = safe_up_to(*kind, fault.length.saturating_sub(span(1)));
-                vec![shorter.shown_by(with_fault(document, *kind, worker, *fault))]
+                let mut claim = safe_up_to(*kind, fault.length.saturating_sub(span(1)));
+                if !is_least {
+                    claim = Claim::of_size(claim.scope, Failure::Damage, Some(fault.length));
+                }
+                vec![claim.shown_by(with_fault(document, *kind, worker, *fault))]
             }
             Self::Damaged | Self::Unknown => Vec::new(),
         }
@@ -99,7 +104,7 @@ fn with_fault(document: &Document, kind: HolderFault, worker: &str, fault: Harmf
 
 /// Search for the [`Safety`] of a document, which can be interrupted at any time.
 #[derive(Clone, Debug)]
-pub struct SafetySearch(Task<Safety>);
+pub struct SafetySearch(Task<(Safety, bool)>);
 
 /// Number of simulations of each probe.
 const PROBE: Work = Work::runs(120);
@@ -129,8 +134,11 @@ impl SafetySearch {
             Data::Intact => (Safety::Unknown, Probe::all(&document, &scenario).0),
             Data::Open | Data::NotModelled => (Safety::Unknown, Vec::new()),
         };
-        let body = move |runner: &mut Runner, found: &mut Safety| examine(runner, &probes, found).map(|_| ());
-        Ok(Self(Task::new(Work::steps(budget), first, Arc::new(body))))
+        let body = move |runner: &mut Runner, (found, is_least): &mut (Safety, bool)| {
+            *is_least = examine(runner, &probes, found)?;
+            Ok(())
+        };
+        Ok(Self(Task::new(Work::steps(budget), (first, false), Arc::new(body))))
     }
 
     /// Runs at most `runs` simulations. Returns true if the search is over.
@@ -140,7 +148,12 @@ impl SafetySearch {
 
     /// Returns the intermediate or final result.
     pub fn result(&self) -> &Safety {
-        &self.0.found
+        &self.0.found.0
+    }
+
+    /// Returns the claims of the result, for the document with which the search was started.
+    pub fn claims(&self, document: &Document) -> Vec<Claim> {
+        self.result().claims(document, self.0.found.1)
     }
 }
 
@@ -152,6 +165,8 @@ pub(crate) struct Probe {
     worker: String,
     /// Starts to try first, in steps. The list begins with the latest one.
     first: Vec<u64>,
+    /// True if a holder loses the lock without a fault, so that a worker that is only late can meet it.
+    varies_delay: bool,
 }
 
 impl Probe {
@@ -161,6 +176,10 @@ impl Probe {
         // Consul expires a session after twice its TTL, and the successor needs time to write.
         let longest = (scenario.longest_lease() + scenario.lock.delay().0).times(3).max(scenario.duration.0);
         let fault = HarmfulFault { at: SimTime::ZERO, length: longest.min(HORIZON_MAX.scaled(1, 2)) };
+        let varies_delay = run.facts.beliefs.iter().any(|belief| {
+            let ended = run.facts.lease_of(belief).and_then(|lease| lease.ended);
+            ended.is_some_and(|(_, how)| how != Ending::Released)
+        });
         let applies =
             |kind: &HolderFault| *kind != HolderFault::Partition || !scenario.lock.nodes().is_empty();
         for kind in HolderFault::ALL.into_iter().filter(applies).filter(|_| scenario.worker.len() > 1) {
@@ -175,7 +194,7 @@ impl Probe {
                 let (worker, first) = (member.name.to_string(), starts_near_actions(&run, member.process));
                 if let Some((fault, last)) = fault.zip(first.first()) {
                     let fault = TimedFault { duration: fault.duration.min(*last), ..fault };
-                    all.push(Self { fault, kind, worker, first });
+                    all.push(Self { fault, kind, worker, first, varies_delay });
                 }
             }
         }
@@ -187,7 +206,7 @@ impl Probe {
 /// a shorter one than that.
 pub(crate) fn examine(runner: &mut Runner, probes: &[Probe], found: &mut Safety) -> Step<bool> {
     let (mut all_settled, mut is_least) = (true, false);
-    for Probe { fault, kind, worker, first } in probes {
+    for Probe { fault, kind, worker, first, varies_delay } in probes {
         let (length, most) = match found {
             Safety::Exposed { kind: known, .. } if known.added() != kind.added() => break,
             // A fault that is shorter by less is no news.
@@ -197,11 +216,12 @@ pub(crate) fn examine(runner: &mut Runner, probes: &[Probe], found: &mut Safety)
             _ => (fault.length, PROBE),
         };
         let search = LengthSearch { fault, fails: Interval::is_unsafe, is_thorough: false, first };
-        let Some(strip) = search.starts(runner, length, most)? else { break };
+        // A probe without budget could have a shorter fault.
+        let Some(strip) = search.starts(runner, length, most)? else { return Ok(false) };
         all_settled &= strip.intervals().iter().all(|runs| runs.is_unexamined() || runs.tone().is_some());
         let mut lengths =
             Lengths { failing: search.failing(&strip).map(|start| (start, length)), ..Lengths::default() };
-        for start in strip.with_stale_writes(STARTS) {
+        for start in strip.with_stale_writes(STARTS).into_iter().chain(varies_delay.then_some(0)) {
             if lengths.failing.is_none() {
                 lengths.failing = search.sweep(runner, start, length)?;
             }
@@ -222,8 +242,8 @@ pub(crate) fn examine(runner: &mut Runner, probes: &[Probe], found: &mut Safety)
 }
 
 /// Returns the steps just before and after a worker's grants and writes, the latest first. Of many
-/// writes, returns the first and the last ones. The step before an early renewal comes last, and is tried first: the
-/// fault can be shortest there, and long runs leave budget for few starts.
+/// writes, returns the first and the last ones. The steps before the write with the oldest renewal and before an early
+/// renewal come last, and are tried first: the fault can be shortest there, and long runs leave budget for few starts.
 fn starts_near_actions(run: &Run, worker: ProcessId) -> Vec<u64> {
     const AT_EACH_END: usize = 20;
     let beliefs = run.facts.beliefs.iter().filter(|belief| belief.worker == worker);
@@ -232,8 +252,12 @@ fn starts_near_actions(run: &Run, worker: ProcessId) -> Vec<u64> {
         let sent = belief.stops.get(2).or(belief.stops.get(1))?.sent;
         Some(steps(sent.since(SimTime::ZERO)).saturating_sub(1 + steps(sent.since(belief.from)) / 100))
     });
+    let renewals: Vec<_> = beliefs.clone().flat_map(|belief| &belief.stops).map(|stop| stop.sent).collect();
     let holds = beliefs.flat_map(|belief| [belief.from, belief.ended.map_or(run.end(), |(at, _)| at)]);
     let writes = run.facts.sent_writes.iter().filter(|write| write.worker == worker).map(|write| write.at);
+    let age = |at: &SimTime| Some(at.since(*renewals[..renewals.partition_point(|sent| sent <= at)].last()?));
+    let before_oldest =
+        writes.clone().rev().max_by_key(age).map(|at| steps(at.since(SimTime::ZERO)).saturating_sub(1));
     let actions = holds.chain(writes).map(|at| steps(at.since(SimTime::ZERO)));
     let mut steps: Vec<u64> = actions.flat_map(|step| [step.saturating_sub(1), step, step + 1]).collect();
     kernel::order::by_key(&mut steps, |step| u64::MAX - step);
@@ -241,6 +265,6 @@ fn starts_near_actions(run: &Run, worker: ProcessId) -> Vec<u64> {
     if steps.len() > 2 * AT_EACH_END {
         steps.drain(AT_EACH_END..steps.len() - AT_EACH_END);
     }
-    steps.extend(before_renewal);
+    steps.extend(before_oldest.into_iter().chain(before_renewal));
     steps
 }

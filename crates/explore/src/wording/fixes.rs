@@ -11,6 +11,8 @@ use super::strips::percent;
 use crate::questions::fixes::goal::damage;
 use crate::{AddedFault, Basis, Claim, Cost, FailedRun, Failure, Fix, Fixes, Origin, Varied};
 
+pub(super) const UNCHECKED: &str = "The store would still accept a stale write.";
+
 /// Returns the name of a fault: "A's pause".
 pub(crate) fn noun(fault: &Fault) -> String {
     FaultDetails::of(fault).fill(fault.kind().text().noun)
@@ -331,7 +333,8 @@ impl Fixes {
         let breaks =
             [sentence(Origin::New, "New risk: it breaks"), sentence(Origin::Remains, "Still breaks")];
         let none = breaks.iter().all(Option::is_none).then(|| self.without_breaks(fix));
-        breaks.into_iter().chain([none, error]).flatten().collect::<Vec<_>>().join(" ")
+        let unchecked = (none.is_some() && fix.has_unchecked_store).then(|| UNCHECKED.to_owned());
+        breaks.into_iter().chain([none, unchecked, error]).flatten().collect::<Vec<_>>().join(" ")
     }
 
     pub(super) fn without_breaks(&self, fix: &Fix) -> String {

@@ -2,7 +2,7 @@
 
 use document::text::capitalised;
 
-use super::fixes::{idle, joined, share};
+use super::fixes::{UNCHECKED, idle, joined, share};
 use crate::questions::fixes::order::FIRST;
 use crate::{FailedRun, Failure, Fix, Fixes, Origin};
 
@@ -81,6 +81,8 @@ impl Fixes {
             }
             (_, Some(new)) => format!("New risk: {}", self.noun(new)),
             (Some(run), None) => format!("Still breaks if {}", run.condition),
+            // No run has shown the risk, for example because the other worker tries only once.
+            (None, None) if fix.has_unchecked_store && error.is_empty() => return UNCHECKED.to_owned(),
             (None, None) if !fix.still_breaks.is_empty() => {
                 let only_repeats = |other: &&Fix| {
                     !other.still_breaks.is_empty()

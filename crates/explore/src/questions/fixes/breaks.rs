@@ -114,7 +114,7 @@ impl Fixed {
             return Ok(());
         };
         let scope = Scope::of(Varied::OwnFault { id: fault.id().to_owned(), any_point: false });
-        let mut claim = example(scope.clone(), failure, Some(long));
+        let mut claim = Claim::of_size(scope.clone(), failure, Some(long));
         if let (Some(timed), At::Instant(start)) = (&self.timed, fault.at()) {
             let (search, mut found) = (
                 LengthSearch { fault: timed, fails: failure.sought(), is_thorough: false, first: &[] },
@@ -148,8 +148,11 @@ impl Fixed {
                     runner.settled(&|| scenario_with(&self.repaired, &least.changes(fault.id())))?
                 && failure.occurs_in(&run)
             {
-                (changes, judged, claim) =
-                    (least.changes(fault.id()), run, example(scope.clone(), failure, Some(least.length)));
+                (changes, judged, claim) = (
+                    least.changes(fault.id()),
+                    run,
+                    Claim::of_size(scope.clone(), failure, Some(least.length)),
+                );
                 if is_least {
                     let scope = Scope { starts: Some((Span::ZERO, span(timed.duration))), ..scope };
                     let shorter = scope.up_to(Extent::Time(least.length.saturating_sub(span(1))));
@@ -210,8 +213,8 @@ impl Fixed {
             {
                 origin = Origin::New;
             }
-            let claim =
-                example(Scope::of(Varied::Added(other.kind)), Failure::Damage, other.size).shown_by(changes);
+            let claim = Claim::of_size(Scope::of(Varied::Added(other.kind)), Failure::Damage, other.size)
+                .shown_by(changes);
             found = self.failed_run(claim, judged, origin, is_combined);
         }
         let is_of_holder = matches!(other.kind, AddedFault::Pause | AddedFault::Partition);
@@ -243,19 +246,8 @@ impl Fixed {
             Some((std::sync::Arc::new(probes), work))
         })?;
         let mut safety = Safety::Unknown;
-        let is_complete = examine(runner, &probes.unwrap_or_default(), &mut safety)?;
-        let Safety::Exposed { fault, .. } = &safety else { return Ok(None) };
-        let limit = safety.claims(&self.written).pop().filter(|_| fault.length > span(1));
-        Ok(limit.map(|limit| match is_complete {
-            true => limit,
-            false => {
-                Claim { witness: limit.witness, ..example(limit.scope, Failure::Damage, Some(fault.length)) }
-            }
-        }))
+        let is_least = examine(runner, &probes.unwrap_or_default(), &mut safety)?;
+        let has_length = matches!(&safety, Safety::Exposed { fault, .. } if fault.length > span(1));
+        Ok(safety.claims(&self.written, is_least).pop().filter(|_| has_length))
     }
-}
-
-fn example(scope: Scope, failure: Failure, size: Option<Span>) -> Claim {
-    let sizes = size.map(|size| (Extent::Time(size), Extent::Time(size)));
-    Claim::new(Scope { sizes, ..scope }, Statement::Shows(failure), Basis::Example)
 }

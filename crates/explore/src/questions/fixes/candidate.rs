@@ -262,7 +262,11 @@ impl Attempt<'_> {
         // While a partition lasts, a lock without errors may have to wait.
         let must_wait = |fixed: Document| {
             errors(&fixed).len() < errors(&goal.document).len()
-                && subject.scenario.fault.iter().any(|fault| matches!(fault, Fault::Partition(_)))
+                && subject
+                    .scenario
+                    .fault
+                    .iter()
+                    .any(|fault| fault.enabled() && matches!(fault, Fault::Partition(_)))
         };
         let blocks = ends_stuck
             && !before.ends_idle

@@ -48,11 +48,17 @@ pub(super) fn measure(
 /// Returns the renewals in a million seconds: of the run, and of the holder that renews most often.
 fn renewal_rates(run: &Run) -> [u64; 2] {
     let rate = |renewals: usize, time: u64| renewals as u64 * 1_000_000_000_000 / time.max(1);
+    let held = |belief: &Belief| belief.ended.map_or(run.end(), |(at, _)| at).since(belief.from);
+    // The first renewal can come at once after the grant, so it says nothing about the interval.
     let while_held = |belief: &Belief| {
-        let renewals = belief.stops.iter().filter(|stop| stop.put_off.is_none()).count().checked_sub(1)?;
-        Some(rate(renewals, belief.last_renewal()?.set.since(belief.from).as_micros()))
+        let mut later = belief.stops.iter().filter(|stop| stop.put_off.is_none()).skip(1);
+        let first = later.next()?.set;
+        Some(match later.count() {
+            0 => (false, rate(1, first.since(belief.from).max(held(belief).scaled(1, 2)).as_micros())),
+            more => (true, rate(more, belief.last_renewal()?.set.since(first).as_micros())),
+        })
     };
-    let most = run.facts.beliefs.iter().filter_map(while_held).max();
+    let most = run.facts.beliefs.iter().filter_map(while_held).max().map(|(_, rate)| rate);
     [rate(report::load(run).renewals, run.end().as_micros()), most.unwrap_or(0)]
 }
 
