@@ -2,14 +2,14 @@
 
 use document::Value;
 use document::limits::{HORIZON_MAX, PPM_MIN};
-use document::model::{Client, Scenario, Worker};
+use document::model::{Client, Lock, Scenario, Worker};
 use explore::{AddedFault, Failure, Statement};
 use kernel::{Rng, Span};
 use scenario::Run;
 use scenario::facts::{Belief, Loss};
 
 use super::draft::{Draft, Micros, SECOND, affordable, micros, text};
-use super::draw::{between, during_acquisition, instant, one_in, pause_point, pick, size};
+use super::draw::{between, during_acquisition, instant, one_in, pause_point, pick, round_trip, size};
 use super::judge::{holders, lost_at, takeover};
 use super::refuter::{Refutation, Refuter};
 
@@ -160,6 +160,13 @@ impl Cast {
             other => panic!("the refuter cannot add {other:?}"),
         };
         let mut faults = vec![fault(ID, at, keys)];
+        // A sheet says that a worker beside a server of Raft stops with it.
+        let server = self.scenario.worker.iter().find(|worker| worker.name == holder)?.host.as_ref();
+        if let (Lock::Raft(_), AddedFault::Crash | AddedFault::Stop, Some(server)) =
+            (&self.scenario.lock, kind, server.filter(|host| nodes.contains(host)))
+        {
+            faults.push(fault("added-server", at, format!(r#"kind = "crash", on = "{server}""#)));
+        }
         if kind == AddedFault::CrashAndFailover {
             // It is worst just before the takeover, which is about a lease after the crash.
             let after =
@@ -288,7 +295,15 @@ impl Refuter<'_> {
             }
             Statement::TakeoverWithin(_) => {
                 self.judged += u64::from(takeover(&run).is_some());
-                self.contradiction(&run)
+                // A holder that loses its lock at that instant anyway has nothing to release when it stops.
+                let end = |run: &Run| {
+                    let mut beliefs = run.facts.beliefs.iter();
+                    beliefs.find(|same| (same.worker, same.from) == (belief.worker, belief.from))?.ended
+                };
+                let is_lost_anyway = kind == AddedFault::Stop
+                    && end(&run).is_some_and(|(_, why)| why != Loss::Released)
+                    && end(&run) == end(calm);
+                self.contradiction(&run).filter(|_| !is_lost_anyway)
             }
             // The fault is not to blame for what the drawn starts do alone.
             _ => {
@@ -321,8 +336,10 @@ impl Refuter<'_> {
         let is_rejected = |belief: &Belief| matches!(belief.ended, Some((_, Loss::WriteRefused)));
         let beliefs =
             run.facts.beliefs.iter().filter(|belief| cast.is_holder(&run, belief) && !is_rejected(belief));
+        // So do two workers that start together and both get the lock.
         match beliefs
             .filter_map(|belief| Some(lost_at(&run, belief)?.saturating_sub(micros(belief.from))))
+            .filter(|held| *held > round_trip(&run))
             .min()
         {
             Some(held) if held < sizes.1 => {

@@ -17,8 +17,10 @@ pub(super) const COMMANDS: [&str; 7] = ["tolerances", "tune", "fix", "odds", "ru
 /// Simulation steps that `fencepost run` spends on the sentence under its verdict.
 const SAFETY_STEPS: u64 = 5_000_000;
 
-/// Simulations of each part of `odds`. Most parts need fewer, and the claims of an interrupted one must hold, too.
+/// Simulations of each part of `odds`, and their steps if none lasts longer than the document. Most parts need fewer,
+/// and the claims of an interrupted one must hold, too.
 const ODDS_RUNS: u64 = 600;
+const ODDS_STEPS: u64 = 60_000;
 /// Simulations of a search for a counterexample. Its only claim is what it finds.
 const SEARCH_RUNS: u64 = 300;
 
@@ -56,7 +58,8 @@ pub(super) fn claims(command: &str, document: &Document) -> Option<Vec<Claim>> {
         }
         "odds" => {
             let mut search = OddsSearch::new(document, &varied(&scenario)?, None).ok()?;
-            search.searches().for_each(|search| _ = search.advance(ODDS_RUNS));
+            let runs = (ODDS_STEPS / simulate(&scenario).inputs_taken.max(1)).clamp(3, ODDS_RUNS);
+            search.searches().for_each(|search| _ = search.advance(runs));
             Some(search.odds().ok()?.claims())
         }
         "run" => {
@@ -64,7 +67,7 @@ pub(super) fn claims(command: &str, document: &Document) -> Option<Vec<Claim>> {
                 && scenario.store.iter().any(Store::checks_nothing);
             let mut search = SafetySearch::new(document, SAFETY_STEPS).ok().filter(|_| is_shown)?;
             while !search.advance(u64::MAX) {}
-            Some(search.result().claims(document))
+            Some(search.claims(document))
         }
         "search" => {
             let mut search =

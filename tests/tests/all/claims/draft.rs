@@ -119,8 +119,11 @@ impl Draft {
         }
         // The last one first, because a removal changes the indices of later items.
         for left_out in claim.left_out.iter().rev().filter(|_| claim.basis != Basis::Proven) {
-            if let LeftOut::Part(path) = left_out {
-                self.try_remove(path);
+            match left_out {
+                // This limit can come from the worker's preset.
+                LeftOut::Part(path) if path.ends_with("max_duration") => _ = self.try_set(path, "168h"),
+                LeftOut::Part(path) => self.try_remove(path),
+                _ => {}
             }
         }
     }

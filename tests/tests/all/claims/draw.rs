@@ -43,7 +43,7 @@ pub(super) fn size(rng: &mut Rng, (least, most): (u64, u64)) -> u64 {
 }
 
 /// Returns the longest round trip of the network.
-fn round_trip(run: &Run) -> Micros {
+pub(super) fn round_trip(run: &Run) -> Micros {
     let network = &run.scenario.network;
     2 * (network.delay.map_or(MILLISECOND, |delay| delay.as_micros()) + network.jitter.as_micros())
 }

@@ -113,7 +113,8 @@ pub(super) fn takeover(run: &Run) -> Option<Micros> {
     let (victim, at) = victim(run)?;
     let waits = &run.facts.lock_waits;
     let lock = &waits.iter().find(|wait| wait.worker == victim)?.lock;
-    if holders(run, at).any(|other| other.worker != victim && other.lock == *lock) {
+    if holders(run, at).any(|other| other.worker != victim && other.lock == *lock && micros(other.from) < at)
+    {
         return None;
     }
     let next = run

@@ -5,7 +5,8 @@
 //! than a fifth, and a sampled range if more than a fifth of its values contradict it. Every witness must show
 //! what its claim says. Each refutation is printed with the command that repeats its run.
 //!
-//! The normal tests take a sample. The ignored ones take everything, and `cargo xtask test claims` runs them.
+//! The normal tests take a sample. The ignored ones take every document, for `tune` and `compare` only some, and
+//! `cargo xtask test claims` runs them.
 //! These variables narrow or widen the ignored tests:
 //!
 //! | variable | selects | example |
@@ -46,8 +47,35 @@ const DRAWS: u64 = 64;
 
 /// Attacks the claims that these commands make about these documents, on all cores.
 fn attack(documents: &[Named], commands: &[&str], draws: u64) -> Report {
-    let jobs: Vec<_> =
-        documents.iter().flat_map(|named| commands.iter().map(move |command| (named, *command))).collect();
+    attack_jobs(&jobs(documents, commands, |_| 1), draws)
+}
+
+/// Returns each command with every n-th document.
+fn jobs<'a>(
+    documents: &'a [Named],
+    commands: &[&'a str],
+    every: fn(&str) -> usize,
+) -> Vec<(&'a Named, &'a str)> {
+    let of_document = |(nth, named): (usize, &'a Named)| {
+        commands
+            .iter()
+            .filter(move |command| nth.is_multiple_of(every(command)))
+            .map(move |command| (named, *command))
+    };
+    documents.iter().enumerate().flat_map(of_document).collect()
+}
+
+/// `tune` computes the sheets of other settings, and `compare` takes only the job, the store and the lease from a
+/// document. Both are slow. The numbers are primes, so that all kinds of generated locks get their turn.
+fn thinned(command: &str) -> usize {
+    match command {
+        "tune" => 11,
+        "compare" => 23,
+        _ => 1,
+    }
+}
+
+fn attack_jobs(jobs: &[(&Named, &str)], draws: u64) -> Report {
     let next = AtomicUsize::new(0);
     let work = || {
         let taken = std::iter::from_fn(|| jobs.get(next.fetch_add(1, Ordering::Relaxed)));
@@ -79,7 +107,8 @@ fn all(mut documents: Vec<Named>) {
     let commands =
         commands.as_ref().map_or(COMMANDS.to_vec(), |all| all.iter().map(String::as_str).collect());
     let draws = env::var("CLAIMS_DRAWS").map_or(DRAWS, |draws| draws.parse().unwrap());
-    attack(&documents, &commands, draws).assert_holds(if is_narrowed { 0 } else { documents.len() });
+    let jobs = jobs(&documents, &commands, if is_narrowed { |_| 1 } else { thinned });
+    attack_jobs(&jobs, draws).assert_holds(if is_narrowed { 0 } else { documents.len() });
 }
 
 #[test]

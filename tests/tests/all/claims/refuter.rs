@@ -7,7 +7,7 @@ use scenario::Run;
 
 use super::added_fault::without_faults;
 use super::draft::{Draft, MILLISECOND, Micros, affordable, micros, text};
-use super::draw::number;
+use super::draw::{number, round_trip};
 use super::judge::{fits, has, has_harm, idle, takeover};
 
 /// A run that contradicts a claim.
@@ -179,17 +179,19 @@ impl<'a> Refuter<'a> {
     /// near the bound. It may need a longer duration for that.
     fn check_witness(&mut self, forms: &[Draft]) -> Result<(), Refutation> {
         // A bound adds a few round trips, which matter if it is small.
-        let is_near =
-            |time: Micros, bound: Micros| time <= bound && time + bound / 5 + 30 * MILLISECOND >= bound;
+        let is_near = |run: &Run, time: Micros, bound: Micros| {
+            let trip = round_trip(run) + run.scenario.lock.disk_latency().as_micros();
+            time <= bound && time + bound / 5 + (5 * trip).max(30 * MILLISECOND) >= bound
+        };
         let shows = |run: &Run| match self.claim.statement {
             Statement::Shows(failure) | Statement::Never(failure) => has(run, failure),
             Statement::TakeoverWithin(bound) => {
-                takeover(run).is_some_and(|time| is_near(time, bound.as_micros()))
+                takeover(run).is_some_and(|time| is_near(run, time, bound.as_micros()))
             }
             Statement::OverlapWithin(bound) => {
-                is_near(run.verdict.concurrent_work.as_micros(), bound.as_micros())
+                is_near(run, run.verdict.concurrent_work.as_micros(), bound.as_micros())
             }
-            Statement::IdleWithin(bound) => is_near(idle(run), bound.as_micros()),
+            Statement::IdleWithin(bound) => is_near(run, idle(run), bound.as_micros()),
             _ => true,
         };
         let is_shown = forms
