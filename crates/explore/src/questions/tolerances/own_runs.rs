@@ -5,7 +5,7 @@ use kernel::{Rng, Stream};
 use super::experiment::{CLOCK_TARGETS, Experiment, Own, Probe};
 use super::steady::millis;
 use super::variants::{Hold, Variant};
-use super::{Figure, FigureGroup, bounds};
+use super::{Figure, FigureGroup};
 use crate::kit::runner::OVERHEAD;
 
 /// Steps for the runs of one figure, and for a single one of them.
@@ -26,8 +26,6 @@ impl Experiment {
             Figure::Job => false,
             // A stop can come while the next worker makes its first attempt.
             Figure::TakeoverStop => true,
-            // The small scenario has no fault before the first renewal.
-            Figure::Overlap => !self.is_argued || bounds::longest(self).is_none(),
             // No argument covers the writes.
             figure => !self.is_argued || figure.group() == FigureGroup::Risk,
         }
@@ -76,11 +74,6 @@ impl Experiment {
         variants.retain(|(_, holds)| !holds.is_empty());
         let rng = &mut Rng::new(Stream::new(round, self.figure as u64, 1));
         let (nth, is_clock) = (round - round / 3, self.targets() == CLOCK_TARGETS);
-        if self.figure == Figure::Overlap && round % 3 != 2 && nth < 2 * SENDS {
-            // The first lease ends at another phase of the service's timers in each variant.
-            let (variant, holds) = &variants[nth as usize % variants.len()];
-            return Some(self.hit(*variant, holds[0], holds[0].acquired + 1));
-        }
         if round % 3 != 2 && nth < if is_clock { CLOCK_TARGETS } else { 2 * SENDS } {
             // If the longest pause does no damage, one that ends while the successor works still can.
             let is_second = nth >= SENDS && !is_clock;

@@ -46,6 +46,11 @@ pub(super) fn probe(
             if is_random { Probe { seed, ..near } } else { near }
         }
         _ if seeks_seed && round % 8 != 2 => Probe { seed, ..decisive(experiment, 0, size) },
+        // The first lease ends at another phase of the holder's timers than the renewed ones.
+        (_, 0, _) if experiment.figure == Figure::Overlap && round % 16 != 0 => {
+            let (holder, at) = (rng.below(shifts), steady.before_grant + 2);
+            return Probe { seed, holder, candidate: steady.first_start, at, ..Probe::FIRST };
+        }
         (_, 0, _) => Probe { seed, ..decisive(experiment, round / 4, size) },
         (_, 1, _) | (_, _, None) => {
             let at = first + rng.below(last - first + 1);
