@@ -219,6 +219,8 @@ pub struct Member {
     watches: Vec<(Caller, Key)>,
     next_deadline: Option<Mono>,
     compacted_at: u64,
+    /// Last index of the log at the start. Until then, a restarted member has an outdated replica.
+    replays_until: u64,
     /// Ids of each client's latest requests. A connection delivers each request once, so duplicates
     /// are dropped.
     recent_requests: Map<ProcessId, VecDeque<u64>>,
@@ -248,6 +250,7 @@ impl Member {
         Self {
             service: config.service.clone(),
             config,
+            replays_until: raft.last_index(),
             raft,
             primary: false,
             connected_to: None,
@@ -403,9 +406,12 @@ impl Member {
         out: &mut impl Outbox<MemberTypes>,
     ) {
         let route = self.service.get().route(request);
+        let is_replaying = self.raft.applied() < self.replays_until.min(self.raft.last_index());
         match route {
-            // A member that has lost its leader rejects its clients' requests.
-            Route::Local if self.raft.leader().is_none() => self.answer(caller, NO_LEADER, out),
+            // A member rejects its clients' requests while it has no leader, and until it has replayed its log.
+            Route::Local if self.raft.leader().is_none() || is_replaying => {
+                self.answer(caller, NO_LEADER, out)
+            }
             Route::Leader if !self.primary => match (self.raft.leader(), caller.via) {
                 (Some(leader), None) if !self.raft.is_leader() => {
                     let Caller { client, id, .. } = caller;

@@ -126,13 +126,11 @@ impl LongestSafe {
             )
         });
         let point = self.other_point.filter(|other| other.sets_limit).map(|other| other.change(id));
-        let statement =
-            if self.has_store { Statement::Always(Outcome::Harm) } else { Statement::Shows(Failure::Damage) };
         let harmful = self.harmful.map(|harmful| {
             // The start can be after the document's duration.
             let changes =
                 [&[change("duration", self.last_start)], point.as_slice(), &harmful.changes(id)].concat();
-            Claim::new(Scope::of(Varied::Nothing), statement, Basis::Example)
+            Claim::new(Scope::of(Varied::Nothing), Statement::Always(Outcome::Harm), Basis::Example)
                 .about(&changes)
                 .shown_by(Vec::new())
         });

@@ -32,8 +32,12 @@ impl fmt::Display for LongestSafe {
                 })
             }
             (None, Some(HarmfulFault { at, length: span }), _) => {
-                let harm = if self.has_store { "violates safety" } else { "lets two workers work at once" };
-                write!(f, "Not safe for {faults} of {}: one at {} {harm}.", length(span), instant(at))
+                write!(
+                    f,
+                    "Not safe for {faults} of {}: one at {} violates safety.",
+                    length(span),
+                    instant(at)
+                )
             }
             (None, None, Some(why)) => {
                 write!(f, "No length of {faults} is known to be safe: {}.", why.text())

@@ -75,3 +75,17 @@ fn a_lease_that_counts_from_the_first_attempt_is_shorter_by_the_wait() {
     assert_event(&early, "B gives up the lock: its stop time (11 s) has passed");
     assert_eq!(run(text, &[("worker.B.renew.anchor", "sent")]).assessment.availability, Availability::Ok);
 }
+
+#[test]
+fn a_session_survives_a_short_restart_of_all_servers() {
+    let curator = [("worker.A.client", "curator"), ("lock.ttl", "6s"), ("duration", "20s")];
+    // Some of these elections end just before a ping.
+    for at in (9_000..10_000).step_by(2) {
+        let crash = |node| {
+            format!(r#"{{ id = "{node}", kind = "crash", on = "{node}", at = "{at}ms", for = "100ms" }}"#)
+        };
+        let faults = format!("[{}]", ["n1", "n2", "n3"].map(crash).join(", "));
+        let run = run(LATCH, &[&curator[..], &[("fault", &faults)]].concat());
+        assert_eq!((holders(&run), run.assessment.availability), (vec![("A", 0)], Availability::Ok), "{at}");
+    }
+}

@@ -164,12 +164,16 @@ impl Strip {
 
     /// Returns a claim for each range of values with one known outcome.
     pub fn claims(&self) -> Vec<Claim> {
+        // Without a store, two workers that work at once count as harm.
+        let outcome = |of: &Interval| {
+            if of.violates_safety() && of.outcome != Outcome::Unknown { Outcome::Harm } else { of.outcome }
+        };
         let ranges =
-            joined(&self.intervals, |one, next| (one.outcome, one.proven) == (next.outcome, next.proven));
+            joined(&self.intervals, |one, next| (outcome(one), one.proven) == (outcome(next), next.proven));
         let claim = |range: Interval| {
             let sizes = Some((Extent::Time(range.from()), Extent::Time(range.to())));
             let scope = Scope { sizes, ..Scope::of(Varied::Duration(self.vary.path.clone())) };
-            Claim::new(scope, Statement::Always(range.outcome), Basis::of(range.proven, self.runs))
+            Claim::new(scope, Statement::Always(outcome(&range)), Basis::of(range.proven, self.runs))
         };
         ranges.into_iter().filter(|range| range.outcome != Outcome::Unknown).map(claim).collect()
     }
