@@ -1,5 +1,6 @@
 //! Documents with a known remedy.
 
+use document::Document;
 use document::remedies::{RemedyKind, Sort};
 use explore::{Failure, Fix, FixSearch, Fixes};
 use kernel::Span;
@@ -194,6 +195,14 @@ fn a_change_that_leaves_two_workers_at_work_is_no_first_choice() {
     let first: Vec<_> = fixes.fixes.iter().take(2).flat_map(|fix| options(&fix.changes)).collect();
     // With an allowance of 20 s, B still takes the valid lease, and no write happens to collide.
     assert_eq!(first, ["lock.clock_margin=30s", "host.B.wall_offset=0s"]);
+}
+
+#[test]
+fn a_renewal_right_after_the_grant_does_not_set_the_rate() {
+    let text = include_str!("../../../cases/curator-206-not-interrupted.toml");
+    let fixes = finished(FixSearch::of(&Document::parse(text).unwrap()).unwrap());
+    let longer = fixes.fixes.iter().find(|fix| options(&fix.changes).contains(&"lock.ttl=30s".to_owned()));
+    assert!((0.09..0.2).contains(&longer.unwrap().cost.renewals_per_held_second), "{longer:#?}");
 }
 
 #[test]

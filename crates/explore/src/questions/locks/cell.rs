@@ -163,6 +163,9 @@ impl CellSearch {
             let ends = run.facts.beliefs.iter().filter_map(|hold| Some(around(hold.ended?.0)[1]));
             last = ends.fold(last, u64::max);
             first.extend((until + 1..=last).take(HANDOVER));
+            // A successor that polls misses its turn.
+            let grants = run.facts.beliefs.iter().skip(1).map(|next| around(next.from)[0]);
+            first.extend(grants.take(1).map(|at| at.saturating_sub(steps(super::RESTART) / 2)));
         }
         // Of equally bad runs, the first one is shown. A fault in the midst of the work is the easiest to read.
         first.extend([from, until, from + (last - from) / 4]);
