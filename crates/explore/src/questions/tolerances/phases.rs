@@ -47,7 +47,7 @@ pub(super) fn probe(
         }
         _ if seeks_seed && round % 8 != 2 => Probe { seed, ..decisive(experiment, 0, size) },
         // The first lease ends at another phase of the holder's timers than the renewed ones.
-        (_, 0, _) if experiment.figure == Figure::Overlap && round % 16 != 0 => {
+        (_, 0, _) if experiment.figure == Figure::Overlap && !round.is_multiple_of(16) => {
             let (holder, at) = (rng.below(shifts), steady.before_grant + 2);
             return Probe { seed, holder, candidate: steady.first_start, at, ..Probe::FIRST };
         }

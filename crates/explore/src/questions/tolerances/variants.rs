@@ -107,7 +107,7 @@ fn varied(configuration: &Configuration, nth: u64) -> Option<Document> {
         }
         has_any_job &= client.renews && (client.renew.max_duration.is_none() || nth % 2 == 1);
     }
-    if nth % 3 != 0 && has_any_job {
+    if !nth.is_multiple_of(3) && has_any_job {
         let mut longer = document.clone();
         scenario.worker.iter().for_each(|worker| add_items(&mut longer, &worker.name));
         document = if longer.scenario().is_ok() { longer } else { document };

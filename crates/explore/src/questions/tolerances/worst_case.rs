@@ -147,7 +147,7 @@ impl WorstCase {
     fn examine(&mut self, probe: Probe) -> Result<(), Stage> {
         self.round += 1;
         if !self.experiment.figure.is_waiting_time() {
-            return self.try_fault(probe, self.worst.is_none() && self.round % 3 == 0);
+            return self.try_fault(probe, self.worst.is_none() && self.round.is_multiple_of(3));
         }
         let time = self.measure(probe)?;
         // A failover after the takeover does nothing, and one just before it does the most.
