@@ -72,50 +72,53 @@ impl Experiment {
         let variants = self.variants.as_ref().filter(|_| round < self.own_rounds())?.all.iter().enumerate();
         let mut variants: Vec<_> = variants.map(|(nth, variant)| (nth, self.holds(variant))).collect();
         variants.retain(|(_, holds)| !holds.is_empty());
-        let rng = &mut Rng::new(Stream::new(round, self.figure as u64, 1));
         let (nth, is_clock) = (round - round / 3, self.targets() == CLOCK_TARGETS);
         if round % 3 != 2 && nth < if is_clock { CLOCK_TARGETS } else { 2 * SENDS } {
-            // If the longest pause does no damage, one that ends while the successor works still can.
-            let is_second = nth >= SENDS && !is_clock;
-            let is_shorter = is_second && self.figure == Figure::RiskPause && worst.is_none();
-            let (variant, holds) = &variants[usize::from(is_second && !is_shorter) % variants.len()];
-            let size = if is_shorter { size.min(millis(self.configuration.aftermath())) } else { size };
-            let (start, target) = if is_clock { (0, nth) } else { (nth % SENDS, self.targets() - 1) };
-            return Some(Probe {
-                size,
-                target,
-                ..self.hit(*variant, holds[0], self.first_start(holds[0], start as usize))
-            });
+            return Some(self.first_probe(&variants, nth, size, worst.is_some()));
         }
-        // A fault that has not even cost the lock is unlikely to do damage.
-        let targets: Vec<_> = (0..self.targets()).collect();
-        let losing: Vec<_> =
-            targets.iter().copied().filter(|target| self.losing_targets >> target & 1 == 1).collect();
-        let targets = if losing.is_empty() || rng.below(4) == 0 { targets } else { losing };
-        let (target, (variant, holds)) = (*pick(rng, &targets), pick(rng, &variants));
+        let rng = &mut Rng::new(Stream::new(round, self.figure as u64, 1));
+        let (target, (variant, holds)) = (self.any_target(rng), pick(rng, &variants));
         let hold = if rng.below(2) == 0 { holds[0] } else { *pick(rng, holds) };
         let any = self.hit(*variant, hold, self.any_start(rng, hold));
         // Random waits decide a takeover.
-        let seed = if self.figure.group() == FigureGroup::Takeover && rng.below(2) == 0 {
-            round + 1
-        } else {
-            any.seed
-        };
+        let has_new_seed = self.figure.group() == FigureGroup::Takeover && rng.below(2) == 0;
+        let seed = if has_new_seed { round + 1 } else { any.seed };
         let any = Probe { size: self.any_size(rng, size), target, seed, ..any };
         let Some(worst) = worst.filter(|_| rng.below(3) == 0) else { return Some(any) };
-        let hit = worst.own.zip(self.variant(&worst)).and_then(|(own, variant)| {
-            let mut holds = variant.holds.iter().filter(|hold| hold.worker == own.worker);
-            Some((own.at, holds.rfind(|hold| hold.sends[0] <= own.at + 1)?.acquired))
-        });
-        let near = match hit {
+        let near = match self.moved(&worst, *variant, holds[0]) {
             Some(_) if size > 0 && rng.below(3) == 0 => Probe { size: any.size, ..worst },
-            Some((at, acquired)) => Probe {
-                size,
-                ..self.hit(*variant, holds[0], (holds[0].acquired + at).saturating_sub(acquired))
-            },
+            Some(moved) => Probe { size, ..moved },
             None => any,
         };
         Some(Probe { target: worst.target, ..near })
+    }
+
+    /// Returns a fault in the first hold: `SENDS` of them in the scenario as it is, and as many with equal starts.
+    fn first_probe(&self, variants: &[(usize, Vec<&Hold>)], nth: u64, size: u64, has_failed: bool) -> Probe {
+        let is_clock = self.targets() == CLOCK_TARGETS;
+        let is_second = nth >= SENDS && !is_clock;
+        // If the longest pause does no damage, one that ends while the successor works still can.
+        let is_shorter = is_second && self.figure == Figure::RiskPause && !has_failed;
+        let (variant, holds) = &variants[usize::from(is_second && !is_shorter) % variants.len()];
+        let size = if is_shorter { size.min(millis(self.configuration.aftermath())) } else { size };
+        let (start, target) = if is_clock { (0, nth) } else { (nth % SENDS, self.targets() - 1) };
+        Probe { size, target, ..self.hit(*variant, holds[0], self.first_start(holds[0], start as usize)) }
+    }
+
+    /// Returns the fault that begins as long after the grant of another hold; `None` for one of the small scenario.
+    fn moved(&self, probe: &Probe, variant: usize, hold: &Hold) -> Option<Probe> {
+        let (own, holds) = (probe.own?, &self.variant(probe)?.holds);
+        let hit = holds.iter().rfind(|hit| hit.worker == own.worker && hit.sends[0] <= own.at + 1)?;
+        Some(self.hit(variant, hold, (hold.acquired + own.at).saturating_sub(hit.acquired)))
+    }
+
+    /// Returns a target. One that has not even cost the lock is unlikely to do damage.
+    fn any_target(&self, rng: &mut Rng) -> u64 {
+        let mut targets: Vec<_> = (0..self.targets()).collect();
+        if self.losing_targets != 0 && rng.below(4) != 0 {
+            targets.retain(|target| self.losing_targets >> target & 1 == 1);
+        }
+        *pick(rng, &targets)
     }
 
     /// Returns a fault without a size that hits a hold of a variant.

@@ -58,7 +58,8 @@ impl Variants {
         let written = configuration.without_faults.scenario().ok()?;
         let (mut all, mut cost) = (Vec::new(), 0);
         for nth in 0..if is_scheduled(&written) { 2 } else { COUNT } {
-            let variant = Variant::of(configuration, varied(configuration, nth)?);
+            let variant =
+                varied(configuration, nth).and_then(|document| Variant::of(configuration, document));
             cost += variant.as_ref().map_or(0, |variant| variant.faultless.steps) + OVERHEAD;
             all.extend(variant);
             if nth > 0 && cost > COST {

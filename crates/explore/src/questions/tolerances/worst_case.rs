@@ -336,6 +336,7 @@ impl WorstCase {
         let is_start =
             |&(from, to): &(u64, u64)| all.gap_at(from).is_some_and(|gap| from <= to && to <= gap.1);
         let fits = gaps.iter().all(is_start)
+            && losing_targets >> experiment.targets() == 0
             && gaps.is_sorted_by(|one, next| one.1 < next.0)
             && worst.is_none_or(|worst| {
                 worst.size <= experiment.size_max()
