@@ -47,10 +47,11 @@ impl Safety {
                 [HolderFault::Pause, HolderFault::Partition].map(|kind| safe_up_to(kind, *longest)).into()
             }
             Self::Exposed { kind, worker, fault } => {
-                let mut claim = safe_up_to(*kind, fault.length.saturating_sub(span(1)));
-                if !is_least {
-                    claim = Claim::of_size(claim.scope, Failure::Damage, Some(fault.length));
-                }
+                let claim = if is_least {
+                    safe_up_to(*kind, fault.length.saturating_sub(span(1)))
+                } else {
+                    Claim::of_size(scope(*kind), Failure::Damage, Some(fault.length))
+                };
                 vec![claim.shown_by(with_fault(document, *kind, worker, *fault))]
             }
             Self::Damaged | Self::Unknown => Vec::new(),
@@ -89,9 +90,12 @@ impl Safety {
     }
 }
 
+fn scope(kind: HolderFault) -> Scope {
+    Scope { keeps_workers: true, ..Scope::of(Varied::Added(kind.added())) }
+}
+
 fn safe_up_to(kind: HolderFault, most: Span) -> Claim {
-    let scope =
-        Scope { keeps_workers: true, ..Scope::of(Varied::Added(kind.added())) }.up_to(Extent::Time(most));
+    let scope = scope(kind).up_to(Extent::Time(most));
     let claim = Claim::new(scope, Statement::Never(Failure::Damage), Basis::Sampled(PROBE.runs));
     Claim { left_out: vec![LeftOut::RepeatedWrites], ..claim }
 }

@@ -1,6 +1,6 @@
 //! The sentences under a data sheet: what makes all its figures doubtful, and what it assumes.
 
-use document::model::{Client, Host, Lock, PatroniTimeouts, Scenario, Wait};
+use document::model::{Client, Host, Lock, PatroniTimeouts, Wait};
 use document::text::{drift, join_words, length, offset, rounded_length};
 
 use crate::questions::tolerances::{Configuration, FAILOVER, Steady};
@@ -125,9 +125,7 @@ fn parties(configuration: &Configuration) -> Vec<String> {
     )];
     if configuration.is_leadership() {
         notes.push(LEADERSHIP.to_owned());
-        let Scenario { worker, lock, .. } = &configuration.scenario;
-        let is_apart =
-            worker.iter().any(|one| one.host.as_ref().is_none_or(|host| !lock.nodes().contains(host)));
+        let is_apart = configuration.scenario.worker.iter().any(|one| !configuration.is_on_server(one));
         notes.extend(is_apart.then(|| APART.to_owned()));
     }
     let skips = "skips its run if the lock is taken. Takeovers count until a run gets the lock";

@@ -253,3 +253,21 @@ fn no_lease_is_offered_to_a_holder_that_has_stopped_renewing() {
     assert_eq!(kinds(&fixes.fixes[0]), [Kind::StopOnLoss, Kind::ReadProgress]);
     assert!(fixes.fixes.iter().all(|fix| !kinds(fix).contains(&Kind::LongerLease)));
 }
+
+/// The second worker tries only once, so no pause defeats the longer lease.
+#[test]
+fn a_remedy_that_no_run_defeats_still_names_a_store_that_checks_nothing() {
+    let text = include_str!("../../../cases/shedlock-pause-before-update.toml");
+    let fixes = examined(&Document::parse(text).unwrap());
+    let lease = of_kind(&fixes, Kind::LongerLease);
+    assert!(lease.still_breaks.iter().all(|run| run.origin == Origin::RepeatedWrite));
+    assert!(lease.has_unchecked_store && !fixes.is_complete(lease));
+    let mut with_check = lease.clone();
+    with_check.has_unchecked_store = false;
+    assert_ne!(fixes.breaks_of(lease), fixes.breaks_of(&with_check));
+    assert_ne!(fixes.lines_of(lease).limit, fixes.lines_of(&with_check).limit);
+    for fix in &fixes.fixes {
+        let changes_store = fix.changes.iter().any(|change| change.path == "store.report.kind");
+        assert_eq!(fix.has_unchecked_store, !changes_store, "{}", fix.name);
+    }
+}

@@ -50,15 +50,20 @@ fn renewal_rates(run: &Run) -> [u64; 2] {
     let rate = |renewals: usize, time: u64| renewals as u64 * 1_000_000_000_000 / time.max(1);
     let held = |belief: &Belief| belief.ended.map_or(run.end(), |(at, _)| at).since(belief.from);
     // The first renewal can come at once after the grant, so it says nothing about the interval.
-    let while_held = |belief: &Belief| {
-        let mut later = belief.stops.iter().filter(|stop| stop.put_off.is_none()).skip(1);
-        let first = later.next()?.set;
-        Some(match later.count() {
-            0 => (false, rate(1, first.since(belief.from).max(held(belief).scaled(1, 2)).as_micros())),
-            more => (true, rate(more, belief.last_renewal()?.set.since(first).as_micros())),
-        })
+    let first_and_more = |belief: &Belief| {
+        let mut renewals = belief.stops.iter().filter(|stop| stop.put_off.is_none()).skip(1);
+        Some((renewals.next()?.set, renewals.count()))
     };
-    let most = run.facts.beliefs.iter().filter_map(while_held).max().map(|(_, rate)| rate);
+    let measured = |belief: &Belief| {
+        let (first, more) = first_and_more(belief).filter(|(_, more)| *more > 0)?;
+        Some(rate(more, belief.last_renewal()?.set.since(first).as_micros()))
+    };
+    let estimated = |belief: &Belief| {
+        let (first, _) = first_and_more(belief)?;
+        Some(rate(1, first.since(belief.from).max(held(belief).scaled(1, 2)).as_micros()))
+    };
+    let beliefs = || run.facts.beliefs.iter();
+    let most = beliefs().filter_map(measured).max().or_else(|| beliefs().filter_map(estimated).max());
     [rate(report::load(run).renewals, run.end().as_micros()), most.unwrap_or(0)]
 }
 

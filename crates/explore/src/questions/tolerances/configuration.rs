@@ -102,6 +102,12 @@ impl Configuration {
         matches!(self.scenario.lock, Lock::Raft(_))
     }
 
+    /// Returns true if a worker shares its host with a server, so that faults hit both.
+    pub(crate) fn is_on_server(&self, worker: &Worker) -> bool {
+        self.is_leadership()
+            && worker.host.as_ref().is_some_and(|host| self.scenario.lock.nodes().contains(host))
+    }
+
     /// Returns the effective settings of the holder.
     pub(crate) fn client(&self) -> Client<'_> {
         Client::of(&self.scenario, &self.holder)

@@ -205,8 +205,8 @@ impl Experiment {
 
     fn add_faults(&self, document: &mut Document, probe: &Probe) -> Edited {
         let (configuration, lock) = (&self.configuration, &self.configuration.scenario.lock);
-        let Worker { name: holder, host, .. } = self.victim(probe);
-        let holder = holder.as_str();
+        let victim = self.victim(probe);
+        let holder = victim.name.as_str();
         let candidate = Some(&*configuration.candidate.name).filter(|name| document.is_name_taken(name));
         let server =
             lock.nodes().first().map(|one| if lock.kind().shape.has_leader() { "leader" } else { one });
@@ -215,8 +215,7 @@ impl Experiment {
         let (is_odd, ppm) = (probe.target % 2 == 1, (probe.size * DRIFT_PPM) as i32);
         let (sign, ppm) = if is_odd { ("-", (-ppm).max(limits::PPM_MIN)) } else { ("", ppm) };
         let point = ("point", if is_odd { "before-send" } else { "before-input" });
-        let is_on_server =
-            configuration.is_leadership() && host.as_ref().is_some_and(|host| lock.nodes().contains(host));
+        let is_on_server = configuration.is_on_server(victim);
         let from = ("from", if is_on_server { "lock" } else { "workers" });
         let (on, to, lasts) = (("on", holder), ("to", "lock"), ("for", &*size));
         let mut fault = |id: &str, after: u64, kind: &str, keys: &[(&str, &str)]| {

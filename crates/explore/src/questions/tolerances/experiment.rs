@@ -10,7 +10,7 @@ use scenario::{Judged, Trial, Unsettled};
 use super::configuration::Configuration;
 use super::edits::text;
 use super::steady::{Steady, millis};
-use super::variants::Variants;
+use super::variants::{Variants, last_start};
 use super::worst_case::{Stage, whole_seconds};
 use super::{Extent, Figure, FigureGroup};
 use crate::kit::runner::OVERHEAD;
@@ -170,10 +170,9 @@ impl Experiment {
 
     /// Returns the length of the runs for which a figure holds, if its fault lasts. Such runs do not settle.
     pub(super) fn claimed_duration(&self) -> Option<Span> {
-        let starts = self.configuration.scenario.worker.iter().filter_map(|worker| Some(worker.start?.0));
         matches!(self.figure, Figure::Latency | Figure::RiskDrift).then(|| {
             let shortest = self.duration(&Probe { at: self.steady.renewal, ..Probe::FIRST }, false);
-            whole_seconds(shortest + starts.max().unwrap_or_default()).min(limits::HORIZON_MAX)
+            whole_seconds(shortest + last_start(&self.configuration.scenario)).min(limits::HORIZON_MAX)
         })
     }
 

@@ -88,8 +88,7 @@ impl Experiment {
         let skips = self.schedule().is_some();
         let waits = run.facts.lock_waits.iter().filter(|wait| wait.worker != victim && *wait.lock == *lock);
         let waits = waits.filter(|wait| skips || wait.until.is_none_or(|end| end >= until));
-        let from = waits.map(|wait| wait.from).min().filter(|_| probe.own.is_some());
-        let from = from.or(probe.own.is_none().then_some(at))?;
+        let from = if probe.own.is_some() { waits.map(|wait| wait.from).min()? } else { at };
         Some((until.since(from.clamp(at, until)), next.is_none()))
     }
 }

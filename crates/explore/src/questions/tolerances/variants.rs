@@ -32,7 +32,6 @@ pub(super) struct Variants {
 pub(super) struct Variant {
     pub(super) document: Document,
     pub(super) faultless: Judged,
-    /// Time at which the last worker starts.
     pub(super) last_start: Span,
     /// In the order of their grants.
     pub(super) holds: Vec<Hold>,
@@ -72,6 +71,11 @@ impl Variants {
         };
         Some(Self { is_unsafe: judged.assessment.is_unsafe, all })
     }
+}
+
+/// Returns the time at which the last worker starts.
+pub(super) fn last_start(scenario: &Scenario) -> Span {
+    scenario.worker.iter().filter_map(|worker| Some(worker.start?.0)).max().unwrap_or_default()
 }
 
 /// Returns true if the distance between the workers' starts is a setting.
@@ -137,14 +141,8 @@ impl Variant {
         let run = simulation.finish();
         let beliefs = run.facts.beliefs.iter().filter(|belief| *belief.lock == *configuration.lock_name);
         let holds = beliefs.filter_map(|belief| Hold::of(configuration, &run, belief)).collect();
-        let starts = scenario.worker.iter().filter_map(|worker| Some(worker.start?.0));
-        let last_start = starts.max().unwrap_or_default();
-        Some(Self {
-            document,
-            faultless: Trial::with_budget(&scenario, STEPS_MAX).judge(),
-            last_start,
-            holds,
-        })
+        let faultless = Trial::with_budget(&scenario, STEPS_MAX).judge();
+        Some(Self { document, faultless, last_start: last_start(&scenario), holds })
     }
 }
 

@@ -220,23 +220,31 @@ impl WorstCase {
         let size = bisect((0, probe.size), guess, &mut |size, _| {
             Ok((self.experiment.fails(&Probe { size, ..probe }, false)?, (size, size)))
         })?;
-        let mut worst = Probe { size, ..probe };
-        // A fault that begins later can be shorter. A cover that proves the figure tries all starts anyway.
+        self.worst = Some(self.latest_start(Probe { size, ..probe })?);
+        // A failure that the cover has missed refutes it.
+        self.cover = uncovered(&self.experiment);
+        Ok(())
+    }
+
+    /// Returns the shortest fault that fails and ends with this one. A cover that proves the figure tries all starts anyway.
+    fn latest_start(&mut self, probe: Probe) -> Result<Probe, Stage> {
         let has_length = matches!(
             self.experiment.figure,
             Figure::OutageRefused | Figure::OutageSilent | Figure::Pause | Figure::RiskPause
         );
-        let (shorter, is_sampled) =
-            (size * 9 / 10, probe.own.is_some() || !bounds::depends_only_on_start(&self.experiment));
-        if has_length && is_sampled && shorter > 0 && self.experiment.fails(&worst.later(shorter), false)? {
-            worst = worst.later(bisect((1, shorter), None, &mut |size, _| {
-                Ok((self.experiment.fails(&worst.later(size), false)?, (size, size)))
-            })?);
+        let is_sampled = probe.own.is_some() || !bounds::depends_only_on_start(&self.experiment);
+        let shorter = probe.size * 9 / 10;
+        if !(has_length
+            && is_sampled
+            && shorter > 0
+            && self.experiment.fails(&probe.later(shorter), false)?)
+        {
+            return Ok(probe);
         }
-        self.worst = Some(worst);
-        // A failure that the cover has missed refutes it.
-        self.cover = uncovered(&self.experiment);
-        Ok(())
+        let size = bisect((1, shorter), None, &mut |size, _| {
+            Ok((self.experiment.fails(&probe.later(size), false)?, (size, size)))
+        })?;
+        Ok(probe.later(size))
     }
 
     /// Examines the middle of the longest range of starts that is left. Returns the next stage.
