@@ -9,7 +9,7 @@ use crate::{Figure, LeftOut, Limit, Tolerance};
 const PACKET_LOSS: &str = "Packet loss is left out. With it, every value can be worse, and the holder can lose the lock \
     without a fault.";
 const UNSAFE_VARIANT: &str = "Data is at risk even without a fault if the workers start at other times, or have more \
-    items. The values leave those runs out.";
+    items. The risks hold only for the workers as written.";
 const NO_DEADLINE: &str = "`lock.renew_deadline` is not set, so it is two thirds of the lease. Most programs keep 10 s \
     instead.";
 const LEADERSHIP: &str =

@@ -104,3 +104,21 @@ fn starts_that_do_damage_without_a_fault_are_named() {
         |claim| sheet(&preset("postgres-row", &[("lock.claim", claim)]), &[Figure::RiskDrift]).notes.len();
     assert_eq!(notes("check-then-write"), notes("atomic") + 1);
 }
+
+#[test]
+fn a_short_outage_lets_a_waiting_worker_delete_the_lock() {
+    let survived = |release| {
+        let sets = [("lock.release", release), ("lock.ttl", "10s"), ("worker.A.renew.every", "1s")];
+        seconds(&sheet(&preset("redis", &sets), &[Figure::OutageRefused]), Figure::OutageRefused).round()
+            as u64
+    };
+    assert_eq!(["delete", "atomic"].map(survived), [0, 9]);
+}
+
+#[test]
+fn a_risk_holds_only_for_the_written_starts_if_others_need_no_fault() {
+    let keeps_workers = |sets: &[(&str, &str)]| {
+        sheet(&preset("redis", sets), &[Figure::RiskPause]).claims()[0].scope.keeps_workers
+    };
+    assert_eq!((keeps_workers(&[]), keeps_workers(&[("lock.claim", "check-then-set")])), (false, true));
+}

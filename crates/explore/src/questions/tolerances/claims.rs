@@ -55,8 +55,11 @@ impl WorstCase {
             Figure::RiskClockJump => AddedFault::ClockJump,
             Figure::RiskDrift => AddedFault::ClockDrift,
         };
-        let scope = Scope { duration: self.experiment.claimed_duration(), ..Scope::of(Varied::Added(fault)) };
         let is_risk = tolerance.figure.group() == FigureGroup::Risk;
+        let keeps_workers =
+            is_risk && self.experiment.variants.as_ref().is_some_and(|all| all.is_any_unsafe());
+        let duration = self.experiment.claimed_duration();
+        let scope = Scope { duration, keeps_workers, ..Scope::of(Varied::Added(fault)) };
         let never = Statement::Never(if is_risk { Failure::Damage } else { Failure::Lost });
         let (scope, statement) = match (tolerance.figure.group(), tolerance.limit) {
             _ if tolerance.needs_no_fault() => (Scope::of(scope.varied), Statement::Shows(Failure::Damage)),

@@ -67,11 +67,18 @@ impl Experiment {
 
     /// Returns the run of a round; `None` after the last one. At first, two of three faults have a
     /// [start that matters most](Self::first_start). The others hit any hold of any variant, or differ a little from
-    /// the `worst` one.
+    /// the `worst` one. An outage gets one more round.
     pub(super) fn own_probe(&self, round: u64, size: u64, worst: Option<Probe>) -> Option<Probe> {
-        let variants = self.variants.as_ref().filter(|_| round < self.own_rounds())?.all.iter().enumerate();
+        let rounds = self.own_rounds();
+        let variants =
+            self.variants.as_ref().filter(|_| rounds > 0 && round <= rounds)?.all.iter().enumerate();
         let mut variants: Vec<_> = variants.map(|(nth, variant)| (nth, self.holds(variant))).collect();
         variants.retain(|(_, holds)| !holds.is_empty());
+        if round == rounds {
+            return variants
+                .iter()
+                .find_map(|(variant, holds)| self.outage_of_rival(*variant, holds[0], size));
+        }
         let (nth, is_clock) = (round - round / 3, self.targets() == CLOCK_TARGETS);
         if round % 3 != 2 && nth < if is_clock { CLOCK_TARGETS } else { 2 * SENDS } {
             return Some(self.first_probe(&variants, nth, size, worst.is_some()));
@@ -103,6 +110,15 @@ impl Experiment {
         let size = if is_shorter { size.min(millis(self.configuration.aftermath())) } else { size };
         let (start, target) = if is_clock { (0, nth) } else { (nth % SENDS, self.targets() - 1) };
         Probe { size, target, ..self.hit(*variant, holds[0], self.first_start(holds[0], start as usize)) }
+    }
+
+    /// Returns an outage that drops only one request of another worker. That worker can then clean up after its attempt,
+    /// and delete the holder's lock.
+    fn outage_of_rival(&self, variant: usize, hold: &Hold, size: u64) -> Option<Probe> {
+        let is_outage = matches!(self.figure, Figure::OutageRefused | Figure::OutageSilent);
+        let sent = hold.rivals.iter().find(|sent| is_outage && **sent > hold.acquired)?;
+        let size = size.min(1 + millis(self.configuration.round_trip()));
+        Some(Probe { size, ..self.hit(variant, hold, sent + 1) })
     }
 
     /// Returns the fault that begins as long after the grant of another hold; `None` for one of the small scenario.

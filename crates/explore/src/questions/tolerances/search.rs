@@ -129,8 +129,7 @@ impl ToleranceSearch {
         let overlap = self.cases.iter().find(|case| case.experiment.figure == Figure::Overlap);
         let idle = overlap.and_then(|case| case.times).map(|(_, shortest)| shortest);
         let variants = self.cases.iter().find_map(|case| case.experiment.variants.as_ref());
-        let has_unsafe_variant = variants
-            .is_some_and(|variants| variants.all.iter().any(|one| one.faultless.assessment.is_unsafe));
+        let has_unsafe_variant = variants.is_some_and(|variants| variants.is_any_unsafe());
         let values = self.configuration.settings();
         Tolerances {
             settings: values.iter().map(|known| (known.setting.name, known.value)).collect(),

@@ -71,6 +71,11 @@ impl Variants {
         };
         Some(Self { is_unsafe: judged.assessment.is_unsafe, all })
     }
+
+    /// Returns true if some variant does damage without a fault. Near its starts, any small fault can do damage, too.
+    pub(super) fn is_any_unsafe(&self) -> bool {
+        self.all.iter().any(|variant| variant.faultless.assessment.is_unsafe)
+    }
 }
 
 /// Returns the time at which the last worker starts.
