@@ -78,14 +78,21 @@ fn a_lease_that_counts_from_the_first_attempt_is_shorter_by_the_wait() {
 
 #[test]
 fn a_session_survives_a_short_restart_of_all_servers() {
-    let curator = [("worker.A.client", "curator"), ("lock.ttl", "6s"), ("duration", "20s")];
-    // Some of these elections end just before a ping.
-    for at in (9_000..10_000).step_by(2) {
+    let text = r#"
+        duration = "20s"
+        lock = { kind = "zookeeper", ttl = "6s", tick = "2s" }
+        network = { delay = "1ms" }
+        worker = [
+          { name = "A", program = [{ acquire = "job" }, { work = "1h" }] },
+          { name = "B", extends = "A", start = "100ms" },
+        ]
+    "#;
+    // Some of these elections end just before A's ping at 10 s, which a server gets before it has replayed its log.
+    for at in 9_000..10_000 {
         let crash = |node| {
             format!(r#"{{ id = "{node}", kind = "crash", on = "{node}", at = "{at}ms", for = "100ms" }}"#)
         };
-        let faults = format!("[{}]", ["n1", "n2", "n3"].map(crash).join(", "));
-        let run = run(LATCH, &[&curator[..], &[("fault", &faults)]].concat());
+        let run = run(text, &[("fault", &format!("[{}]", ["n1", "n2", "n3"].map(crash).join(", ")))]);
         assert_eq!((holders(&run), run.assessment.availability), (vec![("A", 0)], Availability::Ok), "{at}");
     }
 }
