@@ -109,7 +109,7 @@ pub(super) fn victim(run: &Run) -> Option<(ProcessId, Micros)> {
 /// A takeover needs a waiting worker, so the time counts from the first request of a worker that comes later. A
 /// worker that skips a scheduled run waits for the next one. `None` if nobody waits,
 /// or if another worker has the lock already.
-pub(super) fn takeover(run: &Run) -> Option<Micros> {
+pub(crate) fn takeover(run: &Run) -> Option<Micros> {
     let (victim, at) = victim(run)?;
     let waits = &run.facts.lock_waits;
     let lock = &waits.iter().find(|wait| wait.worker == victim)?.lock;

@@ -28,7 +28,7 @@ mod draft;
 mod draw;
 mod falsified;
 mod generated;
-mod judge;
+pub(crate) mod judge;
 mod own_values;
 mod refuter;
 mod report;

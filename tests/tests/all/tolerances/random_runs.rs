@@ -1,11 +1,12 @@
 //! Compares proven figures with runs at random phases and seeds, and checks the run of every figure.
 
 use document::{Document, Dur};
-use explore::{Extent, Figure, FigureGroup, Limit, Tolerance, Tolerances};
+use explore::{Effort, Extent, Figure, FigureGroup, Limit, Tolerance, ToleranceSearch};
 use kernel::{Rng, Span, Stream};
 use scenario::{Judged, Trial};
 
 use super::{preset, sheet};
+use crate::claims::judge::takeover;
 
 /// Figures that can be proven.
 const PROVABLE: [Figure; 6] = [
@@ -25,10 +26,17 @@ fn time(figure: Figure, judged: &Judged) -> Span {
     if figure == Figure::Overlap { judged.verdict.concurrent_work } else { judged.longest_idle }
 }
 
+/// Returns a run of a figure with one holder and one candidate. The worst run can be one of the document itself, which
+/// a quick search leaves out.
+fn small_run(document: &Document, figure: Figure) -> Document {
+    let mut sheet = ToleranceSearch::of_figures(document, &[figure], Effort::Quick).unwrap().finish();
+    sheet.figures.remove(0).run.unwrap()
+}
+
 /// Moves the workers and the fault of a figure's run to random microseconds within several leases.
-fn check_proven(name: &str, tolerance: &Tolerance, runs: u64) {
-    let (figure, limit, shown) =
-        (tolerance.figure, tolerance.time().unwrap(), tolerance.run.as_ref().unwrap());
+fn check_proven(name: &str, document: &Document, tolerance: &Tolerance, runs: u64) {
+    let (figure, limit) = (tolerance.figure, tolerance.time().unwrap());
+    let shown = small_run(document, figure);
     let scenario = shown.scenario().unwrap();
     let lease = scenario.longest_lease().as_micros();
     for seed in 0..runs {
@@ -62,12 +70,16 @@ fn check_proven(name: &str, tolerance: &Tolerance, runs: u64) {
 fn check_run(name: &str, tolerance: &Tolerance) {
     let (figure, Limit::At(limit)) = (tolerance.figure, tolerance.limit) else { return };
     let link = scenario::link::Link::parse(&tolerance.link().unwrap()[1..]).unwrap();
-    let (judged, shown) = (judge(&link.document().unwrap()), tolerance.shown.unwrap());
+    let document = link.document().unwrap();
+    let (judged, shown) = (judge(&document), tolerance.shown.unwrap());
     let is_shown = match figure.group() {
         FigureGroup::Survival => judged.losses > 0 && shown >= limit,
         FigureGroup::Risk => judged.assessment.is_unsafe && shown == limit,
-        FigureGroup::Takeover | FigureGroup::Overlap => {
-            Extent::Time(time(figure, &judged)) == shown && shown <= limit
+        FigureGroup::Overlap => Extent::Time(judged.verdict.concurrent_work) == shown && shown <= limit,
+        // The idle time is longer if the fault hits a worker that does not know of its grant yet.
+        FigureGroup::Takeover => {
+            let time = takeover(&scenario::simulate(&document.scenario().unwrap()));
+            time.map(|time| Extent::Time(Span::from_micros(time))) == Some(shown) && shown <= limit
         }
     };
     assert!(is_shown, "{name}: the run of {} does not show {limit}", figure.name());
@@ -78,10 +90,11 @@ fn check_run(name: &str, tolerance: &Tolerance) {
 }
 
 /// Returns the number of proven figures.
-fn check(name: &str, sheet: &Tolerances, runs: u64) -> usize {
+fn check(name: &str, document: &Document, figures: &[Figure], runs: u64) -> usize {
+    let sheet = sheet(document, figures);
     sheet.figures.iter().for_each(|tolerance| check_run(name, tolerance));
     let proven = sheet.figures.iter().filter(|tolerance| tolerance.proven);
-    proven.inspect(|tolerance| check_proven(name, tolerance, runs)).count()
+    proven.inspect(|tolerance| check_proven(name, document, tolerance, runs)).count()
 }
 
 #[test]
@@ -96,17 +109,13 @@ fn random_runs_are_not_worse_than_proven_figures() {
         ("redis", &[]),
         ("postgres-row", &[]),
     ] {
-        assert_eq!(
-            check(name, &sheet(&preset(name, sets), &PROVABLE), 300),
-            PROVABLE.len(),
-            "{name} {sets:?}"
-        );
+        assert_eq!(check(name, &preset(name, sets), &PROVABLE, 300), PROVABLE.len(), "{name} {sets:?}");
     }
 }
 
 #[test]
 #[ignore = "slow: `cargo xtask test proven` runs it"]
 fn random_runs_are_not_worse_than_proven_figures_of_any_preset() {
-    let of = |name| check(name, &Tolerances::of(&preset(name, &[])).unwrap(), 1_000);
+    let of = |name| check(name, &preset(name, &[]), &Figure::ALL, 1_000);
     assert!(explore::presets().into_iter().map(of).sum::<usize>() > 50);
 }
