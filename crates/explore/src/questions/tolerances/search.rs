@@ -74,6 +74,16 @@ impl ToleranceSearch {
         Ok(Self { document: Arc::new(document.clone()), configuration, steady, cases })
     }
 
+    /// Takes the final figures of a search with the same document and effort, instead of searching them again.
+    pub(crate) fn reuse(&mut self, other: &Self) {
+        for case in &mut self.cases {
+            let is_same = |known: &&WorstCase| known.experiment.figure == case.experiment.figure;
+            if let Some(known) = other.cases.iter().find(is_same).filter(|known| known.is_over()) {
+                case.clone_from(known);
+            }
+        }
+    }
+
     /// Returns the document whose configuration is examined.
     pub fn document(&self) -> &Document {
         &self.document

@@ -24,6 +24,8 @@ struct Evaluation {
     asked: Missing,
     /// `None` if the values are invalid.
     search: Option<ToleranceSearch>,
+    /// Simulations of the search that were made for earlier sheets.
+    reused: u64,
     /// Result, when the search is over.
     sheet: Option<Tolerances>,
 }
@@ -57,7 +59,8 @@ impl Evaluations {
     }
 
     pub(super) fn runs(&self) -> u64 {
-        self.all.iter().map(|known| 1 + known.search.as_ref().map_or(0, ToleranceSearch::runs)).sum()
+        let all = |known: &Evaluation| known.search.as_ref().map_or(0, ToleranceSearch::runs);
+        self.all.iter().map(|known| 1 + all(known).saturating_sub(known.reused)).sum()
     }
 
     /// Returns the sum of the progress of all sheets with all figures.
@@ -90,14 +93,21 @@ impl Evaluations {
             }
             let asked = plan(self)?;
             let search = self.start(&asked).ok();
-            self.all.push(Evaluation { asked, search, sheet: None });
+            let reused = search.as_ref().map_or(0, ToleranceSearch::runs);
+            self.all.push(Evaluation { asked, search, reused, sheet: None });
         }
         self.all.last_mut()?.search.as_mut()
     }
 
     fn start(&self, Missing { values, figures, effort }: &Missing) -> Result<ToleranceSearch, Problems> {
         let changed = values.as_ref().map(|values| self.settings.with(values)).transpose()?;
-        ToleranceSearch::of_figures(changed.as_ref().unwrap_or(self.settings.document()), figures, *effort)
+        let document = changed.as_ref().unwrap_or(self.settings.document());
+        let mut search = ToleranceSearch::of_figures(document, figures, *effort)?;
+        let is_alike = |known: &&Evaluation| (&known.asked.values, known.asked.effort) == (values, *effort);
+        for known in self.all.iter().filter(is_alike).filter_map(|known| known.search.as_ref()) {
+            search.reuse(known);
+        }
+        Ok(search)
     }
 
     pub(super) fn save(&self) -> Value {
