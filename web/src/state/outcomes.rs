@@ -302,8 +302,7 @@ impl Outcomes {
             let start = info.times.map_or(SimTime::ZERO, |times| times.0);
             let at = middle_of_harm(strip, start)?;
             let edit = (start_of(fault), duration(at.as_micros()));
-            let result =
-                if run.scenario.store.is_empty() { "two workers work at once" } else { "it does damage" };
+            let result = if strip.lacks_store() { "two workers work at once" } else { "it does damage" };
             let noun = run.topology.faults[usize::from(info.id.0)].noun();
             let sentence = format!("Move {noun} to {}, and {result}.", document::text::instant(at));
             Some(OtherStarts { sentence, fault: fault.clone(), edit })

@@ -31,11 +31,10 @@ pub(super) fn OutcomeStrip() -> impl IntoView {
             Captions::Beside(_) => Rect { x: 0.0, w: row.x, ..row },
             Captions::Above => Rect { y: row.y - row.h, ..row },
         };
-        let has_store = !ctx.run.read().scenario.store.is_empty();
         Some(Drawn {
             style: format!("{};--outcomes:{colors}", rect_style(Rect { x: left, w: right - left, ..row })),
             label: (label_of(&shown.strip.vary.path), rect_style(label)),
-            words: if shown.is_complete { words(&shown.strip, axis, scale, has_store) } else { Vec::new() },
+            words: if shown.is_complete { words(&shown.strip, axis, scale) } else { Vec::new() },
         })
     });
     let of = move |read: fn(Drawn) -> String| move || strip.get().map_or_else(|| HIDDEN.to_owned(), read);
@@ -69,9 +68,10 @@ fn label_of(path: &str) -> &'static str {
 }
 
 /// Names each outcome on its widest range, if that has room. Damage is named even if it is narrow.
-fn words(strip: &Strip, axis: Axis, scale: Scale, has_store: bool) -> Vec<(&'static str, &'static str, f64)> {
+fn words(strip: &Strip, axis: Axis, scale: Scale) -> Vec<(&'static str, &'static str, f64)> {
     const ROOM: f64 = 104.0;
-    let (bad, plain) = if has_store { ("damage", "no damage") } else { ("two at once", "no overlap") };
+    let (bad, plain) =
+        if strip.lacks_store() { ("two at once", "no overlap") } else { ("damage", "no damage") };
     let (left, right) = axis.view(strip, scale);
     let mut words: Vec<(&str, &str, f64)> = Vec::new();
     for (tone, text) in [(Tone::Bad, bad), (Tone::Fault, "work is held up"), (Tone::Plain, plain)] {

@@ -6,7 +6,7 @@ use document::text::{count, join_words, length, seconds};
 use explore::{Interval, LongestSafe, Odds, Outcome, Strip, Vary};
 use kernel::Span;
 use scenario::report::Columns;
-use scenario::{Availability, Data, Tone};
+use scenario::{Availability, Tone};
 
 /// Number of characters in the picture of a strip.
 const WIDTH: u64 = 60;
@@ -62,12 +62,8 @@ fn one(out: &mut String, vary: &Vary, strip: &Strip, longest_safe: Option<&Longe
     if let Some(why) = strip.unsettled() {
         let _ = writeln!(out, "Runs with an unknown outcome did not settle: {}.", why.text());
     }
-    if intervals
-        .iter()
-        .filter_map(|values| values.assessment)
-        .any(|assessment| assessment.data == Data::NotModelled)
-    {
-        out.push_str("The scenario has no store, so data is not judged.\n");
+    if strip.lacks_store() {
+        out.push_str("The workers have no common store, so data is not judged.\n");
     } else if strip.share(Outcome::Safe) == 1.0 {
         let sampled = if strip.proven() < 1.0 { "sampled " } else { "" };
         let _ = writeln!(out, "No safety violation for any of the {sampled}{}.", values(vary));
@@ -100,7 +96,7 @@ fn map(out: &mut String, vary: &Vary, second: &str, rows: &[(Option<Span>, Strip
     let name = |value: &Option<Span>| value.map_or_else(String::new, length);
     let width = rows.iter().map(|(value, _)| name(value).chars().count()).max().unwrap_or(0);
     for (value, strip) in rows {
-        let share = percent(strip.share(Outcome::Harm));
+        let share = percent(strip.share_of(Interval::violates_safety));
         let _ = writeln!(out, "  {:>width$}  {}  violations {share}", name(value), picture(strip));
     }
     let strips: Vec<&Strip> = rows.iter().map(|(_, strip)| strip).collect();

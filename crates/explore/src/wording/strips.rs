@@ -36,10 +36,8 @@ impl Strip {
             true => format!(", whatever the {one}"),
             false => format!(" for all {many} tried"),
         };
-        let (has_store, unknown) = (
-            !scenario.store.is_empty(),
-            share(&|interval| interval.tone().is_none() && interval.assessment.is_some()),
-        );
+        let has_store = !self.lacks_store();
+        let unknown = share(&|interval| interval.tone().is_none() && interval.assessment.is_some());
         let none = if has_store { "No damage" } else { "No two workers work at once" };
         let (mut out, other_damage) = match share(&Interval::is_unsafe) {
             _ if self.worst() == Outcome::Invalid && examined == 0.0 => {
@@ -79,7 +77,7 @@ impl Strip {
     pub fn luck(&self, scenario: &Scenario, whose: &str) -> String {
         let (_, many) = names(&self.vary.path);
         let nothing = match self.most(|verdict| verdict.duplicates) {
-            _ if scenario.store.is_empty() => "No two workers worked at once".to_owned(),
+            _ if self.lacks_store() => "No two workers worked at once".to_owned(),
             0 => "No data was damaged".to_owned(),
             _ => format!("Nothing was {} twice", effect(scenario).1),
         };

@@ -1,7 +1,7 @@
 //! The frequency of harm for given lengths of a fault.
 
 use document::Document;
-use explore::{Certainty, Exposure, HarmfulTime, HarmfulTimeSearch, Vary};
+use explore::{Certainty, Exposure, HarmfulTime, HarmfulTimeSearch, Outcome, Strip, Vary};
 use kernel::Span;
 
 use crate::counterexamples::{nightly, story, without_store};
@@ -94,4 +94,29 @@ fn harm_without_the_fault_is_not_attributed_to_it() {
     let copy = document.duplicate_fault("gc", "20s".parse().unwrap()).unwrap();
     let time = finish(start(&document, &copy, "20s..21s", "1s"));
     assert_eq!(time.incidents(&hourly("1s")).certainty, Certainty::HarmfulAnyway);
+}
+
+#[test]
+fn work_at_once_on_different_stores_counts_as_a_violation() {
+    let text = r#"
+        version = 1
+        title = "Two stores"
+        duration = "30s"
+        lock = { kind = "redis", ttl = "10s" }
+        store = [{ name = "east", kind = "unfenced" }, { name = "west", kind = "unfenced" }]
+        worker = [
+          { name = "A", on_lock_loss = "ignore", program = [{ acquire = "job" }, { work = "2s" }, { write = "east" }, { release = "job" }] },
+          { name = "B", start = "1s", program = [{ acquire = "job" }, { work = "20s" }, { write = "west" }, { release = "job" }] },
+        ]
+        fault = [{ id = "gc", kind = "pause", on = "A", at = "1s", for = "15s" }]
+    "#;
+    let document = Document::parse(text).unwrap();
+    let time = finish(start(&document, "gc", "500ms..1499ms", "15s"));
+    assert_eq!(time.by_length, [(Span::from_secs(15), Span::from_secs(1))]);
+    assert!(time.incidents(&hourly("15s")).per_year > 0.0);
+
+    let strip = Strip::of(&document, &"fault.gc.at=500ms..1499ms".parse().unwrap()).unwrap();
+    assert_eq!((strip.lacks_store(), strip.share(Outcome::Harm)), (true, 0.0));
+    let unfenced = story("billing", &[("store.billing.kind", "unfenced")]);
+    assert!(!Strip::of(&unfenced, &"fault.a-pause.at=4s..4.001s".parse().unwrap()).unwrap().lacks_store());
 }

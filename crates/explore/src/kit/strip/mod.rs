@@ -5,7 +5,7 @@ mod state;
 
 use document::{Document, Problems};
 use kernel::{STEP_MICROS, Span};
-use scenario::{Amount, Assessment, Availability, Tone, Unsettled, Verdict, VerdictNumber};
+use scenario::{Amount, Assessment, Availability, Data, Tone, Unsettled, Verdict, VerdictNumber};
 
 pub use self::search::StripSearch;
 use crate::{Basis, Claim, Extent, Outcome, Scope, Statement, Varied, Vary};
@@ -59,8 +59,8 @@ impl Interval {
         self.tone() == Some(Tone::Bad)
     }
 
-    /// Returns true for harm, and for two workers that work at once in a scenario without a store.
-    pub(crate) fn violates_safety(&self) -> bool {
+    /// Returns true for harm, and for two workers that work at once without a common store.
+    pub fn violates_safety(&self) -> bool {
         self.outcome == Outcome::Harm || self.is_unsafe()
     }
 
@@ -230,6 +230,13 @@ impl Strip {
         let all: u64 = self.intervals.iter().map(Interval::count).sum();
         let these: u64 = self.intervals.iter().filter(|interval| counts(interval)).map(Interval::count).sum();
         these as f64 / all as f64
+    }
+
+    /// Returns true if no store judges the data: there is none, or two workers that work at once use different ones.
+    /// False if the data is damaged for some value.
+    pub fn lacks_store(&self) -> bool {
+        let has = |data| self.intervals.iter().any(|of| of.assessment.is_some_and(|runs| runs.data == data));
+        has(Data::NotModelled) && !has(Data::Damaged)
     }
 
     /// Returns the worst outcome among the known ones.

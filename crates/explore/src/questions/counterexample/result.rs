@@ -173,7 +173,7 @@ impl SearchResult {
                 _ => format!("These faults violate safety together, found in {all}:"),
             },
             (None, Some(found)) => format!(
-                "Two workers work at once{}. The scenario has no store, so the damage is not modelled.",
+                "Two workers work at once{}. They have no common store, so the damage is not modelled.",
                 match found.faults.len() {
                     0 => " without any fault".to_owned(),
                     1 => " after one fault".to_owned(),

@@ -15,7 +15,7 @@ use crate::{Counterexample, Outcome};
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Goal {
     Harm,
-    /// Two workers work at once, in a scenario without a store.
+    /// Two workers work at once, without a common store.
     ConcurrentWork,
 }
 

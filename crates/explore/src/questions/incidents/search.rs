@@ -85,14 +85,16 @@ impl HarmfulTimeSearch {
 
     fn of(document: &Document, fault: &str, source: Source, count: u64) -> Result<Self, Problems> {
         let fault = TimedFault::new(document, fault)?;
+        let (has_store, without) = (!document.scenario()?.store.is_empty(), fault.run_without()?);
         Ok(Self {
             starts: fault.starts(),
             source,
             lengths: Vec::new(),
             left: count,
             budget: STEPS_MAX / count,
-            has_store: !document.scenario()?.store.is_empty(),
-            is_harmful_anyway: Outcome::of_settled(&fault.run_without()?) == Outcome::Harm,
+            has_store,
+            is_harmful_anyway: Outcome::of_settled(&without) == Outcome::Harm
+                || (has_store && without.assessment.is_unsafe),
             fault,
         })
     }
@@ -170,7 +172,7 @@ impl HarmfulTimeSearch {
 
     /// Returns a length between the two whose interpolation can be wrong by the most, if that matters.
     fn most_doubtful(&self, lengths: &FaultLengths) -> Option<Span> {
-        let times = self.times(if self.has_store { is_harm } else { Interval::is_unsafe });
+        let times = self.times(Interval::violates_safety);
         let mut most = (lengths.mean_seconds(&times) * Self::TOLERANCE, None);
         for (&(from, first), &(to, second)) in times.iter().zip(times.iter().skip(1)) {
             let seconds = first.as_micros().abs_diff(second.as_micros()) as f64 / 1e6;
@@ -224,6 +226,8 @@ impl HarmfulTimeSearch {
             occurs(|interval| interval.outcome == Outcome::Invalid)
                 .then(|| "the document does not allow them".to_owned())
         };
+        // Without any store, two workers that work at once have their own number.
+        let is_harm = if self.has_store { Interval::violates_safety } else { has_harm };
         let mut by_length = self.times(is_harm);
         let [mut shortest, longest] =
             [by_length.first(), by_length.last()].map(|end| end.map_or(Span::ZERO, |(length, _)| *length));
@@ -248,7 +252,7 @@ impl HarmfulTimeSearch {
     }
 }
 
-fn is_harm(interval: &Interval) -> bool {
+fn has_harm(interval: &Interval) -> bool {
     interval.outcome == Outcome::Harm
 }
 
