@@ -84,16 +84,16 @@ impl Fixes {
             // No run has shown the risk, for example because the other worker tries only once.
             (None, None) if fix.has_unchecked_store && error.is_empty() => return UNCHECKED.to_owned(),
             (None, None) if !fix.still_breaks.is_empty() => {
-                let only_repeats = |other: &&Fix| {
+                let shows_repeats = |other: &Fix| {
                     !other.still_breaks.is_empty()
                         && other.still_breaks.iter().all(|run| run.origin == Origin::RepeatedWrite)
+                        && !other.has_unchecked_store
+                        && self.new_failure(other).is_none()
                 };
-                match (1..)
-                    .zip(&self.fixes)
-                    .find(|(_, other)| only_repeats(other) && self.new_failure(other).is_none())
-                {
-                    Some((nth, other)) if other.changes != fix.changes => format!("Same limit as {nth}"),
-                    _ => "Still breaks if the holder repeats its own write".to_owned(),
+                let mut earlier = self.fixes.iter().take_while(|other| other.changes != fix.changes);
+                match earlier.position(shows_repeats) {
+                    Some(place) => format!("Same limit as {}", place + 1),
+                    None => "Still breaks if the holder repeats its own write".to_owned(),
                 }
             }
             (None, None) if error.is_empty() => return self.without_breaks(fix),

@@ -121,3 +121,27 @@ fn an_interrupted_search_claims_only_what_it_has_found() {
     }
     assert!(found > 0);
 }
+
+/// Only a repeated write breaks the longer lease and the fence, but the lease also leaves the store unchecked.
+#[test]
+fn the_limit_of_a_fence_does_not_refer_to_a_fix_without_one() {
+    let text = r#"
+        version = 1
+        title = "A job outlasts its lease"
+        duration = "1h"
+        lock = { kind = "postgres-row", ttl = "10m" }
+        store = [{ name = "mail", kind = "unfenced" }]
+        worker = [
+          { name = "A", client = "shedlock", program = [{ acquire = "job" }, { read = "mail" }, { items = 1, steps = [{ work = "14m" }, { write = "mail" }] }, { release = "job" }] },
+          { name = "B", extends = "A", start = "12m" },
+        ]
+    "#;
+    let mut search = FixSearch::of(&Document::parse(text).unwrap()).unwrap();
+    while !search.advance(u64::MAX) {}
+    let found = search.result();
+    let (lease, fence) = (&found.fixes[1], &found.fixes[2]);
+    assert!(lease.has_unchecked_store && !fence.has_unchecked_store);
+    let mut alone = found.clone();
+    alone.fixes = vec![fence.clone()];
+    assert_eq!(found.lines_of(fence).limit, alone.lines_of(fence).limit);
+}
