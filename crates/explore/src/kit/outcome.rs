@@ -71,6 +71,11 @@ impl Outcome {
     }
 }
 
+/// Returns true for harm, and for two workers that work at once without a common store.
+pub(crate) fn violates_safety(run: &Judged) -> bool {
+    run.assessment.is_unsafe || Outcome::of_settled(run) == Outcome::Harm
+}
+
 /// Part of an assessment that calls for a remedy, the worst one first.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum Failure {

@@ -21,6 +21,7 @@ use serde_json::json;
 
 use crate::kit::added_fault::without_repeats;
 use crate::kit::least_length::{LengthSearch, Lengths, Placed};
+use crate::kit::outcome::violates_safety;
 use crate::kit::runner::{Runner, Step, Task, Work};
 use crate::kit::timed_fault::{TimedFault, span, steps};
 use crate::kit::trial::{change, changed, with_step};
@@ -155,7 +156,7 @@ impl LongestSafeSearch {
     pub fn new(document: &Document, fault: &str) -> Result<Self, Problems> {
         let mut fault = TimedFault::new(document, fault)?;
         let without = fault.run_without()?;
-        if without.assessment.is_unsafe || Outcome::of_settled(&without) == Outcome::Harm {
+        if violates_safety(&without) {
             let path = format!("fault.{}", fault.id);
             let problem = document.problem_at(&path, "the scenario violates safety without this fault", None);
             return Err(problem.into());

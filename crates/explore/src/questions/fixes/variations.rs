@@ -10,11 +10,12 @@ use kernel::Span;
 use super::goal::Subject;
 use super::other_faults::beyond;
 use super::{Failure, Fix, Shares};
+use crate::kit::outcome::violates_safety;
 use crate::kit::runner::{Runner, Step, Work};
 use crate::kit::timed_fault::{TimedFault, span};
 use crate::kit::trial::{change, changed};
 use crate::wording::fixes::noun;
-use crate::{Basis, Claim, Extent, Interval, Outcome, Scope, Statement, Strip, StripSearch, Varied, Vary};
+use crate::{Basis, Claim, Extent, Interval, Scope, Statement, Strip, StripSearch, Varied, Vary};
 
 /// Number of faults whose starts vary if the user has chosen none.
 const FAULTS_MAX: usize = 4;
@@ -169,7 +170,7 @@ pub(super) fn shares(strips: &[Option<Arc<Strip>>]) -> Option<Shares> {
 
 /// Returns the share of harmful values, or 1 if only the run as written does harm.
 pub(super) fn harm(shares: Option<Shares>, written: &scenario::Judged) -> f64 {
-    let is_harmful = written.assessment.is_unsafe || Outcome::of_settled(written) == Outcome::Harm;
+    let is_harmful = violates_safety(written);
     shares.map(|shares| shares.harm).filter(|harm| *harm > 0.0).unwrap_or(f64::from(u8::from(is_harmful)))
 }
 

@@ -4,6 +4,7 @@ use document::{Document, Dur, Problems};
 use kernel::{STEP_MICROS, Span};
 
 use super::HarmfulTime;
+use crate::kit::outcome::violates_safety;
 use crate::kit::timed_fault::{TimedFault, span};
 use crate::{FaultLengths, Interval, LongestSafeSearch, Outcome, STEPS_MAX, Search, StripSearch, Vary};
 
@@ -93,8 +94,11 @@ impl HarmfulTimeSearch {
             left: count,
             budget: STEPS_MAX / count,
             has_store,
-            is_harmful_anyway: Outcome::of_settled(&without) == Outcome::Harm
-                || (has_store && without.assessment.is_unsafe),
+            is_harmful_anyway: if has_store {
+                violates_safety(&without)
+            } else {
+                Outcome::of_settled(&without) == Outcome::Harm
+            },
             fault,
         })
     }
