@@ -26,8 +26,7 @@ fn time(figure: Figure, judged: &Judged) -> Span {
     if figure == Figure::Overlap { judged.verdict.concurrent_work } else { judged.longest_idle }
 }
 
-/// Returns a run of a figure with one holder and one candidate. The worst run can be one of the document itself, which
-/// a quick search leaves out.
+/// Returns a run of a figure with one holder and one candidate. A quick search leaves out the runs of the document itself.
 fn small_run(document: &Document, figure: Figure) -> Document {
     let mut sheet = ToleranceSearch::of_figures(document, &[figure], Effort::Quick).unwrap().finish();
     sheet.figures.remove(0).run.unwrap()
@@ -36,7 +35,12 @@ fn small_run(document: &Document, figure: Figure) -> Document {
 /// Moves the workers and the fault of a figure's run to random microseconds within several leases.
 fn check_proven(name: &str, document: &Document, tolerance: &Tolerance, runs: u64) {
     let (figure, limit) = (tolerance.figure, tolerance.time().unwrap());
-    let shown = small_run(document, figure);
+    // Of the proven figures, only this one can have its worst run in the document itself.
+    let shown = if figure == Figure::TakeoverStop {
+        small_run(document, figure)
+    } else {
+        tolerance.run.clone().unwrap()
+    };
     let scenario = shown.scenario().unwrap();
     let lease = scenario.longest_lease().as_micros();
     for seed in 0..runs {
