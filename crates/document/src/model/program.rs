@@ -257,7 +257,7 @@ pub enum CheckTarget {
 }
 
 /// Calls `see` for each step, and for nested steps after the loop that contains them.
-pub(crate) fn visit<'s>(steps: &'s [Step], see: &mut impl FnMut(&'s Step)) {
+pub fn visit<'s>(steps: &'s [Step], see: &mut impl FnMut(&'s Step)) {
     for step in steps {
         see(step);
         if let Some(nested_steps) = nested_steps(step) {

@@ -1,12 +1,13 @@
-//! Faults that a search adds to a document.
+//! Faults of a holder that a search adds to a document.
 
 use document::limits::DURATION_MAX;
-use document::model::{FaultKind, Scenario};
-use document::{Document, Dur, Value, ValueChange};
-use kernel::Span;
+use document::model::{At, PausePoint, Scenario};
+use document::{Document, Dur, ValueChange};
+use kernel::{SimTime, Span};
 
+use super::new_fault::{NewFault, add_faults};
 use super::trial::change;
-use crate::AddedFault;
+use crate::{AddedFault, HarmfulFault};
 
 /// Fault that a [`SafetySearch`](crate::SafetySearch) tries.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -25,34 +26,25 @@ impl HolderFault {
         if let Self::Partition = self { AddedFault::Partition } else { AddedFault::Pause }
     }
 
-    /// Returns the keys of the fault as TOML, without `id` and `at`.
-    pub(crate) fn keys(self, worker: &str, length: Span) -> String {
-        let (kind, target, rest) = match self {
-            Self::Pause => (FaultKind::Pause, "on", "point = \"before-input\""),
-            Self::PauseBeforeSend => (FaultKind::Pause, "on", "point = \"before-send\""),
-            Self::Partition => (FaultKind::Partition, "from", "to = \"lock\""),
-        };
-        format!("kind = \"{}\", {target} = \"{worker}\", {rest}, for = \"{}\"", kind.name(), Dur(length))
-    }
-}
-
-/// Returns the changes that add faults with these keys, and that disable the others unless they are kept. `at` is TOML.
-pub(crate) fn add_faults(
-    document: &Document,
-    parts: &[String],
-    at: &str,
-    keeps_others: bool,
-) -> Vec<ValueChange> {
-    let own = document.at("fault").and_then(Value::as_array).unwrap_or_default();
-    let kept = own.iter().cloned().map(|mut fault| {
-        if let (Value::Table(keys), false) = (&mut fault, keeps_others) {
-            keys.insert("enabled", Value::Boolean(false));
+    pub(crate) fn of(self, worker: &str, length: Span) -> NewFault {
+        let on = worker.to_owned();
+        match self {
+            Self::Pause => NewFault::Pause { on, point: PausePoint::BeforeInput, length },
+            Self::PauseBeforeSend => NewFault::Pause { on, point: PausePoint::BeforeSend, length },
+            Self::Partition => NewFault::cut_off(worker, Some(length)),
         }
-        fault.to_string()
-    });
-    let part = |(nth, keys)| format!("{{ id = \"other-{}\", at = {at}, {keys} }}", own.len() + nth);
-    let all: Vec<String> = kept.chain(parts.iter().enumerate().map(part)).collect();
-    vec![ValueChange { path: "fault".to_owned(), value: format!("[{}]", all.join(", ")) }]
+    }
+
+    /// Returns the changes that replace the faults of a document by this one.
+    pub(crate) fn as_only_fault(
+        self,
+        document: &Document,
+        worker: &str,
+        fault: HarmfulFault,
+    ) -> Vec<ValueChange> {
+        let at = At::Instant(Dur(fault.at.since(SimTime::ZERO)));
+        add_faults(document, &[self.of(worker, fault.length)], &at, false)
+    }
 }
 
 /// Returns the changes with which no worker sends a write again for lack of an answer.

@@ -8,10 +8,13 @@
 
 use std::sync::Arc;
 
-use scenario::Unsettled;
+use kernel::SimTime;
+use scenario::{Trial, Unsettled};
 
+use super::actions::ends_between_actions;
 use super::runner::{Runner, Sought, Step, Work};
-use super::timed_fault::{TimedFault, span};
+use super::timed_fault::{TimedFault, span, steps};
+use super::trial::with_step;
 use crate::{Strip, StripSearch, Vary};
 
 /// Start and length of a fault, in steps.
@@ -120,11 +123,31 @@ impl LengthSearch<'_> {
 
     /// Returns a failing length at one start. Some stores fail only if the stale write arrives during the takeover.
     pub(crate) fn sweep(&self, runner: &mut Runner, start: u64, longest: u64) -> Step<Option<Placed>> {
+        self.sweep_within(runner, (start, longest), SAMPLE)
+    }
+
+    /// Does the same with at most this much work. The first faults end between the actions of the successor.
+    pub(crate) fn sweep_within(
+        &self,
+        runner: &mut Runner,
+        (start, longest): Placed,
+        most: Work,
+    ) -> Step<Option<Placed>> {
+        let document = || self.fault.with_start(start).ok();
+        let first = runner.ask(&|| {
+            let scenario = with_step(&document()?, &self.fault.span(), longest).ok()?.scenario().ok()?;
+            let (judged, facts) = Trial::new(&scenario).settle_with_facts();
+            let from = SimTime::ZERO + span(start);
+            let ends = ends_between_actions(&facts, from, from + span(longest));
+            let lengths: Vec<u64> = ends.into_iter().map(|end| steps(end.since(from))).collect();
+            Some((lengths, Work::of_run(judged.steps)))
+        })?;
         let lengths = Vary { path: self.fault.span(), from: span(1), to: span(longest) };
         let search = || {
-            Some(StripSearch::new(&self.fault.with_start(start).ok()?, &lengths).ok()?.seeking_rejections())
+            let search = StripSearch::new(&document()?, &lengths).ok()?;
+            Some(search.beginning_with(first.clone()?).seeking_rejections())
         };
-        let strip = runner.within(SAMPLE, |runner| runner.strip(&search, self.fails))?;
+        let strip = runner.within(most, |runner| runner.strip(&search, self.fails))?;
         Ok(strip.and_then(|strip| Some((start, self.failing(&strip)?))))
     }
 

@@ -1,12 +1,15 @@
 //! The parts of which every search is built. None knows a particular question.
 
+pub(crate) mod actions;
 pub(crate) mod added_fault;
 pub(crate) mod bisect;
 pub(crate) mod claim;
 pub(crate) mod cover;
 pub(crate) mod fault_choice;
 pub(crate) mod least_length;
+pub(crate) mod new_fault;
 pub(crate) mod outcome;
+pub(crate) mod probe;
 pub(crate) mod runner;
 pub(crate) mod search;
 pub(crate) mod snapshots;

@@ -1,5 +1,7 @@
 //! The outcome and the failures of a run. Both follow from its [`Assessment`].
 
+use document::model::Scenario;
+use scenario::facts::{Facts, WriteKind};
 use scenario::{Assessment, Availability, Data, Judged, Verdict, VerdictNumber};
 
 use super::runner::Sought;
@@ -74,6 +76,12 @@ impl Outcome {
 /// Returns true for harm, and for two workers that work at once without a common store.
 pub(crate) fn violates_safety(run: &Judged) -> bool {
     run.assessment.is_unsafe || Outcome::of_settled(run) == Outcome::Harm
+}
+
+/// Returns false if a run makes no progress, or if its stores accept nothing but claims. No fault can damage such a run.
+pub(crate) fn gets_work_done(scenario: &Scenario, run: &Judged, facts: &Facts) -> bool {
+    let has_written = facts.writes.iter().any(|write| write.accepted && write.kind != WriteKind::Raise);
+    run.assessment.availability != Availability::NoProgress && (has_written || scenario.store.is_empty())
 }
 
 /// Part of an assessment that calls for a remedy, the worst one first.

@@ -1,28 +1,23 @@
 //! Whether the data is protected against pauses and partitions of a holder.
 //!
-//! [`SafetySearch`] leaves out the faults of the document. It pauses each holder, and cuts it off from
-//! the lock service, for longer than any takeover takes. It tries the starts around the holder's
-//! actions first. Where the fault causes a stale write, it also tries the shorter lengths, because some
-//! stores fail only if that write arrives during the takeover.
+//! [`SafetySearch`] leaves out the faults of the document, runs the [probes](crate::kit::probe), and shortens the
+//! fault that does damage.
 
 use std::sync::Arc;
 
-use document::limits::{DURATION_MAX, HORIZON_MAX};
-use document::model::Scenario;
-use document::{Document, Dur, Problems, ValueChange};
-use kernel::{ProcessId, SimTime, Span};
-use scenario::facts::Ending;
-use scenario::{Data, Run, Trial, simulate};
+use document::limits::DURATION_MAX;
+use document::{Document, Problems};
+use kernel::{SimTime, Span};
+use scenario::{Data, Trial};
 use serde_json::{Value, json};
 
-use crate::kit::added_fault::{add_faults, without_repeats};
-use crate::kit::least_length::{LengthSearch, Lengths};
+use crate::kit::least_length::{Lengths, Placed};
+use crate::kit::outcome::gets_work_done;
+use crate::kit::probe::{Depth, Probe, first_damage};
 use crate::kit::runner::{Runner, Step, Task, Work};
-use crate::kit::timed_fault::{TimedFault, span, steps};
-use crate::kit::trial::changed;
+use crate::kit::timed_fault::{span, steps};
 use crate::{
-    Basis, Claim, Extent, Failure, HarmfulFault, HolderFault, Interval, LeftOut, Scope, Search, Statement,
-    Varied,
+    Basis, Claim, Extent, Failure, HarmfulFault, HolderFault, LeftOut, Scope, Search, Statement, Varied,
 };
 
 /// Result of a [`SafetySearch`].
@@ -34,7 +29,7 @@ pub enum Safety {
     Exposed { kind: HolderFault, worker: String, fault: HarmfulFault },
     /// The scenario does damage without any fault.
     Damaged,
-    /// The search has not finished, a run did not settle, or no two workers compete for a lock.
+    /// The search has not finished, a run did not settle, no two workers compete for a lock, or no work gets done.
     Unknown,
 }
 
@@ -52,7 +47,7 @@ impl Safety {
                 } else {
                     Claim::of_size(scope(*kind), Failure::Damage, Some(fault.length))
                 };
-                vec![claim.shown_by(with_fault(document, *kind, worker, *fault))]
+                vec![claim.shown_by(kind.as_only_fault(document, worker, *fault))]
             }
             Self::Damaged | Self::Unknown => Vec::new(),
         }
@@ -96,29 +91,13 @@ fn scope(kind: HolderFault) -> Scope {
 
 fn safe_up_to(kind: HolderFault, most: Span) -> Claim {
     let scope = scope(kind).up_to(Extent::Time(most));
-    let claim = Claim::new(scope, Statement::Never(Failure::Damage), Basis::Sampled(PROBE.runs));
+    let claim = Claim::new(scope, Statement::Never(Failure::Damage), Basis::Sampled(Depth::FULL.starts));
     Claim { left_out: vec![LeftOut::RepeatedWrites], ..claim }
-}
-
-/// Returns the changes that replace the faults of a document by one of a worker.
-pub(super) fn with_fault(
-    document: &Document,
-    kind: HolderFault,
-    worker: &str,
-    fault: HarmfulFault,
-) -> Vec<ValueChange> {
-    let at = format!("\"{}\"", Dur(fault.at.since(SimTime::ZERO)));
-    add_faults(document, &[kind.keys(worker, fault.length)], &at, false)
 }
 
 /// Search for the [`Safety`] of a document, which can be interrupted at any time.
 #[derive(Clone, Debug)]
 pub struct SafetySearch(Task<(Safety, bool)>);
-
-/// Number of simulations of each probe.
-const PROBE: Work = Work::runs(120);
-/// Number of starts of each fault at which its length varies.
-const STARTS: usize = 2;
 
 impl SafetySearch {
     /// Returns the part of a document on which the result depends.
@@ -138,13 +117,18 @@ impl SafetySearch {
     pub fn new(document: &Document, budget: u64) -> Result<Self, Problems> {
         let document = Self::subject(document);
         let scenario = document.scenario()?;
-        let (first, probes) = match Trial::new(&scenario).settle().assessment.data {
+        let (calm, facts) = Trial::new(&scenario).settle_with_facts();
+        let (first, probes) = match calm.assessment.data {
             Data::Damaged => (Safety::Damaged, Vec::new()),
             Data::Intact => (Safety::Unknown, Probe::all(&document, &scenario).0),
             Data::Open | Data::NotModelled => (Safety::Unknown, Vec::new()),
         };
+        let works = gets_work_done(&scenario, &calm, &facts);
         let body = move |runner: &mut Runner, (found, is_least): &mut (Safety, bool)| {
             *is_least = examine(runner, &probes, found)?;
+            if !works && matches!(found, Safety::Protected(_)) {
+                *found = Safety::Unknown;
+            }
             Ok(())
         };
         Ok(Self(Task::new(Work::steps(budget), (first, false), Arc::new(body))))
@@ -166,114 +150,46 @@ impl SafetySearch {
     }
 }
 
-/// One fault of a holder, of which the start and the length vary.
-#[derive(Clone, Debug)]
-pub(crate) struct Probe {
-    fault: TimedFault,
-    pub(crate) kind: HolderFault,
-    worker: String,
-    /// Starts to try first, in steps. The list begins with the latest one.
-    first: Vec<u64>,
-    /// True if a holder loses the lock without a fault, so that a worker that is only late can meet it.
-    varies_delay: bool,
-}
-
-impl Probe {
-    /// Returns the probes of a document without faults, pauses first, and the work of finding them.
-    pub(crate) fn all(document: &Document, scenario: &Scenario) -> (Vec<Self>, Work) {
-        let (run, mut all) = (simulate(scenario), Vec::new());
-        // Consul expires a session after twice its TTL, and the successor needs time to write.
-        let longest = (scenario.longest_lease() + scenario.lock.delay().0).times(3).max(scenario.duration.0);
-        let fault = HarmfulFault { at: SimTime::ZERO, length: longest.min(HORIZON_MAX.scaled(1, 2)) };
-        let varies_delay = run.facts.beliefs.iter().any(|belief| {
-            let ended = run.facts.lease_of(belief).and_then(|lease| lease.ended);
-            ended.is_some_and(|(_, how)| how != Ending::Released)
-        });
-        let applies =
-            |kind: &HolderFault| *kind != HolderFault::Partition || !scenario.lock.nodes().is_empty();
-        for kind in HolderFault::ALL.into_iter().filter(applies).filter(|_| scenario.worker.len() > 1) {
-            for member in run.topology.group(scenario::Group::Workers) {
-                let mut changes = with_fault(document, kind, &member.name, fault);
-                // The worker would repeat its own write when it resumes, which no lock prevents.
-                changes.extend(
-                    without_repeats(scenario).into_iter().filter(|_| kind == HolderFault::PauseBeforeSend),
-                );
-                let fault =
-                    changed(document, &changes).and_then(|added| TimedFault::new(&added, "other-0").ok());
-                let (worker, first) = (member.name.to_string(), starts_near_actions(&run, member.process));
-                if let Some((fault, last)) = fault.zip(first.first()) {
-                    let fault = TimedFault { duration: fault.duration.min(*last), ..fault };
-                    all.push(Self { fault, kind, worker, first, varies_delay });
-                }
-            }
-        }
-        (all, Work::of_run(run.inputs_taken))
-    }
-}
-
 /// Searches the shortest fault that does damage, of the first kind that does. Returns true if the budget sufficed to sample
 /// a shorter one than that.
 pub(crate) fn examine(runner: &mut Runner, probes: &[Probe], found: &mut Safety) -> Step<bool> {
     let (mut all_settled, mut is_least) = (true, false);
-    for Probe { fault, kind, worker, first, varies_delay } in probes {
-        let (length, most) = match found {
-            Safety::Exposed { kind: known, .. } if known.added() != kind.added() => break,
+    for probe in probes {
+        let (length, depth) = match found {
+            Safety::Exposed { kind: known, .. } if known.added() != probe.kind.added() => break,
             // A fault that is shorter by less is no news.
-            Safety::Exposed { fault, .. } => {
-                ((steps(fault.length) * 9 / 10).max(1), Work::runs(PROBE.runs / 3))
-            }
-            _ => (fault.length, PROBE),
+            Safety::Exposed { fault, .. } => ((steps(fault.length) * 9 / 10).max(1), Depth::SHORTER),
+            _ => (probe.fault.length, Depth::FULL),
         };
-        let search = LengthSearch { fault, fails: Interval::is_unsafe, is_thorough: false, first };
         // A probe without budget could have a shorter fault.
-        let Some(strip) = search.starts(runner, length, most)? else { return Ok(false) };
-        all_settled &= strip.intervals().iter().all(|runs| runs.is_unexamined() || runs.tone().is_some());
-        let mut lengths =
-            Lengths { failing: search.failing(&strip).map(|start| (start, length)), ..Lengths::default() };
-        for start in strip.with_stale_writes(STARTS).into_iter().chain(varies_delay.then_some(0)) {
-            if lengths.failing.is_none() {
-                lengths.failing = search.sweep(runner, start, length)?;
-            }
-        }
-        if lengths.failing.is_some() {
-            let shortened = search.run(runner, length, &mut lengths);
-            let fault = HarmfulFault::of(lengths.failing.unwrap_or_default());
-            *found = Safety::Exposed { kind: *kind, worker: worker.clone(), fault };
-            shortened?;
-            is_least = lengths.longest().is_some();
+        let Some(probed) = probe.run(runner, length, depth)? else { return Ok(false) };
+        all_settled &= probed.all_settled;
+        if let Some(failing) = probed.failing {
+            is_least = shorten(runner, probe, failing, found)?;
         }
     }
-    if let (Safety::Unknown, Some(probe), true) = (&found, probes.first(), all_settled && !runner.is_spent())
+    if *found != Safety::Unknown {
+        return Ok(is_least);
+    }
+    // Other searches make only these runs, so no result may contradict them.
+    if let Some((probe, failing)) = first_damage(runner, probes, Depth::QUICK)? {
+        return shorten(runner, probe, failing, found);
+    }
+    if let Some(probe) = probes.first()
+        && all_settled
+        && !runner.is_spent()
     {
         *found = Safety::Protected(span(probe.fault.length));
     }
-    Ok(is_least)
+    Ok(false)
 }
 
-/// Returns the steps just before and after a worker's grants and writes, the latest first. Of many
-/// writes, returns the first and the last ones. The steps before the write with the oldest renewal and before an early
-/// renewal come last, and are tried first: the fault can be shortest there, and long runs leave budget for few starts.
-fn starts_near_actions(run: &Run, worker: ProcessId) -> Vec<u64> {
-    const AT_EACH_END: usize = 20;
-    let beliefs = run.facts.beliefs.iter().filter(|belief| belief.worker == worker);
-    // Some clients renew at once after the grant, and some count from the answer.
-    let before_renewal = beliefs.clone().find_map(|belief| {
-        let sent = belief.stops.get(2).or(belief.stops.get(1))?.sent;
-        Some(steps(sent.since(SimTime::ZERO)).saturating_sub(1 + steps(sent.since(belief.from)) / 100))
-    });
-    let renewals: Vec<_> = beliefs.clone().flat_map(|belief| &belief.stops).map(|stop| stop.sent).collect();
-    let holds = beliefs.flat_map(|belief| [belief.from, belief.ended.map_or(run.end(), |(at, _)| at)]);
-    let writes = run.facts.sent_writes.iter().filter(|write| write.worker == worker).map(|write| write.at);
-    let age = |at: &SimTime| Some(at.since(*renewals[..renewals.partition_point(|sent| sent <= at)].last()?));
-    let before_oldest =
-        writes.clone().rev().max_by_key(age).map(|at| steps(at.since(SimTime::ZERO)).saturating_sub(1));
-    let actions = holds.chain(writes).map(|at| steps(at.since(SimTime::ZERO)));
-    let mut steps: Vec<u64> = actions.flat_map(|step| [step.saturating_sub(1), step, step + 1]).collect();
-    kernel::order::by_key(&mut steps, |step| u64::MAX - step);
-    steps.dedup();
-    if steps.len() > 2 * AT_EACH_END {
-        steps.drain(AT_EACH_END..steps.len() - AT_EACH_END);
-    }
-    steps.extend(before_oldest.into_iter().chain(before_renewal));
-    steps
+/// Sets `found` to the shortest fault like a failing one. Returns true if a shorter one was sampled.
+fn shorten(runner: &mut Runner, probe: &Probe, failing: Placed, found: &mut Safety) -> Step<bool> {
+    let mut lengths = Lengths { failing: Some(failing), ..Lengths::default() };
+    let shortened = probe.search().run(runner, failing.1, &mut lengths);
+    let fault = HarmfulFault::of(lengths.failing.unwrap_or(failing));
+    *found = Safety::Exposed { kind: probe.kind, worker: probe.worker.clone(), fault };
+    shortened?;
+    Ok(lengths.longest().is_some())
 }

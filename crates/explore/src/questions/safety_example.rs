@@ -5,7 +5,6 @@ use document::{Document, Dur, ValueChange};
 use kernel::{SimTime, Span};
 use scenario::{Headline, Trial};
 
-use super::safety::with_fault;
 use crate::Safety;
 use crate::kit::trial::changed;
 
@@ -23,7 +22,7 @@ impl Safety {
     /// Returns the run with the fault of [`Safety::Exposed`]. Takes two simulations at most.
     pub fn example(&self, document: &Document) -> Option<SafetyExample> {
         let Self::Exposed { kind, worker, fault } = self else { return None };
-        let mut changes = with_fault(document, *kind, worker, *fault);
+        let mut changes = kind.as_only_fault(document, worker, *fault);
         let scenario = changed(document, &changes)?.scenario().ok()?;
         if Trial::new(&scenario).judge().assessment.is_unsafe {
             return Some(SafetyExample { changes, duration: None });

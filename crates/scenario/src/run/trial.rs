@@ -10,8 +10,7 @@ use kernel::{FaultId, Plan, SimTime, Span, Trace, World};
 
 use crate::Simulation;
 use crate::assessment::{Assessment, Assessor, Unsettled};
-use crate::facts::IncidentKind;
-use crate::facts::{fold, needed_for_verdict};
+use crate::facts::{Facts, IncidentKind, fold, needed_for_verdict};
 use crate::run::step;
 use crate::topology::{Topology, plan_until};
 use crate::verdict::{Activity, Verdict, verdict};
@@ -144,6 +143,13 @@ impl Trial {
     /// fault or a request for a lock is still to come, the time of the programs is added.
     pub fn settle(mut self) -> Judged {
         self.run_until_settled()
+    }
+
+    /// Does the same as [`Trial::settle`], and also returns the facts. They lack those that only pictures and events
+    /// need, such as the messages between servers.
+    pub fn settle_with_facts(mut self) -> (Judged, Facts) {
+        let judged = self.run_until_settled();
+        (judged, fold(&self.trace, &self.topology))
     }
 
     /// Reads the assessment of the run so far. Returns `None` if the budget is spent.

@@ -7,15 +7,17 @@ use kernel::Span;
 use scenario::Judged;
 
 use super::goal::{Goal, Subject};
-use super::other_faults::{OtherFault, beyond, other_faults, starts};
+use super::other_faults::{OtherFault, Start, beyond, other_faults, starts};
 use super::variations::with_length;
 use super::{FailedRun, Failure, Fix, Origin};
-use crate::kit::added_fault::{add_faults, without_repeats};
+use crate::kit::added_fault::without_repeats;
 use crate::kit::least_length::{LengthSearch, Lengths};
+use crate::kit::new_fault::add_faults;
+use crate::kit::probe::Probe;
 use crate::kit::runner::{Runner, Step, Work};
 use crate::kit::timed_fault::{TimedFault, span, steps};
 use crate::kit::trial::{changed, scenario_with};
-use crate::questions::safety::{Probe, examine};
+use crate::questions::safety::examine;
 use crate::wording::fixes::condition;
 use crate::{
     AddedFault, Basis, Claim, Extent, HarmfulFault, Safety, SafetySearch, Scope, Statement, Varied, Witness,
@@ -35,8 +37,7 @@ pub(super) struct Fixed {
     /// Fault of that run whose length decides about the failure, if its start can vary.
     timed: Option<TimedFault>,
     others: Vec<OtherFault>,
-    /// Starts of the other faults as TOML, and whether the faults of the document stay enabled.
-    starts: Vec<(String, bool)>,
+    starts: Vec<Start>,
     /// Most work for each search for the shortest fault.
     effort: Work,
 }
@@ -47,7 +48,7 @@ impl Fixed {
             (changed(&subject.document, &fix.changes)?, changed(&goal.document, &fix.changes)?);
         let scenario = repaired.scenario().ok()?;
         let timed = goal.fault.as_ref().and_then(|fault| TimedFault::new(&repaired, fault.id()).ok());
-        let (others, starts) = (other_faults(&scenario), starts(&repaired, &scenario));
+        let (others, starts) = (other_faults(&scenario), starts(&scenario));
         Some(Self { fix: fix.clone(), written, repaired, scenario, timed, others, starts, effort })
     }
 
@@ -176,8 +177,8 @@ impl Fixed {
         runs: &mut u64,
     ) -> Step<Option<(Vec<ValueChange>, Judged, bool)>> {
         // A restart can reset the tokens on which the protection against the other faults relies.
-        for (at, is_combined) in
-            self.starts.iter().filter(|(_, is_combined)| !is_combined || other.kind == AddedFault::Restart)
+        for Start { at, is_combined } in
+            self.starts.iter().filter(|start| !start.is_combined || other.kind == AddedFault::Restart)
         {
             let changes = || add_faults(&self.repaired, &other.parts, at, *is_combined);
             let Some(judged) = runner.settled(&|| scenario_with(document, &changes()))? else { continue };

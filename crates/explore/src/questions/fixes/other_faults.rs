@@ -1,17 +1,32 @@
 //! Faults that a document does not have, and the points at which they are tried against a fix.
 
-use document::model::{At, Scenario};
-use document::{Document, Dur};
+use document::Dur;
+use document::model::{After, At, PausePoint, Scenario, Step, Worker, visit};
 use kernel::Span;
 
+use crate::kit::new_fault::NewFault;
 use crate::{AddedFault, HolderFault};
+
+/// Time for which the servers are down in a restart.
+const RESTART: Span = Span::from_millis(200);
+/// Time after a grant or a worker's start by which the work is under way.
+const UNDER_WAY: Span = Span::from_millis(700);
+/// Time after the start of the document's first fault at which another one joins it.
+const JOINS: Span = Span::from_millis(500);
 
 /// A fault that the document does not have.
 pub(super) struct OtherFault {
     pub(super) kind: AddedFault,
     pub(super) size: Option<Span>,
-    /// Keys of its parts, as TOML, without `id` and `at`.
-    pub(super) parts: Vec<String>,
+    /// Faults that begin together, such as a crash of each server.
+    pub(super) parts: Vec<NewFault>,
+}
+
+/// A start of the other faults.
+pub(super) struct Start {
+    pub(super) at: At,
+    /// True if the faults of the document stay enabled.
+    pub(super) is_combined: bool,
 }
 
 /// Returns a round time by which a lock that lasts for `lease` has been taken over.
@@ -25,12 +40,12 @@ pub(super) fn other_faults(scenario: &Scenario) -> Vec<OtherFault> {
     let of_holder = |fault: HolderFault, size| OtherFault {
         kind: fault.added(),
         size: Some(size),
-        parts: vec![fault.keys("holder", size)],
+        parts: vec![fault.of("holder", size)],
     };
-    let of_servers = |kind, size, keys: &str| OtherFault {
+    let of_servers = |kind, size, fault: &dyn Fn(&str) -> NewFault| OtherFault {
         kind,
         size,
-        parts: servers.iter().map(|server| format!("on = \"{server}\", {keys}")).collect(),
+        parts: servers.iter().map(|server| fault(server)).collect(),
     };
     // Without a store, the danger is a holder that resumes and starts a late renewal.
     let pause = if scenario.store.is_empty() { HolderFault::Pause } else { HolderFault::PauseBeforeSend };
@@ -38,17 +53,13 @@ pub(super) fn other_faults(scenario: &Scenario) -> Vec<OtherFault> {
     if !servers.is_empty() {
         all.extend([
             of_holder(HolderFault::Partition, beyond(scenario, scenario.longest_silence())),
-            of_servers(AddedFault::Restart, None, "kind = \"crash\", for = \"200ms\""),
-            of_servers(
-                AddedFault::ClockJump,
-                Some(long),
-                &format!("kind = \"clock-jump\", by = \"{}\"", Dur(long)),
-            ),
+            of_servers(AddedFault::Restart, None, &|on| NewFault::crash(on, Some(RESTART))),
+            of_servers(AddedFault::ClockJump, Some(long), &|on| NewFault::clock_jump(on, long, false)),
         ]);
     }
     if let (Some(store), Some(worker)) = (scenario.store.first(), scenario.worker.first()) {
         let slow = worker.store_timeout().times(3);
-        let pause = format!("kind = \"pause\", on = \"{}\", for = \"{}\"", store.name, Dur(slow));
+        let pause = NewFault::Pause { on: store.name.clone(), point: PausePoint::BeforeInput, length: slow };
         all.push(OtherFault { kind: AddedFault::StorePause, size: Some(slow), parts: vec![pause] });
     }
     all
@@ -56,24 +67,35 @@ pub(super) fn other_faults(scenario: &Scenario) -> Vec<OtherFault> {
 
 /// Returns points of the work at which a fault is dangerous, one just after the last worker's start, and one
 /// just after the document's first fault.
-pub(super) fn starts(document: &Document, scenario: &Scenario) -> Vec<(String, bool)> {
-    let programs = document.get("worker").unwrap_or_default();
-    let mut all = Vec::new();
-    for (verb, nth, plus) in
-        [("acquire", 1, "700ms"), ("check", 1, "0s"), ("write", 1, "0s"), ("write", 3, "0s")]
-    {
-        if programs.contains(&format!(" {verb} = ")) {
-            all.push((format!("{{ after = \"anyone {verb}s\", nth = {nth}, plus = \"{plus}\" }}"), false));
-        }
+pub(super) fn starts(scenario: &Scenario) -> Vec<Start> {
+    let has = |is_it: fn(&Step) -> bool| scenario.worker.iter().any(|worker| has_step(worker, is_it));
+    let after = |event: &str, nth, plus| At::After(After { after: event.to_owned(), nth, plus: Dur(plus) });
+    let mut alone = Vec::new();
+    if has(|step| matches!(step, Step::Acquire(_))) {
+        alone.push(after("anyone acquires", 1, UNDER_WAY));
+    }
+    if has(|step| matches!(step, Step::Check(_))) {
+        alone.push(after("anyone checks", 1, Span::ZERO));
+    }
+    if has(|step| matches!(step, Step::Write(_))) {
+        alone.extend([1, 3].map(|nth| after("anyone writes", nth, Span::ZERO)));
     }
     // Until then, a holder may have no rival.
     let last = scenario.worker.iter().filter_map(|worker| worker.start).max().unwrap_or_default().0;
-    if last > Span::from_millis(700) {
-        all.push((format!("\"{}\"", Dur(last + Span::from_millis(700))), false));
+    if last > UNDER_WAY {
+        alone.push(At::Instant(Dur(last + UNDER_WAY)));
     }
-    all.extend(scenario.fault.iter().filter(|fault| fault.enabled()).find_map(|fault| match fault.at() {
-        At::Instant(at) => Some((format!("\"{}\"", Dur(at.0 + Span::from_millis(500))), true)),
+    let combined = scenario.fault.iter().filter(|fault| fault.enabled()).find_map(|fault| match fault.at() {
+        At::Instant(at) => Some(Start { at: At::Instant(Dur(at.0 + JOINS)), is_combined: true }),
         At::After(_) => None,
-    }));
-    all
+    });
+    alone.into_iter().map(|at| Start { at, is_combined: false }).chain(combined).collect()
+}
+
+fn has_step(worker: &Worker, is_it: fn(&Step) -> bool) -> bool {
+    let mut found = false;
+    for steps in [&worker.program, &worker.shutdown].into_iter().flatten() {
+        visit(steps, &mut |step| found |= is_it(step));
+    }
+    found
 }

@@ -3,15 +3,15 @@
 //! The first starts lie next to the holder's grant, renewals and writes, where the worst runs are. The others fill
 //! the largest gaps between the [regions](kernel::observe) of earlier runs, until the budget is spent.
 
-use document::model::{Scenario, Store};
+use document::model::{At, Scenario, Store};
 use document::{Document, Dur};
 use kernel::{FaultId, Region, SimTime, Span, observe};
 use scenario::{Availability, Data, Judged, Trial, simulate};
 use serde_json::{Value, json};
 
 use super::{Form, LockFault, LockRow};
-use crate::kit::added_fault::add_faults;
 use crate::kit::cover::{Cover, Steps, within};
+use crate::kit::new_fault::add_faults;
 use crate::kit::runner::Work;
 use crate::kit::timed_fault::{span, steps};
 use crate::kit::trial::{change, changed};
@@ -134,8 +134,8 @@ impl CellSearch {
     fn document(&self, Sample { form, at, end, .. }: Sample) -> Option<Document> {
         let LockRow { document, fault: size, .. } = &self.row;
         let scenario = document.scenario().ok()?;
-        let keys = self.forms.get(form)?.keys(&scenario.lock, *size);
-        let mut changes = add_faults(document, &keys, &format!("\"{}\"", Dur(span(at))), false);
+        let faults = self.forms.get(form)?.faults(&scenario.lock, *size);
+        let mut changes = add_faults(document, &faults, &At::Instant(Dur(span(at))), false);
         changes.push(change("duration", span(end).max(scenario.duration.0)));
         let mut document = changed(document, &changes)?;
         document.set("title", &format!("{}: {}", self.row.title(), self.forms[form].text())).ok()?;

@@ -1,9 +1,9 @@
 //! The columns of a table, and the faults that stand for each.
 
-use document::model::Lock;
-use document::{Dur, SignedDur};
+use document::model::{FailureMode, Lock};
 use kernel::Span;
 
+use crate::kit::new_fault::NewFault;
 use crate::{AddedFault, HolderFault};
 
 /// Time for which the servers are down in a restart. A restart that outlasts the lease would hide a lost lock.
@@ -78,27 +78,20 @@ impl LockFault {
 }
 
 impl Form {
-    /// Returns the keys of the faults as TOML, without `id` and `at`.
-    pub(super) fn keys(self, lock: &Lock, size: Span) -> Vec<String> {
-        let servers = lock.nodes().iter().map(String::as_str);
-        let crash = |on: &str, time| format!("kind = \"crash\", on = \"{on}\", for = \"{}\"", Dur(time));
+    pub(super) fn faults(self, lock: &Lock, size: Span) -> Vec<NewFault> {
+        let servers = lock.nodes().iter();
         match self {
-            Self::Holder(fault) => vec![fault.keys("A", size)],
-            Self::Jump { worker, is_back } => {
-                let by = SignedDur(size.display_micros() * if is_back { -1 } else { 1 });
-                let jump = |on| format!("kind = \"clock-jump\", on = \"{on}\", by = \"{by}\"");
-                worker.map_or_else(|| servers.map(jump).collect(), |worker| vec![jump(worker)])
+            Self::Holder(fault) => vec![fault.of("A", size)],
+            Self::Jump { worker: Some(on), is_back } => vec![NewFault::clock_jump(on, size, is_back)],
+            Self::Jump { worker: None, is_back } => {
+                servers.map(|on| NewFault::clock_jump(on, size, is_back)).collect()
             }
-            Self::Failover if lock.has_failover() => {
-                vec![format!("kind = \"failover\", for = \"{}\"", Dur(size))]
-            }
-            Self::Failover => servers.take(1).map(|on| crash(on, size)).collect(),
-            Self::Restart => servers.map(|on| crash(on, RESTART)).collect(),
+            Self::Failover if lock.has_failover() => vec![NewFault::Failover { length: size }],
+            Self::Failover => servers.take(1).map(|on| NewFault::crash(on, Some(size))).collect(),
+            Self::Restart => servers.map(|on| NewFault::crash(on, Some(RESTART))).collect(),
             Self::Crash { is_silent } => {
-                vec![format!(
-                    "kind = \"crash\", on = \"A\", mode = \"{}\"",
-                    if is_silent { "silent" } else { "refused" }
-                )]
+                let mode = if is_silent { FailureMode::Silent } else { FailureMode::Refused };
+                vec![NewFault::Crash { on: "A".to_owned(), mode: Some(mode), length: None }]
             }
             Self::Nothing => Vec::new(),
         }

@@ -1,6 +1,6 @@
 //! The scenarios of experiments, as edits of the user's document.
 
-use document::model::{Client, Lock, Worker};
+use document::model::{At, Client, FailureMode, Lock, Worker};
 use document::{Document, Dur, Problem, Value, limits};
 use kernel::Span;
 
@@ -9,6 +9,8 @@ use super::experiment::{DRIFT_PPM, Experiment, FAILOVER, Probe};
 use super::program::{Writes, step};
 use super::steady::millis;
 use super::{Figure, FigureGroup};
+use crate::HolderFault;
+use crate::kit::new_fault::NewFault;
 use crate::kit::timed_fault::span;
 
 /// A time that no run reaches.
@@ -211,34 +213,37 @@ impl Experiment {
         let server =
             lock.nodes().first().map(|one| if lock.kind().shape.has_leader() { "leader" } else { one });
         let clock = [server, None, candidate][(probe.target / 2 % 3) as usize].unwrap_or(holder);
-        let (size, half) = (text(span(probe.size)), text(span(probe.size).scaled(1, 2)));
-        let (is_odd, ppm) = (probe.target % 2 == 1, (probe.size * DRIFT_PPM) as i32);
-        let (sign, ppm) = if is_odd { ("-", (-ppm).max(limits::PPM_MIN)) } else { ("", ppm) };
-        let point = ("point", if is_odd { "before-send" } else { "before-input" });
+        let (size, is_odd) = (span(probe.size), probe.target % 2 == 1);
+        let ppm = (probe.size * DRIFT_PPM) as i32;
         let is_on_server = configuration.is_on_server(victim);
-        let from = ("from", if is_on_server { "lock" } else { "workers" });
-        let (on, to, lasts) = (("on", holder), ("to", "lock"), ("for", &*size));
-        let mut fault = |id: &str, after: u64, kind: &str, keys: &[(&str, &str)]| {
-            let at = text(probe.begins() + span(after));
-            add(document, "fault", &[&[("id", id), ("kind", kind), ("at", &at)], keys].concat())
+        let (from, to) = (if is_on_server { "lock" } else { "workers" }.to_owned(), "lock".to_owned());
+        let first = match self.figure {
+            Figure::OutageRefused => {
+                NewFault::Partition { from, to, mode: Some(FailureMode::Refused), length: Some(size) }
+            }
+            Figure::OutageSilent => NewFault::cut_off(&from, Some(size)),
+            Figure::Latency => NewFault::Delay { from, to, extra: size.scaled(1, 2), length: None },
+            Figure::Pause | Figure::RiskPause => {
+                if is_odd { HolderFault::PauseBeforeSend } else { HolderFault::Pause }.of(holder, size)
+            }
+            Figure::Job => return Ok(()),
+            Figure::TakeoverCrash | Figure::TakeoverFailover => NewFault::crash(holder, None),
+            Figure::TakeoverStop => NewFault::Terminate { on: holder.to_owned() },
+            Figure::Overlap => NewFault::cut_off(holder, None),
+            Figure::RiskClockJump => NewFault::clock_jump(clock, size, is_odd),
+            Figure::RiskDrift => {
+                let ppm = if is_odd { (-ppm).max(limits::PPM_MIN) } else { ppm };
+                NewFault::ClockDrift { on: clock.to_owned(), ppm }
+            }
         };
-        let mut first = |kind, keys: &[(&str, &str)]| fault("fault", 0, kind, keys);
-        match self.figure {
-            Figure::OutageRefused => first("partition", &[from, to, ("mode", "refused"), lasts]),
-            Figure::OutageSilent => first("partition", &[from, to, lasts]),
-            Figure::Latency => first("delay", &[from, to, ("extra", &half)]),
-            Figure::Pause | Figure::RiskPause => first("pause", &[on, point, lasts]),
-            Figure::Job => Ok(()),
-            Figure::TakeoverCrash | Figure::TakeoverFailover => first("crash", &[on]),
-            Figure::TakeoverStop => first("terminate", &[on]),
-            Figure::Overlap => first("partition", &[("from", holder), to]),
-            Figure::RiskClockJump => first("clock-jump", &[("on", clock), ("by", &format!("{sign}{size}"))]),
-            Figure::RiskDrift => first("clock-drift", &[("on", clock), ("ppm", &format!("{ppm} ppm"))]),
-        }?;
+        let mut add_fault = |id: &str, after: Span, fault: NewFault| {
+            document.add("fault", fault.item(id, &At::Instant(Dur(probe.begins() + after))))
+        };
+        add_fault("fault", Span::ZERO, first)?;
         if self.figure == Figure::TakeoverFailover {
-            fault("failover", probe.size, "failover", &[("for", &text(FAILOVER))])?;
+            add_fault("failover", size, NewFault::Failover { length: FAILOVER })?;
         } else if self.figure.group() == FigureGroup::Takeover && is_on_server {
-            fault("server", 0, "crash", &[("on", "leader")])?;
+            add_fault("server", Span::ZERO, NewFault::crash("leader", None))?;
         }
         Ok(())
     }
