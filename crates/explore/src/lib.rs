@@ -44,7 +44,7 @@ pub use questions::fixes::{Cost, FailedRun, Fix, FixSearch, Fixes, Origin, Share
 pub use questions::incidents::{
     Certainty, Exposure, FaultLengths, HarmfulTime, HarmfulTimeSearch, Incidents,
 };
-pub use questions::locks::{Cell, CellSearch, LockFault, LockRow, LockSetup, LockTable};
+pub use questions::locks::{Cell, CellSearch, LockFault, LockReport, LockRow, LockSetup, LockTable};
 pub use questions::longest_safe::{ExaminedLength, HarmfulFault, LongestSafe, LongestSafeSearch, OtherPoint};
 pub use questions::odds::{Odds, OddsSearch};
 pub use questions::promise::check_expectations;

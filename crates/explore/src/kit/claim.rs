@@ -85,6 +85,8 @@ pub enum AddedFault {
     StorePause,
     /// A crash of the leader, or else of the first server of the lock service.
     Failover,
+    /// A delay of all messages from and to the holder, which lasts as long as each message is delayed.
+    DelayedWrite,
 }
 
 /// A time, or the drift of a clock.

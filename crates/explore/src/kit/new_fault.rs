@@ -128,10 +128,10 @@ fn start(at: &At) -> Value {
     }
 }
 
-fn text(value: impl ToString) -> Value {
+pub(crate) fn text(value: impl ToString) -> Value {
     Value::String(value.to_string())
 }
 
-fn table(keys: Vec<(&str, Value)>) -> Value {
+pub(crate) fn table(keys: Vec<(&str, Value)>) -> Value {
     Value::Table(keys.into_iter().map(|(key, value)| (key.to_owned(), value)).collect::<Table>())
 }

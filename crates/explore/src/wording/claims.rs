@@ -25,6 +25,7 @@ impl AddedFault {
             Self::Restart => "restart",
             Self::StorePause => "store-pause",
             Self::Failover => "failover",
+            Self::DelayedWrite => "delayed-write",
         }
     }
 }

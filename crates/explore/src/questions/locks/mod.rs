@@ -1,19 +1,29 @@
-//! One table of locks against faults. All rows have the same job, stores, lease and faults.
+//! One table of locks against faults. The rows of presets have the same job, stores, lease and faults.
 
 mod cell;
 mod fault;
+mod found;
+mod job;
+mod own;
+mod report;
 mod row;
+mod search;
 mod setup;
 
 use document::model::Client;
 use document::{Document, Problem, Problems};
 use kernel::Span;
 
-pub use self::cell::{Cell, CellSearch};
+pub use self::cell::Cell;
 pub use self::fault::LockFault;
 pub(crate) use self::fault::{Form, RESTART};
+pub(crate) use self::found::Harm;
+pub(crate) use self::job::Adjustment;
+pub use self::report::LockReport;
+pub(crate) use self::report::Standing;
 pub use self::row::LockRow;
 pub(crate) use self::row::{DOWN_AFTER, LAG, Token};
+pub use self::search::CellSearch;
 pub use self::setup::LockSetup;
 
 /// The rows of a table and their common setup. Each cell has a search of its own.
@@ -37,61 +47,109 @@ pub struct LockTable {
 }
 
 impl LockTable {
-    /// The rows unless the user names others.
+    /// The presets among [`LockTable::ROWS`].
     pub const LOCKS: [&str; 7] =
         ["redis-replicated", "redlock", "etcd", "zookeeper", "postgres-row", "kubernetes", "none"];
 
-    /// Sets up a row for each of `locks`, which are [presets](crate::presets). `fence` turns the fence of the stores
-    /// on or off; with `None`, they stay as in the document. Runs no simulation.
+    /// Name of the row with the document's own lock and client.
+    pub const OWN: &str = "own";
+
+    /// The rows unless the user names others.
+    pub const ROWS: &[&str] = &[
+        "redis-replicated",
+        "redlock",
+        "etcd",
+        "zookeeper",
+        "postgres-row",
+        "kubernetes",
+        "none",
+        Self::OWN,
+    ];
+
+    /// Sets up a row for each of `locks`, which are [presets](crate::presets) or [`LockTable::OWN`]. `fence` turns the
+    /// fence of the stores on or off; with `None`, they stay as in the document. Runs no simulation.
     ///
     /// # Errors
     /// If the document is invalid or has no job, or if a name is unknown or occurs twice.
     pub fn new(document: &Document, locks: &[&str], fence: Option<bool>) -> Result<Self, Problems> {
+        if locks.is_empty() {
+            return Err(refusal("expected at least one lock".to_owned(), None));
+        }
         let mut presets = Vec::new();
         for (nth, name) in locks.iter().enumerate() {
-            let preset = crate::preset(name).map_err(|_| {
-                refusal(format!("unknown lock `{name}`"), document::hint(name, crate::presets()))
-            })?;
             if locks[..nth].contains(name) {
                 return Err(refusal(format!("`{name}` occurs twice"), None));
             }
-            presets.push((preset.scenario()?, preset));
+            if *name != Self::OWN {
+                let hint = || document::hint(name, crate::presets().into_iter().chain([Self::OWN]));
+                let preset =
+                    crate::preset(name).map_err(|_| refusal(format!("unknown lock `{name}`"), hint()))?;
+                presets.push((*name, preset.scenario()?, preset));
+            }
         }
-        if presets.is_empty() {
-            return Err(refusal("expected at least one lock".to_owned(), None));
-        }
-        let mut setup = LockSetup::of(document, fence)?;
-        setup.fit_lease(presets.iter().map(|(scenario, _)| scenario));
-        let (mut silence, mut renewals) = (setup.lease, Span::ZERO);
-        for (scenario, preset) in &mut presets {
+        let wanted = LockSetup::of(document, fence)?;
+        let mut setup = wanted.clone();
+        setup.fit_lease(setup::common_leases(presets.iter().map(|(_, scenario, _)| scenario)));
+        let (mut takeover, mut renewals) = (setup.lease, Span::ZERO);
+        for (_, scenario, preset) in &mut presets {
             row::configure(preset, scenario, setup.lease)?;
             if let Ok(scenario) = preset.scenario() {
                 let client = Client::of(&scenario, &scenario.worker[0]);
-                silence = silence.max(row::longest_takeover(&client));
+                takeover = takeover.max(row::longest_takeover(&client));
                 renewals = renewals.max(client.renew.max_duration.unwrap_or_default().0);
             }
         }
-        setup.fit_times(silence, renewals);
-        let rows = locks
-            .iter()
-            .zip(presets)
-            .map(|(name, (first, preset))| LockRow::new(name, &first, preset, &setup));
-        Ok(Self { rows: rows.collect::<Result<_, _>>()?, setup })
+        setup.fit_times(takeover, renewals, setup::JOB_UNCUT);
+        let mut rows = Vec::new();
+        for (name, scenario, preset) in presets {
+            rows.push(LockRow::new(name, &scenario, preset, &setup)?);
+        }
+        if let Some(place) = locks.iter().position(|name| *name == Self::OWN) {
+            let (row, own_setup) = own::row(document, wanted)?;
+            if rows.is_empty() {
+                setup = own_setup;
+            }
+            rows.insert(place, row);
+        }
+        Ok(Self { setup, rows })
     }
 
-    /// Returns the searches of all cells, row by row.
+    /// Returns the searches for [`LockFault::COLUMNS`], row by row.
+    pub fn column_searches(&self) -> Vec<CellSearch> {
+        self.searches_for(LockFault::COLUMNS)
+    }
+
+    /// Finishes [`LockTable::column_searches`] one after the other, and returns their results.
+    pub fn column_cells(&self) -> Vec<Option<Cell>> {
+        finish(self.column_searches())
+    }
+
+    /// Returns the table with the results of [`LockTable::column_searches`].
+    pub fn report<'a>(&'a self, cells: &'a [Option<Cell>]) -> LockReport<'a> {
+        LockReport { table: self, faults: LockFault::COLUMNS, cells }
+    }
+
+    /// Returns the searches for [`LockFault::ALL`], row by row.
     pub fn searches(&self) -> Vec<CellSearch> {
-        self.rows.iter().flat_map(|row| LockFault::ALL.map(|fault| row.search(fault))).collect()
+        self.searches_for(&LockFault::ALL)
     }
 
-    /// Finishes these searches one after the other, and returns their results.
+    /// Finishes [`LockTable::searches`] one after the other, and returns their results.
     pub fn cells(&self) -> Vec<Option<Cell>> {
-        let finish = |mut search: CellSearch| {
-            search.advance(u64::MAX);
-            search.result()
-        };
-        self.searches().into_iter().map(finish).collect()
+        finish(self.searches())
     }
+
+    fn searches_for(&self, faults: &[LockFault]) -> Vec<CellSearch> {
+        self.rows.iter().flat_map(|row| faults.iter().map(|fault| row.search(*fault))).collect()
+    }
+}
+
+fn finish(searches: Vec<CellSearch>) -> Vec<Option<Cell>> {
+    let result = |mut search: CellSearch| {
+        search.advance(u64::MAX);
+        search.result()
+    };
+    searches.into_iter().map(result).collect()
 }
 
 fn refusal(message: String, hint: Option<String>) -> Problems {

@@ -3,10 +3,11 @@
 use document::lint::requires_tokens;
 use document::model::{Client, Lock, Scenario, Wait};
 use document::remedies::{RemedyKind, has_no_token};
-use document::{Document, Dur, Problem};
+use document::{Document, Dur, Problem, Value};
 use kernel::Span;
 
 use super::{CellSearch, LockFault, LockSetup};
+use crate::kit::new_fault::{table, text};
 
 /// Replication lag of Redis. The model has none by default, which no network achieves.
 pub(crate) const LAG: Span = Span::from_millis(100);
@@ -27,52 +28,73 @@ pub(crate) enum Token {
 #[derive(Clone, PartialEq, Debug)]
 #[non_exhaustive]
 pub struct LockRow {
-    /// Name of the [preset](crate::presets).
+    /// Name of the [preset](crate::presets), or [`LockTable::OWN`](crate::LockTable::OWN).
     pub lock: String,
     /// The scenario without faults. The claims of the row's cells are about it.
     pub document: Document,
     /// Reason for which the lock cannot run with this setup. The cells have no results then.
     pub problem: Option<String>,
     pub(crate) token: Token,
-    /// The scenario of the preset.
+    /// A scenario with the lock and the client as the preset or the user states them.
     pub(crate) preset: Scenario,
+    /// The times of this row. Only the user's own lock can have others than the table.
+    pub(crate) lease: Span,
+    pub(crate) job: Span,
     pub(crate) fault: Span,
 }
 
-/// Gives the lock of a preset a lease, and the settings that its documentation recommends with it.
+/// Gives the lock of a preset a lease, and the settings that its documentation demands.
 pub(super) fn configure(document: &mut Document, preset: &Scenario, lease: Span) -> Result<(), Problem> {
-    let mut set = |path: &str, value: &str| document.set(path, value);
-    let text = |time: Span| Dur(time.rounded_up_to(Span::from_millis(1))).to_string();
-    if preset.lock.ttl().0 > Span::ZERO {
-        set("lock.ttl", &text(lease))?;
-    }
-    // A worker that skips a taken lock would never meet the holder.
-    if preset.wait(&preset.worker[0]) == Wait::Skip {
-        set("worker.A.wait", "{ poll = \"1s\" }")?;
-    }
+    set_lease(document, preset, lease)?;
+    wait_for_lock(document, preset)?;
     match &preset.lock {
+        // Without persistence, a primary that restarts empties its replicas.
         Lock::RedisReplicated(_) => {
-            set("lock.nodes", "[\"n1\", \"n2\"]")?;
-            set("lock.lag", &text(LAG))?;
-            set("lock.down_after", &text(DOWN_AFTER))
+            document.set("lock.persistence", "always")?;
+            document.set_value("lock.nodes", Value::Array(vec![text("n1"), text("n2")]))?;
+            document.set_value("lock.lag", text(Dur(LAG)))?;
+            document.set_value("lock.down_after", text(Dur(DOWN_AFTER)))
         }
-        Lock::Zookeeper(servers) => {
-            // The usual client is Curator, which reports a lost session only after the next holder has begun.
-            if preset.worker[0].client.is_none() {
-                set("worker.A.renew.anchor", "sent")?;
-            }
-            set("lock.tick", &text(servers.tick.0.clamp(lease.scaled(1, 20), lease.scaled(1, 2))))
-        }
-        // The proportions of client-go's 15 s, 10 s and 2 s.
-        Lock::Kubernetes(_) => {
-            set("lock.renew_deadline", &text(lease.scaled(2, 3)))?;
-            set("lock.retry", &text(lease.scaled(2, 15)))
-        }
-        Lock::Hazelcast(group) => {
-            set("lock.session_heartbeat", &text(group.session_heartbeat.0.min(lease.scaled(1, 3))))
+        // The algorithm demands this, or that a crashed server stays down for a whole lease.
+        Lock::Redlock(_) => document.set("lock.persistence", "always"),
+        // The usual client is Curator, which reports a lost session only after the next holder has begun.
+        Lock::Zookeeper(_) if preset.worker[0].client.is_none() => {
+            document.set("worker.A.renew.anchor", "sent")
         }
         _ => Ok(()),
     }
+}
+
+/// Sets the lease, and the settings of the service that depend on it.
+pub(super) fn set_lease(document: &mut Document, preset: &Scenario, lease: Span) -> Result<(), Problem> {
+    let mut set = |path: &str, time: Span| {
+        document.set_value(path, text(Dur(time.rounded_up_to(Span::from_millis(1)))))
+    };
+    if preset.lock.ttl().0 > Span::ZERO {
+        set("lock.ttl", lease)?;
+    }
+    match &preset.lock {
+        Lock::Zookeeper(servers) => {
+            set("lock.tick", servers.tick.0.clamp(lease.scaled(1, 20), lease.scaled(1, 2)))
+        }
+        // The proportions of client-go's 15 s, 10 s and 2 s.
+        Lock::Kubernetes(_) => {
+            set("lock.renew_deadline", lease.scaled(2, 3))?;
+            set("lock.retry", lease.scaled(2, 15))
+        }
+        Lock::Hazelcast(group) => {
+            set("lock.session_heartbeat", group.session_heartbeat.0.min(lease.scaled(1, 3)))
+        }
+        _ => Ok(()),
+    }
+}
+
+/// Lets the workers poll if they would skip a taken lock, and so never meet the holder.
+pub(super) fn wait_for_lock(document: &mut Document, preset: &Scenario) -> Result<(), Problem> {
+    if preset.wait(&preset.worker[0]) == Wait::Skip {
+        document.set_value("worker.A.wait", table(vec![("poll", text("1s"))]))?;
+    }
+    Ok(())
 }
 
 /// Returns the time after which the lock of a silent holder is free.
@@ -94,10 +116,10 @@ impl LockRow {
         let (mut token, mut problem) = (Token::Sufficient, None);
         match document.scenario() {
             Err(problems) => {
-                let text = |first: Problem| {
+                let reason = |first: Problem| {
                     [Some(first.message), first.hint].into_iter().flatten().collect::<Vec<_>>().join("; ")
                 };
-                problem = problems.0.into_iter().next().map(text);
+                problem = problems.0.into_iter().next().map(reason);
             }
             Ok(Scenario { lock: Lock::Raft(_), .. }) => {
                 problem = Some("only the worker beside the leader can hold it".to_owned());
@@ -120,10 +142,20 @@ impl LockRow {
             problem,
             token,
             preset: preset.clone(),
+            lease: setup.lease,
+            job: setup.job,
             fault: setup.fault,
         };
         row.document.set("title", &row.title())?;
         Ok(row)
+    }
+
+    pub(crate) const fn has_no_lock(&self) -> bool {
+        matches!(self.preset.lock, Lock::None(_))
+    }
+
+    pub(crate) fn has_one_server(&self) -> bool {
+        self.preset.lock.nodes().len() == 1
     }
 
     /// Returns the search for the cell of a fault.

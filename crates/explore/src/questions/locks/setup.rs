@@ -2,226 +2,217 @@
 
 use document::limits::HORIZON_MAX;
 use document::lint::requires_tokens;
-use document::model::{Client, FailureAction, Items, Repeat, Scenario, Step, StoreKind, Worker, time_in};
-use document::{Document, Dur, Problem, Problems, Value};
+use document::model::{Client, FailureAction, Scenario, Step, Store, StoreKind, Worker, time_in};
+use document::{Document, Dur, Problem, Problems, Table, Value};
 use kernel::Span;
 
+use super::job::{Adjustment, Job, has};
+use crate::kit::new_fault::text;
+
 const SECOND: Span = Span::from_secs(1);
-/// Lease if the document's lock has none.
-const LEASE: Span = Span::from_secs(10);
+/// Lease if the document's lock has none, and length of a job that the document does not describe.
+const ASSUMED: Span = Span::from_secs(10);
 /// etcd grants no shorter lease. With a longer one, a run has too many heartbeats.
 const LEASES: (Span, Span) = (Span::from_secs(2), Span::from_secs(300));
+/// Length up to which a job is never shortened.
+pub(super) const JOB_UNCUT: Span = Span::from_secs(60);
 
-/// Everything that is the same in all rows of a table.
+/// Everything that is the same in the rows of a table. The user's own lock keeps its own lease.
 #[derive(Clone, PartialEq, Debug)]
 #[non_exhaustive]
 pub struct LockSetup {
     pub lease: Span,
     /// Time for which the job works.
     pub job: Span,
-    /// Length of a pause, a partition and a failover, and size of a clock jump.
+    /// Length of a pause, a delay, a partition and a server's failure, and size of a clock jump.
     pub fault: Span,
     /// True if all stores check the tokens of the lock.
     pub is_fenced: bool,
     /// Names and kinds of the stores.
     pub stores: Vec<(String, StoreKind)>,
     /// The lease and the job in the user's document; zero if it has none.
-    pub(crate) own: (Span, Span),
+    pub(crate) own_lease: Span,
+    pub(crate) own_job: Span,
     /// True if the user's job writes to no store.
     pub(crate) assumes_store: bool,
     /// True if a worker goes on after the loss of its lock, as the user's does.
     pub(crate) ignores_loss: bool,
-    /// Steps before the items, for each item and after the items, as TOML.
-    steps: [Vec<String>; 3],
+    program: Job,
     /// Items of the list `store`.
     sections: Vec<Value>,
     seed: u64,
     delay: Span,
 }
 
+/// Returns the first worker that acquires a lock, or else the first one that writes.
+pub(super) fn holder<'a>(document: &Document, scenario: &'a Scenario) -> Result<&'a Worker, Problem> {
+    let find = |has: fn(&&Worker) -> bool| scenario.worker.iter().find(has);
+    let holder = find(|worker| !worker.locks().is_empty()).or(find(|worker| !worker.jobs().is_empty()));
+    let message = "no worker acquires a lock or writes to a store, so there is no job to compare locks for";
+    holder.ok_or_else(|| document.problem_at("worker", message, None))
+}
+
+/// Returns the shortest and the longest lease that the locks of all these presets allow.
+pub(super) fn common_leases<'a>(presets: impl Iterator<Item = &'a Scenario>) -> (Span, Span) {
+    let (mut least, mut most) = LEASES;
+    for preset in presets {
+        let (kind, library) = (preset.lock.kind(), preset.worker[0].client);
+        least = least.max(kind.ttl_min.0).max(library.and_then(|it| it.ttl_min()).unwrap_or(least));
+        most = most.min(kind.ttl_max.map_or(most, |most| most.0));
+    }
+    (least, most)
+}
+
+/// Renames the stores that have the name of a worker or a server of the table.
+fn with_free_names(document: &Document) -> Result<Document, Problems> {
+    let mut renamed = document.clone();
+    for Store { name, .. } in document.scenario()?.store {
+        if matches!(name.as_bytes(), b"A" | b"B" | [b'n', b'1'..=b'9']) {
+            renamed.rename_process(&name, &format!("{name}-store"))?;
+        }
+    }
+    Ok(renamed)
+}
+
 impl LockSetup {
-    /// Number of writes of the job to each store.
+    /// Number of passes to which the loops of a job are cut.
     pub const ITEMS: u64 = 20;
 
-    /// Takes the job of the first worker that acquires a lock, or else of the first one that writes.
+    /// Takes the job of the [`holder`].
     pub(super) fn of(document: &Document, fence: Option<bool>) -> Result<Self, Problems> {
+        let document = with_free_names(document)?;
         let scenario = document.scenario()?;
-        let find = |has: fn(&&Worker) -> bool| scenario.worker.iter().find(has);
-        let holder = find(|worker| !worker.locks().is_empty()).or(find(|worker| !worker.jobs().is_empty()));
-        let message =
-            "no worker acquires a lock or writes to a store, so there is no job to compare locks for";
-        let holder = holder.ok_or_else(|| document.problem_at("worker", message, None))?;
-        let (client, locks) = (Client::of(&scenario, holder), holder.locks());
-        let program = holder.program.as_deref().unwrap_or_default();
-        let job = if locks.is_empty() { time_in(program) } else { client.work_under_lock() };
-        let lease = if client.ttl < HORIZON_MAX { client.ttl } else { Span::ZERO };
+        let holder = holder(&document, &scenario)?;
+        let (client, steps) = (Client::of(&scenario, holder), holder.program.as_deref().unwrap_or_default());
+        let own_job = if holder.locks().is_empty() { time_in(steps) } else { client.work_under_lock() };
+        let own_lease = if client.ttl < HORIZON_MAX { client.ttl } else { Span::ZERO };
+        let mut names: Vec<&str> = holder.jobs().iter().map(|job| job.store).collect();
+        let assumes_store = names.is_empty();
+        if assumes_store {
+            names.push("data");
+        }
+        let program = if has(steps, &|step| matches!(step, Step::Write(_))) {
+            Job::of(steps, holder.start.unwrap_or_default().0, &names)
+        } else {
+            Job::assumed(&names, if own_job == Span::ZERO { ASSUMED } else { own_job })
+        };
         let mut setup = Self {
-            lease: if lease == Span::ZERO { LEASE } else { lease.rounded_up_to(SECOND) },
-            job,
+            lease: if own_lease == Span::ZERO { ASSUMED } else { own_lease.rounded_up_to(SECOND) },
+            job: program.length(),
             fault: Span::ZERO,
             is_fenced: true,
             stores: Vec::new(),
-            own: (lease, job),
-            assumes_store: false,
+            own_lease,
+            own_job,
+            assumes_store,
             ignores_loss: holder.on_lock_loss == Some(FailureAction::Ignore),
-            steps: Default::default(),
+            program,
             sections: Vec::new(),
             seed: scenario.seed,
             delay: scenario.network.delay.map_or(Span::from_millis(1), |delay| delay.0),
         };
-        let (jobs, mut raised) = (holder.jobs(), Vec::new());
         for (nth, store) in scenario.store.iter().enumerate() {
-            let is_protected = store.lock.as_deref().zip(locks.first()).is_none_or(|(of, lock)| of == *lock);
-            if is_protected && jobs.iter().any(|job| job.store == store.name) {
-                let switched = fence.filter(|fence| *fence != requires_tokens(store));
+            if !assumes_store && names.contains(&store.name.as_str()) {
                 let keys = document.at("store").and_then(|all| all.item(nth)?.as_table());
-                let is_kept = |key: &str| {
-                    matches!(key, "name" | "effect")
-                        || (switched.is_none() && !matches!(key, "host" | "lock"))
-                };
-                let keys = keys.into_iter().flat_map(|keys| keys.iter()).filter(|(key, _)| is_kept(key));
-                setup.is_fenced &= switched.unwrap_or(requires_tokens(store));
-                setup.stores.push((store.name.clone(), switched.map_or(store.kind, kind)));
-                setup
-                    .sections
-                    .push(Value::Table(keys.map(|(key, value)| (key.to_owned(), value.clone())).collect()));
-                raised.push(switched == Some(true));
+                setup.add_store(store, keys.unwrap_or(&Table::new()), fence);
+            } else {
+                setup.program.note(Adjustment::Without(store.name.clone()));
             }
         }
-        if setup.stores.is_empty() {
-            (setup.assumes_store, setup.is_fenced) = (true, fence == Some(true));
-            setup.stores.push(("data".to_owned(), kind(setup.is_fenced)));
-            setup.sections.push(Value::Table(Default::default()));
+        if assumes_store {
+            setup.is_fenced = fence == Some(true);
+            setup.add_section(names[0], kind(setup.is_fenced), Table::new());
         }
-        setup.add_steps(program, false);
-        for (nth, (name, _)) in setup.stores.clone().iter().enumerate() {
-            // The next holder must learn what is done, and raise a fence that the switch has turned on.
-            let has = |verb| setup.steps.iter().flatten().any(|known| *known == step(verb, name));
-            if !has("claim") && (!has("read") || raised.get(nth) == Some(&true)) {
-                setup.steps[0].insert(0, step("claim", name));
-            }
-            setup.add_write(name, 1);
-            // The workers and the servers of the table have these names.
-            if matches!(name.as_bytes(), b"A" | b"B" | [b'n', b'1'..=b'9']) {
-                setup.stores[nth].0 = format!("{name}-store");
-                let (old, new) = (format!("\"{name}\""), format!("\"{name}-store\""));
-                setup.steps.iter_mut().flatten().for_each(|step| *step = step.replace(&old, &new));
-            }
+        for sweeper in &scenario.sweeper {
+            setup.program.note(Adjustment::Without(sweeper.name.clone()));
         }
         Ok(setup)
     }
 
-    /// Keeps the first step of each kind for each store, and a check of the lease.
-    fn add_steps(&mut self, steps: &[Step], is_in_loop: bool) {
-        // A loop that acquires the lock is a series of jobs.
-        let place = usize::from(is_in_loop && !steps.iter().any(|step| matches!(step, Step::Acquire(_))));
-        for next in steps {
-            match next {
-                Step::Claim(claim) => self.add_step(place, "claim", &claim.claim),
-                Step::Read(read) => self.add_step(place, "read", &read.read),
-                Step::Finish(finish) => self.add_step(2, "finish", &finish.finish),
-                Step::Check(_) => self.add_step(1, "check", "stop-time"),
-                Step::Write(write) => self.add_write(&write.write, write.effects),
-                Step::Repeat(Repeat { steps, .. }) | Step::Items(Items { steps, .. }) => {
-                    self.add_steps(steps, true);
-                }
-                _ => {}
-            }
+    /// Adds one of the user's stores, with its `keys` unless `fence` changes its kind.
+    fn add_store(&mut self, store: &Store, keys: &Table, fence: Option<bool>) {
+        let is_fenced = fence.unwrap_or(requires_tokens(store));
+        let is_switched = is_fenced != requires_tokens(store);
+        let is_kept = |key: &str| match key {
+            "name" | "effect" => true,
+            "host" | "lock" => false,
+            _ => !is_switched,
+        };
+        let kept = keys.iter().filter(|(key, _)| is_kept(key));
+        let mut kept: Table = kept.map(|(key, value)| (key.to_owned(), value.clone())).collect();
+        let locks = self.program.locks();
+        let lock = locks.iter().find(|lock| store.lock.as_ref() == Some(lock)).unwrap_or(&locks[0]);
+        if locks.len() > 1 {
+            kept.insert("lock", text(lock));
         }
+        self.program.begin_at(&store.name, lock, is_switched && is_fenced);
+        self.is_fenced &= is_fenced;
+        self.add_section(&store.name, if is_switched { kind(is_fenced) } else { store.kind }, kept);
     }
 
-    /// Returns true if the job checks its lease before it writes.
+    fn add_section(&mut self, name: &str, kind: StoreKind, mut keys: Table) {
+        keys.insert("name", text(name));
+        keys.insert("kind", text(kind.name()));
+        self.stores.push((name.to_owned(), kind));
+        self.sections.push(Value::Table(keys));
+    }
+
+    /// Returns true if the job checks its lease.
     pub(crate) fn checks_lease(&self) -> bool {
-        self.steps[1].contains(&step("check", "stop-time"))
+        self.program.checks_lease()
     }
 
-    fn has_store(&self, name: &str) -> bool {
-        self.stores.iter().any(|(known, _)| known == name)
+    pub(crate) fn adjustments(&self) -> &[Adjustment] {
+        &self.program.adjustments
     }
 
-    fn add_step(&mut self, place: usize, verb: &str, name: &str) {
-        let step = step(verb, name);
-        if (verb == "check" || self.has_store(name)) && !self.steps[place].contains(&step) {
-            self.steps[place].push(step);
-        }
-    }
-
-    fn add_write(&mut self, name: &str, effects: u32) {
-        let start = format!("{{ write = \"{name}\",");
-        if self.has_store(name) && !self.steps[1].iter().any(|step| step.starts_with(&start)) {
-            self.steps[1].push(format!("{start} effects = {effects} }}"));
-        }
-    }
-
-    /// Moves the lease into the range that the locks of these presets allow. A long job is shortened with its lease.
-    pub(super) fn fit_lease<'a>(&mut self, presets: impl Iterator<Item = &'a Scenario>) {
-        let (mut least, mut most) = LEASES;
-        for preset in presets {
-            let (kind, library) = (preset.lock.kind(), preset.worker[0].client);
-            least = least.max(kind.ttl_min.0).max(library.and_then(|it| it.ttl_min()).unwrap_or(least));
-            most = most.min(kind.ttl_max.map_or(most, |most| most.0));
-        }
+    /// Moves the lease into a range. A long job is shortened with its lease.
+    pub(super) fn fit_lease(&mut self, (least, most): (Span, Span)) {
         let lease = self.lease.min(most).max(least);
         let scaled = self.job.scaled(lease.min(self.lease).as_micros(), self.lease.as_micros());
         self.job = scaled.max(self.job.min(lease.scaled(1, 2)));
         self.lease = lease;
     }
 
-    /// Sizes the faults for the lock with the longest `takeover`. The job has time for a second worker to overlap with
-    /// it, and ends two leases after the longest limit on `renewals` and a takeover, when nothing new can happen.
-    pub(super) fn fit_times(&mut self, takeover: Span, renewals: Span) {
+    /// Sizes the faults for the lock with the longest `takeover`. A job that is longer than `uncut` ends two leases
+    /// after the longest limit on `renewals` and a takeover, when nothing new can happen.
+    pub(super) fn fit_times(&mut self, takeover: Span, renewals: Span, uncut: Span) {
         self.fault = (takeover + self.lease + SECOND.times(5)).rounded_up_to(SECOND);
-        let job =
-            self.job.max(self.lease.scaled(1, 2).min(LEASE)).min(renewals + takeover + self.lease.times(2));
-        self.job = job.rounded_up_to(Span::from_micros(Self::ITEMS));
+        let longest = (renewals + takeover + self.lease.times(2)).max(uncut);
+        // The second worker must find the first one at work.
+        let shortest = self.second_start().times(2).max(SECOND);
+        self.program.set_length(self.job.min(longest).max(shortest));
+        self.job = self.program.length();
+    }
+
+    fn second_start(&self) -> Span {
+        self.delay.times(4).max(Span::from_millis(1)).rounded_up_to(Span::from_millis(100))
     }
 
     /// Writes the stores and the job into the document of a preset.
     pub(super) fn write_to(&self, document: &mut Document) -> Result<(), Problem> {
-        let list = |place: usize| self.steps[place].iter().flat_map(|step| [step, ", "]).collect::<String>();
-        let (work, items) = (Dur(self.job.scaled(1, Self::ITEMS)), Self::ITEMS);
-        let program = format!(
-            "[{{ acquire = \"job\" }}, {}{{ items = {items}, steps = [{{ work = \"{work}\" }}, {}] }}, {}{{ release = \"job\" }}]",
-            list(0),
-            list(1),
-            list(2)
-        );
-        let mut sections = self.sections.clone();
-        for (section, (name, kind)) in sections.iter_mut().zip(&self.stores) {
-            if let Value::Table(keys) = section {
-                keys.insert("name", Value::String(name.clone()));
-                keys.insert("kind", Value::String(kind.name().to_owned()));
-            }
-        }
-        document.set_value("store", Value::Array(sections))?;
-        let text = |time| Dur(time).to_string();
-        let on_loss = |usual| String::from(if self.ignores_loss { "ignore" } else { usual });
+        let time = |time| text(Dur(time));
+        let on_loss = |usual| text(if self.ignores_loss { "ignore" } else { usual });
+        document.set("seed", &self.seed.to_string())?;
         [
-            ("duration", text((self.job + self.fault.times(2)).rounded_up_to(SECOND))),
-            ("takeover_goal", text(self.fault.times(2))),
-            ("seed", self.seed.to_string()),
-            ("network.delay", text(self.delay)),
-            ("worker.A.program", program),
+            ("store", Value::Array(self.sections.clone())),
+            ("duration", time((self.program.total() + self.fault.times(2)).rounded_up_to(SECOND))),
+            ("takeover_goal", time(self.fault.times(2))),
+            ("network.delay", time(self.delay)),
+            ("worker.A.program", self.program.value()),
             // B must finish the job. If A asked again while it is cut off, the lock would count as wanted and unused.
             ("worker.A.on_lock_loss", on_loss("stop")),
             ("worker.B.on_lock_loss", on_loss("restart")),
-            ("worker.B.restart.delay", text(SECOND)),
+            ("worker.B.restart.delay", time(SECOND)),
             // A paused worker would repeat its own write when it resumes, which no lock prevents.
-            ("worker.A.store_timeout", text(HORIZON_MAX)),
-            (
-                "worker.B.start",
-                text(self.delay.times(4).max(Span::from_millis(1)).rounded_up_to(Span::from_millis(100))),
-            ),
+            ("worker.A.store_timeout", time(HORIZON_MAX)),
+            ("worker.B.start", time(self.second_start())),
         ]
-        .iter()
-        .try_for_each(|(path, value)| document.set(path, value))
+        .into_iter()
+        .try_for_each(|(path, value)| document.set_value(path, value))
     }
 }
 
 const fn kind(is_fenced: bool) -> StoreKind {
     if is_fenced { StoreKind::FencedRow } else { StoreKind::Unfenced }
-}
-
-fn step(verb: &str, name: &str) -> String {
-    format!("{{ {verb} = \"{name}\" }}")
 }

@@ -1,0 +1,199 @@
+//! The runs that decide a cell, and their order from harmless to worst.
+
+use document::model::{Lock, Scenario, Store};
+use kernel::Span;
+use scenario::{Availability, Data, Judged};
+use serde_json::{Value, json};
+
+use super::Form;
+use crate::kit::cover::Steps;
+use crate::kit::outcome::violates_safety;
+
+/// Reason for which a run is unsafe, the worst one last.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub(crate) enum Harm {
+    None,
+    /// Every worker gets the lock at once. No run counts that as a lost grant, although it has the same effect.
+    NoLock,
+    LostGrant,
+    /// Two workers work at once, and no common store judges that.
+    Unjudged,
+    /// A stale write is accepted, but no effect occurs twice. Without a lock, the same write is not stale.
+    StaleWrite,
+    /// An effect occurs twice, or is lost.
+    Effects,
+}
+
+impl Harm {
+    const ALL: [Self; 6] =
+        [Self::None, Self::NoLock, Self::LostGrant, Self::Unjudged, Self::StaleWrite, Self::Effects];
+
+    fn of(run: &Judged, lock: &Lock) -> Self {
+        if !violates_safety(run) {
+            return if matches!(lock, Lock::None(_)) { Self::NoLock } else { Self::None };
+        }
+        if run.assessment.data != Data::Damaged {
+            return if run.assessment.is_unsafe { Self::Unjudged } else { Self::LostGrant };
+        }
+        let has_stale_write = run.verdict.corrupting + run.verdict.unlocked_accepted > 0;
+        if has_stale_write && run.verdict.duplicates == 0 { Self::StaleWrite } else { Self::Effects }
+    }
+}
+
+/// Longest time in which nobody works.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub(super) struct Idle {
+    pub(super) is_endless: bool,
+    /// [Rounded up](rounded_up).
+    pub(super) length: Span,
+}
+
+/// Result of one run. The greater of two is the worse one.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub(super) struct Badness {
+    pub(super) harm: Harm,
+    pub(super) data: Data,
+    pub(super) is_at_risk: bool,
+    pub(super) availability: Availability,
+    pub(super) idle: Idle,
+}
+
+impl Badness {
+    pub(super) fn of(run: &Judged, scenario: &Scenario) -> Self {
+        let overlaps = run.verdict.concurrent_work > Span::ZERO || run.verdict.stale_accepted > 0;
+        let is_unchecked = scenario.store.iter().any(Store::checks_nothing);
+        Self {
+            harm: Harm::of(run, &scenario.lock),
+            data: run.assessment.data,
+            is_at_risk: run.assessment.data == Data::Intact && overlaps && is_unchecked,
+            availability: run.assessment.availability,
+            idle: Idle { is_endless: run.ends_idle, length: rounded_up(run.longest_idle) },
+        }
+    }
+}
+
+/// Rounds up to two digits, and to whole milliseconds.
+fn rounded_up(time: Span) -> Span {
+    let unit = 10_u64.pow(time.as_micros().max(10_000).ilog10() - 1);
+    Span::from_micros(time.as_micros().next_multiple_of(unit))
+}
+
+/// The fault of one run.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) struct Placement {
+    pub(super) form: Form,
+    /// Start, in steps.
+    pub(super) at: u64,
+    pub(super) size: Span,
+}
+
+/// One run.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) struct Sample {
+    pub(super) fault: Placement,
+    /// Step at which the run has settled.
+    pub(super) end: u64,
+    pub(super) badness: Badness,
+}
+
+/// Summary of the runs of a cell.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) struct Found {
+    pub(super) worst: Sample,
+    pub(super) idlest: Sample,
+    /// Worst availability of all runs.
+    pub(super) availability: Availability,
+    pub(super) needs_no_fault: bool,
+    /// First and last start of the fault.
+    pub(super) starts: Steps,
+    pub(super) runs: u64,
+}
+
+impl Found {
+    /// Adds later runs with the same starts. Of equally bad runs, the earlier one stays.
+    pub(super) fn join(self, later: Self) -> Self {
+        let is_idler = later.idlest.badness.idle > self.idlest.badness.idle;
+        Self {
+            worst: if later.worst.badness > self.worst.badness { later.worst } else { self.worst },
+            idlest: if is_idler { later.idlest } else { self.idlest },
+            availability: self.availability.max(later.availability),
+            runs: self.runs + later.runs,
+            ..self
+        }
+    }
+
+    /// Returns JSON for [`Found::restore`], which needs the same `forms`.
+    pub(super) fn save(&self, forms: &[Form]) -> Value {
+        json!({
+            "worst": self.worst.save(forms),
+            "idlest": self.idlest.save(forms),
+            "availability": index(&Availability::ALL, &self.availability),
+            "needs_no_fault": self.needs_no_fault,
+            "first_start": self.starts.0,
+            "last_start": self.starts.1,
+            "runs": self.runs,
+        })
+    }
+
+    pub(super) fn restore(saved: &Value, forms: &[Form]) -> Option<Self> {
+        Some(Self {
+            worst: Sample::restore(&saved["worst"], forms)?,
+            idlest: Sample::restore(&saved["idlest"], forms)?,
+            availability: item(&Availability::ALL, &saved["availability"])?,
+            needs_no_fault: saved["needs_no_fault"].as_bool()?,
+            starts: (number(&saved["first_start"])?, number(&saved["last_start"])?),
+            runs: number(&saved["runs"])?,
+        })
+    }
+}
+
+impl Sample {
+    fn save(&self, forms: &[Form]) -> Value {
+        let Self { fault, end, badness } = self;
+        json!({
+            "form": index(forms, &fault.form),
+            "at": fault.at,
+            "size_us": fault.size.as_micros(),
+            "end": end,
+            "harm": index(&Harm::ALL, &badness.harm),
+            "data": index(&Data::ALL, &badness.data),
+            "is_at_risk": badness.is_at_risk,
+            "availability": index(&Availability::ALL, &badness.availability),
+            "is_endless": badness.idle.is_endless,
+            "idle_us": badness.idle.length.as_micros(),
+        })
+    }
+
+    fn restore(saved: &Value, forms: &[Form]) -> Option<Self> {
+        let time = |key: &str| number(&saved[key]).map(Span::from_micros);
+        Some(Self {
+            fault: Placement {
+                form: item(forms, &saved["form"])?,
+                at: number(&saved["at"])?,
+                size: time("size_us")?,
+            },
+            end: number(&saved["end"])?,
+            badness: Badness {
+                harm: item(&Harm::ALL, &saved["harm"])?,
+                data: item(&Data::ALL, &saved["data"])?,
+                is_at_risk: saved["is_at_risk"].as_bool()?,
+                availability: item(&Availability::ALL, &saved["availability"])?,
+                idle: Idle { is_endless: saved["is_endless"].as_bool()?, length: time("idle_us")? },
+            },
+        })
+    }
+}
+
+/// Reads a number that is small enough to be a time in steps.
+fn number(saved: &Value) -> Option<u64> {
+    const LIMIT: u64 = 1 << 40;
+    saved.as_u64().filter(|number| *number < LIMIT)
+}
+
+fn index<T: PartialEq>(all: &[T], one: &T) -> Option<usize> {
+    all.iter().position(|other| other == one)
+}
+
+fn item<T: Copy>(all: &[T], saved: &Value) -> Option<T> {
+    all.get(usize::try_from(saved.as_u64()?).ok()?).copied()
+}

@@ -1,0 +1,63 @@
+//! A table with its cells, and how its locks stand against each other.
+
+use super::{Cell, Harm, LockFault, LockRow, LockTable, Token};
+
+/// A table with the results of its searches.
+#[derive(Clone, Copy, Debug)]
+pub struct LockReport<'a> {
+    pub(crate) table: &'a LockTable,
+    pub(crate) faults: &'static [LockFault],
+    pub(crate) cells: &'a [Option<Cell>],
+}
+
+/// The rows with a lock, by their results.
+#[derive(Default)]
+pub(crate) struct Standing<'a> {
+    /// Faults under which all rows that can do the job are unsafe.
+    pub(crate) common: Vec<LockFault>,
+    /// True if these faults damage the effects of the job in all those rows.
+    pub(crate) is_damage_common: bool,
+    /// Rows that are intact under the other faults.
+    pub(crate) best: Vec<&'a LockRow>,
+    /// Rows that are not, each with those faults.
+    pub(crate) weaker: Vec<(&'a LockRow, Vec<LockFault>)>,
+    /// Rows that cannot do the job, or that lack a result.
+    pub(crate) unfit: Vec<&'a LockRow>,
+}
+
+impl<'a> LockReport<'a> {
+    /// Returns each row with its cells.
+    pub fn rows(self) -> impl Iterator<Item = (&'a LockRow, &'a [Option<Cell>])> {
+        self.table.rows.iter().zip(self.cells.chunks(self.faults.len()))
+    }
+
+    pub(crate) fn standing(self) -> Standing<'a> {
+        let (mut standing, mut fit) = (Standing::default(), Vec::new());
+        for (row, cells) in self.rows().filter(|(row, _)| !row.has_no_lock()) {
+            let cells: Vec<&Cell> = cells.iter().flatten().collect();
+            if cells.len() == self.faults.len() && row.token != Token::Missing {
+                fit.push((row, cells));
+            } else {
+                standing.unfit.push(row);
+            }
+        }
+        standing.is_damage_common = true;
+        for (column, fault) in self.faults.iter().enumerate() {
+            let least = fit.iter().map(|(_, cells)| cells[column].harm()).min().unwrap_or(Harm::None);
+            if least != Harm::None {
+                standing.common.push(*fault);
+                standing.is_damage_common &= least == Harm::Effects;
+            }
+        }
+        for (row, cells) in fit {
+            let failed = cells.iter().filter(|cell| !cell.is_intact()).map(|cell| cell.fault);
+            let further: Vec<_> = failed.filter(|fault| !standing.common.contains(fault)).collect();
+            if further.is_empty() {
+                standing.best.push(row);
+            } else {
+                standing.weaker.push((row, further));
+            }
+        }
+        standing
+    }
+}

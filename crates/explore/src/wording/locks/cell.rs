@@ -1,0 +1,144 @@
+//! The words of a cell.
+
+use document::Document;
+use document::text::{capitalised, rounded_length};
+use kernel::Span;
+use scenario::link::Link;
+use scenario::{Availability, Data, Tone};
+use serde_json::{Value, json};
+
+use crate::Cell;
+use crate::questions::locks::Harm;
+use crate::wording::claims;
+
+impl Cell {
+    /// Returns what happens to the lock and the data, in at most two words.
+    pub const fn data_text(&self) -> &'static str {
+        if self.lacks_token && !matches!(self.data, Data::Damaged) {
+            return "no writes";
+        }
+        match (self.harm(), self.data) {
+            (Harm::Effects, _) => "damaged",
+            (Harm::None, Data::Intact) if self.is_at_risk => "at risk",
+            (Harm::None, Data::Intact) => "intact",
+            (Harm::None, _) => "unknown",
+            _ => "unsafe",
+        }
+    }
+
+    /// Returns how long nobody works, in a few words.
+    pub fn idle_text(&self) -> String {
+        self.idle_words().0
+    }
+
+    /// Returns the same for a line that has the heading "idle".
+    pub fn short_idle_text(&self) -> String {
+        self.idle_words().1
+    }
+
+    fn idle_words(&self) -> (String, String) {
+        let (long, short) = if self.availability == Availability::NoProgress {
+            ("job not done", "not done")
+        } else if self.is_endless {
+            ("stays idle", "no end")
+        } else if self.waits_for_server {
+            ("waits for the server", "until back")
+        } else if self.idle == Span::ZERO {
+            ("never idle", "never")
+        } else if self.idle < Span::from_secs(1) {
+            ("idle < 1 s", "< 1 s")
+        } else {
+            let time = rounded_length(self.idle);
+            return (format!("idle {time}"), time);
+        };
+        (long.to_owned(), short.to_owned())
+    }
+
+    /// Returns the tone. It is never [`Tone::Good`], because the starts are sampled.
+    pub fn tone(&self) -> Tone {
+        if self.is_unsafe() {
+            Tone::Bad
+        } else if self.is_intact() && self.availability < Availability::Stuck {
+            Tone::Plain
+        } else {
+            Tone::Fault
+        }
+    }
+
+    /// Returns the result in sentences.
+    pub fn text(&self) -> String {
+        format!("{}. {}.", capitalised(&self.data_sentence()), self.idle_sentence())
+    }
+
+    fn data_sentence(&self) -> String {
+        let mut form = self.form().text();
+        if let Some(size) = self.shorter_size() {
+            form = format!("{form} for {}", rounded_length(size));
+        }
+        let when =
+            if self.needs_no_fault { ", even without a fault".to_owned() } else { format!(" if {form}") };
+        let data = match self.data {
+            _ if self.lacks_token => "the fence rejects every write",
+            Data::Intact => "no data is damaged",
+            _ => "the result for the data is unknown",
+        };
+        match self.harm() {
+            Harm::Effects => format!("data is damaged{when}"),
+            Harm::StaleWrite => {
+                format!("unsafe: a stale write changes the data{when}; no effect is applied twice")
+            }
+            Harm::Unjudged => format!("unsafe: two workers work at once{when}, and no store can notice it"),
+            Harm::LostGrant => format!("unsafe: the service loses a grant if {form}; {data}"),
+            Harm::NoLock => format!("unsafe: nothing keeps the second worker out; {data}"),
+            Harm::None if self.lacks_token || self.data != Data::Intact => data.to_owned(),
+            Harm::None if self.is_at_risk => {
+                format!("data is at risk: two workers work at once if {form}, and the store checks nothing")
+            }
+            Harm::None => format!("data is intact in {} runs", self.runs),
+        }
+    }
+
+    fn idle_sentence(&self) -> String {
+        let idle = rounded_length(self.idle);
+        if self.availability == Availability::NoProgress {
+            "The job is not done".to_owned()
+        } else if self.is_endless {
+            "Nobody works until the end of the run".to_owned()
+        } else if self.waits_for_server {
+            format!("The workers wait for the only server, so nobody works for up to {idle}")
+        } else if self.idle == Span::ZERO {
+            "The work is not interrupted".to_owned()
+        } else if self.idle_run.is_none() {
+            format!("Nobody works for up to {idle}")
+        } else {
+            format!(
+                "Nobody works for up to {idle} (in this run, up to {})",
+                rounded_length(self.shown_idle())
+            )
+        }
+    }
+
+    /// Returns the part of the page's address that opens [`Cell::run`], from `#` on.
+    pub fn link(&self) -> String {
+        link(&self.run)
+    }
+
+    pub(super) fn json(&self) -> Value {
+        json!({
+            "data": self.data.name(),
+            "unsafe": self.is_unsafe(),
+            "availability": self.availability.name(),
+            "text": self.text(),
+            "link": self.link(),
+            "at_risk": self.is_at_risk,
+            "idle_us": self.bounds_idle().then(|| self.idle.as_micros()),
+            "idle_link": self.idle_run.as_ref().map(link),
+            "waits_for_server": self.waits_for_server,
+            "claims": claims::json(&self.claims()),
+        })
+    }
+}
+
+pub(super) fn link(document: &Document) -> String {
+    format!("#{}", Link::to_whole(document).fragment())
+}

@@ -1,0 +1,76 @@
+//! The faults of the columns.
+
+use document::text::rounded_length;
+
+use crate::questions::locks::{Form, RESTART};
+use crate::{HolderFault, LockFault, LockSetup};
+
+impl LockFault {
+    /// Returns the heading of the column.
+    pub const fn title(self) -> &'static str {
+        match self {
+            Self::Pause => "Pause",
+            Self::DelayedWrite => "Delayed write",
+            Self::Partition => "Partition",
+            Self::ClockJump => "Clock jump",
+            Self::Failover => "Failover",
+            Self::ServerFailure => "One server fails",
+            Self::Restart => "All restart",
+            Self::Crash => "Crash",
+        }
+    }
+
+    pub(super) const fn noun(self) -> &'static str {
+        match self {
+            Self::Pause => "a pause",
+            Self::DelayedWrite => "a delayed write",
+            Self::Partition => "a partition",
+            Self::ClockJump => "a clock jump",
+            Self::Failover => "a failover",
+            Self::ServerFailure => "the failure of one server",
+            Self::Restart => "a restart of all servers",
+            Self::Crash => "a crash",
+        }
+    }
+
+    /// Returns the fault with its size, as a clause.
+    pub fn text(self, setup: &LockSetup) -> String {
+        let size = rounded_length(setup.fault);
+        match self {
+            Self::Pause => format!("the holder is paused for up to {size}"),
+            Self::DelayedWrite => format!("the holder's writes and renewals arrive up to {size} late"),
+            Self::Partition => format!("the holder cannot reach the lock service for {size}"),
+            Self::ClockJump => format!("the wall clock of a worker or of all servers jumps by {size}"),
+            Self::Failover => {
+                format!("{}, or {}", Self::ServerFailure.text(setup), Self::Restart.text(setup))
+            }
+            Self::ServerFailure => format!("the leader or the first server is down for {size}"),
+            Self::Restart => format!("all servers crash, and are back after {}", rounded_length(RESTART)),
+            Self::Crash => "the holder or its host crashes and stays down".to_owned(),
+        }
+    }
+}
+
+impl Form {
+    pub(crate) fn text(self) -> String {
+        match self {
+            Self::Holder(HolderFault::Partition) => "the holder is cut off",
+            Self::Holder(_) => "the holder is paused",
+            Self::Delay => "the holder's messages are delayed",
+            Self::Jump { worker, is_back } => {
+                let clocks = match worker {
+                    Some("A") => "the holder's clock jumps",
+                    Some(_) => "the next worker's clock jumps",
+                    None => "the clock of every server jumps",
+                };
+                return format!("{clocks} {}", if is_back { "back" } else { "forward" });
+            }
+            Self::Failover => "one server fails",
+            Self::Restart => "all servers restart",
+            Self::Crash { is_silent: false } => "the holder crashes",
+            Self::Crash { is_silent: true } => "the holder's host fails",
+            Self::Nothing => "there is no lock service to fail",
+        }
+        .to_owned()
+    }
+}

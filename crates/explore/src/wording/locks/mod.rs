@@ -1,0 +1,7 @@
+//! A table of locks against faults as words, as Markdown and as JSON.
+
+mod cell;
+mod conclusion;
+mod faults;
+mod report;
+mod setup;
