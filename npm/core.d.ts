@@ -104,7 +104,7 @@ export function compare(document: ScenarioDocument, options?: Options & CompareO
 
 /** Rows and store of a table of locks. */
 export interface CompareOptions {
-  /** Kinds of lock service or client libraries. */
+  /** Kinds of lock service, client libraries, or `own` for the lock of the document. */
   locks?: string[];
   /** Turns the store's fence on or off in all rows. Default: as in the document. */
   fence?: boolean;
@@ -762,6 +762,8 @@ export interface ClaimScope {
 
 /** A table of locks against faults. */
 export interface LockTable {
+  /** Two sentences that sum up the cells. */
+  conclusion?: string;
   setup: LockSetup;
   rows: LockRow[];
 }
@@ -770,11 +772,13 @@ export interface LockTable {
 export interface LockSetup {
   lease_us: number;
   job_us: number;
-  /** Length of a pause, a partition and a failover, and size of a clock jump. */
+  /** Length of a pause, a delay, a partition and a failover, and size of a clock jump. */
   fault_us: number;
   /** True if all stores check fencing tokens. */
   fence: boolean;
   text: string;
+  /** A sentence for each change to the program, and for each part that is left out. `text` has them, too. */
+  changes?: string[];
   /** A line for each fault, and for each row with needs or settings. */
   notes: string[];
 }
@@ -787,9 +791,16 @@ export interface LockRow {
   needs: string | null;
   /** Settings that decide the cells. */
   settings: string | null;
+  /** The times of this row. Only the row `own` can have others than the setup. */
+  lease_us?: number;
+  job_us?: number;
+  fault_us?: number;
   /** Link to the scenario without faults, from `#` on. The claims of the cells are about it. */
   link: string | null;
-  /** Cells by fault: `pause`, `partition`, `clock-jump`, `failover` and `crash`. */
+  /**
+   * Cells by fault: `pause`, `delayed-write`, `partition`, `clock-jump`, `server-failure`, `restart` and `crash`.
+   * `failover` is the worse of `server-failure` and `restart`.
+   */
   cells: Record<string, LockCell>;
 }
 
@@ -797,6 +808,8 @@ export interface LockRow {
 export interface LockCell {
   /** `intact`, `damaged`, or `open` if a run has not settled. */
   data: string | null;
+  /** True if a run is unsafe or loses a grant, and in a row without a lock. */
+  unsafe?: boolean;
   /** `ok`, `lost`, `stuck` or `no-progress`. */
   availability: string | null;
   text: string;
@@ -808,6 +821,8 @@ export interface LockCell {
   idle_us?: number | null;
   /** Link to the run with that time, if `link` has a shorter one. */
   idle_link?: string | null;
+  /** True if the only server is down, so that `idle_us` follows from the length of the fault. */
+  waits_for_server?: boolean;
   claims: Claim[];
 }
 

@@ -37,7 +37,7 @@ fn main() {
 fn time_of_table() -> Duration {
     let document = Document::parse(scenario::story("billing").expect("a story").text).expect("valid TOML");
     let began = ThreadTime::now();
-    std::hint::black_box(LockTable::new(&document, &LockTable::LOCKS, None).expect("a table").cells());
+    std::hint::black_box(LockTable::new(&document, LockTable::ROWS, None).expect("a table").column_cells());
     began.elapsed()
 }
 

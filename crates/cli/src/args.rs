@@ -383,9 +383,9 @@ pub(crate) struct TolerancesArgs {
 pub(crate) struct CompareArgs {
     #[command(flatten)]
     pub(crate) configuration: ConfigurationArgs,
-    /// Rows: kinds of lock service or client libraries, separated by commas
+    /// Rows: kinds of lock service, client libraries or `own`, separated by commas
     #[arg(long, value_name = "NAMES", value_delimiter = ',', value_parser = crate::compare::lock,
-          default_values = explore::LockTable::LOCKS)]
+          default_values = explore::LockTable::ROWS)]
     pub(crate) locks: Vec<String>,
     /// Let the store check fencing tokens in all rows
     #[arg(long)]

@@ -4,8 +4,7 @@ use std::fmt::Write as _;
 
 use anyhow::{Context as _, Result, anyhow};
 use document::hint;
-use explore::{Cell, CellSearch, LockFault, LockTable, Search};
-use scenario::Data;
+use explore::{Cell, CellSearch, LockFault, LockReport, LockTable, Search};
 
 use crate::CommandOutcome;
 use crate::all_cores::finish;
@@ -32,12 +31,12 @@ pub(crate) fn compare(args: &CompareArgs) -> Result<CommandOutcome> {
         print(&search.result().ok_or_else(why)?.run.to_toml())?;
         return Ok(CommandOutcome::Done);
     }
-    let mut searches = table.searches();
+    let mut searches = table.column_searches();
     finish(searches.iter_mut().map(|search| search as &mut dyn Search))?;
     let cells: Vec<_> = searches.iter().map(CellSearch::result).collect();
     print(&match (args.json, args.markdown) {
-        (true, _) => format!("{:#}\n", table.json(&cells)),
-        (_, true) => table.markdown(&cells, args.page.as_deref()),
+        (true, _) => format!("{:#}\n", table.report(&cells).json()),
+        (_, true) => table.report(&cells).markdown(args.page.as_deref()),
         _ => text(&table, &cells),
     })?;
     Ok(CommandOutcome::Done)
@@ -45,7 +44,7 @@ pub(crate) fn compare(args: &CompareArgs) -> Result<CommandOutcome> {
 
 /// Reads the name of a row.
 pub(crate) fn lock(name: &str) -> Result<String, String> {
-    let (name, known) = (name.trim(), explore::presets());
+    let (name, known) = (name.trim(), [explore::presets(), vec![LockTable::OWN]].concat());
     match document::nearest(name, known.iter().copied()) {
         _ if known.contains(&name) => Ok(name.to_owned()),
         Some(nearest) => Err(format!("unknown lock; did you mean `{nearest}`?")),
@@ -56,28 +55,43 @@ pub(crate) fn lock(name: &str) -> Result<String, String> {
 /// Reads `LOCK:FAULT`.
 pub(crate) fn cell(text: &str) -> Result<(String, LockFault), String> {
     let (row, name) = text.split_once(':').ok_or("expected LOCK:FAULT, such as etcd:pause")?;
-    let fault = LockFault::ALL.into_iter().find(|fault| fault.name() == name).ok_or_else(|| {
-        let hint = hint(name, LockFault::ALL.map(LockFault::name));
+    let faults = || LockFault::COLUMNS.iter().copied().chain([LockFault::Failover]);
+    let fault = faults().find(|fault| fault.name() == name).ok_or_else(|| {
+        let hint = hint(name, faults().map(LockFault::name));
         format!("unknown fault{}", hint.map_or_else(String::new, |hint| format!("; {hint}")))
     })?;
     Ok((lock(row)?, fault))
 }
 
 fn text(table: &LockTable, cells: &[Option<Cell>]) -> String {
-    let line = |title: String, cells: Vec<String>| [vec![title], cells].concat();
-    let mut lines = vec![line(String::new(), LockFault::ALL.map(|fault| fault.title().to_owned()).to_vec())];
-    for (row, cells) in table.with_cells(cells) {
-        let data = |cell: &Cell| match cell.data {
-            Data::Damaged => cell.data_text().to_uppercase(),
-            _ => cell.data_text().to_owned(),
+    let report = table.report(cells);
+    let mut text = format!("{}\n\n{}", wrapped(&report.conclusion(), ""), grid(report));
+    let _ = writeln!(text, "\n{}", wrapped(&format!("{} {}", LockTable::LEGEND, table.setup.text()), ""));
+    text.extend(report.notes().iter().map(|note| wrapped(&format!("- {note}"), "  ") + "\n"));
+    let switch =
+        if table.setup.is_fenced { "--no-fence turns the fence off" } else { "--fence turns a fence on" };
+    text + &format!("\n{switch}. --run LOCK:FAULT prints a cell's scenario.\n")
+}
+
+/// Returns the table, with two lines for the headings and for each lock.
+fn grid(report: LockReport<'_>) -> String {
+    let line = |title: &str, cells: Vec<String>| [vec![title.to_owned()], cells].concat();
+    let heading = |fault: &LockFault| {
+        let (above, below) = fault.title().rsplit_once(' ').unwrap_or(("", fault.title()));
+        (above.to_owned(), below.to_owned())
+    };
+    let (above, below) = LockFault::COLUMNS.iter().map(heading).unzip();
+    let mut lines = vec![line("", above), line("", below)];
+    for (row, cells) in report.rows() {
+        let data = |cell: &Option<Cell>| match cell {
+            Some(cell) if cell.is_unsafe() => cell.data_text().to_uppercase(),
+            Some(cell) => cell.data_text().to_owned(),
+            None => "-".to_owned(),
         };
-        lines.push(line(
-            row.title(),
-            cells.iter().map(|cell| cell.as_ref().map_or("-".to_owned(), data)).collect(),
-        ));
+        lines.push(line(&row.title(), cells.iter().map(data).collect()));
         if cells.iter().any(Option::is_some) {
-            let idle = cells.iter().map(|cell| cell.as_ref().map(Cell::idle_text).unwrap_or_default());
-            lines.push(line(String::new(), idle.collect()));
+            let idle = cells.iter().map(|cell| cell.as_ref().map(Cell::short_idle_text).unwrap_or_default());
+            lines.push(line("  idle", idle.collect()));
         }
     }
     let width = |column: usize| lines.iter().map(|line| line[column].chars().count()).max().unwrap_or(0) + 2;
@@ -86,12 +100,7 @@ fn text(table: &LockTable, cells: &[Option<Cell>]) -> String {
         let padded = line.iter().enumerate().map(|(column, cell)| format!("{cell:<0$}", width(column)));
         let _ = writeln!(text, "{}", padded.collect::<String>().trim_end());
     }
-    let switch =
-        if table.setup.is_fenced { "--no-fence turns the fence off" } else { "--fence turns a fence on" };
-    let _ = writeln!(text, "\n{}", wrapped(&format!("{} {}", LockTable::LEGEND, table.setup.text()), ""));
-    let notes = [table.notes(), table.faultless_notes(cells)].concat();
-    text.extend(notes.iter().map(|note| wrapped(&format!("- {note}"), "  ") + "\n"));
-    text + &format!("\n{switch}. --run LOCK:FAULT prints a cell's scenario.\n")
+    text
 }
 
 /// Breaks a text into lines, but not between a number and its unit.

@@ -14,12 +14,12 @@ pub(crate) fn compare(document: &str, options: &str) -> Result<Value, VariantPro
     let (locks, fence) = (options.remove("locks"), options.remove("fence"));
     let locks: Option<Vec<&str>> = match &locks {
         Some(locks) => locks.as_array().and_then(|names| names.iter().map(Value::as_str).collect()),
-        None => Some(LockTable::LOCKS.to_vec()),
+        None => Some(LockTable::ROWS.to_vec()),
     };
     let locks = locks.ok_or_else(|| problem("options.locks", "expected a list of names"))?;
     let fence =
         fence.map(|on| on.as_bool().ok_or_else(|| problem("options.fence", "expected true or false")));
     let document = changed(document, &Value::Object(options).to_string())?;
     let table = LockTable::new(&document, &locks, fence.transpose()?)?;
-    Ok(table.json(&table.cells()))
+    Ok(table.report(&table.column_cells()).json())
 }

@@ -2,7 +2,7 @@
 
 use std::sync::LazyLock;
 
-use document::model::{Client, Fault, FaultKind, StoreKind};
+use document::model::{Client, Fault, StoreKind};
 use document::{Document, Dur};
 use explore::{Cell, Failure, LockFault, LockTable, Statement};
 use kernel::Span;
@@ -28,7 +28,7 @@ fn job() -> Document {
 
 fn table(document: &Document, locks: &[&str], fence: Option<bool>) -> Table {
     let table = LockTable::new(document, locks, fence).unwrap();
-    let cells = table.cells();
+    let cells = table.column_cells();
     (table, cells)
 }
 
@@ -36,7 +36,7 @@ static UNFENCED: LazyLock<Table> = LazyLock::new(|| table(&job(), &LockTable::LO
 static FENCED: LazyLock<Table> = LazyLock::new(|| table(&job(), &LockTable::LOCKS, Some(true)));
 
 fn cells((table, cells): &Table) -> impl Iterator<Item = (&str, &Cell)> {
-    let rows = table.with_cells(cells);
+    let rows = table.report(cells).rows();
     rows.flat_map(|(row, cells)| cells.iter().map(|cell| (row.lock.as_str(), cell.as_ref().unwrap())))
 }
 
@@ -72,13 +72,16 @@ fn assert_links_show_cells(table: &Table) {
 #[test]
 fn without_a_fence_each_lock_has_its_known_weaknesses() {
     for (lock, faults) in [
-        ("redis-replicated", &["pause", "clock-jump", "failover"][..]),
-        ("redlock", &["pause", "clock-jump", "failover"]),
-        ("etcd", &["pause"]),
-        ("zookeeper", &["pause"]),
-        ("postgres-row", &["pause", "clock-jump"]),
-        ("kubernetes", &["pause"]),
-        ("none", &["pause", "partition", "clock-jump", "failover", "crash"]),
+        ("redis-replicated", &["pause", "delayed-write", "clock-jump", "server-failure"][..]),
+        ("redlock", &["pause", "delayed-write", "clock-jump"]),
+        ("etcd", &["pause", "delayed-write"]),
+        ("zookeeper", &["pause", "delayed-write"]),
+        ("postgres-row", &["pause", "delayed-write", "clock-jump"]),
+        ("kubernetes", &["pause", "delayed-write"]),
+        (
+            "none",
+            &["pause", "delayed-write", "partition", "clock-jump", "server-failure", "restart", "crash"],
+        ),
     ] {
         assert_eq!(damaging(&UNFENCED, lock), faults, "{lock}");
     }
@@ -90,7 +93,7 @@ fn a_fence_helps_the_locks_whose_tokens_last() {
     for lock in ["etcd", "zookeeper", "postgres-row", "kubernetes"] {
         assert!(cells(&FENCED).all(|(of, cell)| of != lock || cell.data == Data::Intact), "{lock}");
     }
-    assert_eq!(damaging(&FENCED, "redis-replicated"), ["failover"]);
+    assert_eq!(damaging(&FENCED, "redis-replicated"), ["server-failure"]);
     let needy = FENCED.0.rows.iter().filter(|row| row.needs().is_some());
     assert_eq!(needy.map(|row| &row.lock).collect::<Vec<_>>(), ["redis-replicated", "redlock", "none"]);
     assert_eq!(FENCED.0.rows[0].document.get("lock.token").as_deref(), Some("counter"));
@@ -168,13 +171,11 @@ fn the_faults_have_one_size_and_outlast_the_lease() {
     for (lock, cell) in cells(&UNFENCED) {
         let run = simulate(&cell.run.scenario().unwrap());
         assert_eq!(run.facts.blocks.len(), run.scenario.fault.len(), "{lock}: each fault begins");
-        let restarts =
-            cell.fault == LockFault::Failover && run.scenario.fault.len() == run.scenario.lock.nodes().len();
         for fault in &run.scenario.fault {
             match fault {
                 Fault::ClockJump(jump) => assert_eq!(jump.by.0.unsigned_abs(), setup.fault.as_micros()),
                 _ if cell.fault == LockFault::Crash => assert_eq!(fault.span(), None),
-                _ if restarts && fault.kind() == FaultKind::Crash => {
+                _ if cell.fault == LockFault::Restart => {
                     assert_eq!(fault.span(), Some(Dur(Span::from_millis(100))));
                 }
                 _ => assert_eq!(fault.span(), Some(Dur(setup.fault)), "{lock}"),
@@ -216,6 +217,9 @@ fn every_story_has_a_table() {
     for story in scenario::stories() {
         let document = Document::parse(story.text).unwrap();
         assert_rows_are_alike(story.name, &LockTable::new(&document, &LockTable::LOCKS, None).unwrap());
+        let own = LockTable::new(&document, &[LockTable::OWN], None).unwrap().rows.remove(0);
+        let is_raft = own.document.get("lock.kind").as_deref() == Some("raft");
+        assert!(own.problem.is_none() || is_raft, "{}: {:?}", story.name, own.problem);
         let fenced = LockTable::new(&document, &["postgres-row"], Some(true)).unwrap();
         let run = simulate(&fenced.rows[0].document.scenario().unwrap());
         assert_eq!(
@@ -271,11 +275,154 @@ fn a_document_without_a_job_and_wrong_names_are_refused() {
 #[test]
 fn a_cell_is_the_same_in_single_steps_and_after_it_was_saved() {
     let row = &UNFENCED.0.rows[0];
-    let (mut search, mut other) = (row.search(LockFault::Failover), row.search(LockFault::Failover));
+    let (mut search, mut other) = (row.search(LockFault::Pause), row.search(LockFault::Pause));
     while !search.advance(1) {
         assert_eq!(search.result(), None);
     }
     other.restore(&search.save()).unwrap();
-    assert_eq!(other.result().as_ref(), Some(cell(&UNFENCED, &row.lock, LockFault::Failover)));
+    assert_eq!(other.result().as_ref(), Some(cell(&UNFENCED, &row.lock, LockFault::Pause)));
     assert_eq!(other.restore(&"x".into()), None);
+}
+
+const FENCE: &str = r#"store = [{ name = "data", kind = "fenced-row" }]"#;
+
+/// Returns a job with one item. `first` is its first step at the store, and `check` can be a step before the write.
+fn design(lease: &str, store: &str, first: &str, check: &str) -> Document {
+    let program = format!(
+        "program = [{{ acquire = 'l' }}, {{ {first} = 'data' }}, \
+         {{ items = 1, steps = [{{ work = '2s' }}, {check} {{ write = 'data' }}] }}, {{ release = 'l' }}]"
+    );
+    document(&format!("kind = 'etcd', ttl = '{lease}'"), store, &program)
+}
+
+fn word(document: &Document, lock: &str, fault: LockFault, fence: Option<bool>) -> &'static str {
+    let mut search = LockTable::new(document, &[lock], fence).unwrap().rows[0].search(fault);
+    search.advance(u64::MAX);
+    search.result().unwrap().data_text()
+}
+
+#[test]
+fn only_a_fence_that_is_raised_before_the_read_stops_a_late_write() {
+    let check = "{ check = 'stop-time' },";
+    for (name, document, expected) in [
+        ("no protection", design("10s", STORE, "read", ""), "damaged"),
+        ("check, then write", design("10s", STORE, "read", check), "damaged"),
+        ("long lease", design("600s", STORE, "read", check), "damaged"),
+        ("fence raised late", design("10s", FENCE, "read", ""), "damaged"),
+        ("fence raised first", design("10s", FENCE, "claim", ""), "intact"),
+    ] {
+        for lock in [LockTable::OWN, "postgres-row", "kubernetes"] {
+            for fault in [LockFault::Pause, LockFault::DelayedWrite] {
+                assert_eq!(word(&document, lock, fault, None), expected, "{name}, {lock}, {fault:?}");
+            }
+        }
+    }
+}
+
+#[test]
+fn a_shorter_pause_finds_the_gap_before_the_successors_first_write() {
+    let program = "program = [{ acquire = 'l' }, { read = 'data' }, \
+                   { items = 9, steps = [{ work = '5s' }, { write = 'data' }] }, { release = 'l' }]";
+    let late = table(&document("kind = 'etcd', ttl = '30s'", FENCE, program), &["etcd"], None);
+    let run = simulate(&cell(&late, "etcd", LockFault::Pause).run.scenario().unwrap());
+    assert_eq!(run.verdict.duplicates, 1);
+    assert!(run.scenario.fault[0].span().unwrap().0 < late.0.setup.fault);
+    assert_links_show_cells(&late);
+}
+
+#[test]
+fn the_table_says_that_its_fence_needs_a_claim() {
+    let document = design("10s", STORE, "read", "");
+    assert_eq!(word(&document, "etcd", LockFault::Pause, Some(true)), "intact");
+    let text = |fence| LockTable::new(&document, &["etcd"], fence).unwrap().setup.text();
+    assert!(text(Some(true)).contains("Added: the job claims data first."));
+    assert!(!text(None).contains("Added"));
+}
+
+#[test]
+fn the_store_of_a_second_lock_is_kept() {
+    let stores = "store = [{ name = 'left', kind = 'fenced-row', lock = 'x' }, \
+                  { name = 'right', kind = 'unfenced', lock = 'y' }]";
+    let program = "program = [{ acquire = 'x' }, { acquire = 'y' }, { claim = 'left' }, { claim = 'right' }, \
+                   { items = 8, steps = [{ work = '2s' }, { write = 'right' }, { write = 'left' }] }, \
+                   { release = 'y' }, { release = 'x' }]";
+    let document = document("kind = 'etcd', ttl = '10s'", stores, program);
+    assert_eq!(word(&document, "etcd", LockFault::Pause, None), "damaged");
+}
+
+#[test]
+fn no_lock_looks_no_better_than_a_lock_with_the_same_effects() {
+    let stores = STORE.replace("unfenced", "s3-manifest");
+    let document = document("kind = 'etcd', ttl = '10s'", &stores, &JOB.replace("claim", "read"));
+    let conditional = table(&document, &["redlock", "none"], None);
+    assert_eq!(cell(&conditional, "redlock", LockFault::ClockJump).data_text(), "unsafe");
+    for (lock, cell) in cells(&conditional) {
+        assert_ne!(cell.data_text(), "damaged");
+        assert!(lock != "none" || cell.data_text() == "unsafe");
+    }
+}
+
+#[test]
+fn a_lost_grant_is_unsafe_without_damage() {
+    let document = document("kind = 'redis', ttl = '10s'", &STORE.replace("unfenced", "versioned-row"), JOB);
+    let own = table(&document, &[LockTable::OWN], None);
+    let restart = cell(&own, LockTable::OWN, LockFault::Restart);
+    assert_eq!((restart.data_text(), restart.data), ("unsafe", Data::Intact));
+    assert!(restart.text().contains("loses a grant if all servers restart; no data is damaged"));
+}
+
+#[test]
+fn the_own_row_keeps_the_lock_and_the_length_of_the_job() {
+    let program = "program = [{ acquire = 'l' }, { read = 'data' }, { work = '40m' }, { write = 'data' }, { release = 'l' }]";
+    let table =
+        LockTable::new(&document("kind = 'postgres-advisory'", STORE, program), LockTable::ROWS, None)
+            .unwrap();
+    let own = table.rows.last().unwrap().document.scenario().unwrap();
+    assert_eq!(own.lock.kind().name, "postgres-advisory");
+    assert_eq!(Client::of(&own, &own.worker[0]).work_under_lock(), Span::from_secs(2_400));
+    assert_eq!(table.setup.job, Span::from_secs(60));
+    assert!(table.notes().last().unwrap().contains("In this row: job 40 min."));
+}
+
+#[test]
+fn a_service_with_one_server_waits_for_it() {
+    let waiting = cells(&UNFENCED).filter(|(_, cell)| cell.idle_text() == "waits for the server");
+    assert_eq!(
+        waiting.map(|(lock, cell)| (lock, cell.fault)).collect::<Vec<_>>(),
+        [("postgres-row", LockFault::ServerFailure), ("kubernetes", LockFault::ServerFailure)]
+    );
+}
+
+#[test]
+fn the_conclusion_follows_from_the_cells() {
+    let conclusion = |(table, cells): &Table| table.report(cells).conclusion();
+    assert_eq!(
+        conclusion(&UNFENCED),
+        "A pause or a delayed write damages the data with every lock here. etcd, ZooKeeper and Kubernetes stay safe \
+         under the other faults; Redis + replica, Redlock and PostgreSQL row do not."
+    );
+    assert_eq!(
+        conclusion(&FENCED),
+        "etcd, ZooKeeper, PostgreSQL row and Kubernetes stay safe under all faults tried. Redis + replica is not safe \
+         under the failure of one server; Redlock cannot do this job."
+    );
+}
+
+#[test]
+fn failover_is_the_worse_of_its_two_columns() {
+    let (table, cells) = table(&job(), &["redis", "redis-replicated"], None);
+    let (new, released) = (table.report(&cells).json(), table.json(&table.cells()));
+    for (row, worse) in [(0, "restart"), (1, "server-failure")] {
+        let cells = &new["rows"][row]["cells"];
+        assert_eq!(cells["failover"]["data"], "damaged");
+        assert_eq!(cells["failover"]["link"], cells[worse]["link"]);
+        assert_eq!(cells["failover"], released["rows"][row]["cells"]["failover"]);
+    }
+}
+
+#[test]
+fn markdown_keeps_a_name_as_text() {
+    let document = document("kind = 'etcd'", &STORE.replace("data", "_a_"), &JOB.replace("data", "_a_"));
+    let table = LockTable::new(&document, &["etcd"], None).unwrap();
+    assert!(table.report(&[]).markdown(None).contains(r"writes to \_a\_ (unfenced)"));
 }

@@ -1,6 +1,6 @@
 //! The table of locks against faults. Its cells equal those of a native search.
 
-use explore::{Cell, LockTable};
+use explore::{Cell, LockFault, LockTable};
 use fencepost_tests::case;
 use scenario::simulate;
 
@@ -13,11 +13,11 @@ const ACTION: &str = "#locks-action";
 const FIRST: &str = "#locks tbody tr:first-child td:first-of-type";
 
 fn table(fence: Option<bool>) -> LockTable {
-    LockTable::new(&case("billing", None).document, &LockTable::LOCKS, fence).unwrap()
+    LockTable::new(&case("billing", None).document, LockTable::ROWS, fence).unwrap()
 }
 
 fn first_cell(fence: Option<bool>) -> Cell {
-    let mut search = table(fence).searches().remove(0);
+    let mut search = table(fence).column_searches().remove(0);
     search.advance(u64::MAX);
     search.result().unwrap()
 }
@@ -30,7 +30,7 @@ async fn shows_first(page: &Page, cell: &Cell) {
 #[test]
 fn the_table_is_one_action_away_and_is_copied_as_markdown() {
     let table = table(None);
-    let cells = table.cells();
+    let cells = table.column_cells();
     on_page("locks", async move |page| {
         page.run("navigator.clipboard.writeText = async text => { window.taken = text }", vec![]).await;
         page.click("#locks-open").await;
@@ -40,14 +40,16 @@ fn the_table_is_one_action_away_and_is_copied_as_markdown() {
             page.click(ACTION).await;
             page.wait_for("the button", &then.to_owned(), async || page.text(ACTION).await).await;
         }
-        for (row, data) in cells.chunks(5).enumerate() {
+        for (row, data) in cells.chunks(LockFault::COLUMNS.len()).enumerate() {
             let data: Vec<_> = data.iter().flatten().map(|cell| cell.data_text().to_owned()).collect();
             let css = format!("#locks tbody tr:nth-child({}) button:first-child b", row + 1);
             page.wait_for(&css, &data, async || page.texts(&css).await).await;
         }
+        let conclusion = async || page.text("#locks-conclusion").await;
+        page.wait_for("the conclusion", &table.report(&cells).conclusion(), conclusion).await;
         page.click(ACTION).await;
         let taken = async || page.run("return window.taken", vec![]).await;
-        page.wait_for("the Markdown", &table.markdown(&cells, None).into(), taken).await;
+        page.wait_for("the Markdown", &table.report(&cells).markdown(None).into(), taken).await;
         assert_eq!(findings(&page).await, [""; 0]);
     });
 }

@@ -60,6 +60,13 @@ fn Content(locks: Locks, handle: DialogHandle) -> impl IntoView {
     let progress = text(locks, |Filled { cells, pending, .. }| {
         format!("{} of {} cells", cells.len() - pending.len(), cells.len())
     });
+    let conclusion =
+        text(
+            locks,
+            |Filled { table, cells, pending, .. }| {
+                if pending.is_empty() { table.report(cells).conclusion() } else { String::new() }
+            },
+        );
     let status = move || {
         let state = if is_finished() {
             "Choose a cell to see its run."
@@ -71,15 +78,13 @@ fn Content(locks: Locks, handle: DialogHandle) -> impl IntoView {
         locks.problem.get().or(session.notice.get()).unwrap_or_else(|| state.to_owned())
     };
     let notes = Memo::new(move |_| match &*locks.filled.read() {
-        Some(Filled { table, cells, pending, .. }) if pending.is_empty() => {
-            [table.notes(), table.faultless_notes(cells)].concat()
-        }
-        Some(filled) => filled.table.notes(),
+        Some(Filled { table, cells, pending, .. }) if pending.is_empty() => table.report(cells).notes(),
+        Some(filled) => filled.table.report(&[]).notes(),
         None => Vec::new(),
     });
     let copy = move || {
         if let Some(Filled { table, cells, .. }) = &*locks.filled.read_untracked() {
-            copy(session, table.markdown(cells, address::public().as_deref()), "Markdown");
+            copy(session, table.report(cells).markdown(address::public().as_deref()), "Markdown");
         }
     };
     // One button, so that it keeps the focus when the search ends.
@@ -99,12 +104,13 @@ fn Content(locks: Locks, handle: DialogHandle) -> impl IntoView {
                     {text(locks, move |filled| filled.table.rows[row].title())}" "
                     <small>{text(locks, move |filled| filled.table.rows[row].needs().unwrap_or_default())}</small>
                 </th>
-                {(0..LockFault::ALL.len()).map(|column| view! { <TableCell locks handle place=row * LockFault::ALL.len() + column /> }).collect_view()}
+                {(0..LockFault::COLUMNS.len()).map(|column| view! { <TableCell locks handle place=row * LockFault::COLUMNS.len() + column /> }).collect_view()}
             </tr>
         }
     };
     let has_no_table = move || locks.filled.read().is_none();
     view! {
+        <p id="locks-conclusion" hidden=has_no_table>{conclusion}</p>
         <p id="locks-setup">
             "Based on “"{title}"”. "{text(locks, |filled| filled.table.setup.text())}" "
             <button id="locks-back" type="button" class="link" hidden=move || locks.open_cell().is_none() on:click=go_back>"Back to that scenario"</button>
@@ -127,9 +133,9 @@ fn Content(locks: Locks, handle: DialogHandle) -> impl IntoView {
             <caption class="hint">{LockTable::LEGEND}</caption>
             <thead><tr>
                 <th scope="col">"Lock"</th>
-                {LockFault::ALL.iter().map(|fault| view! { <th scope="col">{fault.title()}</th> }).collect_view()}
+                {LockFault::COLUMNS.iter().map(|fault| view! { <th scope="col">{fault.title()}</th> }).collect_view()}
             </tr></thead>
-            <tbody>{(0..LockTable::LOCKS.len()).map(row).collect_view()}</tbody>
+            <tbody>{(0..LockTable::ROWS.len()).map(row).collect_view()}</tbody>
         </table>
         <ul class="hint">{move || notes.get().into_iter().map(|note| view! { <li>{note}</li> }).collect_view()}</ul>
     }

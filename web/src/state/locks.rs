@@ -64,9 +64,9 @@ impl Locks {
 
     fn set_up(self, fence: Option<bool>) -> Option<Filled> {
         let (subject, _) = self.subject.get_untracked()?;
-        let table = LockTable::new(&subject.document, &LockTable::LOCKS, fence);
+        let table = LockTable::new(&subject.document, LockTable::ROWS, fence);
         let table = table.map_err(|problems| self.problem.set(Some(reason(&problems)))).ok()?;
-        let count = table.rows.len() * LockFault::ALL.len();
+        let count = table.rows.len() * LockFault::COLUMNS.len();
         Some(Filled { fence, table, cells: vec![None; count], pending: (0..count).collect() })
     }
 

@@ -11,7 +11,7 @@ fn the_reference_page_has_the_real_output() {
     let page = fs::read_to_string(root().join("docs/compare.md")).expect("read the page");
     let output = good(&["compare", "billing", "--no-fence"]);
     assert!(page.contains(&output), "docs/compare.md lacks:\n{output}");
-    assert!(output.lines().all(|line| line.chars().count() <= 90) && output.lines().count() <= 36);
+    assert!(output.lines().all(|line| line.chars().count() <= 90) && output.lines().count() <= 56);
 }
 
 #[test]
@@ -23,7 +23,16 @@ fn json_has_a_cell_for_each_lock_and_fault() {
     assert_eq!(rows.iter().map(|row| row["lock"].as_str().unwrap()).collect::<Vec<_>>(), ["redis", "none"]);
     for row in rows {
         assert!(row["needs"].is_string());
-        for fault in ["pause", "partition", "clock-jump", "failover", "crash"] {
+        for fault in [
+            "pause",
+            "delayed-write",
+            "partition",
+            "clock-jump",
+            "server-failure",
+            "restart",
+            "failover",
+            "crash",
+        ] {
             let cell = &row["cells"][fault];
             assert!(["data", "availability", "text"].iter().all(|key| cell[key].is_string()), "{cell}");
             assert!(cell["link"].as_str().unwrap().starts_with("#v=1&"));
@@ -38,8 +47,8 @@ fn json_has_a_cell_for_each_lock_and_fault() {
 fn markdown_links_each_cell_to_a_page() {
     let args = ["compare", "lab", "--locks", "redis", "--markdown", "--page", "https://example.org/"];
     let (plain, linked) = (good(&args[..5]), good(&args));
-    assert_eq!(plain.lines().filter(|line| line.matches('|').count() == 7).count(), 3);
-    assert_eq!([plain, linked].map(|text| text.matches("https://example.org/#v=1&").count()), [0, 5]);
+    assert_eq!(plain.lines().filter(|line| line.matches('|').count() == 9).count(), 3);
+    assert_eq!([plain, linked].map(|text| text.matches("https://example.org/#v=1&").count()), [0, 7]);
 }
 
 #[test]

@@ -130,6 +130,12 @@ impl Cast {
             AddedFault::Latency => {
                 format!(r#"kind = "delay", from = "workers", to = "lock", extra = "{}""#, text(size? / 2))
             }
+            AddedFault::DelayedWrite => {
+                format!(
+                    r#"kind = "delay", from = "{holder}", to = "others", extra = "{}"{length}"#,
+                    text(size?)
+                )
+            }
             AddedFault::Crash | AddedFault::CrashAndFailover => {
                 format!(r#"kind = "crash", on = "{holder}"{length}"#)
             }

@@ -29,9 +29,9 @@ pub(super) fn claims_with_documents((name, document): &Named, command: &str) -> 
     if command != "compare" {
         return vec![((name.clone(), document.clone()), claims(command, document).unwrap_or_default())];
     }
-    let Ok(table) = LockTable::new(document, &LockTable::LOCKS, None) else { return Vec::new() };
-    let cells = table.cells();
-    let rows = table.with_cells(&cells).map(|(row, cells)| {
+    let Ok(table) = LockTable::new(document, LockTable::ROWS, None) else { return Vec::new() };
+    let cells = table.column_cells();
+    let rows = table.report(&cells).rows().map(|(row, cells)| {
         let claims = cells.iter().flatten().flat_map(Cell::claims).collect();
         ((format!("{name}-{}", row.lock), row.document.clone()), claims)
     });

@@ -53,7 +53,7 @@ pub(super) fn begin(task: &Task) -> Result<Box<dyn Search>, String> {
             Box::new(Drawing::new(Figure::new(&Link::parse(link)?, &options)?, Drawing::FRAMES)?)
         }
         Task::LockCell { document, fence, place } => {
-            let table = LockTable::new(&parse(document)?, &LockTable::LOCKS, *fence).map_err(text)?;
+            let table = LockTable::new(&parse(document)?, LockTable::ROWS, *fence).map_err(text)?;
             Box::new(cell_search(&table, *place))
         }
         _ => return Err("This search is unknown. This is a bug in Fencepost.".to_owned()),
@@ -62,8 +62,8 @@ pub(super) fn begin(task: &Task) -> Result<Box<dyn Search>, String> {
 
 /// Returns the search for a cell of a table, counted row by row.
 pub(crate) fn cell_search(table: &LockTable, place: usize) -> CellSearch {
-    let columns = LockFault::ALL.len();
-    table.rows[place / columns].search(LockFault::ALL[place % columns])
+    let columns = LockFault::COLUMNS.len();
+    table.rows[place / columns].search(LockFault::COLUMNS[place % columns])
 }
 
 /// The answer to a question that needs only a few runs.
