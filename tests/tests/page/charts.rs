@@ -246,15 +246,18 @@ fn charts_fit_every_window() {
                 wait_two_frames(&page).await;
                 is_drawn(&page, LEASES).await;
                 page.run("document.querySelector('.side').scrollIntoView()", vec![]).await;
-                let misplaced = page.strings(FIND_MISPLACED, vec![]).await;
-                let screenshot = page.screenshot(&format!("charts-{scheme}-{width}x{height}")).await;
-                assert_eq!(misplaced, [""; 0], "at {width}x{height}, see {}", screenshot.display());
+                // A chart gets its new size some frames after the window, and again if a scroll bar appears.
                 for chart in [CLOCKS, LEASES] {
-                    let canvas = page.seen(&format!("{chart} canvas")).await;
-                    let pixels =
-                        page.number(&format!("return document.querySelector('{chart} canvas').width")).await;
-                    assert_eq!(canvas.w.round(), pixels, "{chart} at {width}");
+                    let has_all_pixels = format!(
+                        "const canvas = document.querySelector('{chart} canvas');
+                        return Math.round(canvas.getBoundingClientRect().width) === canvas.width"
+                    );
+                    page.shown(&format!("{chart} at {width}"), &has_all_pixels).await;
                 }
+                let misplaced = async || page.strings(FIND_MISPLACED, vec![]).await;
+                page.wait_for(&format!("nothing misplaced at {width}x{height}"), &Vec::new(), misplaced)
+                    .await;
+                page.screenshot(&format!("charts-{scheme}-{width}x{height}")).await;
             }
         }
     });
