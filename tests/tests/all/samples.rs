@@ -94,7 +94,7 @@ fn samples_take_the_switches_of_their_scenario() {
     for (name, common, switch, part) in [
         ("shedlock", redis, ("worker.A.renew.automatic", "true"), "new KeepAliveLockProvider("),
         ("shedlock", redis, ("worker.A.release_checks_owner", "true"), ".safeUpdate(true)"),
-        ("redisson4", redis, ("worker.A.renew.automatic", "false"), "lockAndGetToken(30000, "),
+        ("redisson4", redis, ("worker.A.renew.automatic", "false"), "tryLockAndGetToken(-1, 30000, "),
         (
             "client-go",
             ("lock.ttl", "15s"),

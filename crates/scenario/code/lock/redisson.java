@@ -8,7 +8,7 @@ void withLock(LongConsumer work) {
 
     RFencedLock lock = redisson.getFencedLock("{{lock}}");
     // Waits until the lock is free. With a lease time, the watchdog does not renew it.
-    long token = lock.lockAndGetToken({{lease_time}});
+    long token = lock.{{acquire}};
     try {
         // Redisson does not stop the work when the lock is lost: send the token with
         // every write. The token is a counter in Redis, which a restart or a failover can

@@ -6,6 +6,7 @@ aws dynamodb create-table --table-name "{{store}}" --billing-mode PAY_PER_REQUES
 aws dynamodb wait table-exists --table-name "{{store}}"
 
 # Before the first read, raise the fence: from now on, lower tokens are rejected.
+# Then read with --consistent-read: another read can miss the previous holder's work.
 aws dynamodb update-item --table-name "{{store}}" --key '{"id":{"S":"fence"}}' \
   --update-expression 'SET fence = :token' \
   --condition-expression 'attribute_not_exists(fence) OR fence <= :token' \

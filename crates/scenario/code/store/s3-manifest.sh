@@ -17,7 +17,7 @@ etag=$(aws s3api get-object --bucket "$bucket" --key "{{store}}/manifest.json" \
 jq --arg nonce "$(openssl rand -hex 16)" '.results += ["part-1"] | .nonce = $nonce' \
   manifest.json > new.json && mv new.json manifest.json || exit 1
 
-# Write. 412: rejected, the manifest has changed since then. Do not just read it again
-# and repeat the write: first check that this worker still holds the lock.
+# Write. 412: rejected, the manifest has changed since then. Stop the work, and read
+# again only after a new grant. A check of the lock is not enough: a pause can follow it.
 # 409 (ConditionalRequestConflict): another write was in progress. Treat it like 412.
 put --if-match "$etag" || exit 1

@@ -8,7 +8,7 @@ INSERT INTO "{{store}}" (id, state) VALUES (1, 'new') ON CONFLICT DO NOTHING;
 -- Read the version before the work.
 SELECT state, version FROM "{{store}}" WHERE id = 1 \gset
 
--- Write. UPDATE 0: rejected, the row has changed since then. Do not just read the new
--- version and write again: first check that this worker still holds the lock.
+-- Write. UPDATE 0: rejected, the row has changed since then. Stop the work, and read
+-- again only after a new grant. A check of the lock is not enough: a pause can follow it.
 UPDATE "{{store}}" SET state = 'done', version = version + 1
 WHERE id = 1 AND version = :'version';

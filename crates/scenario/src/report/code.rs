@@ -12,6 +12,9 @@ use kernel::Span;
 
 use self::samples::{LockSample, Sample};
 
+/// Waits without a limit. `lockAndGetToken` ignores its lease time, and starts the watchdog.
+const REDISSON_FIXED_LEASE: &str = "tryLockAndGetToken(-1, {{ttl_ms}}, TimeUnit.MILLISECONDS)";
+
 /// Code for a part of a scenario.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Snippet {
@@ -101,7 +104,7 @@ fn filled(text: &str, scenario: &Scenario, worker: Option<&Worker>, store: &str)
         .replace("{{keep_alive}}", keep_alive)
         .replace("{{safe_update}}", &checks_owner.to_string())
         .replace("{{release_on_cancel}}", &releases.to_string())
-        .replace("{{lease_time}}", if renews { "" } else { "{{ttl_ms}}, TimeUnit.MILLISECONDS" })
+        .replace("{{acquire}}", if renews { "lockAndGetToken()" } else { REDISSON_FIXED_LEASE })
         .replace("{{monitor_ms}}", &millis(ttl.saturating_sub(renew.scaled(1, 2))))
         .replace("{{lock}}", name)
         .replace("{{worker}}", worker.map_or("A", |worker| &worker.name))
