@@ -503,6 +503,8 @@ export interface Fixes {
   failures: FailedRun[];
   /** True if all runs settled without a failure. A `harm` of 0 does not imply this. */
   nothing_to_fix: boolean;
+  /** If there is nothing to fix: a sentence about another fault that would do damage. */
+  warning?: string | null;
   /** What the scenario as written rests on, if it has no damage. */
   assumptions?: TestedAssumption[];
   /** Single changes that were simulated and did not help. */
@@ -603,7 +605,13 @@ export interface SearchResult {
   /** Link to this run: append it to the address of the page. */
   link: string | null;
   covered: Coverage;
-  /** In a scenario without a store: faults with which two workers work at once. `null` if none were found. */
+  /** The faults in terms of the workers' listing, such as "Pause A between the check (line 5) and the write (line 6) for 12 s." */
+  instruction?: string | null;
+  /** True if the faults show a flaw of the lock or the fence, and not only a repeated write. */
+  flaw?: boolean;
+  /** True if some run has damage because a holder repeats its own write. */
+  repeated_write?: boolean;
+  /** The same as `faults` if two workers work at once without a common store, and otherwise `null`. */
   concurrent_faults: Fault[] | null;
   /** Duration that shows the effect of the faults. It can be longer than the scenario's. */
   duration_us: number | null;

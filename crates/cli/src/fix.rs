@@ -8,7 +8,7 @@ use document::product::Snippet;
 use document::text::count;
 use document::{Document, ValueChange};
 use explore::{Fix, FixSearch, Fixes, RemedyLines, report};
-use scenario::listing::{self, Assumption};
+use scenario::listing;
 
 use crate::CommandOutcome;
 use crate::all_cores::finish;
@@ -23,17 +23,26 @@ pub(crate) fn fix(args: &FixArgs) -> Result<CommandOutcome> {
         args.vary.as_ref().map_or_else(|| FixSearch::of(&document), |vary| FixSearch::new(&document, vary));
     let fixes = result(search.map_err(|problems| problems_error(&name, &problems))?)?;
     let assumptions = listing::assumptions(&document, &scenario);
+    let warning = fixes.warning(&document);
     if args.json {
-        write_output(format!("{:#}\n", report::fixes_json_with(&fixes, &assumptions)).as_bytes(), None)?;
+        let mut json = report::fixes_json_with(&fixes, &assumptions);
+        report::add_warning(&mut json, warning.as_ref());
+        write_output(format!("{json:#}\n").as_bytes(), None)?;
     } else {
         let is_short =
             args.format.map_or_else(|| io::stdout().is_terminal(), |format| format == FixFormat::Summary);
         let mut text =
             if is_short && !args.all { summary(&document, &fixes) } else { table(&document, &fixes) };
+        if let Some(warning) = &warning {
+            let _ = writeln!(text, "\n{}", warning.text());
+            if let Some(example) = warning.example(&document) {
+                text += &remedies_after(&example.changes, document.clone())?;
+            }
+        }
         for assumption in &assumptions {
             let _ = writeln!(text, "\n{}", assumption.text());
             if fixes.needs_no_fix() {
-                text += &remedies_without(assumption, document.clone())?;
+                text += &remedies_after(&assumption.changes, document.clone())?;
             }
         }
         print(&format!("{}\n\n{text}", scenario.title))?;
@@ -46,9 +55,9 @@ fn result(mut search: FixSearch) -> Result<Fixes> {
     Ok(search.result())
 }
 
-/// Returns the first remedies for the scenario without an assumption, one in a line.
-fn remedies_without(assumption: &Assumption, mut document: Document) -> Result<String> {
-    assumption.changes.iter().try_for_each(|change| document.set(&change.path, &change.value))?;
+/// Returns the first remedies for the scenario with these changes, one in a line.
+fn remedies_after(changes: &[ValueChange], mut document: Document) -> Result<String> {
+    changes.iter().try_for_each(|change| document.set(&change.path, &change.value))?;
     let fixes = result(FixSearch::of(&document)?)?;
     let mut out = String::new();
     for fix in fixes.fixes.iter().take(Fixes::FIRST) {

@@ -22,17 +22,21 @@ pub(crate) fn search(args: &SearchArgs) -> Result<CommandOutcome> {
     let bounds = Bounds { faults: usize::from(args.faults), kinds, budget: args.budget };
     let mut search = CounterexampleSearch::new(&document, bounds).map_err(wrong)?;
     while finish_round(search.round())? {}
-    let result = search.result();
+    let answer = search.answer();
+    let result = &answer.result;
     let variant = args.scenario.variant.as_deref();
-    let found = result.found.as_ref().or(result.concurrent.as_ref());
+    let found = result.found.as_ref();
     let link = found.map(|found| link(&found.document, variant, found.faults.first().map(String::as_str)));
     if args.json {
-        let json = report::search_json(&result, link.as_deref().filter(|_| result.found.is_some()));
+        let json = report::search_answer_json(&answer, link.as_deref());
         write_output(format!("{json:#}\n").as_bytes(), None)?;
     } else {
-        let mut out = format!("{}\n\n{}\n", scenario.title, result.sentence());
+        let mut out = format!("{}\n\n{}\n", scenario.title, answer.sentence());
         if let Some(found) = found {
             out.push('\n');
+            if let Some(instruction) = &answer.instruction {
+                let _ = writeln!(out, "{instruction}\n");
+            }
             for fault in found.faults.iter().filter_map(|id| found.document.at(&format!("fault.{id}"))) {
                 let _ = writeln!(out, "  {fault}\n");
             }
@@ -56,7 +60,7 @@ pub(crate) fn search(args: &SearchArgs) -> Result<CommandOutcome> {
                 );
             }
         }
-        let notes = result.notes();
+        let notes = answer.notes();
         if !notes.is_empty() {
             let _ = writeln!(out, "\n{}", notes.join("\n"));
         }

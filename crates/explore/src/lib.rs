@@ -38,7 +38,8 @@ pub use questions::common_faults::{
 };
 pub use questions::conclusion::{LongerRun, conclude, examined, with_safety};
 pub use questions::counterexample::{
-    Bounds, Counterexample, CounterexampleSearch, Coverage, Disruption, SearchEnd, SearchResult, SearchScope,
+    Bounds, Counterexample, CounterexampleSearch, Coverage, Disruption, SearchAnswer, SearchEnd,
+    SearchResult, SearchScope,
 };
 pub use questions::fixes::{Cost, FailedRun, Fix, FixSearch, Fixes, Origin, Shares};
 pub use questions::incidents::{

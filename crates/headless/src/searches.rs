@@ -42,7 +42,10 @@ pub(crate) fn fix(document: &str, vary: &str, options: &str) -> Result<Value, Va
     };
     while !search.advance(u64::MAX) {}
     let assumptions = scenario::listing::assumptions(&document, &document.scenario()?);
-    Ok(report::fixes_json_with(&search.result(), &assumptions))
+    let fixes = search.result();
+    let mut json = report::fixes_json_with(&fixes, &assumptions);
+    report::add_warning(&mut json, fixes.warning(&document).as_ref());
+    Ok(json)
 }
 
 /// Reads a JSON object of options that has only these keys.
@@ -63,12 +66,12 @@ pub(crate) fn search(document: &str, options: &str) -> Result<Value, VariantProb
     let document = changed(document, &Value::Object(options).to_string())?;
     let mut search = CounterexampleSearch::new(&document, bounds)?;
     while !search.advance(u64::MAX) {}
-    let result = search.result();
-    let link = result.found.as_ref().map(|found| {
+    let answer = search.answer();
+    let link = answer.result.found.as_ref().map(|found| {
         let text = Some(found.document.to_toml());
         format!("#{}", Link { text, fault: found.faults.first().cloned(), ..Link::default() }.fragment())
     });
-    Ok(report::search_json(&result, link.as_deref()))
+    Ok(report::search_answer_json(&answer, link.as_deref()))
 }
 
 /// Returns a valid document with the options applied.

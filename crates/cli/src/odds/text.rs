@@ -14,13 +14,13 @@ const WIDTH: u64 = 60;
 type Symbol = (fn(&Interval) -> bool, char, &'static str, &'static str);
 /// From the worst to the best.
 const SYMBOLS: [Symbol; 9] = [
-    (|values| values.outcome == Outcome::Harm, '#', "safety violation", "Safety is violated"),
     (
-        |values| values.is_unsafe() && values.outcome != Outcome::Harm,
-        '2',
-        "two workers at once",
-        "Two workers work at once",
+        |values| values.violates_safety() && !values.has_concurrent_work(),
+        '#',
+        "safety violation",
+        "Safety is violated",
     ),
+    (Interval::has_concurrent_work, '2', "two workers at once", "Two workers work at once"),
     (
         |values| values.has(Availability::NoProgress),
         '~',
@@ -75,7 +75,7 @@ fn one(out: &mut String, vary: &Vary, strip: &Strip, longest_safe: Option<&Longe
     let mut columns = Columns::new("Outcomes", &["from", "to", "outcome", ""]);
     for interval in intervals.iter().take(ROWS_MAX) {
         let name = match (interval.outcome, interval.assessment) {
-            (Outcome::Safe, _) if interval.is_unsafe() => "two workers at once",
+            (Outcome::Harm, _) if interval.has_concurrent_work() => "two workers at once",
             (Outcome::Safe, Some(assessment)) if assessment.tone() == Tone::Fault => {
                 assessment.availability.name()
             }

@@ -1,5 +1,6 @@
 //! The faults that a search for counterexamples tries.
 
+use document::limits::DELAY_MAX;
 use document::model::{FaultKind, Scenario};
 use document::{Document, Dur, Problem};
 use kernel::Span;
@@ -90,6 +91,9 @@ impl FaultChoice {
         let id = document.add_fault(self.kind, &self.on, Dur(at), Dur(self.length))?;
         if let Some(jump) = &self.jump {
             document.set(&format!("fault.{id}.by"), jump)?;
+        }
+        if self.kind == FaultKind::Delay {
+            document.set(&format!("fault.{id}.extra"), &Dur(self.length.min(DELAY_MAX)).to_string())?;
         }
         Ok(id)
     }

@@ -1,6 +1,6 @@
 //! The faults that searches add to a document, as typed values.
 
-use document::model::{At, FailureMode, FaultKind, PausePoint};
+use document::model::{At, FailureMode, FaultKind, PausePoint, Scenario, Store};
 use document::{Document, Dur, SignedDur, Table, Value, ValueChange};
 use kernel::Span;
 
@@ -32,6 +32,25 @@ impl NewFault {
         Self::ClockJump { on: on.to_owned(), by: SignedDur(if is_back { -micros } else { micros }) }
     }
 
+    /// Returns a pause of each store, during which the first worker sends its request again.
+    pub(crate) fn slow_stores(scenario: &Scenario) -> Vec<Self> {
+        let Some(worker) = scenario.worker.first() else { return Vec::new() };
+        let length = worker.store_timeout().times(3);
+        let pause =
+            |store: &Store| Self::Pause { on: store.name.clone(), point: PausePoint::BeforeInput, length };
+        scenario.store.iter().map(pause).collect()
+    }
+
+    pub(crate) const fn length(&self) -> Option<Span> {
+        match self {
+            Self::Pause { length, .. } | Self::Failover { length } => Some(*length),
+            Self::Partition { length, .. } | Self::Delay { length, .. } | Self::Crash { length, .. } => {
+                *length
+            }
+            Self::Terminate { .. } | Self::ClockJump { .. } | Self::ClockDrift { .. } => None,
+        }
+    }
+
     pub(crate) const fn kind(&self) -> FaultKind {
         match self {
             Self::Pause { .. } => FaultKind::Pause,
@@ -48,46 +67,33 @@ impl NewFault {
     /// Returns the fault as an item of the list `fault`.
     pub(crate) fn item(&self, id: &str, at: &At) -> Value {
         let mut keys = vec![("id", text(id)), ("kind", text(self.kind().name())), ("at", start(at))];
-        let (mode, length) = match self {
-            Self::Pause { on, point, length } => {
+        match self {
+            Self::Pause { on, point, .. } => {
                 let point = match point {
                     PausePoint::BeforeInput => "before-input",
                     PausePoint::BeforeSend => "before-send",
                 };
                 keys.extend([("on", text(on)), ("point", text(point))]);
-                (None, Some(*length))
             }
-            Self::Partition { from, to, mode, length } => {
-                keys.extend([("from", text(from)), ("to", text(to))]);
-                (*mode, *length)
-            }
-            Self::Delay { from, to, extra, length } => {
+            Self::Partition { from, to, .. } => keys.extend([("from", text(from)), ("to", text(to))]),
+            Self::Delay { from, to, extra, .. } => {
                 keys.extend([("from", text(from)), ("to", text(to)), ("extra", text(Dur(*extra)))]);
-                (None, *length)
             }
-            Self::Crash { on, mode, length } => {
-                keys.push(("on", text(on)));
-                (*mode, *length)
-            }
-            Self::Terminate { on } => {
-                keys.push(("on", text(on)));
-                (None, None)
-            }
-            Self::Failover { length } => (None, Some(*length)),
-            Self::ClockJump { on, by } => {
-                keys.extend([("on", text(on)), ("by", text(by))]);
-                (None, None)
-            }
+            Self::Crash { on, .. } | Self::Terminate { on } => keys.push(("on", text(on))),
+            Self::Failover { .. } => {}
+            Self::ClockJump { on, by } => keys.extend([("on", text(on)), ("by", text(by))]),
             Self::ClockDrift { on, ppm } => {
-                keys.extend([("on", text(on)), ("ppm", text(format!("{ppm} ppm")))]);
-                (None, None)
+                keys.extend([("on", text(on)), ("ppm", text(format!("{ppm} ppm")))])
             }
-        };
-        keys.extend(mode.map(|mode| match mode {
-            FailureMode::Silent => ("mode", text("silent")),
-            FailureMode::Refused => ("mode", text("refused")),
-        }));
-        keys.extend(length.map(|length| ("for", text(Dur(length)))));
+        }
+        if let Self::Partition { mode: Some(mode), .. } | Self::Crash { mode: Some(mode), .. } = self {
+            let mode = match mode {
+                FailureMode::Silent => "silent",
+                FailureMode::Refused => "refused",
+            };
+            keys.push(("mode", text(mode)));
+        }
+        keys.extend(self.length().map(|length| ("for", text(Dur(length)))));
         table(keys)
     }
 }

@@ -2,7 +2,7 @@
 
 use document::model::Scenario;
 use scenario::facts::{Facts, WriteKind};
-use scenario::{Assessment, Availability, Data, Judged, Verdict, VerdictNumber};
+use scenario::{Assessment, Availability, Judged, Verdict, VerdictNumber};
 
 use super::runner::Sought;
 use crate::Interval;
@@ -14,8 +14,7 @@ pub enum Outcome {
     Safe,
     /// Work remains, and no worker can do it before the run ends.
     Stalled,
-    /// Data is damaged: an effect was applied twice, a stale write changed data that the newer
-    /// holder had already used, or an acknowledged write was lost.
+    /// The run [violates safety](Assessment::violates_safety).
     Harm,
     /// The document does not allow this value.
     Invalid,
@@ -39,8 +38,7 @@ impl Outcome {
 
     pub(crate) fn of_assessed(verdict: &Verdict, assessment: Assessment) -> Self {
         match assessment {
-            // A grant that the service has lost is harm, also if no data was damaged.
-            _ if assessment.data == Data::Damaged || verdict.lost_acks > 0 => Self::Harm,
+            _ if assessment.violates_safety(verdict) => Self::Harm,
             Assessment { unsettled: Some(_), .. } => Self::Unknown,
             Assessment { availability: Availability::NoProgress, .. } => Self::Stalled,
             _ => Self::Safe,
@@ -73,9 +71,8 @@ impl Outcome {
     }
 }
 
-/// Returns true for harm, and for two workers that work at once without a common store.
-pub(crate) fn violates_safety(run: &Judged) -> bool {
-    run.assessment.is_unsafe || Outcome::of_settled(run) == Outcome::Harm
+pub(crate) const fn violates_safety(run: &Judged) -> bool {
+    run.assessment.violates_safety(&run.verdict)
 }
 
 /// Returns false if a run makes no progress, or if its stores accept nothing but claims. No fault can damage such a run.

@@ -1,28 +1,22 @@
 //! Completes the verdict of a run with the results of other runs.
 
 use document::Document;
-use document::model::Store;
 use document::text::rounded_length;
 use kernel::{SimTime, Span};
 use scenario::{Availability, Data, Headline, Judged, Run, Tone, why};
 
-use crate::{Safety, SafetySearch};
-
-/// Simulation steps that [`conclude`] spends on the search for a fault that does damage.
-const SEARCH_STEPS: u64 = 5_000_000;
+use crate::Safety;
 
 /// Gives a run its final headline and focus, as reports show them: with tested causes, with the outcome of a longer
-/// run and, if a store checks nothing, with the shortest pause that would do damage.
+/// run, and with a [warning](Safety::warning) of a fault that would do damage.
 pub fn conclude(document: &Document, run: &mut Run) {
     run.explain();
     run.headline = examined(run);
     if run.assessment.data == Data::Intact
-        && run.scenario.store.iter().any(Store::checks_nothing)
-        && let Ok(mut search) = SafetySearch::new(document, SEARCH_STEPS)
+        && let Some(warning) = Safety::warning(document)
     {
-        while !search.advance(u64::MAX) {}
-        run.headline = with_safety(run, run.headline.clone(), search.result());
-        if let Some(example) = search.result().example(document) {
+        run.headline = with_safety(run, run.headline.clone(), &warning);
+        if let Some(example) = warning.example(document) {
             example.add_duration_to(&mut run.headline);
         }
     }
@@ -53,7 +47,7 @@ pub fn examined(run: &Run) -> Headline {
     headline
 }
 
-/// Returns a headline with the result of a [`SafetySearch`]. Only this makes a headline green.
+/// Returns a headline with the result of a [`SafetySearch`](crate::SafetySearch). Only this makes a headline green.
 pub fn with_safety(run: &Run, headline: Headline, safety: &Safety) -> Headline {
     let tone = match safety {
         _ if run.assessment.data != Data::Intact => return headline,

@@ -6,6 +6,7 @@
 use std::sync::Arc;
 
 use document::limits::DURATION_MAX;
+use document::model::Store;
 use document::{Document, Problems};
 use kernel::{SimTime, Span};
 use scenario::{Data, Trial};
@@ -33,7 +34,20 @@ pub enum Safety {
     Unknown,
 }
 
+/// Most work of the search for a [warning](Safety::warning), and of the quick look that decides if it is needed.
+const WARNING: Work = Work::steps(5_000_000);
+const LOOK: Work = Work { runs: 150, ..WARNING };
+
 impl Safety {
+    /// Returns a fault that would do damage, or [`Safety::Damaged`], within the time of a report. If all stores check
+    /// something, it searches only after a few aimed runs have shown damage. So `None` does not mean protected.
+    pub fn warning(document: &Document) -> Option<Self> {
+        let is_unchecked = document.scenario().ok()?.store.iter().any(Store::checks_nothing);
+        let mut search = SafetySearch::start(document, WARNING, !is_unchecked).ok()?;
+        while !search.advance(u64::MAX) {}
+        matches!(search.result(), Self::Exposed { .. } | Self::Damaged).then(|| search.result().clone())
+    }
+
     /// Returns the claims about the document that was examined. A fault that does damage is an example, unless it
     /// `is_least`: shorter ones were sampled, too.
     pub(crate) fn claims(&self, document: &Document, is_least: bool) -> Vec<Claim> {
@@ -115,6 +129,11 @@ impl SafetySearch {
     /// # Errors
     /// If the document is invalid.
     pub fn new(document: &Document, budget: u64) -> Result<Self, Problems> {
+        Self::start(document, Work::steps(budget), false)
+    }
+
+    /// With `looks_first`, the search ends if a few aimed runs show no damage.
+    fn start(document: &Document, budget: Work, looks_first: bool) -> Result<Self, Problems> {
         let document = Self::subject(document);
         let scenario = document.scenario()?;
         let (calm, facts) = Trial::new(&scenario).settle_with_facts();
@@ -125,13 +144,23 @@ impl SafetySearch {
         };
         let works = gets_work_done(&scenario, &calm, &facts);
         let body = move |runner: &mut Runner, (found, is_least): &mut (Safety, bool)| {
+            let mut seen = None;
+            if looks_first {
+                seen = runner.within(LOOK, |runner| first_damage(runner, &probes, Depth::QUICK))?;
+                if seen.is_none() {
+                    return Ok(());
+                }
+            }
             *is_least = examine(runner, &probes, found)?;
+            if let (Some((probe, failing)), Safety::Unknown) = (seen, &found) {
+                *found = exposed(probe, failing);
+            }
             if !works && matches!(found, Safety::Protected(_)) {
                 *found = Safety::Unknown;
             }
             Ok(())
         };
-        Ok(Self(Task::new(Work::steps(budget), (first, false), Arc::new(body))))
+        Ok(Self(Task::new(budget, (first, false), Arc::new(body))))
     }
 
     /// Runs at most `runs` simulations. Returns true if the search is over.
@@ -184,12 +213,15 @@ pub(crate) fn examine(runner: &mut Runner, probes: &[Probe], found: &mut Safety)
     Ok(false)
 }
 
+fn exposed(probe: &Probe, failing: Placed) -> Safety {
+    Safety::Exposed { kind: probe.kind, worker: probe.worker.clone(), fault: HarmfulFault::of(failing) }
+}
+
 /// Sets `found` to the shortest fault like a failing one. Returns true if a shorter one was sampled.
 fn shorten(runner: &mut Runner, probe: &Probe, failing: Placed, found: &mut Safety) -> Step<bool> {
     let mut lengths = Lengths { failing: Some(failing), ..Lengths::default() };
     let shortened = probe.search().run(runner, failing.1, &mut lengths);
-    let fault = HarmfulFault::of(lengths.failing.unwrap_or(failing));
-    *found = Safety::Exposed { kind: probe.kind, worker: probe.worker.clone(), fault };
+    *found = exposed(probe, lengths.failing.unwrap_or(failing));
     shortened?;
     Ok(lengths.longest().is_some())
 }

@@ -2,8 +2,10 @@
 
 pub(crate) mod assumed;
 pub(crate) mod claims;
+mod counterexample;
 pub(crate) mod fixes;
 mod frequency;
+pub(crate) mod instruction;
 mod limits;
 mod locks;
 pub(crate) mod remedy_lines;

@@ -12,7 +12,8 @@ use serde_json::{Map, Value, json};
 
 use super::claims;
 use crate::{
-    Cost, Coverage, FailedRun, Fix, Fixes, Interval, LongestSafe, Odds, Origin, Outcome, SearchResult, Strip,
+    Cost, Coverage, FailedRun, Fix, Fixes, Interval, LongestSafe, Odds, Origin, Outcome, Safety,
+    SearchAnswer, SearchResult, Strip,
 };
 
 /// Returns an object with the fields `runs`, `proven`, `harm`, `longest_safe_us` and `intervals`. If
@@ -160,6 +161,15 @@ pub fn fixes_json_with(fixes: &Fixes, assumptions: &[Assumption]) -> Value {
     report
 }
 
+/// Adds the field `warning` to a report of fixes: the sentence about a fault that would do damage, or null.
+pub fn add_warning(report: &mut Value, warning: Option<&Safety>) {
+    report["warning"] = warning.map(Safety::text).into();
+    if let (Some(warning), Value::String(text)) = (warning, &mut report["text"]) {
+        text.push('\n');
+        text.push_str(&warning.text());
+    }
+}
+
 /// Returns one part of each snippet, under the name of its format.
 pub(crate) fn by_format(snippets: &[Snippet], part: fn(&Snippet) -> &str) -> Map<String, Value> {
     snippets.iter().map(|snippet| (snippet.format.to_owned(), part(snippet).into())).collect()
@@ -194,7 +204,6 @@ pub fn search_json(result: &SearchResult, link: Option<&str>) -> Value {
     let faults = |found: &crate::Counterexample| -> Vec<Value> {
         found.faults.iter().filter_map(|id| found.document.at(&format!("fault.{id}")).map(plain)).collect()
     };
-    let shown = found.or(result.concurrent.as_ref());
     let runs_with = |availability| {
         result.disruptions.iter().find(|seen| seen.availability == availability).map_or(0, |seen| seen.runs)
     };
@@ -237,12 +246,24 @@ pub fn search_json(result: &SearchResult, link: Option<&str>) -> Value {
             "no_progress": runs_with(scenario::Availability::NoProgress),
         },
         "concurrent_faults": result.concurrent.as_ref().map(faults),
-        "duration_us": shown.and_then(|shown| Some(shown.document.scenario().ok()?.duration.as_micros())),
+        "duration_us": found.and_then(|found| Some(found.document.scenario().ok()?.duration.as_micros())),
         "end": result.end.name(),
         "sentence": result.sentence(),
         "notes": result.notes(),
         "claims": claims::json(&result.claims()),
     })
+}
+
+/// Returns the object of [`search_json`], with the words of the answer and the further fields `instruction`, `flaw` and
+/// `repeated_write`.
+pub fn search_answer_json(answer: &SearchAnswer, link: Option<&str>) -> Value {
+    let mut report = search_json(&answer.result, link);
+    report["sentence"] = answer.sentence().into();
+    report["notes"] = answer.notes().into();
+    report["instruction"] = answer.instruction.clone().into();
+    report["flaw"] = answer.has_flaw.into();
+    report["repeated_write"] = answer.repeats_write.into();
+    report
 }
 
 /// Converts a value of a document.

@@ -7,7 +7,6 @@ use anyhow::{Context as _, Result, anyhow};
 use document::model::Recording;
 use document::text::{count, join_words, seconds};
 use document::{Document, Dur, Value};
-use explore::Outcome;
 use kernel::Span;
 use scenario::compare::divergence;
 use scenario::report::{Columns, json_text, markdown};
@@ -50,7 +49,7 @@ pub(super) fn report(
     let mut run = read(&recording)?;
     let code = match is_interrupted || !recording.inconclusive.is_empty() {
         true => 2,
-        false => u8::from(Outcome::of(&run.verdict) == Outcome::Harm),
+        false => u8::from(run.assessment.violates_safety(&run.verdict)),
     };
 
     let mut text = comparison(&run, &simulated, &recording.on);

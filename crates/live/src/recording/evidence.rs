@@ -4,7 +4,6 @@ use std::collections::BTreeSet;
 
 use document::model::{FaultKind, StoreKind};
 use document::text::{join_words, seconds};
-use explore::Outcome;
 use kernel::{ProcessId, SimTime};
 use scenario::facts::{Block, Ending, FaultTarget, IncidentKind, Lease, Write, WriteKind};
 use scenario::{Group, PlannedFault, Run};
@@ -31,7 +30,7 @@ impl Evidence<'_> {
     pub(crate) fn reasons(&self) -> Vec<String> {
         // With a wrong record of the locks, even harm means nothing.
         let mut reasons = self.first_of_each_worker(|entry| self.unseen_lock(entry));
-        if reasons.is_empty() && Outcome::of(&self.recorded.verdict) == Outcome::Harm {
+        if reasons.is_empty() && self.recorded.assessment.violates_safety(&self.recorded.verdict) {
             return reasons;
         }
         reasons.extend(self.first_of_each_worker(|entry| self.defect(entry)));

@@ -48,6 +48,11 @@ impl Assessment {
         }
     }
 
+    /// Returns true if the run with this verdict is unsafe, or if its lock service has lost an acknowledged grant.
+    pub const fn violates_safety(self, verdict: &Verdict) -> bool {
+        self.is_unsafe || verdict.lost_acks > 0
+    }
+
     /// Returns the tone that this judgement alone gives. It is never [`Tone::Good`]: only a search
     /// over other faults can show that the data is protected.
     pub fn tone(self) -> Tone {

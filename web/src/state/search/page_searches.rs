@@ -5,7 +5,7 @@ use document::text::count;
 use document::{Document, Problems};
 use explore::{
     Bounds, CellSearch, CounterexampleSearch, Fix, FixSearch, Fixes, LockFault, LockTable, RemedyLines,
-    SearchResult, Vary,
+    SearchAnswer, Vary,
 };
 use scenario::link::Link;
 use scenario::listing::{Assumption, assumptions, changed_lines};
@@ -112,7 +112,7 @@ impl Search for (CounterexampleSearch, Document) {
     }
 
     fn report(&mut self, moment: Moment) -> Option<Report> {
-        (moment == Moment::End).then(|| counterexample(&self.1, &self.0.result()))
+        (moment == Moment::End).then(|| counterexample(&self.1, &self.0.answer()))
     }
 }
 
@@ -172,20 +172,26 @@ fn fix_list(original: &Document, fixes: &Fixes) -> FixList {
     }
 }
 
-fn counterexample(document: &Document, result: &SearchResult) -> Report {
-    let (runs, notes) = (count(result.runs), result.notes().join(" "));
-    let Some(found) = result.found.as_ref().or(result.concurrent.as_ref()) else {
+fn counterexample(document: &Document, answer: &SearchAnswer) -> Report {
+    let (result, notes) = (&answer.result, answer.notes().join(" "));
+    let Some(found) = &result.found else {
         return Report::Counterexample {
-            text: format!("{} {notes}", result.sentence()),
+            text: format!("{} {notes}", answer.sentence()),
             document: None,
             fault: None,
         };
     };
-    let answer = match found.faults.len() {
-        _ if result.found.is_none() => result.sentence(),
-        0 => "The scenario does damage without any fault.".to_owned(),
-        1 => format!("Found after {runs} simulations: one fault is enough."),
-        faults => format!("Found after {runs} simulations: {faults} faults do damage together."),
+    let (runs, instruction) = (count(result.runs), answer.instruction.as_deref().unwrap_or_default());
+    let answer = if !answer.has_flaw || result.concurrent.is_some() {
+        format!("{} {instruction}", answer.sentence())
+    } else {
+        match found.faults.len() {
+            0 => answer.sentence(),
+            1 => format!("{instruction} Found after {runs} simulations: one fault is enough."),
+            faults => {
+                format!("{instruction} Found after {runs} simulations: it takes these {faults} faults.")
+            }
+        }
     };
     let is_longer = document.get("duration") != found.document.get("duration");
     let longer = if is_longer { " The scenario now runs longer, to show it." } else { "" };

@@ -59,9 +59,14 @@ impl Interval {
         self.tone() == Some(Tone::Bad)
     }
 
-    /// Returns true for harm, and for two workers that work at once without a common store.
+    /// Returns true if the outcome is [`Outcome::Harm`].
     pub fn violates_safety(&self) -> bool {
-        self.outcome == Outcome::Harm || self.is_unsafe()
+        self.outcome == Outcome::Harm
+    }
+
+    /// Returns true if two workers work at once, and no common store judges that.
+    pub fn has_concurrent_work(&self) -> bool {
+        self.assessment.is_some_and(|runs| runs.is_unsafe && runs.data == Data::NotModelled)
     }
 
     /// Returns true if every run has a stale write, the stores reject all of them, and there is no damage.
@@ -171,16 +176,12 @@ impl Strip {
 
     /// Returns a claim for each range of values with one known outcome.
     pub fn claims(&self) -> Vec<Claim> {
-        // Without a store, two workers that work at once count as harm.
-        let outcome = |of: &Interval| {
-            if of.violates_safety() && of.outcome != Outcome::Unknown { Outcome::Harm } else { of.outcome }
-        };
         let ranges =
-            joined(&self.intervals, |one, next| (outcome(one), one.proven) == (outcome(next), next.proven));
+            joined(&self.intervals, |one, next| (one.outcome, one.proven) == (next.outcome, next.proven));
         let claim = |range: Interval| {
             let sizes = Some((Extent::Time(range.from()), Extent::Time(range.to())));
             let scope = Scope { sizes, ..Scope::of(Varied::Duration(self.vary.path.clone())) };
-            Claim::new(scope, Statement::Always(outcome(&range)), Basis::of(range.proven, self.runs))
+            Claim::new(scope, Statement::Always(range.outcome), Basis::of(range.proven, self.runs))
         };
         ranges.into_iter().filter(|range| range.outcome != Outcome::Unknown).map(claim).collect()
     }

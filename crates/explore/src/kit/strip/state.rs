@@ -41,6 +41,9 @@ pub(super) fn restored((steps, outcome, proven, least, most, assessment): Interv
         Some(state) => Some(restored_assessment(state)?),
         None => None,
     };
+    // Releases up to `0bcccf22` saved another outcome for two workers that work at once without a common store.
+    let is_concurrent = assessment.is_some_and(|runs| runs.is_unsafe && runs.data == Data::NotModelled);
+    let outcome = if is_concurrent { Outcome::Harm } else { outcome };
     let fits_verdict = match assessment {
         Some(assessment) => outcome == Outcome::of_assessed(&most, assessment),
         None => matches!(outcome, Outcome::Invalid | Outcome::Unknown),

@@ -1,10 +1,11 @@
 //! Faults that make a scenario do harm.
 //!
-//! [`CounterexampleSearch`] disables the faults of the document and adds its own. Single faults come
-//! first: each kind with each target, at the events of the run without faults, and then at the other
-//! times. Combinations follow: the same fault of several processes at once, and then further faults
-//! for the runs that came closest to harm. The faults that are found are reduced to the fewest and
-//! shortest ones.
+//! [`CounterexampleSearch`] disables the faults of the document and adds its own. The probes of the verdict come first.
+//! Single faults follow: each kind with each target, at the events of the run without faults, and then at the other
+//! times. Last come combinations: the same fault of several processes at once, and then further faults for the runs
+//! that came closest to harm. The faults that are found are reduced to the fewest and shortest ones.
+//!
+//! A holder that repeats its own write does damage under any lock, so the search continues after such a run.
 //!
 //! The search proceeds in rounds of independent parts, whose results are collected in a fixed order.
 //! So the answer is the same on any number of threads.
@@ -24,8 +25,10 @@
 
 mod part;
 mod plan;
+mod probing;
 mod result;
 mod shrink;
+mod violation;
 
 use std::sync::Arc;
 
@@ -33,15 +36,19 @@ use document::model::FaultKind;
 use document::text::{join_words, length, rounded_length};
 use document::{Document, Problems};
 use kernel::Span;
-use scenario::{Availability, Unsettled, topology};
+use scenario::{Availability, Data, Trial, Unsettled, simulate, topology};
 
 use self::part::{Part, Placed, Space, Task, Tried};
 use self::plan::Plan;
-pub use self::result::{Counterexample, Coverage, Disruption, SearchEnd, SearchResult, SearchScope};
-use self::shrink::{Goal, Shrinking};
+pub use self::result::{
+    Counterexample, Coverage, Disruption, SearchAnswer, SearchEnd, SearchResult, SearchScope,
+};
+use self::shrink::Shrinking;
+use self::violation::Violation;
 use crate::kit::fault_choice::FaultChoice;
 use crate::kit::runner::Work;
 use crate::kit::timed_fault::span;
+use crate::wording::instruction::instruction;
 use crate::{Outcome, STEPS_MAX, Search};
 
 /// Limits of a search for counterexamples.
@@ -75,9 +82,13 @@ pub struct CounterexampleSearch {
     spent: Work,
     /// Longest takeover without faults.
     takeover: Span,
-    /// Faults to reduce in the next round, and those that have had their round. At most one for each goal.
-    to_reduce: Vec<Shrinking>,
-    reduced: Vec<Shrinking>,
+    /// Faults to reduce in the next round, and the latest ones that have had their round.
+    to_reduce: Option<Shrinking>,
+    reduced: Option<Shrinking>,
+    /// True if a run has shown damage from a repeated write.
+    repeats_write: bool,
+    /// True if the run without faults gets no work done.
+    does_no_work: bool,
     covered: Coverage,
     judged: u64,
     unjudged: Vec<(Unsettled, u64)>,
@@ -120,8 +131,10 @@ impl CounterexampleSearch {
             budget: Work { runs: budget, steps: STEPS_MAX },
             spent: Work::default(),
             takeover: Span::ZERO,
-            to_reduce: Vec::new(),
-            reduced: Vec::new(),
+            to_reduce: None,
+            reduced: None,
+            repeats_write: false,
+            does_no_work: false,
             covered: Coverage::default(),
             judged: 0,
             unjudged: Vec::new(),
@@ -171,25 +184,50 @@ impl CounterexampleSearch {
 
     /// Returns the intermediate or final result.
     pub fn result(&self) -> SearchResult {
-        let mut search = self.clone();
-        search.collect();
-        let (single_faults, starts) = search.plan.examined_singles();
-        let untried_faults = self.space.choices.len() - single_faults;
-        SearchResult {
-            found: search.found(Goal::Harm).and_then(Shrinking::result),
-            concurrent: search.found(Goal::ConcurrentWork).and_then(Shrinking::result),
-            runs: search.spent.runs,
-            covered: Coverage { single_faults, starts, untried_faults, ..search.covered },
-            judged: search.judged,
-            unjudged: search.unjudged,
-            disruptions: search.disruptions,
-            scope: search.scope,
-            end: search.end.unwrap_or(SearchEnd::Interrupted),
+        self.clone().collected().0
+    }
+
+    /// Returns the result with its meaning for the workers' program. Simulates the run that was found once more.
+    pub fn answer(&self) -> SearchAnswer {
+        let (result, search) = self.clone().collected();
+        let shown =
+            result.found.as_ref().and_then(|found| Some((&found.document, found.document.scenario().ok()?)));
+        SearchAnswer {
+            instruction: shown.and_then(|(document, scenario)| instruction(document, &simulate(&scenario))),
+            has_flaw: search.found().is_some_and(|found| found.goal.is_flaw()),
+            repeats_write: search.repeats_write,
+            gets_work_done: !search.does_no_work,
+            result,
         }
     }
 
-    fn found(&self, goal: Goal) -> Option<&Shrinking> {
-        self.reduced.iter().chain(&self.to_reduce).find(|found| found.goal == goal)
+    /// Returns the result, and the search with the results of its current round.
+    fn collected(mut self) -> (SearchResult, Self) {
+        self.collect();
+        let (single_faults, starts) = self.plan.examined_singles();
+        let untried_faults = self.space.choices.len() - single_faults;
+        let found = self.found().and_then(Shrinking::result);
+        let is_concurrent = |found: &Counterexample| {
+            let run = found.document.scenario().map(|scenario| Trial::new(&scenario).judge());
+            run.is_ok_and(|run| run.assessment.is_unsafe && run.assessment.data == Data::NotModelled)
+        };
+        let result = SearchResult {
+            concurrent: found.clone().filter(is_concurrent),
+            judged: if self.does_no_work && found.is_none() { 0 } else { self.judged },
+            found,
+            runs: self.spent.runs,
+            covered: Coverage { single_faults, starts, untried_faults, ..self.covered },
+            unjudged: self.unjudged.clone(),
+            disruptions: self.disruptions.clone(),
+            scope: self.scope.clone(),
+            end: self.end.unwrap_or(SearchEnd::Interrupted),
+        };
+        (result, self)
+    }
+
+    /// Returns the faults with the greatest violation.
+    fn found(&self) -> Option<&Shrinking> {
+        self.to_reduce.as_ref().or(self.reduced.as_ref())
     }
 
     /// Divides the rest of the budget among the next tasks.
@@ -200,9 +238,9 @@ impl CounterexampleSearch {
             return Err(SearchEnd::Runs);
         } else if steps == 0 {
             return Err(SearchEnd::Steps);
-        } else if let Some(found) = self.to_reduce.pop() {
+        } else if let Some(found) = self.to_reduce.take() {
             vec![(Task::Shrink(Box::new(found)), runs)]
-        } else if self.found(Goal::Harm).is_some() {
+        } else if self.found().is_some_and(|found| found.goal.is_flaw()) {
             Vec::new()
         } else {
             let affordable = steps.div_ceil((self.spent.steps / self.spent.runs.max(1)).max(1));
@@ -220,31 +258,39 @@ impl CounterexampleSearch {
 
     /// Takes the results of the current round.
     fn collect(&mut self) {
-        for Part { task, spent, tried, .. } in std::mem::take(&mut self.parts) {
+        for Part { task, spent, tried, does_no_work, .. } in std::mem::take(&mut self.parts) {
+            self.does_no_work |= does_no_work;
             self.spent = self.spent.plus(spent);
             match task {
                 Task::Judge(_) => {}
                 Task::Events(faults, events) => self.plan.add_faults(&faults, events),
                 Task::Single(single) => self.plan.take_back(single),
-                Task::Shrink(found) => self.reduced.push(*found),
+                Task::Probe(probing) => {
+                    self.repeats_write |= probing.found.repeats_write;
+                    if let Some((document, id, violation)) = probing.found.flaw {
+                        self.to_reduce = Some(Shrinking::new(violation, document, vec![id]));
+                    }
+                }
+                Task::Shrink(found) => self.reduced = Some(*found),
             }
             for run in tried {
                 self.count(&run);
-                for goal in [Goal::ConcurrentWork, Goal::Harm] {
-                    if goal.is_met(run.outcome, run.assessment)
-                        && self.found(goal).is_none()
-                        && let Ok((document, ids)) = self.space.with_faults(&run.faults)
-                    {
-                        self.to_reduce.push(Shrinking::new(goal, document, ids));
-                    }
+                let Some(violation) = run.violation else {
+                    self.plan.consider(run.faults, &run.verdict);
+                    continue;
+                };
+                self.repeats_write |= violation == Violation::RepeatedWrite;
+                if self.found().is_none_or(|known| known.goal < violation)
+                    && let Ok((document, ids)) = self.space.with_faults(&run.faults)
+                {
+                    self.to_reduce = Some(Shrinking::new(violation, document, ids));
                 }
-                self.plan.consider(run.faults, &run.verdict);
             }
         }
     }
 
     /// Counts what a run has reached.
-    fn count(&mut self, Tried { faults, outcome, verdict, assessment }: &Tried) {
+    fn count(&mut self, Tried { faults, outcome, verdict, assessment, .. }: &Tried) {
         if faults.is_empty() {
             self.takeover = verdict.longest_takeover;
         }

@@ -6,12 +6,15 @@ use document::{Document, Problems};
 use kernel::STEP_MICROS;
 use scenario::{Assessment, Simulation, Trial, Verdict};
 
+use super::probing::Probing;
 use super::shrink::Shrinking;
+use super::violation::Violation;
 use crate::kit::fault_choice::FaultChoice;
-use crate::kit::runner::Work;
+use crate::kit::outcome::gets_work_done;
+use crate::kit::runner::{self, Work};
 use crate::kit::snapshots;
 use crate::kit::timed_fault::span;
-use crate::{Outcome, Search, StripSearch};
+use crate::{Interval, Outcome, Search, StripSearch};
 
 /// Index of a choice, and its start in steps.
 pub(super) type Placed = (usize, u64);
@@ -55,6 +58,7 @@ pub(super) enum Task {
     /// Finds the events of the run with these faults.
     Events(Vec<Placed>, Events),
     Single(Single),
+    Probe(Box<runner::Task<Probing>>),
     Shrink(Box<Shrinking>),
 }
 
@@ -65,6 +69,7 @@ pub(super) struct Tried {
     pub(super) outcome: Outcome,
     pub(super) verdict: Verdict,
     pub(super) assessment: Assessment,
+    pub(super) violation: Option<Violation>,
 }
 
 /// A task with its share of the budget.
@@ -75,6 +80,8 @@ pub(super) struct Part {
     budget: Work,
     pub(super) spent: Work,
     pub(super) tried: Vec<Tried>,
+    /// True if the part has made the run without faults, and that run gets no work done.
+    pub(super) does_no_work: bool,
     pub(super) is_over: bool,
 }
 
@@ -83,7 +90,15 @@ impl Part {
     const EVENT_STEPS: u64 = Simulation::STEPS_MAX / 8;
 
     pub(super) fn new(space: Arc<Space>, task: Task, budget: Work) -> Self {
-        Self { space, task, budget, spent: Work::default(), tried: Vec::new(), is_over: false }
+        Self {
+            space,
+            task,
+            budget,
+            spent: Work::default(),
+            tried: Vec::new(),
+            does_no_work: false,
+            is_over: false,
+        }
     }
 
     /// Runs one simulation and returns its steps, or `None` if the task is complete.
@@ -93,10 +108,12 @@ impl Part {
         match &mut self.task {
             Task::Judge(faults) => {
                 let Some(scenario) = scenario(faults) else { return Some(0) };
-                let judged = Trial::new(&scenario).settle();
+                let (judged, facts) = Trial::new(&scenario).settle_with_facts();
+                self.does_no_work = faults.is_empty() && !gets_work_done(&scenario, &judged, &facts);
+                let violation = Violation::of(&judged, &facts);
                 let (outcome, verdict, assessment) =
                     (Outcome::of_settled(&judged), judged.verdict, judged.assessment);
-                self.tried.push(Tried { faults: faults.clone(), outcome, verdict, assessment });
+                self.tried.push(Tried { faults: faults.clone(), outcome, verdict, assessment, violation });
                 Some(judged.steps)
             }
             Task::Events(faults, events) => {
@@ -123,24 +140,52 @@ impl Part {
                 let interval = search.examine_next()?;
                 // The first start is next to one with other decisions, unless the simulation begins with it.
                 let start = if interval.steps.0 == 0 { interval.middle() } else { interval.steps.0 };
+                let mut steps = search.cost() - before;
                 if let Some(assessment) = interval.assessment {
                     let faults = vec![(*choice, start)];
+                    let mut violation = violation_in(&interval);
+                    if violation == Some(Violation::RepeatedWrite) {
+                        let (run, found) = Violation::settle(&scenario(&faults)?);
+                        steps += run.steps;
+                        violation = found;
+                    }
                     self.tried.push(Tried {
                         faults,
                         outcome: interval.outcome,
                         verdict: interval.most,
                         assessment,
+                        violation,
                     });
                 }
-                Some(search.cost() - before)
+                Some(steps)
             }
-            Task::Shrink(shrinking) if shrinking.task.is_over => None,
-            Task::Shrink(shrinking) => {
-                let before = shrinking.task.runner.spent.steps;
-                shrinking.task.advance(1);
-                Some(shrinking.task.runner.spent.steps - before)
-            }
+            Task::Probe(probing) => advance(probing),
+            Task::Shrink(shrinking) => advance(&mut shrinking.task),
         }
+    }
+}
+
+/// Runs one simulation of a task and returns its steps, or `None` if the task is complete.
+fn advance<S: Clone + Send>(task: &mut runner::Task<S>) -> Option<u64> {
+    if task.is_over {
+        return None;
+    }
+    let before = task.runner.spent.steps;
+    task.advance(1);
+    Some(task.runner.spent.steps.saturating_sub(before))
+}
+
+/// Returns the least violation that the numbers of some runs allow. Only the facts of a run tell who caused its duplicates.
+fn violation_in(runs: &Interval) -> Option<Violation> {
+    let Verdict { duplicates, corrupting, unlocked_accepted, .. } = runs.most;
+    if runs.outcome != Outcome::Harm {
+        None
+    } else if !runs.is_unsafe() {
+        Some(Violation::LostGrant)
+    } else if duplicates > 0 && corrupting == 0 && unlocked_accepted == 0 {
+        Some(Violation::RepeatedWrite)
+    } else {
+        Some(Violation::Unsafe)
     }
 }
 
@@ -155,7 +200,7 @@ impl Search for Part {
             self.spent.steps += steps.unwrap_or(0);
             self.is_over = steps.is_none()
                 || self.spent.reaches(self.budget)
-                || self.tried.last().is_some_and(|tried| tried.outcome == Outcome::Harm);
+                || self.tried.last().is_some_and(|tried| tried.violation.is_some_and(Violation::is_flaw));
         }
         if self.is_over {
             // The next part must not depend on the thread that runs it.

@@ -7,6 +7,8 @@ use kernel::Span;
 use scenario::Verdict;
 
 use super::part::{Events, Placed, Single, Space, Task};
+use super::probing::Probing;
+use crate::kit::probe::Depth;
 use crate::{Outcome, StripSearch, Vary};
 
 /// Faults that remain to be tried.
@@ -22,6 +24,8 @@ pub(super) struct Plan {
     candidates: Vec<Candidate>,
     /// Combinations to try next.
     combinations: VecDeque<Vec<Placed>>,
+    /// Depths at which the probes remain to be run, the next one last.
+    depths: Vec<Depth>,
 }
 
 /// Faults without harm.
@@ -47,11 +51,26 @@ impl Plan {
 
     pub(super) fn new(space: Arc<Space>, faults: usize, last_start: Span) -> Self {
         let (singles, finished, candidates, combinations) = Default::default();
-        Self { space, faults, last_start, singles, finished, candidates, combinations }
+        Self {
+            space,
+            faults,
+            last_start,
+            singles,
+            finished,
+            candidates,
+            combinations,
+            depths: vec![Depth::FULL, Depth::QUICK],
+        }
     }
 
     /// Returns the tasks of the next round, each with its number of runs: at most `runs` in all.
     pub(super) fn tasks(&mut self, mut runs: u64, prefers_combinations: bool) -> Vec<(Task, u64)> {
+        // The quick probes come before the single faults, and the full ones before the combinations.
+        let has_begun_singles = !self.singles.is_empty() || !self.finished.is_empty();
+        let are_singles_done = has_begun_singles && (prefers_combinations || self.singles.is_empty());
+        if let Some(depth) = self.depths.pop_if(|depth| *depth == Depth::QUICK || are_singles_done) {
+            return vec![(Task::Probe(Box::new(Probing::task(self.space.clone(), depth))), runs)];
+        }
         if prefers_combinations || self.singles.is_empty() {
             if !self.combinations.is_empty() {
                 let count = self.combinations.len().min(runs.min(Self::TASKS_MAX as u64) as usize);

@@ -1,15 +1,26 @@
-//! The result of a search for counterexamples, in numbers and in words.
-
-use std::fmt;
+//! The result of a search for counterexamples.
 
 use document::model::FaultKind;
-use document::text::{count, join_words, rounded_length};
 use document::{Document, ValueChange};
 use kernel::Span;
 use scenario::{Availability, Unsettled, Verdict};
 
-use crate::kit::fault_choice::FaultChoice;
 use crate::{Basis, Claim, Failure, Outcome, Scope, Statement, Varied};
+
+/// A [`SearchResult`] with its meaning for the workers' program.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct SearchAnswer {
+    pub result: SearchResult,
+    /// The faults that were found, in terms of the listing: "Pause A between the check (line 5) and the write (line 6) for 12 s."
+    pub instruction: Option<String>,
+    /// True if these faults show a flaw of the lock or the fence, and not only a repeated write.
+    pub has_flaw: bool,
+    /// True if some run has damage because a holder repeats its own write.
+    pub repeats_write: bool,
+    /// False if the program gets no work done even without a fault.
+    pub gets_work_done: bool,
+}
 
 /// Result of a search for counterexamples.
 #[derive(Clone, Debug)]
@@ -18,9 +29,10 @@ pub struct SearchResult {
     /// Number of simulations.
     pub runs: u64,
     pub covered: Coverage,
-    /// Faults with which two workers work at once, in a scenario without a store.
+    /// The same as `found`, if two workers work at once in its run and no common store judges that.
     pub concurrent: Option<Counterexample>,
-    /// Number of runs that settled or did harm. Runs that plan or reduce faults do not count.
+    /// Number of runs that settled or did harm. Runs that probe, plan or reduce faults do not count. 0 if nothing was
+    /// found in a program that gets no work done.
     pub judged: u64,
     /// Numbers of runs that did neither, by reason.
     pub unjudged: Vec<(Unsettled, u64)>,
@@ -75,28 +87,6 @@ pub struct SearchScope {
     pub has_store: bool,
 }
 
-impl fmt::Display for SearchScope {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let kinds: Vec<String> = self.kinds.iter().map(|kind| kind.text().plural.to_owned()).collect();
-        write!(f, "The search covers {}", join_words(&kinds, "and"))?;
-        if !self.lengths.is_empty() {
-            let lengths: Vec<String> = self.lengths.iter().copied().map(rounded_length).collect();
-            write!(f, " of {}", join_words(&lengths, "or"))?;
-        }
-        write!(
-            f,
-            " that start in the first {}, at most {} in a run, without the scenario's own faults.",
-            rounded_length(self.last_start),
-            self.faults
-        )?;
-        let most = FaultChoice::SERVER_PAUSE_MAX;
-        if self.kinds.contains(&FaultKind::Pause) && self.lengths.iter().any(|length| *length > most) {
-            write!(f, " Servers are paused for at most {}.", rounded_length(most))?;
-        }
-        Ok(())
-    }
-}
-
 /// Faults that do harm.
 #[derive(Clone, Debug)]
 pub struct Counterexample {
@@ -130,22 +120,6 @@ pub struct Coverage {
     pub untried_faults: usize,
 }
 
-impl fmt::Display for Coverage {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(
-            f,
-            "Examined {} for {} % of the start times, and {}. \
-             Simulations with a longer wait for the lock: {}, with a late write: {}, with a rejected token: {}.",
-            several(self.single_faults as u64, "single fault"),
-            (self.starts * 100.0).floor() as u64,
-            several(self.combinations, "combination"),
-            count(self.takeovers),
-            count(self.late_writes),
-            count(self.rejected_tokens)
-        )
-    }
-}
-
 impl SearchResult {
     /// Returns the claim that the faults that were found violate safety. Without them, the search claims nothing.
     pub fn claims(&self) -> Vec<Claim> {
@@ -161,85 +135,4 @@ impl SearchResult {
         harm.chain(self.concurrent.iter().map(|found| claim(found, Statement::Shows(Failure::Damage))))
             .collect()
     }
-
-    /// Returns the answer in a sentence or two.
-    pub fn sentence(&self) -> String {
-        let all = runs(self.runs);
-        let unjudged: u64 = self.unjudged.iter().map(|(_, runs)| runs).sum();
-        match (&self.found, &self.concurrent) {
-            (Some(found), _) => match found.faults.len() {
-                0 => "The scenario violates safety without faults.".to_owned(),
-                1 => format!("This fault violates safety, found in {all}:"),
-                _ => format!("These faults violate safety together, found in {all}:"),
-            },
-            (None, Some(found)) => format!(
-                "Two workers work at once{}. They have no common store, so the damage is not modelled.",
-                match found.faults.len() {
-                    0 => " without any fault".to_owned(),
-                    1 => " after one fault".to_owned(),
-                    faults => format!(" after {faults} faults"),
-                }
-            ),
-            _ if self.judged == 0 => "Unknown: no run could be judged.".to_owned(),
-            _ => {
-                let but = if unjudged > 0 {
-                    format!(", but {} could not be judged", count(unjudged))
-                } else {
-                    String::new()
-                };
-                if self.scope.has_store {
-                    format!("No safety violation found in {all}{but}.")
-                } else {
-                    format!(
-                        "No two workers worked at once in {all}{but}. The scenario has no store, so damage is not modelled."
-                    )
-                }
-            }
-        }
-    }
-
-    /// Returns sentences about the other findings and the limits of the search.
-    pub fn notes(&self) -> Vec<String> {
-        let mut notes = Vec::new();
-        if self.found.as_ref().or(self.concurrent.as_ref()).is_some_and(|found| !found.is_reduced) {
-            notes.push("The search ended early: fewer or shorter faults may be enough.".to_owned());
-        }
-        for (why, number) in &self.unjudged {
-            notes.push(format!("{} did not settle: {}.", runs(*number), why.text()));
-        }
-        for Disruption { availability, runs: number, first } in &self.disruptions {
-            let what = match availability {
-                Availability::NoProgress => "The work made no progress",
-                Availability::Stuck => "The lock was stuck",
-                Availability::Lost | Availability::Ok => "A holder lost its lock",
-            };
-            notes.push(format!("{what} in {}, first with {first}.", runs(*number)));
-        }
-        if self.found.is_some() {
-            return notes;
-        }
-        if self.covered.single_faults > 0 {
-            notes.push(self.scope.to_string());
-            notes.push(self.covered.to_string());
-        }
-        let end = match self.end {
-            SearchEnd::Complete => "The search tried all that it had planned",
-            SearchEnd::Runs => "The search spent its budget of runs",
-            SearchEnd::Steps => "The search spent its budget of simulation steps",
-            SearchEnd::Interrupted => "The search was interrupted",
-        };
-        notes.push(match self.covered.untried_faults {
-            0 => format!("{end}. It is a sample, not a proof."),
-            untried => format!("{end}. Single faults that it did not try: {}.", count(untried as u64)),
-        });
-        notes
-    }
-}
-
-fn runs(number: u64) -> String {
-    several(number, "run")
-}
-
-fn several(number: u64, noun: &str) -> String {
-    format!("{} {noun}{}", count(number), if number == 1 { "" } else { "s" })
 }

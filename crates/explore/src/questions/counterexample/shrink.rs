@@ -4,45 +4,28 @@ use std::sync::Arc;
 
 use document::{Document, Dur};
 use kernel::{HORIZON_MAX, STEP_MICROS};
-use scenario::{Assessment, Judged, Trial, Verdict};
+use scenario::{Judged, Trial, Verdict};
 
-use crate::kit::runner::{Runner, Sought, Step, Task, Work};
+use super::probing::violation;
+use super::violation::Violation;
+use crate::Counterexample;
+use crate::kit::bisect::bisect;
+use crate::kit::outcome::violates_safety;
+use crate::kit::runner::{Runner, Step, Task, Work};
 use crate::kit::timed_fault::steps;
-use crate::kit::trial::with_step;
-use crate::{Counterexample, Outcome};
+use crate::kit::trial::{observed, with_step};
 
-/// Property of a run that must remain.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Goal {
-    Harm,
-    /// Two workers work at once, without a common store.
-    ConcurrentWork,
-}
-
-impl Goal {
-    pub(super) fn is_met(self, outcome: Outcome, assessment: Assessment) -> bool {
-        match self {
-            Self::Harm => outcome == Outcome::Harm,
-            Self::ConcurrentWork => outcome != Outcome::Harm && assessment.is_unsafe,
-        }
-    }
-
-    fn is_met_by(self, judged: &Judged) -> bool {
-        self.is_met(Outcome::of_settled(judged), judged.assessment)
-    }
-}
-
-/// Removes and shortens faults as long as the document does harm. Starts and lengths become round
-/// numbers where possible.
+/// Removes and shortens faults as long as the document has its violation, or a greater one. Starts and lengths become
+/// round numbers where possible.
 #[derive(Clone, Debug)]
 pub(super) struct Shrinking {
-    pub(super) goal: Goal,
+    pub(super) goal: Violation,
     /// Its document meets the goal at all times, if its run is continued.
     pub(super) task: Task<Counterexample>,
 }
 
 impl Shrinking {
-    pub(super) fn new(goal: Goal, document: Document, faults: Vec<String>) -> Self {
+    pub(super) fn new(goal: Violation, document: Document, faults: Vec<String>) -> Self {
         let first = Counterexample { document, faults, verdict: Verdict::default(), is_reduced: false };
         let body = move |runner: &mut Runner, found: &mut Counterexample| shrink(runner, goal, found);
         Self { goal, task: Task::new(Work::steps(u64::MAX), first, Arc::new(body)) }
@@ -53,8 +36,9 @@ impl Shrinking {
         let mut found = self.task.found.clone();
         if !found.is_reduced {
             let scenario = found.document.scenario().ok()?;
-            if !self.goal.is_met_by(&Trial::new(&scenario).judge()) {
-                let end = Trial::new(&scenario).settle().end.as_micros().div_ceil(STEP_MICROS);
+            let settled = Trial::new(&scenario).settle();
+            if !shows(&Trial::new(&scenario).judge(), &settled) {
+                let end = settled.end.as_micros().div_ceil(STEP_MICROS);
                 found.document = with_step(&found.document, "duration", end).ok()?;
             }
             found.verdict = Trial::new(&found.document.scenario().ok()?).verdict();
@@ -64,21 +48,42 @@ impl Shrinking {
     }
 }
 
-fn shrink(runner: &mut Runner, goal: Goal, found: &mut Counterexample) -> Step<()> {
+/// Returns true if a plain run shows the violation of the settled one. It can have an earlier, lesser one.
+fn shows(plain: &Judged, settled: &Judged) -> bool {
+    let has_stale_damage = |run: &Judged| run.verdict.corrupting > 0;
+    violates_safety(plain)
+        && plain.assessment.is_unsafe == settled.assessment.is_unsafe
+        && has_stale_damage(plain) == has_stale_damage(settled)
+}
+
+/// Returns the least value of a duration with which the goal is met, as it is with `known` steps.
+fn shortest(runner: &mut Runner, goal: Violation, document: &Document, path: &str, known: u64) -> Step<u64> {
+    bisect((1, known), None, &mut |step, open| {
+        let answer = runner.ask(&|| {
+            let mut is_met = false;
+            let (interval, steps) = observed(step, open, || {
+                let scenario = with_step(document, path, step).ok()?.scenario_varying(path).ok()?;
+                let (run, violation) = Violation::settle(&scenario);
+                is_met = violation >= Some(goal);
+                Some(run)
+            });
+            Some(((is_met, interval.steps), Work::of_run(steps)))
+        })?;
+        Ok(answer.unwrap_or((false, open)))
+    })
+}
+
+fn shrink(runner: &mut Runner, goal: Violation, found: &mut Counterexample) -> Step<()> {
     // Continues with a changed document if it meets the goal.
     let accept = |runner: &mut Runner, found: &mut Counterexample, changed: Option<Document>| {
-        let run = runner.settle(&|| changed.as_ref()?.scenario().ok())?;
-        if let Some(changed) = changed.filter(|_| run.is_some_and(|run| goal.is_met_by(&run))) {
+        let is_met = violation(runner, &|| changed.as_ref()?.scenario().ok())? >= Some(goal);
+        if is_met && let Some(changed) = changed {
             found.faults.retain(|id| changed.at(&format!("fault.{id}")).is_some());
             found.document = changed;
         }
         Ok(())
     };
     let value = |document: &Document, path: &str| Some(steps(document.get(path)?.parse::<Dur>().ok()?.0));
-    let is_met: Sought = match goal {
-        Goal::Harm => |runs| runs.outcome == Outcome::Harm,
-        Goal::ConcurrentWork => |runs| runs.outcome != Outcome::Harm && runs.is_unsafe(),
-    };
     for id in found.faults.clone() {
         let mut without = found.document.clone();
         accept(runner, found, without.remove_fault(&id).ok().map(|_| without))?;
@@ -86,7 +91,7 @@ fn shrink(runner: &mut Runner, goal: Goal, found: &mut Counterexample) -> Step<(
     for id in found.faults.clone() {
         let (length, start) = (format!("fault.{id}.for"), format!("fault.{id}.at"));
         if let Some(known) = value(&found.document, &length) {
-            let least = runner.shortest(&|| Some(found.document.clone()), &length, known, is_met)?;
+            let least = shortest(runner, goal, &found.document, &length, known)?;
             found.document =
                 with_step(&found.document, &length, least).unwrap_or_else(|_| found.document.clone());
             accept(runner, found, with_step(&found.document, &length, rounded_up(least)).ok())?;
@@ -102,11 +107,12 @@ fn shrink(runner: &mut Runner, goal: Goal, found: &mut Counterexample) -> Step<(
         }
     }
     // The scenario has to be long enough for a plain run to show the harm.
+    let Some(settled) = runner.settle(&|| found.document.scenario().ok())? else { return Ok(()) };
     while let Some(run) = runner.judge(&|| found.document.scenario().ok())? {
         let duration = value(&found.document, "duration").unwrap_or_default();
         let longer = rounded_up((duration * 3).div_ceil(2)).clamp(1, steps(HORIZON_MAX));
         match with_step(&found.document, "duration", longer) {
-            Ok(lengthened) if !goal.is_met_by(&run) && longer > duration => found.document = lengthened,
+            Ok(lengthened) if !shows(&run, &settled) && longer > duration => found.document = lengthened,
             _ => {
                 (found.verdict, found.is_reduced) = (run.verdict, true);
                 break;

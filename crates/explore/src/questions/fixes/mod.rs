@@ -36,7 +36,7 @@ use kernel::Span;
 use scenario::Judged;
 
 pub use self::search::FixSearch;
-use crate::{Basis, Claim, Failure, Scope, Statement, Varied};
+use crate::{Basis, Claim, Failure, Safety, Scope, Statement, Varied};
 
 /// Failures of a scenario, and the changes that repair them.
 #[derive(Clone, PartialEq, Debug, Default)]
@@ -127,6 +127,11 @@ pub struct Fix {
 }
 
 impl Fixes {
+    /// If there is nothing to fix, returns the verdict's [warning](Safety::warning) of another fault.
+    pub fn warning(&self, document: &Document) -> Option<Safety> {
+        if self.needs_no_fix() { Safety::warning(document) } else { None }
+    }
+
     /// Returns the claims about the failures and about each fix.
     pub fn claims(&self) -> Vec<Claim> {
         let mut claims: Vec<Claim> = self.failures.iter().map(|run| run.claim.clone()).collect();

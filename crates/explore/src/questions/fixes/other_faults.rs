@@ -1,7 +1,7 @@
 //! Faults that a document does not have, and the points at which they are tried against a fix.
 
 use document::Dur;
-use document::model::{After, At, PausePoint, Scenario, Step, Worker, visit};
+use document::model::{After, At, Scenario, Step, Worker, visit};
 use kernel::Span;
 
 use crate::kit::new_fault::NewFault;
@@ -57,10 +57,8 @@ pub(super) fn other_faults(scenario: &Scenario) -> Vec<OtherFault> {
             of_servers(AddedFault::ClockJump, Some(long), &|on| NewFault::clock_jump(on, long, false)),
         ]);
     }
-    if let (Some(store), Some(worker)) = (scenario.store.first(), scenario.worker.first()) {
-        let slow = worker.store_timeout().times(3);
-        let pause = NewFault::Pause { on: store.name.clone(), point: PausePoint::BeforeInput, length: slow };
-        all.push(OtherFault { kind: AddedFault::StorePause, size: Some(slow), parts: vec![pause] });
+    if let Some(pause) = NewFault::slow_stores(scenario).into_iter().next() {
+        all.push(OtherFault { kind: AddedFault::StorePause, size: pause.length(), parts: vec![pause] });
     }
     all
 }

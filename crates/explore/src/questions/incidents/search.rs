@@ -97,7 +97,7 @@ impl HarmfulTimeSearch {
             is_harmful_anyway: if has_store {
                 violates_safety(&without)
             } else {
-                Outcome::of_settled(&without) == Outcome::Harm
+                without.verdict.lost_acks > 0
             },
             fault,
         })
@@ -231,7 +231,7 @@ impl HarmfulTimeSearch {
                 .then(|| "the document does not allow them".to_owned())
         };
         // Without any store, two workers that work at once have their own number.
-        let is_harm = if self.has_store { Interval::violates_safety } else { has_harm };
+        let is_harm = if self.has_store { Interval::violates_safety } else { has_lost_grant };
         let mut by_length = self.times(is_harm);
         let [mut shortest, longest] =
             [by_length.first(), by_length.last()].map(|end| end.map_or(Span::ZERO, |(length, _)| *length));
@@ -256,8 +256,8 @@ impl HarmfulTimeSearch {
     }
 }
 
-fn has_harm(interval: &Interval) -> bool {
-    interval.outcome == Outcome::Harm
+fn has_lost_grant(interval: &Interval) -> bool {
+    interval.most.lost_acks > 0
 }
 
 /// Returns a whole number of steps between two lengths. If they are far apart, it is near the shorter

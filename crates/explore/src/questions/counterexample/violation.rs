@@ -1,0 +1,69 @@
+//! Tells a flaw of the lock or the fence from a holder that repeats its own write.
+
+use document::model::Scenario;
+use scenario::facts::{Facts, IncidentKind, Write};
+use scenario::{Judged, Trial};
+
+use crate::kit::outcome::violates_safety;
+
+/// Way in which a run violates safety. A search reports the greatest one that it finds.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub(super) enum Violation {
+    /// All damage comes from workers that sent a write again. No lock prevents that.
+    RepeatedWrite,
+    /// The lock service has lost a grant, but no data is damaged.
+    LostGrant,
+    /// Any other damage, or two workers that work at once without a common store.
+    Unsafe,
+}
+
+impl Violation {
+    pub(super) fn of(run: &Judged, facts: &Facts) -> Option<Self> {
+        if !violates_safety(run) {
+            return None;
+        }
+        if !run.assessment.is_unsafe {
+            return Some(Self::LostGrant);
+        }
+        let mut damaging =
+            facts.writes.iter().enumerate().filter(|(_, write)| write.does_damage()).peekable();
+        let has_only_repeats =
+            damaging.peek().is_some() && damaging.all(|(index, write)| is_repeat(facts, index, write));
+        if !has_only_repeats || facts.lost_writes > 0 {
+            Some(Self::Unsafe)
+        } else if run.verdict.lost_acks > 0 {
+            Some(Self::LostGrant)
+        } else {
+            Some(Self::RepeatedWrite)
+        }
+    }
+
+    /// Returns the settled run of a scenario, and its violation.
+    pub(super) fn settle(scenario: &Scenario) -> (Judged, Option<Self>) {
+        let (run, facts) = Trial::new(scenario).settle_with_facts();
+        (run, Self::of(&run, &facts))
+    }
+
+    /// Returns true if another lock or fence could prevent the violation.
+    pub(super) fn is_flaw(self) -> bool {
+        self != Self::RepeatedWrite
+    }
+}
+
+/// Returns true if the write with this index only repeats one that its worker sent in the same pass of its program.
+fn is_repeat(facts: &Facts, index: usize, write: &Write) -> bool {
+    let is_same_request = |other: &&Write| {
+        other.accepted && (other.store, other.kind, other.part) == (write.store, write.kind, write.part)
+    };
+    let Some(earlier) = facts.writes[..index].iter().rfind(is_same_request) else { return false };
+    let between = earlier.sent.min(write.sent)..=earlier.sent.max(write.sent);
+    let has_begun_again = facts.incidents.iter().any(|incident| {
+        let is_start = matches!(
+            incident.what,
+            IncidentKind::Restarts { .. } | IncidentKind::Restarted | IncidentKind::Starts { .. }
+        );
+        is_start && incident.process == write.worker && between.contains(&incident.at)
+    });
+    let is_own = (earlier.worker, earlier.under) == (write.worker, write.under);
+    is_own && !has_begun_again && !write.corrupting && !write.unlocked
+}

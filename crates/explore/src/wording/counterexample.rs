@@ -1,0 +1,179 @@
+//! The result of a search for counterexamples in words.
+
+use std::fmt;
+
+use document::model::FaultKind;
+use document::text::{count, join_words, rounded_length};
+use scenario::Availability;
+
+use crate::kit::fault_choice::FaultChoice;
+use crate::{Coverage, Disruption, SearchAnswer, SearchEnd, SearchResult, SearchScope};
+
+const IDEMPOTENT: &str = "No lock prevents that; an idempotent write does.";
+
+impl SearchAnswer {
+    /// Returns the answer in a sentence or two. The [instruction](Self::instruction) follows it.
+    pub fn sentence(&self) -> String {
+        let result = &self.result;
+        if self.has_only_repeated_write() {
+            format!(
+                "No flaw of the lock or the fence found in {}. But a holder that gets no answer in time sends its write \
+                 again, and the store applies both. {IDEMPOTENT}",
+                runs(result.runs)
+            )
+        } else if result.found.is_none() && !self.gets_work_done {
+            "Unknown: the program gets no work done even without a fault, so its runs show nothing about safety."
+                .to_owned()
+        } else {
+            result.sentence()
+        }
+    }
+
+    /// Returns sentences about the other findings and the limits of the search.
+    pub fn notes(&self) -> Vec<String> {
+        let mut notes = self.result.notes();
+        if self.has_only_repeated_write() {
+            notes.extend(self.result.limits());
+        } else if self.repeats_write {
+            notes.insert(
+                0,
+                format!("Separately, a slow store makes a holder apply its own write twice. {IDEMPOTENT}"),
+            );
+        }
+        notes
+    }
+
+    const fn has_only_repeated_write(&self) -> bool {
+        self.result.found.is_some() && !self.has_flaw
+    }
+}
+
+impl fmt::Display for SearchScope {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let kinds: Vec<String> = self.kinds.iter().map(|kind| kind.text().plural.to_owned()).collect();
+        write!(f, "The search covers {}", join_words(&kinds, "and"))?;
+        if !self.lengths.is_empty() {
+            let lengths: Vec<String> = self.lengths.iter().copied().map(rounded_length).collect();
+            write!(f, " of {}", join_words(&lengths, "or"))?;
+        }
+        write!(
+            f,
+            " that start in the first {}, at most {} in a run, without the scenario's own faults.",
+            rounded_length(self.last_start),
+            self.faults
+        )?;
+        if self.kinds.iter().any(|kind| matches!(kind, FaultKind::Pause | FaultKind::Partition)) {
+            f.write_str(" A holder's pauses and partitions also end between the actions of its successor.")?;
+        }
+        let most = FaultChoice::SERVER_PAUSE_MAX;
+        if self.kinds.contains(&FaultKind::Pause) && self.lengths.iter().any(|length| *length > most) {
+            write!(f, " Servers are paused for at most {}.", rounded_length(most))?;
+        }
+        Ok(())
+    }
+}
+
+impl fmt::Display for Coverage {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(
+            f,
+            "Examined {} for {} % of the start times, and {}. \
+             Simulations with a longer wait for the lock: {}, with a late write: {}, with a rejected token: {}.",
+            several(self.single_faults as u64, "single fault"),
+            (self.starts * 100.0).floor() as u64,
+            several(self.combinations, "combination"),
+            count(self.takeovers),
+            count(self.late_writes),
+            count(self.rejected_tokens)
+        )
+    }
+}
+
+impl SearchResult {
+    /// Returns the answer in a sentence or two.
+    pub fn sentence(&self) -> String {
+        let all = runs(self.runs);
+        let unjudged: u64 = self.unjudged.iter().map(|(_, runs)| runs).sum();
+        match (&self.found, &self.concurrent) {
+            (Some(found), None) => match found.faults.len() {
+                0 => "The scenario violates safety without faults.".to_owned(),
+                1 => format!("This fault violates safety, found in {all}:"),
+                _ => format!("These faults violate safety together, found in {all}:"),
+            },
+            (_, Some(found)) => format!(
+                "Two workers work at once{}. They have no common store, so the damage is not modelled.",
+                match found.faults.len() {
+                    0 => " without any fault".to_owned(),
+                    1 => " after one fault".to_owned(),
+                    faults => format!(" after {faults} faults"),
+                }
+            ),
+            _ if self.judged == 0 => "Unknown: no run could be judged.".to_owned(),
+            _ => {
+                let but = if unjudged > 0 {
+                    format!(", but {} could not be judged", count(unjudged))
+                } else {
+                    String::new()
+                };
+                if self.scope.has_store {
+                    format!("No safety violation found in {all}{but}.")
+                } else {
+                    format!(
+                        "No two workers worked at once in {all}{but}. The scenario has no store, so damage is not modelled."
+                    )
+                }
+            }
+        }
+    }
+
+    /// Returns sentences about the other findings and the limits of the search.
+    pub fn notes(&self) -> Vec<String> {
+        let mut notes = Vec::new();
+        if self.found.as_ref().is_some_and(|found| !found.is_reduced) {
+            notes.push("The search ended early: fewer or shorter faults may be enough.".to_owned());
+        }
+        for (why, number) in &self.unjudged {
+            notes.push(format!("{} did not settle: {}.", runs(*number), why.text()));
+        }
+        for Disruption { availability, runs: number, first } in &self.disruptions {
+            let what = match availability {
+                Availability::NoProgress => "The work made no progress",
+                Availability::Stuck => "The lock was stuck",
+                Availability::Lost | Availability::Ok => "A holder lost its lock",
+            };
+            notes.push(format!("{what} in {}, first with {first}.", runs(*number)));
+        }
+        if self.found.is_none() {
+            notes.extend(self.limits());
+        }
+        notes
+    }
+
+    /// Returns sentences about what the search has tried.
+    fn limits(&self) -> Vec<String> {
+        let mut notes = Vec::new();
+        if self.covered.single_faults > 0 {
+            notes.push(self.scope.to_string());
+            notes.push(self.covered.to_string());
+        }
+        let end = match self.end {
+            SearchEnd::Complete => "The search tried all that it had planned",
+            SearchEnd::Runs => "The search spent its budget of runs",
+            SearchEnd::Steps => "The search spent its budget of simulation steps",
+            SearchEnd::Interrupted => "The search was interrupted",
+        };
+        notes.push(match self.covered.untried_faults {
+            0 => format!("{end}. It is a sample, not a proof."),
+            untried => format!("{end}. Single faults that it did not try: {}.", count(untried as u64)),
+        });
+        notes
+    }
+}
+
+fn runs(number: u64) -> String {
+    several(number, "run")
+}
+
+fn several(number: u64, noun: &str) -> String {
+    format!("{} {noun}{}", count(number), if number == 1 { "" } else { "s" })
+}
