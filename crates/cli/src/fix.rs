@@ -36,13 +36,14 @@ pub(crate) fn fix(args: &FixArgs) -> Result<CommandOutcome> {
         if let Some(warning) = &warning {
             let _ = writeln!(text, "\n{}", warning.text());
             if let Some(example) = warning.example(&document) {
-                text += &remedies_after(&example.changes, document.clone())?;
+                // That fault is the shortest one, so even a slightly longer lease would seem to help.
+                text += &remedies_after(&example.changes, document.clone(), Fixes::is_complete)?;
             }
         }
         for assumption in &assumptions {
             let _ = writeln!(text, "\n{}", assumption.text());
             if fixes.needs_no_fix() {
-                text += &remedies_after(&assumption.changes, document.clone())?;
+                text += &remedies_after(&assumption.changes, document.clone(), |_, _| true)?;
             }
         }
         print(&format!("{}\n\n{text}", scenario.title))?;
@@ -56,11 +57,15 @@ fn result(mut search: FixSearch) -> Result<Fixes> {
 }
 
 /// Returns the first remedies for the scenario with these changes, one in a line.
-fn remedies_after(changes: &[ValueChange], mut document: Document) -> Result<String> {
+fn remedies_after(
+    changes: &[ValueChange],
+    mut document: Document,
+    is_shown: fn(&Fixes, &Fix) -> bool,
+) -> Result<String> {
     changes.iter().try_for_each(|change| document.set(&change.path, &change.value))?;
     let fixes = result(FixSearch::of(&document)?)?;
     let mut out = String::new();
-    for fix in fixes.fixes.iter().take(Fixes::FIRST) {
+    for fix in fixes.fixes.iter().filter(|fix| is_shown(&fixes, fix)).take(Fixes::FIRST) {
         let _ = writeln!(out, "- {}", fixes.lines_of(fix).heading);
     }
     Ok(if out.is_empty() { out } else { format!("Remedies in that case:\n{out}") })

@@ -34,7 +34,8 @@ pub use kit::search::{STEPS_MAX, Search};
 pub use kit::strip::{Interval, Strip, StripSearch};
 pub use kit::vary::Vary;
 pub use questions::common_faults::{
-    CommonFault, IdleSkew, Placement, SkewOffer, add_common_fault, idle_skew, pause_at_line,
+    CommonFault, FaultOffer, IdleSkew, Placement, SkewOffer, add_common_fault, fault_offer, idle_skew,
+    pause_at_line,
 };
 pub use questions::conclusion::{LongerRun, conclude, examined, with_safety};
 pub use questions::counterexample::{

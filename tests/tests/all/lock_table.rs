@@ -49,6 +49,13 @@ fn damaging(table: &Table, lock: &str) -> Vec<&'static str> {
     damaged.map(|(_, cell)| cell.fault.name()).collect()
 }
 
+fn unsafe_under(table: &Table, lock: &str) -> Vec<&'static str> {
+    cells(table)
+        .filter(|(of, cell)| *of == lock && cell.is_unsafe())
+        .map(|(_, cell)| cell.fault.name())
+        .collect()
+}
+
 fn idle(document: &Document) -> Span {
     Trial::new(&document.scenario().unwrap()).judge().longest_idle
 }
@@ -83,7 +90,11 @@ fn without_a_fence_each_lock_has_its_known_weaknesses() {
             &["pause", "delayed-write", "partition", "clock-jump", "server-failure", "restart", "crash"],
         ),
     ] {
-        assert_eq!(damaging(&UNFENCED, lock), faults, "{lock}");
+        assert_eq!(unsafe_under(&UNFENCED, lock), faults, "{lock}");
+        // The holder of this job learns from the promoted replica that its grant is lost, before the next one writes.
+        let loses_only_grant = |fault: &&str| (lock, *fault) == ("redis-replicated", "server-failure");
+        let damaged: Vec<_> = faults.iter().copied().filter(|fault| !loses_only_grant(fault)).collect();
+        assert_eq!(damaging(&UNFENCED, lock), damaged, "{lock}");
     }
     assert!(cells(&UNFENCED).all(|(lock, cell)| cell.needs_no_fault == (lock == "none")));
 }
@@ -93,7 +104,7 @@ fn a_fence_helps_the_locks_whose_tokens_last() {
     for lock in ["etcd", "zookeeper", "postgres-row", "kubernetes"] {
         assert!(cells(&FENCED).all(|(of, cell)| of != lock || cell.data == Data::Intact), "{lock}");
     }
-    assert_eq!(damaging(&FENCED, "redis-replicated"), ["server-failure"]);
+    assert_eq!(unsafe_under(&FENCED, "redis-replicated"), ["server-failure"]);
     let needy = FENCED.0.rows.iter().filter(|row| row.needs().is_some());
     assert_eq!(needy.map(|row| &row.lock).collect::<Vec<_>>(), ["redis-replicated", "redlock", "none"]);
     assert_eq!(FENCED.0.rows[0].document.get("lock.token").as_deref(), Some("counter"));
@@ -412,9 +423,10 @@ fn the_conclusion_follows_from_the_cells() {
 fn failover_is_the_worse_of_its_two_columns() {
     let (table, cells) = table(&job(), &["redis", "redis-replicated"], None);
     let (new, released) = (table.report(&cells).json(), table.json(&table.cells()));
-    for (row, worse) in [(0, "restart"), (1, "server-failure")] {
+    for (row, worse, data) in [(0, "restart", "damaged"), (1, "server-failure", "intact")] {
         let cells = &new["rows"][row]["cells"];
-        assert_eq!(cells["failover"]["data"], "damaged");
+        assert_eq!(cells["failover"]["data"], data);
+        assert_eq!(cells["failover"]["unsafe"], true);
         assert_eq!(cells["failover"]["link"], cells[worse]["link"]);
         assert_eq!(cells["failover"], released["rows"][row]["cells"]["failover"]);
     }

@@ -10,6 +10,7 @@ mod cases;
 mod claims;
 mod clients;
 mod conformance;
+mod designs;
 mod determinism;
 mod docs;
 mod essay;

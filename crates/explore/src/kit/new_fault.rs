@@ -4,6 +4,9 @@ use document::model::{At, FailureMode, FaultKind, PausePoint, Scenario, Store};
 use document::{Document, Dur, SignedDur, Table, Value, ValueChange};
 use kernel::Span;
 
+/// Time for which a process is down in a quick restart. One that outlasts the lease would hide a lost lock.
+pub(crate) const RESTART: Span = Span::from_millis(100);
+
 /// A fault without its id and its start. Targets are names or roles, as in a document. Without a length, a fault never ends.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(crate) enum NewFault {

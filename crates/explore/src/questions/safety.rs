@@ -43,9 +43,17 @@ impl Safety {
     /// something, it searches only after a few aimed runs have shown damage. So `None` does not mean protected.
     pub fn warning(document: &Document) -> Option<Self> {
         let is_unchecked = document.scenario().ok()?.store.iter().any(Store::checks_nothing);
-        let mut search = SafetySearch::start(document, WARNING, !is_unchecked).ok()?;
-        while !search.advance(u64::MAX) {}
-        matches!(search.result(), Self::Exposed { .. } | Self::Damaged).then(|| search.result().clone())
+        let search = |looks_first| {
+            let mut search = SafetySearch::start(document, WARNING, looks_first).ok()?;
+            while !search.advance(u64::MAX) {}
+            Some(search.result().clone())
+        };
+        let mut found = search(!is_unchecked)?;
+        if is_unchecked && found == Self::Unknown {
+            // With long runs, the first probe has spent the whole budget.
+            found = search(true)?;
+        }
+        matches!(found, Self::Exposed { .. } | Self::Damaged).then_some(found)
     }
 
     /// Returns the claims about the document that was examined. A fault that does damage is an example, unless it

@@ -160,14 +160,12 @@ fn threads_do_not_change_the_answer() {
 #[test]
 fn two_workers_at_once_are_reported_without_a_store() {
     let result = search(&without_store(), pauses(300), 100);
-    assert!(result.found.is_none());
+    assert_eq!(result.found.as_ref().unwrap().document, result.concurrent.as_ref().unwrap().document);
     assert!(
         result.sentence().starts_with("Two workers work at once after one fault."),
         "{}",
         result.sentence()
     );
-    let notes = result.notes().join(" ");
-    assert!(notes.contains("The lock was stuck in ") && notes.contains("pauses of 60 s or 7.5 s"), "{notes}");
     assert!(
         scenario::simulate(&result.concurrent.unwrap().document.scenario().unwrap()).assessment.is_unsafe
     );
@@ -179,5 +177,16 @@ fn an_interrupted_search_reports_the_runs_of_its_last_round() {
     assert_eq!(search.result().sentence(), "Unknown: no run could be judged.");
     search.advance(5);
     let result = search.result();
-    assert_eq!((result.end, result.runs, result.covered.single_faults), (SearchEnd::Interrupted, 5, 3));
+    assert_eq!((result.end, result.runs, result.covered.single_faults), (SearchEnd::Interrupted, 5, 0));
+    // The probes come before the single faults.
+    while search.result().covered.single_faults == 0 {
+        search.advance(1);
+    }
+    let runs = search.result().runs;
+    search.advance(2);
+    let result = search.result();
+    assert_eq!(
+        (result.end, result.runs, result.covered.single_faults),
+        (SearchEnd::Interrupted, runs + 2, 3)
+    );
 }

@@ -116,7 +116,7 @@ fn work_at_once_on_different_stores_counts_as_a_violation() {
     assert!(time.incidents(&hourly("15s")).per_year > 0.0);
 
     let strip = Strip::of(&document, &"fault.gc.at=500ms..1499ms".parse().unwrap()).unwrap();
-    assert_eq!((strip.lacks_store(), strip.share(Outcome::Harm)), (true, 0.0));
+    assert_eq!((strip.lacks_store(), strip.share(Outcome::Harm)), (true, 1.0));
     let unfenced = story("billing", &[("store.billing.kind", "unfenced")]);
     assert!(!Strip::of(&unfenced, &"fault.a-pause.at=4s..4.001s".parse().unwrap()).unwrap().lacks_store());
 }

@@ -7,5 +7,6 @@ mod fixes;
 mod idle_skews;
 mod incidents;
 mod longest_safe;
+mod offers;
 mod saved_searches;
 mod sound_scenarios;

@@ -2,7 +2,7 @@
 
 use document::model::{At, Fault};
 use document::text::drift;
-use explore::{IdleSkew, SkewOffer, idle_skew};
+use explore::{FaultOffer, fault_offer};
 use leptos::prelude::*;
 use scenario::facts::{Succession, failovers};
 use scenario::system::deciding_instant;
@@ -19,7 +19,7 @@ use crate::ui::format::normalize_duration;
 use crate::ui::signal::SetIfChanged as _;
 use crate::ui::timer::Debounce;
 
-/// Time without a change after which the page examines whether a clock skew changes the run.
+/// Time without a change after which the page examines whether another fault would matter more.
 const IDLE_MS: u32 = 250;
 
 /// The row. It keeps its height. Without a selected fault, it has the scenario's conclusion and a hint.
@@ -32,7 +32,7 @@ pub(crate) fn SelectedFault() -> impl IntoView {
     view! {
         <div id="selected" class="selected">
             <Show when=move || is_selected.get() fallback=|| view! { <Hint /> }><Numbers id fault /></Show>
-            <p class="selected-says"><FaultSentence /><IdleSkewOffer /><FailoverLink /><OutcomeCaption /></p>
+            <p class="selected-says"><FaultSentence /><Offer /><FailoverLink /><OutcomeCaption /></p>
         </div>
     }
 }
@@ -116,30 +116,30 @@ fn percent_by_default(text: &str) -> String {
     if text.ends_with(|c: char| c.is_ascii_digit()) { format!("{text} %") } else { text.to_owned() }
 }
 
-/// Offers a change after which the selected clock skew moves a lease, if it does not.
+/// Offers a change after which the selected fault matters more.
 #[component]
-fn IdleSkewOffer() -> impl IntoView {
+fn Offer() -> impl IntoView {
     let session = Session::from_context();
-    let idle: RwSignal<Option<IdleSkew>> = RwSignal::new(None);
+    let offer: RwSignal<Option<FaultOffer>> = RwSignal::new(None);
     let waiting = Debounce::new(IDLE_MS);
     Effect::new(move || {
         let (checked, run, id) = (session.document.get(), session.run.get(), session.selected_fault.get());
-        idle.set_if_changed(None);
+        offer.set_if_changed(None);
         let is_at_rest = !session.is_dragging.get() && session.progress.get().is_none();
         match id.filter(|_| is_at_rest && run.inputs_taken <= INPUTS_MAX) {
-            Some(id) => waiting.call(move || idle.set_if_changed(idle_skew(&checked.document, &run, &id))),
+            Some(id) => waiting.call(move || offer.set_if_changed(fault_offer(&checked.document, &run, &id))),
             None => waiting.cancel(),
         }
     });
     let ctx = TimelineContext::from_context();
-    let button = move |SkewOffer { label, document, fault }| {
+    let button = move |FaultOffer { label, document, fault }| {
         let apply = move |_| {
             session.replace(&document, Some(fault.clone()));
             ctx.focus_fault(&fault);
         };
         view! { <button id="skew-offer" type="button" class="link" on:click=apply>{label}</button>". " }
     };
-    view! { <span id="skew-note" role="status">{move || idle.get().and_then(|idle| idle.offer).map(button)}</span> }
+    view! { <span id="skew-note" role="status">{move || offer.get().map(button)}</span> }
 }
 
 /// Leads to the instant that decided the selected failover.

@@ -20,13 +20,13 @@ pub struct IdleSkew {
     pub offer: Option<SkewOffer>,
 }
 
-/// A change after which a skew changes the run.
+/// A change after which a fault matters.
 #[derive(Clone, PartialEq, Debug)]
 pub struct SkewOffer {
     /// Text of a button.
     pub label: String,
     pub document: Document,
-    /// Id of the skew in `document`.
+    /// Id of the fault in `document`.
     pub fault: String,
 }
 
@@ -74,11 +74,11 @@ impl Skew<'_> {
     }
 }
 
-fn run_of(document: &Document) -> Option<Run> {
+pub(super) fn run_of(document: &Document) -> Option<Run> {
     Some(simulate(&document.scenario().ok()?))
 }
 
-fn run_without(document: &Document, fault: &str) -> Option<Run> {
+pub(super) fn run_without(document: &Document, fault: &str) -> Option<Run> {
     let mut document = document.clone();
     document.set(&format!("fault.{fault}.enabled"), "false").ok()?;
     run_of(&document)

@@ -4,6 +4,7 @@ mod at_line;
 mod candidate;
 mod difference;
 mod idle_skew;
+mod offer;
 mod sizes;
 
 use document::limits::HORIZON_MAX;
@@ -17,6 +18,7 @@ pub use self::at_line::pause_at_line;
 use self::candidate::{Candidate, Form, Site};
 use self::difference::Difference;
 pub use self::idle_skew::{IdleSkew, SkewOffer, idle_skew};
+pub use self::offer::{FaultOffer, fault_offer};
 
 /// Maximum number of simulations for one answer.
 const RUNS_MAX: usize = 12;

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use document::model::FaultKind;
 use document::{Document, Dur};
 use kernel::{HORIZON_MAX, STEP_MICROS};
 use scenario::{Judged, Trial, Verdict};
@@ -10,6 +11,8 @@ use super::probing::violation;
 use super::violation::Violation;
 use crate::Counterexample;
 use crate::kit::bisect::bisect;
+use crate::kit::cover::Steps;
+use crate::kit::new_fault::RESTART;
 use crate::kit::outcome::violates_safety;
 use crate::kit::runner::{Runner, Step, Task, Work};
 use crate::kit::timed_fault::steps;
@@ -56,9 +59,15 @@ fn shows(plain: &Judged, settled: &Judged) -> bool {
         && has_stale_damage(plain) == has_stale_damage(settled)
 }
 
-/// Returns the least value of a duration with which the goal is met, as it is with `known` steps.
-fn shortest(runner: &mut Runner, goal: Violation, document: &Document, path: &str, known: u64) -> Step<u64> {
-    bisect((1, known), None, &mut |step, open| {
+/// Returns the least value of a duration with which the goal is met. The goal is met at the end of `range`.
+fn shortest(
+    runner: &mut Runner,
+    goal: Violation,
+    document: &Document,
+    path: &str,
+    range: Steps,
+) -> Step<u64> {
+    bisect(range, None, &mut |step, open| {
         let answer = runner.ask(&|| {
             let mut is_met = false;
             let (interval, steps) = observed(step, open, || {
@@ -91,7 +100,10 @@ fn shrink(runner: &mut Runner, goal: Violation, found: &mut Counterexample) -> S
     for id in found.faults.clone() {
         let (length, start) = (format!("fault.{id}.for"), format!("fault.{id}.at"));
         if let Some(known) = value(&found.document, &length) {
-            let least = shortest(runner, goal, &found.document, &length, known)?;
+            let is_crash =
+                found.document.get(&format!("fault.{id}.kind")).as_deref() == Some(FaultKind::Crash.name());
+            let floor = if is_crash { steps(RESTART).min(known) } else { 1 };
+            let least = shortest(runner, goal, &found.document, &length, (floor, known))?;
             found.document =
                 with_step(&found.document, &length, least).unwrap_or_else(|_| found.document.clone());
             accept(runner, found, with_step(&found.document, &length, rounded_up(least)).ok())?;

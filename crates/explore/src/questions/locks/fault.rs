@@ -1,15 +1,11 @@
 //! The columns of a table, and the faults that stand for each.
 
+use document::limits::DELAY_MAX;
 use document::model::{FailureMode, Lock};
 use kernel::Span;
 
-use crate::kit::new_fault::NewFault;
+use crate::kit::new_fault::{NewFault, RESTART};
 use crate::{AddedFault, HolderFault};
-
-/// Time for which the servers are down in a restart. A restart that outlasts the lease would hide a lost lock.
-pub(crate) const RESTART: Span = Span::from_millis(100);
-/// Longest delay that a document allows.
-const DELAY_MAX: Span = Span::from_secs(3_600);
 
 /// A column of a [`LockTable`](crate::LockTable).
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

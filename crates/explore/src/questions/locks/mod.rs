@@ -15,8 +15,8 @@ use document::{Document, Problem, Problems};
 use kernel::Span;
 
 pub use self::cell::Cell;
+pub(crate) use self::fault::Form;
 pub use self::fault::LockFault;
-pub(crate) use self::fault::{Form, RESTART};
 pub(crate) use self::found::Harm;
 pub(crate) use self::job::Adjustment;
 pub use self::report::LockReport;

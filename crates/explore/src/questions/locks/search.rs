@@ -15,10 +15,11 @@ use serde_json::Value;
 
 use super::cell::with_fault;
 use super::found::{Badness, Found, Harm, Placement, Sample};
-use super::{Cell, Form, LockFault, LockRow, RESTART};
+use super::{Cell, Form, LockFault, LockRow};
 use crate::Search;
 use crate::kit::actions::{ends_between_actions, starts_near_actions};
 use crate::kit::cover::{Cover, Steps, within};
+use crate::kit::new_fault::RESTART;
 use crate::kit::runner::{Runner, Step, Task, Work};
 use crate::kit::timed_fault::{span, steps};
 
@@ -110,7 +111,9 @@ impl Plan {
         let until = before(hold.ended.map_or(calm.end(), |(at, _)| at));
         // A holder can go on writing after the end of its lease.
         let last_write = calm.facts.sent_writes.iter().rfind(|write| write.worker == holder);
-        let mut last = until.max(from).max(last_write.map_or(0, |write| after(write.at)));
+        // One that stops without a release keeps the lock until it expires.
+        let freed = calm.facts.lease_of(hold).and_then(|lease| lease.ended).map_or(0, |(at, _)| before(at));
+        let mut last = until.max(from).max(freed).max(last_write.map_or(0, |write| after(write.at)));
 
         let mut first = starts_near_actions(calm, holder);
         if LockFault::OF_SERVERS.contains(&fault) {
@@ -269,7 +272,16 @@ impl Column<'_> {
                 break;
             }
             let shorter = Placement { size, ..fault };
-            self.run(&|| Some(examine(&with_fault(row, shorter, 0)?.scenario().ok()?, shorter)))?;
+            let run = self
+                .runner
+                .ask(&|| Some(examine(&with_fault(row, shorter, 0)?.scenario().ok()?, shorter)))?;
+            let (Some(Examined { sample, .. }), Some(found)) = (run, &mut self.found) else { continue };
+            // Idle times are searched only for the full size, so a shorter fault counts only for its harm.
+            if sample.badness.harm > found.worst.badness.harm {
+                self.add(sample);
+            } else {
+                found.runs += 1;
+            }
         }
         Ok(())
     }
@@ -277,16 +289,20 @@ impl Column<'_> {
     fn run(&mut self, simulate: &dyn Fn() -> Option<(Examined, Work)>) -> Step<Option<Examined>> {
         let examined = self.runner.ask(simulate)?;
         if let Some(Examined { sample, .. }) = examined {
-            let one = Found {
-                worst: sample,
-                idlest: sample,
-                availability: sample.badness.availability,
-                needs_no_fault: self.plan.needs_no_fault,
-                starts: self.plan.starts,
-                runs: 1,
-            };
-            self.found = Some(self.found.map_or(one, |found| found.join(one)));
+            self.add(sample);
         }
         Ok(examined)
+    }
+
+    fn add(&mut self, sample: Sample) {
+        let one = Found {
+            worst: sample,
+            idlest: sample,
+            availability: sample.badness.availability,
+            needs_no_fault: self.plan.needs_no_fault,
+            starts: self.plan.starts,
+            runs: 1,
+        };
+        self.found = Some(self.found.map_or(one, |found| found.join(one)));
     }
 }

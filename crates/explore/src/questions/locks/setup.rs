@@ -145,7 +145,7 @@ impl LockSetup {
         if locks.len() > 1 {
             kept.insert("lock", text(lock));
         }
-        self.program.begin_at(&store.name, lock, is_switched && is_fenced);
+        self.program.begin_at(&store.name, lock, fence == Some(true));
         self.is_fenced &= is_fenced;
         self.add_section(&store.name, if is_switched { kind(is_fenced) } else { store.kind }, kept);
     }

@@ -2,7 +2,8 @@
 
 use document::text::rounded_length;
 
-use crate::questions::locks::{Form, RESTART};
+use crate::kit::new_fault::RESTART;
+use crate::questions::locks::Form;
 use crate::{HolderFault, LockFault, LockSetup};
 
 impl LockFault {

@@ -1,0 +1,131 @@
+//! Finds another size, target or start with which a fault matters more.
+
+use document::model::{Fault, FaultKind};
+use document::text::{instant, length};
+use document::{Document, Dur};
+use kernel::SimTime;
+use scenario::Run;
+
+use super::candidate::{Candidate, Form, Site, at_sites};
+use super::difference::Difference;
+use super::idle_skew::{SkewOffer, idle_skew, run_of, run_without};
+use super::{CommonFault, INPUTS_MAX, RUNS_MAX};
+use crate::kit::new_fault::RESTART;
+
+/// A change after which a fault matters more.
+pub type FaultOffer = SkewOffer;
+
+/// What a fault adds to the run without it.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+enum Impact {
+    Little,
+    /// See [`Difference::Decisions`].
+    Decisions,
+    /// Two workers work at once.
+    Overlap,
+    StaleWrite,
+    Unsafe,
+}
+
+impl Impact {
+    fn of(without: &Run, with: &Run) -> Self {
+        let stale_writes = |run: &Run| run.verdict.stale_accepted + run.verdict.stale_rejected;
+        if with.assessment.is_unsafe && !without.assessment.is_unsafe {
+            Self::Unsafe
+        } else if stale_writes(with) > stale_writes(without) {
+            Self::StaleWrite
+        } else if with.verdict.concurrent_work > without.verdict.concurrent_work {
+            Self::Overlap
+        } else if Difference::of(without, with) == Difference::Decisions {
+            Self::Decisions
+        } else {
+            Self::Little
+        }
+    }
+}
+
+/// Returns a change of the skew, pause, partition or failover with this id after which it matters more: it changes who
+/// holds the lock, lets two workers work at once, makes a write stale, or does damage. `run` is the run of the document. A fault that makes a write
+/// stale already gets no offer, and neither does a long run.
+pub fn fault_offer(document: &Document, run: &Run, id: &str) -> Option<FaultOffer> {
+    let fault = run.scenario.fault.iter().find(|fault| fault.id() == id && fault.enabled())?;
+    let (common, target) = match fault.kind() {
+        FaultKind::ClockJump | FaultKind::ClockDrift => return idle_skew(document, run, id)?.offer,
+        FaultKind::Pause => (CommonFault::Pause, document.get(&format!("fault.{id}.on"))),
+        FaultKind::Partition => (CommonFault::Partition, document.get(&format!("fault.{id}.from"))),
+        FaultKind::Failover => (CommonFault::Failover, None),
+        _ => return None,
+    };
+    if run.is_recorded() || run.stopped_at.is_some() || run.inputs_taken > INPUTS_MAX {
+        return None;
+    }
+    let without = run_without(document, id)?;
+    let mut impact = Impact::of(&without, run);
+    if impact >= Impact::StaleWrite {
+        return None;
+    }
+    let nth = run.topology.faults.iter().position(|known| *known.id == *id)?;
+    let from = run.facts.blocks.iter().find(|block| usize::from(block.fault.0) == nth)?.from;
+    let early = Site::early(&without)?;
+    let own = Site::on(
+        target.as_deref().and_then(|name| run.topology.process(name)).unwrap_or(early.process),
+        from,
+    );
+    let sites: Vec<Site> =
+        [Some(own), Site::of_holder(&without, own.at), Some(early)].into_iter().flatten().collect();
+
+    let mut candidates = at_sites(&without, common, &sites);
+    if common == CommonFault::Failover {
+        // A server that is back before the lease ends can have forgotten it.
+        candidates.insert(0, Candidate { length: RESTART, ..candidates.first()?.clone() });
+    }
+
+    let mut best = None;
+    for other in candidates.iter().take(RUNS_MAX - 1) {
+        let has_same_target = common == CommonFault::Failover || target.as_ref() == Some(&other.on);
+        let Some(offer) = changed_to(document, fault, other, has_same_target, other.at != own.at) else {
+            continue;
+        };
+        let offered =
+            run_of(&offer.document).map_or(Impact::Little, |changed| Impact::of(&without, &changed));
+        if offered > impact {
+            (impact, best) = (offered, Some(offer));
+        }
+        if impact == Impact::Unsafe {
+            break;
+        }
+    }
+    best
+}
+
+fn changed_to(
+    document: &Document,
+    fault: &Fault,
+    other: &Candidate,
+    has_same_target: bool,
+    has_moved: bool,
+) -> Option<FaultOffer> {
+    let (mut document, mut id) = (document.clone(), fault.id().to_owned());
+    if has_same_target {
+        other.form.set(&mut document, &id).ok()?;
+        document.set(&format!("fault.{id}.for"), &Dur(other.length).to_string()).ok()?;
+        if has_moved {
+            document.set(&format!("fault.{id}.at"), &Dur(other.at).to_string()).ok()?;
+        }
+    } else {
+        document.remove_fault(&id).ok()?;
+        id = other.add_to(&mut document).ok()?;
+    }
+    let action = match other.form {
+        Form::Pause => format!("Pause {}", other.on),
+        Form::Partition(_) => format!("Cut {} off", other.on),
+        Form::Failover => "Stop the leader".to_owned(),
+        Form::Jump(_) | Form::Drift(_) => return None,
+    };
+    let when = if has_moved { format!(" at {}", instant(SimTime::ZERO + other.at)) } else { String::new() };
+    Some(FaultOffer {
+        label: format!("{action}{when} for {} instead", length(other.length)),
+        document,
+        fault: id,
+    })
+}

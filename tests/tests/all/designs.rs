@@ -1,0 +1,269 @@
+//! Six textbook designs with known answers, on every lock service that can carry them, and the law that the searches agree.
+
+use document::model::FaultKind;
+use document::{Document, Dur};
+use explore::{Bounds, CounterexampleSearch, Safety, SafetySearch, SearchAnswer};
+use kernel::Span;
+use scenario::{Data, simulate};
+
+use crate::sampling;
+
+#[derive(Clone, Copy, PartialEq, Debug)]
+enum Design {
+    NoProtection,
+    /// With the longest lease, this is also the design that relies on a long lease.
+    CheckThenWrite,
+    FenceRaisedLate,
+    FenceRaisedFirst,
+}
+
+const FLAWED: [Design; 3] = [Design::NoProtection, Design::CheckThenWrite, Design::FenceRaisedLate];
+const LEASES: [Span; 3] = [Span::from_secs(2), Span::from_secs(10), Span::from_secs(600)];
+/// Number of [`SERVICES`] whose servers elect a leader. They come first.
+const CLUSTERS: usize = 5;
+/// Lock services with a lease for which any worker can compete.
+const SERVICES: [&str; 13] = [
+    "etcd",
+    "zookeeper",
+    "consul",
+    "hazelcast",
+    "chubby",
+    "redis",
+    "redis-replicated",
+    "redlock",
+    "kubernetes",
+    "dynamodb-item",
+    "dynamodb-lock-client",
+    "postgres-row",
+    "lab",
+];
+
+impl Design {
+    fn is_fenced(self) -> bool {
+        matches!(self, Self::FenceRaisedLate | Self::FenceRaisedFirst)
+    }
+
+    fn on(self, service: &str, lease: Span) -> Document {
+        let store = if self.is_fenced() { "fenced-row" } else { "unfenced" };
+        let first = if self == Self::FenceRaisedFirst { "claim" } else { "read" };
+        let check = if self == Self::CheckThenWrite { r#"{ check = "stop-time" },"# } else { "" };
+        let mut document = Document::parse(&format!(
+            r#"
+            version = 1
+            title = "A design"
+            duration = "60s"
+            lock = {{ kind = "{service}", ttl = "{}" }}
+            store = [{{ name = "billing", kind = "{store}" }}]
+
+            [[worker]]
+            name = "W1"
+            program = [
+              {{ acquire = "job" }},
+              {{ {first} = "billing" }},
+              {{ items = 1, steps = [{{ work = "2s" }}, {check} {{ write = "billing" }}] }},
+              {{ release = "job" }},
+            ]
+
+            [[worker]]
+            name = "W2"
+            extends = "W1"
+            start = "500ms"
+            "#,
+            Dur(lease)
+        ))
+        .unwrap();
+        let part = |parts, of| Dur(lease.scaled(parts, of)).to_string();
+        let settings = match service {
+            "zookeeper" => vec![("lock.tick", part(1, 10))],
+            "hazelcast" => vec![("lock.session_heartbeat", part(1, 4))],
+            "kubernetes" => vec![("lock.renew_deadline", part(3, 4)), ("lock.retry", part(1, 10))],
+            "redis" | "redis-replicated" if self.is_fenced() => vec![("lock.token", "counter".to_owned())],
+            _ => Vec::new(),
+        };
+        settings.iter().for_each(|(path, value)| document.set(path, value).unwrap());
+        document
+    }
+}
+
+/// Returns the valid combinations of services and leases: all of them in `deep`, and otherwise one lease for each service.
+fn variants(design: Design) -> Vec<(String, Document)> {
+    let mut all = Vec::new();
+    for (nth, service) in SERVICES.into_iter().enumerate() {
+        let lacks_token = matches!(service, "redlock" | "dynamodb-lock-client");
+        if design.is_fenced() && lacks_token {
+            continue;
+        }
+        for (place, lease) in LEASES.into_iter().enumerate() {
+            // A long lease takes many heartbeats of a cluster.
+            let leases = if nth < CLUSTERS { LEASES.len() - 1 } else { LEASES.len() };
+            let is_chosen = sampling::is_deep() || place == (nth + design as usize) % leases;
+            if is_chosen {
+                let lease = match service {
+                    "consul" => lease.max(Span::from_secs(10)),
+                    "chubby" => lease.min(Span::from_secs(60)),
+                    _ => lease,
+                };
+                all.push((format!("{design:?} on {service} with {}", Dur(lease)), design.on(service, lease)));
+            }
+        }
+    }
+    all
+}
+
+fn search(document: &Document, kinds: &[FaultKind], budget: u64) -> SearchAnswer {
+    let bounds = Bounds { faults: 1, kinds: kinds.to_vec(), budget };
+    let mut search = CounterexampleSearch::new(document, bounds).unwrap();
+    while !search.advance(u64::MAX) {}
+    search.answer()
+}
+
+fn safety(document: &Document) -> Safety {
+    let mut search = SafetySearch::new(document, 500_000_000).unwrap();
+    while !search.advance(u64::MAX) {}
+    search.result().clone()
+}
+
+/// Returns true if the plain run of the faults that were found has a stale write that damages the data.
+fn shows_stale_write(answer: &SearchAnswer) -> bool {
+    answer.result.found.as_ref().is_some_and(|found| {
+        let run = simulate(&found.document.scenario().unwrap());
+        run.assessment.data == Data::Damaged && run.verdict.corrupting > 0
+    })
+}
+
+mod laws {
+    use super::*;
+
+    #[test]
+    fn every_search_finds_the_flaw_of_a_design() {
+        let mut wrong = Vec::new();
+        for (name, document) in FLAWED.into_iter().flat_map(variants) {
+            let answer = search(&document, &Bounds::default().kinds, Bounds::default().budget);
+            if !(answer.has_flaw && shows_stale_write(&answer) && answer.result.runs <= 200) {
+                wrong.push(format!("{name}: {} {:?}", answer.sentence(), answer.instruction));
+            }
+            if !matches!(Safety::warning(&document), Some(Safety::Exposed { .. })) {
+                wrong.push(format!("{name}: a report has no warning"));
+            }
+        }
+        assert_eq!(wrong, [""; 0]);
+    }
+
+    #[test]
+    fn no_search_blames_a_fence_that_is_raised_first() {
+        let mut wrong = Vec::new();
+        for (name, document) in variants(Design::FenceRaisedFirst) {
+            let answer = search(&document, &[FaultKind::Pause], 120);
+            let warning = Safety::warning(&document);
+            if answer.has_flaw || !answer.repeats_write || warning.is_some() {
+                wrong.push(format!("{name}: {} {:?} {warning:?}", answer.sentence(), answer.instruction));
+            }
+        }
+        assert_eq!(wrong, [""; 0]);
+    }
+
+    /// If the verdict's search, a report or `search` finds damage by one pause, the others do not call the scenario safe.
+    #[test]
+    fn the_searches_agree_on_the_stories() {
+        let every = if sampling::is_deep() { 3 } else { 24 };
+        let (mut exposed, mut wrong) = (0, Vec::new());
+        for case in fencepost_tests::cases().into_iter().step_by(every) {
+            let verdict = safety(&case.document);
+            let is_wrong = match verdict {
+                Safety::Exposed { .. } => {
+                    exposed += 1;
+                    let kinds = [FaultKind::Pause, FaultKind::Partition];
+                    search(&case.document, &kinds, Bounds::default().budget).result.found.is_none()
+                }
+                Safety::Protected(_) => Safety::warning(&case.document).is_some(),
+                Safety::Damaged | Safety::Unknown => false,
+            };
+            if is_wrong {
+                wrong.push(format!("{} {:?}: {verdict:?}", case.story, case.variant));
+            }
+        }
+        assert!(wrong.is_empty() && exposed > 0, "{wrong:#?}");
+    }
+}
+
+#[test]
+fn the_answer_names_the_lines_around_the_pause() {
+    for (design, lines) in FLAWED.into_iter().zip([[2, 5], [5, 6], [2, 5]]) {
+        let answer = search(&design.on("etcd", LEASES[1]), &Bounds::default().kinds, 1_000);
+        let instruction = answer.instruction.unwrap();
+        let named: Vec<usize> =
+            (1..10).filter(|line| instruction.contains(&format!("(line {line})"))).collect();
+        assert_eq!(named, lines, "{instruction}");
+        assert!(answer.repeats_write);
+    }
+}
+
+#[test]
+fn a_token_from_replicated_redis_fails_with_its_primary() {
+    let document = Design::FenceRaisedFirst.on("redis-replicated", LEASES[1]);
+    let answer = search(&document, &Bounds::default().kinds, Bounds::default().budget);
+    let found = answer.result.found.unwrap();
+    let key = |key: &str| found.document.get(&format!("fault.{}.{key}", found.faults[0])).unwrap();
+    assert_eq!([key("kind"), key("on")], ["crash", "n1"]);
+    assert!(answer.has_flaw && answer.result.runs <= 1_000, "{}", answer.result.runs);
+    assert_eq!((found.verdict.duplicates, found.verdict.token_regressions), (1, 1));
+}
+
+#[test]
+fn a_repeated_write_is_the_result_only_if_nothing_else_is_found() {
+    let mut document = Design::FenceRaisedFirst.on("postgres-row", LEASES[1]);
+    assert!(matches!(safety(&document), Safety::Protected(_)));
+    let answer = search(&document, &[FaultKind::Pause], 1_000);
+    let found = answer.result.found.unwrap();
+    assert!(!answer.has_flaw && found.verdict.duplicates == 1 && found.verdict.corrupting == 0);
+
+    document
+        .set("store", r#"[{ name = "billing", kind = "external-api", idempotency = { retention = "24h" } }]"#)
+        .unwrap();
+    document
+        .set(
+            "worker.W1.program",
+            r#"[{ acquire = "job" }, { work = "1s" }, { write = "billing" }, { release = "job" }]"#,
+        )
+        .unwrap();
+    let answer = search(&document, &[FaultKind::Pause], 1_000);
+    assert!(answer.result.found.is_none() && !answer.repeats_write && answer.result.judged > 0);
+}
+
+#[test]
+fn a_program_that_gets_no_work_done_is_never_safe() {
+    let without_write =
+        r#"[{ acquire = "job" }, { claim = "billing" }, { work = "1s" }, { release = "job" }]"#;
+    for (path, value) in [("worker.W1.program", without_write), ("worker.W1.send_token", "false")] {
+        let mut document = Design::FenceRaisedFirst.on("postgres-row", LEASES[1]);
+        document.set(path, value).unwrap();
+        let answer = search(&document, &[FaultKind::Pause], 200);
+        assert!(!answer.gets_work_done && answer.result.judged == 0, "{path}");
+        assert_eq!(safety(&document), Safety::Unknown, "{path}");
+    }
+}
+
+#[test]
+fn two_workers_with_a_store_each_violate_safety_in_every_answer() {
+    let mut document = Design::NoProtection.on("redis", LEASES[0]);
+    document
+        .set("store", r#"[{ name = "billing", kind = "unfenced" }, { name = "mail", kind = "unfenced" }]"#)
+        .unwrap();
+    for (worker, store) in [("W1", "billing"), ("W2", "mail")] {
+        let job = format!(r#"{{ items = 15, steps = [{{ work = "2s" }}, {{ write = "{store}" }}] }}"#);
+        document
+            .set(&format!("worker.{worker}.program"), &format!(r#"[{{ acquire = "job" }}, {job}]"#))
+            .unwrap();
+    }
+    document.set("worker.W1.on_lock_loss", "ignore").unwrap();
+    let cut = r#"[{ id = "cut", kind = "partition", from = "W1", to = "lock", at = "2s", for = "15s" }]"#;
+    document.set("fault", cut).unwrap();
+    let strip = explore::Strip::of(
+        &document,
+        &explore::Vary::new("fault.cut.at", "2s..3s".parse().unwrap()).unwrap(),
+    )
+    .unwrap();
+    assert_eq!(strip.share(explore::Outcome::Harm), 1.0);
+    let result = search(&document, &[FaultKind::Partition], 500).result;
+    assert!(result.found.is_some() && result.concurrent.is_some());
+}
