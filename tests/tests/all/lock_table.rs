@@ -438,3 +438,12 @@ fn markdown_keeps_a_name_as_text() {
     let table = LockTable::new(&document, &["etcd"], None).unwrap();
     assert!(table.report(&[]).markdown(None).contains(r"writes to \_a\_ (unfenced)"));
 }
+
+#[test]
+fn a_jump_after_the_last_renewal_damages_a_job_that_writes_once() {
+    let once = "program = [{ acquire = 'l' }, { read = 'data' }, { work = '3m' }, { write = 'data' }, { release = 'l' }]";
+    let document = document("kind = 'etcd', ttl = '2m'", STORE, once);
+    for lock in ["redis-replicated", "redlock", "postgres-row"] {
+        assert_eq!(word(&document, lock, LockFault::ClockJump, None), "damaged", "{lock}");
+    }
+}

@@ -21,6 +21,8 @@ pub(crate) struct Standing<'a> {
     pub(crate) best: Vec<&'a LockRow>,
     /// Rows that are not, each with those faults.
     pub(crate) weaker: Vec<(&'a LockRow, Vec<LockFault>)>,
+    /// Rows that are unsafe even without a fault.
+    pub(crate) broken: Vec<&'a LockRow>,
     /// Rows that cannot do the job, or that lack a result.
     pub(crate) unfit: Vec<&'a LockRow>,
 }
@@ -52,7 +54,9 @@ impl<'a> LockReport<'a> {
         for (row, cells) in fit {
             let failed = cells.iter().filter(|cell| !cell.is_intact()).map(|cell| cell.fault);
             let further: Vec<_> = failed.filter(|fault| !standing.common.contains(fault)).collect();
-            if further.is_empty() {
+            if cells.iter().all(|cell| cell.needs_no_fault) {
+                standing.broken.push(row);
+            } else if further.is_empty() {
                 standing.best.push(row);
             } else {
                 standing.weaker.push((row, further));

@@ -125,6 +125,12 @@ impl Plan {
             first.extend(next.map(|next| before(next.from).saturating_sub(steps(RESTART) / 2)));
         }
         first.extend(hold.stops.iter().take(RENEWALS).map(|stop| after(stop.sent)));
+        // A holder that loses the lock after its last renewal writes without having noticed.
+        if let Some(write) = last_write
+            && let Some(renewal) = hold.stops.iter().rfind(|stop| stop.sent < write.at)
+        {
+            first.push(after(renewal.sent).midpoint(before(write.at)));
+        }
         // Of equally bad runs, the first one is shown. A fault in the midst of the work is the easiest to read.
         first.extend([from, until, from + until.saturating_sub(from) / 4]);
 

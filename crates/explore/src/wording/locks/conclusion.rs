@@ -9,8 +9,8 @@ impl LockReport<'_> {
     /// Returns two sentences: what holds for all locks, and how they differ.
     pub fn conclusion(self) -> String {
         let standing = self.standing();
-        let Standing { common, best, weaker, unfit, .. } = &standing;
-        if best.is_empty() && weaker.is_empty() {
+        let Standing { common, best, weaker, broken, unfit, .. } = &standing;
+        if best.is_empty() && weaker.is_empty() && broken.is_empty() {
             return if unfit.is_empty() {
                 "Without a lock, nothing keeps a second worker out. Only the store can protect the data."
             } else {
@@ -19,12 +19,15 @@ impl LockReport<'_> {
             .to_owned();
         }
         let (first, mut clauses) = (standing.first_sentence(), Vec::new());
-        if common.len() == self.faults.len() {
+        if common.len() == self.faults.len() && broken.is_empty() {
             clauses.push("the choice of the lock does not help".to_owned());
         } else if !common.is_empty() && !best.is_empty() {
             clauses.push(format!("{} safe under the other faults", subject(best, "stays", "stay")));
         }
         clauses.extend(standing.weaker_clauses());
+        if !broken.is_empty() {
+            clauses.push(format!("{} unsafe even without a fault", subject(broken, "is", "are")));
+        }
         if !unfit.is_empty() {
             clauses.push(format!("{} do this job", subject(unfit, "cannot", "cannot")));
         }
