@@ -145,10 +145,13 @@ fn two_workers_at_once_without_damage_are_a_risk() {
 fn a_store_that_checks_versions_serves_the_locks_without_tokens() {
     let document = document("kind = 'etcd', ttl = '10s'", &STORE.replace("unfenced", "versioned-row"), JOB);
     let versioned = table(&document, &["redlock", "none"], None);
+    assert!(cells(&versioned).all(|(_, cell)| cell.availability < Availability::Stuck));
+    // A late claim takes the row from the newer holder, but no effect is applied twice.
+    assert_eq!(damaging(&versioned, "redlock"), ["delayed-write"]);
     assert!(
-        cells(&versioned)
-            .all(|(_, cell)| cell.data == Data::Intact && cell.availability < Availability::Stuck)
+        cells(&versioned).all(|(_, cell)| simulate(&cell.run.scenario().unwrap()).verdict.duplicates == 0)
     );
+    assert_eq!(damaging(&versioned, "none"), [""; 0]);
 }
 
 #[test]
@@ -445,5 +448,13 @@ fn a_jump_after_the_last_renewal_damages_a_job_that_writes_once() {
     let document = document("kind = 'etcd', ttl = '2m'", STORE, once);
     for lock in ["redis-replicated", "redlock", "postgres-row"] {
         assert_eq!(word(&document, lock, LockFault::ClockJump, None), "damaged", "{lock}");
+    }
+}
+
+#[test]
+fn a_late_claim_takes_a_store_without_tokens_back() {
+    for kind in ["versioned-row", "s3-manifest", "stream", "journal"] {
+        let document = document("kind = 'postgres-row', ttl = '10s'", &STORE.replace("unfenced", kind), JOB);
+        assert_ne!(word(&document, LockTable::OWN, LockFault::Pause, None), "intact", "{kind}");
     }
 }

@@ -98,6 +98,8 @@ struct Plan {
     starts: Steps,
     /// Starts to examine first, the last one before the others.
     first: Vec<u64>,
+    /// The last start at which A has not yet learned of its grant.
+    before_hold: u64,
     needs_no_fault: bool,
 }
 
@@ -139,7 +141,13 @@ impl Plan {
             Some((fault, with_fault(row, fault, 0)?.scenario().ok()?))
         };
         let forms = fault.forms(&row.preset.lock).into_iter().map(movable).collect::<Option<_>>()?;
-        Some(Self { forms, starts: (from, last), first, needs_no_fault: calm.assessment.is_unsafe })
+        Some(Self {
+            forms,
+            starts: (from, last),
+            first,
+            before_hold: after(hold.from) - 1,
+            needs_no_fault: calm.assessment.is_unsafe,
+        })
     }
 }
 
@@ -245,6 +253,13 @@ fn search(runner: &mut Runner, row: &LockRow, fault: LockFault) -> Step<Option<F
             }
         }
     }
+    // A request that follows the grant at once is held back only by a fault that has begun before.
+    for (fault, _) in plan.forms.iter().filter(|(fault, _)| fault.form.holds_writes_back()) {
+        let early = Placement { at: plan.before_hold, ..*fault };
+        if let Some(stale) = column.try_for_harm(early)? {
+            column.try_shorter(early, &stale)?;
+        }
+    }
     Ok(column.found)
 }
 
@@ -268,28 +283,32 @@ impl Column<'_> {
     }
 
     fn try_shorter(&mut self, fault: Placement, stale: &StaleWrite) -> Step<()> {
-        let (row, case) = (self.row, (fault.form, stale.target));
+        let case = (fault.form, stale.target);
         if self.swept.iter().filter(|swept| **swept == case).count() >= SWEEPS {
             return Ok(());
         }
         self.swept.push(case);
         for size in stale.sizes.iter().copied() {
-            if self.found.is_some_and(|found| found.worst.badness.harm == Harm::Effects) {
-                break;
-            }
-            let shorter = Placement { size, ..fault };
-            let run = self
-                .runner
-                .ask(&|| Some(examine(&with_fault(row, shorter, 0)?.scenario().ok()?, shorter)))?;
-            let (Some(Examined { sample, .. }), Some(found)) = (run, &mut self.found) else { continue };
-            // Idle times are searched only for the full size, so a shorter fault counts only for its harm.
-            if sample.badness.harm > found.worst.badness.harm {
-                self.add(sample);
-            } else {
-                found.runs += 1;
-            }
+            self.try_for_harm(Placement { size, ..fault })?;
         }
         Ok(())
+    }
+
+    /// Examines a fault of a size or a start for which idle times are not searched. It counts only if it does more harm.
+    fn try_for_harm(&mut self, fault: Placement) -> Step<Option<StaleWrite>> {
+        let (row, Some(found)) = (self.row, &mut self.found) else { return Ok(None) };
+        let harm = found.worst.badness.harm;
+        if harm == Harm::Effects {
+            return Ok(None);
+        }
+        let run = self.runner.ask(&|| Some(examine(&with_fault(row, fault, 0)?.scenario().ok()?, fault)))?;
+        let Some(Examined { sample, stale, .. }) = run else { return Ok(None) };
+        if sample.badness.harm > harm {
+            self.add(sample);
+        } else {
+            found.runs += 1;
+        }
+        Ok(stale)
     }
 
     fn run(&mut self, simulate: &dyn Fn() -> Option<(Examined, Work)>) -> Step<Option<Examined>> {
