@@ -144,7 +144,7 @@ impl Job {
     }
 
     fn work_for(&mut self, length: Span, progress: &mut Progress) -> Option<Step> {
-        progress.elapsed = progress.elapsed + length;
+        progress.elapsed += length;
         if progress.held.is_empty() && length > UNLOCKED_WORK_MAX {
             self.note(Adjustment::ShorterUnlockedWork);
             return Some(work(UNLOCKED_WORK_MAX));
