@@ -2,7 +2,7 @@
 
 use std::path::PathBuf;
 
-use anyhow::Result;
+use anyhow::{Result, bail};
 use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 use clap::{Args, ValueEnum};
 use document::Dur;
@@ -101,6 +101,11 @@ fn locks() -> impl TypedValueParser<Value = &'static LockChoice> {
 }
 
 pub(crate) fn new(args: NewArgs) -> Result<CommandOutcome> {
+    if args.workload == Workload::ReadModifyWrite && args.does.is_some() {
+        bail!(
+            "--does: a read-modify-write only replaces a value; drop --does, and name its store with --store-name"
+        );
+    }
     let mut system = System::new(args.workload);
     system.lock = args.lock.unwrap_or(system.lock);
     system.lease = args.lease.unwrap_or_default();

@@ -21,6 +21,13 @@ fn flags_give_the_document_of_the_page() {
 }
 
 #[test]
+fn a_read_modify_write_names_the_flag_that_it_refuses() {
+    let args = ["new", "read-modify-write", "--store-name", "wallet", "--does", "deposits booked"];
+    assert!(bad(&args).contains("--does"));
+    good(&args[..4]);
+}
+
+#[test]
 fn all_reports_have_the_same_listing() {
     let document = good(&["new", "job", "--lock", "redisson"]);
     let listing = with_input(&["run", "-", "--format", "program"], &document).stdout;
