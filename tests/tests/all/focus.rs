@@ -96,7 +96,8 @@ fn hidden(run: &Run, layout: &Layout) -> Vec<String> {
 
 /// Returns the least and the most duplicates that a text such as "2 emails sent 3 times" stands for.
 fn duplicates_in(text: &str) -> Option<RangeInclusive<u64>> {
-    if ![" twice", " again", " times"].iter().any(|word| text.contains(word)) {
+    if ![" twice", " again", " times", " update lost", " updates lost"].iter().any(|word| text.contains(word))
+    {
         return None;
     }
     let mut numbers = text.split(' ').map(|word| word.replace(',', "").parse::<u64>().ok());

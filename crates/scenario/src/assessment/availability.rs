@@ -7,7 +7,8 @@ use super::Assessor;
 use crate::facts::{IncidentKind, Lease, Loss, RowState, WriteKind};
 use crate::topology::Group;
 use crate::verdict::{
-    Activity, Hold, Period, covered, periods_of, valid_rejections, waits, without, without_waits,
+    Activity, Hold, Period, covered, instant_work, periods_of, valid_rejections, waits, without,
+    without_waits,
 };
 
 /// Period in which nobody works under a lock that a worker wants.
@@ -38,6 +39,7 @@ pub(super) fn idle<'a>(activity: &Activity<'_>, scenario: &'a Scenario) -> Vec<I
     let mut idle = Vec::new();
     for lock in scenario.locks() {
         let periods = without(&covered(&wanted(activity, scenario, lock), 1), &unblocked(activity, lock));
+        let periods = without(&periods, &instant_work(activity.facts, lock));
         let counted =
             periods.into_iter().filter(|(from, until)| *until < activity.end || !late.contains(from));
         idle.extend(counted.map(|(from, until)| Idle { lock, from, until }));

@@ -1,7 +1,7 @@
 //! Says whether the work went on.
 
 use document::limits::DURATION_MAX;
-use document::model::{Availability, Data, Lock, MessageQueue};
+use document::model::{Availability, Data, FaultKind, Lock, MessageQueue, Pooler};
 use document::text::{capitalised, count, rounded_length};
 use kernel::{ProcessId, SimTime, Span};
 
@@ -10,7 +10,7 @@ use super::finding::NOTABLE_IDLE;
 use super::{Assessment, Assessor, Finding, assumed_text};
 use crate::events::Phrase;
 use crate::events::phrases::{effect_words, instant, lock_name, plural};
-use crate::facts::{Block, Deadline, DeadlineBy, Ending, IncidentKind, Loss};
+use crate::facts::{Block, Deadline, DeadlineBy, Ending, FaultTarget, IncidentKind, Loss};
 use crate::verdict::{Activity, Hold, LostBy, UnfinishedJob, unfinished_jobs};
 
 impl<'a> Assessor<'a> {
@@ -292,7 +292,7 @@ impl<'a> Assessor<'a> {
                 let Deadline { set, until, .. } = in_force.unwrap_or(last);
                 format!("lasts {}", rounded_length(until.since(*set)))
             }
-            Some(_) | None => "has no expiry".to_owned(),
+            Some(_) | None => self.without_expiry(lease.worker, middle),
         };
         let lock = match lease.beliefs.last().map(|last| facts.beliefs[*last].ended) {
             None => Phrase::of(name, format!("lock, of which {name} never learned,")),
@@ -315,5 +315,49 @@ impl<'a> Assessor<'a> {
             _ => Phrase::of(name, "lock"),
         };
         Some(lock.then(" ").then(&lasts))
+    }
+
+    /// Says how long a lock without a deadline lasts.
+    fn without_expiry(&self, holder: ProcessId, at: SimTime) -> String {
+        if let Some(limit) = self.silence_limit(holder, at) {
+            return format!("lasts as long as its connection{limit}");
+        }
+        match &self.scenario.lock {
+            Lock::PostgresAdvisory(server) if server.pooler == Pooler::Transaction => {
+                "lasts as long as the pooler's connection"
+            }
+            Lock::PostgresAdvisory(server) if server.idle_timeout.is_some() => {
+                "lasts as long as its connection"
+            }
+            _ => "has no expiry",
+        }
+        .to_owned()
+    }
+
+    /// Names, in parentheses, what closes the connection of a holder whose host does not answer at this instant.
+    pub(crate) fn silence_limit(&self, holder: ProcessId, at: SimTime) -> Option<String> {
+        let Lock::PostgresAdvisory(server) = &self.scenario.lock else { return None };
+        let Activity { facts, topology, .. } = &self.activity;
+        let silences = |block: &Block| {
+            let kind = topology.faults[usize::from(block.fault.0)].kind;
+            match &block.target {
+                FaultTarget::Links(_) => {
+                    kind == FaultKind::Partition
+                        && topology
+                            .only_server()
+                            .is_some_and(|only| block.affects(only, topology.host_of(only)))
+                }
+                // A crash that closes the connection frees the lock at once.
+                _ => kind.is_crash() || kind == FaultKind::Suspend,
+            }
+        };
+        let is_silent = facts.blocks_at(holder, topology.host_of(holder), at, at).any(silences);
+        if !is_silent || server.pooler == Pooler::Transaction {
+            return None;
+        }
+        let limit = self.scenario.longest_silence();
+        let by =
+            if server.effective_idle_timeout() == Some(limit) { "the idle timeout" } else { "TCP keepalive" };
+        Some(format!(" ({by} closes it after {} of silence)", rounded_length(limit)))
     }
 }

@@ -21,7 +21,7 @@ pub(crate) use self::assumed::assumed_text;
 use self::availability::Idle;
 pub(crate) use self::finding::{Finding, Findings};
 pub use self::settled::Unsettled;
-pub(crate) use self::workloads::is_update;
+pub(crate) use self::workloads::{is_update, overwrites_update};
 use crate::events::{Headline, Tone};
 use crate::verdict::{Activity, Verdict, verdict_of};
 

@@ -5,7 +5,8 @@ use document::text::{possessive, rounded_length};
 
 use super::Assessor;
 use crate::events::phrases::effect_words;
-use crate::facts::{Write, WriteKind};
+use crate::facts::{Facts, Write, WriteKind};
+use crate::topology::Topology;
 
 impl Assessor<'_> {
     /// Describes the first damage, if two workers have read the same value and each has written a new one.
@@ -19,10 +20,7 @@ impl Assessor<'_> {
             .iter()
             .filter(|write| write.accepted && (write.store, write.kind) == (damaging.store, damaging.kind));
         let (first, second) = (same.next()?, same.next()?);
-        let updates = |write: &Write| {
-            self.worker(write.worker)
-                .is_some_and(|worker| is_update(self.scenario, worker, self.name(write.store)))
-        };
+        let updates = |write| is_by_updater(self.scenario, self.activity.topology, write);
         if first.worker == second.worker || !updates(first) || !updates(second) {
             return None;
         }
@@ -60,6 +58,27 @@ impl Assessor<'_> {
             format!("The runs of {first} and {second} overlapped for {overlap}, and both wrote")
         })
     }
+}
+
+/// Returns true if a write replaces an update that another worker has made from the same value.
+pub(crate) fn overwrites_update(
+    scenario: &Scenario,
+    topology: &Topology,
+    facts: &Facts,
+    write: &Write,
+) -> bool {
+    let earlier = facts.writes.iter().take_while(|other| other.record < write.record);
+    let mut same =
+        earlier.filter(|other| other.accepted && (other.store, other.kind) == (write.store, write.kind));
+    matches!(write.kind, WriteKind::Item { effects: 1, .. })
+        && write.duplicates > 0
+        && is_by_updater(scenario, topology, write)
+        && same.all(|other| other.worker != write.worker && is_by_updater(scenario, topology, other))
+}
+
+fn is_by_updater(scenario: &Scenario, topology: &Topology, write: &Write) -> bool {
+    let worker = scenario.worker.iter().find(|worker| worker.name == topology.name(write.worker));
+    worker.is_some_and(|worker| is_update(scenario, worker, topology.name(write.store)))
 }
 
 /// Returns true if a worker reads a store without nouns, and then writes to it once, whatever it has read.

@@ -4,7 +4,8 @@ use document::model::Scenario;
 use document::text::{count, singular};
 use kernel::ProcessId;
 
-use super::phrases::{EffectWords, effect_words, quantity};
+use super::phrases::{EffectWords, effect_words, plural, quantity};
+use crate::assessment::overwrites_update;
 use crate::facts::{Facts, Write, WriteKind};
 use crate::topology::Topology;
 
@@ -93,8 +94,9 @@ pub(crate) fn repeats(
     facts: &Facts,
     stores: &[ProcessId],
 ) -> String {
-    let texts: Vec<String> =
-        applied(scenario, topology, facts, stores).iter().filter_map(Applied::repeats).collect();
+    let is_lost_update = |write: &Write| overwrites_update(scenario, topology, facts, write);
+    let text = |applied: &Applied<'_>| applied.lost_updates(is_lost_update).or_else(|| applied.repeats());
+    let texts: Vec<String> = applied(scenario, topology, facts, stores).iter().filter_map(text).collect();
     texts.join(", and ")
 }
 
@@ -112,6 +114,16 @@ pub(crate) fn applied_once(scenario: &Scenario, topology: &Topology, facts: &Fac
 }
 
 impl Applied<'_> {
+    /// Counts the lost updates, if there are no other duplicates.
+    fn lost_updates(&self, is_lost_update: impl Fn(&Write) -> bool) -> Option<String> {
+        let repeats = || self.writes.iter().filter(|write| write.duplicates > 0);
+        let count = repeats().count() as u64;
+        if count == 0 || !repeats().all(|write| is_lost_update(write)) {
+            return None;
+        }
+        Some(format!("{} lost", plural(count, "update", "updates")))
+    }
+
     fn repeats(&self) -> Option<String> {
         let duplicates: u64 = self.writes.iter().map(|write| write.duplicates).sum();
         if duplicates == 0 {

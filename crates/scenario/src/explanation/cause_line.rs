@@ -1,5 +1,6 @@
 //! Says in one line how the lock was lost or kept, and why the store decided as it did.
 
+use document::risks::Sign;
 use document::text::{join_words, possessive};
 use kernel::{ProcessId, SimTime};
 
@@ -7,13 +8,14 @@ use super::candidates::{Candidate, Removal};
 use super::outcome::Outcome;
 use super::steps::{Event, Step};
 use super::{Attribution, Clause, Explainer};
+use crate::assessment::Finding;
 use crate::events::Phrase;
 use crate::events::phrases::{fault_target, instant, plural};
 use crate::facts::{Block, Ending, FaultTarget, Loss, Write};
 use crate::focus::hit_by;
 use crate::terms::Check;
 use crate::topology::{Group, Member};
-use crate::verdict::LostBy;
+use crate::verdict::{LostBy, regressions};
 
 /// Length in bytes up to which a line gets further causes.
 const LINE_MAX: usize = 145;
@@ -51,7 +53,14 @@ impl Explainer<'_> {
                 further.pop();
             }
         }
-        format!("{line} {}", sentence(&further)).trim_end().to_owned()
+        line = format!("{line} {}", sentence(&further)).trim_end().to_owned();
+        if let Some(step) = steps.iter().find(|step| step.event == Event::LateLeader) {
+            let longer = format!("{line} {}", step.brief().sentence());
+            if longer.len() <= LINE_MAX {
+                line = longer;
+            }
+        }
+        line
     }
 
     fn blocks_of(&self, candidates: &[Candidate]) -> Vec<&Block> {
@@ -116,8 +125,11 @@ impl Explainer<'_> {
 
     /// Says what kept the workers out during the longest time without work.
     fn obstacle(&self, steps: &[Step]) -> Option<Phrase> {
-        let late_end = steps.iter().find(|step| step.event == Event::LateEnd);
-        late_end.map(Step::brief).or_else(|| self.assessor.longest_obstacle())
+        let Some(late_end) = steps.iter().find(|step| step.event == Event::LateEnd) else {
+            return self.assessor.longest_obstacle();
+        };
+        let limit = self.assessor.silence_limit(self.subject.worker?, self.subject.ended()?.0);
+        Some(late_end.brief().then(&limit.unwrap_or_default()))
     }
 
     /// Returns what happened to the lock, and what followed from that.
@@ -137,6 +149,9 @@ impl Explainer<'_> {
         }
         if let Some(reason) = said(Event::NoLock).or_else(|| said(Event::NoToken)) {
             return [Some(reason), None];
+        }
+        if let Some([reset, token]) = self.reset_of_counter(&faults) {
+            return [Some(reset), Some(token)];
         }
         let first_fault =
             || faults.first().map(|block| self.fault_text(block, &fault_target(self.topology, block)));
@@ -175,6 +190,44 @@ impl Explainer<'_> {
         }
     }
 
+    /// Returns true if the finding is a token out of order, because this fault made a server forget its latest token.
+    pub(super) fn sets_counter_back(&self, block: &Block) -> bool {
+        if self.finding != Finding::TokenRegression {
+            return false;
+        }
+        let Some((higher, lower)) = regressions(self.facts, self.topology).next() else { return false };
+        let risks = self.scenario.lock_risks();
+        let deletes_counter = risks.iter().any(|risk| matches!(risk.cause, Some((Sign::TokenRegression, _))));
+        self.kind(block).is_crash()
+            && self.affects_group(block, Group::LockService)
+            && (higher.record..lower.record).contains(&block.record)
+            && !deletes_counter
+    }
+
+    /// Says which faults set the token counter back, and who got the token that was out of order.
+    fn reset_of_counter(&self, faults: &[&Block]) -> Option<[Phrase; 2]> {
+        let resets: Vec<&Block> =
+            faults.iter().copied().filter(|block| self.sets_counter_back(block)).collect();
+        if resets.is_empty() {
+            return None;
+        }
+        let (higher, lower) = regressions(self.facts, self.topology).next()?;
+        let token = if lower.token == higher.token { "got the same token" } else { "got a lower token" };
+        let reset = format!("the lock service's token counter was set back by {}", self.nouns(&resets, None));
+        Some([Phrase::words(reset), Phrase::by(self.name(lower.worker), token)])
+    }
+
+    /// Returns when and why the subject gave up, if that is the loss that led to the finding.
+    pub(super) fn gave_up(&self) -> Option<(SimTime, Loss)> {
+        let is_of_forgotten_grant =
+            self.outcome == Outcome::Anomaly && matches!(self.subject.ended(), Some((_, Ending::Forgotten)));
+        if self.subject.write.is_some() || is_of_forgotten_grant {
+            return None;
+        }
+        let (at, LostBy::Holder(how)) = self.subject.lost()? else { return None };
+        Some((at, how))
+    }
+
     /// Says how the subject lost its lock.
     pub(super) fn loss(&self) -> Option<Clause> {
         let name = self.name(self.subject.worker?);
@@ -183,9 +236,7 @@ impl Explainer<'_> {
             return self.has_lock().then_some(Clause { at: self.subject.hold?.belief.from, text });
         };
         let (owner, ended) = (possessive(name), self.subject.ended());
-        if self.subject.write.is_none()
-            && let Some((at, LostBy::Holder(how))) = self.subject.lost()
-        {
+        if let Some((at, how)) = self.gave_up() {
             let text = if how == Loss::WriteRefused {
                 Phrase::of(name, "write was rejected")
             } else {

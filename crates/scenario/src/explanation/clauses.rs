@@ -8,9 +8,10 @@ use stores::Kind;
 use super::candidates::{Candidate, Removal};
 use super::outcome::Outcome;
 use super::{Clause, Explainer};
+use crate::assessment::overwrites_update;
 use crate::events::Phrase;
 use crate::events::phrases::{effect_words, instant, lock_name};
-use crate::facts::{Ending, Incident, IncidentKind, Lease, Loss, Write, WriteKind};
+use crate::facts::{Ending, Incident, IncidentKind, Lease, LockDelay, Loss, Write, WriteKind};
 use crate::verdict::{Awaited, LostBy, Wait};
 use document::model::Shape;
 
@@ -213,7 +214,10 @@ impl<'a> Explainer<'a> {
         let restarts = |end: &Incident| {
             end.process == first.worker && end.what.ends_pass() && (earlier..=later).contains(&end.at)
         };
-        if first.worker != second.worker {
+        if overwrites_update(self.scenario, self.topology, self.facts, second) {
+            let (owner, at) = (possessive(before), instant(second.at));
+            Phrase::by(name, format!("wrote at {at} without having read {owner} update, and so overwrote it"))
+        } else if first.worker != second.worker {
             Phrase::by(
                 name,
                 format!("wrote {item} at {}, which {before} had already written", instant(second.at)),
@@ -264,29 +268,30 @@ impl<'a> Explainer<'a> {
 
     /// Says what kept a stuck lock taken, other than the length of its lease.
     pub(super) fn late_end(&self) -> Option<Clause> {
-        let ((at, ending), name) = (self.subject.ended()?, self.name(self.subject.worker?));
+        let (at, ending) = self.subject.ended()?;
         let (_, idle_from, _) = self.assessor.longest_idle_period()?;
-        if ending == Ending::Disconnected && at.since(idle_from) > self.assessor.longest_idle().scaled(1, 2) {
-            return Some(Clause {
-                at,
-                text: Phrase::words(format!(
-                    "the connection with the lock stayed open until {}",
-                    instant(at)
-                )),
-            });
+        let half = self.assessor.longest_idle().scaled(1, 2);
+        if ending != Ending::Disconnected || at.since(idle_from) <= half {
+            return self.lock_delay();
         }
-        let delay = Some(self.scenario.lock.delay().0).filter(|delay| {
-            delay.as_micros() > 0 && matches!(ending, Ending::Expired | Ending::HostFailed)
-        })?;
+        let text = format!("the connection with the lock stayed open until {}", instant(at));
+        Some(Clause { at, text: Phrase::words(text) })
+    }
+
+    /// Says that a lock-delay followed the end of the subject's lease.
+    pub(super) fn lock_delay(&self) -> Option<Clause> {
+        let (lease, (_, ending)) = (self.subject.lease?, self.subject.ended()?);
+        let LockDelay { from, until, requested } =
+            self.facts.lock_delay(lease, self.scenario, self.topology)?;
         let ended = if ending == Ending::Expired { "lease expired" } else { "session ended" };
-        let delay = rounded_length(delay);
-        Some(Clause {
-            at,
-            text: Phrase::of(
-                name,
-                format!("{ended} at {}, and a lock-delay of {delay} followed", instant(at)),
-            ),
-        })
+        let length = rounded_length(until.since(from));
+        let delay = if length == rounded_length(requested) {
+            format!("a lock-delay of {length} followed")
+        } else {
+            format!("its lock-delay of {} lasted only {length}", rounded_length(requested))
+        };
+        let text = Phrase::of(self.name(lease.worker), format!("{ended} at {}, and {delay}", instant(from)));
+        Some(Clause { at: from, text })
     }
 
     /// Says what the holders waited for while nobody worked.

@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 
 use super::candidates::{Candidate, Removal};
-use super::trials::Trials;
+use super::trials::{TrialResult, Trials};
 use crate::assessment::Finding;
 
 /// Marks each candidate without which the outcome disappears. If these alone do not bring it about, because several
@@ -53,12 +53,17 @@ pub(super) fn decide(trials: &mut Trials<'_>, candidates: &mut [Candidate]) -> O
         if trials.remains(&without) {
             optional.push(index);
         } else {
-            candidate.is_cause = !only_blocks;
+            candidate.is_cause = !only_blocks && !only_shortens(trials, candidate, &without);
         }
     }
     // If a setting suffices, a fault that leaves the outcome as it is does not take its place.
     kernel::order::by_key(&mut optional, |index| !candidates[*index].is_fault());
     keep_enough(trials, candidates, removed, &optional)
+}
+
+/// Returns true for a setting whose safe value leads to another time without work, but not to a shorter one.
+fn only_shortens(trials: &Trials<'_>, candidate: &Candidate, without: &TrialResult) -> bool {
+    !candidate.is_fault() && trials.is_idle_as_long(without)
 }
 
 fn has_no_effect(trials: &mut Trials<'_>, removed: &[usize], index: usize) -> Option<bool> {
@@ -78,8 +83,9 @@ fn keep_enough(
     for &index in optional {
         removed.push(index);
         let without = if needs_none { without_all.clone() } else { trials.without(&removed)? };
-        candidates[index].is_cause = !trials.remains(&without);
-        if candidates[index].is_cause {
+        let is_needed = !trials.remains(&without);
+        candidates[index].is_cause = is_needed && !only_shortens(trials, &candidates[index], &without);
+        if is_needed {
             removed.pop();
         }
     }

@@ -17,7 +17,12 @@ use crate::{Judged, Trial};
 /// The values of a run by which it is compared with another.
 pub(super) struct TrialResult {
     pub(super) findings: Findings,
+    /// The `lead` and the `outage`.
     pub(super) summary: String,
+    /// Sentence about the first finding.
+    pub(super) lead: String,
+    /// Sentence about a failure of availability that is not the first finding.
+    pub(super) outage: Option<String>,
     pub(super) verdict: Verdict,
     pub(super) course: Course,
     /// True if nobody works under a wanted lock at the end.
@@ -34,10 +39,12 @@ impl TrialResult {
     fn of(assessor: &Assessor<'_>) -> Rc<Self> {
         let assessment = assessor.assessment();
         let findings = assessor.findings(assessment);
-        let summary = assessor.summary(findings.first(), assessment);
+        let (lead, outage) = (assessor.summary(findings.first(), assessment), assessor.outage(&findings));
         let is_open = assessment.unsettled.is_some() && !findings.first().is_final();
         Rc::new(Self {
-            summary: [summary].into_iter().chain(assessor.outage(&findings)).collect::<Vec<_>>().join(" "),
+            summary: outage.as_ref().map_or_else(|| lead.clone(), |outage| format!("{lead} {outage}")),
+            lead,
+            outage,
             findings,
             verdict: assessor.verdict,
             course: Course::of(&assessor.activity),
@@ -61,6 +68,11 @@ impl TrialResult {
             Finding::Stuck | Finding::Takeover => other.longest_idle < self.longest_idle,
             finding => (1..self.findings.size(finding)).contains(&other.findings.size(finding)),
         }
+    }
+
+    /// Returns the `longer` run if it shows something new, and else this one.
+    pub(super) fn or_news_of<'a>(&'a self, longer: &'a Self) -> &'a Self {
+        if longer.is_worse_than(self) || (self.is_open && !longer.is_open) { longer } else { self }
     }
 
     pub(super) fn is_worse_than(&self, other: &Self) -> bool {
@@ -118,7 +130,7 @@ impl<'a> Trials<'a> {
         Some(result)
     }
 
-    /// Continues such a run until it has settled. Returns the `plain` one if that shows nothing new, or takes too long.
+    /// Continues such a run until it has settled. Returns the `plain` one if that has damage, or if it takes too long.
     pub(super) fn settled_without(
         &mut self,
         candidates: &[usize],
@@ -135,9 +147,7 @@ impl<'a> Trials<'a> {
         if candidates.is_empty() && settled.is_some() {
             self.settled = Some(judged);
         }
-        let is_news =
-            |settled: &Rc<TrialResult>| settled.is_worse_than(plain) || (plain.is_open && !settled.is_open);
-        settled.filter(is_news).unwrap_or_else(|| plain.clone())
+        settled.unwrap_or_else(|| plain.clone())
     }
 
     fn start(&self, candidates: &[usize]) -> Option<Trial> {
@@ -158,6 +168,13 @@ impl<'a> Trials<'a> {
         let result = run(trial);
         self.budget = self.budget.saturating_sub(trial.steps() - before);
         result
+    }
+
+    /// Returns true if the outcome is a time without work, and another run has one that is at least as bad.
+    pub(super) fn is_idle_as_long(&self, other: &TrialResult) -> bool {
+        self.explainer.outcome == Outcome::Stuck
+            && other.longest_idle >= self.own.longest_idle
+            && (other.stays_idle || !self.own.stays_idle)
     }
 
     /// Returns true if another run has the outcome too, with at least half of each number.

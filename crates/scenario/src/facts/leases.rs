@@ -2,8 +2,12 @@
 
 use std::rc::Rc;
 
+use document::model::Scenario;
 use kernel::{ProcessId, RecordId, SimTime, Span};
 use locks::message_queue::MessageChange;
+
+use super::Facts;
+use crate::topology::Topology;
 
 /// Time during which a server was the leader.
 #[derive(Clone, Debug, PartialEq)]
@@ -131,10 +135,11 @@ impl Lease {
         self.deadlines.last().map_or(recorded, |deadline| deadline.until.min(recorded))
     }
 
-    /// Returns the time at which the lease runs out or is taken from its holder; `None` if it was released.
+    /// Returns the time at which the lease runs out or is taken from its holder; `None` if it was released
+    /// in time.
     pub(crate) fn lapse(&self) -> Option<SimTime> {
         match self.ended {
-            Some((_, Ending::Released)) => None,
+            Some((at, Ending::Released)) => Some(self.expiry(at)).filter(|expiry| *expiry < at),
             Some((at, _)) => Some(self.expiry(at)),
             None => Some(self.deadlines.last()?.until),
         }
@@ -145,5 +150,34 @@ impl Lease {
         let ((at, Ending::Replaced), last) = (self.ended?, self.deadlines.last()?) else { return None };
         let left = last.until.since(at);
         (last.until < SimTime::NEVER && left > last.until.since(last.set).scaled(1, 10)).then_some(left)
+    }
+}
+
+/// Time after the end of a lease in which the service granted its lock to nobody.
+#[derive(Clone, Copy)]
+pub(crate) struct LockDelay {
+    pub(crate) from: SimTime,
+    pub(crate) until: SimTime,
+    /// Length that the holder had asked for. A new leader can forget the delay, and so end it early.
+    pub(crate) requested: Span,
+}
+
+impl Facts {
+    /// Returns the lock-delay that followed a lease. Its length is a setting of the holder's client.
+    pub(crate) fn lock_delay(
+        &self,
+        lease: &Lease,
+        scenario: &Scenario,
+        topology: &Topology,
+    ) -> Option<LockDelay> {
+        let (from, Ending::Expired | Ending::HostFailed) = lease.ended? else { return None };
+        let holder = scenario.worker.iter().find(|worker| worker.name == topology.name(lease.worker))?;
+        let requested = scenario.lock.for_worker(holder).delay().0;
+        if requested == Span::ZERO {
+            return None;
+        }
+        let next = self.leases.iter().find(|next| next.lock == lease.lock && next.record > lease.record);
+        let until = next.map_or(SimTime::NEVER, |next| next.granted).min(from + requested);
+        Some(LockDelay { from, until, requested })
     }
 }

@@ -27,6 +27,7 @@ pub use faults::{Block, FaultTarget};
 pub use fold::fold;
 pub(crate) use fold::needed_for_verdict;
 pub use incidents::{Incident, IncidentKind, Sweep, SweepKind};
+pub(crate) use leases::LockDelay;
 pub use leases::{Deadline, DeadlineBy, Ending, GrantCopy, LeaderTerm, Lease, MessageStep};
 pub use roles::{Campaign, ServerRole};
 pub use writes::{EntryKind, ExpiredEntry, Part, RowStep, SentWrite, StoreWait, Write, WriteKind};

@@ -4,8 +4,8 @@ use document::text::words;
 use unicode_width::{UnicodeWidthChar as _, UnicodeWidthStr as _};
 
 use super::table::title;
-use crate::numbers;
 use crate::run::Run;
+use crate::{VerdictNumber, numbers};
 
 /// Maximum number of lines.
 const LINES_MAX: usize = 25;
@@ -67,7 +67,11 @@ fn height(sections: &[Vec<Paragraph>]) -> usize {
 
 /// Returns the numbers that are not 0, in as many columns as fit.
 fn number_rows(run: &Run, width: usize) -> Vec<String> {
-    let all = numbers(&run.verdict).filter(|(_, amount)| !amount.is_zero());
+    // A worker that skips its turn does not wait, so the waits would understate a time without work.
+    let has_skips = run.facts.incidents.iter().any(|incident| incident.what.is_skip());
+    let is_wait = |number| matches!(number, VerdictNumber::Gap | VerdictNumber::LongestTakeover);
+    let understates = |number| has_skips && is_wait(number);
+    let all = numbers(&run.verdict).filter(|(number, amount)| !amount.is_zero() && !understates(*number));
     let cells: Vec<String> =
         all.map(|(number, amount)| format!("{}: {}", number.label(), amount.text())).collect();
     let in_rows = |count: usize| {

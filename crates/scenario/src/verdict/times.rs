@@ -5,7 +5,7 @@ use kernel::{Map, ProcessId, SimTime, Span};
 
 use super::activity::{Absences, Period, covered, total, without};
 use super::{waits, without_waits};
-use crate::facts::Facts;
+use crate::facts::{Belief, Facts};
 
 /// Durations of the verdict.
 #[derive(Default)]
@@ -28,6 +28,18 @@ struct LockPeriods {
     unblocked: Vec<Period>,
     /// Periods in which a worker waits for the lock.
     wanted: Vec<Period>,
+}
+
+/// Returns an empty period for each instant at which a worker got a lock, and a store accepted its write. In a network
+/// without delay, that can be all of its work. It takes no time, but it divides a time without work.
+pub(crate) fn instant_work(facts: &Facts, lock: &str) -> Vec<Period> {
+    let writes_at_once = |belief: &&Belief| {
+        let later = &facts.writes[facts.writes.partition_point(|write| write.record < belief.record)..];
+        let mut at_once = later.iter().take_while(|write| write.at == belief.from);
+        at_once.any(|write| write.worker == belief.worker && write.accepted)
+    };
+    let beliefs = facts.beliefs.iter().filter(|belief| *belief.lock == *lock);
+    beliefs.filter(writes_at_once).map(|belief| (belief.from, belief.from)).collect()
 }
 
 /// Computes the durations of the verdict.
@@ -55,10 +67,11 @@ pub(super) fn times(facts: &Facts, absences: &Map<ProcessId, Absences>, end: Sim
         locks.entry(&*wait.lock).or_default().wanted.extend(without(&[waited], gone(wait.worker)));
     }
     let mut times = Times::default();
-    for lock in locks.values() {
+    for (name, lock) in &locks {
         times.overlap += total(&covered(&lock.held, 2));
         times.concurrent_holders += total(&covered(&lock.acting, 2));
         let gaps = without(&covered(&lock.wanted, 1), &covered(&lock.unblocked, 1));
+        let gaps = without(&gaps, &instant_work(facts, name));
         times.gap += total(&gaps);
         let longest = gaps.iter().map(|(from, until)| until.since(*from)).max();
         times.longest_takeover = times.longest_takeover.max(longest.unwrap_or_default());

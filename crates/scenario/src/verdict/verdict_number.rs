@@ -163,7 +163,7 @@ numbers! {
     TokenRegressions token_regressions Count "token regressions" "a token was issued out of order",
     LostAcks lost_acks Count "lost acknowledgements" "an acknowledged grant was lost",
     StaleReads stale_reads Count "stale reads" "a read was stale",
-    Gap gap Time "time without an active holder" "no worker could act under the lock",
+    Gap gap Time "wait without an active holder" "no worker could act under the lock",
     LongestTakeover longest_takeover Time "longest takeover" "a takeover took long",
     SpuriousLosses spurious_losses Count "spurious losses" "a healthy holder lost its lease",
     Unfinished unfinished Count "unfinished work" "work was left unfinished",

@@ -4,7 +4,7 @@ use std::path::Path;
 
 use document::Document;
 use fencepost_tests::golden;
-use kernel::SimTime;
+use kernel::{SimTime, Span};
 use scenario::facts::{LeaseFate, failovers};
 use scenario::{FaultEffect, FaultRole, Run, Trial, simulate};
 
@@ -21,6 +21,11 @@ const PAUSED_STORE: Example =
 const PAUSE_AFTER_SEND: Example =
     ("deltars-late-copy", "kind = 'pause', on = 'A', at = '3578ms', for = '15s'");
 const FEWER_WRITES: Example = ("none", "kind = 'pause', on = 'B', at = '9807ms', for = '15s'");
+const CRASHED_PRIMARY: Example = ("patroni-consul", "kind = 'crash', on = 'A', at = '29.6s', for = '17.3s'");
+const LATE_RESTART: Example = ("greptimedb-leaked-lock", "kind = 'failover', at = '94.1s', for = '41.4s'");
+const SAVING_OUTAGE: Example = ("external-api", "kind = 'failover', at = '10.3s', for = '8.9s'");
+const NO_DEAD_LETTER: Example = ("message-processed-twice", "kind = 'failover', at = '35.4s', for = '38s'");
+const RESET_COUNTER: Example = ("lab", "kind = 'failover', at = '8.6s', for = '11.9s'");
 const EXAMPLES: &[Example] = &[
     PAUSE_AFTER_SEND,
     FEWER_WRITES,
@@ -56,26 +61,40 @@ const EXAMPLES: &[Example] = &[
     ("kubernetes", "kind = 'pause', on = 'C', at = '11.46s', for = '23s'"),
     ("redis-wall-clock-expiry", "kind = 'crash', on = 'B', at = '5.96s', for = '5s'"),
     ("hazelcast-split-brain", "kind = 'partition', from = 'A', to = 'lock', at = '20.56s', for = '15s'"),
+    CRASHED_PRIMARY,
+    LATE_RESTART,
+    SAVING_OUTAGE,
+    NO_DEAD_LETTER,
+    RESET_COUNTER,
+    ("k8s-identity-collision", "kind = 'failover', at = '0.8s', for = '0.6s'"),
 ];
 
 fn root() -> &'static Path {
     Path::new(env!("CARGO_MANIFEST_DIR"))
 }
 
-fn explained((name, fault): Example) -> Run {
+fn explained(example: Example) -> Run {
+    explained_with(example, &[])
+}
+
+fn explained_with((name, fault): Example, changes: &[(&str, &str)]) -> Run {
     let text = match scenario::story(name) {
         Some(story) => story.text.to_owned(),
         None => std::fs::read_to_string(root().join(format!("cases/{name}.toml"))).unwrap(),
     };
     let text = format!("{text}\n[[fault]]\nid = 'further'\n{}", fault.replace(", ", "\n"));
-    simulate(&Document::parse(&text).unwrap().scenario().unwrap()).explained()
+    let mut document = Document::parse(&text).unwrap();
+    for (path, value) in changes {
+        document.set(path, value).unwrap();
+    }
+    simulate(&document.scenario().unwrap()).explained()
 }
 
 fn effect(run: &Run) -> &FaultEffect {
     run.focus.faults.last().unwrap()
 }
 
-fn numbers(text: &str) -> Vec<u64> {
+pub(super) fn numbers(text: &str) -> Vec<u64> {
     text.split(' ').filter_map(|word| word.parse().ok()).collect()
 }
 
@@ -134,4 +153,70 @@ fn a_pause_after_the_late_write_has_left_is_no_cause() {
 #[test]
 fn fewer_duplicates_come_with_the_number_of_writes() {
     assert!(numbers(&effect(&explained(FEWER_WRITES)).text).contains(&9));
+}
+
+#[test]
+fn a_lock_delay_that_the_client_turns_off_is_not_named() {
+    let run = explained(CRASHED_PRIMARY);
+    let (ended, _) = run.facts.leases[0].ended.unwrap();
+    assert_eq!(run.scenario.lock.delay().0, Span::from_secs(15));
+    assert!(run.facts.leases[1].granted.since(ended) < Span::from_secs(1));
+    assert!(!numbers(&(text_of(&run) + &run.headline.because)).contains(&15), "{}", text_of(&run));
+}
+
+#[test]
+fn a_setting_that_shortens_a_time_without_work_is_no_cause_of_it() {
+    let run = explained(CRASHED_PRIMARY);
+    let other = explained_with(CRASHED_PRIMARY, &[("worker.A.renew.give_up", "stop-time")]);
+    assert!(other.verdict.longest_takeover > run.verdict.longest_takeover);
+    assert_eq!(run.focus.settings, []);
+}
+
+#[test]
+fn work_that_takes_no_time_divides_a_time_without_work() {
+    let run = explained_with(LATE_RESTART, &[("duration", "20m")]);
+    let rest = run.end().since(run.facts.writes[0].at);
+    assert_eq!(run.verdict.longest_takeover, rest);
+    assert_eq!(Trial::new(&run.scenario).judge().longest_idle, rest);
+    assert_eq!(run.verdict.gap, Span::from_secs(1_200));
+}
+
+#[test]
+fn a_fault_that_matters_only_after_the_end_says_when() {
+    let longer = explained_with(LATE_RESTART, &[("duration", "20m")]);
+    assert_eq!(longer.facts.leases[1].granted, SimTime::from_millis(135_500));
+    let run = explained(LATE_RESTART);
+    assert!(effect(&run).text.contains("135.5 s"), "{}", text_of(&run));
+}
+
+#[test]
+fn a_cause_that_prevents_damage_says_both() {
+    let (run, other) =
+        (explained(SAVING_OUTAGE), explained_with(SAVING_OUTAGE, &[("fault.further.enabled", "false")]));
+    assert!(other.assessment.is_unsafe && !run.assessment.is_unsafe);
+    assert_eq!(effect(&run).role, FaultRole::Causes);
+    assert!(
+        effect(&run).text.contains("prevent") && run.focus.cause.contains("prevent"),
+        "{}",
+        text_of(&run)
+    );
+}
+
+#[test]
+fn another_result_is_told_by_what_differs() {
+    let run = explained(NO_DEAD_LETTER);
+    let other = explained_with(NO_DEAD_LETTER, &[("fault.further.enabled", "false")]);
+    assert_eq!(run.focus.summary, other.focus.summary);
+    let text = &effect(&run).text;
+    assert!(
+        text.ends_with(&other.focus.availability.unwrap()) && !text.contains(&run.focus.summary),
+        "{text}"
+    );
+}
+
+#[test]
+fn a_restart_that_repeats_a_token_is_in_the_cause() {
+    let run = explained(RESET_COUNTER);
+    assert_eq!(run.verdict.token_regressions, 1);
+    assert!(run.focus.cause.contains(&run.topology.faults.last().unwrap().noun()), "{}", text_of(&run));
 }

@@ -5,8 +5,10 @@ use std::path::Path;
 
 use document::Document;
 use fencepost_tests::{cases, golden, played};
-use kernel::SimTime;
-use scenario::{FaultRole, Group, Run, StepSubject, Tone, simulate};
+use kernel::{SimTime, Span};
+use scenario::{FaultRole, Group, Run, StepSubject, Tone, VerdictNumber, report, simulate};
+
+use super::effects::numbers;
 
 const FIRST: &str = "kleppmann-gc-pause";
 const INPUTS: &str = "tests/all/explanation/inputs";
@@ -125,6 +127,48 @@ fn a_late_write_that_nobody_had_overtaken_is_a_step() {
     let late = run.focus.steps.iter().find(|step| matches!(step.subject, StepSubject::Write(_))).unwrap();
     assert!((SimTime::from_millis(30_900)..SimTime::from_millis(30_910)).contains(&late.at));
     assert_eq!((run.focus.tone, run.verdict.stale_accepted), (Tone::Fault, 0));
+}
+
+#[test]
+fn a_release_after_the_deadline_does_not_hide_a_late_write() {
+    let run = file(INPUTS, "late-release", &[]);
+    assert!(run.facts.leases[0].deadlines.last().unwrap().until < run.facts.writes[0].at);
+    assert!(run.focus.steps.iter().any(|step| step.subject == StepSubject::Write(0)));
+    assert_eq!((run.focus.tone, groups_of_settings(&run)), (Tone::Fault, vec![Group::Workers]));
+    assert_eq!(file(INPUTS, "late-release", &[("lock.ttl", "15m")]).focus.tone, Tone::Plain);
+}
+
+#[test]
+fn a_promotion_after_the_end_of_the_lease_is_a_step() {
+    let run = file(INPUTS, "late-promotion", &[]);
+    let (server, since) = scenario::facts::failovers(&run.facts, &run.topology)[0].successor.unwrap();
+    assert!(run.focus.steps.iter().any(|step| (step.process, step.at) == (server, since)));
+}
+
+#[test]
+fn a_silent_connection_has_the_time_after_which_it_is_closed() {
+    let longer = file(INPUTS, "silent-connection", &[("duration", "3h")]);
+    assert_eq!(longer.verdict.longest_takeover.as_micros() / 60_000_000, 2 * 60 + 11);
+    assert_eq!(numbers(&file(INPUTS, "silent-connection", &[]).focus.cause), [2, 11]);
+    let crashed = played("postgres-advisory", Some("silent"), &[]).explained();
+    assert!(numbers(&crashed.focus.cause).ends_with(&[41, 15, 41, 15]), "{}", crashed.focus.cause);
+    assert_eq!(numbers(&file(INPUTS, "silent-connection", &[("lock.idle_timeout", "1h")]).focus.cause), [1]);
+}
+
+#[test]
+fn a_lost_update_is_not_counted_as_applied_twice() {
+    let run = file(INPUTS, "lost-update", &[]);
+    assert_eq!((run.verdict.duplicates, numbers(&run.focus.summary)), (1, vec![1]));
+    assert!(!run.focus.summary.contains("twice") && !run.headline.data.contains("twice"));
+}
+
+#[test]
+fn skipped_runs_are_a_step_and_their_short_waits_are_left_out() {
+    let run = file("cases", "laravel-killed-run", &[]);
+    let skips = run.facts.incidents.iter().filter(|incident| incident.what.is_skip()).count() as u64;
+    assert!(run.focus.steps.iter().any(|step| numbers(&step.text.replace(',', "")).contains(&skips)));
+    assert!(run.verdict.gap < Span::from_secs(10));
+    assert!(!report::summary(&run, "").contains(VerdictNumber::Gap.label()));
 }
 
 #[test]

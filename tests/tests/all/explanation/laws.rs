@@ -245,6 +245,9 @@ fn a_number_counts_what_its_sentence_names() {
         let summary = run.focus.summary.replace(',', "").replace("twice.", "2").replace("twice:", "2");
         let expected = if store.guard().uses_client_clock() {
             continue;
+        } else if summary.contains(" lost: ") && !repeated.is_empty() {
+            // Each further write of the same value replaces one update.
+            vec![repeated.iter().map(|times| times - 1).sum()]
         } else if let (Some(&least), Some(&most)) = (repeated.iter().min(), repeated.iter().max()) {
             let range = if least == most { vec![most] } else { vec![least, most] };
             [vec![repeated.len() as u64], range].concat()

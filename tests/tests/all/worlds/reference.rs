@@ -371,6 +371,17 @@ fn gaps(run: &Run) -> (Span, Span) {
     for lock in locks(run) {
         let mut piece = Span::ZERO;
         for stretch in instants(run).windows(2) {
+            let works_in_no_time = run.facts.beliefs.iter().any(|belief| {
+                let is_at_once = |write: &Write| {
+                    (write.worker, write.at) == (belief.worker, belief.from) && write.record > belief.record
+                };
+                *belief.lock == *lock
+                    && belief.from == stretch[0]
+                    && run.facts.writes.iter().any(|write| write.accepted && is_at_once(write))
+            });
+            if works_in_no_time {
+                piece = Span::ZERO;
+            }
             let holders = holders(run, &lock, stretch);
             let is_wanted = run.facts.lock_waits.iter().any(|lock_wait| {
                 *lock_wait.lock == *lock

@@ -8,7 +8,6 @@ use crate::events::phrases::{effect_words, instant};
 use crate::explanation::Explainer;
 use crate::facts::{Belief, Block, Ending, FaultTarget, Lease, LeaseFate, Write, WriteKind, leader_change};
 use crate::focus::FaultDifference;
-use crate::verdict::LostBy;
 
 /// Returns true if something unusual happens in only one of the runs.
 fn is_new_upset(change: &&Change) -> bool {
@@ -107,6 +106,9 @@ impl Explainer<'_> {
 
         if let Some(failover) = self.failover_text(block) {
             clauses.push(failover);
+            if self.sets_counter_back(block) {
+                clauses.push(Phrase::words("the token counter is set back"));
+            }
             decisive = self.after_failover(block, changes, decisive);
         } else if let Some(wait) = self.unanswered(block) {
             // The wait says what became of the first write.
@@ -164,7 +166,10 @@ impl Explainer<'_> {
                 } else if with.is_upset() {
                     happens(with)
                 } else if decision(without) == Some(Decision::Repeated) {
-                    happens(with).then(" as the first to do so")
+                    Phrase::of(
+                        self.name(with.worker),
+                        format!("write at {} is no duplicate", instant(with.at)),
+                    )
                 } else if self.precedes_takeover(with, without) {
                     happens(with).then(", before anybody takes over")
                 } else if decision(without) == Some(Decision::Rejected) {
@@ -174,6 +179,16 @@ impl Explainer<'_> {
                 }
             }
         }
+    }
+
+    /// Describes a change after the end of the run, of which the facts say nothing.
+    pub(super) fn later_change_text(&self, change: Change) -> Phrase {
+        let (text, at) = match change {
+            Change::Moved { .. } => return self.change_text(change),
+            Change::Added(with) | Change::Replaced { with, .. } => (self.predicate(with).happens, with.at),
+            Change::Removed(without) => (self.predicate(without).is_missing, without.at),
+        };
+        text.then(" at ").then(&instant(at))
     }
 
     /// Returns true if a write is in time here, under the grant for which it is too late in the other run.
@@ -222,10 +237,8 @@ impl Explainer<'_> {
     /// Returns true if the changes bring about the event in which the subject lost its lock, or hasten it.
     pub(super) fn brings_loss(&self, changes: &[Change]) -> bool {
         let Some(loss) = self.loss() else { return false };
-        let gave_up =
-            self.subject.write.is_none() && matches!(self.subject.lost(), Some((_, LostBy::Holder(_))));
         let end_of_belief = self.subject.hold.and_then(|hold| hold.belief.ended).map(|(at, _)| at);
-        let at = if gave_up { end_of_belief.unwrap_or(loss.at) } else { loss.at };
+        let at = if self.gave_up().is_some() { end_of_belief.unwrap_or(loss.at) } else { loss.at };
         let is_delay =
             |change: &Change| matches!(change, Change::Moved { with, without } if with.at > without.at);
         let is_loss = |with: Entry| with.at == at && !matches!(with.what, What::Wrote { .. });

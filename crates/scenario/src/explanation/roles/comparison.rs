@@ -4,7 +4,7 @@ use document::model::FaultKind;
 use document::text::{count, join_words, rounded_length};
 use kernel::{FaultId, Span};
 
-use super::course::{Change, What, tolerance};
+use super::course::{Change, Course, What, tolerance};
 use crate::assessment::Finding;
 use crate::events::Phrase;
 use crate::events::phrases::{instant, length, plural};
@@ -38,6 +38,8 @@ pub(super) struct Comparison<'a> {
     pub(super) settled: &'a TrialResult,
     pub(super) without: &'a TrialResult,
     pub(super) settled_without: &'a TrialResult,
+    /// Courses of the settled runs with and without the fault, even if their findings are no news.
+    pub(super) continued: [&'a Course; 2],
 }
 
 impl Comparison<'_> {
@@ -60,6 +62,10 @@ impl Comparison<'_> {
             return !self.settled.finding().is_unsafe();
         }
         self.without.is_worse_than(&self.trials.own) && !self.harms_later() && !self.postpones()
+    }
+
+    fn prevents_damage(&self) -> bool {
+        self.prevents() && self.quoted().finding().is_unsafe()
     }
 
     fn harms_later(&self) -> bool {
@@ -102,10 +108,10 @@ impl Comparison<'_> {
         }
     }
 
-    /// Returns a clause for the line about the cause, if the fault kept a harmless run from being worse.
+    /// Returns a clause for the line about the cause, if the fault prevented damage, or kept a harmless run from being worse.
     pub(super) fn prevention(&self) -> Option<Phrase> {
         let has_saved_run = self.role() == FaultRole::Prevents && !self.trials.own.finding().is_failure();
-        if !has_saved_run {
+        if !has_saved_run && !self.prevents_damage() {
             return None;
         }
         Some(self.name().then(" prevented ").then(self.quoted().finding().noun()))
@@ -124,6 +130,10 @@ impl Comparison<'_> {
             }
         };
         let mut sentences = match role {
+            FaultRole::Causes if self.prevents_damage() => {
+                let verb = format!("prevents {}, but {}", self.quoted().finding().noun(), self.caused());
+                vec![lead(&verb), self.result_without()]
+            }
             FaultRole::Causes => vec![lead(&self.caused()), self.result_of_cause()],
             FaultRole::Prevents => {
                 vec![lead(&format!("prevents {}", self.quoted().finding().noun())), self.result_without()]
@@ -146,13 +156,19 @@ impl Comparison<'_> {
                 None => vec![lead("changes the run, but not its result")],
             },
             FaultRole::None | FaultRole::Untested => {
+                let later = self.later_change();
                 let verb = match self.added_gap() {
                     Some(gap) => {
                         format!("only adds {} in which a worker waits and nobody works", length(gap))
                     }
+                    None if later.is_some() || self.outlasts_run() => {
+                        "changes nothing before the run ends".to_owned()
+                    }
                     None => "changes nothing".to_owned(),
                 };
-                vec![lead(&verb), explainer.no_effect(self.run, self.block, &own.course)]
+                let mut sentences = vec![lead(&verb), explainer.no_effect(self.run, self.block, &own.course)];
+                sentences.extend(later);
+                sentences
             }
         };
         if role == FaultRole::Changes && !self.changes_result() && self.is_uncontested() {
@@ -202,14 +218,25 @@ impl Comparison<'_> {
     /// Says why the fault may matter after the end of the run, although the summary is the same without it.
     fn loose_end(&self) -> Option<&'static str> {
         let last_hold = self.run.facts.beliefs.last().and_then(|belief| belief.ended);
-        let has_end = self.run.topology.faults[usize::from(self.block.fault.0)].span.is_some();
         if last_hold == Some((self.block.from, Loss::Crashed)) {
             Some("Nobody takes over before the run ends.")
-        } else if has_end && self.block.until.is_none() {
+        } else if self.outlasts_run() {
             Some("The fault is not over when the run ends.")
         } else {
             None
         }
+    }
+
+    /// Returns true if the fault has an end, but only after that of the run.
+    fn outlasts_run(&self) -> bool {
+        self.run.topology.faults[usize::from(self.block.fault.0)].span.is_some() && self.block.until.is_none()
+    }
+
+    /// Says what the fault changes first after the end of the run.
+    fn later_change(&self) -> Option<String> {
+        let [with, without] = self.continued;
+        let change = with.first_change_from(self.run.end(), without, &self.run.scenario)?;
+        Some(format!("It matters in a longer run: {}.", self.trials.explainer.later_change_text(change)))
     }
 
     /// Returns the time for which the fault keeps a holder from working while another worker waits.
@@ -331,7 +358,23 @@ impl Comparison<'_> {
         } else if self.postpones() {
             format!("It only postpones {} beyond the end of the run.", self.without.finding().noun())
         } else {
-            self.result_without()
+            self.unlike_result().unwrap_or_else(|| self.result_without())
+        }
+    }
+
+    /// Says what differs without the fault, if the summary of that run begins with the same sentence.
+    fn unlike_result(&self) -> Option<String> {
+        let (own, other) = (&self.trials.own, self.without);
+        if own.lead != self.quoted().lead {
+            return None;
+        }
+        if own.finding() < other.finding() {
+            Some(format!("Only with it, the run has {}.", own.finding().noun()))
+        } else if other.finding() < own.finding() {
+            Some(format!("Only without it, the run has {}.", other.finding().noun()))
+        } else {
+            let outage = other.outage.as_ref()?;
+            Some(format!("The run has {} anyway. Only without it: {outage}", own.finding().noun()))
         }
     }
 

@@ -244,6 +244,21 @@ impl Course {
         near.any(|own| own.what == entry.what)
     }
 
+    /// Returns the first difference from the run `without` a fault that begins at `from` or later, while both runs last.
+    pub(super) fn first_change_from(
+        &self,
+        from: SimTime,
+        without: &Self,
+        scenario: &Scenario,
+    ) -> Option<Change> {
+        let end = self.end.min(without.end);
+        if end <= from {
+            return None;
+        }
+        let is_in_both = |at: SimTime| from <= at && at + tolerance(scenario) < end;
+        self.changes_from(without, scenario).into_iter().find(|change| is_in_both(change.earlier().at))
+    }
+
     /// Returns the differences from the run `without` a fault, in order of time.
     pub(super) fn changes_from(&self, without: &Self, scenario: &Scenario) -> Vec<Change> {
         let tolerance = tolerance(scenario);

@@ -29,9 +29,9 @@ impl Explainer<'_> {
         let text =
             Phrase::by(self.name(next), format!("{verb} after {}", length(since.since(failover.from))));
         let Some(&(lease, fate)) = failover.leases.first() else {
-            let ended =
-                self.facts.leases.iter().rfind(|lease| lease.granted < since).and_then(|lease| lease.ended);
-            let is_delayed = matches!(ended, Some((at, Ending::Expired | Ending::HostFailed)) if (at..at + self.scenario.lock.delay().0).contains(&since));
+            let last = self.facts.leases.iter().rfind(|lease| lease.granted < since);
+            let delay = last.and_then(|lease| self.facts.lock_delay(lease, self.scenario, self.topology));
+            let is_delayed = delay.is_some_and(|delay| (delay.from..delay.until).contains(&since));
             return Some(text.then(if is_delayed { ", during the lock-delay" } else { "" }));
         };
         let lease = &self.facts.leases[lease];

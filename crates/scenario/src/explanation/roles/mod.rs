@@ -50,14 +50,16 @@ pub(super) fn assign(
         let mut is_step = is_behind_loss;
         if let Some(block) = explainer.block_of(candidate) {
             let settled = settled.get_or_insert_with(|| trials.settled_without(&[], &own));
+            let settled_without = trials.settled_without(&[index], &without);
             let comparison = Comparison {
                 run,
                 block,
                 is_cause: candidate.is_cause,
                 substitutes: &substitutes,
                 changes: &changes,
-                settled,
-                settled_without: &trials.settled_without(&[index], &without),
+                settled: own.or_news_of(settled),
+                settled_without: without.or_news_of(&settled_without),
+                continued: [&settled.course, &settled_without.course],
                 without: &without,
                 trials,
             };

@@ -1,7 +1,7 @@
 //! Steps for faults, wrong clocks, and the leader that followed a fault.
 
 use document::model::Shape;
-use document::text::{join_words, possessive};
+use document::text::{join_words, possessive, rounded_length};
 use kernel::ProcessId;
 
 use super::{Event, Rank, Steps};
@@ -9,7 +9,7 @@ use crate::events::Phrase;
 use crate::events::phrases::{fault_target, instant};
 use crate::explanation::candidates::{Candidate, Removal};
 use crate::explanation::{Clause, Explainer};
-use crate::facts::{Block, DeadlineBy};
+use crate::facts::{Block, DeadlineBy, LeaderTerm, LeaseFate, leader_change};
 use crate::focus::{StepSubject, hit_by};
 use crate::topology::Group;
 
@@ -68,6 +68,13 @@ impl Steps<'_> {
         let role = if topology.shape == Shape::PrimaryWithReplicas { "primary" } else { "leader" };
         let mut text =
             Phrase::by(topology.name(term.process), format!("became {role} at {}", instant(term.from)));
+        if self.has_expired_without_leader(fault, term) {
+            let gap = rounded_length(term.from.since(fault.from));
+            let clause = Clause { at: term.from, text: text.then(&format!(", after {gap} without one")) };
+            let brief = Phrase::words(format!("the lock service had no {role} for {gap}"));
+            self.add(Event::LateLeader, Rank::Context, clause, term.process).brief = Some(brief);
+            return;
+        }
         let mut rank = Rank::Filler;
         if let Some(lease) = subject.lease
             && let Some(next) = lease.deadlines.iter().find(|deadline| deadline.set >= term.from)
@@ -77,5 +84,17 @@ impl Steps<'_> {
             rank = Rank::Context;
         }
         self.add(Event::NewLeader, rank, Clause { at: term.from, text }, term.process);
+    }
+
+    /// Returns true if the subject's lease ran out between the crash of a leader and the term of its successor.
+    fn has_expired_without_leader(&self, fault: &Block, term: &LeaderTerm) -> bool {
+        let Explainer { facts, topology, subject, .. } = self.explainer;
+        let Some(change) = leader_change(facts, topology, fault) else { return false };
+        let has_expired = |&(lease, fate): &(usize, LeaseFate)| {
+            fate == LeaseFate::Expired && subject.lease == Some(&facts.leases[lease])
+        };
+        self.explainer.kind(fault).is_crash()
+            && change.successor == Some((term.process, term.from))
+            && change.leases.iter().any(has_expired)
     }
 }

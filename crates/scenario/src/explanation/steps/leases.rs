@@ -64,9 +64,11 @@ impl Steps<'_> {
         }
         let explainer =
             Explainer { subject: Subject { at, ..own.subject }, outcome: Outcome::Uneventful, ..own };
-        let is_delayed = own.outcome == Outcome::Stuck
-            || (own.outcome == Outcome::LateWrite && own.scenario.lock.delay().as_micros() > 0);
-        let late_end = if is_delayed { own.late_end() } else { None };
+        let late_end = match own.outcome {
+            Outcome::Stuck => own.late_end(),
+            Outcome::LateWrite => own.lock_delay(),
+            _ => None,
+        };
         let mut ending = late_end.or_else(|| explainer.ending(self.causes));
         let mut takeover = explainer.takeover(false);
         let near = at.since(lease.granted).scaled(1, NEAR_PARTS);

@@ -20,6 +20,8 @@ pub(super) enum Event {
     /// A fault or a wrong clock.
     Fault,
     NewLeader,
+    /// The lock service had no leader until after the end of the subject's lease.
+    LateLeader,
     /// The workers use no lock.
     NoLock,
     /// A fence rejected a holder that had no token.

@@ -1,7 +1,7 @@
 //! Steps of the workers: how the subject stopped, and why the others did not go on with the work.
 
 use document::text::join_words;
-use kernel::ProcessId;
+use kernel::{ProcessId, SimTime};
 
 use super::{Event, Rank, Steps};
 use crate::events::Phrase;
@@ -73,6 +73,7 @@ impl Steps<'_> {
             blocked.push(worker);
         }
         self.waiter(&blocked);
+        self.skipped_turns();
         let Some(worker) = subject.worker else { return };
         let Some(end) = explainer.end_of(worker).filter(|end| end.at <= subject.at) else { return };
         let has_kept_lock =
@@ -96,6 +97,32 @@ impl Steps<'_> {
             let clause = Clause { at: wait.from, text: Phrase::by(topology.name(wait.worker), text) };
             self.add(Event::Wait, Rank::Context, clause, wait.worker);
         }
+    }
+
+    /// Adds the runs of a schedule that were skipped while nobody worked.
+    fn skipped_turns(&mut self) {
+        let Explainer { assessor, facts, topology, .. } = self.explainer;
+        let Some((lock, from, until)) = assessor.longest_idle_period() else { return };
+        // A worker can learn of a refusal just after the lock has become free.
+        let next = facts.beliefs.iter().find(|hold| *hold.lock == *lock && hold.from >= until);
+        let until = next.map_or(SimTime::NEVER, |next| next.from);
+        let is_of_lock =
+            |worker| facts.lock_waits.iter().any(|wait| wait.worker == worker && *wait.lock == *lock);
+        let mut skips = facts.incidents.iter().filter(|skip| {
+            skip.what.is_skip()
+                && (from..until).contains(&skip.at)
+                && topology.scheduled.contains(&skip.process)
+        });
+        let Some(first) = skips.find(|skip| is_of_lock(skip.process)) else { return };
+        let count = 1 + skips.filter(|skip| skip.process == first.process).count() as u64;
+        let when = if count == 1 {
+            format!("at {}", instant(first.at))
+        } else {
+            format!("from {} on", instant(first.at))
+        };
+        let text = format!("skipped {} {when}: the lock was taken", plural(count, "run", "runs"));
+        let clause = Clause { at: first.at, text: Phrase::by(topology.name(first.process), text) };
+        self.add(Event::Wait, Rank::Context, clause, first.process);
     }
 
     /// Adds the workers that asked for a lock and never held one.

@@ -1,10 +1,12 @@
 //! Marks for the way in which a holder lost its lock, and for what it did afterwards.
 
-use kernel::{SimTime, Span};
+use kernel::SimTime;
 
 use super::{IncidentRole, LeaseEvent, MarkSubject, Marks, WriteRole};
-use crate::facts::{Belief, DeadlineBy, Ending, Incident, IncidentKind, Lease, Loss, Write, WriteKind};
-use crate::{FocusStep, Group, StepSubject};
+use crate::facts::{
+    Belief, DeadlineBy, Ending, Incident, IncidentKind, Lease, LockDelay, Loss, Write, WriteKind,
+};
+use crate::{FocusStep, StepSubject};
 
 fn end_of(belief: &Belief) -> SimTime {
     belief.ended.map_or(SimTime::NEVER, |(at, _)| at)
@@ -76,15 +78,9 @@ impl Marks<'_> {
     fn lock_delay(&mut self, index: usize) {
         let run = self.run;
         let lease = &run.facts.leases[index];
-        let Some((at, Ending::Expired | Ending::HostFailed)) = lease.ended else { return };
-        let mut workers = run.topology.group(Group::Workers).zip(&run.scenario.worker);
-        let Some((_, worker)) = workers.find(|(member, _)| member.process == lease.worker) else { return };
-        let delay = run.scenario.lock.for_worker(worker).delay().0;
-        if delay > Span::ZERO {
-            // A new leader can forget the delay.
-            let next = run.facts.leases[index + 1..].iter().find(|next| next.lock == lease.lock);
-            let until = next.map_or(SimTime::NEVER, |next| next.granted).min(at + delay);
-            self.add(at, lease.worker, MarkSubject::Lease(index, LeaseEvent::LockDelay { until }));
+        if let Some(LockDelay { from, until, .. }) = run.facts.lock_delay(lease, &run.scenario, &run.topology)
+        {
+            self.add(from, lease.worker, MarkSubject::Lease(index, LeaseEvent::LockDelay { until }));
         }
     }
 
