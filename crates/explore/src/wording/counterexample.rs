@@ -40,6 +40,9 @@ impl SearchAnswer {
                 format!("Separately, a slow store makes a holder apply its own write twice. {IDEMPOTENT}"),
             );
         }
+        if self.has_flaw {
+            notes.push("The search stops at the first flaw, so search again after a repair.".to_owned());
+        }
         notes
     }
 
