@@ -28,7 +28,9 @@ mod questions;
 mod wording;
 
 pub use kit::added_fault::HolderFault;
-pub use kit::claim::{AddedFault, Basis, Claim, Extent, LeftOut, Scope, Statement, Varied, Witness};
+pub use kit::claim::{
+    AddedFault, Basis, Claim, Condition, Extent, LeftOut, Scope, Statement, Varied, Witness,
+};
 pub use kit::outcome::{Failure, Outcome};
 pub use kit::search::{STEPS_MAX, Search};
 pub use kit::strip::{Interval, Strip, StripSearch};

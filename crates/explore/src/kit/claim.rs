@@ -18,6 +18,8 @@ pub struct Claim {
     pub scope: Scope,
     pub statement: Statement,
     pub basis: Basis,
+    /// What else happens in every run of the scope. The statement can be false without it.
+    pub conditions: Vec<Condition>,
     /// Parts of the document that the search changed or dropped, and values that it assumed.
     pub left_out: Vec<LeftOut>,
     /// Run at the limit or just beyond it. For [`Statement::Shows`], the run with the failure.
@@ -127,6 +129,18 @@ pub enum Basis {
     Example,
 }
 
+/// A circumstance of an [added fault](Varied::Added) that its kind does not imply.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub enum Condition {
+    /// The server on the holder's host crashes at the same time.
+    ServerCrashes,
+    /// The fault is between the servers of the lock service, because each worker shares a host with one.
+    BetweenServers,
+    /// The holder has learned of its grant before the fault. Otherwise it cannot release the lock.
+    GrantIsKnown,
+}
+
 /// A difference between the user's document and the runs of a search.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[non_exhaustive]
@@ -160,7 +174,15 @@ pub enum Witness {
 
 impl Claim {
     pub(crate) const fn new(scope: Scope, statement: Statement, basis: Basis) -> Self {
-        Self { subject: Vec::new(), scope, statement, basis, left_out: Vec::new(), witness: None }
+        Self {
+            subject: Vec::new(),
+            scope,
+            statement,
+            basis,
+            conditions: Vec::new(),
+            left_out: Vec::new(),
+            witness: None,
+        }
     }
 
     /// Returns the claim that the run with these edits has a failure.

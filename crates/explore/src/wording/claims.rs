@@ -1,11 +1,11 @@
-//! Claims as JSON.
+//! Claims as JSON, and their conditions in words.
 
 use kernel::Span;
 use scenario::link::Link;
 use serde_json::{Value, json};
 
 use super::report::set;
-use crate::{AddedFault, Basis, Claim, Extent, LeftOut, Scope, Statement, Varied, Witness};
+use crate::{AddedFault, Basis, Claim, Condition, Extent, LeftOut, Scope, Statement, Varied, Witness};
 
 impl AddedFault {
     /// Returns the name in reports.
@@ -26,6 +26,26 @@ impl AddedFault {
             Self::StorePause => "store-pause",
             Self::Failover => "failover",
             Self::DelayedWrite => "delayed-write",
+        }
+    }
+}
+
+impl Condition {
+    /// Returns the name in reports.
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::ServerCrashes => "server-crashes",
+            Self::BetweenServers => "between-servers",
+            Self::GrantIsKnown => "grant-is-known",
+        }
+    }
+
+    /// Returns a few words that follow a value: "if its server crashes too".
+    pub const fn text(self) -> &'static str {
+        match self {
+            Self::ServerCrashes => "if its server crashes too",
+            Self::BetweenServers => "between the servers",
+            Self::GrantIsKnown => "if the holder knows of its grant",
         }
     }
 }
@@ -82,6 +102,7 @@ impl Claim {
             "statement": { statement: of },
             "basis": basis,
             "runs": runs,
+            "conditions": self.conditions.iter().map(|condition| condition.name()).collect::<Value>(),
             "left_out": left_out.collect::<Value>(),
             "witness": witness,
         })

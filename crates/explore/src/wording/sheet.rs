@@ -59,13 +59,21 @@ impl Tolerance {
                 LeftOut::Assumed(key) => format!("{role} `{key}`"),
                 LeftOut::Part(path) => format!("without `{path}`"),
                 LeftOut::RepeatedWrites if self.figure == Figure::Pause => "no write is repeated".to_owned(),
+                LeftOut::RepeatedWrites => format!(
+                    "left out: a pause of more than {} can make the holder repeat a write",
+                    length(self.repeats_after?)
+                ),
                 // These concern whole groups of figures, and have a note.
                 _ => return None,
             })
         };
         let alone = if self.figure == Figure::RiskDrift { "nobody is cut off; " } else { "" };
         let duration = claim.scope.duration.map(|time| format!("{alone}in runs of {}", rounded_length(time)));
-        claim.left_out.iter().filter_map(words).chain(duration).reduce(|all, next| format!("{all}; {next}"))
+        let conditions = claim.conditions.iter().map(|condition| condition.text().to_owned());
+        conditions
+            .chain(claim.left_out.iter().filter_map(words))
+            .chain(duration)
+            .reduce(|all, next| format!("{all}; {next}"))
     }
 
     /// Returns the link that opens the [run](Tolerance::run): the part of the page's address from `#` on.

@@ -5,6 +5,7 @@ mod defaults;
 mod measured;
 mod programs;
 mod random_runs;
+mod risks;
 mod sheets;
 mod tuning;
 

@@ -32,6 +32,14 @@ fn a_crash_within_a_claim_of_two_requests_leaves_the_lock_taken() {
 }
 
 #[test]
+fn an_allowance_for_clock_offsets_delays_the_takeover_and_the_risk() {
+    let document = preset("dynamodb-item", &[("lock.ttl", "9s"), ("lock.clock_margin", "60s")]);
+    let sheet = sheet(&document, &[Figure::TakeoverCrash, Figure::RiskPause]);
+    assert!((69.0..71.0).contains(&seconds(&sheet, Figure::TakeoverCrash)));
+    assert!((60.0..71.0).contains(&seconds(&sheet, Figure::RiskPause)));
+}
+
+#[test]
 fn an_outage_says_what_a_restart_does() {
     for (persistence, loses_lock) in [("none", true), ("always", false)] {
         let sheet = sheet(&preset("redis", &[("lock.persistence", persistence)]), &[Figure::OutageRefused]);

@@ -1,11 +1,28 @@
 //! The result of the search for a figure, as a line of a data sheet and as a claim.
 
-use document::model::{Client, Lock};
+use document::model::{Client, Lock, TimeoutAction};
+use kernel::Span;
 
 use super::experiment::Experiment;
 use super::worst_case::{Stage, WorstCase};
 use super::{Figure, FigureGroup, Limit, Tolerance};
-use crate::{AddedFault, Basis, Claim, Extent, Failure, LeftOut, Scope, Statement, Varied, Witness};
+use crate::{
+    AddedFault, Basis, Claim, Condition, Extent, Failure, LeftOut, Scope, Statement, Varied, Witness,
+};
+
+impl Experiment {
+    fn conditions(&self) -> Vec<Condition> {
+        let Self { configuration, figure, .. } = self;
+        let is_on_server = configuration.is_on_server(&configuration.holder);
+        let is_of_network = matches!(figure, Figure::OutageRefused | Figure::OutageSilent | Figure::Latency);
+        let all = [
+            (is_on_server && figure.group() == FigureGroup::Takeover, Condition::ServerCrashes),
+            (is_on_server && is_of_network, Condition::BetweenServers),
+            (*figure == Figure::TakeoverStop, Condition::GrantIsKnown),
+        ];
+        all.into_iter().filter_map(|(applies, condition)| applies.then_some(condition)).collect()
+    }
+}
 
 impl WorstCase {
     /// Returns the intermediate or final result.
@@ -27,6 +44,7 @@ impl WorstCase {
             assumes: self.is_decided_by_timeout(limit).then_some("renew.timeout"),
             claim: None,
             is_invalid: self.stage == Stage::Invalid,
+            repeats_after: self.repeats_after(limit),
         };
         tolerance.claim = self.claim(&tolerance);
         tolerance
@@ -39,6 +57,19 @@ impl WorstCase {
         // A slower answer than the timeout counts as none. A request can wait for a second one.
         let (client, reached) = (configuration.client(), limit + configuration.round_trip().times(8));
         client.has_assumed_timeout() && limit <= client.timeout && reached >= client.timeout.scaled(1, 2)
+    }
+
+    /// Returns the time after which the holder sends a write again, if that is below the risk from a pause.
+    fn repeats_after(&self, limit: Limit) -> Option<Span> {
+        let Experiment { configuration, figure, .. } = &self.experiment;
+        let (Limit::At(Extent::Time(pause)) | Limit::Beyond(Extent::Time(pause))) = limit else {
+            return None;
+        };
+        let holder = &configuration.holder;
+        let resends =
+            !configuration.writes.is_assumed && holder.on_store_timeout != Some(TimeoutAction::ReadFirst);
+        (*figure == Figure::RiskPause && resends && holder.store_timeout() < pause)
+            .then(|| holder.store_timeout())
     }
 
     fn claim(&self, tolerance: &Tolerance) -> Option<Claim> {
@@ -74,6 +105,7 @@ impl WorstCase {
         Some(Claim {
             witness: tolerance.run.clone().map(|run| Witness::Document(Box::new(run))),
             left_out: if tolerance.needs_no_fault() { Vec::new() } else { self.left_out(tolerance) },
+            conditions: self.experiment.conditions(),
             ..Claim::new(scope, statement, Basis::of(tolerance.proven, self.experiment.runs))
         })
     }

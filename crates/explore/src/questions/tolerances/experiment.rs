@@ -46,6 +46,8 @@ pub(super) struct Own {
     pub(super) worker: usize,
     /// Start in microseconds.
     pub(super) at: u64,
+    /// Least length of the run in microseconds.
+    pub(super) until: u64,
 }
 
 impl Probe {
@@ -164,7 +166,9 @@ impl Experiment {
         let every = workers.filter_map(|one| Some(one.every?.0)).max();
         let every = every.or(self.schedule().map(|runs| runs.every));
         let wait = every.unwrap_or_default().times(2) + probe.own.map_or(Span::ZERO, |_| configuration.job());
-        let least = probe.own.and_then(|_| self.claimed_duration()).unwrap_or_default();
+        let least = probe
+            .own
+            .map_or(Span::ZERO, |own| self.claimed_duration().unwrap_or(Span::from_micros(own.until)));
         (begins + (usual + wait).times(if is_extended { 3 } else { 1 })).max(least).min(limits::HORIZON_MAX)
     }
 

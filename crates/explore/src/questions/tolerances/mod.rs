@@ -5,6 +5,7 @@
 //! scenario with one fault, and `experiment` runs it. `worst_case` searches its phases and seeds, and `bounds` says
 //! when the result holds for all of them. `argued` lists the keys with which it then holds for the document as well.
 //! With other keys, and for the risks, `own_runs` also puts the fault into the document and its `variants`.
+//! `probed` adds the pauses that the verdict tries.
 
 mod argued;
 mod bounds;
@@ -17,6 +18,7 @@ mod figure;
 mod own_runs;
 mod phases;
 mod presets;
+mod probed;
 mod program;
 mod schedule;
 mod search;
@@ -110,6 +112,8 @@ pub struct Tolerance {
     pub(crate) claim: Option<Claim>,
     /// True if the limit is unknown because the scenario of a run was invalid.
     pub(crate) is_invalid: bool,
+    /// Time after which the holder sends a write again, if a pause that this risk calls harmless can be longer.
+    pub(crate) repeats_after: Option<Span>,
 }
 
 /// Value of a figure.

@@ -49,7 +49,7 @@ impl Experiment {
     pub(super) fn own_rounds(&self) -> u64 {
         let mut variants = self.variants.iter().flat_map(|variants| &variants.all).enumerate();
         let cost = variants.find_map(|(nth, variant)| {
-            let own = Own { variant: nth, worker: 0, at: self.holds(variant).first()?.acquired };
+            let own = Own { variant: nth, worker: 0, at: self.holds(variant).first()?.acquired, until: 0 };
             let longest =
                 self.duration(&Probe { own: Some(own), size: self.size_max(), ..Probe::FIRST }, false);
             let per_mille = longest.as_micros() / (variant.faultless.end.as_micros() / 1_000 + 1);
@@ -141,7 +141,7 @@ impl Experiment {
     fn hit(&self, variant: usize, hold: &Hold, at: u64) -> Probe {
         // Only a worker that knows of its lock can release it.
         let at = if self.figure == Figure::TakeoverStop { at.max(hold.acquired + 1) } else { at };
-        Probe { own: Some(Own { variant, worker: hold.worker, at }), ..Probe::FIRST }
+        Probe { own: Some(Own { variant, worker: hold.worker, at, until: 0 }), ..Probe::FIRST }
     }
 
     /// Returns one of the starts that matter most: around the first renewal if the lock must be kept, and otherwise

@@ -14,6 +14,7 @@ use super::variants::Variants;
 use super::worst_case::{Stage, WorstCase};
 use super::{Figure, Margin, Tolerances};
 use crate::Search;
+use crate::kit::runner::Work;
 use crate::wording::sheet_notes::notes;
 
 /// Thoroughness of a search.
@@ -74,12 +75,12 @@ impl ToleranceSearch {
         Ok(Self { document: Arc::new(document.clone()), configuration, steady, cases })
     }
 
-    /// Takes the final figures of a search with the same document and effort, instead of searching them again.
+    /// Takes the final figures of a search with the same document and at most the same effort, instead of repeating its runs.
     pub(crate) fn reuse(&mut self, other: &Self) {
         for case in &mut self.cases {
             let is_same = |known: &&WorstCase| known.experiment.figure == case.experiment.figure;
             if let Some(known) = other.cases.iter().find(is_same).filter(|known| known.is_over()) {
-                case.clone_from(known);
+                case.reuse(known);
             }
         }
     }
@@ -126,6 +127,10 @@ impl ToleranceSearch {
     /// Returns the number of simulations so far.
     pub fn runs(&self) -> u64 {
         self.cases.iter().map(|case| case.experiment.runs).sum()
+    }
+
+    pub(crate) fn work(&self) -> Work {
+        Work { runs: self.runs(), steps: self.cases.iter().map(|case| case.experiment.cost).sum() }
     }
 
     /// Estimates the fraction of the work that is done, from 0 to 1.

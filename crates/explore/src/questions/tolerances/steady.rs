@@ -1,15 +1,15 @@
 //! The run without a fault: when the holder renews, and how many requests the workers send.
 
 use document::limits::HORIZON_MAX;
-use document::model::Wait;
-use document::{Document, Problems};
+use document::model::{At, Wait};
+use document::{Document, Dur, Problems};
 use kernel::{RecordKind, STEP_MICROS, SimTime, Span};
 use scenario::{Group, Run, Simulation, Trial};
 
 use super::Requests;
 use super::configuration::Configuration;
-use super::edits::{add, text};
 use super::experiment::Probe;
+use crate::kit::new_fault::NewFault;
 use crate::kit::timed_fault::span;
 
 /// Steps of the run without a fault above which a sheet would take minutes.
@@ -100,8 +100,8 @@ impl Steady {
         let (renewal, period) =
             late.map_or((renewal, period), |first| (acquired, first.saturating_sub(acquired).max(2)));
         for on in configuration.scenario.lock.nodes() {
-            let at = ("at", &*text(span(acquired)));
-            add(&mut small, "fault", &[("id", on), ("kind", "crash"), ("on", on), at, ("for", "1ms")])?;
+            let restart = NewFault::crash(on, Some(span(1)));
+            small.add("fault", restart.item(on, &At::Instant(Dur(span(acquired)))))?;
         }
         Ok(Self {
             before_grant: millis(belief.from.since(SimTime::ZERO).saturating_sub(Span::from_micros(1))),

@@ -98,7 +98,7 @@ impl WorstCase {
         let needs_no_fault =
             is_risk && experiment.variants.as_ref().is_some_and(|variants| variants.is_unsafe);
         let worst = needs_no_fault
-            .then_some(Probe { own: Some(Own { variant: 0, worker: 0, at: 0 }), ..Probe::FIRST });
+            .then_some(Probe { own: Some(Own { variant: 0, worker: 0, at: 0, until: 0 }), ..Probe::FIRST });
         let stage = if experiment.applies() && !needs_no_fault { Stage::First } else { Stage::Done };
         Self { cover: uncovered(&experiment), experiment, stage, end, round: 0, worst, times: None }
     }
@@ -107,13 +107,26 @@ impl WorstCase {
         self.stage >= self.end
     }
 
+    /// Takes over what a finished search for the same figure and document has found. A quick search makes the first rounds
+    /// of a full one, except for a risk, which can need no fault in the user's scenario.
+    pub(super) fn reuse(&mut self, known: &Self) {
+        let is_risk = self.experiment.figure.group() == FigureGroup::Risk;
+        if known.end == self.end {
+            self.clone_from(known);
+        } else if known.end < self.end && self.stage == Stage::First && !is_risk {
+            let Experiment { runs, cost, losing_targets, .. } = known.experiment;
+            let experiment = Experiment { runs, cost, losing_targets, ..self.experiment.clone() };
+            *self = Self { experiment, end: self.end, ..known.clone() };
+        }
+    }
+
     /// Runs a single simulation, and a bisection if that finds a worse run.
     pub(super) fn run_round(&mut self) {
         let next = match self.stage {
             Stage::Covering => self.cover(),
             Stage::OwnRuns => match self.experiment.own_probe(self.round, self.examined_size(), self.worst) {
                 Some(probe) => self.examine(probe).map(|()| Stage::OwnRuns),
-                None => Ok(Stage::Done),
+                None => self.probe_pause(),
             },
             _ => self.sample(),
         };
@@ -142,6 +155,22 @@ impl WorstCase {
             Stage::Sampling if is_enough => Stage::OwnRuns,
             _ => Stage::Sampling,
         })
+    }
+
+    /// Runs the next probe of the verdict, after the last of the own rounds. Returns the next stage.
+    fn probe_pause(&mut self) -> Result<Stage, Stage> {
+        let nth = self.round.saturating_sub(self.experiment.own_rounds());
+        let known = self.worst.map(|worst| worst.size);
+        let Some(probe) = self.experiment.pause_probe(nth, known) else { return Ok(Stage::Done) };
+        self.round += 1;
+        let size = match known {
+            Some(_) => self.examined_size(),
+            None => probe.fault.length.max(self.experiment.size_max()),
+        };
+        if let Some(pause) = self.experiment.damaging_pause(probe, size) {
+            self.try_fault(pause, false)?;
+        }
+        Ok(Stage::OwnRuns)
     }
 
     fn examine(&mut self, probe: Probe) -> Result<(), Stage> {
@@ -313,7 +342,7 @@ impl WorstCase {
         let worst = self.worst.map(|p| {
             (
                 [p.seed, p.holder, p.candidate, p.at, p.size, p.target],
-                p.own.map(|own| (own.variant, own.worker, own.at)),
+                p.own.map(|own| (own.variant, own.worker, own.at, own.until)),
             )
         });
         let times = self.times.map(|(run, shortest)| {
@@ -325,14 +354,14 @@ impl WorstCase {
     /// Returns the search with a saved state; `None` if the state is invalid.
     pub(super) fn restored(&self, state: &Value) -> Option<Self> {
         use Stage::{Covering, CutShort, Done, First, Invalid, OwnRuns, Sampling};
-        type Worst = ([u32; 6], Option<(usize, usize, u64)>);
+        type Worst = ([u32; 6], Option<(usize, usize, u64, u64)>);
         type State = ([u32; 5], Option<Worst>, Option<([u64; 3], bool, bool)>, Vec<(u64, u64)>);
         let (counts, worst, times, gaps): State = serde_json::from_value(state.clone()).ok()?;
         let [stage, round, runs, cost, losing_targets] = counts.map(u64::from);
         let stage = *[First, Covering, Sampling, OwnRuns, Done, CutShort, Invalid].get(stage as usize)?;
         let worst = worst.map(|(numbers, own)| {
             let [seed, holder, candidate, at, size, target] = numbers.map(u64::from);
-            let own = own.map(|(variant, worker, at)| Own { variant, worker, at });
+            let own = own.map(|(variant, worker, at, until)| Own { variant, worker, at, until });
             Probe { seed, holder, candidate, at, size, target, own }
         });
         let times = times.map(|(micros, is_extended, is_endless)| {
@@ -347,7 +376,9 @@ impl WorstCase {
             && losing_targets >> experiment.targets() == 0
             && gaps.is_sorted_by(|one, next| one.1 < next.0)
             && worst.is_none_or(|worst| {
-                worst.size <= experiment.size_max()
+                // A probe can find a longer pause than the figure samples.
+                let is_probed = worst.own.is_some_and(|own| own.until > 0);
+                worst.size <= if is_probed { millis(HORIZON_MAX) } else { experiment.size_max() }
                     && worst.target < experiment.targets()
                     && worst.begins() <= HORIZON_MAX
             });

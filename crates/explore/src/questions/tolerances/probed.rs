@@ -1,0 +1,75 @@
+//! Runs the [probes](crate::kit::probe) of the verdict for the risk from a pause, so that a sheet misses no pause that
+//! another answer finds.
+
+use std::sync::Arc;
+
+use kernel::SimTime;
+
+use super::Figure;
+use super::experiment::{Experiment, Own, Probe};
+use super::steady::millis;
+use crate::kit::added_fault::without_repeats;
+use crate::kit::probe::{self, Depth};
+use crate::kit::runner::{Runner, Task, Work};
+use crate::kit::timed_fault::span;
+use crate::kit::trial::{changed, with_step};
+use crate::{AddedFault, HolderFault, Search};
+
+/// Most work of one probe, and the steps of a figure after which no further probe begins.
+const PROBE: Work = Work::steps(1_000_000);
+const COST_MAX: u64 = 6_000_000;
+
+impl Experiment {
+    /// Returns a probe for a pause of a worker in the scenario as it is written; `None` after the last one. `known` is the
+    /// shortest pause that has done damage so far.
+    pub(super) fn pause_probe(&mut self, nth: u64, known: Option<u64>) -> Option<probe::Probe> {
+        // A shorter pause ends before the lock is free.
+        let least = millis(self.configuration.client().free_after).saturating_sub(self.steady.period);
+        let is_near_least = known.is_some_and(|size| size <= least + least / 20);
+        if self.figure != Figure::RiskPause || is_near_least || self.cost > COST_MAX {
+            return None;
+        }
+        let written = &self.variants.as_ref()?.all.first()?.document;
+        let patient = changed(written, &without_repeats(&written.scenario().ok()?))?;
+        let (probes, work) = probe::Probe::all(&patient, &patient.scenario().ok()?);
+        self.count(work);
+        let mut pauses = probes.into_iter().filter(|probe| probe.kind.added() == AddedFault::Pause);
+        pauses.nth(nth as usize)
+    }
+
+    /// Returns a pause of at most `size` with which a probe does damage.
+    pub(super) fn damaging_pause(&mut self, probe: probe::Probe, size: u64) -> Option<Probe> {
+        let worker = self.configuration.scenario.worker.iter().position(|one| one.name == probe.worker)?;
+        let body = move |runner: &mut Runner, found: &mut Option<Probe>| {
+            let probed = probe.run(runner, size, Depth::QUICK)?;
+            let Some((start, size)) = probed.and_then(|probed| probed.failing) else { return Ok(()) };
+            // The damage can come long after the pause.
+            runner.limit = Work::steps(u64::MAX);
+            let scenario = || {
+                with_step(&probe.fault.with_start(start).ok()?, &probe.fault.span(), size)
+                    .ok()?
+                    .scenario()
+                    .ok()
+            };
+            let Some(run) = runner.settle(&scenario)? else { return Ok(()) };
+            let (at, until) = (span(start).as_micros(), run.end.since(SimTime::ZERO).as_micros());
+            let target = u64::from(probe.kind == HolderFault::PauseBeforeSend);
+            *found = Some(Probe {
+                size,
+                target,
+                own: Some(Own { variant: 0, worker, at, until }),
+                ..Probe::FIRST
+            });
+            Ok(())
+        };
+        let mut task = Task::new(PROBE, None, Arc::new(body));
+        while !task.advance(u64::MAX) {}
+        self.count(task.runner.spent);
+        task.found
+    }
+
+    fn count(&mut self, work: Work) {
+        self.runs += work.runs;
+        self.cost += work.steps;
+    }
+}
