@@ -2,14 +2,15 @@
 
 use document::Value;
 use document::limits::{HORIZON_MAX, PPM_MIN};
-use document::model::{Client, Lock, Scenario, Worker};
-use explore::{AddedFault, Failure, Statement};
+use document::model::{Client, Scenario, Worker};
+use explore::{AddedFault, Condition, Failure, Statement};
 use kernel::{Rng, Span};
 use scenario::Run;
 use scenario::facts::{Belief, Loss};
 
 use super::draft::{Draft, Micros, SECOND, affordable, micros, text};
 use super::draw::{between, during_acquisition, instant, one_in, pause_point, pick, round_trip, size};
+use super::excuse::Excuse;
 use super::judge::{holders, lost_at, takeover};
 use super::refuter::{Refutation, Refuter};
 
@@ -28,11 +29,12 @@ struct Cast {
     lock: String,
     /// Time for which a silent holder keeps the lock; the duration if that is for ever.
     lease: Micros,
+    conditions: Vec<Condition>,
 }
 
 impl Cast {
     /// Returns `None` if no worker gets a lock.
-    fn of(calm: &Draft) -> Option<Self> {
+    fn of(calm: &Draft, conditions: &[Condition]) -> Option<Self> {
         let run = calm.run()?;
         let run = if run.facts.beliefs.is_empty() { calm.lasting(affordable(&run)).run()? } else { run };
         let first = run.facts.beliefs.first()?;
@@ -67,7 +69,8 @@ impl Cast {
         let lease = Some(scenario.longest_silence())
             .filter(|lease| *lease < HORIZON_MAX)
             .unwrap_or(scenario.duration.0);
-        Some(Self { draft, holders, lock: first.lock.to_string(), lease: lease.as_micros(), scenario })
+        let (lock, conditions) = (first.lock.to_string(), conditions.to_vec());
+        Some(Self { draft, holders, lock, lease: lease.as_micros(), scenario, conditions })
     }
 
     fn is_holder(&self, run: &Run, belief: &Belief) -> bool {
@@ -120,15 +123,16 @@ impl Cast {
         let cut = |from: &str, mode: &str| {
             format!(r#"kind = "partition", from = "{from}", to = "lock", mode = "{mode}"{length}"#)
         };
+        let clients = if self.conditions.contains(&Condition::BetweenServers) { "lock" } else { "workers" };
         let keys = match kind {
             AddedFault::Pause => {
                 format!(r#"kind = "pause", on = "{holder}", point = "{}"{length}"#, pause_point(rng))
             }
             AddedFault::Partition => cut(holder, "silent"),
-            AddedFault::OutageRefused => cut("workers", "refused"),
-            AddedFault::OutageSilent => cut("workers", "silent"),
+            AddedFault::OutageRefused => cut(clients, "refused"),
+            AddedFault::OutageSilent => cut(clients, "silent"),
             AddedFault::Latency => {
-                format!(r#"kind = "delay", from = "workers", to = "lock", extra = "{}""#, text(size? / 2))
+                format!(r#"kind = "delay", from = "{clients}", to = "lock", extra = "{}""#, text(size? / 2))
             }
             AddedFault::DelayedWrite => {
                 format!(
@@ -166,10 +170,9 @@ impl Cast {
             other => panic!("the refuter cannot add {other:?}"),
         };
         let mut faults = vec![fault(ID, at, keys)];
-        // A sheet says that a worker beside a server of Raft stops with it.
-        let server = self.scenario.worker.iter().find(|worker| worker.name == holder)?.host.as_ref();
-        if let (Lock::Raft(_), AddedFault::Crash | AddedFault::Stop, Some(server)) =
-            (&self.scenario.lock, kind, server.filter(|host| nodes.contains(host)))
+        let host = self.scenario.worker.iter().find(|worker| worker.name == holder)?.host.as_ref();
+        if self.conditions.contains(&Condition::ServerCrashes)
+            && let Some(server) = host.filter(|host| nodes.contains(host))
         {
             faults.push(fault("added-server", at, format!(r#"kind = "crash", on = "{server}""#)));
         }
@@ -217,7 +220,7 @@ impl Refuter<'_> {
                 ..found
             })?;
         }
-        let Some(cast) = Cast::of(&calm) else { return Ok(()) };
+        let Some(cast) = Cast::of(&calm, &self.claim.conditions) else { return Ok(()) };
         for index in 0..self.draws.div_ceil(FAULTS_PER_WORLD) {
             let world = if index == 0 || self.claim.scope.keeps_workers {
                 cast.draft.clone()
@@ -256,8 +259,7 @@ impl Refuter<'_> {
             2 if is_clock => rng.below(micros(belief.from) + 1),
             _ => instant(rng, calm, belief),
         };
-        // A worker that is asked to stop can release only a lock of which it knows.
-        if kind == AddedFault::Stop {
+        if self.claim.conditions.contains(&Condition::GrantIsKnown) {
             at = at.max(micros(belief.from) + 1);
         }
         if let Some((first, last)) = scope.starts.map(|(first, last)| (first.as_micros(), last.as_micros())) {
@@ -296,11 +298,15 @@ impl Refuter<'_> {
                     .iter()
                     .find(is_same)
                     .is_some_and(|same| lost_at(&without, same).is_some());
-                (!is_lost_anyway)
-                    .then(|| format!("{} loses the lock at {}", run.name(held.worker), text(lost)))
+                if is_lost_anyway {
+                    self.excuse(Excuse::LostAnyway);
+                    return None;
+                }
+                format!("{} loses the lock at {}", run.name(held.worker), text(lost))
             }
             Statement::TakeoverWithin(_) => {
                 self.judged += u64::from(takeover(&run).is_some());
+                let reason = self.counted_contradiction(&run)?;
                 // A holder that loses its lock at that instant anyway has nothing to release when it stops.
                 let end = |run: &Run| {
                     let mut beliefs = run.facts.beliefs.iter();
@@ -309,16 +315,23 @@ impl Refuter<'_> {
                 let is_lost_anyway = kind == AddedFault::Stop
                     && end(&run).is_some_and(|(_, why)| why != Loss::Released)
                     && end(&run) == end(calm);
-                self.contradiction(&run).filter(|_| !is_lost_anyway)
+                if is_lost_anyway {
+                    self.excuse(Excuse::LostAnyway);
+                    return None;
+                }
+                reason
             }
-            // The fault is not to blame for what the drawn starts do alone.
             _ => {
                 self.judged += 1;
-                self.contradiction(&run)
-                    .filter(|_| world.run().is_some_and(|without| self.contradiction(&without).is_none()))
+                let reason = self.counted_contradiction(&run)?;
+                if self.contradiction(&world.run()?).is_some() {
+                    self.excuse(Excuse::FailsAnyway);
+                    return None;
+                }
+                reason
             }
         };
-        reason.map(|reason| Refutation::new(reason, &draft))
+        Some(Refutation::new(reason, &draft))
     }
 
     /// Checks a job of a drawn length. The length is the whole time under the lock, so it includes the writes.
@@ -338,20 +351,21 @@ impl Refuter<'_> {
         }
         let Some(run) = draft.run() else { return Ok(()) };
         self.judged += 1;
-        // A store that rejects a valid write does so after a job of any length.
-        let is_rejected = |belief: &Belief| matches!(belief.ended, Some((_, Loss::WriteRefused)));
-        let beliefs =
-            run.facts.beliefs.iter().filter(|belief| cast.is_holder(&run, belief) && !is_rejected(belief));
-        // So do two workers that start together and both get the lock.
-        match beliefs
-            .filter_map(|belief| Some(lost_at(&run, belief)?.saturating_sub(micros(belief.from))))
-            .filter(|held| *held > round_trip(&run))
-            .min()
-        {
-            Some(held) if held < sizes.1 => {
-                Err(Refutation::new(format!("the lock is lost after {}", text(held)), &draft))
+        let mut excuse = None;
+        for belief in run.facts.beliefs.iter().filter(|belief| cast.is_holder(&run, belief)) {
+            let held = lost_at(&run, belief).map(|lost| lost.saturating_sub(micros(belief.from)));
+            let Some(held) = held.filter(|held| *held < sizes.1) else { continue };
+            if matches!(belief.ended, Some((_, Loss::WriteRefused))) {
+                excuse = Some(Excuse::ValidWriteRejected);
+            } else if held <= round_trip(&run) {
+                excuse = Some(Excuse::GrantedTwice);
+            } else {
+                return Err(Refutation::new(format!("the lock is lost after {}", text(held)), &draft));
             }
-            _ => Ok(()),
         }
+        if let Some(excuse) = excuse {
+            self.excuse(excuse);
+        }
+        Ok(())
     }
 }

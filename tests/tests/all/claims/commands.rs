@@ -1,10 +1,10 @@
 //! The claims that each command makes about a document.
 
-use document::Document;
 use document::model::{At, Scenario, Store};
+use document::{Document, Problems};
 use explore::{
-    Bounds, Cell, Claim, CounterexampleSearch, Figure, FixSearch, Goals, LockTable, OddsSearch, SafetySearch,
-    Tolerances, TuneSearch, Vary,
+    Bounds, Cell, Claim, CounterexampleSearch, Figure, FixSearch, Goals, Limit, LockTable, OddsSearch,
+    SafetySearch, Tolerances, TuneSearch, Vary,
 };
 use kernel::Span;
 use scenario::{Data, simulate};
@@ -24,59 +24,111 @@ const ODDS_STEPS: u64 = 60_000;
 /// Simulations of a search for a counterexample. Its only claim is what it finds.
 const SEARCH_RUNS: u64 = 300;
 
-/// Returns the claims of a command, with the documents that they are about. Each row of `compare` has its own.
-pub(super) fn claims_with_documents((name, document): &Named, command: &str) -> Vec<(Named, Vec<Claim>)> {
-    if command != "compare" {
-        return vec![((name.clone(), document.clone()), claims(command, document).unwrap_or_default())];
+/// Parts of the messages with which a command refuses a document that its manual excludes.
+const REFUSALS: [(&[&str], &str); 7] = [
+    (&["tolerances", "tune"], "no worker acquires a lock, so there are no tolerances"),
+    (&["tolerances", "tune"], "tolerances are computed only up to"),
+    (&["tolerances", "tune"], "the lease is too long for the heartbeats"),
+    (&["tolerances", "tune"], "the first worker does not get the lock"),
+    (&["tune"], "this lock has no durations to tune"),
+    (&["search"], "there is no fault to try"),
+    (&["compare"], "there is no job to compare locks for"),
+];
+
+/// Reason for which a command has no answer.
+#[derive(Debug)]
+pub(super) enum NoAnswer {
+    /// The command does not apply to the document.
+    Refused,
+    Failed(String),
+}
+
+impl NoAnswer {
+    fn of(command: &str, problems: impl Into<Problems>) -> Self {
+        let message = problems.into().to_string();
+        let is_refusal =
+            |(commands, part): &(&[&str], &str)| commands.contains(&command) && message.contains(part);
+        if REFUSALS.iter().any(is_refusal) { Self::Refused } else { Self::Failed(message) }
     }
-    let Ok(table) = LockTable::new(document, LockTable::ROWS, None) else { return Vec::new() };
+}
+
+/// Returns the claims of a command, with the documents that they are about. Each row of `compare` has its own.
+pub(super) fn claims_with_documents(
+    (name, document): &Named,
+    command: &str,
+) -> Result<Vec<(Named, Vec<Claim>)>, NoAnswer> {
+    if command != "compare" {
+        return Ok(vec![((name.clone(), document.clone()), claims(command, document)?)]);
+    }
+    let table = LockTable::new(document, LockTable::ROWS, None).map_err(|why| NoAnswer::of(command, why))?;
     let cells = table.column_cells();
     let rows = table.report(&cells).rows().map(|(row, cells)| {
         let claims = cells.iter().flatten().flat_map(Cell::claims).collect();
         ((format!("{name}-{}", row.lock), row.document.clone()), claims)
     });
-    rows.collect()
+    Ok(rows.collect())
 }
 
-/// Returns the claims of a command. `None` if it does not apply to the document.
-pub(super) fn claims(command: &str, document: &Document) -> Option<Vec<Claim>> {
-    let scenario = document.scenario().ok()?;
+pub(super) fn claims(command: &str, document: &Document) -> Result<Vec<Claim>, NoAnswer> {
+    let no_answer = |problems: Problems| NoAnswer::of(command, problems);
+    let scenario = document.scenario().map_err(no_answer)?;
     match command {
-        "tolerances" => Some(Tolerances::of(document).ok()?.claims()),
+        "tolerances" => {
+            let sheet = Tolerances::of(document).map_err(no_answer)?;
+            check_experiments(&sheet)?;
+            Ok(sheet.claims())
+        }
         "tune" => {
             let outage = Span::from_secs(scenario.longest_lease().as_micros().div_ceil(SECOND).min(300) * 2);
             let survive = vec![(Figure::OutageRefused, outage), (Figure::OutageSilent, outage)];
-            let mut search = TuneSearch::new(document, &Goals { survive, ..Goals::default() }).ok()?;
+            let goals = Goals { survive, ..Goals::default() };
+            let mut search = TuneSearch::new(document, &goals).map_err(no_answer)?;
             while !search.advance(u64::MAX) {}
+            let tuning = search.result().ok_or_else(|| NoAnswer::Failed("there is no result".to_owned()))?;
+            tuning.proposals.iter().try_for_each(|proposal| check_experiments(&proposal.tolerances))?;
             // The other claims are those of `tolerances`.
-            Some(search.result()?.claims().into_iter().filter(|claim| !claim.subject.is_empty()).collect())
+            Ok(tuning.claims().into_iter().filter(|claim| !claim.subject.is_empty()).collect())
         }
         "fix" => {
-            let mut search = FixSearch::of(document).ok()?;
+            let mut search = FixSearch::of(document).map_err(no_answer)?;
             while !search.advance(u64::MAX) {}
-            Some(search.result().claims())
+            Ok(search.result().claims())
         }
         "odds" => {
-            let mut search = OddsSearch::new(document, &varied(&scenario)?, None).ok()?;
+            let vary = varied(&scenario).ok_or(NoAnswer::Refused)?;
+            let mut search = OddsSearch::new(document, &vary, None).map_err(no_answer)?;
             let runs = (ODDS_STEPS / simulate(&scenario).inputs_taken.max(1)).clamp(3, ODDS_RUNS);
             search.searches().for_each(|search| _ = search.advance(runs));
-            Some(search.odds().ok()?.claims())
+            Ok(search.odds().map_err(no_answer)?.claims())
         }
         "run" => {
             let is_shown = simulate(&scenario).assessment.data == Data::Intact
                 && scenario.store.iter().any(Store::checks_nothing);
-            let mut search = SafetySearch::new(document, SAFETY_STEPS).ok().filter(|_| is_shown)?;
+            if !is_shown {
+                return Err(NoAnswer::Refused);
+            }
+            let mut search = SafetySearch::new(document, SAFETY_STEPS).map_err(no_answer)?;
             while !search.advance(u64::MAX) {}
-            Some(search.claims(document))
+            Ok(search.claims(document))
         }
         "search" => {
-            let mut search =
-                CounterexampleSearch::new(document, Bounds { budget: SEARCH_RUNS, ..Bounds::default() })
-                    .ok()?;
+            let bounds = Bounds { budget: SEARCH_RUNS, ..Bounds::default() };
+            let mut search = CounterexampleSearch::new(document, bounds).map_err(no_answer)?;
             while !search.advance(u64::MAX) {}
-            Some(search.result().claims())
+            Ok(search.result().claims())
         }
         _ => panic!("unknown command `{command}`; there are {COMMANDS:?}"),
+    }
+}
+
+/// Fails if a figure is unknown because the search made an invalid scenario.
+fn check_experiments(sheet: &Tolerances) -> Result<(), NoAnswer> {
+    let mut unknown = sheet.figures.iter().filter(|tolerance| tolerance.limit == Limit::Unknown);
+    match unknown.find(|tolerance| tolerance.value_text().contains("invalid")) {
+        Some(invalid) => {
+            Err(NoAnswer::Failed(format!("an experiment for `{}` is invalid", invalid.figure.name())))
+        }
+        None => Ok(()),
     }
 }
 

@@ -44,6 +44,10 @@ pub(super) fn presets() -> Vec<Named> {
         .collect()
 }
 
+pub(super) fn generated_name(seed: u64) -> String {
+    format!("generated/{seed}")
+}
+
 pub(super) fn generated(seeds: impl Iterator<Item = u64>) -> Vec<Named> {
-    seeds.map(|seed| (format!("generated/{seed}"), generated::document(seed))).collect()
+    seeds.map(|seed| (generated_name(seed), generated::document(seed))).collect()
 }

@@ -1,10 +1,13 @@
 //! Checks the refuter itself: it accepts true claims, and refutes the same claims after they were falsified.
 
 use document::{Document, ValueChange};
-use explore::{AddedFault, Basis, Claim, Extent, Failure, LeftOut, Outcome, Statement, Varied, Witness};
+use explore::{
+    AddedFault, Basis, Claim, Condition, Extent, Failure, LeftOut, Outcome, Statement, Varied, Witness,
+};
 use kernel::Span;
 
 use super::commands::claims;
+use super::excuse::Excuse;
 use super::refuter::Refuter;
 
 /// The lease is renewed every 2 s, so between 4 s and 6 s of it are left. A renewal that times out in a pause
@@ -86,12 +89,38 @@ fn times_that_are_too_short_are_refuted() {
         claim(Varied::Added(fault), None, Statement::TakeoverWithin(Span::from_millis(millis)))
     };
     assert!(!is_refuted(&within(AddedFault::Crash, 7_100)) && is_refuted(&within(AddedFault::Crash, 5_500)));
-    assert!(!is_refuted(&within(AddedFault::Stop, 1_100)) && is_refuted(&within(AddedFault::Stop, 1)));
+    let after_stop = |millis| {
+        let mut claim = within(AddedFault::Stop, millis);
+        claim.conditions = vec![Condition::GrantIsKnown];
+        claim
+    };
+    assert!(!is_refuted(&after_stop(1_100)) && is_refuted(&after_stop(1)));
     assert!(is_refuted(&within(AddedFault::CrashAndFailover, 7_100)));
     let mut overlap = claim(Varied::Added(AddedFault::Partition), None, Statement::OverlapWithin(Span::ZERO));
     assert!(!is_refuted(&overlap));
     overlap.subject = set("worker.A.on_lock_loss", "ignore");
     assert!(is_refuted(&overlap));
+}
+
+#[test]
+fn a_claim_is_refuted_without_its_condition() {
+    let document = explore::preset("raft").unwrap();
+    let mut claims = claims("tolerances", &document).unwrap().into_iter();
+    let mut claim = claims.find(|claim| claim.scope.varied == Varied::Added(AddedFault::Crash)).unwrap();
+    assert_eq!(claim.conditions, [Condition::ServerCrashes]);
+    assert_eq!(claim.json()["conditions"][0], "server-crashes");
+    assert!(Refuter::new(&claim, 48).attack(&document).is_ok());
+    claim.conditions.clear();
+    assert!(Refuter::new(&claim, 48).attack(&document).is_err());
+}
+
+#[test]
+fn excused_runs_are_counted() {
+    let crash = Varied::Added(AddedFault::Crash);
+    let claim = sampled(claim(crash, None, Statement::TakeoverWithin(Span::from_millis(5_500))));
+    let mut refuter = Refuter::new(&claim, 48);
+    assert!(refuter.attack(&document()).is_ok());
+    assert!(refuter.excused.of(Excuse::SampledTime) > 0);
 }
 
 #[test]

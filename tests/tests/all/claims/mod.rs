@@ -3,7 +3,8 @@
 //!
 //! A proven claim or an example fails if one run contradicts it. A sampled limit fails if it is beaten by more
 //! than a fifth, and a sampled range if more than a fifth of its values contradict it. Every witness must show
-//! what its claim says. Each refutation is printed with the command that repeats its run.
+//! what its claim says. Each refutation is printed with the command that repeats its run. A failed search fails the
+//! test, and so does an [excuse](excuse::Excuse) that is used too often.
 //!
 //! The normal tests take a sample. The ignored ones take the share of the documents that
 //! [`sampling`] selects, or else all; `tune` and `compare` get only some. `cargo xtask test claims` runs them.
@@ -26,6 +27,7 @@ mod commands;
 mod documents;
 mod draft;
 mod draw;
+mod excuse;
 mod falsified;
 mod generated;
 pub(crate) mod judge;
@@ -33,6 +35,7 @@ mod own_values;
 mod refuter;
 mod report;
 
+use std::ops::Range;
 use std::path::Path;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::{env, thread};
@@ -111,9 +114,34 @@ fn share<T>(all: Vec<T>) -> Vec<T> {
     sampling::choose(all, sampling::count(count, count))
 }
 
+fn seeds() -> Range<u64> {
+    let Ok(seeds) = env::var("CLAIMS_SEEDS") else { return sampling::seeds(generated::COUNT) };
+    match seeds.split_once("..") {
+        Some((first, end)) => first.parse().unwrap()..end.parse().unwrap(),
+        None => seeds.parse().map(|seed: u64| seed..seed + 1).unwrap(),
+    }
+}
+
+/// Fails if a text is part of no document's name. It may select those of another test than the one that runs.
+fn check_names(parts: &[String]) {
+    let stored = [documents::inputs(), documents::stories(), documents::cases(), documents::presets()];
+    let mut names: Vec<String> = stored.into_iter().flatten().map(|(name, _)| name).collect();
+    names.extend(seeds().map(documents::generated_name));
+    names.extend(listed("CLAIMS_FILES").unwrap_or_default());
+    for part in parts {
+        assert!(names.iter().any(|name| name.contains(part)), "CLAIMS_NAMES: no name contains `{part}`");
+    }
+}
+
 /// Attacks all documents and commands that the environment selects.
 fn all(mut documents: Vec<Named>) {
     let (names, commands) = (listed("CLAIMS_NAMES"), listed("CLAIMS_COMMANDS"));
+    if let Some(names) = &names {
+        check_names(names);
+    }
+    for command in commands.iter().flatten() {
+        assert!(COMMANDS.contains(&command.as_str()), "CLAIMS_COMMANDS: `{command}` is not in {COMMANDS:?}");
+    }
     documents
         .retain(|(name, _)| names.as_ref().is_none_or(|names| names.iter().any(|part| name.contains(part))));
     let is_narrowed = names.is_some() || commands.is_some();
@@ -122,6 +150,19 @@ fn all(mut documents: Vec<Named>) {
     let draws = env::var("CLAIMS_DRAWS").map_or(DRAWS, |draws| draws.parse().unwrap());
     let jobs = jobs(&documents, &commands, if is_narrowed { |_| 1 } else { thinned });
     attack_jobs(&jobs, draws).assert_holds(if is_narrowed { 0 } else { documents.len() });
+}
+
+#[test]
+#[should_panic(expected = "presets/reddis")]
+fn a_mistyped_name_fails() {
+    check_names(&["presets/redis", "presets/reddis"].map(str::to_owned));
+}
+
+#[test]
+#[should_panic(expected = "1 failed")]
+fn a_failed_search_fails() {
+    let invalid = document::Document::parse("version = 1").unwrap();
+    attack(&[("invalid".to_owned(), invalid)], &["fix"], SAMPLE_DRAWS).assert_holds(0);
 }
 
 #[test]
@@ -193,11 +234,5 @@ fn all_presets() {
 #[test]
 #[ignore = "slow: `cargo xtask test claims` runs it"]
 fn all_generated() {
-    let seeds = env::var("CLAIMS_SEEDS").map_or(sampling::seeds(generated::COUNT), |seeds| {
-        match seeds.split_once("..") {
-            Some((first, end)) => first.parse().unwrap()..end.parse().unwrap(),
-            None => seeds.parse().map(|seed: u64| seed..seed + 1).unwrap(),
-        }
-    });
-    all(documents::generated(share(seeds.collect()).into_iter()));
+    all(documents::generated(share(seeds().collect()).into_iter()));
 }

@@ -4,6 +4,7 @@ use document::model::FaultKind;
 
 use super::draft::{Draft, MILLISECOND, Micros, text};
 use super::draw::{between, during_acquisition, instant, number, one_in, pause_point, pick, size};
+use super::excuse::Excuse;
 use super::refuter::{Refutation, Refuter};
 
 /// Number of values that are drawn from a range. A document has many ranges.
@@ -90,7 +91,10 @@ impl Refuter<'_> {
         for (index, draft) in drafts.iter().enumerate() {
             match self.check(draft, index % 4 == 0) {
                 Err(refutation) if allowed == 0 => return Err(refutation),
-                Err(_) => allowed -= 1,
+                Err(_) => {
+                    allowed -= 1;
+                    self.excuse(Excuse::SampledRange);
+                }
                 Ok(()) => {}
             }
         }

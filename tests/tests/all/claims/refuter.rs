@@ -8,6 +8,7 @@ use scenario::Run;
 use super::added_fault::without_faults;
 use super::draft::{Draft, MILLISECOND, Micros, affordable, micros, text};
 use super::draw::{number, round_trip};
+use super::excuse::{Excuse, Excused};
 use super::judge::{fits, has, has_harm, idle, takeover};
 
 /// A run that contradicts a claim.
@@ -28,13 +29,19 @@ pub(super) struct Refuter<'a> {
     pub(super) rng: Rng,
     /// Number of runs to draw from a scope with faults.
     pub(super) draws: u64,
-    /// Number of runs in the scope that were judged.
+    /// Number of runs in the scope that were judged, including the excused ones.
     pub(super) judged: u64,
+    pub(super) excused: Excused,
 }
 
 impl<'a> Refuter<'a> {
     pub(super) fn new(claim: &'a Claim, draws: u64) -> Self {
-        Self { claim, rng: crate::sampling::rng(0), draws, judged: 0 }
+        Self { claim, rng: crate::sampling::rng(0), draws, judged: 0, excused: Excused::default() }
+    }
+
+    /// Counts a run that contradicts the claim, and does not refute it.
+    pub(super) fn excuse(&mut self, excuse: Excuse) {
+        self.excused.add(excuse, 1);
     }
 
     /// Attacks the claim about a document, then checks its witness.
@@ -83,10 +90,23 @@ impl<'a> Refuter<'a> {
         Some((least, if self.is_sampled() { least.max(most - most / 5) } else { most }))
     }
 
-    /// Returns the way in which a run contradicts the statement.
+    /// Returns the way in which a run contradicts the statement. A sampled time may be a fifth too short.
     pub(super) fn contradiction(&self, run: &Run) -> Option<String> {
-        let exceeds =
-            |time: Micros, bound: Micros| time > bound + if self.is_sampled() { bound / 5 } else { 0 };
+        self.contradiction_with(run, self.is_sampled())
+    }
+
+    /// Does the same, and counts a run that only this allowance excuses.
+    pub(super) fn counted_contradiction(&mut self, run: &Run) -> Option<String> {
+        self.contradiction_with(run, false)?;
+        let reason = self.contradiction(run);
+        if reason.is_none() {
+            self.excuse(Excuse::SampledTime);
+        }
+        reason
+    }
+
+    fn contradiction_with(&self, run: &Run, has_allowance: bool) -> Option<String> {
+        let exceeds = |time: Micros, bound: Micros| time > bound + if has_allowance { bound / 5 } else { 0 };
         match self.claim.statement {
             Statement::Never(failure) => has(run, failure).then(|| format!("the run has {failure:?}")),
             Statement::Always(outcome) => {
@@ -161,18 +181,21 @@ impl<'a> Refuter<'a> {
             };
         };
         self.judged += 1;
-        // A program that ends without a release leaves its lock stuck, whatever the faults were. A run that
-        // settles while the work goes on says nothing about that.
-        let is_stuck_anyway = || {
-            self.claim.statement == Statement::Never(Failure::Stuck)
-                && [(draft, false), (&last, true)].iter().all(|(draft, is_stuck)| {
-                    without_faults(draft).run().is_some_and(|calm| has(&calm, Failure::Stuck) == *is_stuck)
-                })
-        };
-        match self.contradiction(&run).filter(|_| !is_stuck_anyway()) {
-            Some(reason) if self.is_final(&run) || !has_held => Err(Refutation::new(reason, &last)),
-            _ => Ok(()),
+        let Some(reason) = self.counted_contradiction(&run) else { return Ok(()) };
+        // A run that settles while the work goes on says nothing about a missing release.
+        let is_stuck_without_faults =
+            |draft| without_faults(draft).run().map(|calm| has(&calm, Failure::Stuck));
+        if self.claim.statement == Statement::Never(Failure::Stuck)
+            && is_stuck_without_faults(draft) == Some(false)
+            && is_stuck_without_faults(&last) == Some(true)
+        {
+            self.excuse(Excuse::StuckAnyway);
+        } else if has_held && !self.is_final(&run) {
+            self.excuse(Excuse::HeldWhenSettled);
+        } else {
+            return Err(Refutation::new(reason, &last));
         }
+        Ok(())
     }
 
     /// Checks that one of the forms of a witness has the failure of an example or beyond a limit, or a time

@@ -7,16 +7,21 @@ use cpu_time::ThreadTime;
 use document::ValueChange;
 use explore::{Claim, Extent};
 
-use super::commands::claims_with_documents;
+use super::commands::{NoAnswer, claims_with_documents};
 use super::documents::Named;
+use super::excuse::Excused;
 use super::refuter::{Refutation, Refuter};
 
 #[derive(Default)]
 pub(super) struct Report {
     claims: usize,
-    /// Claims in whose scope no run could be judged, such as a limit of zero.
+    /// Claims in whose scope no run was judged without an excuse, such as a limit of zero.
     untested: usize,
     runs: u64,
+    excused: Excused,
+    /// Commands that do not apply to their document.
+    refused: usize,
+    failed_searches: Vec<String>,
     refutations: Vec<String>,
 }
 
@@ -24,13 +29,21 @@ impl Report {
     /// Attacks the claims of one command about one document, and prints the result at once.
     pub(super) fn of(named: &Named, command: &str, draws: u64) -> Self {
         let (mut report, start) = (Self::default(), ThreadTime::now());
-        let claims = claims_with_documents(named, command);
+        let claims = claims_with_documents(named, command).unwrap_or_else(|why| {
+            match why {
+                NoAnswer::Refused => report.refused += 1,
+                NoAnswer::Failed(why) => {
+                    report.failed_searches.push(format!("{}, {command}: {why}", named.0))
+                }
+            }
+            Vec::new()
+        });
         let searched = start.elapsed();
         let claims = claims.iter().flat_map(|(about, claims)| claims.iter().map(move |claim| (about, claim)));
         for (index, ((name, document), claim)) in claims.enumerate() {
             let mut refuter = Refuter::new(claim, draws);
             match refuter.attack(document) {
-                Ok(()) => report.untested += usize::from(refuter.judged == 0),
+                Ok(()) => report.untested += usize::from(refuter.judged == refuter.excused.total()),
                 Err(Refutation { reason, draft }) => {
                     let file = if draft.origin.is_some() {
                         format!("{name}-{command}-{index}")
@@ -47,10 +60,11 @@ impl Report {
             }
             report.claims += 1;
             report.runs += refuter.judged;
+            report.excused.join(&refuter.excused);
         }
         let refuted = start.elapsed() - searched;
         println!("{}, {command} ({searched:.1?} + {refuted:.1?}): {}", named.0, report.counts());
-        report.refutations.iter().for_each(|refutation| println!("{refutation}"));
+        report.failed_searches.iter().chain(&report.refutations).for_each(|failure| println!("{failure}"));
         report
     }
 
@@ -58,21 +72,31 @@ impl Report {
         self.claims += other.claims;
         self.untested += other.untested;
         self.runs += other.runs;
+        self.excused.join(&other.excused);
+        self.refused += other.refused;
+        self.failed_searches.extend(other.failed_searches);
         self.refutations.extend(other.refutations);
         self
     }
 
     fn counts(&self) -> String {
-        let Self { claims, untested, runs, refutations } = self;
-        format!("{claims} claims, {} refuted, {untested} untested, {runs} runs", refutations.len())
+        let Self { claims, untested, runs, excused, refused, .. } = self;
+        let (refuted, failed) = (self.refutations.len(), self.failed_searches.len());
+        format!(
+            "{claims} claims, {refuted} refuted, {untested} untested; {runs} runs, {excused}; \
+             {refused} searches refused, {failed} failed"
+        )
     }
 
-    /// Fails if a claim was refuted, or if success means nothing: there are fewer than `least` claims, or a
-    /// quarter of them met no run.
+    /// Fails if a search failed, if a claim was refuted, or if success means nothing: too many runs were excused, there
+    /// are fewer than `least` claims, or a quarter of them met no run.
     pub(super) fn assert_holds(mut self, least: usize) {
         self.refutations.sort();
         let counts = self.counts();
         assert!(self.refutations.is_empty(), "{counts}\n{}", self.refutations.join("\n"));
+        assert!(self.failed_searches.is_empty(), "{counts}\n{}", self.failed_searches.join("\n"));
+        let frequent = self.excused.above_cap(self.runs);
+        assert!(frequent.is_empty(), "{frequent:?} excuse too many runs: {counts}");
         assert!(least == 0 || (self.claims >= least && self.untested * 4 < self.claims), "{counts}");
         println!("{counts}");
     }
