@@ -7,7 +7,8 @@ use serde_json::{Value, json};
 
 use super::claims;
 use super::report::{by_format, set};
-use crate::{Figure, Goals, Proposal, Settings, Tolerance, Tolerances, Tuning};
+use crate::questions::tune::conditions::{Breach, Floor};
+use crate::{Extent, Figure, Goals, Margin, Proposal, Settings, Tolerance, Tolerances, Tuning};
 
 impl Goals {
     /// Returns the faults in words: "an outage of 30 s and added latency of 8 s".
@@ -78,12 +79,12 @@ impl Proposal {
     }
 }
 
-const LESS_MARGIN: &str = "the margin would shrink, or two workers could act at once";
-
 /// Words the reasons for which no settings meet the goals.
 pub(crate) struct Reasons<'a> {
     pub(crate) settings: &'a Settings,
     pub(crate) goals: &'a Goals,
+    /// Margin of the current settings.
+    pub(crate) margin: Option<Margin>,
 }
 
 impl Reasons<'_> {
@@ -94,25 +95,47 @@ impl Reasons<'_> {
         join_words(&named.collect::<Vec<_>>(), "and")
     }
 
-    pub(crate) fn exclusion(&self, values: &[Span], error: Option<Finding>) -> String {
-        let of_lint = |Finding { rule, problem, .. }| {
-            format!("`lint` reports the error `{}` at `{}`. {}", rule.name(), problem.path, problem.message)
-        };
-        format!("With {}, {}", self.named(values), error.map_or(format!("{LESS_MARGIN}."), of_lint))
+    /// Describes settings that survive the faults, but are less safe. With `is_late`, their takeover misses the goal, too.
+    pub(crate) fn exclusion(&self, values: &[Span], breach: &Breach, is_late: bool) -> String {
+        let first = format!("With {}, {}", self.named(values), breach_text(breach));
+        match self.goals.takeover {
+            Some(goal) if is_late => {
+                format!("{first} A takeover would also take more than {}.", length(goal))
+            }
+            _ => first,
+        }
     }
 
-    pub(crate) fn job(&self) -> String {
+    fn floor(&self, floor: &Floor) -> String {
         let configuration = &self.settings.configuration;
-        let job = rounded_length(configuration.unrenewed_job().unwrap_or_default());
-        format!("A shorter lease is not tried, because the job of {} takes {job}.", configuration.holder.name)
+        match floor {
+            Floor::Margin => {
+                let size =
+                    self.margin.map(|margin| format!(" of {}", margin_text(margin))).unwrap_or_default();
+                format!(
+                    "They keep the current margin{size} between a holder's stop and the takeover. To accept a smaller one, \
+                     start from settings that have it."
+                )
+            }
+            Floor::Shutdown(time) => {
+                format!("The lease leaves {} for the `shutdown` steps, and 1 s more.", length(*time))
+            }
+            Floor::Patroni => "Patroni requires loop_wait + 2 × retry_timeout ≤ ttl.".to_owned(),
+            Floor::Least(name, value) => {
+                format!("No {name} below {} is tried.", length(*value))
+            }
+            Floor::Job => format!(
+                "A shorter lease is not tried, because the job of {} takes {}.",
+                configuration.holder.name,
+                rounded_length(configuration.unrenewed_job().unwrap_or_default())
+            ),
+            Floor::Shorter(breach) => format!("With a shorter lease, {}", breach_text(breach)),
+        }
     }
 
-    pub(crate) fn shorter_lease() -> String {
-        format!("With a shorter lease, {LESS_MARGIN}.")
-    }
-
-    /// Describes the takeover with the shortest settings that survive. `floor` says why no shorter ones are tried.
-    pub(crate) fn slow(&self, values: &[Span], takeover: Option<Span>, floor: Option<String>) -> String {
+    /// Describes the takeover with the shortest settings that survive, and why no shorter ones are offered.
+    pub(crate) fn slow(&self, values: &[Span], takeover: Option<Span>, floors: &[Floor]) -> String {
+        let floors = floors.iter().map(|floor| self.floor(floor)).reduce(|all, next| format!("{all} {next}"));
         let (configuration, named, faults) =
             (&self.settings.configuration, self.named(values), self.goals.survival_text());
         let takes = takeover
@@ -127,7 +150,7 @@ impl Reasons<'_> {
         let every = configuration.schedule().map(|runs| rounded_length(runs.every));
         let runs = every.map(|every| format!("{} runs only every {every}.", configuration.candidate.name));
         let goal = self.goals.takeover.map(|time| format!("The goal is {}.", length(time)));
-        sentences([Some(first), floor, runs, goal])
+        sentences([Some(first), floors, runs, goal])
     }
 
     pub(crate) fn lacks(&self, figure: Figure) -> &'static str {
@@ -171,6 +194,25 @@ impl Reasons<'_> {
             |known: &&Tolerance| format!("`{}` reaches {}", known.figure.name(), known.value_text());
         let reached = missed.iter().map(reaches).reduce(|all, next| format!("{all}, {next}"));
         sentences([Some(first), limit, assumed, reached.map(|all| all + ".")])
+    }
+}
+
+/// Returns "13 s (26 % of the lease)".
+fn margin_text(margin: Margin) -> String {
+    format!("{} ({} of the lease)", length(margin.time), Extent::Ppm(margin.ppm))
+}
+
+/// Returns the end of a sentence.
+fn breach_text(breach: &Breach) -> String {
+    match breach {
+        Breach::Lint(finding) => {
+            let Finding { rule, problem, .. } = &**finding;
+            format!("`lint` reports the error `{}` at `{}`. {}", rule.name(), problem.path, problem.message)
+        }
+        Breach::Overlap => "two workers could act at once.".to_owned(),
+        Breach::Margin { before, after } => {
+            format!("the margin would shrink from {} to {}.", margin_text(*before), margin_text(*after))
+        }
     }
 }
 

@@ -137,6 +137,25 @@ fn values_between_the_round_ones_come_before_a_conflict() {
     );
 }
 
+/// From the defaults, 40 s, 31 s and 1 s meet these goals. They have a smaller margin than these settings.
+#[test]
+fn a_conflict_names_the_margin_that_is_kept() {
+    let document = preset("controller-runtime", &[("lock.ttl", "50s"), ("lock.renew_deadline", "35s")]);
+    let tuning = tune(&document, &goals(&["outage=30s"], Some(45)));
+    assert_eq!(tuning.before.margin.unwrap().time, Span::from_secs(13));
+    let conflict = tuning.conflict.unwrap();
+    for value in ["13 s", "26 %", "RetryPeriod below 1 s"] {
+        assert!(conflict.contains(value), "{value}: {conflict}");
+    }
+}
+
+#[test]
+fn a_conflict_names_the_shorter_lease_that_survives() {
+    let document = preset("redis", &[("worker.A.renew.give_up", r#"{ after = "20s" }"#)]);
+    let conflict = tune(&document, &goals(&["outage=5s"], Some(10))).conflict.unwrap();
+    assert!(conflict.contains("With a shorter lease"), "{conflict}");
+}
+
 #[test]
 fn the_shortest_lease_is_that_of_the_product() {
     for (name, least) in [

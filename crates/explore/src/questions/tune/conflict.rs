@@ -2,6 +2,7 @@
 
 use kernel::Span;
 
+use super::conditions::Floor;
 use super::evaluations::Missing;
 use super::family::{Family, round_down};
 use super::goals::meets;
@@ -16,22 +17,16 @@ type Conflict = Result<(String, Vec<Proposal>), Missing>;
 impl Tuner<'_> {
     pub(super) fn conflict(&self, family: &Family<'_>, before: &Tolerances) -> Conflict {
         let settings = &self.sheets.settings;
-        let reasons = Reasons { settings, goals: self.goals };
+        let reasons = Reasons { settings, goals: self.goals, margin: before.margin };
         let Some(values) = self.surviving(family)? else {
             return self.out_of_reach(family, before, &reasons);
         };
-        if !self.keeps_exclusion(&values)? {
-            return Ok((reasons.exclusion(&values, settings.lint_error(&values)), Vec::new()));
+        if let Some(breach) = self.breach(&values)? {
+            let is_late =
+                self.goals.takeover.is_some() && self.is_in_time(&values, Effort::Full)? == Some(false);
+            return Ok((reasons.exclusion(&values, &breach, is_late), Vec::new()));
         }
-        let floor = match family.grid(settings.pick(&values, family.varied.role))[..] {
-            [_] if family.least_for_job().is_some() => Some(reasons.job()),
-            [.., shorter, _] if self.goals.survive.is_empty() => {
-                let shorter = family.values(shorter);
-                (settings.with(&shorter).is_ok() && !self.keeps_exclusion(&shorter)?)
-                    .then(Reasons::shorter_lease)
-            }
-            _ => None,
-        };
+        let floors = self.floors(family, settings.pick(&values, family.varied.role))?;
         let mut nearest: Vec<Proposal> = self.proposal(Some(values.clone()))?.into_iter().collect();
         let takeover = nearest.first().and_then(|slow| slow.tolerances.time(Figure::TakeoverCrash));
         nearest.iter_mut().for_each(|slow| slow.goals.takeover = takeover);
@@ -39,7 +34,22 @@ impl Tuner<'_> {
         if let Some(fast) = self.proposal(Tuner { goals: &only_takeover, ..*self }.meeting_all(family)?)? {
             nearest.push(Proposal { goals: self.reached(&fast.tolerances, &|time| time), ..fast });
         }
-        Ok((reasons.slow(&values, takeover, floor), nearest))
+        Ok((reasons.slow(&values, takeover, &floors), nearest))
+    }
+
+    /// Returns every condition that excludes shorter settings than those with this value of the varied one.
+    fn floors(&self, family: &Family<'_>, varied: Span) -> Result<Vec<Floor>, Missing> {
+        let mut floors = family.floors(varied);
+        let [.., shorter, _] = family.grid(varied)[..] else { return Ok(floors) };
+        let shorter = family.values(shorter);
+        for effort in [Effort::Quick, Effort::Full] {
+            let sheet = self.sheets.sheet(Some(&shorter), &self.figures(), effort)?;
+            if !sheet.is_some_and(|sheet| self.goals.is_survived(sheet)) {
+                return Ok(floors);
+            }
+        }
+        floors.extend(self.breach(&shorter)?.map(Floor::Shorter));
+        Ok(floors)
     }
 
     /// Explains a fault that no settings survive.

@@ -103,7 +103,7 @@ impl Evaluations {
         let changed = values.as_ref().map(|values| self.settings.with(values)).transpose()?;
         let document = changed.as_ref().unwrap_or(self.settings.document());
         let mut search = ToleranceSearch::of_figures(document, figures, *effort)?;
-        let is_alike = |known: &&Evaluation| (&known.asked.values, known.asked.effort) == (values, *effort);
+        let is_alike = |known: &&Evaluation| known.asked.values == *values;
         for known in self.all.iter().filter(is_alike).filter_map(|known| known.search.as_ref()) {
             search.reuse(known);
         }

@@ -4,6 +4,7 @@
 use document::product::Role;
 use kernel::Span;
 
+use super::conditions::Floor;
 use super::settings::limit;
 use super::{Setting, Settings};
 
@@ -93,20 +94,55 @@ impl<'a> Family<'a> {
         std::iter::successors(Some(least), next).take_while(|value| *value <= limit.min(most)).collect()
     }
 
-    /// Returns the shortest lease that leaves the current margin after this renew deadline, as a time and as a share
-    /// of the lease. At least a second remains after the shutdown.
-    fn lease_for(&self, deadline: Span) -> Span {
+    /// Returns the rules that need more than a second of lease after the holder's stop, each with its shortest lease. The
+    /// second value is the shortest lease without them.
+    fn lease_floors(&self, deadline: Span) -> (Vec<(Floor, Span)>, Span) {
         let client = self.settings.configuration.client();
         let stop_now = client.gives_up_after().unwrap_or(client.expires_after) + client.release_wait();
         // The release that a leader waits for is a request like any other.
         let timeout = deadline.scaled(1, 2).max(SECOND);
         let release = if client.release_wait() > Span::ZERO { timeout } else { Span::ZERO };
         let (stop, lease_now) = (self.interval + deadline + release, client.expires_after);
-        let margin = lease_now.saturating_sub(stop_now).max(client.shutdown_after_loss() + SECOND);
+        let in_time = stop + lease_now.saturating_sub(stop_now);
         let in_ratio = stop.scaled(lease_now.as_micros(), stop_now.as_micros().max(1));
-        let of_patroni = client.retry_timeout().map_or(Span::ZERO, |_| self.interval + deadline.times(2));
-        let least = self.settings.find(Role::Lease).map_or(Span::ZERO, |lease| lease.least);
-        self.round_up((stop + margin).max(in_ratio).max(of_patroni).max(least).rounded_up_to(SECOND))
+        let shutdown = client.shutdown_after_loss();
+        let mut floors = vec![
+            (Floor::Margin, in_time.max(in_ratio)),
+            (Floor::Shutdown(shutdown), stop + shutdown + SECOND),
+        ];
+        if client.retry_timeout().is_some() {
+            floors.push((Floor::Patroni, self.interval + deadline.times(2)));
+        }
+        if let Some(lease) = self.settings.find(Role::Lease) {
+            floors.push((Floor::Least(lease.name, lease.least), lease.least));
+        }
+        floors.retain(|(_, lease)| *lease > stop + SECOND);
+        (floors, stop + SECOND)
+    }
+
+    /// Returns the shortest lease for a renew deadline.
+    fn lease_for(&self, deadline: Span) -> Span {
+        let (floors, bare) = self.lease_floors(deadline);
+        self.round_up(floors.iter().map(|(_, lease)| *lease).fold(bare, Span::max).rounded_up_to(SECOND))
+    }
+
+    /// Returns the rules by which the family has no shorter settings than those for this value.
+    pub(super) fn floors(&self, varied: Span) -> Vec<Floor> {
+        let mut floors = Vec::new();
+        if self.grid(varied).len() == 1 {
+            let least = Floor::Least(self.varied.name, self.varied.least);
+            floors.push(if self.least_for_job().is_some() { Floor::Job } else { least });
+        }
+        if self.varied.role == Role::Deadline {
+            floors.extend(self.lease_floors(varied).0.into_iter().map(|(floor, _)| floor));
+        } else if self.settings.find(Role::Margin).is_some_and(|margin| margin.value > Span::ZERO) {
+            floors.push(Floor::Margin);
+        }
+        if let Some(interval) = self.settings.find(Role::Interval) {
+            floors
+                .push(Floor::Least(interval.name, self.settings.pick(&self.values(varied), Role::Interval)));
+        }
+        floors
     }
 
     /// Returns the values of all settings.

@@ -2,8 +2,9 @@
 //!
 //! `settings` has the ranges and the rules of a product's settings. `family` orders round settings by one
 //! duration, with which survival and takeover both grow. `search` bisects that duration, and `conflict` finds
-//! the reason for a search without a result.
+//! the `conditions` that leave a search without a result.
 
+pub(crate) mod conditions;
 mod conflict;
 mod evaluations;
 mod family;
@@ -31,7 +32,7 @@ pub struct Tuning {
     /// Settings that meet all goals: round ones that renew as often as now, then the tightest ones. If the current
     /// settings meet the goals, only they, or none if `lint` finds that they stop a holder too late.
     pub proposals: Vec<Proposal>,
-    /// Reason for which no settings meet all goals; `None` if some do.
+    /// Reason for which no settings meet all goals, with every condition that excludes better ones; `None` if some do.
     pub conflict: Option<String>,
     /// After a conflict, settings that meet the nearest possible goals.
     pub nearest: Vec<Proposal>,

@@ -5,12 +5,13 @@ use document::{Document, Problems, ValueChange};
 use kernel::Span;
 use serde_json::Value;
 
+use super::conditions::Breach;
 use super::evaluations::{Evaluations, Missing};
 use super::family::Family;
 use super::goals::meets;
 use super::{Goals, Proposal, Settings, Tuning};
 use crate::kit::bisect::bisect;
-use crate::{Effort, Figure, Limit, Search, ToleranceSearch, Tolerances};
+use crate::{Effort, Figure, Limit, Search, ToleranceSearch};
 
 /// Factor by which the varied setting can exceed the longest goal.
 const REACH: u64 = 8;
@@ -175,23 +176,36 @@ impl<'a> Tuner<'a> {
     }
 
     /// Returns `None` if the values are invalid.
-    fn is_in_time(&self, values: &[Span], effort: Effort) -> Result<Option<bool>, Missing> {
+    pub(super) fn is_in_time(&self, values: &[Span], effort: Effort) -> Result<Option<bool>, Missing> {
         let sheet = self.sheets.sheet(Some(values), &[Figure::TakeoverCrash], effort)?;
         let sheet = sheet.filter(|sheet| sheet.figures[0].limit != Limit::NotApplicable);
         Ok(sheet.map(|sheet| self.goals.is_in_time(sheet)))
     }
 
-    /// Returns false if `lint` finds an error in these values, if they leave a smaller share of the lease as the margin
-    /// than the current ones, or if only they let two workers act at once.
-    pub(super) fn keeps_exclusion(&self, values: &[Span]) -> Result<bool, Missing> {
-        if self.sheets.settings.lint_error(values).is_some() {
-            return Ok(false);
+    fn keeps_exclusion(&self, values: &[Span]) -> Result<bool, Missing> {
+        Ok(self.breach(values)?.is_none())
+    }
+
+    /// Returns the way in which values are less safe than the current ones: `lint` finds an error in them, only they let
+    /// two workers act at once, or they leave a smaller share of the lease as the margin.
+    pub(super) fn breach(&self, values: &[Span]) -> Result<Option<Breach>, Missing> {
+        if let Some(error) = self.sheets.settings.lint_error(values) {
+            return Ok(Some(Breach::Lint(Box::new(error))));
         }
-        let share = |sheet: &Tolerances| sheet.margin.map(|margin| margin.ppm);
-        let exclusion = |sheet: &Tolerances| (meets(sheet, Figure::Overlap, Span::ZERO), share(sheet));
-        let of = |values| Ok(self.sheets.sheet(values, &[Figure::Overlap], Effort::Full)?.map(exclusion));
-        let before = of(None)?;
-        Ok(before.is_none_or(|(is_exclusive, _)| !is_exclusive) || of(Some(values))? >= before)
+        let margin_without_overlap = |values, effort| {
+            let sheet = self.sheets.sheet(values, &[Figure::Overlap], effort)?;
+            Ok(sheet.filter(|sheet| meets(sheet, Figure::Overlap, Span::ZERO)).and_then(|sheet| sheet.margin))
+        };
+        let Some(before) = margin_without_overlap(None, Effort::Full)? else { return Ok(None) };
+        // A thorough search can only find a longer overlap and a smaller margin.
+        for effort in [Effort::Quick, Effort::Full] {
+            match margin_without_overlap(Some(values), effort)? {
+                None => return Ok(Some(Breach::Overlap)),
+                Some(after) if after.ppm < before.ppm => return Ok(Some(Breach::Margin { before, after })),
+                Some(_) => {}
+            }
+        }
+        Ok(None)
     }
 
     pub(super) fn figures(&self) -> Vec<Figure> {
