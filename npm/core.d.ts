@@ -582,7 +582,7 @@ export interface Fix {
 
 /** Cost of a configuration. */
 export interface Cost {
-  /** Simulated time until a waiting worker takes over from a holder that crashes just after its grant. */
+  /** Longest time until a waiting worker takes over from a holder that crashes: `takeover_crash` of `tolerances`, if it has one. */
   takeover_us: number;
   /** Average number of renewals per second without faults. */
   renewals_per_second: number;
@@ -745,6 +745,8 @@ export interface Claim {
   basis: string;
   /** Number of runs of a sampled claim. */
   runs: number | null;
+  /** What else happens in every run of the scope: `server-crashes`, `between-servers` or `grant-is-known`. */
+  conditions?: string[];
   /** Parts of the document that the search changed or dropped, and values that it assumed. */
   left_out: string[];
   /** A run at the limit, as `link` or as further changes in `set`. */

@@ -310,18 +310,14 @@ impl Fixes {
         self.price(fix).unwrap_or_else(|| "Same time to takeover, same number of renewals.".to_owned())
     }
 
-    /// Returns `None` if takeover and renewals stay the same within a twentieth.
+    /// Returns `None` if the takeover and the renewals stay the same.
     pub(super) fn price(&self, fix: &Fix) -> Option<String> {
         if fix.needs_operator() {
             return Some("Nobody takes over until an operator acts. If the holder is only slow, two workers then work at once.".to_owned());
         }
         let (now, was) = (fix.cost, self.cost);
         let differs = |now: f64, was: f64| (now - was).abs() > now.max(was) / 20.0;
-        let takeover = (differs(now.takeover.as_micros() as f64, was.takeover.as_micros() as f64)
-            && now.takeover_text() != was.takeover_text())
-        .then(|| {
-            format!("Takeover after a crash: {} instead of {}.", now.takeover_text(), was.takeover_text())
-        });
+        let takeover = now.takeover_compared_with(&was);
         let renewals = differs(now.renewals_per_held_second, was.renewals_per_held_second).then(|| {
             format!("Renewals per hour: {} instead of {}.", now.renewals_text(), was.renewals_text())
         });
@@ -389,6 +385,22 @@ impl Fix {
 }
 
 impl Cost {
+    /// Returns `None` if the takeovers differ by no more than a twentieth and a few round trips, or if both are unknown.
+    fn takeover_compared_with(&self, before: &Self) -> Option<String> {
+        let (now, was) = (self.takeover_text(), before.takeover_text());
+        let (shorter, longer) = (self.takeover.min(before.takeover), self.takeover.max(before.takeover));
+        let noise = longer.scaled(1, 20).min(Span::from_millis(100));
+        match (self.takes_over, before.takes_over) {
+            (true, true) if longer <= shorter + noise || now == was => None,
+            (false, false) if longer < Span::from_secs(1) => None,
+            // Two lower bounds cannot be compared.
+            (false, false) => {
+                Some(format!("Takeover after a crash: still none within {}.", rounded_length(shorter)))
+            }
+            _ => Some(format!("Takeover after a crash: {now} instead of {was}.")),
+        }
+    }
+
     /// Returns the time to a takeover: "45 s", or "more than 10 min".
     pub fn takeover_text(&self) -> String {
         match self.takes_over {

@@ -61,7 +61,7 @@ fn redis_needs_a_fence_and_tokens_and_a_longer_lease_only_moves_the_limit() {
     }
 
     assert!(lease.harm > 0.0 && lease.harm < fixes.before, "{lease:?}");
-    assert_eq!([fixes.cost.takeover_text(), lease.cost.takeover_text()], ["10 s", "20 s"]);
+    assert_eq!([fixes.cost.takeover_text(), lease.cost.takeover_text()], ["11 s", "21 s"]);
     let limit = lease.limit.unwrap();
     assert_eq!(limit, Span::from_millis(17_550));
     let mut longer = document;

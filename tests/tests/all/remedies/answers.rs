@@ -5,7 +5,7 @@ use document::remedies::{RemedyKind, Sort};
 use explore::{Failure, Fix, FixSearch, Fixes};
 use kernel::Span;
 
-use super::{changed, document, finished, listed, options, settled};
+use super::{changed, document, finished, listed, options, settled, sheet_takeover};
 
 fn of_kind(fixes: &Fixes, kind: RemedyKind) -> &Fix {
     fixes
@@ -73,11 +73,36 @@ fn a_lease_that_outlasts_the_run_has_its_true_limit() {
 
 #[test]
 fn the_time_to_a_takeover_is_that_of_a_crash() {
-    let search = FixSearch::of(&document("fix-takeover-time", &[])).unwrap();
-    let cost = finished(search.with_budget(200_000)).cost;
+    let cost = listed(&document("fix-takeover-time", &[])).cost;
     let mut crash = document("fix-takeover-time", &[("fault.f.kind", "crash"), ("fault.f.at", "1ms")]);
     crash.remove("fault.f.for").unwrap();
-    assert_eq!((cost.takeover, cost.takeover_text().as_str()), (settled(&crash).longest_idle, "45 s"));
+    assert_eq!(Some(cost.takeover), sheet_takeover(&crash));
+    assert!(cost.takeover >= settled(&crash).longest_idle);
+}
+
+/// The candidate polls so rarely that one crash shows the same takeover with both leases.
+#[test]
+fn a_longer_lease_costs_the_longer_takeover_of_its_sheet() {
+    let text = r#"
+        version = 1
+        title = "A stalled disk"
+        duration = "200s"
+        lock = { kind = "kubernetes", ttl = "40s", renew_deadline = "20s", retry = "12s" }
+        fault = [{ id = "f", kind = "disk-stall", on = "n1", at = "23s", for = "24s" }]
+        [[worker]]
+        name = "A"
+        on_lock_loss = "restart"
+        renew = { timeout = "6s" }
+        program = [{ acquire = "m" }, { work = "2h" }]
+        [[worker]]
+        name = "B"
+        extends = "A"
+        start = "1s"
+    "#;
+    let fixes = listed(&Document::parse(text).unwrap());
+    let longer = of_kind(&fixes, RemedyKind::LongerDeadline);
+    assert_eq!([fixes.cost.takeover, longer.cost.takeover], [92_810, 97_810].map(Span::from_millis));
+    assert!(fixes.cost_of(longer).contains("97.81 s"));
 }
 
 #[test]

@@ -8,7 +8,7 @@ use explore::{Failure, Fix, FixSearch, Fixes};
 use kernel::Span;
 use scenario::{Availability, Judged, Trial, report, simulate};
 
-use super::{changed, finished, options, settled};
+use super::{changed, finished, listed, options, settled, sheet_takeover};
 use crate::assessment::laws::documents;
 use crate::sampling;
 use crate::worlds::draw::{Kind, draw};
@@ -147,6 +147,19 @@ fn no_fix_of_lint_damages_an_intact_run() {
 }
 
 #[test]
+fn each_remedy_costs_the_takeover_of_its_sheet() {
+    for name in ["redis", "fix-takeover-time"] {
+        let document = super::document(name, &[]);
+        let fixes = listed(&document).fixes;
+        assert!(fixes.len() > 1, "{name}");
+        for fix in fixes {
+            let sheet = sheet_takeover(&changed(&document, &fix.changes));
+            assert_eq!(Some(fix.cost.takeover), sheet, "{name}: {}", fix.name);
+        }
+    }
+}
+
+#[test]
 fn the_cost_is_the_takeover_after_a_crash_with_every_lease() {
     for kind in [
         "etcd",
@@ -165,12 +178,9 @@ fn the_cost_is_the_takeover_after_a_crash_with_every_lease() {
     ] {
         let crash = r#"[{ id = "f", kind = "crash", on = "holder", at = { after = "anyone acquires", plus = "1ms" } }]"#;
         let document = super::document("fix-takeover-time", &[("lock.kind", kind), ("fault", crash)]);
-        let mut search = FixSearch::of(&document).unwrap();
-        search.parts().into_iter().for_each(|part| assert!(part.advance(u64::MAX)));
-        assert_eq!(
-            search.result().cost.takeover_text(),
-            rounded_length(settled(&document).longest_idle),
-            "{kind}"
-        );
+        let cost =
+            listed(&super::document("fix-takeover-time", &[("lock.kind", kind), ("fault", "[]")])).cost;
+        assert_eq!(Some(cost.takeover), sheet_takeover(&document), "{kind}");
+        assert!(cost.takeover >= settled(&document).longest_idle, "{kind}");
     }
 }

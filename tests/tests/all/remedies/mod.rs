@@ -8,7 +8,8 @@ mod lint;
 mod products;
 
 use document::{Document, ValueChange};
-use explore::{FixSearch, Fixes};
+use explore::{Effort, Figure, FixSearch, Fixes, ToleranceSearch};
+use kernel::Span;
 use scenario::{Judged, Trial};
 
 use crate::assessment::document;
@@ -33,6 +34,12 @@ fn changed(document: &Document, changes: &[ValueChange]) -> Document {
 
 fn settled(document: &Document) -> Judged {
     Trial::new(&document.scenario().unwrap()).settle()
+}
+
+/// Returns the takeover after a crash that `tolerances` gives.
+fn sheet_takeover(document: &Document) -> Option<Span> {
+    let search = ToleranceSearch::of_figures(document, &[Figure::TakeoverCrash], Effort::Full);
+    search.ok()?.finish().time(Figure::TakeoverCrash)
 }
 
 fn options(changes: &[ValueChange]) -> Vec<String> {

@@ -1,4 +1,4 @@
-//! Simulates the cost of a configuration.
+//! Simulates the cost of a configuration. One crash estimates the takeover, which is enough to rank remedies.
 
 use document::Dur;
 use document::model::{
@@ -10,6 +10,7 @@ use scenario::facts::Belief;
 use scenario::{Run, Simulation, report};
 
 use super::Cost;
+use super::price::loses_host;
 use crate::kit::runner::{Runner, Step, Work as Effort};
 
 /// Maximum steps of a run with a complete trace, which needs much memory.
@@ -100,9 +101,7 @@ fn with_crash(mut scenario: Scenario) -> Option<Scenario> {
     }
     let at = At::After(After { after: "anyone acquires".to_owned(), nth: 1, plus: milli });
     let (id, on, span, enabled) = ("crash".to_owned(), "holder".to_owned(), None, true);
-    let is_silent = scenario.fault.iter().filter(|fault| fault.enabled()).any(|fault| {
-        matches!(fault, Fault::PowerOff(_) | Fault::Crash(Crash { mode: FailureMode::Silent, .. }))
-    });
+    let is_silent = loses_host(&scenario);
     let mode = if is_silent { FailureMode::Silent } else { FailureMode::Refused };
     // A sidecar would outlive the crash of its worker alone.
     scenario.fault = vec![match first.sidecar {

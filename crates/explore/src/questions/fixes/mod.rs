@@ -24,6 +24,7 @@ mod cost;
 pub(crate) mod goal;
 pub(crate) mod order;
 mod other_faults;
+mod price;
 mod search;
 mod tuned;
 mod variations;
@@ -215,7 +216,9 @@ impl Fix {
 /// Simulated cost of a configuration.
 #[derive(Clone, Copy, PartialEq, Debug, Default)]
 pub struct Cost {
-    /// Time until a waiting worker takes over from a holder that crashes just after its grant.
+    /// Longest time until a waiting worker takes over from a holder that crashes: the data sheet's
+    /// [figure](crate::Figure::TakeoverCrash). Until the search [has all fixes](FixSearch::has_all_fixes), and if the sheet
+    /// has no such figure, it is the time after one crash just after the grant.
     pub takeover: Span,
     /// False if nobody took over in the simulated time. `takeover` is then a lower bound.
     pub takes_over: bool,

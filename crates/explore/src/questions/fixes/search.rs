@@ -13,9 +13,11 @@ use super::candidate::{Attempt, Candidate, Tried};
 use super::cost::{cost, without_faults};
 use super::goal::{Goal, Subject, failures, goal};
 use super::order::FIRST;
+use super::price::{Price, loses_host};
 use super::variations::{Range, described, harm, shares, varied};
 use super::{Cost, Failure, Fix, Fixes, choice, order};
 use crate::kit::runner::{OVERHEAD, Runner, Step, Task, Work};
+use crate::kit::trial::changed;
 use crate::wording::assumed;
 use crate::{Search, Strip, Vary};
 
@@ -28,12 +30,16 @@ pub struct FixSearch {
     subject: Arc<Subject>,
     round: Round,
     parts: Vec<Task<Option<Output>>>,
+    /// Searches for the takeover without a fix, and then with each listed one.
+    prices: Vec<Price>,
     goals: Vec<Arc<Goal>>,
     untried: Vec<Candidate>,
     tried: Vec<Tried>,
     /// Results of the finished rounds.
     found: Fixes,
     budget: u64,
+    /// True if the caller has set the budget, so that it includes the prices.
+    is_budget_strict: bool,
 }
 
 #[derive(Clone, Copy, PartialEq, PartialOrd, Debug)]
@@ -49,6 +55,8 @@ enum Round {
     Remedies(usize),
     /// Varies the faults with each fix.
     Shares,
+    /// Searches the takeovers.
+    Prices,
     /// Looks for the limits of the fixes.
     Limits,
     Over,
@@ -68,7 +76,7 @@ enum Output {
 }
 
 impl FixSearch {
-    /// Default budget in simulation steps. A search with chosen values has five times as much.
+    /// Default budget in simulation steps, without the data sheets. A search with chosen values has five times as much.
     pub const STEPS_MAX: u64 = 16_000_000;
     /// Maximum number of candidates in one round.
     const PARTS_MAX: u64 = 32;
@@ -88,7 +96,7 @@ impl FixSearch {
     /// If the document is invalid, or has no duration with an effect at the path.
     pub fn new(document: &Document, vary: &Vary) -> Result<Self, Problems> {
         document.check_varied(&vary.path)?;
-        Ok(Self::start(document, Some(vary))?.with_budget(5 * Self::STEPS_MAX))
+        Ok(Self { budget: 5 * Self::STEPS_MAX, ..Self::start(document, Some(vary))? })
     }
 
     fn start(document: &Document, vary: Option<&Vary>) -> Result<Self, Problems> {
@@ -109,18 +117,29 @@ impl FixSearch {
             cost,
             releases,
         });
-        let (parts, goals, untried, tried, found) = Default::default();
-        Ok(Self { subject, round: Round::New, parts, goals, untried, tried, found, budget: Self::STEPS_MAX })
+        let (parts, prices, goals, untried, tried, found) = Default::default();
+        Ok(Self {
+            subject,
+            round: Round::New,
+            parts,
+            prices,
+            goals,
+            untried,
+            tried,
+            found,
+            budget: Self::STEPS_MAX,
+            is_budget_strict: false,
+        })
     }
 
     /// Limits the simulation steps of all runs together. Runs that have begun, and those for the cost of a
-    /// fix that was found, still finish.
+    /// fix that was found, still finish. With a small budget, a takeover has fewer samples than that of the data sheet.
     #[must_use]
     pub fn with_budget(self, budget: u64) -> Self {
-        Self { budget, ..self }
+        Self { budget, is_budget_strict: true, ..self }
     }
 
-    /// Runs at most `runs` simulations. Returns true if the search is over.
+    /// Runs about `runs` simulations. Returns true if the search is over.
     pub fn advance(&mut self, runs: u64) -> bool {
         for _ in 0..runs {
             let Some(part) = self.parts().into_iter().next() else { break };
@@ -132,11 +151,16 @@ impl FixSearch {
     /// Returns the unfinished parts of the current round, which can run in any order and on any thread.
     /// Returns none if the search is over.
     pub fn parts(&mut self) -> Vec<&mut dyn Search> {
-        while self.round != Round::Over && self.parts.iter().all(|part| part.is_over) {
+        while self.round != Round::Over
+            && self.parts.iter().all(|part| part.is_over)
+            && self.prices.iter().all(Price::is_over)
+        {
             self.collect();
             self.start_round();
         }
-        self.parts.iter_mut().filter(|part| !part.is_over).map(|part| part as &mut dyn Search).collect()
+        let tasks = self.parts.iter_mut().filter(|part| !part.is_over).map(|part| part as &mut dyn Search);
+        let prices = self.prices.iter_mut().filter(|price| !price.is_over());
+        tasks.chain(prices.map(|price| price as &mut dyn Search)).collect()
     }
 
     /// Returns the finished part of the search, from 0 to 1.
@@ -149,12 +173,13 @@ impl FixSearch {
             Round::Goals => 0.2,
             Round::Remedies(size) => 0.15 + size as f64 / 10.0,
             Round::Shares => 0.5,
+            Round::Prices => 0.55,
             Round::Limits => 0.6 + done * 0.4,
             Round::Over => 1.0,
         }
     }
 
-    /// Returns true if the fixes and their order are final, although their limits can be unknown.
+    /// Returns true if the fixes, their costs and their order are final, although their limits can be unknown.
     pub fn has_all_fixes(&self) -> bool {
         self.round >= Round::Limits
     }
@@ -281,7 +306,8 @@ impl FixSearch {
             Round::Goals => self.plan(1),
             Round::Remedies(size) if !self.untried.is_empty() => self.try_remedies(size),
             Round::Remedies(size @ (1 | 2)) => self.plan(size + 1),
-            Round::Remedies(_) | Round::Shares => self.examine_fixes(),
+            Round::Remedies(_) | Round::Shares => self.vary_with_fixes(),
+            Round::Prices => self.find_limits(),
             Round::Limits | Round::Over => Round::Over,
         };
     }
@@ -375,30 +401,67 @@ impl FixSearch {
         Round::Remedies(size)
     }
 
+    /// Returns the steps for one of the listed fixes.
+    fn budget_of_fix(&self) -> u64 {
+        (self.left(100) / self.found.fixes.len().max(1) as u64).min(self.budget / 8)
+    }
+
     /// Varies the faults with each listed fix. One that makes those runs worse is dropped, so that another one moves up.
-    /// Then looks for the limits of the final ones.
-    fn examine_fixes(&mut self) -> Round {
+    fn vary_with_fixes(&mut self) -> Round {
         let ranked = self.rank();
-        let (count, is_final) =
-            (ranked.len() as u64, ranked.iter().all(|index| self.tried[*index].is_varied));
-        for (place, (index, fix)) in ranked.into_iter().zip(self.found.fixes.clone()).enumerate() {
-            let (subject, goal) = (self.subject.clone(), self.goals[fix.repairs].clone());
-            let budget = (self.left(100) / count).min(self.budget / 8);
-            if !self.tried[index].is_varied {
-                let part = move |runner: &mut Runner| {
-                    Ok(Output::Varied(index, Box::new(varied(runner, &subject, goal.run.failure, &fix)?)))
-                };
-                self.add(budget / 2, Arc::new(part));
-            } else if is_final
-                && let effort = Work::runs(if place < FIRST || subject.is_chosen { 1_000 } else { 100 })
-                && let Some(fixed) = Fixed::new(&subject, &goal, &fix, effort)
-            {
-                let part = move |runner: &mut Runner| {
-                    Ok(Output::Fix(place, Box::new(fixed.examine(runner, &subject, &goal)?)))
-                };
-                self.add(budget, Arc::new(part));
+        for (index, fix) in ranked.into_iter().zip(self.found.fixes.clone()) {
+            if self.tried[index].is_varied {
+                continue;
             }
+            let (subject, failure) = (self.subject.clone(), self.goals[fix.repairs].run.failure);
+            let part = move |runner: &mut Runner| {
+                Ok(Output::Varied(index, Box::new(varied(runner, &subject, failure, &fix)?)))
+            };
+            self.add(self.budget_of_fix() / 2, Arc::new(part));
         }
-        if is_final { Round::Limits } else { Round::Shares }
+        if self.parts.is_empty() { self.start_prices() } else { Round::Shares }
+    }
+
+    fn start_prices(&mut self) -> Round {
+        let document = &self.subject.document;
+        let share = self.left(100) / 2 / (self.found.fixes.len() as u64 + 1);
+        let budget = if self.is_budget_strict { share } else { u64::MAX };
+        self.prices.push(Price::new(Some(document), budget));
+        for fix in &self.found.fixes {
+            // A data sheet leaves out the fault that stands for the operator.
+            let fixed = if fix.needs_operator() { None } else { changed(document, &fix.changes) };
+            self.prices.push(Price::new(fixed.as_ref(), budget));
+        }
+        Round::Prices
+    }
+
+    /// Replaces all estimates at once, so that no intermediate result compares one with the figure of a sheet.
+    fn take_prices(&mut self) {
+        let subject = Arc::make_mut(&mut self.subject);
+        let loses_host = loses_host(&subject.scenario);
+        let of_fixes = self.found.fixes.iter_mut().map(|fix| &mut fix.cost);
+        let costs = std::iter::once(&mut subject.cost).chain(of_fixes);
+        for (cost, price) in costs.zip(std::mem::take(&mut self.prices)) {
+            *cost = price.applied_to(*cost, loses_host);
+            self.found.runs += price.work().runs;
+            self.found.steps += price.work().steps;
+        }
+    }
+
+    fn find_limits(&mut self) -> Round {
+        // By default, long runs for the prices must not leave the limits unexamined.
+        let without_prices = self.budget_of_fix();
+        self.take_prices();
+        let budget = if self.is_budget_strict { self.budget_of_fix() } else { without_prices };
+        for (place, fix) in self.found.fixes.clone().into_iter().enumerate() {
+            let (subject, goal) = (self.subject.clone(), self.goals[fix.repairs].clone());
+            let effort = Work::runs(if place < FIRST || subject.is_chosen { 1_000 } else { 100 });
+            let Some(fixed) = Fixed::new(&subject, &goal, &fix, effort) else { continue };
+            let part = move |runner: &mut Runner| {
+                Ok(Output::Fix(place, Box::new(fixed.examine(runner, &subject, &goal)?)))
+            };
+            self.add(budget, Arc::new(part));
+        }
+        Round::Limits
     }
 }
