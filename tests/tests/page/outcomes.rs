@@ -203,12 +203,28 @@ fn a_harmful_fault_is_found() {
         )
         .await;
         page.element("#verdict.bad").await;
+        let said = page.text("#break-said").await;
+        assert!(said.starts_with("Pause ") && said.contains("(line "), "{said}");
+        page.screenshot("look-break-answer").await;
         page.open_tab("setup").await;
         let own = "return document.querySelector(\"[data-field='a-pause.enabled']\").checked";
         assert_eq!(page.run(own, vec![]).await, false, "the scenario's own faults are disabled");
         page.screenshot("look-break").await;
         page.click("#undo").await;
         page.shows_run_of("billing", None, &[UNFENCED]).await;
+    });
+}
+
+#[test]
+fn a_pause_that_is_too_short_gets_an_offer_that_does_damage() {
+    on_page("offer", async |page| {
+        page.open("#v=1&story=kleppmann-gc-pause&fault=gc&=fault.gc.for=1s").await;
+        page.element("#skew-offer").await;
+        page.element("#verdict:not(.bad)").await;
+        page.screenshot("look-offer").await;
+        page.click("#skew-offer").await;
+        page.element("#verdict.bad").await;
+        assert_eq!(page.value("[data-field='gc.at']").await, "1s");
     });
 }
 
