@@ -151,10 +151,14 @@ impl SafetySearch {
             Data::Open | Data::NotModelled => (Safety::Unknown, Vec::new()),
         };
         let works = gets_work_done(&scenario, &calm, &facts);
+        // Long runs leave budget for few probes, and no check stops a pause before a send.
+        let (mut aimed, others): (Vec<Probe>, Vec<Probe>) =
+            probes.iter().cloned().partition(|probe| probe.kind == HolderFault::PauseBeforeSend);
+        aimed.extend(others);
         let body = move |runner: &mut Runner, (found, is_least): &mut (Safety, bool)| {
             let mut seen = None;
             if looks_first {
-                seen = runner.within(LOOK, |runner| first_damage(runner, &probes, Depth::QUICK))?;
+                seen = runner.within(LOOK, |runner| first_damage(runner, &aimed, Depth::QUICK))?;
                 if seen.is_none() {
                     return Ok(());
                 }

@@ -349,7 +349,7 @@ impl Fixes {
         match fix.other_faults {
             _ if !fix.still_breaks.is_empty() => "Still breaks by a repeated write: see below.".to_owned(),
             0 => "Other faults were not tried.".to_owned(),
-            runs => format!("No {} in a sample of other faults ({runs} tried).", self.noun(Failure::Damage)),
+            runs => format!("No {} with other faults (a sample of {runs}).", self.noun(Failure::Damage)),
         }
     }
 
