@@ -18,7 +18,7 @@ pub struct Claim {
     pub scope: Scope,
     pub statement: Statement,
     pub basis: Basis,
-    /// What else happens in every run of the scope. The statement can be false without it.
+    /// Circumstances of every run of the scope. The statement can be false without them.
     pub conditions: Vec<Condition>,
     /// Parts of the document that the search changed or dropped, and values that it assumed.
     pub left_out: Vec<LeftOut>,

@@ -15,7 +15,7 @@ use crate::kit::new_fault::RESTART;
 /// A change after which a fault matters more.
 pub type FaultOffer = SkewOffer;
 
-/// What a fault adds to the run without it.
+/// Effect of a fault, compared with the run without it.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 enum Impact {
     Little,
