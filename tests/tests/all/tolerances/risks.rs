@@ -1,8 +1,9 @@
-//! The risk from a pause, compared with the pauses that the verdict finds.
+//! The risks of a sheet, compared with the pauses that the verdict finds and with plain runs.
 
 use document::Document;
-use explore::{Effort, Figure, Limit, Safety, SafetySearch, ToleranceSearch};
+use explore::{Effort, Extent, Figure, Limit, Safety, SafetySearch, ToleranceSearch};
 use kernel::Span;
+use scenario::Trial;
 
 use super::sheet;
 
@@ -68,4 +69,25 @@ fn a_search_that_has_found_a_long_pause_can_be_restored() {
     restored.restore(&search.save()).unwrap();
     assert_eq!(restored.result(), search.result());
     assert!(search.result().time(Figure::RiskPause) > Some(Span::from_secs(60)));
+}
+
+/// With a much faster clock, the successor writes before the holder does, and the store rejects the stale write.
+#[test]
+fn a_small_drift_is_a_risk_although_a_large_one_does_no_damage() {
+    let steps = r#"{ read = "db" }, { items = 4, steps = [{ work = "3s" }, { write = "db" }] }"#;
+    for kind in ["s3-manifest", "fenced-row"] {
+        let mut document = job(&format!(r#"kind = "{kind}", disk_latency = "40ms""#), steps);
+        document.set("lock", r#"{ kind = "dynamodb-item", ttl = "4s" }"#).unwrap();
+        document.set("worker.B.start", "1s").unwrap();
+        let is_unsafe_with = |ppm: u32| {
+            let mut drifting = document.clone();
+            let fault =
+                format!(r#"[{{ id = "d", kind = "clock-drift", on = "B", at = "1ms", ppm = {ppm} }}]"#);
+            drifting.set("fault", &fault).unwrap();
+            Trial::new(&drifting.scenario().unwrap()).judge().assessment.is_unsafe
+        };
+        assert!(is_unsafe_with(350_000) && !is_unsafe_with(10_000_000), "{kind}");
+        let risk = sheet(&document, &[Figure::RiskDrift]).figures.remove(0).limit;
+        assert!(matches!(risk, Limit::At(Extent::Ppm(1..=350_000))), "{kind}: {risk:?}");
+    }
 }

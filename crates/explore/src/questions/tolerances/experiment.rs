@@ -211,6 +211,20 @@ impl Experiment {
         Ok(self.has_failure(&run))
     }
 
+    /// Returns a size that can do damage although that of the probe did none in this `run`. Some stores accept a stale
+    /// write only between the takeover and the next holder's first write.
+    pub(super) fn smaller_size(&self, probe: &Probe, run: &Judged) -> Option<u64> {
+        match self.figure {
+            // This pause ends just after the takeover.
+            Figure::RiskPause if run.verdict.stale_rejected > 0 => {
+                Some(millis(run.longest_idle + self.configuration.round_trip().times(2)))
+            }
+            // The takeover comes at another time, and a slower successor writes later.
+            Figure::RiskClockJump | Figure::RiskDrift if run.losses > 0 => Some(probe.size / 2),
+            _ => None,
+        }
+    }
+
     pub(super) fn has_failure(&self, run: &Judged) -> bool {
         match self.figure.group() {
             FigureGroup::Survival => run.losses > 0,

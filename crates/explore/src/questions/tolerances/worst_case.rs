@@ -9,7 +9,7 @@ use document::limits::HORIZON_MAX;
 use kernel::{Span, observe};
 use serde_json::{Value, json};
 
-use super::experiment::{Experiment, Own, Probe};
+use super::experiment::{CLOCK_TARGETS, Experiment, Own, Probe};
 use super::phases::{self, first_rounds, starts};
 use super::steady::millis;
 use super::times::Measured;
@@ -176,7 +176,7 @@ impl WorstCase {
     fn examine(&mut self, probe: Probe) -> Result<(), Stage> {
         self.round += 1;
         if !self.experiment.figure.is_waiting_time() {
-            return self.try_fault(probe, self.worst.is_none() && self.round.is_multiple_of(3));
+            return self.try_fault(probe, self.follows_up());
         }
         let time = self.measure(probe)?;
         // A failover after the takeover does nothing, and one just before it does the most.
@@ -193,19 +193,27 @@ impl WorstCase {
         Ok(())
     }
 
-    /// Makes a run, and shortens its fault if it fails. If the store rejects a stale write, a search that `follows_up`
-    /// also ends the pause just after the takeover, when the store may not know the new token yet.
+    /// Returns true if this round may try a [smaller fault](Experiment::smaller_size) after a harmless one.
+    fn follows_up(&self) -> bool {
+        let is_third = self.round.is_multiple_of(3);
+        if self.experiment.targets() == CLOCK_TARGETS {
+            is_third || self.round <= CLOCK_TARGETS
+        } else {
+            is_third && self.worst.is_none()
+        }
+    }
+
+    /// Makes a run, and shortens its fault if it fails.
     fn try_fault(&mut self, probe: Probe, follows_up: bool) -> Result<(), Stage> {
         let run = self.experiment.judge(&probe, false, false)?;
         if self.experiment.has_failure(&run) {
             return if self.experiment.fails_anyway(&probe)? { Ok(()) } else { self.shrink(probe) };
         }
-        let size = millis(run.longest_idle + self.experiment.configuration.round_trip().times(2));
-        let is_rejected = self.experiment.figure == Figure::RiskPause && run.verdict.stale_rejected > 0;
-        if follows_up && is_rejected && size < probe.size {
-            self.try_fault(Probe { size, ..probe }, false)
-        } else {
-            Ok(())
+        match self.experiment.smaller_size(&probe, &run) {
+            Some(size) if follows_up && (1..probe.size).contains(&size) => {
+                self.try_fault(Probe { size, ..probe }, self.experiment.targets() == CLOCK_TARGETS)
+            }
+            _ => Ok(()),
         }
     }
 
