@@ -33,8 +33,12 @@ pub(crate) fn documents() -> Vec<(String, Document)> {
 
 /// Returns documents with a further fault at a random time. Some end soon after their last fault begins.
 pub(super) fn runs(count: u64) -> impl Iterator<Item = (String, Document, String)> {
+    runs_of(sampling::seeds(count))
+}
+
+pub(super) fn runs_of(seeds: impl Iterator<Item = u64>) -> impl Iterator<Item = (String, Document, String)> {
     let documents = documents();
-    sampling::seeds(count).filter_map(move |seed| {
+    seeds.filter_map(move |seed| {
         let mut rng = Rng::new(Stream::new(seed, 27_001, 0));
         let (name, mut document) = match rng.below(4) {
             0 => ("generated".to_owned(), Document::parse(&draw(seed, Kind::Any).text).unwrap()),

@@ -5,7 +5,7 @@ use scenario::facts::Block;
 use scenario::why::causes;
 use scenario::{Run, Simulation, Trial};
 
-use super::laws::runs;
+use super::laws::{runs, runs_of};
 use crate::sampling::sample;
 
 /// Returns the run, unless it is so long that the runs without each candidate could spend their budget.
@@ -48,6 +48,31 @@ fn times_in(text: &str) -> impl Iterator<Item = f64> {
     times.map(|parts| parts.iter().flatten().sum()).collect::<Vec<f64>>().into_iter()
 }
 
+/// Returns the faults whose removal changes the run's assessment, in another way than if the `added` one is removed too.
+/// Such a fault is a cause or a protection because of the added one, whatever that does in the run itself.
+fn faults_that_hide(scenario: &Scenario, added: &str) -> Vec<String> {
+    let assessed = |scenario: &Scenario| {
+        let assessment = Trial::new(scenario).judge().assessment;
+        (assessment.data, assessment.availability)
+    };
+    let own = assessed(scenario);
+    let hides = |id: &&str| {
+        let rest = without(scenario, id);
+        let with_added = assessed(&rest);
+        with_added != own && with_added != assessed(&without(&rest, added))
+    };
+    scenario.fault.iter().map(|fault| fault.id()).filter(hides).map(str::to_owned).collect()
+}
+
+/// In the first document, a pause keeps a worker from the writes that the added fault would repeat.
+#[test]
+fn a_fault_can_hide_the_effect_of_another() {
+    let hiding: Vec<_> = runs_of([20_816_000_700, 20_816_002_360, 20_816_002_575].into_iter())
+        .map(|(_, document, added)| faults_that_hide(&document.scenario().unwrap(), &added))
+        .collect();
+    assert_eq!(hiding, [vec!["f1", "f7"], vec!["f3"], vec!["f4"]]);
+}
+
 #[test]
 fn a_fault_that_changes_nothing_does_not_change_the_explanation() {
     let history = |run: &Run| {
@@ -67,7 +92,7 @@ fn a_fault_that_changes_nothing_does_not_change_the_explanation() {
         if history(&with) == history(&plain) {
             let (with, plain) = (causes(&with), causes(&plain));
             compared += u32::from(!plain.is_empty());
-            if with != plain {
+            if with != plain && faults_that_hide(&scenario, &id).is_empty() {
                 wrong.push(format!("{name}:\n  {plain}\n  {with}"));
             }
         }
