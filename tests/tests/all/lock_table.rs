@@ -399,6 +399,14 @@ fn the_own_row_keeps_the_lock_and_the_length_of_the_job() {
 }
 
 #[test]
+fn a_delay_can_hold_back_the_release() {
+    let document = Document::parse(include_str!("claims/inputs/consul-latency.toml")).unwrap();
+    let cell = LockTable::new(&document, &["own"], None).unwrap().column_cells().remove(1).unwrap();
+    // The health check fails after 6 s, and the lock-delay takes 15 s.
+    assert_eq!((cell.fault, cell.idle), (LockFault::DelayedWrite, Span::from_secs(21)));
+}
+
+#[test]
 fn a_service_with_one_server_waits_for_it() {
     let waiting = cells(&UNFENCED).filter(|(_, cell)| cell.idle_text() == "waits for the server");
     assert_eq!(

@@ -133,6 +133,8 @@ impl Plan {
         {
             first.push(after(renewal.sent).midpoint(before(write.at)));
         }
+        // This start holds back the release.
+        first.push(until + 1);
         // Of equally bad runs, the first one is shown. A fault in the midst of the work is the easiest to read.
         first.extend([from, until, from + until.saturating_sub(from) / 4]);
 
