@@ -10,14 +10,24 @@ use crate::{Layout, Point, Rect, Tick, View, text_width};
 const APART: f64 = 52.0;
 /// Minimum distance between two labels, which leaves room to move one into the picture.
 const BETWEEN: f64 = 20.0;
+/// Part of a label that may lie left of the plot. The page has a button there.
+const OVERHANG: f64 = 14.0;
 
 /// Returns ticks whose labels don't touch each other.
 pub(crate) fn ticks(layout: &Layout) -> Vec<Tick> {
     let dense = layout.scale.ticks(APART);
     let widest = dense.iter().map(|tick| layout.tick_label(tick).1.w).fold(0.0, f64::max);
     let mut ticks = if widest + BETWEEN <= APART { dense } else { layout.scale.ticks(widest + BETWEEN) };
+    let touches = |tick: &Tick, area: Rect| layout.tick_label(tick).1.grown(4.0, 0.0).overlaps(&area);
+    // A wide label at an edge has moved towards its neighbor.
+    if matches!(&ticks[..], [first, next, ..] if touches(first, layout.tick_label(next).1)) {
+        ticks.remove(0);
+    }
+    if matches!(&ticks[..], [.., before, last] if touches(last, layout.tick_label(before).1)) {
+        ticks.pop();
+    }
     if let Some((_, area)) = layout.magnified_label() {
-        ticks.retain(|tick| !layout.tick_label(tick).1.grown(4.0, 0.0).overlaps(&area));
+        ticks.retain(|tick| !touches(tick, area));
     }
     ticks
 }
@@ -67,7 +77,8 @@ impl Layout {
             .starts
             .map_or_else(|| tick_text(tick.at, self.scale.to()), |starts| starts.time_of_day(tick.at));
         let width = text_width(&text, LabelStyle::Mark) * self.options.type_scale;
-        let x = (tick.x - width / 2.0).min(self.options.width - width).max(0.0);
+        let left = (self.scale.left() - OVERHANG).max(0.0);
+        let x = (tick.x - width / 2.0).min(self.options.width - width).max(left);
         (text, LabelStyle::Mark.area(Point { x, y: self.axis.y + 15.0 }, width))
     }
 

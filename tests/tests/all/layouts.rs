@@ -182,6 +182,19 @@ fn labels_of_the_axis_differ_at_any_zoom_and_make_room_for_the_playhead() {
 }
 
 #[test]
+fn clock_times_stay_out_of_the_captions_and_apart() {
+    let mut case = fencepost_tests::case(FIRST, None);
+    case.document.set("starts", r#""2026-03-02T14:03:22.912Z""#).unwrap();
+    let run = case.run();
+    for width in (320..1_400).step_by(20) {
+        let layout = layout(&Scene::of(&run), &Options::for_width(f64::from(width)));
+        let first = layout.tick_label(&layout.ticks[0]).1;
+        assert!(first.x >= layout.plot.x - 14.0, "{width}: {first:?}");
+        assert_eq!(label_defects(&layout), [""; 0], "{width}");
+    }
+}
+
+#[test]
 fn the_label_of_a_magnified_interval_gives_way_to_the_playhead() {
     let run = played(FIRST, None, &[]);
     for (width, from) in [(360.0, 100), (360.0, 16_000), (1_200.0, 10_000)] {
