@@ -10,7 +10,7 @@ use super::finding::NOTABLE_IDLE;
 use super::{Assessment, Assessor, Finding, assumed_text};
 use crate::events::Phrase;
 use crate::events::phrases::{effect_words, instant, lock_name, plural};
-use crate::facts::{Block, Deadline, DeadlineBy, Ending, FaultTarget, IncidentKind, Loss};
+use crate::facts::{Block, Deadline, DeadlineBy, Ending, FaultTarget, IncidentKind, Lease, Loss};
 use crate::verdict::{Activity, Hold, LostBy, UnfinishedJob, unfinished_jobs};
 
 impl<'a> Assessor<'a> {
@@ -258,8 +258,30 @@ impl<'a> Assessor<'a> {
     /// Describes the holders that were blocked. Without any, describes the grant that kept the workers out, if that
     /// exceeds the goal for a takeover.
     fn reason(&self, idle: &Idle<'a>) -> Option<Phrase> {
-        let obstacle = || self.obstacle(idle).filter(|_| idle.length() > self.scenario.takeover_goal());
-        self.blocked_text(&self.blocked(idle)).or_else(obstacle)
+        let blocked = self.blocked_text(&self.blocked(idle));
+        if blocked.is_some() || idle.length() <= self.scenario.takeover_goal() {
+            return blocked;
+        }
+        self.failed_acquisitions(idle).or_else(|| self.obstacle(idle))
+    }
+
+    /// Describes grants that their workers took for failures and released, if the middle of an idle period has one of several.
+    fn failed_acquisitions(&self, idle: &Idle<'_>) -> Option<Phrase> {
+        let facts = self.activity.facts;
+        let is_failed = |lease: &Lease| {
+            let is_released = matches!(lease.ended, Some((_, Ending::Released)));
+            *lease.lock == *idle.lock
+                && lease.beliefs.is_empty()
+                && is_released
+                && (idle.from..idle.until).contains(&lease.granted)
+        };
+        if !is_failed(&facts.leases[facts.newest_lease(idle.lock, idle.middle())?]) {
+            return None;
+        }
+        let count = facts.leases.iter().filter(|lease| is_failed(lease)).count();
+        (count > 1).then(|| {
+            Phrase::words(format!("{count} attempts got the lock, but no confirmation, and released it"))
+        })
     }
 
     /// Describes the grant that kept the workers out for most of an idle period.

@@ -69,6 +69,15 @@ for = "2s""#;
     assert!((2_000..3_000).contains(&ms(a.from)), "{:?}", a.from);
 }
 
+#[test]
+fn a_wait_that_always_ends_before_the_lag_is_not_blamed_on_one_lease() {
+    let lock = format!("{REPLICATED}\nlag = \"3s\"\nwait = 1\nwait_timeout = \"500ms\"");
+    let run = job(&lock, "kind = \"unfenced\"", "1s", "");
+    let attempts = run.facts.leases.iter().filter(|lease| lease.ended.is_some()).count();
+    assert!(run.facts.beliefs.is_empty() && attempts > 100, "{attempts}");
+    assert!(run.headline.sentence.contains(&format!(": {attempts} attempts ")), "{}", run.headline.sentence);
+}
+
 /// The empty state of a restarted former primary does not count as lost: the new primary has the
 /// data.
 #[test]
