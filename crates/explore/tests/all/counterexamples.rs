@@ -192,6 +192,28 @@ fn an_interrupted_search_reports_the_runs_of_its_last_round() {
 }
 
 #[test]
+fn a_pause_outlasts_a_fence_that_lapses() {
+    for (fence_ttl, is_found) in [("45s", true), ("24h", false)] {
+        let text = format!(
+            r#"
+            version = 1
+            title = "Fence"
+            duration = "20s"
+            lock = {{ kind = "etcd", ttl = "5s" }}
+            store = [{{ name = "db", kind = "fenced-row", fence_ttl = "{fence_ttl}" }}]
+            worker = [
+              {{ name = "A", store_timeout = "100h", program = [{{ acquire = "job" }}, {{ claim = "db" }}, {{ items = 2, steps = [{{ work = "1s" }}, {{ write = "db" }}] }}, {{ release = "job" }}] }},
+              {{ name = "B", extends = "A", start = "500ms" }},
+            ]
+            "#
+        );
+        let bounds = Bounds { faults: 1, kinds: vec![FaultKind::Pause], budget: 400 };
+        let found = search(&Document::parse(&text).unwrap(), bounds, 100).found;
+        assert_eq!(found.is_some(), is_found, "{fence_ttl}");
+    }
+}
+
+#[test]
 fn a_pause_outlasts_the_keys_that_a_store_forgets() {
     for (retention, is_found) in [("45s", true), ("10m", true), ("24h", false)] {
         let text = format!(
