@@ -368,7 +368,6 @@ pub(crate) fn event_at(history: &History, event: &Event) -> String {
     {
         return format!("at {at}, {party} reads that {leader} holds the lock");
     }
-    let resumes = format!("resumes after a pause of {}", length(event.entry.duration.unwrap_or_default()));
     let what = match (event.kind, event.entry.cause()) {
         _ if event.is_inferred => "holds the lock",
         (Kind::Waiting, _) => "begins to wait for the lock",
@@ -385,7 +384,9 @@ pub(crate) fn event_at(history: &History, event: &Event) -> String {
         (Kind::GaveUp, _) => "gives up",
         (Kind::Stopped, _) => "stops",
         (Kind::ShutDown, _) => "begins an orderly stop",
-        (Kind::Paused, _) => &resumes,
+        (Kind::Paused, _) => {
+            &format!("resumes after a pause of {}", length(event.entry.duration.unwrap_or_default()))
+        }
         (Kind::RequestFailed, _) if event.entry.reason == Some(Reason::REFUSED) => "is refused",
         (Kind::RequestFailed, Some(Cause::Timeout)) => "gets no answer in time",
         (Kind::RequestFailed, Some(Cause::Closed)) => "loses its connection",
