@@ -29,11 +29,13 @@ impl Film<'_> {
 
     /// Takes the way to the last step. The page's clock advances by the time of one frame for each picture.
     async fn last_step(&mut self) {
-        self.page.run("window.filmed = performance.now(); performance.now = () => filmed", vec![]).await;
+        self.page
+            .run("window.filmed = performance.now(); performance.now = () => window.filmed", vec![])
+            .await;
         self.page.click("#step-on").await;
         for _ in 0..STEP_FRAMES {
             self.take(1).await;
-            self.page.run("filmed += 250", vec![]).await;
+            self.page.run("window.filmed += 250", vec![]).await;
         }
         self.page.says_part("rejected").await;
         self.take(HELD).await;
