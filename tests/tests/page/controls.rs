@@ -96,6 +96,8 @@ impl Page {
 
     async fn choose_in_gallery(&self, css: &str) {
         self.click("#story").await;
+        // `click` scrolls only to an element that exists.
+        self.element(css).await;
         self.click(css).await;
     }
 
