@@ -328,9 +328,9 @@ impl Client {
                 {
                     return;
                 }
-                if failure == Failure::Refused && self.kind.protocol().connection().is_some() {
-                    // A refused connection means that the old connection is gone, and the lock with
-                    // it.
+                // A refused connection means that the old connection is gone, and the lock with it.
+                let is_gone = failure == Failure::Refused && self.kind.protocol().connection().is_some();
+                if is_gone && !self.config.policy.ignores_loss {
                     return self.lose(EndReason::LeaseGone, out);
                 }
                 // A timeout uses up an attempt. Errors do so when every server has reported one.

@@ -52,6 +52,20 @@ worker = [
 "#;
 
 #[test]
+fn a_refused_connection_ends_a_hold_unless_the_client_ignores_losses() {
+    let text = r#"
+duration = "40s"
+lock = { kind = "postgres-advisory" }
+worker = [{ name = "A", program = [{ acquire = "cron" }, { work = "1h" }] }]
+fault = [{ id = "f", kind = "crash", on = "n1", at = "5s", for = "20s" }]
+"#;
+    for (on_loss, is_ended) in [("report", true), ("retry", false)] {
+        let run = run(text, &[("worker.A.renew.on_loss", on_loss)]);
+        assert_eq!(run.facts.beliefs[0].ended.is_some(), is_ended, "{on_loss}");
+    }
+}
+
+#[test]
 fn the_idle_timeout_closes_holders_and_spares_waiters_and_used_connections() {
     assert_eq!(holders(&run(IDLE, &[])), [("A", 0), ("B", 600), ("C", 1_200)]);
     assert_eq!(
