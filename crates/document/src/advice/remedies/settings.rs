@@ -6,8 +6,8 @@ use super::RemedyKind as Kind;
 use super::edits::{Edits, rounded_down, text};
 use crate::Value;
 use crate::model::{
-    Client, FailureAction, GiveUp, Lock, PutCondition, Scenario, Store, StoreKind, TimeoutAction, Wait,
-    Worker,
+    Client, FailureAction, GiveUp, Lock, PutCondition, RedisReplicated, Scenario, Store, StoreKind,
+    TimeoutAction, Wait, Worker,
 };
 
 /// Returns true if the lock service issues no tokens, or a client library does not pass them on.
@@ -52,9 +52,11 @@ pub(super) fn risks(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
 
 pub(super) fn lock(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
     let lock = &edits.scenario.lock;
-    let servers = lock.nodes().len();
     let (key, value, applies): (_, &str, _) = match (kind, lock) {
-        (Kind::WaitForReplica, Lock::RedisReplicated(redis)) => ("wait", "1", redis.wait != 1 && servers > 2),
+        (Kind::WaitForReplica, Lock::RedisReplicated(redis)) if redis.wait != 1 => {
+            outlast_lag(edits, redis);
+            ("wait", "1", true)
+        }
         (Kind::Checkpoints, Lock::Etcd(etcd)) => {
             let every =
                 rounded_down(etcd.ttl.0.scaled(1, 10)).clamp(Span::from_secs(1), Span::from_secs(300));
@@ -82,6 +84,16 @@ pub(super) fn lock(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
         _ => return None,
     };
     applies.then(|| edits.set(&format!("lock.{key}"), value))
+}
+
+/// Lets `WAIT`, and the request around it, last until a replica that lags has answered.
+fn outlast_lag(edits: &mut Edits<'_>, redis: &RedisReplicated) {
+    const ROOM: Span = Span::from_millis(500);
+    let needed = redis.lag.0 + ROOM;
+    if redis.wait_timeout.0 < needed {
+        edits.set("lock.wait_timeout", &text(needed));
+    }
+    edits.workers("renew.timeout", &text(needed + ROOM), &|client| client.timeout < needed);
 }
 
 fn etcd(edits: &mut Edits<'_>) -> Option<()> {
