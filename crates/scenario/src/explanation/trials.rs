@@ -130,24 +130,24 @@ impl<'a> Trials<'a> {
         Some(result)
     }
 
-    /// Continues such a run until it has settled. Returns the `plain` one if that has damage, or if it takes too long.
+    /// Continues such a run until it has settled. Returns the `plain` one if that has damage; `None` if the budget is spent.
     pub(super) fn settled_without(
         &mut self,
         candidates: &[usize],
         plain: &Rc<TrialResult>,
-    ) -> Rc<TrialResult> {
+    ) -> Option<Rc<TrialResult>> {
         if plain.finding().is_unsafe() {
-            return plain.clone();
+            return Some(plain.clone());
         }
         let kept = self.unfinished.iter().position(|(index, _)| candidates == [*index]);
         let kept = kept.map(|place| self.unfinished.swap_remove(place).1);
-        let Some(mut trial) = kept.or_else(|| self.start(candidates)) else { return plain.clone() };
+        let mut trial = kept.or_else(|| self.start(candidates))?;
         let judged = self.advance(&mut trial, Trial::run_until_settled);
         let settled = trial.assess(TrialResult::of);
         if candidates.is_empty() && settled.is_some() {
             self.settled = Some(judged);
         }
-        settled.unwrap_or_else(|| plain.clone())
+        settled
     }
 
     fn start(&self, candidates: &[usize]) -> Option<Trial> {

@@ -43,8 +43,12 @@ fn with_fault(rng: &mut Rng, document: &Document, run: &Run) -> Option<Document>
 
 /// Returns stories, incidents and generated documents, each with one to three further faults.
 pub(super) fn drops(count: u64) -> impl Iterator<Item = Dropped> {
+    drops_of(seeds(count))
+}
+
+pub(super) fn drops_of(seeds: impl Iterator<Item = u64>) -> impl Iterator<Item = Dropped> {
     let documents = documents();
-    seeds(count).filter_map(move |seed| {
+    seeds.filter_map(move |seed| {
         let mut rng = Rng::new(Stream::new(seed, 27_054, 0));
         let (name, mut document) = match rng.below(5) {
             0 => ("generated".to_owned(), Document::parse(&draw(seed, Kind::Any).text).unwrap()),

@@ -11,7 +11,7 @@ use scenario::{Availability, Data, FaultRole, Run, StepSubject, Trial, report, s
 use timeline::Frame;
 use timeline::svg::{SvgOptions, framed_svg};
 
-use super::drops::{Dropped, drops};
+use super::drops::{Dropped, drops, drops_of};
 use super::examples::text_of;
 use crate::sampling::sample;
 
@@ -127,6 +127,15 @@ impl Violations {
             }
         }
     }
+}
+
+/// The budget suffices to continue this run, but not each run without one of its faults.
+#[test]
+fn a_longer_run_is_not_compared_with_a_short_one() {
+    let Dropped { name, run, .. } = drops_of([20_816_003_357].into_iter()).next().unwrap();
+    let mut violations = Violations::default();
+    violations.add(&name, &run.explained());
+    assert_eq!([violations.innocent, violations.missing, violations.refuted].concat(), [""; 0]);
 }
 
 #[test]

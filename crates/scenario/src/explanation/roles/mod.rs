@@ -49,15 +49,18 @@ pub(super) fn assign(
         // A wrong clock has no role. It is a step if it hastened the loss.
         let mut is_step = is_behind_loss;
         if let Some(block) = explainer.block_of(candidate) {
-            let settled = settled.get_or_insert_with(|| trials.settled_without(&[], &own));
-            let settled_without = trials.settled_without(&[index], &without);
+            let own_settled = settled.get_or_insert_with(|| trials.settled_without(&[], &own)).clone();
+            // A longer run says nothing about the fault unless the other one is longer too.
+            let (settled, settled_without) = own_settled
+                .zip(trials.settled_without(&[index], &without))
+                .unwrap_or_else(|| (own.clone(), without.clone()));
             let comparison = Comparison {
                 run,
                 block,
                 is_cause: candidate.is_cause,
                 substitutes: &substitutes,
                 changes: &changes,
-                settled: own.or_news_of(settled),
+                settled: own.or_news_of(&settled),
                 settled_without: without.or_news_of(&settled_without),
                 continued: [&settled.course, &settled_without.course],
                 without: &without,
