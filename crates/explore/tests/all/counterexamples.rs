@@ -191,49 +191,41 @@ fn an_interrupted_search_reports_the_runs_of_its_last_round() {
     );
 }
 
+/// Searches for a pause that does damage to a job of two writes. `first` is the job's first step at the store.
+fn finds_a_pause(lock: &str, store: &str, first: &str, worker_keys: &str) -> bool {
+    let text = format!(
+        r#"
+        version = 1
+        title = "A store that forgets"
+        duration = "20s"
+        lock = {{ kind = "{lock}", ttl = "5s" }}
+        store = [{{ name = "db", {store} }}]
+        worker = [
+          {{ name = "A", {worker_keys} program = [{{ acquire = "job" }}, {{ {first} = "db" }}, {{ items = 2, steps = [{{ work = "1s" }}, {{ write = "db" }}] }}, {{ release = "job" }}] }},
+          {{ name = "B", extends = "A", start = "500ms" }},
+        ]
+        "#
+    );
+    let bounds = Bounds { faults: 1, kinds: vec![FaultKind::Pause], budget: 400 };
+    search(&Document::parse(&text).unwrap(), bounds, 100).found.is_some()
+}
+
 #[test]
 fn a_pause_outlasts_a_fence_that_lapses() {
     for (fence_ttl, is_found) in [("45s", true), ("24h", false)] {
-        let text = format!(
-            r#"
-            version = 1
-            title = "Fence"
-            duration = "20s"
-            lock = {{ kind = "etcd", ttl = "5s" }}
-            store = [{{ name = "db", kind = "fenced-row", fence_ttl = "{fence_ttl}" }}]
-            worker = [
-              {{ name = "A", store_timeout = "100h", program = [{{ acquire = "job" }}, {{ claim = "db" }}, {{ items = 2, steps = [{{ work = "1s" }}, {{ write = "db" }}] }}, {{ release = "job" }}] }},
-              {{ name = "B", extends = "A", start = "500ms" }},
-            ]
-            "#
+        let store = format!(r#"kind = "fenced-row", fence_ttl = "{fence_ttl}""#);
+        assert_eq!(
+            finds_a_pause("etcd", &store, "claim", r#"store_timeout = "100h","#),
+            is_found,
+            "{fence_ttl}"
         );
-        let bounds = Bounds { faults: 1, kinds: vec![FaultKind::Pause], budget: 400 };
-        let found = search(&Document::parse(&text).unwrap(), bounds, 100).found;
-        assert_eq!(found.is_some(), is_found, "{fence_ttl}");
     }
 }
 
 #[test]
 fn a_pause_outlasts_the_keys_that_a_store_forgets() {
     for (retention, is_found) in [("45s", true), ("10m", true), ("24h", false)] {
-        let text = format!(
-            r#"
-            version = 1
-            title = "Keys"
-            duration = "20s"
-            lock = {{ kind = "redis", ttl = "5s" }}
-            store = [{{ name = "api", kind = "external-api", idempotency = {{ retention = "{retention}" }} }}]
-            worker = [
-              {{ name = "A", program = [{{ acquire = "job" }}, {{ read = "api" }}, {{ items = 2, steps = [{{ work = "1s" }}, {{ write = "api" }}] }}, {{ release = "job" }}] }},
-              {{ name = "B", extends = "A", start = "500ms" }},
-            ]
-            "#
-        );
-        let bounds = Bounds { faults: 1, kinds: vec![FaultKind::Pause], budget: 400 };
-        assert_eq!(
-            search(&Document::parse(&text).unwrap(), bounds, 100).found.is_some(),
-            is_found,
-            "{retention}"
-        );
+        let store = format!(r#"kind = "external-api", idempotency = {{ retention = "{retention}" }}"#);
+        assert_eq!(finds_a_pause("redis", &store, "read", ""), is_found, "{retention}");
     }
 }

@@ -133,7 +133,7 @@ impl Plan {
         {
             first.push(after(renewal.sent).midpoint(before(write.at)));
         }
-        // This start holds back the release.
+        // The start that holds back the release is tried early, before a long job has spent the budget.
         first.push(until + 1);
         // Of equally bad runs, the first one is shown. A fault in the midst of the work is the easiest to read.
         first.extend([from, until, from + until.saturating_sub(from) / 4]);

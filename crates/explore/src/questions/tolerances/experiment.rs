@@ -103,9 +103,13 @@ impl Experiment {
         }
     }
 
+    pub(super) fn has_clock_fault(&self) -> bool {
+        matches!(self.figure, Figure::RiskClockJump | Figure::RiskDrift)
+    }
+
     pub(super) fn targets(&self) -> u64 {
         match self.figure {
-            Figure::RiskClockJump | Figure::RiskDrift => CLOCK_TARGETS,
+            _ if self.has_clock_fault() => CLOCK_TARGETS,
             Figure::Pause | Figure::RiskPause => 2,
             _ => 1,
         }

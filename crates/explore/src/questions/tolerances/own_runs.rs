@@ -79,7 +79,7 @@ impl Experiment {
                 .iter()
                 .find_map(|(variant, holds)| self.outage_of_rival(*variant, holds[0], size));
         }
-        let (nth, is_clock) = (round - round / 3, self.targets() == CLOCK_TARGETS);
+        let (nth, is_clock) = (round - round / 3, self.has_clock_fault());
         if round % 3 != 2 && nth < if is_clock { CLOCK_TARGETS } else { 2 * SENDS } {
             return Some(self.first_probe(&variants, nth, size, worst.is_some()));
         }
@@ -102,7 +102,7 @@ impl Experiment {
 
     /// Returns a fault in the first hold: `SENDS` of them in the scenario as it is, and as many with equal starts.
     fn first_probe(&self, variants: &[(usize, Vec<&Hold>)], nth: u64, size: u64, has_failed: bool) -> Probe {
-        let is_clock = self.targets() == CLOCK_TARGETS;
+        let is_clock = self.has_clock_fault();
         let is_second = nth >= SENDS && !is_clock;
         // If the longest pause does no damage, one that ends while the successor works still can.
         let is_shorter = is_second && self.figure == Figure::RiskPause && !has_failed;

@@ -88,7 +88,7 @@ pub(super) const fn starts(steady: &Steady) -> (u64, u64) {
 const DECISIVE: u64 = 4;
 
 pub(super) fn first_rounds(experiment: &Experiment) -> u64 {
-    if experiment.targets() == CLOCK_TARGETS { CLOCK_TARGETS } else { experiment.targets() * DECISIVE }
+    if experiment.has_clock_fault() { CLOCK_TARGETS } else { experiment.targets() * DECISIVE }
 }
 
 /// Returns a run in which the fault and the candidate's first request are next to a renewal.

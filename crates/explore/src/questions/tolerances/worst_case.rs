@@ -196,7 +196,7 @@ impl WorstCase {
     /// Returns true if this round may try a [smaller fault](Experiment::smaller_size) after a harmless one.
     fn follows_up(&self) -> bool {
         let is_third = self.round.is_multiple_of(3);
-        if self.experiment.targets() == CLOCK_TARGETS {
+        if self.experiment.has_clock_fault() {
             is_third || self.round <= CLOCK_TARGETS
         } else {
             is_third && self.worst.is_none()
@@ -211,7 +211,9 @@ impl WorstCase {
         }
         match self.experiment.smaller_size(&probe, &run) {
             Some(size) if follows_up && (1..probe.size).contains(&size) => {
-                self.try_fault(Probe { size, ..probe }, self.experiment.targets() == CLOCK_TARGETS)
+                // A smaller clock fault can be harmless too, and a still smaller one do damage.
+                let goes_on = self.experiment.has_clock_fault();
+                self.try_fault(Probe { size, ..probe }, goes_on)
             }
             _ => Ok(()),
         }
