@@ -3,6 +3,7 @@
 use document::text::{LONG_TIME, rounded_length, time};
 use kernel::SimTime;
 
+use crate::builder::LABEL_OVERHANG;
 use crate::labels::LabelStyle;
 use crate::{Layout, Point, Rect, Tick, View, text_width};
 
@@ -10,8 +11,6 @@ use crate::{Layout, Point, Rect, Tick, View, text_width};
 const APART: f64 = 52.0;
 /// Minimum distance between two labels, which leaves room to move one into the picture.
 const BETWEEN: f64 = 20.0;
-/// Part of a label that may lie left of the plot. The page has a button there.
-const OVERHANG: f64 = 14.0;
 
 /// Returns ticks whose labels don't touch each other.
 pub(crate) fn ticks(layout: &Layout) -> Vec<Tick> {
@@ -71,14 +70,18 @@ impl Layout {
         Rect { x, w: 0.0, ..self.axis }.grown(half_width + 2.0, 0.0)
     }
 
+    /// Returns the x at which the labels of the ticks may begin. The room to its left is free for a button.
+    pub fn tick_labels_from(&self) -> f64 {
+        (self.scale.left() - LABEL_OVERHANG).max(0.0)
+    }
+
     /// Returns the text of a tick's label and its area, which lies within the picture.
     pub fn tick_label(&self, tick: &Tick) -> (String, Rect) {
         let text = self
             .starts
             .map_or_else(|| tick_text(tick.at, self.scale.to()), |starts| starts.time_of_day(tick.at));
         let width = text_width(&text, LabelStyle::Mark) * self.options.type_scale;
-        let left = (self.scale.left() - OVERHANG).max(0.0);
-        let x = (tick.x - width / 2.0).min(self.options.width - width).max(left);
+        let x = (tick.x - width / 2.0).min(self.options.width - width).max(self.tick_labels_from());
         (text, LabelStyle::Mark.area(Point { x, y: self.axis.y + 15.0 }, width))
     }
 

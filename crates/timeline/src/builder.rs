@@ -23,7 +23,7 @@ use crate::{
 const BEYOND_UNTIL: f64 = 8.0;
 
 /// Distance by which labels may extend beyond the plot.
-const LABEL_OVERHANG: f64 = 14.0;
+pub(crate) const LABEL_OVERHANG: f64 = 14.0;
 
 /// Distance from a heading within which a label would read as its continuation.
 const AFTER_HEADING: f64 = 36.0;
