@@ -1,6 +1,7 @@
 //! Remedies that must or must not be offered, and limits that must be the smallest.
 
 use document::lint::Rule;
+use document::model::Lock;
 use document::remedies::RemedyKind as Kind;
 use document::{Document, Dur};
 use explore::{Basis, FailedRun, Fix, FixSearch, Fixes, LongestSafe, Origin, Safety, SafetySearch, Varied};
@@ -131,6 +132,33 @@ fn no_remedy_works_by_blocking_the_successor() {
     ]));
     assert_eq!(first_kinds(&fixes)[0], Kind::KeepRenewing);
     assert!(!first_kinds(&fixes).contains(&Kind::WaitForReplicas));
+}
+
+#[test]
+fn a_remedy_with_wait_outlasts_the_lag_and_the_request_outlasts_the_wait() {
+    for kind in [Kind::WaitForReplica, Kind::WaitForReplicas] {
+        for (lag, wait_timeout, expected_ms) in
+            [("3s", "1s", 3_500), ("200ms", "1s", 1_000), ("1s", "5s", 5_000)]
+        {
+            let lock = r#"{ kind = "redis-replicated", nodes = ["p", "q", "r"], ttl = "30s" }"#;
+            let mut document =
+                ledger(&[("lock", lock), ("lock.lag", lag), ("lock.wait_timeout", wait_timeout)]);
+            let remedy = document.remedy(&document.scenario().unwrap(), kind, None).unwrap();
+            remedy.apply(&mut document).unwrap();
+
+            let (scenario, case) = (document.scenario().unwrap(), format!("{kind:?}, {lag}, {wait_timeout}"));
+            let Lock::RedisReplicated(redis) = &scenario.lock else { panic!("{case}") };
+            assert_eq!(redis.wait_timeout.0, Span::from_millis(expected_ms), "{case}");
+            for worker in &scenario.worker {
+                assert_eq!(
+                    worker.renew.as_ref().unwrap().timeout,
+                    Some(Dur(Span::from_millis(expected_ms + 500))),
+                    "{case}"
+                );
+            }
+            assert_eq!(scenario::simulate(&scenario).facts.beliefs.len(), 2, "{case}");
+        }
+    }
 }
 
 #[test]

@@ -83,7 +83,7 @@ catalogue! {
         "a pooler in session mode", "run the pooler in session mode";
     TransactionScope Correction Any "scope" settings::risks,
         "a lock that ends with its transaction", "tie the lock to its transaction";
-    WaitForReplicas Correction Any "replicas" settings::risks,
+    WaitForReplicas Correction Any "replicas" settings::all_replicas,
         "grants that wait for the replicas", "let grants wait for the replicas";
     WaitForReplica Addition Any "replicas" settings::lock,
         "grants that wait for one replica", "let grants wait for one replica";
@@ -241,7 +241,7 @@ catalogue! {
         "a lock-delay of {duration}", "lower the lock-delay to {duration}";
     LongerGrace Duration Any "grace" durations::lock,
         "a grace period of {duration} after a failure of the lock service", "raise the grace period to {duration}";
-    MinReplicas Addition Any "replicas" settings::risks,
+    MinReplicas Addition Any "replicas" settings::all_replicas,
         "a primary that rejects writes without a replica", "reject writes at a primary without a replica";
     SweeperLimit Addition Any "limit" settings::sweeper,
         "a sweeper that waits if most claims look orphaned", "let the sweeper wait if most claims look orphaned";

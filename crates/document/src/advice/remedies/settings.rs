@@ -50,6 +50,17 @@ pub(super) fn risks(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
     Some(())
 }
 
+/// Lets a grant wait for all replicas, or for a quorum.
+pub(super) fn all_replicas(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
+    let scenario = edits.scenario;
+    if let Lock::RedisReplicated(redis) = &scenario.lock
+        && scenario.lock_risks().iter().any(|risk| risk.safe_value(kind).is_some())
+    {
+        outlast_lag(edits, redis);
+    }
+    risks(kind, edits)
+}
+
 pub(super) fn lock(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
     let lock = &edits.scenario.lock;
     let (key, value, applies): (_, &str, _) = match (kind, lock) {
@@ -86,14 +97,14 @@ pub(super) fn lock(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
     applies.then(|| edits.set(&format!("lock.{key}"), value))
 }
 
-/// Lets `WAIT`, and the request around it, last until a replica that lags has answered.
+/// Lets `WAIT` last until a replica that lags has answered, and the request around it until `WAIT` has ended.
 fn outlast_lag(edits: &mut Edits<'_>, redis: &RedisReplicated) {
     const ROOM: Span = Span::from_millis(500);
-    let needed = redis.lag.0 + ROOM;
-    if redis.wait_timeout.0 < needed {
-        edits.set("lock.wait_timeout", &text(needed));
+    let wait_timeout = redis.wait_timeout.0.max(redis.lag.0 + ROOM);
+    if wait_timeout > redis.wait_timeout.0 {
+        edits.set("lock.wait_timeout", &text(wait_timeout));
     }
-    edits.workers("renew.timeout", &text(needed + ROOM), &|client| client.timeout < needed);
+    edits.workers("renew.timeout", &text(wait_timeout + ROOM), &|client| client.timeout <= wait_timeout);
 }
 
 fn etcd(edits: &mut Edits<'_>) -> Option<()> {
