@@ -21,6 +21,24 @@ async fn shows_takeover_of(page: &Page, document: &Document) {
 }
 
 #[test]
+fn a_margin_has_one_slider_and_the_others_work_beside_it() {
+    on_page("tune-margin", async |page| {
+        const MARGIN: &str = ".slider:last-child [data-duration]";
+        page.choose_story("billing").await;
+        page.open_tab("tune").await;
+        let labels = ["lease", "renewal interval", "request timeout", "margin"];
+        assert_eq!(page.texts(".slider label").await, labels);
+        page.fill(LEASE, "12s").await;
+        page.shows_run_of("billing", None, &[("lock.ttl", "12s")]).await;
+        for margin in ["0s", "4s"] {
+            page.fill(MARGIN, margin).await;
+            page.shows_run_of("billing", None, &[("lock.ttl", "12s"), ("worker.A.margin", margin)]).await;
+            assert_eq!(page.texts(".slider label").await, labels);
+        }
+    });
+}
+
+#[test]
 fn the_figures_follow_a_slider_and_open_their_runs() {
     on_page("tune-figures", async |page| {
         page.choose_story("kubernetes").await;

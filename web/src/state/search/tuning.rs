@@ -112,7 +112,7 @@ impl Sheet {
             name: tolerance.figure.name().to_owned(),
             text: (tolerance.limit != Limit::Pending).then(|| tolerance.value_text()),
             certainty: tolerance.certainty().to_owned(),
-            caveat: tolerance.caveat(),
+            caveat: tolerance.caveat().map(|caveat| caveat.replace('`', "")),
             micros: tolerance.time().map(Span::as_micros),
             is_endless: matches!(tolerance.limit, Limit::Beyond(Extent::Time(_)))
                 && tolerance.figure.group() != FigureGroup::Risk,

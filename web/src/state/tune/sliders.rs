@@ -11,7 +11,7 @@ use super::Tuner;
 use crate::state::session::ValidDocument;
 use crate::ui::signal::SetIfChanged as _;
 
-/// The one slider that is not among the [`Settings`] of a product.
+/// [`Settings`] has the margin only if the worker states or needs one. Otherwise, its slider is added after the others.
 const MARGIN: &str = "margin";
 
 /// A duration and its range, in microseconds.
@@ -37,7 +37,8 @@ impl Slider {
         let mut all: Vec<Self> = settings.list().iter().map(of).collect();
         let margin = || {
             // RenewDeadline is the margin of its lock.
-            let is_known = all.iter().any(|slider| slider.key == "lock.renew_deadline");
+            let is_known =
+                all.iter().any(|slider| slider.name == MARGIN || slider.key == "lock.renew_deadline");
             let lease = all.first().filter(|lease| lease.key == "lock.ttl" && !is_known)?;
             let drag =
                 TimingDrag::of(&checked.scenario, Timing::Margin, &checked.scenario.worker.first()?.name)?;
@@ -146,13 +147,13 @@ impl Sliders {
     fn document_with(self, all: &[Slider]) -> Result<document::Document, String> {
         let reason = |problems| crate::state::search::reason(&problems);
         let mut document = self.tuner.subject.get_untracked().document.clone();
-        let (margin, of_product): (Vec<&Slider>, Vec<&Slider>) =
-            all.iter().partition(|slider| slider.name == MARGIN);
+        let settings = Settings::of(&document).map_err(reason)?;
+        let (of_product, margin) = all.split_at(settings.list().len().min(all.len()));
         // No margin is the default, so it need not be written.
         let is_set = |slider: &&Slider| slider.value > 0 || !self.valid.read_untracked().1.contains(slider);
-        let margin: Vec<&Slider> = margin.into_iter().filter(is_set).collect();
+        let margin: Vec<&Slider> = margin.iter().filter(is_set).collect();
         let values: Vec<Span> = of_product.iter().map(|slider| Span::from_micros(slider.value)).collect();
-        let changes = Settings::of(&document).map_err(reason)?.changes(&values);
+        let changes = settings.changes(&values);
         let margins = margin
             .iter()
             .map(|slider| (slider.key.clone(), Dur(Span::from_micros(slider.value)).to_string()));
