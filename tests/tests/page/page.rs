@@ -17,7 +17,7 @@ use crate::driver::workspace;
 
 /// Timeout for an expected change of the page. Long, for searches in Firefox on busy machines.
 const SHOWS_WITHIN: Duration = Duration::from_secs(60);
-const LOOKS_EVERY: Duration = Duration::from_millis(15);
+pub(crate) const LOOKS_EVERY: Duration = Duration::from_millis(15);
 
 /// Selector of the verdict's sentence.
 pub(crate) const SENTENCE: &str = "#verdict .verdict-sentence";

@@ -18,9 +18,10 @@ const DEADLINE_SECS: u64 = 3600;
 pub(crate) fn run(project: &Project) -> Result<()> {
     let native = native(project)?;
     let wasm = wasm(project)?;
-    let frames = frames(project)?;
     log::line("");
     table::lines(&native, &wasm).iter().for_each(log::line);
+    log::line("");
+    let frames = frames(project)?;
     log::line(
         "\nThe page in Chromium. Target for each frame: at most 8 ms for run, layout and drawing (95th percentile)",
     );
@@ -33,7 +34,7 @@ pub(crate) fn run(project: &Project) -> Result<()> {
 
 /// Runs the criterion benchmarks of the tests crate.
 fn native(project: &Project) -> Result<Values> {
-    log::line("Native benchmarks (criterion): about three minutes after the build");
+    log::line("Native benchmarks (criterion): 3 to 12 minutes after the build");
     let text = Program::new("cargo")
         .args(["bench", "--package", "fencepost-tests", "--bench", "plays", "--bench", "memory"])
         .args(["--bench", "fixes"])
@@ -47,7 +48,7 @@ fn native(project: &Project) -> Result<Values> {
 /// Runs the same benchmarks as WebAssembly with the page's profile. The tests crate itself is built
 /// with opt-level 3, because generic code is compiled there.
 fn wasm(project: &Project) -> Result<Values> {
-    log::line("WebAssembly benchmarks in Node: about two minutes after the build");
+    log::line("WebAssembly benchmarks in Node: 2 to 5 minutes after the build");
     let toolbox = setup::ensure(project, &[Tool::WasmTarget, Tool::WasmBindgen])?;
     let text = toolbox
         .program(project, "cargo")
@@ -68,7 +69,7 @@ fn frames(project: &Project) -> Result<Vec<String>> {
     let needs = [Tool::PAGE.as_slice(), &[Tool::Chromium]].concat();
     let toolbox = setup::ensure(project, &needs)?;
     page::build(project, &toolbox)?;
-    log::line("The page in Chromium: about two minutes");
+    log::line("The page in Chromium: up to 12 minutes after the build");
     let driver = toolbox.var(CHROMEDRIVER_VARIABLE).context("chromedriver was not found")?;
     let text = Program::new("cargo")
         .args(["test", "--package", "fencepost-tests", "--features", "browser", "--test", "page"])
