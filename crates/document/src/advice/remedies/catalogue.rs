@@ -241,7 +241,7 @@ catalogue! {
         "a lock-delay of {duration}", "lower the lock-delay to {duration}";
     LongerGrace Duration Any "grace" durations::lock,
         "a grace period of {duration} after a failure of the lock service", "raise the grace period to {duration}";
-    MinReplicas Addition Any "replicas" settings::all_replicas,
+    MinReplicas Addition Any "replicas" settings::risks,
         "a primary that rejects writes without a replica", "reject writes at a primary without a replica";
     SweeperLimit Addition Any "limit" settings::sweeper,
         "a sweeper that waits if most claims look orphaned", "let the sweeper wait if most claims look orphaned";
