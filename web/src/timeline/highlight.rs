@@ -7,7 +7,7 @@ use timeline::Rect;
 use super::TimelineContext;
 use crate::state::session::Session;
 use crate::ui::format::rect_style;
-use crate::ui::signal::{Depend as _, SetIfChanged as _};
+use crate::ui::signal::SetIfChanged as _;
 
 /// Pixels on each side of a visit, so that an instant can be seen.
 const MARGIN: f64 = 3.0;
@@ -21,7 +21,12 @@ impl TimelineContext {
 #[component]
 pub(super) fn Highlight() -> impl IntoView {
     let (ctx, session) = (TimelineContext::from_context(), Session::from_context());
-    Effect::watch(move || ctx.run.depend(), move |(), _, _| ctx.highlight(Vec::new()), false);
+    // The run is also replaced when its causes have been tested. Its times stay the same then.
+    let track_times = move || {
+        session.document.track();
+        session.progress.track();
+    };
+    Effect::watch(track_times, move |(), _, _| ctx.highlight(Vec::new()), false);
     move || {
         let mut rects: Vec<Rect> = Vec::new();
         for visit in ctx.highlighted.read().iter() {
