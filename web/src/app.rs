@@ -34,6 +34,7 @@ use crate::ui::canvas::height_of;
 use crate::ui::format::px;
 use crate::ui::terms::Definition;
 use crate::ui::theme;
+use crate::ui::typing::Typing;
 
 #[component]
 pub(crate) fn App() -> impl IntoView {
@@ -63,6 +64,7 @@ pub(crate) struct Room {
 /// Creates the state of the page, and provides it to the components.
 pub(crate) fn provide_state(session: Session) -> Room {
     provide_context(theme::theme());
+    provide_context(Typing::default());
     let (playback, compare, tabs) = (Playback::new(session), Compare::new(session), OpenTab::new());
     let zoom = Zoom::new(session, Signal::derive(move || compare.other_run()));
     provide_context(playback);

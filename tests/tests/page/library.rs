@@ -1,15 +1,17 @@
-//! The user's scenarios: their list in the gallery, and storage that is full, blocked or damaged.
+//! The user's scenarios: their list in the gallery, text that is being typed, and storage that is full, blocked or damaged.
 
 use document::Document;
 use fantoccini::key::Key;
 use fencepost_tests::case;
 
 use crate::accessibility::findings;
-use crate::driver::{BILLING, on_page};
+use crate::driver::{BILLING, on_page, workspace};
 use crate::exports::Downloads;
 use crate::input::PAUSE;
 use crate::page::Page;
 
+const DESCRIPTION: &str = "#why [aria-label='Description']";
+const TITLE: &str = "#why [aria-label='Title']";
 const UNFENCED: [(&str, &str); 1] = [("store.billing.kind", "unfenced")];
 
 impl Page {
@@ -21,14 +23,14 @@ impl Page {
         self.strings(script, vec![]).await.iter().map(|text| Document::parse(text).unwrap()).collect()
     }
 
-    /// Waits until the stored documents have these values at a path, in any order.
+    /// Waits until the stored documents have these values at a path, in any order. Ignores documents without the path.
     pub(crate) async fn stores(&self, path: &str, values: &[&str]) {
         let sorted = |mut values: Vec<String>| {
             values.sort();
             values
         };
         let look =
-            async || sorted(self.stored().await.iter().map(|document| document.get(path).unwrap()).collect());
+            async || sorted(self.stored().await.iter().filter_map(|document| document.get(path)).collect());
         self.wait_for(path, &sorted(values.iter().map(|&value| value.to_owned()).collect()), look).await;
     }
 
@@ -40,7 +42,7 @@ impl Page {
 
     pub(crate) async fn set_title(&self, title: &str) {
         self.open_tab("why").await;
-        self.fill("#why [aria-label='Title']", title).await;
+        self.fill(TITLE, title).await;
         self.has_title(title).await;
     }
 
@@ -54,12 +56,38 @@ impl Page {
     }
 }
 
+/// Replaces the text of a field, and stays in it.
+async fn type_in(page: &Page, css: &str, text: &str) {
+    page.keys(css, &format!("{}a", Key::Control)).await;
+    page.keys(css, text).await;
+}
+
+/// Sends the events of a switch to another tab. The tabs of a headless browser are always visible.
+async fn hide(page: &Page) {
+    let script = "document.activeElement.dispatchEvent(new FocusEvent('blur'));
+        Object.defineProperty(document, 'hidden', { value: true, configurable: true });
+        document.dispatchEvent(new Event('visibilitychange', { bubbles: true }));
+        delete document.hidden";
+    page.run(script, vec![]).await;
+}
+
+/// Returns true if the page wants the browser to ask before it leaves. WebDriver confirms the real question unseen.
+async fn asks_before_leaving(page: &Page) -> bool {
+    page.run("return !dispatchEvent(new Event('beforeunload', { cancelable: true }))", vec![]).await == true
+}
+
+async fn has_status(page: &Page, status: &str) {
+    page.wait_for("the status", &status.to_owned(), async || page.text("#saved").await).await;
+}
+
 #[test]
-fn a_scenario_is_renamed_duplicated_downloaded_and_deleted() {
+fn scenarios_are_managed_in_their_list_and_an_unreadable_one_harms_no_other() {
     on_page("library", async |page| {
         let downloads = Downloads::of(&page, "library").await;
         page.create("Mine").await;
         page.click("#story").await;
+        let hint = page.text("#own-hint").await;
+        assert!(hint.contains("Safari") && hint.contains("download"), "{hint}");
         page.in_list("Mine", "duplicate").await;
         for (old, new) in [("Mine (copy)", "[1] <b>"), ("Mine", "My job")] {
             page.in_list(old, "rename").await;
@@ -80,13 +108,38 @@ fn a_scenario_is_renamed_duplicated_downloaded_and_deleted() {
             async || stored.iter().any(|each| each.text().as_bytes() == downloads.read("my-job.toml"));
         page.wait_for("the file", &true, is_whole).await;
         page.in_list("[1] <b>", "open").await;
+        page.has_title("[1] <b>").await;
+
+        // iOS offers no files with an extension that it does not know, so the field accepts all.
+        page.open_tab("words").await;
+        assert_eq!(page.attr("#open-file", "accept").await, "");
+        let file = workspace().join("crates/scenario/stories/redis.toml");
+        page.keys("#open-file", file.to_str().unwrap()).await;
+        let opened = case("redis", None).document.get("title").unwrap();
+        page.stores("title", &["[1] <b>", "My job", &opened]).await;
+        page.click("#story").await;
+        page.in_list("[1] <b>", "open").await;
+        page.has_title("[1] <b>").await;
+
+        let damage = "const prefix = `fencepost-scenario.${localStorage.getItem('fencepost-start')}.`;
+            const [key, json] = Object.entries(localStorage).find(([key]) => key.startsWith(prefix));
+            localStorage.setItem('fencepost-scenario.cut.0', json.slice(0, 99));
+            localStorage.setItem('fencepost-scenario.bad.0', JSON.stringify({ ...JSON.parse(json), title: 'Bad', text: '~' }));
+            localStorage.setItem(key, JSON.stringify({ ...JSON.parse(json), history: '[' }))";
+        page.run(damage, vec![]).await;
         page.open("").await;
+        page.has_title("[1] <b>").await;
+        page.click("#story").await;
+        page.element("[data-scenario='cut'] [data-do='open']:disabled").await;
+        assert_eq!(page.texts("[data-scenario]").await.len(), 5);
+        page.in_list("Bad", "open").await;
+        page.element("#refusal .refusal:not([hidden])").await;
         page.has_title("[1] <b>").await;
     });
 }
 
 #[test]
-fn an_immediate_reload_keeps_the_last_edit_and_each_step_of_undo() {
+fn an_immediate_reload_keeps_each_edit_and_a_demonstration_changes_none() {
     on_page("library-reload", async |page| {
         page.keys(PAUSE, &Key::Right).await;
         page.run(
@@ -104,6 +157,19 @@ fn an_immediate_reload_keeps_the_last_edit_and_each_step_of_undo() {
         page.shows_run_of("billing", None, &edits[..1]).await;
         page.click("#redo").await;
         page.shows_run_of("billing", None, &edits).await;
+
+        let before = page.stored().await;
+        assert_eq!(before.len(), 1);
+        page.open_tab("tune").await;
+        page.click("[data-figure='takeover_crash']:enabled:not(.outdated)").await;
+        page.shown("the run", "return document.title.includes('takeover after a crash')").await;
+        assert!(page.stored().await == before);
+        page.click("#back-to-scenario").await;
+        page.open_lesson().await;
+        page.click("#lesson-return").await;
+        page.has_title(&case("billing", None).document.get("title").unwrap()).await;
+        page.run("dispatchEvent(new Event('pagehide'))", vec![]).await;
+        assert!(page.stored().await == before);
     });
 }
 
@@ -126,28 +192,64 @@ fn edits_of_a_story_share_an_entry_until_it_is_renamed() {
 }
 
 #[test]
-fn a_lesson_and_the_run_of_a_tolerance_change_no_scenario() {
-    on_page("library-look", async |page| {
-        page.click("#fence-switch").await;
-        let before = page.stored().await;
-        assert_eq!(before.len(), 1);
-        page.open_tab("tune").await;
-        page.click("[data-figure='takeover_crash']:enabled:not(.outdated)").await;
-        page.shown("the run", "return document.title.includes('takeover after a crash')").await;
-        assert!(page.stored().await == before);
-        page.click("#back-to-scenario").await;
-        page.open_lesson().await;
-        page.click("#lesson-return").await;
-        page.has_title(&case("billing", None).document.get("title").unwrap()).await;
-        page.open("").await;
-        assert!(page.stored().await == before);
+fn typed_text_is_saved_when_the_page_is_hidden_or_left() {
+    const LENGTH: &str = "[data-field='a-pause.for']";
+    const NEW_TITLE: &str = "[data-scenario] input";
+    on_page("library-typing", async |page| {
+        page.set_title("Mine").await;
+        page.select("a-pause").await;
+        for (tab, field, path, seconds) in [
+            ("setup", "#setup [data-path='lock.ttl']", "lock.ttl", "12s"),
+            ("tune", "[data-duration='lock.ttl']", "lock.ttl", "13"),
+            ("why", LENGTH, "fault.a-pause.for", "16"),
+        ] {
+            page.open_tab(tab).await;
+            type_in(&page, field, seconds).await;
+            has_status(&page, "not saved yet").await;
+            hide(&page).await;
+            page.stores(path, &[&format!("{}s", seconds.trim_end_matches('s'))]).await;
+            has_status(&page, "saved in this browser").await;
+            assert_eq!(page.value(&format!("{field}:focus")).await, seconds);
+        }
+
+        type_in(&page, LENGTH, "soon").await;
+        hide(&page).await;
+        assert_eq!(page.value(LENGTH).await, "soon");
+        assert_eq!(page.text("#refusal span").await, "");
+        has_status(&page, "not saved yet").await;
+        assert!(asks_before_leaving(&page).await);
+        type_in(&page, LENGTH, "17").await;
+        assert!(!asks_before_leaving(&page).await);
+        page.stores("fault.a-pause.for", &["17s"]).await;
+
+        page.click("#story").await;
+        page.in_list("Mine", "rename").await;
+        type_in(&page, NEW_TITLE, "My").await;
+        for (more, title) in [(" j", "My j"), ("ob", "My job")] {
+            page.keys(NEW_TITLE, more).await;
+            hide(&page).await;
+            page.stores("title", &[title]).await;
+        }
+        page.keys(NEW_TITLE, &Key::Escape).await;
+        page.stores("title", &["Mine"]).await;
+        page.click("#gallery-close").await;
+
+        type_in(&page, DESCRIPTION, "Half a wo").await;
+        hide(&page).await;
+        page.stores("about", &["Half a wo"]).await;
+        page.keys(DESCRIPTION, "rd").await;
+        page.client.refresh().await.unwrap();
+        page.has_title("Mine").await;
+        page.open_tab("why").await;
+        assert_eq!(page.text(DESCRIPTION).await, "Half a word");
     });
 }
 
 #[test]
-fn a_failed_save_is_reported_and_offers_the_file() {
+fn a_failed_save_offers_the_file_and_is_reported_after_each_reload() {
     let fill = "for (let size = 1 << 23; size >= 1; size >>= 1) try { localStorage.setItem(size, 'x'.repeat(size)) } catch {}";
-    let block = "Object.defineProperty(window, 'localStorage', { get() { throw new DOMException('', 'SecurityError') } })";
+    let block = "for (const name of ['localStorage', 'sessionStorage'])
+        Object.defineProperty(window, name, { get() { throw new DOMException('', 'SecurityError') } })";
     on_page("library-full", async move |page| {
         let downloads = Downloads::of(&page, "library-full").await;
         page.create("Before").await;
@@ -158,11 +260,28 @@ fn a_failed_save_is_reported_and_offers_the_file() {
         let title =
             async || Document::parse(str::from_utf8(&downloads.read("after.toml")).ok()?).ok()?.get("title");
         page.wait_for("the file", &Some("After".to_owned()), title).await;
+
+        page.create("New").await;
+        type_in(&page, TITLE, "Typed").await;
+        for _ in 0..2 {
+            page.run(block, vec![]).await;
+            page.client.refresh().await.unwrap();
+            page.has_title("Typed").await;
+            has_status(&page, "not saved").await;
+            page.element("#unsaved").await;
+            assert!(asks_before_leaving(&page).await);
+            // Without a click, Chromium does not ask at the next reload, and logs an error.
+            page.click("#story").await;
+            let listed = async || page.texts("[data-scenario] b").await;
+            page.wait_for("the list", &vec!["Typed".to_owned(), "After".to_owned()], listed).await;
+        }
+        page.click("#gallery-close").await;
         page.stores("title", &["Before"]).await;
 
         page.run("localStorage.removeItem(1 << 22)", vec![]).await;
         page.choose_story("redis").await;
-        page.stores("title", &["After"]).await;
+        page.stores("title", &["After", "Typed"]).await;
+        assert!(!asks_before_leaving(&page).await);
         assert_eq!(page.texts("#unsaved").await, [""; 0]);
 
         page.choose_story("billing").await;
@@ -171,37 +290,6 @@ fn a_failed_save_is_reported_and_offers_the_file() {
         page.element("#unsaved").await;
         page.client.refresh().await.unwrap();
         page.shows_run_of("billing", None, &UNFENCED).await;
-    });
-}
-
-#[test]
-fn an_unreadable_entry_is_listed_and_harms_no_other() {
-    on_page("library-damaged", async |page| {
-        page.create("Mine").await;
-        let damage = "const [key, json] = Object.entries(localStorage).find(([key]) => key.startsWith('fencepost-scenario.'));
-            localStorage.setItem('fencepost-scenario.cut.0', json.slice(0, 99));
-            localStorage.setItem('fencepost-scenario.bad.0', JSON.stringify({ ...JSON.parse(json), title: 'Bad', text: '~' }));
-            localStorage.setItem(key, JSON.stringify({ ...JSON.parse(json), history: '[' }))";
-        page.run(damage, vec![]).await;
-        page.open("").await;
-        page.click("#story").await;
-        page.element("[data-scenario='cut'] [data-do='open']:disabled").await;
-        assert_eq!(page.texts("[data-scenario]").await.len(), 3);
-        page.in_list("Bad", "open").await;
-        page.element("#refusal .refusal:not([hidden])").await;
-        page.has_title("Mine").await;
-    });
-}
-
-/// iOS offers no files with an extension that it does not know, so the field accepts all.
-#[test]
-fn an_opened_file_is_a_new_scenario() {
-    on_page("library-file", async |page| {
-        page.create("Mine").await;
-        page.open_tab("words").await;
-        assert_eq!(page.attr("#open-file", "accept").await, "");
-        let file = crate::driver::workspace().join("crates/scenario/stories/redis.toml");
-        page.keys("#open-file", file.to_str().unwrap()).await;
-        page.stores("title", &["Mine", &case("redis", None).document.get("title").unwrap()]).await;
+        page.stores("store.billing.kind", &["unfenced"]).await;
     });
 }

@@ -23,7 +23,7 @@ async fn switch(page: &Page, to: WindowHandle) -> WindowHandle {
 }
 
 #[test]
-fn both_versions_exist_after_a_conflict() {
+fn both_versions_of_a_scenario_and_of_a_story_exist_after_a_conflict() {
     on_page("tabs-conflict", async |page| {
         page.create("Mine").await;
         let first = open_tab(&page, "").await;
@@ -39,17 +39,14 @@ fn both_versions_exist_after_a_conflict() {
         // A tab with an older version saves nothing when it is left.
         let second = open_tab(&page, "").await;
         page.set_title("Third").await;
-        switch(&page, second).await;
+        let third = switch(&page, second).await;
         page.open(BILLING).await;
         page.stores("title", &["First", "Third"]).await;
-    });
-}
 
-#[test]
-fn each_tab_keeps_its_edits_of_a_story() {
-    on_page("tabs-story", async |page| {
         page.keys(PAUSE, &Key::Right).await;
-        open_tab(&page, BILLING).await;
+        switch(&page, third).await;
+        page.stores("fault.a-pause.at", &["4.1s"]).await;
+        page.choose_story("billing").await;
         page.keys(PAUSE, &Key::Left).await;
         page.stores("fault.a-pause.at", &["3.9s", "4.1s"]).await;
     });

@@ -1,6 +1,8 @@
 //! Keeps the open document in the fragment of the page's URL, so that the URL can be shared. Each scenario has
 //! an entry in the browser's history.
 
+use std::cell::Cell;
+
 use js_sys::Reflect;
 use leptos::ev;
 use leptos::prelude::*;
@@ -10,12 +12,14 @@ use wasm_bindgen::JsValue;
 use web_sys::History;
 
 use crate::state::lesson::{Lesson, Playground};
+use crate::state::library::{PENDING_WRITES, history_state};
 use crate::state::playback::Playback;
 use crate::state::run_log::has_crashed;
 use crate::state::session::{Bookmark, OpenRequest, Session};
 use crate::state::tab::OpenTab;
 use crate::ui::download::copied;
 use crate::ui::timer::Debounce;
+use crate::ui::typing::Typing;
 
 /// Delay between a change and the update of the URL. Browsers reject frequent updates.
 const DELAY_MS: u32 = 400;
@@ -26,11 +30,24 @@ const LENGTH_MAX: usize = 30_000;
 const LINK: &str = "link";
 const ID: &str = "id";
 
+thread_local! {
+    static IS_URL_HELD: Cell<bool> = const { Cell::new(false) };
+}
+
+/// Keeps the URL as it is until the user's next input, because the page is being left. Chromium drops the state of
+/// the history's entry if the URL changes after a reload has begun.
+pub(crate) fn hold_url() {
+    IS_URL_HELD.set(true);
+}
+
 /// Returns the link in the URL, or the reason why it is invalid; `None` without a fragment.
 pub(crate) fn requested() -> Option<Result<Link, String>> {
     let in_url = window().location().hash().ok().filter(|hash| hash.len() > 1);
     // In `0bcccf22`, a long link was the whole state.
-    in_url.or_else(|| state_field(LINK)).or_else(|| state()?.as_string()).map(|link| Link::parse(&link))
+    in_url
+        .or_else(|| state_field(LINK))
+        .or_else(|| history_state()?.as_string())
+        .map(|link| Link::parse(&link))
 }
 
 /// Returns the id of the user's scenario that this entry of the browser's history has shown.
@@ -38,12 +55,8 @@ pub(crate) fn requested_id() -> Option<String> {
     state_field(ID)
 }
 
-fn state() -> Option<JsValue> {
-    window().history().ok()?.state().ok()
-}
-
 fn state_field(name: &str) -> Option<String> {
-    Reflect::get(&state()?, &name.into()).ok()?.as_string()
+    Reflect::get(&history_state()?, &name.into()).ok()?.as_string()
 }
 
 /// Returns the page's address, if other people can open it.
@@ -64,12 +77,15 @@ fn with_tab(link: Link, open: OpenTab) -> String {
 
 /// Keeps the URL up to date, and opens links that the user enters in the address bar.
 pub(crate) fn sync(session: Session, open: OpenTab, lesson: Lesson) {
-    let playground = Playground::from_context();
+    let (playground, typing) = (Playground::from_context(), Typing::from_context());
+    for input in ["pointerdown", "keydown"] {
+        let _ = window_event_listener_untyped(input, |_| IS_URL_HELD.set(false));
+    }
     if let Some(Ok(link)) = requested() {
         show_tab(open, lesson, playground, &link);
     }
     let (waiting, is_introduction) = (Debounce::new(DELAY_MS), Playback::from_context().is_introduction);
-    let id = Memo::new(move |_| session.stored_id());
+    let id = Memo::new(move |_| session.id());
     Effect::new(move |was_intro: Option<bool>| {
         session.openings.track();
         session.document.track();
@@ -92,7 +108,7 @@ pub(crate) fn sync(session: Session, open: OpenTab, lesson: Lesson) {
         }
         let update = move || {
             if !has_crashed() {
-                write(&link(session, open), untrack(|| session.stored_id()));
+                write(&link(session, open), untrack(|| session.id()));
             }
         };
         // The steps of a lesson open variants of its story.
@@ -111,20 +127,17 @@ pub(crate) fn sync(session: Session, open: OpenTab, lesson: Lesson) {
         }
         is_intro
     });
-    // If the storage rejects an edit, only the URL keeps it for a reload.
-    Effect::new(move || {
-        let is_unsaved = session.key().is_some() && id.read().is_none();
-        if is_unsaved && session.left.read_value().is_none() {
-            write(&link(session, open), None);
-        }
-    });
     // An entry without a link is the one with which the page started.
     let first = session.link();
     let _ = window_event_listener(ev::popstate, move |_| {
         let is_other_scenario = requested_id().is_some_and(|requested| Some(requested) != id.get_untracked());
         match requested().unwrap_or_else(|| Ok(first.clone())) {
             Ok(entered) if entered.fragment() == link(session, open) && !is_other_scenario => {}
-            Ok(entered) => go(session, open, lesson, playground, &entered),
+            Ok(entered) => {
+                // The text belongs to the scenario that is left.
+                typing.apply();
+                go(session, open, lesson, playground, &entered);
+            }
             Err(why) => session.link_problem.set(Some(why)),
         }
     });
@@ -156,7 +169,7 @@ fn show_tab(open: OpenTab, lesson: Lesson, playground: Playground, link: &Link) 
 /// Copies the URL. If the browser blocks that, points the user to the address bar.
 pub(crate) fn copy(session: Session, open: OpenTab) {
     let fragment = link(session, open);
-    write(&fragment, untrack(|| session.stored_id()));
+    write(&fragment, untrack(|| session.id()));
     let Ok(page) = window().location().href() else { return };
     let page = page.split('#').next().unwrap_or_default().to_string();
     spawn_local(async move {
@@ -178,11 +191,14 @@ type HistoryChange = fn(&History, &JsValue, &str, Option<&str>) -> Result<(), Js
 fn change_history(fragment: &str, id: Option<String>, change: HistoryChange) {
     let (in_url, in_state) =
         if fragment.len() <= LENGTH_MAX { (fragment, None) } else { ("", Some(fragment)) };
+    let pending = history_state().and_then(|state| Reflect::get(&state, &PENDING_WRITES.into()).ok());
     let state = js_sys::Object::new();
+    let _ = Reflect::set(&state, &PENDING_WRITES.into(), &pending.unwrap_or_default());
     for (name, value) in [(LINK, in_state), (ID, id.as_deref())] {
         let _ = Reflect::set(&state, &name.into(), &value.into());
     }
     if let Ok(history) = window().history() {
-        let _ = change(&history, &state, "", Some(&format!("#{in_url}")));
+        let url = (!IS_URL_HELD.get()).then(|| format!("#{in_url}"));
+        let _ = change(&history, &state, "", url.as_deref());
     }
 }

@@ -3,10 +3,12 @@
 use leptos::ev;
 use leptos::prelude::*;
 
+use crate::browser::address;
 use crate::state::lesson::Lesson;
 use crate::state::library::Start;
 use crate::state::run_log::has_crashed;
 use crate::state::session::Session;
+use crate::ui::typing::Typing;
 
 /// Key in the tab's own storage: the id of the scenario that was open when the page was left.
 const LEFT: &str = "fencepost-left";
@@ -21,8 +23,15 @@ pub(crate) fn take_reloaded_id() -> Option<String> {
     (js_sys::Reflect::get(&navigation, &"type".into()).ok()? == "reload").then_some(id)
 }
 
-/// Saves each change at once, and a drag at its end or when the page closes.
+/// Saves each change at once, and a drag at its end. Saves typed text too when the page is hidden or closed.
 pub(crate) fn save_changes(session: Session, lesson: Lesson) {
+    let typing = Typing::from_context();
+    // The page may end before an effect runs. Returns false if the typed text was rejected.
+    let save_all = move || {
+        let is_applied = has_crashed() || typing.apply();
+        session.save();
+        is_applied
+    };
     Effect::new(move || {
         session.document.track();
         session.draft.track();
@@ -30,17 +39,31 @@ pub(crate) fn save_changes(session: Session, lesson: Lesson) {
             untrack(|| session.save());
         }
     });
-    for event in ["storage", "pageshow", "visibilitychange"] {
+    for event in ["storage", "pageshow"] {
         let _ = window_event_listener_untyped(event, move |_| session.save());
     }
+    // A phone ends a hidden tab without another event.
+    let _ = window_event_listener_untyped("visibilitychange", move |_| {
+        if !document().hidden() {
+            session.save();
+        } else if !save_all() {
+            // Half a word is no mistake: the user can come back and finish it.
+            session.rejection.set(None);
+        }
+    });
     let _ = window_event_listener(ev::pagehide, move |_| {
-        session.save();
+        save_all();
         if !has_crashed()
             && let Some(id) = untrack(|| session.stored_id())
             && let Ok(Some(storage)) = window().session_storage()
         {
             let _ = storage.set_item(LEFT, &id);
         }
+    });
+    Effect::new(move || {
+        // Each opened document has another entry in the browser's history.
+        session.openings.track();
+        session.library.keep_for_reload();
     });
     Effect::new(move || {
         if let Some(key) = session.key() {
@@ -52,10 +75,16 @@ pub(crate) fn save_changes(session: Session, lesson: Lesson) {
         }
     });
     let _ = window_event_listener(ev::beforeunload, move |event| {
+        address::hold_url();
+        let has_rejected_text = !save_all();
         let unsaved = untrack(|| session.library.unsaved());
-        // The browser then asks before it closes the page. A few drags in a story are not worth the question.
-        if unsaved.iter().filter_map(|item| item.entry.as_ref()).any(|entry| !entry.is_shared) {
+        // A few drags in a story are not worth the browser's question.
+        let has_unsaved_scenario =
+            unsaved.iter().filter_map(|item| item.entry.as_ref()).any(|entry| !entry.is_shared);
+        if has_rejected_text || has_unsaved_scenario {
             event.prevent_default();
+            // Chrome before version 119 asks only if this is set.
+            event.set_return_value("unsaved");
         }
     });
 }

@@ -3,14 +3,14 @@
 use document::Document;
 use document::help::key_help;
 use document::text::capitalised;
-use leptos::ev::Event;
+use leptos::ev::{Event, FocusEvent, KeyboardEvent};
 use leptos::prelude::*;
-use web_sys::HtmlInputElement;
 
 use crate::state::catalog::first_sentence;
 use crate::state::session::{Session, ValidDocument};
 use crate::ui::options::Options;
 use crate::ui::signal::Depend as _;
+use crate::ui::typing::{TypedField, trimmed};
 
 /// Number of characters that an empty field can show.
 const PLACEHOLDER_MAX: usize = 14;
@@ -146,7 +146,7 @@ pub(super) fn ValueInput(
     #[prop(optional)]
     shown: Option<Memo<String>>,
     /// Corrects what the user typed.
-    #[prop(default = |text| text.trim().to_owned())]
+    #[prop(default = trimmed)]
     normalize: fn(&str) -> String,
 ) -> impl IntoView {
     let session = Session::from_context();
@@ -155,30 +155,29 @@ pub(super) fn ValueInput(
     view! { <TextInput value apply normalize /> }
 }
 
-/// A text field whose changes `apply` makes to the document.
+/// A text field. `apply` changes the document, and returns false if it rejects the text.
 #[component]
 pub(super) fn TextInput(
     value: Memo<String>,
-    #[prop(into)] apply: Callback<String>,
-    #[prop(default = |text| text.trim().to_owned())] normalize: fn(&str) -> String,
+    #[prop(into)] apply: Callback<String, bool>,
+    #[prop(default = trimmed)] normalize: fn(&str) -> String,
 ) -> impl IntoView {
-    let change = move |event: Event| {
-        let input: HtmlInputElement = event_target(&event);
-        let text = normalize(&input.value());
-        if text != value.get_untracked() {
-            apply.run(text);
+    let field = TypedField::new(value.into(), normalize, apply);
+    let typed = move |event: Event| field.set_text(event_target_value(&event));
+    let key = move |event: KeyboardEvent| {
+        if event.key() == "Enter" && !event.is_composing() {
+            field.finish();
         }
-        // Show the document's value: a rejected input must not stay in the field.
-        input.set_value(&value.try_get_untracked().unwrap_or_default());
     };
-    view! { <input type="text" spellcheck="false" autocomplete="off" prop:value=value on:change=change /> }
+    let left = move |event: FocusEvent| _ = field.blur(&event);
+    view! { <input type="text" spellcheck="false" autocomplete="off" prop:value=field.shown on:input=typed on:keydown=key on:blur=left /> }
 }
 
 /// A list for the value at a path.
 #[component]
 pub(super) fn ValueList(path: Memo<String>, options: Memo<Vec<(String, String)>>) -> impl IntoView {
     let session = Session::from_context();
-    let choose = move |value: String| session.set_or_reset(&path.get_untracked(), &value);
+    let choose = move |value: String| _ = session.set_or_reset(&path.get_untracked(), &value);
     view! { <Options options chosen=value_at(session, path) on_choose=choose attr:data-path=path /> }
 }
 

@@ -5,6 +5,7 @@ use leptos::prelude::*;
 use crate::state::library::Item;
 use crate::state::session::Session;
 use crate::ui::download::{blob, file_name, save};
+use crate::ui::typing::Typing;
 
 /// Downloads a scenario, and its draft if it has one. An unreadable one is downloaded as it is stored.
 pub(super) fn download(item: &Item) {
@@ -23,12 +24,14 @@ pub(super) fn download(item: &Item) {
 /// The state of the open scenario, beside its title.
 #[component]
 pub(super) fn SaveStatus() -> impl IntoView {
-    let session = Session::from_context();
+    let (session, typing) = (Session::from_context(), Typing::from_context());
     let status = move || {
         let Some(key) = session.key() else { return "" };
         let items = session.library.items.read();
         if session.stored_id().is_none() {
             "not saved"
+        } else if typing.is_pending() {
+            "not saved yet"
         } else if items.iter().any(|item| item.key == key) {
             "saved in this browser"
         } else if items.iter().any(|item| item.key.id == key.id) {

@@ -4,10 +4,9 @@ use document::help::key_help;
 use document::model::{KINDS, StoreKind};
 use document::{Document, Dur, Problem, Value};
 use leptos::prelude::*;
-use web_sys::HtmlInputElement;
 
 use crate::panels::faults::FaultList;
-use crate::panels::field::{Fields, ValueList, deserves_field, join, words};
+use crate::panels::field::{Fields, TextInput, ValueList, deserves_field, join, words};
 use crate::panels::fixes::WhatIfButton;
 use crate::state::session::{Session, ValidDocument};
 use crate::ui::format::normalize_duration;
@@ -209,27 +208,24 @@ fn Count(section: Memo<Section>) -> impl IntoView {
 fn Job(table: Memo<String>) -> impl IntoView {
     let session = Session::from_context();
     let worker = move || table.read().strip_prefix("worker.").map(str::to_owned);
-    let job = Memo::new(move |_| {
+    let value = Memo::new(move |_| {
         let now = session.document.read();
-        now.document.job(&now.scenario, &worker()?).map(|job| Dur(job).to_string())
+        let job = worker().and_then(|worker| now.document.job(&now.scenario, &worker));
+        job.map(|job| Dur(job).to_string()).unwrap_or_default()
     });
-    let change = move |event| {
-        let input: HtmlInputElement = event_target(&event);
-        match (normalize_duration(&input.value()).parse(), untrack(worker)) {
-            (Ok(Dur(job)), Some(worker)) => {
-                session.commit_change(&|document| document.set_job(&worker, job));
-            }
-            (job, _) => session.rejection.set(job.err()),
+    let apply = move |text: String| match (text.parse::<Dur>(), untrack(worker)) {
+        (Ok(Dur(job)), Some(worker)) => session.commit_change(&|document| document.set_job(&worker, job)),
+        (job, _) => {
+            session.rejection.set(job.err());
+            false
         }
-        input.set_value(&job.get_untracked().unwrap_or_default());
     };
     view! {
-        <Show when=move || job.read().is_some()>
+        <Show when=move || !value.read().is_empty()>
             <div class="form-fields">
                 <label class="field">
                     <span>"job"<small>"Time that the work under one lock takes."</small></span>
-                    <input type="text" spellcheck="false" autocomplete="off" data-job=worker
-                        prop:value=move || job.get().unwrap_or_default() on:change=change />
+                    <TextInput value apply normalize=normalize_duration attr:data-job=worker />
                 </label>
             </div>
         </Show>

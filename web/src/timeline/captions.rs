@@ -63,7 +63,7 @@ fn Caption(process: ProcessId) -> impl IntoView {
         timeline::caption(&Scene { detail, ..Scene::of(&run) }, process, session.at())
     });
     let rename = move |new: String| {
-        session.commit_change(&|document| document.rename_process(&name.get_untracked(), &new));
+        session.commit_change(&|document| document.rename_process(&name.get_untracked(), &new))
     };
     // Setup has a field for each name, for keyboards.
     let name = if use_context::<OpenTab>().is_some() && ctx.run == session.run {

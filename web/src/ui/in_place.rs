@@ -1,9 +1,11 @@
 //! Texts that can be edited where they are shown. Enter or a click elsewhere applies the change, Escape
 //! discards it.
 
-use leptos::ev::{FocusEvent, KeyboardEvent, MouseEvent};
+use leptos::ev::{Event, FocusEvent, KeyboardEvent, MouseEvent};
 use leptos::prelude::*;
 use web_sys::HtmlElement;
+
+use crate::ui::typing::{TypedField, trimmed};
 
 /// Kind of an editable text.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -15,34 +17,27 @@ pub(crate) enum Editable {
     Lines,
 }
 
-/// An editable text. `apply` changes the document.
+/// An editable text. `apply` changes the document, and returns false if it rejects the text.
 #[component]
 pub(crate) fn EditableText(
     label: &'static str,
     #[prop(into)] value: Signal<String>,
     kind: Editable,
-    #[prop(into)] apply: Callback<String>,
+    #[prop(into)] apply: Callback<String, bool>,
 ) -> impl IntoView {
+    let field = TypedField::new(value, trimmed, apply);
+    let typed = move |event: Event| field.set_text(event_target::<HtmlElement>(&event).inner_text());
     let key = move |event: KeyboardEvent| {
-        let text: HtmlElement = event_target(&event);
         match event.key().as_str() {
-            "Escape" => text.set_text_content(Some(&value.get_untracked())),
+            "Escape" => field.discard(),
             "Enter" if kind != Editable::Lines => {}
             _ => return,
         }
-        let _ = text.blur();
+        let _ = event_target::<HtmlElement>(&event).blur();
         event.prevent_default();
         event.stop_propagation();
     };
-    let left = move |event: FocusEvent| {
-        let text: HtmlElement = event_target(&event);
-        let new = text.inner_text().trim().to_string();
-        if new != value.get_untracked().trim() {
-            apply.run(new);
-        }
-        // Show the document's value: a rejected text must not stay.
-        text.set_text_content(Some(&value.get_untracked()));
-    };
+    let left = move |event: FocusEvent| _ = field.blur(&event);
     // The first click selects a name, so that typing replaces it.
     let is_new = StoredValue::new(false);
     let click = move |event: MouseEvent| {
@@ -55,7 +50,7 @@ pub(crate) fn EditableText(
     };
     view! {
         <span class="editable" role="textbox" aria-label=label title="Click to edit" contenteditable="plaintext-only"
-            spellcheck="false" tabindex=if kind == Editable::Name { "-1" } else { "0" } prop:textContent=value
-            on:focus=move |_| is_new.set_value(kind == Editable::Name) on:click=click on:keydown=key on:blur=left></span>
+            spellcheck="false" tabindex=if kind == Editable::Name { "-1" } else { "0" } prop:textContent=field.shown
+            on:focus=move |_| is_new.set_value(kind == Editable::Name) on:click=click on:input=typed on:keydown=key on:blur=left></span>
     }
 }

@@ -19,4 +19,5 @@ pub(crate) mod signal;
 pub(crate) mod terms;
 pub(crate) mod theme;
 pub(crate) mod timer;
+pub(crate) mod typing;
 pub(crate) mod unbroken;

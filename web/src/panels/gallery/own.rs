@@ -1,7 +1,7 @@
 //! The gallery's list of the user's scenarios.
 
 use js_sys::Date;
-use leptos::ev::KeyboardEvent;
+use leptos::ev::{Event, FocusEvent, KeyboardEvent};
 use leptos::html;
 use leptos::prelude::*;
 use wasm_bindgen::JsValue;
@@ -12,6 +12,7 @@ use crate::state::library::{Entry, Item, Key};
 use crate::ui::focus::focus;
 use crate::ui::shared::Shared;
 use crate::ui::timer::after;
+use crate::ui::typing::{TypedField, trimmed};
 
 /// State that the rows share.
 #[derive(Clone, Copy)]
@@ -21,16 +22,22 @@ struct OwnList {
     deleted: RwSignal<Vec<Shared<Item>>>,
     /// Reason why the last action failed.
     problem: RwSignal<Option<String>>,
+    /// True while a title is edited. A new version of its scenario would replace the row, and the field with it.
+    keeps_rows: RwSignal<bool>,
 }
 
 impl OwnList {
     /// Moves the focus to the row that an action has made, or shows why it failed.
     fn report(self, result: Result<Key, String>) {
         if let Ok(key) = &result {
-            focus_soon(format!("[data-scenario='{}'] button:enabled", key.id));
+            focus_row(key);
         }
         self.problem.set(result.err());
     }
+}
+
+fn focus_row(key: &Key) {
+    focus_soon(format!("[data-scenario='{}'] button:enabled", key.id));
 }
 
 /// Focuses an element after the list was updated.
@@ -49,8 +56,16 @@ pub(super) fn own_scenarios(ctx: GalleryContext) -> Vec<Shared<Item>> {
 
 #[component]
 pub(super) fn OwnScenarios(ctx: GalleryContext) -> impl IntoView {
-    let list = OwnList { ctx, deleted: RwSignal::default(), problem: RwSignal::default() };
-    let items = Memo::new(move |_| own_scenarios(ctx));
+    let list = OwnList {
+        ctx,
+        deleted: RwSignal::default(),
+        problem: RwSignal::default(),
+        keeps_rows: RwSignal::new(false),
+    };
+    let items = Memo::new(move |before: Option<&Vec<Shared<Item>>>| {
+        let keeps_rows = list.keeps_rows.get();
+        before.filter(|_| keeps_rows).cloned().unwrap_or_else(|| own_scenarios(ctx))
+    });
     let deleted = move || list.deleted.read().last().map(|item| format!("Deleted “{}”.", item.title()));
     let undo = move |_| {
         let Some(item) = list.deleted.write().pop() else { return };
@@ -60,6 +75,7 @@ pub(super) fn OwnScenarios(ctx: GalleryContext) -> impl IntoView {
     view! {
         <section id="gallery-recent" hidden=move || items.read().is_empty() && deleted().is_none()>
             <h3>"Your scenarios"</h3>
+            <p id="own-hint" class="hint">"A browser can clear this list (Safari does after a week without a visit), so download what you want to keep."</p>
             <ul class="story-rows own-rows">
                 <For each=move || items.get() key=|item| item.key.clone() let:item><Row list item /></For>
             </ul>
@@ -85,13 +101,29 @@ fn Row(list: OwnList, item: Shared<Item>) -> impl IntoView {
         }
     };
     let is_renaming = RwSignal::new(false);
+    let set_renaming = move |is_on: bool| {
+        is_renaming.set(is_on);
+        list.keeps_rows.set(is_on);
+    };
     let rename = Callback::new(move |title: String| {
-        is_renaming.set(false);
-        with_entry(&|key, entry| {
-            let is_unchanged = title.is_empty() || title == entry.title;
-            list.report(if is_unchanged { Ok(key.clone()) } else { session.rename(key, entry, &title) });
-        });
+        let before = item.get_value();
+        let Some(entry) = before.entry.as_ref().filter(|_| !title.is_empty()) else { return true };
+        let renamed = session.rename(&before.key, entry, &title);
+        if let Some(newer) = renamed.as_ref().ok().and_then(|key| library.get(key)) {
+            item.set_value(newer);
+        }
+        let is_renamed = renamed.is_ok();
+        list.problem.set(renamed.err());
+        is_renamed
     });
+    let begin_renaming = move |_| {
+        list.problem.set(None);
+        set_renaming(true);
+    };
+    let done = move || {
+        set_renaming(false);
+        focus_row(&item.get_value().key);
+    };
     let open = move |_| with_entry(&|key, entry| list.ctx.leave(|| session.open_entry(key, entry)));
     let duplicate = move |_| with_entry(&|_, entry| list.report(library.duplicate(entry)));
     let delete = move |_| {
@@ -101,16 +133,17 @@ fn Row(list: OwnList, item: Shared<Item>) -> impl IntoView {
     };
     let is_open = move || session.key().as_ref() == Some(&item.get_value().key);
     let is_unsaved = move || library.unsaved().contains(&item.get_value());
-    let bare_title =
-        move || item.get_value().entry.as_ref().map(|entry| entry.title.clone()).unwrap_or_default();
+    let bare_title = Signal::derive(move || {
+        item.get_value().entry.as_ref().map(|entry| entry.title.clone()).unwrap_or_default()
+    });
     view! {
         <li data-scenario=id aria-current=move || is_open().then_some("true")>
             <button type="button" class="row-button" data-do="open" hidden=is_renaming disabled=is_unreadable on:click=open>
                 <b>{title.clone()}</b>" "<span class="hint">{about}{move || is_unsaved().then_some(" · not saved")}</span>
             </button>
-            {move || is_renaming.get().then(|| view! { <TitleField title=bare_title() done=rename /> })}
+            {move || is_renaming.get().then(|| title_field(TypedField::new(bare_title, trimmed, rename), done))}
             <div role="group" aria-label=title>
-                <button type="button" class="link" data-do="rename" hidden=is_unreadable on:click=move |_| is_renaming.set(true)>"Rename"</button>
+                <button type="button" class="link" data-do="rename" hidden=is_unreadable on:click=begin_renaming>"Rename"</button>
                 <button type="button" class="link" data-do="duplicate" hidden=is_unreadable on:click=duplicate>"Duplicate"</button>
                 <button type="button" class="link" data-do="download" on:click=move |_| download(&item.get_value())>"Download"</button>
                 <button type="button" class="link" data-do="delete" on:click=delete>"Delete"</button>
@@ -119,27 +152,29 @@ fn Row(list: OwnList, item: Shared<Item>) -> impl IntoView {
     }
 }
 
-/// The field for a new title. `done` gets its text when it loses the focus; an empty one after Escape.
-#[component]
-fn TitleField(title: String, done: Callback<String>) -> impl IntoView {
-    let field = NodeRef::<html::Input>::new();
-    field.on_load(|field| {
-        let _ = field.focus();
-        field.select();
+/// The field for a new title. Calls `done` when the user has left it.
+fn title_field(field: TypedField, done: impl Fn() + Send + 'static) -> impl IntoView {
+    let input = NodeRef::<html::Input>::new();
+    input.on_load(|input| {
+        let _ = input.focus();
+        input.select();
     });
+    let typed = move |event: Event| field.set_text(event_target_value(&event));
     let key = move |event: KeyboardEvent| {
-        let field: web_sys::HtmlInputElement = event_target(&event);
         match event.key().as_str() {
-            "Escape" => field.set_value(""),
+            "Escape" => field.discard(),
             "Enter" if !event.is_composing() => {}
             _ => return,
         }
         event.prevent_default();
-        let _ = field.blur();
+        let _ = event_target::<web_sys::HtmlElement>(&event).blur();
     };
-    // The field also loses the focus if another tab removes its row.
-    let left = move |event| _ = done.try_run(event_target_value(&event).trim().to_owned());
-    view! { <input type="text" aria-label="Title" value=title node_ref=field on:keydown=key on:blur=left /> }
+    let left = move |event: FocusEvent| {
+        if field.blur(&event) {
+            done();
+        }
+    };
+    view! { <input type="text" aria-label="Title" value=field.shown.get_untracked() node_ref=input on:input=typed on:keydown=key on:blur=left /> }
 }
 
 fn describe(entry: &Entry) -> String {

@@ -94,7 +94,7 @@ fn Controls(now: Memo<Behaviour>) -> impl IntoView {
     let value = Memo::new(move |_| now.read().duration_text().replace(' ', "").replace("min", "m"));
     let apply = move |text: String| {
         let behaviour = now.get_untracked();
-        session.commit_change(&|document| behaviour.set_duration(document, &text));
+        session.commit_change(&|document| behaviour.set_duration(document, &text))
     };
     // A check box keeps the words of its first choice, which the detail of the other does not continue.
     let detail =

@@ -85,10 +85,10 @@ fn LineField(listing: Listing, index: usize, field: Memo<Option<Field>>) -> impl
     let label = move || field.get().map(|field| field.label);
     let example = move || matches!(field.get()?.kind, FieldKind::Effect(_)).then_some("emails sent");
     let apply = move |text: String| {
-        let Some(field) = field.get_untracked() else { return };
+        let Some(field) = field.get_untracked() else { return false };
         let text =
             if matches!(field.kind, FieldKind::Duration(_)) { normalize_duration(&text) } else { text };
-        listing.edit(index, &LineEdit::Set(field, text));
+        listing.edit(index, &LineEdit::Set(field, text))
     };
     view! { <label class="field" data-label=label>{label}<TextInput value apply attr:placeholder=example /></label> }
 }

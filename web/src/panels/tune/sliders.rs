@@ -4,8 +4,8 @@ use document::Dur;
 use kernel::Span;
 use leptos::ev::{Event, KeyboardEvent};
 use leptos::prelude::*;
-use web_sys::HtmlInputElement;
 
+use crate::panels::field::TextInput;
 use crate::state::session::Session;
 use crate::state::tune::{Slider, Sliders};
 use crate::timeline::TimelineContext;
@@ -46,14 +46,15 @@ fn SliderRow(sliders: Sliders, nth: usize) -> impl IntoView {
         }
     };
     let drag = move |is_on: bool| session.is_dragging.set_if_changed(is_on);
-    let typed = move |event: Event| {
-        let input: HtmlInputElement = event_target(&event);
-        match normalize_duration(&input.value()).parse::<Dur>() {
-            Ok(Dur(value)) => _ = sliders.set(nth, value.as_micros(), true),
-            Err(why) => session.rejection.set(Some(format!("{}: {why}", name.get_untracked()))),
+    let apply = move |text: String| match text.parse::<Dur>() {
+        Ok(Dur(value)) => {
+            sliders.set(nth, value.as_micros(), true);
+            untrack(|| sliders.problem()).is_none()
         }
-        // Text that is not a duration must not stay in the field.
-        input.set_value(&text.get_untracked());
+        Err(why) => {
+            session.rejection.set(Some(format!("{}: {why}", name.get_untracked())));
+            false
+        }
     };
     let stepped = move |event: KeyboardEvent| {
         let Some(Slider { value, step, .. }) = slider.get_untracked() else { return };
@@ -76,8 +77,7 @@ fn SliderRow(sliders: Sliders, nth: usize) -> impl IntoView {
                 node_ref=follow(slider) on:input=slid on:change=move |_| begins.set_value(true)
                 on:pointerdown=move |_| { begins.set_value(true); drag(true) }
                 on:pointerup=move |_| drag(false) on:pointercancel=move |_| drag(false) />
-            <input id=id type="text" data-duration=key autocomplete="off" spellcheck="false" prop:value=text
-                on:change=typed on:keydown=stepped />
+            <TextInput value=text apply normalize=normalize_duration attr:id=id attr:data-duration=key on:keydown=stepped />
         </div>
     }
 }

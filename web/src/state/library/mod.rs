@@ -5,6 +5,7 @@
 
 mod entry;
 mod released;
+mod reload;
 mod start;
 mod storage;
 
@@ -13,6 +14,7 @@ use leptos::prelude::*;
 use crate::ui::shared::Shared;
 use crate::ui::signal::SetIfChanged as _;
 pub(crate) use entry::{Entry, Item, Key};
+pub(crate) use reload::{PENDING_WRITES, history_state};
 pub(crate) use start::Start;
 
 /// The list of the user's scenarios.
@@ -42,6 +44,13 @@ impl PendingWrite {
 }
 
 impl Library {
+    /// Reads the storage, and takes up the writes that were pending before a reload.
+    pub(crate) fn open() -> Self {
+        let library = Self { items: RwSignal::default(), pending: RwSignal::new(reload::kept_writes()) };
+        library.sync();
+        library
+    }
+
     /// Attempts the pending writes, and reads the changes of other tabs.
     pub(crate) fn sync(self) {
         let mut pending = self.pending.get_untracked();

@@ -4,7 +4,7 @@ use document::text::TextHash;
 use scenario::FIRST_STORY;
 use scenario::link::Link;
 
-use super::{Entry, Item, Key, Library, Start, storage};
+use super::{Entry, Item, Key, Library, PendingWrite, Start, storage};
 use crate::state::session::Choice;
 use crate::ui::shared::Shared;
 
@@ -13,6 +13,11 @@ const NAMES: [&str; 4] = ["fencepost-story", "fencepost-variant", "fencepost-doc
 impl Library {
     /// Makes an entry of the old keys, which are removed once it is stored. Returns what that release would open.
     pub(crate) fn take_over(self) -> Option<Start> {
+        // If the storage is full, the entry is still pending from before a reload.
+        let replaces_old_keys = |write: &PendingWrite| write.outdated.iter().any(|name| name == NAMES[0]);
+        if let Some(write) = self.pending.get_untracked().into_iter().find(replaces_old_keys) {
+            return Some(Start::Scenario(write.item.key.id.clone()));
+        }
         let [story, variant, document, draft] = NAMES.map(storage::read);
         if document.is_none() && draft.is_none() {
             NAMES.into_iter().for_each(storage::remove);

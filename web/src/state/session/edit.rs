@@ -141,8 +141,8 @@ impl Session {
     }
 
     /// Sets a value from a text field. An empty text removes the value, so that the default
-    /// applies. A new name changes everywhere.
-    pub(crate) fn set_or_reset(self, path: &str, text: &str) {
+    /// applies. A new name changes everywhere. Returns false if the text was rejected.
+    pub(crate) fn set_or_reset(self, path: &str, text: &str) -> bool {
         let (owner, key) = path.rsplit_once('.').unwrap_or_default();
         let name = owner.split_once('.').map_or("", |(_, name)| name);
         let is_changed = self.commit_change(&|document| {
@@ -163,6 +163,7 @@ impl Session {
         if is_changed && key == "id" {
             self.selected_fault.set(Some(text.to_string()));
         }
+        is_changed
     }
 
     /// Restores the original document.

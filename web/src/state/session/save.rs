@@ -46,6 +46,10 @@ impl Session {
         }
     }
 
+    pub(crate) fn id(self) -> Option<String> {
+        self.key().map(|key| key.id)
+    }
+
     /// Returns the id of the open scenario, unless the storage has rejected its last edit.
     pub(crate) fn stored_id(self) -> Option<String> {
         let key = self.key().filter(|key| self.library.unsaved().iter().all(|item| item.key != *key))?;

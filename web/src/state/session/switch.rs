@@ -93,8 +93,7 @@ impl Session {
         requested: Option<Result<Link, String>>,
         id: Option<String>,
     ) -> Result<Self, String> {
-        let library = Library::default();
-        library.sync();
+        let library = Library::open();
         let start = library.take_over().or_else(Start::read);
         let requested = requested.map(|link| OpenRequest::of(&link?)).transpose();
         let link_problem = requested.as_ref().err().cloned();
@@ -174,6 +173,6 @@ impl Session {
     }
 
     pub(crate) fn bookmark(self) -> Bookmark {
-        Bookmark { link: self.link(), id: untrack(|| self.stored_id()) }
+        Bookmark { link: self.link(), id: untrack(|| self.id()) }
     }
 }
