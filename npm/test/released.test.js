@@ -22,6 +22,8 @@ for (const [file, output] of Object.entries({
   "a67416d/programs/readme-import.js":
     "gave-up 14:03:22.500\nThe holder survives an outage of 8 s\n" +
     "--leader-elect-lease-duration=50s --leader-elect-renew-deadline=35s --leader-elect-retry-period=2s\n",
+  "f6b1ee8b/programs/report.js": "W1,W2 3 document\ngc causes\n",
+  "f6b1ee8b/programs/figures.js": "remark true true\nmarkdown-it true true\ncommand true true\n",
 })) {
   test(`${file} prints the output of its release`, async () => {
     const options = { input: await released(file), encoding: "utf8", env: { ...process.env, FORCE_COLOR: "0" } };

@@ -1,47 +1,223 @@
 //! Browser state and host pages of earlier releases (`tests/released`).
 
-use fencepost_tests::{played, run_text};
-use serde_json::Value;
+use std::collections::{BTreeMap, BTreeSet};
 
-use crate::driver::{in_browser, on_page, workspace};
+use fencepost_tests::{case, played, run_text};
+use scenario::link::Link;
+use scenario::simulate;
+use serde_json::{Value, json};
+
+use crate::driver::{dist, in_browser, workspace};
 use crate::embeds::{go, html};
+use crate::page::Page;
+use crate::site::Site;
 
-const RELEASES: [&str; 4] = ["b2d82aa", "f2a0024", "a67416d", "0bcccf22"];
+const RELEASES: [&str; 5] = ["b2d82aa", "f2a0024", "a67416d", "0bcccf22", "f6b1ee8b"];
+/// Number of the first releases, which stored one document instead of a list.
+const WITHOUT_LIST: usize = 4;
+/// Beginning of the key of a scenario in the list.
+const SCENARIO: &str = "fencepost-scenario.";
+
+/// Keys and values of the local storage.
+type State = BTreeMap<String, String>;
 
 fn read(release: &str, file: &str) -> String {
     std::fs::read_to_string(workspace().join("tests/released").join(release).join(file)).expect(file)
 }
 
-#[test]
-fn saved_state_opens_whole() {
-    on_page("released-state", async |page| {
-        for release in RELEASES {
-            let saved: Value = serde_json::from_str(&read(release, "local-storage.json")).expect("JSON");
-            let text = |key: &str| saved[key].as_str().expect(key).to_owned();
-            // The page saves when it closes, so another file of the site writes the state.
-            let icon = page.prop("link[rel=icon]", "href").await;
-            page.client.goto(&icon).await.expect("the icon is served");
-            let save = "localStorage.clear();
-                for (const [key, text] of Object.entries(arguments[0])) localStorage.setItem(key, text);";
-            page.run(save, vec![saved.clone()]).await;
-            page.open("").await;
-            page.says(&run_text(&text("fencepost-document")).focus.summary).await;
-            assert_eq!(page.attr("html", "data-theme").await, text("fencepost-theme"));
-            page.open_tab("words").await;
-            let editor = async || page.value("#document").await;
-            page.wait_for("the draft", &text("fencepost-draft"), editor).await;
-            // It is a scenario of the list now, which a link does not replace.
-            page.open("#v=1&story=redis&tab=words").await;
-            assert_eq!(page.stored().await.len(), 1);
-            page.click("#story").await;
-            page.click("[data-scenario] [data-do='open']").await;
-            assert_eq!(page.variant().await, saved["fencepost-variant"].as_str().unwrap_or_default());
-            page.wait_for("the draft", &text("fencepost-draft"), editor).await;
-            page.click("#document-problems .chip").await;
-            page.wait_for("the document", &text("fencepost-document"), editor).await;
-            let lessons = page.run("return localStorage.getItem('fencepost-lessons')", vec![]).await;
-            assert_eq!(lessons, saved["fencepost-lessons"]);
+fn state(release: &str, file: &str) -> State {
+    serde_json::from_str(&read(release, file)).expect(file)
+}
+
+/// Returns the entries of the list of scenarios by their ids.
+fn entries(state: &State) -> BTreeMap<String, Value> {
+    let entry = |(key, json): (&String, &String)| {
+        let (id, _) = key.strip_prefix(SCENARIO)?.split_once('.')?;
+        Some((id.to_owned(), serde_json::from_str::<Value>(json).expect(key)))
+    };
+    state.iter().filter_map(entry).collect()
+}
+
+fn text(value: &Value) -> String {
+    value.as_str().expect("the field is a string").to_owned()
+}
+
+fn number(value: &Value) -> Option<usize> {
+    value.as_u64().map(|number| number as usize)
+}
+
+/// Returns the text of each revision of a stored history.
+fn revision_texts(revisions: &[Value]) -> Vec<String> {
+    let mut texts: Vec<String> = Vec::new();
+    for revision in revisions {
+        let parent = number(&revision["from"]).map_or("", |from| texts[from].as_str());
+        let [head, tail] = ["head", "tail"].map(|field| number(&revision[field]).expect(field));
+        let whole =
+            format!("{}{}{}", &parent[..head], text(&revision["middle"]), &parent[parent.len() - tail..]);
+        texts.push(whole);
+    }
+    texts
+}
+
+async fn storage(page: &Page) -> State {
+    let state = page.run("return Object.fromEntries(Object.entries(localStorage))", vec![]).await;
+    serde_json::from_value(state).expect("the storage has strings")
+}
+
+/// Loads the page without a link, with this state. Of the previous state, only the list of scenarios stays.
+async fn load(page: &Page, state: &State) {
+    // The page saves when it closes, so another file of the site writes the state.
+    let files = std::fs::read_dir(dist()).expect("the page is built");
+    let mut names = files.map(|file| file.expect("the folder is readable").file_name().display().to_string());
+    let icon =
+        names.find(|name| name.starts_with("icon") && name.ends_with(".svg")).expect("the page has an icon");
+    page.client.goto(&format!("{}{icon}", page.address)).await.expect("the icon is served");
+    let save = "for (const key of Object.keys(localStorage)) if (!key.startsWith(arguments[1])) localStorage.removeItem(key);
+        for (const [key, text] of Object.entries(arguments[0])) localStorage.setItem(key, text);";
+    page.run(save, vec![json!(state), SCENARIO.into()]).await;
+    page.open("").await;
+    assert_eq!(page.attr("html", "data-theme").await, state["fencepost-theme"]);
+}
+
+/// Checks that the page has read the progress in lessons and goals, which it saves again at each start.
+async fn keeps_progress(page: &Page, state: &State) {
+    assert_eq!(storage(page).await["fencepost-lessons"], state["fencepost-lessons"]);
+}
+
+async fn editor_has(page: &Page, what: &str, text: &str) {
+    page.wait_for(what, &text.to_owned(), async || page.value("#document").await).await;
+}
+
+/// Waits until the page shows the verdict, the variant and the draft or the text of an entry.
+async fn shows_entry(page: &Page, entry: &Value) {
+    page.says(&run_text(&text(&entry["text"])).explained().focus.summary).await;
+    page.open_tab("words").await;
+    let written = if entry["draft"].is_null() { "text" } else { "draft" };
+    editor_has(page, written, &text(&entry[written])).await;
+    assert_eq!(page.variant().await, entry["variant"].as_str().unwrap_or_default());
+}
+
+/// Opens an entry from the list, and then its last valid text and each revision of its history.
+async fn opens_whole(page: &Page, id: &str, entry: &Value) {
+    let open = format!("[data-scenario='{id}'] [data-do='open']");
+    page.click("#story").await;
+    // `click` scrolls only to an element that exists.
+    page.element(&open).await;
+    page.click(&open).await;
+    shows_entry(page, entry).await;
+    if !entry["draft"].is_null() {
+        page.click("#document-problems .chip").await;
+        editor_has(page, "the text behind the draft", &text(&entry["text"])).await;
+    }
+    if let Some(history) = entry["history"].as_str() {
+        has_history(page, &serde_json::from_str::<Vec<Value>>(history).expect("JSON")).await;
+    }
+}
+
+async fn has_history(page: &Page, revisions: &[Value]) {
+    let texts = revision_texts(revisions);
+    let open = revisions.iter().position(|revision| revision["is_open"] == true).expect("a revision is open");
+    page.open_tab("tries").await;
+    page.element(&format!("[data-revision='{open}'][aria-current]")).await;
+    assert_eq!(page.texts("[data-revision]").await.len(), revisions.len());
+    // The page describes the open revision anew.
+    for (nth, revision) in revisions.iter().enumerate().filter(|(nth, _)| *nth != open) {
+        let row = page.texts(&format!("[data-revision='{nth}'] .row-button > *")).await;
+        assert_eq!(row, [text(&revision["change"]), text(&revision["sentence"])]);
+    }
+
+    page.open_tab("words").await;
+    let (button, target) =
+        if revisions[open]["next"].is_null() { ("#undo", "from") } else { ("#redo", "next") };
+    let target = number(&revisions[open][target]).expect("the history has several revisions");
+    page.click(button).await;
+    editor_has(page, button, &texts[target]).await;
+
+    for nth in (0..revisions.len()).filter(|nth| ![open, target].contains(nth)) {
+        page.open_tab("tries").await;
+        // The rows are replaced when a run ends, so one script finds the row and clicks it.
+        let choose = format!(
+            "const row = document.querySelector(\"[data-revision='{nth}']\");
+            row?.querySelector('.row-button').click();
+            return row?.hasAttribute('aria-current') === true"
+        );
+        page.shown("the chosen revision", &choose).await;
+        page.open_tab("words").await;
+        editor_has(page, &format!("revision {nth}"), &texts[nth]).await;
+    }
+}
+
+async fn enter_link(page: &Page, fragment: &str) {
+    page.run("location.hash = arguments[0]", vec![fragment.into()]).await;
+}
+
+/// Follows the release's links to the playground. The first has no goal, and opens the saved one.
+async fn follows_links_to_the_playground(page: &Page, release: &str) {
+    let mut goals = Vec::new();
+    for line in read(release, "links.txt").lines().filter(|line| line.contains("&story=playground")) {
+        let (fragment, _) = line.split_once('\t').expect("the numbers follow the link");
+        let link = Link::parse(fragment).expect(fragment);
+        let scenario = link.document().expect(fragment).scenario().expect(fragment);
+        let goal = link.tab.as_deref().and_then(|tab| tab.strip_prefix("goal,"));
+        enter_link(page, fragment).await;
+        page.element(&format!("#playground [data-goal='{}'][aria-current]", goal.unwrap_or("clock"))).await;
+        page.shows_run(fragment, &simulate(&scenario)).await;
+        // Each link with a fault reaches its goal. A repair does so only after a search.
+        let is_reached = async || !page.texts("#playground-done").await.is_empty();
+        page.wait_for(fragment, &link.fault.is_some(), is_reached).await;
+        if goal.is_none() {
+            assert_eq!(page.attrs("#playground .goals .done", "data-goal").await, ["pause", "clock"]);
         }
+        goals.push(goal.unwrap_or_default().to_owned());
+    }
+    assert_eq!(goals, ["", "pause", "clock", "failover", "repair"]);
+}
+
+/// One browser goes through all releases, so the load with the list also reads what the earlier loads have stored.
+#[test]
+fn saved_state_and_links_to_the_playground_open_whole() {
+    in_browser("released-state", Site::of(dist()), async |page| {
+        let (without_list, with_list) = RELEASES.split_at(WITHOUT_LIST);
+        let mut expected: BTreeMap<String, Value> = BTreeMap::new();
+        for release in without_list {
+            let saved = state(release, "local-storage.json");
+            let entry = json!({
+                "text": saved["fencepost-document"],
+                "draft": saved["fencepost-draft"],
+                "variant": saved.get("fencepost-variant"),
+            });
+            load(&page, &saved).await;
+            shows_entry(&page, &entry).await;
+            keeps_progress(&page, &saved).await;
+            let mut ids = entries(&storage(&page).await).into_keys();
+            let id = ids.find(|id| !expected.contains_key(id)).expect("the document has become an entry");
+            expected.insert(id, entry);
+        }
+        for release in with_list {
+            let saved = state(release, "local-storage.json");
+            expected.extend(entries(&saved));
+            load(&page, &saved).await;
+            shows_entry(&page, &expected[&saved["fencepost-start"]]).await;
+            keeps_progress(&page, &saved).await;
+            follows_links_to_the_playground(&page, release).await;
+        }
+        // No link has replaced a scenario, or added one.
+        assert_eq!(page.stored().await.len(), expected.len());
+        for (id, entry) in &expected {
+            opens_whole(&page, id, entry).await;
+        }
+    });
+}
+
+#[test]
+fn an_open_lesson_resumes() {
+    in_browser("released-lesson", Site::of(dist()), async |page| {
+        let saved = state("f6b1ee8b", "local-storage-lesson.json");
+        load(&page, &saved).await;
+        let steps = case("redis", None).document.scenario().expect("the story is valid").step;
+        page.wait_for("the step", &steps[2].text, async || page.text("#lesson-say").await).await;
+        page.element("#lesson:not([hidden])").await;
+        keeps_progress(&page, &saved).await;
     });
 }
 
@@ -69,17 +245,17 @@ fn a_figure_has_its_old_attribute_events_and_fields() {
 #[test]
 fn hosts_of_frames_receive_their_messages() {
     in_browser("released-frame", html(), async |page| {
-        for release in RELEASES {
+        let headline = played("billing", None, &[]).explained().headline;
+        let verdict = format!("{} {}", headline.sentence, headline.because);
+        for host in BTreeSet::from(RELEASES.map(|release| read(release, "programs/frame-host.js"))) {
             go(&page, "frame.html").await;
             // New elements, which the current script of the example does not know.
             let elements = r#"document.body.innerHTML = `<p id=verdict></p>
                 <button id=unfence></button><button id=moment></button>
                 <button id=fence-off></button><button id=late-write></button>
                 <iframe src="fencepost/frame.html?laboratory=/old-app/#v=1&story=billing"></iframe>`;"#;
-            let host = read(release, "programs/frame-host.js").replace("export ", "");
+            let host = host.replace("export ", "");
             page.run(&format!("{elements}\n{host}"), vec![]).await;
-            let headline = played("billing", None, &[]).explained().headline;
-            let verdict = format!("{} {}", headline.sentence, headline.because);
             page.wait_for("the verdict", &verdict, async || page.text("#verdict").await).await;
             let link = "return frames[0].document.querySelector('fence-post').shadowRoot
                 .querySelector('#open-app')?.href.includes('/old-app/#') === true";

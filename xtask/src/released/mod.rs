@@ -13,7 +13,7 @@ use crate::process::Program;
 use crate::project::Project;
 
 /// Commit of the latest release.
-pub(crate) const LATEST: &str = "0bcccf22fbaae9699be3424080aeddba3f4a35ee";
+pub(crate) const LATEST: &str = "f6b1ee8b848d551ba522a8760a90d58d8b459d9e";
 
 /// Returns false in a shallow clone or an archive of the sources.
 pub(crate) fn is_in_history(project: &Project, commit: &str) -> bool {

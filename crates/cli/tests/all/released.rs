@@ -5,16 +5,18 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use document::Document;
+use document::model::Scenario;
 use scenario::check::{Case, cases};
 use scenario::link::Link;
 use scenario::{Run, report, simulate};
-use serde_json::Value;
+use serde_json::{Value, json};
 use sha2::{Digest as _, Sha256};
 
 use crate::common::{fencepost, root};
 
-fn releases() -> [PathBuf; 4] {
-    ["b2d82aa", "f2a0024", "a67416d", "0bcccf22"].map(|commit| root().join("tests/released").join(commit))
+fn releases() -> [PathBuf; 5] {
+    ["b2d82aa", "f2a0024", "a67416d", "0bcccf22", "f6b1ee8b"]
+        .map(|commit| root().join("tests/released").join(commit))
 }
 
 fn read(release: &Path, file: &str) -> String {
@@ -48,12 +50,25 @@ fn no_file_is_edited() {
     }
 }
 
+/// Returns the result for a key. Computes it only if no equal key is known.
+fn once<K: PartialEq, V>(known: &mut Vec<(K, V)>, key: K, compute: impl FnOnce(&K) -> V) -> &V {
+    let place = known.iter().position(|(other, _)| *other == key).unwrap_or(known.len());
+    if place == known.len() {
+        let result = compute(&key);
+        known.push((key, result));
+    }
+    &known[place].1
+}
+
+fn verdict(scenario: &Scenario) -> Value {
+    report::json(&simulate(scenario), &[], false)["verdict"].clone()
+}
+
 /// Returns the numbers of a release's verdict that are different now.
-fn changed_numbers(document: &Document, released: &str, names: &BTreeSet<&str>) -> Vec<String> {
-    let report = report::json(&simulate(&document.scenario().unwrap()), &[], false);
+fn changed_numbers(verdict: &Value, released: &str, names: &BTreeSet<&str>) -> Vec<String> {
     let released: BTreeMap<_, _> = released.split(' ').filter_map(|number| number.split_once('=')).collect();
     let changed = names.iter().filter_map(|name| {
-        let now = report["verdict"][name].to_string();
+        let now = verdict[name].to_string();
         (now != *released.get(name).unwrap_or(&"0")).then(|| format!("{name}={now}"))
     });
     changed.collect()
@@ -92,6 +107,7 @@ fn failures(mut case: Case) -> Vec<String> {
 
 #[test]
 fn documents_links_and_pictures_have_their_released_or_corrected_results() {
+    let (mut verdicts, mut failed) = (Vec::new(), Vec::new());
     for release in releases() {
         let fields = released_fields(&release);
         let names = fields.values().flatten().filter_map(|field| field.strip_prefix(".verdict.")).collect();
@@ -99,23 +115,25 @@ fn documents_links_and_pictures_have_their_released_or_corrected_results() {
         let mut add = |name: &str, changes: Vec<String>| {
             found.extend(changes.iter().map(|change| format!("{name}\t{change}")))
         };
+        let mut files = Vec::new();
         for (name, numbers) in
             read(&release, "results.txt").lines().map(|line| line.split_once('\t').unwrap())
         {
             let (file, variant) =
                 name.split_once('/').map_or((name, None), |(file, variant)| (file, Some(variant)));
-            let document = Document::parse(&read(&release.join("documents"), file)).expect(name);
-            let case = cases(&document)
-                .expect(name)
-                .into_iter()
-                .find(|case| case.variant.as_deref() == variant)
-                .expect(name);
-            add(name, changed_numbers(&case.document, numbers, &names));
-            add(name, failures(case));
+            let of_file = once(&mut files, file.to_owned(), |file| {
+                cases(&Document::parse(&read(&release.join("documents"), file)).expect(name)).expect(name)
+            });
+            let case = of_file.iter().find(|case| case.variant.as_deref() == variant).expect(name);
+            let now = once(&mut verdicts, case.scenario.clone(), verdict);
+            add(name, changed_numbers(now, numbers, &names));
+            let key = (case.document.clone(), case.variant.clone());
+            add(name, once(&mut failed, key, |_| failures(case.clone())).clone());
         }
         for (name, fragment, numbers) in links(&release) {
             let document = Link::parse(&fragment).and_then(|link| link.document()).expect(&name);
-            add(&name, changed_numbers(&document, &numbers, &names));
+            let now = once(&mut verdicts, document.scenario().expect(&name), verdict);
+            add(&name, changed_numbers(now, &numbers, &names));
         }
         let corrected = read(&release, "corrected.txt");
         let listed = corrected.lines().filter(|line| !line.is_empty() && !line.starts_with('#'));
@@ -149,6 +167,13 @@ fn assumptions_focus_and_comparison_are_kept() {
 }
 
 #[test]
+fn an_event_that_an_import_lacks_is_kept() {
+    let text = read(&root().join("tests/released/f6b1ee8b"), "documents/imported.toml");
+    let warning = Document::parse(&text).unwrap().scenario().unwrap().warning_of_import().unwrap();
+    assert!(warning.contains("09:41:05"), "{warning}");
+}
+
+#[test]
 fn an_upgrade_keeps_the_meaning_and_the_lines_of_each_document() {
     for release in releases() {
         for file in fs::read_dir(release.join("documents")).unwrap() {
@@ -176,7 +201,11 @@ fn collect_fields(value: &Value, path: &str, found: &mut BTreeSet<String>) {
 
 #[test]
 fn json_outputs_keep_their_fields() {
+    let mut commands: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
     for (command, fields) in releases().iter().flat_map(|release| released_fields(release)) {
+        commands.entry(command).or_default().extend(fields);
+    }
+    for (command, fields) in commands {
         let ran = fencepost(&command.split(' ').collect::<Vec<_>>());
         let mut found = BTreeSet::new();
         collect_fields(&serde_json::from_str(&ran.stdout).expect(&ran.stderr), "", &mut found);
@@ -196,22 +225,34 @@ fn a_run_that_stops_early_has_the_time_under_both_names() {
 }
 
 #[test]
-fn the_document_that_a_browser_saved_runs() {
+fn the_documents_that_a_browser_saved_run() {
     for release in releases() {
         let saved: BTreeMap<String, String> =
             serde_json::from_str(&read(&release, "local-storage.json")).unwrap();
-        let scenario = Document::parse(&saved["fencepost-document"]).unwrap().scenario().unwrap();
-        assert!(!simulate(&scenario).facts.leases.is_empty());
-        assert!(scenario::story(&saved["fencepost-story"]).is_some());
+        let list = saved.iter().filter(|(key, _)| key.starts_with("fencepost-scenario."));
+        let mut entries: Vec<Value> = list.map(|(_, json)| serde_json::from_str(json).unwrap()).collect();
+        if entries.is_empty() {
+            entries.push(json!({ "text": saved["fencepost-document"], "story": saved["fencepost-story"] }));
+        }
+        for entry in entries {
+            let [text, story] = ["text", "story"].map(|field| entry[field].as_str().unwrap());
+            let scenario = Document::parse(text).unwrap().scenario().unwrap();
+            assert!(!simulate(&scenario).facts.leases.is_empty(), "{release:?}: {}", scenario.title);
+            assert!(story.is_empty() || scenario::story(story).is_some(), "{release:?}: {story}");
+        }
     }
 }
 
 #[test]
 fn each_recording_shows_its_stale_write() {
+    let mut texts = BTreeSet::new();
     for release in &releases()[1..] {
-        let scenario = Document::parse(&read(release, "recording.toml")).unwrap().scenario().unwrap();
-        let run = Run::recorded(&scenario, scenario.recording.as_ref().unwrap()).unwrap();
-        assert_eq!((run.verdict.stale_accepted, run.verdict.duplicates), (1, 5_000), "{release:?}");
+        let text = read(release, "recording.toml");
+        if texts.insert(text.clone()) {
+            let scenario = Document::parse(&text).unwrap().scenario().unwrap();
+            let run = Run::recorded(&scenario, scenario.recording.as_ref().unwrap()).unwrap();
+            assert_eq!((run.verdict.stale_accepted, run.verdict.duplicates), (1, 5_000), "{release:?}");
+        }
     }
 }
 
@@ -241,6 +282,9 @@ programs! {
     explore_of_a67416d "a67416d/programs/explore.rs",
     locks_of_0bcccf22 "0bcccf22/programs/locks.rs",
     product_of_0bcccf22 "0bcccf22/programs/product.rs",
+    causes_of_f6b1ee8b "f6b1ee8b/programs/causes.rs",
+    listing_of_f6b1ee8b "f6b1ee8b/programs/listing.rs",
+    playground_of_f6b1ee8b "f6b1ee8b/programs/playground.rs",
 }
 
 #[test]
