@@ -1,6 +1,7 @@
 //! Takes over the one document that the releases up to `0bcccf22` stored.
 
 use document::text::TextHash;
+use leptos::prelude::GetUntracked as _;
 use scenario::FIRST_STORY;
 use scenario::link::Link;
 
