@@ -156,7 +156,7 @@ pub(super) fn TimingControls() -> impl IntoView {
     let all = Memo::new(move |_| ctx.run.with(|run| Length::all(&run.scenario)));
     view! {
         <div role="group" aria-label="Leases: arrow keys change a duration">
-            <For each=move || all.get() key=Length::name let:of_lease><TimingSlider of_lease /></For>
+            <For each=move || all.get() key=|length| (length.name(), length.worker.clone()) let:of_lease><TimingSlider of_lease /></For>
         </div>
     }
 }
