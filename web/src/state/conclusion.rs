@@ -14,6 +14,11 @@ use crate::ui::timer::Debounce;
 
 /// Time without a change of the run after which other runs begin.
 const IDLE_MS: u32 = 500;
+/// Number of results that are kept, so that a return to an earlier document needs no search.
+const KEPT: usize = 16;
+
+/// Results of the searches for damage with their subjects, oldest first.
+type Known = RwSignal<Vec<(Document, Safety)>>;
 
 #[derive(Clone, Copy)]
 pub(crate) struct Conclusion {
@@ -24,7 +29,7 @@ pub(crate) struct Conclusion {
     examined: RwSignal<Option<(Shared<Run>, Headline)>>,
     /// The latest search, with its subject.
     search: StoredValue<Option<(Document, Ticket)>, LocalStorage>,
-    safety: RwSignal<Option<(Document, Safety)>>,
+    safety: Known,
     /// The run of `subject` with a fault that does damage.
     example: Memo<Option<SafetyExample>>,
 }
@@ -39,7 +44,7 @@ impl Conclusion {
         let subject =
             Memo::new(move |_| session.document.with(|checked| SafetySearch::subject(&checked.document)));
         let examined: RwSignal<Option<(Shared<Run>, Headline)>> = RwSignal::new(None);
-        let safety = RwSignal::new(None);
+        let safety = Known::default();
         let example = Memo::new(move |_| safety_of(subject, safety).example(&subject.read()));
         let headline = Memo::new(move |_| {
             let run = session.run.get();
@@ -136,22 +141,30 @@ impl Conclusion {
     /// Searches for a fault that does damage, unless that is done or under way.
     fn search(self) {
         let subject = self.subject.get_untracked();
-        if self.search.with_value(|search| search.as_ref().is_some_and(|(of, _)| *of == subject)) {
+        let is_done = self.safety.read_untracked().iter().any(|(of, _)| *of == subject);
+        let is_latest =
+            self.search.with_value(|search| search.as_ref().is_some_and(|(of, _)| *of == subject));
+        if is_done || is_latest {
             return;
         }
         let of = subject.clone();
         let ticket = submit(Task::Safety { document: subject.to_toml() }, move |status| {
-            if let Some(Report::Safety(saved)) = status.report {
-                self.safety.set(Safety::restore(&saved).map(|safety| (of.clone(), safety)));
+            if let Some(Report::Safety(saved)) = status.report
+                && let Some(safety) = Safety::restore(&saved)
+            {
+                let mut known = self.safety.write();
+                if known.len() == KEPT {
+                    known.remove(0);
+                }
+                known.push((of.clone(), safety));
             }
         });
         self.search.set_value(Some((subject, ticket)));
     }
 }
 
-fn safety_of(subject: Memo<Document>, safety: RwSignal<Option<(Document, Safety)>>) -> Safety {
-    safety.with(|known| match known {
-        Some((of, safety)) if subject.with(|subject| subject == of) => safety.clone(),
-        Some(_) | None => Safety::Unknown,
-    })
+fn safety_of(subject: Memo<Document>, known: Known) -> Safety {
+    let (subject, known) = (subject.read(), known.read());
+    let found = known.iter().find(|(of, _)| *of == *subject);
+    found.map_or(Safety::Unknown, |(_, safety)| safety.clone())
 }
