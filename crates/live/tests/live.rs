@@ -4,6 +4,7 @@
 
 mod code;
 mod evidence;
+mod scripts;
 mod staging;
 
 use std::ffi::{OsStr, OsString};
@@ -322,11 +323,7 @@ fn what_prevents_a_run_is_named() {
         assert_eq!(live.code, Some(2), "{}", live.text);
         live.says(text);
     };
-    refused(&["kafka"], "store.billing.kind: \"kafka\" is not supported");
-    refused(&["billing", "--worker", "Z=true"], "the scenario has no such worker; it has A, B, C");
-    refused(&["billing", "--worker", "A=no-such-program"], "--worker A: `no-such-program` is not in PATH");
     refused(&["billing", "--worker", "A=false"], "A has ended (exit status: 1)");
-    refused(&["billing", "--endpoint", "redis://localhost"], "the scenario uses etcd; add --on redis");
     refused(&["billing", "--endpoint", "http://127.0.0.1:9"], "127.0.0.1:9");
 }
 
@@ -390,20 +387,4 @@ fn servers_and_workers_end_with_the_program() {
     program.kill().unwrap();
     program.wait().unwrap();
     nothing_runs_in(folder.path());
-}
-
-#[test]
-fn the_manual_has_every_option() {
-    let page = fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs/cli.md")).unwrap();
-    let section = page.split("\n## ").find(|section| section.starts_with("`live`")).unwrap();
-    let help = Command::new(env!("CARGO_BIN_EXE_fencepost-live")).arg("--help").output().unwrap();
-    let options = |text: &str| -> Vec<String> {
-        let words = text.split(|letter: char| !letter.is_alphanumeric() && letter != '-');
-        words.filter(|word| word.starts_with("--") && *word != "--help").map(str::to_owned).collect()
-    };
-    let (wanted, found) = (options(&String::from_utf8_lossy(&help.stdout)), options(section));
-    assert!(
-        !wanted.is_empty() && wanted.iter().all(|option| found.contains(option)),
-        "{wanted:?}, {found:?}"
-    );
 }

@@ -1,49 +1,24 @@
 //! Runs the scripts of the tab *Code* as users copy them. They must not work without the lock, or
 //! continue after an error.
 
-mod api;
 mod patroni;
 mod servers;
 
-use document::Document;
-use servers::{Ran, Server, shell};
+use servers::Server;
+
+use crate::scripts::{prints, sample, stops, store};
 
 const REDIS: &str = "kind = 'redis', ttl = '10m'";
 const REDIS_TOKEN: &str = "kind = 'redis', ttl = '10m', token = 'counter'";
 
-/// Returns the code for the lock service, or for the store if the service has none.
-fn sample(lock: &str, store: &str) -> String {
-    let text = format!(
-        "version = 1\ntitle = 'Code'\nduration = '1m'\nlock = {{ {lock} }}\n\
-         store = [{{ name = 'billing', kind = '{store}' }}]\n\
-         worker = [{{ name = 'A', program = [{{ acquire = 'job' }}] }}]\n"
-    );
-    scenario::code::code(&Document::parse(&text).unwrap().scenario().unwrap()).remove(0).text
-}
-
 fn lock(settings: &str) -> String {
     sample(settings, "unfenced")
-}
-
-fn store(kind: &str) -> String {
-    sample("kind = 'lab'", kind)
 }
 
 /// Inserts a line before a comment of a script.
 fn before(script: &str, comment: &str, line: &str) -> String {
     let (start, end) = script.split_once(comment).unwrap_or_else(|| panic!("no `{comment}` in {script}"));
     format!("{start}{line}\n{comment}{end}")
-}
-
-#[track_caller]
-fn prints(ran: &Ran, line: &str) {
-    assert!(ran.succeeded && ran.text.lines().any(|found| found == line), "no `{line}`: {ran:?}");
-}
-
-/// Checks that a script fails before it prints `working`.
-#[track_caller]
-fn stops(ran: &Ran, reason: &str) {
-    assert!(!ran.succeeded && !ran.text.contains("working") && ran.text.contains(reason), "{ran:?}");
 }
 
 #[test]
@@ -173,28 +148,5 @@ fn sql_scripts_raise_the_fence_before_the_work() {
     {
         let script = before(&store(kind), work, &format!("SELECT 'fence', {fence};"));
         prints(&postgres.run(&format!("\\set token 5\n{script}")), "fence|5");
-    }
-}
-
-/// Shell functions replace the programs, and fail for one argument.
-#[test]
-fn shell_scripts_of_stores_stop_at_an_error() {
-    const PROGRAMS: &str = r#"
-        answer() { case " $* " in *" $fails "*) echo failed >&2; return 1 ;; esac; echo "$1"; }
-        sg_persist() { answer '  0x2a' "$@"; }
-        s2() { answer 7 "$@"; }
-        aws() { answer etag "$@"; }
-        jq() { answer '{}' "$@"; }"#;
-    let folder = tempfile::tempdir().unwrap();
-    for (kind, argument) in [
-        ("reservation", "--read-keys"),
-        ("reservation", "--preempt-abort"),
-        ("stream", "check-tail"),
-        ("s3-manifest", "nonce"),
-    ] {
-        let run =
-            |fails| shell(folder.path(), &format!("fails={fails}{PROGRAMS}\n{}echo working", store(kind)));
-        prints(&run("nothing"), "working");
-        stops(&run(argument), "failed");
     }
 }

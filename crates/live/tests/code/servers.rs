@@ -9,40 +9,23 @@ use std::time::{Duration, Instant};
 use servers::Program;
 use tempfile::TempDir;
 
+use crate::scripts::{Ran, bash};
 use crate::{path, postgres_programs, program};
-
-/// Result of a script.
-#[derive(Debug)]
-pub(super) struct Ran {
-    pub(super) succeeded: bool,
-    /// Standard output and standard error.
-    pub(super) text: String,
-}
-
-fn finish(command: &mut Command) -> Ran {
-    let output = command.env("PATH", path()).env("LC_ALL", "C").output().unwrap();
-    let text = String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned();
-    Ran { succeeded: output.status.success(), text }
-}
-
-pub(super) fn shell(folder: &Path, script: &str) -> Ran {
-    finish(Command::new("bash").args(["-c", script]).current_dir(folder))
-}
 
 fn shell_with_redis(folder: &Path, script: &str) -> Ran {
     // A program and not a function, because `timeout` starts it.
     let client = folder.join("redis-cli");
     fs::write(&client, format!("#!/bin/sh\nexec '{}' -s socket \"$@\"\n", program("redis-cli"))).unwrap();
     fs::set_permissions(&client, Permissions::from_mode(0o700)).unwrap();
-    shell(folder, &format!("PATH=$PWD:$PATH\n{script}"))
+    Ran::of(bash(folder, &format!("PATH=$PWD:$PATH\n{script}")).env("PATH", path()))
 }
 
 /// Runs a script with the defaults of psql. Its environment has the address, for a second client.
 fn psql(folder: &Path, script: &str) -> Ran {
     fs::write(folder.join("script.sql"), script).unwrap();
     let mut psql = Command::new(program("psql"));
-    psql.env_clear().env("PGHOST", folder).env("PGUSER", "postgres");
-    finish(psql.args(["-XAt", "-f", "script.sql"]).current_dir(folder))
+    psql.env_clear().env("PATH", path()).env("PGHOST", folder).env("PGUSER", "postgres");
+    Ran::of(psql.args(["-XAt", "-f", "script.sql"]).current_dir(folder))
 }
 
 fn private_folder() -> TempDir {

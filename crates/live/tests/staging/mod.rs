@@ -3,7 +3,7 @@
 mod servers;
 
 use self::servers::{IN_URL, PASSWORD, Staging};
-use crate::{Live, etcd_worker, live, redis_worker, with_workers};
+use crate::{Live, etcd_worker, redis_worker, with_workers};
 
 /// Everything that a user or a run has created in the database.
 const OBJECTS: &str = "SELECT (SELECT count(*) FROM pg_class WHERE oid >= 16384) \
@@ -23,29 +23,6 @@ fn refuses(arguments: &[&str], variables: &[(&str, &str)], cause: &str) {
     let live = secret(with_workers(["", ""], arguments, variables));
     live.exits(2).says(cause);
     assert!(!live.text.contains("Warning"), "{}", live.text);
-}
-
-#[test]
-fn a_wrong_argument_does_not_show_its_password() {
-    for (arguments, cause) in [
-        (format!("--endpoint=reddis://:{IN_URL}@localhost"), "expected http, https, redis"),
-        (format!("--endpoint=rediss://:{IN_URL}@localhost"), "add --on redis"),
-        (format!("--endpoint=host=localhost password={PASSWORD}"), "expected a URL"),
-        (format!("--endpoint=me:{PASSWORD}@localhost:5432"), "expected a URL"),
-        (format!("--endpoint=postgres://me:{PASSWORD}@localhost"), "%2F"),
-        (format!("--endpoint=zookeeper://me:{PASSWORD}@localhost"), "authentication is not supported"),
-        (format!("--endpoint=postgres://me:{IN_URL}@localhost/x?sslmode=yes"), "sslmode: expected"),
-        (
-            format!("--endpoint=http://me:{IN_URL}@localhost|--endpoint=https://me:{IN_URL}@localhost"),
-            "has a URL already",
-        ),
-        (format!("redis://:{PASSWORD}@localhost"), "unexpected argument"),
-        (format!("--on=redis://{IN_URL}@localhost"), "invalid value"),
-        (format!("--worker=psql postgres://me:{IN_URL}@localhost"), "expected NAME=COMMAND"),
-    ] {
-        let arguments: Vec<&str> = ["billing"].into_iter().chain(arguments.split('|')).collect();
-        secret(live(&arguments)).exits(2).says(cause);
-    }
 }
 
 #[test]

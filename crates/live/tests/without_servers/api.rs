@@ -4,8 +4,7 @@ use std::io::{BufRead as _, BufReader, Write as _};
 use std::net::TcpListener;
 use std::sync::mpsc;
 
-use super::servers::{Ran, shell};
-use super::{prints, stops, store};
+use crate::scripts::{Ran, bash, prints, stops, store};
 
 /// Status that stands for no answer.
 const SILENT: u16 = 0;
@@ -35,7 +34,7 @@ fn run(statuses: &'static [u16]) -> (Ran, Vec<u32>) {
          curl() {{ command curl \"$@\" --noproxy '*' --max-time 3; }}\n{}echo working",
         store("external-api")
     );
-    let ran = shell(tempfile::tempdir().unwrap().path(), &script);
+    let ran = Ran::of(&mut bash(tempfile::tempdir().unwrap().path(), &script));
     (ran, invoices.try_iter().collect())
 }
 
