@@ -1,8 +1,7 @@
 //! The rejected write and the three drags of the README's animation. With `UPDATE=1`, writes `docs/images/drag.png`.
 
 use crate::appearance::wait_two_frames;
-use crate::browser::Browser;
-use crate::driver::{on_page, workspace};
+use crate::driver::{on_link, workspace};
 use crate::input::Pointer;
 use crate::page::Page;
 
@@ -23,8 +22,10 @@ struct Film<'a> {
 impl Film<'_> {
     async fn take(&mut self, times: usize) {
         wait_two_frames(self.page).await;
-        let picture = decoded(&self.page.client.screenshot().await.expect("a screenshot"));
-        self.frames.extend(std::iter::repeat_n(picture, times));
+        if self.page.renews_pictures() {
+            let picture = decoded(&self.page.client.screenshot().await.expect("a screenshot"));
+            self.frames.extend(std::iter::repeat_n(picture, times));
+        }
     }
 
     /// Takes the way to the last step. The page's clock advances by the time of one frame for each picture.
@@ -57,8 +58,7 @@ impl Film<'_> {
 
 #[test]
 fn a_pause_a_skew_and_a_failover_are_dragged() {
-    on_page("animation", async |page| {
-        page.open("#v=1&story=kleppmann-gc-pause&variant=fenced&at=13s&tab=steps").await;
+    on_link("animation", "#v=1&story=kleppmann-gc-pause&variant=fenced&at=13s&tab=steps", async |page| {
         page.resize(1366, 768).await;
         let mut film = Film { page: &page, frames: Vec::new() };
         film.last_step().await;
@@ -86,7 +86,7 @@ fn a_pause_a_skew_and_a_failover_are_dragged() {
             .await;
         page.click("#show-vote").await;
         film.take(2 * HELD).await;
-        if page.browser == Browser::Chromium && std::env::var_os("UPDATE").is_some() {
+        if page.renews_pictures() {
             write_animation(&workspace().join("docs/images/drag.png"), &film.frames);
         }
     });

@@ -1,12 +1,10 @@
 //! Layout in both themes and at several window sizes. Screenshots go to `target/e2e`, and two of
 //! Chromium's to `docs/images`.
 
-use std::path::PathBuf;
-
 use scenario::link::Link;
 
-use crate::browser::Browser;
-use crate::driver::{on_page, workspace};
+use crate::driver::{journey, on_link, workspace};
+use crate::gallery;
 use crate::page::Page;
 
 pub(crate) const SIZES: [(u32, u32); 3] = [(1400, 900), (1024, 768), (390, 844)];
@@ -52,72 +50,72 @@ pub(crate) async fn wait_two_frames(page: &Page) {
     page.client.execute_async(script, vec![]).await.expect("the browser draws frames");
 }
 
+journey! {
+    the_layout_holds_in_every_window_and_theme:
+    long_words_wrap,
+    a_phone_shows_the_store_and_the_playback_at_once,
+    it_fits_every_window_in_light_and_dark,
+    the_switch_chooses_colours_and_they_are_kept,
+}
+
 /// The page fits wide, medium and narrow windows, and its controls are large enough. The theme
 /// follows the system.
-#[test]
-fn it_fits_every_window_in_light_and_dark() {
-    on_page("looks", async |page| {
-        for scheme in ["light", "dark"] {
-            page.prefer(scheme).await;
-            page.wait_for("the theme", &scheme.into(), async || page.attr("html", "data-theme").await).await;
-            for (width, height) in SIZES {
-                page.resize(width, height).await;
-                page.shown("the size", &format!("return innerWidth === {width}")).await;
-                let screenshot = fits(&page, &format!("{scheme}-{width}x{height}")).await;
-                let is_wanted = page.browser == Browser::Chromium && std::env::var_os("UPDATE").is_some();
-                if width == 1400 && is_wanted {
-                    let images = workspace().join("docs/images");
-                    std::fs::create_dir_all(&images).expect("the folder can be created");
-                    std::fs::copy(&screenshot, images.join(format!("page-{scheme}.png")))
-                        .expect("the screenshot can be copied");
-                }
-                page.click("#export summary").await;
-                fits(&page, &format!("{scheme}-export-{width}x{height}")).await;
-                page.click("#export summary").await;
-                if width == 390 {
-                    let whole = page.number("return document.documentElement.scrollHeight").await;
-                    page.resize(width, whole as u32).await;
-                    wait_two_frames(&page).await;
-                    page.screenshot(&format!("{scheme}-{width}-whole")).await;
-                }
+async fn it_fits_every_window_in_light_and_dark(page: &Page) {
+    for scheme in ["light", "dark"] {
+        page.prefer(scheme).await;
+        page.wait_for("the theme", &scheme.into(), async || page.attr("html", "data-theme").await).await;
+        for (width, height) in SIZES {
+            page.resize(width, height).await;
+            page.shown("the size", &format!("return innerWidth === {width}")).await;
+            let name = format!("{scheme}-{width}x{height}");
+            fits(page, &name).await;
+            if width == 1400 && page.renews_pictures() {
+                let image = workspace().join(format!("docs/images/page-{scheme}.png"));
+                std::fs::copy(page.save_screenshot(&name).await, image)
+                    .expect("the screenshot can be copied");
+            }
+            page.click("#export summary").await;
+            fits(page, &format!("{scheme}-export-{width}x{height}")).await;
+            page.click("#export summary").await;
+            if width == 390 {
+                let whole = page.number("return document.documentElement.scrollHeight").await;
+                page.resize(width, whole as u32).await;
+                wait_two_frames(page).await;
+                page.screenshot(&format!("{scheme}-{width}-whole")).await;
             }
         }
-    });
+    }
 }
 
 /// The gallery and a lesson's question fit every window size.
 #[test]
 fn the_gallery_and_a_lesson_fit_every_window() {
-    on_page("looks-lessons", async |page| {
-        for scheme in ["light", "dark"] {
-            page.prefer(scheme).await;
-            page.wait_for("the theme", &scheme.into(), async || page.attr("html", "data-theme").await).await;
-            for (width, height) in SIZES {
-                page.resize(width, height).await;
-                page.shown("the size", &format!("return innerWidth === {width}")).await;
-                page.click("#story").await;
-                page.shown(
-                    "a verdict on each card",
-                    "const all = [...document.querySelectorAll('.story-verdict')]; return all.length > 0 && all.every(e => e.textContent)",
-                )
-                .await;
-                fits(&page, &format!("{scheme}-gallery-{width}x{height}")).await;
-                page.click("[data-story='billing'] [data-do='lesson']").await;
-                page.click("#lesson-on").await;
-                fits(&page, &format!("{scheme}-question-{width}x{height}")).await;
-                page.click("[data-do='show']").await;
-                fits(&page, &format!("{scheme}-answer-{width}x{height}")).await;
-                page.run("localStorage.removeItem('fencepost-lessons')", vec![]).await;
-                page.client.refresh().await.expect("the page loads again");
-                page.shown("the page", "return document.querySelector('#verdict') !== null").await;
+    on_link("looks-lessons", "", async |page| {
+        let fits_everywhere = async |name: &str| {
+            for scheme in ["light", "dark"] {
+                page.prefer(scheme).await;
+                page.wait_for("the theme", &scheme.into(), async || page.attr("html", "data-theme").await)
+                    .await;
+                for (width, height) in SIZES {
+                    page.resize(width, height).await;
+                    page.shown("the size", &format!("return innerWidth === {width}")).await;
+                    fits(&page, &format!("{scheme}-{name}-{width}x{height}")).await;
+                }
             }
-        }
+        };
+        gallery::open(&page).await;
+        gallery::played_through(&page).await;
+        fits_everywhere("gallery").await;
+        page.click("[data-story='billing'] [data-do='lesson']").await;
+        page.click("#lesson-on").await;
+        fits_everywhere("question").await;
+        page.click("[data-do='show']").await;
+        fits_everywhere("answer").await;
     });
 }
 
 /// Long words in a document wrap and do not widen the page.
-#[test]
-fn long_words_wrap() {
+async fn long_words_wrap(page: &Page) {
     let word = |length| "W".repeat(length);
     let text = format!(
         "version = 1\ntitle = \"{}\"\nabout = \"{}\"\nduration = \"20s\"\nlock = {{ kind = \"etcd\" }}\n\
@@ -129,75 +127,64 @@ fn long_words_wrap() {
         many = word(64),
     );
     let link = Link { text: Some(text), ..Link::default() }.fragment();
-    on_page("looks-long-words", async move |page| {
-        page.client.goto("about:blank").await.expect("about:blank loads");
-        page.open(&format!("#{link}")).await;
-        page.open_tab("why").await;
-        page.shown(
-            "the document",
-            "return [...document.querySelectorAll('.about .editable')].some(e => e.textContent.length === 4000)",
-        )
-        .await;
-        for (width, height) in SIZES {
-            page.resize(width, height).await;
-            page.shown("the size", &format!("return innerWidth === {width}")).await;
-            wait_two_frames(&page).await;
-            let wide = page.number("return document.scrollingElement.scrollWidth").await;
-            assert!(wide <= f64::from(width), "the page is {wide} pixels wide, of {width}");
-        }
-    });
+    page.enter(&format!("#{link}")).await;
+    page.open_tab("why").await;
+    page.shown(
+        "the document",
+        "return [...document.querySelectorAll('.about .editable')].some(e => e.textContent.length === 4000)",
+    )
+    .await;
+    for (width, height) in SIZES {
+        page.resize(width, height).await;
+        page.shown("the size", &format!("return innerWidth === {width}")).await;
+        wait_two_frames(page).await;
+        let wide = page.number("return document.scrollingElement.scrollWidth").await;
+        assert!(wide <= f64::from(width), "the page is {wide} pixels wide, of {width}");
+    }
 }
 
-/// Takes a screenshot and asserts that no element is misplaced.
-async fn fits(page: &Page, name: &str) -> PathBuf {
+/// Asserts that no element is misplaced.
+async fn fits(page: &Page, name: &str) {
     wait_two_frames(page).await;
-    let misplaced = page.strings(FIND_MISPLACED, vec![]).await;
-    let screenshot = page.screenshot(name).await;
-    assert_eq!(misplaced, [""; 0], "see {}", screenshot.display());
-    screenshot
+    page.screenshot(name).await;
+    assert_eq!(page.strings(FIND_MISPLACED, vec![]).await, [""; 0], "{name}");
 }
 
 /// On a phone the first screen shows the first story's timeline down to the store's lane. The playback controls
 /// stay visible at every scroll position.
-#[test]
-fn a_phone_shows_the_store_and_the_playback_at_once() {
-    on_page("phone", async |page| {
-        page.open("#v=1&story=kleppmann-gc-pause").await;
-        page.resize(390, 844).await;
-        page.shown("the size", "return innerWidth === 390").await;
-        wait_two_frames(&page).await;
-        let top_of = async |css: &str| {
-            page.number(&format!("return document.querySelector('{css}').getBoundingClientRect().top")).await
-        };
-        let lane = "return document.querySelector('.stage').getBoundingClientRect().bottom";
-        let (lane, bar) = (page.number(lane).await, top_of(".dock").await);
-        assert!(lane <= bar, "the store's lane reaches down to {lane}, the playback begins at {bar}");
-        for scrolled in ["0", "600", "document.body.scrollHeight"] {
-            page.run(&format!("scrollTo(0, {scrolled})"), vec![]).await;
-            wait_two_frames(&page).await;
-            let bar = top_of(".dock").await;
-            assert!((700.0..844.0).contains(&bar), "scrolled to {scrolled}, the playback is at {bar}");
-        }
-        let (last, bar) = (
-            page.number("return document.querySelector('.side').getBoundingClientRect().bottom").await,
-            top_of(".dock").await,
-        );
-        assert!(last <= bar, "the end of the page, at {last}, is covered from {bar} on");
-    });
+async fn a_phone_shows_the_store_and_the_playback_at_once(page: &Page) {
+    page.enter("#v=1&story=kleppmann-gc-pause").await;
+    page.resize(390, 844).await;
+    page.shown("the size", "return innerWidth === 390").await;
+    wait_two_frames(page).await;
+    let top_of = async |css: &str| {
+        page.number(&format!("return document.querySelector('{css}').getBoundingClientRect().top")).await
+    };
+    let lane = "return document.querySelector('.stage').getBoundingClientRect().bottom";
+    let (lane, bar) = (page.number(lane).await, top_of(".dock").await);
+    assert!(lane <= bar, "the store's lane reaches down to {lane}, the playback begins at {bar}");
+    for scrolled in ["0", "600", "document.body.scrollHeight"] {
+        page.run(&format!("scrollTo(0, {scrolled})"), vec![]).await;
+        wait_two_frames(page).await;
+        let bar = top_of(".dock").await;
+        assert!((700.0..844.0).contains(&bar), "scrolled to {scrolled}, the playback is at {bar}");
+    }
+    let (last, bar) = (
+        page.number("return document.querySelector('.side').getBoundingClientRect().bottom").await,
+        top_of(".dock").await,
+    );
+    assert!(last <= bar, "the end of the page, at {last}, is covered from {bar} on");
 }
 
 /// The theme switch overrides the system's theme, also after a reload.
-#[test]
-fn the_switch_chooses_colours_and_they_are_kept() {
-    on_page("theme", async |page| {
-        page.prefer("light").await;
-        page.wait_for("light", &"light".into(), async || page.attr("html", "data-theme").await).await;
-        let ground = "return getComputedStyle(document.body).backgroundColor";
-        let light = page.run(ground, vec![]).await;
-        page.more("#theme").await;
-        page.wait_for("dark", &"dark".into(), async || page.attr("html", "data-theme").await).await;
-        assert_ne!(page.run(ground, vec![]).await, light);
-        page.open("").await;
-        assert_eq!(page.attr("html", "data-theme").await, "dark");
-    });
+async fn the_switch_chooses_colours_and_they_are_kept(page: &Page) {
+    page.prefer("light").await;
+    page.wait_for("light", &"light".into(), async || page.attr("html", "data-theme").await).await;
+    let ground = "return getComputedStyle(document.body).backgroundColor";
+    let light = page.run(ground, vec![]).await;
+    page.more("#theme").await;
+    page.wait_for("dark", &"dark".into(), async || page.attr("html", "data-theme").await).await;
+    assert_ne!(page.run(ground, vec![]).await, light);
+    page.open("").await;
+    assert_eq!(page.attr("html", "data-theme").await, "dark");
 }

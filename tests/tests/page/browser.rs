@@ -98,6 +98,8 @@ fn chromium() -> Value {
             "--disable-background-networking",
             "--disable-component-update",
             "--disable-sync",
+            // So that the tabs share compiled code (`Session::keep_compiled_code`).
+            "--process-per-site",
             "--force-device-scale-factor=1",
             "--window-size=1400,900",
         ],

@@ -7,7 +7,7 @@ use scenario::series::{clocks, describe_clocks, describe_lease, leases};
 use serde_json::json;
 
 use crate::appearance::{FIND_MISPLACED, SIZES, wait_two_frames};
-use crate::driver::{BILLING, on_page};
+use crate::driver::{BILLING, journey, on_link};
 use crate::input::Pointer;
 use crate::page::Page;
 
@@ -79,75 +79,77 @@ async fn says_leases(page: &Page, run: &Run) {
     page.wait_for("the leases in words", &expected, async || page.texts("#leases-said li").await).await;
 }
 
+journey! {
+    the_charts_follow_the_run_and_the_window:
+    charts_show_clocks_and_leases_and_say_them_in_words,
+    a_click_on_a_chart_moves_the_playhead_and_draws_nothing,
+    words_on_charts_can_be_read,
+    charts_fit_every_window,
+}
+
 /// The tab shows both charts with text descriptions. The check boxes and another variant redraw
 /// them.
-#[test]
-fn charts_show_clocks_and_leases_and_say_them_in_words() {
-    on_page("charts", async |page| {
-        page.open_tab("charts").await;
-        is_drawn(&page, CLOCKS).await;
-        is_drawn(&page, LEASES).await;
-        let run = played("billing", None, &[]);
-        says_clocks(&page, &run, &["A", "B", "C"]).await;
-        says_leases(&page, &run).await;
-        let a = page.text("#leases-said li").await;
-        assert!(a.contains("valid for the holder only: 13 s to 19 s (6 s)"), "{a}");
-        let described = page.attr("#chart-leases canvas", "aria-describedby").await;
-        assert_eq!(described, "leases-said", "the list describes the canvas");
+async fn charts_show_clocks_and_leases_and_say_them_in_words(page: &Page) {
+    page.open_tab("charts").await;
+    is_drawn(page, CLOCKS).await;
+    is_drawn(page, LEASES).await;
+    let run = played("billing", None, &[]);
+    says_clocks(page, &run, &["A", "B", "C"]).await;
+    says_leases(page, &run).await;
+    let a = page.text("#leases-said li").await;
+    assert!(a.contains("valid for the holder only: 13 s to 19 s (6 s)"), "{a}");
+    let described = page.attr("#chart-leases canvas", "aria-describedby").await;
+    assert_eq!(described, "leases-said", "the list describes the canvas");
 
-        // 16 s: only A believes in its lease. 26 s: only the lock service has B's lease. 36 s: no
-        // lease.
-        let [red, green, _, opacity] = shade(&page, 16.0).await;
-        assert!(opacity > 20 && red > green + 60, "red {red}, green {green}, opacity {opacity}");
-        let [red, green, _, opacity] = shade(&page, 26.0).await;
-        assert!(opacity > 20 && red.abs_diff(green) < 40, "red {red}, green {green}, opacity {opacity}");
-        assert_eq!(shade(&page, 36.0).await[3], 0);
+    // 16 s: only A believes in its lease. 26 s: only the lock service has B's lease. 36 s: no
+    // lease.
+    let [red, green, _, opacity] = shade(page, 16.0).await;
+    assert!(opacity > 20 && red > green + 60, "red {red}, green {green}, opacity {opacity}");
+    let [red, green, _, opacity] = shade(page, 26.0).await;
+    assert!(opacity > 20 && red.abs_diff(green) < 40, "red {red}, green {green}, opacity {opacity}");
+    assert_eq!(shade(page, 36.0).await[3], 0);
 
-        let before = image(&page, CLOCKS).await;
-        page.click("#charts [aria-label='n1']").await;
-        says_clocks(&page, &run, &["n1", "A", "B", "C"]).await;
-        page.click("#charts [aria-label='B']").await;
-        says_clocks(&page, &run, &["n1", "A", "C"]).await;
-        wait_two_frames(&page).await;
-        let without = image(&page, CLOCKS).await;
-        assert_ne!(without, before, "B's clock is hidden");
-        page.click("#charts [aria-label='show clock time']").await;
-        wait_two_frames(&page).await;
-        assert_ne!(image(&page, CLOCKS).await, without, "readings rise with time");
+    let before = image(page, CLOCKS).await;
+    page.click("#charts [aria-label='n1']").await;
+    says_clocks(page, &run, &["n1", "A", "B", "C"]).await;
+    page.click("#charts [aria-label='B']").await;
+    says_clocks(page, &run, &["n1", "A", "C"]).await;
+    wait_two_frames(page).await;
+    let without = image(page, CLOCKS).await;
+    assert_ne!(without, before, "B's clock is hidden");
+    page.click("#charts [aria-label='show clock time']").await;
+    wait_two_frames(page).await;
+    assert_ne!(image(page, CLOCKS).await, without, "readings rise with time");
 
-        let before = image(&page, LEASES).await;
-        page.choose_variant("wall-clock").await;
-        let run = page.shows_run_of("billing", Some("wall-clock"), &[]).await;
-        says_leases(&page, &run).await;
-        wait_two_frames(&page).await;
-        assert_ne!(image(&page, LEASES).await, before);
-    });
+    let before = image(page, LEASES).await;
+    page.choose_variant("wall-clock").await;
+    let run = page.shows_run_of("billing", Some("wall-clock"), &[]).await;
+    says_leases(page, &run).await;
+    wait_two_frames(page).await;
+    assert_ne!(image(page, LEASES).await, before);
 }
 
 /// A click moves the playhead and its line over both charts, without redrawing them.
-#[test]
-fn a_click_on_a_chart_moves_the_playhead_and_draws_nothing() {
-    on_page("charts-seek", async |page| {
-        page.open_tab("charts").await;
-        for (chart, second) in [(CLOCKS, 30.0), (LEASES, 13.0)] {
-            is_drawn(&page, chart).await;
-            let before = image(&page, chart).await;
-            let (place, x) = (page.place(chart).await, x_of(&page, chart, second).await);
-            page.press(Pointer::Mouse, (x, place.middle().1)).await;
-            page.release(Pointer::Mouse).await;
-            let near = async || {
-                let at: f64 = page.attr("#playhead", "aria-valuenow").await.parse().expect("a number");
-                (at / 1_000.0 - second).abs() < 0.15
-            };
-            page.wait_for("the playhead", &true, near).await;
-            for chart in [CLOCKS, LEASES] {
-                let line = page.place(&format!("{chart} .chart-playhead")).await.middle().0;
-                let x = x_of(&page, chart, second).await;
-                assert!((line - x).abs() < 3.0, "the line over {chart} is at {line}, not at {x}");
-            }
-            assert_eq!(image(&page, chart).await, before, "only the line moved");
+async fn a_click_on_a_chart_moves_the_playhead_and_draws_nothing(page: &Page) {
+    page.open_tab("charts").await;
+    for (chart, second) in [(CLOCKS, 30.0), (LEASES, 13.0)] {
+        is_drawn(page, chart).await;
+        let before = image(page, chart).await;
+        let (place, x) = (page.place(chart).await, x_of(page, chart, second).await);
+        page.press(Pointer::Mouse, (x, place.middle().1)).await;
+        page.release(Pointer::Mouse).await;
+        let near = async || {
+            let at: f64 = page.attr("#playhead", "aria-valuenow").await.parse().expect("a number");
+            (at / 1_000.0 - second).abs() < 0.15
+        };
+        page.wait_for("the playhead", &true, near).await;
+        for chart in [CLOCKS, LEASES] {
+            let line = page.place(&format!("{chart} .chart-playhead")).await.middle().0;
+            let x = x_of(page, chart, second).await;
+            assert!((line - x).abs() < 3.0, "the line over {chart} is at {line}, not at {x}");
         }
-    });
+        assert_eq!(image(page, chart).await, before, "only the line moved");
+    }
 }
 
 /// Records each text that is written on a chart, with its position, until the chart is cleared.
@@ -179,34 +181,30 @@ const UNREADABLE: &str = "
     return found";
 
 /// At every width, no label is cut off or overlaps another. Leases that end together share a label.
-#[test]
-fn words_on_charts_can_be_read() {
-    on_page("charts-words", async |page| {
-        page.run(WRITTEN, vec![]).await;
-        page.open_tab("charts").await;
-        for (width, height) in SIZES {
-            page.resize(width, height).await;
-            page.shown("the size", &format!("return innerWidth === {width}")).await;
-            for story in ["felix", "sweeper-storm", "billing"] {
-                page.choose_story(story).await;
-                page.says(&played(story, None, &[]).focus.summary).await;
-                wait_two_frames(&page).await;
-                let screenshot = page.screenshot(&format!("charts-words-{story}-{width}")).await;
-                let unreadable = page.strings(UNREADABLE, vec![]).await;
-                assert_eq!(unreadable, [""; 0], "{story} at {width}, see {}", screenshot.display());
-            }
-            let words = "return window.written.get('chart-clocks').map(word => word.text).filter(text => /[a-z]{4}/.test(text))";
-            assert_eq!(page.strings(words, vec![]).await, ["deadline 13 s", "deadline 29.5 s", "stop 11 s"]);
+async fn words_on_charts_can_be_read(page: &Page) {
+    page.run(WRITTEN, vec![]).await;
+    page.open_tab("charts").await;
+    for (width, height) in SIZES {
+        page.resize(width, height).await;
+        page.shown("the size", &format!("return innerWidth === {width}")).await;
+        for story in ["felix", "sweeper-storm", "billing"] {
+            page.enter(&format!("#v=1&story={story}")).await;
+            page.says(&played(story, None, &[]).focus.summary).await;
+            wait_two_frames(page).await;
+            page.screenshot(&format!("charts-words-{story}-{width}")).await;
+            let unreadable = page.strings(UNREADABLE, vec![]).await;
+            assert_eq!(unreadable, [""; 0], "{story} at {width}");
         }
-    });
+        let words = "return window.written.get('chart-clocks').map(word => word.text).filter(text => /[a-z]{4}/.test(text))";
+        assert_eq!(page.strings(words, vec![]).await, ["deadline 13 s", "deadline 29.5 s", "stop 11 s"]);
+    }
 }
 
 /// Charts are not drawn while their tab is closed. While it is open, each change draws each chart
 /// once.
 #[test]
 fn charts_are_drawn_only_while_they_are_looked_at() {
-    on_page("charts-closed", async |page| {
-        page.open(&format!("?measure{BILLING}")).await;
+    on_link("charts-closed", &format!("?measure{BILLING}"), async |page| {
         let drawn = async || {
             wait_two_frames(&page).await;
             page.number("return performance.getEntriesByName('chart', 'measure').length").await
@@ -233,32 +231,28 @@ fn charts_are_drawn_only_while_they_are_looked_at() {
 }
 
 /// The charts fit every window size in both themes, at the screen's resolution.
-#[test]
-fn charts_fit_every_window() {
-    on_page("charts-looks", async |page| {
-        page.open_tab("charts").await;
-        for scheme in ["light", "dark"] {
-            page.prefer(scheme).await;
-            page.wait_for("the theme", &scheme.into(), async || page.attr("html", "data-theme").await).await;
-            for (width, height) in SIZES {
-                page.resize(width, height).await;
-                page.shown("the size", &format!("return innerWidth === {width}")).await;
-                wait_two_frames(&page).await;
-                is_drawn(&page, LEASES).await;
-                page.run("document.querySelector('.side').scrollIntoView()", vec![]).await;
-                // A chart gets its new size some frames after the window, and again if a scroll bar appears.
-                for chart in [CLOCKS, LEASES] {
-                    let has_all_pixels = format!(
-                        "const canvas = document.querySelector('{chart} canvas');
-                        return Math.round(canvas.getBoundingClientRect().width) === canvas.width"
-                    );
-                    page.shown(&format!("{chart} at {width}"), &has_all_pixels).await;
-                }
-                let misplaced = async || page.strings(FIND_MISPLACED, vec![]).await;
-                page.wait_for(&format!("nothing misplaced at {width}x{height}"), &Vec::new(), misplaced)
-                    .await;
-                page.screenshot(&format!("charts-{scheme}-{width}x{height}")).await;
+async fn charts_fit_every_window(page: &Page) {
+    page.open_tab("charts").await;
+    for scheme in ["light", "dark"] {
+        page.prefer(scheme).await;
+        page.wait_for("the theme", &scheme.into(), async || page.attr("html", "data-theme").await).await;
+        for (width, height) in SIZES {
+            page.resize(width, height).await;
+            page.shown("the size", &format!("return innerWidth === {width}")).await;
+            wait_two_frames(page).await;
+            is_drawn(page, LEASES).await;
+            page.run("document.querySelector('.side').scrollIntoView()", vec![]).await;
+            // A chart gets its new size some frames after the window, and again if a scroll bar appears.
+            for chart in [CLOCKS, LEASES] {
+                let has_all_pixels = format!(
+                    "const canvas = document.querySelector('{chart} canvas');
+                    return Math.round(canvas.getBoundingClientRect().width) === canvas.width"
+                );
+                page.shown(&format!("{chart} at {width}"), &has_all_pixels).await;
             }
+            let misplaced = async || page.strings(FIND_MISPLACED, vec![]).await;
+            page.wait_for(&format!("nothing misplaced at {width}x{height}"), &Vec::new(), misplaced).await;
+            page.screenshot(&format!("charts-{scheme}-{width}x{height}")).await;
         }
-    });
+    }
 }

@@ -14,11 +14,14 @@ use crate::pool::Slot;
 use crate::session::Session;
 use crate::site::{self, Site};
 
-/// Timeout of a test.
-const TEST_WITHIN: Duration = Duration::from_secs(300);
+/// Timeout of a test. Long, for journeys on slow machines.
+const TEST_WITHIN: Duration = Duration::from_secs(900);
 
 /// Link to the scenario that most tests use.
 pub(crate) const BILLING: &str = "#v=1&story=billing";
+
+/// Link to the same without its fence. Its run does damage, so the page does not search for a fault that would.
+pub(crate) const UNFENCED_BILLING: &str = "#v=1&story=billing&=store.billing.kind=unfenced";
 
 /// Runs a test on the page in a new tab, with the scenario `billing`. Fails if the browser's console has
 /// errors. A failed test saves a screenshot.
@@ -26,11 +29,40 @@ pub(crate) fn on_page<Done: Future<Output = ()> + 'static>(
     name: &'static str,
     test: impl FnOnce(Page) -> Done + 'static,
 ) {
+    on_link(name, BILLING, test);
+}
+
+/// Same as [`on_page`] for another query or link.
+pub(crate) fn on_link<Done: Future<Output = ()> + 'static>(
+    name: &'static str,
+    link: &str,
+    test: impl FnOnce(Page) -> Done + 'static,
+) {
+    let link = link.to_owned();
     in_browser(name, Site::of(dist()), async move |page| {
-        page.open(BILLING).await;
+        page.open(&link).await;
         test(page).await;
     });
 }
+
+/// Defines a test whose parts share one load of the page, and the results of its searches. Each part is an
+/// `async fn(&Page)`, and begins after [`Page::start_over`]. A query such as `"?measure"` can follow the name.
+macro_rules! journey {
+    ($name:ident $(, $query:literal)?: $($part:ident,)+) => {
+        #[test]
+        fn $name() {
+            let link = [$($query,)? $crate::driver::BILLING].concat();
+            $crate::driver::on_link(stringify!($name), &link, async |page| {
+                $(
+                    println!("{}", stringify!($part));
+                    page.start_over().await;
+                    $part(&page).await;
+                )+
+            });
+        }
+    };
+}
+pub(crate) use journey;
 
 /// Same as [`on_page`] for any site. The test opens the page itself.
 pub(crate) fn in_browser<Done: Future<Output = ()> + 'static>(
@@ -51,7 +83,7 @@ pub(crate) fn in_browser<Done: Future<Output = ()> + 'static>(
             assert_eq!(steps.console_errors().await, [""; 0], "the console has errors");
         });
         if let Err(failure) = run.await {
-            let screenshot = page.screenshot(&format!("failed-{name}")).await;
+            let screenshot = page.save_screenshot(&format!("failed-{name}")).await;
             eprintln!("{name}: the browser showed {}", screenshot.display());
             std::panic::resume_unwind(failure.into_panic());
         }

@@ -9,7 +9,7 @@ use kernel::Span;
 use scenario::why::otherwise;
 use scenario::{Run, simulate};
 
-use crate::driver::{on_page, workspace};
+use crate::driver::{journey, workspace};
 use crate::input::{PAUSE, Pointer};
 use crate::page::Page;
 
@@ -34,265 +34,249 @@ async fn type_document(page: &Page, text: &str) {
     page.run(script, vec![DOCUMENT.into(), text.into()]).await;
 }
 
+journey! {
+    settings_and_faults_are_edited:
+    another_lock_service_and_store_are_chosen_from_lists,
+    faults_are_added_doubled_and_taken_out,
+    why_leads_to_the_timeline_and_to_alternatives,
+    a_risky_setting_is_fixed,
+    tune_changes_durations,
+    the_code_has_the_document_s_numbers,
+    a_recording_is_pasted_with_its_document,
+    the_document_is_edited_as_text_and_survives_a_reload,
+}
+
 /// Lists change the lock service and the store and show a description of each kind. Undo restores
 /// them.
-#[test]
-fn another_lock_service_and_store_are_chosen_from_lists() {
-    on_page("kinds", async |page| {
-        page.open_tab("setup").await;
-        let kinds = page.attrs("[data-path='lock.kind'] option", "value").await;
-        let mut known = billing().choices("lock.kind");
-        known.sort_unstable();
-        let mut listed = kinds.clone();
-        listed.sort_unstable();
-        assert_eq!(listed, known, "every kind is in the list");
-        page.choose("[data-path='lock.kind']", "zookeeper").await;
-        page.shows_run_of("billing", None, &[("lock.kind", "zookeeper")]).await;
-        let about = page.text("[data-section='lock'] .about-kind").await;
-        assert!(about.starts_with("Sessions and ephemeral"), "{about}");
-        // By keyboard: geckodriver removes the focus from a list after it selects an option.
-        page.keys("[data-path='store.billing.kind']", "v").await;
-        let focused = "return document.activeElement.dataset.path";
-        assert_eq!(page.run(focused, vec![]).await, "store.billing.kind", "the focus stays where it was");
-        page.shows_run_of(
-            "billing",
-            None,
-            &[("lock.kind", "zookeeper"), ("store.billing.kind", "versioned-row")],
-        )
-        .await;
-        page.click("#undo").await;
-        page.click("#undo").await;
-        page.shows_run_of("billing", None, &[]).await;
-        // A valid and an invalid value in a field.
-        page.fill("[data-path='worker.A.margin']", "4s").await;
-        page.shows_run_of("billing", None, &[("worker.A.margin", "4s")]).await;
-        page.fill("[data-path='lock.ttl']", "soon").await;
-        let refusal = page.text("#refusal span").await;
-        assert!(refusal.contains("lock.ttl: \"soon\" is not a duration"), "{refusal}");
-        assert_eq!(page.value("[data-path='lock.ttl']").await, "10s");
-    });
+async fn another_lock_service_and_store_are_chosen_from_lists(page: &Page) {
+    page.open_tab("setup").await;
+    let kinds = page.attrs("[data-path='lock.kind'] option", "value").await;
+    let mut known = billing().choices("lock.kind");
+    known.sort_unstable();
+    let mut listed = kinds.clone();
+    listed.sort_unstable();
+    assert_eq!(listed, known, "every kind is in the list");
+    page.choose("[data-path='lock.kind']", "zookeeper").await;
+    page.shows_run_of("billing", None, &[("lock.kind", "zookeeper")]).await;
+    let about = page.text("[data-section='lock'] .about-kind").await;
+    assert!(about.starts_with("Sessions and ephemeral"), "{about}");
+    // By keyboard: geckodriver removes the focus from a list after it selects an option.
+    page.keys("[data-path='store.billing.kind']", "v").await;
+    let focused = "return document.activeElement.dataset.path";
+    assert_eq!(page.run(focused, vec![]).await, "store.billing.kind", "the focus stays where it was");
+    page.shows_run_of(
+        "billing",
+        None,
+        &[("lock.kind", "zookeeper"), ("store.billing.kind", "versioned-row")],
+    )
+    .await;
+    page.click("#undo").await;
+    page.click("#undo").await;
+    page.shows_run_of("billing", None, &[]).await;
+    // A valid and an invalid value in a field.
+    page.fill("[data-path='worker.A.margin']", "4s").await;
+    page.shows_run_of("billing", None, &[("worker.A.margin", "4s")]).await;
+    page.fill("[data-path='lock.ttl']", "soon").await;
+    let refusal = page.text("#refusal span").await;
+    assert!(refusal.contains("lock.ttl: \"soon\" is not a duration"), "{refusal}");
+    assert_eq!(page.value("[data-path='lock.ttl']").await, "10s");
 }
 
 /// Faults are added by dragging from the palette and by a click. Keys duplicate and remove them.
-#[test]
-fn faults_are_added_doubled_and_taken_out() {
-    on_page("palette", async |page| {
-        page.click("#all-faults summary").await;
-        page.element("[data-kind='crash']").await;
-        let (_, second) = page.pause_block().await;
-        // The palette and the timeline must both be in view.
-        let chip = page.place("[data-kind='crash']").await;
-        let pause = page.seen(PAUSE).await;
-        // In A's lane, 20 s after the start of its pause. Rounding may move the drop by a little.
-        let target = (pause.x + 20.0 * second, pause.middle().1);
-        page.press(Pointer::Mouse, chip.middle()).await;
-        page.move_pointer(Pointer::Mouse, chip.middle(), target, 12).await;
-        page.wait_for("the drop target", &"A".to_owned(), async || {
-            page.text(".aim").await.split(',').next().unwrap_or_default().to_owned()
-        })
-        .await;
-        page.release(Pointer::Mouse).await;
-        let at: Dur = page.value("[data-field='a-crash.at']").await.parse().unwrap();
-        assert!(at.0.as_micros().abs_diff(24_000_000) < 500_000, "{at}");
-        let mut document = billing();
-        document.add_fault(FaultKind::Crash, "A", at, Dur(Span::from_secs(6))).unwrap();
-        plays(&page, "a crash of A", &document).await;
+async fn faults_are_added_doubled_and_taken_out(page: &Page) {
+    page.click("#all-faults summary").await;
+    page.element("[data-kind='crash']").await;
+    let (_, second) = page.pause_block().await;
+    // The palette and the timeline must both be in view.
+    let chip = page.place("[data-kind='crash']").await;
+    let pause = page.seen(PAUSE).await;
+    // In A's lane, 20 s after the start of its pause. Rounding may move the drop by a little.
+    let target = (pause.x + 20.0 * second, pause.middle().1);
+    page.press(Pointer::Mouse, chip.middle()).await;
+    page.move_pointer(Pointer::Mouse, chip.middle(), target, 12).await;
+    page.wait_for("the drop target", &"A".to_owned(), async || {
+        page.text(".aim").await.split(',').next().unwrap_or_default().to_owned()
+    })
+    .await;
+    page.release(Pointer::Mouse).await;
+    let at: Dur = page.value("[data-field='a-crash.at']").await.parse().unwrap();
+    assert!(at.0.as_micros().abs_diff(24_000_000) < 500_000, "{at}");
+    let mut document = billing();
+    document.add_fault(FaultKind::Crash, "A", at, Dur(Span::from_secs(6))).unwrap();
+    plays(page, "a crash of A", &document).await;
 
-        // Keys on the pause: duplicate it 6 s later, then remove the first one.
-        page.keys(PAUSE, "d").await;
-        document.duplicate_fault("a-pause", Dur(Span::from_secs(6))).unwrap();
-        plays(&page, "a second pause", &document).await;
-        page.keys(PAUSE, &Key::Delete.to_string()).await;
-        document.remove_fault("a-pause").unwrap();
-        plays(&page, "without the first pause", &document).await;
-        page.click("#undo").await;
-        page.click("#undo").await;
-        page.click("#undo").await;
-        page.shows_run_of("billing", None, &[]).await;
+    // Keys on the pause: duplicate it 6 s later, then remove the first one.
+    page.keys(PAUSE, "d").await;
+    document.duplicate_fault("a-pause", Dur(Span::from_secs(6))).unwrap();
+    plays(page, "a second pause", &document).await;
+    page.keys(PAUSE, &Key::Delete.to_string()).await;
+    document.remove_fault("a-pause").unwrap();
+    plays(page, "without the first pause", &document).await;
+    page.click("#undo").await;
+    page.click("#undo").await;
+    page.click("#undo").await;
+    page.shows_run_of("billing", None, &[]).await;
 
-        // A click adds the fault to the selected process at the playhead.
-        page.seek_start().await;
-        page.click("#all-faults summary").await;
-        page.choose("#add-whom", "B").await;
-        page.click("[data-kind='clock-drift']").await;
-        let mut document = billing();
-        document.add_fault(FaultKind::ClockDrift, "B", Dur(Span::ZERO), Dur(Span::from_secs(6))).unwrap();
-        plays(&page, "B's clocks run fast", &document).await;
-    });
+    // A click adds the fault to the selected process at the playhead.
+    page.seek_start().await;
+    page.click("#all-faults summary").await;
+    page.choose("#add-whom", "B").await;
+    page.click("[data-kind='clock-drift']").await;
+    let mut document = billing();
+    document.add_fault(FaultKind::ClockDrift, "B", Dur(Span::ZERO), Dur(Span::from_secs(6))).unwrap();
+    plays(page, "B's clocks run fast", &document).await;
 }
 
 /// A pasted recording is compared with its simulation, until another one or none replaces it.
-#[test]
-fn a_recording_is_pasted_with_its_document() {
-    on_page("document-recording", async |page| {
-        page.open_tab("words").await;
-        let text = billing().to_toml();
-        let recording = std::fs::read_to_string(workspace().join("assets/recorded/billing.toml")).unwrap();
-        let start: Vec<&str> = recording.lines().take(12).chain(["]"]).collect();
-        let compared = async || page.texts(".compared-verdict span:not(.hint)").await;
-        let mut sentences = Vec::new();
-        for recording in [&recording, &start.join("\n")] {
-            let text = format!("{text}\n{recording}");
-            let scenario = Document::parse(&text).unwrap().scenario().unwrap();
-            let recorded = Run::recorded(&scenario, scenario.recording.as_ref().unwrap()).unwrap();
-            type_document(&page, &text).await;
-            sentences.push(recorded.focus.summary);
-            page.wait_for("the recording", &sentences[sentences.len() - 1..].to_vec(), compared).await;
-        }
-        assert_ne!(sentences[0], sentences[1]);
-        type_document(&page, &text).await;
-        page.wait_for("no recording", &Vec::new(), compared).await;
-    });
+async fn a_recording_is_pasted_with_its_document(page: &Page) {
+    page.open_tab("words").await;
+    let text = billing().to_toml();
+    let recording = std::fs::read_to_string(workspace().join("assets/recorded/billing.toml")).unwrap();
+    let start: Vec<&str> = recording.lines().take(12).chain(["]"]).collect();
+    let compared = async || page.texts(".compared-verdict span:not(.hint)").await;
+    let mut sentences = Vec::new();
+    for recording in [&recording, &start.join("\n")] {
+        let text = format!("{text}\n{recording}");
+        let scenario = Document::parse(&text).unwrap().scenario().unwrap();
+        let recorded = Run::recorded(&scenario, scenario.recording.as_ref().unwrap()).unwrap();
+        type_document(page, &text).await;
+        sentences.push(recorded.focus.summary);
+        page.wait_for("the recording", &sentences[sentences.len() - 1..].to_vec(), compared).await;
+    }
+    assert_ne!(sentences[0], sentences[1]);
+    type_document(page, &text).await;
+    page.wait_for("no recording", &Vec::new(), compared).await;
 }
 
 /// Valid text is simulated as it is typed, and keeps its comments. Invalid text becomes a draft
 /// with its errors. Both survive a reload.
-#[test]
-fn the_document_is_edited_as_text_and_survives_a_reload() {
-    on_page("document", async |page| {
-        page.open_tab("words").await;
-        let text = billing().to_toml();
-        page.wait_for("the text", &text, async || page.value(DOCUMENT).await).await;
-        let shorter = text.replace("for  = \"15s\"", "for  = \"2s\"");
-        type_document(&page, &shorter).await;
-        page.shows_run_of("billing", None, &[("fault.a-pause.for", "2s")]).await;
+async fn the_document_is_edited_as_text_and_survives_a_reload(page: &Page) {
+    page.open_tab("words").await;
+    let text = billing().to_toml();
+    page.wait_for("the text", &text, async || page.value(DOCUMENT).await).await;
+    let shorter = text.replace("for  = \"15s\"", "for  = \"2s\"");
+    type_document(page, &shorter).await;
+    page.shows_run_of("billing", None, &[("fault.a-pause.for", "2s")]).await;
 
-        let ttl = text.lines().find(|line| line.starts_with("ttl ")).expect("the lock has a ttl");
-        let wrong = shorter.replace(ttl, "ttl = \"ten\"");
-        type_document(&page, &wrong).await;
-        let line = text.lines().position(|line| line.starts_with("ttl ")).unwrap() + 1;
-        let problems = page.texts(".problems li").await;
-        assert_eq!(problems.len(), 1, "{problems:?}");
-        assert!(
-            problems[0].starts_with(&format!("line {line}, lock.ttl: \"ten\" is not a duration")),
-            "{problems:?}"
-        );
-        page.shows_run_of("billing", None, &[("fault.a-pause.for", "2s")]).await;
-        page.click(".problems button").await;
-        let selected = "const a = document.querySelector('#document'); return a.value.slice(a.selectionStart, a.selectionEnd)";
-        assert_eq!(page.run(selected, vec![]).await, "ttl = \"ten\"");
+    let ttl = text.lines().find(|line| line.starts_with("ttl ")).expect("the lock has a ttl");
+    let wrong = shorter.replace(ttl, "ttl = \"ten\"");
+    type_document(page, &wrong).await;
+    let line = text.lines().position(|line| line.starts_with("ttl ")).unwrap() + 1;
+    let problems = page.texts(".problems li").await;
+    assert_eq!(problems.len(), 1, "{problems:?}");
+    assert!(
+        problems[0].starts_with(&format!("line {line}, lock.ttl: \"ten\" is not a duration")),
+        "{problems:?}"
+    );
+    page.shows_run_of("billing", None, &[("fault.a-pause.for", "2s")]).await;
+    page.click(".problems button").await;
+    let selected = "const a = document.querySelector('#document'); return a.value.slice(a.selectionStart, a.selectionEnd)";
+    assert_eq!(page.run(selected, vec![]).await, "ttl = \"ten\"");
 
-        // A reload keeps the valid document and the draft. The address follows an edit after a moment.
-        page.shown("the address", "return location.hash.includes('a-pause.for')").await;
-        page.client.refresh().await.unwrap();
-        page.shows_run_of("billing", None, &[("fault.a-pause.for", "2s")]).await;
-        page.open_tab("words").await;
-        page.wait_for("the draft", &wrong, async || page.value(DOCUMENT).await).await;
-        page.click("#document-problems .chip").await;
-        page.wait_for("the last good text", &shorter, async || page.value(DOCUMENT).await).await;
+    // A reload keeps the valid document and the draft. The address follows an edit after a moment.
+    page.shown("the address", "return location.hash.includes('a-pause.for')").await;
+    page.client.refresh().await.unwrap();
+    page.shows_run_of("billing", None, &[("fault.a-pause.for", "2s")]).await;
+    page.open_tab("words").await;
+    page.wait_for("the draft", &wrong, async || page.value(DOCUMENT).await).await;
+    page.click("#document-problems .chip").await;
+    page.wait_for("the last good text", &shorter, async || page.value(DOCUMENT).await).await;
 
-        // An edit of a fault changes the text and keeps its comments.
-        page.keys(PAUSE, &Key::Right.to_string()).await;
-        let dragged = shorter.replacen("at   = \"4s\"", "at   = \"4.1s\"", 1);
-        page.wait_for("the dragged text", &dragged, async || page.value(DOCUMENT).await).await;
-        page.more("#reset").await;
-        page.shows_run_of("billing", None, &[]).await;
-    });
+    // An edit of a fault changes the text and keeps its comments.
+    page.keys(PAUSE, &Key::Right.to_string()).await;
+    let dragged = shorter.replacen("at   = \"4s\"", "at   = \"4.1s\"", 1);
+    page.wait_for("the dragged text", &dragged, async || page.value(DOCUMENT).await).await;
+    page.more("#reset").await;
+    page.shows_run_of("billing", None, &[]).await;
 }
 
 /// The Why tab shows a chain of events, and the alternatives of a native run. A click applies an
 /// alternative.
-#[test]
-fn why_leads_to_the_timeline_and_to_alternatives() {
-    on_page("why", async |page| {
-        page.open_full_verdict().await;
-        let full = explore::examined(&fencepost_tests::played("billing", None, &[])).because;
-        page.wait_for("the causes", &true, async || page.text("#full-verdict").await.contains(&full)).await;
-        let chain = page.texts("#why .chain li").await;
-        assert!(
-            chain.iter().any(|link| link.contains("13.50") && link.contains("A could not know this")),
-            "{chain:?}"
-        );
-        page.click("#why .chain li:nth-child(4) button").await;
-        page.wait_for("the playhead", &"4000".to_owned(), async || {
-            page.attr("#playhead", "aria-valuenow").await
-        })
+async fn why_leads_to_the_timeline_and_to_alternatives(page: &Page) {
+    page.open_full_verdict().await;
+    let full = explore::examined(&fencepost_tests::played("billing", None, &[])).because;
+    page.wait_for("the causes", &true, async || page.text("#full-verdict").await.contains(&full)).await;
+    let chain = page.texts("#why .chain li").await;
+    assert!(
+        chain.iter().any(|link| link.contains("13.50") && link.contains("A could not know this")),
+        "{chain:?}"
+    );
+    page.click("#why .chain li:nth-child(4) button").await;
+    page.wait_for("the playhead", &"4000".to_owned(), async || page.attr("#playhead", "aria-valuenow").await)
         .await;
 
-        let document = billing();
-        let expected = otherwise(&document, &simulate(&document.scenario().unwrap()));
-        let heads: Vec<String> =
-            expected.iter().map(|other| document::text::capitalised(&other.what)).collect();
-        page.click("#open-fixes").await;
-        page.wait_for("the alternatives", &heads, async || page.texts("#fixes li b").await).await;
-        let off = heads.iter().position(|what| what == "With billing's fence off").unwrap();
-        page.click(&format!("#fixes li:nth-child({}) button", off + 1)).await;
-        page.shows_run_of("billing", None, &[("store.billing.kind", "unfenced")]).await;
-        page.click("#undo").await;
-        page.shows_run_of("billing", None, &[]).await;
-    });
+    let document = billing();
+    let expected = otherwise(&document, &simulate(&document.scenario().unwrap()));
+    let heads: Vec<String> = expected.iter().map(|other| document::text::capitalised(&other.what)).collect();
+    page.click("#open-fixes").await;
+    page.wait_for("the alternatives", &heads, async || page.texts("#fixes li b").await).await;
+    let off = heads.iter().position(|what| what == "With billing's fence off").unwrap();
+    page.click(&format!("#fixes li:nth-child({}) button", off + 1)).await;
+    page.shows_run_of("billing", None, &[("store.billing.kind", "unfenced")]).await;
+    page.click("#undo").await;
+    page.shows_run_of("billing", None, &[]).await;
 }
 
 /// The list of fixes has the risky settings, and a button fixes each.
-#[test]
-fn a_risky_setting_is_fixed() {
-    on_page("risks", async |page| {
-        page.open_tab("setup").await;
-        page.click("#open-fixes").await;
-        page.shown(
-            "no risks",
-            "return document.querySelector('#fixes li') !== null && document.querySelector('.risk') === null",
-        )
-        .await;
-        page.click("#fence-switch").await;
-        page.shown("a risk", "return document.querySelectorAll('.risk').length === 1").await;
-        page.screenshot("risks").await;
-        page.click("#fixes li:has(.risk) button").await;
-        page.shown(
-            "no risks",
-            "return document.querySelector('#fixes li') !== null && document.querySelector('.risk') === null",
-        )
-        .await;
-        page.shows_run_of("billing", None, &[]).await;
-    });
+async fn a_risky_setting_is_fixed(page: &Page) {
+    page.open_tab("setup").await;
+    page.click("#open-fixes").await;
+    page.shown(
+        "no risks",
+        "return document.querySelector('#fixes li') !== null && document.querySelector('.risk') === null",
+    )
+    .await;
+    page.click("#fence-switch").await;
+    page.shown("a risk", "return document.querySelectorAll('.risk').length === 1").await;
+    page.screenshot("risks").await;
+    page.click("#fixes li:has(.risk) button").await;
+    page.shown(
+        "no risks",
+        "return document.querySelector('#fixes li') !== null && document.querySelector('.risk') === null",
+    )
+    .await;
+    page.shows_run_of("billing", None, &[]).await;
 }
 
 /// The durations of the lock are fields in the tab Tune. They have the names of the lock service.
-#[test]
-fn tune_changes_durations() {
-    on_page("durations", async |page| {
-        page.open_tab("tune").await;
-        let lease = "[data-duration='lock.ttl']";
-        let now = async || page.prop(lease, "value").await;
-        assert_eq!(now().await, "10s");
-        page.fill(lease, "20s").await;
-        page.shown(
-            "the outcomes of the lease",
-            "return document.querySelector('.outcomes').checkVisibility()",
-        )
+async fn tune_changes_durations(page: &Page) {
+    page.open_tab("tune").await;
+    let lease = "[data-duration='lock.ttl']";
+    let now = async || page.prop(lease, "value").await;
+    assert_eq!(now().await, "10s");
+    page.fill(lease, "20s").await;
+    page.shown("the outcomes of the lease", "return document.querySelector('.outcomes').checkVisibility()")
         .await;
-        page.shows_run_of("billing", None, &[("lock.ttl", "20s")]).await;
-        page.keys(lease, &Key::Down.to_string()).await;
-        page.shows_run_of("billing", None, &[("lock.ttl", "19s")]).await;
-        page.fill(lease, "soon").await;
-        page.wait_for("the valid value", &"19s".to_owned(), now).await;
-        assert!(page.text("#refusal").await.contains("soon"));
+    page.shows_run_of("billing", None, &[("lock.ttl", "20s")]).await;
+    page.keys(lease, &Key::Down.to_string()).await;
+    page.shows_run_of("billing", None, &[("lock.ttl", "19s")]).await;
+    page.fill(lease, "soon").await;
+    page.wait_for("the valid value", &"19s".to_owned(), now).await;
+    assert!(page.text("#refusal").await.contains("soon"));
 
-        let track = page.seen("[data-slider='lock.ttl']").await.middle();
-        page.press(Pointer::Mouse, track).await;
-        page.move_pointer(Pointer::Mouse, track, (track.0 + 13.0, track.1), 5).await;
-        page.release(Pointer::Mouse).await;
-        assert_ne!(now().await, "19s");
-        page.click("#undo").await;
-        page.wait_for("the lease before the drag", &"19s".to_owned(), now).await;
-    });
+    let track = page.seen("[data-slider='lock.ttl']").await.middle();
+    page.press(Pointer::Mouse, track).await;
+    page.move_pointer(Pointer::Mouse, track, (track.0 + 13.0, track.1), 5).await;
+    page.release(Pointer::Mouse).await;
+    assert_ne!(now().await, "19s");
+    page.click("#undo").await;
+    page.wait_for("the lease before the drag", &"19s".to_owned(), now).await;
 }
 
 /// The tab Code fills in the numbers of the document, and its buttons copy the code.
-#[test]
-fn the_code_has_the_document_s_numbers() {
-    on_page("code", async |page| {
-        page.open_tab("code").await;
-        assert!(page.text("#code pre").await.contains("lease grant 10"));
-        page.run("window.taken = ''; navigator.clipboard.writeText = text => (window.taken = text, Promise.resolve())", vec![]).await;
-        page.open_tab("tune").await;
-        page.fill("[data-duration='lock.ttl']", "12s").await;
-        page.open_tab("code").await;
-        page.wait_for("the new lease", &true, async || {
-            page.text("#code pre").await.contains("lease grant 12")
-        })
+async fn the_code_has_the_document_s_numbers(page: &Page) {
+    page.open_tab("code").await;
+    assert!(page.text("#code pre").await.contains("lease grant 10"));
+    page.run(
+        "window.taken = ''; navigator.clipboard.writeText = text => (window.taken = text, Promise.resolve())",
+        vec![],
+    )
+    .await;
+    page.open_tab("tune").await;
+    page.fill("[data-duration='lock.ttl']", "12s").await;
+    page.open_tab("code").await;
+    page.wait_for("the new lease", &true, async || page.text("#code pre").await.contains("lease grant 12"))
         .await;
-        page.click("#code .chip").await;
-        page.shown("the copy", "return window.taken.includes('lease grant 12')").await;
-    });
+    page.click("#code .chip").await;
+    page.shown("the copy", "return window.taken.includes('lease grant 12')").await;
 }

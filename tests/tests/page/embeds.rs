@@ -8,6 +8,7 @@ use fencepost_tests::played;
 use serde_json::{Value, json};
 
 use crate::accessibility::findings;
+use crate::appearance::wait_two_frames;
 use crate::driver::{in_browser, workspace};
 use crate::input::Pointer;
 use crate::page::{Page, Rect};
@@ -82,179 +83,186 @@ pub(crate) async fn loads(page: &Page, name: &str) -> f64 {
     page.run(script, vec![name.into()]).await.as_f64().expect("a number")
 }
 
-/// The attribute `now` adds the picture of the system, which follows the playhead.
 #[test]
-fn a_figure_shows_now_on_request() {
-    in_browser("embeds-now", html(), async |page| {
+fn figures_load_when_they_are_seen_and_stay_apart() {
+    in_browser("embeds", html(), async |page| {
         go(&page, "").await;
-        shows_run_of(&page, 0, "billing", None, &[]).await;
-        assert_eq!(text_in(&page, 0, "#now-text").await, "");
-        let figure = "const figure = document.querySelector('fence-post'); ";
-        page.run(&format!("{figure} figure.setAttribute('now', ''); figure.seek(14_000_000)"), vec![]).await;
-        let at = kernel::SimTime::from_millis(14_000);
-        let expected =
-            scenario::system::view(&played("billing", None, &[]).explained(), at, false).lines().join(" ");
-        page.wait_for("Now", &expected, async || text_in(&page, 0, "#now-text").await).await;
-        page.screenshot("look-figure-now").await;
-        page.run(&format!("{figure} figure.removeAttribute('now')"), vec![]).await;
-        page.wait_for("no Now", &String::new(), async || text_in(&page, 0, "#now-text").await).await;
+        two_figures_of_a_page_share_a_program_and_nothing_else(&page).await;
+        a_figure_waits_until_it_is_seen(&page).await;
     });
 }
 
-/// The host page hides the result until it reveals it. It gets the verdict before.
 #[test]
-fn a_figure_hides_its_result_until_the_page_reveals_it() {
-    in_browser("embeds-quiz", html(), async |page| {
+fn a_figure_follows_its_attributes_and_its_container() {
+    in_browser("embeds-attributes", html(), async |page| {
         go(&page, "").await;
-        shows_run_of(&page, 0, "billing", None, &[]).await;
-        let figure = "const figure = document.querySelector('fence-post'); ";
-        page.run(&format!("{figure} figure.setAttribute('hide-after', '4s')"), vec![]).await;
-        let hidden = "What happens next?".to_owned();
-        page.wait_for("the question", &hidden, async || text_in(&page, 0, ".verdict-sentence").await).await;
-        let state = format!("{figure} return [figure.verdict.tone, figure.at_us]");
-        page.wait_for("the search", &json!(["good", 4_000_000]), async || page.run(&state, vec![]).await)
-            .await;
-        // The playhead cannot pass the instant.
-        page.run(&format!("{figure} figure.seek(30_000_000)"), vec![]).await;
-        assert_eq!(page.run(&state, vec![]).await, json!(["good", 4_000_000]));
-        page.run(&format!("{figure} figure.reveal()"), vec![]).await;
-        shows_run_of(&page, 0, "billing", None, &[]).await;
+        a_figure_shows_now_on_request(&page).await;
+        a_figure_hides_its_result_until_the_page_reveals_it(&page).await;
+        a_fault_follows_the_pointer_in_a_scaled_container(&page).await;
     });
+}
+
+/// Each part replaces the content of the host page.
+#[test]
+fn figures_are_added_by_scripts() {
+    in_browser("embeds-added", html(), async |page| {
+        go(&page, "").await;
+        figures_without_content_keep_their_place(&page).await;
+        a_figure_that_cannot_be_shown_says_why(&page).await;
+        the_parts_of_a_link_apply_to_an_own_document(&page).await;
+        the_documented_quiz_accepts_the_right_answer(&page).await;
+        a_scaled_figure_keeps_its_height_and_a_swipe_moves_no_fault(&page).await;
+    });
+}
+
+/// The attribute `now` adds the picture of the system, which follows the playhead.
+async fn a_figure_shows_now_on_request(page: &Page) {
+    shows_run_of(page, 0, "billing", None, &[]).await;
+    assert_eq!(text_in(page, 0, "#now-text").await, "");
+    let figure = "const figure = document.querySelector('fence-post'); ";
+    page.run(&format!("{figure} figure.setAttribute('now', ''); figure.seek(14_000_000)"), vec![]).await;
+    let at = kernel::SimTime::from_millis(14_000);
+    let expected =
+        scenario::system::view(&played("billing", None, &[]).explained(), at, false).lines().join(" ");
+    page.wait_for("Now", &expected, async || text_in(page, 0, "#now-text").await).await;
+    page.screenshot("look-figure-now").await;
+    page.run(&format!("{figure} figure.removeAttribute('now')"), vec![]).await;
+    page.wait_for("no Now", &String::new(), async || text_in(page, 0, "#now-text").await).await;
+}
+
+/// The host page hides the result until it reveals it. It gets the verdict before.
+async fn a_figure_hides_its_result_until_the_page_reveals_it(page: &Page) {
+    shows_run_of(page, 0, "billing", None, &[]).await;
+    let figure = "const figure = document.querySelector('fence-post'); ";
+    page.run(&format!("{figure} figure.setAttribute('hide-after', '4s')"), vec![]).await;
+    let hidden = "What happens next?".to_owned();
+    page.wait_for("the question", &hidden, async || text_in(page, 0, ".verdict-sentence").await).await;
+    let state = format!("{figure} return [figure.verdict.tone, figure.at_us]");
+    page.wait_for("the search", &json!(["good", 4_000_000]), async || page.run(&state, vec![]).await).await;
+    // The playhead cannot pass the instant.
+    page.run(&format!("{figure} figure.seek(30_000_000)"), vec![]).await;
+    assert_eq!(page.run(&state, vec![]).await, json!(["good", 4_000_000]));
+    page.run(&format!("{figure} figure.reveal()"), vec![]).await;
+    shows_run_of(page, 0, "billing", None, &[]).await;
 }
 
 /// Two figures under the strictest policy, an element and a code block, share a program. A drag in
 /// one does not change the other.
-#[test]
-fn two_figures_of_a_page_share_a_program_and_nothing_else() {
-    in_browser("embeds", html(), async |page| {
-        go(&page, "").await;
-        shows_run_of(&page, 0, "billing", None, &[]).await;
-        // The second figure loads when it is scrolled into view.
-        page.run("document.querySelectorAll('fence-post')[1].scrollIntoView()", vec![]).await;
-        shows_run_of(&page, 1, "billing", Some("unfenced"), &[]).await;
-        assert_eq!(loads(&page, "figure_bg.wasm").await, 1.0);
+async fn two_figures_of_a_page_share_a_program_and_nothing_else(page: &Page) {
+    shows_run_of(page, 0, "billing", None, &[]).await;
+    // The second figure loads when it is scrolled into view.
+    page.run("document.querySelectorAll('fence-post')[1].scrollIntoView()", vec![]).await;
+    shows_run_of(page, 1, "billing", Some("unfenced"), &[]).await;
+    assert_eq!(loads(page, "figure_bg.wasm").await, 1.0);
 
-        let pause = place_in(&page, 1, "[data-fault='a-pause']").await;
-        let (from, second) = (pause.middle(), pause.w / 15.0);
-        page.press(Pointer::Mouse, from).await;
-        page.move_pointer(Pointer::Mouse, from, (from.0 - 0.6 * second, from.1), 6).await;
-        let moved = "return document.querySelectorAll('fence-post')[1].link";
-        let link = page.run(moved, vec![]).await.as_str().unwrap_or_default().to_owned();
-        page.release(Pointer::Mouse).await;
-        let (_, at) = link.split_once("=fault.a-pause.at=").unwrap_or_else(|| panic!("{link}"));
-        let at = at.split('&').next().unwrap_or_default();
-        shows_run_of(&page, 1, "billing", Some("unfenced"), &[("fault.a-pause.at", at)]).await;
-        shows_run_of(&page, 0, "billing", None, &[]).await;
+    let pause = place_in(page, 1, "[data-fault='a-pause']").await;
+    let (from, second) = (pause.middle(), pause.w / 15.0);
+    page.press(Pointer::Mouse, from).await;
+    page.move_pointer(Pointer::Mouse, from, (from.0 - 0.6 * second, from.1), 6).await;
+    let moved = "return document.querySelectorAll('fence-post')[1].link";
+    let link = page.run(moved, vec![]).await.as_str().unwrap_or_default().to_owned();
+    page.release(Pointer::Mouse).await;
+    let (_, at) = link.split_once("=fault.a-pause.at=").unwrap_or_else(|| panic!("{link}"));
+    let at = at.split('&').next().unwrap_or_default();
+    shows_run_of(page, 1, "billing", Some("unfenced"), &[("fault.a-pause.at", at)]).await;
+    shows_run_of(page, 0, "billing", None, &[]).await;
 
-        // Keys move a fault of the first figure, and the host page keeps the focus on the figure's
-        // element.
-        let press = "const fault = document.querySelector('fence-post').shadowRoot.querySelector('[data-fault=a-pause]');
-            fault.focus();
-            fault.dispatchEvent(new KeyboardEvent('keydown', { key: 'ArrowRight', bubbles: true, composed: true }));
-            return document.activeElement.localName";
-        assert_eq!(page.run(press, vec![]).await, "fence-post");
-        shows_run_of(&page, 0, "billing", None, &[("fault.a-pause.at", "4.1s")]).await;
+    // Keys move a fault of the first figure, and the host page keeps the focus on the figure's
+    // element.
+    let press = "const fault = document.querySelector('fence-post').shadowRoot.querySelector('[data-fault=a-pause]');
+        fault.focus();
+        fault.dispatchEvent(new KeyboardEvent('keydown', { key: 'ArrowRight', bubbles: true, composed: true }));
+        return document.activeElement.localName";
+    assert_eq!(page.run(press, vec![]).await, "fence-post");
+    shows_run_of(page, 0, "billing", None, &[("fault.a-pause.at", "4.1s")]).await;
 
-        // With a selected fault, a figure shows the outcomes of its start times.
-        let unfenced = "v=1&story=billing&variant=unfenced&fault=a-pause";
-        page.run("document.querySelectorAll('fence-post')[1].link = arguments[0]", vec![unfenced.into()])
-            .await;
-        page.wait_for("the strip", &true, async || {
-            text_in(&page, 1, "#outcomes-text").await.starts_with("Invoices are charged more than once for")
-        })
-        .await;
-        page.screenshot("embeds-strip").await;
+    // With a selected fault, a figure shows the outcomes of its start times.
+    let unfenced = "v=1&story=billing&variant=unfenced&fault=a-pause";
+    page.run("document.querySelectorAll('fence-post')[1].link = arguments[0]", vec![unfenced.into()]).await;
+    page.wait_for("the strip", &true, async || {
+        text_in(page, 1, "#outcomes-text").await.starts_with("Invoices are charged more than once for")
+    })
+    .await;
+    page.screenshot("embeds-strip").await;
 
-        // Styles do not leak between the figure and the host page.
-        let leaks = "const style = (e) => getComputedStyle(e);
-            const figure = document.querySelector('fence-post').shadowRoot;
-            return [document.adoptedStyleSheets.length, document.querySelectorAll('style, link[rel=stylesheet]').length,
-                style(document.querySelector('p')).fontFamily.includes('Georgia'),
-                style(figure.querySelector('.verdict-sentence')).fontFamily.includes('Georgia'),
-                style(figure.querySelector('.verdict-sentence')).letterSpacing,
-                style(figure.querySelector('#refusal .refusal')).display]";
-        let seen = page.run(leaks, vec![]).await;
-        assert_eq!(seen, json!([0, 1, true, false, "-0.17px", "none"]));
-        page.screenshot("embeds").await;
-    });
+    // Styles do not leak between the figure and the host page.
+    let leaks = "const style = (e) => getComputedStyle(e);
+        const figure = document.querySelector('fence-post').shadowRoot;
+        return [document.adoptedStyleSheets.length, document.querySelectorAll('style, link[rel=stylesheet]').length,
+            style(document.querySelector('p')).fontFamily.includes('Georgia'),
+            style(figure.querySelector('.verdict-sentence')).fontFamily.includes('Georgia'),
+            style(figure.querySelector('.verdict-sentence')).letterSpacing,
+            style(figure.querySelector('#refusal .refusal')).display]";
+    let seen = page.run(leaks, vec![]).await;
+    assert_eq!(seen, json!([0, 1, true, false, "-0.17px", "none"]));
+    page.screenshot("embeds").await;
 }
 
 /// A figure loads when it comes into view. A removed figure releases its listeners.
-#[test]
-fn a_figure_waits_until_it_is_seen() {
-    in_browser("lazy", html(), async |page| {
-        go(&page, "").await;
-        shows_run_of(&page, 0, "billing", None, &[]).await;
-        let add = "const space = document.createElement('div');
-            space.style.height = '4000px';
-            const figure = document.createElement('fence-post');
-            figure.setAttribute('story', 'redis');
-            document.body.append(space, figure);
-            await new Promise((after) => setTimeout(after, 500));
-            return figure.isLive";
-        let waits = format!("return (async () => {{ {add} }})()");
-        assert_eq!(page.run(&waits, vec![]).await, Value::Bool(false));
-        page.run("document.querySelectorAll('fence-post')[2].scrollIntoView()", vec![]).await;
-        shows_run_of(&page, 2, "redis", None, &[]).await;
-        // Removing a figure during playback stops it and does not affect the other figures.
-        let plays = "document.querySelectorAll('fence-post')[2].play(1); return new Promise((after) => setTimeout(after, 100))";
-        page.run(plays, vec![]).await;
-        let gone = "const figure = document.querySelectorAll('fence-post')[2];
-            figure.remove();
-            return new Promise((after) => setTimeout(() => after([figure.isLive, figure.shadowRoot.querySelector('.fence-post')]), 0))";
-        assert_eq!(page.run(gone, vec![]).await, json!([false, null]));
-        let others = "return new Promise((after) => setTimeout(() => after(document.querySelector('fence-post').isLive), 200))";
-        assert_eq!(page.run(others, vec![]).await, Value::Bool(true));
-        // A removed figure has no listeners on the window.
-        let listening = "const [add, remove] = [window.addEventListener, window.removeEventListener];
-            let left = 0;
-            window.addEventListener = function (type, ...rest) { left += type === 'resize'; return add.call(this, type, ...rest); };
-            window.removeEventListener = function (type, ...rest) { left -= type === 'resize'; return remove.call(this, type, ...rest); };
-            const figure = document.createElement('fence-post');
-            figure.setAttribute('story', 'billing');
-            document.body.append(figure);
-            return (async () => {
-                await Promise.all([figure.load(), figure.load()]);
-                const live = [figure.isLive, figure.verdict !== undefined, left > 0];
-                figure.remove();
-                await new Promise((after) => setTimeout(after, 50));
-                Object.assign(window, { addEventListener: add, removeEventListener: remove });
-                return [...live, figure.verdict === undefined, left];
-            })()";
-        assert_eq!(page.run(listening, vec![]).await, json!([true, true, true, true, 0]));
-        page.run("document.body.append(document.createElement('fence-post')); const last = document.querySelectorAll('fence-post')[2]; last.setAttribute('story', 'redis'); last.scrollIntoView()", vec![]).await;
-        shows_run_of(&page, 2, "redis", None, &[]).await;
-    });
+async fn a_figure_waits_until_it_is_seen(page: &Page) {
+    // A figure that is added later and in view shows that the first one has had its turn.
+    let add = "const space = document.createElement('div');
+        space.style.height = '4000px';
+        [window.far, window.near] = [0, 1].map(() => document.createElement('fence-post'));
+        for (const figure of [far, near]) figure.setAttribute('story', 'redis');
+        document.body.append(space, far);
+        document.body.prepend(near);
+        scrollTo(0, 0)";
+    page.run(add, vec![]).await;
+    page.shown("the figure in view", "return near.isLive").await;
+    wait_two_frames(page).await;
+    assert_eq!(page.run("near.remove(); return far.isLive", vec![]).await, false);
+    page.run("document.querySelectorAll('fence-post')[2].scrollIntoView()", vec![]).await;
+    shows_run_of(page, 2, "redis", None, &[]).await;
+    // Removing a figure during playback stops it and does not affect the other figures.
+    let start = page.number("far.seek(0); far.play(1); return far.at_us").await;
+    page.shown("the playback", &format!("return far.at_us > {start}")).await;
+    page.run("far.remove()", vec![]).await;
+    page.shown(
+        "an empty figure",
+        "return !far.isLive && far.shadowRoot.querySelector('.fence-post') === null",
+    )
+    .await;
+    wait_two_frames(page).await;
+    assert_eq!(page.run("return document.querySelector('fence-post').isLive", vec![]).await, true);
+    // A removed figure has no listeners on the window.
+    let listening = "const [add, remove] = [window.addEventListener, window.removeEventListener];
+        window.left = 0;
+        window.addEventListener = function (type, ...rest) { left += type === 'resize'; return add.call(this, type, ...rest); };
+        window.removeEventListener = function (type, ...rest) { left -= type === 'resize'; return remove.call(this, type, ...rest); };
+        window.last = document.createElement('fence-post');
+        last.setAttribute('story', 'billing');
+        document.body.append(last);
+        return Promise.all([last.load(), last.load()]).then(() => [last.isLive, last.verdict !== undefined, left > 0])";
+    assert_eq!(page.run(listening, vec![]).await, json!([true, true, true]));
+    page.run("last.remove()", vec![]).await;
+    page.shown("no listener", "return last.verdict === undefined && left === 0").await;
+    page.run("document.body.append(document.createElement('fence-post')); const last = document.querySelectorAll('fence-post')[2]; last.setAttribute('story', 'redis'); last.scrollIntoView()", vec![]).await;
+    shows_run_of(page, 2, "redis", None, &[]).await;
 }
 
 /// A dragged fault follows the pointer even if the host page scales the figure, as reveal.js does
 /// with slides.
-#[test]
-fn a_fault_follows_the_pointer_in_a_scaled_container() {
-    in_browser("scaled", html(), async |page| {
-        go(&page, "").await;
-        shows_run_of(&page, 0, "billing", None, &[]).await;
-        for (name, value) in [("transform", "scale(0.6)"), ("transform", "scale(1.2)"), ("zoom", "0.7")] {
-            let style = "const figure = document.querySelector('fence-post');
-                figure.style.cssText = '';
-                figure.style[arguments[0]] = arguments[1];
-                figure.link = 'v=1&story=billing'";
-            page.run(style, vec![name.into(), value.into()]).await;
-            shows_run_of(&page, 0, "billing", None, &[]).await;
-            let pause = place_in(&page, 0, "[data-fault='a-pause']").await;
-            let (from, second) = (pause.middle(), pause.w / 15.0);
-            page.press(Pointer::Mouse, from).await;
-            page.move_pointer(Pointer::Mouse, from, (from.0 + 6.0 * second, from.1), 6).await;
-            page.release(Pointer::Mouse).await;
-            let link = page.run("return document.querySelector('fence-post').link", vec![]).await;
-            let at =
-                link.as_str().and_then(|link| link.split_once("=fault.a-pause.at=")?.1.split('s').next());
-            let at: f64 =
-                at.and_then(|at| at.parse().ok()).unwrap_or_else(|| panic!("{name}: {value}: {link}"));
-            // Pointer positions are whole pixels.
-            assert!((at - 10.0).abs() < 0.3, "{name}: {value}: the pause begins at {at} s, not at 10 s");
-        }
-    });
+async fn a_fault_follows_the_pointer_in_a_scaled_container(page: &Page) {
+    shows_run_of(page, 0, "billing", None, &[]).await;
+    for (name, value) in [("transform", "scale(0.6)"), ("transform", "scale(1.2)"), ("zoom", "0.7")] {
+        let style = "const figure = document.querySelector('fence-post');
+            figure.style.cssText = '';
+            figure.style[arguments[0]] = arguments[1];
+            figure.link = 'v=1&story=billing'";
+        page.run(style, vec![name.into(), value.into()]).await;
+        shows_run_of(page, 0, "billing", None, &[]).await;
+        let pause = place_in(page, 0, "[data-fault='a-pause']").await;
+        let (from, second) = (pause.middle(), pause.w / 15.0);
+        page.press(Pointer::Mouse, from).await;
+        page.move_pointer(Pointer::Mouse, from, (from.0 + 6.0 * second, from.1), 6).await;
+        page.release(Pointer::Mouse).await;
+        let link = page.run("return document.querySelector('fence-post').link", vec![]).await;
+        let at = link.as_str().and_then(|link| link.split_once("=fault.a-pause.at=")?.1.split('s').next());
+        let at: f64 = at.and_then(|at| at.parse().ok()).unwrap_or_else(|| panic!("{name}: {value}: {link}"));
+        // Pointer positions are whole pixels.
+        assert!((at - 10.0).abs() < 0.3, "{name}: {value}: the pause begins at {at} s, not at 10 s");
+    }
 }
 
 /// The figure's theme follows the background of the host page. The `theme` attribute overrides it.
@@ -451,67 +459,59 @@ fn a_sandboxed_frame_is_live() {
 
 /// Figures reserve their height before they are live, so that figures further down stay out of view
 /// and do not load.
-#[test]
-fn figures_without_content_keep_their_place() {
-    in_browser("places", html(), async |page| {
-        go(&page, "").await;
-        let fill = "document.body.innerHTML = '<fence-post story=billing></fence-post>'.repeat(6);
-            return [...document.querySelectorAll('fence-post')].map((figure) => figure.offsetHeight)";
-        assert_eq!(page.run(fill, vec![]).await, json!([770, 770, 770, 770, 770, 770]));
-        shows_run_of(&page, 0, "billing", None, &[]).await;
-        let live = "return [...document.querySelectorAll('fence-post')].map((figure) => figure.isLive)";
-        let live: Vec<bool> = serde_json::from_value(page.run(live, vec![]).await).expect("six answers");
-        assert!(live[0] && !live[3] && !live[4] && !live[5], "{live:?}");
-        let height = "const figure = document.querySelectorAll('fence-post')[5];
-            figure.setAttribute('height', '700');
-            return figure.offsetHeight";
-        assert_eq!(page.run(height, vec![]).await, json!(700));
-        // The WebAssembly file and its script load in parallel.
-        let waits = "const [script, program] = ['/figure.js', '/figure_bg.wasm'].map((name) =>
-                performance.getEntriesByType('resource').find((entry) => entry.name.endsWith(name)));
-            return program.startTime < script.responseEnd";
-        assert_eq!(page.run(waits, vec![]).await, Value::Bool(true));
-    });
+async fn figures_without_content_keep_their_place(page: &Page) {
+    let fill = "document.body.innerHTML = '<fence-post story=billing></fence-post>'.repeat(6);
+        return [...document.querySelectorAll('fence-post')].map((figure) => figure.offsetHeight)";
+    assert_eq!(page.run(fill, vec![]).await, json!([770, 770, 770, 770, 770, 770]));
+    shows_run_of(page, 0, "billing", None, &[]).await;
+    let live = "return [...document.querySelectorAll('fence-post')].map((figure) => figure.isLive)";
+    let live: Vec<bool> = serde_json::from_value(page.run(live, vec![]).await).expect("six answers");
+    assert!(live[0] && !live[3] && !live[4] && !live[5], "{live:?}");
+    let height = "const figure = document.querySelectorAll('fence-post')[5];
+        figure.setAttribute('height', '700');
+        return figure.offsetHeight";
+    assert_eq!(page.run(height, vec![]).await, json!(700));
+    // The WebAssembly file and its script load in parallel.
+    let waits = "const [script, program] = ['/figure.js', '/figure_bg.wasm'].map((name) =>
+            performance.getEntriesByType('resource').find((entry) => entry.name.endsWith(name)));
+        return program.startTime < script.responseEnd";
+    assert_eq!(page.run(waits, vec![]).await, Value::Bool(true));
 }
 
 /// An invalid figure shows the reason. Its static content and the page around it stay as they are.
-#[test]
-fn a_figure_that_cannot_be_shown_says_why() {
-    in_browser("refusals", html(), async |page| {
-        go(&page, "").await;
-        let fill = "document.body.innerHTML = '<p id=around>around</p>';
-            for (const [name, value] of arguments[0]) {
-                const figure = document.createElement('fence-post');
-                figure.setAttribute('loading', 'eager');
-                figure.setAttribute(name, value === 'large' ? 'title = \"' + 'x'.repeat(10_000_000) + '\"' : value);
-                figure.textContent = 'as it stands';
-                document.body.append(figure);
-            }";
-        let bad = [
-            ("story", "biling", "did you mean `billing`?"),
-            ("link", "v=1&story=billing&=fault.a-pa", "is invalid at"),
-            ("link", "https://example.org/page#v=7&story=billing", "version"),
-            ("document", "large", "larger than 256 kB"),
-            ("document", "title = \"half", "line 1"),
-        ];
-        let pairs: Vec<[&str; 2]> = bad.map(|(name, value, _)| [name, value]).to_vec();
-        page.run(fill, vec![json!(pairs)]).await;
-        for (nth, (_, _, why)) in bad.iter().enumerate() {
-            page.wait_for(why, &true, async || {
-                let note = text_in(&page, nth, ".note").await;
-                note.starts_with("This figure cannot be shown: ") && note.contains(why)
-            })
-            .await;
-            let stands = format!(
-                "return document.querySelectorAll('fence-post')[{nth}].shadowRoot.querySelector('slot').parentElement.hidden"
-            );
-            assert_eq!(page.run(&stands, vec![]).await, Value::Bool(false));
-        }
-        assert_eq!(page.text("#around").await, "around");
-        // The same element shows a valid story afterwards.
-        page.run("document.querySelector('fence-post').setAttribute('story', 'billing')", vec![]).await;
-        shows_run_of(&page, 0, "billing", None, &[]).await;
-    });
+async fn a_figure_that_cannot_be_shown_says_why(page: &Page) {
+    let fill = "document.body.innerHTML = '<p id=around>around</p>';
+        for (const [name, value] of arguments[0]) {
+            const figure = document.createElement('fence-post');
+            figure.setAttribute('loading', 'eager');
+            figure.setAttribute(name, value === 'large' ? 'title = \"' + 'x'.repeat(10_000_000) + '\"' : value);
+            figure.textContent = 'as it stands';
+            document.body.append(figure);
+        }";
+    let bad = [
+        ("story", "biling", "did you mean `billing`?"),
+        ("link", "v=1&story=billing&=fault.a-pa", "is invalid at"),
+        ("link", "https://example.org/page#v=7&story=billing", "version"),
+        ("document", "large", "larger than 256 kB"),
+        ("document", "title = \"half", "line 1"),
+    ];
+    let pairs: Vec<[&str; 2]> = bad.map(|(name, value, _)| [name, value]).to_vec();
+    page.run(fill, vec![json!(pairs)]).await;
+    for (nth, (_, _, why)) in bad.iter().enumerate() {
+        page.wait_for(why, &true, async || {
+            let note = text_in(page, nth, ".note").await;
+            note.starts_with("This figure cannot be shown: ") && note.contains(why)
+        })
+        .await;
+        let stands = format!(
+            "return document.querySelectorAll('fence-post')[{nth}].shadowRoot.querySelector('slot').parentElement.hidden"
+        );
+        assert_eq!(page.run(&stands, vec![]).await, Value::Bool(false));
+    }
+    assert_eq!(page.text("#around").await, "around");
+    // The same element shows a valid story afterwards.
+    page.run("document.querySelector('fence-post').setAttribute('story', 'billing')", vec![]).await;
+    shows_run_of(page, 0, "billing", None, &[]).await;
 }
 
 /// Figures work in an mdBook and in an Eleventy site. The book shows a picture and the verdict
@@ -590,22 +590,18 @@ fn the_book_is_live_and_whole() {
 }
 
 /// The question of the docs, answered before its figure has loaded.
-#[test]
-fn the_documented_quiz_accepts_the_right_answer() {
+async fn the_documented_quiz_accepts_the_right_answer(page: &Page) {
     let docs = include_str!("../../../docs/embedding.md").split_once("### Questions").unwrap().1;
     let quiz = docs.split_once("```html\n").unwrap().1.split_once("```").unwrap().0;
     let (markup, script) = quiz.split_once("<script type=\"module\">").unwrap();
-    in_browser("embeds-docs-quiz", html(), async move |page| {
-        go(&page, "").await;
-        let answer = format!(
-            "document.body.innerHTML = arguments[0]; {}; document.querySelector('button').click()",
-            script.replace("</script>", "")
-        );
-        page.run(&answer, vec![markup.into()]).await;
-        page.wait_for("the answer", &"Correct.".to_owned(), async || page.text("#answer").await).await;
-        page.click("button:last-of-type").await;
-        page.wait_for("the answer", &"No.".to_owned(), async || page.text("#answer").await).await;
-    });
+    let answer = format!(
+        "document.body.innerHTML = arguments[0]; {}; document.querySelector('button').click()",
+        script.replace("</script>", "")
+    );
+    page.run(&answer, vec![markup.into()]).await;
+    page.wait_for("the answer", &"Correct.".to_owned(), async || page.text("#answer").await).await;
+    page.click("button:last-of-type").await;
+    page.wait_for("the answer", &"No.".to_owned(), async || page.text("#answer").await).await;
 }
 
 #[test]
@@ -614,10 +610,11 @@ fn a_figure_searches_only_when_it_is_used() {
         go(&page, "").await;
         let add = "document.body.innerHTML = '<fence-post story=billing></fence-post>';
             window.tones = [];
-            addEventListener('fencepost-verdict', ({ detail }) => tones.push([detail.tone, detail.assessment.data_text]));
-            return new Promise((after) => setTimeout(after, 4000))";
+            addEventListener('fencepost-verdict', ({ detail }) => tones.push([detail.tone, detail.assessment.data_text]))";
+        page.watch_work().await;
         page.run(add, vec![]).await;
         shows_run_of(&page, 0, "billing", None, &[]).await;
+        page.becomes_idle().await;
         let first = json!(["plain", played("billing", None, &[]).headline.data]);
         let tones = page.run("return tones", vec![]).await;
         assert!(
@@ -633,38 +630,36 @@ fn a_figure_searches_only_when_it_is_used() {
     });
 }
 
-#[test]
-fn the_parts_of_a_link_apply_to_an_own_document() {
-    in_browser("embeds-own-at", html(), async |page| {
-        go(&page, "").await;
-        let add = "document.body.innerHTML = '<fence-post at=5s variant=fenced></fence-post>';
-            document.body.firstChild.setAttribute('document', arguments[0])";
-        page.run(add, vec![scenario::FIRST_STORY.text.into()]).await;
-        shows_run_of(&page, 0, "kleppmann-gc-pause", Some("fenced"), &[]).await;
-        assert_eq!(page.number("return document.body.firstChild.at_us").await, 5e6);
-    });
+async fn the_parts_of_a_link_apply_to_an_own_document(page: &Page) {
+    let add = "document.body.innerHTML = '<fence-post at=5s variant=fenced></fence-post>';
+        document.body.firstChild.setAttribute('document', arguments[0])";
+    page.run(add, vec![scenario::FIRST_STORY.text.into()]).await;
+    shows_run_of(page, 0, "kleppmann-gc-pause", Some("fenced"), &[]).await;
+    assert_eq!(page.number("return document.body.firstChild.at_us").await, 5e6);
 }
 
-#[test]
-fn a_scaled_figure_keeps_its_height_and_a_swipe_moves_no_fault() {
-    in_browser("embeds-swipe", html(), async |page| {
-        go(&page, "").await;
-        let add = "document.body.innerHTML = '<div><fence-post story=kleppmann-gc-pause></fence-post></div><div></div>';
-            document.body.lastChild.style.height = '2000px'";
-        page.run(add, vec![]).await;
-        shows_run_of(&page, 0, "kleppmann-gc-pause", None, &[]).await;
-        let (x, y) = place_in(&page, 0, "[data-fault='gc']").await.middle();
-        page.press(Pointer::Finger, (x, y)).await;
-        page.move_pointer(Pointer::Finger, (x, y), (x + 4.0, y - 6.0), 2).await;
-        page.move_pointer(Pointer::Finger, (x + 4.0, y - 6.0), (x + 4.0, y - 150.0), 8).await;
-        page.release(Pointer::Finger).await;
-        let link = page.run("return document.querySelector('fence-post').link", vec![]).await;
-        assert!(link.as_str().is_some_and(|link| !link.contains("&=")), "{link}");
-        let scale = "const figure = document.querySelector('fence-post'), before = figure.offsetHeight;
-            figure.parentElement.style.transform = 'scale(1.48)';
-            return new Promise((after) => setTimeout(() => after(figure.offsetHeight - before), 1000))";
-        assert_eq!(page.number(scale).await, 0.0);
-    });
+async fn a_scaled_figure_keeps_its_height_and_a_swipe_moves_no_fault(page: &Page) {
+    page.watch_work().await;
+    let add = "document.body.innerHTML = '<div><fence-post story=kleppmann-gc-pause></fence-post></div><div></div>';
+        document.body.lastChild.style.height = '2000px'";
+    page.run(add, vec![]).await;
+    shows_run_of(page, 0, "kleppmann-gc-pause", None, &[]).await;
+    let (x, y) = place_in(page, 0, "[data-fault='gc']").await.middle();
+    page.press(Pointer::Finger, (x, y)).await;
+    page.move_pointer(Pointer::Finger, (x, y), (x + 4.0, y - 6.0), 2).await;
+    page.move_pointer(Pointer::Finger, (x + 4.0, y - 6.0), (x + 4.0, y - 150.0), 8).await;
+    page.release(Pointer::Finger).await;
+    let link = page.run("return document.querySelector('fence-post').link", vec![]).await;
+    assert!(link.as_str().is_some_and(|link| !link.contains("&=")), "{link}");
+    page.becomes_idle().await;
+    let scale = "const figure = document.querySelector('fence-post'), before = figure.offsetHeight;
+        figure.parentElement.style.transform = 'scale(1.48)';
+        return before";
+    let before = page.number(scale).await;
+    // Observers report in the next frames.
+    wait_two_frames(page).await;
+    page.becomes_idle().await;
+    assert_eq!(page.number("return document.querySelector('fence-post').offsetHeight").await, before);
 }
 
 /// Also those that have never been in view, and on a dark page.

@@ -3,7 +3,7 @@
 use fencepost_tests::played;
 use scenario::Run;
 
-use crate::driver::on_page;
+use crate::driver::journey;
 use crate::input::Pointer;
 use crate::page::Page;
 
@@ -20,30 +20,30 @@ async fn shows_explanation(page: &Page, run: Run, fault: &str) {
     assert_eq!(page.text(".verdict-because").await, focus.cause);
 }
 
-#[test]
-fn each_selected_fault_has_its_sentence() {
-    on_page("fault-sentences", async |page| {
-        let run = played("billing", None, &[]);
-        for fault in &run.topology.faults {
-            page.open(&format!("#v=1&story=billing&fault={}", fault.id)).await;
-            shows_explanation(&page, run.clone(), &fault.id).await;
-        }
-    });
+journey! {
+    faults_are_explained:
+    each_selected_fault_has_its_sentence,
+    a_drag_gets_its_answer_when_the_pointer_rests_and_the_view_stays,
 }
 
-#[test]
-fn a_drag_gets_its_answer_when_the_pointer_rests_and_the_view_stays() {
-    on_page("drag-answer", async |page| {
-        let (block, second) = page.pause_block().await;
-        let from = block.middle();
-        page.press(Pointer::Mouse, from).await;
-        page.move_pointer(Pointer::Mouse, from, (from.0 + 1.5 * second, from.1), 5).await;
-        let at = page.value("[data-field='a-pause.at']").await;
-        let view = page.attr("#in-view", "aria-valuetext").await;
-        let run = played("billing", None, &[("fault.a-pause.at", &at)]);
-        shows_explanation(&page, run.clone(), "a-pause").await;
-        page.release(Pointer::Mouse).await;
-        shows_explanation(&page, run, "a-pause").await;
-        assert_eq!(page.attr("#in-view", "aria-valuetext").await, view);
-    });
+async fn each_selected_fault_has_its_sentence(page: &Page) {
+    let run = played("billing", None, &[]);
+    for fault in &run.topology.faults {
+        page.enter(&format!("#v=1&story=billing&fault={}", fault.id)).await;
+        shows_explanation(page, run.clone(), &fault.id).await;
+    }
+}
+
+async fn a_drag_gets_its_answer_when_the_pointer_rests_and_the_view_stays(page: &Page) {
+    let (block, second) = page.pause_block().await;
+    let from = block.middle();
+    page.press(Pointer::Mouse, from).await;
+    page.move_pointer(Pointer::Mouse, from, (from.0 + 1.5 * second, from.1), 5).await;
+    let at = page.value("[data-field='a-pause.at']").await;
+    let view = page.attr("#in-view", "aria-valuetext").await;
+    let run = played("billing", None, &[("fault.a-pause.at", &at)]);
+    shows_explanation(page, run.clone(), "a-pause").await;
+    page.release(Pointer::Mouse).await;
+    shows_explanation(page, run, "a-pause").await;
+    assert_eq!(page.attr("#in-view", "aria-valuetext").await, view);
 }

@@ -9,7 +9,6 @@ use serde_json::json;
 
 use crate::accessibility::findings;
 use crate::appearance::wait_two_frames;
-use crate::browser::Browser;
 use crate::driver::{in_browser, workspace};
 use crate::embeds::{book, go, html, loads, text_in};
 use crate::page::Page;
@@ -208,7 +207,7 @@ fn the_essay_is_light_and_loads_no_program_until_explore() {
         let smallest = "const texts = [...document.querySelectorAll('figure text')].filter((text) => text.closest('svg').checkVisibility());
             return Math.min(...texts.map((text) => text.getAttribute('font-size') * text.getScreenCTM().d))";
         assert!((10.0..=12.0).contains(&page.number(smallest).await));
-        if page.browser == Browser::Chromium && std::env::var_os("UPDATE").is_some() {
+        if page.renews_pictures() {
             page.resize(1200, 630).await;
             let alone =
                 "const [title, figure] = ['main h1', 'figure'].map((css) => document.querySelector(css));
@@ -220,7 +219,7 @@ fn the_essay_is_light_and_loads_no_program_until_explore() {
                 figure.querySelector('a').remove()";
             page.run(alone, vec![]).await;
             fs::copy(
-                page.screenshot("essay-preview").await,
+                page.save_screenshot("essay-preview").await,
                 workspace().join("docs/images/essay/preview.png"),
             )
             .unwrap();

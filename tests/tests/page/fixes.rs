@@ -1,18 +1,17 @@
-//! The tab Fixes: three short remedies, and the rest on request.
+//! The tab Fixes: three short remedies, and the rest on request. A remedy is applied as one undo step.
 
 use crate::accessibility::findings;
-use crate::driver::on_page;
+use crate::driver::{UNFENCED_BILLING, on_link};
 
 #[test]
-fn further_remedies_and_the_evidence_are_behind_a_button() {
-    on_page("fixes-more", async |page| {
+fn remedies_are_listed_and_the_first_is_safe_for_every_start_time() {
+    on_link("fixes", UNFENCED_BILLING, async |page| {
         let visible = async |css: &str| {
             page.number(&format!(
                 "return [...document.querySelectorAll('{css}')].filter(e => e.checkVisibility()).length"
             ))
             .await as usize
         };
-        page.click("#fence-switch").await;
         page.click("#find-fixes").await;
         page.element("#fixes-more").await;
         page.shown("the end", "return document.querySelector('#fixes-status').textContent === ''").await;
@@ -25,5 +24,14 @@ fn further_remedies_and_the_evidence_are_behind_a_button() {
         page.click("#fixes-more").await;
         assert_eq!([visible("#fixes li").await, visible("#fixes-evidence").await], [all, 1]);
         assert_eq!(findings(&page).await, [""; 0]);
+        page.screenshot("look-fixes").await;
+
+        page.click("#fixes .good .chip.main").await;
+        page.select("a-pause").await;
+        let is_safe =
+            "return document.querySelector('#outcomes-text').textContent.startsWith('No damage, whatever')";
+        page.shown("a safe strip", is_safe).await;
+        page.click("#undo").await;
+        page.shows_run_of("billing", None, &[("store.billing.kind", "unfenced")]).await;
     });
 }

@@ -2,7 +2,7 @@
 
 use fencepost_tests::played;
 
-use crate::driver::on_page;
+use crate::driver::journey;
 use crate::input::{PAUSE, Pointer};
 use crate::page::Page;
 
@@ -21,112 +21,101 @@ async fn link_has(page: &Page, part: &str, is_there: bool) {
     page.shown(part, &format!("return location.hash.includes('{part}') === {is_there}")).await;
 }
 
-#[test]
-fn steps_are_reached_by_keyboard_and_by_their_numbers() {
-    on_page("steps", async |page| {
-        let steps = played("billing", None, &[]).explained().focus.steps;
-        let texts: Vec<&str> = steps.iter().map(|step| step.text.as_str()).collect();
-        assert_eq!(page.texts("#steps li span").await, texts);
-
-        page.keys("#steps li:nth-child(2) button", " ").await;
-        let at = (steps[1].at.as_micros() / 1_000).to_string();
-        page.wait_for("the playhead", &at, async || page.attr("#playhead", "aria-valuenow").await).await;
-        assert_eq!(page.texts("#steps .current span").await, [texts[1]]);
-
-        // The number of the first step is at the start of the pause.
-        let pause = page.place(PAUSE).await;
-        page.move_pointer(MOUSE, pause.middle(), (pause.x + 16.0, pause.middle().1), 2).await;
-        let first = vec![texts[0].to_owned()];
-        page.wait_for("the step", &first, async || page.texts("#steps .current span").await).await;
-    });
+journey! {
+    the_view_follows_the_steps:
+    steps_are_reached_by_keyboard_and_by_their_numbers,
+    the_picture_holds_still_during_and_after_a_drag,
+    a_drag_at_the_edge_pans_to_the_rest_of_the_run,
+    a_failover_dropped_on_the_folded_service_unfolds_its_servers,
+    a_marker_leads_to_a_fault_outside_the_view_and_the_link_keeps_the_view,
+    folded_lanes_and_every_detail_are_one_click_away,
 }
 
-#[test]
-fn folded_lanes_and_every_detail_are_one_click_away() {
-    on_page("folds", async |page| {
-        has_lanes(&page, &["A", "B", "billing"]).await;
-        page.click("#fold-servers").await;
-        has_lanes(&page, &["n1", "n2", "n3", "A", "B", "billing"]).await;
-        page.click("#fold-servers").await;
-        page.click("#fold-others").await;
-        has_lanes(&page, &["A", "B", "C", "billing", "sweeper"]).await;
+async fn steps_are_reached_by_keyboard_and_by_their_numbers(page: &Page) {
+    let steps = played("billing", None, &[]).explained().focus.steps;
+    let texts: Vec<&str> = steps.iter().map(|step| step.text.as_str()).collect();
+    assert_eq!(page.texts("#steps li span").await, texts);
 
-        page.open("#v=1&story=billing").await;
-        page.click("#detail").await;
-        link_has(&page, "detail=all", true).await;
-        page.client.refresh().await.unwrap();
-        has_lanes(&page, &["n1", "n2", "n3", "A", "B", "C", "billing", "sweeper"]).await;
-        assert_eq!(page.attrs("[data-fault]", "data-fault").await.len(), 4);
-    });
+    page.keys("#steps li:nth-child(2) button", " ").await;
+    let at = (steps[1].at.as_micros() / 1_000).to_string();
+    page.wait_for("the playhead", &at, async || page.attr("#playhead", "aria-valuenow").await).await;
+    assert_eq!(page.texts("#steps .current span").await, [texts[1]]);
+
+    // The number of the first step is at the start of the pause.
+    let pause = page.place(PAUSE).await;
+    page.move_pointer(MOUSE, pause.middle(), (pause.x + 16.0, pause.middle().1), 2).await;
+    let first = vec![texts[0].to_owned()];
+    page.wait_for("the step", &first, async || page.texts("#steps .current span").await).await;
 }
 
-#[test]
-fn a_marker_leads_to_a_fault_outside_the_view_and_the_link_keeps_the_view() {
-    on_page("marker", async |page| {
-        let failover = "[data-fault='n1-dies']";
-        assert_eq!(page.seen(failover).await.w, 0.0);
-        page.click(".marker:not([hidden])").await;
-        let place = page.place(failover).await;
-        link_has(&page, "view=", true).await;
-        page.client.refresh().await.unwrap();
-        assert!((page.place(failover).await.x - place.x).abs() < 1.0);
-        page.click("#whole").await;
-        link_has(&page, "view=", false).await;
-        has_lanes(&page, &["A", "B", "billing"]).await;
-    });
+async fn folded_lanes_and_every_detail_are_one_click_away(page: &Page) {
+    has_lanes(page, &["A", "B", "billing"]).await;
+    page.click("#fold-servers").await;
+    has_lanes(page, &["n1", "n2", "n3", "A", "B", "billing"]).await;
+    page.click("#fold-servers").await;
+    page.click("#fold-others").await;
+    has_lanes(page, &["A", "B", "C", "billing", "sweeper"]).await;
+
+    page.enter("#v=1&story=billing").await;
+    page.click("#detail").await;
+    link_has(page, "detail=all", true).await;
+    page.client.refresh().await.unwrap();
+    has_lanes(page, &["n1", "n2", "n3", "A", "B", "C", "billing", "sweeper"]).await;
+    assert_eq!(page.attrs("[data-fault]", "data-fault").await.len(), 4);
 }
 
-#[test]
-fn the_picture_holds_still_during_and_after_a_drag() {
-    on_page("holds-still", async |page| {
-        let (block, second) = page.pause_block().await;
-        let (from, verdict) = (block.middle(), page.place("#verdict").await);
-        let end = (from.0 - 2.0 * second, from.1);
-        let is_as_before = async || {
-            let moved = page.place(PAUSE).await;
-            assert!((moved.w - block.w).abs() < 1.0 && moved.y == block.y, "{moved:?}, before {block:?}");
-            assert!((moved.x - (block.x - 2.0 * second)).abs() < 8.0, "{moved:?}, before {block:?}");
-            assert_eq!(page.place("#verdict").await.h, verdict.h);
-        };
-        page.press(MOUSE, from).await;
-        page.move_pointer(MOUSE, from, end, 6).await;
-        page.shows_pause_without_stale_write().await;
-        is_as_before().await;
-        page.release(MOUSE).await;
-        page.shown("the end of the search", "return document.querySelector('#verdict.good') !== null").await;
-        is_as_before().await;
-
-        page.click("#whole").await;
-        page.wait_for("another scale", &true, async || (page.place(PAUSE).await.w - block.w).abs() > 1.0)
-            .await;
-    });
+async fn a_marker_leads_to_a_fault_outside_the_view_and_the_link_keeps_the_view(page: &Page) {
+    let failover = "[data-fault='n1-dies']";
+    assert_eq!(page.seen(failover).await.w, 0.0);
+    page.click(".marker:not([hidden])").await;
+    let place = page.place(failover).await;
+    link_has(page, "view=", true).await;
+    page.client.refresh().await.unwrap();
+    assert!((page.place(failover).await.x - place.x).abs() < 1.0);
+    page.click("#whole").await;
+    link_has(page, "view=", false).await;
+    has_lanes(page, &["A", "B", "billing"]).await;
 }
 
-#[test]
-fn a_drag_at_the_edge_pans_to_the_rest_of_the_run() {
-    on_page("edge", async |page| {
-        let view_end = played("billing", None, &[]).explained().focus.to.as_micros() as f64 / 1e3;
-        let (from, edge) = (page.place(PAUSE).await.middle(), page.x_of(view_end / 1e3).await);
-        page.press(MOUSE, from).await;
-        page.move_pointer(MOUSE, from, (edge, from.1), 6).await;
-        let start = async || page.attr(PAUSE, "aria-valuenow").await.parse::<f64>().unwrap();
-        page.wait_for("a start after the first view", &true, async || start().await > view_end + 10_000.0)
-            .await;
-        page.release(MOUSE).await;
-    });
+async fn the_picture_holds_still_during_and_after_a_drag(page: &Page) {
+    let (block, second) = page.pause_block().await;
+    let (from, verdict) = (block.middle(), page.place("#verdict").await);
+    let end = (from.0 - 2.0 * second, from.1);
+    let is_as_before = async || {
+        let moved = page.place(PAUSE).await;
+        assert!((moved.w - block.w).abs() < 1.0 && moved.y == block.y, "{moved:?}, before {block:?}");
+        assert!((moved.x - (block.x - 2.0 * second)).abs() < 8.0, "{moved:?}, before {block:?}");
+        assert_eq!(page.place("#verdict").await.h, verdict.h);
+    };
+    page.press(MOUSE, from).await;
+    page.move_pointer(MOUSE, from, end, 6).await;
+    page.shows_pause_without_stale_write().await;
+    is_as_before().await;
+    page.release(MOUSE).await;
+    page.shown("the end of the search", "return document.querySelector('#verdict.good') !== null").await;
+    is_as_before().await;
+
+    page.click("#whole").await;
+    page.wait_for("another scale", &true, async || (page.place(PAUSE).await.w - block.w).abs() > 1.0).await;
 }
 
-#[test]
-fn a_failover_dropped_on_the_folded_service_unfolds_its_servers() {
-    on_page("drop-on-service", async |page| {
-        page.open("#v=1&story=kleppmann-gc-pause").await;
-        let lane = page.place(".caption.lock").await;
-        let (from, to) =
-            (page.place("[data-add='failover']").await.middle(), (lane.x + 320.0, lane.middle().1));
-        page.press(MOUSE, from).await;
-        page.move_pointer(MOUSE, from, to, 8).await;
-        page.release(MOUSE).await;
-        has_lanes(&page, &["s1", "s2", "s3", "W1", "W2", "storage"]).await;
-        page.element("#failover-note").await;
-    });
+async fn a_drag_at_the_edge_pans_to_the_rest_of_the_run(page: &Page) {
+    let view_end = played("billing", None, &[]).explained().focus.to.as_micros() as f64 / 1e3;
+    let (from, edge) = (page.place(PAUSE).await.middle(), page.x_of(view_end / 1e3).await);
+    page.press(MOUSE, from).await;
+    page.move_pointer(MOUSE, from, (edge, from.1), 6).await;
+    let start = async || page.attr(PAUSE, "aria-valuenow").await.parse::<f64>().unwrap();
+    page.wait_for("a start after the first view", &true, async || start().await > view_end + 10_000.0).await;
+    page.release(MOUSE).await;
+}
+
+async fn a_failover_dropped_on_the_folded_service_unfolds_its_servers(page: &Page) {
+    page.enter("#v=1&story=kleppmann-gc-pause").await;
+    let lane = page.place(".caption.lock").await;
+    let (from, to) = (page.place("[data-add='failover']").await.middle(), (lane.x + 320.0, lane.middle().1));
+    page.press(MOUSE, from).await;
+    page.move_pointer(MOUSE, from, to, 8).await;
+    page.release(MOUSE).await;
+    has_lanes(page, &["s1", "s2", "s3", "W1", "W2", "storage"]).await;
+    page.element("#failover-note").await;
 }

@@ -8,7 +8,7 @@ use scenario::link::Link;
 use scenario::topology::PlannedFault;
 use serde_json::{Value, json};
 
-use crate::driver::{BILLING, dist, in_browser, on_page, workspace};
+use crate::driver::{BILLING, dist, in_browser, on_link, on_page, workspace};
 use crate::input::{PAUSE, Pointer};
 use crate::page::{Page, SENTENCE};
 use crate::site::Site;
@@ -19,8 +19,7 @@ const MOVES: u32 = 120;
 /// Prints the time for each part of a frame.
 #[test]
 fn a_drag_of_120_moves_plays_every_one() {
-    on_page("frames", async |page| {
-        page.open(&format!("?measure{BILLING}")).await;
+    on_link("frames", &format!("?measure{BILLING}"), async |page| {
         let (block, second) = page.pause_block().await;
         let from = block.middle();
         let end = (from.0 + 12.0 * second, from.1);
@@ -149,38 +148,6 @@ fn the_test_of_the_causes_is_measured() {
     });
 }
 
-#[test]
-#[ignore = "waits: `cargo xtask test idle` runs it"]
-fn an_idle_page_does_no_work() {
-    on_page("idle", async |page| {
-        page.open(&format!("?measure{BILLING}")).await;
-        let (block, second) = page.pause_block().await;
-        let (from, to) = (block.middle(), (block.middle().0 + second, block.middle().1));
-        page.press(Pointer::Mouse, from).await;
-        let pressed = page.number("return performance.now()").await;
-        page.move_pointer(Pointer::Mouse, from, to, 5).await;
-        page.release(Pointer::Mouse).await;
-        let is_answered =
-            format!("return performance.getEntriesByName('outlook').some(e => e.startTime > {pressed})");
-        page.shown("the outlook after the drag", &is_answered).await;
-        let work = async || {
-            page.strings("return performance.getEntriesByType('measure').map(e => e.name)", vec![]).await
-        };
-        assert!(work().await.contains(&"paint".to_owned()), "the page reports its work");
-        // The searches that follow an edit end first. After them, nothing may run for 3 s.
-        for _ in 0..10 {
-            page.run("performance.clearMeasures()", vec![]).await;
-            tokio::time::sleep(Duration::from_secs(3)).await;
-            let work = work().await;
-            if work.is_empty() {
-                return;
-            }
-            assert!(work.iter().any(|name| ["explore", "causes"].contains(&&**name)), "{work:?}");
-        }
-        panic!("the searches do not end");
-    });
-}
-
 /// Returns the page with all files compressed, as a web server sends them.
 fn compressed() -> Site {
     let folder = workspace().join("target/e2e/compressed");
@@ -266,8 +233,7 @@ fn play_is_measured() {
 #[test]
 #[ignore = "takes minutes: `cargo xtask test long` runs it"]
 fn the_memory_of_ten_thousand_edits_is_measured() {
-    on_page("memory-measured", async |page| {
-        page.open(&format!("?measure{BILLING}")).await;
+    on_link("memory-measured", &format!("?measure{BILLING}"), async |page| {
         page.devtools("Performance.enable", json!({})).await;
         let memory = "return Number(document.documentElement.dataset.memory)";
         let edit = "const fault = document.querySelector(arguments[0]);
@@ -301,8 +267,7 @@ fn the_memory_of_ten_thousand_edits_is_measured() {
 #[test]
 #[ignore = "a measure: cargo xtask bench"]
 fn eighty_thousand_writes_are_measured() {
-    on_page("writes-measured", async |page| {
-        page.open(&format!("?measure{BILLING}")).await;
+    on_link("writes-measured", &format!("?measure{BILLING}"), async |page| {
         let text = Some(benchmarks::writers(80_000).to_toml());
         let link = Link { text, ..Link::default() }.fragment();
         let open = "performance.clearMeasures(); window.began = performance.now(); window.longest = 0; window.painted = 0;

@@ -3,7 +3,7 @@
 use fencepost_tests::case;
 
 use crate::accessibility::findings;
-use crate::driver::on_page;
+use crate::driver::journey;
 use crate::page::Page;
 
 /// A controller's log. Its token must not be kept anywhere.
@@ -29,48 +29,48 @@ async fn drop_file(page: &Page, text: &str) {
     page.run(script, vec![text.into()]).await;
 }
 
-#[test]
-fn a_dropped_log_is_marked_and_its_assumptions_can_be_changed() {
-    on_page("import-log", async |page| {
-        drop_file(&page, LOG).await;
-        page.shown(
-            "the answer",
-            "return document.querySelector('#import-said')?.textContent.includes('14:03:22')",
-        )
-        .await;
-        let marks = page.attrs(".log-mark i", "data-definition").await;
-        assert!(marks.iter().any(|mark| mark.contains("14:03:22") && mark.contains("gives up")), "{marks:?}");
-        assert_eq!(page.texts("#import-marks li").await, marks);
-        let lines = page.texts("#import-lines code").await;
-        assert_eq!([&*lines[0], &lines[2]], [0, 2].map(|index| LOG.lines().nth(index).unwrap()));
-        assert!(lines[1].ends_with("connection refused") && !lines[1].contains("hunter2"), "{lines:?}");
-        assert_eq!(findings(&page).await, [""; 0]);
-        page.fill("#assumed [data-path='lock.ttl']", "45").await;
-        page.shown(
-            "the saved change",
-            "return [location.hash, JSON.stringify(localStorage)].every(text => text.includes('45s'))",
-        )
-        .await;
-        assert_eq!(
-            page.run(
-                "return /hunter2|leaderelection/.test(location.hash + JSON.stringify(localStorage))",
-                vec![]
-            )
-            .await,
-            false
-        );
-    });
+journey! {
+    text_and_files_are_imported:
+    other_text_is_a_scenario_or_gets_the_list_of_formats,
+    a_dropped_log_is_marked_and_its_assumptions_can_be_changed,
 }
 
-#[test]
-fn other_text_is_a_scenario_or_gets_the_list_of_formats() {
-    on_page("import-other", async |page| {
-        assert!(!paste(&page, "body", "Dear all, the job ran twice.").await);
-        page.shown("the formats", "return document.querySelector('#import-formats')?.open").await;
-        assert!(page.text("#import-formats").await.contains("Patroni"));
-        page.shows_run_of("billing", None, &[]).await;
-        assert!(paste(&page, "#import-text", LOG).await, "a field takes the text itself");
-        drop_file(&page, case("redis", None).document.text()).await;
-        page.shows_run_of("redis", None, &[]).await;
-    });
+async fn a_dropped_log_is_marked_and_its_assumptions_can_be_changed(page: &Page) {
+    drop_file(page, LOG).await;
+    page.shown(
+        "the answer",
+        "return document.querySelector('#import-said')?.textContent.includes('14:03:22')",
+    )
+    .await;
+    let marks = page.attrs(".log-mark i", "data-definition").await;
+    assert!(marks.iter().any(|mark| mark.contains("14:03:22") && mark.contains("gives up")), "{marks:?}");
+    assert_eq!(page.texts("#import-marks li").await, marks);
+    let lines = page.texts("#import-lines code").await;
+    assert_eq!([&*lines[0], &lines[2]], [0, 2].map(|index| LOG.lines().nth(index).unwrap()));
+    assert!(lines[1].ends_with("connection refused") && !lines[1].contains("hunter2"), "{lines:?}");
+    assert_eq!(findings(page).await, [""; 0]);
+    page.fill("#assumed [data-path='lock.ttl']", "45").await;
+    page.shown(
+        "the saved change",
+        "return [location.hash, JSON.stringify(localStorage)].every(text => text.includes('45s'))",
+    )
+    .await;
+    assert_eq!(
+        page.run(
+            "return /hunter2|leaderelection/.test(location.hash + JSON.stringify(localStorage))",
+            vec![]
+        )
+        .await,
+        false
+    );
+}
+
+async fn other_text_is_a_scenario_or_gets_the_list_of_formats(page: &Page) {
+    assert!(!paste(page, "body", "Dear all, the job ran twice.").await);
+    page.shown("the formats", "return document.querySelector('#import-formats')?.open").await;
+    assert!(page.text("#import-formats").await.contains("Patroni"));
+    page.shows_run_of("billing", None, &[]).await;
+    assert!(paste(page, "#import-text", LOG).await, "a field takes the text itself");
+    drop_file(page, case("redis", None).document.text()).await;
+    page.shows_run_of("redis", None, &[]).await;
 }

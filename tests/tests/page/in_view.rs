@@ -4,77 +4,74 @@ use fantoccini::key::Key;
 use fencepost_tests::played;
 
 use crate::appearance::wait_two_frames;
-use crate::driver::{BILLING, on_page};
+use crate::driver::journey;
 use crate::input::{PAUSE, Pointer};
+use crate::page::Page;
 
 const MOUSE: Pointer = Pointer::Mouse;
 
-#[test]
-fn the_edited_fault_stays_in_view() {
-    on_page("fault-in-view", async |page| {
-        for pixels in [50.0, -40.0, 130.0] {
-            page.open(BILLING).await;
-            let before = page.place(PAUSE).await;
-            let (x, y) = before.middle();
-            page.drag_with(Key::Alt, (x, y), (x + pixels, y)).await;
-            page.element(".outcomes span").await;
-            let after = page.seen(PAUSE).await;
-            assert!((after.x - before.x - pixels).abs() < 4.0, "{after:?}, before {before:?}");
-
-            page.keys(PAUSE, &Key::Right).await;
-            wait_two_frames(&page).await;
-            // The pause takes a quarter of the run.
-            assert!(page.seen(PAUSE).await.w > page.seen(".outcomes").await.w / 4.1);
-        }
-    });
+journey! {
+    what_is_dragged_stays_in_view:
+    the_edited_fault_stays_in_view,
+    the_strip_leads_back_to_a_rejection,
+    a_dragged_in_fault_shows_the_block_that_the_drop_adds,
+    the_store_stays_on_a_small_screen_with_unfolded_servers,
 }
 
-#[test]
-fn the_strip_leads_back_to_a_rejection() {
-    on_page("strip-rejected", async |page| {
-        page.open("#v=1&story=kleppmann-gc-pause&variant=fenced&fault=gc&=fault.gc.at=4s").await;
-        page.element(".outcomes .rejected").await;
-        assert_eq!(page.texts(".outcomes span").await, ["rejected", "no stale write"]);
-        for rejected in [0, 1] {
-            page.keys("[data-fault='gc']", &format!("{}n", Key::Shift)).await;
-            let at = page.value("[data-field='gc.at']").await;
-            let run = played("kleppmann-gc-pause", Some("fenced"), &[("fault.gc.at", &at)]);
-            assert_eq!(run.verdict.stale_rejected, rejected, "at {at}");
-        }
-    });
+async fn the_edited_fault_stays_in_view(page: &Page) {
+    for pixels in [50.0, -40.0, 130.0] {
+        page.start_over().await;
+        let before = page.place(PAUSE).await;
+        let (x, y) = before.middle();
+        page.drag_with(Key::Alt, (x, y), (x + pixels, y)).await;
+        page.element(".outcomes span").await;
+        let after = page.seen(PAUSE).await;
+        assert!((after.x - before.x - pixels).abs() < 4.0, "{after:?}, before {before:?}");
+
+        page.keys(PAUSE, &Key::Right).await;
+        wait_two_frames(page).await;
+        // The pause takes a quarter of the run.
+        assert!(page.seen(PAUSE).await.w > page.seen(".outcomes").await.w / 4.1);
+    }
 }
 
-#[test]
-fn a_dragged_in_fault_shows_the_block_that_the_drop_adds() {
-    on_page("drop-preview", async |page| {
-        for kind in ["failover", "pause"] {
-            page.open("#v=1&story=kleppmann-gc-pause&view=0s..20s").await;
-            let from = page.place(&format!("[data-add='{kind}']")).await.middle();
-            let pause = page.seen("[data-fault='gc']").await;
-            page.press(MOUSE, from).await;
-            page.move_pointer(MOUSE, from, (pause.x + 60.0, pause.middle().1), 4).await;
-            let shown = page.place(".aim:not([hidden], .estimated)").await;
-            page.screenshot(&format!("drop-{kind}")).await;
-            page.release(MOUSE).await;
-            let added = page.place("[data-fault]:not([data-fault='gc'])").await;
-            let is_alike = (shown.x - added.x).abs() < 3.0 && (shown.w - added.w).abs() < 3.0;
-            assert!(is_alike, "{kind}: {shown:?}, then {added:?}");
-        }
-    });
+async fn the_strip_leads_back_to_a_rejection(page: &Page) {
+    page.enter("#v=1&story=kleppmann-gc-pause&variant=fenced&fault=gc&=fault.gc.at=4s").await;
+    page.element(".outcomes .rejected").await;
+    assert_eq!(page.texts(".outcomes span").await, ["rejected", "no stale write"]);
+    for rejected in [0, 1] {
+        page.keys("[data-fault='gc']", &format!("{}n", Key::Shift)).await;
+        let at = page.value("[data-field='gc.at']").await;
+        let run = played("kleppmann-gc-pause", Some("fenced"), &[("fault.gc.at", &at)]);
+        assert_eq!(run.verdict.stale_rejected, rejected, "at {at}");
+    }
 }
 
-#[test]
-fn the_store_stays_on_a_small_screen_with_unfolded_servers() {
-    on_page("store-in-view", async |page| {
-        for (width, height) in [(360, 740), (1100, 560)] {
-            page.resize(width, height).await;
-            page.visit("#v=1&story=redlock&detail=all").await;
-            page.element(".pinned:not([hidden]) canvas[width]").await;
-            let (store, dock) = (page.seen(".pinned").await, page.seen(".dock").await);
-            assert!(store.h > 20.0 && store.y + store.h <= dock.y + 1.0, "{store:?}, {dock:?}");
-            page.press(MOUSE, store.middle()).await;
-            page.release(MOUSE).await;
-            page.element(".pinned[hidden]").await;
-        }
-    });
+async fn a_dragged_in_fault_shows_the_block_that_the_drop_adds(page: &Page) {
+    for kind in ["failover", "pause"] {
+        page.enter("#v=1&story=kleppmann-gc-pause&view=0s..20s").await;
+        let from = page.place(&format!("[data-add='{kind}']")).await.middle();
+        let pause = page.seen("[data-fault='gc']").await;
+        page.press(MOUSE, from).await;
+        page.move_pointer(MOUSE, from, (pause.x + 60.0, pause.middle().1), 4).await;
+        let shown = page.place(".aim:not([hidden], .estimated)").await;
+        page.screenshot(&format!("drop-{kind}")).await;
+        page.release(MOUSE).await;
+        let added = page.place("[data-fault]:not([data-fault='gc'])").await;
+        let is_alike = (shown.x - added.x).abs() < 3.0 && (shown.w - added.w).abs() < 3.0;
+        assert!(is_alike, "{kind}: {shown:?}, then {added:?}");
+    }
+}
+
+async fn the_store_stays_on_a_small_screen_with_unfolded_servers(page: &Page) {
+    for (width, height) in [(360, 740), (1100, 560)] {
+        page.resize(width, height).await;
+        page.enter("#v=1&story=redlock&detail=all").await;
+        page.element(".pinned:not([hidden]) canvas[width]").await;
+        let (store, dock) = (page.seen(".pinned").await, page.seen(".dock").await);
+        assert!(store.h > 20.0 && store.y + store.h <= dock.y + 1.0, "{store:?}, {dock:?}");
+        page.press(MOUSE, store.middle()).await;
+        page.release(MOUSE).await;
+        page.element(".pinned[hidden]").await;
+    }
 }

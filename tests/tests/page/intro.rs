@@ -66,7 +66,10 @@ fn the_program_continues_where_the_preview_is() {
             return println!("skipped: only Chromium can delay the program");
         }
         page.has_changed_browser.set(true);
-        let slow = "const get = fetch; window.fetch = (...all) => new Promise(go => setTimeout(go, 4500)).then(() => get(...all))";
+        // The program loads once the preview plays, and finds the clock 4.5 s ahead.
+        let slow = "const [get, now] = [fetch, performance.now.bind(performance)];
+            const plays = new Promise((go) => addEventListener('animationstart', go));
+            window.fetch = (...all) => plays.then(() => { performance.now = () => now() + 4500; return get(...all) })";
         page.devtools("Page.addScriptToEvaluateOnNewDocument", serde_json::json!({ "source": slow })).await;
         page.visit("").await;
         // The pause begins at 1 s, and the first caption lasts less than the delay.

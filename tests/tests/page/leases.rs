@@ -3,7 +3,7 @@
 use fencepost_tests::played;
 use scenario::Run;
 
-use crate::driver::on_page;
+use crate::driver::journey;
 use crate::input::Pointer;
 use crate::page::Page;
 
@@ -39,97 +39,93 @@ fn seconds(length: &str) -> f64 {
     length.trim_end_matches('s').parse().expect("a duration in seconds")
 }
 
-/// Dragging a deadline changes the lease duration. Dragging a stop time changes the margin.
-#[test]
-fn a_lease_is_pulled_at_its_ends() {
-    on_page("pull", async |page| {
-        page.open(EVERY_DETAIL).await;
-        let run = played("billing", None, &[]);
-        let (deadline, stop) = (deadline_of_c(&run), stop_of_a(&run));
-        let y = row_of(&page, "lock.ttl").await;
-        let (from, to) = ((page.x_of(deadline).await, y), (page.x_of(deadline + 2.0).await, y));
-        page.press(MOUSE, from).await;
-        page.move_pointer(MOUSE, from, to, 8).await;
-        page.release(MOUSE).await;
-        page.open_tab("setup").await;
-        let ttl = page.value("[data-path='lock.ttl']").await;
-        assert!((seconds(&ttl) - 12.0).abs() < 0.2, "the lease is {ttl} long");
-        page.shows_run_of("billing", None, &[("lock.ttl", &ttl)]).await;
-        page.click("#undo").await;
-        page.shows_run_of("billing", None, &[]).await;
+journey! {
+    leases_are_changed_on_the_timeline:
+    a_lease_is_pulled_at_its_ends,
+    a_lease_is_changed_with_keys,
+    a_lease_is_pulled_by_a_finger,
+    the_end_of_a_lease_is_dragged,
+}
 
-        let y = row_of(&page, "worker.A.margin").await;
-        let (from, to) = ((page.x_of(stop).await, y), (page.x_of(stop + 1.0).await, y));
-        page.press(MOUSE, from).await;
-        page.move_pointer(MOUSE, from, to, 8).await;
-        page.release(MOUSE).await;
-        let margin = page.value("[data-path='worker.A.margin']").await;
-        assert!((seconds(&margin) - 1.0).abs() < 0.2, "the margin is {margin}");
-        page.shows_run_of("billing", None, &[("worker.A.margin", &margin)]).await;
-    });
+/// Dragging a deadline changes the lease duration. Dragging a stop time changes the margin.
+async fn a_lease_is_pulled_at_its_ends(page: &Page) {
+    page.enter(EVERY_DETAIL).await;
+    let run = played("billing", None, &[]);
+    let (deadline, stop) = (deadline_of_c(&run), stop_of_a(&run));
+    let y = row_of(page, "lock.ttl").await;
+    let (from, to) = ((page.x_of(deadline).await, y), (page.x_of(deadline + 2.0).await, y));
+    page.press(MOUSE, from).await;
+    page.move_pointer(MOUSE, from, to, 8).await;
+    page.release(MOUSE).await;
+    page.open_tab("setup").await;
+    let ttl = page.value("[data-path='lock.ttl']").await;
+    assert!((seconds(&ttl) - 12.0).abs() < 0.2, "the lease is {ttl} long");
+    page.shows_run_of("billing", None, &[("lock.ttl", &ttl)]).await;
+    page.click("#undo").await;
+    page.shows_run_of("billing", None, &[]).await;
+
+    let y = row_of(page, "worker.A.margin").await;
+    let (from, to) = ((page.x_of(stop).await, y), (page.x_of(stop + 1.0).await, y));
+    page.press(MOUSE, from).await;
+    page.move_pointer(MOUSE, from, to, 8).await;
+    page.release(MOUSE).await;
+    let margin = page.value("[data-path='worker.A.margin']").await;
+    assert!((seconds(&margin) - 1.0).abs() < 0.2, "the margin is {margin}");
+    page.shows_run_of("billing", None, &[("worker.A.margin", &margin)]).await;
 }
 
 /// The end of a lease can be dragged in the first picture, where the stop time is at the same instant.
-#[test]
-fn the_end_of_a_lease_is_dragged() {
-    on_page("lease-end", async |page| {
-        page.open("#v=1&story=kleppmann-gc-pause").await;
-        let (from, pause) = (page.place(LEASE).await.middle(), page.place("[data-fault='gc']").await);
-        page.press(MOUSE, from).await;
-        page.move_pointer(MOUSE, from, (from.0 + pause.w / 15.0 * 8.0, from.1), 8).await;
-        page.release(MOUSE).await;
-        let millis: u64 = page.attr(LEASE, "aria-valuenow").await.parse().unwrap();
-        assert!(millis.abs_diff(18_000) <= 200, "{millis}");
-        page.shows_run_of("kleppmann-gc-pause", None, &[("lock.ttl", &format!("{millis}ms"))]).await;
-    });
+async fn the_end_of_a_lease_is_dragged(page: &Page) {
+    page.enter("#v=1&story=kleppmann-gc-pause").await;
+    let (from, pause) = (page.place(LEASE).await.middle(), page.place("[data-fault='gc']").await);
+    page.press(MOUSE, from).await;
+    page.move_pointer(MOUSE, from, (from.0 + pause.w / 15.0 * 8.0, from.1), 8).await;
+    page.release(MOUSE).await;
+    let millis: u64 = page.attr(LEASE, "aria-valuenow").await.parse().unwrap();
+    assert!(millis.abs_diff(18_000) <= 200, "{millis}");
+    page.shows_run_of("kleppmann-gc-pause", None, &[("lock.ttl", &format!("{millis}ms"))]).await;
 }
 
 /// Each duration is a slider with a name and a value, and arrow keys change it.
-#[test]
-fn a_lease_is_changed_with_keys() {
-    on_page("lease-keys", async |page| {
-        page.open(EVERY_DETAIL).await;
-        assert_eq!(page.attr(LEASE, "aria-valuetext").await, "10 s");
-        page.keys(LEASE, "\u{e014}").await; // ArrowRight
-        page.shows_run_of("billing", None, &[("lock.ttl", "10.1s")]).await;
-        page.keys(LEASE, "\u{e008}\u{e014}").await; // Shift: a second
-        page.shows_run_of("billing", None, &[("lock.ttl", "11.1s")]).await;
-        assert_eq!(page.attr(LEASE, "aria-valuenow").await, "11100");
-        page.click("#undo").await;
-        page.click("#undo").await;
-        page.keys(MARGIN, "\u{e012}").await; // ArrowLeft
-        page.shows_run_of("billing", None, &[("worker.A.margin", "1.9s")]).await;
-        page.screenshot("look-lease").await;
-    });
+async fn a_lease_is_changed_with_keys(page: &Page) {
+    page.enter(EVERY_DETAIL).await;
+    assert_eq!(page.attr(LEASE, "aria-valuetext").await, "10 s");
+    page.keys(LEASE, "\u{e014}").await; // ArrowRight
+    page.shows_run_of("billing", None, &[("lock.ttl", "10.1s")]).await;
+    page.keys(LEASE, "\u{e008}\u{e014}").await; // Shift: a second
+    page.shows_run_of("billing", None, &[("lock.ttl", "11.1s")]).await;
+    assert_eq!(page.attr(LEASE, "aria-valuenow").await, "11100");
+    page.click("#undo").await;
+    page.click("#undo").await;
+    page.keys(MARGIN, "\u{e012}").await; // ArrowLeft
+    page.shows_run_of("billing", None, &[("worker.A.margin", "1.9s")]).await;
+    page.screenshot("look-lease").await;
 }
 
 /// Tapping a deadline or a stop time shows a handle, which can be dragged by touch.
-#[test]
-fn a_lease_is_pulled_by_a_finger() {
-    on_page("lease-finger", async |page| {
-        page.open(EVERY_DETAIL).await;
-        let run = played("billing", None, &[]);
-        for (path, instant, by, to) in
-            [("lock.ttl", deadline_of_c(&run), 2.0, 12.0), ("worker.A.margin", stop_of_a(&run), 1.0, 1.0)]
-        {
-            let y = row_of(&page, path).await;
-            let (from, end) = ((page.x_of(instant).await, y), (page.x_of(instant + by).await, y));
-            page.press(FINGER, from).await;
-            page.release(FINGER).await;
-            page.wait_for("the handle", &path.to_owned(), async || {
-                let focused = page.run("return document.activeElement.dataset.length", vec![]).await;
-                focused.as_str().unwrap_or_default().to_owned()
-            })
-            .await;
-            page.press(FINGER, from).await;
-            page.move_pointer(FINGER, from, end, 8).await;
-            page.release(FINGER).await;
-            page.open_tab("setup").await;
-            let length = page.value(&format!("[data-path='{path}']")).await;
-            assert!((seconds(&length) - to).abs() < 0.2, "{path} is {length}");
-            page.shows_run_of("billing", None, &[(path, &length)]).await;
-            page.click("#undo").await;
-            page.shows_run_of("billing", None, &[]).await;
-        }
-    });
+async fn a_lease_is_pulled_by_a_finger(page: &Page) {
+    page.enter(EVERY_DETAIL).await;
+    let run = played("billing", None, &[]);
+    for (path, instant, by, to) in
+        [("lock.ttl", deadline_of_c(&run), 2.0, 12.0), ("worker.A.margin", stop_of_a(&run), 1.0, 1.0)]
+    {
+        let y = row_of(page, path).await;
+        let (from, end) = ((page.x_of(instant).await, y), (page.x_of(instant + by).await, y));
+        page.press(FINGER, from).await;
+        page.release(FINGER).await;
+        page.wait_for("the handle", &path.to_owned(), async || {
+            let focused = page.run("return document.activeElement.dataset.length", vec![]).await;
+            focused.as_str().unwrap_or_default().to_owned()
+        })
+        .await;
+        page.press(FINGER, from).await;
+        page.move_pointer(FINGER, from, end, 8).await;
+        page.release(FINGER).await;
+        page.open_tab("setup").await;
+        let length = page.value(&format!("[data-path='{path}']")).await;
+        assert!((seconds(&length) - to).abs() < 0.2, "{path} is {length}");
+        page.shows_run_of("billing", None, &[(path, &length)]).await;
+        page.click("#undo").await;
+        page.shows_run_of("billing", None, &[]).await;
+    }
 }

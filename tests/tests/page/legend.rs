@@ -1,12 +1,12 @@
 //! The legend of the timeline's shapes.
 
 use crate::appearance::{SIZES, wait_two_frames};
-use crate::driver::on_page;
+use crate::driver::on_link;
 
 /// The legend fits every window size, and every shape is visible and complete.
 #[test]
 fn every_shape_has_its_words() {
-    on_page("legend", async |page| {
+    on_link("legend", "", async |page| {
         for scheme in ["light", "dark"] {
             page.prefer(scheme).await;
             for (width, height) in SIZES {

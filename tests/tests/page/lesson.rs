@@ -7,7 +7,7 @@ use fencepost_tests::{case, played};
 use scenario::COURSE;
 use scenario::lesson::instant;
 
-use crate::driver::on_page;
+use crate::driver::{on_link, on_page};
 use crate::gallery;
 use crate::page::{Page, SENTENCE};
 
@@ -154,7 +154,7 @@ fn a_lesson_asks_before_it_shows_and_goes_back_as_it_goes_on() {
 /// A lesson resumes at its last step after opening another story and after a reload.
 #[test]
 fn a_lesson_is_left_and_entered_again_where_one_was() {
-    on_page("lesson-again", async |page| {
+    on_link("lesson-again", "", async |page| {
         gallery::open(&page).await;
         page.click("[data-story='dynamodb-item'] [data-do='lesson']").await;
         at_step(&page, "dynamodb-item", 0).await;
@@ -239,7 +239,7 @@ fn an_edit_does_not_break_a_lesson() {
 /// The solution's value in the lesson's own field completes the task, and the step's subject is in view.
 #[test]
 fn every_task_has_its_field_in_the_lesson() {
-    on_page("lesson-fields", async |page| {
+    on_link("lesson-fields", "", async |page| {
         page.resize(1366, 768).await;
         for story in COURSE {
             let all = steps(story);
@@ -272,7 +272,7 @@ fn every_task_has_its_field_in_the_lesson() {
 
 #[test]
 fn the_course_marks_a_finished_lesson() {
-    on_page("course", async |page| {
+    on_link("course", "", async |page| {
         let finished = "return [...document.querySelectorAll('#course li:has(.finished:not([hidden]))')].map(e => e.dataset.story)";
         page.click("#learn-open").await;
         page.click("#course [data-story='kleppmann-gc-pause'] button").await;

@@ -5,7 +5,7 @@ use fantoccini::key::Key;
 use fencepost_tests::case;
 
 use crate::accessibility::findings;
-use crate::driver::{BILLING, on_page, workspace};
+use crate::driver::{BILLING, on_link, on_page, workspace};
 use crate::exports::Downloads;
 use crate::input::PAUSE;
 use crate::page::Page;
@@ -82,7 +82,7 @@ async fn has_status(page: &Page, status: &str) {
 
 #[test]
 fn scenarios_are_managed_in_their_list_and_an_unreadable_one_harms_no_other() {
-    on_page("library", async |page| {
+    on_link("library", "", async |page| {
         let downloads = Downloads::of(&page, "library").await;
         page.create("Mine").await;
         page.click("#story").await;
@@ -250,7 +250,7 @@ fn a_failed_save_offers_the_file_and_is_reported_after_each_reload() {
     let fill = "for (let size = 1 << 23; size >= 1; size >>= 1) try { localStorage.setItem(size, 'x'.repeat(size)) } catch {}";
     let block = "for (const name of ['localStorage', 'sessionStorage'])
         Object.defineProperty(window, name, { get() { throw new DOMException('', 'SecurityError') } })";
-    on_page("library-full", async move |page| {
+    on_link("library-full", "", async move |page| {
         let downloads = Downloads::of(&page, "library-full").await;
         page.create("Before").await;
         page.run(fill, vec![]).await;

@@ -3,15 +3,10 @@
 use fencepost_tests::{case, played};
 use scenario::link::Link;
 
-use crate::driver::{BILLING, on_page};
+use crate::driver::{BILLING, dist, in_browser, journey, on_link, on_page};
 use crate::input::PAUSE;
 use crate::page::{Page, SENTENCE};
-
-/// Opens another URL of the page with a full reload.
-async fn load(page: &Page, address: &str) {
-    page.client.goto("about:blank").await.expect("about:blank loads");
-    page.open(address).await;
-}
+use crate::site::Site;
 
 async fn fragment(page: &Page) -> String {
     page.run("return location.hash.slice(1)", vec![]).await.as_str().unwrap_or_default().to_owned()
@@ -34,7 +29,7 @@ fn an_address_takes_everything_along() {
 
         // Another browser: the link needs no local storage.
         page.run("localStorage.clear()", vec![]).await;
-        load(&page, &format!("#{expected}")).await;
+        page.open(&format!("#{expected}")).await;
         page.shows_run_of("billing", None, &edits).await;
         assert_eq!(page.attr("#playhead", "aria-valuenow").await, "60000");
         assert_eq!(page.attr("#tab-why", "aria-selected").await, "true");
@@ -63,53 +58,56 @@ fn case_variant(story: &str) -> String {
 /// A link to an incident that ends before its fault would show no damage.
 #[test]
 fn a_link_that_was_cut_off_says_so() {
-    on_page("cut-link", async |page| {
+    in_browser("cut-link", Site::of(dist()), async |page| {
         let link = Link::to_whole(&case("billing", Some("unfenced")).document).fragment();
         let cut = &link[..link.find("%5B%5Bfault").unwrap()];
-        load(&page, &format!("#{cut}")).await;
+        page.open(&format!("#{cut}")).await;
         assert!(page.text("#refusal span").await.contains("incomplete"));
         assert_eq!(page.value("#story").await, scenario::FIRST_STORY.name);
         assert_eq!(fragment(&page).await, cut, "the user can still repair the address");
     });
 }
 
+journey! {
+    links_are_entered_in_the_open_page:
+    back_returns_to_the_previous_scenario,
+    incidents_open_from_the_documentation,
+    an_instant_after_the_end_is_the_end,
+}
+
 /// Each scenario has an entry in the browser's history, with its edits. An edit has none.
-#[test]
-fn back_returns_to_the_previous_scenario() {
-    on_page("back", async |page| {
-        let entries = async || page.number("return history.length").await;
-        let before = entries().await;
-        page.click("#fence-switch").await;
-        page.click("#new-open").await;
-        page.click("#new-create").await;
-        page.click("[data-add='failover']").await;
-        page.element("#failover-note").await;
-        let (own, title) = (page.text(SENTENCE).await, page.text("#story b").await);
-        page.choose_story("redis").await;
-        page.shows_run_of("redis", None, &[]).await;
-        assert_eq!(entries().await, before + 2.0);
+async fn back_returns_to_the_previous_scenario(page: &Page) {
+    let entries = async || page.number("return history.length").await;
+    let before = entries().await;
+    page.click("#fence-switch").await;
+    page.click("#new-open").await;
+    page.click("#new-create").await;
+    page.click("[data-add='failover']").await;
+    page.element("#failover-note").await;
+    let (own, title) = (page.text(SENTENCE).await, page.text("#story b").await);
+    page.choose_story("redis").await;
+    page.shows_run_of("redis", None, &[]).await;
+    assert_eq!(entries().await, before + 2.0);
 
-        page.client.back().await.unwrap();
-        page.wait_for("the own scenario", &title, async || page.text("#story b").await).await;
-        page.says(&own).await;
-        assert_eq!(page.attrs("#undo.idle", "id").await, [""; 0], "its edits can be undone");
-        page.client.back().await.unwrap();
-        page.shows_run_of("billing", None, &[("store.billing.kind", "unfenced")]).await;
-        page.client.forward().await.unwrap();
-        page.client.forward().await.unwrap();
-        page.shows_run_of("redis", None, &[]).await;
-        assert_eq!(entries().await, before + 2.0);
+    page.client.back().await.unwrap();
+    page.wait_for("the own scenario", &title, async || page.text("#story b").await).await;
+    page.says(&own).await;
+    assert_eq!(page.attrs("#undo.idle", "id").await, [""; 0], "its edits can be undone");
+    page.client.back().await.unwrap();
+    page.shows_run_of("billing", None, &[("store.billing.kind", "unfenced")]).await;
+    page.client.forward().await.unwrap();
+    page.client.forward().await.unwrap();
+    page.shows_run_of("redis", None, &[]).await;
+    assert_eq!(entries().await, before + 2.0);
 
-        page.click("#story").await;
-        page.click("#gallery-recent button").await;
-        page.says(&own).await;
-    });
+    page.click("#story").await;
+    page.click("#gallery-recent button").await;
+    page.says(&own).await;
 }
 
 #[test]
 fn back_returns_to_the_page_without_a_link() {
-    on_page("back-bare", async |page| {
-        page.open("").await;
+    on_link("back-bare", "", async |page| {
         page.run("location.hash = 'v=1&story=redis'", vec![]).await;
         page.shows_run_of("redis", None, &[]).await;
         page.client.back().await.unwrap();
@@ -119,14 +117,14 @@ fn back_returns_to_the_page_without_a_link() {
 
 #[test]
 fn back_returns_to_a_document_that_is_too_long_for_the_address() {
-    on_page("back-long", async |page| {
+    in_browser("back-long", Site::of(dist()), async |page| {
         let mut own = case("kleppmann-gc-pause", None).document;
         for nth in 0..3 {
             own.set(&format!("variant.long{nth}.about"), &"é".repeat(2_000)).unwrap();
         }
         let link = Link { text: Some(own.to_toml()), ..Link::default() }.fragment();
         assert!(link.len() > 30_000);
-        load(&page, &format!("#{link}")).await;
+        page.open(&format!("#{link}")).await;
         page.choose_story("redis").await;
         page.shows_run_of("redis", None, &[]).await;
         page.client.back().await.unwrap();
@@ -154,14 +152,14 @@ fn a_bad_link_is_refused_and_nothing_is_lost() {
             page.click("#refusal button").await;
         }
         // The same with a reload: the saved document opens.
-        load(&page, "#v=1&story=biling").await;
+        page.open("#v=1&story=biling").await;
         page.wait_for("why", &true, async || {
             page.text("#refusal span").await.contains("did you mean `billing`?")
         })
         .await;
         page.shows_run_of("billing", None, &edits).await;
         // A valid link keeps the saved document as a branch of the history.
-        load(&page, "#v=1&story=billing&=fault.a-pause.for=8s").await;
+        page.open("#v=1&story=billing&=fault.a-pause.for=8s").await;
         page.shows_run_of("billing", None, &[("fault.a-pause.for", "8s")]).await;
         page.open_tab("tries").await;
         page.wait_for("both", &true, async || {
@@ -178,11 +176,11 @@ fn a_bad_link_is_refused_and_nothing_is_lost() {
 /// Variants of the user's own document can be selected, and the address opens the selected one.
 #[test]
 fn a_variant_of_one_s_own_document_is_chosen() {
-    on_page("own-variant", async |page| {
+    in_browser("own-variant", Site::of(dist()), async |page| {
         let mut own = case("billing", None).document;
         own.set("title", "My own").expect("the title can be set");
         let text = Some(own.to_toml());
-        load(&page, &format!("#{}", Link { text, ..Link::default() }.fragment())).await;
+        page.open(&format!("#{}", Link { text, ..Link::default() }.fragment())).await;
         page.shows_run_of("billing", None, &[]).await;
         page.choose_variant("unfenced").await;
         page.shows_run_of("billing", Some("unfenced"), &[]).await;
@@ -192,7 +190,7 @@ fn a_variant_of_one_s_own_document_is_chosen() {
         page.shows_run_of("billing", Some("unfenced"), &edits).await;
         page.shown("the change in the address", "return location.hash.includes('a-pause.at=4.1s')").await;
         let address = fragment(&page).await;
-        load(&page, &format!("#{address}")).await;
+        page.open(&format!("#{address}")).await;
         page.shows_run_of("billing", Some("unfenced"), &edits).await;
         assert_eq!(page.variant().await, "unfenced");
         page.choose_variant("").await;
@@ -202,24 +200,20 @@ fn a_variant_of_one_s_own_document_is_chosen() {
 
 /// A link to an instant after the end opens at the end. An instant beyond the longest simulation is
 /// rejected.
-#[test]
-fn an_instant_after_the_end_is_the_end() {
-    on_page("late-link", async |page| {
-        load(&page, "#v=1&story=billing&at=30m").await;
-        page.shows_run_of("billing", None, &[]).await;
-        assert_eq!(page.attr("#playhead", "aria-valuenow").await, "60000");
-        load(&page, "#v=1&story=billing&at=9999h").await;
-        page.wait_for("why", &true, async || page.text("#refusal span").await.contains("9999h is too late"))
-            .await;
-    });
+async fn an_instant_after_the_end_is_the_end(page: &Page) {
+    page.enter("#v=1&story=billing&at=30m").await;
+    page.shows_run_of("billing", None, &[]).await;
+    assert_eq!(page.attr("#playhead", "aria-valuenow").await, "60000");
+    page.enter("#v=1&story=billing&at=9999h").await;
+    page.wait_for("why", &true, async || page.text("#refusal span").await.contains("9999h is too late"))
+        .await;
 }
 
 /// After a panic in a simulation the page shows a link that reproduces it, and continues with the
 /// last good document.
 #[test]
 fn a_play_that_panics_is_told_and_lost_is_nothing() {
-    on_page("crash", async |page| {
-        load(&page, &format!("?crash{BILLING}")).await;
+    on_link("crash", &format!("?crash{BILLING}"), async |page| {
         page.click("#fence-switch").await;
         page.shows_run_of("billing", None, &[("store.billing.kind", "unfenced")]).await;
         page.open_tab("words").await;
@@ -251,18 +245,15 @@ fn a_play_that_panics_is_told_and_lost_is_nothing() {
 }
 
 /// The page about incidents links to each one. Opens some of them.
-#[test]
-fn incidents_open_from_the_documentation() {
-    on_page("incidents", async |page| {
-        let text = include_str!("../../../docs/cases.md");
-        let links: Vec<&str> = text.lines().filter_map(|line| Some(line.split_once("]: ../")?.1)).collect();
-        assert!(links.len() > 40, "{}", links.len());
-        for address in links.iter().step_by(9) {
-            let link = Link::parse(address.trim_start_matches('#')).expect("a valid link");
-            let scenario = link.document().expect("a valid document").scenario().expect("a valid scenario");
-            load(&page, address).await;
-            page.shows_run(&scenario.title, &scenario::simulate(&scenario)).await;
-            page.screenshot(&format!("incident-{}", scenario.subject)).await;
-        }
-    });
+async fn incidents_open_from_the_documentation(page: &Page) {
+    let text = include_str!("../../../docs/cases.md");
+    let links: Vec<&str> = text.lines().filter_map(|line| Some(line.split_once("]: ../")?.1)).collect();
+    assert!(links.len() > 40, "{}", links.len());
+    for address in links.iter().step_by(9) {
+        let link = Link::parse(address.trim_start_matches('#')).expect("a valid link");
+        let scenario = link.document().expect("a valid document").scenario().expect("a valid scenario");
+        page.enter(address).await;
+        page.shows_run(&scenario.title, &scenario::simulate(&scenario)).await;
+        page.screenshot(&format!("incident-{}", scenario.subject)).await;
+    }
 }

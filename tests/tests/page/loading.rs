@@ -9,7 +9,7 @@ use kernel::Span;
 use timeline::schedule::Schedule;
 
 use crate::appearance::wait_two_frames;
-use crate::driver::{dist, in_browser, on_page};
+use crate::driver::{dist, in_browser, journey};
 use crate::page::Page;
 use crate::site::Site;
 
@@ -34,67 +34,65 @@ fn the_page_opens_with_damage_that_the_fence_prevents() {
     });
 }
 
+journey! {
+    the_loaded_page_has_the_story_as_elements:
+    nothing_is_loaded_from_elsewhere,
+    every_event_of_the_story_is_a_row_of_a_table,
+    what_the_canvas_shows_is_there_as_elements_too,
+}
+
 /// The events are an HTML table: a header, and a row for each event with its instant, text and
 /// process.
-#[test]
-fn every_event_of_the_story_is_a_row_of_a_table() {
-    on_page("events", async |page| {
-        page.open_tab("events").await;
-        assert_eq!(page.attrs("#events thead th", "scope").await, ["col"; 2]);
-        let events = played("billing", None, &[]).events;
-        assert!(events.len() >= 24, "the story has 24 numbered events");
-        let instants: Vec<f64> = page
-            .texts("#events tbody td:first-child")
-            .await
-            .iter()
-            .map(|text| text.parse().expect("an instant is a number of seconds"))
-            .collect();
-        let true_instants: Vec<f64> =
-            events.iter().map(|event| (event.at.as_micros() as f64 / 1_000.0).round() / 1_000.0).collect();
-        assert_eq!(instants, true_instants);
-        let run = played("billing", None, &[]).explained();
-        let names: Vec<&str> = run.events.iter().map(|event| run.name(event.process)).collect();
-        assert_eq!(page.attrs("#events tbody tr", "data-process").await, names);
-    });
+async fn every_event_of_the_story_is_a_row_of_a_table(page: &Page) {
+    page.open_tab("events").await;
+    assert_eq!(page.attrs("#events thead th", "scope").await, ["col"; 2]);
+    let events = played("billing", None, &[]).events;
+    assert!(events.len() >= 24, "the story has 24 numbered events");
+    let instants: Vec<f64> = page
+        .texts("#events tbody td:first-child")
+        .await
+        .iter()
+        .map(|text| text.parse().expect("an instant is a number of seconds"))
+        .collect();
+    let true_instants: Vec<f64> =
+        events.iter().map(|event| (event.at.as_micros() as f64 / 1_000.0).round() / 1_000.0).collect();
+    assert_eq!(instants, true_instants);
+    let run = played("billing", None, &[]).explained();
+    let names: Vec<&str> = run.events.iter().map(|event| run.name(event.process)).collect();
+    assert_eq!(page.attrs("#events tbody tr", "data-process").await, names);
 }
 
 /// Screen readers cannot read the canvas. So each fault is a slider with a name and a value, each
 /// lane has its caption as text, and every control has a name.
-#[test]
-fn what_the_canvas_shows_is_there_as_elements_too() {
-    on_page("elements", async |page| {
-        let run = played("billing", None, &[]).explained();
-        let ids: Vec<&str> = run.topology.faults.iter().map(|fault| &*fault.id).collect();
-        let names: Vec<String> = run.topology.faults.iter().map(PlannedFault::noun).collect();
-        assert_eq!(page.attrs("[data-fault]", "data-fault").await, ids);
-        assert_eq!(page.attrs("[data-fault]", "aria-label").await, names);
-        assert!(page.attrs("[data-fault]", "role").await.iter().all(|role| role == "slider"));
-        assert_eq!(page.attr("[data-fault='a-pause']", "aria-valuetext").await, "A's pause from 4 s to 19 s");
-        assert_eq!(page.attr("[data-fault='a-pause']", "aria-valuenow").await, "4000");
-        page.click("#detail").await;
-        let captions = page.texts(".caption:not(.lock) b").await;
-        let members: Vec<&str> = run.topology.members.iter().map(|member| &*member.name).collect();
-        // Other users of the lock service have a lane only if a fault hits them.
-        assert_eq!([captions, vec![scenario::topology::OTHER_USERS.to_owned()]].concat(), members);
-        let nameless = "return [...document.querySelectorAll(
-                'button, select, input, [role=slider], [role=switch], [tabindex=\"0\"]')]
-            .filter(e => !(e.getAttribute('aria-label') || e.getAttribute('aria-labelledby')
-                || e.closest('label')?.textContent.trim() || e.textContent.trim()))
-            .map(e => e.outerHTML)";
-        assert_eq!(page.strings(nameless, vec![]).await, [""; 0], "these controls have no name");
-    });
+async fn what_the_canvas_shows_is_there_as_elements_too(page: &Page) {
+    let run = played("billing", None, &[]).explained();
+    let ids: Vec<&str> = run.topology.faults.iter().map(|fault| &*fault.id).collect();
+    let names: Vec<String> = run.topology.faults.iter().map(PlannedFault::noun).collect();
+    assert_eq!(page.attrs("[data-fault]", "data-fault").await, ids);
+    assert_eq!(page.attrs("[data-fault]", "aria-label").await, names);
+    assert!(page.attrs("[data-fault]", "role").await.iter().all(|role| role == "slider"));
+    assert_eq!(page.attr("[data-fault='a-pause']", "aria-valuetext").await, "A's pause from 4 s to 19 s");
+    assert_eq!(page.attr("[data-fault='a-pause']", "aria-valuenow").await, "4000");
+    page.click("#detail").await;
+    let captions = page.texts(".caption:not(.lock) b").await;
+    let members: Vec<&str> = run.topology.members.iter().map(|member| &*member.name).collect();
+    // Other users of the lock service have a lane only if a fault hits them.
+    assert_eq!([captions, vec![scenario::topology::OTHER_USERS.to_owned()]].concat(), members);
+    let nameless = "return [...document.querySelectorAll(
+            'button, select, input, [role=slider], [role=switch], [tabindex=\"0\"]')]
+        .filter(e => !(e.getAttribute('aria-label') || e.getAttribute('aria-labelledby')
+            || e.closest('label')?.textContent.trim() || e.textContent.trim()))
+        .map(e => e.outerHTML)";
+    assert_eq!(page.strings(nameless, vec![]).await, [""; 0], "these controls have no name");
 }
 
 /// The page loads everything from its own site.
-#[test]
-fn nothing_is_loaded_from_elsewhere() {
-    on_page("alone", async |page| {
-        let loaded = "return performance.getEntriesByType('resource').map(entry => entry.name)";
-        let loaded = page.strings(loaded, vec![]).await;
-        assert_eq!(loaded.iter().filter(|name| name.ends_with(".wasm")).count(), 1, "{loaded:?}");
-        let foreign: Vec<_> = loaded.iter().filter(|name| !name.starts_with(&page.address)).collect();
-        assert!(foreign.is_empty(), "{foreign:?}");
-    });
+async fn nothing_is_loaded_from_elsewhere(page: &Page) {
+    let loaded = "return performance.getEntriesByType('resource').map(entry => entry.name)";
+    let loaded = page.strings(loaded, vec![]).await;
+    assert_eq!(loaded.iter().filter(|name| name.ends_with(".wasm")).count(), 1, "{loaded:?}");
+    let foreign: Vec<_> = loaded.iter().filter(|name| !name.starts_with(&page.address)).collect();
+    assert!(foreign.is_empty(), "{foreign:?}");
 }
 
 /// Policy that blocks the program, so that the preview stays visible.

@@ -5,7 +5,7 @@ use fencepost_tests::case;
 use scenario::simulate;
 
 use crate::accessibility::findings;
-use crate::driver::on_page;
+use crate::driver::{on_link, on_page};
 use crate::page::Page;
 
 const ACTION: &str = "#locks-action";
@@ -80,8 +80,7 @@ fn on_a_phone_a_cell_follows_the_fence_and_opens_its_run() {
 
 #[test]
 fn a_link_opens_the_table() {
-    on_page("locks-link", async |page| {
-        page.visit("#v=1&story=billing&tab=locks").await;
+    on_link("locks-link", "#v=1&story=billing&tab=locks", async |page| {
         page.element("#locks[open] td button").await;
         page.click("#locks-close").await;
         page.element("#locks:not([open]) [aria-busy='false']").await;

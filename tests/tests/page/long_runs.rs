@@ -3,7 +3,7 @@
 use fencepost_tests::benchmarks;
 use scenario::link::Link;
 
-use crate::driver::on_page;
+use crate::driver::on_link;
 use crate::page::{Page, SENTENCE};
 
 /// Records the verdict's texts and counts frames.
@@ -29,7 +29,7 @@ async fn is_stopped(page: &Page) {
 
 #[test]
 fn a_run_without_end_is_stopped_and_the_page_answers_meanwhile() {
-    on_page("heavy", async |page| {
+    on_link("heavy", "", async |page| {
         page.run(WATCH, vec![SENTENCE.into()]).await;
         page.run("location.hash = arguments[0]", vec![link(RESTARTS).into()]).await;
         is_stopped(&page).await;
@@ -54,11 +54,8 @@ fn a_run_without_end_is_stopped_and_the_page_answers_meanwhile() {
 /// A link to a long simulation opens on a new page.
 #[test]
 fn a_link_to_a_long_run_opens() {
-    on_page("heavy-link", async |page| {
-        page.client.goto("about:blank").await.expect("about:blank loads");
-        page.open(&format!("#{}", link(RESTARTS))).await;
+    on_link("heavy-link", &format!("#{}", link(RESTARTS)), async |page| {
         is_stopped(&page).await;
-        page.client.goto("about:blank").await.expect("about:blank loads");
         page.open(&format!("#{}", link(&benchmarks::writers(80_000).to_toml()))).await;
         page.wait_for("the verdict", &true, async || {
             page.text(SENTENCE).await.contains("10,000 writes applied 8 times")
@@ -77,7 +74,7 @@ const GRANTS: &str = "version = 1\ntitle = \"Grants\"\nduration = \"10m\"\nlock 
 /// Every tab has content for a run with tens of thousands of grants, and the page stays responsive.
 #[test]
 fn every_panel_opens_over_a_long_run() {
-    on_page("heavy-panels", async |page| {
+    on_link("heavy-panels", "", async |page| {
         page.run("location.hash = arguments[0]", vec![link(GRANTS).into()]).await;
         page.wait_for("the verdict", &true, async || page.text(SENTENCE).await.starts_with("Stopped at "))
             .await;

@@ -8,6 +8,7 @@
 //! - `FENCEPOST_DIST`: folder of the built page (`dist`)
 //! - `FENCEPOST_BROWSER`: `chromium`, `firefox`, or `webkit`, which needs a display (`chromium`)
 //! - `FENCEPOST_CHROMEDRIVER`, `FENCEPOST_GECKODRIVER`: driver (the one on PATH)
+//! - `FENCEPOST_SCREENSHOTS=1`: save pictures of many states in `target/e2e`; a failed test always saves one
 //! - `UPDATE=1`: renew `docs/images/page-*.png`
 //!
 //! The tests compare the page's texts with a native run of the same document.
@@ -45,6 +46,7 @@ mod frames;
 mod gallery;
 mod gestures;
 mod history;
+mod idle;
 mod importing;
 mod in_view;
 mod intro;

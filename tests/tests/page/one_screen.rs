@@ -3,13 +3,14 @@
 use std::cell::Cell;
 
 use fantoccini::key::Key;
+use fencepost_tests::cases;
+use scenario::link::Link;
 
 use crate::accessibility::findings;
 use crate::appearance::wait_two_frames;
-use crate::driver::{dist, in_browser, on_page};
+use crate::driver::{journey, on_link};
 use crate::input::Pointer;
 use crate::page::Page;
-use crate::site::Site;
 
 /// Pixels by which the skew of the first story is dragged up.
 pub(crate) const SKEW_DRAG: f64 = 64.0;
@@ -21,93 +22,86 @@ const CONTROLS: &str =
     .map(e => e.id || e.dataset.fault || e.textContent)";
 
 #[test]
-fn every_story_fits_one_screen() {
-    in_browser("one-screen", Site::of(dist()), async |page| {
-        page.open("").await;
+fn every_story_and_variant_has_its_native_result_and_fits_one_screen() {
+    on_link("one-screen", "", async |page| {
         page.resize(1366, 768).await;
         wait_two_frames(&page).await;
         let controls = page.strings(CONTROLS, vec![]).await;
         assert!(controls.len() <= 30, "{} controls: {controls:?}", controls.len());
-        for story in scenario::stories() {
-            page.choose_story(story.name).await;
-            page.shows_run_of(story.name, None, &[]).await;
-            wait_two_frames(&page).await;
-            page.screenshot(&format!("story-{}", story.name)).await;
+        for case in cases() {
+            let link =
+                Link { story: Some(case.story.to_owned()), variant: case.variant.clone(), ..Link::default() };
+            page.enter(&format!("#{}", link.fragment())).await;
+            page.shows_run(&case.name(), &case.run()).await;
+            page.screenshot(&format!("story-{}", case.name().replace('/', "-"))).await;
             let overflow = "const root = document.scrollingElement;
                 return Math.max(root.scrollHeight - innerHeight, root.scrollWidth - innerWidth)";
-            assert_eq!(page.number(overflow).await, 0.0, "{}", story.name);
+            assert_eq!(page.number(overflow).await, 0.0, "{}", case.name());
         }
     });
 }
 
-#[test]
-fn the_timeline_grows_with_the_window() {
-    on_page("grows", async |page| {
-        page.click("#detail").await;
-        let small = page.seen(".stage").await;
-        page.resize(1920, 1200).await;
-        let has_grown = async || {
-            let large = page.seen(".stage").await;
-            large.w > small.w + 200.0 && large.h > small.h + 100.0
-        };
-        page.wait_for("a larger timeline", &true, has_grown).await;
-    });
+journey! {
+    the_screen_follows_the_window_edits_and_links:
+    the_timeline_grows_with_the_window,
+    an_edited_story_has_no_conclusion,
+    a_skew_that_changes_nothing_says_why_and_offers_a_change,
+    every_tab_of_a_link_opens_its_content,
+}
+
+async fn the_timeline_grows_with_the_window(page: &Page) {
+    page.click("#detail").await;
+    let small = page.seen(".stage").await;
+    page.resize(1920, 1200).await;
+    let has_grown = async || {
+        let large = page.seen(".stage").await;
+        large.w > small.w + 200.0 && large.h > small.h + 100.0
+    };
+    page.wait_for("a larger timeline", &true, has_grown).await;
 }
 
 /// Every value of `tab=` that a release wrote into links.
-#[test]
-fn every_tab_of_a_link_opens_its_content() {
-    on_page("old-tabs", async |page| {
-        for (tab, content) in [
-            ("state", "#state .card"),
-            ("why", "#why .chain"),
-            ("now", "#now-sentence"),
-            ("steps", "#steps li"),
-            ("tries", "#tries .tries"),
-            ("charts", "#chart-clocks"),
-            ("curves", "#curves-search"),
-            ("setup", "#setup .form"),
-            ("words", "#document"),
-            ("code", "#code pre"),
-            ("lesson", "#lesson-say"),
-        ] {
-            page.open(&format!("#v=1&story=billing&tab={tab}")).await;
-            page.shown(
-                tab,
-                &format!("return document.querySelector('{content}')?.checkVisibility() === true"),
-            )
+async fn every_tab_of_a_link_opens_its_content(page: &Page) {
+    for (tab, content) in [
+        ("state", "#state .card"),
+        ("why", "#why .chain"),
+        ("now", "#now-sentence"),
+        ("steps", "#steps li"),
+        ("tries", "#tries .tries"),
+        ("charts", "#chart-clocks"),
+        ("curves", "#curves-search"),
+        ("setup", "#setup .form"),
+        ("words", "#document"),
+        ("code", "#code pre"),
+        ("lesson", "#lesson-say"),
+    ] {
+        page.enter(&format!("#v=1&story=billing&tab={tab}")).await;
+        page.shown(tab, &format!("return document.querySelector('{content}')?.checkVisibility() === true"))
             .await;
-        }
-    });
+    }
 }
 
-#[test]
-fn an_edited_story_has_no_conclusion() {
-    on_page("takeaway", async |page| {
-        assert_ne!(page.text(".takeaway").await, "");
-        page.click("#fence-switch").await;
-        page.wait_for("the conclusion", &String::new(), async || page.text(".takeaway").await).await;
-        assert!(page.text("#story b").await.starts_with("Edited: "));
-    });
+async fn an_edited_story_has_no_conclusion(page: &Page) {
+    assert_ne!(page.text(".takeaway").await, "");
+    page.click("#fence-switch").await;
+    page.wait_for("the conclusion", &String::new(), async || page.text(".takeaway").await).await;
+    assert!(page.text("#story b").await.starts_with("Edited: "));
 }
 
-#[test]
-fn a_skew_that_changes_nothing_says_why_and_offers_a_change() {
-    on_page("idle-skew", async |page| {
-        page.open("#v=1&story=billing&at=2s").await;
-        page.click("#all-faults summary").await;
-        page.choose("#add-whom", "A").await;
-        page.click("[data-kind='clock-jump']").await;
-        page.element("#skew-offer").await;
-        let note = page.text("#fault-effect").await;
-        assert!(note.contains("A measures its lease on the monotonic clock"), "{note}");
-        assert_eq!(findings(&page).await, [""; 0]);
-        let events = async || page.with_events(async || page.texts("#events tbody tr").await).await;
-        let before = events().await;
-        page.click("#skew-offer").await;
-        page.wait_for("another run", &true, async || events().await != before).await;
-        assert_eq!(page.text("#skew-note").await, "");
-    });
+async fn a_skew_that_changes_nothing_says_why_and_offers_a_change(page: &Page) {
+    page.enter("#v=1&story=billing&at=2s").await;
+    page.click("#all-faults summary").await;
+    page.choose("#add-whom", "A").await;
+    page.click("[data-kind='clock-jump']").await;
+    page.element("#skew-offer").await;
+    let note = page.text("#fault-effect").await;
+    assert!(note.contains("A measures its lease on the monotonic clock"), "{note}");
+    assert_eq!(findings(page).await, [""; 0]);
+    let events = async || page.with_events(async || page.texts("#events tbody tr").await).await;
+    let before = events().await;
+    page.click("#skew-offer").await;
+    page.wait_for("another run", &true, async || events().await != before).await;
+    assert_eq!(page.text("#skew-note").await, "");
 }
 
 /// A new user with one way of input, who counts actions.
@@ -151,19 +145,20 @@ impl User {
     }
 }
 
-/// Runs a task from a cold start: by mouse and keyboard on a laptop, and by touch on a phone.
-fn within(most: u32, name: &'static str, task: impl AsyncFn(&User) + Copy + 'static) {
-    for (pointer, (width, height)) in
-        [(Some(Pointer::Mouse), (1366, 768)), (Some(Pointer::Finger), (390, 844)), (None, (1366, 768))]
-    {
-        in_browser(name, Site::of(dist()), async move |page| {
-            page.open("").await;
+/// Runs a task from the first story: by mouse and keyboard on a laptop, and by touch on a phone.
+fn within(most: u32, name: &'static str, task: impl AsyncFn(&User) + 'static) {
+    on_link(name, "", async move |page| {
+        for (pointer, (width, height)) in
+            [(Some(Pointer::Mouse), (1366, 768)), (None, (1366, 768)), (Some(Pointer::Finger), (390, 844))]
+        {
+            page.start_over().await;
             page.resize(width, height).await;
-            let user = User { page, pointer, actions: Cell::new(0) };
+            page.enter(&format!("#v=1&story={}", scenario::FIRST_STORY.name)).await;
+            let user = User { page: page.clone(), pointer, actions: Cell::new(0) };
             task(&user).await;
             assert!(user.actions.get() <= most, "{} actions with {pointer:?}", user.actions.get());
-        });
-    }
+        }
+    });
 }
 
 #[test]

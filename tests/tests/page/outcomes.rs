@@ -6,7 +6,7 @@ use fantoccini::key::Key;
 use fencepost_tests::{case, played};
 
 use crate::appearance::{SIZES, wait_two_frames};
-use crate::driver::on_page;
+use crate::driver::{UNFENCED_BILLING, journey, on_link};
 use crate::input::{PAUSE, Pointer};
 use crate::page::{Page, SENTENCE};
 
@@ -45,157 +45,131 @@ async fn focus(page: &Page) {
     page.run(&format!("document.querySelector(\"{PAUSE}\").focus()"), vec![]).await;
 }
 
+journey! {
+    other_start_times_and_durations_are_examined:
+    green_means_protected,
+    a_fault_shows_the_outcome_of_every_start_time,
+    a_lucky_run_is_called_so,
+    a_run_that_ends_too_early_offers_a_longer_one,
+    a_lease_shows_the_outcome_of_its_durations,
+    a_pause_that_is_too_short_gets_an_offer_that_does_damage,
+}
+
 /// The page finds the same outcomes as a native search. A drag that ends beside a harmful start
 /// time snaps to it; with Alt it does not. N moves the start to the next change of the outcome.
-#[test]
-fn a_fault_shows_the_outcome_of_every_start_time() {
+async fn a_fault_shows_the_outcome_of_every_start_time(page: &Page) {
     let (strip, sentence) = strip();
     assert!(sentence.starts_with("Invoices are charged more than once for "), "{sentence}");
     let harmful = strip.intervals().iter().filter(|interval| interval.outcome == Outcome::Harm);
     let (from, to) = harmful.map(millis).find(|(from, _)| *from > 5_000).expect("a range after 5 s");
-    on_page("outcomes", async move |page| {
-        page.shown("no strip", HIDDEN).await;
-        page.click("#fence-switch").await;
-        page.shows_run_of("billing", None, &[UNFENCED]).await;
-        focus(&page).await;
-        page.wait_for("the outcomes", &sentence, async || page.text(TEXT).await).await;
-        assert_eq!(page.attr(PAUSE, "aria-describedby").await, TEXT[1..]);
+    page.shown("no strip", HIDDEN).await;
+    page.click("#fence-switch").await;
+    page.shows_run_of("billing", None, &[UNFENCED]).await;
+    focus(page).await;
+    page.wait_for("the outcomes", &sentence, async || page.text(TEXT).await).await;
+    assert_eq!(page.attr(PAUSE, "aria-describedby").await, TEXT[1..]);
 
-        let (block, second) = page.pause_block().await;
-        let start = block.middle();
-        let beside = (start.0 + (to as f64 / 1_000.0 - 4.0) * second + 3.0, start.1);
-        page.press(Pointer::Mouse, start).await;
-        page.move_pointer(Pointer::Mouse, start, beside, 8).await;
-        page.release(Pointer::Mouse).await;
-        assert_eq!(starts_at(&page).await, to, "the last harmful start time");
-        assert_eq!(page.text(TEXT).await, sentence, "the fault's own start changes nothing");
-        let at = page.value(AT).await;
-        let run = page.shows_run_of("billing", None, &[UNFENCED, ("fault.a-pause.at", &at)]).await;
-        assert!(run.focus.summary.contains("charged twice"), "{}", run.focus.summary);
+    let (block, second) = page.pause_block().await;
+    let start = block.middle();
+    let beside = (start.0 + (to as f64 / 1_000.0 - 4.0) * second + 3.0, start.1);
+    page.press(Pointer::Mouse, start).await;
+    page.move_pointer(Pointer::Mouse, start, beside, 8).await;
+    page.release(Pointer::Mouse).await;
+    assert_eq!(starts_at(page).await, to, "the last harmful start time");
+    assert_eq!(page.text(TEXT).await, sentence, "the fault's own start changes nothing");
+    let at = page.value(AT).await;
+    let run = page.shows_run_of("billing", None, &[UNFENCED, ("fault.a-pause.at", &at)]).await;
+    assert!(run.focus.summary.contains("charged twice"), "{}", run.focus.summary);
 
-        page.keys(PAUSE, "n").await;
-        page.wait_for("the next change", &(to + 1), async || starts_at(&page).await).await;
-        page.keys(PAUSE, &format!("{}n", Key::Shift)).await;
-        page.wait_for("the previous change", &from, async || starts_at(&page).await).await;
-        page.keys(PAUSE, &Key::Escape.to_string()).await;
-        page.shown("no strip", HIDDEN).await;
+    page.keys(PAUSE, "n").await;
+    page.wait_for("the next change", &(to + 1), async || starts_at(page).await).await;
+    page.keys(PAUSE, &format!("{}n", Key::Shift)).await;
+    page.wait_for("the previous change", &from, async || starts_at(page).await).await;
+    page.keys(PAUSE, &Key::Escape.to_string()).await;
+    page.shown("no strip", HIDDEN).await;
 
-        page.more("#reset").await;
-        page.shows_run_of("billing", None, &[]).await;
-        page.click("#fence-switch").await;
-        page.drag_with(Key::Alt, start, beside).await;
-        assert!(starts_at(&page).await > to, "with Alt nothing snaps");
-    });
+    page.more("#reset").await;
+    page.shows_run_of("billing", None, &[]).await;
+    page.click("#fence-switch").await;
+    page.drag_with(Key::Alt, start, beside).await;
+    assert!(starts_at(page).await > to, "with Alt nothing snaps");
 }
 
 /// A run without damage is no proof. The button moves the fault to a start time that does damage,
 /// as one undo step. Nothing moves when the verdict changes.
-#[test]
-fn a_lucky_run_is_called_so() {
-    on_page("luck", async |page| {
-        page.select("a-pause").await;
-        page.click("#fence-switch").await;
+async fn a_lucky_run_is_called_so(page: &Page) {
+    page.select("a-pause").await;
+    page.click("#fence-switch").await;
+    page.fill(AT, "30s").await;
+    let lucky = played("billing", None, &[UNFENCED, ("fault.a-pause.at", "30s")]);
+    for size in SIZES {
+        page.resize(size.0, size.1).await;
+        wait_two_frames(page).await;
+        page.fill(AT, "31s").await;
         page.fill(AT, "30s").await;
-        let lucky = played("billing", None, &[UNFENCED, ("fault.a-pause.at", "30s")]);
-        for size in SIZES {
-            page.resize(size.0, size.1).await;
-            wait_two_frames(&page).await;
-            page.fill(AT, "31s").await;
-            page.fill(AT, "30s").await;
-            page.says(&lucky.focus.summary).await;
-            let before = page.seen(".stage").await.y;
-            says_luck(&page).await;
-            wait_two_frames(&page).await;
-            let after = page.seen(".stage").await.y;
-            assert!((after - before).abs() < 1.0, "at {size:?} the timeline went from {before} to {after}");
-            page.screenshot(&format!("luck-{}", size.0)).await;
-        }
-        page.click("#show-harm").await;
-        page.shown(
-            "damage",
-            &format!("return document.querySelector('{SENTENCE}').textContent.includes('charged twice.')"),
-        )
-        .await;
-        page.click("#undo").await;
-        says_luck(&page).await;
-    });
+        page.says(&lucky.focus.summary).await;
+        let before = page.seen(".stage").await.y;
+        says_luck(page).await;
+        wait_two_frames(page).await;
+        let after = page.seen(".stage").await.y;
+        assert!((after - before).abs() < 1.0, "at {size:?} the timeline went from {before} to {after}");
+        page.screenshot(&format!("luck-{}", size.0)).await;
+    }
+    page.click("#show-harm").await;
+    page.shown(
+        "damage",
+        &format!("return document.querySelector('{SENTENCE}').textContent.includes('charged twice.')"),
+    )
+    .await;
+    page.click("#undo").await;
+    says_luck(page).await;
 }
 
 /// With a fence, the verdict turns green after a search. A moved fault keeps its result.
-#[test]
-fn green_means_protected() {
-    on_page("protected", async |page| {
-        page.select("a-pause").await;
-        page.shown("green", "return document.querySelector('#verdict.good') !== null").await;
-        assert!(page.text(".verdict-outlook").await.starts_with("No stale write did damage in the other "));
-        page.fill("[data-field='a-pause.for']", "1s").await;
-        page.shows_run_of("billing", None, &[("fault.a-pause.for", "1s")]).await;
-        assert_eq!(page.attr("#verdict", "class").await, "verdict good");
+async fn green_means_protected(page: &Page) {
+    page.select("a-pause").await;
+    page.shown("green", "return document.querySelector('#verdict.good') !== null").await;
+    assert!(page.text(".verdict-outlook").await.starts_with("No stale write did damage in the other "));
+    page.fill("[data-field='a-pause.for']", "1s").await;
+    page.shows_run_of("billing", None, &[("fault.a-pause.for", "1s")]).await;
+    assert_eq!(page.attr("#verdict", "class").await, "verdict good");
 
-        page.click("#fence-switch").await;
-        let pause = "return /^A pause of .* would do damage/.test(document.querySelector('.verdict-outlook').textContent)";
-        page.shown("the shortest pause", pause).await;
-        assert_eq!(page.attr("#verdict", "class").await, "verdict warn");
-        page.click("#show-harm").await;
-        page.shown("damage", "return document.querySelector('#verdict.bad') !== null").await;
-    });
+    page.click("#fence-switch").await;
+    let pause = "return /^A pause of .* would do damage/.test(document.querySelector('.verdict-outlook').textContent)";
+    page.shown("the shortest pause", pause).await;
+    assert_eq!(page.attr("#verdict", "class").await, "verdict warn");
+    page.click("#show-harm").await;
+    page.shown("damage", "return document.querySelector('#verdict.bad') !== null").await;
 }
 
-#[test]
-fn a_run_that_ends_too_early_offers_a_longer_one() {
-    on_page("longer", async |page| {
-        page.select("a-pause").await;
-        page.click("#fence-switch").await;
-        page.fill("[data-field='a-pause.for']", "70s").await;
-        page.says("No damage so far, but the run ends too early.").await;
-        page.click("#run-longer").await;
-        page.shown("damage", "return document.querySelector('#verdict.bad') !== null").await;
-    });
+async fn a_run_that_ends_too_early_offers_a_longer_one(page: &Page) {
+    page.select("a-pause").await;
+    page.click("#fence-switch").await;
+    page.fill("[data-field='a-pause.for']", "70s").await;
+    page.says("No damage so far, but the run ends too early.").await;
+    page.click("#run-longer").await;
+    page.shown("damage", "return document.querySelector('#verdict.bad') !== null").await;
 }
 
 /// The focused duration of a lease has a strip too. A run divides the lease, so that its strip is
 /// sampled, and the description says so.
-#[test]
-fn a_lease_shows_the_outcome_of_its_durations() {
+async fn a_lease_shows_the_outcome_of_its_durations(page: &Page) {
     let mut document = case("billing", None).document;
     document.set(UNFENCED.0, UNFENCED.1).unwrap();
     let strip = Strip::of(&document, &"lock.ttl=0s..60s".parse().unwrap()).unwrap();
     let sentence = strip.caption(&document.scenario().unwrap());
     assert!(sentence.contains("lease durations tried"), "{sentence}");
-    on_page("lease-outcomes", async move |page| {
-        page.click("#fence-switch").await;
-        page.keys(LEASE, &Key::Right.to_string()).await;
-        page.wait_for("the outcomes", &sentence, async || page.text(TEXT).await).await;
-        page.shown("the strip", "return document.querySelector('.outcomes').checkVisibility()").await;
-        page.screenshot("look-lease-outcomes").await;
-    });
-}
-
-/// A fix prevents the damage for every start time. It is applied as one undo step.
-#[test]
-fn a_fix_is_found_and_applied() {
-    on_page("fixes", async |page| {
-        page.click("#fence-switch").await;
-        page.click("#find-fixes").await;
-        page.shown("a fix", "return document.querySelector('#fixes .good') !== null").await;
-        page.screenshot("look-fixes").await;
-        page.click("#fixes .good .chip.main").await;
-        focus(&page).await;
-        page.shown(
-            "a safe strip",
-            &format!("return document.querySelector('{TEXT}').textContent.startsWith('No damage, whatever')"),
-        )
-        .await;
-        page.click("#undo").await;
-        page.shows_run_of("billing", None, &[UNFENCED]).await;
-    });
+    page.click("#fence-switch").await;
+    page.keys(LEASE, &Key::Right.to_string()).await;
+    page.wait_for("the outcomes", &sentence, async || page.text(TEXT).await).await;
+    page.shown("the strip", "return document.querySelector('.outcomes').checkVisibility()").await;
+    page.screenshot("look-lease-outcomes").await;
 }
 
 /// "Break it" finds a fault that does damage and adds it to the timeline, as one undo step.
 #[test]
 fn a_harmful_fault_is_found() {
-    on_page("break", async |page| {
-        page.click("#fence-switch").await;
+    on_link("break", UNFENCED_BILLING, async |page| {
         page.click_in_menu("#all-faults", "#menu-break").await;
         page.shown(
             "the result",
@@ -215,17 +189,14 @@ fn a_harmful_fault_is_found() {
     });
 }
 
-#[test]
-fn a_pause_that_is_too_short_gets_an_offer_that_does_damage() {
-    on_page("offer", async |page| {
-        page.open("#v=1&story=kleppmann-gc-pause&fault=gc&=fault.gc.for=1s").await;
-        page.element("#skew-offer").await;
-        page.element("#verdict:not(.bad)").await;
-        page.screenshot("look-offer").await;
-        page.click("#skew-offer").await;
-        page.element("#verdict.bad").await;
-        assert_eq!(page.value("[data-field='gc.at']").await, "1s");
-    });
+async fn a_pause_that_is_too_short_gets_an_offer_that_does_damage(page: &Page) {
+    page.enter("#v=1&story=kleppmann-gc-pause&fault=gc&=fault.gc.for=1s").await;
+    page.element("#skew-offer").await;
+    page.element("#verdict:not(.bad)").await;
+    page.screenshot("look-offer").await;
+    page.click("#skew-offer").await;
+    page.element("#verdict.bad").await;
+    assert_eq!(page.value("[data-field='gc.at']").await, "1s");
 }
 
 /// "Curves" shows how the result changes with a lease's duration, for every start of the
@@ -233,8 +204,7 @@ fn a_pause_that_is_too_short_gets_an_offer_that_does_damage() {
 #[test]
 fn a_curve_compares_the_values_of_a_duration() {
     let damage = format!("return document.querySelector('{SENTENCE}').textContent.includes('charged twice')");
-    on_page("curves", async move |page| {
-        page.click("#fence-switch").await;
+    on_link("curves", UNFENCED_BILLING, async move |page| {
         page.open_tab("tune").await;
         page.fill("#curves-from", "nonsense").await;
         page.click("#curves-search").await;
@@ -286,12 +256,11 @@ fn a_curve_compares_the_values_of_a_duration() {
 /// "How often?" estimates the frequency of damage. Other frequencies need no new search.
 #[test]
 fn the_frequency_of_damage_is_estimated() {
-    on_page("often", async |page| {
+    on_link("often", UNFENCED_BILLING, async |page| {
         let said = async |text: &str| {
             let said = format!("return document.querySelector('#often-said').textContent.includes('{text}')");
             page.shown(text, &said).await;
         };
-        page.click("#fence-switch").await;
         page.open_tab("tune").await;
         page.click("#often-search").await;
         said("s pause: Once in ").await;

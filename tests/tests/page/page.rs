@@ -10,14 +10,20 @@ use fantoccini::key::Key;
 use fantoccini::{Client, Locator};
 use fencepost_tests::played;
 use scenario::Run;
-use serde_json::Value;
+use serde_json::{Value, json};
 
+use crate::appearance::wait_two_frames;
 use crate::browser::Browser;
-use crate::driver::workspace;
+use crate::driver::{BILLING, workspace};
 
-/// Timeout for an expected change of the page. Long, for searches in Firefox on busy machines.
-const SHOWS_WITHIN: Duration = Duration::from_secs(60);
-pub(crate) const LOOKS_EVERY: Duration = Duration::from_millis(15);
+/// Timeout for an expected change of the page. Long, for searches on slow machines.
+const SHOWS_WITHIN: Duration = Duration::from_secs(240);
+/// Shortest and longest pause between two looks at the page. Each look takes CPU time from what it waits for.
+const PAUSE_MIN: Duration = Duration::from_millis(15);
+const PAUSE_MAX: Duration = Duration::from_millis(250);
+
+/// Size of the window in CSS pixels, unless a test sets another one.
+const WINDOW: (u32, u32) = (1400, 900);
 
 /// Selector of the verdict's sentence.
 pub(crate) const SENTENCE: &str = "#verdict .verdict-sentence";
@@ -51,7 +57,7 @@ impl Page {
     /// Loads the page with this query, and waits for the verdict. Skips the introduction.
     pub(crate) async fn open(&self, query: &str) {
         // Set the exact size: a headless browser's window loses some height to its frame.
-        self.resize(1400, 900).await;
+        self.resize(WINDOW.0, WINDOW.1).await;
         self.visit(query).await;
         let skip = "dispatchEvent(new KeyboardEvent('keydown', { key: 'Shift' }));
             return document.querySelector('.intro') === null";
@@ -64,6 +70,29 @@ impl Page {
         self.client.goto("about:blank").await.expect("about:blank loads");
         self.client.goto(&format!("{}{query}", self.address)).await.expect("the page is served");
         self.shown("the verdict", &format!("return document.querySelector('{SENTENCE}') !== null")).await;
+    }
+
+    /// Opens a link in the loaded page, as the address bar does.
+    pub(crate) async fn enter(&self, link: &str) {
+        // Unlike a change of `location.hash`, this also works for the link that the address has.
+        let enter = "history.pushState(null, '', arguments[0]); dispatchEvent(new PopStateEvent('popstate'))";
+        self.run(enter, vec![link.into()]).await;
+        wait_two_frames(self).await;
+    }
+
+    /// Returns to `billing` as after a load, without the user's scenarios. The theme and a lesson stay as they are.
+    pub(crate) async fn start_over(&self) {
+        let clear = "document.activeElement.blur();
+            for (const dialog of document.querySelectorAll('dialog[open]')) dialog.close();
+            for (const menu of document.querySelectorAll('details[open]')) menu.open = false;
+            for (const key of Object.keys(localStorage)) if (key.startsWith('fencepost-scenario.')) localStorage.removeItem(key);
+            dispatchEvent(new Event('storage'));
+            scrollTo(0, 0);
+            return [innerWidth, innerHeight]";
+        if self.run(clear, vec![]).await != json!(WINDOW) {
+            self.resize(WINDOW.0, WINDOW.1).await;
+        }
+        self.enter(&format!("{BILLING}&tab=steps")).await;
     }
 
     /// Runs a script in the page and returns its result.
@@ -84,21 +113,14 @@ impl Page {
         expected: &T,
         look: impl AsyncFn() -> T,
     ) {
-        let mut seen = look().await;
-        let wait = async {
-            while seen != *expected {
-                tokio::time::sleep(LOOKS_EVERY).await;
-                seen = look().await;
-            }
-        };
-        if tokio::time::timeout(SHOWS_WITHIN, wait).await.is_err() {
+        if let Err(seen) = look_until(look, |seen| seen == expected).await {
             panic!("{what}: it should have become\n  {expected:?}\nbut is\n  {seen:?}");
         }
     }
 
     pub(crate) async fn element(&self, css: &str) -> Element {
-        let waits = self.client.wait().at_most(SHOWS_WITHIN).every(LOOKS_EVERY);
-        waits.for_element(Locator::Css(css)).await.unwrap_or_else(|error| panic!("{css}: {error}"))
+        let found = look_until(async || self.client.find(Locator::Css(css)).await, Result::is_ok).await;
+        found.unwrap_or_else(|last| last).unwrap_or_else(|error| panic!("{css}: {error}"))
     }
 
     /// Waits for an element and returns its text. The element need not be in view.
@@ -124,15 +146,8 @@ impl Page {
 
     /// Waits for the first result of `look`. While the page reloads there is none.
     async fn first(&self, css: &str, look: impl AsyncFn() -> Vec<String>) -> String {
-        let wait = async {
-            loop {
-                match look().await.into_iter().next() {
-                    Some(first) => return first,
-                    None => tokio::time::sleep(LOOKS_EVERY).await,
-                }
-            }
-        };
-        tokio::time::timeout(SHOWS_WITHIN, wait).await.unwrap_or_else(|_| panic!("there is no {css}"))
+        let found = look_until(look, |found| !found.is_empty()).await;
+        found.unwrap_or_else(|_| panic!("there is no {css}")).remove(0)
     }
 
     /// Returns the value of a field.
@@ -265,8 +280,20 @@ impl Page {
         self.wait_for(&format!("a verdict without `{part}`"), &None, look).await;
     }
 
+    /// Saves a screenshot for people to look at, if `FENCEPOST_SCREENSHOTS` is set.
+    pub(crate) async fn screenshot(&self, name: &str) {
+        if std::env::var_os("FENCEPOST_SCREENSHOTS").is_some() {
+            self.save_screenshot(name).await;
+        }
+    }
+
+    /// Returns true if the test is to renew pictures of the documentation.
+    pub(crate) fn renews_pictures(&self) -> bool {
+        self.browser == Browser::Chromium && std::env::var_os("UPDATE").is_some()
+    }
+
     /// Saves a screenshot to the browser's folder in `target` and returns its path.
-    pub(crate) async fn screenshot(&self, name: &str) -> PathBuf {
+    pub(crate) async fn save_screenshot(&self, name: &str) -> PathBuf {
         let folder = workspace().join("target").join(self.browser.pictures());
         let file = folder.join(format!("{name}.png"));
         std::fs::create_dir_all(&folder).expect("the folder can be created");
@@ -275,5 +302,22 @@ impl Page {
             Err(error) => eprintln!("no picture of {name}: {error}"),
         }
         file
+    }
+}
+
+/// Looks until it sees what is wanted. After [`SHOWS_WITHIN`], the error has what it saw last.
+async fn look_until<T>(look: impl AsyncFn() -> T, is_wanted: impl Fn(&T) -> bool) -> Result<T, T> {
+    let mut seen = look().await;
+    let wait = async {
+        let mut pause = PAUSE_MIN;
+        while !is_wanted(&seen) {
+            tokio::time::sleep(pause).await;
+            pause = (pause * 3 / 2).min(PAUSE_MAX);
+            seen = look().await;
+        }
+    };
+    match tokio::time::timeout(SHOWS_WITHIN, wait).await {
+        Ok(()) => Ok(seen),
+        Err(_) => Err(seen),
     }
 }

@@ -1,8 +1,11 @@
 //! Starts a driver and a browser, and always stops both.
 
+use std::cell::OnceCell;
 use std::process::Stdio;
 use std::time::Duration;
 
+use fantoccini::error::CmdError;
+use fantoccini::wd::WindowHandle;
 use fantoccini::{Client, ClientBuilder};
 use hyper_util::client::legacy::connect::HttpConnector;
 use tokio::io::{AsyncBufReadExt as _, BufReader};
@@ -12,6 +15,8 @@ use tokio::runtime::{Builder, Runtime};
 use tokio::time::{sleep, timeout};
 
 use crate::browser::{Browser, Port};
+use crate::driver::dist;
+use crate::site::{self, Site};
 
 /// Timeout for the start of a driver or a browser. Long, for busy machines.
 const STARTS_WITHIN: Duration = Duration::from_secs(60);
@@ -21,7 +26,9 @@ const START_ATTEMPTS: u32 = 3;
 /// A running browser. Closed when dropped.
 pub(crate) struct Session {
     pub(crate) client: Client,
-    _driver: Driver,
+    driver: Driver,
+    /// The tab of [`Session::keep_compiled_code`].
+    keeper: OnceCell<WindowHandle>,
     /// Runtime of the client's connection.
     pub(crate) runtime: Runtime,
 }
@@ -30,7 +37,7 @@ impl Session {
     pub(crate) fn start(browser: Browser) -> Self {
         let runtime = Builder::new_current_thread().enable_all().build().expect("the runtime starts");
         let driver = runtime.block_on(Driver::start(browser));
-        Self { client: runtime.block_on(driver.client()), _driver: driver, runtime }
+        Self { client: runtime.block_on(driver.client()), driver, keeper: OnceCell::new(), runtime }
     }
 
     /// Releases keys and buttons, and replaces all tabs by a new one, which has no history and no emulation.
@@ -38,7 +45,11 @@ impl Session {
     pub(crate) async fn reset(&self) -> bool {
         let reset = async {
             self.client.release_actions().await?;
-            let used = self.client.windows().await?;
+            if self.driver.browser == Browser::Chromium && self.keeper.get().is_none() {
+                self.keep_compiled_code().await?;
+            }
+            let mut used = self.client.windows().await?;
+            used.retain(|tab| Some(tab) != self.keeper.get());
             let new = self.client.new_window(true).await?.handle;
             for tab in used {
                 self.client.switch_to_window(tab).await?;
@@ -47,6 +58,18 @@ impl Session {
             self.client.switch_to_window(new).await
         };
         matches!(timeout(STARTS_WITHIN, reset).await, Ok(Ok(())))
+    }
+
+    /// Opens a tab that holds the page's WebAssembly module. Chromium then optimizes it once, and not for each load.
+    async fn keep_compiled_code(&self) -> Result<(), CmdError> {
+        let tab = self.client.new_window(true).await?.handle;
+        self.client.switch_to_window(self.keeper.get_or_init(|| tab).clone()).await?;
+        self.client.goto(&format!("{}search-worker.js", site::serve(Site::of(dist())).await)).await?;
+        let compile = r"return fetch('index.html')
+            .then((page) => page.text())
+            .then((html) => WebAssembly.compileStreaming(fetch(html.match(/[\w-]+[.]wasm/)[0])))
+            .then((module) => { window.kept = module })";
+        self.client.execute(compile, vec![]).await.map(drop)
     }
 }
 

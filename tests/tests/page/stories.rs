@@ -1,6 +1,6 @@
 //! The lists of stories and variants: each opens with the result of a native run.
 
-use fencepost_tests::{case, cases};
+use fencepost_tests::case;
 
 use crate::driver::on_page;
 use crate::page::{Page, SENTENCE};
@@ -38,16 +38,5 @@ fn the_picker_turns_to_another_story_its_variant_and_back() {
 
         open(&page, "kleppmann-gc-pause", None).await;
         open(&page, "billing", None).await;
-    });
-}
-
-/// Every story and every variant has the same result in the browser as in a native run.
-#[test]
-#[ignore = "takes minutes: `cargo xtask test long` runs it"]
-fn every_story_and_variant_is_told_as_it_is_natively() {
-    on_page("cases", async |page| {
-        for case in cases() {
-            open(&page, case.story, case.variant.as_deref()).await;
-        }
     });
 }

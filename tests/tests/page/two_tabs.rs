@@ -4,7 +4,7 @@ use fantoccini::key::Key;
 use fantoccini::wd::WindowHandle;
 use kernel::{Rng, Stream};
 
-use crate::driver::{BILLING, on_page};
+use crate::driver::{BILLING, on_link};
 use crate::input::PAUSE;
 use crate::page::{Page, SENTENCE};
 
@@ -24,7 +24,7 @@ async fn switch(page: &Page, to: WindowHandle) -> WindowHandle {
 
 #[test]
 fn both_versions_of_a_scenario_and_of_a_story_exist_after_a_conflict() {
-    on_page("tabs-conflict", async |page| {
+    on_link("tabs-conflict", "", async |page| {
         page.create("Mine").await;
         let first = open_tab(&page, "").await;
         page.set_title("Second").await;
@@ -78,7 +78,7 @@ const ROUND: [Action; 15] = {
 #[test]
 fn random_actions_leave_every_scenario_in_its_last_state() {
     let seed = std::env::var("FENCEPOST_SEED").map_or(1, |seed| seed.parse().expect("the seed is a number"));
-    on_page("tabs-random", async move |page| {
+    on_link("tabs-random", "", async move |page| {
         let mut rng = Rng::new(Stream::new(seed, 0, 0));
         let mut titles = vec!["Mine".to_owned()];
         page.create(&titles[0]).await;

@@ -1,7 +1,7 @@
 //! Searches run in Web Workers, or on the page's thread where a policy forbids workers.
 
 use crate::driver::{BILLING, dist, in_browser};
-use crate::page::{LOOKS_EVERY, Page};
+use crate::page::Page;
 use crate::site::Site;
 
 /// The page's own slices of a search.
@@ -20,14 +20,8 @@ async fn search(page: &Page, button: &str) -> f64 {
             .observe(button, { subtree: true, childList: true, characterData: true });
         button.click();";
     page.run(script, vec![button.into()]).await;
-    // A slow processor needs more than a minute, so only the deadline of the whole test applies.
-    loop {
-        let took = page.number("return took").await;
-        if took > 0.0 {
-            return took / 1e3;
-        }
-        tokio::time::sleep(LOOKS_EVERY).await;
-    }
+    page.shown("the end of the search", "return took > 0").await;
+    page.number("return took").await / 1e3
 }
 
 #[test]
