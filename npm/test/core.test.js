@@ -1,7 +1,6 @@
 // Compares the installed package with the command line. Run by `cargo xtask dist`.
 import assert from "node:assert/strict";
 import { execFileSync, spawnSync } from "node:child_process";
-import { readFile } from "node:fs/promises";
 import test from "node:test";
 import { check, fix, lint, odds, run, schema, search, ScenarioError } from "fencepost/core";
 import { stories } from "fencepost/stories";
@@ -67,16 +66,6 @@ test("`odds` says which durations can vary", async () => {
       assert.match(error.message, message);
       return true;
     });
-  }
-});
-
-test("every scenario has its golden trace", async () => {
-  const golden = await readFile(`${root}/tests/golden/digests.txt`, "utf8");
-  for (const line of golden.trimEnd().split("\n")) {
-    const [digest, name] = line.split(" ");
-    const [story, variant] = name.split("/");
-    const { document } = stories.find(({ name }) => name === story);
-    assert.equal((await run(document, { variant, trace: true })).digest, digest, name);
   }
 });
 

@@ -63,11 +63,15 @@ function checkType(types, seen, value, type, where) {
   }
 }
 
-test("the JSON of every scenario matches its type", async () => {
+test("every scenario has its golden trace, and all JSON matches its type", async () => {
   const types = await interfaces("core.d.ts");
   const seen = new Set();
+  // `wasm-pack test --node` compares the traces of the variants.
+  const golden = (await readFile(`${process.env.FENCEPOST_ROOT}/tests/golden/digests.txt`, "utf8")).split("\n");
   for (const { name, document } of stories) {
-    checkType(types, seen, await run(document, { trace: true }), "Report", name);
+    const report = await run(document, { trace: true });
+    assert.ok(golden.includes(`${report.digest} ${name}`), name);
+    checkType(types, seen, report, "Report", name);
   }
   checkType(types, seen, await check(stories[0].document), "CheckResult", "check");
   const vary = { "fault.a-pause.at": "0s..1s" };

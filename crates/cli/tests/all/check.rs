@@ -43,11 +43,12 @@ fn text(path: &Path) -> &str {
 }
 
 #[test]
-fn the_built_in_stories_hold() {
-    let told = good(&["check", "crates/scenario/stories"]);
+fn a_story_is_checked_with_its_variants_by_file_or_by_name() {
+    // The step `stories` of xtask checks all of them.
+    let told = good(&["check", "crates/scenario/stories/billing.toml"]);
     assert!(told.contains("ok      crates/scenario/stories/billing.toml [unfenced]: "), "{told}");
     assert!(told.ends_with(" ok, 0 failed\n"), "{told}");
-    assert!(good(&["check", "billing", "kleppmann-gc-pause"]).starts_with("ok      billing: "));
+    assert!(good(&["check", "lab", "kleppmann-gc-pause"]).starts_with("ok      lab: "));
 }
 
 #[test]

@@ -6,11 +6,13 @@ use serde_json::Value;
 
 use crate::common::{bad, good, root, with_input};
 
+/// `transcripts` compares the page with the real output.
 #[test]
-fn the_reference_page_has_the_real_output() {
+fn the_output_on_the_reference_page_fits_a_screen() {
     let page = fs::read_to_string(root().join("docs/compare.md")).expect("read the page");
-    let output = good(&["compare", "billing", "--no-fence"]);
-    assert!(page.contains(&output), "docs/compare.md lacks:\n{output}");
+    let (_, rest) = page.split_once("$ fencepost compare billing --no-fence\n").expect("the example");
+    let (output, _) = rest.split_once("```").expect("the block ends");
+    assert!(!output.contains('…'), "the example leaves nothing out");
     assert!(output.lines().all(|line| line.chars().count() <= 90) && output.lines().count() <= 56);
 }
 

@@ -6,6 +6,7 @@ mod changes;
 mod check;
 mod edit;
 mod form;
+mod help;
 mod lesson;
 mod products;
 mod random;
