@@ -15,6 +15,11 @@ use crate::{folder, log, workspace};
 /// cargo-semver-checks needs the private items too: a new private field breaks a literal.
 pub(super) const RUSTDOC_FLAGS: &str = "-Z unstable-options --output-format=json --document-private-items --document-hidden-items --cap-lints=allow";
 
+/// The root of `live`, and its only public item. Comparing that line saves a build of its clients, which takes
+/// longer than that of all other libraries.
+const LIVE: &str = "crates/live/src/lib.rs";
+const MAIN_OF_LIVE: &str = "pub fn main() -> ExitCode {";
+
 /// Prints each break, and fails if there is one.
 pub(crate) fn compare(project: &Project, toolbox: &Toolbox) -> Result<()> {
     // Both versions are built in one place, so that cargo checks only the changed crates twice.
@@ -31,6 +36,10 @@ pub(crate) fn compare(project: &Project, toolbox: &Toolbox) -> Result<()> {
     let libraries = described_libraries(&released)?;
     ensure!(!libraries.is_empty(), "{} describes no library", released.display());
     let mut broken = Vec::new();
+    if !fs::read_to_string(project.root.join(LIVE))?.lines().any(|line| line == MAIN_OF_LIVE) {
+        log::line(format!("{LIVE} lacks `{MAIN_OF_LIVE}`"));
+        broken.push("fencepost_live".to_owned());
+    }
     for library in libraries {
         let file = format!("{library}.json");
         let breaks = breaks(project, toolbox, &released.join(&file), &current.join(&file))?;
@@ -55,14 +64,14 @@ fn rustdoc_version(project: &Project) -> Result<String> {
     Ok(line.split_whitespace().nth(1).context("rustdoc printed no version")?.to_owned())
 }
 
-/// Builds rustdoc's JSON for all libraries in `crates`, and returns its folder.
+/// Builds rustdoc's JSON for the libraries in `crates`, and returns its folder.
 fn describe(sources: &Path, target: &Path) -> Result<PathBuf> {
     let descriptions = target.join("doc");
     folder::empty(&descriptions)?;
     let mut cargo = Program::new("cargo").args(["doc", "--lib", "--no-deps", "--all-features"]);
     for entry in fs::read_dir(sources.join("crates"))? {
         let entry = entry?;
-        if entry.path().join("src/lib.rs").exists() {
+        if fs::read_to_string(entry.path().join("src/lib.rs")).is_ok_and(|root| !has_only_main(&root)) {
             cargo = cargo.arg(format!("--package=fencepost-{}", entry.file_name().display()));
         }
     }
@@ -76,6 +85,11 @@ fn describe(sources: &Path, target: &Path) -> Result<PathBuf> {
         .output(Output::Heartbeat)
         .succeed()?;
     Ok(descriptions)
+}
+
+/// Returns true if the root of a library has no other public item than [`MAIN_OF_LIVE`].
+fn has_only_main(root: &str) -> bool {
+    root.lines().filter(|line| line.trim_start().starts_with("pub ")).eq([MAIN_OF_LIVE])
 }
 
 fn described_libraries(descriptions: &Path) -> Result<Vec<String>> {
@@ -111,4 +125,17 @@ fn breaks(project: &Project, toolbox: &Toolbox, released: &Path, current: &Path)
         breaks.push(checked.text);
     }
     Ok(breaks)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_library_with_any_other_public_item_is_described() {
+        assert!(has_only_main(&format!("mod run;\n{MAIN_OF_LIVE}\n}}")));
+        assert!(!has_only_main(&format!("pub mod run;\n{MAIN_OF_LIVE}\n}}")));
+        assert!(!has_only_main("pub fn main() {}"));
+        assert!(!has_only_main(""));
+    }
 }
