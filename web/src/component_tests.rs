@@ -1,4 +1,4 @@
-//! Tests of single components in a browser: `wasm-pack test --headless --chrome web --lib`.
+//! Tests of single components in a browser: `cargo xtask test wasm-chrome`.
 
 use std::any::Any;
 use std::cell::Cell;
@@ -66,11 +66,13 @@ impl Mounted {
         tick().await;
     }
 
-    /// Sets the value of a field or a list.
+    /// Types a value into a field and leaves it, or chooses the value in a list.
     async fn change(&self, css: &str, value: &str) {
         let field = self.find(css);
         js_sys::Reflect::set(&field, &"value".into(), &value.into()).expect("the element has a value");
-        field.dispatch_event(&Event::new("change").expect("an event")).expect("the event is sent");
+        for name in ["input", "change", "blur"] {
+            field.dispatch_event(&Event::new(name).expect("an event")).expect("the event is sent");
+        }
         tick().await;
     }
 }

@@ -1,6 +1,6 @@
 //! Builds native programs with cargo, and learns their paths from its JSON messages.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, Result, ensure};
 use serde::Deserialize;
@@ -12,9 +12,15 @@ use crate::project::Project;
 #[derive(Deserialize)]
 pub(crate) struct Artifact {
     package_id: String,
-    pub(crate) manifest_path: PathBuf,
+    manifest_path: PathBuf,
     pub(crate) executable: PathBuf,
     profile: Profile,
+    target: Target,
+}
+
+#[derive(Deserialize)]
+struct Target {
+    name: String,
 }
 
 #[derive(Deserialize)]
@@ -29,6 +35,18 @@ impl Artifact {
 
     pub(crate) fn is_of(&self, package: &str) -> bool {
         self.package_id.contains(&format!("#{package}@"))
+    }
+
+    /// Returns the names of the package's folder and of the target, such as `cli/all`.
+    pub(crate) fn name(&self) -> String {
+        let folder = self.manifest_path.parent().and_then(Path::file_name).unwrap_or_default();
+        format!("{}/{}", folder.display(), self.target.name)
+    }
+
+    /// Returns the command that runs the program in its package's folder, as cargo does.
+    pub(crate) fn command(&self) -> Result<Program> {
+        let folder = self.manifest_path.parent().context("the package has no folder")?;
+        Ok(Program::new(&self.executable).dir(folder))
     }
 }
 

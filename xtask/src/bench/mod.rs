@@ -37,7 +37,7 @@ fn native(project: &Project) -> Result<Values> {
     log::line("Native benchmarks (criterion): 3 to 12 minutes after the build");
     let text = Program::new("cargo")
         .args(["bench", "--package", "fencepost-tests", "--bench", "plays", "--bench", "memory"])
-        .args(["--bench", "fixes"])
+        .args(["--bench", "fixes", "--features", "bench"])
         .dir(&project.root)
         .deadline_secs(DEADLINE_SECS)
         .output(Output::Heartbeat)

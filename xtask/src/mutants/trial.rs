@@ -146,8 +146,7 @@ fn verdict(programs: &Programs, test: &Arguments, number: usize) -> Result<Verdi
 fn commands(programs: &Programs, test: &Arguments) -> Result<Vec<Program>> {
     let Test { package, target, filters } = test.parse()?;
     let command = |artifact: &Artifact| {
-        let folder = artifact.manifest_path.parent().context("the package has no folder")?;
-        let program = Program::new(&artifact.executable).args(&filters).dir(folder);
+        let program = artifact.command()?.args(&filters);
         // Backtraces take longer than most of these tests.
         Ok(program.env("RUST_BACKTRACE", "0").deadline_secs(TEST_DEADLINE_SECS))
     };

@@ -30,7 +30,7 @@ use crate::log::{self, Stopwatch};
 use crate::project::Project;
 
 pub(crate) use axe::AXE_VARIABLE;
-pub(crate) use chromium::CHROMEDRIVER_VARIABLE;
+pub(crate) use chromium::{CHROMEDRIVER_VARIABLE, CHROMIUM_VARIABLE};
 pub(crate) use eleventy::ELEVENTY_VARIABLE;
 pub(crate) use firefox::FIREFOX_VARIABLE;
 pub(crate) use linters::LINTERS_VARIABLE;

@@ -7,16 +7,17 @@ const IN_CHROMIUM: [Tool; 4] = [Tool::WasmTarget, Tool::WasmBindgen, Tool::WasmP
 const IN_FIREFOX: [Tool; 5] =
     [Tool::WasmTarget, Tool::WasmBindgen, Tool::WasmPack, Tool::Firefox, Tool::Geckodriver];
 
-pub(super) const STEPS: [Step; 35] = [
+pub(super) const STEPS: [Step; 32] = [
     Step::new(Tier::Quick, "fmt", native::fmt),
     Step::new(Tier::Quick, "rules", native::rules),
+    Step::new(Tier::Quick, "doctest", native::doctests).parallel(),
     Step::new(Tier::Quick, "native", native::tests),
-    Step::new(Tier::Quick, "doctest", native::doctests),
     Step::new(Tier::Quick, "stories", native::stories),
     Step::new(Tier::Standard, "scripts", native::scripts).needs(&[Tool::Linters]),
     Step::new(Tier::Standard, "system", native::system),
     Step::new(Tier::Standard, "package", native::package),
     // These run in parallel with the next steps, because LTO and wasm-opt leave a core idle.
+    Step::new(Tier::Standard, "live-offline", native::live).parallel(),
     Step::new(Tier::Standard, "clippy", native::clippy).parallel(),
     Step::new(Tier::Standard, "api", native::api).needs(&[Tool::SemverChecks]).parallel(),
     Step::new(Tier::Standard, "page", wasm::page).needs(&Tool::PAGE).parallel(),
@@ -29,13 +30,7 @@ pub(super) const STEPS: [Step; 35] = [
     ]),
     Step::new(Tier::Standard, "wasm-chrome", wasm::in_chrome).needs(&IN_CHROMIUM),
     Step::new(Tier::Standard, "e2e", wasm::e2e).needs(&[Tool::Chromium, Tool::Axe]).after(&["book", "page"]),
-    Step::new(Tier::Deep, "slow", native::slow_tests),
     Step::new(Tier::Deep, "wasm-firefox", wasm::in_firefox).needs(&IN_FIREFOX),
-    Step::new(Tier::Deep, "components", wasm::components).needs(&IN_CHROMIUM),
-    Step::new(Tier::Deep, "chromium", wasm::e2e_rest)
-        .needs(&[Tool::Chromium, Tool::Axe])
-        .after(&["book", "page"]),
-    Step::new(Tier::Deep, "idle", wasm::idle).needs(&[Tool::Chromium, Tool::Axe]).after(&["page"]),
     Step::new(Tier::Deep, "long", wasm::long).needs(&[Tool::Chromium, Tool::Axe]).after(&["page"]),
     Step::new(Tier::Deep, "firefox", wasm::e2e_firefox)
         .needs(&[Tool::Firefox, Tool::Geckodriver, Tool::Axe])

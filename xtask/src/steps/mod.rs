@@ -6,6 +6,7 @@ mod real_servers;
 mod sampling;
 mod selection;
 mod summary;
+mod test_programs;
 mod wasm;
 
 use std::fmt;

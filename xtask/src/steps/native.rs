@@ -5,9 +5,10 @@ use std::path::PathBuf;
 
 use anyhow::{Result, bail};
 
-use super::{CannotRun, Context};
+use super::{CannotRun, Context, test_programs};
+use crate::artifacts::Artifact;
 use crate::process::{Output, Program};
-use crate::{artifacts, crates, log, mutants, released, rules, scripts, test_report};
+use crate::{artifacts, crates, mutants, released, rules, scripts, test_report};
 
 /// Stops a step that hangs. No step normally takes this long.
 pub(super) const DEADLINE_SECS: u64 = 2400;
@@ -21,6 +22,15 @@ const LAWS_PERCENT: u8 = 60;
 /// everything again.
 pub(super) const PORTABLE: [&str; 4] =
     ["--workspace", "--exclude=fencepost-web", "--exclude=fencepost-conformance", "--exclude=fencepost-live"];
+
+/// Also selects `live` and the client for browsers. They have many dependencies in common, and still reuse the
+/// libraries of [`PORTABLE`].
+pub(super) const WITH_NETWORK: [&str; 4] = [
+    "--workspace",
+    "--exclude=fencepost-web",
+    "--exclude=fencepost-conformance",
+    "--features=fencepost-tests/browser",
+];
 
 pub(super) fn fmt(context: &Context<'_>) -> Result<()> {
     cargo(context, &["fmt", "--all", "--check"])
@@ -44,49 +54,19 @@ pub(super) fn scripts(context: &Context<'_>) -> Result<()> {
     scripts::check(context.project, context.toolbox)
 }
 
-/// Tests and modules that take the most CPU time. The samples of the laws and of the refuter, the tests of releases and
-/// the tasks of the manual stay in `native`, although some take as long.
-const SLOW_TESTS: [&str; 20] = [
-    "assessment::answers::a_range_of_lengths_includes_that_of_the_document",
-    "check::the_built_in_stories_hold",
-    "compare::the_reference_page_has_the_real_output",
-    "fixes::luck_on_a_store_that_checks_nothing_is_no_safety",
-    "fixes::the_first_fix_prevents_the_harm",
-    "fixes::the_summary_has_three_remedies_in_150_words_and_the_table_has_all",
-    "limits::documents_run_up_to_each_limit_and_no_further",
-    "odds::every_interval_has_the_outcome_of_its_runs",
-    "odds::the_table_names_the_harmful_values",
-    "offers::every_fault_that_is_offered_can_be_added_anywhere",
-    "printed::tune_uses_the_settings_that_the_product_has",
-    "proven::values_in_proven_intervals_have_the_proven_outcome",
-    "remedies::answers::the_known_remedy_is_among_the_first_three",
-    "remedies::incidents::fix_names_the_real_remedy_of_reports_about_clients",
-    "robustness::events_in_any_order_give_a_scenario",
-    "schema::what_the_schema_forbids_is_refused",
-    "shards::merged_shards_are_the_output_of_one_process",
-    "summary::every_story_fits_on_a_screen",
-    "tolerances::tuning::",
-    "transcripts::the_other_pages_show_the_output_of_their_commands",
-];
-
 pub(super) fn tests(context: &Context<'_>) -> Result<()> {
-    log::line("Skipped to save time: the slowest tests, which the step `slow` runs");
-    let filters: Vec<&str> = SLOW_TESTS.iter().flat_map(|name| ["--skip", name]).collect();
-    run_tests(context, &filters)
+    let mut built =
+        artifacts::build(cargo_program(context, &["test", "--no-run", "--tests"]).args(PORTABLE))?;
+    built.retain(Artifact::is_test);
+    test_programs::run(context.project, built)
 }
 
-/// Runs the tests that [`tests`] leaves out.
-pub(super) fn slow_tests(context: &Context<'_>) -> Result<()> {
-    run_tests(context, &SLOW_TESTS)
-}
-
-/// Runs tests with cargo-nextest if it is installed, because it is faster.
-fn run_tests(context: &Context<'_>, filters: &[&str]) -> Result<()> {
-    let run: &[&str] = match which::which("cargo-nextest") {
-        Ok(_) => &["nextest", "run", "--status-level", "fail"],
-        Err(_) => &["test"],
-    };
-    cargo(context, &[run, &PORTABLE, &["--tests", "--no-fail-fast", "--"], filters].concat())
+/// Runs the tests of `fencepost live` that need no server.
+pub(super) fn live(context: &Context<'_>) -> Result<()> {
+    let cargo = cargo_program(context, &["test", "--no-run", "--lib", "--test", "without_servers"]);
+    let mut built = artifacts::build(cargo.args(WITH_NETWORK))?;
+    built.retain(|program| program.is_test() && program.is_of("fencepost-live"));
+    test_programs::run(context.project, built)
 }
 
 pub(super) fn doctests(context: &Context<'_>) -> Result<()> {

@@ -3,13 +3,12 @@
 use anyhow::Result;
 
 use super::Context;
-use super::native::{PORTABLE, cargo_program};
+use super::native::{WITH_NETWORK, cargo_program};
 use crate::{servers, test_report};
 
-/// Runs the unit tests of `fencepost live`, and the story `billing` on etcd and PostgreSQL.
+/// Runs the story `billing` on etcd and PostgreSQL.
 pub(super) fn once(context: &Context<'_>) -> Result<()> {
     servers::install(context.project, &["etcd-3.4", "postgresql-18"])?;
-    test(context, &["--lib"])?;
     test(context, &["--test", "live", "a_fence_in_postgresql_rejects_the_late_chunk"])
 }
 
@@ -22,8 +21,6 @@ pub(super) fn all(context: &Context<'_>) -> Result<()> {
 }
 
 fn test(context: &Context<'_>, args: &[&str]) -> Result<()> {
-    // With these packages, cargo reuses the libraries of the step `native`.
-    let packages = PORTABLE.into_iter().filter(|option| !option.ends_with("fencepost-live"));
     let test = cargo_program(context, &["test", "--quiet", "--features", "fencepost-live/servers"]);
-    test_report::run(test.args(packages).args(args).env("FENCEPOST_SERVERS", context.project.servers()))
+    test_report::run(test.args(WITH_NETWORK).args(args).env("FENCEPOST_SERVERS", context.project.servers()))
 }

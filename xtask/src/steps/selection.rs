@@ -91,7 +91,7 @@ mod tests {
 
     #[test]
     fn the_default_steps_need_no_tool() {
-        assert_eq!(chosen(""), ["fmt", "rules", "native", "doctest", "stories"]);
+        assert_eq!(chosen(""), ["fmt", "rules", "doctest", "native", "stories"]);
         assert!(parse("").steps().unwrap().iter().all(|step| step.needs.is_empty()));
     }
 
@@ -136,20 +136,6 @@ mod tests {
     fn browser_means_every_step_that_needs_one() {
         let others = chosen("--skip browser");
         let of_browser: Vec<_> = chosen("--all").into_iter().filter(|step| !others.contains(step)).collect();
-        assert_eq!(
-            of_browser,
-            [
-                "wasm-chrome",
-                "e2e",
-                "wasm-firefox",
-                "components",
-                "chromium",
-                "idle",
-                "long",
-                "firefox",
-                "webkit",
-                "embeds"
-            ]
-        );
+        assert_eq!(of_browser, ["wasm-chrome", "e2e", "wasm-firefox", "long", "firefox", "webkit", "embeds"]);
     }
 }

@@ -4,36 +4,37 @@ use anyhow::{Context as _, Result, bail};
 
 use super::{CannotRun, Context, native};
 use crate::process::{Output, Program};
-use crate::setup::{AXE_VARIABLE, CHROMEDRIVER_VARIABLE, FIREFOX_VARIABLE, Tool};
+use crate::setup::{AXE_VARIABLE, CHROMEDRIVER_VARIABLE, CHROMIUM_VARIABLE, FIREFOX_VARIABLE, Tool};
 use crate::{book, dist, download_size, log, page, test_report, trials};
 
 const GECKODRIVER: &str = "geckodriver";
 
+/// Options with which wasm-pack reuses the libraries of the step `page`, and so tests the code that ships. Without
+/// `web`, dependencies would have other features.
+const AS_THE_PAGE: [&str; 4] =
+    ["--profile=web", "--package=fencepost-tests", "--package=fencepost-web", "--lib"];
+
 pub(super) fn in_node(context: &Context<'_>) -> Result<()> {
     which::which("node").context("node not found; install Node.js")?;
-    wasm_pack(context, &["test", "--node", "tests"])
+    wasm_pack(context, &[&["--node", "tests", "--test=wasm"][..], &AS_THE_PAGE].concat())
 }
 
+/// Also runs the tests of `web`, which need a browser.
 pub(super) fn in_chrome(context: &Context<'_>) -> Result<()> {
-    wasm_pack(context, &["test", "--headless", "--chrome", "tests"])
-}
-
-/// Runs the unit tests of `web`, and tests the page's components.
-pub(super) fn components(context: &Context<'_>) -> Result<()> {
-    wasm_pack(context, &["test", "--headless", "--chrome", "web", "--lib"])
-}
-
-pub(super) fn in_firefox(context: &Context<'_>) -> Result<()> {
-    wasm_pack(context, &["test", "--headless", "--firefox", "tests"])
-}
-
-/// Runs wasm-pack as the README does: with the tools on PATH, and without other variables.
-fn wasm_pack(context: &Context<'_>, args: &[&str]) -> Result<()> {
-    let program = context.toolbox.path(context.project, "wasm-pack").context("wasm-pack was not found")?;
-    let path = context.toolbox.var("PATH").context("the tools have no PATH")?;
-    test_report::run(
-        Program::new(program).args(args).dir(&context.project.root).env("PATH", path).deadline_secs(1800),
+    wasm_pack(
+        context,
+        &[&["--headless", "--chrome", "tests", "--test=wasm_browser"][..], &AS_THE_PAGE].concat(),
     )
+}
+
+/// Runs the command of the README as it stands, with a build of its own.
+pub(super) fn in_firefox(context: &Context<'_>) -> Result<()> {
+    wasm_pack(context, &["--headless", "--firefox", "tests"])
+}
+
+fn wasm_pack(context: &Context<'_>, args: &[&str]) -> Result<()> {
+    let wasm_pack = context.toolbox.program(context.project, "wasm-pack");
+    test_report::run(wasm_pack.arg("test").args(args).deadline_secs(1800))
 }
 
 /// Builds the npm package, and tests it as installed.
@@ -63,59 +64,26 @@ pub(super) fn trials(context: &Context<'_>) -> Result<()> {
     trials::run(context.project, context.toolbox, &dist::packed(context.project))
 }
 
-/// Tests of the page that run for every change: the main paths of its users, what they have stored, and what releases
-/// have promised. Each test loads the page, which takes about 6 s of CPU time.
-const MAIN_PATHS: [&str; 17] = [
-    "blocks::the_blocks_of_every_tool",
-    "dragging::a_pause_dragged",
-    "embeds::a_book_and_a_site",
-    "embeds::a_frame_speaks",
-    "exports::every_file",
-    "fence::",
-    "first_use::",
-    "importing::",
-    "library::a_failed_save",
-    "library::an_immediate_reload",
-    "links::a_bad_link",
-    "links::an_address_takes_everything",
-    "loading::nothing_is_loaded_from_elsewhere",
-    "loading::the_page_opens",
-    "outcomes::green_means_protected",
-    "playground::break_it",
-    "released::",
-];
-
-/// Tests the main paths through the built page in Chromium.
+/// Tests the built page and the figures in Chromium.
 pub(super) fn e2e(context: &Context<'_>) -> Result<()> {
-    log::line("Skipped to save time: the page's other tests, which the step `chromium` runs");
-    test_report::run(chromium_tests(context)?.args(MAIN_PATHS))
+    test_report::run(chromium_tests(context)?)
 }
 
-/// Runs the tests of the built page that [`e2e`] leaves out.
-pub(super) fn e2e_rest(context: &Context<'_>) -> Result<()> {
-    test_report::run(chromium_tests(context)?.args(MAIN_PATHS.iter().flat_map(|tests| ["--skip", tests])))
-}
-
-/// Checks that the page does no work while nobody uses it.
-pub(super) fn idle(context: &Context<'_>) -> Result<()> {
-    test_report::run(chromium_tests(context)?.args(["--ignored", "an_idle_page_does_no_work"]))
-}
-
-/// Runs the tests of the page that repeat one action hundreds of times.
+/// Checks that the page's memory stays bounded during 10,000 edits.
 pub(super) fn long(context: &Context<'_>) -> Result<()> {
-    let tests = ["every_story_and_variant_is_told_as_it_is_natively", "the_memory_of_ten_thousand_edits"];
-    test_report::run(chromium_tests(context)?.arg("--ignored").args(tests))
+    test_report::run(chromium_tests(context)?.args(["--ignored", "the_memory_of_ten_thousand_edits"]))
 }
 
 fn chromium_tests(context: &Context<'_>) -> Result<Program> {
     let driver = context.toolbox.var(CHROMEDRIVER_VARIABLE).context("chromedriver was not found")?;
-    Ok(page_tests(context)?.env("FENCEPOST_CHROMEDRIVER", driver))
+    let browser = context.toolbox.var(CHROMIUM_VARIABLE).context("Chromium was not found")?;
+    Ok(page_tests(context)?.env("FENCEPOST_CHROMEDRIVER", driver).env(CHROMIUM_VARIABLE, browser))
 }
 
 /// Tests that are skipped in Firefox, where the tests take more than twice as long as in Chromium.
 /// The skipped ones depend more on the simulation than on the browser, and the step `wasm-firefox`
 /// runs every scenario. `FENCEPOST_BROWSER=firefox` runs them too.
-const NOT_IN_FIREFOX: [&str; 4] = ["stories::", "frames::", "lesson::", "gallery::every_story_is_a_card"];
+const NOT_IN_FIREFOX: [&str; 4] = ["stories::", "frames::", "lesson::", "one_screen::every_story"];
 
 /// Tests the built page in Firefox: drags, touch and keys, the palette, undo, links, exports,
 /// figures, themes and accessibility.
@@ -169,10 +137,10 @@ fn page_tests(context: &Context<'_>) -> Result<Program> {
 fn page_tests_with(context: &Context<'_>, cargo: Program) -> Result<Program> {
     let axe = context.toolbox.var(AXE_VARIABLE).context("axe was not found")?;
     Ok(cargo
-        .args(["test", "--features", "fencepost-tests/browser", "--test", "page"])
+        .args(["test", "--test", "page"])
         // These tests mostly wait for the browser. Optimizing them would take minutes.
         .args(["--config", "profile.dev.package.fencepost-tests.opt-level=0"])
-        .args(native::PORTABLE)
+        .args(native::WITH_NETWORK)
         .arg("--")
         .dir(&context.project.root)
         .deadline_secs(native::DEADLINE_SECS)

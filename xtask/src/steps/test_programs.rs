@@ -1,0 +1,84 @@
+//! Runs test programs side by side.
+//!
+//! The tests of a program share one process, so they can share expensive results. `cargo test` would run the
+//! programs one after the other, and leave cores idle at the end of each.
+
+use std::cmp::Reverse;
+use std::ffi::{OsStr, OsString};
+use std::sync::Mutex;
+use std::{env, thread};
+
+use anyhow::{Context as _, Result, ensure};
+
+use super::native::DEADLINE_SECS;
+use crate::artifacts::Artifact;
+use crate::log::{self, Stopwatch};
+use crate::process::{Output, Program};
+use crate::project::Project;
+use crate::test_report;
+
+/// Number of programs that run at the same time. Each has a thread for every core.
+const AT_ONCE: usize = 2;
+
+/// Variable with the folders of dynamic libraries.
+const LIBRARY_PATH: &str = if cfg!(windows) {
+    "PATH"
+} else if cfg!(target_os = "macos") {
+    "DYLD_FALLBACK_LIBRARY_PATH"
+} else {
+    "LD_LIBRARY_PATH"
+};
+
+/// Runs all tests of these programs. Fails if a test fails, or if none runs.
+pub(super) fn run(project: &Project, mut programs: Vec<Artifact>) -> Result<()> {
+    let libraries = library_path(project)?;
+    // The largest programs take the longest, so they start first.
+    programs.sort_by_key(|program| Reverse(program.executable.metadata().map_or(0, |file| file.len())));
+    let (waiting, results) = (Mutex::new(programs.iter()), Mutex::new(Vec::new()));
+    let next = || waiting.lock().expect("no thread panics with the lock").next();
+    thread::scope(|scope| {
+        for _ in 0..AT_ONCE {
+            scope.spawn(|| {
+                while let Some(program) = next() {
+                    let result = run_one(program, &libraries);
+                    results.lock().expect("no thread panics with the lock").push(result);
+                }
+            });
+        }
+    });
+
+    let (mut passed, mut failed) = (0, Vec::new());
+    for result in results.into_inner().expect("no thread panics with the lock") {
+        match result {
+            Ok(count) => passed += count,
+            Err(error) => failed.push(format!("{error:#}")),
+        }
+    }
+    ensure!(failed.is_empty(), "{}", failed.join("; "));
+    ensure!(passed > 0, "no test ran");
+    log::line(format!("{passed} tests passed"));
+    Ok(())
+}
+
+/// Returns the search path with the compiler's standard library, which the tests of a macro load when they start.
+fn library_path(project: &Project) -> Result<OsString> {
+    let standard = Program::new("rustc").args(["--print", "target-libdir"]).dir(&project.root).succeed()?;
+    let others =
+        env::var_os(LIBRARY_PATH).into_iter().flat_map(|path| env::split_paths(&path).collect::<Vec<_>>());
+    Ok(env::join_paths(others.chain([standard.trim().into()]))?)
+}
+
+/// Returns the number of passed tests. Prints the program's output only if it fails.
+fn run_one(program: &Artifact, libraries: &OsStr) -> Result<usize> {
+    let (name, watch) = (program.name(), Stopwatch::start());
+    let tests = program.command()?.env(LIBRARY_PATH, libraries).deadline_secs(DEADLINE_SECS);
+    let ended = tests.label(&name).output(Output::Heartbeat).run().with_context(|| name.clone())?;
+    if !ended.success() {
+        log::line(&ended.text);
+    }
+    ensure!(ended.status.is_some(), "{name} timed out");
+    ensure!(ended.success(), "{name} failed");
+    let passed = test_report::passed(&ended.text);
+    log::line(format!("{name}: {passed} passed in {}", log::duration(watch.elapsed())));
+    Ok(passed)
+}
