@@ -1,5 +1,6 @@
 //! Tests of `fencepost live` and of the code samples that need no server.
 #![cfg(unix)]
+#![allow(clippy::disallowed_methods, reason = "the server with prepared answers needs a thread")]
 
 mod api;
 mod arguments;
