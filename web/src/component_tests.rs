@@ -4,12 +4,14 @@ use std::any::Any;
 use std::cell::Cell;
 
 use document::model::Ask;
+use js_sys::Promise;
 use kernel::SimTime;
 use leptos::mount::mount_to;
 use leptos::prelude::*;
 use leptos::task::tick;
 use scenario::link::Link;
-use wasm_bindgen::JsCast as _;
+use wasm_bindgen::{JsCast as _, JsValue};
+use wasm_bindgen_futures::JsFuture;
 use wasm_bindgen_test::{wasm_bindgen_test, wasm_bindgen_test_configure};
 use web_sys::{Element, Event, HtmlElement, HtmlInputElement, HtmlSelectElement};
 
@@ -22,6 +24,7 @@ use crate::panels::verdict::Verdict;
 use crate::state::lesson::Answer;
 use crate::state::session::Session;
 use crate::ui::options::Options;
+use crate::ui::timer::after;
 
 wasm_bindgen_test_configure!(run_in_browser);
 
@@ -73,7 +76,9 @@ impl Mounted {
         for name in ["input", "change", "blur"] {
             field.dispatch_event(&Event::new(name).expect("an event")).expect("the event is sent");
         }
-        tick().await;
+        // Leptos sets the value of a field only after the effects.
+        let next_task = Promise::new(&mut |resolve, _| after(0, move || _ = resolve.call0(&JsValue::NULL)));
+        JsFuture::from(next_task).await.expect("the timer fires");
     }
 }
 
