@@ -119,8 +119,9 @@ impl Page {
     }
 
     pub(crate) async fn element(&self, css: &str) -> Element {
-        let found = look_until(async || self.client.find(Locator::Css(css)).await, Result::is_ok).await;
-        found.unwrap_or_else(|last| last).unwrap_or_else(|error| panic!("{css}: {error}"))
+        let find = async || self.client.find(Locator::Css(css)).await;
+        let (Ok(last) | Err(last)) = look_until(find, Result::is_ok).await;
+        last.unwrap_or_else(|error| panic!("{css}: {error}"))
     }
 
     /// Waits for an element and returns its text. The element need not be in view.
