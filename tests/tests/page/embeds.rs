@@ -228,8 +228,8 @@ async fn a_figure_waits_until_it_is_seen(page: &Page) {
     // A removed figure has no listeners on the window.
     let listening = "const [add, remove] = [window.addEventListener, window.removeEventListener];
         window.left = 0;
-        window.addEventListener = function (type, ...rest) { left += type === 'resize'; return add.call(this, type, ...rest); };
-        window.removeEventListener = function (type, ...rest) { left -= type === 'resize'; return remove.call(this, type, ...rest); };
+        window.addEventListener = function (type, ...rest) { window.left += type === 'resize'; return add.call(this, type, ...rest); };
+        window.removeEventListener = function (type, ...rest) { window.left -= type === 'resize'; return remove.call(this, type, ...rest); };
         window.last = document.createElement('fence-post');
         last.setAttribute('story', 'billing');
         document.body.append(last);

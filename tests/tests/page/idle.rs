@@ -8,7 +8,7 @@ use crate::page::Page;
 const WATCH: &str = "
     window.pending = new Set();
     window.requests = 0;
-    const begin = (key) => { requests += 1; pending.add(key) };
+    const begin = (key) => { window.requests += 1; pending.add(key) };
     for (const [ask, cancel] of [['setTimeout', 'clearTimeout'], ['setInterval', 'clearInterval'], ['requestAnimationFrame', 'cancelAnimationFrame']]) {
         const [askBrowser, cancelInBrowser] = [window[ask], window[cancel]];
         window[ask] = (then, ...rest) => {
