@@ -63,8 +63,12 @@ pub(super) fn OwnScenarios(ctx: GalleryContext) -> impl IntoView {
         keeps_rows: RwSignal::new(false),
     };
     let items = Memo::new(move |before: Option<&Vec<Shared<Item>>>| {
-        let keeps_rows = list.keeps_rows.get();
-        before.filter(|_| keeps_rows).cloned().unwrap_or_else(|| own_scenarios(ctx))
+        if list.keeps_rows.get()
+            && let Some(before) = before
+        {
+            return before.clone();
+        }
+        own_scenarios(ctx)
     });
     let deleted = move || list.deleted.read().last().map(|item| format!("Deleted “{}”.", item.title()));
     let undo = move |_| {
@@ -106,8 +110,11 @@ fn Row(list: OwnList, item: Shared<Item>) -> impl IntoView {
         list.keeps_rows.set(is_on);
     };
     let rename = Callback::new(move |title: String| {
+        if title.is_empty() {
+            return true;
+        }
         let before = item.get_value();
-        let Some(entry) = before.entry.as_ref().filter(|_| !title.is_empty()) else { return true };
+        let Some(entry) = &before.entry else { return true };
         let renamed = session.rename(&before.key, entry, &title);
         if let Some(newer) = renamed.as_ref().ok().and_then(|key| library.get(key)) {
             item.set_value(newer);
