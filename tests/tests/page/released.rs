@@ -120,7 +120,7 @@ async fn has_history(page: &Page, revisions: &[Value]) {
     page.open_tab("tries").await;
     page.element(&format!("[data-revision='{open}'][aria-current]")).await;
     assert_eq!(page.texts("[data-revision]").await.len(), revisions.len());
-    // The page describes the open revision anew.
+    // The page computes the texts of the open revision again, so they can differ from the stored ones.
     for (nth, revision) in revisions.iter().enumerate().filter(|(nth, _)| *nth != open) {
         let row = page.texts(&format!("[data-revision='{nth}'] .row-button > *")).await;
         assert_eq!(row, [text(&revision["change"]), text(&revision["sentence"])]);
@@ -147,10 +147,6 @@ async fn has_history(page: &Page, revisions: &[Value]) {
     }
 }
 
-async fn enter_link(page: &Page, fragment: &str) {
-    page.run("location.hash = arguments[0]", vec![fragment.into()]).await;
-}
-
 /// Follows the release's links to the playground. The first has no goal, and opens the saved one.
 async fn follows_links_to_the_playground(page: &Page, release: &str) {
     let mut goals = Vec::new();
@@ -159,7 +155,7 @@ async fn follows_links_to_the_playground(page: &Page, release: &str) {
         let link = Link::parse(fragment).expect(fragment);
         let scenario = link.document().expect(fragment).scenario().expect(fragment);
         let goal = link.tab.as_deref().and_then(|tab| tab.strip_prefix("goal,"));
-        enter_link(page, fragment).await;
+        page.enter(&format!("#{fragment}")).await;
         page.element(&format!("#playground [data-goal='{}'][aria-current]", goal.unwrap_or("clock"))).await;
         page.shows_run(fragment, &simulate(&scenario)).await;
         // Each link with a fault reaches its goal. A repair does so only after a search.
