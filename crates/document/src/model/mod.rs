@@ -186,6 +186,19 @@ impl Scenario {
         })
     }
 
+    /// Returns true if a worker reads a store without nouns, and then writes to it once, whatever it has read.
+    pub fn is_update(&self, worker: &Worker, store: &str) -> bool {
+        let has_nouns = self.store.iter().any(|known| known.name == store && known.effect.is_some());
+        if has_nouns || worker.every.is_some() || matches!(self.lock, Lock::MessageQueue(_)) {
+            return false;
+        }
+        let steps = worker.program.as_deref().unwrap_or_default();
+        let mut from_read =
+            steps.iter().skip_while(|step| !matches!(step, Step::Read(step) if step.read == store));
+        from_read.any(|step| matches!(step, Step::Write(step) if step.write == store))
+            && items_in(steps, store) == 1
+    }
+
     /// Returns whether a worker waits for the lock in a queue.
     pub fn waits_in_queue(&self, worker: &Worker) -> bool {
         self.wait(worker) == Wait::Queue

@@ -5,6 +5,7 @@ use derive::Read;
 use schemars::JsonSchema;
 
 use super::Names;
+use crate::limits::DURATION_MAX;
 use crate::values::chance::Chance;
 use crate::values::duration::Dur;
 
@@ -223,12 +224,19 @@ pub enum ClaimMethod {
 #[cfg_attr(feature = "schema", derive(JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Idempotency {
-    /// Time for which the API stores a result. At most "10000h".
+    /// Time for which the API stores a result. At most "10000h", which stands for a unique key that never expires.
     pub retention: Dur,
     /// Time for which a call counts as in progress. If it has no result by then, the API executes a
     /// retry again. Default: "60s".
     #[serde(default)]
     pub in_progress_timeout: Option<Dur>,
+}
+
+impl Idempotency {
+    /// Returns true for the longest retention, which stands for a unique key in a table.
+    pub fn never_expires(&self) -> bool {
+        self.retention.0 >= DURATION_MAX
+    }
 }
 
 /// Condition of a put.

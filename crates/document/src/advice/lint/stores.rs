@@ -3,7 +3,7 @@
 use kernel::Span;
 
 use super::{Linter, RemedyKind, Rule, requires_tokens};
-use crate::advice::remedies::has_no_token;
+use crate::advice::remedies::{can_have_fence, has_no_token};
 use crate::model::{
     Client, FailureAction, Lock, Step, Store, StoreKind, Worker, nested_steps, visit, written_store,
 };
@@ -36,7 +36,8 @@ impl<'a> Linter<'a> {
         let (name, worker) = (&store.name, &holder.name);
         let kind = format!("store.{name}.kind");
         // Without tokens, only a version can tell the writers apart.
-        let needs_versions = has_no_token(self.scenario) && !self.can_count();
+        let lacks_token = has_no_token(self.scenario) && !self.can_count();
+        let needs_versions = lacks_token || !can_have_fence(self.scenario, store);
         let fence: &[_] =
             if needs_versions { &[RemedyKind::Versions] } else { &[RemedyKind::Fence, RemedyKind::Counter] };
         match store.kind {

@@ -38,6 +38,8 @@ pub const STORES: &[Answer<StorePart>] = answers! {
         => store("bucket", "kind = \"s3-manifest\"");
     "A Kafka topic, written in transactions", "Kafka gives each new producer an epoch, and rejects producers with an older one."
         => store("topic", "kind = \"kafka\"\nverify_transactions = true");
+    "A table with a unique key for each item", "It ignores an item that it already has, whoever sends it."
+        => StorePart { needs_claim: false, ..store("table", "kind        = \"external-api\"\nidempotency = { retention = \"10000h\" }") };
 };
 
 /// Answers to "What went wrong?".

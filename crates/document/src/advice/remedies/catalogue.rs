@@ -1,6 +1,6 @@
 //! The table of all remedies.
 
-use super::{Aim, Edits, Role, durations, operations, programs, settings};
+use super::{Aim, Edits, Role, durations, operations, programs, settings, stores};
 
 /// Defines the entries. Each has a name, a role, an aim, a topic, the function with its edits, a noun phrase and an
 /// imperative.
@@ -210,15 +210,15 @@ catalogue! {
         "sessions without a health check", "turn off the session's health check";
     Checkpoints Addition Takeover "checkpoint" settings::lock,
         "lease checkpoints", "turn on lease checkpoints";
-    IdempotencyKeys Protection Any "store" settings::store,
+    IdempotencyKeys Protection Any "store" stores::edit,
         "idempotency keys at {stores}", "use idempotency keys at {stores}";
-    Fence Protection Data "store" settings::store,
+    Fence Protection Data "store" stores::edit,
         "a fence at {stores}", "add a fence at {stores}";
     Counter Protection Any "store" settings::lock,
         "a counter that serves as the token", "use a counter as the token";
-    PutIfAbsent Protection Any "store" settings::store,
+    PutIfAbsent Protection Any "store" stores::edit,
         "puts at {stores} that require a new item", "put only new items at {stores}";
-    Versions Protection Data "store" settings::store,
+    Versions Protection Data "store" stores::edit,
         "a version check at {stores}", "check versions at {stores}";
     RetrySooner Duration Keep "interval" durations::client,
         "a retry {duration} after a failed renewal", "retry a failed renewal after {duration}";
@@ -278,14 +278,20 @@ catalogue! {
         "renewals that end after {duration}", "stop renewing after {duration}";
     FixedLease Addition Takeover "renew" settings::worker,
         "a lease that is not renewed", "do not renew the lease";
+    UniqueKey Protection Any "store" stores::edit,
+        "a unique key for each item at {stores}", "give each item a unique key at {stores}";
+    Redlock Addition Any "quorum" settings::redlock,
+        "Redlock on independent servers", "switch to Redlock on independent servers";
 }
 
 impl RemedyKind {
-    /// Returns the entries without which this one has no effect, where they apply after it.
+    /// Returns the entries without which this one does not work, where they apply after it.
     pub const fn needs(self) -> &'static [Self] {
         match self {
             Self::Fence => &[Self::ClaimFirst, Self::SendToken, Self::Counter],
             Self::Versions => &[Self::ReadProgress],
+            // A late release would delete the next holder's lock, however long that lasts.
+            Self::Renew | Self::LongerLease => &[Self::AtomicRelease],
             _ => &[],
         }
     }

@@ -25,6 +25,7 @@ mod operations;
 mod product;
 mod programs;
 mod settings;
+mod stores;
 
 use kernel::Span;
 
@@ -32,6 +33,7 @@ pub use self::catalogue::RemedyKind;
 use self::edits::Edits;
 use self::product::{Fitted, Refusal};
 pub use self::settings::has_no_token;
+pub(super) use self::stores::can_have_fence;
 use crate::model::{Lock, Scenario, Worker};
 use crate::product::SettingText;
 use crate::text::{join_words, length, rounded_length};
@@ -177,7 +179,10 @@ impl Document {
             (RemedyKind::HoldLonger, _) if changes[0].path.ends_with("hold_at_least") => {
                 ("a lock that is kept for at least {duration}", "keep the lock for at least {duration}")
             }
-            _ => phrase.map_or((kind.phrase(), kind.action()), |of_product| (of_product, "use {phrase}")),
+            _ => phrase
+                .map(|of_product| (of_product, "use {phrase}"))
+                .or_else(|| stores::words(kind, scenario, &stores))
+                .unwrap_or((kind.phrase(), kind.action())),
         };
         let [phrase, action] = [phrase, action].map(|text| {
             let text = text.replace("{phrase}", phrase).replace("{duration}", &duration);

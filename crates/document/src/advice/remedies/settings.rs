@@ -6,8 +6,8 @@ use super::RemedyKind as Kind;
 use super::edits::{Edits, rounded_down, text};
 use crate::Value;
 use crate::model::{
-    Client, FailureAction, GiveUp, Lock, PutCondition, RedisReplicated, Scenario, Store, StoreKind,
-    TimeoutAction, Wait, Worker,
+    Client, FailureAction, Fault, GiveUp, Lock, RedisReplicated, Scenario, Store, StoreKind, TimeoutAction,
+    Wait, Worker,
 };
 
 /// Returns true if the lock service issues no tokens, or a client library does not pass them on.
@@ -122,6 +122,29 @@ fn etcd(edits: &mut Edits<'_>) -> Option<()> {
     Some(())
 }
 
+/// Replaces a primary and its replicas by independent servers. A failover becomes the crash of the first one.
+pub(super) fn redlock(_: Kind, edits: &mut Edits<'_>) -> Option<()> {
+    const SERVERS: usize = 5;
+    let scenario = edits.scenario;
+    let Lock::RedisReplicated(redis) = &scenario.lock else { return None };
+    let mut nodes = redis.nodes.clone();
+    for name in (1..).map(|nth| format!("n{nth}")) {
+        if nodes.len() >= SERVERS {
+            break;
+        }
+        if !nodes.contains(&name) && !edits.document.is_name_taken(&name) {
+            nodes.push(name);
+        }
+    }
+    let nodes = Value::Array(nodes.into_iter().map(Value::String).collect());
+    edits.set("lock", &format!("{{ kind = \"redlock\", nodes = {nodes}, ttl = \"{}\" }}", redis.ttl));
+    for failover in scenario.fault.iter().filter(|fault| matches!(fault, Fault::Failover(_))) {
+        edits.set(&format!("fault.{}.kind", failover.id()), "crash");
+        edits.set(&format!("fault.{}.on", failover.id()), redis.nodes.first()?);
+    }
+    Some(())
+}
+
 pub(super) fn worker(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
     let scenario = edits.scenario;
     match kind {
@@ -191,28 +214,6 @@ fn own_name(edits: &mut Edits<'_>, key: &str, stated: fn(&Worker) -> Option<&Str
         let first = workers.iter().find(|other| stated(other).unwrap_or(&other.name) == name)?;
         (first.name != worker.name).then(|| format!("{name}-{}", worker.name))
     });
-}
-
-pub(super) fn store(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
-    use StoreKind::{Dynamodb, ExternalApi, FencedRow, SessionChecked, Sql, Unfenced};
-    let (key, value, applies): (_, _, fn(&Store) -> bool) = match kind {
-        Kind::IdempotencyKeys => ("idempotency", "{ retention = \"24h\" }", |store| {
-            store.kind == ExternalApi && store.idempotency.is_none()
-        }),
-        Kind::PutIfAbsent => ("put_condition", "if-absent", |store| {
-            store.kind == Dynamodb && store.put_condition != Some(PutCondition::IfAbsent)
-        }),
-        Kind::Fence => {
-            edits.stores("claim", "fence", &|store| store.kind == Sql && store.is_claimed_without_token());
-            ("kind", "fenced-row", |store| matches!(store.kind, Unfenced | SessionChecked))
-        }
-        Kind::Versions => {
-            ("kind", "versioned-row", |store| matches!(store.kind, Unfenced | SessionChecked | FencedRow))
-        }
-        _ => return None,
-    };
-    edits.stores(key, value, &applies);
-    Some(())
 }
 
 pub(super) fn sweeper(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {

@@ -1,0 +1,112 @@
+//! Edits of the remedies that let a store check its writes.
+
+use super::RemedyKind as Kind;
+use super::edits::{Edits, text};
+use crate::Value;
+use crate::limits::DURATION_MAX;
+use crate::model::{Lock, PutCondition, Scenario, Step, Store, StoreKind, visit};
+
+/// A product that the name of a store suggests. It checks versions, but can have neither a fence nor a unique key.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Product {
+    ObjectStore,
+    Kubernetes,
+}
+
+impl Product {
+    fn of(store: &str) -> Option<Self> {
+        store.to_ascii_lowercase().split(['-', '_', '.']).find_map(|word| match word {
+            "s3" | "bucket" => Some(Self::ObjectStore),
+            "cluster" | "k8s" | "kubernetes" | "apiserver" => Some(Self::Kubernetes),
+            _ => None,
+        })
+    }
+}
+
+/// Returns true if a store can compare tokens, and some lock that suits the workers can issue them.
+pub(in crate::advice) fn can_have_fence(scenario: &Scenario, store: &Store) -> bool {
+    Product::of(&store.name).is_none() && !matches!(scenario.lock, Lock::MessageQueue(_))
+}
+
+pub(super) fn edit(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
+    use StoreKind::{Dynamodb, ExternalApi, FencedRow, SessionChecked, Sql, Unfenced};
+    let scenario = edits.scenario;
+    let is_plain = |store: &Store| matches!(store.kind, Unfenced | SessionChecked);
+    let is_row = |store: &Store| is_plain(store) || store.kind == FencedRow;
+    match kind {
+        Kind::IdempotencyKeys => edits.stores("idempotency", "{ retention = \"24h\" }", &|store| {
+            store.kind == ExternalApi && store.idempotency.is_none()
+        }),
+        Kind::PutIfAbsent => edits.stores("put_condition", "if-absent", &|store| {
+            store.kind == Dynamodb && store.put_condition != Some(PutCondition::IfAbsent)
+        }),
+        Kind::Fence => {
+            edits.stores("claim", "fence", &|store| store.kind == Sql && store.is_claimed_without_token());
+            edits.stores("kind", "fenced-row", &|store| is_plain(store) && can_have_fence(scenario, store));
+        }
+        Kind::Versions => {
+            let has_objects = |store: &Store| Product::of(&store.name) == Some(Product::ObjectStore);
+            edits.stores("kind", "s3-manifest", &|store| is_row(store) && has_objects(store));
+            edits.stores("kind", "versioned-row", &|store| is_row(store) && !has_objects(store));
+        }
+        Kind::UniqueKey => {
+            for store in scenario.store.iter().filter(|store| is_row(store) && takes_items(scenario, store)) {
+                unique_key(edits, store);
+            }
+        }
+        _ => return None,
+    }
+    Some(())
+}
+
+/// Returns true for a table in which each write adds an item. A unique key would drop a write that replaces a value.
+fn takes_items(scenario: &Scenario, store: &Store) -> bool {
+    let mut replaces = false;
+    for worker in &scenario.worker {
+        replaces |= scenario.is_update(worker, &store.name);
+        visit(worker.program.as_deref().unwrap_or_default(), &mut |step| {
+            replaces |= matches!(step, Step::Write(step) if step.write == store.name && step.effects == 0);
+        });
+    }
+    !replaces && Product::of(&store.name).is_none()
+}
+
+/// Simulates a unique key as an idempotency key that never expires.
+fn unique_key(edits: &mut Edits<'_>, store: &Store) {
+    const KEYS_OF_FENCE: [&str; 3] = ["equal_token", "fence_ttl", "check_gap"];
+    let path = format!("store.{}", store.name);
+    if let Some(mut keys) = edits.document.at(&path).and_then(Value::as_table).cloned()
+        && KEYS_OF_FENCE.iter().any(|key| keys.get(key).is_some())
+    {
+        for key in KEYS_OF_FENCE {
+            keys.remove(key);
+        }
+        edits.set(&path, &Value::Table(keys).to_string());
+    }
+    edits.stores("kind", StoreKind::ExternalApi.name(), &|other| other.name == store.name);
+    edits.set(&format!("{path}.idempotency"), &format!("{{ retention = \"{}\" }}", text(DURATION_MAX)));
+}
+
+/// Returns the noun phrase and the imperative of a remedy in the words of its stores, if those differ from the catalogue's.
+pub(super) fn words(
+    kind: Kind,
+    scenario: &Scenario,
+    stores: &[&str],
+) -> Option<(&'static str, &'static str)> {
+    let are_all = |product| stores.iter().all(|store| Product::of(store) == Some(product));
+    let is_fenced =
+        |store: &Store| store.kind == StoreKind::FencedRow && stores.contains(&store.name.as_str());
+    match kind {
+        Kind::Versions if are_all(Product::ObjectStore) => {
+            Some(("writes with If-Match at {stores}", "write to {stores} with If-Match"))
+        }
+        Kind::Versions if are_all(Product::Kubernetes) => {
+            Some(("updates with resourceVersion at {stores}", "update {stores} with resourceVersion"))
+        }
+        Kind::UniqueKey if scenario.store.iter().any(is_fenced) => Some((
+            "a unique key for each item at {stores}, in place of the fence",
+            "replace the fence at {stores} by a unique key for each item",
+        )),
+        _ => None,
+    }
+}
