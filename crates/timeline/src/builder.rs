@@ -4,10 +4,10 @@ use std::collections::BTreeSet;
 
 use document::ClockTime;
 use kernel::{ClockSegment, FaultId, HostId, ProcessId, SimTime, Span};
-use scenario::facts::Facts;
+use scenario::facts::{Facts, Write};
 use scenario::focus::FocusMark;
 use scenario::terms::Terms;
-use scenario::{FaultEffect, FaultRole, Focus, FocusStep, Run, Topology};
+use scenario::{FaultEffect, FaultRole, Focus, FocusStep, Run, Tone, Topology};
 
 use crate::labels::{LabelStyle, text_width};
 use crate::lanes::{Lanes, lanes};
@@ -60,6 +60,11 @@ pub struct Scene<'a> {
 }
 
 impl<'a> Scene<'a> {
+    /// Returns true if a write does damage. A compare-and-set can accept a stale write in a run without any.
+    pub(crate) fn is_damaged_by(&self, write: &Write) -> bool {
+        write.does_damage() && self.focus.is_none_or(|focus| focus.tone == Tone::Bad)
+    }
+
     /// Returns the scene with all lanes and every detail.
     pub fn of(run: &'a Run) -> Self {
         let lease = run.scenario.lock.granted_ttl().0;

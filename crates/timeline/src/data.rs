@@ -31,7 +31,7 @@ pub(crate) fn add(builder: &mut LayoutBuilder<'_>, store: &StoreLane<'_>) {
     let writes: Vec<&Write> = accepted.filter(|write| !builder.is_after_until(write.at)).collect();
     let (mut from, mut last) = (SimTime::ZERO, None);
     for write in writes.iter().filter(|write| matches!(write.kind, WriteKind::Item { .. })) {
-        let next = Some((write.worker, write.does_damage()));
+        let next = Some((write.worker, builder.scene.is_damaged_by(write)));
         if next != last {
             bar(builder, store, last, from, write.at);
             (from, last) = (write.at, next);
@@ -112,7 +112,7 @@ fn duplicates(builder: &mut LayoutBuilder<'_>, store: &StoreLane<'_>, writes: &[
 fn corruption(builder: &mut LayoutBuilder<'_>, store: &StoreLane<'_>, writes: &[&Write]) {
     let mut in_view = writes
         .iter()
-        .filter(|write| write.does_damage())
+        .filter(|write| builder.scene.is_damaged_by(write))
         .filter_map(|write| Some((write, builder.x(write.at)?)));
     let Some((write, x)) = in_view.next() else { return };
     let text = match builder.scene.facts.overwritten_by(write) {

@@ -1,5 +1,6 @@
 //! Layout of what the lock service grants: leases as named bars, and their copies on the servers.
 
+use document::limits::DURATION_MAX;
 use document::text::{possessive, rounded_length};
 use kernel::SimTime;
 use scenario::facts::{DeadlineBy, Ending, GrantCopy, Lease};
@@ -106,7 +107,8 @@ fn name(builder: &mut LayoutBuilder<'_>, lease: &Lease, bar: Rect) {
     let long = match &lease.deadlines[..] {
         _ if copies > 0 => format!("{short}: {} of {servers} keys", copies.min(servers)),
         [] => format!("{short}, no expiry"),
-        [first] if first.until < SimTime::NEVER => {
+        [first] if first.until.since(first.set) >= DURATION_MAX => format!("{short}, no expiry"),
+        [first] => {
             format!("{short}, {}", rounded_length(first.until.since(first.set)))
         }
         all if all.iter().any(|one| one.by == DeadlineBy::Renewal && !builder.is_after_until(one.set)) => {

@@ -107,8 +107,11 @@ fn markers(builder: &mut LayoutBuilder<'_>) {
     let (scene, layout) = (builder.scene, &builder.layout);
     let is_compact = scene.detail == Detail::Compact;
     let is_drawn = |store, at| builder.lane(store).is_some() && builder.x(at).is_some();
-    let damage =
-        scene.facts.writes.iter().filter(|write| write.does_damage() && !is_drawn(write.store, write.at));
+    let damage = scene
+        .facts
+        .writes
+        .iter()
+        .filter(|write| scene.is_damaged_by(write) && !is_drawn(write.store, write.at));
     let faults = scene
         .facts
         .blocks

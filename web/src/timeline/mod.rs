@@ -109,8 +109,9 @@ impl TimelineContext {
         let compare = use_context::<Compare>();
         let is_compared = move || compare.is_some_and(Compare::is_open);
         let layout_until = move |until: Option<SimTime>| {
-            let no_steps = Focus::default();
             let (is_main, run, frame) = (run == session.run, run.get(), zoom.frame.get());
+            let mut no_steps = Focus::default();
+            no_steps.tone = run.focus.tone;
             let frame = if is_main { frame } else { frame.for_compared(&session.run.read(), &run) };
             let mut options = Options {
                 type_scale,

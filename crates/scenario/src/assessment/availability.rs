@@ -4,11 +4,10 @@ use document::model::{Availability, FaultKind, Scenario};
 use kernel::{Map, ProcessId, SimTime, Span};
 
 use super::Assessor;
-use crate::facts::{IncidentKind, Lease, Loss, RowState, WriteKind};
+use crate::facts::{IncidentKind, Lease, Loss, RowState};
 use crate::topology::Group;
 use crate::verdict::{
-    Activity, Hold, Period, covered, instant_work, periods_of, valid_rejections, waits, without,
-    without_waits,
+    Activity, Hold, Period, covered, instant_work, periods_of, waits, without, without_waits,
 };
 
 /// Period in which nobody works under a lock that a worker wants.
@@ -156,7 +155,7 @@ fn minimum_hold(activity: &Activity<'_>, scenario: &Scenario, lease: &Lease) -> 
 }
 
 impl<'a> Assessor<'a> {
-    pub(super) fn availability(&self) -> Availability {
+    pub(crate) fn availability(&self) -> Availability {
         if self.verdict.unfinished > 0
             || self.failed_attempts().is_some()
             || self.abandoned_store().is_some()
@@ -216,20 +215,16 @@ impl<'a> Assessor<'a> {
         let Activity { facts, topology, .. } = &self.activity;
         topology.jobs.iter().map(|job| job.store).find(|store| {
             let mut jobs = topology.jobs.iter().filter(|job| job.store == *store);
-            let mut items = facts
-                .writes
-                .iter()
-                .filter(|write| write.store == *store && matches!(write.kind, WriteKind::Item { .. }));
-            let rejects_all = !items.any(|write| write.accepted)
-                && valid_rejections(facts, topology).any(|write| write.store == *store);
             let has_finished = |worker| {
                 facts.incidents.iter().any(|end| end.process == worker && end.what == IncidentKind::Finished)
             };
-            jobs.all(|job| {
-                let has_left_work =
-                    || job.items == 0 && !has_finished(job.worker) && self.has_writes_left(job.worker);
-                self.activity.is_final(job.worker) && (rejects_all || has_left_work())
-            })
+            self.rejects_everything(*store)
+                || jobs.all(|job| {
+                    self.activity.is_final(job.worker)
+                        && job.items == 0
+                        && !has_finished(job.worker)
+                        && self.has_writes_left(job.worker)
+                })
         })
     }
 }

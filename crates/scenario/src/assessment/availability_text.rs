@@ -61,6 +61,13 @@ impl<'a> Assessor<'a> {
             );
             return (lead, String::new());
         }
+        let mut abandoned =
+            unfinished_jobs(&self.activity).map(|job| job.store).chain(self.abandoned_store());
+        if let Some((lead, rest)) = abandoned.find_map(|store| self.starved_text(store)) {
+            let attempts = self.failed_attempts().map(|(_, attempts)| count(attempts));
+            let failures = attempts.map(|attempts| format!("; the attempt failed {attempts} times in a row"));
+            return (lead, rest + &failures.unwrap_or_default());
+        }
         if let Some((lock, attempts)) = self.failed_attempts() {
             let has_items = facts.rows.iter().any(|row| row.done > 0);
             let result = match topology.jobs.first() {

@@ -108,8 +108,10 @@ impl Assessor<'_> {
         let text = format!("{} accepted", plural(self.verdict.stale_accepted, "stale write", "stale writes"));
         Some(if self.verdict.duplicates > 0 {
             format!("{text}: {}", self.repeats())
-        } else if worst.corrupting {
+        } else if self.corruptions(self.availability()).next().is_some() {
             format!("{text}: {}", self.acceptance(worst))
+        } else if let Some(decisions) = self.rejected_instead(worst) {
+            format!("{text}, which overwrote nothing: {decisions}")
         } else {
             format!("{text}, which overwrote nothing: {}", self.acceptance(worst))
         })

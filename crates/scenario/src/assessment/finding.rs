@@ -148,7 +148,7 @@ impl<'a> Assessor<'a> {
         let is_loss_news = is_unjudged || (data == Data::Intact && self.was_first_loser_running());
         let all = [
             (Finding::Duplicates, verdict.duplicates),
-            (Finding::Corruption, verdict.corrupting),
+            (Finding::Corruption, self.corruptions(availability).count() as u64),
             (Finding::UnlockedWrite, verdict.unlocked_accepted),
             (Finding::LostWrite, facts.lost_writes),
             (
@@ -179,7 +179,7 @@ impl<'a> Assessor<'a> {
         absent.is_none_or(|absent| !absent.inactive.iter().any(|(from, until)| *from < at && at <= *until))
     }
 
-    fn has_notable_takeover(&self) -> bool {
+    pub(super) fn has_notable_takeover(&self) -> bool {
         let (Some(idle), Some(first)) = (self.longest(), self.activity.holds.first()) else { return false };
         idle.length() > NOTABLE_IDLE && first.belief.from <= idle.from
     }

@@ -5,10 +5,12 @@ mod assumed;
 mod availability;
 mod availability_text;
 mod blocked;
+mod compare_and_set;
 mod data_text;
 mod finding;
 mod messages;
 mod settled;
+mod starved;
 mod summary;
 mod unjudged;
 mod workloads;
@@ -21,7 +23,7 @@ pub(crate) use self::assumed::assumed_text;
 use self::availability::Idle;
 pub(crate) use self::finding::{Finding, Findings};
 pub use self::settled::Unsettled;
-pub(crate) use self::workloads::{is_update, overwrites_update};
+pub(crate) use self::workloads::overwrites_update;
 use crate::events::{Headline, Tone};
 use crate::verdict::{Activity, Verdict, verdict_of};
 
@@ -94,7 +96,9 @@ impl<'a> Assessor<'a> {
     }
 
     fn assessment_with(&self, unsettled: Option<Unsettled>) -> Assessment {
-        let Verdict { duplicates, corrupting, unlocked_accepted, concurrent_work, .. } = self.verdict;
+        let Verdict { duplicates, unlocked_accepted, concurrent_work, .. } = self.verdict;
+        let availability = self.availability();
+        let corrupting = self.corruptions(availability).count() as u64;
         let data = if self.scenario.store.is_empty() {
             Data::NotModelled
         } else if [duplicates, corrupting, unlocked_accepted, self.activity.facts.lost_writes] != [0; 4] {
@@ -110,7 +114,7 @@ impl<'a> Assessor<'a> {
             Data::NotModelled => concurrent_work > Span::ZERO || !self.scenario.store.is_empty(),
             data => data == Data::Damaged,
         };
-        Assessment { data, availability: self.availability(), is_unsafe, unsettled }
+        Assessment { data, availability, is_unsafe, unsettled }
     }
 
     /// Returns the judgement in words, without its causes.

@@ -1,6 +1,6 @@
 //! States the first finding in one short sentence.
 
-use document::model::{Availability, Data};
+use document::model::{Availability, Data, Step, Worker};
 use document::text::{capitalised, join_words, possessive, rounded_length};
 
 use super::{Assessment, Assessor, Finding, Findings};
@@ -33,13 +33,22 @@ impl Assessor<'_> {
         Some(self.lead(findings.outage()?)? + ".")
     }
 
+    /// Returns the sentence about the time between two leaders, in a run that has nothing else to tell.
+    pub(crate) fn change_of_leader(&self, findings: &Findings) -> Option<String> {
+        let is_taken_over = self.longest()?.until < self.activity.end && self.has_notable_takeover();
+        let is_only_news = findings.first() == Finding::Nothing
+            && is_taken_over
+            && self.scenario.worker.iter().all(is_leader);
+        is_only_news.then(|| self.lead(Finding::Takeover)).flatten().map(|lead| lead + ".")
+    }
+
     /// Returns a few words about a finding that the run has.
     pub(super) fn lead(&self, finding: Finding) -> Option<String> {
         let whose = |write: &Write| {
             format!("{} stale {}", possessive(self.name(write.worker)), write.kind.noun("write"))
         };
         Some(match finding {
-            Finding::Corruption => self.corruption(self.stale_writes().find(|write| write.corrupting)?),
+            Finding::Corruption => self.corruption(self.corruptions(self.availability()).next()?),
             Finding::ConcurrentWork => self.unjudged_work(),
             Finding::NoProgress => self.no_progress().0,
             Finding::Stuck | Finding::Takeover => {
@@ -49,7 +58,10 @@ impl Assessor<'_> {
             }
             Finding::StaleAccepted => {
                 let write = self.stale_writes().find(|write| write.accepted)?;
-                format!("{} was accepted, but overwrote nothing", whose(write))
+                match self.stale_writes().find_map(|write| self.rejected_instead(write)) {
+                    Some(decisions) => format!("Nothing was lost: {decisions}"),
+                    None => format!("{} was accepted, but overwrote nothing", whose(write)),
+                }
             }
             Finding::StaleRejected => match self.verdict.stale_rejected {
                 1 => format!("The store rejected {}", whose(self.stale_writes().next()?)),
@@ -124,6 +136,11 @@ impl Assessor<'_> {
             many => format!("{many} workers wrote, and no write was stale"),
         }
     }
+}
+
+/// Returns true if a program ends with work that repeats, and so never gives up its lock.
+fn is_leader(worker: &Worker) -> bool {
+    matches!(worker.program.as_deref().and_then(<[Step]>::last), Some(Step::Repeat(_)))
 }
 
 fn open_end(finding: Finding, assessment: Assessment) -> Option<&'static str> {

@@ -1,6 +1,6 @@
 //! Summaries for two kinds of program whose harm has a name of its own: a lost update, and runs of a job that overlap.
 
-use document::model::{Lock, Scenario, Step, Worker, items_in};
+use document::model::Scenario;
 use document::text::{possessive, rounded_length};
 
 use super::Assessor;
@@ -47,13 +47,18 @@ impl Assessor<'_> {
         if end <= next.granted {
             return None;
         }
-        let (first, second, overlap) =
-            (self.name(stale.worker), self.name(next.worker), rounded_length(end.since(next.granted)));
+        let (first, second) = (self.name(stale.worker), self.name(next.worker));
+        let (own, total) = (end.since(next.granted), self.verdict.concurrent_work);
+        let has_others = total > own.scaled(11, 10);
+        let overlap =
+            if has_others { format!("{} in all", rounded_length(total)) } else { rounded_length(own) };
         Some(if words.are_given {
             format!(
                 "Runs overlapped for {overlap}: {} were {} by {first} and {second}",
                 words.many, words.done
             )
+        } else if has_others {
+            format!("Runs overlapped for {overlap}, and both {first} and {second} wrote")
         } else {
             format!("The runs of {first} and {second} overlapped for {overlap}, and both wrote")
         })
@@ -78,18 +83,5 @@ pub(crate) fn overwrites_update(
 
 fn is_by_updater(scenario: &Scenario, topology: &Topology, write: &Write) -> bool {
     let worker = scenario.worker.iter().find(|worker| worker.name == topology.name(write.worker));
-    worker.is_some_and(|worker| is_update(scenario, worker, topology.name(write.store)))
-}
-
-/// Returns true if a worker reads a store without nouns, and then writes to it once, whatever it has read.
-pub(crate) fn is_update(scenario: &Scenario, worker: &Worker, store: &str) -> bool {
-    let has_nouns = scenario.store.iter().any(|known| known.name == store && known.effect.is_some());
-    if has_nouns || worker.every.is_some() || matches!(scenario.lock, Lock::MessageQueue(_)) {
-        return false;
-    }
-    let steps = worker.program.as_deref().unwrap_or_default();
-    let mut from_read =
-        steps.iter().skip_while(|step| !matches!(step, Step::Read(step) if step.read == store));
-    from_read.any(|step| matches!(step, Step::Write(step) if step.write == store))
-        && items_in(steps, store) == 1
+    worker.is_some_and(|worker| scenario.is_update(worker, topology.name(write.store)))
 }

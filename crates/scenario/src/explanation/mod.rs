@@ -210,7 +210,7 @@ impl<'a> Explainer<'a> {
         let mut focus = Focus {
             summary: assessor.summary(finding, assessment),
             cause: self.cause_line(&attribution, &steps),
-            availability: assessor.outage(findings),
+            availability: assessor.outage(findings).or_else(|| assessor.change_of_leader(findings)),
             assumed: assumed_text(self.scenario, "in Tune"),
             risk: self.risk().unwrap_or_default(),
             tone: findings.tone(assessment),

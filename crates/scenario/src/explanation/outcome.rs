@@ -113,12 +113,17 @@ fn first_case<'a>(assessor: &'a Assessor<'a>, finding: Finding) -> Option<(Outco
         facts.writes.iter().find(|write| write.accepted && write.kind != WriteKind::Requeue && is_it(write))
     };
     Some(match finding {
-        // Duplicates often follow from an earlier stale write.
-        Finding::Duplicates => anomaly(
-            accepted(|write| write.corrupting)
-                .or_else(|| accepted(|write| write.stale || write.duplicates > 0)),
-        ),
-        Finding::Corruption => anomaly(accepted(|write| write.corrupting)),
+        Finding::Duplicates => {
+            // Duplicates often follow from an earlier stale write to the same store.
+            let damaged = accepted(|write| write.duplicates > 0)?.store;
+            let writes = facts
+                .writes
+                .iter()
+                .filter(|write| write.store == damaged && write.accepted && write.kind != WriteKind::Requeue);
+            let corrupting = writes.clone().find(|write| write.corrupting);
+            anomaly(corrupting.or_else(|| writes.clone().find(|write| write.stale || write.duplicates > 0)))
+        }
+        Finding::Corruption => anomaly(assessor.corruptions(assessor.availability()).next()),
         Finding::UnlockedWrite => anomaly(accepted(|write| write.unlocked)),
         Finding::StaleAccepted => anomaly(accepted(|write| write.stale)),
         Finding::ValidRejected => anomaly(valid_rejections(facts, topology).next()),
@@ -210,6 +215,12 @@ fn without_progress<'a>(assessor: &'a Assessor<'a>) -> Option<(Outcome, Subject<
     }
     let store = unfinished_jobs(activity).next().map(|job| job.store).or_else(|| assessor.abandoned_store());
     let Some(store) = store else { return Some((Outcome::FailedAttempts, first_loss(assessor)?)) };
+    let mut rejections = valid_rejections(activity.facts, topology).filter(|write| write.store == store);
+    if let Some(first) = rejections.next().filter(|first| !activity.is_final(first.worker))
+        && assessor.rejects_everything(store)
+    {
+        return Some((Outcome::Anomaly, Subject::of_write(activity, first)));
+    }
     let lock = topology.lock_of(store).map_or("", |lock| lock);
     let last = holder(activity, lock, *end, *end);
     // A last holder that released the lock did not take up the work. The one that lost the lock left it.

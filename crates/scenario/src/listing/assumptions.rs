@@ -1,15 +1,15 @@
-//! Finds the assumptions on which a good result rests: it runs the scenario with a careless client, and without its reads.
+//! Finds the assumptions on which a good result rests: it runs the scenario with a careless client, without its reads,
+//! and with a longer job.
 
 use document::limits::HORIZON_MAX;
 use document::model::{Scenario, Step, Store};
-use document::text::join_words;
+use document::text::{instant, join_words, rounded_length};
 use document::{Document, Dur, ValueChange};
-use kernel::SimTime;
+use kernel::{SimTime, Span};
 use serde_json::{Map, Value, json};
 
 use super::lines::store;
 use super::{Behaviour, Program, Source, programs};
-use crate::assessment::is_update;
 use crate::{Simulation, Trial};
 
 /// Something without which a run would be unsafe.
@@ -40,8 +40,8 @@ impl Assumption {
     }
 }
 
-/// Returns the assumptions of a run that is not unsafe: at most one about the client, and one about the reads. All runs
-/// together take no more steps than one simulation may. `scenario` is that of the document.
+/// Returns the assumptions of a run that is not unsafe: at most one each about the client, the reads and the length of
+/// the job. All runs together take no more steps than one simulation may. `scenario` is that of the document.
 pub fn assumptions(document: &Document, scenario: &Scenario) -> Vec<Assumption> {
     let mut tester = Tester { document, budget: Simulation::STEPS_MAX };
     if tester.damage(Vec::new()).is_some() {
@@ -49,7 +49,7 @@ pub fn assumptions(document: &Document, scenario: &Scenario) -> Vec<Assumption> 
     }
     let programs = programs(document, scenario);
     let of_reads = tester.reads(&programs, scenario);
-    tester.defaults(&programs).into_iter().chain(of_reads).collect()
+    tester.defaults(&programs).into_iter().chain(of_reads).chain(tester.short_job(scenario)).collect()
 }
 
 /// An unsafe run.
@@ -120,7 +120,12 @@ impl Tester<'_> {
             }
         }
         let Damage { changes, summary, .. } = damage?;
-        let texts: Vec<&str> = needed.iter().map(|default| default.choices[default.chosen].text).collect();
+        // A library's numbers, such as a limit on renewals, are not in the document.
+        let text = |default: &Behaviour| match default.source {
+            Source::Preset => default.text(),
+            _ => default.choices[default.chosen].text.to_owned(),
+        };
+        let texts: Vec<String> = needed.iter().map(text).collect();
         Some(Assumption {
             sentence: format!("This assumes that the client {}.", join_words(&texts, "or")),
             otherwise: summary,
@@ -128,6 +133,41 @@ impl Tester<'_> {
                 "add {}",
                 changes.iter().map(ValueChange::option).collect::<Vec<_>>().join(" ")
             ),
+            changes,
+        })
+    }
+
+    /// After a lost grant, lets the job last until the next worker has the lock.
+    fn short_job(&mut self, scenario: &Scenario) -> Option<Assumption> {
+        let mut trial = Trial::with_budget(scenario, self.budget / 2);
+        trial.run_until(SimTime::NEVER);
+        self.budget = self.budget.saturating_sub(trial.steps());
+        let (lost, next) = trial.assess(|assessor| {
+            let lost = assessor.forgotten_grant()?;
+            let mut leases = assessor.activity.facts.leases.iter();
+            Some((lost.granted, leases.find(|next| next.record > lost.record)?.granted))
+        })??;
+        let until_next = next.since(lost);
+        let (worker, job) = scenario
+            .worker
+            .iter()
+            .find_map(|worker| Some((&worker.name, self.document.job(scenario, &worker.name)?)))?;
+        if job >= until_next {
+            return None;
+        }
+        let (mut longer, path) = (self.document.clone(), format!("worker.{worker}.program"));
+        let length = until_next.scaled(5, 4).rounded_up_to(Span::from_secs(1));
+        longer.set_job(worker, length).ok()?;
+        let Damage { changes, summary, .. } =
+            self.damage(vec![ValueChange { value: longer.get(&path)?, path }])?;
+        Some(Assumption {
+            sentence: format!(
+                "This assumes that the job ({}) ends before the next worker gets the lock, at {}.",
+                rounded_length(job),
+                instant(next)
+            ),
+            otherwise: summary,
+            instruction: format!("let the job take {}.", rounded_length(length)),
             changes,
         })
     }
@@ -165,11 +205,12 @@ impl Tester<'_> {
     }
 }
 
-/// Returns the assumed behaviours that have a careless alternative, each once for all its workers.
+/// Returns the behaviours that the document does not state and that have a careless alternative, each once for all its
+/// workers.
 fn careful_defaults(programs: &[Program]) -> Vec<Behaviour> {
     let mut defaults: Vec<Behaviour> = Vec::new();
     for behaviour in programs.iter().flat_map(|program| &program.behaviour) {
-        if behaviour.source != Source::Default
+        if behaviour.source == Source::Document
             || behaviour.careless.is_none_or(|choice| choice == behaviour.chosen)
         {
             continue;
@@ -186,7 +227,7 @@ fn careful_defaults(programs: &[Program]) -> Vec<Behaviour> {
 fn reading_lines(program: &Program, scenario: &Scenario) -> Vec<usize> {
     let worker = scenario.worker.iter().find(|worker| program.workers.contains(&worker.name));
     let only_reads = |index: &usize| match &program.lines[*index].step {
-        Some(Step::Read(step)) => !worker.is_some_and(|worker| is_update(scenario, worker, &step.read)),
+        Some(Step::Read(step)) => !worker.is_some_and(|worker| scenario.is_update(worker, &step.read)),
         Some(Step::Claim(step)) => store(scenario, &step.claim).is_some_and(Store::checks_nothing),
         _ => false,
     };

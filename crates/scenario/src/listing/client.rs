@@ -2,7 +2,7 @@
 
 use document::model::{
     Anchor, Client, DisconnectAction, FailureAction, GiveUp, LateAck, Lock, LossAction, RedisRelease, Store,
-    StoreKind, TimeoutAction, Wait, WaitSupport,
+    StoreKind, Takeover, TimeoutAction, Timestamps, Wait, WaitSupport,
 };
 use document::product::Question;
 use document::{Document, Dur};
@@ -31,6 +31,7 @@ pub(super) fn behaviour(document: &Document, client: &Client<'_>, lines: &[Line]
         all.extend(describer.least_hold());
         all.extend(describer.wait());
         all.extend(describer.token());
+        all.extend(describer.deciding_clock());
         all.extend(describer.connection());
     }
     all.extend(describer.after_rejection());
@@ -362,6 +363,34 @@ impl Describer<'_> {
             careless: Some(OFF),
             ..self.flag(&["send_token"], Question::PassesToken, texts, sends)
         })
+    }
+
+    /// Says whose clock ends a lease, where the client decides that.
+    fn deciding_clock(&self) -> Option<Behaviour> {
+        let of_record = |takeover: Takeover| {
+            let choices = vec![
+                choice("measures another holder's lease on its own clock", &[("lock.takeover", "unchanged")]),
+                choice(
+                    "compares another holder's timestamp with its clock",
+                    &[("lock.takeover", "timestamp")],
+                ),
+            ];
+            ("lock.takeover", choices, takeover == Takeover::Timestamp)
+        };
+        let (key, choices, compares_clocks) = match &*self.client.lock {
+            Lock::PostgresRow(row) if self.has_lease() => {
+                let choices = vec![
+                    choice("lets the database's clock end a lease", &[("lock.timestamps", "server")]),
+                    choice("lets the workers' clocks end a lease", &[("lock.timestamps", "client")]),
+                ];
+                ("lock.timestamps", choices, row.timestamps == Timestamps::Client)
+            }
+            Lock::Kubernetes(lease) => of_record(lease.takeover),
+            Lock::DynamodbLockClient(table) => of_record(table.takeover),
+            _ => return None,
+        };
+        let careless = Some(choices.len() - 1);
+        Some(Behaviour { careless, ..self.one_of(&[key], true, choices, usize::from(compares_clocks)) })
     }
 
     fn connection(&self) -> Option<Behaviour> {

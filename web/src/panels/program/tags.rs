@@ -89,7 +89,9 @@ impl Tags {
 
 fn outcome(run: &Run, write: &Write) -> Tag {
     let (words, colour) = match (write.stale, write.accepted) {
-        (true, true) => ("stale, accepted", if write.does_damage() { "bad" } else { "warn" }),
+        (true, true) => {
+            ("stale, accepted", if write.does_damage() && run.assessment.is_unsafe { "bad" } else { "warn" })
+        }
         (true, false) => ("stale, rejected", "good"),
         (false, true) => (if write.duplicates > 0 { "applied again" } else { "without the lock" }, "bad"),
         (false, false) => ("rejected", "warn"),

@@ -1,6 +1,7 @@
 //! Steps at the lock service: the subject's grant, its end, and the next grant.
 
 use document::model::Lock;
+use document::text::possessive;
 use kernel::SimTime;
 
 use super::{Event, Rank, Steps};
@@ -82,6 +83,22 @@ impl Steps<'_> {
         }
         if let (Some(takeover), Some(next)) = (takeover, next) {
             self.add_lease(Event::Grant, Rank::Cause, takeover, next);
+        }
+    }
+
+    /// Adds that a late release of the subject deleted the lock of its successor, unless a step says so.
+    pub(super) fn foreign_release(&mut self) {
+        let explainer = self.explainer;
+        if !explainer.is_late_work() {
+            return;
+        }
+        let Some(next) = explainer.successor() else { return };
+        let Some((at, Ending::Deleted(by))) = next.ended else { return };
+        let is_told = self.all.iter().any(|step| step.event == Event::End && step.clause.at == at);
+        if Some(by) == explainer.subject.worker && !is_told {
+            let owner = possessive(explainer.name(next.worker));
+            let text = Phrase::by(explainer.name(by), format!("deleted {owner} lock at {}", instant(at)));
+            self.add_lease(Event::End, Rank::Context, Clause { at, text }, next);
         }
     }
 

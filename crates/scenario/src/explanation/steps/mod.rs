@@ -97,6 +97,7 @@ pub(super) fn of<'a>(explainer: Explainer<'a>, attribution: &'a Attribution) -> 
     steps.holder();
     steps.writes();
     steps.first_duplicate();
+    steps.foreign_release();
     steps.requeue();
     steps.other_workers();
     steps.all
