@@ -23,27 +23,19 @@ pub(crate) fn fix(args: &FixArgs) -> Result<CommandOutcome> {
         args.vary.as_ref().map_or_else(|| FixSearch::of(&document), |vary| FixSearch::new(&document, vary));
     let fixes = result(search.map_err(|problems| problems_error(&name, &problems))?)?;
     let assumptions = listing::assumptions(&document, &scenario);
-    let warning = fixes.warning(&document);
     if args.json {
         let mut json = report::fixes_json_with(&fixes, &assumptions);
-        report::add_warning(&mut json, warning.as_ref());
+        report::add_warning(&mut json, fixes.warning(&document).as_ref());
         write_output(format!("{json:#}\n").as_bytes(), None)?;
     } else {
         let is_short =
             args.format.map_or_else(|| io::stdout().is_terminal(), |format| format == FixFormat::Summary);
         let mut text =
             if is_short && !args.all { summary(&document, &fixes) } else { table(&document, &fixes) };
-        if let Some(warning) = &warning {
-            let _ = writeln!(text, "\n{}", warning.text());
-            if let Some(example) = warning.example(&document) {
-                // That fault is the shortest one, so even a slightly longer lease would seem to help.
-                text += &remedies_after(&example.changes, document.clone(), Fixes::is_complete)?;
-            }
-        }
         for assumption in &assumptions {
             let _ = writeln!(text, "\n{}", assumption.text());
             if fixes.needs_no_fix() {
-                text += &remedies_after(&assumption.changes, document.clone(), |_, _| true)?;
+                text += &remedies_after(&assumption.changes, document.clone())?;
             }
         }
         print(&format!("{}\n\n{text}", scenario.title))?;
@@ -57,15 +49,11 @@ fn result(mut search: FixSearch) -> Result<Fixes> {
 }
 
 /// Returns the first remedies for the scenario with these changes, one in a line.
-fn remedies_after(
-    changes: &[ValueChange],
-    mut document: Document,
-    is_shown: fn(&Fixes, &Fix) -> bool,
-) -> Result<String> {
+fn remedies_after(changes: &[ValueChange], mut document: Document) -> Result<String> {
     changes.iter().try_for_each(|change| document.set(&change.path, &change.value))?;
     let fixes = result(FixSearch::of(&document)?)?;
     let mut out = String::new();
-    for fix in fixes.fixes.iter().filter(|fix| is_shown(&fixes, fix)).take(Fixes::FIRST) {
+    for fix in fixes.fixes.iter().take(Fixes::FIRST) {
         let _ = writeln!(out, "- {}", fixes.lines_of(fix).heading);
     }
     Ok(if out.is_empty() { out } else { format!("Remedies in that case:\n{out}") })

@@ -68,6 +68,8 @@ enum StoreArg {
     S3IfMatch,
     /// A Kafka topic, written in transactions
     Kafka,
+    /// A table with a unique key for each item
+    UniqueKey,
 }
 
 #[derive(Clone, Copy, Debug, ValueEnum)]

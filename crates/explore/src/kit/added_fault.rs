@@ -1,11 +1,11 @@
 //! Faults of a holder that a search adds to a document.
 
 use document::limits::DURATION_MAX;
-use document::model::{At, PausePoint, Scenario};
-use document::{Document, Dur, ValueChange};
-use kernel::{SimTime, Span};
+use document::model::Scenario;
+use document::{Document, ValueChange};
+use kernel::SimTime;
 
-use super::new_fault::{NewFault, add_faults};
+use super::new_fault::{Form, NewFault};
 use super::trial::change;
 use crate::{AddedFault, HarmfulFault};
 
@@ -26,12 +26,11 @@ impl HolderFault {
         if let Self::Partition = self { AddedFault::Partition } else { AddedFault::Pause }
     }
 
-    pub(crate) fn of(self, worker: &str, length: Span) -> NewFault {
-        let on = worker.to_owned();
+    pub(crate) const fn form(self) -> Form {
         match self {
-            Self::Pause => NewFault::Pause { on, point: PausePoint::BeforeInput, length },
-            Self::PauseBeforeSend => NewFault::Pause { on, point: PausePoint::BeforeSend, length },
-            Self::Partition => NewFault::cut_off(worker, Some(length)),
+            Self::Pause => Form::Pause,
+            Self::PauseBeforeSend => Form::PauseBeforeSend,
+            Self::Partition => Form::CUT_OFF,
         }
     }
 
@@ -42,8 +41,8 @@ impl HolderFault {
         worker: &str,
         fault: HarmfulFault,
     ) -> Vec<ValueChange> {
-        let at = At::Instant(Dur(fault.at.since(SimTime::ZERO)));
-        add_faults(document, &[self.of(worker, fault.length)], &at, false)
+        NewFault::new(self.form(), worker, Some(fault.length))
+            .changes(document, fault.at.since(SimTime::ZERO))
     }
 }
 

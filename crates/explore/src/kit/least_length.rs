@@ -11,7 +11,7 @@ use std::sync::Arc;
 use kernel::SimTime;
 use scenario::{Trial, Unsettled};
 
-use super::actions::ends_between_actions;
+use super::catalogue::ends_between_actions;
 use super::runner::{Runner, Sought, Step, Work};
 use super::timed_fault::{TimedFault, span, steps};
 use super::trial::with_step;

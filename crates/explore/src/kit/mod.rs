@@ -1,11 +1,10 @@
 //! The parts of which every search is built. None knows a particular question.
 
-pub(crate) mod actions;
 pub(crate) mod added_fault;
 pub(crate) mod bisect;
+pub(crate) mod catalogue;
 pub(crate) mod claim;
 pub(crate) mod cover;
-pub(crate) mod fault_choice;
 pub(crate) mod least_length;
 pub(crate) mod new_fault;
 pub(crate) mod outcome;
@@ -14,6 +13,9 @@ pub(crate) mod runner;
 pub(crate) mod search;
 pub(crate) mod snapshots;
 pub(crate) mod strip;
+pub(crate) mod survey;
 pub(crate) mod timed_fault;
+pub(crate) mod tour;
 pub(crate) mod trial;
 pub(crate) mod vary;
+pub(crate) mod violation;

@@ -1,140 +1,130 @@
 //! The faults that searches add to a document, as typed values.
 
-use document::model::{At, FailureMode, FaultKind, PausePoint, Scenario, Store};
-use document::{Document, Dur, SignedDur, Table, Value, ValueChange};
+use document::model::FaultKind;
+use document::{Document, Dur, Problem, SignedDur, Table, Value, ValueChange};
 use kernel::Span;
 
-/// Time for which a process is down in a quick restart. One that outlasts the lease would hide a lost lock.
-pub(crate) const RESTART: Span = Span::from_millis(100);
+/// A kind of fault, with the values that only it has.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Form {
+    Pause,
+    /// A pause between the last check of the lease and the write.
+    PauseBeforeSend,
+    /// A silent partition, with the other end of the links.
+    Partition(&'static str),
+    /// A partition from the lock service in which connections are refused.
+    Refusal,
+    /// With the other end of the links, and the time that each message loses.
+    Delay(&'static str, Span),
+    Crash,
+    /// A crash that closes no connection.
+    HostFailure,
+    Failover,
+    /// With the size in microseconds.
+    Jump(i64),
+    /// With the rate in parts per million.
+    Drift(i32),
+    /// Any other kind, with the values that the document gives a new fault.
+    Other(FaultKind),
+}
 
-/// A fault without its id and its start. Targets are names or roles, as in a document. Without a length, a fault never ends.
+impl Form {
+    /// Partition between a worker and the lock service.
+    pub(crate) const CUT_OFF: Self = Self::Partition("lock");
+
+    pub(crate) const fn kind(self) -> FaultKind {
+        match self {
+            Self::Pause | Self::PauseBeforeSend => FaultKind::Pause,
+            Self::Partition(_) | Self::Refusal => FaultKind::Partition,
+            Self::Delay(..) => FaultKind::Delay,
+            Self::Crash | Self::HostFailure => FaultKind::Crash,
+            Self::Failover => FaultKind::Failover,
+            Self::Jump(_) => FaultKind::ClockJump,
+            Self::Drift(_) => FaultKind::ClockDrift,
+            Self::Other(kind) => kind,
+        }
+    }
+
+    /// Writes the keys that only this form has to the fault with this id.
+    pub(crate) fn set(self, document: &mut Document, id: &str) -> Result<(), Problem> {
+        let mut set = |key: &str, value: &str| document.set(&format!("fault.{id}.{key}"), value);
+        match self {
+            Self::Pause | Self::Crash | Self::Failover | Self::Other(_) => Ok(()),
+            Self::PauseBeforeSend => set("point", "before-send"),
+            Self::Partition(to) => set("to", to),
+            Self::Refusal => set("to", "lock").and_then(|()| set("mode", "refused")),
+            Self::Delay(to, extra) => set("to", to).and_then(|()| set("extra", &Dur(extra).to_string())),
+            Self::HostFailure => set("mode", "silent"),
+            Self::Jump(by) => set("by", &SignedDur(by).to_string()),
+            Self::Drift(ppm) => set("ppm", &ppm.to_string()),
+        }
+    }
+}
+
+/// A fault without its id and its start.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub(crate) enum NewFault {
-    Pause { on: String, point: PausePoint, length: Span },
-    Partition { from: String, to: String, mode: Option<FailureMode>, length: Option<Span> },
-    Delay { from: String, to: String, extra: Span, length: Option<Span> },
-    Crash { on: String, mode: Option<FailureMode>, length: Option<Span> },
-    Terminate { on: String },
-    Failover { length: Span },
-    ClockJump { on: String, by: SignedDur },
-    ClockDrift { on: String, ppm: i32 },
+pub(crate) struct NewFault {
+    pub(crate) form: Form,
+    /// Names or roles, as in a document. Each gets a fault of its own.
+    pub(crate) on: Vec<String>,
+    /// `None` for a fault that never ends, or that happens at an instant.
+    pub(crate) length: Option<Span>,
 }
 
 impl NewFault {
-    /// Returns a silent partition between a target and the lock service.
-    pub(crate) fn cut_off(from: &str, length: Option<Span>) -> Self {
-        Self::Partition { from: from.to_owned(), to: "lock".to_owned(), mode: None, length }
+    pub(crate) fn new(form: Form, on: &str, length: Option<Span>) -> Self {
+        Self { form, on: vec![on.to_owned()], length: length.filter(|_| !form.kind().is_instant()) }
     }
 
-    pub(crate) fn crash(on: &str, length: Option<Span>) -> Self {
-        Self::Crash { on: on.to_owned(), mode: None, length }
-    }
-
-    pub(crate) fn clock_jump(on: &str, size: Span, is_back: bool) -> Self {
-        let micros = size.display_micros();
-        Self::ClockJump { on: on.to_owned(), by: SignedDur(if is_back { -micros } else { micros }) }
-    }
-
-    /// Returns a pause of each store, during which the first worker sends its request again.
-    pub(crate) fn slow_stores(scenario: &Scenario) -> Vec<Self> {
-        let Some(worker) = scenario.worker.first() else { return Vec::new() };
-        let length = worker.store_timeout().times(3);
-        let pause =
-            |store: &Store| Self::Pause { on: store.name.clone(), point: PausePoint::BeforeInput, length };
-        scenario.store.iter().map(pause).collect()
-    }
-
-    pub(crate) const fn length(&self) -> Option<Span> {
-        match self {
-            Self::Pause { length, .. } | Self::Failover { length } => Some(*length),
-            Self::Partition { length, .. } | Self::Delay { length, .. } | Self::Crash { length, .. } => {
-                *length
-            }
-            Self::Terminate { .. } | Self::ClockJump { .. } | Self::ClockDrift { .. } => None,
+    /// Returns the jump of a clock, the delay of a message, or else the length.
+    pub(crate) const fn size(&self) -> Option<Span> {
+        match self.form {
+            Form::Jump(by) => Some(Span::from_micros(by.unsigned_abs())),
+            Form::Delay(_, extra) => Some(extra),
+            _ => self.length,
         }
     }
 
-    pub(crate) const fn kind(&self) -> FaultKind {
-        match self {
-            Self::Pause { .. } => FaultKind::Pause,
-            Self::Partition { .. } => FaultKind::Partition,
-            Self::Delay { .. } => FaultKind::Delay,
-            Self::Crash { .. } => FaultKind::Crash,
-            Self::Terminate { .. } => FaultKind::Terminate,
-            Self::Failover { .. } => FaultKind::Failover,
-            Self::ClockJump { .. } => FaultKind::ClockJump,
-            Self::ClockDrift { .. } => FaultKind::ClockDrift,
+    /// Returns the fault with another length. A delay lasts as long as before, and each message loses that time.
+    pub(crate) fn resized(&self, size: Span) -> Self {
+        match self.form {
+            Form::Delay(to, _) => Self { form: Form::Delay(to, size), ..self.clone() },
+            _ => Self { length: Some(size), ..self.clone() },
         }
     }
 
-    /// Returns the fault as an item of the list `fault`.
-    pub(crate) fn item(&self, id: &str, at: &At) -> Value {
-        let mut keys = vec![("id", text(id)), ("kind", text(self.kind().name())), ("at", start(at))];
-        match self {
-            Self::Pause { on, point, .. } => {
-                let point = match point {
-                    PausePoint::BeforeInput => "before-input",
-                    PausePoint::BeforeSend => "before-send",
-                };
-                keys.extend([("on", text(on)), ("point", text(point))]);
-            }
-            Self::Partition { from, to, .. } => keys.extend([("from", text(from)), ("to", text(to))]),
-            Self::Delay { from, to, extra, .. } => {
-                keys.extend([("from", text(from)), ("to", text(to)), ("extra", text(Dur(*extra)))]);
-            }
-            Self::Crash { on, .. } | Self::Terminate { on } => keys.push(("on", text(on))),
-            Self::Failover { .. } => {}
-            Self::ClockJump { on, by } => keys.extend([("on", text(on)), ("by", text(by))]),
-            Self::ClockDrift { on, ppm } => {
-                keys.extend([("on", text(on)), ("ppm", text(format!("{ppm} ppm")))])
+    /// Adds the fault to a document. Returns the id for the last target.
+    pub(crate) fn add_to(&self, document: &mut Document, at: Span) -> Result<String, Problem> {
+        let (kind, mut id) = (self.form.kind(), String::new());
+        for on in &self.on {
+            id = document.add_fault(kind, on, Dur(at), Dur(self.length.unwrap_or_default()))?;
+            self.form.set(document, &id)?;
+            if self.length.is_none() && !kind.is_instant() {
+                document.remove(&format!("fault.{id}.for"))?;
             }
         }
-        if let Self::Partition { mode: Some(mode), .. } | Self::Crash { mode: Some(mode), .. } = self {
-            let mode = match mode {
-                FailureMode::Silent => "silent",
-                FailureMode::Refused => "refused",
-            };
-            keys.push(("mode", text(mode)));
+        Ok(id)
+    }
+
+    /// Returns the document with this fault, in which all others are disabled, and the id of this one.
+    pub(crate) fn alone_in(&self, document: &Document, at: Span) -> Option<(Document, String)> {
+        let mut document = document.clone();
+        for nth in 0..document.at("fault").and_then(Value::as_array).map_or(0, <[Value]>::len) {
+            document.set_value(&format!("fault.{nth}.enabled"), Value::Boolean(false)).ok()?;
         }
-        keys.extend(self.length().map(|length| ("for", text(Dur(length)))));
-        table(keys)
+        let id = self.add_to(&mut document, at).ok()?;
+        Some((document, id))
+    }
+
+    /// Returns the change that gives [`NewFault::alone_in`].
+    pub(crate) fn changes(&self, document: &Document, at: Span) -> Vec<ValueChange> {
+        self.alone_in(document, at).map_or_else(Vec::new, |(document, _)| faults_of(&document))
     }
 }
 
-/// Returns the changes that add faults with a common start, and that disable the document's own unless they are kept.
-pub(crate) fn add_faults(
-    document: &Document,
-    faults: &[NewFault],
-    at: &At,
-    keeps_others: bool,
-) -> Vec<ValueChange> {
-    let mut all = document.at("fault").and_then(Value::as_array).unwrap_or_default().to_vec();
-    for own in &mut all {
-        if !keeps_others && let Value::Table(keys) = own {
-            keys.insert("enabled", Value::Boolean(false));
-        }
-    }
-    for fault in faults {
-        all.push(fault.item(&added_id(all.len()), at));
-    }
-    let items: Vec<String> = all.iter().map(Value::to_string).collect();
-    vec![ValueChange { path: "fault".to_owned(), value: format!("[{}]", items.join(", ")) }]
-}
-
-/// Returns the id that [`add_faults`] gives to the fault with this index in the document.
-pub(crate) fn added_id(index: usize) -> String {
-    format!("other-{index}")
-}
-
-fn start(at: &At) -> Value {
-    match at {
-        At::Instant(at) => text(at),
-        At::After(event) => table(vec![
-            ("after", text(&event.after)),
-            ("nth", Value::Integer(event.nth.into())),
-            ("plus", text(event.plus)),
-        ]),
-    }
+/// Returns the change that gives another document the faults of this one.
+pub(crate) fn faults_of(document: &Document) -> Vec<ValueChange> {
+    Vec::from_iter(document.get("fault").map(|value| ValueChange { path: "fault".to_owned(), value }))
 }
 
 pub(crate) fn text(value: impl ToString) -> Value {

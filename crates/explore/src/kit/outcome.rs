@@ -1,6 +1,7 @@
 //! The outcome and the failures of a run. Both follow from its [`Assessment`].
 
 use document::model::Scenario;
+use kernel::ProcessId;
 use scenario::facts::{Facts, WriteKind};
 use scenario::{Assessment, Availability, Judged, Verdict, VerdictNumber};
 
@@ -77,8 +78,19 @@ pub(crate) const fn violates_safety(run: &Judged) -> bool {
 
 /// Returns false if a run makes no progress, or if its stores accept nothing but claims. No fault can damage such a run.
 pub(crate) fn gets_work_done(scenario: &Scenario, run: &Judged, facts: &Facts) -> bool {
-    let has_written = facts.writes.iter().any(|write| write.accepted && write.kind != WriteKind::Raise);
-    run.assessment.availability != Availability::NoProgress && (has_written || scenario.store.is_empty())
+    let has_written = !stores_with_work(facts).is_empty() || scenario.store.is_empty();
+    run.assessment.availability != Availability::NoProgress && has_written
+}
+
+/// Returns the stores that have accepted more than claims.
+pub(crate) fn stores_with_work(facts: &Facts) -> Vec<ProcessId> {
+    let mut stores = Vec::new();
+    for write in facts.writes.iter().filter(|write| write.accepted && write.kind != WriteKind::Raise) {
+        if !stores.contains(&write.store) {
+            stores.push(write.store);
+        }
+    }
+    stores
 }
 
 /// Part of an assessment that calls for a remedy, the worst one first.

@@ -14,6 +14,8 @@ pub(crate) struct TimedFault {
     pub(crate) document: Document,
     pub(crate) id: String,
     pub(crate) kind: FaultKind,
+    /// Key of the length.
+    pub(crate) key: &'static str,
     /// Length in the document, in steps.
     pub(crate) length: u64,
     /// Simulated duration of the scenario, in steps.
@@ -51,7 +53,7 @@ impl TimedFault {
         let kind = fault.kind();
         document.set_value(&format!("{path}.enabled"), Value::Boolean(true))?;
         let (length, duration) = (steps(length.0).max(1), steps(scenario.duration.0).max(1));
-        Ok(Self { document, id: id.to_owned(), kind, length, duration })
+        Ok(Self { document, id: id.to_owned(), kind, key: "for", length, duration })
     }
 
     /// Returns the path of the start.
@@ -61,7 +63,7 @@ impl TimedFault {
 
     /// Returns the path of the length.
     pub(crate) fn span(&self) -> String {
-        format!("fault.{}.for", self.id)
+        format!("fault.{}.{}", self.id, self.key)
     }
 
     /// Returns all starts.

@@ -6,6 +6,7 @@ use kernel::{SimTime, Span};
 use scenario::{Availability, Data, Headline, Judged, Run, Tone, why};
 
 use crate::Safety;
+use crate::wording::faults::not_tried;
 
 /// Gives a run its final headline and focus, as reports show them: with tested causes, with the outcome of a longer
 /// run, and with a [warning](Safety::warning) of a fault that would do damage.
@@ -55,11 +56,10 @@ pub fn with_safety(run: &Run, headline: Headline, safety: &Safety) -> Headline {
         Safety::Protected(_) | Safety::Unknown => return headline,
         Safety::Exposed { .. } | Safety::Damaged => Tone::Fault,
     };
-    Headline {
-        tone,
-        outlook: format!("{} {}", headline.outlook, safety.text()).trim_start().to_owned(),
-        ..headline
-    }
+    let untried = if tone == Tone::Good { not_tried(&run.scenario) } else { None };
+    let sentences = [headline.outlook.clone(), untried.unwrap_or_default(), safety.text()];
+    let sentences: Vec<String> = sentences.into_iter().filter(|sentence| !sentence.is_empty()).collect();
+    Headline { tone, outlook: sentences.join(" "), ..headline }
 }
 
 /// Duration with which a run settles, or gets a worse assessment.

@@ -16,6 +16,7 @@ use crate::kit::least_length::{Lengths, Placed};
 use crate::kit::outcome::gets_work_done;
 use crate::kit::probe::{Depth, Probe, first_damage};
 use crate::kit::runner::{Runner, Step, Task, Work};
+use crate::kit::survey::Survey;
 use crate::kit::timed_fault::{span, steps};
 use crate::{
     Basis, Claim, Extent, Failure, HarmfulFault, HolderFault, LeftOut, Scope, Search, Statement, Varied,
@@ -111,7 +112,7 @@ fn scope(kind: HolderFault) -> Scope {
     Scope { keeps_workers: true, ..Scope::of(Varied::Added(kind.added())) }
 }
 
-fn safe_up_to(kind: HolderFault, most: Span) -> Claim {
+pub(crate) fn safe_up_to(kind: HolderFault, most: Span) -> Claim {
     let scope = scope(kind).up_to(Extent::Time(most));
     let claim = Claim::new(scope, Statement::Never(Failure::Damage), Basis::Sampled(Depth::FULL.starts));
     Claim { left_out: vec![LeftOut::RepeatedWrites], ..claim }
@@ -147,13 +148,13 @@ impl SafetySearch {
         let (calm, facts) = Trial::new(&scenario).settle_with_facts();
         let (first, probes) = match calm.assessment.data {
             Data::Damaged => (Safety::Damaged, Vec::new()),
-            Data::Intact => (Safety::Unknown, Probe::all(&document, &scenario).0),
+            Data::Intact => (Safety::Unknown, probes_of(&document)),
             Data::Open | Data::NotModelled => (Safety::Unknown, Vec::new()),
         };
         let works = gets_work_done(&scenario, &calm, &facts);
         // Long runs leave budget for few probes, and no check stops a pause before a send.
         let (mut aimed, others): (Vec<Probe>, Vec<Probe>) =
-            probes.iter().cloned().partition(|probe| probe.kind == HolderFault::PauseBeforeSend);
+            probes.iter().cloned().partition(|probe| probe.kind() == HolderFault::PauseBeforeSend);
         aimed.extend(others);
         let body = move |runner: &mut Runner, (found, is_least): &mut (Safety, bool)| {
             let mut seen = None;
@@ -191,13 +192,17 @@ impl SafetySearch {
     }
 }
 
+fn probes_of(document: &Document) -> Vec<Probe> {
+    Survey::of(document, None).map_or_else(Vec::new, |(survey, _)| survey.probes(&HolderFault::ALL))
+}
+
 /// Searches the shortest fault that does damage, of the first kind that does. Returns true if the budget sufficed to sample
 /// a shorter one than that.
 pub(crate) fn examine(runner: &mut Runner, probes: &[Probe], found: &mut Safety) -> Step<bool> {
     let (mut all_settled, mut is_least) = (true, false);
     for probe in probes {
         let (length, depth) = match found {
-            Safety::Exposed { kind: known, .. } if known.added() != probe.kind.added() => break,
+            Safety::Exposed { kind: known, .. } if known.added() != probe.kind().added() => break,
             // A fault that is shorter by less is no news.
             Safety::Exposed { fault, .. } => ((steps(fault.length) * 9 / 10).max(1), Depth::SHORTER),
             _ => (probe.fault.length, Depth::FULL),
@@ -225,8 +230,12 @@ pub(crate) fn examine(runner: &mut Runner, probes: &[Probe], found: &mut Safety)
     Ok(false)
 }
 
-fn exposed(probe: &Probe, failing: Placed) -> Safety {
-    Safety::Exposed { kind: probe.kind, worker: probe.worker.clone(), fault: HarmfulFault::of(failing) }
+pub(crate) fn exposed(probe: &Probe, failing: Placed) -> Safety {
+    Safety::Exposed {
+        kind: probe.kind(),
+        worker: probe.worker().to_owned(),
+        fault: HarmfulFault::of(failing),
+    }
 }
 
 /// Sets `found` to the shortest fault like a failing one. Returns true if a shorter one was sampled.

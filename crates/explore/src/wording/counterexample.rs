@@ -6,7 +6,7 @@ use document::model::FaultKind;
 use document::text::{count, join_words, rounded_length};
 use scenario::Availability;
 
-use crate::kit::fault_choice::FaultChoice;
+use crate::kit::catalogue::SERVER_PAUSE_MAX;
 use crate::{Coverage, Disruption, SearchAnswer, SearchEnd, SearchResult, SearchScope};
 
 pub(super) const IDEMPOTENT: &str = "No lock prevents that; an idempotent write does.";
@@ -14,12 +14,19 @@ pub(super) const IDEMPOTENT: &str = "No lock prevents that; an idempotent write 
 impl SearchAnswer {
     /// Returns the answer in a sentence or two. The [instruction](Self::instruction) follows it.
     pub fn sentence(&self) -> String {
+        match &self.not_tried {
+            Some(not_tried) if !self.has_flaw => format!("{} {not_tried}", self.finding()),
+            _ => self.finding(),
+        }
+    }
+
+    fn finding(&self) -> String {
         let result = &self.result;
         if self.has_only_repeated_write() {
             format!(
                 "No flaw of the lock or the fence found in {}. But a holder that gets no answer in time sends its write \
                  again, and the store applies both. {IDEMPOTENT}",
-                runs(result.runs)
+                result.sample()
             )
         } else if result.found.is_none() && !self.gets_work_done {
             "Unknown: the program gets no work done even without a fault, so its runs show nothing about safety."
@@ -68,7 +75,7 @@ impl fmt::Display for SearchScope {
         if self.kinds.iter().any(|kind| matches!(kind, FaultKind::Pause | FaultKind::Partition)) {
             f.write_str(" A holder's pauses and partitions also end between the actions of its successor.")?;
         }
-        let most = FaultChoice::SERVER_PAUSE_MAX;
+        let most = SERVER_PAUSE_MAX;
         if self.kinds.contains(&FaultKind::Pause) && self.lengths.iter().any(|length| *length > most) {
             write!(f, " Servers are paused for at most {}.", rounded_length(most))?;
         }
@@ -119,7 +126,7 @@ impl SearchResult {
                     String::new()
                 };
                 if self.scope.has_store {
-                    format!("No safety violation found in {all}{but}.")
+                    format!("No safety violation found in {}{but}.", self.sample())
                 } else {
                     format!(
                         "No two workers worked at once in {all}{but}. The scenario has no store, so damage is not modelled."
@@ -127,6 +134,13 @@ impl SearchResult {
                 }
             }
         }
+    }
+
+    /// Returns the number of runs, and says if the search had more to try.
+    fn sample(&self) -> String {
+        let rest =
+            if self.end == SearchEnd::Complete { "" } else { " (a sample; more faults were left to try)" };
+        format!("{}{rest}", runs(self.runs))
     }
 
     /// Returns sentences about the other findings and the limits of the search.

@@ -1,17 +1,27 @@
 //! Fixes in words, with all details.
 
+use document::ValueChange;
 use document::fault_text::FaultDetails;
-use document::model::{Fault, Scenario};
+use document::model::{Fault, Scenario, Step, Worker};
 use document::remedies::{Remedy, RemedyKind};
 use document::text::{capitalised, count, join_words, length, rounded_length};
 use kernel::{SimTime, Span};
 use scenario::{Data, Judged};
 
+use super::counterexample::IDEMPOTENT;
+use super::faults;
 use super::strips::percent;
+use crate::kit::catalogue::Role;
+use crate::kit::new_fault::Form;
+use crate::kit::survey::Hit;
+use crate::questions::fixes::exposure::Exposure;
 use crate::questions::fixes::goal::damage;
 use crate::{AddedFault, Basis, Claim, Cost, FailedRun, Failure, Fix, Fixes, Origin, Varied};
 
 pub(super) const UNCHECKED: &str = "The store would still accept a stale write.";
+
+const BUDGET_ENDED: &str = "The budget ended before all other faults were tried.";
+pub(crate) const RESTARTS: &str = "the lock service restarts";
 
 /// Returns the name of a fault: "A's pause".
 pub(crate) fn noun(fault: &Fault) -> String {
@@ -35,7 +45,7 @@ pub(crate) fn name(remedies: &[Remedy]) -> String {
 }
 
 /// Returns the fault in the witness of a claim as a clause. Only a size that was searched for reads as a limit.
-pub(crate) fn condition(claim: &Claim, scenario: &Scenario, is_combined: bool) -> String {
+pub(crate) fn condition(claim: &Claim, scenario: &Scenario) -> String {
     let size = claim.witness_size().unwrap_or_default();
     let (text, example) = (length(size), if claim.basis == Basis::Example { ", for example" } else { "" });
     match &claim.scope.varied {
@@ -47,20 +57,50 @@ pub(crate) fn condition(claim: &Claim, scenario: &Scenario, is_combined: bool) -
                 if fault.span().is_some_and(|own| size <= own.0) { " from another start" } else { "" };
             format!("{} lasts {text}{start}{example}", noun(fault))
         }
-        Varied::Added(AddedFault::Restart) => {
-            format!("the lock service restarts{}", if is_combined { " as well" } else { "" })
-        }
-        Varied::Added(AddedFault::ClockJump) => {
-            format!("the lock service's time jumps ahead{example} by {text}")
-        }
-        Varied::Added(AddedFault::StorePause) => {
-            format!("{} is paused{example} for {text}", scenario.store[0].name)
-        }
         Varied::Added(AddedFault::Partition) => {
-            format!("the holder cannot reach the lock service{example} for {text}")
+            format!("the holder cannot reach the lock{example} for {text}")
         }
         _ => format!("the holder is paused{example} for {text}"),
     }
+}
+
+/// Returns a fault of the catalogue as a clause.
+pub(crate) fn example(Hit { fault, role, .. }: &Hit) -> String {
+    match (role, faults::size(fault)) {
+        (Role::Servers, _) if fault.form == Form::Crash => RESTARTS.to_owned(),
+        (_, size) if size.is_empty() => faults::clause(fault, *role),
+        (_, size) => format!("{}, for example{size}", faults::clause(fault, *role)),
+    }
+}
+
+/// Says what a scenario without a failure does not show. `unfound` is the search for another fault, if it found none.
+pub(crate) fn left_out(scenario: &Scenario, run: &Judged, unfound: Option<&Exposure>) -> Option<String> {
+    let mut out = Vec::new();
+    if let Some(exposure) = unfound {
+        out.extend(exposure.is_cut_short.then(|| BUDGET_ENDED.to_owned()));
+        out.extend(faults::not_tried(scenario));
+        out.extend(
+            exposure
+                .repeats_write
+                .then(|| format!("A holder that repeats its own write is left out. {IDEMPOTENT}")),
+        );
+    }
+    if run.longest_idle > Span::from_secs(1) && scenario.fault.iter().any(Fault::enabled) {
+        out.push(format!(
+            "As written, nobody works for {}. For remedies against that, set `takeover_goal` below it.",
+            idle(run)
+        ));
+    }
+    let is_job = |worker: &Worker| {
+        let steps = worker.program.as_deref().unwrap_or_default();
+        worker.every.is_none() && steps.iter().any(|step| matches!(step, Step::Release(_)))
+    };
+    if run.programs_finished == 0 && scenario.worker.len() > 1 && scenario.worker.iter().all(is_job) {
+        out.push(
+            "The job outlasts the run, so the other workers wait. If it hangs, `renew.max_duration` ends its renewals.".to_owned(),
+        );
+    }
+    (!out.is_empty()).then(|| out.join(" "))
 }
 
 impl Fixes {
@@ -108,12 +148,12 @@ impl Fixes {
 
     /// Returns the sentences about the scenario without a change.
     pub(super) fn lead(&self, has_details: bool) -> Vec<String> {
-        let mut out = Vec::from_iter(self.flaw.clone());
+        let is_unsafe = self.written.is_some_and(|run| run.assessment.is_unsafe);
+        let (first, last) = if is_unsafe { (self.flaw.clone(), None) } else { (None, self.flaw.clone()) };
+        let mut out = Vec::from_iter(first);
         if self.needs_no_fix() {
-            out.push(format!("There is nothing to fix: no safety violation in {} runs, and no lock was lost or stuck. Other faults were not tried.", count(self.runs)));
-            out.extend(self.unchecked.iter().map(|store| {
-                format!("But {store} checks nothing: add a pause that outlasts the lease, and try again.")
-            }));
+            out.push(format!("There is nothing to fix: in {} runs, no fault that was tried did damage, and the scenario's own left no lock lost or stuck.", count(self.runs)));
+            out.extend(self.unchecked.iter().map(|store| format!("But {store} would accept a stale write.")));
         } else if self.found_no_failure() {
             out.push(format!(
                 "The scenario has no failure in {} runs, but it can be milder than the incident.",
@@ -157,11 +197,13 @@ impl Fixes {
                 out.push(format!("No lock is lost if {fault} lasts {}, with the same start.", length(*span)));
             }
             if self.is_over && self.unrepaired.contains(&index) && !self.is_open_ended {
-                out.push(format!(
-                    "No remedy that was tried removes the {}{} without making something worse.",
-                    self.noun(run.failure),
-                    if is_aside { " of that run" } else { "" }
-                ));
+                let what =
+                    format!("{}{}", self.noun(run.failure), if is_aside { " of that run" } else { "" });
+                out.push(if self.is_cut_short {
+                    format!("The budget ended before a remedy was found that removes the {what}.")
+                } else {
+                    format!("No remedy that was tried removes the {what} without making something worse.")
+                });
             }
         }
         if !self.failures.is_empty() && !self.evidence.other_remedies.is_empty() {
@@ -187,6 +229,7 @@ impl Fixes {
                 .to_owned(),
             );
         }
+        out.extend(last);
         out
     }
 
@@ -323,9 +366,15 @@ impl Fixes {
         let (now, was) = (fix.cost, self.cost);
         let differs = |now: f64, was: f64| (now - was).abs() > now.max(was) / 20.0;
         let takeover = now.takeover_compared_with(&was);
-        let renewals = differs(now.renewals_per_held_second, was.renewals_per_held_second).then(|| {
-            format!("Renewals per hour: {} instead of {}.", now.renewals_text(), was.renewals_text())
-        });
+        // A job that ends before its first renewal has the rate 0, whatever its settings.
+        let is_of_lease = |change: &ValueChange| {
+            change.path.starts_with("lock") || change.path.contains("renew") || change.path.ends_with("ttl")
+        };
+        let is_changed = fix.changes.iter().any(is_of_lease);
+        let renewals = (is_changed && differs(now.renewals_per_held_second, was.renewals_per_held_second))
+            .then(|| {
+                format!("Renewals per hour: {} instead of {}.", now.renewals_text(), was.renewals_text())
+            });
         takeover.into_iter().chain(renewals).reduce(|takeover, renewals| format!("{takeover} {renewals}"))
     }
 
@@ -353,8 +402,15 @@ impl Fixes {
     pub(super) fn without_breaks(&self, fix: &Fix) -> String {
         match fix.other_faults {
             _ if !fix.still_breaks.is_empty() => "Still breaks by a repeated write: see below.".to_owned(),
-            0 => "Other faults were not tried.".to_owned(),
-            runs => format!("No {} with other faults (a sample of {runs}).", self.noun(Failure::Damage)),
+            0 if fix.after.assessment.is_unsafe || fix.needs_operator() || !self.is_over => {
+                "Other faults were not tried.".to_owned()
+            }
+            0 => BUDGET_ENDED.to_owned(),
+            runs => {
+                let longest = fix.claims.last().and_then(Claim::witness_size).unwrap_or_default();
+                let (noun, longest) = (self.noun(Failure::Damage), rounded_length(longest));
+                format!("No {noun} with other faults ({runs} runs, up to {longest}).")
+            }
         }
     }
 
@@ -366,7 +422,7 @@ impl Fixes {
             (1..).zip(&self.fixes).filter_map(|(nth, fix)| repeats(fix).map(|_| count(nth))).collect();
         Some(format!(
             "If {}, the holder gets no answer and sends its own write again. No lock or fence prevents that duplicate \
-             ({} {}); an idempotency key or a read before the retry does.",
+             ({} {}); an idempotency key or a unique key does.",
             self.fixes.iter().find_map(repeats)?.condition,
             if numbers.len() == 1 { "remedy" } else { "remedies" },
             join_words(&numbers, "and")

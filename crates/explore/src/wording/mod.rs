@@ -3,6 +3,7 @@
 pub(crate) mod assumed;
 pub(crate) mod claims;
 mod counterexample;
+pub(crate) mod faults;
 pub(crate) mod fixes;
 mod frequency;
 pub(crate) mod instruction;

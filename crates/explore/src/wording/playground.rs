@@ -36,10 +36,7 @@ impl Attempt {
                 let unjudged = search.result.unjudged.iter();
                 let unjudged = unjudged
                     .map(|(why, number)| format!("{} did not settle: {}.", runs(*number), why.text()));
-                let long = format!(
-                    "Pauses of up to {} before the first charge were tried as well.",
-                    rounded_length(self.longest_pause)
-                );
+                let long = format!("A holder was paused for up to {}.", rounded_length(self.longest_pause));
                 search.result.limits().into_iter().chain(unjudged).chain([long]).collect()
             }
             Some(_) | None => Vec::new(),
@@ -57,7 +54,7 @@ impl Attempt {
             sentences.push(format!("A holder that gets no answer in time sends its charge again, and the store applies both. {IDEMPOTENT}"));
         }
         for store in self.document.scenario().iter().flat_map(|scenario| &scenario.store) {
-            if let Some(keys) = &store.idempotency {
+            if let Some(keys) = store.idempotency.as_ref().filter(|keys| !keys.never_expires()) {
                 let (name, retention) = (&store.name, rounded_length(keys.retention.0));
                 sentences.push(format!("{name} forgets a key after {retention}. A request that is later than that is a second charge."));
             }

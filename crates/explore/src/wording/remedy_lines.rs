@@ -97,7 +97,7 @@ impl Fixes {
                 }
             }
             (None, None) if error.is_empty() => return self.without_breaks(fix),
-            (None, None) => "New risk".to_owned(),
+            (None, None) => "It has an error".to_owned(),
         };
         format!("{text}{error}.")
     }

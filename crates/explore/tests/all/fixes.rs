@@ -43,14 +43,13 @@ fn redis_needs_a_fence_and_tokens_and_a_longer_lease_only_moves_the_limit() {
     let fixes = fixes(&document, "fault.a-pause.at=0s..40s", 7);
     assert_eq!(
         names(&fixes)[..2],
-        ["A fence at billing, and a counter that serves as the token", "A lease of 20 s"]
+        [
+            "A fence at billing, and a counter that serves as the token",
+            "A fence at billing, and etcd as the lock service, which issues tokens"
+        ]
     );
-    let (counter, lease) = (&fixes.fixes[0], &fixes.fixes[1]);
-    let etcd = fixes
-        .fixes
-        .iter()
-        .find(|fix| fix.name == "A fence at billing, and etcd as the lock service, which issues tokens")
-        .unwrap();
+    let (counter, etcd) = (&fixes.fixes[0], &fixes.fixes[1]);
+    let lease = fixes.fixes.iter().find(|fix| fix.name == "A lease of 20 s").unwrap();
     let breaks_on_restart = |fix| fixes.breaks_of(fix).contains("the lock service restarts");
     assert!(breaks_on_restart(counter) && !breaks_on_restart(etcd));
     for fix in [counter, etcd] {

@@ -1,52 +1,17 @@
 //! The faults to try, in order.
 
-use document::model::FaultKind;
-use document::{Document, Dur, Problem, SignedDur};
+use document::{Document, Problem};
 use kernel::{ProcessId, STEP_MICROS, SimTime, Span};
 use scenario::why::{ClockOwner, DecidingClock, stops_by_wall};
 use scenario::{Group, Run};
 
 use super::{CommonFault, sizes};
-use crate::kit::fault_choice::FaultChoice;
+use crate::kit::catalogue::SERVER_PAUSE_MAX;
+use crate::kit::new_fault::{Form, NewFault};
 
 /// Drifts in parts per million with which a clock runs 2, 4 and 10 times too fast or too slow.
 const FAST: [i32; 3] = [1_000_000, 3_000_000, 9_000_000];
 const SLOW: [i32; 3] = [-500_000, -750_000, -900_000];
-
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Form {
-    Pause,
-    Failover,
-    /// With the other end of the links.
-    Partition(&'static str),
-    /// With the size in microseconds.
-    Jump(i64),
-    /// With the rate in parts per million.
-    Drift(i32),
-}
-
-impl Form {
-    pub(super) const fn kind(self) -> FaultKind {
-        match self {
-            Self::Pause => FaultKind::Pause,
-            Self::Failover => FaultKind::Failover,
-            Self::Partition(_) => FaultKind::Partition,
-            Self::Jump(_) => FaultKind::ClockJump,
-            Self::Drift(_) => FaultKind::ClockDrift,
-        }
-    }
-
-    /// Writes the key that only this form has to the fault with this id.
-    pub(super) fn set(self, document: &mut Document, id: &str) -> Result<(), Problem> {
-        let (key, value) = match self {
-            Self::Pause | Self::Failover => return Ok(()),
-            Self::Partition(to) => ("to", to.to_owned()),
-            Self::Jump(by) => ("by", SignedDur(by).to_string()),
-            Self::Drift(ppm) => ("ppm", ppm.to_string()),
-        };
-        document.set(&format!("fault.{id}.{key}"), &value)
-    }
-}
 
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(super) struct Candidate {
@@ -60,9 +25,7 @@ pub(super) struct Candidate {
 impl Candidate {
     /// Adds the fault to a document. Returns its id.
     pub(super) fn add_to(&self, document: &mut Document) -> Result<String, Problem> {
-        let id = document.add_fault(self.form.kind(), &self.on, Dur(self.at), Dur(self.length))?;
-        self.form.set(document, &id)?;
-        Ok(id)
+        NewFault::new(self.form, &self.on, Some(self.length)).add_to(document, self.at)
     }
 
     /// Returns true for a drift that most renewals withstand.
@@ -196,7 +159,7 @@ fn forms(run: &Run, fault: CommonFault, site: &Site) -> Vec<(Form, ProcessId, Sp
     let lengths = |form, lengths: &[Span]| lengths.iter().map(|length| (form, target, *length)).collect();
     match fault {
         CommonFault::Pause if is_worker => lengths(Form::Pause, &[long, long.times(2)]),
-        CommonFault::Pause => lengths(Form::Pause, &[long.min(FaultChoice::SERVER_PAUSE_MAX)]),
+        CommonFault::Pause => lengths(Form::Pause, &[long.min(SERVER_PAUSE_MAX)]),
         CommonFault::Partition => {
             let to = if is_worker && !scenario.lock.nodes().is_empty() { "lock" } else { "others" };
             lengths(Form::Partition(to), &[long, long.times(2)])

@@ -8,9 +8,10 @@ use scenario::facts::FaultTarget;
 use scenario::why::{ClockOwner, DecidingClock, skew_reason, stops_by_wall};
 use scenario::{Group, Member, Run, simulate};
 
-use super::candidate::{Candidate, Form, Site, at_sites};
+use super::candidate::{Candidate, Site, at_sites};
 use super::difference::Difference;
 use super::{CommonFault, INPUTS_MAX, RUNS_MAX, sizes};
+use crate::kit::new_fault::Form;
 
 /// A jump or a drift without which a run has the same grants, ends of leases, holds and decisions of writes.
 #[derive(Clone, PartialEq, Debug)]
@@ -186,7 +187,7 @@ impl OfferSearch<'_> {
                 let way = if by < 0 { "back" } else { "ahead" };
                 (format!("Set {its} clock {} {way}", offset(by.abs())), "at")
             }
-            Form::Pause | Form::Failover | Form::Partition(_) => return None,
+            _ => return None,
         };
         let label =
             if has_moved { format!("{change} {when} {}", instant(SimTime::ZERO + other.at)) } else { change };

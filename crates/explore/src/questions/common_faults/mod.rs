@@ -15,10 +15,11 @@ use scenario::facts::FaultTarget;
 use scenario::{Run, simulate};
 
 pub use self::at_line::pause_at_line;
-use self::candidate::{Candidate, Form, Site};
+use self::candidate::{Candidate, Site};
 use self::difference::Difference;
 pub use self::idle_skew::{IdleSkew, SkewOffer, idle_skew};
 pub use self::offer::{FaultOffer, fault_offer};
+use crate::kit::new_fault::Form;
 
 /// Maximum number of simulations for one answer.
 const RUNS_MAX: usize = 12;

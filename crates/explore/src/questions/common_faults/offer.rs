@@ -6,11 +6,12 @@ use document::{Document, Dur};
 use kernel::SimTime;
 use scenario::Run;
 
-use super::candidate::{Candidate, Form, Site, at_sites};
+use super::candidate::{Candidate, Site, at_sites};
 use super::difference::Difference;
 use super::idle_skew::{SkewOffer, idle_skew, run_of, run_without};
 use super::{CommonFault, INPUTS_MAX, RUNS_MAX};
-use crate::kit::new_fault::RESTART;
+use crate::kit::catalogue::RESTART;
+use crate::kit::new_fault::Form;
 
 /// A change after which a fault matters more.
 pub type FaultOffer = SkewOffer;
@@ -120,7 +121,7 @@ fn changed_to(
         Form::Pause => format!("Pause {}", other.on),
         Form::Partition(_) => format!("Cut {} off", other.on),
         Form::Failover => "Stop the leader".to_owned(),
-        Form::Jump(_) | Form::Drift(_) => return None,
+        _ => return None,
     };
     let when = if has_moved { format!(" at {}", instant(SimTime::ZERO + other.at)) } else { String::new() };
     Some(FaultOffer {

@@ -4,17 +4,18 @@ use document::Dur;
 use document::model::{Lock, Scenario};
 use kernel::{STEP_MICROS, Span};
 
-/// Returns the length of a lease; without leases, a quarter of the scenario's duration.
+use crate::kit::catalogue::Lengths;
+
+/// Returns the time for which a silent holder keeps its lock; without a limit, a quarter of the scenario's duration.
 pub(super) fn lease(scenario: &Scenario) -> Span {
-    let silence = scenario.longest_silence();
-    if silence == Span::ZERO { scenario.duration.0.scaled(1, 4) } else { silence }
+    Lengths::of(scenario).lease.max(scenario.longest_silence())
 }
 
-/// Returns a length in which a silent holder loses its lock and the next worker can use it.
+/// Returns a length in which a silent holder loses its lock and the next worker can use it. It is shorter than the
+/// catalogue's, so that it fits a picture.
 pub(super) fn takeover(scenario: &Scenario) -> Span {
-    // Consul expires a session after twice its TTL.
-    let halves = if matches!(scenario.lock, Lock::Consul(_)) { 5 } else { 3 };
-    rounded_up(lease(scenario).scaled(halves, 2) + scenario.lock.delay().0)
+    let lease = lease(scenario);
+    rounded_up(Lengths::of(scenario).takeover.max(lease) + lease.scaled(1, 2))
 }
 
 /// Returns a time within which another server replaces a crashed leader; zero for a single server.

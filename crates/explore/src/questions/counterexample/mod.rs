@@ -1,8 +1,8 @@
 //! Faults that make a scenario do harm.
 //!
-//! [`CounterexampleSearch`] disables the faults of the document and adds its own. The probes of the verdict come first.
-//! Single faults follow: each kind with each target, at the events of the run without faults, and then at the other
-//! times. Last come combinations: the same fault of several processes at once, and then further faults for the runs
+//! [`CounterexampleSearch`] disables the faults of the document and adds those of the catalogue. The probes of the verdict
+//! come first. Single faults follow, at their listed starts and then at the other times.
+//! Last come combinations: the same fault of several processes at once, and then further faults for the runs
 //! that came closest to harm. The faults that are found are reduced to the fewest and shortest ones.
 //!
 //! A holder that repeats its own write does damage under any lock, so the search continues after such a run.
@@ -28,7 +28,6 @@ mod plan;
 mod probing;
 mod result;
 mod shrink;
-mod violation;
 
 use std::sync::Arc;
 
@@ -44,11 +43,13 @@ pub use self::result::{
     Counterexample, Coverage, Disruption, SearchAnswer, SearchEnd, SearchResult, SearchScope,
 };
 use self::shrink::Shrinking;
-use self::violation::Violation;
-pub(crate) use self::violation::{Sought, has_duplicate_work};
-use crate::kit::fault_choice::FaultChoice;
+use crate::kit::catalogue::{Entry, Role};
+use crate::kit::new_fault::Form;
 use crate::kit::runner::Work;
+use crate::kit::survey::Survey;
 use crate::kit::timed_fault::span;
+use crate::kit::violation::{Sought, Violation};
+use crate::wording::faults::not_tried;
 use crate::wording::instruction::instruction;
 use crate::{Outcome, STEPS_MAX, Search};
 
@@ -68,6 +69,14 @@ impl Default for Bounds {
         let kinds = vec![FaultKind::Pause, FaultKind::Crash, FaultKind::Partition, FaultKind::ClockJump];
         Self { faults: 2, kinds, budget: 10_000 }
     }
+}
+
+/// Returns false for the faults that the probes and the combinations cover, and for a crash without a restart, after which
+/// a worker can do no harm.
+fn is_single(entry: &Entry) -> bool {
+    let is_probed = matches!(entry.fault.form, Form::PauseBeforeSend | Form::CUT_OFF);
+    let is_endless = entry.fault.length.is_none() && !entry.fault.form.kind().is_instant();
+    !is_probed && !is_endless && entry.role != Role::Servers
 }
 
 /// Search for a [`Counterexample`], which can be interrupted at any time.
@@ -115,19 +124,25 @@ impl CounterexampleSearch {
             document.set(&format!("fault.{}.enabled", fault.id()), "false")?;
         }
         let scenario = document.scenario()?;
-        let choices = FaultChoice::all(&document, &scenario, &kinds);
         let problem = |message, hint: &str| document.problem_at("fault", message, Some(hint.to_owned()));
+        let no_fault = || problem("there is no fault to try", "allow at least one fault of one kind");
+        let (survey, _) = Survey::of(&document, None).ok_or_else(no_fault)?;
+        let is_chosen = |entry: &Entry| {
+            let kind = entry.fault.form.kind();
+            kinds.contains(&kind) && is_single(entry) && document.accepts_fault(kind, &entry.fault.on[0])
+        };
+        let choices = survey.chosen(&is_chosen);
         if choices.is_empty() || faults == 0 {
-            return Err(problem("there is no fault to try", "allow at least one fault of one kind").into());
+            return Err(no_fault().into());
         }
         if budget == 0 {
             return Err(problem("the search has no budget", "allow at least one simulation").into());
         }
-        kinds.retain(|kind| choices.iter().any(|choice| choice.kind == *kind));
-        let mut lengths = FaultChoice::lengths(&scenario);
-        lengths.retain(|length| choices.iter().any(|choice| choice.size() == Some(*length)));
+        kinds.retain(|kind| choices.iter().any(|choice| choice.fault.form.kind() == *kind));
+        let mut lengths = survey.lengths.all();
+        lengths.retain(|length| choices.iter().any(|choice| choice.fault.size() == Some(*length)));
         let (last_start, has_store) = (scenario.duration.0, !scenario.store.is_empty());
-        let space = Arc::new(Space { document, choices, sought });
+        let space = Arc::new(Space { document, survey, choices, sought });
         let without_faults =
             Part::new(space.clone(), Task::Judge(Vec::new()), Work { runs: 1, steps: STEPS_MAX });
         Ok(Self {
@@ -190,6 +205,10 @@ impl CounterexampleSearch {
         if self.end.is_some() { 1.0 } else { used.min(1.0) }
     }
 
+    pub(crate) fn survey(&self) -> &Survey {
+        &self.space.survey
+    }
+
     /// Returns the number of runs with a violation that is not sought.
     pub(crate) const fn other_violations(&self) -> u64 {
         self.other_violations
@@ -210,6 +229,7 @@ impl CounterexampleSearch {
             has_flaw: search.found().is_some_and(|found| found.goal.is_flaw()),
             repeats_write: search.repeats_write,
             gets_work_done: !search.does_no_work,
+            not_tried: self.space.document.scenario().ok().as_ref().and_then(not_tried),
             result,
         }
     }

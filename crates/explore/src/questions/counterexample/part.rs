@@ -3,17 +3,17 @@
 use std::sync::Arc;
 
 use document::{Document, Problems};
-use kernel::STEP_MICROS;
 use scenario::{Assessment, Simulation, Trial, Verdict};
 
 use super::probing::Probing;
 use super::shrink::Shrinking;
-use super::violation::{Sought, Violation};
-use crate::kit::fault_choice::FaultChoice;
+use crate::kit::catalogue::{Entry, Starts};
 use crate::kit::outcome::gets_work_done;
 use crate::kit::runner::{self, Work};
 use crate::kit::snapshots;
+use crate::kit::survey::Survey;
 use crate::kit::timed_fault::span;
+use crate::kit::violation::{Sought, Violation};
 use crate::{Interval, Outcome, Search, StripSearch};
 
 /// Index of a choice, and its start in steps.
@@ -23,7 +23,8 @@ pub(super) type Placed = (usize, u64);
 #[derive(Debug)]
 pub(super) struct Space {
     pub(super) document: Document,
-    pub(super) choices: Vec<FaultChoice>,
+    pub(super) survey: Survey,
+    pub(super) choices: Vec<Entry>,
     pub(super) sought: Sought,
 }
 
@@ -31,7 +32,7 @@ impl Space {
     /// Returns the document with these faults, and their ids.
     pub(super) fn with_faults(&self, faults: &[Placed]) -> Result<(Document, Vec<String>), Problems> {
         let mut document = self.document.clone();
-        let add = |(choice, start): &Placed| self.choices[*choice].add_to(&mut document, span(*start));
+        let add = |(choice, start): &Placed| self.choices[*choice].fault.add_to(&mut document, span(*start));
         let ids = faults.iter().map(add).collect::<Result<_, _>>()?;
         Ok((document, ids))
     }
@@ -44,20 +45,12 @@ pub(super) struct Single {
     pub(super) search: StripSearch,
 }
 
-/// First steps after the events of a run.
-#[derive(Clone, Default, Debug)]
-pub(super) struct Events {
-    pub(super) all: Vec<u64>,
-    /// For the target of each choice.
-    pub(super) by_choice: Vec<Vec<u64>>,
-}
-
 #[derive(Clone, Debug)]
 pub(super) enum Task {
     /// Judges the run with these faults.
     Judge(Vec<Placed>),
-    /// Finds the events of the run with these faults.
-    Events(Vec<Placed>, Events),
+    /// Finds the events of each choice's target in the run with these faults.
+    Events(Vec<Placed>, Vec<Vec<u64>>),
     Single(Single),
     Probe(Box<runner::Task<Probing>>),
     Shrink(Box<Shrinking>),
@@ -122,18 +115,10 @@ impl Part {
                 simulation.advance(u64::MAX);
                 let steps = Self::EVENT_STEPS - simulation.budget();
                 let run = simulation.finish();
-                let starts = |target: Option<&str>| {
-                    let events = run
-                        .events
-                        .iter()
-                        .filter(|event| target.is_none_or(|name| name == run.name(event.process)));
-                    let mut starts: Vec<u64> =
-                        events.map(|event| event.at.as_micros() / STEP_MICROS + 1).collect();
-                    starts.dedup();
-                    starts
-                };
-                events.all = starts(None);
-                events.by_choice = self.space.choices.iter().map(|choice| starts(Some(&choice.on))).collect();
+                for same in self.space.choices.chunk_by(|one, next| one.fault.on == next.fault.on) {
+                    let starts = Starts::of(&run, run.topology.process(&same[0].fault.on[0])?);
+                    events.extend(same.iter().map(|_| starts.events.clone()));
+                }
                 Some(steps)
             }
             Task::Single(Single { choice, search }) => {

@@ -6,9 +6,11 @@ use std::sync::Arc;
 use kernel::Span;
 use scenario::Verdict;
 
-use super::part::{Events, Placed, Single, Space, Task};
+use super::part::{Placed, Single, Space, Task};
 use super::probing::Probing;
+use crate::kit::catalogue::Entry;
 use crate::kit::probe::Depth;
+use crate::kit::timed_fault::steps;
 use crate::{Outcome, StripSearch, Vary};
 
 /// Faults that remain to be tried.
@@ -20,7 +22,7 @@ pub(super) struct Plan {
     last_start: Span,
     singles: VecDeque<Single>,
     finished: Vec<Single>,
-    /// Runs to which another fault can be added. The first one has no fault.
+    /// Runs to which another fault can be added.
     candidates: Vec<Candidate>,
     /// Combinations to try next.
     combinations: VecDeque<Vec<Placed>>,
@@ -66,8 +68,11 @@ impl Plan {
     /// Returns the tasks of the next round, each with its number of runs: at most `runs` in all.
     pub(super) fn tasks(&mut self, mut runs: u64, prefers_combinations: bool) -> Vec<(Task, u64)> {
         // The quick probes come before the single faults, and the full ones before the combinations.
-        let has_begun_singles = !self.singles.is_empty() || !self.finished.is_empty();
-        let are_singles_done = has_begun_singles && (prefers_combinations || self.singles.is_empty());
+        if self.depths == [Depth::FULL] && self.singles.is_empty() && self.finished.is_empty() {
+            self.singles = (0..self.space.choices.len()).filter_map(|choice| self.single(choice)).collect();
+            self.combinations = self.common_faults();
+        }
+        let are_singles_done = prefers_combinations || self.singles.is_empty();
         if let Some(depth) = self.depths.pop_if(|depth| *depth == Depth::QUICK || are_singles_done) {
             return vec![(Task::Probe(Box::new(Probing::task(self.space.clone(), depth))), runs)];
         }
@@ -80,7 +85,7 @@ impl Plan {
             // `max_by_key` would return the last one of several.
             if let Some(closest) = unused.rev().max_by_key(|candidate| candidate.closeness) {
                 closest.is_used = true;
-                return vec![(Task::Events(closest.faults.clone(), Events::default()), 1)];
+                return vec![(Task::Events(closest.faults.clone(), Vec::new()), 1)];
             }
         }
         let mut tasks = Vec::new();
@@ -115,13 +120,9 @@ impl Plan {
     }
 
     /// Plans to add each choice to these faults, at the events of its target in their run.
-    pub(super) fn add_faults(&mut self, faults: &[Placed], events: Events) {
-        let by_choice = events.by_choice.into_iter().enumerate();
-        let Some(from) = faults.iter().map(|(_, start)| *start).min() else {
-            self.combinations = self.common_faults(&events.all);
-            self.singles = by_choice.filter_map(|(choice, first)| self.single(choice, first)).collect();
-            return;
-        };
+    pub(super) fn add_faults(&mut self, faults: &[Placed], events: Vec<Vec<u64>>) {
+        let by_choice = events.into_iter().enumerate();
+        let from = faults.iter().map(|(_, start)| *start).min().unwrap_or(0);
         let starts = |(choice, mut steps): (usize, Vec<u64>)| {
             steps.retain(|step| *step >= from);
             let distance = steps.len().div_ceil(Self::STARTS).max(1);
@@ -133,19 +134,19 @@ impl Plan {
     }
 
     /// Prepares the search for the starts of a single fault.
-    fn single(&self, choice: usize, first: Vec<u64>) -> Option<Single> {
+    fn single(&self, choice: usize) -> Option<Single> {
         let (document, id) = self.space.with_faults(&[(choice, 0)]).ok()?;
         let vary = Vary { path: format!("fault.{}.at", id.first()?), from: Span::ZERO, to: self.last_start };
-        let search =
-            StripSearch::new(&document, &vary).ok()?.beginning_with(first.into_iter().rev().collect());
+        let starts = &self.space.choices[choice].starts;
+        let first = starts.points.iter().chain(&starts.events).rev().copied().collect();
+        let search = StripSearch::new(&document, &vary).ok()?.beginning_with(first);
         Some(Single { choice, search })
     }
 
     /// Returns faults with a common cause: several processes of the same group have the same fault at
     /// the same time.
-    fn common_faults(&self, starts: &[u64]) -> VecDeque<Vec<Placed>> {
-        let distance = starts.len().div_ceil(Self::COMMON_STARTS).max(1);
-        let mut all = VecDeque::new();
+    fn common_faults(&self) -> VecDeque<Vec<Placed>> {
+        let (mut all, last) = (VecDeque::new(), steps(self.last_start));
         for count in 2..=self.faults {
             for (index, first) in self.space.choices.iter().enumerate() {
                 let alike = self
@@ -154,11 +155,11 @@ impl Plan {
                     .iter()
                     .enumerate()
                     .skip(index)
-                    .filter(|(_, other)| first.is_like(other));
+                    .filter(|(_, other)| is_like(first, other));
                 let choices: Vec<usize> = alike.map(|(choice, _)| choice).take(count).collect();
                 if choices.len() == count {
-                    let at = |start: &u64| choices.iter().map(|choice| (*choice, *start)).collect();
-                    all.extend(starts.iter().step_by(distance).map(at));
+                    let at = |start: u64| choices.iter().map(|choice| (*choice, start)).collect();
+                    all.extend(first.starts.all().filter(|at| *at <= last).take(Self::COMMON_STARTS).map(at));
                 }
             }
         }
@@ -171,7 +172,7 @@ impl Plan {
         let is_like = |other: &Candidate| {
             other.counts == counts && other.faults.iter().map(|of| of.0).eq(faults.iter().map(|of| of.0))
         };
-        if faults.len() < self.faults && !self.candidates.iter().any(is_like) {
+        if (1..self.faults).contains(&faults.len()) && !self.candidates.iter().any(is_like) {
             let signs = [
                 verdict.token_regressions > 0,
                 verdict.stale_accepted + verdict.stale_rejected > 0,
@@ -182,4 +183,10 @@ impl Plan {
             self.candidates.push(Candidate { faults, counts, closeness, is_used: false });
         }
     }
+}
+
+/// Returns true if two faults differ only in their targets, which belong to the same group.
+fn is_like(one: &Entry, other: &Entry) -> bool {
+    let is_same_group = one.role == other.role || (one.role.is_worker() && other.role.is_worker());
+    is_same_group && (one.fault.form, one.fault.length) == (other.fault.form, other.fault.length)
 }

@@ -2,19 +2,15 @@
 
 use std::sync::Arc;
 
-use document::model::{After, At, FaultKind, Scenario};
-use document::{Document, Dur};
-use kernel::Span;
+use document::Document;
+use document::model::FaultKind;
 
 use super::part::Space;
-use super::violation::{Sought, Violation};
-use crate::SafetySearch;
-use crate::kit::least_length::Placed;
-use crate::kit::new_fault::{NewFault, add_faults};
-use crate::kit::probe::{Depth, Probe};
-use crate::kit::runner::{Runner, Step, Task, Work};
+use crate::HolderFault;
+use crate::kit::probe::Depth;
+use crate::kit::runner::{Runner, Task, Work};
 use crate::kit::timed_fault::span;
-use crate::kit::trial::scenario_with;
+use crate::kit::violation::Violation;
 
 /// Findings of the probes.
 #[derive(Clone, Default, Debug)]
@@ -28,24 +24,23 @@ pub(super) struct Probing {
 impl Probing {
     pub(super) fn task(space: Arc<Space>, depth: Depth) -> Task<Self> {
         let body = move |runner: &mut Runner, found: &mut Self| {
-            let allows = |kind: FaultKind| space.choices.iter().any(|choice| choice.kind == kind);
+            let Space { document, survey, choices, sought } = &*space;
+            let allows = |kind: FaultKind| choices.iter().any(|choice| choice.fault.form.kind() == kind);
             if depth == Depth::QUICK && allows(FaultKind::Pause) {
-                found.repeats_write = repeats_write(runner, &space)?;
+                found.repeats_write = survey.repeated_write(runner)?.is_some();
             }
-            let probes = runner.ask(&|| {
-                let calm = SafetySearch::subject(&space.document);
-                let (mut probes, work) = Probe::all(&calm, &calm.scenario().ok()?);
-                probes.retain(|probe| allows(probe.fault.kind));
-                Some((Arc::new(probes), work))
-            })?;
-            for probe in probes.unwrap_or_default().iter() {
+            let mut faults = HolderFault::ALL.to_vec();
+            faults.retain(|fault| allows(fault.form().kind()));
+            for probe in survey.ask_probes(runner, &faults)?.iter() {
                 let Some(probed) = probe.run(runner, probe.fault.length, depth)? else { break };
-                let Some((document, id)) =
-                    probed.failing.and_then(|placed| added(&space.document, probe, placed))
-                else {
-                    continue;
-                };
-                let violation = violation(runner, space.sought, &|| document.scenario().ok())?;
+                let added =
+                    |(start, length)| probe.entry.fault.resized(span(length)).alone_in(document, span(start));
+                let Some((mut document, id)) = probed.failing.and_then(added) else { continue };
+                if probe.entry.fault.form == HolderFault::Pause.form() {
+                    // Programs read the point from the JSON, also where it is the default. A worker's pause allows it.
+                    let _ = document.set(&format!("fault.{id}.point"), "before-input");
+                }
+                let violation = sought.ask(runner, &|| document.scenario().ok())?;
                 if let Some(violation) = violation.filter(|violation| violation.is_flaw()) {
                     found.flaw = Some((document, id, violation));
                     break;
@@ -55,35 +50,4 @@ impl Probing {
         };
         Task::new(Work::steps(u64::MAX), Self::default(), Arc::new(body))
     }
-}
-
-pub(super) fn violation(
-    runner: &mut Runner,
-    sought: Sought,
-    scenario: &dyn Fn() -> Option<Scenario>,
-) -> Step<Option<Violation>> {
-    let answer = runner.ask(&|| {
-        let (run, violation) = sought.settle(&scenario()?);
-        Some((violation, Work::of_run(run.steps)))
-    })?;
-    Ok(answer.flatten())
-}
-
-/// Returns the document with the fault of a probe, and the id of that fault.
-fn added(document: &Document, probe: &Probe, (start, length): Placed) -> Option<(Document, String)> {
-    let (mut document, at, length) = (document.clone(), Dur(span(start)), span(length));
-    let fault = probe.kind.of(&probe.worker, length);
-    let id = document.add_fault(fault.kind(), &probe.worker, at, Dur(length)).ok()?;
-    document.set_value(&format!("fault.{id}"), fault.item(&id, &At::Instant(at))).ok()?;
-    Some((document, id))
-}
-
-/// Pauses the stores during the first write.
-fn repeats_write(runner: &mut Runner, Space { document, sought, .. }: &Space) -> Step<bool> {
-    let at = At::After(After { after: "anyone writes".to_owned(), nth: 1, plus: Dur(Span::ZERO) });
-    let slowed = || {
-        let faults = NewFault::slow_stores(&document.scenario().ok()?);
-        scenario_with(document, &add_faults(document, &faults, &at, false))
-    };
-    Ok(violation(runner, *sought, &slowed)? == Some(Violation::RepeatedWrite))
 }

@@ -20,6 +20,8 @@ pub struct SearchAnswer {
     pub repeats_write: bool,
     /// False if the program gets no work done even without a fault.
     pub gets_work_done: bool,
+    /// Sentence about the durations of the scenario that no fault outlasts.
+    pub(crate) not_tried: Option<String>,
 }
 
 /// Result of a search for counterexamples.

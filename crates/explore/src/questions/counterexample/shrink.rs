@@ -7,16 +7,15 @@ use document::{Document, Dur};
 use kernel::{HORIZON_MAX, STEP_MICROS};
 use scenario::{Judged, Trial, Verdict};
 
-use super::probing::violation;
-use super::violation::{Sought, Violation};
 use crate::Counterexample;
 use crate::kit::bisect::bisect;
+use crate::kit::catalogue::RESTART;
 use crate::kit::cover::Steps;
-use crate::kit::new_fault::RESTART;
 use crate::kit::outcome::violates_safety;
 use crate::kit::runner::{Runner, Step, Task, Work};
 use crate::kit::timed_fault::steps;
 use crate::kit::trial::{observed, with_step};
+use crate::kit::violation::{Sought, Violation};
 
 /// Removes and shortens faults as long as the document has its violation, or a greater one. Starts and lengths become
 /// round numbers where possible.
@@ -90,7 +89,7 @@ fn shortest(
 fn shrink(runner: &mut Runner, goal: Violation, sought: Sought, found: &mut Counterexample) -> Step<()> {
     // Continues with a changed document if it meets the goal.
     let accept = |runner: &mut Runner, found: &mut Counterexample, changed: Option<Document>| {
-        let is_met = violation(runner, sought, &|| changed.as_ref()?.scenario().ok())? >= Some(goal);
+        let is_met = sought.ask(runner, &|| changed.as_ref()?.scenario().ok())? >= Some(goal);
         if is_met && let Some(changed) = changed {
             found.faults.retain(|id| changed.at(&format!("fault.{id}")).is_some());
             found.document = changed;

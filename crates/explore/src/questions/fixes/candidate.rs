@@ -1,14 +1,14 @@
 //! Simulates remedies on a run that went wrong.
 
-use document::lint::{Level, Rule};
+use document::lint::{Level, Rule, requires_tokens};
 use document::model::{Fault, Items, Repeat, Scenario, Step as ProgramStep, Store};
-use document::remedies::{Aim, Remedy, RemedyKind, Role, Sort};
+use document::remedies::{Aim, Remedy, RemedyKind, Role, Sort, has_no_token};
 use document::{Document, ValueChange, limits};
 use kernel::Span;
 use scenario::{Judged, Run, Trial};
 
 use super::cost::{cost, measure, without_faults};
-use super::goal::{Goal, Subject, adds_damage, damage, is_no_worse, is_shorter, reduces, works_as_before};
+use super::goal::{Goal, Subject, calm_run, damage, is_no_worse, is_shorter, reduces, works_as_before};
 use super::variations::harm;
 use super::{Failure, Fix, tuned};
 use crate::kit::runner::{Runner, Step, Work};
@@ -35,6 +35,8 @@ pub(super) struct Tried {
     pub(super) has_effect: bool,
     /// True if it probably helps only because it moves the events of this run, or at the price of a slow takeover.
     pub(super) is_weak: bool,
+    /// True if it is weak, and most other starts of the fault still have the failure.
+    pub(super) is_by_chance: bool,
     /// True if the run shows that it undoes the cause, or if it moves a setting toward its default.
     pub(super) is_likely_cause: bool,
     /// True if the varied values were examined with it.
@@ -51,6 +53,10 @@ impl Tried {
     pub(super) fn idea(&self) -> RemedyKind {
         let of_topic = |topic| self.candidate.kinds.iter().copied().find(|kind| kind.topic() == topic);
         ["service", "store", "lease"].into_iter().find_map(of_topic).unwrap_or(self.candidate.kinds[0])
+    }
+
+    pub(super) fn has_keys(&self) -> bool {
+        matches!(self.idea(), RemedyKind::IdempotencyKeys | RemedyKind::UniqueKey)
     }
 
     pub(super) fn checks_at_store(&self) -> bool {
@@ -79,7 +85,12 @@ impl Candidate {
                 duration = duration.map(|duration| duration.scaled(1, 2));
             }
         }
-        Some(all)
+        // A fence without tokens rejects every write.
+        let lacks_token =
+            |scenario: &Scenario| has_no_token(scenario) && scenario.store.iter().any(requires_tokens);
+        let is_unsupported =
+            self.kinds.contains(&RemedyKind::Fence) && lacks_token(&document.scenario().ok()?);
+        (!is_unsupported).then_some(all)
     }
 
     /// Returns the durations to try; a single `None` if there is nothing to search.
@@ -174,15 +185,14 @@ impl Attempt<'_> {
         let cost = if best.is_some() { cost(runner, &fixed)? } else { None };
         let remedies =
             duration.and_then(|duration| candidate.remedies(&goal.document, duration)).unwrap_or_default();
-        let (phrase, is_weak, is_likely_cause, is_varied) =
-            (last.map(|_| phrase(&remedies)), false, false, false);
         let tried = Tried {
             candidate: candidate.clone(),
-            phrase,
+            phrase: last.map(|_| phrase(&remedies)),
             has_effect,
-            is_weak,
-            is_likely_cause,
-            is_varied,
+            is_weak: false,
+            is_by_chance: false,
+            is_likely_cause: false,
+            is_varied: false,
             fix: None,
         };
         let (Some(best), Some(cost)) = (best, cost) else { return Ok(tried) };
@@ -212,10 +222,13 @@ impl Attempt<'_> {
         };
         let (first, anomalies) =
             (&fix.remedies[0], before.verdict.lost_acks + before.verdict.token_regressions);
+        let is_by_chance = best.failing * 2 > goal.other_starts.len();
+        let is_weak = self.is_weak(&fix, is_by_chance);
         Ok(Tried {
-            is_weak: self.is_weak(&fix, best.failing * 2 > goal.other_starts.len()),
+            is_weak,
             is_likely_cause: candidate.kinds.len() == 1
                 && (first.is_toward_default || (first.sort == Sort::OtherLock && anomalies > 0)),
+            is_by_chance: is_weak && is_by_chance && fix.removes,
             fix: (fix.removes || fix.lint_error.is_none()).then_some(fix),
             ..tried
         })
@@ -252,10 +265,6 @@ impl Attempt<'_> {
         };
         // A few milliseconds around the goal are no repair.
         let is_as_slow = failure == Failure::Stuck && after.longest_idle > before.longest_idle.scaled(19, 20);
-        // A store that is made to reject the damaging write can leave that work undone.
-        let may_reject = failure == Failure::Damage
-            && removes
-            && candidate.kinds.iter().all(|kind| kind.topic() == "check");
         // A successor can also wait for ever because the programs never release their lock.
         let is_kept =
             after.programs_finished > 0 && !subject.releases && candidate.kinds != [RemedyKind::Etcd];
@@ -272,13 +281,13 @@ impl Attempt<'_> {
             && !before.ends_idle
             && !is_kept
             && !self.fixed(&goal.document, duration).is_some_and(must_wait);
-        if !helps || is_as_slow || (!may_reject && (blocks || !is_no_worse(before, &after))) {
+        if !helps || is_as_slow || blocks || !is_no_worse(before, &after) {
             return Ok(None);
         }
         let as_written = || self.fixed(&subject.document, duration)?.scenario().ok();
         let written = if goal.run.changes.is_empty() { Some(after) } else { runner.settled(&as_written)? };
-        let calm = runner.settle(&|| as_written().map(without_faults))?;
-        let (Some((written, was_written)), Some((calm, was_calm))) =
+        let calm = calm_run(runner, &as_written)?;
+        let (Some((written, was_written)), Some(((calm, served), was_calm))) =
             (written.zip(subject.written), calm.zip(subject.without_faults))
         else {
             return Ok(None);
@@ -287,12 +296,10 @@ impl Attempt<'_> {
             subject.scenario.worker.iter().filter(|worker| !worker.locks().is_empty()).count() as u64;
         let never_finishes = (calm.losses >= holders.max(1) && calm.programs_finished + calm.items_done == 0)
             || (Failure::NoProgress.occurs_in(&calm) && Failure::NoProgress.occurs_in(&after));
-        let works = match may_reject && was_calm.assessment.is_unsafe {
-            true => !adds_damage(&was_calm, &calm) && !adds_damage(&was_written, &written),
-            false => {
-                works_as_before(&was_calm, &calm) && !never_finishes && is_no_worse(&was_written, &written)
-            }
-        };
+        let works = served >= subject.served
+            && works_as_before(&was_calm, &calm)
+            && !never_finishes
+            && is_no_worse(&was_written, &written);
         if !works
             || (removes
                 && matches!(failure, Failure::Damage | Failure::Lost)

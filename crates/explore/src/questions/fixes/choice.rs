@@ -42,15 +42,10 @@ pub(super) fn singles(index: usize, goal: &Goal) -> Vec<Candidate> {
     let mut sets: Vec<Vec<Kind>> = remedies.iter().map(|remedy| vec![remedy.kind]).collect();
     match goal.run.failure {
         // Every queue can deliver twice. A consumer that is too slow needs both the time and a protection.
-        Failure::Damage
-            if matches!(scenario.lock, Lock::MessageQueue(_)) && applies(&Kind::IdempotencyKeys) =>
-        {
-            sets.extend(
-                [Kind::Renew, Kind::RenewLonger]
-                    .into_iter()
-                    .find(applies)
-                    .map(|kind| vec![kind, Kind::IdempotencyKeys]),
-            );
+        Failure::Damage if matches!(scenario.lock, Lock::MessageQueue(_)) => {
+            let time = [Kind::Renew, Kind::RenewLonger].into_iter().find(applies);
+            let keys = [Kind::IdempotencyKeys, Kind::UniqueKey].into_iter().find(applies);
+            sets.extend(time.zip(keys).map(|(time, keys)| vec![time, keys]));
         }
         Failure::Damage if goal.document.tokens_from_lock_service(&scenario).is_some() => {
             sets.push(vec![Kind::Fence, Kind::Etcd])
@@ -72,12 +67,13 @@ pub(super) fn singles(index: usize, goal: &Goal) -> Vec<Candidate> {
             });
         }
     }
-    // Long runs leave budget for few candidates. The lease is the usual cause of a long run, but other
-    // searches of a duration must not take the budget of the changes that need one run.
+    // Long runs leave budget for few candidates. Protection comes first, and then the lease, which is the usual cause of a
+    // long run. Other searches of a duration must not take the budget of the changes that need one run.
     kernel::order::by_key(&mut all, |one| match one.kinds[0] {
-        _ if one.kinds.contains(&Kind::ShorterLease) => 0,
-        kind if one.of_lint.is_some() || kind.role() != Role::Duration => 1,
-        _ => 2,
+        kind if kind.topic() == "store" && goal.run.failure == Failure::Damage => 0,
+        _ if one.kinds.contains(&Kind::ShorterLease) => 1,
+        kind if one.of_lint.is_some() || kind.role() != Role::Duration => 2,
+        _ => 3,
     });
     all
 }
@@ -97,8 +93,9 @@ pub(super) fn combinations(index: usize, goal: &Goal, tried: &[Tried], size: usi
         let is_covered = own().any(|one| {
             contains(&kinds, &one.candidate.kinds) && (one.removes() || one.candidate.kinds.len() == size)
         });
-        let checks_twice = kinds.contains(&Kind::Versions)
-            && (kinds.contains(&Kind::Fence) || kinds.contains(&Kind::Counter));
+        let checks: [&[Kind]; 3] = [&[Kind::Fence, Kind::Counter], &[Kind::Versions], &[Kind::UniqueKey]];
+        let checks_twice =
+            checks.iter().filter(|check| check.iter().any(|kind| kinds.contains(kind))).count() > 1;
         if !is_covered
             && !checks_twice
             && kinds.iter().all(|kind| can_repair(*kind, goal) && !needed.contains(kind))

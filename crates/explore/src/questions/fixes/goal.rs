@@ -3,12 +3,14 @@
 use document::model::{Fault, Scenario};
 use document::{Document, ValueChange};
 use kernel::Span;
-use scenario::{Assessment, Data, Judged};
+use scenario::{Assessment, Data, Judged, Trial};
 
+use super::cost::without_faults;
 use super::variations::{Range, with_length};
 use super::{Cost, FailedRun, Failure, Origin};
 use crate::Claim;
 use crate::kit::bisect::bisect;
+use crate::kit::outcome::stores_with_work;
 use crate::kit::runner::{Runner, Step, Work};
 use crate::kit::trial::{changed, scenario_with};
 use crate::wording::fixes::noun;
@@ -21,9 +23,13 @@ pub(super) struct Subject {
     pub(super) ranges: Vec<Range>,
     /// True if the user has chosen the values to vary.
     pub(super) is_chosen: bool,
+    /// True if the ranges are those of a fault from the catalogue, which could be any longer.
+    pub(super) has_added_fault: bool,
     pub(super) at_duration: Option<Assessment>,
     pub(super) written: Option<Judged>,
     pub(super) without_faults: Option<Judged>,
+    /// Number of stores that get work in that run.
+    pub(super) served: usize,
     pub(super) cost: Cost,
     /// True if a program releases a lock.
     pub(super) releases: bool,
@@ -87,15 +93,39 @@ pub(super) fn failures(subject: &Subject, written: &Judged) -> Vec<Failure> {
 
 /// Finds a run with a failure: the scenario as written if it has it.
 pub(super) fn goal(runner: &mut Runner, subject: &Subject, failure: Failure) -> Step<Option<Goal>> {
-    let written = subject.written.filter(|written| failure.is_in(written.assessment));
+    if subject.written.is_some_and(|written| failure.is_in(written.assessment)) {
+        return goal_of(runner, subject, failure, None);
+    }
     let varied = subject.ranges.iter().find_map(|range| Some((range, *range.failing(failure, 1).first()?)));
-    let varied = varied.filter(|_| written.is_none());
+    goal_of(runner, subject, failure, varied)
+}
+
+/// Finds another start of a fault after which the lock is never free again, if it is only stuck for a while as written.
+pub(super) fn endless_wait(runner: &mut Runner, subject: &Subject) -> Step<Option<Goal>> {
+    let varied = subject.ranges.first().and_then(|range| Some((range, range.slowest()?)));
+    let Some((range, step)) = varied else { return Ok(None) };
+    let run = runner.settle(&|| scenario_with(&subject.document, &range.changes(step)))?;
+    if !run.is_some_and(|run| run.ends_idle && Failure::of(run.assessment) == Some(Failure::Stuck)) {
+        return Ok(None);
+    }
+    goal_of(runner, subject, Failure::Stuck, varied)
+}
+
+/// Returns the goal for one value of a range, or else for the scenario as written.
+fn goal_of(
+    runner: &mut Runner,
+    subject: &Subject,
+    failure: Failure,
+    varied: Option<(&Range, u64)>,
+) -> Step<Option<Goal>> {
+    let written = subject.written.filter(|_| varied.is_none());
     let (condition, changes) =
         varied.map(|(range, step)| (range.condition(step), range.changes(step))).unwrap_or_default();
     let Some(document) = changed(&subject.document, &changes) else { return Ok(None) };
     let judged = if written.is_some() { written } else { runner.settle(&|| document.scenario().ok())? };
     let (Some(judged), Ok(scenario)) = (judged, document.scenario()) else { return Ok(None) };
-    let (claim, is_open_ended) = (Claim::example(failure, changes.clone()), subject.is_open_ended());
+    let claim = Claim::example(failure, changes.clone());
+    let is_open_ended = subject.is_open_ended() || subject.has_added_fault;
     let mut run =
         FailedRun { failure, condition, changes, judged, tolerated: None, origin: Origin::Remains, claim };
     let mut decisive = None;
@@ -117,6 +147,18 @@ pub(super) fn goal(runner: &mut Runner, subject: &Subject, failure: Failure) -> 
         |range: &Range| range.failing(failure, 5).into_iter().map(|step| range.changes(step)).collect();
     let other_starts = subject.ranges.iter().find(is_alike).map_or_else(Vec::new, starts);
     Ok(Some(Goal { run, document, fault: decisive, other_starts, is_open_ended }))
+}
+
+/// Returns the settled run of a scenario without its faults, and the number of stores that get work in it.
+pub(super) fn calm_run(
+    runner: &mut Runner,
+    scenario: &dyn Fn() -> Option<Scenario>,
+) -> Step<Option<(Judged, usize)>> {
+    let run_max = runner.run_max;
+    runner.ask(&|| {
+        let (run, facts) = Trial::with_budget(&without_faults(scenario()?), run_max).settle_with_facts();
+        Some(((run, stores_with_work(&facts).len()), Work::of_run(run.steps)))
+    })
 }
 
 /// Returns the longest round length of a fault with which a run does not have its failure.
@@ -145,7 +187,7 @@ pub(crate) fn damage(run: &Judged) -> [u64; 4] {
     }
 }
 
-pub(super) fn adds_damage(before: &Judged, after: &Judged) -> bool {
+fn adds_damage(before: &Judged, after: &Judged) -> bool {
     damage(after).iter().zip(damage(before)).any(|(after, before)| *after > before)
 }
 

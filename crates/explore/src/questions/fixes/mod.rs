@@ -1,6 +1,7 @@
 //! Remedies for damage, a lost lock, a stuck lock and a job without progress.
 //!
-//! [`FixSearch`] runs the scenario as written, and then with other starts of its faults. It simulates
+//! [`FixSearch`] runs the scenario as written, and then with other starts of its faults. If nothing goes wrong, it looks
+//! for another fault that does damage. It simulates
 //! the entries of the [catalogue](document::remedies) on the runs that went wrong, alone and combined.
 //! Those that help are examined with other starts, with longer faults and with other faults.
 //!
@@ -21,6 +22,7 @@ mod breaks;
 mod candidate;
 mod choice;
 mod cost;
+pub(crate) mod exposure;
 pub(crate) mod goal;
 pub(crate) mod order;
 mod other_faults;
@@ -83,7 +85,8 @@ pub struct Fixes {
     pub is_open_ended: bool,
     /// Duration of the scenario. The runs of the search continue until they have settled.
     pub duration: Span,
-    /// Sentence about a [likely mistake](scenario::why::flaw) in the document itself.
+    /// Sentence about a [likely mistake](scenario::why::flaw) in the document itself. If the scenario as written has no
+    /// failure, sentences about what that result leaves out.
     pub flaw: Option<String>,
 }
 
@@ -129,9 +132,14 @@ pub struct Fix {
 }
 
 impl Fixes {
-    /// If there is nothing to fix, returns the verdict's [warning](Safety::warning) of another fault.
+    /// If the document's own faults cause no failure, returns the verdict's [warning](Safety::warning) of another one.
     pub fn warning(&self, document: &Document) -> Option<Safety> {
-        if self.needs_no_fix() { Safety::warning(document) } else { None }
+        let is_added = |run: &FailedRun| run.changes.iter().any(|change| change.path == "fault");
+        if self.needs_no_fix() || self.failures.iter().any(is_added) {
+            Safety::warning(document)
+        } else {
+            None
+        }
     }
 
     /// Returns the claims about the failures and about each fix.
@@ -263,6 +271,11 @@ pub enum Origin {
 }
 
 impl FailedRun {
+    fn of_damage(condition: String, changes: Vec<ValueChange>, judged: Judged, origin: Origin) -> Self {
+        let (failure, claim) = (Failure::Damage, Claim::example(Failure::Damage, changes.clone()));
+        Self { failure, condition, changes, judged, tolerated: None, origin, claim }
+    }
+
     /// Returns the size of the fault in this run, if the claim is about one.
     pub(crate) fn size(&self) -> Option<Span> {
         self.claim.witness_size()

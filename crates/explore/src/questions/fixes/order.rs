@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use document::Document;
 use document::model::{Fault, Scenario};
-use document::remedies::{Aim, Role, Sort};
+use document::remedies::{Aim, RemedyKind, Role, Sort};
 
 use super::candidate::Tried;
 use super::goal::Goal;
@@ -52,6 +52,11 @@ fn class(one: &Tried, fix: &Fix, goal: &Goal, needs_fault: bool) -> Class {
     }
 }
 
+/// Returns the place in the catalogue. A unique key is at its end only because released variants keep their numbers.
+fn place(kind: RemedyKind) -> (RemedyKind, bool) {
+    if kind == RemedyKind::UniqueKey { (RemedyKind::Fence, true) } else { (kind, false) }
+}
+
 /// Returns the indices of the candidates to offer, the best first. `needs_fault` is true if no holder loses its lock without one.
 pub(super) fn ranked(goals: &[Arc<Goal>], tried: &[Tried], needs_fault: bool) -> Vec<usize> {
     let mut all: Vec<(usize, &Tried, &Fix)> =
@@ -59,7 +64,7 @@ pub(super) fn ranked(goals: &[Arc<Goal>], tried: &[Tried], needs_fault: bool) ->
     // The most urgent failure first, then what removes it, whenever the fault starts, then by class and by the catalogue.
     kernel::order::by_key(&mut all, |(_, one, fix)| {
         let (goal, kinds) = (&goals[fix.repairs], &one.candidate.kinds);
-        let place = kinds.iter().max().copied();
+        let place = kinds.iter().copied().map(place).max();
         (
             one.candidate.of_lint.is_some(),
             fix.repairs,
@@ -93,9 +98,10 @@ pub(super) fn ranked(goals: &[Arc<Goal>], tried: &[Tried], needs_fault: bool) ->
                 1 => known.all(|known| *known != idea),
                 _ if !fix.removes => false,
                 _ if is_of_lint => removing.all(|known| !includes(&goals[0].document, known, fix)),
-                _ if one.checks_at_store() => {
-                    chosen.iter().all(|(_, known, its)| !(known.checks_at_store() && its.removes))
-                }
+                // Keys also stop a holder's repeated write, so they are listed beside a check of tokens or versions.
+                _ if one.checks_at_store() => chosen.iter().all(|(_, known, its)| {
+                    !(known.checks_at_store() && its.removes && known.has_keys() == one.has_keys())
+                }),
                 _ => {
                     (one.candidate.kinds.len() == 1 && idea.role() == Role::Correction)
                         || removing.all(|known| known.repairs != fix.repairs)
@@ -106,10 +112,26 @@ pub(super) fn ranked(goals: &[Arc<Goal>], tried: &[Tried], needs_fault: bool) ->
             }
         }
     }
-    // What removes the failure comes before what reduces it, and a check at the store that does is among the first.
-    // Luck comes last.
-    kernel::order::by_key(&mut chosen, |(_, _, fix)| (fix.is_luck, !fix.removes));
+    // What removes the failure comes before what reduces it, and what depends on timing comes last.
+    kernel::order::by_key(&mut chosen, |(_, one, fix)| (fix.is_luck, one.is_by_chance, !fix.removes));
+    // A check at the store that removes it stands above any fix that leaves damage in the varied runs, but only the best one
+    // passes a correction. That one is among the first.
+    let leaves_damage = |fix: &Fix| fix.shares.is_some_and(|shares| shares.of(Failure::Damage) > 0.0);
     let is_check = |(_, one, fix): &(_, &Tried, &Fix)| one.checks_at_store() && fix.removes && !one.is_weak;
+    for place in 0..chosen.len() {
+        let (.., check) = chosen[place];
+        if !is_check(&chosen[place]) || leaves_damage(check) {
+            continue;
+        }
+        let is_best = !chosen[..place].iter().any(is_check);
+        let is_passed = |(_, one, fix): &(_, &Tried, &Fix)| {
+            let is_correction = class(one, fix, &goals[fix.repairs], needs_fault) <= Class::LikelyCause;
+            fix.repairs == check.repairs && leaves_damage(fix) && (is_best || !is_correction)
+        };
+        if let Some(passed) = chosen[..place].iter().position(is_passed) {
+            chosen[passed..=place].rotate_right(1);
+        }
+    }
     if let Some(place) = chosen.iter().position(is_check).filter(|place| *place >= FIRST) {
         chosen[FIRST - 1..=place].rotate_right(1);
     }

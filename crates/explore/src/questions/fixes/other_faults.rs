@@ -1,99 +1,198 @@
-//! Faults that a document does not have, and the points at which they are tried against a fix.
+//! Tries the catalogue of faults against a fix.
 
-use document::Dur;
-use document::model::{After, At, Scenario, Step, Worker, visit};
+use std::sync::Arc;
+
+use document::model::{At, FaultKind};
 use kernel::Span;
 
-use crate::kit::new_fault::NewFault;
-use crate::{AddedFault, HolderFault};
+use super::breaks::Fixed;
+use super::goal::{Goal, Subject};
+use super::{FailedRun, Failure, Fix, Origin};
+use crate::kit::catalogue::{Entry, Role};
+use crate::kit::new_fault::{Form, faults_of};
+use crate::kit::probe::{Depth, first_damage};
+use crate::kit::runner::{Runner, Step, Work};
+use crate::kit::survey::{Hit, Survey};
+use crate::kit::timed_fault::{span, steps};
+use crate::kit::trial::scenario_with;
+use crate::questions::safety::{examine, exposed, safe_up_to};
+use crate::wording::fixes::{RESTARTS, example};
+use crate::{Bounds, Claim, HolderFault, Safety, Witness};
 
-/// Time for which the servers are down in a restart.
-const RESTART: Span = Span::from_millis(200);
-/// Time after a grant or a worker's start by which the work is under way.
-const UNDER_WAY: Span = Span::from_millis(700);
-/// Time after the start of the document's first fault at which another one joins it.
+/// Number of faults that are reported for one fix.
+const BREAKS_MAX: usize = 3;
+/// Number of starts of each fault that no probe covers.
+pub(super) const STARTS: u64 = 4;
+/// Time after the start of the document's first fault at which a restart joins it.
 const JOINS: Span = Span::from_millis(500);
+const PAUSES: &[HolderFault] = &[HolderFault::Pause, HolderFault::PauseBeforeSend];
 
-/// A fault that the document does not have.
-pub(super) struct OtherFault {
-    pub(super) kind: AddedFault,
-    pub(super) size: Option<Span>,
-    /// Faults that begin together, such as a crash of each server.
-    pub(super) parts: Vec<NewFault>,
+/// Returns true for the single faults that `search` tries by default.
+pub(super) fn is_usual(entry: &Entry) -> bool {
+    entry.role != Role::Servers && Bounds::default().kinds.contains(&entry.fault.form.kind())
 }
 
-/// A start of the other faults.
-pub(super) struct Start {
-    pub(super) at: At,
-    /// True if the faults of the document stay enabled.
-    pub(super) is_combined: bool,
+fn is_restart(entry: &Entry) -> bool {
+    (entry.role, entry.fault.form) == (Role::Servers, Form::Crash) && !entry.fault.on.is_empty()
 }
 
-/// Returns a round time by which a lock that lasts for `lease` has been taken over.
-pub(super) fn beyond(scenario: &Scenario, lease: Span) -> Span {
-    let unit = Span::from_secs(if lease > Span::from_secs(60) { 60 } else { 10 });
-    (lease.times(2) + scenario.lock.delay().0 + unit).rounded_up_to(unit)
+fn is_jump_of_servers(entry: &Entry) -> bool {
+    entry.role == Role::Servers && matches!(entry.fault.form, Form::Jump(1..)) && !entry.fault.on.is_empty()
 }
 
-pub(super) fn other_faults(scenario: &Scenario) -> Vec<OtherFault> {
-    let (long, servers) = (beyond(scenario, scenario.longest_lease()), scenario.lock.nodes());
-    let of_holder = |fault: HolderFault, size| OtherFault {
-        kind: fault.added(),
-        size: Some(size),
-        parts: vec![fault.of("holder", size)],
-    };
-    let of_servers = |kind, size, fault: &dyn Fn(&str) -> NewFault| OtherFault {
-        kind,
-        size,
-        parts: servers.iter().map(|server| fault(server)).collect(),
-    };
-    // Without a store, the danger is a holder that resumes and starts a late renewal.
-    let pause = if scenario.store.is_empty() { HolderFault::Pause } else { HolderFault::PauseBeforeSend };
-    let mut all = vec![of_holder(pause, long)];
-    if !servers.is_empty() {
-        all.extend([
-            of_holder(HolderFault::Partition, beyond(scenario, scenario.longest_silence())),
-            of_servers(AddedFault::Restart, None, &|on| NewFault::crash(on, Some(RESTART))),
-            of_servers(AddedFault::ClockJump, Some(long), &|on| NewFault::clock_jump(on, long, false)),
-        ]);
+impl Fixed {
+    /// Adds the faults that defeat a fix. If the likely ones do not, tries all that `search` would.
+    pub(super) fn try_other_faults(
+        &self,
+        runner: &mut Runner,
+        subject: &Subject,
+        goal: &Goal,
+        fix: &mut Fix,
+    ) -> Step<()> {
+        let begun = runner.spent.runs;
+        let Some(survey) = Survey::ask(runner, &self.written)? else { return Ok(()) };
+        let repeat = survey.repeated_write(runner)?;
+        let own =
+            fix.still_breaks.first().filter(|own| own.failure == Failure::Damage).and_then(FailedRun::size);
+        for (kind, faults) in [(FaultKind::Pause, PAUSES), (FaultKind::Partition, &[HolderFault::Partition])]
+        {
+            let Some(run) = self.shortest(runner, subject, &survey, faults)? else { continue };
+            // A fault like the run's own one is news only if it is clearly shorter.
+            let is_like_own = goal.fault.as_ref().is_some_and(|fault| fault.kind() == kind);
+            if !is_like_own || own.is_none_or(|own| run.size() < Some(own.scaled(9, 10))) {
+                fix.still_breaks.push(run);
+            }
+        }
+        if fix.still_breaks.len() < BREAKS_MAX {
+            let mut run = self.first_flaw(runner, subject, &survey, &is_restart)?;
+            if run.is_none() {
+                run = self.with_restart(runner, subject, &survey)?;
+            }
+            fix.still_breaks.extend(run);
+        }
+        if fix.still_breaks.len() < BREAKS_MAX {
+            fix.still_breaks.extend(self.first_flaw(runner, subject, &survey, &is_jump_of_servers)?);
+        }
+        if fix.still_breaks.len() < BREAKS_MAX {
+            fix.still_breaks.extend(repeat.map(|hit| self.run_of(&hit, Origin::RepeatedWrite)));
+        }
+        if fix.still_breaks.is_empty() {
+            fix.still_breaks.extend(self.first_flaw(runner, subject, &survey, &is_usual)?);
+        }
+        // A sample that the budget has cut short must not read as one in which nothing broke.
+        if !fix.still_breaks.is_empty() || !runner.is_cut_short {
+            fix.other_faults = runner.spent.runs - begun;
+        }
+        if fix.still_breaks.is_empty() && !runner.is_cut_short {
+            fix.claims.push(safe_up_to(HolderFault::Pause, survey.lengths.longest));
+        }
+        Ok(())
     }
-    if let Some(pause) = NewFault::slow_stores(scenario).into_iter().next() {
-        all.push(OtherFault { kind: AddedFault::StorePause, size: pause.length(), parts: vec![pause] });
+
+    fn run_of(&self, hit: &Hit, origin: Origin) -> FailedRun {
+        let changes = hit.fault.changes(&self.written, span(hit.at));
+        FailedRun::of_damage(example(hit), changes, hit.judged, origin)
     }
-    all
+
+    fn first_flaw(
+        &self,
+        runner: &mut Runner,
+        subject: &Subject,
+        survey: &Survey,
+        is_chosen: &dyn Fn(&Entry) -> bool,
+    ) -> Step<Option<FailedRun>> {
+        let Some(hit) = survey.damage(runner, is_chosen, STARTS)?.flaw else { return Ok(None) };
+        let mut run = self.run_of(&hit, Origin::Remains);
+        let is_same =
+            |entry: &Entry| (entry.role, entry.fault.form.kind()) == (hit.role, hit.fault.form.kind());
+        if let Some(unchanged) = survivor(runner, subject, &run)?
+            && unchanged.damage(runner, &is_same, STARTS)?.flaw.is_none()
+            && !runner.is_spent()
+        {
+            run.origin = Origin::New;
+        }
+        Ok(Some(run))
+    }
+
+    /// Adds a restart to the repaired run. It can reset the tokens on which the protection relies.
+    fn with_restart(
+        &self,
+        runner: &mut Runner,
+        subject: &Subject,
+        survey: &Survey,
+    ) -> Step<Option<FailedRun>> {
+        let start =
+            self.scenario.fault.iter().filter(|fault| fault.enabled()).find_map(|fault| match fault.at() {
+                At::Instant(at) => Some(at.0 + JOINS),
+                At::After(_) => None,
+            });
+        let Some((restart, at)) = survey.entries.iter().find(|entry| is_restart(entry)).zip(start) else {
+            return Ok(None);
+        };
+        let changes = || {
+            let mut document = self.repaired.clone();
+            restart.fault.add_to(&mut document, at).map_or_else(|_| Vec::new(), |_| faults_of(&document))
+        };
+        let judged = runner.settled(&|| scenario_with(&self.written, &changes()))?;
+        let Some(judged) = judged.filter(|run| run.assessment.is_unsafe) else { return Ok(None) };
+        let mut run = FailedRun::of_damage(format!("{RESTARTS} as well"), changes(), judged, Origin::Remains);
+        if survivor(runner, subject, &run)?.is_some() {
+            run.origin = Origin::New;
+        }
+        Ok(Some(run))
+    }
+
+    /// Returns the shortest of these faults of a holder that does damage, by the same search as for a verdict.
+    fn shortest(
+        &self,
+        runner: &mut Runner,
+        subject: &Subject,
+        survey: &Survey,
+        faults: &[HolderFault],
+    ) -> Step<Option<FailedRun>> {
+        let (probes, mut safety) = (survey.ask_probes(runner, faults)?, Safety::Unknown);
+        // No check stops a pause before a send, so the last probe of the holder is the most likely one to do damage.
+        let of_holder = probes.iter().filter(|probe| probe.entry.role == Role::Holder);
+        let seen = first_damage(runner, of_holder.rev(), Depth::QUICK)?;
+        let is_exposed = faults == PAUSES && self.fix.has_unchecked_store;
+        if seen.is_none() && !is_exposed {
+            return Ok(None);
+        }
+        let most = Work { steps: runner.share(2).steps, ..self.effort };
+        let is_least = runner.within(most, |runner| examine(runner, &probes, &mut safety))?;
+        if let (Some((probe, (at, size))), Safety::Unknown) = (seen, &safety) {
+            // The longest fault is a poor example.
+            let hit = survey.hit(runner, &probe.entry, at, survey.lengths.long)?;
+            safety = exposed(probe, (at, hit.map_or(size, |_| steps(survey.lengths.long).min(size))));
+        }
+        let Safety::Exposed { fault, .. } = &safety else { return Ok(None) };
+        let Some(claim) = safety.claims(&self.written, is_least && fault.length > span(1)).pop() else {
+            return Ok(None);
+        };
+        let Claim { witness: Some(Witness::Changes(changes)), .. } = &claim else { return Ok(None) };
+        let judged = runner.settled(&|| scenario_with(&self.written, changes))?;
+        let judged = judged.filter(|run| run.assessment.is_unsafe);
+        let Some(mut run) = judged.and_then(|judged| self.failed_run(claim, judged)) else { return Ok(None) };
+        if let Some(unchanged) = survivor(runner, subject, &run)? {
+            // A fix moves the events a little, so a fault that is longer by a tenth counts as the same one.
+            let (length, mut survives) = (steps(fault.length) * 11 / 10, true);
+            for probe in unchanged.ask_probes(runner, faults)?.iter() {
+                survives = survives
+                    && probe
+                        .run(runner, length, Depth::QUICK)?
+                        .is_some_and(|probed| probed.failing.is_none());
+            }
+            run.origin = if survives { Origin::New } else { Origin::Remains };
+        }
+        Ok(Some(run))
+    }
 }
 
-/// Returns points of the work at which a fault is dangerous, one just after the last worker's start, and one
-/// just after the document's first fault.
-pub(super) fn starts(scenario: &Scenario) -> Vec<Start> {
-    let has = |is_it: fn(&Step) -> bool| scenario.worker.iter().any(|worker| has_step(worker, is_it));
-    let after = |event: &str, nth, plus| At::After(After { after: event.to_owned(), nth, plus: Dur(plus) });
-    let mut alone = Vec::new();
-    if has(|step| matches!(step, Step::Acquire(_))) {
-        alone.push(after("anyone acquires", 1, UNDER_WAY));
+/// Returns the survey of the unchanged document, if that has no damage with the very fault of a run.
+fn survivor(runner: &mut Runner, subject: &Subject, run: &FailedRun) -> Step<Option<Arc<Survey>>> {
+    let unchanged = runner.settled(&|| scenario_with(&subject.document, &run.changes))?;
+    if unchanged.is_none_or(|run| run.assessment.is_unsafe) {
+        return Ok(None);
     }
-    if has(|step| matches!(step, Step::Check(_))) {
-        alone.push(after("anyone checks", 1, Span::ZERO));
-    }
-    if has(|step| matches!(step, Step::Write(_))) {
-        alone.extend([1, 3].map(|nth| after("anyone writes", nth, Span::ZERO)));
-    }
-    // Until then, a holder may have no rival.
-    let last = scenario.worker.iter().filter_map(|worker| worker.start).max().unwrap_or_default().0;
-    if last > UNDER_WAY {
-        alone.push(At::Instant(Dur(last + UNDER_WAY)));
-    }
-    let combined = scenario.fault.iter().filter(|fault| fault.enabled()).find_map(|fault| match fault.at() {
-        At::Instant(at) => Some(Start { at: At::Instant(Dur(at.0 + JOINS)), is_combined: true }),
-        At::After(_) => None,
-    });
-    alone.into_iter().map(|at| Start { at, is_combined: false }).chain(combined).collect()
-}
-
-fn has_step(worker: &Worker, is_it: fn(&Step) -> bool) -> bool {
-    let mut found = false;
-    for steps in [&worker.program, &worker.shutdown].into_iter().flatten() {
-        visit(steps, &mut |step| found |= is_it(step));
-    }
-    found
+    Survey::ask(runner, &subject.document)
 }

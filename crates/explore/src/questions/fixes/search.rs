@@ -3,22 +3,22 @@
 use std::panic::RefUnwindSafe;
 use std::sync::Arc;
 
-use document::model::Store;
 use document::product::Evidence;
 use document::{Document, Problems};
 use scenario::{Assessment, Judged, Simulation, simulate, why};
 
 use super::breaks::Fixed;
 use super::candidate::{Attempt, Candidate, Tried};
-use super::cost::{cost, without_faults};
-use super::goal::{Goal, Subject, failures, goal};
+use super::cost::cost;
+use super::exposure::{Exposure, exposure};
+use super::goal::{Goal, Subject, calm_run, endless_wait, failures, goal};
 use super::order::FIRST;
 use super::price::{Price, loses_host};
 use super::variations::{Range, described, harm, shares, varied};
 use super::{Cost, Failure, Fix, Fixes, choice, order};
 use crate::kit::runner::{OVERHEAD, Runner, Step, Task, Work};
 use crate::kit::trial::changed;
-use crate::wording::assumed;
+use crate::wording::{assumed, fixes::left_out};
 use crate::{Search, Strip, Vary};
 
 /// Search for [`Fixes`], which can be interrupted at any time.
@@ -49,6 +49,9 @@ enum Round {
     Written,
     /// Varies its faults.
     Varied,
+    /// Looks for another fault that does damage, and varies that one.
+    Exposure,
+    Exposed,
     /// Chooses the runs to repair.
     Goals,
     /// Tries sets of this number of remedies.
@@ -66,13 +69,24 @@ type Part = dyn Fn(&mut Runner) -> Step<Output> + Send + Sync + RefUnwindSafe;
 
 #[derive(Clone, Debug)]
 enum Output {
-    /// Runs at the duration, as written and without faults, the cost, and a flaw of the document.
-    Written(Option<Assessment>, Box<[Option<Judged>; 2]>, Option<Cost>, Option<String>),
+    Written(Box<Written>),
+    Exposure(Box<Exposure>),
     Strip(usize, Option<Arc<Strip>>),
     Goal(Option<Arc<Goal>>),
     Tried(Box<Tried>),
     Varied(usize, Box<Fix>),
     Fix(usize, Box<Fix>),
+}
+
+/// The first runs of the scenario.
+#[derive(Clone, Debug)]
+struct Written {
+    at_duration: Option<Assessment>,
+    settled: Option<Judged>,
+    /// The run without faults, and the number of stores that get work in it.
+    calm: Option<(Judged, usize)>,
+    cost: Option<Cost>,
+    flaw: Option<String>,
 }
 
 impl FixSearch {
@@ -111,9 +125,11 @@ impl FixSearch {
             scenario,
             ranges,
             is_chosen,
+            has_added_fault: false,
             at_duration,
             written,
             without_faults,
+            served: 0,
             cost,
             releases,
         });
@@ -170,7 +186,7 @@ impl FixSearch {
         match self.round {
             Round::New | Round::Written => 0.0,
             Round::Varied => 0.05 + done / 10.0,
-            Round::Goals => 0.2,
+            Round::Exposure | Round::Exposed | Round::Goals => 0.2,
             Round::Remedies(size) => 0.15 + size as f64 / 10.0,
             Round::Shares => 0.5,
             Round::Prices => 0.55,
@@ -245,10 +261,21 @@ impl FixSearch {
             self.found.steps += runner.spent.steps;
             self.found.is_cut_short |= runner.is_cut_short && matches!(self.round, Round::Remedies(_));
             match output {
-                Some(Output::Written(at_duration, runs, cost, flaw)) => {
-                    self.found.flaw = flaw;
-                    (subject.at_duration, subject.cost) = (at_duration, cost.unwrap_or_default());
-                    [subject.written, subject.without_faults] = *runs;
+                Some(Output::Written(written)) => {
+                    let Written { at_duration, settled, calm, cost, flaw } = *written;
+                    (subject.at_duration, subject.written, self.found.flaw) = (at_duration, settled, flaw);
+                    subject.without_faults = calm.map(|(run, _)| run);
+                    subject.served = calm.map_or(0, |(_, served)| served);
+                    subject.cost = cost.unwrap_or_default();
+                }
+                Some(Output::Exposure(exposure)) => {
+                    let unfound = exposure.range.is_none().then_some(&*exposure);
+                    self.found.flaw =
+                        subject.written.and_then(|run| left_out(&subject.scenario, &run, unfound));
+                    self.found.is_cut_short |= unfound.is_some_and(|exposure| exposure.is_cut_short);
+                    if let Some(range) = exposure.range {
+                        (subject.ranges, subject.has_added_fault) = (vec![range], true);
+                    }
                 }
                 Some(Output::Strip(index, strip)) => subject.ranges[index].before = strip,
                 Some(Output::Goal(goal)) => self.goals.extend(goal),
@@ -302,8 +329,10 @@ impl FixSearch {
     fn start_round(&mut self) {
         self.round = match self.round {
             Round::New => self.run_as_written(),
-            Round::Written => self.vary(0),
-            Round::Varied => self.choose_goals(),
+            Round::Written => self.vary(Round::Varied),
+            Round::Varied if self.lacks_failure() => self.look_for_exposure(),
+            Round::Exposure => self.vary(Round::Exposed),
+            Round::Varied | Round::Exposed => self.choose_goals(),
             Round::Goals => self.plan(1),
             Round::Remedies(size) if !self.untried.is_empty() => self.try_remedies(size),
             Round::Remedies(size @ (1 | 2)) => self.plan(size + 1),
@@ -318,53 +347,72 @@ impl FixSearch {
         let part = move |runner: &mut Runner| {
             let scenario = || Some(subject.scenario.clone());
             let at_duration = runner.judge(&scenario)?.map(|run| run.assessment);
-            let runs = [runner.settle(&scenario)?, runner.settle(&|| scenario().map(without_faults))?];
+            let (settled, calm) = (runner.settle(&scenario)?, calm_run(runner, &scenario)?);
             let flaw = runner.ask(&|| {
                 let run = at_duration.filter(|own| own.is_unsafe).map(|_| simulate(&subject.scenario))?;
                 Some((why::flaw(&run)?, Work::of_run(run.inputs_taken)))
             })?;
-            Ok(Output::Written(at_duration, Box::new(runs), cost(runner, &scenario)?, flaw))
+            let cost = cost(runner, &scenario)?;
+            Ok(Output::Written(Box::new(Written { at_duration, settled, calm, cost, flaw })))
         };
         self.add(u64::MAX, Arc::new(part));
         Round::Written
     }
 
-    /// Examines the ranges from index `first` on.
-    fn vary(&mut self, first: usize) -> Round {
-        let count = self.subject.ranges.len();
+    /// Examines the ranges that have no outcomes yet.
+    fn vary(&mut self, round: Round) -> Round {
+        let (count, is_added) = (self.subject.ranges.len(), round == Round::Exposed);
         // Other runs would stop at the same limit of steps.
-        if self.subject.written.is_some_and(|run| run.steps < Simulation::STEPS_MAX) {
-            for index in first..count {
-                let subject = self.subject.clone();
-                let task = move |runner: &mut Runner| {
-                    let search = || subject.ranges[index].search(&subject.document);
-                    let strip = runner
-                        .within(subject.runs_per_range(false), |runner| runner.strip(&search, |_| false))?;
-                    Ok(Output::Strip(index, strip))
-                };
-                self.add(self.left(if first == 0 { 15 } else { 30 }) / count as u64, Arc::new(task));
+        if self.subject.written.is_none_or(|run| run.steps >= Simulation::STEPS_MAX) {
+            return round;
+        }
+        for index in 0..count {
+            let subject = self.subject.clone();
+            let task = move |runner: &mut Runner| {
+                let range = &subject.ranges[index];
+                let search = || range.search(&subject.document, range.failing(Failure::Damage, 1));
+                let strip = runner
+                    .within(subject.runs_per_range(is_added), |runner| runner.strip(&search, |_| false))?;
+                Ok(Output::Strip(index, strip))
+            };
+            if self.subject.ranges[index].before.is_none() {
+                self.add((self.budget / 100 * 15).min(self.left(100)) / count as u64, Arc::new(task));
             }
         }
-        Round::Varied
+        round
+    }
+
+    /// Returns true if all runs so far have settled without a failure, and the scenario stands for no worse incident.
+    fn lacks_failure(&self) -> bool {
+        let subject = &self.subject;
+        let is_clean = |run: Judged| run.assessment.unsettled.is_none() && failures(subject, &run).is_empty();
+        subject.written.is_some_and(is_clean)
+            && !subject.is_open_ended()
+            && subject.scenario.warning_of_import().is_none()
+    }
+
+    fn look_for_exposure(&mut self) -> Round {
+        let subject = self.subject.clone();
+        let part = move |runner: &mut Runner| Ok(Output::Exposure(Box::new(exposure(runner, &subject)?)));
+        self.add(self.left(50), Arc::new(part));
+        Round::Exposure
     }
 
     fn choose_goals(&mut self) -> Round {
-        let Subject { scenario, ranges, written, is_chosen, .. } = &*self.subject;
+        let written = self.subject.written;
         let failures = written.map(|run| failures(&self.subject, &run)).unwrap_or_default();
-        // On a store that checks nothing, a short fault without damage is luck.
-        if failures.is_empty()
-            && !is_chosen
-            && scenario.store.iter().any(Store::checks_nothing)
-            && ranges.iter().all(|range| range.length.is_none())
-            && let Some(longer) = ranges.iter().find_map(|range| range.lengthened(scenario))
-        {
-            Arc::make_mut(&mut self.subject).ranges.push(longer);
-            return self.vary(self.subject.ranges.len() - 1);
-        }
+        let is_stuck_for_a_while = failures == [Failure::Stuck]
+            && written.is_some_and(|run| Failure::Stuck.is_in(run.assessment) && !run.ends_idle);
         for failure in failures {
             let subject = self.subject.clone();
             let task =
                 move |runner: &mut Runner| Ok(Output::Goal(goal(runner, &subject, failure)?.map(Arc::new)));
+            self.add(self.left(100) / 20, Arc::new(task));
+        }
+        if is_stuck_for_a_while {
+            let subject = self.subject.clone();
+            let task =
+                move |runner: &mut Runner| Ok(Output::Goal(endless_wait(runner, &subject)?.map(Arc::new)));
             self.add(self.left(100) / 20, Arc::new(task));
         }
         Round::Goals
@@ -405,6 +453,14 @@ impl FixSearch {
     /// Returns the steps for one of the listed fixes.
     fn budget_of_fix(&self) -> u64 {
         (self.left(100) / self.found.fixes.len().max(1) as u64).min(self.budget / 8)
+    }
+
+    /// Returns the steps for the limits of one of the first fixes. Each further one gets a quarter of that.
+    fn budget_of_limits(&self) -> u64 {
+        let count = self.found.fixes.len();
+        let first = if self.subject.is_chosen { count } else { count.min(FIRST) };
+        let quarters = (4 * first + (count - first)).max(1) as u64;
+        (self.left(100) / quarters * 4).min(self.budget / 5)
     }
 
     /// Varies the faults with each listed fix. One that makes those runs worse is dropped, so that another one moves up.
@@ -451,12 +507,14 @@ impl FixSearch {
 
     fn find_limits(&mut self) -> Round {
         // By default, long runs for the prices must not leave the limits unexamined.
-        let without_prices = self.budget_of_fix();
+        let without_prices = self.budget_of_limits();
         self.take_prices();
-        let budget = if self.is_budget_strict { self.budget_of_fix() } else { without_prices };
+        let budget = if self.is_budget_strict { self.budget_of_limits() } else { without_prices };
         for (place, fix) in self.found.fixes.clone().into_iter().enumerate() {
             let (subject, goal) = (self.subject.clone(), self.goals[fix.repairs].clone());
-            let effort = Work::runs(if place < FIRST || subject.is_chosen { 1_000 } else { 100 });
+            let is_prominent = place < FIRST || subject.is_chosen;
+            let (effort, budget) =
+                if is_prominent { (Work::runs(1_000), budget) } else { (Work::runs(100), budget / 4) };
             let Some(fixed) = Fixed::new(&subject, &goal, &fix, effort) else { continue };
             let part = move |runner: &mut Runner| {
                 Ok(Output::Fix(place, Box::new(fixed.examine(runner, &subject, &goal)?)))

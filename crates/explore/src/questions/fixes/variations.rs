@@ -8,12 +8,15 @@ use document::{Document, ValueChange};
 use kernel::Span;
 
 use super::goal::Subject;
-use super::other_faults::beyond;
 use super::{Failure, Fix, Shares};
+use crate::kit::catalogue::Role;
+use crate::kit::new_fault::faults_of;
 use crate::kit::outcome::violates_safety;
 use crate::kit::runner::{Runner, Step, Work};
+use crate::kit::survey::Hit;
 use crate::kit::timed_fault::{TimedFault, span};
 use crate::kit::trial::{change, changed};
+use crate::wording::faults;
 use crate::wording::fixes::noun;
 use crate::{Basis, Claim, Extent, Interval, Scope, Statement, Strip, StripSearch, Varied, Vary};
 
@@ -30,6 +33,8 @@ pub(super) struct Range {
     pub(super) length: Option<Span>,
     /// Outcomes without a fix.
     pub(super) before: Option<Arc<Strip>>,
+    /// For a fault that the document lacks: a run in which it does damage, and the changes that add it.
+    added: Option<(Hit, Vec<ValueChange>)>,
 }
 
 pub(super) fn with_length(fault: &Fault, length: Span) -> ValueChange {
@@ -47,7 +52,7 @@ impl Range {
             scenario.fault.iter().filter(|fault| fault.enabled() && matches!(fault.at(), At::Instant(_)));
         let range = |fault: &Fault| {
             let vary = Vary { path: start_of(fault), from: Span::ZERO, to: scenario.duration.0 };
-            Self { vary, fault: Some(fault.clone()), length: None, before: None }
+            Self { vary, fault: Some(fault.clone()), length: None, before: None, added: None }
         };
         faults.take(FAULTS_MAX).map(range).collect()
     }
@@ -64,6 +69,7 @@ impl Range {
                 fault: fault.filter(|_| is_start).cloned(),
                 length: None,
                 before: None,
+                added: None,
             }];
         };
         let (vary, mut lengths) = if is_start {
@@ -78,29 +84,32 @@ impl Range {
         lengths.dedup();
         let range = |length| {
             let length = (length != span(timed.length)).then_some(length);
-            Self { vary: vary.clone(), fault: fault.cloned(), length, before: None }
+            Self { vary: vary.clone(), fault: fault.cloned(), length, before: None, added: None }
         };
         lengths.into_iter().map(range).collect()
     }
 
-    /// Returns the same starts with a fault that outlasts a takeover, if it is a shorter pause or partition.
-    pub(super) fn lengthened(&self, scenario: &Scenario) -> Option<Self> {
-        let (fault, long) = (self.fault.as_ref()?, beyond(scenario, scenario.longest_lease()));
-        let is_short = matches!(fault, Fault::Pause(_) | Fault::Partition(_)) && fault.span()?.0 < long;
-        is_short.then(|| Self { length: Some(long), before: None, ..self.clone() })
+    /// Returns all starts of a fault that replaces those of the document.
+    pub(super) fn of_added(subject: &Subject, hit: &Hit) -> Option<Self> {
+        let (document, _) = hit.fault.alone_in(&subject.document, span(hit.at))?;
+        let range = Self::of_faults(&document.scenario().ok()?).pop()?;
+        Some(Self { added: Some((hit.clone(), faults_of(&document))), ..range })
     }
 
-    fn length_change(&self) -> Option<ValueChange> {
-        Some(with_length(self.fault.as_ref()?, self.length?))
+    /// Returns the changes that all values share.
+    fn setup(&self) -> Vec<ValueChange> {
+        let length = self.fault.as_ref().zip(self.length).map(|(fault, length)| with_length(fault, length));
+        self.added.iter().flat_map(|(_, changes)| changes).cloned().chain(length).collect()
     }
 
-    pub(super) fn search(&self, document: &Document) -> Option<StripSearch> {
-        StripSearch::new(&changed(document, self.length_change().as_slice())?, &self.vary).ok()
+    /// Returns the search, which begins with these values.
+    pub(super) fn search(&self, document: &Document, first: Vec<u64>) -> Option<StripSearch> {
+        Some(StripSearch::new(&changed(document, &self.setup())?, &self.vary).ok()?.beginning_with(first))
     }
 
     /// Returns the changes of the document for one value.
     pub(super) fn changes(&self, step: u64) -> Vec<ValueChange> {
-        self.length_change().into_iter().chain([change(&self.vary.path, span(step))]).collect()
+        [self.setup(), vec![change(&self.vary.path, span(step))]].concat()
     }
 
     /// Returns the claim that no value of a strip has a failure.
@@ -108,12 +117,16 @@ impl Range {
         let sizes = Some((Extent::Time(self.vary.from), Extent::Time(self.vary.to)));
         let scope = Scope { sizes, ..Scope::of(Varied::Duration(self.vary.path.clone())) };
         Claim::new(scope, Statement::Never(failure), Basis::of(strip.proven() == 1.0, strip.runs))
-            .about(self.length_change().as_slice())
+            .about(&self.setup())
     }
 
     /// Describes one value: "A's pause starts at 4 s".
     pub(super) fn condition(&self, step: u64) -> String {
         let value = length(span(step));
+        if let Some((Hit { fault, .. }, _)) = &self.added {
+            // The holder can be another worker at this start, so the clause has the target's name.
+            return format!("{} at {value}{}", faults::clause(fault, Role::Other), faults::size(fault));
+        }
         match (&self.fault, self.length) {
             (Some(fault), Some(span)) => {
                 format!("{} starts at {value} and lasts {}", noun(fault), length(span))
@@ -123,12 +136,20 @@ impl Range {
         }
     }
 
+    /// Returns the value with which workers wait longest for a takeover.
+    pub(super) fn slowest(&self) -> Option<u64> {
+        let intervals = self.before.as_ref()?.intervals().iter().filter(|interval| interval.proven);
+        // The earlier a fault begins, the longer the wait until the end of the run.
+        intervals.max_by_key(|interval| interval.most.longest_takeover).map(|interval| interval.steps.0)
+    }
+
     /// Returns at most `count` values with a failure, from all parts of the range.
     pub(super) fn failing(&self, failure: Failure, count: usize) -> Vec<u64> {
         let intervals = self.before.iter().flat_map(|strip| strip.intervals());
         let failing = intervals.filter(|interval| interval.proven && has(interval, failure));
         let steps: Vec<u64> = failing.map(Interval::middle).collect();
-        steps.iter().copied().step_by(steps.len().div_ceil(count).max(1)).collect()
+        let known = self.added.iter().filter(|_| failure == Failure::Damage).map(|(hit, _)| hit.at);
+        known.chain(steps.iter().copied().step_by(steps.len().div_ceil(count).max(1))).take(count).collect()
     }
 }
 
@@ -181,8 +202,8 @@ pub(super) fn varied(runner: &mut Runner, subject: &Subject, failure: Failure, f
         let is_replaced =
             fix.needs_operator() || fix.changes.iter().any(|change| change.path == range.vary.path);
         let search = || {
-            let search = range.search(&changed(&subject.document, &fix.changes)?).filter(|_| !is_replaced)?;
-            Some(search.beginning_with(range.failing(failure, 12)))
+            let fixed = changed(&subject.document, &fix.changes).filter(|_| !is_replaced)?;
+            range.search(&fixed, range.failing(failure, 12))
         };
         let most = Work {
             steps: runner.share((subject.ranges.len() - index) as u64).steps,

@@ -1,16 +1,17 @@
 //! The result for one lock and one fault, and its claims.
 
-use document::model::At;
-use document::{Document, Dur};
+use document::Document;
+use document::limits::DELAY_MAX;
 use kernel::Span;
 use scenario::{Availability, Data};
 
-use super::found::{Found, Harm, Placement, Sample};
-use super::{Form, LockFault, LockRow, Token};
-use crate::kit::new_fault::add_faults;
+use super::found::{Found, Harm, Sample};
+use super::{LockFault, LockRow, Token};
+use crate::kit::catalogue::RESTART;
 use crate::kit::timed_fault::span;
 use crate::kit::trial::{change, changed};
-use crate::{AddedFault, Basis, Claim, Extent, Failure, Scope, Statement, Varied, Witness};
+use crate::wording::faults;
+use crate::{AddedFault, Basis, Claim, Extent, Failure, LeftOut, Scope, Statement, Varied, Witness};
 
 /// The worst results of one lock over the starts of one fault.
 #[derive(Clone, PartialEq, Debug)]
@@ -38,28 +39,31 @@ pub struct Cell {
     /// True if the only server of the lock is down, so that the idle time follows from the size of the fault.
     pub(crate) waits_for_server: bool,
     found: Found,
-    /// One form for each kind of fault in the cell, at its full size.
-    tried: Vec<(Form, Span)>,
+    /// The faults that every row has in this column, at their full size.
+    tried: Vec<(AddedFault, Span)>,
 }
 
-/// Returns the document of a row with a fault. It lasts at least until the step `end`.
-pub(super) fn with_fault(row: &LockRow, fault: Placement, end: u64) -> Option<Document> {
-    let scenario = row.document.scenario().ok()?;
-    let faults = fault.form.faults(&scenario.lock, fault.size);
-    let mut changes = add_faults(&row.document, &faults, &At::Instant(Dur(span(fault.at))), false);
-    changes.push(change("duration", span(end).max(scenario.duration.0)));
-    let mut document = changed(&row.document, &changes)?;
-    document.set("title", &format!("{}: {}", row.title(), fault.form.text())).ok()?;
+/// Returns the document of a run. It lasts until the run has settled.
+fn document_of(row: &LockRow, sample: &Sample) -> Option<Document> {
+    let calm = if sample.repeats_writes { row.document.clone() } else { row.without_repeats()? };
+    let duration = change("duration", span(sample.end).max(calm.scenario().ok()?.duration.0));
+    let mut document = changed(&sample.fault.alone_in(&calm, span(sample.at))?.0, &[duration])?;
+    document
+        .set("title", &format!("{}: {}", row.title(), faults::clause(&sample.fault, sample.role)))
+        .ok()?;
     Some(document)
 }
 
 impl Cell {
     pub(super) fn new(row: &LockRow, fault: LockFault, found: Found) -> Option<Self> {
-        let Found { worst, idlest, .. } = found;
-        let document = |sample: Sample| with_fault(row, sample.fault, sample.end);
+        let Found { worst, idlest, .. } = &found;
         let idle = idlest.badness.idle;
-        let mut forms = fault.forms(&row.preset.lock);
-        forms.dedup_by_key(|form| form.added());
+        let size = |fault: AddedFault| match fault {
+            AddedFault::Restart => RESTART,
+            AddedFault::DelayedWrite => row.fault.min(DELAY_MAX),
+            _ => row.fault,
+        };
+        let tried = if idlest.fault.on.is_empty() { &[] } else { fault.added() };
         Some(Self {
             fault,
             data: worst.badness.data,
@@ -68,19 +72,19 @@ impl Cell {
             idle: idle.length,
             is_endless: idle.is_endless,
             needs_no_fault: found.needs_no_fault,
-            run: document(worst)?,
-            idle_run: if worst.badness.idle.length < idle.length { document(idlest) } else { None },
+            run: document_of(row, worst)?,
+            idle_run: if worst.badness.idle.length < idle.length { document_of(row, idlest) } else { None },
             runs: found.runs,
             lacks_token: row.token == Token::Missing,
             waits_for_server: fault == LockFault::ServerFailure && row.has_one_server(),
+            tried: tried.iter().map(|fault| (*fault, size(*fault))).collect(),
             found,
-            tried: forms.into_iter().map(|form| (form, form.size(row.fault))).collect(),
         })
     }
 
     /// Returns the cell of [`LockFault::Failover`], from those of its two columns.
     pub(crate) fn of_failover(row: &LockRow, one: &Self, all: &Self) -> Option<Self> {
-        Self::new(row, LockFault::Failover, one.found.join(all.found))
+        Self::new(row, LockFault::Failover, one.found.clone().join(all.found.clone()))
     }
 
     /// Returns true if a run [is unsafe](scenario::Assessment::is_unsafe) or loses a grant, and for a row without a
@@ -91,22 +95,18 @@ impl Cell {
 
     /// Returns true if all runs have settled without damage, a lost grant or a risk.
     pub(crate) fn is_intact(&self) -> bool {
-        !self.is_unsafe() && self.data == Data::Intact && !self.is_at_risk
+        !self.is_unsafe() && self.data <= Data::NotModelled && !self.is_at_risk
     }
 
     pub(crate) const fn harm(&self) -> Harm {
         self.found.worst.badness.harm
     }
 
-    /// Returns the form of the fault in [`Cell::run`].
-    pub(crate) const fn form(&self) -> Form {
-        self.found.worst.fault.form
-    }
-
-    /// Returns the size of that fault, if it is less than in the other runs.
-    pub(crate) fn shorter_size(&self) -> Option<Span> {
-        let size = self.found.worst.fault.size;
-        self.tried.iter().all(|(_, full)| size < *full).then_some(size)
+    /// Returns the fault of [`Cell::run`] as a clause. It has its size if that is not the column's.
+    pub(crate) fn fault_text(&self) -> String {
+        let Sample { fault, role, .. } = &self.found.worst;
+        let is_usual = self.tried.iter().any(|(_, size)| fault.size() == Some(*size));
+        faults::clause(fault, *role) + &if is_usual { String::new() } else { faults::size(fault) }
     }
 
     /// Returns the time in which nobody works in [`Cell::run`], rounded as `idle`.
@@ -117,39 +117,38 @@ impl Cell {
     /// Returns the claims about the [document of the row](LockRow::document).
     pub fn claims(&self) -> Vec<Claim> {
         let mut claims = Vec::new();
-        let shown = self.found.worst.fault;
         let failures =
             [(Failure::Damage, self.harm() >= Harm::Unjudged), (Failure::NoProgress, self.lacks_token)];
         for (failure, occurs) in failures {
             if occurs {
-                let scope = self.scope(shown.form, shown.size, shown.size);
-                let example = Claim::new(scope, Statement::Shows(failure), Basis::Example);
+                let example = Claim::example(failure, Vec::new());
                 claims.push(Claim { witness: Some(witness(&self.run)), ..example });
             }
         }
-        let sampled = Basis::Sampled(self.runs);
-        for (form, size) in self.tried.iter().copied().filter(|(form, _)| *form != Form::Nothing) {
+        let sampled = |scope, statement| Claim {
+            left_out: vec![LeftOut::RepeatedWrites],
+            ..Claim::new(scope, statement, Basis::Sampled(self.runs))
+        };
+        for (fault, size) in self.tried.iter().copied() {
             if self.is_intact() {
-                let least = if form.holds_writes_back() { span(1) } else { size };
-                claims.push(Claim::new(
-                    self.scope(form, least, size),
-                    Statement::Never(Failure::Damage),
-                    sampled,
-                ));
+                let is_any_size = matches!(fault, AddedFault::Pause | AddedFault::DelayedWrite);
+                let least = if is_any_size { span(1) } else { size };
+                claims.push(sampled(self.scope(fault, least, size), Statement::Never(Failure::Damage)));
             }
             if self.bounds_idle() {
-                let is_idlest = form.added() == self.found.idlest.fault.form.added();
+                let is_restart = self.found.idlest.fault.length == Some(RESTART);
+                let is_idlest = is_restart == (fault == AddedFault::Restart);
                 let witness = is_idlest.then(|| witness(self.idle_run.as_ref().unwrap_or(&self.run)));
-                let bound =
-                    Claim::new(self.scope(form, size, size), Statement::IdleWithin(self.idle), sampled);
-                claims.push(Claim { witness, ..bound });
+                claims.push(Claim {
+                    witness,
+                    ..sampled(self.scope(fault, size, size), Statement::IdleWithin(self.idle))
+                });
             }
         }
         claims
     }
 
-    fn scope(&self, form: Form, least: Span, most: Span) -> Scope {
-        let Some(fault) = form.added() else { return Scope::of(Varied::Nothing) };
+    fn scope(&self, fault: AddedFault, least: Span, most: Span) -> Scope {
         let sizes = (fault != AddedFault::Crash).then_some((Extent::Time(least), Extent::Time(most)));
         let (first, last) = self.found.starts;
         let starts = Some((span(first), span(last)));

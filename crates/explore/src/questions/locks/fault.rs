@@ -1,11 +1,11 @@
 //! The columns of a table, and the faults that stand for each.
 
-use document::limits::DELAY_MAX;
-use document::model::{FailureMode, Lock};
-use kernel::Span;
+use document::model::FaultKind;
 
-use crate::kit::new_fault::{NewFault, RESTART};
-use crate::{AddedFault, HolderFault};
+use crate::AddedFault;
+use crate::kit::catalogue::{Entry, Role};
+use crate::kit::new_fault::Form;
+use crate::kit::survey::Survey;
 
 /// A column of a [`LockTable`](crate::LockTable).
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -24,25 +24,6 @@ pub enum LockFault {
     ServerFailure,
     /// A restart of all servers of the lock service at once.
     Restart,
-}
-
-/// One of the ways in which the fault of a column occurs. A is the holder, and B waits.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum Form {
-    Holder(HolderFault),
-    Delay,
-    /// A jump of the wall clock of a worker, or without one, of all servers.
-    Jump {
-        worker: Option<&'static str>,
-        is_back: bool,
-    },
-    Failover,
-    Restart,
-    Crash {
-        is_silent: bool,
-    },
-    /// The fault has no target.
-    Nothing,
 }
 
 impl LockFault {
@@ -77,79 +58,56 @@ impl LockFault {
         }
     }
 
-    /// Returns the forms that the fault has with a lock. Of two equally bad runs, a cell shows the earlier form.
-    pub(super) fn forms(self, lock: &Lock) -> Vec<Form> {
-        let has_servers = !lock.nodes().is_empty();
+    /// Returns the faults that claims name.
+    pub(super) const fn added(self) -> &'static [AddedFault] {
         match self {
-            Self::Pause => [HolderFault::PauseBeforeSend, HolderFault::Pause].map(Form::Holder).to_vec(),
-            Self::DelayedWrite => vec![Form::Delay],
-            Self::Partition | Self::Failover | Self::ServerFailure | Self::Restart if !has_servers => {
-                vec![Form::Nothing]
-            }
-            Self::Partition => vec![Form::Holder(HolderFault::Partition)],
-            Self::ClockJump => {
-                let clocks = [None, Some("B"), Some("A")].into_iter().skip(usize::from(!has_servers));
-                clocks
-                    .flat_map(|worker| [false, true].map(|is_back| Form::Jump { worker, is_back }))
-                    .collect()
-            }
-            Self::Failover => vec![Form::Failover, Form::Restart],
-            Self::ServerFailure => vec![Form::Failover],
-            Self::Restart => vec![Form::Restart],
-            Self::Crash => [false, true].map(|is_silent| Form::Crash { is_silent }).to_vec(),
-        }
-    }
-}
-
-impl Form {
-    /// Returns the fault that claims name.
-    pub(super) const fn added(self) -> Option<AddedFault> {
-        Some(match self {
-            Self::Holder(fault) => fault.added(),
-            Self::Delay => AddedFault::DelayedWrite,
-            Self::Jump { .. } => AddedFault::ClockJump,
-            Self::Failover => AddedFault::Failover,
-            Self::Restart => AddedFault::Restart,
-            Self::Crash { .. } => AddedFault::Crash,
-            Self::Nothing => return None,
-        })
-    }
-
-    /// Returns true if the size of the fault decides when a stale write arrives.
-    pub(super) const fn holds_writes_back(self) -> bool {
-        matches!(self, Self::Holder(HolderFault::Pause | HolderFault::PauseBeforeSend) | Self::Delay)
-    }
-
-    /// Returns the size of the fault in a row whose faults have the size `usual`.
-    pub(super) fn size(self, usual: Span) -> Span {
-        match self {
-            Self::Restart => RESTART,
-            Self::Delay => usual.min(DELAY_MAX),
-            _ => usual,
+            Self::Pause => &[AddedFault::Pause],
+            Self::DelayedWrite => &[AddedFault::DelayedWrite],
+            Self::Partition => &[AddedFault::Partition],
+            Self::ClockJump => &[AddedFault::ClockJump],
+            Self::Failover => &[AddedFault::Failover, AddedFault::Restart],
+            Self::ServerFailure => &[AddedFault::Failover],
+            Self::Restart => &[AddedFault::Restart],
+            Self::Crash => &[AddedFault::Crash],
         }
     }
 
-    pub(super) fn faults(self, lock: &Lock, size: Span) -> Vec<NewFault> {
-        let servers = lock.nodes().iter();
-        match self {
-            Self::Holder(fault) => vec![fault.of("A", size)],
-            // A holder whose renewals still arrive keeps its lock while it waits for the store.
-            Self::Delay => {
-                let (from, to) = ("A".to_owned(), "others".to_owned());
-                vec![NewFault::Delay { from, to, extra: size, length: Some(size) }]
-            }
-            Self::Jump { worker: Some(on), is_back } => vec![NewFault::clock_jump(on, size, is_back)],
-            Self::Jump { worker: None, is_back } => {
-                servers.map(|on| NewFault::clock_jump(on, size, is_back)).collect()
-            }
-            Self::Failover if lock.has_failover() => vec![NewFault::Failover { length: size }],
-            Self::Failover => servers.take(1).map(|on| NewFault::crash(on, Some(size))).collect(),
-            Self::Restart => servers.map(|on| NewFault::crash(on, Some(size))).collect(),
-            Self::Crash { is_silent } => {
-                let mode = if is_silent { FailureMode::Silent } else { FailureMode::Refused };
-                vec![NewFault::Crash { on: "A".to_owned(), mode: Some(mode), length: None }]
-            }
-            Self::Nothing => Vec::new(),
+    /// Returns the faults that every row has in this column. Of two equally bad runs, a cell shows the earlier fault.
+    pub(super) fn common(self, survey: &Survey, has_failover: bool) -> Vec<Entry> {
+        let first_of =
+            |role| survey.entries.iter().find(|entry| entry.role == role).map(|entry| &entry.fault.on);
+        let (rival, server) = (first_of(Role::Worker), first_of(Role::Server));
+        let is_common = |Entry { fault, role, .. }: &Entry| match (self, role, fault.form) {
+            (Self::Pause, Role::Holder, Form::Pause | Form::PauseBeforeSend)
+            | (Self::DelayedWrite, Role::Holder, Form::Delay(..))
+            | (Self::Partition, Role::Holder, Form::CUT_OFF)
+            | (Self::ClockJump, Role::Holder, Form::Jump(_))
+            | (Self::Restart, Role::Servers, Form::Crash) => true,
+            (Self::ClockJump, Role::Worker, Form::Jump(_)) => Some(&fault.on) == rival,
+            (Self::ClockJump, Role::Servers, Form::Jump(_)) => server.is_some(),
+            (Self::ServerFailure, Role::Server, Form::Failover) => has_failover,
+            (Self::ServerFailure, Role::Server, Form::Crash) => !has_failover && Some(&fault.on) == server,
+            (Self::Crash, Role::Holder, Form::Crash | Form::HostFailure) => fault.length.is_none(),
+            // Without servers, this entry has no target, and its run is that without a fault.
+            (Self::Partition | Self::ServerFailure, Role::Servers, Form::Crash) => server.is_none(),
+            _ => false,
+        };
+        let mut entries = survey.chosen(&|entry| entry.is_long && is_common(entry));
+        entries.reverse();
+        entries
+    }
+
+    /// Returns true for any fault of this column's kind, whatever its target and its length.
+    pub(super) fn includes(self, entry: &Entry) -> bool {
+        match (entry.fault.form.kind(), entry.role) {
+            (FaultKind::Pause, _) => self == Self::Pause,
+            (FaultKind::Delay, _) => self == Self::DelayedWrite,
+            (FaultKind::Partition, _) => self == Self::Partition,
+            (FaultKind::ClockJump, _) => self == Self::ClockJump,
+            (FaultKind::Crash, Role::Servers) => false,
+            (FaultKind::Crash, Role::Server) => self == Self::ServerFailure,
+            (FaultKind::Crash, _) => self == Self::Crash,
+            _ => false,
         }
     }
 }

@@ -5,8 +5,9 @@ use kernel::Span;
 use scenario::{Availability, Data, Judged};
 use serde_json::{Value, json};
 
-use super::Form;
+use crate::kit::catalogue::Role;
 use crate::kit::cover::Steps;
+use crate::kit::new_fault::{Form, NewFault};
 use crate::kit::outcome::violates_safety;
 
 /// Reason for which a run is unsafe, the worst one last.
@@ -62,9 +63,10 @@ impl Badness {
     pub(super) fn of(run: &Judged, scenario: &Scenario) -> Self {
         let overlaps = run.verdict.concurrent_work > Span::ZERO || run.verdict.stale_accepted > 0;
         let is_unchecked = scenario.store.iter().any(Store::checks_nothing);
+        let is_open = run.assessment.unsettled.is_some() && !run.assessment.is_unsafe;
         Self {
             harm: Harm::of(run, &scenario.lock),
-            data: run.assessment.data,
+            data: if is_open { Data::Open } else { run.assessment.data },
             is_at_risk: run.assessment.data == Data::Intact && overlaps && is_unchecked,
             availability: run.assessment.availability,
             idle: Idle { is_endless: run.ends_idle, length: rounded_up(run.longest_idle) },
@@ -78,26 +80,22 @@ fn rounded_up(time: Span) -> Span {
     Span::from_micros(time.as_micros().next_multiple_of(unit))
 }
 
-/// The fault of one run.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) struct Placement {
-    pub(super) form: Form,
-    /// Start, in steps.
-    pub(super) at: u64,
-    pub(super) size: Span,
-}
-
 /// One run.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug)]
 pub(super) struct Sample {
-    pub(super) fault: Placement,
+    pub(super) fault: NewFault,
+    pub(super) role: Role,
+    /// Start of the fault, in steps.
+    pub(super) at: u64,
+    /// True if a worker without an answer sends its write again.
+    pub(super) repeats_writes: bool,
     /// Step at which the run has settled.
     pub(super) end: u64,
     pub(super) badness: Badness,
 }
 
 /// Summary of the runs of a cell.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug)]
 pub(super) struct Found {
     pub(super) worst: Sample,
     pub(super) idlest: Sample,
@@ -122,11 +120,11 @@ impl Found {
         }
     }
 
-    /// Returns JSON for [`Found::restore`], which needs the same `forms`.
-    pub(super) fn save(&self, forms: &[Form]) -> Value {
+    /// Returns JSON for [`Found::restore`].
+    pub(super) fn save(&self) -> Value {
         json!({
-            "worst": self.worst.save(forms),
-            "idlest": self.idlest.save(forms),
+            "worst": self.worst.save(),
+            "idlest": self.idlest.save(),
             "availability": index(&Availability::ALL, &self.availability),
             "needs_no_fault": self.needs_no_fault,
             "first_start": self.starts.0,
@@ -135,10 +133,10 @@ impl Found {
         })
     }
 
-    pub(super) fn restore(saved: &Value, forms: &[Form]) -> Option<Self> {
+    pub(super) fn restore(saved: &Value) -> Option<Self> {
         Some(Self {
-            worst: Sample::restore(&saved["worst"], forms)?,
-            idlest: Sample::restore(&saved["idlest"], forms)?,
+            worst: Sample::restore(&saved["worst"])?,
+            idlest: Sample::restore(&saved["idlest"])?,
             availability: item(&Availability::ALL, &saved["availability"])?,
             needs_no_fault: saved["needs_no_fault"].as_bool()?,
             starts: (number(&saved["first_start"])?, number(&saved["last_start"])?),
@@ -148,12 +146,17 @@ impl Found {
 }
 
 impl Sample {
-    fn save(&self, forms: &[Form]) -> Value {
-        let Self { fault, end, badness } = self;
+    fn save(&self) -> Value {
+        let Self { fault, role, at, repeats_writes, end, badness } = self;
+        let size = fault.size().unwrap_or_default();
         json!({
-            "form": index(forms, &fault.form),
-            "at": fault.at,
-            "size_us": fault.size.as_micros(),
+            "form": index(&forms(size), &fault.form),
+            "on": fault.on,
+            "size_us": size.as_micros(),
+            "length_us": fault.length.map(Span::as_micros),
+            "role": index(&Role::ALL, role),
+            "at": at,
+            "repeats_writes": repeats_writes,
             "end": end,
             "harm": index(&Harm::ALL, &badness.harm),
             "data": index(&Data::ALL, &badness.data),
@@ -164,14 +167,18 @@ impl Sample {
         })
     }
 
-    fn restore(saved: &Value, forms: &[Form]) -> Option<Self> {
+    fn restore(saved: &Value) -> Option<Self> {
         let time = |key: &str| number(&saved[key]).map(Span::from_micros);
+        let on = saved["on"].as_array()?.iter().map(|name| name.as_str().map(str::to_owned));
         Some(Self {
-            fault: Placement {
-                form: item(forms, &saved["form"])?,
-                at: number(&saved["at"])?,
-                size: time("size_us")?,
+            fault: NewFault {
+                form: item(&forms(time("size_us")?), &saved["form"])?,
+                on: on.collect::<Option<_>>()?,
+                length: time("length_us"),
             },
+            role: item(&Role::ALL, &saved["role"])?,
+            at: number(&saved["at"])?,
+            repeats_writes: saved["repeats_writes"].as_bool()?,
             end: number(&saved["end"])?,
             badness: Badness {
                 harm: item(&Harm::ALL, &saved["harm"])?,
@@ -182,6 +189,22 @@ impl Sample {
             },
         })
     }
+}
+
+/// Returns the forms that a table has, for a fault of this size.
+const fn forms(size: Span) -> [Form; 10] {
+    [
+        Form::Pause,
+        Form::PauseBeforeSend,
+        Form::CUT_OFF,
+        Form::Partition("others"),
+        Form::Delay("others", size),
+        Form::Crash,
+        Form::HostFailure,
+        Form::Failover,
+        Form::Jump(size.display_micros()),
+        Form::Jump(-size.display_micros()),
+    ]
 }
 
 /// Reads a number that is small enough to be a time in steps.

@@ -1,4 +1,5 @@
-//! One table of locks against faults. The rows of presets have the same job, stores, lease and faults.
+//! One table of locks against faults. The rows of presets have the same job, stores, lease and faults. The user's own
+//! row is the document as it is.
 
 mod cell;
 mod fault;
@@ -15,7 +16,6 @@ use document::{Document, Problem, Problems};
 use kernel::Span;
 
 pub use self::cell::Cell;
-pub(crate) use self::fault::Form;
 pub use self::fault::LockFault;
 pub(crate) use self::found::Harm;
 pub(crate) use self::job::Adjustment;
@@ -25,6 +25,7 @@ pub use self::row::LockRow;
 pub(crate) use self::row::{DOWN_AFTER, LAG, Token};
 pub use self::search::CellSearch;
 pub use self::setup::LockSetup;
+use crate::kit::catalogue::Lengths;
 
 /// The rows of a table and their common setup. Each cell has a search of its own.
 ///
@@ -87,27 +88,28 @@ impl LockTable {
                 presets.push((*name, preset.scenario()?, preset));
             }
         }
-        let wanted = LockSetup::of(document, fence)?;
-        let mut setup = wanted.clone();
+        let mut setup = LockSetup::of(document, fence)?;
         setup.fit_lease(setup::common_leases(presets.iter().map(|(_, scenario, _)| scenario)));
         let (mut takeover, mut renewals) = (setup.lease, Span::ZERO);
         for (_, scenario, preset) in &mut presets {
             row::configure(preset, scenario, setup.lease)?;
             if let Ok(scenario) = preset.scenario() {
                 let client = Client::of(&scenario, &scenario.worker[0]);
-                takeover = takeover.max(row::longest_takeover(&client));
+                if client.ttl > Span::ZERO {
+                    takeover = takeover.max(Lengths::of(&scenario).takeover);
+                }
                 renewals = renewals.max(client.renew.max_duration.unwrap_or_default().0);
             }
         }
-        setup.fit_times(takeover, renewals, setup::JOB_UNCUT);
+        setup.fit_times(takeover, renewals);
         let mut rows = Vec::new();
         for (name, scenario, preset) in presets {
-            rows.push(LockRow::new(name, &scenario, preset, &setup)?);
+            rows.push(LockRow::of_preset(name, &scenario, preset, &setup)?);
         }
         if let Some(place) = locks.iter().position(|name| *name == Self::OWN) {
-            let (row, own_setup) = own::row(document, wanted)?;
+            let row = own::row(document, &setup, fence)?;
             if rows.is_empty() {
-                setup = own_setup;
+                setup.describe_only(&row);
             }
             rows.insert(place, row);
         }

@@ -1,13 +1,15 @@
 //! The scenario of one lock, without faults.
 
 use document::lint::requires_tokens;
-use document::model::{Client, Lock, Scenario, Wait};
+use document::model::{Lock, Scenario, Wait};
 use document::remedies::{RemedyKind, has_no_token};
 use document::{Document, Dur, Problem, Value};
 use kernel::Span;
 
-use super::{CellSearch, LockFault, LockSetup};
+use super::{CellSearch, LockFault, LockSetup, LockTable};
+use crate::kit::added_fault::without_repeats;
 use crate::kit::new_fault::{table, text};
+use crate::kit::trial::changed;
 
 /// Replication lag of Redis. The model has none by default, which no network achieves.
 pub(crate) const LAG: Span = Span::from_millis(100);
@@ -41,12 +43,17 @@ pub struct LockRow {
     pub(crate) lease: Span,
     pub(crate) job: Span,
     pub(crate) fault: Span,
+    /// True if the user's scenario has got a second worker.
+    pub(crate) has_added_rival: bool,
 }
 
 /// Gives the lock of a preset a lease, and the settings that its documentation demands.
 pub(super) fn configure(document: &mut Document, preset: &Scenario, lease: Span) -> Result<(), Problem> {
     set_lease(document, preset, lease)?;
-    wait_for_lock(document, preset)?;
+    // A worker that skips a taken lock would never meet the holder.
+    if preset.wait(&preset.worker[0]) == Wait::Skip {
+        document.set_value("worker.A.wait", table(vec![("poll", text("1s"))]))?;
+    }
     match &preset.lock {
         // Without persistence, a primary that restarts empties its replicas.
         Lock::RedisReplicated(_) => {
@@ -66,7 +73,7 @@ pub(super) fn configure(document: &mut Document, preset: &Scenario, lease: Span)
 }
 
 /// Sets the lease, and the settings of the service that depend on it.
-pub(super) fn set_lease(document: &mut Document, preset: &Scenario, lease: Span) -> Result<(), Problem> {
+fn set_lease(document: &mut Document, preset: &Scenario, lease: Span) -> Result<(), Problem> {
     let mut set = |path: &str, time: Span| {
         document.set_value(path, text(Dur(time.rounded_up_to(Span::from_millis(1)))))
     };
@@ -89,65 +96,73 @@ pub(super) fn set_lease(document: &mut Document, preset: &Scenario, lease: Span)
     }
 }
 
-/// Lets the workers poll if they would skip a taken lock, and so never meet the holder.
-pub(super) fn wait_for_lock(document: &mut Document, preset: &Scenario) -> Result<(), Problem> {
-    if preset.wait(&preset.worker[0]) == Wait::Skip {
-        document.set_value("worker.A.wait", table(vec![("poll", text("1s"))]))?;
-    }
-    Ok(())
-}
-
-/// Returns the time after which the lock of a silent holder is free.
-pub(super) fn longest_takeover(client: &Client<'_>) -> Span {
-    match &*client.lock {
-        Lock::MessageQueue(queue) => client.free_after + queue.longest_check_delay(client.free_after),
-        _ => client.free_after,
-    }
-}
-
 impl LockRow {
-    pub(super) fn new(
+    /// Returns the row of a preset, with the job and the stores of the table.
+    pub(super) fn of_preset(
         lock: &str,
         preset: &Scenario,
         mut document: Document,
         setup: &LockSetup,
     ) -> Result<Self, Problem> {
         setup.write_to(&mut document)?;
-        let (mut token, mut problem) = (Token::Sufficient, None);
-        match document.scenario() {
-            Err(problems) => {
-                let reason = |first: Problem| {
-                    [Some(first.message), first.hint].into_iter().flatten().collect::<Vec<_>>().join("; ")
-                };
-                problem = problems.0.into_iter().next().map(reason);
-            }
-            Ok(Scenario { lock: Lock::Raft(_), .. }) => {
-                problem = Some("only the worker beside the leader can hold it".to_owned());
-            }
-            Ok(scenario) if scenario.store.iter().any(requires_tokens) && has_no_token(&scenario) => {
-                let counter = document.remedy(&scenario, RemedyKind::Counter, None);
-                token = if counter.is_some() { Token::Counter } else { Token::Missing };
-                for change in counter.iter().flat_map(|counter| &counter.changes) {
-                    document.set(&change.path, &change.value)?;
-                }
-            }
-            Ok(_) => {}
+        let mut row = Self::new(lock, preset, document, setup);
+        row.check(true)?;
+        if matches!(preset.lock, Lock::Raft(_)) && row.problem.is_none() {
+            row.problem = Some("only the worker beside the leader can hold it".to_owned());
         }
-        if token != Token::Missing {
-            document.set("worker.B.on_rejected_write", "restart")?;
+        if row.token != Token::Missing {
+            row.document.set("worker.B.on_rejected_write", "restart")?;
         }
-        let mut row = Self {
+        Ok(row)
+    }
+
+    pub(super) fn new(lock: &str, preset: &Scenario, document: Document, setup: &LockSetup) -> Self {
+        Self {
             lock: lock.to_owned(),
             document,
-            problem,
-            token,
+            problem: None,
+            token: Token::Sufficient,
             preset: preset.clone(),
             lease: setup.lease,
             job: setup.job,
             fault: setup.fault,
-        };
-        row.document.set("title", &row.title())?;
-        Ok(row)
+            has_added_rival: false,
+        }
+    }
+
+    /// Finds out if the row can run, and gives it its title. With `adds_counter`, a lock without a token gets one if it can.
+    pub(super) fn check(&mut self, adds_counter: bool) -> Result<(), Problem> {
+        match self.document.scenario() {
+            Err(problems) => {
+                let reason = |first: Problem| {
+                    [Some(first.message), first.hint].into_iter().flatten().collect::<Vec<_>>().join("; ")
+                };
+                self.problem = problems.0.into_iter().next().map(reason);
+            }
+            Ok(scenario) if scenario.store.iter().any(requires_tokens) && has_no_token(&scenario) => {
+                self.token = Token::Missing;
+                if adds_counter
+                    && let Some(counter) = self.document.remedy(&scenario, RemedyKind::Counter, None)
+                {
+                    counter.apply(&mut self.document)?;
+                    self.token = Token::Counter;
+                }
+            }
+            Ok(_) => {}
+        }
+        self.document.set("title", &self.title())
+    }
+
+    pub(crate) fn is_own(&self) -> bool {
+        self.lock == LockTable::OWN
+    }
+
+    /// Returns the document in which no worker repeats its own write, which no lock would prevent.
+    pub(super) fn without_repeats(&self) -> Option<Document> {
+        if !self.is_own() {
+            return Some(self.document.clone());
+        }
+        changed(&self.document, &without_repeats(&self.document.scenario().ok()?))
     }
 
     pub(crate) const fn has_no_lock(&self) -> bool {

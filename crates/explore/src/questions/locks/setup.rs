@@ -6,7 +6,9 @@ use document::model::{Client, FailureAction, Scenario, Step, Store, StoreKind, W
 use document::{Document, Dur, Problem, Problems, Table, Value};
 use kernel::Span;
 
+use super::LockRow;
 use super::job::{Adjustment, Job, has};
+use crate::kit::catalogue::Lengths;
 use crate::kit::new_fault::text;
 
 const SECOND: Span = Span::from_secs(1);
@@ -15,9 +17,9 @@ const ASSUMED: Span = Span::from_secs(10);
 /// etcd grants no shorter lease. With a longer one, a run has too many heartbeats.
 const LEASES: (Span, Span) = (Span::from_secs(2), Span::from_secs(300));
 /// Length up to which a job is never shortened.
-pub(super) const JOB_UNCUT: Span = Span::from_secs(60);
+const JOB_UNCUT: Span = Span::from_secs(60);
 
-/// Everything that is the same in the rows of a table. The user's own lock keeps its own lease.
+/// Everything that is the same in the rows of a table. The user's own row keeps its own job and lease.
 #[derive(Clone, PartialEq, Debug)]
 #[non_exhaustive]
 pub struct LockSetup {
@@ -37,6 +39,12 @@ pub struct LockSetup {
     pub(crate) assumes_store: bool,
     /// True if a worker goes on after the loss of its lock, as the user's does.
     pub(crate) ignores_loss: bool,
+    /// False if the table has only the user's own row.
+    pub(crate) has_presets: bool,
+    /// True if the user's job runs on a schedule.
+    pub(crate) is_scheduled: bool,
+    /// True if the user's client has a lease that it does not renew.
+    pub(crate) lacks_renewals: bool,
     program: Job,
     /// Items of the list `store`.
     sections: Vec<Value>,
@@ -106,6 +114,9 @@ impl LockSetup {
             own_job,
             assumes_store,
             ignores_loss: holder.on_lock_loss == Some(FailureAction::Ignore),
+            has_presets: true,
+            is_scheduled: holder.every.is_some(),
+            lacks_renewals: own_lease > Span::ZERO && !client.renews,
             program,
             sections: Vec::new(),
             seed: scenario.seed,
@@ -174,18 +185,23 @@ impl LockSetup {
         self.lease = lease;
     }
 
-    /// Sizes the faults for the lock with the longest `takeover`. A job that is longer than `uncut` ends two leases
+    /// Sizes the faults for the lock with the longest `takeover`. A job that is longer than a minute ends two leases
     /// after the longest limit on `renewals` and a takeover, when nothing new can happen.
-    pub(super) fn fit_times(&mut self, takeover: Span, renewals: Span, uncut: Span) {
-        self.fault = (takeover + self.lease + SECOND.times(5)).rounded_up_to(SECOND);
-        let longest = (renewals + takeover + self.lease.times(2)).max(uncut);
+    pub(super) fn fit_times(&mut self, takeover: Span, renewals: Span) {
+        self.fault = Lengths::outlasting(takeover, self.lease);
+        let longest = (renewals + takeover + self.lease.times(2)).max(JOB_UNCUT);
         // The second worker must find the first one at work.
         let shortest = self.second_start().times(2).max(SECOND);
         self.program.set_length(self.job.min(longest).max(shortest));
         self.job = self.program.length();
     }
 
-    fn second_start(&self) -> Span {
+    /// Takes the times of the user's own row, for a table that has no other one.
+    pub(super) fn describe_only(&mut self, own: &LockRow) {
+        (self.lease, self.job, self.fault, self.has_presets) = (own.lease, own.job, own.fault, false);
+    }
+
+    pub(super) fn second_start(&self) -> Span {
         self.delay.times(4).max(Span::from_millis(1)).rounded_up_to(Span::from_millis(100))
     }
 

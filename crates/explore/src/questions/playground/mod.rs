@@ -8,7 +8,7 @@ use document::model::{Fault, FaultKind};
 use scenario::{Run, Trial};
 
 pub use self::repair::{Attempt, AttemptOutcome, RepairSearch};
-use super::counterexample::has_duplicate_work;
+use crate::kit::violation::has_duplicate_work;
 
 /// Name of the playground's story.
 pub const PLAYGROUND: &str = "playground";

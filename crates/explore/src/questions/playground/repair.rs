@@ -1,23 +1,21 @@
 //! Judges an attempt to repair the playground's system.
 
-use document::model::{At, PausePoint, Scenario};
+use document::model::Scenario;
 use document::{Document, Dur, Problems};
-use kernel::{STEP_MICROS, SimTime, Span};
-use scenario::facts::{Facts, Write, WriteKind};
-use scenario::{Trial, simulate};
+use kernel::{SimTime, Span};
+use scenario::Trial;
+use scenario::facts::{Facts, WriteKind};
 
-use crate::kit::new_fault::{NewFault, add_faults, added_id};
-use crate::questions::counterexample::{Sought, has_duplicate_work};
-use crate::wording::instruction::instruction;
+use crate::kit::catalogue::{Entry, Role};
+use crate::kit::new_fault::Form;
+use crate::kit::timed_fault::span;
+use crate::kit::violation::Sought;
 use crate::{Bounds, CounterexampleSearch, STEPS_MAX, SearchAnswer, SearchEnd};
 
 /// Maximum number of simulations of the search for a second charge.
 const RUNS_MAX: u64 = 2_000;
-/// Number of charges, from the first on, before and after which their worker crashes.
-const CRASHED_CHARGES: usize = 2;
-/// Pauses that are tried after the search. They outlast a rival that starts late or polls slowly.
-const LONG_PAUSES: [Span; 3] = [Span::from_secs(60), Span::from_secs(600), Span::from_secs(3_600)];
-const STEP: Span = Span::from_micros(STEP_MICROS);
+/// Number of starts at which the holder crashes for good.
+const CRASHES: usize = 8;
 
 /// Result of an attempt.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -98,18 +96,24 @@ impl RepairSearch {
             attempt.outcome = AttemptOutcome::Incomplete(customers_charged(&facts));
             return Ok(Self { attempt, search: None });
         }
-        for crashed in with_crashes(&calm, &scenario, &facts)? {
-            let (run, facts) = Trial::new(&crashed.scenario()?).settle_with_facts();
-            attempt.idle_after_crash = attempt.idle_after_crash.max(run.longest_idle);
-            if customers_charged(&facts) < Attempt::CUSTOMERS {
-                attempt.outcome = AttemptOutcome::StopsAfterCrash(customers_charged(&facts));
-                (attempt.document, attempt.fault) = (crashed, Some(added_id(0)));
-                return Ok(Self { attempt, search: None });
-            }
-        }
         let bounds = Bounds { faults: 1, budget: RUNS_MAX, ..Bounds::default() };
         let search =
             CounterexampleSearch::seeking(&calm, bounds, Sought::Duplicates)?.with_budget(STEPS_MAX / 4);
+        attempt.longest_pause = search.survey().lengths.longest;
+        let is_death = |entry: &&Entry| {
+            (entry.role, entry.fault.form, entry.fault.length) == (Role::Holder, Form::Crash, None)
+        };
+        for Entry { fault, starts, .. } in search.survey().entries.iter().filter(is_death) {
+            for (crashed, id) in starts.all().take(CRASHES).filter_map(|at| fault.alone_in(&calm, span(at))) {
+                let (run, facts) = Trial::new(&crashed.scenario()?).settle_with_facts();
+                attempt.idle_after_crash = attempt.idle_after_crash.max(run.longest_idle);
+                if customers_charged(&facts) < Attempt::CUSTOMERS {
+                    attempt.outcome = AttemptOutcome::StopsAfterCrash(customers_charged(&facts));
+                    (attempt.document, attempt.fault) = (crashed, Some(id));
+                    return Ok(Self { attempt, search: None });
+                }
+            }
+        }
         Ok(Self { attempt, search: Some(search) })
     }
 
@@ -123,8 +127,7 @@ impl RepairSearch {
         self.search.as_ref().map_or(1.0, CounterexampleSearch::progress)
     }
 
-    /// Returns the judgement. It is [`AttemptOutcome::Repaired`] only when the search is over, and a few long pauses, which
-    /// this function simulates, do no damage either.
+    /// Returns the judgement. It is [`AttemptOutcome::Repaired`] only when the search is over.
     pub fn result(&self) -> Attempt {
         let mut attempt = self.attempt.clone();
         let Some(search) = &self.search else { return attempt };
@@ -137,38 +140,9 @@ impl RepairSearch {
                 (attempt.document, attempt.fault) = (found.document.clone(), found.faults.first().cloned());
             }
         } else if is_judged {
-            attempt.outcome = attempt.try_long_pauses().unwrap_or(AttemptOutcome::Unknown);
+            attempt.outcome = AttemptOutcome::Repaired;
         }
         Attempt { search: Some(answer), other_violations: search.other_violations(), ..attempt }
-    }
-}
-
-impl Attempt {
-    /// Pauses a worker before the first charge, for ever longer times. Keeps the run that charges a customer twice.
-    fn try_long_pauses(&mut self) -> Result<AttemptOutcome, Problems> {
-        let scenario = self.document.scenario()?;
-        let (_, facts) = Trial::new(&scenario).settle_with_facts();
-        let Some(Charge { worker, before, .. }) = charges(&scenario, &facts).into_iter().next() else {
-            return Ok(AttemptOutcome::Unknown);
-        };
-        // The other worker may need longer than that to take over.
-        let beyond_takeover = self.idle_after_crash.times(2).rounded_up_to(LONG_PAUSES[0]);
-        for length in LONG_PAUSES.into_iter().chain([beyond_takeover]) {
-            if length <= self.longest_pause {
-                continue;
-            }
-            let pause = NewFault::Pause { on: worker.clone(), point: PausePoint::BeforeSend, length };
-            let mut paused = with_fault(&self.document, &pause, before)?;
-            paused.set("duration", &Dur(scenario.duration.0 + length).to_string())?;
-            let paused_scenario = paused.scenario()?;
-            if has_duplicate_work(&Trial::new(&paused_scenario).settle_with_facts().1) {
-                self.instruction = instruction(&paused, &simulate(&paused_scenario));
-                (self.document, self.fault) = (paused, Some(added_id(0)));
-                return Ok(AttemptOutcome::ChargedTwice);
-            }
-            self.longest_pause = length;
-        }
-        Ok(AttemptOutcome::Repaired)
     }
 }
 
@@ -195,44 +169,4 @@ fn customers_charged(facts: &Facts) -> usize {
     kernel::order::by_key(&mut all, |customer| *customer);
     all.dedup();
     all.len()
-}
-
-/// A charge in the run without faults.
-struct Charge {
-    worker: String,
-    /// Instants just before and just after the worker sends it.
-    before: Span,
-    after: Span,
-}
-
-fn charges(scenario: &Scenario, facts: &Facts) -> Vec<Charge> {
-    let (topology, _) = scenario::topology::plan(scenario);
-    let charge = |write: &Write| {
-        let after = write.sent.since(SimTime::ZERO).rounded_up_to(STEP) + STEP;
-        Charge {
-            worker: topology.name(write.worker).to_owned(),
-            before: after.saturating_sub(STEP.times(3)),
-            after,
-        }
-    };
-    facts.writes.iter().filter(|write| write.accepted && customer(write.kind).is_some()).map(charge).collect()
-}
-
-fn with_fault(calm: &Document, fault: &NewFault, at: Span) -> Result<Document, Problems> {
-    let mut document = calm.clone();
-    for change in add_faults(calm, std::slice::from_ref(fault), &At::Instant(Dur(at)), false) {
-        document.set(&change.path, &change.value)?;
-    }
-    Ok(document)
-}
-
-/// Returns the document with a crash for good of a worker, just before or just after it sends a charge.
-fn with_crashes(calm: &Document, scenario: &Scenario, facts: &Facts) -> Result<Vec<Document>, Problems> {
-    let mut documents = Vec::new();
-    for Charge { worker, before, after } in charges(scenario, facts).into_iter().take(CRASHED_CHARGES) {
-        for at in [before, after] {
-            documents.push(with_fault(calm, &NewFault::crash(&worker, None), at)?);
-        }
-    }
-    Ok(documents)
 }

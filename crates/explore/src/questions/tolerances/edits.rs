@@ -1,6 +1,6 @@
 //! The scenarios of experiments, as edits of the user's document.
 
-use document::model::{At, Client, FailureMode, Lock, Worker};
+use document::model::{Client, FaultKind, Lock, Worker};
 use document::{Document, Dur, Problem, Value, limits};
 use kernel::Span;
 
@@ -9,8 +9,7 @@ use super::experiment::{DRIFT_PPM, Experiment, FAILOVER, Probe};
 use super::program::{Writes, step};
 use super::steady::millis;
 use super::{Figure, FigureGroup};
-use crate::HolderFault;
-use crate::kit::new_fault::NewFault;
+use crate::kit::new_fault::{Form, NewFault};
 use crate::kit::timed_fault::span;
 
 /// A time that no run reaches.
@@ -216,34 +215,34 @@ impl Experiment {
         let (size, is_odd) = (span(probe.size), probe.target % 2 == 1);
         let ppm = (probe.size * DRIFT_PPM) as i32;
         let is_on_server = configuration.is_on_server(victim);
-        let (from, to) = (if is_on_server { "lock" } else { "workers" }.to_owned(), "lock".to_owned());
-        let first = match self.figure {
-            Figure::OutageRefused => {
-                NewFault::Partition { from, to, mode: Some(FailureMode::Refused), length: Some(size) }
-            }
-            Figure::OutageSilent => NewFault::cut_off(&from, Some(size)),
-            Figure::Latency => NewFault::Delay { from, to, extra: size.scaled(1, 2), length: None },
+        let clients = if is_on_server { "lock" } else { "workers" };
+        let (form, on, length) = match self.figure {
+            Figure::OutageRefused => (Form::Refusal, clients, Some(size)),
+            Figure::OutageSilent => (Form::CUT_OFF, clients, Some(size)),
+            Figure::Latency => (Form::Delay("lock", size.scaled(1, 2)), clients, None),
             Figure::Pause | Figure::RiskPause => {
-                if is_odd { HolderFault::PauseBeforeSend } else { HolderFault::Pause }.of(holder, size)
+                (if is_odd { Form::PauseBeforeSend } else { Form::Pause }, holder, Some(size))
             }
             Figure::Job => return Ok(()),
-            Figure::TakeoverCrash | Figure::TakeoverFailover => NewFault::crash(holder, None),
-            Figure::TakeoverStop => NewFault::Terminate { on: holder.to_owned() },
-            Figure::Overlap => NewFault::cut_off(holder, None),
-            Figure::RiskClockJump => NewFault::clock_jump(clock, size, is_odd),
+            Figure::TakeoverCrash | Figure::TakeoverFailover => (Form::Crash, holder, None),
+            Figure::TakeoverStop => (Form::Other(FaultKind::Terminate), holder, None),
+            Figure::Overlap => (Form::CUT_OFF, holder, None),
+            Figure::RiskClockJump => {
+                (Form::Jump(size.display_micros() * if is_odd { -1 } else { 1 }), clock, None)
+            }
             Figure::RiskDrift => {
-                let ppm = if is_odd { (-ppm).max(limits::PPM_MIN) } else { ppm };
-                NewFault::ClockDrift { on: clock.to_owned(), ppm }
+                (Form::Drift(if is_odd { (-ppm).max(limits::PPM_MIN) } else { ppm }), clock, None)
             }
         };
         let mut add_fault = |id: &str, after: Span, fault: NewFault| {
-            document.add("fault", fault.item(id, &At::Instant(Dur(probe.begins() + after))))
+            let usual = fault.add_to(document, probe.begins() + after)?;
+            document.set(&format!("fault.{usual}.id"), id)
         };
-        add_fault("fault", Span::ZERO, first)?;
+        add_fault("fault", Span::ZERO, NewFault::new(form, on, length))?;
         if self.figure == Figure::TakeoverFailover {
-            add_fault("failover", size, NewFault::Failover { length: FAILOVER })?;
+            add_fault("failover", size, NewFault::new(Form::Failover, "leader", Some(FAILOVER)))?;
         } else if self.figure.group() == FigureGroup::Takeover && is_on_server {
-            add_fault("server", Span::ZERO, NewFault::crash("leader", None))?;
+            add_fault("server", Span::ZERO, NewFault::new(Form::Crash, "leader", None))?;
         }
         Ok(())
     }

@@ -11,9 +11,10 @@ use super::steady::millis;
 use crate::kit::added_fault::without_repeats;
 use crate::kit::probe::{self, Depth};
 use crate::kit::runner::{Runner, Task, Work};
+use crate::kit::survey::Survey;
 use crate::kit::timed_fault::span;
 use crate::kit::trial::{changed, with_step};
-use crate::{AddedFault, HolderFault, Search};
+use crate::{HolderFault, Search};
 
 /// Most work of one probe, and the steps of a figure after which no further probe begins.
 const PROBE: Work = Work::steps(1_000_000);
@@ -31,15 +32,14 @@ impl Experiment {
         }
         let written = &self.variants.as_ref()?.all.first()?.document;
         let patient = changed(written, &without_repeats(&written.scenario().ok()?))?;
-        let (probes, work) = probe::Probe::all(&patient, &patient.scenario().ok()?);
+        let (survey, work) = Survey::of(&patient, None)?;
         self.count(work);
-        let mut pauses = probes.into_iter().filter(|probe| probe.kind.added() == AddedFault::Pause);
-        pauses.nth(nth as usize)
+        survey.probes(&[HolderFault::Pause, HolderFault::PauseBeforeSend]).into_iter().nth(nth as usize)
     }
 
     /// Returns a pause of at most `size` with which a probe does damage.
     pub(super) fn damaging_pause(&mut self, probe: probe::Probe, size: u64) -> Option<Probe> {
-        let worker = self.configuration.scenario.worker.iter().position(|one| one.name == probe.worker)?;
+        let worker = self.configuration.scenario.worker.iter().position(|one| one.name == probe.worker())?;
         let body = move |runner: &mut Runner, found: &mut Option<Probe>| {
             let probed = probe.run(runner, size, Depth::QUICK)?;
             let Some((start, size)) = probed.and_then(|probed| probed.failing) else { return Ok(()) };
@@ -53,7 +53,7 @@ impl Experiment {
             };
             let Some(run) = runner.settle(&scenario)? else { return Ok(()) };
             let (at, until) = (span(start).as_micros(), run.end.since(SimTime::ZERO).as_micros());
-            let target = u64::from(probe.kind == HolderFault::PauseBeforeSend);
+            let target = u64::from(probe.kind() == HolderFault::PauseBeforeSend);
             *found = Some(Probe {
                 size,
                 target,

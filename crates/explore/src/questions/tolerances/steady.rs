@@ -1,15 +1,15 @@
 //! The run without a fault: when the holder renews, and how many requests the workers send.
 
 use document::limits::HORIZON_MAX;
-use document::model::{At, Wait};
-use document::{Document, Dur, Problems};
+use document::model::Wait;
+use document::{Document, Problems};
 use kernel::{RecordKind, STEP_MICROS, SimTime, Span};
 use scenario::{Group, Run, Simulation, Trial};
 
 use super::Requests;
 use super::configuration::Configuration;
 use super::experiment::Probe;
-use crate::kit::new_fault::NewFault;
+use crate::kit::new_fault::{Form, NewFault};
 use crate::kit::timed_fault::span;
 
 /// Steps of the run without a fault above which a sheet would take minutes.
@@ -99,10 +99,9 @@ impl Steady {
         let late = first.filter(|first| configuration.renews() && *first > period);
         let (renewal, period) =
             late.map_or((renewal, period), |first| (acquired, first.saturating_sub(acquired).max(2)));
-        for on in configuration.scenario.lock.nodes() {
-            let restart = NewFault::crash(on, Some(span(1)));
-            small.add("fault", restart.item(on, &At::Instant(Dur(span(acquired)))))?;
-        }
+        let servers = configuration.scenario.lock.nodes().to_vec();
+        NewFault { form: Form::Crash, on: servers, length: Some(span(1)) }
+            .add_to(&mut small, span(acquired))?;
         Ok(Self {
             before_grant: millis(belief.from.since(SimTime::ZERO).saturating_sub(Span::from_micros(1))),
             restart_loses_lock: with_restart && is_kept && Trial::new(&small.scenario()?).judge().losses > 0,

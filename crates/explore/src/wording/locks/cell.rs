@@ -21,6 +21,7 @@ impl Cell {
             (Harm::Effects, _) => "damaged",
             (Harm::None, Data::Intact) if self.is_at_risk => "at risk",
             (Harm::None, Data::Intact) => "intact",
+            (Harm::None, Data::NotModelled) => "no overlap",
             (Harm::None, _) => "unknown",
             _ => "unsafe",
         }
@@ -71,16 +72,14 @@ impl Cell {
     }
 
     fn data_sentence(&self) -> String {
-        let mut form = self.form().text();
-        if let Some(size) = self.shorter_size() {
-            form = format!("{form} for {}", rounded_length(size));
-        }
+        let form = self.fault_text();
         let when =
             if self.needs_no_fault { ", even without a fault".to_owned() } else { format!(" if {form}") };
         let data = match self.data {
             _ if self.lacks_token => "the fence rejects every write",
             Data::Intact => "no data is damaged",
-            _ => "the result for the data is unknown",
+            Data::NotModelled => "the scenario has no store",
+            _ => "the result for the data is unknown: a run has not settled, or the budget ran out",
         };
         match self.harm() {
             Harm::Effects => format!("data is damaged{when}"),
@@ -90,6 +89,9 @@ impl Cell {
             Harm::Unjudged => format!("unsafe: two workers work at once{when}, and no store can notice it"),
             Harm::LostGrant => format!("unsafe: the service loses a grant if {form}; {data}"),
             Harm::NoLock => format!("unsafe: nothing keeps the second worker out; {data}"),
+            Harm::None if self.data == Data::NotModelled => {
+                format!("no two workers work at once in {} runs; {data}", self.runs)
+            }
             Harm::None if self.lacks_token || self.data != Data::Intact => data.to_owned(),
             Harm::None if self.is_at_risk => {
                 format!("data is at risk: two workers work at once if {form}, and the store checks nothing")

@@ -1,12 +1,19 @@
-//! The two sentences with which a table opens.
+//! The sentences with which a table opens.
 
+use document::model::Client;
+use document::remedies::{RemedyKind, has_no_token};
 use document::text::{capitalised, join_words};
+use kernel::Span;
 
-use crate::questions::locks::Standing;
+use crate::questions::locks::{Adjustment, Standing};
+use crate::wording::faults::not_tried;
 use crate::{LockFault, LockReport, LockRow, LockTable};
 
+/// Lifetime of idempotency keys in the advice.
+const DAY: Span = Span::from_secs(86_400);
+
 impl LockReport<'_> {
-    /// Returns two sentences: what holds for all locks, and how they differ.
+    /// Returns what holds for all locks, how they differ, what was not tried, and advice.
     pub fn conclusion(self) -> String {
         let standing = self.standing();
         let Standing { common, best, weaker, broken, unfit, .. } = &standing;
@@ -18,10 +25,9 @@ impl LockReport<'_> {
             }
             .to_owned();
         }
-        let (first, mut clauses) = (standing.first_sentence(), Vec::new());
-        if common.len() == self.faults.len() && broken.is_empty() {
-            clauses.push("the choice of the lock does not help".to_owned());
-        } else if !common.is_empty() && !best.is_empty() {
+        let (first, mut clauses) = (standing.first_sentence(self.table.setup.has_presets), Vec::new());
+        if self.table.setup.has_presets && (1..self.faults.len()).contains(&common.len()) && !best.is_empty()
+        {
             clauses.push(format!("{} safe under the other faults", subject(best, "stays", "stay")));
         }
         clauses.extend(standing.weaker_clauses());
@@ -31,19 +37,83 @@ impl LockReport<'_> {
         if !unfit.is_empty() {
             clauses.push(format!("{} do this job", subject(unfit, "cannot", "cannot")));
         }
-        if clauses.is_empty() {
-            clauses.push("what remains to compare is the time in which nobody works".to_owned());
+        let second = (!clauses.is_empty()).then(|| format!("{}.", sentence_case(&clauses.join("; "))));
+        let mut scenarios = self.table.rows.iter().filter_map(|row| row.document.scenario().ok());
+        let untried = scenarios.find_map(|scenario| not_tried(&scenario));
+        let sentences =
+            [Some(first + "."), second, untried, self.differences(), Some(self.advice(&standing))];
+        sentences.into_iter().flatten().collect::<Vec<_>>().join(" ")
+    }
+
+    /// Says what the rows of presets do that the user's workers do not.
+    fn differences(self) -> Option<String> {
+        let LockTable { setup, rows } = self.table;
+        if !setup.has_presets {
+            return None;
         }
-        format!("{first}. {}.", sentence_case(&clauses.join("; ")))
+        let renews = |row: &LockRow| !row.is_own() && Client::of(&row.preset, &row.preset.worker[0]).renews;
+        let mut all = Vec::new();
+        if setup.lacks_renewals && rows.iter().any(renews) {
+            all.push("renew their lease".to_owned());
+        }
+        for adjustment in setup.adjustments() {
+            if let Adjustment::AddedRead(store) = adjustment {
+                all.push(format!("read {store} first"));
+            }
+        }
+        if setup.is_scheduled {
+            all.push("run the job only once".to_owned());
+        }
+        let which = if rows.iter().any(LockRow::is_own) { "The other rows" } else { "These rows" };
+        (!all.is_empty()).then(|| format!("{which} {}; your workers do not.", join_words(&all, "and")))
+    }
+
+    fn advice(self, Standing { common, best, .. }: &Standing<'_>) -> String {
+        let has_presets = self.table.setup.has_presets;
+        if common.is_empty() && !best.is_empty() {
+            return match (best.len(), best.iter().any(|row| row.is_own())) {
+                (1, true) => "Keep your lock.".to_owned(),
+                (1, false) => format!("Choose {}.", name(best[0])),
+                _ => "Among the safe ones, choose by the time in which nobody works.".to_owned(),
+            };
+        }
+        let subject = if has_presets { "No lock is" } else { "Your lock is not" };
+        let remedy =
+            self.remedy().unwrap_or_else(|| "the store has to reject stale and repeated writes".to_owned());
+        format!("{subject} enough by itself: {remedy}.")
+    }
+
+    /// Returns the first check that the stores lack, as an imperative. The user's own row decides if it has a store.
+    fn remedy(self) -> Option<String> {
+        use RemedyKind::{
+            AtomicWrite, ClaimFirst, Counter, Fence, IdempotencyKeys, KeepFence, LongerRetention, UniqueKey,
+            Versions,
+        };
+        let rows = &self.table.rows;
+        let own = rows.iter().find(|row| row.is_own() && !row.preset.store.is_empty());
+        let document = &own.or(rows.first())?.document;
+        let scenario = document.scenario().ok()?;
+        let remedy = |kind: &RemedyKind| document.remedy(&scenario, *kind, Some(DAY));
+        let kinds: &[RemedyKind] = if self.table.setup.is_fenced {
+            &[ClaimFirst, KeepFence, AtomicWrite, UniqueKey]
+        } else if has_no_token(&scenario) && remedy(&Counter).is_none() {
+            &[IdempotencyKeys, LongerRetention, AtomicWrite, UniqueKey, Versions]
+        } else {
+            &[IdempotencyKeys, LongerRetention, AtomicWrite, Fence, Versions]
+        };
+        Some(kinds.iter().find_map(remedy)?.action)
     }
 }
 
 impl Standing<'_> {
-    fn first_sentence(&self) -> String {
+    fn first_sentence(&self, has_presets: bool) -> String {
         if !self.common.is_empty() {
             let result = if self.is_damage_common { "damages the data" } else { "is unsafe" };
-            let locks =
-                if self.unfit.is_empty() { "every lock here" } else { "every lock that can do this job" };
+            let locks = match (has_presets, self.unfit.is_empty()) {
+                (false, _) => OWN_NAME,
+                (true, true) => "every lock here",
+                (true, false) => "every lock that can do this job",
+            };
             format!("{} {result} with {locks}", capitalised(&either(&self.common)))
         } else if self.best.is_empty() {
             "None of these locks stays safe under all faults".to_owned()
@@ -54,8 +124,7 @@ impl Standing<'_> {
 
     /// Names the faults of the user's own lock, and of the only other row that has further ones.
     fn weaker_clauses(&self) -> Vec<String> {
-        let (own, others): (Vec<_>, Vec<_>) =
-            self.weaker.iter().partition(|(row, _)| row.lock == LockTable::OWN);
+        let (own, others): (Vec<_>, Vec<_>) = self.weaker.iter().partition(|(row, _)| row.is_own());
         let with_faults = |(row, faults): &(&LockRow, Vec<LockFault>)| {
             format!("{} is not safe under {}", name(row), either(faults))
         };
@@ -75,7 +144,7 @@ impl Standing<'_> {
 const OWN_NAME: &str = "your lock";
 
 fn name(row: &LockRow) -> String {
-    if row.lock == LockTable::OWN { OWN_NAME.to_owned() } else { row.title() }
+    if row.is_own() { OWN_NAME.to_owned() } else { row.title() }
 }
 
 /// Returns the names of rows, and the verb that agrees with them.

@@ -2,9 +2,8 @@
 
 use document::text::rounded_length;
 
-use crate::kit::new_fault::RESTART;
-use crate::questions::locks::Form;
-use crate::{HolderFault, LockFault, LockSetup};
+use crate::kit::catalogue::RESTART;
+use crate::{LockFault, LockSetup};
 
 impl LockFault {
     /// Returns the heading of the column.
@@ -49,29 +48,5 @@ impl LockFault {
             Self::Restart => format!("all servers crash, and are back after {}", rounded_length(RESTART)),
             Self::Crash => "the holder or its host crashes and stays down".to_owned(),
         }
-    }
-}
-
-impl Form {
-    pub(crate) fn text(self) -> String {
-        match self {
-            Self::Holder(HolderFault::Partition) => "the holder is cut off",
-            Self::Holder(_) => "the holder is paused",
-            Self::Delay => "the holder's messages are delayed",
-            Self::Jump { worker, is_back } => {
-                let clocks = match worker {
-                    Some("A") => "the holder's clock jumps",
-                    Some(_) => "the next worker's clock jumps",
-                    None => "the clock of every server jumps",
-                };
-                return format!("{clocks} {}", if is_back { "back" } else { "forward" });
-            }
-            Self::Failover => "one server fails",
-            Self::Restart => "all servers restart",
-            Self::Crash { is_silent: false } => "the holder crashes",
-            Self::Crash { is_silent: true } => "the holder's host fails",
-            Self::Nothing => "there is no lock service to fail",
-        }
-        .to_owned()
     }
 }

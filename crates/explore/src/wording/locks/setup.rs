@@ -7,9 +7,14 @@ use kernel::Span;
 use crate::questions::locks::{Adjustment, DOWN_AFTER, LAG, Token};
 use crate::{LockRow, LockSetup, LockTable};
 
+const REPEATS: &str = "No worker repeats a write after a timeout, which no lock would prevent.";
+
 impl LockSetup {
     /// Returns sentences that state the job, the stores and the lease, and how they differ from the user's.
     pub fn text(&self) -> String {
+        if !self.has_presets {
+            return format!("The scenario runs as it is, without its faults. {REPEATS}");
+        }
         let time = |now: Span, own: Span| {
             let text = rounded_length(now);
             if own == Span::ZERO {
@@ -23,7 +28,7 @@ impl LockSetup {
         let assumed = if self.assumes_store { ", assumed" } else { "" };
         let stores = self.stores.iter().map(|(name, kind)| format!("{name} ({}{assumed})", kind.name()));
         let mut sentences = vec![format!(
-            "The lease is {}. Two workers run the scenario's job, which takes {}{} and writes to {}. The holder {} when \
+            "With the other locks, the lease is {}. Two workers run the scenario's job, which takes {}{} and writes to {}. The holder {} when \
              it learns that it has lost the lock.",
             time(self.lease, self.own_lease),
             time(self.job, self.own_job),
@@ -37,8 +42,8 @@ impl LockSetup {
 
     /// Returns a sentence for each change to the user's program, and for each part that is left out.
     pub(super) fn changes(&self) -> Vec<String> {
-        let repeats = "No worker repeats a write after a timeout, which no lock would prevent.";
-        self.adjustments().iter().map(Adjustment::text).chain([repeats.to_owned()]).collect()
+        let adjustments = if self.has_presets { self.adjustments() } else { &[] };
+        adjustments.iter().map(Adjustment::text).chain([REPEATS.to_owned()]).collect()
     }
 }
 
@@ -97,18 +102,15 @@ impl LockRow {
     pub fn settings_text(&self) -> Option<String> {
         let (lock, worker) = (&self.preset.lock, &self.preset.worker[0]);
         let mut sentences = Vec::new();
-        sentences.extend(if self.lock == LockTable::OWN {
-            Some(self.own_text())
-        } else {
-            self.preset_text()
-        });
+        sentences.extend(if self.is_own() { Some(self.own_text()) } else { self.preset_text() });
         if self.has_one_server() {
             sentences.push("One server; while it is down, the workers wait for it.".to_owned());
         }
         if lock.ttl().0 == Span::ZERO && !self.has_no_lock() {
             sentences.push("The lock has no lease.".to_owned());
         }
-        if self.preset.wait(worker) == Wait::Skip {
+        let polls_instead = !self.is_own() || (self.has_added_rival && worker.every.is_none());
+        if self.preset.wait(worker) == Wait::Skip && polls_instead {
             sentences.push("The second worker asks each second, instead of skipping its run.".to_owned());
         }
         (!sentences.is_empty()).then(|| sentences.join(" "))
@@ -116,7 +118,12 @@ impl LockRow {
 
     fn own_text(&self) -> String {
         let client = self.preset.worker[0].client.map(|client| format!(" with {}", client.name()));
-        format!("{}{}, as in the scenario.", self.preset.lock.kind().name, client.unwrap_or_default())
+        format!(
+            "{}{}, in the scenario as it is{}. The faults also have other lengths, and hit its other processes.",
+            self.preset.lock.kind().name,
+            client.unwrap_or_default(),
+            if self.has_added_rival { ", with a second worker" } else { "" }
+        )
     }
 
     fn preset_text(&self) -> Option<String> {
@@ -148,7 +155,9 @@ impl LockRow {
             ("job", self.job, setup.job),
             ("faults", self.fault, setup.fault),
         ];
-        let other = times.iter().filter(|(_, own, common)| rounded_length(*own) != rounded_length(*common));
+        let other = times
+            .iter()
+            .filter(|(_, own, common)| *own > Span::ZERO && rounded_length(*own) != rounded_length(*common));
         let other: Vec<_> = other.map(|(name, own, _)| format!("{name} {}", rounded_length(*own))).collect();
         (!other.is_empty()).then(|| format!("In this row: {}.", other.join(", ")))
     }

@@ -4,11 +4,12 @@ use document::model::Scenario;
 use scenario::facts::{Facts, IncidentKind, Write};
 use scenario::{Judged, Trial};
 
-use crate::kit::outcome::violates_safety;
+use super::outcome::violates_safety;
+use super::runner::{Runner, Step, Work};
 
 /// Way in which a run violates safety. A search reports the greatest one that it finds.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub(super) enum Violation {
+pub(crate) enum Violation {
     /// All damage comes from workers that sent a write again. No lock prevents that.
     RepeatedWrite,
     /// The lock service has lost a grant, but no data is damaged.
@@ -26,7 +27,7 @@ pub(crate) enum Sought {
 }
 
 impl Sought {
-    pub(super) fn violation(self, run: &Judged, facts: &Facts) -> Option<Violation> {
+    pub(crate) fn violation(self, run: &Judged, facts: &Facts) -> Option<Violation> {
         match self {
             Self::AnyViolation => Violation::of(run, facts),
             Self::Duplicates => Violation::of_duplicates(facts),
@@ -34,9 +35,22 @@ impl Sought {
     }
 
     /// Returns the settled run of a scenario, and its violation.
-    pub(super) fn settle(self, scenario: &Scenario) -> (Judged, Option<Violation>) {
+    pub(crate) fn settle(self, scenario: &Scenario) -> (Judged, Option<Violation>) {
         let (run, facts) = Trial::new(scenario).settle_with_facts();
         (run, self.violation(&run, &facts))
+    }
+
+    /// Returns the violation of a scenario; `None` also without budget.
+    pub(crate) fn ask(
+        self,
+        runner: &mut Runner,
+        scenario: &dyn Fn() -> Option<Scenario>,
+    ) -> Step<Option<Violation>> {
+        let answer = runner.ask(&|| {
+            let (run, violation) = self.settle(&scenario()?);
+            Some((violation, Work::of_run(run.steps)))
+        })?;
+        Ok(answer.flatten())
     }
 }
 
@@ -81,7 +95,7 @@ impl Violation {
     }
 
     /// Returns true if another lock or fence could prevent the violation.
-    pub(super) fn is_flaw(self) -> bool {
+    pub(crate) fn is_flaw(self) -> bool {
         self != Self::RepeatedWrite
     }
 }

@@ -1,0 +1,122 @@
+//! The faults that are worth trying in a scenario: their kinds, targets, starts and lengths.
+//!
+//! The questions that add faults take them from here. They only filter the list, and set a budget.
+
+mod lengths;
+mod starts;
+
+use std::sync::Arc;
+
+use document::limits::DELAY_MAX;
+use document::model::{FaultKind, Scenario};
+use kernel::Span;
+use scenario::{Group, Member, Run};
+
+pub(crate) use self::lengths::{Lengths, Lifetime, RESTART, SERVER_PAUSE_MAX, Stated, untried};
+pub(crate) use self::starts::{Starts, ends_between_actions};
+use super::new_fault::{Form, NewFault};
+
+/// Part that the target of a fault plays in the run without faults.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Role {
+    /// The first worker that gets a lock.
+    Holder,
+    Worker,
+    Server,
+    /// All servers of the lock service at once.
+    Servers,
+    Store,
+    Other,
+}
+
+impl Role {
+    pub(crate) const ALL: [Self; 6] =
+        [Self::Holder, Self::Worker, Self::Server, Self::Servers, Self::Store, Self::Other];
+
+    pub(crate) const fn is_worker(self) -> bool {
+        matches!(self, Self::Holder | Self::Worker)
+    }
+}
+
+/// A fault with the starts to try. Some documents do not allow it.
+#[derive(Clone, Debug)]
+pub(crate) struct Entry {
+    pub(crate) fault: NewFault,
+    pub(crate) role: Role,
+    /// True if its size is [`Lengths::long`], or if it has none.
+    pub(crate) is_long: bool,
+    pub(crate) starts: Arc<Starts>,
+}
+
+/// Returns the faults for the scenario of a run without faults, those of the workers first.
+pub(crate) fn catalogue(calm: &Run, lengths: &Lengths) -> Vec<Entry> {
+    let (scenario, holder) = (&calm.scenario, starts::holder(calm));
+    let servers = scenario.lock.nodes();
+    let groups = [Group::Workers, Group::LockService, Group::Stores, Group::Others, Group::Sweepers];
+    let mut all = Vec::new();
+    for member in groups.iter().flat_map(|group| calm.topology.group(*group)) {
+        let role = match member.group {
+            Group::Workers if Some(member.process) == holder => Role::Holder,
+            Group::Workers => Role::Worker,
+            Group::LockService => Role::Server,
+            Group::Stores => Role::Store,
+            Group::Others | Group::Sweepers => Role::Other,
+        };
+        let starts = Arc::new(Starts::of(calm, member.process));
+        let entry = |(fault, is_long)| Entry { fault, role, is_long, starts: Arc::clone(&starts) };
+        all.extend(faults_of(scenario, member, lengths).into_iter().map(entry));
+    }
+    let of_server = all.iter().find(|entry| entry.role == Role::Server).or(all.first());
+    let Some(starts) = of_server.map(|entry| Arc::clone(&entry.starts)) else { return all };
+    let jump = lengths.long.display_micros();
+    for (form, length) in [(Form::Crash, Some(RESTART)), (Form::Jump(jump), None), (Form::Jump(-jump), None)]
+    {
+        let fault = NewFault { form, on: servers.to_vec(), length };
+        all.push(Entry { fault, role: Role::Servers, is_long: true, starts: Arc::clone(&starts) });
+    }
+    all
+}
+
+/// Returns the faults of one process, each with [`Entry::is_long`].
+fn faults_of(scenario: &Scenario, member: &Member, lengths: &Lengths) -> Vec<(NewFault, bool)> {
+    let (servers, is_worker) = (scenario.lock.nodes(), member.group == Group::Workers);
+    let mut all = Vec::new();
+    let mut add = |form: Form, length: Option<Span>, is_long: bool| {
+        let fault = NewFault::new(form, &member.name, length);
+        if all.iter().all(|(known, _)| *known != fault) {
+            all.push((fault, is_long));
+        }
+    };
+    for kind in FaultKind::ALL {
+        for size in lengths.all() {
+            let (length, is_long) = (Some(size), size == lengths.long);
+            match kind {
+                FaultKind::Pause if is_worker => add(Form::Pause, length, is_long),
+                FaultKind::Pause => add(Form::Pause, Some(size.min(SERVER_PAUSE_MAX)), is_long),
+                FaultKind::Partition => add(Form::Partition("others"), length, is_long),
+                FaultKind::Delay => add(Form::Delay("others", size.min(DELAY_MAX)), length, is_long),
+                FaultKind::Crash => add(Form::Crash, length, is_long),
+                // A failover finds its own target, so only the first server stands for it.
+                FaultKind::Failover if servers.first().is_none_or(|first| **first != *member.name) => {}
+                FaultKind::Failover => add(Form::Failover, length, is_long),
+                FaultKind::ClockJump if size < lengths.long => {}
+                FaultKind::ClockJump => {
+                    add(Form::Jump(size.display_micros()), None, is_long);
+                    add(Form::Jump(-size.display_micros()), None, is_long);
+                }
+                _ => add(Form::Other(kind), length, is_long),
+            }
+        }
+    }
+    if is_worker {
+        add(Form::PauseBeforeSend, Some(lengths.long), true);
+        if !servers.is_empty() {
+            add(Form::CUT_OFF, Some(lengths.long), true);
+        }
+        add(Form::HostFailure, None, true);
+        add(Form::Crash, None, true);
+    } else if member.group == Group::Stores {
+        add(Form::Pause, Some(lengths.slow_store), false);
+    }
+    all
+}

@@ -1,0 +1,160 @@
+//! Takes the starts and the ends of faults from what the workers do in a run. Only the order of events matters, so one
+//! instant between each two actions stands for all.
+
+use kernel::{ProcessId, STEP_MICROS, SimTime};
+use scenario::facts::{Facts, IncidentKind, SentWrite, WriteKind};
+use scenario::{Group, Run};
+
+use super::RESTART;
+use crate::kit::cover::Steps;
+use crate::kit::timed_fault::steps;
+
+/// Number of consecutive starts while the lock passes to the second worker.
+const HANDOVER: usize = 10;
+/// Number of first renewals, and of a store's first items, next to which a fault starts.
+const FIRST: usize = 3;
+
+/// The starts of the faults of one process, in steps.
+#[derive(Clone, Debug)]
+pub(crate) struct Starts {
+    /// The deciding points of a hold, the most telling one first.
+    pub(crate) points: Vec<u64>,
+    /// Those next to the worker's own actions, the most telling one last.
+    pub(crate) actions: Vec<u64>,
+    /// Those just after the events of the process, in order of time.
+    pub(crate) events: Vec<u64>,
+    /// First and last start within the hold; for a server, within all holds.
+    pub(crate) hold: Steps,
+}
+
+fn before(at: SimTime) -> u64 {
+    at.as_micros().saturating_sub(1) / STEP_MICROS
+}
+
+fn after(at: SimTime) -> u64 {
+    at.as_micros() / STEP_MICROS + 1
+}
+
+/// Returns the first worker that gets a lock, or else the first one.
+pub(super) fn holder(run: &Run) -> Option<ProcessId> {
+    let first_worker = || Some(run.topology.group(Group::Workers).next()?.process);
+    run.facts.beliefs.first().map(|hold| hold.worker).or_else(first_worker)
+}
+
+impl Starts {
+    /// A process that never holds a lock gets the points of the first holder.
+    pub(crate) fn of(run: &Run, process: ProcessId) -> Self {
+        let holds = run.facts.beliefs.iter().any(|hold| hold.worker == process);
+        let worker = if holds { process } else { holder(run).unwrap_or(process) };
+        let group = run.topology.members[process.index()].group;
+        let (mut points, hold) = in_hold(run, worker, group == Group::LockService);
+        let is_item = |kind| matches!(kind, WriteKind::Item { .. });
+        let items = run.facts.writes.iter().filter(|write| write.store == process && is_item(write.kind));
+        points.splice(..0, items.take(FIRST).map(|write| before(write.at)));
+        let events = run.events.iter().filter(|event| event.process == process);
+        let mut events: Vec<u64> = events.map(|event| after(event.at)).collect();
+        events.dedup();
+        Self { points, actions: near_actions(run, process), events, hold }
+    }
+
+    /// Returns all starts in the order in which to try them.
+    pub(crate) fn all(&self) -> impl Iterator<Item = u64> {
+        self.points.iter().chain(self.actions.iter().rev()).chain(&self.events).copied()
+    }
+}
+
+/// Returns the deciding points of a worker's first hold, and the range of that hold.
+fn in_hold(run: &Run, worker: ProcessId, is_of_server: bool) -> (Vec<u64>, Steps) {
+    let Facts { beliefs, sent_writes, .. } = &run.facts;
+    let Some(hold) = beliefs.iter().find(|hold| hold.worker == worker) else {
+        return (Vec::new(), (1, before(run.end()).max(1)));
+    };
+    let (from, until) = (after(hold.from), before(hold.ended.map_or(run.end(), |(at, _)| at)));
+    // Of equally bad runs, the first one is shown, so the fault that is easiest to read comes first. The last of these
+    // holds back the release.
+    let mut points = vec![from + until.saturating_sub(from) / 4, until, from, until + 1];
+    let next_hold = beliefs.iter().find(|next| next.worker == worker && next.from > hold.from);
+    let is_own =
+        |write: &&SentWrite| write.worker == worker && next_hold.is_none_or(|next| write.at < next.from);
+    let last_write = sent_writes.iter().rfind(is_own);
+    if let Some(write) = last_write {
+        // A holder that loses the lock after its last renewal writes without having noticed.
+        let renewal = hold.stops.iter().rfind(|stop| stop.sent < write.at);
+        points.extend(renewal.map(|renewal| after(renewal.sent).midpoint(before(write.at))));
+    }
+    points.extend(hold.stops.iter().take(FIRST).map(|stop| after(stop.sent)).rev());
+    // A holder can go on writing after the end of its lease, and one that stops without a release keeps the lock.
+    let freed = run.facts.lease_of(hold).and_then(|lease| lease.ended).map_or(0, |(at, _)| before(at));
+    let mut last = until.max(from).max(freed).max(last_write.map_or(0, |write| after(write.at)));
+    if is_of_server {
+        // The service can also fail while it passes the lock on, so that a successor that polls misses its turn.
+        last = beliefs.iter().filter_map(|hold| Some(after(hold.ended?.0))).fold(last, u64::max);
+        let next = beliefs.iter().find(|next| next.worker != worker);
+        points.extend(next.map(|next| before(next.from).saturating_sub(steps(RESTART) / 2)));
+        points.extend((until + 1..=last).take(HANDOVER));
+    }
+    (points, (from, last))
+}
+
+/// Returns the steps just before and after a worker's grants and writes, the latest first. Of many
+/// writes, returns the first and the last ones. The steps before the write with the oldest renewal and before an early
+/// renewal come last, and are tried first: the fault can be shortest there, and long runs leave budget for few starts.
+fn near_actions(run: &Run, worker: ProcessId) -> Vec<u64> {
+    const AT_EACH_END: usize = 20;
+    let beliefs = run.facts.beliefs.iter().filter(|belief| belief.worker == worker);
+    // Some clients renew at once after the grant, and some count from the answer.
+    let before_renewal = beliefs.clone().find_map(|belief| {
+        let sent = belief.stops.get(2).or(belief.stops.get(1))?.sent;
+        Some(steps(sent.since(SimTime::ZERO)).saturating_sub(1 + steps(sent.since(belief.from)) / 100))
+    });
+    let renewals: Vec<_> = beliefs.clone().flat_map(|belief| &belief.stops).map(|stop| stop.sent).collect();
+    let holds = beliefs.flat_map(|belief| [belief.from, belief.ended.map_or(run.end(), |(at, _)| at)]);
+    let writes = run.facts.sent_writes.iter().filter(|write| write.worker == worker).map(|write| write.at);
+    let age = |at: &SimTime| Some(at.since(*renewals[..renewals.partition_point(|sent| sent <= at)].last()?));
+    let before_oldest =
+        writes.clone().rev().max_by_key(age).map(|at| steps(at.since(SimTime::ZERO)).saturating_sub(1));
+    let actions = holds.chain(writes).map(|at| steps(at.since(SimTime::ZERO)));
+    let mut steps: Vec<u64> = actions.flat_map(|step| [step.saturating_sub(1), step, step + 1]).collect();
+    kernel::order::by_key(&mut steps, |step| u64::MAX - step);
+    steps.dedup();
+    if steps.len() > 2 * AT_EACH_END {
+        steps.drain(AT_EACH_END..steps.len() - AT_EACH_END);
+    }
+    steps.extend(before_oldest.into_iter().chain(before_renewal));
+    steps
+}
+
+/// Returns an instant between each two of the first actions of the workers that got a lock during a fault, in order. A
+/// store can be without protection until a successor's first write, so the instants before those are always included.
+pub(crate) fn ends_between_actions(facts: &Facts, from: SimTime, until: SimTime) -> Vec<SimTime> {
+    const FIRST_GAPS: usize = 5;
+    let grants = || facts.leases.iter().filter(|lease| lease.granted > from && lease.granted < until);
+    let is_of_successor = |worker: ProcessId, at: SimTime| {
+        at < until && grants().any(|lease| lease.worker == worker && lease.granted <= at)
+    };
+    let mut actions: Vec<SimTime> = grants().map(|lease| lease.granted).collect();
+    for incident in &facts.incidents {
+        if matches!(incident.what, IncidentKind::Read { .. })
+            && is_of_successor(incident.process, incident.at)
+        {
+            actions.push(incident.at);
+        }
+    }
+    let mut first_writes: Vec<(ProcessId, SimTime)> = Vec::new();
+    for write in facts.writes.iter().filter(|write| is_of_successor(write.worker, write.at)) {
+        actions.push(write.at);
+        let is_first = first_writes.iter().all(|(store, _)| *store != write.store);
+        if is_first && matches!(write.kind, WriteKind::Item { .. }) {
+            first_writes.push((write.store, write.at));
+        }
+    }
+    kernel::order::by_key(&mut actions, |at| *at);
+    actions.dedup();
+    let mut ends = Vec::new();
+    for (nth, (before, after)) in actions.iter().zip(actions.iter().skip(1)).enumerate() {
+        if nth < FIRST_GAPS || first_writes.iter().any(|(_, at)| at == after) {
+            ends.push(*before + after.since(*before).scaled(1, 2));
+        }
+    }
+    ends
+}

@@ -1,0 +1,51 @@
+//! The faults of the catalogue in words.
+
+use document::model::Scenario;
+use document::text::{join_words, possessive, rounded_length};
+
+use crate::kit::catalogue::{Lifetime, Role, Stated, untried};
+use crate::kit::new_fault::{Form, NewFault};
+
+/// Returns a fault as a clause, without its size: "the holder is paused".
+pub(crate) fn clause(fault: &NewFault, role: Role) -> String {
+    let Some(name) = fault.on.first() else { return "there is no lock service to fail".to_owned() };
+    let name = if role == Role::Holder { "the holder" } else { name };
+    let its = possessive(name);
+    match (fault.form, role) {
+        (Form::Jump(by), _) => {
+            let clock =
+                if role == Role::Servers { "the clock of every server" } else { &format!("{its} clock") };
+            format!("{clock} jumps {}", if by < 0 { "back" } else { "forward" })
+        }
+        (_, Role::Servers) => "all servers restart".to_owned(),
+        (Form::Failover, _) => "one server fails".to_owned(),
+        (Form::Pause | Form::PauseBeforeSend, _) => format!("{name} is paused"),
+        (Form::Partition(_) | Form::Refusal, _) => format!("{name} is cut off"),
+        (Form::Delay(..), _) => format!("{its} messages are delayed"),
+        (Form::Crash, _) if fault.length.is_some() => format!("{name} is down"),
+        (Form::Crash, _) => format!("{name} crashes"),
+        (Form::HostFailure, _) => format!("{its} host fails"),
+        (Form::Drift(_) | Form::Other(_), _) => format!("{name} has a fault"),
+    }
+}
+
+/// Returns the words for the size of a fault, with their leading space: " for 25 s".
+pub(crate) fn size(fault: &NewFault) -> String {
+    let word = if matches!(fault.form, Form::Jump(_) | Form::Delay(..)) { "by" } else { "for" };
+    fault.size().map_or_else(String::new, |size| format!(" {word} {}", rounded_length(size)))
+}
+
+/// Returns a sentence about the durations of a scenario that no fault outlasts.
+pub(crate) fn not_tried(scenario: &Scenario) -> Option<String> {
+    let text = |Stated { of, length }: Stated<'_>| {
+        let what = match of {
+            Lifetime::Fence(store) => format!("the fence of {store}"),
+            Lifetime::Keys(store) => format!("the idempotency keys of {store}"),
+            Lifetime::Connection => "a silent connection".to_owned(),
+            Lifetime::Period => "a period of the schedule".to_owned(),
+        };
+        format!("{what} ({})", rounded_length(length))
+    };
+    let all: Vec<String> = untried(scenario).into_iter().map(text).collect();
+    (!all.is_empty()).then(|| format!("Not tried: faults that outlast {}.", join_words(&all, "or")))
+}
