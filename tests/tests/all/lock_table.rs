@@ -146,8 +146,8 @@ fn a_store_that_checks_versions_serves_the_locks_without_tokens() {
     let document = document("kind = 'etcd', ttl = '10s'", &STORE.replace("unfenced", "versioned-row"), JOB);
     let versioned = table(&document, &["redlock", "none"], None);
     assert!(cells(&versioned).all(|(_, cell)| cell.availability < Availability::Stuck));
-    // A late claim takes the row from the newer holder, but no effect is applied twice.
-    assert_eq!(damaging(&versioned, "redlock"), ["delayed-write"]);
+    // A late claim takes the row from the newer holder, but the job is finished, and no effect is applied twice.
+    assert_eq!(damaging(&versioned, "redlock"), [""; 0]);
     assert!(
         cells(&versioned).all(|(_, cell)| simulate(&cell.run.scenario().unwrap()).verdict.duplicates == 0)
     );
@@ -369,7 +369,7 @@ fn no_lock_looks_no_better_than_a_lock_with_the_same_effects() {
     let stores = STORE.replace("unfenced", "s3-manifest");
     let document = document("kind = 'etcd', ttl = '10s'", &stores, &JOB.replace("claim", "read"));
     let conditional = table(&document, &["redlock", "none"], None);
-    assert_eq!(cell(&conditional, "redlock", LockFault::ClockJump).data_text(), "unsafe");
+    assert_eq!(cell(&conditional, "redlock", LockFault::ClockJump).data_text(), "intact");
     for (lock, cell) in cells(&conditional) {
         assert_ne!(cell.data_text(), "damaged");
         assert!(lock != "none" || cell.data_text() == "unsafe");
@@ -395,15 +395,16 @@ fn the_own_row_keeps_the_lock_and_the_length_of_the_job() {
     assert_eq!(own.lock.kind().name, "postgres-advisory");
     assert_eq!(Client::of(&own, &own.worker[0]).work_under_lock(), Span::from_secs(2_400));
     assert_eq!(table.setup.job, Span::from_secs(60));
-    assert!(table.notes().last().unwrap().contains("In this row: job 40 min."));
+    assert!(table.notes().last().unwrap().contains("In this row: job 40 min,"));
 }
 
 #[test]
 fn a_delay_can_hold_back_the_release() {
-    let document = Document::parse(include_str!("claims/inputs/consul-latency.toml")).unwrap();
+    let mut document = Document::parse(include_str!("claims/inputs/consul-latency.toml")).unwrap();
+    document.set("worker.A.program", "[{ acquire = 'job' }, { work = '1m' }, { release = 'job' }]").unwrap();
     let cell = LockTable::new(&document, &["own"], None).unwrap().column_cells().remove(1).unwrap();
-    // The health check fails after 6 s, and the lock-delay takes 15 s.
-    assert_eq!((cell.fault, cell.idle), (LockFault::DelayedWrite, Span::from_secs(21)));
+    // The health check fails after 6 s, and the lock-delay takes 15 s. The rival asks again within a second.
+    assert_eq!((cell.fault, cell.idle), (LockFault::DelayedWrite, Span::from_secs(22)));
 }
 
 #[test]
@@ -421,12 +422,14 @@ fn the_conclusion_follows_from_the_cells() {
     assert_eq!(
         conclusion(&UNFENCED),
         "A pause or a delayed write damages the data with every lock here. etcd, ZooKeeper and Kubernetes stay safe \
-         under the other faults; Redis + replica, Redlock and PostgreSQL row do not."
+         under the other faults; Redis + replica, Redlock and PostgreSQL row do not. No lock is enough by itself: add a \
+         fence at data."
     );
     assert_eq!(
         conclusion(&FENCED),
         "etcd, ZooKeeper, PostgreSQL row and Kubernetes stay safe under all faults tried. Redis + replica is not safe \
-         under the failure of one server; Redlock cannot do this job."
+         under the failure of one server; Redlock cannot do this job. Among the safe ones, choose by the time in which \
+         nobody works."
     );
 }
 

@@ -2,6 +2,7 @@
 //! `cargo test -p fencepost-tests --test all worlds::` runs a single module.
 #![cfg(not(target_arch = "wasm32"))]
 
+mod agreement;
 mod arrows;
 mod assessment;
 mod availability;

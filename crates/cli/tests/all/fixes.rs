@@ -33,8 +33,8 @@ fn the_first_fix_prevents_the_harm() {
 fn luck_on_a_store_that_checks_nothing_is_no_safety() {
     let short = json(&good(&["fix", "redis", "--set", "fault.a-pause.for=1s", "--json"]));
     assert_eq!(short["fixes"][0]["repairs"], "damage");
-    let none = good(&["fix", "redis", "--set", "fault.a-pause.enabled=false"]);
-    assert!(none.contains("But billing checks nothing"), "{none}");
+    let none = json(&good(&["fix", "redis", "--set", "fault.a-pause.enabled=false", "--json"]));
+    assert_eq!((&none["nothing_to_fix"], &none["fixes"][0]["repairs"]), (&false.into(), &"damage".into()));
 }
 
 /// One of the three servers is dead, so no grant can reach two replicas.
@@ -47,8 +47,8 @@ fn a_change_after_which_nobody_works_is_not_offered() {
 
 #[test]
 fn only_a_scenario_without_a_failure_needs_no_fix() {
-    let told = good(&["fix", "lab", "--set", "fault.a-pause.for=100ms"]);
-    assert!(told.contains("There is nothing to fix: no safety violation in "), "{told}");
+    let short = json(&good(&["fix", "lab", "--set", "fault.a-pause.for=100ms", "--json"]));
+    assert_eq!(short["nothing_to_fix"], true);
     let lost = json(&good(&["fix", "lab", "--json"]));
     assert_eq!((&lost["harm"], &lost["nothing_to_fix"]), (&Value::from(0.0), &Value::Bool(false)));
     assert_eq!(lost["fixes"][0]["repairs"], "lost");

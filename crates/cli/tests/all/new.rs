@@ -42,11 +42,11 @@ fn all_reports_have_the_same_listing() {
 }
 
 #[test]
-fn nothing_to_fix_comes_with_the_assumptions_of_the_run() {
+fn a_harmless_run_gets_remedies_and_keeps_its_assumptions() {
     let document = good(&["new", "job"]);
     let (run, fix) =
         (report(&["run", "-", "--format", "json"], &document), report(&["fix", "-", "--json"], &document));
-    assert_eq!((&fix["nothing_to_fix"], &fix["assumptions"]), (&json!(true), &run["assumptions"]));
+    assert_eq!((&fix["nothing_to_fix"], &fix["assumptions"]), (&json!(false), &run["assumptions"]));
     let sentence = run["assumptions"][0]["text"].as_str().unwrap();
     for command in ["run", "fix"] {
         assert!(with_input(&[command, "-"], &document).stdout.contains(sentence), "{command}");

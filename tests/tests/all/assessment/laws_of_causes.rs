@@ -64,13 +64,14 @@ fn faults_that_hide(scenario: &Scenario, added: &str) -> Vec<String> {
     scenario.fault.iter().map(|fault| fault.id()).filter(hides).map(str::to_owned).collect()
 }
 
-/// In the first document, a pause keeps a worker from the writes that the added fault would repeat.
+/// In the first document, a pause keeps a worker from the writes that the added fault would repeat. In the second, a
+/// fence rejects every write whatever the faults are, so none of them hides anything.
 #[test]
 fn a_fault_can_hide_the_effect_of_another() {
     let hiding: Vec<_> = runs_of([20_816_000_700, 20_816_002_360, 20_816_002_575].into_iter())
         .map(|(_, document, added)| faults_that_hide(&document.scenario().unwrap(), &added))
         .collect();
-    assert_eq!(hiding, [vec!["f1", "f7"], vec!["f3"], vec!["f4"]]);
+    assert_eq!(hiding, [vec!["f1", "f7"], vec![], vec!["f4"]]);
 }
 
 #[test]

@@ -249,8 +249,11 @@ impl Refuter<'_> {
     ) -> Option<Refutation> {
         let (scope, sizes) = (&self.claim.scope, self.sizes_under_limit());
         let rng = &mut self.rng;
-        let beliefs: Vec<_> =
-            calm.facts.beliefs.iter().filter(|belief| cast.is_holder(calm, belief)).collect();
+        // A worker that gets the lock only after the last start is not the holder during any of them.
+        let is_in_scope =
+            |belief: &Belief| scope.starts.is_none_or(|(_, last)| micros(belief.from) < last.as_micros());
+        let is_chosen = |belief: &&Belief| cast.is_holder(calm, belief) && is_in_scope(belief);
+        let beliefs: Vec<_> = calm.facts.beliefs.iter().filter(is_chosen).collect();
         let belief = *if one_in(rng, 2) { beliefs.first() } else { pick(rng, &beliefs) }?;
         let is_clock = matches!(kind, AddedFault::ClockJump | AddedFault::ClockDrift);
         let is_long = index == 0 && world_index % 2 == 0;

@@ -1,9 +1,11 @@
 //! A good result names the defaults and the read on which it rests, and no others.
 
 use document::Document;
+use document::new_document::Workload;
 use scenario::listing::assumptions;
 
 use super::design;
+use crate::agreement::new;
 
 const LONG_HANDLER: [(&str, &str); 3] = [
     ("lock", "{ kind = 'message-queue', ttl = '30s' }"),
@@ -43,4 +45,31 @@ fn a_damaged_run_has_none() {
     let mut document = design(&LONG_HANDLER);
     document.set("worker.W1.client", "sqs-consumer").unwrap();
     assert_eq!(keys(&document), [""; 0]);
+}
+
+#[test]
+fn a_long_job_rests_on_the_renewals_of_its_library() {
+    let changes = [("worker.A.program.1.work", "50s"), ("duration", "3m")];
+    assert_eq!(keys(&new(Workload::QueueConsumer, "bullmq", "checks nothing", &changes)), ["automatic"]);
+}
+
+#[test]
+fn a_harmless_jump_of_a_worker_rests_on_the_clock_of_the_database() {
+    let jump = "[{ id = 'f', kind = 'clock-jump', on = 'B', at = '3s', by = '5m' }]";
+    let keys = keys(&new(Workload::Job, "postgres-row", "checks nothing", &[("fault", jump)]));
+    assert!(keys.contains(&"timestamps".to_owned()), "{keys:?}");
+}
+
+#[test]
+fn a_harmless_lost_grant_rests_on_a_short_job() {
+    let failover =
+        "[{ id = 'f', kind = 'failover', at = { after = 'A acquires', plus = '50ms' }, for = '40s' }]";
+    let document = new(Workload::Job, "redis-replicated", "checks nothing", &[("fault", failover)]);
+    let mut longer = document.clone();
+    for change in assumptions(&document, &document.scenario().unwrap()).pop().unwrap().changes {
+        longer.set(&change.path, &change.value).unwrap();
+    }
+    let job = |document: &Document| document.job(&document.scenario().unwrap(), "A");
+    assert!(job(&longer) > job(&document));
+    assert!(scenario::simulate(&longer.scenario().unwrap()).verdict.duplicates > 0);
 }

@@ -277,7 +277,7 @@ fn keepalives_make_a_long_partition_harmful() {
     let fixes = finished(FixSearch::of(&document("mysql-wait-timeout", &[("fault", crash)])).unwrap());
     assert_eq!(fixes.cost.takeover_text(), "2 h 11 min");
     let text = fixes.breaks_of(of_kind(&fixes, RemedyKind::Keepalives));
-    assert!(text.contains("the holder cannot reach the lock service"), "{text}");
+    assert!(text.contains("the holder cannot reach the lock"), "{text}");
 }
 
 #[test]

@@ -64,7 +64,9 @@ fn length(fixed: &Document, run: &FailedRun) -> Span {
 #[test]
 fn the_pause_that_defeats_a_fix_is_the_one_that_its_verdict_names() {
     let document = ledger(&[("fault", PAUSE)]);
-    let fixes = examined(&document);
+    // With chosen values, also the later remedies get the full search for their limits.
+    let vary = "fault.f.at=2s..3s".parse().unwrap();
+    let fixes = finished(FixSearch::new(&document, &vary).unwrap());
     let check = of_kind(&fixes, Kind::CheckBeforeWrite);
     let (fixed, pause) = (changed(&document, &check.changes), &check.still_breaks[0]);
     let mut search = SafetySearch::new(&fixed, 5_000_000).unwrap();

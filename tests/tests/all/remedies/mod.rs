@@ -1,6 +1,7 @@
 //! The answers of `fencepost fix` and `fencepost lint`.
 
 mod answers;
+mod deployable;
 mod honesty;
 mod incidents;
 mod laws;

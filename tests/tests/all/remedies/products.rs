@@ -60,7 +60,7 @@ fn copies_of_a_worker_stay_alike() {
     }
     let late = document("late-extensions", &[]);
     let fixes = listed(&late).fixes;
-    assert_eq!(fixes[0].remedies[0].kind, Kind::LongerLease);
+    assert_eq!([0, 1].map(|nth| fixes[nth].remedies[0].kind), [Kind::UniqueKey, Kind::LongerLease]);
     for fix in &fixes {
         let workers = changed(&late, &fix.changes).scenario().unwrap().worker;
         assert_eq!(workers[0].renew, workers[1].renew, "{}", fix.name);
