@@ -181,7 +181,8 @@ async fn a_product_starts_a_new_scenario_with_the_users_job(page: &Page) {
     (system.job, system.store) = (Some(Span::from_secs(90)), &STORES[2]);
     let mut document = system.document().unwrap();
     page.shows_run("a job of 90 s", &run_text(document.text())).await;
-    page.element("#verdict.bad").await;
+    // The version check accepts A's late write, which repeats nothing.
+    page.element("#verdict.warn").await;
 
     page.open_tab("setup").await;
     assert_eq!(page.value("[data-job='A']").await, "90s");
