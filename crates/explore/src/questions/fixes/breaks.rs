@@ -110,6 +110,8 @@ impl Fixed {
                     found.longest().filter(|(_, proven)| *proven == 1.0).map(|(longest, _)| span(longest));
             }
             let least = found.failing.map(HarmfulFault::of).filter(|least| least.length > span(1));
+            // A fault that was found is not dropped for lack of the run that confirms it.
+            runner.limit = Work::steps(u64::MAX);
             if let Some(least) = least
                 && let Some(run) =
                     runner.settled(&|| scenario_with(&self.repaired, &least.changes(fault.id())))?
