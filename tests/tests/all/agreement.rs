@@ -4,7 +4,7 @@
 use document::Document;
 use document::model::{FaultKind, Scenario};
 use document::new_document::{LockChoice, STORES, System, Workload};
-use explore::{Bounds, Cell, CounterexampleSearch, FixSearch, Fixes, LockFault, LockTable};
+use explore::{Bounds, Cell, CounterexampleSearch, Fix, FixSearch, Fixes, LockFault, LockTable};
 use scenario::facts::WriteKind;
 use scenario::{Data, Trial, topology};
 
@@ -194,4 +194,11 @@ fn every_answer_names_a_lifetime_that_no_fault_outlasts() {
             assert_eq!(text.contains("24 h"), is_named, "{text}");
         }
     }
+}
+
+#[test]
+fn a_harmless_run_gets_protection_before_any_check_of_the_lease() {
+    let found = fixes(&System::new(Workload::Job).document().unwrap());
+    let checks_at_store = |fix: &Fix| fix.changes.iter().any(|change| change.path.starts_with("store."));
+    assert!(found.fixes[..3].iter().all(checks_at_store), "{}", found.summary());
 }

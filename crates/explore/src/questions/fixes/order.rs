@@ -113,7 +113,11 @@ pub(super) fn ranked(goals: &[Arc<Goal>], tried: &[Tried], needs_fault: bool) ->
         }
     }
     // What removes the failure comes before what reduces it, and what depends on timing comes last.
-    kernel::order::by_key(&mut chosen, |(_, one, fix)| (fix.is_luck, one.is_by_chance, !fix.removes));
+    kernel::order::by_key(&mut chosen, |(_, one, fix)| {
+        let goal = &goals[fix.repairs];
+        let fits_one_fault = goal.is_open_ended && class(one, fix, goal, needs_fault) == Class::Timer;
+        (fix.is_luck, one.is_by_chance, !fix.removes, fits_one_fault)
+    });
     // A check at the store that removes it stands above any fix that leaves damage in the varied runs, but only the best one
     // passes a correction. That one is among the first.
     let leaves_damage = |fix: &Fix| fix.shares.is_some_and(|shares| shares.of(Failure::Damage) > 0.0);
