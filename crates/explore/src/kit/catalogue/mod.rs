@@ -13,7 +13,7 @@ use kernel::Span;
 use scenario::{Group, Member, Run};
 
 pub(crate) use self::lengths::{Lengths, Lifetime, RESTART, SERVER_PAUSE_MAX, Stated, untried};
-pub(crate) use self::starts::{Starts, ends_between_actions};
+pub(crate) use self::starts::{Starts, after_events, ends_between_actions};
 use super::new_fault::{Form, NewFault};
 
 /// Part that the target of a fault plays in the run without faults.

@@ -51,16 +51,21 @@ impl Starts {
         let is_item = |kind| matches!(kind, WriteKind::Item { .. });
         let items = run.facts.writes.iter().filter(|write| write.store == process && is_item(write.kind));
         points.splice(..0, items.take(FIRST).map(|write| before(write.at)));
-        let events = run.events.iter().filter(|event| event.process == process);
-        let mut events: Vec<u64> = events.map(|event| after(event.at)).collect();
-        events.dedup();
-        Self { points, actions: near_actions(run, process), events, hold }
+        Self { points, actions: near_actions(run, process), events: after_events(run, process), hold }
     }
 
     /// Returns all starts in the order in which to try them.
     pub(crate) fn all(&self) -> impl Iterator<Item = u64> {
         self.points.iter().chain(self.actions.iter().rev()).chain(&self.events).copied()
     }
+}
+
+/// Returns the steps just after the events of a process, in order of time.
+pub(crate) fn after_events(run: &Run, process: ProcessId) -> Vec<u64> {
+    let events = run.events.iter().filter(|event| event.process == process);
+    let mut steps: Vec<u64> = events.map(|event| after(event.at)).collect();
+    steps.dedup();
+    steps
 }
 
 /// Returns the deciding points of a worker's first hold, and the range of that hold.

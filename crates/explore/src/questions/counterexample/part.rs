@@ -7,7 +7,7 @@ use scenario::{Assessment, Simulation, Trial, Verdict};
 
 use super::probing::Probing;
 use super::shrink::Shrinking;
-use crate::kit::catalogue::{Entry, Starts};
+use crate::kit::catalogue::{Entry, after_events};
 use crate::kit::outcome::gets_work_done;
 use crate::kit::runner::{self, Work};
 use crate::kit::snapshots;
@@ -116,8 +116,8 @@ impl Part {
                 let steps = Self::EVENT_STEPS - simulation.budget();
                 let run = simulation.finish();
                 for same in self.space.choices.chunk_by(|one, next| one.fault.on == next.fault.on) {
-                    let starts = Starts::of(&run, run.topology.process(&same[0].fault.on[0])?);
-                    events.extend(same.iter().map(|_| starts.events.clone()));
+                    let starts = after_events(&run, run.topology.process(&same[0].fault.on[0])?);
+                    events.extend(same.iter().map(|_| starts.clone()));
                 }
                 Some(steps)
             }
