@@ -1,6 +1,6 @@
 //! Tells the stale writes that damage data from those that a compare-and-set has put in order.
 //!
-//! Such a store accepts the write of whoever comes first, and rejects the other one. If the old holder comes first, nothing
+//! Such a store accepts the first of two writes, and rejects the second. If the old holder's is the first, nothing
 //! is lost or repeated, as long as somebody finishes the job.
 
 use document::model::{Availability, Store, StoreKind};
