@@ -52,7 +52,10 @@ fn damaged_by(document: &Document, kinds: &[FaultKind]) -> Option<Document> {
     let mut search = CounterexampleSearch::new(document, bounds).ok()?.with_budget(10_000_000);
     while !search.advance(u64::MAX) {}
     let answer = search.answer();
-    let found = answer.result.found.filter(|_| answer.has_flaw)?.document;
+    if !answer.has_flaw {
+        return None;
+    }
+    let found = answer.result.found?.document;
     (Trial::new(&found.scenario().unwrap()).judge().assessment.data == Data::Damaged).then_some(found)
 }
 

@@ -73,7 +73,8 @@ pub(crate) struct NewFault {
 
 impl NewFault {
     pub(crate) fn new(form: Form, on: &str, length: Option<Span>) -> Self {
-        Self { form, on: vec![on.to_owned()], length: length.filter(|_| !form.kind().is_instant()) }
+        let length = if form.kind().is_instant() { None } else { length };
+        Self { form, on: vec![on.to_owned()], length }
     }
 
     /// Returns the jump of a clock, the delay of a message, or else the length.

@@ -39,7 +39,10 @@ impl Assessor<'_> {
         let is_only_news = findings.first() == Finding::Nothing
             && is_taken_over
             && self.scenario.worker.iter().all(is_leader);
-        is_only_news.then(|| self.lead(Finding::Takeover)).flatten().map(|lead| lead + ".")
+        if !is_only_news {
+            return None;
+        }
+        Some(self.lead(Finding::Takeover)? + ".")
     }
 
     /// Returns a few words about a finding that the run has.

@@ -130,7 +130,9 @@ impl Fixed {
             }
         }
         let claim = claim.about(&goal.run.changes).shown_by([goal.run.changes.as_slice(), &changes].concat());
-        fix.still_breaks.extend(self.failed_run(claim, judged).filter(|_| failure.occurs_in(&judged)));
+        if failure.occurs_in(&judged) {
+            fix.still_breaks.extend(self.failed_run(claim, judged));
+        }
         Ok(())
     }
 }

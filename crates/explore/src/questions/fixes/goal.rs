@@ -118,7 +118,7 @@ fn goal_of(
     failure: Failure,
     varied: Option<(&Range, u64)>,
 ) -> Step<Option<Goal>> {
-    let written = subject.written.filter(|_| varied.is_none());
+    let written = if varied.is_none() { subject.written } else { None };
     let (condition, changes) =
         varied.map(|(range, step)| (range.condition(step), range.changes(step))).unwrap_or_default();
     let Some(document) = changed(&subject.document, &changes) else { return Ok(None) };

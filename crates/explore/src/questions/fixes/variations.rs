@@ -148,8 +148,10 @@ impl Range {
         let intervals = self.before.iter().flat_map(|strip| strip.intervals());
         let failing = intervals.filter(|interval| interval.proven && has(interval, failure));
         let steps: Vec<u64> = failing.map(Interval::middle).collect();
-        let known = self.added.iter().filter(|_| failure == Failure::Damage).map(|(hit, _)| hit.at);
-        known.chain(steps.iter().copied().step_by(steps.len().div_ceil(count).max(1))).take(count).collect()
+        let known =
+            if failure == Failure::Damage { self.added.as_ref().map(|(hit, _)| hit.at) } else { None };
+        let spread = steps.iter().copied().step_by(steps.len().div_ceil(count).max(1));
+        known.into_iter().chain(spread).take(count).collect()
     }
 }
 
@@ -202,8 +204,10 @@ pub(super) fn varied(runner: &mut Runner, subject: &Subject, failure: Failure, f
         let is_replaced =
             fix.needs_operator() || fix.changes.iter().any(|change| change.path == range.vary.path);
         let search = || {
-            let fixed = changed(&subject.document, &fix.changes).filter(|_| !is_replaced)?;
-            range.search(&fixed, range.failing(failure, 12))
+            if is_replaced {
+                return None;
+            }
+            range.search(&changed(&subject.document, &fix.changes)?, range.failing(failure, 12))
         };
         let most = Work {
             steps: runner.share((subject.ranges.len() - index) as u64).steps,
