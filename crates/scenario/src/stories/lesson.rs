@@ -7,10 +7,10 @@ use document::text::length;
 use document::{Document, Problem, Problems};
 use kernel::{EventName, MachineTypes as _, ProcessId, RecordKind, SimTime};
 
-use crate::expect::{Outcome, check_one};
-use crate::focus::{Focus, active_processes};
-use crate::run::{Run, simulate};
-use crate::topology::Group;
+use crate::present::focus::{Focus, active_processes};
+use crate::present::run::{Run, simulate};
+use crate::stories::check::expect::{Outcome, check_one};
+use crate::world::topology::Group;
 use actors::types::SimTypes;
 
 /// Returns the instant at which a step stops. Returns `None` if the simulation ends earlier or the

@@ -1,5 +1,6 @@
-//! Built-in stories.
+//! Built-in stories, with their lessons, their links and the checks of their expectations.
 
+pub mod check;
 pub mod lesson;
 pub mod link;
 

@@ -1,0 +1,262 @@
+//! Faults and wrong clocks as candidates for causes.
+
+use document::model::{Fault, FaultKind, PausePoint};
+use document::text::drift;
+use kernel::{ProcessId, RecordId, SimTime, Span};
+
+use super::{Candidate, Clause, Explainer, Removal};
+use crate::explain::clocks::{deciding_clocks, timestamp_clock};
+use crate::explain::outcome::Outcome;
+use crate::judge::facts::{Block, Ending, FaultTarget, IncidentKind};
+use crate::judge::verdict::LostBy;
+use crate::words::phrases::{fault_target, instant, length};
+use crate::words::sentence::Phrase;
+use crate::world::topology::Group;
+
+impl Explainer<'_> {
+    /// Returns the wrong clocks, and the faults that took effect.
+    pub(super) fn faults(&self) -> Vec<Candidate> {
+        let suspects = self.suspects();
+        let mut all = Vec::new();
+        let mut add = |at, text, removal, record| {
+            all.push(Candidate {
+                clause: Clause { at, text },
+                removal,
+                is_cause: suspects.contains(&record),
+                record,
+            });
+        };
+        for clock in &self.facts.wrong_clocks {
+            let index = usize::from(clock.host.0);
+            let host = &self.topology.hosts[index];
+            if clock.drift_ppm != 0 {
+                let text = Phrase::of(host, format!("clocks ran {}", drift(clock.drift_ppm)));
+                add(SimTime::ZERO, text, Removal::Drift(index), clock.record);
+            }
+            if clock.offset != 0 {
+                let way = if clock.offset > 0 { "ahead" } else { "behind" };
+                let by = length(Span::from_micros(clock.offset.unsigned_abs()));
+                add(
+                    SimTime::ZERO,
+                    Phrase::of(host, format!("wall clock was {by} {way}")),
+                    Removal::Offset(index),
+                    clock.record,
+                );
+            }
+        }
+        for block in self.facts.blocks.iter().filter(|block| block.target != FaultTarget::NotFound) {
+            add(
+                block.from,
+                self.fault_text(block, &fault_target(self.topology, block)),
+                Removal::Fault(usize::from(block.fault.0)),
+                block.record,
+            );
+        }
+        all
+    }
+
+    /// Describes a fault that hit the processes named `target`.
+    pub(in crate::explain) fn fault_text(&self, block: &Block, target: &str) -> Phrase {
+        let fault = &self.topology.faults[usize::from(block.fault.0)];
+        let (past, fill) =
+            (fault.kind.text().past, |template: &str| fault.details.fill_for(template, target));
+        let (has_names, are_several) = match &block.target {
+            FaultTarget::Processes(processes) => (true, processes.len() > 1),
+            FaultTarget::Host(_) => (true, false),
+            FaultTarget::Links(_) | FaultTarget::NotFound => (false, false),
+        };
+        // The templates of faults that hit processes begin with a placeholder for them.
+        let what = match past.split_once(' ').filter(|_| has_names) {
+            Some(("{on}", rest)) => match rest.split_once(' ') {
+                Some(("was", state)) if are_several => Phrase::by(target, "were ").then(&fill(state)),
+                _ => Phrase::by(target, fill(rest)),
+            },
+            Some(("{on's}", rest)) => Phrase::of(target, fill(rest)),
+            _ => Phrase::words(fill(past)),
+        };
+        let from = instant(block.from);
+        let check = if self.follows_check(block) { ", after checking its lease" } else { "" };
+        what.then(&match block.until {
+            _ if fault.kind.is_instant() => format!(" at {from}"),
+            Some(until) => format!(" from {from} to {}{check}", instant(until)),
+            None => format!(" from {from} on"),
+        })
+    }
+
+    /// Returns true for a pause between a stale write and the check on which it relied.
+    pub(in crate::explain) fn follows_check(&self, block: &Block) -> bool {
+        let Some(write) = self.late_or_stale_write() else { return false };
+        let is_check = |what: &IncidentKind| matches!(what, IncidentKind::Checked { .. });
+        let mut incidents = self.facts.incidents.iter();
+        self.kind(block) == FaultKind::Pause
+            && self.affects(block, write.worker)
+            && incidents
+                .rfind(|check| {
+                    check.process == write.worker && check.at <= write.sent && is_check(&check.what)
+                })
+                .is_some_and(|check| {
+                    matches!(check.what, IncidentKind::Checked { passed: true, .. })
+                        && ((check.at..=write.sent).contains(&block.from) || self.holds_back(block, check.at))
+                })
+    }
+
+    /// Returns true for a pause that held back what its process had decided before, and let it out at this instant.
+    fn holds_back(&self, block: &Block, at: SimTime) -> bool {
+        let id = &*self.topology.faults[usize::from(block.fault.0)].id;
+        let fault = self.scenario.fault.iter().find(|fault| fault.id() == id);
+        block.until == Some(at)
+            && matches!(fault, Some(Fault::Pause(pause)) if pause.point == PausePoint::BeforeSend)
+    }
+
+    pub(in crate::explain) fn kind(&self, block: &Block) -> FaultKind {
+        self.topology.faults[usize::from(block.fault.0)].kind
+    }
+
+    pub(in crate::explain) fn affects(&self, block: &Block, process: ProcessId) -> bool {
+        block.affects(process, self.topology.host_of(process))
+    }
+
+    /// Returns true if a fault kept the subject's client from running when its grant ended.
+    pub(in crate::explain) fn was_stopped(&self) -> bool {
+        let at = self.subject.ended().map_or(self.subject.at, |(at, _)| at);
+        let absent = self.subject.worker.and_then(|worker| {
+            self.activity.absences.get(&self.topology.sidecar_of(worker).unwrap_or(worker))
+        });
+        absent.is_some_and(|absent| absent.inactive.iter().any(|(from, until)| *from < at && at <= *until))
+    }
+
+    pub(in crate::explain) fn affects_group(&self, block: &Block, group: Group) -> bool {
+        self.topology.group(group).any(|member| self.affects(block, member.process))
+    }
+
+    /// Returns true if a fault can keep a worker from renewing its lease.
+    fn affects_client(&self, block: &Block, worker: ProcessId) -> bool {
+        let is_of_stores = matches!(block.target, FaultTarget::Links(_))
+            && self.affects_group(block, Group::Stores)
+            && !self.affects_group(block, Group::LockService);
+        let sidecar = self.topology.sidecar_of(worker);
+        !is_of_stores
+            && (self.affects(block, worker) || sidecar.is_some_and(|sidecar| self.affects(block, sidecar)))
+    }
+
+    /// Returns the records of the faults and clocks that the trace suggests as causes.
+    fn suspects(&self) -> Vec<RecordId> {
+        let Self { facts, topology, subject, .. } = self;
+        let records = |is_suspect: &dyn Fn(&Block) -> bool| -> Vec<RecordId> {
+            facts.blocks.iter().filter(|block| is_suspect(block)).map(|block| block.record).collect()
+        };
+        let ended = subject.ended().map_or(subject.at, |(at, _)| at);
+        let is_of_service =
+            self.outcome == Outcome::Anomaly && subject.write.is_none_or(|write| !write.accepted);
+        let mut outages =
+            records(&|block| self.lasts_until_loss(block) && self.disturbs_holder(block, ended));
+        if outages.is_empty() {
+            outages = records(&|block| {
+                self.lasts_until_loss(block) && self.affects_group(block, Group::LockService)
+            });
+        }
+        let has_outage = !outages.is_empty();
+        let mut suspects = if has_outage {
+            outages
+        } else {
+            records(&|block| !is_of_service && self.disturbs_holder(block, ended))
+        };
+        if let Some(lease) = subject.lease.filter(|_| !self.was_stopped()) {
+            suspects.extend(deciding_clocks(facts, topology, lease, subject.at));
+        }
+        if has_outage {
+            return suspects;
+        }
+        let has_regressed = self.has_regression();
+        let has_service_failed = suspects.is_empty()
+            || has_regressed
+            || matches!(subject.ended(), Some((_, Ending::Forgotten)))
+            || (self.is_late_work() && self.successor().is_some_and(|next| next.granted < ended));
+        let from = subject.lease.filter(|_| !is_of_service).map_or(SimTime::ZERO, |lease| lease.granted);
+        suspects.extend(records(&|block| {
+            let matters = if self.is_of_clock(block) {
+                has_regressed
+            } else {
+                has_service_failed || matches!(self.kind(block), FaultKind::Promote | FaultKind::ForceUnlock)
+            };
+            matters && block.overlaps(from, subject.at) && self.affects_group(block, Group::LockService)
+        }));
+        suspects.extend(records(&|block| self.disturbs_store(block) || self.ends_other_holder(block)));
+        suspects.extend(
+            subject
+                .write
+                .filter(|write| !write.stale)
+                .and_then(|write| timestamp_clock(facts, topology, write)),
+        );
+        if suspects.is_empty() && !matches!(self.outcome, Outcome::Abandoned(_)) {
+            records(&|block| block.from <= ended)
+        } else {
+            suspects
+        }
+    }
+
+    fn is_of_clock(&self, block: &Block) -> bool {
+        matches!(self.kind(block), FaultKind::ClockJump | FaultKind::ClockDrift)
+    }
+
+    /// Returns true for a fault of the subject between its last renewal and `until`.
+    fn disturbs_holder(&self, block: &Block, until: SimTime) -> bool {
+        !self.is_of_clock(block)
+            && block.overlaps(self.subject.renewed(), until)
+            && self.subject.worker.is_some_and(|worker| self.affects_client(block, worker))
+    }
+
+    /// Returns true for a fault that began after the subject's last renewal and lasted until it gave up, if that is the
+    /// outcome.
+    fn lasts_until_loss(&self, block: &Block) -> bool {
+        let (Outcome::Lost, Some((at, LostBy::Holder(_)))) = (self.outcome, self.subject.lost()) else {
+            return false;
+        };
+        !self.is_of_clock(block)
+            && !self.kind(block).is_instant()
+            && self.subject.renewed() <= block.from
+            && block.overlaps(at, at)
+    }
+
+    /// Returns true for a fault that can have delayed the subject's write or changed the store's decision.
+    fn disturbs_store(&self, block: &Block) -> bool {
+        self.affects_group(block, Group::Stores)
+            && match self.subject.write {
+                None => matches!(self.outcome, Outcome::Abandoned(_)),
+                Some(write) if self.is_of_clock(block) => {
+                    block.from <= write.at && self.facts.expired_before(write).is_some()
+                }
+                Some(write) => {
+                    let sent = self.subject.original.unwrap_or(write).sent;
+                    if write.accepted {
+                        block.overlaps(self.subject.renewed().min(sent), write.at)
+                    } else {
+                        block.overlaps(sent, write.at) && self.affects(block, write.worker)
+                    }
+                }
+            }
+    }
+
+    /// Returns true for a fault that took a worker off the job, if the outcome is about the workers after it.
+    fn ends_other_holder(&self, block: &Block) -> bool {
+        let store = match (self.outcome, self.subject.write) {
+            (Outcome::Abandoned(store), _) => store,
+            (_, Some(write)) if !write.stale && block.from <= write.at => write.store,
+            (_, _) => return false,
+        };
+        self.topology
+            .jobs
+            .iter()
+            .filter(|job| job.store == store && self.affects_client(block, job.worker))
+            .any(|job| {
+                let last = self.activity.holds.iter().rfind(|hold| hold.belief.worker == job.worker);
+                last.and_then(|hold| hold.lost).is_some_and(|(at, _)| block.overlaps(at, at))
+                    || self.kind(block).is_crash()
+                    || self
+                        .activity
+                        .absences
+                        .get(&job.worker)
+                        .is_some_and(|absent| absent.halted == Some(block.record))
+            })
+    }
+}

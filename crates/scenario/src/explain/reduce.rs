@@ -1,0 +1,93 @@
+//! Decides which candidates are causes, by simulating the scenario without them.
+
+use std::cmp::Reverse;
+
+use super::candidates::{Candidate, Removal};
+use super::trials::{TrialResult, Trials};
+use crate::judge::assessment::Finding;
+
+/// Marks each candidate without which the outcome disappears. If these alone do not bring it about, because several
+/// others each suffice, also marks enough of the others.
+///
+/// Returns `None` if the budget is spent. The undecided candidates then keep their estimates.
+pub(super) fn decide(trials: &mut Trials<'_>, candidates: &mut [Candidate]) -> Option<()> {
+    let own = trials.own.clone();
+    // Of candidates that each suffice, the one remains that the trace suggests, and then the earliest.
+    let mut order: Vec<usize> = (0..candidates.len()).collect();
+    kernel::order::by_key(&mut order, |index| {
+        (candidates[*index].is_cause, Reverse((candidates[*index].clause.at, *index)))
+    });
+
+    let (mut open, mut removed) = (Vec::new(), Vec::new());
+    for index in order {
+        if !matches!(candidates[index].removal, Removal::Fault(_)) {
+            open.push(index);
+            continue;
+        }
+        let alone = trials.without(&[index])?;
+        // If the worse run loses the lock too, the fault is one of several that each bring that about.
+        let is_still_lost = own.finding() == Finding::Lost && trials.remains(&alone);
+        if own.is_worse_than(&alone) {
+            candidates[index].is_cause = true;
+        } else if alone.is_worse_than(&own) && !is_still_lost {
+            // The fault protects, so it stays in all further runs.
+            let only_softens_damage = !own.finding().is_final() && !alone.finding().is_of_availability();
+            candidates[index].is_cause = !only_softens_damage && !trials.remains(&alone);
+        } else if has_no_effect(trials, &removed, index)? {
+            // It goes first, so that it cannot stand in for a cause that is removed.
+            candidates[index].is_cause = false;
+            removed.push(index);
+        } else {
+            open.push(index);
+        }
+    }
+
+    let mut optional = Vec::new();
+    for index in open {
+        let without = trials.without(&[&removed[..], &[index]].concat())?;
+        let candidate = &mut candidates[index];
+        // A setting whose safe value only keeps everybody from working did not cause the damage.
+        let is_unsuspected_setting = !candidate.is_cause && !candidate.is_fault();
+        let only_blocks =
+            own.finding().is_unsafe() && is_unsuspected_setting && without.ends_idle && !own.ends_idle;
+        if trials.remains(&without) {
+            optional.push(index);
+        } else {
+            candidate.is_cause = !only_blocks && !only_shortens(trials, candidate, &without);
+        }
+    }
+    // If a setting suffices, a fault that leaves the outcome as it is does not take its place.
+    kernel::order::by_key(&mut optional, |index| !candidates[*index].is_fault());
+    keep_enough(trials, candidates, removed, &optional)
+}
+
+/// Returns true for a setting whose safe value leads to another time without work, but not to a shorter one.
+fn only_shortens(trials: &Trials<'_>, candidate: &Candidate, without: &TrialResult) -> bool {
+    !candidate.is_fault() && trials.is_idle_as_long(without)
+}
+
+fn has_no_effect(trials: &mut Trials<'_>, removed: &[usize], index: usize) -> Option<bool> {
+    let without = trials.without(&[removed, &[index]].concat())?;
+    Some(without.verdict == trials.own.verdict && trials.remains(&without))
+}
+
+/// Of candidates that are each `optional`, marks as few as the outcome needs.
+fn keep_enough(
+    trials: &mut Trials<'_>,
+    candidates: &mut [Candidate],
+    mut removed: Vec<usize>,
+    optional: &[usize],
+) -> Option<()> {
+    let without_all = trials.without(&[&removed, optional].concat())?;
+    let needs_none = trials.remains(&without_all);
+    for &index in optional {
+        removed.push(index);
+        let without = if needs_none { without_all.clone() } else { trials.without(&removed)? };
+        let is_needed = !trials.remains(&without);
+        candidates[index].is_cause = is_needed && !only_shortens(trials, &candidates[index], &without);
+        if is_needed {
+            removed.pop();
+        }
+    }
+    Some(())
+}

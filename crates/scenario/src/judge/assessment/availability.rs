@@ -1,0 +1,230 @@
+//! Finds lost locks, stuck locks and work without progress.
+
+use document::model::{Availability, FaultKind, Scenario};
+use kernel::{Map, ProcessId, SimTime, Span};
+
+use super::Assessor;
+use crate::judge::facts::{IncidentKind, Lease, Loss, RowState};
+use crate::judge::verdict::{
+    Activity, Hold, Period, covered, instant_work, periods_of, waits, without, without_waits,
+};
+use crate::world::topology::Group;
+
+/// Period in which nobody works under a lock that a worker wants.
+#[derive(Clone, Copy)]
+pub(super) struct Idle<'a> {
+    /// Name of the lock; empty for the row lock of a store.
+    pub(super) lock: &'a str,
+    pub(super) from: SimTime,
+    pub(super) until: SimTime,
+}
+
+impl Idle<'_> {
+    pub(super) fn length(&self) -> Span {
+        self.until.since(self.from)
+    }
+
+    pub(super) fn middle(&self) -> SimTime {
+        self.from + self.length().scaled(1, 2)
+    }
+}
+
+pub(super) fn idle<'a>(activity: &Activity<'_>, scenario: &'a Scenario) -> Vec<Idle<'a>> {
+    // Programs stand for a leader with work that outlasts the run, and have no release after it. A
+    // search that continues the run must not take the end of that work for a stuck lock.
+    let duration = SimTime::ZERO + scenario.duration.0;
+    let finishes = activity.facts.incidents.iter().filter(|end| end.what == IncidentKind::Finished);
+    let late: Vec<SimTime> = finishes.map(|end| end.at).filter(|at| *at >= duration).collect();
+    let mut idle = Vec::new();
+    for lock in scenario.locks() {
+        let periods = without(&covered(&wanted(activity, scenario, lock), 1), &unblocked(activity, lock));
+        let periods = without(&periods, &instant_work(activity.facts, lock));
+        let counted =
+            periods.into_iter().filter(|(from, until)| *until < activity.end || !late.contains(from));
+        idle.extend(counted.map(|(from, until)| Idle { lock, from, until }));
+    }
+    idle.extend(behind_row_locks(activity));
+    idle
+}
+
+/// Returns the periods in which somebody works under a lock and is not blocked.
+pub(super) fn unblocked(activity: &Activity<'_>, lock: &str) -> Vec<Period> {
+    let waits = waits(activity.facts, lock, activity.end);
+    if waits.is_empty() {
+        return activity.working.get(&lock).map_or_else(Vec::new, |periods| covered(periods, 1));
+    }
+    let mut by_worker: Map<ProcessId, Vec<Period>> = Map::new();
+    for hold in activity.holds.iter().filter(|hold| *hold.belief.lock == *lock) {
+        by_worker.entry(hold.belief.worker).or_default().extend(periods_of(
+            hold,
+            &activity.absences,
+            activity.end,
+        ));
+    }
+    let mut all = Vec::new();
+    for (worker, periods) in &by_worker {
+        all.extend(without_waits(&covered(periods, 1), *worker, &waits));
+    }
+    covered(&all, 1)
+}
+
+/// Returns the periods in which a worker waits for a store's row lock whose owner is stopped or cut off.
+fn behind_row_locks<'a>(activity: &Activity<'_>) -> Vec<Idle<'a>> {
+    let Activity { facts, topology, end, .. } = activity;
+    let mut periods = Vec::new();
+    let mut over: Map<ProcessId, SimTime> = Map::new();
+    for incident in facts.incidents.iter().rev() {
+        if incident.what.ends_pass() || matches!(incident.what, IncidentKind::RowLocked { .. }) {
+            over.insert(incident.process, incident.at);
+        }
+        let IncidentKind::RowAwaited { store, owner } = incident.what else { continue };
+        let next = facts.writes.partition_point(|write| write.record < incident.record);
+        let decided =
+            facts.writes[next..].iter().find(|write| write.store == store).map_or(*end, |write| write.at);
+        let until = over.get(&incident.process).map_or(decided, |at| decided.min(*at));
+        let faults = facts.blocks.iter().filter(|block| {
+            let kind = topology.faults[usize::from(block.fault.0)].kind;
+            (kind.stops_processes() || kind == FaultKind::Partition)
+                && block.affects(owner, topology.host_of(owner))
+        });
+        periods.extend(
+            faults.map(|block| (block.from.max(incident.at), block.until.unwrap_or(*end).min(until))),
+        );
+    }
+    covered(&periods, 1).into_iter().map(|(from, until)| Idle { lock: "", from, until }).collect()
+}
+
+/// Returns the periods in which workers wait for a lock, for the row that it protects or for their restart, or
+/// have skipped their turn because of its current grant.
+fn wanted(activity: &Activity<'_>, scenario: &Scenario, lock: &str) -> Vec<Period> {
+    let Activity { facts, topology, absences, end, .. } = activity;
+    let present = |worker: ProcessId, period: Period| {
+        without(&[period], absences.get(&worker).map_or(&[][..], |absences| &absences.gone))
+    };
+    let mut wanted = Vec::new();
+    let waits = || facts.lock_waits.iter().filter(|wait| *wait.lock == *lock);
+    for wait in waits() {
+        wanted.extend(present(wait.worker, (wait.from, wait.until.unwrap_or(*end))));
+    }
+    let mut ends: Vec<_> = waits().filter_map(|wait| Some((wait.until?, wait.worker))).collect();
+    kernel::order::by_key(&mut ends, |end| *end);
+    for skip in facts.incidents.iter().filter(|incident| incident.what.is_skip()) {
+        if ends.binary_search(&(skip.at, skip.process)).is_ok()
+            && let Some(lease) = facts.newest_lease(lock, skip.at).map(|newest| &facts.leases[newest])
+        {
+            // Some services record an expiry only when the next worker asks.
+            let expiry = lease.deadlines.last().map_or(*end, |deadline| deadline.until);
+            let from = minimum_hold(activity, scenario, lease).map_or(skip.at, |until| until.max(skip.at));
+            wanted.push((from, lease.ended.map_or(*end, |(at, _)| at).min(expiry)));
+        }
+    }
+    for (member, worker) in topology.group(Group::Workers).zip(&scenario.worker) {
+        if worker.restart.is_some() && worker.locks().contains(&lock) {
+            let restarts = facts.incidents.iter().filter(|restart| {
+                restart.process == member.process && matches!(restart.what, IncidentKind::Restarts { .. })
+            });
+            for restart in restarts {
+                let asks = waits().find(|wait| wait.worker == member.process && wait.from >= restart.at);
+                wanted.extend(present(member.process, (restart.at, asks.map_or(*end, |wait| wait.from))));
+            }
+        }
+        let taken = topology
+            .protects
+            .iter()
+            .filter(|(store, of)| **of == *lock && worker.takes(topology.name(*store)));
+        for (store, _) in taken {
+            let first_read = facts.incidents.iter().find(|read| {
+                read.process == member.process
+                    && matches!(read.what, IncidentKind::Read { from, .. } if from == *store)
+            });
+            let asks = waits().find(|wait| wait.worker == member.process).map_or(*end, |wait| wait.from);
+            let done = facts.rows.iter().find(|row| row.store == *store && row.state == RowState::Done);
+            let until = done.map_or(asks, |done| done.at.min(asks));
+            wanted.extend(first_read.into_iter().flat_map(|read| present(member.process, (read.at, until))));
+        }
+    }
+    wanted
+}
+
+/// Returns the time until which a holder that has finished keeps its lock on purpose.
+fn minimum_hold(activity: &Activity<'_>, scenario: &Scenario, lease: &Lease) -> Option<SimTime> {
+    let holder = scenario.worker.iter().find(|worker| worker.name == activity.topology.name(lease.worker))?;
+    let (released, how) = activity.facts.beliefs[*lease.beliefs.last()?].ended?;
+    let deadline = lease.deadlines.last().filter(|last| how == Loss::Released && last.set >= released)?;
+    holder.hold_at_least.map(|_| lease.ended.map_or(deadline.until, |(at, _)| at))
+}
+
+impl<'a> Assessor<'a> {
+    pub(crate) fn availability(&self) -> Availability {
+        if self.verdict.unfinished > 0
+            || self.failed_attempts().is_some()
+            || self.abandoned_store().is_some()
+            || self.is_dead_lettered()
+        {
+            Availability::NoProgress
+        } else if self.longest_idle() > self.scenario.takeover_goal() {
+            Availability::Stuck
+        } else if self.losses().next().is_some() {
+            Availability::Lost
+        } else {
+            Availability::Ok
+        }
+    }
+
+    /// Returns the longest time in which nobody worked under a wanted lock.
+    pub(crate) fn longest_idle(&self) -> Span {
+        self.idle.iter().map(Idle::length).max().unwrap_or_default()
+    }
+
+    /// Returns the first such time.
+    pub(super) fn longest(&self) -> Option<&Idle<'a>> {
+        // `max_by_key` returns the last one of several.
+        self.idle.iter().rev().max_by_key(|idle| idle.length())
+    }
+
+    /// Returns its lock, its start and its end.
+    pub(crate) fn longest_idle_period(&self) -> Option<(&str, SimTime, SimTime)> {
+        self.longest().map(|idle| (idle.lock, idle.from, idle.until))
+    }
+
+    /// Returns true if nobody works under a wanted lock at the end of the run.
+    pub(crate) fn ends_idle(&self) -> bool {
+        self.idle.iter().any(|idle| idle.until == self.activity.end)
+    }
+
+    /// Returns true if a queue has given up on a message.
+    pub(crate) fn is_dead_lettered(&self) -> bool {
+        let mut incidents = self.activity.facts.incidents.iter();
+        incidents.any(
+            |end| matches!(&end.what, IncidentKind::Stopped { why } if why == IncidentKind::DEAD_LETTERED),
+        )
+    }
+
+    pub(crate) fn losses(&self) -> impl Iterator<Item = &Hold<'a>> {
+        self.activity.holds.iter().filter(|hold| hold.lost.is_some())
+    }
+
+    /// Returns a lock that is granted and lost again and again, and how often.
+    pub(crate) fn failed_attempts(&self) -> Option<(&str, u64)> {
+        self.activity.working.iter().find_map(|(lock, _)| Some((*lock, self.activity.failed_attempts(lock)?)))
+    }
+
+    /// Returns a store whose work is abandoned, although no program says how many items it has: the
+    /// store rejects every item, or all of its workers have ended with writes left.
+    pub(crate) fn abandoned_store(&self) -> Option<ProcessId> {
+        let Activity { facts, topology, .. } = &self.activity;
+        topology.jobs.iter().map(|job| job.store).find(|store| {
+            let mut jobs = topology.jobs.iter().filter(|job| job.store == *store);
+            let has_finished = |worker| {
+                facts.incidents.iter().any(|end| end.process == worker && end.what == IncidentKind::Finished)
+            };
+            self.rejects_everything(*store)
+                || jobs.all(|job| {
+                    self.activity.is_final(job.worker)
+                        && job.items == 0
+                        && !has_finished(job.worker)
+                        && self.has_writes_left(job.worker)
+                })
+        })
+    }
+}

@@ -1,0 +1,392 @@
+//! Says whether the work went on.
+
+use document::limits::DURATION_MAX;
+use document::model::{Availability, Data, FaultKind, Lock, MessageQueue, Pooler};
+use document::text::{capitalised, count, rounded_length};
+use kernel::{ProcessId, SimTime, Span};
+
+use super::availability::{Idle, unblocked};
+use super::finding::NOTABLE_IDLE;
+use super::{Assessment, Assessor, Finding, assumed_text};
+use crate::judge::facts::{Block, Deadline, DeadlineBy, Ending, FaultTarget, IncidentKind, Lease, Loss};
+use crate::judge::verdict::{Activity, Hold, LostBy, UnfinishedJob, unfinished_jobs};
+use crate::words::phrases::{effect_words, instant, lock_name, plural};
+use crate::words::sentence::Phrase;
+
+impl<'a> Assessor<'a> {
+    pub(super) fn availability_text(&self, Assessment { data, availability, .. }: Assessment) -> String {
+        let longest = self.longest();
+        let has_service = !self.scenario.lock.nodes().is_empty() && !self.scenario.locks().is_empty();
+        let is_long = self.longest_idle() > NOTABLE_IDLE.min(self.scenario.takeover_goal());
+        let idle = longest.filter(|_| is_long).map(|idle| self.idle_text(idle));
+        let no_progress = || {
+            let (lead, rest) = self.no_progress();
+            Some(format!("{lead}{rest}."))
+        };
+        let is_stuck = self.longest_idle() > self.scenario.takeover_goal();
+        let sentences = match availability {
+            Availability::NoProgress if self.is_dead_lettered() => [no_progress(), None],
+            Availability::NoProgress if is_stuck => [no_progress(), idle],
+            Availability::NoProgress => [no_progress(), self.without_successor().or(idle)],
+            Availability::Stuck => [idle, self.loss()],
+            Availability::Lost => [self.loss(), self.without_successor().or(idle)],
+            Availability::Ok => match longest.and_then(|idle| self.takeover(idle)) {
+                Some(takeover) => [Some(takeover), self.without_successor()],
+                None if !has_service => [Some("The workers use no lock service.".to_owned()), idle],
+                None if self.activity.holds.is_empty() => [Some("No worker held a lock.".to_owned()), idle],
+                None => {
+                    [Some("No running holder lost its lock.".to_owned()), self.without_successor().or(idle)]
+                }
+            },
+        };
+        // Without a store that judges it, the sentence about the data has this.
+        let at_once = self.verdict.concurrent_work > Span::ZERO && data != Data::NotModelled;
+        sentences
+            .into_iter()
+            .flatten()
+            .chain(at_once.then(|| self.concurrent_work() + "."))
+            .collect::<Vec<_>>()
+            .join(" ")
+    }
+
+    /// Returns the first part of a sentence about work without progress, and its continuation.
+    pub(super) fn no_progress(&self) -> (String, String) {
+        let Activity { facts, topology, .. } = &self.activity;
+        if let Lock::MessageQueue(MessageQueue { max_deliveries: Some(most), .. }) = self.scenario.lock
+            && self.is_dead_lettered()
+        {
+            let deliveries = plural(most.into(), "delivery", "deliveries");
+            let lead = format!(
+                "After {deliveries} without an acknowledgement, the message was moved to the dead-letter queue"
+            );
+            return (lead, String::new());
+        }
+        let mut abandoned =
+            unfinished_jobs(&self.activity).map(|job| job.store).chain(self.abandoned_store());
+        if let Some((lead, rest)) = abandoned.find_map(|store| self.starved_text(store)) {
+            let attempts = self.failed_attempts().map(|(_, attempts)| count(attempts));
+            let failures = attempts.map(|attempts| format!("; the attempt failed {attempts} times in a row"));
+            return (lead, rest + &failures.unwrap_or_default());
+        }
+        if let Some((lock, attempts)) = self.failed_attempts() {
+            let has_items = facts.rows.iter().any(|row| row.done > 0);
+            let result = match topology.jobs.first() {
+                Some(job) if !has_items => {
+                    format!("no {} was written", effect_words(self.scenario, topology, job.store).item)
+                }
+                Some(_) | None => "no attempt completed the work".to_owned(),
+            };
+            let attempts = count(attempts);
+            let deliveries = facts.leases.iter().filter(|lease| *lease.lock == *lock).count() as u64;
+            let delivered = || format!("The message was delivered {} times", count(deliveries));
+            return match self.scenario.lock {
+                Lock::MessageQueue(_) if has_items => {
+                    (delivered(), ", and no acknowledgement came in time".to_owned())
+                }
+                Lock::MessageQueue(_) => (delivered(), format!(", and {result}")),
+                _ => (
+                    format!("The lock was granted and lost {attempts} times in a row"),
+                    format!(", and {result}"),
+                ),
+            };
+        }
+        (capitalised(&self.undone()), ": no worker is left to finish the work".to_owned())
+    }
+
+    /// Says how much of the abandoned work was done.
+    fn undone(&self) -> String {
+        let jobs: Vec<_> = unfinished_jobs(&self.activity).collect();
+        let Some(first) = jobs.first().filter(|_| jobs.iter().all(|job| job.done < job.items)) else {
+            return format!("{} not finished", plural(jobs.len().max(1) as u64, "job was", "jobs were"));
+        };
+        let sum = |of: fn(&UnfinishedJob) -> u32| jobs.iter().map(|job| u64::from(of(job))).sum();
+        let words = effect_words(self.scenario, self.activity.topology, first.store);
+        let items = format!("{} {}", count(sum(|job| job.items)), words.items());
+        match sum(|job| job.done) {
+            0 if sum(|job| job.items) == 1 => format!("the {} was not written", words.item),
+            0 => format!("none of the {items} was written"),
+            1 => format!("only 1 of {items} was written"),
+            done => format!("only {} of {items} were written", count(done)),
+        }
+    }
+
+    /// Describes the first loss of a lock, and counts the others.
+    fn loss(&self) -> Option<String> {
+        let (lead, how) = self.first_loss()?;
+        let more = match self.losses().count() as u64 - 1 {
+            0 => String::new(),
+            more => format!(" {} followed.", plural(more, "more loss", "more losses")),
+        };
+        Some(format!("{lead}{how}.{more}"))
+    }
+
+    pub(super) fn first_loss(&self) -> Option<(Phrase, String)> {
+        self.loss_of(self.losses().min_by_key(|hold| hold.lost.map(|(at, _)| at))?)
+    }
+
+    /// Returns the first part of a sentence about the loss of a hold, and its continuation with the reason.
+    pub(crate) fn loss_of(&self, hold: &Hold<'_>) -> Option<(Phrase, String)> {
+        let (at, by) = hold.lost?;
+        let (name, lock) = (self.name(hold.belief.worker), lock_name(self.scenario, &hold.belief.lock));
+        let (verb, at, how) = match by {
+            LostBy::Holder(Loss::StopTime) if !self.renews(hold) => {
+                ("gave up", at, ": it does not renew its lease".to_owned())
+            }
+            LostBy::Holder(Loss::StopTime) if at == hold.belief.from => {
+                ("gave up", at, ": its stop time had passed when it got the lock".to_owned())
+            }
+            LostBy::Holder(Loss::StopTime | Loss::Expired) => {
+                ("gave up", at, ": it could not renew in time".to_owned())
+            }
+            LostBy::Holder(Loss::LeaseGone) => ("gave up", at, ": a renewal was refused".to_owned()),
+            LostBy::Holder(Loss::RenewalFailed) => ("gave up", at, ": a renewal failed".to_owned()),
+            LostBy::Holder(Loss::Disconnected) => ("gave up", at, ": its connection was closed".to_owned()),
+            LostBy::Holder(Loss::WriteRefused) => ("gave up", at, ": its write was rejected".to_owned()),
+            LostBy::SecondGrant(next) => {
+                ("lost", at, format!(": {} was granted it, too", self.name(next.worker)))
+            }
+            LostBy::Service(Ending::Expired) => {
+                let at = self.activity.facts.lease_of(hold.belief).map_or(at, |lease| lease.expiry(at));
+                let how = if self.has_unexplained_pause(hold, at) { ", while it was paused" } else { "" };
+                ("lost", at, how.to_owned())
+            }
+            LostBy::Service(Ending::HostFailed) => {
+                ("lost", at, ": its host failed the health check".to_owned())
+            }
+            LostBy::Holder(_) | LostBy::Service(_) => ("lost", at, String::new()),
+        };
+        // The axis of such a scenario has clock times, and its list of events has seconds.
+        let at = match self.scenario.local_start() {
+            Some(start) => format!("{:.8} ({})", start.time_of_day(at), instant(at)),
+            None => instant(at),
+        };
+        Some((Phrase::by(name, format!("{verb} {lock} at {at}")), how))
+    }
+
+    /// Returns true if a holder was paused at an instant, and the sentence about the data has no reason to say so.
+    fn has_unexplained_pause(&self, hold: &Hold<'_>, at: SimTime) -> bool {
+        self.activity.absences.get(&hold.belief.worker).is_some_and(|absent| absent.is_inactive_at(at))
+            && matches!(self.findings(self.assessment()).first(), Finding::LateWrite | Finding::Nothing)
+    }
+
+    fn renews(&self, hold: &Hold<'_>) -> bool {
+        let renew = self.worker(hold.belief.worker).and_then(|worker| worker.renew.as_ref());
+        renew.is_none_or(|renew| renew.automatic != Some(false))
+    }
+
+    /// Says who took over from a crashed holder.
+    fn takeover(&self, idle: &Idle<'_>) -> Option<String> {
+        let Activity { topology, holds, .. } = &self.activity;
+        let next = holds
+            .iter()
+            .position(|next| *next.belief.lock == *idle.lock && next.belief.from == idle.until)?;
+        let before = holds[..next].iter().rfind(|before| *before.belief.lock == *idle.lock)?;
+        let fault = self.crash_of(
+            before.belief.worker,
+            before.belief.from,
+            before.until.unwrap_or(idle.from).min(idle.from),
+        )?;
+        Some(format!(
+            "{} took over {} after {}.",
+            self.name(holds[next].belief.worker),
+            rounded_length(idle.until.since(fault.from)),
+            topology.faults[usize::from(fault.fault.0)].noun()
+        ))
+    }
+
+    fn crash_of(&self, worker: ProcessId, from: SimTime, until: SimTime) -> Option<&Block> {
+        let Activity { facts, topology, .. } = &self.activity;
+        facts.blocks.iter().find(|block| {
+            topology.faults[usize::from(block.fault.0)].kind.is_crash()
+                && block.affects(worker, topology.host_of(worker))
+                && (from..=until).contains(&block.from)
+        })
+    }
+
+    /// Says that the last holder failed and that nobody followed it, if that is the longest time without work.
+    fn without_successor(&self) -> Option<String> {
+        let Activity { facts, holds, working, end, .. } = &self.activity;
+        let last = holds
+            .last()
+            .filter(|last| last.lost.is_some() || matches!(last.belief.ended, Some((_, Loss::Crashed))))?;
+        let worked = working.get(&&*last.belief.lock)?.iter().map(|(_, until)| *until).max()?;
+        let is_done =
+            facts.incidents.iter().any(|end| end.what == IncidentKind::Finished && end.at >= worked);
+        let rest = end.since(worked);
+        (!is_done && rest > self.longest_idle())
+            .then(|| self.nobody_worked(&format!("the last {} of the run.", rounded_length(rest))))
+    }
+
+    pub(super) fn idle_lead(&self, idle: &Idle<'_>) -> String {
+        let mut length = rounded_length(idle.length());
+        if idle.until == self.activity.end {
+            length = format!("the last {length} of the run");
+        }
+        let works_elsewhere = self.activity.working.iter().any(|(lock, _)| {
+            *lock != idle.lock
+                && unblocked(&self.activity, lock)
+                    .iter()
+                    .any(|(from, until)| (*from..*until).contains(&idle.middle()))
+        });
+        if works_elsewhere && !idle.lock.is_empty() {
+            length = format!("{length} under {}", lock_name(self.scenario, idle.lock));
+        }
+        // Workers that skip their runs stop wanting the lock when it is free, long before one of them starts again.
+        let next = self.activity.facts.beliefs.iter().find(|hold| hold.from >= idle.until);
+        let is_much_later =
+            next.is_some_and(|hold| hold.from.since(idle.until) > idle.length().scaled(1, 10));
+        let resumes = unblocked(&self.activity, idle.lock).iter().any(|(from, _)| *from == idle.until);
+        let has_schedule = self.scenario.worker.iter().any(|worker| worker.every.is_some());
+        if is_much_later && !resumes && has_schedule {
+            length = format!("at least {length}");
+        }
+        self.nobody_worked(&length)
+    }
+
+    fn nobody_worked(&self, length: &str) -> String {
+        let subject = if assumed_text(self.scenario, "").is_empty() {
+            "Nobody"
+        } else {
+            "With the assumed values, nobody"
+        };
+        format!("{subject} worked for {length}")
+    }
+
+    fn idle_text(&self, idle: &Idle<'a>) -> String {
+        let why = self.reason(idle);
+        format!("{}{}.", self.idle_lead(idle), why.map_or_else(String::new, |why| format!(": {why}")))
+    }
+
+    /// Gives the [reason](Self::reason) for the longest time without work.
+    pub(crate) fn longest_obstacle(&self) -> Option<Phrase> {
+        self.reason(self.longest()?)
+    }
+
+    /// Describes the holders that were blocked. Without any, describes the grant that kept the workers out, if that
+    /// exceeds the goal for a takeover.
+    fn reason(&self, idle: &Idle<'a>) -> Option<Phrase> {
+        let blocked = self.blocked_text(&self.blocked(idle));
+        if blocked.is_some() || idle.length() <= self.scenario.takeover_goal() {
+            return blocked;
+        }
+        self.failed_acquisitions(idle).or_else(|| self.obstacle(idle))
+    }
+
+    /// Describes grants that their workers took for failures and released, if the middle of an idle period has one of several.
+    fn failed_acquisitions(&self, idle: &Idle<'_>) -> Option<Phrase> {
+        let facts = self.activity.facts;
+        let is_failed = |lease: &Lease| {
+            let is_released = matches!(lease.ended, Some((_, Ending::Released)));
+            *lease.lock == *idle.lock
+                && lease.beliefs.is_empty()
+                && is_released
+                && (idle.from..idle.until).contains(&lease.granted)
+        };
+        if !is_failed(&facts.leases[facts.newest_lease(idle.lock, idle.middle())?]) {
+            return None;
+        }
+        let count = facts.leases.iter().filter(|lease| is_failed(lease)).count();
+        (count > 1).then(|| {
+            Phrase::words(format!("{count} attempts got the lock, but no confirmation, and released it"))
+        })
+    }
+
+    /// Describes the grant that kept the workers out for most of an idle period.
+    fn obstacle(&self, idle: &Idle<'_>) -> Option<Phrase> {
+        let facts = self.activity.facts;
+        let middle = idle.middle();
+        let lease = &facts.leases[facts.newest_lease(idle.lock, middle)?];
+        let deadline = lease.deadlines.iter().rfind(|deadline| deadline.set < idle.until);
+        if lease.ended.is_some_and(|(at, _)| at <= middle)
+            || deadline.is_some_and(|last| last.until <= middle)
+        {
+            return None;
+        }
+        let (name, absent) = (self.name(lease.worker), self.activity.absences.get(&lease.worker));
+        // A single late renewal is that of a holder that has resumed.
+        let is_renewed = lease
+            .deadlines
+            .iter()
+            .any(|one| one.by == DeadlineBy::Renewal && idle.from < one.set && one.set <= middle);
+        let in_force =
+            lease.deadlines.iter().rfind(|deadline| deadline.set <= middle && middle < deadline.until);
+        let lasts = match deadline {
+            Some(last) if is_renewed && last.set > middle && last.by == DeadlineBy::Renewal => {
+                "is still renewed".to_owned()
+            }
+            Some(last) if !matches!(last.by, DeadlineBy::Grant | DeadlineBy::Renewal | DeadlineBy::Date) => {
+                "is extended by each new leader".to_owned()
+            }
+            Some(last) if last.until.since(last.set) < DURATION_MAX => {
+                let Deadline { set, until, .. } = in_force.unwrap_or(last);
+                format!("lasts {}", rounded_length(until.since(*set)))
+            }
+            Some(_) | None => self.without_expiry(lease.worker, middle),
+        };
+        let lock = match lease.beliefs.last().map(|last| facts.beliefs[*last].ended) {
+            None => Phrase::of(name, format!("lock, of which {name} never learned,")),
+            _ if self.crash_of(lease.worker, lease.granted, middle).is_some() => {
+                Phrase::words(format!("the lock of the crashed {name}"))
+            }
+            Some(Some((at, Loss::Released))) if at <= middle => {
+                Phrase::words(format!("the lock that {name} tried to release"))
+            }
+            Some(Some((at, Loss::Abandoned))) if at <= middle => {
+                Phrase::words(format!("the lock that {name} did not release"))
+            }
+            Some(Some((at, _))) if at <= middle => Phrase::words(format!("the lock that {name} gave up")),
+            _ if absent.is_some_and(|absent| absent.is_gone_at(middle)) => {
+                Phrase::words(format!("the lock that {name} did not release"))
+            }
+            _ if absent.is_some_and(|absent| absent.is_inactive_at(middle)) => {
+                Phrase::words(format!("the lock of the paused {name}"))
+            }
+            _ => Phrase::of(name, "lock"),
+        };
+        Some(lock.then(" ").then(&lasts))
+    }
+
+    /// Says how long a lock without a deadline lasts.
+    fn without_expiry(&self, holder: ProcessId, at: SimTime) -> String {
+        if let Some(limit) = self.silence_limit(holder, at) {
+            return format!("lasts as long as its connection{limit}");
+        }
+        match &self.scenario.lock {
+            Lock::PostgresAdvisory(server) if server.pooler == Pooler::Transaction => {
+                "lasts as long as the pooler's connection"
+            }
+            Lock::PostgresAdvisory(server) if server.idle_timeout.is_some() => {
+                "lasts as long as its connection"
+            }
+            _ => "has no expiry",
+        }
+        .to_owned()
+    }
+
+    /// Names, in parentheses, what closes the connection of a holder whose host does not answer at this instant.
+    pub(crate) fn silence_limit(&self, holder: ProcessId, at: SimTime) -> Option<String> {
+        let Lock::PostgresAdvisory(server) = &self.scenario.lock else { return None };
+        let Activity { facts, topology, .. } = &self.activity;
+        let silences = |block: &Block| {
+            let kind = topology.faults[usize::from(block.fault.0)].kind;
+            match &block.target {
+                FaultTarget::Links(_) => {
+                    kind == FaultKind::Partition
+                        && topology
+                            .only_server()
+                            .is_some_and(|only| block.affects(only, topology.host_of(only)))
+                }
+                // A crash that closes the connection frees the lock at once.
+                _ => kind.is_crash() || kind == FaultKind::Suspend,
+            }
+        };
+        let is_silent = facts.blocks_at(holder, topology.host_of(holder), at, at).any(silences);
+        if !is_silent || server.pooler == Pooler::Transaction {
+            return None;
+        }
+        let limit = self.scenario.longest_silence();
+        let by =
+            if server.effective_idle_timeout() == Some(limit) { "the idle timeout" } else { "TCP keepalive" };
+        Some(format!(" ({by} closes it after {} of silence)", rounded_length(limit)))
+    }
+}

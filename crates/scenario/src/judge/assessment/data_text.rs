@@ -1,0 +1,248 @@
+//! Says what happened to the data.
+
+use document::model::{Data, Shape};
+use document::text::{capitalised, count, possessive, rounded_length, singular, token};
+use kernel::{ProcessId, Span};
+
+use super::settled::Subject;
+use super::{Assessment, Assessor, Finding, Findings, Unsettled};
+use crate::judge::facts::{Ending, Incident, IncidentKind, Lease, Write, WriteKind};
+use crate::judge::verdict::regressions;
+use crate::words::effects::repeats;
+use crate::words::phrases::{EffectWords, effect_words, instant, plural};
+
+impl Assessor<'_> {
+    pub(super) fn data_text(&self, assessment: Assessment, findings: &Findings) -> String {
+        let anomalies = self.anomalies(findings);
+        let anomalies = (!anomalies.is_empty()).then(|| capitalised(&anomalies.join("; ")) + ".");
+        let first_store = self.activity.topology.stores.first().map(|(store, _)| *store);
+        let store = self.stale_writes().next().map(|write| write.store).or(first_store);
+        let sentences = match (assessment.data, store, self.unsettled_text()) {
+            (_, None, open) => [Some(self.without_store(open)), anomalies],
+            (Data::NotModelled, ..) => {
+                [Some(format!("{}, and no common store kept them apart.", self.unjudged_work())), anomalies]
+            }
+            (Data::Open, _, Some(open)) => {
+                let text = match assessment.unsettled {
+                    Some(Unsettled::OnlyConsumer) => {
+                        format!("No damage in this run, but {open}. Add a second worker.")
+                    }
+                    Some(Unsettled::BetweenChecks) => format!("No damage in this run, but {open}."),
+                    _ => format!("No damage so far, but the run ends too early: {open}."),
+                };
+                [Some(text), anomalies]
+            }
+            (_, Some(store), _) => [anomalies.or_else(|| Some(self.intact(store))), None],
+        };
+        sentences.into_iter().flatten().collect::<Vec<_>>().join(" ")
+    }
+
+    fn unsettled_text(&self) -> Option<String> {
+        Some(match self.unsettled()? {
+            (why, Subject::Simulation) => why.text(),
+            (why, Subject::Worker(worker)) => why.text_about(self.name(worker)),
+            (why, Subject::Fault(fault)) => why.text_about(&self.activity.topology.faults[fault].noun()),
+        })
+    }
+
+    fn without_store(&self, open: Option<String>) -> String {
+        let (work, overlap) = (self.verdict.concurrent_work, self.verdict.overlap);
+        let text = match open {
+            _ if work > Span::ZERO => self.concurrent_work(),
+            Some(open) if self.assessment().unsettled.is_some_and(Unsettled::is_lasting) => {
+                format!("No two workers worked at once in this run, but {open}")
+            }
+            Some(open) => format!("No two workers worked at once so far, but the run ends too early: {open}"),
+            None if overlap > Span::ZERO => format!(
+                "No two workers worked at once, but for {} two believed that they held the lock",
+                rounded_length(overlap)
+            ),
+            None => self.no_concurrent_work().to_owned(),
+        };
+        text + ". The scenario has no store, so data is not judged."
+    }
+
+    /// Only work under a common lock is compared.
+    pub(super) fn no_concurrent_work(&self) -> &'static str {
+        match self.scenario.locks().len() {
+            0 => "No worker asks for a lock, so their work is not compared",
+            1 => "No two workers worked at once",
+            _ => "No two workers worked under the same lock at once",
+        }
+    }
+
+    pub(super) fn concurrent_work(&self) -> String {
+        let how =
+            if self.activity.topology.shape == Shape::NoService { "at once" } else { "under the same lock" };
+        format!("Two workers worked {how} for {}", rounded_length(self.verdict.concurrent_work))
+    }
+
+    /// Describes the work of two workers that no store judges. A write can outlast the work of its sender.
+    pub(super) fn unjudged_work(&self) -> String {
+        match self.unjudged_write().filter(|_| self.verdict.concurrent_work == Span::ZERO) {
+            Some(write) => format!(
+                "{} stale write took effect while another worker had the lock",
+                possessive(self.name(write.worker))
+            ),
+            None => self.concurrent_work(),
+        }
+    }
+
+    /// Returns the damage and the other things that a correct system does not do, worst first.
+    fn anomalies(&self, findings: &Findings) -> Vec<String> {
+        let mut texts: Vec<String> = Vec::new();
+        for finding in findings.iter() {
+            // Stale writes and their damage share one clause.
+            let is_of_stale_write =
+                matches!(finding, Finding::Duplicates | Finding::Corruption | Finding::StaleAccepted);
+            let stale = if is_of_stale_write { self.stale_accepted() } else { None };
+            let text = stale.or_else(|| self.anomaly(finding));
+            texts.extend(text.filter(|text| !texts.contains(text)));
+        }
+        texts
+    }
+
+    fn stale_accepted(&self) -> Option<String> {
+        let worst =
+            self.stale_writes().filter(|write| write.accepted).min_by_key(|write| !write.corrupting)?;
+        let text = format!("{} accepted", plural(self.verdict.stale_accepted, "stale write", "stale writes"));
+        Some(if self.verdict.duplicates > 0 {
+            format!("{text}: {}", self.repeats())
+        } else if self.corruptions(self.availability()).next().is_some() {
+            format!("{text}: {}", self.acceptance(worst))
+        } else if let Some(decisions) = self.rejected_instead(worst) {
+            format!("{text}, which overwrote nothing: {decisions}")
+        } else {
+            format!("{text}, which overwrote nothing: {}", self.acceptance(worst))
+        })
+    }
+
+    /// Describes an anomaly other than a stale write.
+    pub(super) fn anomaly(&self, finding: Finding) -> Option<String> {
+        let (verdict, lost_writes) = (self.verdict, self.activity.facts.lost_writes);
+        Some(match finding {
+            Finding::Duplicates => self.repeats(),
+            Finding::UnlockedWrite => {
+                format!("{} accepted without the lock", plural(verdict.unlocked_accepted, "write", "writes"))
+            }
+            Finding::LostWrite => {
+                format!("{} lost", plural(lost_writes, "acknowledged write", "acknowledged writes"))
+            }
+            Finding::ValidRejected => {
+                format!("{} rejected", plural(verdict.valid_rejected, "valid write", "valid writes"))
+            }
+            Finding::TokenRegression => self.regressions(),
+            Finding::LostGrant => {
+                match (verdict.lost_acks.saturating_sub(lost_writes), self.forgotten_grant()) {
+                    (1, Some(lease)) => {
+                        format!("the lock service forgot that {} held the lock", self.name(lease.worker))
+                    }
+                    (grants, _) => format!("the lock service forgot {}", plural(grants, "grant", "grants")),
+                }
+            }
+            Finding::StaleRead => plural(verdict.stale_reads, "stale read", "stale reads"),
+            _ => return None,
+        })
+    }
+
+    /// Returns the first grant that the service lost after its holder had learned of it.
+    pub(crate) fn forgotten_grant(&self) -> Option<&Lease> {
+        let mut leases = self.activity.facts.leases.iter();
+        leases.find(|lease| matches!(lease.ended, Some((_, Ending::Forgotten))) && !lease.beliefs.is_empty())
+    }
+
+    /// Names the tokens if there is one regression; counts several.
+    fn regressions(&self) -> String {
+        let Some((higher, lower)) = regressions(self.activity.facts, self.activity.topology)
+            .next()
+            .filter(|_| self.verdict.token_regressions == 1)
+        else {
+            return format!("{} tokens issued out of order", count(self.verdict.token_regressions));
+        };
+        match (higher.token, lower.token) {
+            (Some(higher), Some(lower)) if higher != lower => format!("token {lower} issued after {higher}"),
+            (_, _) => format!("{} issued twice", token(lower.token)),
+        }
+    }
+
+    pub(super) fn newest_lease_at(&self, write: &Write) -> Option<&Lease> {
+        let (facts, lock) = (self.activity.facts, self.activity.topology.lock_of(write.store)?);
+        Some(&facts.leases[facts.newest_lease(lock, write.at)?])
+    }
+
+    fn acceptance(&self, write: &Write) -> String {
+        let (name, newest) = (self.name(write.worker), self.newest_lease_at(write));
+        let of = |grant: &Lease| Some(grant.grant) == write.under && grant.worker == write.worker;
+        let under = self.activity.facts.leases.iter().rfind(|lease| of(lease));
+        let at = instant(write.at);
+        // Some services issue a new token with each renewal.
+        let token = under.and_then(|lease| write.token.or(lease.token));
+        match (under, token, newest) {
+            (_, Some(token), Some(Lease { token: Some(newer), .. })) => {
+                format!("{name} wrote at {at} under token {token}, after token {newer} was issued")
+            }
+            (Some(_), _, Some(newer)) => {
+                let (holder, granted) = (self.name(newer.worker), instant(newer.granted));
+                format!("{name} wrote at {at} under its old grant; {holder} had the lock since {granted}")
+            }
+            _ => format!("{name} wrote at {at}"),
+        }
+    }
+
+    fn repeats(&self) -> String {
+        let (facts, topology) = (self.activity.facts, self.activity.topology);
+        let stores: Vec<ProcessId> = topology.stores.iter().map(|(store, _)| *store).collect();
+        repeats(self.scenario, topology, facts, &stores)
+    }
+
+    fn intact(&self, store: ProcessId) -> String {
+        let effect_words: EffectWords<'_> = effect_words(self.scenario, self.activity.topology, store);
+        // Writes without effects can only overwrite each other.
+        let overwrites = |write: &Write| matches!(write.kind, WriteKind::Item { effects: 0, .. });
+        let none_twice = match self.activity.facts.writes.iter().any(overwrites) {
+            true => "No data was overwritten by a stale write.".to_owned(),
+            false => format!("No {} was {} twice.", singular(effect_words.many), effect_words.done),
+        };
+        match self.stale_writes().next() {
+            Some(write) if self.verdict.stale_rejected == 1 => {
+                format!("{none_twice} {}", self.refusal(write, &effect_words))
+            }
+            Some(_) => {
+                format!("{none_twice} {} stale writes were rejected.", count(self.verdict.stale_rejected))
+            }
+            None => match self.stale_replay() {
+                Some(incident) => format!(
+                    "{none_twice} {} stale {} at {} had no effect: it was already {}.",
+                    possessive(self.name(incident.process)),
+                    effect_words.item,
+                    instant(incident.at),
+                    effect_words.done
+                ),
+                None => {
+                    let late = self.lead(Finding::LateWrite).map_or_else(String::new, |late| late + ". ");
+                    let risk = self.unchecked_store().map(|store| format!(", but {store} would accept one"));
+                    format!("{none_twice} {late}No stale write was sent{}.", risk.unwrap_or_default())
+                }
+            },
+        }
+    }
+
+    fn refusal(&self, write: &Write, effect_words: &EffectWords<'_>) -> String {
+        let what = write.kind.noun(effect_words.item);
+        let worker = possessive(self.name(write.worker));
+        let text = format!("The store rejected {worker} stale {what} at {}", instant(write.at));
+        match (write.token, write.fence) {
+            (Some(_), Some(fence)) => format!("{text}: it had already seen token {fence}."),
+            (_, _) => format!("{text}: {}.", write.reason),
+        }
+    }
+
+    pub(crate) fn stale_replay(&self) -> Option<&Incident> {
+        let incidents = &self.activity.facts.incidents;
+        incidents.iter().find(|incident| matches!(incident.what, IncidentKind::Replayed { stale: true, .. }))
+    }
+
+    pub(super) fn stale_writes(&self) -> impl Iterator<Item = &Write> {
+        self.activity.facts.writes.iter().filter(|write| write.stale)
+    }
+}

@@ -1,0 +1,205 @@
+//! Ranks what happened in a run. Every summary, cause and comparison of runs begins with the first finding.
+
+use document::model::{Availability, Data};
+use kernel::{SimTime, Span};
+
+use super::{Assessment, Assessor};
+use crate::judge::facts::{Write, WriteKind};
+use crate::words::events::Tone;
+
+/// Something that happened in a run, the worst first.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Finding {
+    Duplicates,
+    /// A stale write changed data that a newer holder had used.
+    Corruption,
+    UnlockedWrite,
+    LostWrite,
+    /// Two workers worked at once, and no common store judges that.
+    ConcurrentWork,
+    NoProgress,
+    Stuck,
+    StaleAccepted,
+    ValidRejected,
+    TokenRegression,
+    LostGrant,
+    StaleRead,
+    StaleRejected,
+    /// A store answered a stale write with its stored result.
+    StaleReplayed,
+    /// A holder lost its lock. With a store, only a running holder counts: a paused one should lose it.
+    Lost,
+    /// A worker wrote after the end of its lease, before anybody took over.
+    LateWrite,
+    /// Two workers believed that they held the lock, and there is no store.
+    Overlap,
+    /// Nobody worked between two holders, and there is no store.
+    Takeover,
+    Nothing,
+}
+
+impl Finding {
+    pub(crate) fn is_unsafe(self) -> bool {
+        self <= Self::ConcurrentWork
+    }
+
+    /// Returns true if the data or the work has suffered.
+    pub(crate) fn is_failure(self) -> bool {
+        self <= Self::Stuck
+    }
+
+    /// No kind of damage is worse than another.
+    pub(crate) fn is_worse_than(self, other: Self) -> bool {
+        self < other && !other.is_unsafe()
+    }
+
+    pub(crate) const fn is_of_availability(self) -> bool {
+        matches!(self, Self::NoProgress | Self::Stuck | Self::Lost)
+    }
+
+    /// Returns true if the finding is worth reporting even if the run has not settled.
+    pub(crate) fn is_final(self) -> bool {
+        self.is_unsafe() || self.is_of_availability()
+    }
+
+    /// Returns true for something that a correct system does not do, even if the data survived.
+    pub(crate) fn is_anomaly(self) -> bool {
+        self <= Self::LostWrite || (Self::StaleAccepted..=Self::StaleRead).contains(&self)
+    }
+
+    /// Returns the object of "causes" and "prevents".
+    pub(crate) const fn noun(self) -> &'static str {
+        match self {
+            Self::Duplicates => "duplicate work",
+            Self::Corruption => "damage by a stale write",
+            Self::UnlockedWrite => "a write without the lock",
+            Self::LostWrite => "a lost write",
+            Self::ConcurrentWork => "work of two holders at once",
+            Self::NoProgress => "unfinished work",
+            Self::Stuck => "a long time without work",
+            Self::StaleAccepted => "an accepted stale write",
+            Self::ValidRejected => "the rejection of a valid write",
+            Self::TokenRegression => "a token out of order",
+            Self::LostGrant => "a forgotten grant",
+            Self::StaleRead => "a stale read",
+            Self::StaleRejected | Self::StaleReplayed => "a stale write",
+            Self::LateWrite => "a late write",
+            Self::Lost => "the loss of the lock",
+            Self::Overlap => "a time with two holders",
+            Self::Takeover => "a time without work",
+            Self::Nothing => "this result",
+        }
+    }
+}
+
+/// The findings of a run in order, each with its size: a count, or a time in microseconds.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Findings(Vec<(Finding, u64)>);
+
+impl Findings {
+    pub(crate) fn first(&self) -> Finding {
+        self.iter().next().unwrap_or(Finding::Nothing)
+    }
+
+    pub(crate) fn iter(&self) -> impl Iterator<Item = Finding> {
+        self.0.iter().map(|(finding, _)| *finding)
+    }
+
+    /// Returns a failure of availability that is not the first finding.
+    pub(crate) fn outage(&self) -> Option<Finding> {
+        self.iter().skip(1).find(|other| other.is_failure() && other.is_of_availability())
+    }
+
+    pub(crate) fn size(&self, finding: Finding) -> u64 {
+        self.0.iter().find(|(known, _)| *known == finding).map_or(0, |(_, size)| *size)
+    }
+
+    /// Returns true if another run has at least half of this finding.
+    pub(crate) fn remains_in(&self, other: &Self, finding: Finding) -> bool {
+        other.size(finding) >= self.size(finding).div_ceil(2)
+    }
+
+    /// Returns the tone of a text that speaks only of this run: good if a store has stopped a stale write.
+    pub(crate) fn tone(&self, assessment: Assessment) -> Tone {
+        let first = self.first();
+        let was_stopped = matches!(first, Finding::StaleRejected | Finding::StaleReplayed);
+        if assessment.tone() != Tone::Plain {
+            assessment.tone()
+        } else if first.is_anomaly() || (self.size(Finding::LateWrite) > 0 && !was_stopped) {
+            Tone::Fault
+        } else if was_stopped && assessment.data == Data::Intact {
+            Tone::Good
+        } else {
+            Tone::Plain
+        }
+    }
+}
+
+/// Messages and polls take time, so shorter waits say nothing.
+pub(super) const NOTABLE_IDLE: Span = Span::from_secs(1);
+
+impl<'a> Assessor<'a> {
+    pub(crate) fn findings(&self, assessment: Assessment) -> Findings {
+        let (verdict, facts) = (self.verdict, self.activity.facts);
+        let Assessment { data, availability, is_unsafe, .. } = assessment;
+        let is_unjudged = data == Data::NotModelled;
+        let size_if = |applies: bool, size: u64| if applies { size } else { 0 };
+        let idle = self.longest_idle().as_micros();
+        let is_loss_news = is_unjudged || (data == Data::Intact && self.was_first_loser_running());
+        let all = [
+            (Finding::Duplicates, verdict.duplicates),
+            (Finding::Corruption, self.corruptions(availability).count() as u64),
+            (Finding::UnlockedWrite, verdict.unlocked_accepted),
+            (Finding::LostWrite, facts.lost_writes),
+            (
+                Finding::ConcurrentWork,
+                size_if(is_unjudged && is_unsafe, verdict.concurrent_work.as_micros().max(1)),
+            ),
+            (Finding::NoProgress, u64::from(availability == Availability::NoProgress)),
+            (Finding::Stuck, size_if(availability == Availability::Stuck, idle)),
+            (Finding::StaleAccepted, verdict.stale_accepted),
+            (Finding::ValidRejected, verdict.valid_rejected),
+            (Finding::TokenRegression, verdict.token_regressions),
+            (Finding::LostGrant, verdict.lost_acks.saturating_sub(facts.lost_writes)),
+            (Finding::StaleRead, verdict.stale_reads),
+            (Finding::StaleRejected, verdict.stale_rejected),
+            (Finding::StaleReplayed, u64::from(self.stale_replay().is_some())),
+            (Finding::Lost, u64::from(availability == Availability::Lost && is_loss_news)),
+            (Finding::LateWrite, u64::from(self.late_write().is_some())),
+            (Finding::Overlap, size_if(is_unjudged, verdict.overlap.as_micros())),
+            (Finding::Takeover, size_if(is_unjudged && self.has_notable_takeover(), idle)),
+        ];
+        Findings(all.into_iter().filter(|(_, size)| *size > 0).collect())
+    }
+
+    fn was_first_loser_running(&self) -> bool {
+        let losses = self.losses().filter_map(|hold| Some((hold.lost?.0, hold.belief.worker)));
+        let Some((at, worker)) = losses.min() else { return false };
+        let absent = self.activity.absences.get(&worker);
+        absent.is_none_or(|absent| !absent.inactive.iter().any(|(from, until)| *from < at && at <= *until))
+    }
+
+    pub(super) fn has_notable_takeover(&self) -> bool {
+        let (Some(idle), Some(first)) = (self.longest(), self.activity.holds.first()) else { return false };
+        idle.length() > NOTABLE_IDLE && first.belief.from <= idle.from
+    }
+
+    /// Returns the first item that a store accepted after the end of its lease, and before the next grant.
+    pub(crate) fn late_write(&self) -> Option<&'a Write> {
+        let (facts, topology) = (self.activity.facts, self.activity.topology);
+        facts.leases.iter().enumerate().find_map(|(index, lease)| {
+            let end = lease.lapse()?;
+            let next = facts.leases[index + 1..].iter().find(|next| next.lock == lease.lock);
+            let until = next.map_or(SimTime::NEVER, |next| next.granted);
+            let later = &facts.writes[facts.writes.partition_point(|write| write.at <= end)..];
+            later.iter().take_while(|write| write.at <= until).find(|write| {
+                let is_under_lease = (write.worker, write.under) == (lease.worker, Some(lease.grant))
+                    && topology.lock_of(write.store) == Some(&lease.lock);
+                is_under_lease
+                    && write.accepted
+                    && !write.stale
+                    && matches!(write.kind, WriteKind::Item { .. })
+            })
+        })
+    }
+}

@@ -1,0 +1,146 @@
+//! The judgement of a run: the state of its data, and the availability of its locks. Every report,
+//! search and colour derives from it.
+
+mod assumed;
+mod availability;
+mod availability_text;
+mod blocked;
+mod compare_and_set;
+mod data_text;
+mod finding;
+mod messages;
+mod settled;
+mod starved;
+mod summary;
+mod unjudged;
+mod workloads;
+
+use document::model::Scenario;
+pub use document::model::{Availability, Data};
+use kernel::{ProcessId, Span};
+
+pub(crate) use self::assumed::assumed_text;
+use self::availability::Idle;
+pub(crate) use self::finding::{Finding, Findings};
+pub use self::settled::Unsettled;
+pub(crate) use self::workloads::overwrites_update;
+use crate::judge::verdict::{Activity, Verdict, verdict_of};
+use crate::words::events::{Headline, Tone};
+
+/// Judgement of a run.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Assessment {
+    pub data: Data,
+    pub availability: Availability,
+    /// True if the data is damaged, or if two workers worked at once and no common store judges that.
+    pub is_unsafe: bool,
+    /// Reason for which the run has not settled; `None` if it has.
+    pub unsettled: Option<Unsettled>,
+}
+
+impl Assessment {
+    /// Returns the worse value of each part.
+    #[must_use]
+    pub fn worst(self, other: Self) -> Self {
+        Self {
+            data: self.data.max(other.data),
+            availability: self.availability.max(other.availability),
+            is_unsafe: self.is_unsafe || other.is_unsafe,
+            unsettled: self.unsettled.or(other.unsettled),
+        }
+    }
+
+    /// Returns true if the run with this verdict is unsafe, or if its lock service has lost an acknowledged grant.
+    pub const fn violates_safety(self, verdict: &Verdict) -> bool {
+        self.is_unsafe || verdict.lost_acks > 0
+    }
+
+    /// Returns the tone that this judgement alone gives. It is never [`Tone::Good`]: only a search
+    /// over other faults can show that the data is protected.
+    pub fn tone(self) -> Tone {
+        // A paused holder should lose its lock. Without a store, the loss is all there is to report.
+        let least = if self.data == Data::NotModelled { Availability::Lost } else { Availability::Stuck };
+        match self.availability >= least {
+            _ if self.is_unsafe => Tone::Bad,
+            true => Tone::Fault,
+            false => Tone::Plain,
+        }
+    }
+}
+
+/// Judges a run, in values and in words.
+pub(crate) struct Assessor<'a> {
+    pub(crate) activity: Activity<'a>,
+    scenario: &'a Scenario,
+    pub(crate) verdict: Verdict,
+    /// Periods in which nobody worked under a wanted lock.
+    idle: Vec<Idle<'a>>,
+    /// True if the simulation spent its budget before the scenario's duration.
+    is_cut_short: bool,
+}
+
+impl<'a> Assessor<'a> {
+    pub(crate) fn new(activity: Activity<'a>, scenario: &'a Scenario, is_cut_short: bool) -> Self {
+        let (verdict, idle) = (verdict_of(&activity), availability::idle(&activity, scenario));
+        Self { activity, scenario, verdict, idle, is_cut_short }
+    }
+
+    pub(crate) fn assessment(&self) -> Assessment {
+        self.assessment_with(self.unsettled().map(|(why, _)| why))
+    }
+
+    /// Returns the assessment of a run that a search has continued to its limit. The event of a fault
+    /// that has not occurred by then is taken never to occur.
+    pub(crate) fn assessment_at_limit(&self) -> Assessment {
+        self.assessment_with(self.unsettled().map(|(why, _)| why).filter(|why| *why != Unsettled::FaultWaits))
+    }
+
+    fn assessment_with(&self, unsettled: Option<Unsettled>) -> Assessment {
+        let Verdict { duplicates, unlocked_accepted, concurrent_work, .. } = self.verdict;
+        let availability = self.availability();
+        let corrupting = self.corruptions(availability).count() as u64;
+        let data = if self.scenario.store.is_empty() {
+            Data::NotModelled
+        } else if [duplicates, corrupting, unlocked_accepted, self.activity.facts.lost_writes] != [0; 4] {
+            Data::Damaged
+        } else if self.has_unjudged_work() {
+            Data::NotModelled
+        } else if unsettled.is_some() {
+            Data::Open
+        } else {
+            Data::Intact
+        };
+        let is_unsafe = match data {
+            Data::NotModelled => concurrent_work > Span::ZERO || !self.scenario.store.is_empty(),
+            data => data == Data::Damaged,
+        };
+        Assessment { data, availability, is_unsafe, unsettled }
+    }
+
+    /// Returns the judgement in words, without its causes.
+    pub(crate) fn headline(&self, assessment: Assessment, findings: &Findings) -> Headline {
+        let (data, availability) = (self.data_text(assessment, findings), self.availability_text(assessment));
+        let is_takeover = findings.first() == Finding::Takeover && assessment.unsettled.is_none();
+        let sentence =
+            if is_takeover || findings.first().is_of_availability() { &availability } else { &data }.clone();
+        let is_at_risk = findings.iter().any(Finding::is_anomaly) || self.unchecked_store().is_some();
+        let tone = match assessment.tone() {
+            Tone::Plain if is_at_risk => Tone::Fault,
+            tone => tone,
+        };
+        let assumed = assumed_text(self.scenario, "with `fencepost tune --survive`");
+        Headline { tone, sentence, data, availability, assumed, ..Headline::default() }
+    }
+
+    /// Returns the name of a store that checks nothing, and to which a worker writes.
+    pub(crate) fn unchecked_store(&self) -> Option<&str> {
+        let is_used = |name: &str| self.activity.topology.jobs.iter().any(|job| self.name(job.store) == name);
+        let store =
+            self.scenario.store.iter().find(|store| store.checks_nothing() && is_used(&store.name))?;
+        Some(&store.name)
+    }
+
+    fn name(&self, process: ProcessId) -> &str {
+        self.activity.topology.name(process)
+    }
+}

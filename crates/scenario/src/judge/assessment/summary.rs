@@ -1,0 +1,159 @@
+//! States the first finding in one short sentence.
+
+use document::model::{Availability, Data, Step, Worker};
+use document::text::{capitalised, join_words, possessive, rounded_length};
+
+use super::{Assessment, Assessor, Finding, Findings};
+use crate::judge::facts::{Write, WriteKind};
+use crate::words::effects::applied_once;
+use crate::words::phrases::plural;
+use crate::world::topology::Group;
+
+/// Number of workers that a summary names.
+const NAMES_MAX: usize = 3;
+
+impl Assessor<'_> {
+    /// Returns the sentence about a run's first finding. A harmless one gives way to an open end.
+    pub(crate) fn summary(&self, finding: Finding, assessment: Assessment) -> String {
+        // The runs of a schedule never end, so their overlap is told whatever may follow.
+        if finding == Finding::StaleAccepted
+            && let Some(overlap) = self
+                .stale_writes()
+                .find(|write| write.accepted)
+                .and_then(|write| self.overlapping_runs(write))
+        {
+            return overlap + ".";
+        }
+        let open_end = if finding.is_final() { None } else { open_end(finding, assessment) };
+        open_end.map(str::to_owned).or_else(|| self.lead(finding)).unwrap_or_else(|| self.harmless()) + "."
+    }
+
+    /// Returns the sentence about a failure of availability that is not the first finding.
+    pub(crate) fn outage(&self, findings: &Findings) -> Option<String> {
+        Some(self.lead(findings.outage()?)? + ".")
+    }
+
+    /// Returns the sentence about the time between two leaders, in a run that has nothing else to tell.
+    pub(crate) fn change_of_leader(&self, findings: &Findings) -> Option<String> {
+        let is_taken_over = self.longest()?.until < self.activity.end && self.has_notable_takeover();
+        let is_only_news = findings.first() == Finding::Nothing
+            && is_taken_over
+            && self.scenario.worker.iter().all(is_leader);
+        if !is_only_news {
+            return None;
+        }
+        Some(self.lead(Finding::Takeover)? + ".")
+    }
+
+    /// Returns a few words about a finding that the run has.
+    pub(super) fn lead(&self, finding: Finding) -> Option<String> {
+        let whose = |write: &Write| {
+            format!("{} stale {}", possessive(self.name(write.worker)), write.kind.noun("write"))
+        };
+        Some(match finding {
+            Finding::Corruption => self.corruption(self.corruptions(self.availability()).next()?),
+            Finding::ConcurrentWork => self.unjudged_work(),
+            Finding::NoProgress => self.no_progress().0,
+            Finding::Stuck | Finding::Takeover => {
+                let idle = self.longest()?;
+                let deadlock = if self.blocked(idle).is_deadlock() { ": a deadlock" } else { "" };
+                self.idle_lead(idle) + deadlock
+            }
+            Finding::StaleAccepted => {
+                let write = self.stale_writes().find(|write| write.accepted)?;
+                match self.stale_writes().find_map(|write| self.rejected_instead(write)) {
+                    Some(decisions) => format!("Nothing was lost: {decisions}"),
+                    None => format!("{} was accepted, but overwrote nothing", whose(write)),
+                }
+            }
+            Finding::StaleRejected => match self.verdict.stale_rejected {
+                1 => format!("The store rejected {}", whose(self.stale_writes().next()?)),
+                several => format!("The store rejected {}", plural(several, "stale write", "stale writes")),
+            },
+            Finding::StaleReplayed => {
+                format!("{} stale write had no effect", possessive(self.name(self.stale_replay()?.process)))
+            }
+            Finding::LateWrite => {
+                let name = self.name(self.late_write()?.worker);
+                format!("{name} wrote after it had lost the lock, but nobody had taken over")
+            }
+            Finding::Lost => self.first_loss()?.0.to_string(),
+            Finding::Overlap => {
+                format!(
+                    "For {}, two workers believed that they held the lock",
+                    rounded_length(self.verdict.overlap)
+                )
+            }
+            Finding::Duplicates => {
+                let lost_update = self.lost_update().map_or_else(String::new, |text| format!(": {text}"));
+                capitalised(&self.anomaly(finding)?) + &lost_update
+            }
+            Finding::UnlockedWrite
+            | Finding::LostWrite
+            | Finding::ValidRejected
+            | Finding::TokenRegression
+            | Finding::LostGrant
+            | Finding::StaleRead => capitalised(&self.anomaly(finding)?),
+            Finding::Nothing => return None,
+        })
+    }
+
+    fn corruption(&self, write: &Write) -> String {
+        let (name, store) = (self.name(write.worker), self.name(write.store));
+        if let Some(lost) = self.activity.facts.overwritten_by(write) {
+            return format!(
+                "{name} overwrote {} data with a stale write",
+                possessive(self.name(lost.worker))
+            );
+        }
+        if let Some(text) = self.lost_update().or_else(|| self.overlapping_runs(write)) {
+            return text;
+        }
+        match self.newest_lease_at(write).filter(|next| next.worker != write.worker) {
+            Some(next) => {
+                format!("{name} still wrote to {store} after {} had taken over", self.name(next.worker))
+            }
+            None => {
+                format!("{} stale write changed {store} after a newer holder had used it", possessive(name))
+            }
+        }
+    }
+
+    /// Says what the workers did in a run without a finding.
+    fn harmless(&self) -> String {
+        let (facts, topology) = (self.activity.facts, self.activity.topology);
+        if self.scenario.store.is_empty() {
+            return self.no_concurrent_work().to_owned();
+        }
+        if let Some(text) = applied_once(self.scenario, topology, facts) {
+            return text;
+        }
+        let is_item = |write: &&Write| write.accepted && matches!(write.kind, WriteKind::Item { .. });
+        let has_written = |worker| facts.writes.iter().filter(is_item).any(|write| write.worker == worker);
+        let writers = topology.group(Group::Workers).filter(|worker| has_written(worker.process));
+        let names: Vec<&str> = writers.map(|worker| &*worker.name).collect();
+        match names.len() {
+            0 => "No data was written".to_owned(),
+            1 => format!("Only {} wrote, and no write was stale", names[0]),
+            2..=NAMES_MAX => format!("{} wrote, and no write was stale", join_words(&names, "and")),
+            many => format!("{many} workers wrote, and no write was stale"),
+        }
+    }
+}
+
+/// Returns true if a program ends with work that repeats, and so never gives up its lock.
+fn is_leader(worker: &Worker) -> bool {
+    matches!(worker.program.as_deref().and_then(<[Step]>::last), Some(Step::Repeat(_)))
+}
+
+fn open_end(finding: Finding, assessment: Assessment) -> Option<&'static str> {
+    if assessment.unsettled?.is_lasting() {
+        Some("No damage in this run, but the message could be delivered again")
+    } else if assessment.data == Data::Open {
+        Some("No damage so far, but the run ends too early")
+    } else if finding.is_anomaly() || assessment.availability != Availability::Ok {
+        None
+    } else {
+        Some("No two workers worked at once so far, but the run ends too early")
+    }
+}

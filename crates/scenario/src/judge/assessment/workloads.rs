@@ -1,0 +1,87 @@
+//! Summaries for two kinds of program whose harm has a name of its own: a lost update, and runs of a job that overlap.
+
+use document::model::Scenario;
+use document::text::{possessive, rounded_length};
+
+use super::Assessor;
+use crate::judge::facts::{Facts, Write, WriteKind};
+use crate::words::phrases::effect_words;
+use crate::world::topology::Topology;
+
+impl Assessor<'_> {
+    /// Describes the first damage, if two workers have read the same value and each has written a new one.
+    pub(super) fn lost_update(&self) -> Option<String> {
+        let writes = &self.activity.facts.writes;
+        let damaging = writes.iter().find(|write| write.does_damage())?;
+        if !matches!(damaging.kind, WriteKind::Item { effects: 0 | 1, .. }) {
+            return None;
+        }
+        let mut same = writes
+            .iter()
+            .filter(|write| write.accepted && (write.store, write.kind) == (damaging.store, damaging.kind));
+        let (first, second) = (same.next()?, same.next()?);
+        let updates = |write| is_by_updater(self.scenario, self.activity.topology, write);
+        if first.worker == second.worker || !updates(first) || !updates(second) {
+            return None;
+        }
+        let (winner, loser) = (self.name(second.worker), possessive(self.name(first.worker)));
+        Some(format!("{winner} overwrote {loser} update of {}", self.name(first.store)))
+    }
+
+    /// Describes a stale write of a scheduled job, if the next holder's run has its effects, too.
+    pub(super) fn overlapping_runs(&self, stale: &Write) -> Option<String> {
+        let facts = self.activity.facts;
+        self.worker(stale.worker)?.every?;
+        let words = effect_words(self.scenario, self.activity.topology, stale.store);
+        let next = self.newest_lease_at(stale).filter(|next| next.worker != stale.worker)?;
+        let last_write = |grant| {
+            let is_effect =
+                |write: &&Write| write.accepted && matches!(write.kind, WriteKind::Item { effects: 1.., .. });
+            facts
+                .writes
+                .iter()
+                .filter(is_effect)
+                .rfind(|write| (write.store, write.under) == (stale.store, grant))
+        };
+        let end = last_write(stale.under)?.sent.min(last_write(Some(next.grant))?.sent);
+        if end <= next.granted {
+            return None;
+        }
+        let (first, second) = (self.name(stale.worker), self.name(next.worker));
+        let (own, total) = (end.since(next.granted), self.verdict.concurrent_work);
+        let has_others = total > own.scaled(11, 10);
+        let overlap =
+            if has_others { format!("{} in all", rounded_length(total)) } else { rounded_length(own) };
+        Some(if words.are_given {
+            format!(
+                "Runs overlapped for {overlap}: {} were {} by {first} and {second}",
+                words.many, words.done
+            )
+        } else if has_others {
+            format!("Runs overlapped for {overlap}, and both {first} and {second} wrote")
+        } else {
+            format!("The runs of {first} and {second} overlapped for {overlap}, and both wrote")
+        })
+    }
+}
+
+/// Returns true if a write replaces an update that another worker has made from the same value.
+pub(crate) fn overwrites_update(
+    scenario: &Scenario,
+    topology: &Topology,
+    facts: &Facts,
+    write: &Write,
+) -> bool {
+    let earlier = facts.writes.iter().take_while(|other| other.record < write.record);
+    let mut same =
+        earlier.filter(|other| other.accepted && (other.store, other.kind) == (write.store, write.kind));
+    matches!(write.kind, WriteKind::Item { effects: 1, .. })
+        && write.duplicates > 0
+        && is_by_updater(scenario, topology, write)
+        && same.all(|other| other.worker != write.worker && is_by_updater(scenario, topology, other))
+}
+
+fn is_by_updater(scenario: &Scenario, topology: &Topology, write: &Write) -> bool {
+    let worker = scenario.worker.iter().find(|worker| worker.name == topology.name(write.worker));
+    worker.is_some_and(|worker| scenario.is_update(worker, topology.name(write.store)))
+}

@@ -1,0 +1,103 @@
+//! Actions of workers and sweepers.
+
+use kernel::{Record, RecordId};
+use locks::EndReason;
+use locks::message_queue::Removal;
+use stores::Op;
+
+use super::locks::micros;
+use super::{Fold, SentRequest};
+use crate::judge::facts::{IncidentKind, SentWrite, Sweep, SweepKind};
+use actors::types::SimTypes;
+use actors::{HeldBack, StopReason, SweeperNote, WorkerNote};
+
+impl Fold<'_> {
+    pub(super) fn work(&mut self, id: RecordId, record: &Record<SimTypes>, note: &WorkerNote) {
+        let Record { at, process, .. } = *record;
+        match note {
+            WorkerNote::Checked { passed, stop } => {
+                let stop = stop.map(|stop| micros(stop).0);
+                self.incident(id, at, process, IncidentKind::Checked { passed: *passed, stop });
+            }
+            WorkerNote::Requested { store, id: asked, op, under } => {
+                let under = under.map(|grant| grant.0);
+                self.request_begins(process, *store, at);
+                self.asked.insert(process, u64::from(*asked), SentRequest { sent: at, under });
+                if matches!(op, Op::Read) {
+                    let acked = self.acked.get(store).copied().unwrap_or(0);
+                    self.acked_when_sent.insert(process, u64::from(*asked), acked);
+                } else {
+                    self.facts.sent_writes.push(SentWrite { at, worker: process, store: *store, record: id });
+                }
+            }
+            WorkerNote::ShutsDown { why } => {
+                self.incident(id, at, process, IncidentKind::ShutsDown { why: stop_reason(why) });
+            }
+            WorkerNote::Stopped { why } => {
+                self.lock_wait_ends(process, at);
+                self.incident(id, at, process, IncidentKind::Stopped { why: stop_reason(why) });
+            }
+            WorkerNote::Restarts { why } => {
+                self.incident(id, at, process, IncidentKind::Restarts { why: stop_reason(why) });
+            }
+            &WorkerNote::Starts { left_out } => {
+                self.incident(id, at, process, IncidentKind::Starts { left_out })
+            }
+            WorkerNote::Finished => self.incident(id, at, process, IncidentKind::Finished),
+        }
+    }
+
+    pub(super) fn sweep(&mut self, id: RecordId, record: &Record<SimTypes>, note: SweeperNote) {
+        let Record { at, process: sweeper, .. } = *record;
+        let (kind, store, owner) = match note {
+            SweeperNote::HeldBack(why) => {
+                return self.incident(id, at, sweeper, IncidentKind::HeldBack { why: postpone_reason(why) });
+            }
+            SweeperNote::OrphanSeen(store, owner) => (SweepKind::OrphanSeen, store, owner),
+            SweeperNote::OrphanConfirmed(store, owner) => (SweepKind::OrphanConfirmed, store, owner),
+            SweeperNote::Skipped(store, owner) => (SweepKind::Skipped, store, owner),
+        };
+        self.facts.sweeps.push(Sweep {
+            at,
+            sweeper,
+            store,
+            owner: owner.0.map(|token| token.0),
+            kind,
+            record: id,
+        });
+    }
+}
+
+fn postpone_reason(why: HeldBack) -> String {
+    match why {
+        HeldBack::Grace => "the lock service was unreachable until a moment ago".into(),
+        HeldBack::Brake { orphans: 1, claims } => format!("1 of {claims} claims looks orphaned"),
+        HeldBack::Brake { orphans, claims } => format!("{orphans} of {claims} claims look orphaned"),
+        HeldBack::Limit { left } => {
+            let jobs = if left == 1 { "job" } else { "jobs" };
+            format!("it has reached its limit for one pass and leaves {left} {jobs}")
+        }
+    }
+}
+
+fn stop_reason(why: &StopReason) -> String {
+    match why {
+        StopReason::Terminated => IncidentKind::TERMINATED.into(),
+        StopReason::Taken => IncidentKind::SKIPPED.into(),
+        StopReason::Prefetched => IncidentKind::PREFETCHED.into(),
+        StopReason::Gone(Removal::Acknowledged) => "the message has been acknowledged".into(),
+        StopReason::Gone(Removal::DeadLettered) => IncidentKind::DEAD_LETTERED.into(),
+        StopReason::LostLock(EndReason::Disconnected) => "its connection was closed".into(),
+        StopReason::LostLock(EndReason::StopTime) => IncidentKind::STOP_TIME.into(),
+        StopReason::LostLock(EndReason::LeaseGone) => "it lost the lock".into(),
+        StopReason::LostLock(EndReason::RenewalFailed) => "a renewal failed".into(),
+        StopReason::LostLock(EndReason::GraceExpired) => {
+            "its grace period is over and its session has expired".into()
+        }
+        StopReason::LostLock(
+            EndReason::Released | EndReason::WriteRefused | EndReason::Jeopardy | EndReason::Abandoned,
+        ) => "it gave up the lock".into(),
+        StopReason::Rejected(_) => "its write was rejected".into(),
+        StopReason::StopTime => "its stop time had passed when it checked".into(),
+    }
+}

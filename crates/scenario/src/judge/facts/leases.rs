@@ -1,0 +1,183 @@
+//! Leases as the lock service recorded them, and the terms of its leaders.
+
+use std::rc::Rc;
+
+use document::model::Scenario;
+use kernel::{ProcessId, RecordId, SimTime, Span};
+use locks::message_queue::MessageChange;
+
+use super::Facts;
+use crate::world::topology::Topology;
+
+/// Time during which a server was the leader.
+#[derive(Clone, Debug, PartialEq)]
+pub struct LeaderTerm {
+    pub process: ProcessId,
+    pub term: u64,
+    pub from: SimTime,
+    /// End of the leadership as far as the server knew; `None` if it lasts until the end of the
+    /// simulation.
+    pub until: Option<SimTime>,
+    pub record: RecordId,
+}
+
+/// A lease with the lock that it protects, as the lock service recorded it.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Lease {
+    pub lock: Rc<str>,
+    pub worker: ProcessId,
+    /// ID of the grant.
+    pub grant: u64,
+    /// Fencing token, if the service issues tokens.
+    pub token: Option<u64>,
+    /// Time of the grant. In a queue, the time at which the entry became the first.
+    pub granted: SimTime,
+    /// Deadlines in the order in which the service set them, starting with the grant's. Empty if
+    /// the grant does not expire.
+    pub deadlines: Vec<Deadline>,
+    /// Time and reason of the end; `None` if the lease lasts until the end of the simulation.
+    pub ended: Option<(SimTime, Ending)>,
+    /// Revision number that the service gave to the end, if it numbers its changes.
+    pub end_revision: Option<u64>,
+    /// Indices in [`Facts::beliefs`](super::Facts::beliefs).
+    pub beliefs: Vec<usize>,
+    pub record: RecordId,
+    pub end_record: RecordId,
+    /// Server that recorded the end; [`ProcessId::NONE`] if the lease has not ended.
+    pub ended_by: ProcessId,
+}
+
+/// A grant on one of several independent servers, such as a key of Redlock.
+#[derive(Clone, Debug, PartialEq)]
+#[non_exhaustive]
+pub struct GrantCopy {
+    pub server: ProcessId,
+    pub worker: ProcessId,
+    /// ID of the grant.
+    pub grant: u64,
+    pub from: SimTime,
+    /// Time at which the server removed the copy, or else its deadline.
+    pub until: SimTime,
+}
+
+/// Change of a queue's message between or after its leases.
+#[derive(Clone, Debug, PartialEq)]
+#[non_exhaustive]
+pub struct MessageStep {
+    pub at: SimTime,
+    pub queue: ProcessId,
+    /// Name of the message.
+    pub lock: Rc<str>,
+    pub change: MessageChange,
+    pub record: RecordId,
+}
+
+/// A deadline that the lock service set.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Deadline {
+    /// Time at which the server set the deadline.
+    pub set: SimTime,
+    /// Reading of the server's clock at the deadline, in microseconds.
+    pub reading: i64,
+    /// True if the deadline is on the wall clock, false if on the monotonic clock.
+    pub on_wall: bool,
+    /// True time at which the clock reaches the reading. After the end of the simulation, the clock
+    /// is assumed to keep its rate.
+    pub until: SimTime,
+    pub by: DeadlineBy,
+    pub server: ProcessId,
+    pub record: RecordId,
+}
+
+/// Reason for which a deadline was set.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum DeadlineBy {
+    Grant,
+    Renewal,
+    /// A new leader restarted the lease at full length.
+    NewLeader,
+    /// A new leader restarted the lease with the time left at the last checkpoint.
+    Checkpoint,
+    /// A new leader extended the lease by one heartbeat interval.
+    Added,
+    /// A new leader kept the expiry time that is stored with the lease.
+    Date,
+}
+
+/// Reason for which a lease ended, as recorded by the lock service.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Ending {
+    /// The lease expired.
+    Expired,
+    /// The holder released the lock.
+    Released,
+    /// Another worker took over: it judged that the lease had expired.
+    Replaced,
+    /// The connection to which the lock was bound was closed.
+    Disconnected,
+    /// The lock service lost the lease, for example in a restore or a failover.
+    Forgotten,
+    /// This process deleted the lock, although it did not hold it. [`ProcessId::NONE`]: an operator.
+    Deleted(ProcessId),
+    /// The holder's host failed the health check to which the lease was bound.
+    HostFailed,
+}
+
+impl Lease {
+    /// Returns "lease", or "lock" if it has no deadline.
+    pub fn noun(&self) -> &'static str {
+        if self.deadlines.is_empty() { "lock" } else { "lease" }
+    }
+
+    /// Returns the instant of an expiry that was recorded at `recorded`. Some services record it only when the next
+    /// worker asks.
+    pub fn expiry(&self, recorded: SimTime) -> SimTime {
+        self.deadlines.last().map_or(recorded, |deadline| deadline.until.min(recorded))
+    }
+
+    /// Returns the time at which the lease runs out or is taken from its holder; `None` if it was released
+    /// in time.
+    pub(crate) fn lapse(&self) -> Option<SimTime> {
+        match self.ended {
+            Some((at, Ending::Released)) => Some(self.expiry(at)).filter(|expiry| *expiry < at),
+            Some((at, _)) => Some(self.expiry(at)),
+            None => Some(self.deadlines.last()?.until),
+        }
+    }
+
+    /// Returns the time that was left of the lease when it was taken over, if that is more than a tenth of it.
+    pub fn taken_early(&self) -> Option<Span> {
+        let ((at, Ending::Replaced), last) = (self.ended?, self.deadlines.last()?) else { return None };
+        let left = last.until.since(at);
+        (last.until < SimTime::NEVER && left > last.until.since(last.set).scaled(1, 10)).then_some(left)
+    }
+}
+
+/// Time after the end of a lease in which the service granted its lock to nobody.
+#[derive(Clone, Copy)]
+pub(crate) struct LockDelay {
+    pub(crate) from: SimTime,
+    pub(crate) until: SimTime,
+    /// Length that the holder had asked for. A new leader can forget the delay, and so end it early.
+    pub(crate) requested: Span,
+}
+
+impl Facts {
+    /// Returns the lock-delay that followed a lease. Its length is a setting of the holder's client.
+    pub(crate) fn lock_delay(
+        &self,
+        lease: &Lease,
+        scenario: &Scenario,
+        topology: &Topology,
+    ) -> Option<LockDelay> {
+        let (from, Ending::Expired | Ending::HostFailed) = lease.ended? else { return None };
+        let holder = scenario.worker.iter().find(|worker| worker.name == topology.name(lease.worker))?;
+        let requested = scenario.lock.for_worker(holder).delay().0;
+        if requested == Span::ZERO {
+            return None;
+        }
+        let next = self.leases.iter().find(|next| next.lock == lease.lock && next.record > lease.record);
+        let until = next.map_or(SimTime::NEVER, |next| next.granted).min(from + requested);
+        Some(LockDelay { from, until, requested })
+    }
+}

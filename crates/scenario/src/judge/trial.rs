@@ -1,0 +1,268 @@
+//! Simulations of which only the verdict is wanted.
+
+use std::rc::Rc;
+
+use actors::Actor;
+use actors::types::{Note, SimTypes};
+use document::limits::HORIZON_MAX;
+use document::model::{Fault, Lock, Scenario, time_in};
+use kernel::{FaultId, Plan, Record, RecordKind, SimTime, Span, Trace, World};
+
+use super::cancel;
+use crate::judge::assessment::{Assessment, Assessor, Unsettled};
+use crate::judge::facts::{Facts, IncidentKind, fold, needed_for_verdict};
+use crate::judge::verdict::{Activity, Verdict, verdict};
+use crate::present::run::Simulation;
+use crate::world::topology::{Topology, plan_until};
+
+/// Result of a [`Trial`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Judged {
+    /// Counts and `concurrent_work` at `end`, and the other times at the scenario's duration.
+    pub verdict: Verdict,
+    /// Judgement at `end`.
+    pub assessment: Assessment,
+    /// Longest time in which nobody worked under a wanted lock.
+    pub longest_idle: Span,
+    /// True if nobody works under a wanted lock at `end`, so that `longest_idle` can still grow.
+    pub ends_idle: bool,
+    /// Number of locks that holders lost or gave up.
+    pub losses: u64,
+    /// Number of items that all stores have.
+    pub items_done: u64,
+    /// Number of programs that reached their end.
+    pub programs_finished: u64,
+    /// Time at which a worker sent the last write.
+    pub last_write: Option<SimTime>,
+    /// Time at which the simulation ended.
+    pub end: SimTime,
+    /// Number of steps since the start of the simulation.
+    pub steps: u64,
+}
+
+/// Simulation without events and snapshots, which records only what the verdict needs.
+///
+/// A fault can be moved before it begins. So simulations that differ only in the start of a fault
+/// can continue copies of the same trial.
+#[derive(Clone, Debug)]
+pub struct Trial {
+    scenario: Rc<Scenario>,
+    topology: Rc<Topology>,
+    world: World<Actor>,
+    trace: Trace<SimTypes>,
+    horizon: SimTime,
+    /// Steps so far, and their maximum.
+    steps: u64,
+    budget: u64,
+}
+
+impl Trial {
+    /// Factor by which a run that can still do damage is continued, at least.
+    pub const LONGER: u64 = 10;
+
+    /// Creates a trial that has not started.
+    pub fn new(scenario: &Scenario) -> Self {
+        Self::with_budget(scenario, Simulation::STEPS_MAX)
+    }
+
+    /// Creates a trial that stops after `budget` steps.
+    pub fn with_budget(scenario: &Scenario, budget: u64) -> Self {
+        let (topology, plan) = plan_until(scenario, Plan::<Actor>::HORIZON_MAX);
+        Self {
+            scenario: Rc::new(scenario.clone()),
+            topology: Rc::new(topology),
+            world: World::new(plan),
+            trace: Trace::filtered(needed_for_verdict),
+            horizon: SimTime::ZERO + scenario.duration.0,
+            steps: 0,
+            budget,
+        }
+    }
+
+    /// Returns the simulated time.
+    pub fn now(&self) -> SimTime {
+        self.world.now()
+    }
+
+    /// Returns the number of steps so far.
+    pub fn steps(&self) -> u64 {
+        self.steps
+    }
+
+    /// Handles all events up to and including `until`, but none after the scenario's duration.
+    pub fn run_until(&mut self, until: SimTime) {
+        self.advance(until.min(self.horizon));
+    }
+
+    fn advance(&mut self, until: SimTime) {
+        while !self.is_spent()
+            && let Some(taken) = step(&mut self.world, until, &mut self.trace)
+        {
+            self.steps += taken;
+        }
+    }
+
+    /// Sets the budget to this number of further steps.
+    pub(crate) fn allow_steps(&mut self, steps: u64) {
+        self.budget = self.steps + steps;
+    }
+
+    fn is_spent(&self) -> bool {
+        self.steps >= self.budget
+    }
+
+    /// Finds an enabled fault by its name in the document.
+    pub fn fault(&self, id: &str) -> Option<FaultId> {
+        let index = self.topology.faults.iter().position(|fault| *fault.id == *id);
+        index.map(|index| FaultId(index as u16))
+    }
+
+    /// Moves the start of a fault. The start must be a fixed time, and both the old and the new one
+    /// must lie after [`Trial::now`].
+    pub fn move_fault(&mut self, fault: FaultId, at: SimTime) {
+        self.world.move_fault(fault, at);
+    }
+
+    /// Runs to the end and returns the verdict. It is the same as that of
+    /// [`simulate`](crate::simulate).
+    pub fn verdict(mut self) -> Verdict {
+        self.run_until(SimTime::NEVER);
+        verdict(&fold(&self.trace, &self.topology), &self.topology, self.now())
+    }
+
+    /// Runs to the scenario's duration. Verdict and assessment are the same as those of
+    /// [`simulate`](crate::simulate).
+    pub fn judge(mut self) -> Judged {
+        self.run_until(SimTime::NEVER);
+        self.judge_now(self.is_spent(), false).0
+    }
+
+    /// Continues past the scenario's duration until the run has settled, no worker can write or change a lock
+    /// any more, and no worker waits for a lock under which nobody works. Ends at the latest after
+    /// [`Trial::LONGER`] times the duration, or after four times the leases and faults if that is later. If a
+    /// fault or a request for a lock is still to come, the time of the programs is added.
+    pub fn settle(mut self) -> Judged {
+        self.run_until_settled()
+    }
+
+    /// Does the same as [`Trial::settle`], and also returns the facts. They lack those that only pictures and events
+    /// need, such as the messages between servers.
+    pub fn settle_with_facts(mut self) -> (Judged, Facts) {
+        let judged = self.run_until_settled();
+        (judged, fold(&self.trace, &self.topology))
+    }
+
+    /// Reads the assessment of the run so far. Returns `None` if the budget is spent.
+    pub(crate) fn assess<T>(&self, read: impl FnOnce(&Assessor<'_>) -> T) -> Option<T> {
+        if self.is_spent() {
+            return None;
+        }
+        let facts = fold(&self.trace, &self.topology);
+        Some(read(&Assessor::new(Activity::new(&facts, &self.topology, self.now()), &self.scenario, false)))
+    }
+
+    pub(crate) fn run_until_settled(&mut self) -> Judged {
+        self.run_until(SimTime::NEVER);
+        let (first, mut is_over) = self.judge_now(self.is_spent(), false);
+        let (mut last, mut further) =
+            (first, self.scenario.duration.0.scaled(1, 2).max(Span::from_millis(1)));
+        let mut awaits_programs = false;
+        while !is_over && !self.is_spent() {
+            // Times that do not depend on a varied duration keep the regions of `kernel::observe` large.
+            let longer = self.longer();
+            let latest = if self.now() < longer { longer } else { SimTime::NEVER };
+            let until = (self.horizon + further).min(latest).min(Plan::<Actor>::HORIZON_MAX);
+            self.advance(until);
+            (last, is_over) = self.judge_now(false, false);
+            let why = last.assessment.unsettled;
+            awaits_programs |= matches!(why, Some(Unsettled::FaultWaits | Unsettled::LockNotRequested));
+            let is_at_limit = until == Plan::<Actor>::HORIZON_MAX
+                || (until >= longer && until >= self.limit(awaits_programs));
+            if is_at_limit && why == Some(Unsettled::FaultWaits) && !self.is_spent() {
+                last = self.judge_now(false, true).0;
+            }
+            // A lease of a week or more stands for one without expiry.
+            let awaits_takeover = || last.ends_idle && self.scenario.longest_lease() < HORIZON_MAX;
+            let is_steady = until >= longer && why.is_none() && !awaits_takeover();
+            is_over |= is_at_limit || is_steady;
+            further = further.times(3);
+        }
+        let concurrent_work = last.verdict.concurrent_work;
+        Judged { verdict: Verdict { concurrent_work, ..last.verdict.with_times_of(first.verdict) }, ..last }
+    }
+
+    fn longer(&self) -> SimTime {
+        SimTime::ZERO + self.scenario.duration.0.times(Self::LONGER)
+    }
+
+    /// Returns a time by which all faults have ended and all leases have been taken over, and by which
+    /// the programs have run one after the other if `with_programs`.
+    fn limit(&self, with_programs: bool) -> SimTime {
+        let (Scenario { lock, fault, worker, .. }, lease) = (&*self.scenario, self.scenario.longest_lease());
+        let delays = fault.iter().filter_map(|fault| match fault {
+            Fault::Delay(delay) if delay.enabled => Some(delay.extra.0),
+            _ => None,
+        });
+        let lengths = self
+            .topology
+            .faults
+            .iter()
+            .flat_map(|fault| [fault.span, fault.after.as_ref().map(|(_, plus)| *plus)]);
+        let lease = match lock {
+            Lock::MessageQueue(queue) => lease + queue.longest_check_delay(lease),
+            _ => lease,
+        };
+        let all = lengths.flatten().chain(delays).fold(lease + lock.delay().0, |sum, length| sum + length);
+        let programs = worker.iter().filter(|_| with_programs).filter_map(|worker| worker.program.as_deref());
+        programs.fold(self.horizon + all.times(4), |limit, steps| limit + time_in(steps))
+    }
+
+    /// Returns the result so far, and whether a longer run would have the same.
+    fn judge_now(&self, is_cut_short: bool, is_at_limit: bool) -> (Judged, bool) {
+        let facts = fold(&self.trace, &self.topology);
+        let assessor =
+            Assessor::new(Activity::new(&facts, &self.topology, self.now()), &self.scenario, is_cut_short);
+        let rows = self
+            .topology
+            .stores
+            .iter()
+            .filter_map(|(store, _)| facts.rows.iter().rfind(|row| row.store == *store));
+        let judged = Judged {
+            verdict: assessor.verdict,
+            assessment: if is_at_limit { assessor.assessment_at_limit() } else { assessor.assessment() },
+            longest_idle: assessor.longest_idle(),
+            ends_idle: assessor.ends_idle(),
+            losses: assessor.losses().count() as u64,
+            items_done: rows.map(|row| u64::from(row.done)).sum(),
+            programs_finished: facts.incidents.iter().filter(|end| end.what == IncidentKind::Finished).count()
+                as u64,
+            last_write: facts.sent_writes.last().map(|write| write.at),
+            end: self.now(),
+            steps: self.steps,
+        };
+        let is_final = || match judged.ends_idle {
+            true => judged.longest_idle > self.scenario.takeover_goal() && assessor.is_blocked_for_ever(),
+            false => !assessor.may_act(self.longer()) || assessor.is_blocked_for_ever(),
+        };
+        (judged, judged.assessment.unsettled.is_none() && is_final())
+    }
+}
+
+/// Number of deadlines that a server can scan in the time of one step.
+const DEADLINES_PER_STEP: u64 = 64;
+
+/// Handles the next event that is due up to and including `until`. Returns its cost in steps, or
+/// `None` if there is no such event.
+pub(crate) fn step(world: &mut World<Actor>, until: SimTime, trace: &mut Trace<SimTypes>) -> Option<u64> {
+    cancel::check();
+    let (kept, count) = (trace.records().len(), trace.count());
+    if !actors::step(world, until, trace) {
+        return None;
+    }
+    // Notes other than Raft's become facts, events and marks, so they cost eight steps.
+    let is_costly = |record: &&Record<SimTypes>| matches!(&record.what, RecordKind::Noted(note) if !matches!(note, Note::Raft(_)));
+    let costly = trace.records()[kept..].iter().filter(is_costly).count() as u64;
+    // An input of a server with tens of thousands of sessions takes as long as many other inputs.
+    let deadlines = world.machine(world.latest_taker()).deadline_count() as u64;
+    Some(trace.count() - count + 7 * costly + deadlines / DEADLINES_PER_STEP)
+}

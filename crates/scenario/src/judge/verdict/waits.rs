@@ -1,0 +1,42 @@
+//! Determines when holders cannot work because they wait for another lock or for a store.
+
+use kernel::{ProcessId, SimTime, Span};
+
+use super::{Period, covered, without};
+use crate::judge::facts::Facts;
+
+/// Longest wait for another lock that is not counted, because messages and polls take time.
+const ACQUISITION: Span = Span::from_secs(1);
+
+/// Period in which a worker cannot go on with its program.
+#[derive(Clone, Copy)]
+pub(crate) struct Wait<'a> {
+    pub(crate) worker: ProcessId,
+    pub(crate) awaited: Awaited<'a>,
+    pub(crate) from: SimTime,
+    pub(crate) until: SimTime,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Awaited<'a> {
+    Lock(&'a str),
+    Store(ProcessId),
+}
+
+/// Returns the waits that keep a holder of `lock` from working.
+pub(crate) fn waits<'a>(facts: &'a Facts, lock: &str, end: SimTime) -> Vec<Wait<'a>> {
+    let wait =
+        |worker, awaited, from, until: Option<_>| Wait { worker, awaited, from, until: until.unwrap_or(end) };
+    let others = facts.lock_waits.iter().filter(|other| *other.lock != *lock);
+    let others = others.map(|other| wait(other.worker, Awaited::Lock(&other.lock), other.from, other.until));
+    let stores =
+        facts.store_waits.iter().map(|one| wait(one.worker, Awaited::Store(one.store), one.from, one.until));
+    others.filter(|other| other.until.since(other.from) > ACQUISITION).chain(stores).collect()
+}
+
+/// Returns the parts of a worker's periods in which it has none of the waits.
+pub(crate) fn without_waits(periods: &[Period], worker: ProcessId, waits: &[Wait<'_>]) -> Vec<Period> {
+    let own: Vec<_> =
+        waits.iter().filter(|wait| wait.worker == worker).map(|wait| (wait.from, wait.until)).collect();
+    without(periods, &covered(&own, 1))
+}

@@ -1,0 +1,94 @@
+//! Finds work that is left at the end and that no worker will do.
+
+use kernel::{Map, ProcessId};
+
+use super::Activity;
+use super::activity::Absences;
+use crate::judge::facts::{Facts, IncidentKind, RowState, Write, WriteKind};
+use crate::world::topology::Topology;
+
+/// Work at a store that no worker will finish.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct UnfinishedJob {
+    pub(crate) store: ProcessId,
+    /// Number of items written.
+    pub(crate) done: u32,
+    /// Number of items that the store has when the job is done; 0 if no program says.
+    pub(crate) items: u32,
+}
+
+impl UnfinishedJob {
+    /// Returns the number of missing items; 1 if only the completion of the job is missing.
+    pub(crate) fn missing(self) -> u64 {
+        u64::from(self.items.saturating_sub(self.done).max(1))
+    }
+}
+
+/// Returns the jobs that are not done and that no worker will finish, in the order of their stores.
+pub(crate) fn unfinished_jobs<'a>(activity: &'a Activity<'a>) -> impl Iterator<Item = UnfinishedJob> + 'a {
+    let Activity { facts, topology, absences, .. } = activity;
+    topology.stores.iter().filter_map(move |&(store, _)| {
+        let fails_again =
+            topology.lock_of(store).is_some_and(|lock| activity.failed_attempts(lock).is_some());
+        let jobs = || topology.jobs.iter().filter(move |job| job.store == store);
+        let may_continue = |worker| {
+            !fails_again && !is_final(absences, worker) && !waits_forever(facts, topology, absences, worker)
+        };
+        if jobs().any(|job| !job.needs_queued_row && may_continue(job.worker)) {
+            return None;
+        }
+        let row = facts.rows.iter().rfind(|row| row.store == store);
+        let (state, done) = row.map_or((RowState::Queued, 0), |row| (row.state, row.done));
+        let is_abandoned = state == RowState::Running && is_claim_abandoned(facts, absences, store);
+        if !is_abandoned && jobs().any(|job| may_continue(job.worker)) {
+            return None;
+        }
+        let items = jobs().map(|job| job.items).max()?;
+        let is_done = done >= items && (state == RowState::Done || jobs().all(|job| !job.finishes));
+        (is_abandoned || !is_done || (fails_again && done == 0)).then_some(UnfinishedJob {
+            store,
+            done,
+            items,
+        })
+    })
+}
+
+fn is_final(absences: &Map<ProcessId, Absences>, process: ProcessId) -> bool {
+    absences.get(&process).is_some_and(Absences::is_final)
+}
+
+/// Returns true if a worker waits for a lock whose holder does nothing more, but whose lease is
+/// still renewed: by the holder's process after the end of its program, or by a sidecar.
+fn waits_forever(
+    facts: &Facts,
+    topology: &Topology,
+    absences: &Map<ProcessId, Absences>,
+    worker: ProcessId,
+) -> bool {
+    let is_kept = |holder: ProcessId| {
+        let client = topology.sidecar_of(holder).unwrap_or(holder);
+        is_final(absences, holder) && absences.get(&client).is_none_or(|client| client.halted.is_none())
+    };
+    let mut waits = facts.lock_waits.iter().filter(|wait| wait.worker == worker && wait.until.is_none());
+    waits.any(|wait| {
+        let mut open = facts.leases.iter().filter(|lease| lease.ended.is_none());
+        open.any(|lease| lease.lock == wait.lock && is_kept(lease.worker))
+    })
+}
+
+/// Returns true if the worker that last claimed a store's row left its program before the end.
+fn is_claim_abandoned(facts: &Facts, absences: &Map<ProcessId, Absences>, store: ProcessId) -> bool {
+    let Some(claim) = last_claim(facts, store) else { return false };
+    let next = facts.incidents.iter().find(|incident| {
+        incident.process == claim.worker && incident.record > claim.record && incident.what.ends_pass()
+    });
+    next.map_or_else(|| is_final(absences, claim.worker), |next| next.what != IncidentKind::Finished)
+}
+
+/// Returns the last accepted claim of a store's row.
+pub(crate) fn last_claim(facts: &Facts, store: ProcessId) -> Option<&Write> {
+    facts
+        .writes
+        .iter()
+        .rfind(|write| write.store == store && write.kind == WriteKind::Raise && write.accepted)
+}

@@ -1,0 +1,125 @@
+//! Selects the small events that decide the outcome without being steps: reads, checks, renewals and copies of
+//! grants. A picture draws and names them.
+
+mod holds;
+mod replication;
+mod stores;
+
+use kernel::{ProcessId, SimTime};
+
+use crate::present::run::Run;
+
+/// An event that a picture needs besides the steps.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct FocusMark {
+    pub at: SimTime,
+    /// Process that acts or is affected.
+    pub process: ProcessId,
+    pub subject: MarkSubject,
+}
+
+/// Fact that a mark is about. Its numbers are indices in the lists of [`Facts`](crate::Facts).
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum MarkSubject {
+    /// An incident of a worker.
+    Incident(usize, IncidentRole),
+    Write(usize, WriteRole),
+    /// An event in the life of a lease.
+    Lease(usize, LeaseEvent),
+    /// The worker's program ends, but this belief goes on.
+    Unreleased(usize),
+}
+
+/// Reason for which an incident matters.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum IncidentRole {
+    /// A later write relies on this read.
+    Read,
+    /// Like `Read`, before the first write to the store.
+    ReadNothing,
+    /// The read finds the work done, and the worker writes nothing.
+    ReadDone,
+    /// The last check before a write.
+    CheckPassed,
+    /// The check that stops a former holder.
+    CheckFailed,
+    /// The first renewal that fails after the last one that succeeded.
+    RenewalFailed,
+    /// A former holder stops before it writes again, because its client reports the loss.
+    LossNoticed,
+}
+
+/// Reason for which a write matters.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum WriteRole {
+    /// The claim with which the next holder shuts out a stale writer, in time or not.
+    Claim,
+    /// The lease had ended, but there was no newer grant.
+    Late,
+    /// The last write of a holder that lost or gave up its lock afterwards.
+    Last,
+}
+
+/// Event in the life of a lease.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum LeaseEvent {
+    /// The last renewal before the lock was lost, with the deadline that it set.
+    LastRenewal { until: SimTime },
+    /// The service keeps the lock blocked after the end of the lease.
+    LockDelay { until: SimTime },
+    /// A server gets its copy of the grant.
+    Copied { from: ProcessId },
+    /// The copy for the next primary is lost, or the old one crashes before it has sent it.
+    NotCopied { from: ProcessId },
+    /// A server votes for the leader that inherits the lease.
+    Vote { candidate: ProcessId },
+}
+
+/// Maximum number of marks of a kind that no step leads to. More would repeat the point.
+const EXAMPLES: usize = 2;
+
+/// Returns the marks for the steps, the range and the processes of a run's focus, in order of time.
+pub(crate) fn marks(run: &Run) -> Vec<FocusMark> {
+    let mut marks = Marks { run, all: Vec::new() };
+    marks.holds();
+    marks.stores();
+    marks.replication();
+    kernel::order::by_key(&mut marks.all, |mark| mark.at);
+    marks.all
+}
+
+struct Marks<'a> {
+    run: &'a Run,
+    all: Vec<FocusMark>,
+}
+
+impl Marks<'_> {
+    fn add(&mut self, at: SimTime, process: ProcessId, subject: MarkSubject) {
+        let mark = FocusMark { at, process, subject };
+        if !self.all.contains(&mark) {
+            self.all.push(mark);
+        }
+    }
+
+    fn add_incident(&mut self, index: usize, role: IncidentRole) {
+        let incident = &self.run.facts.incidents[index];
+        // A pause before a send delays the note of a check, but not the input in which the worker has made it.
+        let trace = &self.run.trace;
+        let input = trace.get(incident.record).and_then(|note| trace.get(note.cause));
+        let at = match input {
+            Some(input) if role == IncidentRole::CheckPassed && !self.run.is_recorded() => input.at,
+            _ => incident.at,
+        };
+        self.add(at, incident.process, MarkSubject::Incident(index, role));
+    }
+
+    fn add_write(&mut self, index: usize, role: WriteRole) {
+        let write = &self.run.facts.writes[index];
+        self.add(write.at, write.worker, MarkSubject::Write(index, role));
+    }
+}

@@ -1,0 +1,66 @@
+//! Finds the processes that take part in a range of time.
+
+use kernel::{HostId, ProcessId, SimTime};
+
+use crate::judge::facts::{Block, Facts, FaultTarget, SweepKind};
+use crate::world::topology::{Group, Member, Topology};
+
+const FEW_STORES: usize = 2;
+
+/// Returns the processes that hold a lock, write, decide a write, find an orphan or are hit by a fault between two
+/// instants. If that is one server of the lock service, returns all of them.
+pub fn active_processes(facts: &Facts, topology: &Topology, from: SimTime, to: SimTime) -> Vec<ProcessId> {
+    let mut is_active = vec![false; topology.members.len()];
+    let mut add = |process: ProcessId, start: SimTime, end: Option<SimTime>| {
+        if let Some(is_active) = is_active.get_mut(process.index()) {
+            *is_active |= start <= to && end.is_none_or(|end| end >= from);
+        }
+    };
+    for belief in &facts.beliefs {
+        add(belief.worker, belief.from, belief.ended.map(|(at, _)| at));
+    }
+    for write in &facts.writes {
+        add(write.worker, write.at, Some(write.at));
+        // A store keeps its data. Of many stores, only those with an unusual write take part.
+        if topology.stores.len() <= FEW_STORES || write.stale || !write.accepted || write.does_damage() {
+            add(write.store, write.at, None);
+        }
+    }
+    for sweep in facts.sweeps.iter().filter(|sweep| sweep.kind != SweepKind::Skipped) {
+        add(sweep.sweeper, sweep.at, Some(sweep.at));
+    }
+    for block in &facts.blocks {
+        hit_by(block, topology).for_each(|member| add(member.process, block.from, block.until));
+    }
+    let has = |group| topology.group(group).any(|member| is_active[member.process.index()]);
+    let (has_server, has_store, has_worker) =
+        (has(Group::LockService), has(Group::Stores), has(Group::Workers));
+    let is_shown = |member: &&Member| match member.group {
+        Group::LockService => has_server,
+        Group::Stores if !has_store => {
+            topology.stores.first().is_some_and(|(first, _)| *first == member.process)
+        }
+        Group::Workers if !has_worker => true,
+        _ => is_active[member.process.index()],
+    };
+    topology.members.iter().filter(is_shown).map(|member| member.process).collect()
+}
+
+/// Returns the processes that a fault hits. A network fault that isolates one host hits only that host.
+pub(crate) fn hit_by<'a>(block: &'a Block, topology: &'a Topology) -> impl Iterator<Item = &'a Member> {
+    let isolated = match &block.target {
+        FaultTarget::Links(links) => isolated_host(links, topology),
+        _ => None,
+    };
+    topology.members.iter().filter(move |member| {
+        isolated.map_or_else(|| block.affects(member.process, member.host), |host| host == member.host)
+    })
+}
+
+/// Returns the host that all links have in common; of two such hosts, that of a worker.
+fn isolated_host(links: &[(HostId, HostId)], topology: &Topology) -> Option<HostId> {
+    let (one, other) = *links.first()?;
+    let is_common = |host: &HostId| links.iter().all(|(from, to)| from == host || to == host);
+    let has_no_worker = |host: &HostId| topology.group(Group::Workers).all(|worker| worker.host != *host);
+    [one, other].into_iter().filter(is_common).min_by_key(has_no_worker)
+}

@@ -1,0 +1,11 @@
+//! Assembles a [`Run`](run::Run), and presents it: its focus, reports, listings and the state at an instant.
+
+pub mod focus;
+pub mod listing;
+mod orphans;
+pub mod report;
+pub(crate) mod run;
+pub mod series;
+pub mod system;
+pub(crate) mod view;
+pub mod why;

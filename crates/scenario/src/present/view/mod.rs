@@ -1,0 +1,144 @@
+//! State of a process at an instant, in words. Read from the replayed simulation, not from the
+//! facts.
+
+mod servers;
+
+use kernel::{Health, Mono, Now, ProcessId, World};
+use locks::ClockReading;
+
+use crate::world::topology::{Member, Topology};
+use actors::Actor;
+use document::text::{reading, token};
+
+/// State of a process.
+#[derive(Clone, Debug, PartialEq)]
+pub struct ProcessView {
+    pub process: ProcessId,
+    pub health: Health,
+    /// Reading of the host's monotonic clock.
+    pub mono: Mono,
+    /// Reading of the host's wall clock, in microseconds.
+    pub wall_micros: i64,
+    /// Names and values that describe the state.
+    pub lines: Vec<(String, String)>,
+}
+
+pub(crate) fn process_view(world: &World<Actor>, member: &Member, topology: &Topology) -> ProcessView {
+    let process = member.process;
+    let Now { mono, wall } = world.readings(process);
+    let health = world.health(process);
+    let mut lines = Lines(Vec::new());
+    let waiting = world.inputs_waiting(process);
+    if waiting > 0 {
+        lines.add("queued inputs", waiting.to_string());
+    }
+    match (health, world.machine(process)) {
+        (Health::Down, Actor::Lock(..) | Actor::Store(..) | Actor::Journal(_)) => {
+            lines.add("state", "on disk".into())
+        }
+        (
+            Health::Down,
+            Actor::Worker(_) | Actor::Sweeper(_) | Actor::Sidecar(_) | Actor::BackgroundWriter(_),
+        ) => {
+            lines.add("state", "lost: nothing is on disk".into());
+        }
+        (Health::Running | Health::Paused, actor) => describe(actor, world, process, topology, &mut lines),
+    }
+    ProcessView { process, health, mono, wall_micros: wall.as_micros(), lines: lines.0 }
+}
+
+pub(super) struct Lines(Vec<(String, String)>);
+
+impl Lines {
+    pub(super) fn add(&mut self, name: &str, value: String) {
+        self.0.push((name.into(), value));
+    }
+}
+
+fn describe(actor: &Actor, world: &World<Actor>, process: ProcessId, topology: &Topology, lines: &mut Lines) {
+    match actor {
+        Actor::Lock(server, _) => servers::describe(server, world, process, topology, lines),
+        Actor::Worker(worker) => {
+            lines.add("activity", worker.doing());
+            for client in worker.clients() {
+                if client.grant().is_some() && !client.is_in_jeopardy() {
+                    let token = token(client.token().map(|token| token.0));
+                    lines.add("believes", format!("it holds {} ({token})", client.lock()));
+                } else {
+                    lines.add("lock client", client.doing().into());
+                }
+                if let Some(stop) = client.stop() {
+                    lines.add("stop time", reading_text(stop));
+                }
+            }
+            match worker.progress() {
+                [] => lines.add("next item", "1".into()),
+                [(_, done)] => lines.add("next item", (done + 1).to_string()),
+                several => {
+                    for (store, done) in several {
+                        lines.add(&format!("next item in {}", topology.name(*store)), (done + 1).to_string());
+                    }
+                }
+            }
+        }
+        Actor::Store(store, grant_checker) => {
+            let row = store.row();
+            lines.add("row", format!("{:?}", row.state).to_uppercase());
+            if let Some(fence) = row.fence {
+                lines.add("fence", fence.to_string());
+            }
+            if let Some(owner) = row.owner {
+                lines.add("owner", format!("token {owner}"));
+            }
+            if let Some(transaction) = store.transaction() {
+                let (owner, waiting) = (topology.name(transaction.owner), transaction.waiting);
+                lines.add("row lock", format!("held by {owner}, {waiting} waiting"));
+                lines.add("statements", transaction.statements.to_string());
+            }
+            for (name, value) in store.shows() {
+                lines.add(&name, value);
+            }
+            if let Some(grant_checker) = grant_checker {
+                lines.add("writes being checked", grant_checker.waiting().to_string());
+            }
+            lines.add("items done", row.done.to_string());
+            if row.indexed {
+                lines.add("indexed", "yes".into());
+            }
+        }
+        Actor::Journal(node) => {
+            let kept = node.state();
+            lines.add("promised epoch", kept.promised.to_string());
+            lines.add("last entry", format!("{}, epoch {}", kept.tail.txid, kept.tail.written));
+            if kept.tail.epoch < kept.promised {
+                lines.add("out of sync", "until the next recovery".into());
+            }
+            lines.add("items done", kept.tail.row.done.to_string());
+        }
+        Actor::Sweeper(sweeper) => {
+            for owner in sweeper.seen() {
+                lines.add("orphan", format!("claimed {owner}"));
+            }
+            if sweeper.seen().next().is_none() {
+                lines.add("orphans", "none".into());
+            }
+        }
+        Actor::Sidecar(sidecar) => {
+            for client in sidecar.clients() {
+                lines.add("lock client", format!("{}: {}", client.lock(), client.doing()));
+            }
+        }
+        Actor::BackgroundWriter(background_writer) => {
+            lines.add("writes started", background_writer.writes_started().to_string())
+        }
+    }
+}
+
+fn reading_text(stop: ClockReading) -> String {
+    match stop {
+        ClockReading::Mono(mono) => {
+            format!("{} on its monotonic clock", reading(mono.as_micros() as i64))
+        }
+        ClockReading::Wall(wall) => format!("{} on its wall clock", reading(wall.as_micros())),
+    }
+}

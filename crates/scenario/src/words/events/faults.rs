@@ -1,0 +1,271 @@
+//! Events of faults and of clocks that are wrong from the start, and those that belong to no other subject.
+
+use kernel::{Map, ProcessId, RecordId, SimTime, Span};
+
+use super::missed_faults::{never_started, no_target_text};
+use super::{EventWriter, Tone};
+use crate::judge::facts::{Block, Facts, FaultTarget, Incident, IncidentKind};
+use crate::words::phrases::{fault_target, plural};
+use document::model::{EventKind, Worker};
+use document::text::{drift, length, possessive, reading};
+
+impl EventWriter<'_> {
+    pub(super) fn faults(&mut self) {
+        let facts = self.facts;
+        for block in &facts.blocks {
+            let fault = self.topology.faults[usize::from(block.fault.0)].clone();
+            let text = fault.kind.text();
+            let process = self.one_of(block);
+            let (tone, record) = (Tone::Fault, block.record);
+            if block.target == FaultTarget::NotFound {
+                let text = no_target_text(&fault);
+                self.add_event(block.from, process, EventKind::FaultSkipped, tone, record, text);
+                continue;
+            }
+            let on = fault_target(self.topology, block);
+            self.add_event(
+                block.from,
+                process,
+                text.event,
+                tone,
+                record,
+                fault.details.fill_for(text.begins, &on),
+            );
+            if let (Some(until), Some(ends)) = (block.until, text.ends) {
+                let ends = fault.details.fill_for(ends, &on);
+                self.add_event(until, process, EventKind::FaultEnded, tone, record, ends);
+            }
+        }
+        for (index, fault) in self.topology.faults.iter().enumerate() {
+            if !facts.blocks.iter().any(|block| usize::from(block.fault.0) == index) {
+                let (kind, text) = (EventKind::FaultSkipped, never_started(fault));
+                let process = fault.on.unwrap_or(ProcessId::NONE);
+                self.add_event(self.end, process, kind, Tone::Fault, RecordId::NONE, text);
+            }
+        }
+    }
+
+    /// Reports clocks that are wrong from the start.
+    pub(super) fn wrong_clocks(&mut self) {
+        for clock in &self.facts.wrong_clocks {
+            let host = possessive(&self.topology.hosts[usize::from(clock.host.0)]);
+            let mut wrong = Vec::new();
+            if clock.drift_ppm != 0 {
+                wrong.push(format!("{host} clocks run {}", drift(clock.drift_ppm)));
+            }
+            if clock.offset != 0 {
+                let way = if clock.offset > 0 { "ahead" } else { "behind" };
+                let by = length(Span::from_micros(clock.offset.unsigned_abs()));
+                wrong.push(format!("{host} wall clock is {by} {way}"));
+            }
+            let process = self.topology.members.iter().find(|member| member.host == clock.host);
+            let process = process.map_or(ProcessId::NONE, |member| member.process);
+            let text = format!("{} from the start", wrong.join("; "));
+            self.add_event(SimTime::ZERO, process, EventKind::ClockWrong, Tone::Fault, clock.record, text);
+        }
+    }
+
+    fn one_of(&self, block: &Block) -> ProcessId {
+        let on_host = |host| self.topology.members.iter().find(|member| member.host == host);
+        match &block.target {
+            FaultTarget::Processes(processes) => processes.first().copied(),
+            FaultTarget::Host(host) => on_host(*host).map(|member| member.process),
+            FaultTarget::Links(links) => {
+                links.first().and_then(|(from, _)| on_host(*from)).map(|member| member.process)
+            }
+            FaultTarget::NotFound => None,
+        }
+        .unwrap_or(ProcessId::NONE)
+    }
+
+    pub(super) fn incidents(&mut self) {
+        let facts = self.facts;
+        let acts = WorkerActions::of(facts);
+        for (index, incident) in facts.incidents.iter().enumerate() {
+            let name = self.name(incident.process);
+            let (kind, tone, text) = match &incident.what {
+                IncidentKind::Checked { passed, stop } => {
+                    if *passed && !self.check_mattered(&acts, incident.process, incident.at) {
+                        continue;
+                    }
+                    let stop = stop.map_or(String::new(), |stop| format!(" ({})", reading(stop)));
+                    let outcome = if *passed { "not reached yet" } else { "already passed" };
+                    (EventKind::Checked, Tone::Plain, format!("{name} checks its stop time{stop}: {outcome}"))
+                }
+                IncidentKind::RenewalFailed { server, why } => {
+                    let again =
+                        facts.incidents[..index].iter().rfind(|before| before.process == incident.process);
+                    if again.is_some_and(|before| matches!(before.what, IncidentKind::RenewalFailed { .. })) {
+                        continue; // Only the first of several failures in a row is an event.
+                    }
+                    let server = self.name(*server);
+                    (
+                        EventKind::RenewalFailed,
+                        Tone::Fault,
+                        format!("{name} cannot renew via {server}: {why}"),
+                    )
+                }
+                IncidentKind::RenewedForOther { holder } => {
+                    let before = facts.incidents[..index].iter().rev();
+                    let mut own = before.filter(|before| before.process == incident.process);
+                    let last = own.find(|before| {
+                        !matches!(before.what, IncidentKind::Checked { .. } | IncidentKind::Read { .. })
+                    });
+                    if last.is_some_and(|last| last.what == incident.what) {
+                        continue; // Only the first of several in a row is an event.
+                    }
+                    let other = document::text::possessive(self.name(*holder));
+                    (
+                        EventKind::Renewed,
+                        Tone::Bad,
+                        format!("{name} renews {other} lease, and takes it for its own"),
+                    )
+                }
+                IncidentKind::PlaceLost { starts_again } => {
+                    let next = if *starts_again { "starts again" } else { "waits on without a key" };
+                    (
+                        EventKind::RenewalFailed,
+                        Tone::Fault,
+                        format!("{name} has lost its lease while it waited, and {next}"),
+                    )
+                }
+                IncidentKind::GivesUp { lock } => {
+                    let lock = self.lock_name(lock);
+                    (
+                        EventKind::GaveUp,
+                        Tone::Plain,
+                        format!(
+                            "{name} gives up {lock}: its stop time has passed; it works on while it tries to release it"
+                        ),
+                    )
+                }
+                IncidentKind::ShutsDown { why } => {
+                    (EventKind::ShutsDown, Tone::Plain, format!("{name} shuts down: {why}"))
+                }
+                IncidentKind::Stopped { .. }
+                    if incident.what.is_skip() && self.topology.scheduled.contains(&incident.process) =>
+                {
+                    let is_end =
+                        |other: &&Incident| other.process == incident.process && other.what.ends_pass();
+                    if facts.incidents[..index]
+                        .iter()
+                        .rfind(is_end)
+                        .is_some_and(|before| before.what.is_skip())
+                    {
+                        continue; // Only the first of several in a row is an event.
+                    }
+                    let skips =
+                        facts.incidents[index..].iter().filter(is_end).take_while(|end| end.what.is_skip());
+                    let runs = plural(skips.count() as u64, "run", "runs in a row");
+                    (EventKind::Stopped, Tone::Plain, format!("{name} skips {runs}: the lock is taken"))
+                }
+                IncidentKind::Stopped { why } => {
+                    (EventKind::Stopped, Tone::Plain, format!("{name} stops: {why}"))
+                }
+                IncidentKind::Restarts { why } => {
+                    let is_renamed = why != IncidentKind::PREFETCHED
+                        && self.worker(incident.process).is_some_and(Worker::has_new_identity);
+                    let how = if is_renamed { " with a new identity" } else { "" };
+                    (EventKind::Restarted, Tone::Plain, format!("{name} restarts its program{how}: {why}"))
+                }
+                IncidentKind::HeldBack { why } => {
+                    let again =
+                        facts.incidents[..index].iter().rfind(|before| before.process == incident.process);
+                    if again.is_some_and(|before| before.what == incident.what) {
+                        continue; // Only the first of several in a row is an event.
+                    }
+                    (EventKind::Postponed, Tone::Good, format!("{name} holds back: {why}"))
+                }
+                IncidentKind::Woken { .. } => (
+                    EventKind::Notified,
+                    Tone::Plain,
+                    format!("{name} wakes: {}", self.scenario.lock.kind().phrases.told),
+                ),
+                IncidentKind::Read { from, stale: true } => {
+                    let from = self.name(*from);
+                    (
+                        EventKind::StaleRead,
+                        Tone::Bad,
+                        format!(
+                            "stale read: {from} answers {name} with an older value than one already acknowledged"
+                        ),
+                    )
+                }
+                IncidentKind::Restored => {
+                    (EventKind::Started, Tone::Fault, format!("{name} restarts from the backup"))
+                }
+                IncidentKind::Restarted => (EventKind::Started, Tone::Fault, format!("{name} restarts")),
+                IncidentKind::Woke => (EventKind::Resumed, Tone::Fault, format!("{name} resumes")),
+                IncidentKind::Starts { left_out: left_out @ 1.. } => {
+                    let starts = plural((*left_out).into(), "start", "starts");
+                    (
+                        EventKind::Started,
+                        Tone::Plain,
+                        format!(
+                            "{name} starts on schedule, after leaving out {starts} during its previous run"
+                        ),
+                    )
+                }
+                IncidentKind::Finished
+                | IncidentKind::Starts { .. }
+                | IncidentKind::Read { stale: false, .. }
+                | IncidentKind::LockHeld { .. }
+                | IncidentKind::Replayed { .. }
+                | IncidentKind::PutOff { .. }
+                | IncidentKind::RowLocked { .. }
+                | IncidentKind::RowAwaited { .. }
+                | IncidentKind::RolledBack { .. }
+                | IncidentKind::RecoveredEntry { .. }
+                | IncidentKind::AcceptedAlone { .. } => continue,
+            };
+            self.add_event(incident.at, incident.process, kind, tone, incident.record, text);
+        }
+    }
+
+    /// Returns true if the act that relied on a passed check was the first stale one of its kind, or
+    /// if the process was stopped in between.
+    fn check_mattered(&self, acts: &WorkerActions, process: ProcessId, at: SimTime) -> bool {
+        let next_check = next(acts.checks.get(&process), |check| *check > at);
+        let Some((acted, is_first_stale)) = next(acts.writes.get(&process), |(sent, _)| *sent >= at) else {
+            return false;
+        };
+        next_check.is_none_or(|next_check| acted <= next_check)
+            && (is_first_stale || self.was_stopped(process, at, acted))
+    }
+}
+
+/// Instants at which each worker checked its stop time and sent its writes, in order.
+struct WorkerActions {
+    checks: Map<ProcessId, Vec<SimTime>>,
+    /// With each write, true if it is the first stale one of this worker under its grant that the
+    /// store accepted, or the first that the store rejected.
+    writes: Map<ProcessId, Vec<(SimTime, bool)>>,
+}
+
+impl WorkerActions {
+    fn of(facts: &Facts) -> Self {
+        let (mut checks, mut writes): (Map<_, Vec<SimTime>>, Map<_, Vec<_>>) = (Map::new(), Map::new());
+        let mut stale = Map::new();
+        for incident in &facts.incidents {
+            if matches!(incident.what, IncidentKind::Checked { .. }) {
+                checks.entry(incident.process).or_default().push(incident.at);
+            }
+        }
+        for write in &facts.writes {
+            let is_first_stale =
+                write.stale && stale.insert((write.worker, write.under, write.accepted), ()).is_none();
+            writes.entry(write.worker).or_default().push((write.sent, is_first_stale));
+        }
+        // Stores do not decide in the order in which workers send.
+        for (_, sent) in &mut writes {
+            kernel::order::by_key(sent, |(at, _)| *at);
+        }
+        Self { checks, writes }
+    }
+}
+
+/// Returns the first entry of a sorted list for which `is_later` is true.
+fn next<T: Copy>(instants: Option<&Vec<T>>, is_later: impl Fn(&T) -> bool) -> Option<T> {
+    let instants = instants?;
+    instants.get(instants.partition_point(|at| !is_later(at))).copied()
+}

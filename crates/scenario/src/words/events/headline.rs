@@ -1,0 +1,42 @@
+//! Writes the verdict in words.
+
+use kernel::{SimTime, Trace};
+
+use super::{Headline, Tone};
+use crate::explain::Explanation;
+use crate::judge::assessment::Assessor;
+use crate::judge::facts::Facts;
+use crate::judge::verdict::{Activity, Verdict};
+use crate::words::phrases::instant;
+use crate::world::topology::Topology;
+use actors::types::SimTypes;
+use document::model::Scenario;
+
+/// Returns the verdict in words.
+pub fn headline(facts: &Facts, verdict: &Verdict, topology: &Topology, scenario: &Scenario) -> Headline {
+    let activity = Activity::new(facts, topology, SimTime::ZERO + scenario.duration.0);
+    let mut assessor = Assessor::new(activity, scenario, false);
+    assessor.verdict = *verdict;
+    Explanation::estimated(&assessor, scenario).headline
+}
+
+/// Returns the headline of a simulation that spent its budget. Names the process with the most
+/// records.
+pub fn stopped_headline(trace: &Trace<SimTypes>, topology: &Topology, at: SimTime) -> Headline {
+    let mut steps = vec![0_usize; topology.members.len()];
+    for record in trace.records() {
+        if let Some(steps) = steps.get_mut(record.process.index()) {
+            *steps += 1;
+        }
+    }
+    let most = topology.members.iter().zip(&steps).max_by_key(|(_, steps)| **steps);
+    let because = most.map_or_else(String::new, |(member, steps)| {
+        let share = steps * 100 / trace.records().len().max(1);
+        format!(
+            "{} causes {share} % of them. Make it act less often, or shorten the simulation.",
+            member.name
+        )
+    });
+    let sentence = format!("Stopped at {}: too many events.", instant(at));
+    Headline { tone: Tone::Bad, sentence, because, ..Headline::default() }
+}

@@ -1,0 +1,113 @@
+//! Words for a store's work, from its document, and times rounded for sentences.
+
+use kernel::{ProcessId, SimTime, Span};
+
+use crate::judge::facts::{Block, FaultTarget};
+use crate::world::topology::Topology;
+use document::model::{Lock, Scenario};
+use document::text::{self, count, join_words, singular};
+
+/// Words for the effects of a store's writes.
+pub(crate) struct EffectWords<'a> {
+    /// Plural noun: "invoices".
+    pub(crate) many: &'a str,
+    /// Past participle: "charged".
+    pub(crate) done: &'a str,
+    /// Noun for one write: "chunk".
+    pub(crate) item: &'a str,
+    /// True if the document has these words.
+    pub(crate) are_given: bool,
+}
+
+impl EffectWords<'_> {
+    /// Returns the plural of `item`: "chunks", "batches".
+    pub(crate) fn items(&self) -> String {
+        let takes_e = ["ch", "sh", "s", "x"].iter().any(|end| self.item.ends_with(end));
+        format!("{}{}", self.item, if takes_e { "es" } else { "s" })
+    }
+}
+
+pub(crate) fn effect_words<'a>(
+    scenario: &'a Scenario,
+    topology: &Topology,
+    store: ProcessId,
+) -> EffectWords<'a> {
+    let name = topology.name(store);
+    let said = scenario.store.iter().find(|store| store.name == name).and_then(|store| store.effect.as_ref());
+    EffectWords {
+        many: said.map_or("effects", |effect_words| &effect_words.noun),
+        done: said.map_or("applied", |effect_words| &effect_words.verb),
+        item: said.and_then(|effect_words| effect_words.item.as_deref()).unwrap_or("item"),
+        are_given: said.is_some(),
+    }
+}
+
+/// Formats a number with its noun: "5,000 invoices", "1 effect".
+pub(crate) fn quantity(number: u64, many: &str) -> String {
+    match number {
+        1 => format!("1 {}", singular(many)),
+        _ => format!("{} {many}", count(number)),
+    }
+}
+
+/// Rounds to hundredths of a second from one second on, and to tenths beside minutes: the rest is message delays, and
+/// does not matter in a sentence.
+fn rounded(micros: i64) -> i64 {
+    let size = micros.unsigned_abs();
+    if size < 1_000_000 {
+        return micros;
+    }
+    let unit = if size < text::LONG_TIME.as_micros() { 10_000 } else { 100_000 };
+    (micros + unit / 2).div_euclid(unit) * unit
+}
+
+/// Formats a rounded instant: "28.26 s" for 28.263 s.
+pub(crate) fn instant(at: SimTime) -> String {
+    if at == SimTime::NEVER { text::instant(at) } else { reading(at.as_micros() as i64) }
+}
+
+/// Formats a rounded clock reading, in microseconds.
+pub(crate) fn reading(micros: i64) -> String {
+    text::time(rounded(micros))
+}
+
+/// Formats a rounded length of time.
+pub(crate) fn length(span: Span) -> String {
+    let micros = rounded(span.as_micros() as i64);
+    if span < text::LONG_TIME { text::offset(micros) } else { text::time(micros) }
+}
+
+pub(crate) fn plural(number: u64, one: &str, many: &str) -> String {
+    if number == 1 { format!("1 {one}") } else { format!("{} {many}", count(number)) }
+}
+
+/// Names a lock within a sentence: "the lock", or "lock job2" if the scenario has several.
+pub(crate) fn lock_name(scenario: &Scenario, lock: &str) -> String {
+    let noun = if matches!(scenario.lock, Lock::MessageQueue(_)) { "message" } else { "lock" };
+    if scenario.locks().len() > 1 {
+        format!("{noun} {lock}")
+    } else if matches!(scenario.lock, Lock::Kubernetes(_) | Lock::Raft(_)) {
+        "leadership".into()
+    } else {
+        format!("the {noun}")
+    }
+}
+
+/// Names the process that has deleted a lock.
+pub(crate) fn deleter(topology: &Topology, by: ProcessId) -> &str {
+    if by == ProcessId::NONE { "an operator" } else { topology.name(by) }
+}
+
+/// Names the target of a fault. If the document names a role, returns the process that had it.
+pub(crate) fn fault_target(topology: &Topology, block: &Block) -> String {
+    let fault = &topology.faults[usize::from(block.fault.0)];
+    match &block.target {
+        FaultTarget::Processes(processes) => {
+            join_words(&processes.iter().map(|process| topology.name(*process)).collect::<Vec<_>>(), "and")
+        }
+        FaultTarget::Host(host) if topology.process(&fault.details.on).is_none() => {
+            topology.hosts[usize::from(host.0)].to_string()
+        }
+        FaultTarget::Host(_) | FaultTarget::Links(_) | FaultTarget::NotFound => fault.details.on.clone(),
+    }
+}

@@ -1,0 +1,201 @@
+//! The words of a scenario: how its lock service and its stores call things.
+
+use std::rc::Rc;
+
+use document::model::{Lock, Scenario};
+use kernel::ProcessId;
+use stores::{ClaimMethod, Kind};
+
+use crate::judge::facts::Facts;
+use crate::words::effects::repeats;
+use crate::words::phrases::{effect_words, quantity};
+use crate::world::topology::{Group, Topology};
+
+/// The words of a run's pictures.
+#[derive(Clone, Debug, Default, PartialEq)]
+#[non_exhaustive]
+pub struct Terms {
+    /// Name of the lock service, such as "ZooKeeper"; empty if there is none.
+    pub service: &'static str,
+    /// True if the lock is a message of a queue.
+    pub is_queue: bool,
+    /// Locks, each with the workers that use it.
+    pub locks: Vec<(Rc<str>, Vec<ProcessId>)>,
+    pub stores: Vec<StoreTerms>,
+    /// Number of leading digits that all tokens share, if they are long.
+    shared_digits: usize,
+}
+
+/// The words of a store.
+#[derive(Clone, Debug, PartialEq)]
+#[non_exhaustive]
+pub struct StoreTerms {
+    pub process: ProcessId,
+    pub check: Check,
+    /// Plural noun for the effects of writes: "invoices".
+    noun: String,
+    /// Past participle for them: "charged".
+    verb: String,
+    repeats: String,
+}
+
+/// Value by which a store decides whether it accepts a write.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Check {
+    Nothing,
+    Token,
+    Version,
+    Etag,
+    Offset,
+    Epoch,
+    IdempotencyKey,
+    /// The lock service's answer whether the writer's grant exists.
+    Grant,
+    Reservation,
+    Timestamp,
+    /// The claim of a row in SQL, without a token.
+    Claim,
+}
+
+impl Check {
+    /// Returns the value's name, such as "ETag".
+    pub const fn noun(self) -> &'static str {
+        match self {
+            Self::Nothing => "nothing",
+            Self::Token => "token",
+            Self::Version => "version",
+            Self::Etag => "ETag",
+            Self::Offset => "offset",
+            Self::Epoch => "epoch",
+            Self::IdempotencyKey => "idempotency key",
+            Self::Grant => "grant",
+            Self::Reservation => "reservation",
+            Self::Timestamp => "timestamp",
+            Self::Claim => "claim",
+        }
+    }
+
+    pub(crate) fn of(store: ProcessId, topology: &Topology) -> Self {
+        match topology.kind_of(store) {
+            _ if topology.checks_nothing(store) => Self::Nothing,
+            None | Some(Kind::Unfenced(_)) => Self::Nothing,
+            Some(Kind::Sql(sql)) if sql.claim_method != ClaimMethod::Fence => Self::Claim,
+            Some(Kind::FencedRow(_) | Kind::Dynamodb(_) | Kind::Sql(_)) => Self::Token,
+            Some(Kind::VersionedRow(_)) => Self::Version,
+            Some(Kind::S3Manifest(_)) => Self::Etag,
+            Some(Kind::Stream(_)) => Self::Offset,
+            Some(Kind::Kafka(_) | Kind::Journal(_)) => Self::Epoch,
+            Some(Kind::ExternalApi(_)) => Self::IdempotencyKey,
+            Some(Kind::SessionChecked(_)) => Self::Grant,
+            Some(Kind::Reservation(_)) => Self::Reservation,
+            Some(Kind::IdGenerator(_)) => Self::Timestamp,
+        }
+    }
+}
+
+impl StoreTerms {
+    /// Returns a number of effects that were each applied twice, in words: "5,000 invoices charged twice".
+    pub fn twice(&self, duplicates: u64) -> String {
+        format!("{} {} twice", quantity(duplicates, &self.noun), self.verb)
+    }
+
+    /// Returns the store's duplicates in the whole run, such as "1 email sent 6 times"; empty if it has none.
+    pub fn repeats(&self) -> &str {
+        &self.repeats
+    }
+}
+
+/// Tokens with more digits are shortened.
+const DIGITS_MAX: usize = 6;
+
+impl Terms {
+    /// Returns the words of a scenario. The facts are those of its run.
+    pub fn of(scenario: &Scenario, topology: &Topology, facts: &Facts) -> Self {
+        let users = |lock: &str| {
+            let workers = topology.group(Group::Workers).zip(&scenario.worker);
+            workers
+                .filter(|(_, worker)| worker.locks().contains(&lock))
+                .map(|(member, _)| member.process)
+                .collect()
+        };
+        let store = |(process, _): &(ProcessId, Kind)| {
+            let words = effect_words(scenario, topology, *process);
+            let (noun, verb) = (words.many.to_owned(), words.done.to_owned());
+            let repeats = repeats(scenario, topology, facts, &[*process]);
+            StoreTerms { process: *process, check: Check::of(*process, topology), noun, verb, repeats }
+        };
+        let service = service(&scenario.lock);
+        let locks = scenario.locks().into_iter().filter(|_| !service.is_empty());
+        Self {
+            service,
+            is_queue: matches!(scenario.lock, Lock::MessageQueue(_)),
+            locks: locks.map(|lock| (lock.into(), users(lock))).collect(),
+            stores: topology.stores.iter().map(store).collect(),
+            shared_digits: shared_digits(facts),
+        }
+    }
+
+    /// Returns the name of the lock service at the start of a sentence.
+    pub fn service_as_subject(&self) -> &'static str {
+        match self.service {
+            "queue" => "The queue",
+            "" | "lock service" => "The lock service",
+            name => name,
+        }
+    }
+
+    /// Returns the words of a store; `None` for any other process.
+    pub fn store(&self, process: ProcessId) -> Option<&StoreTerms> {
+        self.stores.iter().find(|store| store.process == process)
+    }
+
+    /// Returns true unless every store decides by something else than tokens.
+    pub fn tokens_matter(&self) -> bool {
+        let uses_tokens =
+            |store: &StoreTerms| matches!(store.check, Check::Nothing | Check::Token | Check::Grant);
+        self.stores.iter().any(uses_tokens)
+    }
+
+    /// Returns a token without the leading digits that all long tokens of the run share: "…296".
+    pub fn token(&self, token: u64) -> String {
+        let digits = token.to_string();
+        match digits.get(self.shared_digits..) {
+            Some(rest) if self.shared_digits > 0 && digits.len() > DIGITS_MAX => format!("…{rest}"),
+            _ => digits,
+        }
+    }
+}
+
+fn shared_digits(facts: &Facts) -> usize {
+    let tokens = || {
+        facts
+            .leases
+            .iter()
+            .filter_map(|lease| lease.token)
+            .chain(facts.writes.iter().filter_map(|write| write.token))
+    };
+    let (least, most) = (tokens().min().unwrap_or(0).to_string(), tokens().max().unwrap_or(0).to_string());
+    let shared = least.bytes().zip(most.bytes()).take_while(|(one, other)| one == other).count();
+    if least.len() == most.len() && least.len() > DIGITS_MAX { shared.min(least.len() - 3) } else { 0 }
+}
+
+fn service(lock: &Lock) -> &'static str {
+    match lock.kind().name {
+        "none" => "",
+        "consul" => "Consul",
+        "hazelcast" => "Hazelcast",
+        "chubby" => "Chubby",
+        "zookeeper" => "ZooKeeper",
+        "raft" => "Raft",
+        "redis" | "redis-replicated" => "Redis",
+        "redlock" => "Redlock",
+        "postgres-row" | "postgres-advisory" => "PostgreSQL",
+        "dynamodb-item" | "dynamodb-lock-client" => "DynamoDB",
+        "kubernetes" => "Kubernetes",
+        "felix" => "Felix",
+        "message-queue" => "queue",
+        "handover" | "lab" => "lock service",
+        name => name,
+    }
+}
