@@ -4,6 +4,9 @@
 //! numbers and in words, and the events as sentences. All of them come from the trace alone, never
 //! from the state of a process.
 //!
+//! The private modules are layers, each of which uses only the earlier ones: `world`, `judge`, `explain`, `words`,
+//! `present` and `stories`. The public modules are re-exported from them.
+//!
 //! ```
 //! use document::Document;
 //! use scenario::{report, simulate};

@@ -8,15 +8,16 @@ use super::Violation;
 use super::sources::{self, Source};
 
 /// Folders, each with its modules from the lowest layer to the highest.
-const FOLDERS: [(&str, &[&str]); 2] = [
+const FOLDERS: [(&str, &[&str]); 3] = [
     ("web/src", &["ui", "state", "browser", "timeline", "charts", "panels", "app", "figure"]),
     (
         "crates/live/src",
         &["machine", "connection", "recording", "backend", "faults", "worker", "run", "command"],
     ),
+    ("crates/scenario/src", &["world", "judge", "explain", "words", "present", "stories"]),
 ];
-/// Entry points and tests, which may use every layer.
-const ABOVE_ALL: [&str; 4] = ["lib", "main", "bin", "component_tests"];
+/// Entry points, old names and tests, which may use every layer.
+const ABOVE_ALL: [&str; 5] = ["lib", "main", "bin", "deprecated", "component_tests"];
 
 pub(super) fn check(root: &Path) -> Result<Vec<Violation>> {
     let mut violations = Vec::new();
@@ -35,13 +36,14 @@ fn violations_in(source: &Source, (folder, layers): (&str, &[&str])) -> Vec<Viol
         return Vec::from_iter((!ABOVE_ALL.contains(&module)).then(|| violation(None, what.to_owned())));
     };
     let mut violations = Vec::new();
-    for (index, line) in source.text.lines().enumerate() {
-        for path in line.split("crate::").skip(1) {
-            let what = match first_name(path) {
-                // A group would hide its layers from this check.
-                "" => "import each layer in a line of its own".to_owned(),
-                used if layers[rank + 1..].contains(&used) => format!("`{module}` must not use `{used}`"),
-                _ => continue,
+    let lines = source.text.lines().enumerate().take_while(|(_, line)| *line != "mod tests {");
+    for (index, line) in lines.filter(|(_, line)| !line.trim_start().starts_with("//")) {
+        for used in line.split("crate::").skip(1).map(first_name) {
+            let what = match layers.iter().position(|layer| *layer == used) {
+                // A group or a re-export would hide its layers from this check.
+                None => "import from each layer by its name, in a line of its own".to_owned(),
+                Some(higher) if higher > rank => format!("`{module}` must not use `{used}`"),
+                Some(_) => continue,
             };
             violations.push(violation(Some(index + 1), what));
         }
@@ -68,6 +70,7 @@ mod tests {
         assert_eq!(found("state/zoom.rs", text), ["web/src/state/zoom.rs:3: `state` must not use `panels`"]);
         assert_eq!(found("app.rs", text).len(), 0);
         assert_eq!(found("ui/menu.rs", "use crate::{app, ui};").len(), 1);
+        assert_eq!(found("ui/menu.rs", "use crate::App;\n/// See [`App`](crate::App).").len(), 1);
     }
 
     #[test]

@@ -1,10 +1,9 @@
 //! The clock by which a lease is over.
 
 use document::model::{ClockKind, Lock, Takeover, Timestamps};
-use kernel::{ProcessId, SimTime};
+use kernel::ProcessId;
 
-use crate::present::run::Run;
-use crate::world::topology::Group;
+use crate::judge::facts::Facts;
 
 /// Process whose clock ends a lease.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -26,9 +25,9 @@ pub struct DecidingClock {
 }
 
 impl DecidingClock {
-    pub fn of(run: &Run) -> Self {
-        let mut deadlines = run.facts.leases.iter().flat_map(|lease| &lease.deadlines);
-        let (owner, is_wall) = match &run.scenario.lock {
+    pub(crate) fn in_facts(lock: &Lock, facts: &Facts) -> Self {
+        let mut deadlines = facts.leases.iter().flat_map(|lease| &lease.deadlines);
+        let (owner, is_wall) = match lock {
             Lock::PostgresAdvisory(_) | Lock::None(_) => (ClockOwner::Nobody, false),
             lock if lock.never_expires() => (ClockOwner::Nobody, false),
             // The deadlines of these services do not tell whose clock counts, or which.
@@ -42,26 +41,10 @@ impl DecidingClock {
         };
         Self { owner, is_wall }
     }
-
-    /// Returns the process whose clock would end the lease of `holder` at an instant.
-    pub fn process(self, run: &Run, holder: ProcessId, at: SimTime) -> Option<ProcessId> {
-        let members = |group| run.topology.group(group).map(|member| member.process);
-        match self.owner {
-            ClockOwner::Server => {
-                let leader = run.facts.leader_terms.iter().rfind(|term| term.from <= at);
-                leader.map(|term| term.process).or_else(|| members(Group::LockService).next())
-            }
-            ClockOwner::Waiter => {
-                let waits = run.facts.lock_waits.iter().filter(|wait| wait.until.is_none_or(|end| end > at));
-                waits.map(|wait| wait.worker).chain(members(Group::Workers)).find(|next| *next != holder)
-            }
-            ClockOwner::Nobody => None,
-        }
-    }
 }
 
-/// Returns true if a worker measures its own lease on the wall clock.
-pub fn stops_by_wall(run: &Run, worker: ProcessId) -> bool {
-    let holds = run.facts.beliefs.iter().filter(|belief| belief.worker == worker);
+/// See [`stops_by_wall`](crate::why::stops_by_wall).
+pub(crate) fn stops_by_wall(facts: &Facts, worker: ProcessId) -> bool {
+    let holds = facts.beliefs.iter().filter(|belief| belief.worker == worker);
     holds.flat_map(|belief| &belief.stops).any(|stop| stop.on_wall)
 }

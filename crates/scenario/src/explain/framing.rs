@@ -4,32 +4,13 @@ use document::model::Shape;
 use kernel::{ProcessId, SimTime};
 
 use super::Explainer;
-use super::candidates::{Candidate, Removal};
 use super::outcome::Outcome;
 use crate::judge::facts::Ending;
 use crate::world::topology::Group;
 
-/// See [`Focus::settings`](crate::Focus::settings).
-pub(super) fn settings(causes: &[Candidate]) -> Vec<(Group, String)> {
-    let mut settings: Vec<_> = causes.iter().filter_map(setting).collect();
-    settings.dedup_by_key(|(group, _)| *group);
-    settings
-}
-
-/// Returns the group that a setting belongs to, with its description. `None` if the cause is not a setting.
-fn setting(cause: &Candidate) -> Option<(Group, String)> {
-    let group = match cause.removal {
-        Removal::Fault(_) | Removal::Offset(_) | Removal::Drift(_) => return None,
-        Removal::Lock(_) | Removal::Scenario(_) => Group::LockService,
-        Removal::Worker(..) => Group::Workers,
-        Removal::Store(..) => Group::Stores,
-    };
-    Some((group, cause.clause.text.to_string()))
-}
-
 impl Explainer<'_> {
     /// Returns the time until which the subject worked, or believed that it held the lock.
-    pub(super) fn end_of_hold(&self) -> Option<SimTime> {
+    pub(crate) fn end_of_hold(&self) -> Option<SimTime> {
         let hold = self.subject.hold?;
         let believed = hold.belief.ended.map(|(at, _)| at);
         Some(
@@ -39,7 +20,7 @@ impl Explainer<'_> {
     }
 
     /// See [`Focus::decisive`](crate::Focus::decisive).
-    pub(super) fn decisive(&self) -> Option<(SimTime, SimTime)> {
+    pub(crate) fn decisive(&self) -> Option<(SimTime, SimTime)> {
         let (from, to) = match (self.outcome, self.subject.write) {
             (Outcome::Stuck | Outcome::Abandoned(_), _) => {
                 self.assessor.longest_idle_period().map(|(_, from, until)| (from, until))?
@@ -62,7 +43,7 @@ impl Explainer<'_> {
     }
 
     /// Returns the servers, if the outcome depends on which of them have the subject's grant.
-    pub(super) fn deciding_servers(&self) -> Vec<ProcessId> {
+    pub(crate) fn deciding_servers(&self) -> Vec<ProcessId> {
         let is_forgotten = matches!(self.subject.ended(), Some((_, Ending::Forgotten)));
         let counts_majority =
             self.topology.shape == Shape::IndependentMajority && self.outcome != Outcome::Uneventful;

@@ -12,7 +12,7 @@ use crate::world::topology::Group;
 
 /// Kind of case that shows a finding. It decides which steps an explanation has.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Outcome {
+pub(crate) enum Outcome {
     /// Damage, or another thing that a correct system does not do.
     Anomaly,
     ConcurrentWork,
@@ -34,16 +34,16 @@ pub(super) enum Outcome {
 
 /// First case of an outcome.
 #[derive(Clone, Copy, Default)]
-pub(super) struct Subject<'a> {
+pub(crate) struct Subject<'a> {
     /// Time of the outcome.
-    pub(super) at: SimTime,
+    pub(crate) at: SimTime,
     /// Worker that lost, kept or misused the lock, with its grant and its work under it.
-    pub(super) worker: Option<ProcessId>,
-    pub(super) lease: Option<&'a Lease>,
-    pub(super) hold: Option<&'a Hold<'a>>,
-    pub(super) write: Option<&'a Write>,
+    pub(crate) worker: Option<ProcessId>,
+    pub(crate) lease: Option<&'a Lease>,
+    pub(crate) hold: Option<&'a Hold<'a>>,
+    pub(crate) write: Option<&'a Write>,
     /// Earlier write with the same effects, if `write` is not stale.
-    pub(super) original: Option<&'a Write>,
+    pub(crate) original: Option<&'a Write>,
 }
 
 impl<'a> Subject<'a> {
@@ -57,7 +57,7 @@ impl<'a> Subject<'a> {
         Self { at, worker: Some(lease.worker), lease: Some(lease), hold, ..Self::default() }
     }
 
-    pub(super) fn of_write(activity: &'a Activity<'a>, write: &'a Write) -> Self {
+    pub(crate) fn of_write(activity: &'a Activity<'a>, write: &'a Write) -> Self {
         let mut writes = activity.facts.writes.iter().take_while(|first| first.record < write.record);
         let of = |write: &Write| (write.store, write.kind, write.part, write.accepted);
         let is_valid_repeat = write.duplicates > 0 && !write.stale;
@@ -74,22 +74,17 @@ impl<'a> Subject<'a> {
     }
 
     /// Returns the end of the grant, unless it came after the outcome.
-    pub(super) fn ended(&self) -> Option<(SimTime, Ending)> {
-        let lease = self.lease?;
-        let recorded = lease.ended.filter(|(at, _)| *at <= self.at);
-        // Some services record an expiry only when the next worker asks.
-        let before_write =
-            || lease.lapse().filter(|at| self.write.is_some_and(|write| !write.stale && *at < write.at));
-        recorded.or_else(|| Some((before_write()?, Ending::Expired)))
+    pub(crate) fn ended(&self) -> Option<(SimTime, Ending)> {
+        self.lease?.end(self.at)
     }
 
     /// Returns the loss of the lock, unless it came after the outcome.
-    pub(super) fn lost(&self) -> Option<(SimTime, LostBy<'a>)> {
+    pub(crate) fn lost(&self) -> Option<(SimTime, LostBy<'a>)> {
         self.hold?.lost.filter(|(at, _)| *at <= self.at)
     }
 
     /// Returns the time of the grant or of its last renewal before the loss.
-    pub(super) fn renewed(&self) -> SimTime {
+    pub(crate) fn renewed(&self) -> SimTime {
         let until = self.lost().map_or(self.at, |(at, _)| at);
         let stop = self.hold.and_then(|hold| {
             hold.belief.stops.iter().rfind(|stop| stop.put_off.is_none() && stop.set <= until)
@@ -98,7 +93,7 @@ impl<'a> Subject<'a> {
     }
 }
 
-pub(super) fn of<'a>(assessor: &'a Assessor<'a>, finding: Finding) -> (Outcome, Subject<'a>) {
+pub(crate) fn of<'a>(assessor: &'a Assessor<'a>, finding: Finding) -> (Outcome, Subject<'a>) {
     first_case(assessor, finding).unwrap_or_else(|| (Outcome::Uneventful, uneventful(&assessor.activity)))
 }
 
@@ -157,7 +152,9 @@ fn first_case<'a>(assessor: &'a Assessor<'a>, finding: Finding) -> Option<(Outco
                 Subject::of_hold(activity, assessor.losses().filter(is_own).last()?, replay.at),
             )
         }
-        Finding::LateWrite => (Outcome::LateWrite, Subject::of_write(activity, assessor.late_write()?)),
+        Finding::LateWrite => {
+            (Outcome::LateWrite, Subject::of_write(activity, assessor.late_writes().next()?))
+        }
         Finding::Lost => (Outcome::Lost, first_loss(assessor)?),
         Finding::Stuck | Finding::Takeover => {
             let (lock, from, until) = assessor.longest_idle_period()?;
@@ -232,9 +229,39 @@ fn without_progress<'a>(assessor: &'a Assessor<'a>) -> Option<(Outcome, Subject<
     Some((Outcome::Abandoned(store), subject))
 }
 
-impl Explainer<'_> {
+impl<'a> Explainer<'a> {
+    /// Returns the grant after that of the subject, unless it came after the outcome.
+    pub(crate) fn successor(&self) -> Option<&'a Lease> {
+        self.next_lease().filter(|next| next.granted <= self.subject.at)
+    }
+
+    /// Returns the grant after that of the subject.
+    pub(crate) fn next_lease(&self) -> Option<&'a Lease> {
+        let own = self.subject.lease?;
+        self.facts.leases.iter().find(|next| next.lock == own.lock && next.record > own.record)
+    }
+
+    /// Returns when and how the subject lost its lock on the way to the outcome.
+    pub(crate) fn loss(&self) -> Option<(SimTime, LostBy<'a>)> {
+        let ended = self.subject.ended();
+        let is_of_forgotten_grant =
+            self.outcome == Outcome::Anomaly && matches!(ended, Some((_, Ending::Forgotten)));
+        if let Some(gave_up @ (_, LostBy::Holder(_))) = self.subject.lost()
+            && self.subject.write.is_none()
+            && !is_of_forgotten_grant
+        {
+            return Some(gave_up);
+        }
+        if let Some(next) = self.successor().filter(|next| ended.is_none_or(|(at, _)| next.granted < at)) {
+            return Some((next.granted, LostBy::SecondGrant(next)));
+        }
+        let (at, ending) = ended?;
+        let is_ordinary_release = ending == Ending::Released && self.subject.write.is_none();
+        (!is_ordinary_release).then_some((at, LostBy::Service(ending)))
+    }
+
     /// Returns the numbers of the verdict that count the subject.
-    pub(super) fn numbers(&self) -> &'static [VerdictNumber] {
+    pub(crate) fn numbers(&self) -> &'static [VerdictNumber] {
         use VerdictNumber as N;
         match (self.outcome, self.subject.write) {
             (Outcome::Anomaly, Some(write)) if write.accepted => {
@@ -253,18 +280,18 @@ impl Explainer<'_> {
     }
 
     /// Returns the subject's write if it came after the loss of the lock.
-    pub(super) fn late_or_stale_write(&self) -> Option<&Write> {
+    pub(crate) fn late_or_stale_write(&self) -> Option<&'a Write> {
         self.subject.write.filter(|write| write.stale || self.outcome == Outcome::LateWrite)
     }
 
     /// Returns true if the outcome is that a worker went on after another one had got the lock.
-    pub(super) fn is_late_work(&self) -> bool {
+    pub(crate) fn is_late_work(&self) -> bool {
         matches!(self.outcome, Outcome::ConcurrentWork | Outcome::Overlap | Outcome::StaleReplayed)
             || self.subject.write.is_some_and(|write| write.stale)
     }
 
     /// Returns true if a token that is not above all earlier ones can be part of the outcome.
-    pub(super) fn has_regression(&self) -> bool {
+    pub(crate) fn has_regression(&self) -> bool {
         matches!(self.outcome, Outcome::Anomaly | Outcome::Abandoned(_))
             && regressions(self.facts, self.topology).next().is_some()
     }

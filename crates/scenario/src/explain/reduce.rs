@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 
 use super::candidates::{Candidate, Removal};
-use super::trials::{TrialResult, Trials};
+use super::trials::Trials;
 use crate::judge::assessment::Finding;
 
 /// Marks each candidate without which the outcome disappears. If these alone do not bring it about, because several
@@ -15,7 +15,7 @@ pub(super) fn decide(trials: &mut Trials<'_>, candidates: &mut [Candidate]) -> O
     // Of candidates that each suffice, the one remains that the trace suggests, and then the earliest.
     let mut order: Vec<usize> = (0..candidates.len()).collect();
     kernel::order::by_key(&mut order, |index| {
-        (candidates[*index].is_cause, Reverse((candidates[*index].clause.at, *index)))
+        (candidates[*index].is_cause, Reverse((candidates[*index].at, *index)))
     });
 
     let (mut open, mut removed) = (Vec::new(), Vec::new());
@@ -24,15 +24,16 @@ pub(super) fn decide(trials: &mut Trials<'_>, candidates: &mut [Candidate]) -> O
             open.push(index);
             continue;
         }
-        let alone = trials.without(&[index])?;
+        let alone = &trials.without(&[index])?.result;
         // If the worse run loses the lock too, the fault is one of several that each bring that about.
-        let is_still_lost = own.finding() == Finding::Lost && trials.remains(&alone);
-        if own.is_worse_than(&alone) {
+        let is_still_lost = own.finding() == Finding::Lost && trials.remains(alone);
+        if own.is_worse_than(alone) {
             candidates[index].is_cause = true;
         } else if alone.is_worse_than(&own) && !is_still_lost {
             // The fault protects, so it stays in all further runs.
             let only_softens_damage = !own.finding().is_final() && !alone.finding().is_of_availability();
-            candidates[index].is_cause = !only_softens_damage && !trials.remains(&alone);
+            candidates[index].is_cause =
+                !only_softens_damage && !trials.remains(alone) && !trials.is_idle_as_long(alone);
         } else if has_no_effect(trials, &removed, index)? {
             // It goes first, so that it cannot stand in for a cause that is removed.
             candidates[index].is_cause = false;
@@ -44,16 +45,16 @@ pub(super) fn decide(trials: &mut Trials<'_>, candidates: &mut [Candidate]) -> O
 
     let mut optional = Vec::new();
     for index in open {
-        let without = trials.without(&[&removed[..], &[index]].concat())?;
+        let without = &trials.without(&[&removed[..], &[index]].concat())?.result;
         let candidate = &mut candidates[index];
         // A setting whose safe value only keeps everybody from working did not cause the damage.
         let is_unsuspected_setting = !candidate.is_cause && !candidate.is_fault();
         let only_blocks =
             own.finding().is_unsafe() && is_unsuspected_setting && without.ends_idle && !own.ends_idle;
-        if trials.remains(&without) {
+        if trials.remains(without) {
             optional.push(index);
         } else {
-            candidate.is_cause = !only_blocks && !only_shortens(trials, candidate, &without);
+            candidate.is_cause = !only_blocks && !trials.is_idle_as_long(without);
         }
     }
     // If a setting suffices, a fault that leaves the outcome as it is does not take its place.
@@ -61,14 +62,9 @@ pub(super) fn decide(trials: &mut Trials<'_>, candidates: &mut [Candidate]) -> O
     keep_enough(trials, candidates, removed, &optional)
 }
 
-/// Returns true for a setting whose safe value leads to another time without work, but not to a shorter one.
-fn only_shortens(trials: &Trials<'_>, candidate: &Candidate, without: &TrialResult) -> bool {
-    !candidate.is_fault() && trials.is_idle_as_long(without)
-}
-
 fn has_no_effect(trials: &mut Trials<'_>, removed: &[usize], index: usize) -> Option<bool> {
-    let without = trials.without(&[removed, &[index]].concat())?;
-    Some(without.verdict == trials.own.verdict && trials.remains(&without))
+    let without = &trials.without(&[removed, &[index]].concat())?.result;
+    Some(without.verdict == trials.own.verdict && trials.remains(without))
 }
 
 /// Of candidates that are each `optional`, marks as few as the outcome needs.
@@ -78,13 +74,16 @@ fn keep_enough(
     mut removed: Vec<usize>,
     optional: &[usize],
 ) -> Option<()> {
+    if optional.is_empty() {
+        return Some(());
+    }
     let without_all = trials.without(&[&removed, optional].concat())?;
-    let needs_none = trials.remains(&without_all);
+    let needs_none = trials.remains(&without_all.result);
     for &index in optional {
         removed.push(index);
         let without = if needs_none { without_all.clone() } else { trials.without(&removed)? };
-        let is_needed = !trials.remains(&without);
-        candidates[index].is_cause = is_needed && !only_shortens(trials, &candidates[index], &without);
+        let is_needed = !trials.remains(&without.result);
+        candidates[index].is_cause = is_needed && !trials.is_idle_as_long(&without.result);
         if is_needed {
             removed.pop();
         }

@@ -1,7 +1,8 @@
-//! Judges a trace: its facts, the numbers of the verdict, and the assessment.
+//! Judges a trace: its facts, the numbers of the verdict, and the assessment. All of them are typed values.
 
 pub(crate) mod assessment;
 pub mod cancel;
 pub mod facts;
+pub(crate) mod reruns;
 pub(crate) mod trial;
 pub mod verdict;

@@ -9,11 +9,14 @@ use document::model::{Fault, Lock, Scenario, time_in};
 use kernel::{FaultId, Plan, Record, RecordKind, SimTime, Span, Trace, World};
 
 use super::cancel;
+use super::reruns::Rerun;
 use crate::judge::assessment::{Assessment, Assessor, Unsettled};
 use crate::judge::facts::{Facts, IncidentKind, fold, needed_for_verdict};
 use crate::judge::verdict::{Activity, Verdict, verdict};
-use crate::present::run::Simulation;
 use crate::world::topology::{Topology, plan_until};
+
+/// See [`Simulation::STEPS_MAX`](crate::Simulation::STEPS_MAX).
+pub(crate) const STEPS_MAX: u64 = 2_000_000;
 
 /// Result of a [`Trial`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -62,7 +65,7 @@ impl Trial {
 
     /// Creates a trial that has not started.
     pub fn new(scenario: &Scenario) -> Self {
-        Self::with_budget(scenario, Simulation::STEPS_MAX)
+        Self::with_budget(scenario, STEPS_MAX)
     }
 
     /// Creates a trial that stops after `budget` steps.
@@ -103,7 +106,7 @@ impl Trial {
     }
 
     /// Sets the budget to this number of further steps.
-    pub(crate) fn allow_steps(&mut self, steps: u64) {
+    pub(super) fn allow_steps(&mut self, steps: u64) {
         self.budget = self.steps + steps;
     }
 
@@ -152,16 +155,16 @@ impl Trial {
         (judged, fold(&self.trace, &self.topology))
     }
 
-    /// Reads the assessment of the run so far. Returns `None` if the budget is spent.
-    pub(crate) fn assess<T>(&self, read: impl FnOnce(&Assessor<'_>) -> T) -> Option<T> {
+    /// Returns the facts of the run so far; `None` if the budget is spent.
+    pub(crate) fn result(&self) -> Option<Rerun> {
         if self.is_spent() {
             return None;
         }
-        let facts = fold(&self.trace, &self.topology);
-        Some(read(&Assessor::new(Activity::new(&facts, &self.topology, self.now()), &self.scenario, false)))
+        let (scenario, topology) = (self.scenario.clone(), self.topology.clone());
+        Some(Rerun { scenario, topology, facts: fold(&self.trace, &self.topology), end: self.now() })
     }
 
-    pub(crate) fn run_until_settled(&mut self) -> Judged {
+    pub(super) fn run_until_settled(&mut self) -> Judged {
         self.run_until(SimTime::NEVER);
         let (first, mut is_over) = self.judge_now(self.is_spent(), false);
         let (mut last, mut further) =

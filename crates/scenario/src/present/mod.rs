@@ -1,8 +1,8 @@
 //! Assembles a [`Run`](run::Run), and presents it: its focus, reports, listings and the state at an instant.
 
+pub(crate) mod explanation;
 pub mod focus;
 pub mod listing;
-mod orphans;
 pub mod report;
 pub(crate) mod run;
 pub mod series;

@@ -3,16 +3,17 @@
 use kernel::{Mono, ProcessId, SimTime, Trace, Wall, World};
 use sha2::{Digest, Sha256};
 
-use crate::explain::{Basis, Explanation};
 use crate::judge::assessment::{Assessment, Assessor, Data};
 use crate::judge::facts::{Facts, fold};
-use crate::judge::trial::step;
-use crate::judge::verdict::{Activity, Verdict};
+use crate::judge::trial::{self, step};
+use crate::judge::verdict::{Activity, Verdict, orphans};
+use crate::present::explanation::{Basis, Explanation};
 use crate::present::focus::Focus;
 use crate::present::listing::{self, Assumption, Program};
 use crate::present::view::{ProcessView, process_view};
 use crate::words::events::{self, Event, Headline};
 use crate::words::terms::Terms;
+use crate::words::verdict::headline;
 use crate::world::recording::Reader;
 use crate::world::topology::{Topology, plan};
 use actors::Actor;
@@ -90,7 +91,7 @@ pub struct Simulation {
 impl Simulation {
     /// Maximum number of steps of one simulation. Everything that is computed from a run takes time
     /// and memory in proportion to its steps: about one second natively and 500 MB at this limit.
-    pub const STEPS_MAX: u64 = 2_000_000;
+    pub const STEPS_MAX: u64 = trial::STEPS_MAX;
 
     /// Creates a simulation that has not started.
     pub fn new(scenario: &Scenario) -> Self {
@@ -213,6 +214,14 @@ impl Run {
         }
     }
 
+    pub(crate) fn assessor(&self) -> Assessor<'_> {
+        Assessor::new(
+            Activity::new(&self.facts, &self.topology, self.end()),
+            &self.scenario,
+            self.stopped_at.is_some(),
+        )
+    }
+
     /// Returns true for a recording.
     pub fn is_recorded(&self) -> bool {
         self.snapshots.is_none()
@@ -236,13 +245,13 @@ impl Run {
         let Explanation { headline, focus, basis } = match stopped_at {
             Some(at) => {
                 let Headline { data, availability, .. } =
-                    assessor.headline(assessment, &assessor.findings(assessment));
+                    headline(&assessor, assessment, &assessor.findings(assessment));
                 let headline =
                     Headline { data, availability, ..events::stopped_headline(&trace, &topology, at) };
                 let focus = Focus::without_steps(&headline, &topology, SimTime::ZERO + scenario.duration.0);
                 Explanation { headline, focus, basis: Basis::default() }
             }
-            None => Explanation::estimated(&assessor, &scenario),
+            None => Explanation::estimated(&assessor),
         };
         let mut run = Self {
             focus,
@@ -332,6 +341,13 @@ impl Run {
     /// spent.
     pub fn end(&self) -> SimTime {
         self.stopped_at.unwrap_or_else(|| self.horizon())
+    }
+
+    /// Returns the number of claims that are left on a store with no worker to finish them. Release
+    /// b2d82aa had this number in place of [`Verdict::unfinished`](crate::Verdict::unfinished), which
+    /// counts items.
+    pub fn orphans(&self) -> u64 {
+        orphans(&self.facts, &self.topology)
     }
 
     pub fn name(&self, process: ProcessId) -> &str {

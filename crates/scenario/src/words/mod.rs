@@ -1,7 +1,14 @@
-//! Puts judgements and explanations into words.
+//! Puts judgements and explanations into words. No code reads these sentences.
+//!
+//! A sentence states an event of its run, an event of one other run that it names, or the result of such a run. It gives a
+//! reason only if a plain run could refute it.
 
+pub(crate) mod answer;
 pub(crate) mod effects;
 pub mod events;
+pub(crate) mod explanation;
+mod failover;
 pub(crate) mod phrases;
-pub(crate) mod sentence;
+mod sentence;
 pub mod terms;
+pub(crate) mod verdict;

@@ -1,10 +1,11 @@
 //! Words for a store's work, from its document, and times rounded for sentences.
 
-use kernel::{ProcessId, SimTime, Span};
+use kernel::{FaultId, ProcessId, SimTime, Span};
 
-use crate::judge::facts::{Block, FaultTarget};
-use crate::world::topology::Topology;
-use document::model::{Lock, Scenario};
+use super::sentence::Phrase;
+use crate::judge::facts::{Block, Facts, FaultTarget};
+use crate::world::topology::{PlannedFault, Topology};
+use document::model::{Lock, Scenario, Shape};
 use document::text::{self, count, join_words, singular};
 
 /// Words for the effects of a store's writes.
@@ -20,6 +21,14 @@ pub(crate) struct EffectWords<'a> {
 }
 
 impl EffectWords<'_> {
+    /// Says that nothing took effect: "no card was charged".
+    pub(crate) fn none_done(&self) -> String {
+        if self.are_given {
+            return format!("no {} was {}", singular(self.many), self.done);
+        }
+        format!("no {} was written", self.item)
+    }
+
     /// Returns the plural of `item`: "chunks", "batches".
     pub(crate) fn items(&self) -> String {
         let takes_e = ["ch", "sh", "s", "x"].iter().any(|end| self.item.ends_with(end));
@@ -61,6 +70,11 @@ fn rounded(micros: i64) -> i64 {
     (micros + unit / 2).div_euclid(unit) * unit
 }
 
+/// Returns true if two instants are the same in a sentence.
+pub(super) fn is_same_instant(one: SimTime, other: SimTime) -> bool {
+    rounded(one.as_micros() as i64) == rounded(other.as_micros() as i64)
+}
+
 /// Formats a rounded instant: "28.26 s" for 28.263 s.
 pub(crate) fn instant(at: SimTime) -> String {
     if at == SimTime::NEVER { text::instant(at) } else { reading(at.as_micros() as i64) }
@@ -83,7 +97,7 @@ pub(crate) fn plural(number: u64, one: &str, many: &str) -> String {
 
 /// Names a lock within a sentence: "the lock", or "lock job2" if the scenario has several.
 pub(crate) fn lock_name(scenario: &Scenario, lock: &str) -> String {
-    let noun = if matches!(scenario.lock, Lock::MessageQueue(_)) { "message" } else { "lock" };
+    let noun = if is_queue(scenario) { "message" } else { "lock" };
     if scenario.locks().len() > 1 {
         format!("{noun} {lock}")
     } else if matches!(scenario.lock, Lock::Kubernetes(_) | Lock::Raft(_)) {
@@ -91,6 +105,16 @@ pub(crate) fn lock_name(scenario: &Scenario, lock: &str) -> String {
     } else {
         format!("the {noun}")
     }
+}
+
+/// Returns true if the locks of a scenario are the messages of a queue.
+pub(crate) fn is_queue(scenario: &Scenario) -> bool {
+    matches!(scenario.lock, Lock::MessageQueue(_))
+}
+
+/// Returns the name of the role of the server that leads a lock service.
+pub(crate) fn leader_role(topology: &Topology) -> &'static str {
+    if topology.shape == Shape::PrimaryWithReplicas { "primary" } else { "leader" }
 }
 
 /// Names the process that has deleted a lock.
@@ -109,5 +133,28 @@ pub(crate) fn fault_target(topology: &Topology, block: &Block) -> String {
             topology.hosts[usize::from(host.0)].to_string()
         }
         FaultTarget::Host(_) | FaultTarget::Links(_) | FaultTarget::NotFound => fault.details.on.clone(),
+    }
+}
+
+/// Names a fault in the fewest words that tell it from the others: "A's pause", "the partition that began at 19 s".
+pub(super) fn fault_name(topology: &Topology, facts: &Facts, id: FaultId) -> Phrase {
+    let fault = &topology.faults[usize::from(id.0)];
+    let words = fault.kind.text();
+    let (owner, details) = (&fault.details.on, &fault.details);
+    let name = match words.noun.strip_prefix("{on's} ") {
+        // A role such as "the leader" is no name.
+        Some(noun) if topology.process(owner).is_some() && !details.is_assumed => Phrase::of(owner, noun),
+        Some(noun) => Phrase::words(details.fill(&format!("the {noun}"))),
+        None => Phrase::words(details.fill(&format!("the {}", words.title.to_lowercase()))),
+    };
+    let is_named_by_owner = name.begins_with(owner);
+    let is_alike = |other: &PlannedFault| {
+        other.id != fault.id && other.kind == fault.kind && (!is_named_by_owner || other.details.on == *owner)
+    };
+    match facts.blocks.iter().find(|block| block.fault == id) {
+        Some(block) if topology.faults.iter().any(is_alike) => {
+            name.then(" that began at ").then(&instant(block.from))
+        }
+        _ => name,
     }
 }

@@ -138,11 +138,7 @@ impl Terms {
 
     /// Returns the name of the lock service at the start of a sentence.
     pub fn service_as_subject(&self) -> &'static str {
-        match self.service {
-            "queue" => "The queue",
-            "" | "lock service" => "The lock service",
-            name => name,
-        }
+        as_subject(self.service)
     }
 
     /// Returns the words of a store; `None` for any other process.
@@ -180,7 +176,16 @@ fn shared_digits(facts: &Facts) -> usize {
     if least.len() == most.len() && least.len() > DIGITS_MAX { shared.min(least.len() - 3) } else { 0 }
 }
 
-fn service(lock: &Lock) -> &'static str {
+/// Returns the name of a lock service at the start of a sentence.
+pub(super) fn as_subject(service: &'static str) -> &'static str {
+    match service {
+        "queue" => "The queue",
+        "" | "lock service" => "The lock service",
+        name => name,
+    }
+}
+
+pub(super) fn service(lock: &Lock) -> &'static str {
     match lock.kind().name {
         "none" => "",
         "consul" => "Consul",

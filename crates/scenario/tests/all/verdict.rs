@@ -159,7 +159,7 @@ fn a_worker_that_waits_forever_finishes_nothing() {
     let run = run(ETCD, &two_workers("sidecar = \"agent\",", DIES));
     assert_eq!(run.verdict.unfinished, 8);
     assert_eq!(tenths(run.verdict.longest_takeover), 570);
-    let because = "A was down from 3 s on; B waits for the lock, which is not released before the end.";
+    let because = "B waited for the lock from 0.5 s on; A was down from 3 s on.";
     assert_eq!(run.headline.because, because);
 }
 

@@ -1,16 +1,13 @@
 //! Faults and wrong clocks as candidates for causes.
 
 use document::model::{Fault, FaultKind, PausePoint};
-use document::text::drift;
-use kernel::{ProcessId, RecordId, SimTime, Span};
+use kernel::{ProcessId, RecordId, SimTime};
 
-use super::{Candidate, Clause, Explainer, Removal};
+use super::{Candidate, Cause, Explainer, Removal};
 use crate::explain::clocks::{deciding_clocks, timestamp_clock};
 use crate::explain::outcome::Outcome;
-use crate::judge::facts::{Block, Ending, FaultTarget, IncidentKind};
+use crate::judge::facts::{Block, Ending, FaultTarget, IncidentKind, WrongClock};
 use crate::judge::verdict::LostBy;
-use crate::words::phrases::{fault_target, instant, length};
-use crate::words::sentence::Phrase;
 use crate::world::topology::Group;
 
 impl Explainer<'_> {
@@ -18,36 +15,22 @@ impl Explainer<'_> {
     pub(super) fn faults(&self) -> Vec<Candidate> {
         let suspects = self.suspects();
         let mut all = Vec::new();
-        let mut add = |at, text, removal, record| {
-            all.push(Candidate {
-                clause: Clause { at, text },
-                removal,
-                is_cause: suspects.contains(&record),
-                record,
-            });
+        let mut add = |at, what, removal, record| {
+            all.push(Candidate { at, what, removal, is_cause: suspects.contains(&record), record });
         };
-        for clock in &self.facts.wrong_clocks {
-            let index = usize::from(clock.host.0);
-            let host = &self.topology.hosts[index];
-            if clock.drift_ppm != 0 {
-                let text = Phrase::of(host, format!("clocks ran {}", drift(clock.drift_ppm)));
-                add(SimTime::ZERO, text, Removal::Drift(index), clock.record);
+        for &WrongClock { host, offset, drift_ppm, record } in &self.facts.wrong_clocks {
+            let index = usize::from(host.0);
+            if drift_ppm != 0 {
+                add(SimTime::ZERO, Cause::Drift { host, ppm: drift_ppm }, Removal::Drift(index), record);
             }
-            if clock.offset != 0 {
-                let way = if clock.offset > 0 { "ahead" } else { "behind" };
-                let by = length(Span::from_micros(clock.offset.unsigned_abs()));
-                add(
-                    SimTime::ZERO,
-                    Phrase::of(host, format!("wall clock was {by} {way}")),
-                    Removal::Offset(index),
-                    clock.record,
-                );
+            if offset != 0 {
+                add(SimTime::ZERO, Cause::Offset { host, micros: offset }, Removal::Offset(index), record);
             }
         }
         for block in self.facts.blocks.iter().filter(|block| block.target != FaultTarget::NotFound) {
             add(
                 block.from,
-                self.fault_text(block, &fault_target(self.topology, block)),
+                Cause::Fault(block.fault),
                 Removal::Fault(usize::from(block.fault.0)),
                 block.record,
             );
@@ -55,36 +38,8 @@ impl Explainer<'_> {
         all
     }
 
-    /// Describes a fault that hit the processes named `target`.
-    pub(in crate::explain) fn fault_text(&self, block: &Block, target: &str) -> Phrase {
-        let fault = &self.topology.faults[usize::from(block.fault.0)];
-        let (past, fill) =
-            (fault.kind.text().past, |template: &str| fault.details.fill_for(template, target));
-        let (has_names, are_several) = match &block.target {
-            FaultTarget::Processes(processes) => (true, processes.len() > 1),
-            FaultTarget::Host(_) => (true, false),
-            FaultTarget::Links(_) | FaultTarget::NotFound => (false, false),
-        };
-        // The templates of faults that hit processes begin with a placeholder for them.
-        let what = match past.split_once(' ').filter(|_| has_names) {
-            Some(("{on}", rest)) => match rest.split_once(' ') {
-                Some(("was", state)) if are_several => Phrase::by(target, "were ").then(&fill(state)),
-                _ => Phrase::by(target, fill(rest)),
-            },
-            Some(("{on's}", rest)) => Phrase::of(target, fill(rest)),
-            _ => Phrase::words(fill(past)),
-        };
-        let from = instant(block.from);
-        let check = if self.follows_check(block) { ", after checking its lease" } else { "" };
-        what.then(&match block.until {
-            _ if fault.kind.is_instant() => format!(" at {from}"),
-            Some(until) => format!(" from {from} to {}{check}", instant(until)),
-            None => format!(" from {from} on"),
-        })
-    }
-
     /// Returns true for a pause between a stale write and the check on which it relied.
-    pub(in crate::explain) fn follows_check(&self, block: &Block) -> bool {
+    pub(crate) fn follows_check(&self, block: &Block) -> bool {
         let Some(write) = self.late_or_stale_write() else { return false };
         let is_check = |what: &IncidentKind| matches!(what, IncidentKind::Checked { .. });
         let mut incidents = self.facts.incidents.iter();
@@ -108,16 +63,16 @@ impl Explainer<'_> {
             && matches!(fault, Some(Fault::Pause(pause)) if pause.point == PausePoint::BeforeSend)
     }
 
-    pub(in crate::explain) fn kind(&self, block: &Block) -> FaultKind {
+    pub(crate) fn kind(&self, block: &Block) -> FaultKind {
         self.topology.faults[usize::from(block.fault.0)].kind
     }
 
-    pub(in crate::explain) fn affects(&self, block: &Block, process: ProcessId) -> bool {
+    pub(crate) fn affects(&self, block: &Block, process: ProcessId) -> bool {
         block.affects(process, self.topology.host_of(process))
     }
 
     /// Returns true if a fault kept the subject's client from running when its grant ended.
-    pub(in crate::explain) fn was_stopped(&self) -> bool {
+    pub(crate) fn was_stopped(&self) -> bool {
         let at = self.subject.ended().map_or(self.subject.at, |(at, _)| at);
         let absent = self.subject.worker.and_then(|worker| {
             self.activity.absences.get(&self.topology.sidecar_of(worker).unwrap_or(worker))
@@ -125,7 +80,7 @@ impl Explainer<'_> {
         absent.is_some_and(|absent| absent.inactive.iter().any(|(from, until)| *from < at && at <= *until))
     }
 
-    pub(in crate::explain) fn affects_group(&self, block: &Block, group: Group) -> bool {
+    pub(crate) fn affects_group(&self, block: &Block, group: Group) -> bool {
         self.topology.group(group).any(|member| self.affects(block, member.process))
     }
 
@@ -196,7 +151,7 @@ impl Explainer<'_> {
     }
 
     fn is_of_clock(&self, block: &Block) -> bool {
-        matches!(self.kind(block), FaultKind::ClockJump | FaultKind::ClockDrift)
+        self.topology.faults[usize::from(block.fault.0)].is_skew()
     }
 
     /// Returns true for a fault of the subject between its last renewal and `until`.

@@ -6,38 +6,100 @@ mod store_settings;
 mod worker_settings;
 
 use document::model::{Lock, Scenario, Store, Worker};
-use kernel::{RecordId, SimTime};
+use kernel::{FaultId, HostId, RecordId, SimTime, Span};
 
-use super::{Clause, Explainer};
+use super::Explainer;
 use crate::judge::assessment::Finding;
-use crate::judge::facts::Block;
-use crate::words::sentence::Phrase;
-use crate::world::topology::Topology;
+use crate::judge::facts::{Block, EntryKind};
+use crate::world::topology::{Group, Topology};
 
 /// A fault, a wrong clock or a setting that may be a cause.
 #[derive(Clone)]
-pub(super) struct Candidate {
-    pub(super) clause: Clause,
+pub(crate) struct Candidate {
+    /// Start of the fault, or time at which the setting took effect.
+    pub(crate) at: SimTime,
+    pub(crate) what: Cause,
     pub(super) removal: Removal,
     /// Estimate from the trace, until a run without the candidate replaces it.
     pub(super) is_cause: bool,
     /// Record of the event of a fault or a wrong clock; [`RecordId::NONE`] for a setting.
-    pub(super) record: RecordId,
+    pub(crate) record: RecordId,
 }
 
 impl Candidate {
-    fn setting(at: SimTime, text: Phrase, is_cause: bool, removal: Removal) -> Self {
-        Self { clause: Clause { at, text }, removal, is_cause, record: RecordId::NONE }
+    fn setting(at: SimTime, what: Cause, is_cause: bool, removal: Removal) -> Self {
+        Self { at, what, removal, is_cause, record: RecordId::NONE }
     }
 
     /// Returns true for a fault or a wrong clock.
-    pub(super) fn is_fault(&self) -> bool {
+    pub(crate) fn is_fault(&self) -> bool {
         self.record != RecordId::NONE
+    }
+
+    /// Returns the group of processes that a setting belongs to; `None` for a fault or a wrong clock.
+    pub(crate) fn group(&self) -> Option<Group> {
+        match self.what {
+            Cause::Fault(_) | Cause::Offset { .. } | Cause::Drift { .. } => None,
+            Cause::LockRisk(_) | Cause::Network(_) => Some(Group::LockService),
+            Cause::Worker(..) => Some(Group::Workers),
+            Cause::Store(..) => Some(Group::Stores),
+        }
     }
 }
 
-fn text_if(is_set: bool, text: &str) -> Option<String> {
-    is_set.then(|| text.to_owned())
+/// Subject of a candidate. Risks come with their description from [`document::risks`].
+#[derive(Clone)]
+pub(crate) enum Cause {
+    Fault(FaultId),
+    Offset {
+        host: HostId,
+        micros: i64,
+    },
+    Drift {
+        host: HostId,
+        ppm: i32,
+    },
+    LockRisk(String),
+    /// Setting of the worker with this index in the scenario.
+    Worker(usize, WorkerSetting),
+    /// Setting of the store with this index in the scenario.
+    Store(usize, StoreSetting),
+    Network(NetworkSetting),
+}
+
+#[derive(Clone)]
+pub(crate) enum WorkerSetting {
+    Risk(String),
+    NoRenewal,
+    RenewalLimit(Span),
+    RenewalInterval(Span),
+    Retry(Span),
+    Timeout(Span),
+    Margin(Span),
+    /// The lease counts from the first attempt to acquire it.
+    FirstAttempt,
+    CheckInterval(Span),
+    Shutdown,
+    /// The worker with the index `other` has the same value for this key.
+    Shared {
+        key: &'static str,
+        other: usize,
+    },
+}
+
+#[derive(Clone)]
+pub(crate) enum StoreSetting {
+    Risk(String),
+    Expired(EntryKind),
+    FenceTtl(Span),
+    Latency(Span),
+}
+
+#[derive(Clone, Copy)]
+pub(crate) enum NetworkSetting {
+    Loss,
+    Duplication,
+    Delay(Span),
 }
 
 /// Change that takes a candidate out of a scenario.
@@ -94,8 +156,13 @@ impl<'a> Explainer<'a> {
     }
 
     /// Returns the block of a candidate that is a fault.
-    pub(super) fn block_of(&self, candidate: &Candidate) -> Option<&'a Block> {
-        let Removal::Fault(index) = candidate.removal else { return None };
-        self.facts.blocks.iter().find(|block| usize::from(block.fault.0) == index)
+    pub(crate) fn block_of(&self, candidate: &Candidate) -> Option<&'a Block> {
+        let Cause::Fault(fault) = candidate.what else { return None };
+        self.facts.blocks.iter().find(|block| block.fault == fault)
+    }
+
+    /// Returns the blocks of those candidates that are faults.
+    pub(crate) fn blocks_of(&self, candidates: &[Candidate]) -> Vec<&'a Block> {
+        candidates.iter().filter_map(|candidate| self.block_of(candidate)).collect()
     }
 }

@@ -4,10 +4,9 @@ use document::model::{Client, FaultKind, GiveUp, Store};
 use document::risks::Sign;
 use kernel::{ProcessId, SimTime};
 
-use super::{Candidate, Explainer, Removal};
+use super::{Candidate, Cause, Explainer, Removal};
 use crate::judge::facts::{Ending, Lease, Loss};
 use crate::judge::verdict::{LostBy, regressions, valid_rejections};
-use crate::words::sentence::Phrase;
 
 impl Explainer<'_> {
     /// Adds the risky settings of the lock service.
@@ -17,7 +16,7 @@ impl Explainer<'_> {
             all.extend(cause.map(|(sign, text)| {
                 Candidate::setting(
                     SimTime::ZERO,
-                    Phrase::words(text),
+                    Cause::LockRisk(text),
                     self.shows(sign, None),
                     Removal::Lock(risk.reset),
                 )

@@ -1,38 +1,40 @@
 //! Steps at the lock service: the subject's grant, its end, and the next grant.
 
-use document::model::Lock;
-use document::text::possessive;
-use kernel::SimTime;
+use document::model::{FaultKind, GiveUp};
+use kernel::{ProcessId, SimTime};
 
-use super::{Event, Rank, Steps};
+use super::{Event, Fact, Rank, Steps};
+use crate::explain::Explainer;
 use crate::explain::outcome::{Outcome, Subject};
-use crate::explain::{Clause, Explainer};
-use crate::judge::facts::Ending;
-use crate::words::phrases::{instant, lock_name};
-use crate::words::sentence::Phrase;
+use crate::judge::facts::{Ending, Loss, Write};
+use crate::judge::verdict::LostBy;
 
 /// Two events are one step if the time between them is at most this part of the whole case.
 const NEAR_PARTS: u64 = 25;
 
-impl Steps<'_> {
+impl<'a> Steps<'a> {
     pub(super) fn grant(&mut self) {
         let explainer = self.explainer;
-        let Explainer { scenario, subject, .. } = explainer;
+        let subject = explainer.subject;
         if !explainer.has_lock() {
             let writes = subject.original.zip(subject.write);
             if writes.map_or(explainer.is_late_work(), |(first, second)| first.worker != second.worker) {
-                let text = Phrase::words("no lock keeps the workers apart");
-                self.add_link(Event::NoLock, Some(Clause { at: SimTime::ZERO, text }));
+                self.add_link(Some(Fact {
+                    at: SimTime::ZERO,
+                    process: ProcessId::NONE,
+                    event: Event::NoLock,
+                }));
             }
             return;
         }
         let Some(lease) = subject.lease else { return };
-        let (name, lock) = (explainer.name(lease.worker), lock_name(scenario, &lease.lock));
-        let verb = if matches!(scenario.lock, Lock::MessageQueue(_)) { "received" } else { "acquired" };
-        let text = Phrase::by(name, format!("{verb} {lock} at {}", instant(lease.granted)));
         let rank =
             if matches!(lease.ended, Some((_, Ending::Forgotten))) { Rank::Context } else { Rank::Filler };
-        self.add_lease(Event::Grant, rank, Clause { at: lease.granted, text }, lease);
+        self.add_lease(
+            rank,
+            Fact { at: lease.granted, process: lease.worker, event: Event::Acquired(lease) },
+            lease,
+        );
     }
 
     /// Adds the end of the subject's grant, and the next grant.
@@ -43,25 +45,24 @@ impl Steps<'_> {
         }
         self.handover_links();
         let Some(lease) = own.subject.lease else {
-            if let (Some(clause), Some(worker)) = (own.ending(self.causes), own.subject.worker) {
-                self.add(Event::End, Rank::Cause, clause, worker);
+            if let Some(ending) = self.ending(own) {
+                self.add_fact(Rank::Cause, ending);
             }
             return;
         };
         let next = own.next_lease();
-        if own.outcome == Outcome::LateWrite
-            && let Some(next) = next
-        {
-            let text =
-                Phrase::by(own.name(next.worker), format!("got the lock only at {}", instant(next.granted)));
-            self.add_lease(Event::LateGrant, Rank::Context, Clause { at: next.granted, text }, next);
-        }
-        // Without a write, the takeover belongs to the outcome even if it is later.
         let mut at = own.subject.at;
-        if own.subject.write.is_none()
-            && let Some(next) = next
-        {
-            at = at.max(next.granted);
+        if let Some(next) = next {
+            if own.outcome == Outcome::LateWrite {
+                self.add_lease(
+                    Rank::Context,
+                    Fact { at: next.granted, process: next.worker, event: Event::LateGrant },
+                    next,
+                );
+            } else if own.subject.write.is_none() {
+                // Without a write, the takeover belongs to the outcome even if it is later.
+                at = at.max(next.granted);
+            }
         }
         let explainer =
             Explainer { subject: Subject { at, ..own.subject }, outcome: Outcome::Uneventful, ..own };
@@ -70,19 +71,14 @@ impl Steps<'_> {
             Outcome::LateWrite => own.lock_delay(),
             _ => None,
         };
-        let mut ending = late_end.or_else(|| explainer.ending(self.causes));
-        let mut takeover = explainer.takeover(false);
-        let near = at.since(lease.granted).scaled(1, NEAR_PARTS);
-        if let Some(ending) = &mut ending
-            && let Some(takeover) = takeover.take_if(|takeover| takeover.at.since(ending.at) <= near)
-        {
-            ending.text = ending.text.clone().join(", and ", &takeover.text);
-        }
-        if let Some(ending) = ending {
-            self.add_lease(Event::End, Rank::Cause, ending, lease);
+        let mut takeover = explainer.takeover();
+        if let Some(ending) = late_end.or_else(|| self.ending(explainer)) {
+            let near = at.since(lease.granted).scaled(1, NEAR_PARTS);
+            let joined = takeover.take_if(|takeover| takeover.at.since(ending.at) <= near);
+            self.add_lease(Rank::Cause, ending, lease).joined.extend(joined);
         }
         if let (Some(takeover), Some(next)) = (takeover, next) {
-            self.add_lease(Event::Grant, Rank::Cause, takeover, next);
+            self.add_lease(Rank::Cause, takeover, next);
         }
     }
 
@@ -93,44 +89,149 @@ impl Steps<'_> {
             return;
         }
         let Some(next) = explainer.successor() else { return };
-        let Some((at, Ending::Deleted(by))) = next.ended else { return };
-        let is_told = self.all.iter().any(|step| step.event == Event::End && step.clause.at == at);
+        let Some((at, ending @ Ending::Deleted(by))) = next.end(explainer.activity.end) else { return };
+        let is_told =
+            self.all.iter().any(|step| matches!(step.fact.event, Event::LeaseEnded(_)) && step.fact.at == at);
         if Some(by) == explainer.subject.worker && !is_told {
-            let owner = possessive(explainer.name(next.worker));
-            let text = Phrase::by(explainer.name(by), format!("deleted {owner} lock at {}", instant(at)));
-            self.add_lease(Event::End, Rank::Context, Clause { at, text }, next);
+            self.add_lease(
+                Rank::Context,
+                Fact { at, process: next.worker, event: Event::LeaseEnded(ending) },
+                next,
+            );
+        }
+    }
+
+    /// Adds the last acknowledgement that came too late, and the move of the message to the dead-letter queue.
+    pub(super) fn dead_letter(&mut self) {
+        let Some(end) = self.explainer.assessor.dead_letter() else { return };
+        let rank = if self.explainer.finding.is_unsafe() { Rank::Context } else { Rank::Outcome };
+        let Explainer { assessor, facts, .. } = self.explainer;
+        let acknowledgements = assessor.losses().filter_map(|hold| match hold.belief.ended? {
+            (at, Loss::Released) if facts.acknowledged_late(&hold.belief.lock).is_none() => {
+                Some((at, hold.belief.worker))
+            }
+            _ => None,
+        });
+        let in_vain = acknowledgements.last();
+        self.add(rank, end.at, end.process, Event::DeadLettered);
+        if let Some((at, worker)) = in_vain {
+            self.add(Rank::Context, at, worker, Event::AcknowledgedInVain);
         }
     }
 
     /// Adds the part of the handover that led to the finding.
     fn handover_links(&mut self) {
         let explainer = self.explainer;
-        let (subject, ending) = (explainer.subject, explainer.ending(self.causes));
+        let (subject, ending) = (explainer.subject, self.ending(explainer));
         if explainer.is_late_work() {
             let has_claim = subject.write.is_some_and(|write| explainer.claim_before(write).is_some());
-            self.add_link(Event::End, ending);
-            self.add_link(Event::Grant, explainer.takeover(has_claim));
+            let is_implied = has_claim && ending.is_some();
+            self.add_link(ending);
+            if !is_implied {
+                self.add_link(explainer.takeover());
+            }
             return;
         }
-        match (explainer.outcome, subject.write) {
-            (Outcome::Abandoned(_) | Outcome::Uneventful, _) => {}
-            (Outcome::Stuck, _) => self.add_link(Event::LateEnd, explainer.late_end()),
+        let link = match (explainer.outcome, subject.write) {
+            (Outcome::Abandoned(_) | Outcome::Uneventful, _) => None,
+            (Outcome::Stuck, _) => explainer.late_end(),
             (Outcome::Lost | Outcome::FailedAttempts | Outcome::LateWrite, _) => {
-                self.add_link(Event::End, ending.or_else(|| explainer.giving_up()));
+                ending.or_else(|| explainer.giving_up())
             }
             (_, Some(write)) => {
                 let is_under_new_grant = subject.original.is_some_and(|first| first.under != write.under);
                 if is_under_new_grant && subject.lost().is_some() {
-                    self.add_link(Event::End, ending);
-                } else if write.accepted {
-                    self.add_link(Event::End, explainer.release_before(write));
+                    ending
+                } else {
+                    explainer.release_before(write)
                 }
             }
-            (_, None) => {
-                if matches!(subject.ended(), Some((_, Ending::Forgotten))) {
-                    self.add_link(Event::End, ending);
-                }
-            }
+            (_, None) if matches!(subject.ended(), Some((_, Ending::Forgotten))) => ending,
+            (_, None) => None,
+        };
+        self.add_link(link);
+    }
+
+    /// Returns the end of the grant of a subject, unless the step of a fault says it.
+    pub(super) fn ending(&self, explainer: Explainer<'a>) -> Option<Fact<'a>> {
+        let (subject, next) = (explainer.subject, explainer.successor());
+        let process = subject.worker?;
+        let Some(lease) = subject.lease else {
+            return Some(Fact { at: subject.hold?.belief.from, process, event: Event::AssumedLock });
+        };
+        let (at, ending) = subject.ended()?;
+        let is_disconnected = self.causes.iter().any(|cause| explainer.kind(cause) == FaultKind::Disconnect);
+        let is_fault =
+            ending == Ending::Deleted(ProcessId::NONE) || (ending == Ending::Disconnected && is_disconnected);
+        let is_after_outcome = (ending == Ending::Released && explainer.outcome == Outcome::Lost)
+            || next.is_some_and(|next| next.granted < at);
+        if is_fault || is_after_outcome {
+            return None;
         }
+        if ending != Ending::Replaced {
+            return Some(Fact { at, process, event: Event::LeaseEnded(ending) });
+        }
+        let by = next.filter(|next| next.worker != lease.worker)?.worker;
+        let was_valid =
+            !explainer.was_stopped() && lease.deadlines.last().is_some_and(|deadline| deadline.until > at);
+        Some(Fact { at, process, event: Event::Replaced { by, was_valid } })
+    }
+}
+
+impl<'a> Explainer<'a> {
+    /// Returns the next grant, unless it is the event that ended the subject's.
+    fn takeover(&self) -> Option<Fact<'a>> {
+        let (before, next) = (self.subject.lease?, self.successor()?);
+        let is_replacement = matches!(before.end(next.granted), Some((_, Ending::Replaced)));
+        if is_replacement && before.worker != next.worker {
+            return None;
+        }
+        Some(Fact { at: next.granted, process: next.worker, event: Event::Succeeded { before, next } })
+    }
+
+    /// Returns the release of the first writer before a write without the lock, or before another worker repeated its write.
+    fn release_before(&self, write: &Write) -> Option<Fact<'a>> {
+        let first = self.subject.original.unwrap_or(write);
+        if !write.accepted || (!write.unlocked && first.worker == write.worker) {
+            return None;
+        }
+        let lock = self.topology.lock_of(first.store)?;
+        let mut beliefs = self.facts.beliefs.iter();
+        let own =
+            beliefs.rfind(|own| own.worker == first.worker && own.lock == *lock && own.from <= first.sent)?;
+        let (at, _) = own.ended.filter(|(at, why)| *why == Loss::Released && *at <= write.at)?;
+        let event = Event::ReleasedEarly { write: (at < first.sent).then_some(first.sent) };
+        Some(Fact { at, process: first.worker, event })
+    }
+
+    /// Returns how a holder came to give up a grant that had not ended.
+    fn giving_up(&self) -> Option<Fact<'a>> {
+        let (at, LostBy::Holder(loss)) = self.subject.lost()? else { return None };
+        let process = self.subject.worker?;
+        if self.outcome == Outcome::FailedAttempts {
+            return Some(Fact { at, process, event: Event::GaveUpWork });
+        }
+        let renew = self.assessor.worker(process)?.renew.clone().unwrap_or_default();
+        let is_told_by_setting =
+            renew.automatic == Some(false) || matches!(renew.give_up, Some(GiveUp::After(_)));
+        let event = Event::Unconfirmed(at.since(self.subject.renewed()));
+        (loss == Loss::StopTime && !is_told_by_setting).then_some(Fact { at, process, event })
+    }
+
+    /// Returns what kept a stuck lock taken, other than the length of its lease.
+    fn late_end(&self) -> Option<Fact<'a>> {
+        let (at, ending) = self.subject.ended()?;
+        let (_, idle_from, _) = self.assessor.longest_idle_period()?;
+        let half = self.assessor.longest_idle().scaled(1, 2);
+        if ending != Ending::Disconnected || at.since(idle_from) <= half {
+            return self.lock_delay();
+        }
+        Some(Fact { at, process: self.subject.worker?, event: Event::ConnectionClosedLate })
+    }
+
+    fn lock_delay(&self) -> Option<Fact<'a>> {
+        let (lease, (at, ending)) = (self.subject.lease?, self.subject.ended()?);
+        let delay = self.facts.lock_delay(lease, self.scenario, self.topology)?;
+        Some(Fact { at, process: lease.worker, event: Event::LockDelay(ending, delay) })
     }
 }

@@ -1,56 +1,44 @@
-//! Collects the events that lead from the causes and protections to the finding. Each states a fact of the run.
+//! Collects the events that lead from the causes and protections to the finding. Each is a fact of the run.
 
+mod event;
 mod faults;
+mod groups;
 mod leases;
 mod protections;
 mod workers;
 mod writes;
 
-use kernel::{ProcessId, SimTime};
+use kernel::{FaultId, ProcessId, SimTime};
 
-use super::candidates::Candidate;
-use super::{Attribution, Clause, Explainer};
-use crate::judge::facts::{Lease, Write};
-use crate::present::focus::{Focus, FocusStep, StepSubject};
-use crate::words::sentence::Phrase;
+pub(crate) use self::event::{Event, Fact, Sending};
+pub(crate) use self::groups::{GroupKind, WriteGroup};
+use super::{Attribution, Explainer};
+use crate::judge::facts::{Block, Lease, Write};
 
-/// Kind of a step.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Event {
-    /// A fault or a wrong clock.
-    Fault,
-    NewLeader,
-    /// The lock service had no leader until after the end of the subject's lease.
-    LateLeader,
-    /// The workers use no lock.
-    NoLock,
-    /// A fence rejected a holder that had no token.
-    NoToken,
-    Grant,
-    /// The next grant came only after a late write.
-    LateGrant,
-    /// A worker asked for the lock and never got it.
-    NoGrant,
-    /// A lease ended, or a holder gave it up.
-    End,
-    /// The lock stayed taken for longer than its lease.
-    LateEnd,
-    /// The subject's lease lasted as long as it was needed.
-    Kept,
-    /// A check, a stop or a read kept a write from being sent.
-    Protection,
-    Check,
-    Read,
-    Write,
-    /// The write of the outcome, if it was not stale.
-    BadWrite,
-    Wait,
-    WorkerEnd,
+/// See [`Focus::STEPS_MAX`](crate::Focus::STEPS_MAX).
+pub(crate) const STEPS_MAX: usize = 6;
+/// Number of steps up to which fillers are added.
+const FILLED: usize = 4;
+
+/// Fact that a step is about.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum StepSubject {
+    /// Start of a fault.
+    Fault(FaultId),
+    /// Start or end of the lease with this index in [`Facts::leases`](crate::Facts::leases).
+    Lease(usize),
+    /// The write with this index in [`Facts::writes`](crate::Facts::writes).
+    Write(usize),
+    /// Any other event of the step's process.
+    Process,
 }
 
 /// Importance of a step. If the focus has too many, the last ranks are left out.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Rank {
+    /// A write that the verdict counts.
+    Counted,
     Fault,
     Outcome,
     Cause,
@@ -61,109 +49,91 @@ enum Rank {
     Unlisted,
 }
 
-/// Number of steps up to which fillers are added.
-const FILLED: usize = 4;
-
-pub(super) struct Step {
-    pub(super) event: Event,
+pub(crate) struct Step<'a> {
+    pub(crate) fact: Fact<'a>,
+    /// Further facts that share the step.
+    pub(crate) joined: Vec<Fact<'a>>,
+    pub(crate) subject: StepSubject,
+    /// The counted writes for which the step stands.
+    pub(crate) group: Option<WriteGroup>,
+    /// True if the full verdict needs the fact to link the causes to the finding.
+    pub(crate) is_link: bool,
     rank: Rank,
-    clause: Clause,
-    process: ProcessId,
-    subject: StepSubject,
-    /// Words for the full verdict, if the step links the causes to the finding.
-    pub(super) link: Option<Clause>,
-    /// Words for the line about the cause, if they are fewer.
-    brief: Option<Phrase>,
 }
 
-impl Step {
-    pub(super) fn brief(&self) -> Phrase {
-        self.brief.as_ref().unwrap_or(&self.clause.text).clone()
+impl<'a> Explainer<'a> {
+    pub(crate) fn steps(self, attribution: &Attribution) -> Vec<Step<'a>> {
+        let mut steps =
+            Steps { explainer: self, causes: self.blocks_of(&attribution.causes), all: Vec::new() };
+        // First, because a fault can begin at the same instant.
+        steps.grant();
+        steps.faults(attribution);
+        steps.handover();
+        steps.protections();
+        steps.holder();
+        steps.writes();
+        steps.counted_writes();
+        steps.foreign_release();
+        steps.requeue();
+        steps.dead_letter();
+        steps.other_workers();
+        steps.merge_faults();
+        steps.all
     }
-
-    /// Puts the step into the full verdict as it is.
-    fn links(&mut self) {
-        self.link = Some(self.clause.clone());
-    }
-}
-
-pub(super) fn of<'a>(explainer: Explainer<'a>, attribution: &'a Attribution) -> Vec<Step> {
-    let mut steps = Steps { explainer, causes: &attribution.causes, all: Vec::new() };
-    // First, because a fault can begin at the same instant.
-    steps.grant();
-    steps.faults(&attribution.influences);
-    steps.handover();
-    steps.protections();
-    steps.holder();
-    steps.writes();
-    steps.first_duplicate();
-    steps.foreign_release();
-    steps.requeue();
-    steps.other_workers();
-    steps.all
 }
 
 /// Returns the most important steps in order of time.
-pub(super) fn listed(steps: Vec<Step>) -> Vec<FocusStep> {
+pub(crate) fn listed(steps: Vec<Step<'_>>) -> Vec<Step<'_>> {
     let mut all: Vec<_> = steps.into_iter().filter(|step| step.rank != Rank::Unlisted).enumerate().collect();
     kernel::order::by_key(&mut all, |(place, step)| (step.rank, *place));
     let wanted = all.iter().filter(|(_, step)| step.rank != Rank::Filler).count();
-    all.truncate(wanted.clamp(FILLED, Focus::STEPS_MAX));
-    kernel::order::by_key(&mut all, |(place, step)| (step.clause.at, *place));
-    let shown = |(_, Step { clause, process, subject, .. })| FocusStep {
-        at: clause.at,
-        process,
-        text: clause.text.sentence(),
-        subject,
-    };
-    all.into_iter().map(shown).collect()
+    all.truncate(wanted.clamp(FILLED, STEPS_MAX));
+    kernel::order::by_key(&mut all, |(place, step)| (step.fact.at, *place));
+    all.into_iter().map(|(_, step)| step).collect()
 }
 
 /// Collects the steps. Each module adds those of one subject.
 struct Steps<'a> {
     explainer: Explainer<'a>,
-    causes: &'a [Candidate],
-    all: Vec<Step>,
+    /// The faults among the causes.
+    causes: Vec<&'a Block>,
+    all: Vec<Step<'a>>,
 }
 
-impl Steps<'_> {
-    fn add(&mut self, event: Event, rank: Rank, clause: Clause, process: ProcessId) -> &mut Step {
-        let index = self.all.len();
-        self.all.push(Step {
-            event,
-            rank,
-            clause,
-            process,
-            subject: StepSubject::Process,
-            link: None,
-            brief: None,
-        });
+impl<'a> Steps<'a> {
+    fn add_fact(&mut self, rank: Rank, fact: Fact<'a>) -> &mut Step<'a> {
+        let (index, subject) = (self.all.len(), StepSubject::Process);
+        self.all.push(Step { fact, joined: Vec::new(), subject, group: None, is_link: false, rank });
         &mut self.all[index]
     }
 
-    fn add_lease(&mut self, event: Event, rank: Rank, clause: Clause, lease: &Lease) -> &mut Step {
+    fn add(&mut self, rank: Rank, at: SimTime, process: ProcessId, event: Event<'a>) -> &mut Step<'a> {
+        self.add_fact(rank, Fact { at, process, event })
+    }
+
+    fn add_lease(&mut self, rank: Rank, fact: Fact<'a>, lease: &Lease) -> &mut Step<'a> {
         let index = self.explainer.facts.leases.iter().position(|other| std::ptr::eq(other, lease));
-        let step = self.add(event, rank, clause, lease.worker);
+        let step = self.add_fact(rank, fact);
         step.subject = index.map_or(StepSubject::Process, StepSubject::Lease);
         step
     }
 
-    fn add_write(&mut self, event: Event, rank: Rank, text: Phrase, write: &Write) -> &mut Step {
+    fn add_write(&mut self, rank: Rank, event: Event<'a>, write: &Write) -> &mut Step<'a> {
         let index = self.explainer.facts.writes.iter().position(|other| std::ptr::eq(other, write));
-        let step = self.add(event, rank, Clause { at: write.at, text }, write.worker);
+        let step = self.add(rank, write.at, write.worker, event);
         step.subject = index.map_or(StepSubject::Process, StepSubject::Write);
         step
     }
 
-    /// Adds a clause of the full verdict that is no step of the focus.
-    fn add_link(&mut self, event: Event, clause: Option<Clause>) {
-        if let Some(clause) = clause {
-            self.add(event, Rank::Unlisted, clause, ProcessId::NONE).links();
+    /// Adds a fact of the full verdict that is no step of the focus.
+    fn add_link(&mut self, fact: Option<Fact<'a>>) {
+        if let Some(fact) = fact {
+            self.add_fact(Rank::Unlisted, fact).is_link = true;
         }
     }
 
     fn last_instant(&self) -> SimTime {
         let listed = self.all.iter().filter(|step| step.rank != Rank::Unlisted);
-        listed.map(|step| step.clause.at).max().unwrap_or_default()
+        listed.map(|step| step.fact.at).max().unwrap_or_default()
     }
 }

@@ -4,7 +4,7 @@ use document::model::{Availability, FaultKind, Scenario};
 use kernel::{Map, ProcessId, SimTime, Span};
 
 use super::Assessor;
-use crate::judge::facts::{IncidentKind, Lease, Loss, RowState};
+use crate::judge::facts::{Incident, IncidentKind, Lease, Loss, RowState};
 use crate::judge::verdict::{
     Activity, Hold, Period, covered, instant_work, periods_of, waits, without, without_waits,
 };
@@ -12,24 +12,24 @@ use crate::world::topology::Group;
 
 /// Period in which nobody works under a lock that a worker wants.
 #[derive(Clone, Copy)]
-pub(super) struct Idle<'a> {
+pub(crate) struct Idle<'a> {
     /// Name of the lock; empty for the row lock of a store.
-    pub(super) lock: &'a str,
-    pub(super) from: SimTime,
-    pub(super) until: SimTime,
+    pub(crate) lock: &'a str,
+    pub(crate) from: SimTime,
+    pub(crate) until: SimTime,
 }
 
 impl Idle<'_> {
-    pub(super) fn length(&self) -> Span {
+    pub(crate) fn length(&self) -> Span {
         self.until.since(self.from)
     }
 
-    pub(super) fn middle(&self) -> SimTime {
+    pub(crate) fn middle(&self) -> SimTime {
         self.from + self.length().scaled(1, 2)
     }
 }
 
-pub(super) fn idle<'a>(activity: &Activity<'_>, scenario: &'a Scenario) -> Vec<Idle<'a>> {
+pub(crate) fn idle<'a>(activity: &Activity<'_>, scenario: &'a Scenario) -> Vec<Idle<'a>> {
     // Programs stand for a leader with work that outlasts the run, and have no release after it. A
     // search that continues the run must not take the end of that work for a stuck lock.
     let duration = SimTime::ZERO + scenario.duration.0;
@@ -48,7 +48,7 @@ pub(super) fn idle<'a>(activity: &Activity<'_>, scenario: &'a Scenario) -> Vec<I
 }
 
 /// Returns the periods in which somebody works under a lock and is not blocked.
-pub(super) fn unblocked(activity: &Activity<'_>, lock: &str) -> Vec<Period> {
+pub(crate) fn unblocked(activity: &Activity<'_>, lock: &str) -> Vec<Period> {
     let waits = waits(activity.facts, lock, activity.end);
     if waits.is_empty() {
         return activity.working.get(&lock).map_or_else(Vec::new, |periods| covered(periods, 1));
@@ -177,7 +177,7 @@ impl<'a> Assessor<'a> {
     }
 
     /// Returns the first such time.
-    pub(super) fn longest(&self) -> Option<&Idle<'a>> {
+    pub(crate) fn longest(&self) -> Option<&Idle<'a>> {
         // `max_by_key` returns the last one of several.
         self.idle.iter().rev().max_by_key(|idle| idle.length())
     }
@@ -194,8 +194,13 @@ impl<'a> Assessor<'a> {
 
     /// Returns true if a queue has given up on a message.
     pub(crate) fn is_dead_lettered(&self) -> bool {
+        self.dead_letter().is_some()
+    }
+
+    /// Returns the first stop of a consumer because the queue has given up on its message.
+    pub(crate) fn dead_letter(&self) -> Option<&'a Incident> {
         let mut incidents = self.activity.facts.incidents.iter();
-        incidents.any(
+        incidents.find(
             |end| matches!(&end.what, IncidentKind::Stopped { why } if why == IncidentKind::DEAD_LETTERED),
         )
     }

@@ -1,12 +1,8 @@
 //! Finds what blocked holders wait for, and deadlocks among them.
 
-use document::text::join_words;
-
 use super::Assessor;
 use super::availability::Idle;
 use crate::judge::verdict::{Awaited, Wait, waits};
-use crate::words::phrases::lock_name;
-use crate::words::sentence::Phrase;
 
 /// Holders that wait for one another.
 #[derive(Default)]
@@ -14,18 +10,18 @@ pub(crate) struct Blocked<'a> {
     /// Locks with the waits of their holders. Each holder but the last waits for the next lock.
     pub(crate) chain: Vec<(&'a str, Wait<'a>)>,
     /// Index of the lock for which the last holder waits, if that closes a cycle.
-    cycle: Option<usize>,
+    pub(crate) cycle: Option<usize>,
 }
 
 impl Blocked<'_> {
-    pub(super) fn is_deadlock(&self) -> bool {
+    pub(crate) fn is_deadlock(&self) -> bool {
         self.cycle.is_some()
     }
 }
 
 impl<'a> Assessor<'a> {
     /// Follows the waits from the holder of an idle lock, in the middle of that period.
-    pub(super) fn blocked(&self, idle: &Idle<'a>) -> Blocked<'a> {
+    pub(crate) fn blocked(&self, idle: &Idle<'a>) -> Blocked<'a> {
         let (at, activity) = (idle.middle(), &self.activity);
         let wait_of_holder = |lock: &str| {
             let hold = activity.holds.iter().rfind(|hold| {
@@ -52,27 +48,5 @@ impl<'a> Assessor<'a> {
     /// Returns the holders that were blocked in the longest time without work.
     pub(crate) fn longest_blocked(&self) -> Blocked<'a> {
         self.longest().map_or_else(Blocked::default, |idle| self.blocked(idle))
-    }
-
-    /// Names the workers of a deadlock, or says what the first holder waits for.
-    pub(super) fn blocked_text(&self, blocked: &Blocked<'_>) -> Option<Phrase> {
-        let (lock, wait) = blocked.chain.first()?;
-        let (name, lock) = (self.name(wait.worker), lock_name(self.scenario, lock));
-        Some(match (blocked.cycle, wait.awaited) {
-            (Some(first), _) => {
-                let mut workers: Vec<_> =
-                    blocked.chain[first..].iter().map(|(_, wait)| wait.worker).collect();
-                kernel::order::by_key(&mut workers, |worker| *worker);
-                let names: Vec<_> = workers.into_iter().map(|worker| self.name(worker).to_owned()).collect();
-                Phrase::by(&join_words(&names, "and"), "wait for each other's locks, a deadlock")
-            }
-            (None, Awaited::Lock(next)) => Phrase::by(
-                name,
-                format!("keeps {lock} while it waits for {}", lock_name(self.scenario, next)),
-            ),
-            (None, Awaited::Store(store)) => {
-                Phrase::by(name, format!("keeps {lock} while it waits for {}", self.name(store)))
-            }
-        })
     }
 }

@@ -4,7 +4,6 @@
 //! is lost or repeated, as long as somebody finishes the job.
 
 use document::model::{Availability, Store, StoreKind};
-use document::text::possessive;
 use kernel::Span;
 
 use super::Assessor;
@@ -30,16 +29,14 @@ impl<'a> Assessor<'a> {
             && self.activity.facts.overwritten_by(write).is_none()
     }
 
-    /// Says whose write the store has rejected because it had accepted this stale one.
-    pub(super) fn rejected_instead(&self, stale: &Write) -> Option<String> {
+    /// Returns the write that the store has rejected because it had accepted this stale one.
+    pub(crate) fn rejected_instead(&self, stale: &Write) -> Option<&'a Write> {
         if !stale.corrupting || !self.is_in_order(stale) {
             return None;
         }
         let is_next = |other: &&Write| {
             other.record > stale.record && other.store == stale.store && other.worker != stale.worker
         };
-        let next = self.activity.facts.writes.iter().find(is_next).filter(|next| !next.accepted)?;
-        let [old, new] = [stale, next].map(|write| possessive(self.name(write.worker)));
-        Some(format!("{} accepted {old} stale write and rejected {new}", self.name(stale.store)))
+        self.activity.facts.writes.iter().find(is_next).filter(|next| !next.accepted)
     }
 }

@@ -1,11 +1,10 @@
 //! Ranks what happened in a run. Every summary, cause and comparison of runs begins with the first finding.
 
 use document::model::{Availability, Data};
-use kernel::{SimTime, Span};
+use kernel::Span;
 
-use super::{Assessment, Assessor};
-use crate::judge::facts::{Write, WriteKind};
-use crate::words::events::Tone;
+use super::{Assessment, Assessor, Tone};
+use crate::judge::verdict::Verdict;
 
 /// Something that happened in a run, the worst first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -57,6 +56,11 @@ impl Finding {
         matches!(self, Self::NoProgress | Self::Stuck | Self::Lost)
     }
 
+    /// Returns true if the size of the finding is a time, and not a count.
+    pub(crate) const fn is_time(self) -> bool {
+        matches!(self, Self::ConcurrentWork | Self::Stuck | Self::Overlap | Self::Takeover)
+    }
+
     /// Returns true if the finding is worth reporting even if the run has not settled.
     pub(crate) fn is_final(self) -> bool {
         self.is_unsafe() || self.is_of_availability()
@@ -65,30 +69,6 @@ impl Finding {
     /// Returns true for something that a correct system does not do, even if the data survived.
     pub(crate) fn is_anomaly(self) -> bool {
         self <= Self::LostWrite || (Self::StaleAccepted..=Self::StaleRead).contains(&self)
-    }
-
-    /// Returns the object of "causes" and "prevents".
-    pub(crate) const fn noun(self) -> &'static str {
-        match self {
-            Self::Duplicates => "duplicate work",
-            Self::Corruption => "damage by a stale write",
-            Self::UnlockedWrite => "a write without the lock",
-            Self::LostWrite => "a lost write",
-            Self::ConcurrentWork => "work of two holders at once",
-            Self::NoProgress => "unfinished work",
-            Self::Stuck => "a long time without work",
-            Self::StaleAccepted => "an accepted stale write",
-            Self::ValidRejected => "the rejection of a valid write",
-            Self::TokenRegression => "a token out of order",
-            Self::LostGrant => "a forgotten grant",
-            Self::StaleRead => "a stale read",
-            Self::StaleRejected | Self::StaleReplayed => "a stale write",
-            Self::LateWrite => "a late write",
-            Self::Lost => "the loss of the lock",
-            Self::Overlap => "a time with two holders",
-            Self::Takeover => "a time without work",
-            Self::Nothing => "this result",
-        }
     }
 }
 
@@ -120,7 +100,7 @@ impl Findings {
     }
 
     /// Returns the tone of a text that speaks only of this run: good if a store has stopped a stale write.
-    pub(crate) fn tone(&self, assessment: Assessment) -> Tone {
+    pub(crate) fn tone(&self, assessment: Assessment, verdict: &Verdict) -> Tone {
         let first = self.first();
         let was_stopped = matches!(first, Finding::StaleRejected | Finding::StaleReplayed);
         if assessment.tone() != Tone::Plain {
@@ -129,6 +109,8 @@ impl Findings {
             Tone::Fault
         } else if was_stopped && assessment.data == Data::Intact {
             Tone::Good
+        } else if verdict.concurrent_work > Span::ZERO {
+            Tone::Fault
         } else {
             Tone::Plain
         }
@@ -136,7 +118,7 @@ impl Findings {
 }
 
 /// Messages and polls take time, so shorter waits say nothing.
-pub(super) const NOTABLE_IDLE: Span = Span::from_secs(1);
+pub(crate) const NOTABLE_IDLE: Span = Span::from_secs(1);
 
 impl<'a> Assessor<'a> {
     pub(crate) fn findings(&self, assessment: Assessment) -> Findings {
@@ -165,7 +147,7 @@ impl<'a> Assessor<'a> {
             (Finding::StaleRejected, verdict.stale_rejected),
             (Finding::StaleReplayed, u64::from(self.stale_replay().is_some())),
             (Finding::Lost, u64::from(availability == Availability::Lost && is_loss_news)),
-            (Finding::LateWrite, u64::from(self.late_write().is_some())),
+            (Finding::LateWrite, u64::from(self.late_writes().next().is_some())),
             (Finding::Overlap, size_if(is_unjudged, verdict.overlap.as_micros())),
             (Finding::Takeover, size_if(is_unjudged && self.has_notable_takeover(), idle)),
         ];
@@ -179,27 +161,8 @@ impl<'a> Assessor<'a> {
         absent.is_none_or(|absent| !absent.inactive.iter().any(|(from, until)| *from < at && at <= *until))
     }
 
-    pub(super) fn has_notable_takeover(&self) -> bool {
+    pub(crate) fn has_notable_takeover(&self) -> bool {
         let (Some(idle), Some(first)) = (self.longest(), self.activity.holds.first()) else { return false };
         idle.length() > NOTABLE_IDLE && first.belief.from <= idle.from
-    }
-
-    /// Returns the first item that a store accepted after the end of its lease, and before the next grant.
-    pub(crate) fn late_write(&self) -> Option<&'a Write> {
-        let (facts, topology) = (self.activity.facts, self.activity.topology);
-        facts.leases.iter().enumerate().find_map(|(index, lease)| {
-            let end = lease.lapse()?;
-            let next = facts.leases[index + 1..].iter().find(|next| next.lock == lease.lock);
-            let until = next.map_or(SimTime::NEVER, |next| next.granted);
-            let later = &facts.writes[facts.writes.partition_point(|write| write.at <= end)..];
-            later.iter().take_while(|write| write.at <= until).find(|write| {
-                let is_under_lease = (write.worker, write.under) == (lease.worker, Some(lease.grant))
-                    && topology.lock_of(write.store) == Some(&lease.lock);
-                is_under_lease
-                    && write.accepted
-                    && !write.stale
-                    && matches!(write.kind, WriteKind::Item { .. })
-            })
-        })
     }
 }

@@ -1,31 +1,42 @@
 //! The judgement of a run: the state of its data, and the availability of its locks. Every report,
 //! search and colour derives from it.
 
-mod assumed;
 mod availability;
-mod availability_text;
 mod blocked;
+mod cases;
 mod compare_and_set;
-mod data_text;
 mod finding;
 mod messages;
 mod settled;
 mod starved;
-mod summary;
 mod unjudged;
-mod workloads;
+mod updates;
 
 use document::model::Scenario;
 pub use document::model::{Availability, Data};
 use kernel::{ProcessId, Span};
 
-pub(crate) use self::assumed::assumed_text;
-use self::availability::Idle;
-pub(crate) use self::finding::{Finding, Findings};
+pub(crate) use self::availability::{Idle, unblocked};
+pub(crate) use self::blocked::Blocked;
+pub(crate) use self::finding::{Finding, Findings, NOTABLE_IDLE};
+pub(crate) use self::settled::Subject as UnsettledSubject;
 pub use self::settled::Unsettled;
-pub(crate) use self::workloads::overwrites_update;
+pub(crate) use self::updates::{is_by_updater, overwrites_update};
 use crate::judge::verdict::{Activity, Verdict, verdict_of};
-use crate::words::events::{Headline, Tone};
+
+/// Rating of an event or a verdict.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub enum Tone {
+    /// Neutral.
+    #[default]
+    Plain,
+    /// A protection worked.
+    Good,
+    /// Harm that nothing prevented.
+    Bad,
+    /// A fault or its direct consequence.
+    Fault,
+}
 
 /// Judgement of a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -68,10 +79,10 @@ impl Assessment {
     }
 }
 
-/// Judges a run, in values and in words.
+/// Judges a run.
 pub(crate) struct Assessor<'a> {
     pub(crate) activity: Activity<'a>,
-    scenario: &'a Scenario,
+    pub(crate) scenario: &'a Scenario,
     pub(crate) verdict: Verdict,
     /// Periods in which nobody worked under a wanted lock.
     idle: Vec<Idle<'a>>,
@@ -117,21 +128,6 @@ impl<'a> Assessor<'a> {
         Assessment { data, availability, is_unsafe, unsettled }
     }
 
-    /// Returns the judgement in words, without its causes.
-    pub(crate) fn headline(&self, assessment: Assessment, findings: &Findings) -> Headline {
-        let (data, availability) = (self.data_text(assessment, findings), self.availability_text(assessment));
-        let is_takeover = findings.first() == Finding::Takeover && assessment.unsettled.is_none();
-        let sentence =
-            if is_takeover || findings.first().is_of_availability() { &availability } else { &data }.clone();
-        let is_at_risk = findings.iter().any(Finding::is_anomaly) || self.unchecked_store().is_some();
-        let tone = match assessment.tone() {
-            Tone::Plain if is_at_risk => Tone::Fault,
-            tone => tone,
-        };
-        let assumed = assumed_text(self.scenario, "with `fencepost tune --survive`");
-        Headline { tone, sentence, data, availability, assumed, ..Headline::default() }
-    }
-
     /// Returns the name of a store that checks nothing, and to which a worker writes.
     pub(crate) fn unchecked_store(&self) -> Option<&str> {
         let is_used = |name: &str| self.activity.topology.jobs.iter().any(|job| self.name(job.store) == name);
@@ -140,7 +136,7 @@ impl<'a> Assessor<'a> {
         Some(&store.name)
     }
 
-    fn name(&self, process: ProcessId) -> &str {
+    pub(crate) fn name(&self, process: ProcessId) -> &str {
         self.activity.topology.name(process)
     }
 }

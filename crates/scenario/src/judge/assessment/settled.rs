@@ -57,52 +57,13 @@ impl Unsettled {
     ];
 
     /// Returns true if the run lacks a delivery of its message that a longer run would not have either.
-    pub(super) fn is_lasting(self) -> bool {
+    pub(crate) fn is_lasting(self) -> bool {
         matches!(self, Self::OnlyConsumer | Self::BetweenChecks)
-    }
-
-    /// Returns the reason as a clause: "a fault is not over".
-    pub fn text(self) -> String {
-        self.text_about(match self {
-            Self::TooManyEvents => "the simulation",
-            Self::FaultLasts | Self::FaultWaits => "a fault",
-            Self::WorkerWaits
-            | Self::WriteUnderway
-            | Self::StaleHolder
-            | Self::LeaseRunsOut
-            | Self::LockNotRequested
-            | Self::StartLeftOut
-            | Self::OnlyConsumer
-            | Self::DeliveryWaits
-            | Self::BetweenChecks => "a worker",
-        })
-    }
-
-    pub(super) fn text_about(self, subject: &str) -> String {
-        let rest = match self {
-            Self::TooManyEvents => "has too many events",
-            Self::FaultLasts => "is not over",
-            Self::WorkerWaits => "has not started",
-            Self::WriteUnderway => "has a write on its way",
-            Self::StaleHolder => "still works without the lock",
-            Self::LeaseRunsOut => "can still lose the lock while it works",
-            Self::FaultWaits => "has not begun",
-            Self::LockNotRequested => "has not asked for its lock yet",
-            Self::StartLeftOut => "has no second worker that could start while it still runs",
-            Self::OnlyConsumer => {
-                "has no second worker that could receive the message after its lease has expired"
-            }
-            Self::DeliveryWaits => "has left a message on which a worker can start again",
-            Self::BetweenChecks => {
-                "has outlasted its lease, and a check at another instant would have delivered the message again"
-            }
-        };
-        format!("{subject} {rest}")
     }
 }
 
 /// Worker or fault because of which a run has not settled.
-pub(super) enum Subject {
+pub(crate) enum Subject {
     Simulation,
     Worker(ProcessId),
     /// Index in the topology.
@@ -110,7 +71,7 @@ pub(super) enum Subject {
 }
 
 impl Assessor<'_> {
-    pub(super) fn unsettled(&self) -> Option<(Unsettled, Subject)> {
+    pub(crate) fn unsettled(&self) -> Option<(Unsettled, Subject)> {
         let Activity { facts, topology, end, holds, .. } = &self.activity;
         if self.is_cut_short {
             return Some((Unsettled::TooManyEvents, Subject::Simulation));
@@ -234,11 +195,11 @@ impl Assessor<'_> {
             && self.workers().all(|(process, worker)| self.is_over(process, worker) || waits_in_vain(process))
     }
 
-    pub(super) fn workers(&self) -> impl Iterator<Item = (ProcessId, &Worker)> {
+    pub(crate) fn workers(&self) -> impl Iterator<Item = (ProcessId, &Worker)> {
         self.activity.topology.group(Group::Workers).map(|member| member.process).zip(&self.scenario.worker)
     }
 
-    pub(super) fn worker(&self, process: ProcessId) -> Option<&Worker> {
+    pub(crate) fn worker(&self, process: ProcessId) -> Option<&Worker> {
         self.workers().find(|(of, _)| *of == process).map(|(_, worker)| worker)
     }
 

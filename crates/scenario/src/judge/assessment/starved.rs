@@ -1,13 +1,11 @@
 //! Finds a store that gets none of its work.
 
 use document::lint::requires_tokens;
-use document::text::singular;
 use kernel::ProcessId;
 
 use super::Assessor;
 use crate::judge::facts::{Write, WriteKind};
 use crate::judge::verdict::valid_rejections;
-use crate::words::phrases::effect_words;
 
 impl Assessor<'_> {
     fn items_at(&self, store: ProcessId) -> impl Iterator<Item = &Write> {
@@ -15,7 +13,7 @@ impl Assessor<'_> {
         writes.filter(move |write| write.store == store && matches!(write.kind, WriteKind::Item { .. }))
     }
 
-    fn has_items(&self, store: ProcessId) -> bool {
+    pub(crate) fn has_items(&self, store: ProcessId) -> bool {
         self.items_at(store).any(|write| write.accepted)
     }
 
@@ -36,28 +34,5 @@ impl Assessor<'_> {
     fn has_no_other_chance(&self, store: ProcessId) -> bool {
         let mut jobs = self.activity.topology.jobs.iter().filter(|job| job.store == store);
         self.items_at(store).nth(1).is_some() || jobs.all(|job| self.activity.is_final(job.worker))
-    }
-
-    /// Returns the first part of a sentence about a store without any item, and its continuation. Returns `None` if all
-    /// stores lack their work only because the workers have stopped.
-    pub(super) fn starved_text(&self, store: ProcessId) -> Option<(String, String)> {
-        if self.has_items(store) {
-            return None;
-        }
-        let topology = self.activity.topology;
-        let rejection =
-            self.rejects_everything(store).then(|| format!("{} rejected every write", self.name(store)));
-        let Some(served) = topology.jobs.iter().map(|job| job.store).find(|other| self.has_items(*other))
-        else {
-            return Some((format!("No write took effect: {}", rejection?), String::new()));
-        };
-        let [done, missed] = [served, store].map(|store| effect_words(self.scenario, topology, store));
-        let lead = if done.are_given && missed.are_given {
-            let [first, second] = [&done, &missed].map(|words| singular(words.many));
-            format!("The {first} was {}, but the {second} was never {}", done.done, missed.done)
-        } else {
-            format!("The job wrote to {}, but never to {}", self.name(served), self.name(store))
-        };
-        Some((lead, rejection.map_or_else(String::new, |rejection| format!(": {rejection}"))))
     }
 }

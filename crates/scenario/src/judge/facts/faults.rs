@@ -2,6 +2,8 @@
 
 use kernel::{FaultId, HostId, ProcessId, RecordId, SimTime};
 
+use crate::world::topology::{Group, Member, Topology};
+
 /// Target of a fault.
 #[derive(Clone, Debug, PartialEq)]
 pub enum FaultTarget {
@@ -44,4 +46,23 @@ impl Block {
             FaultTarget::NotFound => false,
         }
     }
+}
+
+/// Returns the processes that a fault hits. A network fault that isolates one host hits only that host.
+pub(crate) fn hit_by<'a>(block: &'a Block, topology: &'a Topology) -> impl Iterator<Item = &'a Member> {
+    let isolated = match &block.target {
+        FaultTarget::Links(links) => isolated_host(links, topology),
+        _ => None,
+    };
+    topology.members.iter().filter(move |member| {
+        isolated.map_or_else(|| block.affects(member.process, member.host), |host| host == member.host)
+    })
+}
+
+/// Returns the host that all links have in common; of two such hosts, that of a worker.
+fn isolated_host(links: &[(HostId, HostId)], topology: &Topology) -> Option<HostId> {
+    let (one, other) = *links.first()?;
+    let is_common = |host: &HostId| links.iter().all(|(from, to)| from == host || to == host);
+    let has_no_worker = |host: &HostId| topology.group(Group::Workers).all(|worker| worker.host != *host);
+    [one, other].into_iter().filter(is_common).min_by_key(has_no_worker)
 }

@@ -135,14 +135,20 @@ impl Lease {
         self.deadlines.last().map_or(recorded, |deadline| deadline.until.min(recorded))
     }
 
+    /// Returns when and how the lease ends, if it does by `until`. A lease expires at its last deadline, even if the
+    /// service records that later, or records only the next takeover or release. Sentences and pictures show this time.
+    pub fn end(&self, until: SimTime) -> Option<(SimTime, Ending)> {
+        let expiry = self.deadlines.last().map(|deadline| (deadline.until, Ending::Expired));
+        // Of two ends at one instant, the recorded one comes first and counts.
+        let first = self.ended.into_iter().chain(expiry).min_by_key(|(at, _)| *at);
+        first.filter(|(at, _)| *at <= until)
+    }
+
     /// Returns the time at which the lease runs out or is taken from its holder; `None` if it was released
     /// in time.
     pub(crate) fn lapse(&self) -> Option<SimTime> {
-        match self.ended {
-            Some((at, Ending::Released)) => Some(self.expiry(at)).filter(|expiry| *expiry < at),
-            Some((at, _)) => Some(self.expiry(at)),
-            None => Some(self.deadlines.last()?.until),
-        }
+        let (at, ending) = self.end(SimTime::NEVER)?;
+        (ending != Ending::Released).then_some(at)
     }
 
     /// Returns the time that was left of the lease when it was taken over, if that is more than a tenth of it.

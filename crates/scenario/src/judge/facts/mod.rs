@@ -23,6 +23,7 @@ pub use beliefs::{Belief, LockWait, Loss, Stop};
 pub use clocks::{Clocks, WrongClock};
 pub(crate) use failovers::leader_change;
 pub use failovers::{Failover, LeaseFate, Succession, failovers};
+pub(crate) use faults::hit_by;
 pub use faults::{Block, FaultTarget};
 pub use fold::fold;
 pub(crate) use fold::needed_for_verdict;
@@ -157,18 +158,6 @@ impl Facts {
                 && incident.record > belief.record
                 && incident.at >= from
         })
-    }
-
-    /// Returns the retries of a wait with which the store repeated effects of an earlier attempt.
-    pub(crate) fn applied_retries(&self, wait: &StoreWait) -> impl Iterator<Item = &Write> {
-        let later = &self.writes[self.writes.partition_point(|write| write.at < wait.from)..];
-        let sent = wait.from..wait.until.unwrap_or(SimTime::NEVER);
-        let attempts = later.iter().filter(move |write| {
-            (write.worker, write.store) == (wait.worker, wait.store)
-                && write.accepted
-                && sent.contains(&write.sent)
-        });
-        attempts.skip(1).filter(|write| write.duplicates > 0)
     }
 
     /// Returns the faults that affected a process, its host or its links between two instants.

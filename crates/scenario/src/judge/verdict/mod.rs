@@ -2,6 +2,7 @@
 
 mod activity;
 mod holds;
+mod orphans;
 mod times;
 pub(crate) mod verdict_number;
 mod waits;
@@ -11,6 +12,7 @@ use kernel::{Map, ProcessId, SimTime, Span};
 
 pub(crate) use self::activity::{Absences, Period, absences, covered, without};
 pub(crate) use self::holds::{Hold, LostBy, periods_of};
+pub(crate) use self::orphans::orphans;
 pub(crate) use self::times::instant_work;
 use self::times::{Times, times};
 pub(crate) use self::waits::{Awaited, Wait, waits, without_waits};

@@ -2,6 +2,7 @@
 
 use kernel::{FaultId, ProcessId, SimTime};
 
+use crate::explain::roles::FaultRole;
 use crate::world::topology::Topology;
 
 /// Result of comparing a run with the same run without one fault.
@@ -11,7 +12,7 @@ pub struct FaultEffect {
     /// Index in [`Topology::faults`](crate::Topology::faults).
     pub fault: FaultId,
     pub role: FaultRole,
-    /// The role in words, with its reason.
+    /// The first deciding event that differs, and the result without the fault, in at most 30 words.
     pub text: String,
     /// First difference that matters; `None` if there is none, or if the fault is untested.
     pub difference: Option<FaultDifference>,
@@ -29,35 +30,6 @@ impl FaultEffect {
     }
 }
 
-/// Role of a fault: the first of these that fits.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
-pub enum FaultRole {
-    /// The fault is among the tested causes.
-    Causes,
-    /// The result is worse without the fault.
-    Prevents,
-    /// Grants, holds or decisions of a store differ, by more than the network's delays.
-    Changes,
-    /// The fault plays no part.
-    None,
-    /// The run without the fault was not simulated.
-    Untested,
-}
-
-impl FaultRole {
-    /// Returns the name of the role in JSON, such as "causes".
-    pub const fn word(self) -> &'static str {
-        match self {
-            Self::Causes => "causes",
-            Self::Prevents => "prevents",
-            Self::Changes => "changes",
-            Self::None => "none",
-            Self::Untested => "untested",
-        }
-    }
-}
-
 /// Place at which the run without a fault first differs.
 #[derive(Clone, Debug, PartialEq)]
 #[non_exhaustive]
@@ -65,6 +37,8 @@ pub struct FaultDifference {
     pub at: SimTime,
     /// Worker whose lease, hold or write differs.
     pub process: ProcessId,
-    /// Label for a picture: "without the pause: W1 writes".
+    /// Label for a picture: "without W1's pause: W1 writes".
     pub text: String,
+    /// The same label without the name of the fault: "without it: W1 writes".
+    pub short_text: String,
 }

@@ -7,13 +7,15 @@ mod processes;
 mod range;
 
 use document::model::{self, Scenario};
-use kernel::{FaultId, ProcessId, SimTime};
+use kernel::{ProcessId, SimTime};
 
-pub use self::faults::{FaultDifference, FaultEffect, FaultRole};
+pub use self::faults::{FaultDifference, FaultEffect};
 pub(crate) use self::marks::marks;
 pub use self::marks::{FocusMark, IncidentRole, LeaseEvent, MarkSubject, WriteRole};
 pub use self::processes::active_processes;
-pub(crate) use self::processes::hit_by;
+pub use crate::explain::roles::FaultRole;
+use crate::explain::steps;
+pub use crate::explain::steps::StepSubject;
 use crate::judge::facts::{Write, WriteKind};
 use crate::judge::verdict::Activity;
 use crate::words::events::{Headline, Tone};
@@ -27,7 +29,7 @@ pub struct Focus {
     pub summary: String,
     /// Events behind the outcome, in one line; may be empty.
     pub cause: String,
-    /// Failure of availability, if there is one besides that in `summary`.
+    /// What `summary` leaves out: a failure of availability, and two workers that worked at once.
     pub availability: Option<String>,
     /// Fault and settings that no log states, in one line for the page; may be empty.
     pub assumed: String,
@@ -65,25 +67,13 @@ pub struct FocusStep {
     /// One or two short sentences.
     pub text: String,
     pub subject: StepSubject,
-}
-
-/// Fact that a step is about.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
-pub enum StepSubject {
-    /// Start of a fault.
-    Fault(FaultId),
-    /// Start or end of the lease with this index in [`Facts::leases`](crate::Facts::leases).
-    Lease(usize),
-    /// The write with this index in [`Facts::writes`](crate::Facts::writes).
-    Write(usize),
-    /// Any other event of the step's process.
-    Process,
+    /// The stale, late or repeated writes for which the step stands, as indices in [`Facts::writes`](crate::Facts::writes).
+    pub writes: Vec<usize>,
 }
 
 impl Focus {
     /// Maximum number of steps.
-    pub const STEPS_MAX: usize = 6;
+    pub const STEPS_MAX: usize = steps::STEPS_MAX;
 
     /// Chooses the time range and the processes that show the steps.
     pub(crate) fn frame(&mut self, activity: &Activity<'_>, scenario: &Scenario) {

@@ -10,8 +10,8 @@ use serde_json::{Map, Value, json};
 
 use super::lines::store;
 use super::{Behaviour, Program, Source, programs};
-use crate::judge::trial::Trial;
-use crate::present::run::Simulation;
+use crate::judge::reruns::Reruns;
+use crate::words::verdict::Summary;
 
 /// Something without which a run would be unsafe.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -44,7 +44,7 @@ impl Assumption {
 /// Returns the assumptions of a run that is not unsafe: at most one each about the client, the reads and the length of
 /// the job. All runs together take no more steps than one simulation may. `scenario` is that of the document.
 pub fn assumptions(document: &Document, scenario: &Scenario) -> Vec<Assumption> {
-    let mut tester = Tester { document, budget: Simulation::STEPS_MAX };
+    let mut tester = Tester { document, reruns: Reruns::new() };
     if tester.damage(Vec::new()).is_some() {
         return Vec::new();
     }
@@ -63,37 +63,26 @@ struct Damage {
 
 struct Tester<'a> {
     document: &'a Document,
-    budget: u64,
+    reruns: Reruns,
 }
 
 impl Tester<'_> {
     /// Runs the changed document. If the damage comes after its duration, a longer one joins the changes.
     fn damage(&mut self, mut changes: Vec<ValueChange>) -> Option<Damage> {
-        let mut document = self.document.clone();
-        changes.iter().try_for_each(|change| document.set(&change.path, &change.value)).ok()?;
-        // One long run must not leave the others without a budget.
-        let mut trial = Trial::with_budget(&document.scenario().ok()?, self.budget / 2);
-        trial.run_until(SimTime::NEVER);
-        let is_safe_so_far = trial.assess(|assessor| assessor.assessment().is_unsafe) == Some(false);
-        if is_safe_so_far {
-            let duration = trial.run_until_settled().end.since(SimTime::ZERO);
+        let edits = changes.iter().map(|change| (&change.path, &change.value));
+        let mut trial = self.reruns.run_edited(self.document, edits)?;
+        let mut changed = trial.result()?;
+        if !changed.is_unsafe() {
+            let duration = self.reruns.settle(&mut trial).end.since(SimTime::ZERO);
             changes.push(ValueChange { path: "duration".to_owned(), value: Dur(duration).to_string() });
-        }
-        self.budget = self.budget.saturating_sub(trial.steps());
-        let duration = trial.now().since(SimTime::ZERO);
-        trial.assess(|assessor| {
-            let (assessment, activity) = (assessor.assessment(), &assessor.activity);
-            if !assessment.is_unsafe || duration > HORIZON_MAX {
+            changed = trial.result()?;
+            if !changed.is_unsafe() || duration > HORIZON_MAX {
                 return None;
             }
-            let write = activity.facts.writes.iter().find(|write| write.does_damage());
-            let writer = write.map(|write| activity.topology.name(write.worker).to_owned());
-            Some(Damage {
-                changes,
-                summary: assessor.summary(assessor.findings(assessment).first(), assessment),
-                writer,
-            })
-        })?
+        }
+        let write = changed.facts.writes.iter().find(|write| write.does_damage());
+        let writer = write.map(|write| changed.topology.name(write.worker).to_owned());
+        Some(Damage { changes, summary: Summary::of(&changed.assessor()).lead, writer })
     }
 
     fn careless(&mut self, defaults: &[Behaviour]) -> Option<Damage> {
@@ -140,15 +129,11 @@ impl Tester<'_> {
 
     /// After a lost grant, lets the job last until the next worker has the lock.
     fn short_job(&mut self, scenario: &Scenario) -> Option<Assumption> {
-        let mut trial = Trial::with_budget(scenario, self.budget / 2);
-        trial.run_until(SimTime::NEVER);
-        self.budget = self.budget.saturating_sub(trial.steps());
-        let (lost, next) = trial.assess(|assessor| {
-            let lost = assessor.forgotten_grant()?;
-            let mut leases = assessor.activity.facts.leases.iter();
-            Some((lost.granted, leases.find(|next| next.record > lost.record)?.granted))
-        })??;
-        let until_next = next.since(lost);
+        let run = self.reruns.run(scenario).result()?;
+        let assessor = run.assessor();
+        let lost = assessor.forgotten_grant()?;
+        let next = run.facts.leases.iter().find(|next| next.record > lost.record)?.granted;
+        let until_next = next.since(lost.granted);
         let (worker, job) = scenario
             .worker
             .iter()

@@ -9,7 +9,6 @@
 
 use kernel::{Map, ProcessId, RecordId, SimTime};
 
-use crate::explain::Basis;
 use crate::explain::clocks::{deciding_clocks, timestamp_clock};
 use crate::explain::overlaps::{first_concurrent_work, first_overlap};
 use crate::judge::facts::{
@@ -17,6 +16,7 @@ use crate::judge::facts::{
 };
 use crate::judge::verdict::verdict_number::VerdictNumber;
 use crate::judge::verdict::{Activity, absences, last_claim, regressions, unfinished_jobs, valid_rejections};
+use crate::present::explanation::Basis;
 use crate::present::run::Run;
 use crate::words::events::Event;
 use crate::world::topology::{Group, Topology};

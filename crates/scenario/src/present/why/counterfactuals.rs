@@ -2,9 +2,12 @@
 
 use document::{Document, Protection};
 
+use crate::judge::reruns::Reruns;
+use crate::judge::verdict::orphans;
 use crate::judge::verdict::verdict_number::{Amount, VerdictNumber};
-use crate::present::run::{Run, Simulation};
+use crate::present::run::Run;
 use crate::words::events::Headline;
+use crate::words::explanation::estimated_headline;
 
 /// A changed scenario and its outcome.
 #[derive(Clone, Debug, PartialEq)]
@@ -34,10 +37,10 @@ pub struct Difference {
 /// Simulates every alternative, in document order, faults first. All of them together may take no
 /// more steps than one simulation.
 pub fn otherwise(document: &Document, baseline: &Run) -> Vec<Counterfactual> {
-    let mut budget = Simulation::STEPS_MAX;
+    let mut reruns = Reruns::new();
     let protections = document.protections(&baseline.scenario).into_iter().map(of_protection);
     let changes = faults(baseline).chain(protections);
-    changes.filter_map(|(what, edits)| outcome(document, baseline, what, edits, &mut budget)).collect()
+    changes.filter_map(|(what, edits)| outcome(document, baseline, what, edits, &mut reruns)).collect()
 }
 
 type Change = (String, Vec<(String, String)>);
@@ -47,24 +50,28 @@ fn outcome(
     baseline: &Run,
     what: String,
     edits: Vec<(String, String)>,
-    budget: &mut u64,
+    reruns: &mut Reruns,
 ) -> Option<Counterfactual> {
-    let mut changed = document.clone();
-    edits.iter().try_for_each(|(path, value)| changed.set(path, value)).ok()?;
     // Changes that make the document invalid are skipped.
-    let mut simulation = Simulation::with_budget(&changed.scenario().ok()?, *budget);
-    simulation.advance(u64::MAX);
-    *budget = simulation.budget();
-    let then = simulation.finish();
+    let trial = reruns.run_edited(document, edits.iter().map(|(path, value)| (path, value)))?;
+    let Some(then) = trial.result() else {
+        return Some(Counterfactual {
+            what,
+            edits,
+            headline: Headline::stopped(trial.now()),
+            differs: None,
+            orphans: None,
+        });
+    };
+    let assessor = then.assessor();
     let numbers = VerdictNumber::ALL.iter().map(|number| Difference {
         number: *number,
         now: number.of(&baseline.verdict),
-        then: number.of(&then.verdict),
+        then: number.of(&assessor.verdict),
     });
-    let differs = numbers.filter(|difference| difference.now != difference.then).collect();
-    let differs = then.stopped_at.is_none().then_some(differs);
-    let orphans = Some(then.orphans()).filter(|count| differs.is_some() && *count != baseline.orphans());
-    Some(Counterfactual { what, edits, headline: then.headline, differs, orphans })
+    let differs = Some(numbers.filter(|difference| difference.now != difference.then).collect());
+    let orphans = Some(orphans(&then.facts, &then.topology)).filter(|count| *count != baseline.orphans());
+    Some(Counterfactual { what, edits, headline: estimated_headline(&assessor), differs, orphans })
 }
 
 fn faults(run: &Run) -> impl Iterator<Item = Change> {

@@ -4,7 +4,7 @@ use document::model::writes_in;
 use kernel::ProcessId;
 
 use crate::judge::facts::{IncidentKind, Write, WriteKind};
-use crate::judge::trial::Trial;
+use crate::judge::reruns::Reruns;
 use crate::present::run::Run;
 
 /// Returns a sentence about the likely mistake in the document of an unsafe run: a program that does not read its
@@ -37,7 +37,7 @@ fn needs_no_fault(run: &Run) -> bool {
     for link in &mut calm.network.link {
         (link.loss, link.duplicate) = (None, None);
     }
-    Trial::new(&calm).judge().assessment.is_unsafe
+    Reruns::new().run(&calm).result().is_some_and(|calm| calm.is_unsafe())
 }
 
 /// Returns a holder that repeated the first of several items under a new grant, and that never asks the store

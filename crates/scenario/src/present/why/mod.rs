@@ -2,11 +2,13 @@
 //! with another protection.
 
 mod chain;
+mod clocks;
 mod counterfactuals;
 mod flaw;
 
+pub use self::clocks::{skew_reason, stops_by_wall};
 pub use self::flaw::flaw;
-pub use crate::explain::deciding_clock::{ClockOwner, DecidingClock, stops_by_wall};
-pub use crate::explain::{causes, skew_reason};
+pub use crate::explain::deciding_clock::{ClockOwner, DecidingClock};
+pub use crate::present::explanation::causes;
 pub use chain::{Link, Why, why};
 pub use counterfactuals::{Counterfactual, Difference, otherwise};

@@ -4,8 +4,8 @@ use document::lint::{Finding, Rule};
 use document::{Document, Problem, Problems, ValueChange};
 use serde_json::{Map, Value, json};
 
-use crate::judge::trial::Trial;
-use crate::present::run::{Simulation, simulate};
+use crate::judge::reruns::Reruns;
+use crate::present::run::simulate;
 use crate::stories::check::{missed, valid};
 
 /// A finding, and the variant that it concerns: `None` for the document as written.
@@ -77,14 +77,11 @@ pub fn lint_one(document: &Document) -> Vec<Finding> {
 
 /// Removes each fix that damages the run. All of them together take the steps of one simulation at most.
 fn withdraw_harmful_fixes(document: &Document, findings: &mut [Finding]) {
-    let mut budget = Simulation::STEPS_MAX;
+    let mut reruns = Reruns::new();
     for finding in findings.iter_mut().filter(|finding| !finding.fix.is_empty()) {
-        let mut fixed = document.clone();
-        let applied = finding.fix.iter().try_for_each(|change| fixed.set(&change.path, &change.value));
-        let (Ok(()), Ok(scenario)) = (applied, fixed.scenario()) else { continue };
-        let judged = Trial::with_budget(&scenario, budget).judge();
-        budget = budget.saturating_sub(judged.steps);
-        if judged.assessment.is_unsafe {
+        let edits = finding.fix.iter().map(|change| (&change.path, &change.value));
+        let fixed = reruns.run_edited(document, edits).and_then(|trial| trial.result());
+        if fixed.is_some_and(|fixed| fixed.is_unsafe()) {
             finding.fix.clear();
             finding.problem.hint =
                 Some("the usual fix alone violates safety in this scenario; see `fencepost fix`".to_owned());

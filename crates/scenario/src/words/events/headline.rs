@@ -3,10 +3,10 @@
 use kernel::{SimTime, Trace};
 
 use super::{Headline, Tone};
-use crate::explain::Explanation;
 use crate::judge::assessment::Assessor;
 use crate::judge::facts::Facts;
 use crate::judge::verdict::{Activity, Verdict};
+use crate::words::explanation::estimated_headline;
 use crate::words::phrases::instant;
 use crate::world::topology::Topology;
 use actors::types::SimTypes;
@@ -17,7 +17,7 @@ pub fn headline(facts: &Facts, verdict: &Verdict, topology: &Topology, scenario:
     let activity = Activity::new(facts, topology, SimTime::ZERO + scenario.duration.0);
     let mut assessor = Assessor::new(activity, scenario, false);
     assessor.verdict = *verdict;
-    Explanation::estimated(&assessor, scenario).headline
+    estimated_headline(&assessor)
 }
 
 /// Returns the headline of a simulation that spent its budget. Names the process with the most
@@ -37,6 +37,16 @@ pub fn stopped_headline(trace: &Trace<SimTypes>, topology: &Topology, at: SimTim
             member.name
         )
     });
-    let sentence = format!("Stopped at {}: too many events.", instant(at));
-    Headline { tone: Tone::Bad, sentence, because, ..Headline::default() }
+    Headline { because, ..Headline::stopped(at) }
+}
+
+impl Headline {
+    /// Returns the headline of a simulation that spent its budget at this instant.
+    pub(crate) fn stopped(at: SimTime) -> Self {
+        Self {
+            tone: Tone::Bad,
+            sentence: format!("Stopped at {}: too many events.", instant(at)),
+            ..Self::default()
+        }
+    }
 }

@@ -5,7 +5,7 @@ use kernel::{Map, ProcessId, SimTime, Span};
 use super::{EventWriter, Tone};
 use crate::judge::facts::{Belief, Deadline, DeadlineBy, Ending, Incident, IncidentKind, Lease, Loss, Stop};
 use crate::judge::verdict::regressions;
-use crate::words::phrases::{deleter, instant, length, reading};
+use crate::words::phrases::{deleter, instant, is_queue, length, reading};
 use document::Dur;
 use document::model::{Anchor, Client, EventKind, Kind, Lock, Worker};
 use document::text::{possessive, token};
@@ -15,10 +15,6 @@ use document::text::{possessive, token};
 const NOTICEABLE: Span = Span::from_millis(100);
 
 impl EventWriter<'_> {
-    fn is_queue(&self) -> bool {
-        matches!(self.scenario.lock, Lock::MessageQueue(_))
-    }
-
     pub(super) fn worker(&self, process: ProcessId) -> Option<&Worker> {
         self.scenario.worker.iter().find(|worker| worker.name == self.name(process))
     }
@@ -72,7 +68,7 @@ impl EventWriter<'_> {
             let (worker, lock) = (self.name(lease.worker), self.lock_name(&lease.lock));
             let token = token(lease.token);
             let learned = lease.beliefs.first().map_or(lease.granted, |&first| facts.beliefs[first].from);
-            let mut text = if is_taken_up && self.is_queue() {
+            let mut text = if is_taken_up && is_queue(self.scenario) {
                 format!("{worker} receives {lock} (delivery {})", self.delivery(lease))
             } else if learned.since(lease.granted) >= NOTICEABLE {
                 format!("{worker} acquires {lock} ({token}, granted at {})", instant(lease.granted))
@@ -175,7 +171,7 @@ impl EventWriter<'_> {
                 "{name} has finished, and keeps {} for its minimum time: until {until}",
                 self.lock_name(&lease.lock)
             )
-        } else if self.is_queue() && deadline.until == deadline.set {
+        } else if is_queue(self.scenario) && deadline.until == deadline.set {
             format!("{name} has reached its limit for renewals, and ends its lease; its work goes on")
         } else if is_over {
             format!("{server} grants a renewal that {name} had sent earlier: lease until {until}")
@@ -283,10 +279,10 @@ impl EventWriter<'_> {
                         format!("{} minimum time is over: {lock} is free", possessive(worker)),
                     )
                 }
-                Ending::Expired if self.is_queue() => {
+                Ending::Expired if is_queue(self.scenario) => {
                     (EventKind::Expired, Tone::Fault, self.timeout_text(lease))
                 }
-                Ending::Released if self.is_queue() => {
+                Ending::Released if is_queue(self.scenario) => {
                     let is_stop = |end: &Incident| {
                         end.process == lease.worker
                             && matches!(end.what, IncidentKind::Stopped { .. })

@@ -17,22 +17,9 @@ use crate::judge::facts::Facts;
 use crate::world::topology::Topology;
 use document::model::{EventKind, Scenario};
 
+pub use crate::judge::assessment::Tone;
 pub use headline::{headline, stopped_headline};
 pub use missed_faults::missed;
-
-/// Rating of an event or a verdict.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub enum Tone {
-    /// Neutral.
-    #[default]
-    Plain,
-    /// A protection worked.
-    Good,
-    /// Harm that nothing prevented.
-    Bad,
-    /// A fault or its direct consequence.
-    Fault,
-}
 
 /// One event in words.
 #[derive(Clone, Debug, PartialEq)]

@@ -152,13 +152,16 @@ impl EventWriter<'_> {
         let effect_words = effect_words(self.scenario, self.topology, write.store);
         let name = self.name(write.worker);
         let item = self.item_name(write.store, &format!("{} {}", effect_words.item, item + 1));
-        // Most reasons already name the token or version.
-        let with = match write.carried.as_str() {
-            "" => String::new(),
-            carried if write.reason.contains(carried) => String::new(),
-            carried => format!(" with {carried}"),
+        // The reason of a store that compares the value names it.
+        let kind = self.topology.kind_of(write.store);
+        let is_in_reason = !self.topology.checks_nothing(write.store)
+            && !matches!(kind, Some(Kind::Journal(_) | Kind::Unfenced(_)));
+        let with = if is_in_reason || write.carried.is_empty() {
+            String::new()
+        } else {
+            format!(" with {}", write.carried)
         };
-        let makes_ids = matches!(self.topology.kind_of(write.store), Some(Kind::IdGenerator(_)));
+        let makes_ids = matches!(kind, Some(Kind::IdGenerator(_)));
         let what = match (write.stale, makes_ids) {
             (true, _) => format!("{} stale {item}{with} is accepted", possessive(name)),
             (false, true) => format!("{} {item}{with} repeats existing IDs", possessive(name)),

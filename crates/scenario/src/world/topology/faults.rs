@@ -38,6 +38,11 @@ impl PlannedFault {
         self.details.fill(self.kind.text().label)
     }
 
+    /// Returns true for a jump or a drift of a clock.
+    pub(crate) fn is_skew(&self) -> bool {
+        matches!(self.kind, FaultKind::ClockJump | FaultKind::ClockDrift)
+    }
+
     /// Returns a noun phrase, such as "A's pause".
     pub fn noun(&self) -> String {
         self.details.fill(self.kind.text().noun)

@@ -2,8 +2,9 @@
 
 use document::model::{Availability, Data, Step, Worker};
 use document::text::{capitalised, join_words, possessive, rounded_length};
+use kernel::Span;
 
-use super::{Assessment, Assessor, Finding, Findings};
+use crate::judge::assessment::{Assessment, Assessor, Finding, Findings};
 use crate::judge::facts::{Write, WriteKind};
 use crate::words::effects::applied_once;
 use crate::words::phrases::plural;
@@ -14,14 +15,9 @@ const NAMES_MAX: usize = 3;
 
 impl Assessor<'_> {
     /// Returns the sentence about a run's first finding. A harmless one gives way to an open end.
-    pub(crate) fn summary(&self, finding: Finding, assessment: Assessment) -> String {
+    pub(in crate::words) fn summary(&self, finding: Finding, assessment: Assessment) -> String {
         // The runs of a schedule never end, so their overlap is told whatever may follow.
-        if finding == Finding::StaleAccepted
-            && let Some(overlap) = self
-                .stale_writes()
-                .find(|write| write.accepted)
-                .and_then(|write| self.overlapping_runs(write))
-        {
+        if let Some(overlap) = self.overlap_of_runs(finding) {
             return overlap + ".";
         }
         let open_end = if finding.is_final() { None } else { open_end(finding, assessment) };
@@ -29,12 +25,32 @@ impl Assessor<'_> {
     }
 
     /// Returns the sentence about a failure of availability that is not the first finding.
-    pub(crate) fn outage(&self, findings: &Findings) -> Option<String> {
-        Some(self.lead(findings.outage()?)? + ".")
+    pub(super) fn outage(&self, findings: &Findings) -> Option<String> {
+        let outage = findings.outage().and_then(|outage| self.lead(outage));
+        Some(outage.or_else(|| self.change_of_leader(findings))? + ".")
+    }
+
+    /// Returns the sentence about two workers at once, unless the summary of this finding has that.
+    pub(super) fn at_once(&self, finding: Finding) -> Option<String> {
+        let is_in_summary = finding == Finding::ConcurrentWork || self.overlap_of_runs(finding).is_some();
+        (self.verdict.concurrent_work > Span::ZERO && !is_in_summary).then(|| self.concurrent_work() + ".")
+    }
+
+    /// Describes the overlap of a schedule's runs, if that is the finding's name.
+    fn overlap_of_runs(&self, finding: Finding) -> Option<String> {
+        let write = match finding {
+            Finding::StaleAccepted => self.stale_writes().find(|write| write.accepted)?,
+            Finding::Corruption => self.corruptions(self.availability()).next()?,
+            _ => return None,
+        };
+        if self.activity.facts.overwritten_by(write).is_some() || self.lost_update().is_some() {
+            return None;
+        }
+        self.overlapping_runs(write)
     }
 
     /// Returns the sentence about the time between two leaders, in a run that has nothing else to tell.
-    pub(crate) fn change_of_leader(&self, findings: &Findings) -> Option<String> {
+    fn change_of_leader(&self, findings: &Findings) -> Option<String> {
         let is_taken_over = self.longest()?.until < self.activity.end && self.has_notable_takeover();
         let is_only_news = findings.first() == Finding::Nothing
             && is_taken_over
@@ -42,7 +58,7 @@ impl Assessor<'_> {
         if !is_only_news {
             return None;
         }
-        Some(self.lead(Finding::Takeover)? + ".")
+        self.lead(Finding::Takeover)
     }
 
     /// Returns a few words about a finding that the run has.
@@ -61,7 +77,7 @@ impl Assessor<'_> {
             }
             Finding::StaleAccepted => {
                 let write = self.stale_writes().find(|write| write.accepted)?;
-                match self.stale_writes().find_map(|write| self.rejected_instead(write)) {
+                match self.stale_writes().find_map(|write| self.decisions_in_order(write)) {
                     Some(decisions) => format!("Nothing was lost: {decisions}"),
                     None => format!("{} was accepted, but overwrote nothing", whose(write)),
                 }
@@ -74,7 +90,7 @@ impl Assessor<'_> {
                 format!("{} stale write had no effect", possessive(self.name(self.stale_replay()?.process)))
             }
             Finding::LateWrite => {
-                let name = self.name(self.late_write()?.worker);
+                let name = self.name(self.late_writes().next()?.worker);
                 format!("{name} wrote after it had lost the lock, but nobody had taken over")
             }
             Finding::Lost => self.first_loss()?.0.to_string(),
@@ -106,7 +122,7 @@ impl Assessor<'_> {
                 possessive(self.name(lost.worker))
             );
         }
-        if let Some(text) = self.lost_update().or_else(|| self.overlapping_runs(write)) {
+        if let Some(text) = self.lost_update() {
             return text;
         }
         match self.newest_lease_at(write).filter(|next| next.worker != write.worker) {

@@ -1,14 +1,12 @@
 //! Says whether the work went on.
 
-use document::limits::DURATION_MAX;
-use document::model::{Availability, Data, FaultKind, Lock, MessageQueue, Pooler};
-use document::text::{capitalised, count, rounded_length};
+use document::model::{Availability, Data, Lock, MessageQueue};
+use document::text::{capitalised, count, rounded_length, singular};
 use kernel::{ProcessId, SimTime, Span};
 
-use super::availability::{Idle, unblocked};
-use super::finding::NOTABLE_IDLE;
-use super::{Assessment, Assessor, Finding, assumed_text};
-use crate::judge::facts::{Block, Deadline, DeadlineBy, Ending, FaultTarget, IncidentKind, Lease, Loss};
+use super::assumed_text;
+use crate::judge::assessment::{Assessment, Assessor, Finding, Idle, NOTABLE_IDLE, unblocked};
+use crate::judge::facts::{Block, Ending, IncidentKind, Loss};
 use crate::judge::verdict::{Activity, Hold, LostBy, UnfinishedJob, unfinished_jobs};
 use crate::words::phrases::{effect_words, instant, lock_name, plural};
 use crate::words::sentence::Phrase;
@@ -71,9 +69,7 @@ impl<'a> Assessor<'a> {
         if let Some((lock, attempts)) = self.failed_attempts() {
             let has_items = facts.rows.iter().any(|row| row.done > 0);
             let result = match topology.jobs.first() {
-                Some(job) if !has_items => {
-                    format!("no {} was written", effect_words(self.scenario, topology, job.store).item)
-                }
+                Some(job) if !has_items => effect_words(self.scenario, topology, job.store).none_done(),
                 Some(_) | None => "no attempt completed the work".to_owned(),
             };
             let attempts = count(attempts);
@@ -93,6 +89,29 @@ impl<'a> Assessor<'a> {
         (capitalised(&self.undone()), ": no worker is left to finish the work".to_owned())
     }
 
+    /// Returns the first part of a sentence about a store without any item, and its continuation. Returns `None` if all
+    /// stores lack their work only because the workers have stopped.
+    fn starved_text(&self, store: ProcessId) -> Option<(String, String)> {
+        if self.has_items(store) {
+            return None;
+        }
+        let topology = self.activity.topology;
+        let rejection =
+            self.rejects_everything(store).then(|| format!("{} rejected every write", self.name(store)));
+        let Some(served) = topology.jobs.iter().map(|job| job.store).find(|other| self.has_items(*other))
+        else {
+            return Some((format!("No write took effect: {}", rejection?), String::new()));
+        };
+        let [done, missed] = [served, store].map(|store| effect_words(self.scenario, topology, store));
+        let lead = if done.are_given && missed.are_given {
+            let [first, second] = [&done, &missed].map(|words| singular(words.many));
+            format!("The {first} was {}, but the {second} was never {}", done.done, missed.done)
+        } else {
+            format!("The job wrote to {}, but never to {}", self.name(served), self.name(store))
+        };
+        Some((lead, rejection.map_or_else(String::new, |rejection| format!(": {rejection}"))))
+    }
+
     /// Says how much of the abandoned work was done.
     fn undone(&self) -> String {
         let jobs: Vec<_> = unfinished_jobs(&self.activity).collect();
@@ -103,7 +122,7 @@ impl<'a> Assessor<'a> {
         let words = effect_words(self.scenario, self.activity.topology, first.store);
         let items = format!("{} {}", count(sum(|job| job.items)), words.items());
         match sum(|job| job.done) {
-            0 if sum(|job| job.items) == 1 => format!("the {} was not written", words.item),
+            0 if sum(|job| job.items) == 1 => words.none_done(),
             0 => format!("none of the {items} was written"),
             1 => format!("only 1 of {items} was written"),
             done => format!("only {} of {items} were written", count(done)),
@@ -125,8 +144,14 @@ impl<'a> Assessor<'a> {
     }
 
     /// Returns the first part of a sentence about the loss of a hold, and its continuation with the reason.
-    pub(crate) fn loss_of(&self, hold: &Hold<'_>) -> Option<(Phrase, String)> {
-        let (at, by) = hold.lost?;
+    pub(in crate::words) fn loss_of(&self, hold: &Hold<'_>) -> Option<(Phrase, String)> {
+        let (mut at, mut by) = hold.lost?;
+        let end = self.activity.facts.lease_of(hold.belief).and_then(|lease| lease.end(at));
+        if let (Some((end, ending)), LostBy::Service(_) | LostBy::SecondGrant(_)) = (end, by)
+            && end < at
+        {
+            (at, by) = (end, LostBy::Service(ending));
+        }
         let (name, lock) = (self.name(hold.belief.worker), lock_name(self.scenario, &hold.belief.lock));
         let (verb, at, how) = match by {
             LostBy::Holder(Loss::StopTime) if !self.renews(hold) => {
@@ -146,7 +171,6 @@ impl<'a> Assessor<'a> {
                 ("lost", at, format!(": {} was granted it, too", self.name(next.worker)))
             }
             LostBy::Service(Ending::Expired) => {
-                let at = self.activity.facts.lease_of(hold.belief).map_or(at, |lease| lease.expiry(at));
                 let how = if self.has_unexplained_pause(hold, at) { ", while it was paused" } else { "" };
                 ("lost", at, how.to_owned())
             }
@@ -194,7 +218,7 @@ impl<'a> Assessor<'a> {
         ))
     }
 
-    fn crash_of(&self, worker: ProcessId, from: SimTime, until: SimTime) -> Option<&Block> {
+    pub(super) fn crash_of(&self, worker: ProcessId, from: SimTime, until: SimTime) -> Option<&Block> {
         let Activity { facts, topology, .. } = &self.activity;
         facts.blocks.iter().find(|block| {
             topology.faults[usize::from(block.fault.0)].kind.is_crash()
@@ -255,138 +279,5 @@ impl<'a> Assessor<'a> {
     fn idle_text(&self, idle: &Idle<'a>) -> String {
         let why = self.reason(idle);
         format!("{}{}.", self.idle_lead(idle), why.map_or_else(String::new, |why| format!(": {why}")))
-    }
-
-    /// Gives the [reason](Self::reason) for the longest time without work.
-    pub(crate) fn longest_obstacle(&self) -> Option<Phrase> {
-        self.reason(self.longest()?)
-    }
-
-    /// Describes the holders that were blocked. Without any, describes the grant that kept the workers out, if that
-    /// exceeds the goal for a takeover.
-    fn reason(&self, idle: &Idle<'a>) -> Option<Phrase> {
-        let blocked = self.blocked_text(&self.blocked(idle));
-        if blocked.is_some() || idle.length() <= self.scenario.takeover_goal() {
-            return blocked;
-        }
-        self.failed_acquisitions(idle).or_else(|| self.obstacle(idle))
-    }
-
-    /// Describes grants that their workers took for failures and released, if the middle of an idle period has one of several.
-    fn failed_acquisitions(&self, idle: &Idle<'_>) -> Option<Phrase> {
-        let facts = self.activity.facts;
-        let is_failed = |lease: &Lease| {
-            let is_released = matches!(lease.ended, Some((_, Ending::Released)));
-            *lease.lock == *idle.lock
-                && lease.beliefs.is_empty()
-                && is_released
-                && (idle.from..idle.until).contains(&lease.granted)
-        };
-        if !is_failed(&facts.leases[facts.newest_lease(idle.lock, idle.middle())?]) {
-            return None;
-        }
-        let count = facts.leases.iter().filter(|lease| is_failed(lease)).count();
-        (count > 1).then(|| {
-            Phrase::words(format!("{count} attempts got the lock, but no confirmation, and released it"))
-        })
-    }
-
-    /// Describes the grant that kept the workers out for most of an idle period.
-    fn obstacle(&self, idle: &Idle<'_>) -> Option<Phrase> {
-        let facts = self.activity.facts;
-        let middle = idle.middle();
-        let lease = &facts.leases[facts.newest_lease(idle.lock, middle)?];
-        let deadline = lease.deadlines.iter().rfind(|deadline| deadline.set < idle.until);
-        if lease.ended.is_some_and(|(at, _)| at <= middle)
-            || deadline.is_some_and(|last| last.until <= middle)
-        {
-            return None;
-        }
-        let (name, absent) = (self.name(lease.worker), self.activity.absences.get(&lease.worker));
-        // A single late renewal is that of a holder that has resumed.
-        let is_renewed = lease
-            .deadlines
-            .iter()
-            .any(|one| one.by == DeadlineBy::Renewal && idle.from < one.set && one.set <= middle);
-        let in_force =
-            lease.deadlines.iter().rfind(|deadline| deadline.set <= middle && middle < deadline.until);
-        let lasts = match deadline {
-            Some(last) if is_renewed && last.set > middle && last.by == DeadlineBy::Renewal => {
-                "is still renewed".to_owned()
-            }
-            Some(last) if !matches!(last.by, DeadlineBy::Grant | DeadlineBy::Renewal | DeadlineBy::Date) => {
-                "is extended by each new leader".to_owned()
-            }
-            Some(last) if last.until.since(last.set) < DURATION_MAX => {
-                let Deadline { set, until, .. } = in_force.unwrap_or(last);
-                format!("lasts {}", rounded_length(until.since(*set)))
-            }
-            Some(_) | None => self.without_expiry(lease.worker, middle),
-        };
-        let lock = match lease.beliefs.last().map(|last| facts.beliefs[*last].ended) {
-            None => Phrase::of(name, format!("lock, of which {name} never learned,")),
-            _ if self.crash_of(lease.worker, lease.granted, middle).is_some() => {
-                Phrase::words(format!("the lock of the crashed {name}"))
-            }
-            Some(Some((at, Loss::Released))) if at <= middle => {
-                Phrase::words(format!("the lock that {name} tried to release"))
-            }
-            Some(Some((at, Loss::Abandoned))) if at <= middle => {
-                Phrase::words(format!("the lock that {name} did not release"))
-            }
-            Some(Some((at, _))) if at <= middle => Phrase::words(format!("the lock that {name} gave up")),
-            _ if absent.is_some_and(|absent| absent.is_gone_at(middle)) => {
-                Phrase::words(format!("the lock that {name} did not release"))
-            }
-            _ if absent.is_some_and(|absent| absent.is_inactive_at(middle)) => {
-                Phrase::words(format!("the lock of the paused {name}"))
-            }
-            _ => Phrase::of(name, "lock"),
-        };
-        Some(lock.then(" ").then(&lasts))
-    }
-
-    /// Says how long a lock without a deadline lasts.
-    fn without_expiry(&self, holder: ProcessId, at: SimTime) -> String {
-        if let Some(limit) = self.silence_limit(holder, at) {
-            return format!("lasts as long as its connection{limit}");
-        }
-        match &self.scenario.lock {
-            Lock::PostgresAdvisory(server) if server.pooler == Pooler::Transaction => {
-                "lasts as long as the pooler's connection"
-            }
-            Lock::PostgresAdvisory(server) if server.idle_timeout.is_some() => {
-                "lasts as long as its connection"
-            }
-            _ => "has no expiry",
-        }
-        .to_owned()
-    }
-
-    /// Names, in parentheses, what closes the connection of a holder whose host does not answer at this instant.
-    pub(crate) fn silence_limit(&self, holder: ProcessId, at: SimTime) -> Option<String> {
-        let Lock::PostgresAdvisory(server) = &self.scenario.lock else { return None };
-        let Activity { facts, topology, .. } = &self.activity;
-        let silences = |block: &Block| {
-            let kind = topology.faults[usize::from(block.fault.0)].kind;
-            match &block.target {
-                FaultTarget::Links(_) => {
-                    kind == FaultKind::Partition
-                        && topology
-                            .only_server()
-                            .is_some_and(|only| block.affects(only, topology.host_of(only)))
-                }
-                // A crash that closes the connection frees the lock at once.
-                _ => kind.is_crash() || kind == FaultKind::Suspend,
-            }
-        };
-        let is_silent = facts.blocks_at(holder, topology.host_of(holder), at, at).any(silences);
-        if !is_silent || server.pooler == Pooler::Transaction {
-            return None;
-        }
-        let limit = self.scenario.longest_silence();
-        let by =
-            if server.effective_idle_timeout() == Some(limit) { "the idle timeout" } else { "TCP keepalive" };
-        Some(format!(" ({by} closes it after {} of silence)", rounded_length(limit)))
     }
 }

@@ -4,9 +4,8 @@ use document::model::{Data, Shape};
 use document::text::{capitalised, count, possessive, rounded_length, singular, token};
 use kernel::{ProcessId, Span};
 
-use super::settled::Subject;
-use super::{Assessment, Assessor, Finding, Findings, Unsettled};
-use crate::judge::facts::{Ending, Incident, IncidentKind, Lease, Write, WriteKind};
+use crate::judge::assessment::{Assessment, Assessor, Finding, Findings, Unsettled, UnsettledSubject};
+use crate::judge::facts::{Lease, Write, WriteKind};
 use crate::judge::verdict::regressions;
 use crate::words::effects::repeats;
 use crate::words::phrases::{EffectWords, effect_words, instant, plural};
@@ -39,9 +38,11 @@ impl Assessor<'_> {
 
     fn unsettled_text(&self) -> Option<String> {
         Some(match self.unsettled()? {
-            (why, Subject::Simulation) => why.text(),
-            (why, Subject::Worker(worker)) => why.text_about(self.name(worker)),
-            (why, Subject::Fault(fault)) => why.text_about(&self.activity.topology.faults[fault].noun()),
+            (why, UnsettledSubject::Simulation) => why.text(),
+            (why, UnsettledSubject::Worker(worker)) => why.text_about(self.name(worker)),
+            (why, UnsettledSubject::Fault(fault)) => {
+                why.text_about(&self.activity.topology.faults[fault].noun())
+            }
         })
     }
 
@@ -110,7 +111,7 @@ impl Assessor<'_> {
             format!("{text}: {}", self.repeats())
         } else if self.corruptions(self.availability()).next().is_some() {
             format!("{text}: {}", self.acceptance(worst))
-        } else if let Some(decisions) = self.rejected_instead(worst) {
+        } else if let Some(decisions) = self.decisions_in_order(worst) {
             format!("{text}, which overwrote nothing: {decisions}")
         } else {
             format!("{text}, which overwrote nothing: {}", self.acceptance(worst))
@@ -145,12 +146,6 @@ impl Assessor<'_> {
         })
     }
 
-    /// Returns the first grant that the service lost after its holder had learned of it.
-    pub(crate) fn forgotten_grant(&self) -> Option<&Lease> {
-        let mut leases = self.activity.facts.leases.iter();
-        leases.find(|lease| matches!(lease.ended, Some((_, Ending::Forgotten))) && !lease.beliefs.is_empty())
-    }
-
     /// Names the tokens if there is one regression; counts several.
     fn regressions(&self) -> String {
         let Some((higher, lower)) = regressions(self.activity.facts, self.activity.topology)
@@ -165,9 +160,11 @@ impl Assessor<'_> {
         }
     }
 
-    pub(super) fn newest_lease_at(&self, write: &Write) -> Option<&Lease> {
-        let (facts, lock) = (self.activity.facts, self.activity.topology.lock_of(write.store)?);
-        Some(&facts.leases[facts.newest_lease(lock, write.at)?])
+    /// Says whose write a compare-and-set has rejected because it had accepted this stale one.
+    pub(super) fn decisions_in_order(&self, stale: &Write) -> Option<String> {
+        let next = self.rejected_instead(stale)?;
+        let [old, new] = [stale, next].map(|write| possessive(self.name(write.worker)));
+        Some(format!("{} accepted {old} stale write and rejected {new}", self.name(stale.store)))
     }
 
     fn acceptance(&self, write: &Write) -> String {
@@ -236,13 +233,45 @@ impl Assessor<'_> {
             (_, _) => format!("{text}: {}.", write.reason),
         }
     }
+}
 
-    pub(crate) fn stale_replay(&self) -> Option<&Incident> {
-        let incidents = &self.activity.facts.incidents;
-        incidents.iter().find(|incident| matches!(incident.what, IncidentKind::Replayed { stale: true, .. }))
+impl Unsettled {
+    /// Returns the reason as a clause: "a fault is not over".
+    pub fn text(self) -> String {
+        self.text_about(match self {
+            Self::TooManyEvents => "the simulation",
+            Self::FaultLasts | Self::FaultWaits => "a fault",
+            Self::WorkerWaits
+            | Self::WriteUnderway
+            | Self::StaleHolder
+            | Self::LeaseRunsOut
+            | Self::LockNotRequested
+            | Self::StartLeftOut
+            | Self::OnlyConsumer
+            | Self::DeliveryWaits
+            | Self::BetweenChecks => "a worker",
+        })
     }
 
-    pub(super) fn stale_writes(&self) -> impl Iterator<Item = &Write> {
-        self.activity.facts.writes.iter().filter(|write| write.stale)
+    fn text_about(self, subject: &str) -> String {
+        let rest = match self {
+            Self::TooManyEvents => "has too many events",
+            Self::FaultLasts => "is not over",
+            Self::WorkerWaits => "has not started",
+            Self::WriteUnderway => "has a write on its way",
+            Self::StaleHolder => "still works without the lock",
+            Self::LeaseRunsOut => "can still lose the lock while it works",
+            Self::FaultWaits => "has not begun",
+            Self::LockNotRequested => "has not asked for its lock yet",
+            Self::StartLeftOut => "has no second worker that could start while it still runs",
+            Self::OnlyConsumer => {
+                "has no second worker that could receive the message after its lease has expired"
+            }
+            Self::DeliveryWaits => "has left a message on which a worker can start again",
+            Self::BetweenChecks => {
+                "has outlasted its lease, and a check at another instant would have delivered the message again"
+            }
+        };
+        format!("{subject} {rest}")
     }
 }

@@ -1,12 +1,10 @@
 //! Summaries for two kinds of program whose harm has a name of its own: a lost update, and runs of a job that overlap.
 
-use document::model::Scenario;
 use document::text::{possessive, rounded_length};
 
-use super::Assessor;
-use crate::judge::facts::{Facts, Write, WriteKind};
+use crate::judge::assessment::{Assessor, is_by_updater};
+use crate::judge::facts::{Write, WriteKind};
 use crate::words::phrases::effect_words;
-use crate::world::topology::Topology;
 
 impl Assessor<'_> {
     /// Describes the first damage, if two workers have read the same value and each has written a new one.
@@ -63,25 +61,4 @@ impl Assessor<'_> {
             format!("The runs of {first} and {second} overlapped for {overlap}, and both wrote")
         })
     }
-}
-
-/// Returns true if a write replaces an update that another worker has made from the same value.
-pub(crate) fn overwrites_update(
-    scenario: &Scenario,
-    topology: &Topology,
-    facts: &Facts,
-    write: &Write,
-) -> bool {
-    let earlier = facts.writes.iter().take_while(|other| other.record < write.record);
-    let mut same =
-        earlier.filter(|other| other.accepted && (other.store, other.kind) == (write.store, write.kind));
-    matches!(write.kind, WriteKind::Item { effects: 1, .. })
-        && write.duplicates > 0
-        && is_by_updater(scenario, topology, write)
-        && same.all(|other| other.worker != write.worker && is_by_updater(scenario, topology, other))
-}
-
-fn is_by_updater(scenario: &Scenario, topology: &Topology, write: &Write) -> bool {
-    let worker = scenario.worker.iter().find(|worker| worker.name == topology.name(write.worker));
-    worker.is_some_and(|worker| scenario.is_update(worker, topology.name(write.store)))
 }

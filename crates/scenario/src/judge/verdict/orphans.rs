@@ -1,30 +1,25 @@
 //! Counts abandoned claims: the deprecated number `orphans`.
 
-use crate::judge::facts::{FaultTarget, IncidentKind, RowState, RowStep, Write, WriteKind};
-use crate::present::run::Run;
+use crate::judge::facts::{Facts, FaultTarget, IncidentKind, RowState, RowStep, Write, WriteKind};
+use crate::world::topology::Topology;
 use document::model::FaultKind;
 
-impl Run {
-    /// Returns the number of claims that are left on a store with no worker to finish them. Release
-    /// b2d82aa had this number in place of [`Verdict::unfinished`](crate::Verdict::unfinished), which
-    /// counts items.
-    pub fn orphans(&self) -> u64 {
-        let stores = self.topology.stores.iter();
-        let rows = stores.filter_map(|(store, _)| self.facts.rows.iter().rfind(|row| row.store == *store));
-        rows.filter(|row| row.state == RowState::Running && is_orphan(self, row)).count() as u64
-    }
+/// See [`Run::orphans`](crate::Run::orphans).
+pub(crate) fn orphans(facts: &Facts, topology: &Topology) -> u64 {
+    let rows =
+        topology.stores.iter().filter_map(|(store, _)| facts.rows.iter().rfind(|row| row.store == *store));
+    rows.filter(|row| row.state == RowState::Running && is_orphan(facts, topology, row)).count() as u64
 }
 
 /// Returns true if the grant of a claim is over, and its worker neither believes that it holds the
 /// lock nor has finished its program.
-fn is_orphan(run: &Run, row: &RowStep) -> bool {
-    let facts = &run.facts;
+fn is_orphan(facts: &Facts, topology: &Topology, row: &RowStep) -> bool {
     let claim = facts.writes.iter().rfind(|write| {
         write.store == row.store && write.kind == WriteKind::Raise && write.accepted && write.at <= row.at
     });
     let has_grant = row.owner.is_some() || claim.is_some_and(|claim| claim.under.is_some());
-    let Some(store_lock) = run.topology.lock_of(row.store).filter(|_| has_grant) else {
-        return claim.is_some_and(|claim| has_left(run, claim));
+    let Some(store_lock) = topology.lock_of(row.store).filter(|_| has_grant) else {
+        return claim.is_some_and(|claim| has_left(facts, topology, claim));
     };
     let is_claimant = |lock: &str, token, worker, grant| {
         lock == &**store_lock
@@ -47,15 +42,15 @@ fn is_orphan(run: &Run, row: &RowStep) -> bool {
 }
 
 /// Returns true if a worker crashed or stopped after a claim that it made without a lock.
-fn has_left(run: &Run, claim: &Write) -> bool {
-    let crashed = run.facts.blocks.iter().any(|block| {
-        let kind = run.topology.faults[usize::from(block.fault.0)].kind;
+fn has_left(facts: &Facts, topology: &Topology, claim: &Write) -> bool {
+    let crashed = facts.blocks.iter().any(|block| {
+        let kind = topology.faults[usize::from(block.fault.0)].kind;
         block.from >= claim.at
             && matches!(kind, FaultKind::Crash | FaultKind::PowerOff)
             && matches!(&block.target, FaultTarget::Processes(processes) if processes.contains(&claim.worker))
     });
     crashed
-        || run.facts.incidents.iter().any(|incident| {
+        || facts.incidents.iter().any(|incident| {
             incident.process == claim.worker
                 && incident.at >= claim.at
                 && matches!(incident.what, IncidentKind::Stopped { .. } | IncidentKind::Restarts { .. })

@@ -1,28 +1,35 @@
-//! Compares the grants, holds and decisions of stores in two runs with the same processes.
+//! Lists the events of a run that decide its result, and pairs them with those of another run.
 
 use document::model::Scenario;
-use kernel::{ProcessId, SimTime, Span};
+use kernel::{ProcessId, RecordId, SimTime, Span};
 
-use crate::judge::facts::{Ending, IncidentKind, Lease, Loss, Write, WriteKind};
+use crate::judge::assessment::Assessor;
+use crate::judge::facts::{DeadlineBy, Ending, Facts, IncidentKind, LeaderTerm, Loss, Write, WriteKind};
 use crate::judge::verdict::Activity;
+use crate::world::topology::Topology;
 
-/// The grants, holds and decisions of a run, by topic and then by time.
-pub(in crate::explain) struct Course {
+/// The leaders, grants, holds and decisions of a run, by process, topic and time.
+#[derive(Clone, PartialEq)]
+pub(crate) struct Course {
     entries: Vec<Entry>,
-    /// Expiries that the service recorded only after their deadline, each with the time of that record.
-    late_records: Vec<(Entry, SimTime)>,
+    /// Times of the other things that a picture shows: deadlines, stop times, releases, waits, campaigns and reads.
+    details: Vec<SimTime>,
     end: SimTime,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) struct Entry {
-    pub(super) at: SimTime,
-    pub(super) worker: ProcessId,
-    pub(super) what: What,
+pub(crate) struct Entry {
+    pub(crate) at: SimTime,
+    pub(crate) process: ProcessId,
+    pub(crate) what: What,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum What {
+pub(crate) enum What {
+    /// The server became the leader, and restarted the lease of this worker.
+    Led {
+        restarted: Option<ProcessId>,
+    },
     Granted,
     /// The worker learned of its grant.
     HoldBegan,
@@ -31,8 +38,13 @@ pub(super) enum What {
     LeaseSuperseded,
     /// The worker stopped believing in its lock, other than by a release.
     HoldEnded(HoldEnd),
+    CheckFailed,
     RowLocked,
     RolledBack,
+    /// A store answered a write with its stored result.
+    Replayed {
+        store: ProcessId,
+    },
     Wrote {
         store: ProcessId,
         kind: WriteKind,
@@ -41,7 +53,7 @@ pub(super) enum What {
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum HoldEnd {
+pub(crate) enum HoldEnd {
     Crashed,
     Jeopardy,
     /// For any reason.
@@ -49,23 +61,31 @@ pub(super) enum HoldEnd {
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Decision {
+pub(crate) enum Decision {
     Accepted,
     StaleAccepted,
     /// Accepted, although its effects had been applied.
     Repeated,
+    /// Accepted after the end of its lease, and before the next grant.
+    Late,
+    /// Accepted without the lock.
+    Unlocked,
+    StaleRejected,
     Rejected,
 }
 
-/// The entries of a worker with one topic are compared in order: the first with the first, and so on.
+/// The entries of a process with one topic are compared in order: the first with the first, and so on.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Topic {
+enum Topic {
+    Leader,
     Grant,
     LeaseEnd,
     HoldStart,
+    Check,
     HoldEnd,
     RowLock,
     Rollback,
+    Replay,
     Claim(ProcessId),
     Item(ProcessId, u32),
     Finish(ProcessId),
@@ -73,8 +93,11 @@ pub(super) enum Topic {
 }
 
 impl Entry {
-    pub(super) const fn topic(self) -> Topic {
+    const fn topic(self) -> Topic {
         match self.what {
+            What::Led { .. } => Topic::Leader,
+            What::CheckFailed => Topic::Check,
+            What::Replayed { .. } => Topic::Replay,
             What::Granted => Topic::Grant,
             What::RowLocked => Topic::RowLock,
             What::RolledBack => Topic::Rollback,
@@ -89,14 +112,15 @@ impl Entry {
     }
 
     const fn key(&self) -> (ProcessId, Topic) {
-        (self.worker, self.topic())
+        (self.process, self.topic())
     }
 
     /// Returns true for what does not happen in a calm run.
-    pub(super) fn is_upset(self) -> bool {
+    pub(crate) fn is_upset(self) -> bool {
         match self.what {
             What::Granted | What::HoldBegan | What::LeaseSuperseded | What::RowLocked => false,
-            What::RolledBack => true,
+            What::CheckFailed | What::RolledBack | What::Replayed { .. } => true,
+            What::Led { restarted } => restarted.is_some(),
             What::LeaseEnded(ending) => ending != Ending::Released,
             What::HoldEnded(end) => end != HoldEnd::Crashed,
             What::Wrote { decision, .. } => decision != Decision::Accepted,
@@ -104,9 +128,9 @@ impl Entry {
     }
 }
 
-/// Difference between the run with a fault and the run without it.
+/// Difference between a run `with` a fault or an edit, and the run `without` it.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Change {
+pub(crate) enum Change {
     Added(Entry),
     Removed(Entry),
     /// The same happens at another time.
@@ -122,14 +146,14 @@ pub(super) enum Change {
 }
 
 impl Change {
-    pub(super) const fn with(self) -> Option<Entry> {
+    pub(crate) const fn with(self) -> Option<Entry> {
         match self {
             Self::Added(with) | Self::Moved { with, .. } | Self::Replaced { with, .. } => Some(with),
             Self::Removed(_) => None,
         }
     }
 
-    pub(super) const fn without(self) -> Option<Entry> {
+    pub(crate) const fn without(self) -> Option<Entry> {
         match self {
             Self::Removed(without) | Self::Moved { without, .. } | Self::Replaced { without, .. } => {
                 Some(without)
@@ -139,7 +163,7 @@ impl Change {
     }
 
     /// Returns the entry at which the difference begins.
-    pub(super) fn earlier(self) -> Entry {
+    pub(crate) fn earlier(self) -> Entry {
         match self {
             Self::Added(entry) | Self::Removed(entry) => entry,
             Self::Moved { with, without } | Self::Replaced { with, without } => {
@@ -154,24 +178,25 @@ impl Change {
 }
 
 impl Course {
-    pub(in crate::explain) fn of(activity: &Activity<'_>) -> Self {
-        let Activity { facts, end, .. } = *activity;
+    pub(crate) fn of(assessor: &Assessor<'_>) -> Self {
+        let Activity { facts, topology, end, .. } = assessor.activity;
         let mut entries = Vec::new();
-        let mut add = |at, worker, what| entries.push(Entry { at, worker, what });
+        let mut add = |at, process, what| entries.push(Entry { at, process, what });
+        if topology.only_server().is_none() {
+            for term in &facts.leader_terms {
+                add(term.from, term.process, What::Led { restarted: restarted_by(term, facts) });
+            }
+        }
         for (index, lease) in facts.leases.iter().enumerate() {
             let successor =
                 || Some(facts.leases[index + 1..].iter().find(|next| next.lock == lease.lock)?.worker);
             add(lease.granted, lease.worker, What::Granted);
-            // Some services record an expiry only when the next worker asks.
-            match (lease.ended, lease.lapse()) {
-                (Some((_, Ending::Expired)) | None, Some(at)) if at <= end => {
-                    add(at, lease.worker, What::LeaseEnded(Ending::Expired))
-                }
-                (Some((at, Ending::Replaced)), _) if successor() == Some(lease.worker) => {
+            match lease.end(end) {
+                Some((at, Ending::Replaced)) if successor() == Some(lease.worker) => {
                     add(at, lease.worker, What::LeaseSuperseded)
                 }
-                (Some((at, ending)), _) => add(at, lease.worker, What::LeaseEnded(ending)),
-                (None, _) => {}
+                Some((at, ending)) => add(at, lease.worker, What::LeaseEnded(ending)),
+                None => {}
             }
         }
         for belief in &facts.beliefs {
@@ -187,51 +212,70 @@ impl Course {
         }
         let mut with_row_locks = Vec::new();
         for incident in &facts.incidents {
-            if let IncidentKind::RowLocked { store } = incident.what {
-                add(incident.at, incident.process, What::RowLocked);
-                if !with_row_locks.contains(&store) {
-                    with_row_locks.push(store);
+            let what = match incident.what {
+                IncidentKind::RowLocked { store } => {
+                    if !with_row_locks.contains(&store) {
+                        with_row_locks.push(store);
+                    }
+                    What::RowLocked
                 }
-            } else if matches!(incident.what, IncidentKind::RolledBack { .. }) {
-                add(incident.at, incident.process, What::RolledBack);
-            }
+                IncidentKind::RolledBack { .. } => What::RolledBack,
+                IncidentKind::Checked { passed: false, .. } => What::CheckFailed,
+                IncidentKind::Replayed { store, .. } => What::Replayed { store },
+                _ => continue,
+            };
+            add(incident.at, incident.process, what);
         }
         // The claim of a transaction is recorded with its commit. The row lock has its time.
         let is_row_lock = |write: &Write| {
             write.kind == WriteKind::Raise && write.accepted && with_row_locks.contains(&write.store)
         };
+        let mut late: Vec<RecordId> = assessor.late_writes().map(|write| write.record).collect();
+        kernel::order::by_key(&mut late, |record| *record);
         for write in facts.writes.iter().filter(|write| !is_row_lock(write)) {
-            add(
-                write.at,
-                write.worker,
-                What::Wrote { store: write.store, kind: write.kind, decision: decision(write) },
-            );
+            let decision = decision(write, late.binary_search(&write.record).is_ok());
+            add(write.at, write.worker, What::Wrote { store: write.store, kind: write.kind, decision });
         }
         kernel::order::by_key(&mut entries, |entry| (entry.key(), entry.at));
-        let late_record = |lease: &Lease| {
-            let (recorded, Ending::Expired) = lease.ended? else { return None };
-            let at = lease.lapse().filter(|at| *at < recorded)?;
-            Some((Entry { at, worker: lease.worker, what: What::LeaseEnded(Ending::Expired) }, recorded))
+        Self { entries, details: details(facts), end }
+    }
+
+    /// Gives the processes the IDs that their names have in another topology. Leaves out those that it lacks.
+    pub(crate) fn translate(&mut self, from: &Topology, to: &Topology) {
+        let id = |process: ProcessId| to.process(from.name(process));
+        let translated = |entry: &Entry| {
+            let what = match entry.what {
+                What::Led { restarted } => What::Led { restarted: restarted.and_then(id) },
+                What::Replayed { store } => What::Replayed { store: id(store)? },
+                What::Wrote { store, kind, decision } => What::Wrote { store: id(store)?, kind, decision },
+                what => what,
+            };
+            Some(Entry { at: entry.at, process: id(entry.process)?, what })
         };
-        Self { entries, late_records: facts.leases.iter().filter_map(late_record).collect(), end }
+        self.entries = self.entries.iter().filter_map(translated).collect();
+        kernel::order::by_key(&mut self.entries, |entry| (entry.key(), entry.at));
     }
 
-    pub(in crate::explain) fn has_ending(&self, worker: ProcessId, ending: Ending) -> bool {
-        let is_it = |what| {
-            what == What::LeaseEnded(ending) || (what == What::LeaseSuperseded && ending == Ending::Replaced)
-        };
-        self.entries.iter().any(|entry| entry.worker == worker && is_it(entry.what))
+    pub(crate) fn entries_of(&self, process: ProcessId) -> impl Iterator<Item = &Entry> {
+        self.entries.iter().filter(move |entry| entry.process == process)
     }
 
-    /// Returns the number of a worker's writes of items that the stores have accepted.
-    pub(super) fn accepted_items(&self, worker: ProcessId) -> u64 {
-        let is_accepted = |what| matches!(what, What::Wrote { kind: WriteKind::Item { .. }, decision, .. } if decision != Decision::Rejected);
-        self.entries.iter().filter(|entry| entry.worker == worker && is_accepted(entry.what)).count() as u64
+    pub(crate) fn has_ending(&self, worker: ProcessId, ending: Ending) -> bool {
+        self.entries_of(worker).any(|entry| {
+            entry.what == What::LeaseEnded(ending)
+                || (entry.what == What::LeaseSuperseded && ending == Ending::Replaced)
+        })
     }
 
-    /// Returns the time of the last entry.
-    pub(super) fn last(&self) -> Option<SimTime> {
-        self.entries.iter().map(|entry| entry.at).max()
+    /// Returns true if a worker has had more grants than ends of leases by an instant.
+    pub(crate) fn has_lease(&self, worker: ProcessId, at: SimTime) -> bool {
+        let count =
+            |topic| self.entries_of(worker).filter(|entry| entry.topic() == topic && entry.at <= at).count();
+        count(Topic::Grant) > count(Topic::LeaseEnd)
+    }
+
+    pub(crate) fn end(&self) -> SimTime {
+        self.end
     }
 
     /// Returns true if the same happens in this run, at about the same time.
@@ -244,23 +288,8 @@ impl Course {
         near.any(|own| own.what == entry.what)
     }
 
-    /// Returns the first difference from the run `without` a fault that begins at `from` or later, while both runs last.
-    pub(super) fn first_change_from(
-        &self,
-        from: SimTime,
-        without: &Self,
-        scenario: &Scenario,
-    ) -> Option<Change> {
-        let end = self.end.min(without.end);
-        if end <= from {
-            return None;
-        }
-        let is_in_both = |at: SimTime| from <= at && at + tolerance(scenario) < end;
-        self.changes_from(without, scenario).into_iter().find(|change| is_in_both(change.earlier().at))
-    }
-
-    /// Returns the differences from the run `without` a fault, in order of time.
-    pub(super) fn changes_from(&self, without: &Self, scenario: &Scenario) -> Vec<Change> {
+    /// Returns the differences from another run, in order of time.
+    pub(crate) fn changes_from(&self, without: &Self, scenario: &Scenario) -> Vec<Change> {
         let tolerance = tolerance(scenario);
         let (mut ours, mut theirs) =
             (self.entries.iter().copied().peekable(), without.entries.iter().copied().peekable());
@@ -290,31 +319,65 @@ impl Course {
                 _ => {}
             }
         }
-        // The deadline of a deposed leader can hide the true one, so that one run has only the time of the record.
-        changes.retain(|change| {
-            let Change::Moved { with, without: other } = *change else { return true };
-            !self.late_records.contains(&(with, other.at))
-                && !without.late_records.contains(&(other, with.at))
-        });
         kernel::order::by_key(&mut changes, |change| (change.earlier().at, change.earlier().key()));
         changes
     }
 }
 
-const fn decision(write: &Write) -> Decision {
+/// Returns the first worker whose lease a new leader restarted at full length.
+pub(crate) fn restarted_by(term: &LeaderTerm, facts: &Facts) -> Option<ProcessId> {
+    let mut open = facts
+        .leases
+        .iter()
+        .filter(|lease| lease.granted < term.from && lease.ended.is_none_or(|(at, _)| at >= term.from));
+    open.find_map(|lease| {
+        let later = &lease.deadlines[lease.deadlines.partition_point(|deadline| deadline.set < term.from)..];
+        let first = later.iter().find(|deadline| deadline.server == term.process)?;
+        let is_in_term = term.until.is_none_or(|until| first.set <= until);
+        (first.by == DeadlineBy::NewLeader && is_in_term).then_some(lease.worker)
+    })
+}
+
+fn details(facts: &Facts) -> Vec<SimTime> {
+    let mut times = Vec::new();
+    times.extend(facts.leases.iter().flat_map(|lease| &lease.deadlines).map(|deadline| deadline.until));
+    times.extend(facts.beliefs.iter().flat_map(|belief| &belief.stops).map(|stop| stop.at));
+    times.extend(facts.beliefs.iter().filter_map(|belief| Some(belief.ended?.0)));
+    let periods = (facts.lock_waits.iter().map(|wait| (wait.from, wait.until)))
+        .chain(facts.leader_terms.iter().map(|term| (term.from, term.until)))
+        .chain(facts.campaigns.iter().map(|campaign| (campaign.from, campaign.until)))
+        .chain(facts.grant_copies.iter().map(|copy| (copy.from, Some(copy.until))));
+    times.extend(periods.flat_map(|(from, until)| [from, until.unwrap_or(SimTime::NEVER)]));
+    let is_shown = |what: &IncidentKind| {
+        matches!(
+            what,
+            IncidentKind::Read { .. } | IncidentKind::Checked { .. } | IncidentKind::RenewalFailed { .. }
+        )
+    };
+    times.extend(
+        facts.incidents.iter().filter(|incident| is_shown(&incident.what)).map(|incident| incident.at),
+    );
+    times
+}
+
+const fn decision(write: &Write, is_late: bool) -> Decision {
     if !write.accepted {
-        Decision::Rejected
+        if write.stale { Decision::StaleRejected } else { Decision::Rejected }
     } else if write.stale {
         Decision::StaleAccepted
     } else if write.duplicates > 0 {
         Decision::Repeated
+    } else if write.unlocked {
+        Decision::Unlocked
+    } else if is_late {
+        Decision::Late
     } else {
         Decision::Accepted
     }
 }
 
 /// Returns the time by which the network alone can move an event.
-pub(super) fn tolerance(scenario: &Scenario) -> Span {
+pub(crate) fn tolerance(scenario: &Scenario) -> Span {
     /// Two round trips.
     const MESSAGES: u64 = 4;
     /// Sentences round their times to half of this.

@@ -1,0 +1,132 @@
+//! Finds a state of a run that helps to see why a fault changes nothing.
+
+use document::model::{FaultKind, Lock, StoreKind};
+use kernel::{FaultId, ProcessId, SimTime};
+
+use super::deciding_clock::{ClockOwner, DecidingClock, stops_by_wall};
+use crate::judge::assessment::Assessor;
+use crate::judge::facts::{Block, Ending, FaultTarget, Lease, hit_by};
+use crate::judge::verdict::Activity;
+use crate::world::topology::{Group, Member};
+
+/// What was true of a fault's target for as long as the fault could have an effect.
+#[derive(Clone, Copy)]
+pub(crate) enum Circumstance {
+    NotBegun,
+    /// No process had the role that the fault targets.
+    NoTarget,
+    /// The process measures leases on its monotonic clock, and the fault is a jump of its wall clock.
+    Monotonic(ProcessId),
+    /// The clock of this server decides nothing, because that of the waiting worker does.
+    WaiterDecides(ProcessId),
+    StoreReadsNoClock(ProcessId),
+    DoesNotLead(ProcessId),
+    DoesNotHold(ProcessId),
+    KeepsLock(ProcessId),
+    GetsNoWrite(ProcessId),
+}
+
+impl Circumstance {
+    pub(crate) fn of(assessor: &Assessor<'_>, fault: FaultId) -> Option<Self> {
+        let Activity { facts, topology, end, .. } = assessor.activity;
+        let Some(block) = facts.blocks.iter().find(|block| block.fault == fault) else {
+            return Some(Self::NotBegun);
+        };
+        if block.target == FaultTarget::NotFound {
+            return Some(Self::NoTarget);
+        }
+        // A worker stands for its sidecar.
+        let hit: Vec<&Member> = hit_by(block, topology)
+            .filter(|member| topology.lock_owner(member.process) == member.process)
+            .collect();
+        let [member] = hit[..] else { return None };
+        let planned = &topology.faults[usize::from(fault.0)];
+        // A clock stays wrong after a jump, and after a drift.
+        let until = if planned.is_skew() { end } else { block.until.unwrap_or(end) };
+        let target = Target { assessor, member, block, until };
+        let of_clock =
+            if planned.is_skew() { target.of_clock(planned.kind == FaultKind::ClockJump) } else { None };
+        of_clock.or_else(|| target.of_state(planned.is_skew()))
+    }
+}
+
+/// The only process that a fault hits.
+struct Target<'a> {
+    assessor: &'a Assessor<'a>,
+    member: &'a Member,
+    block: &'a Block,
+    /// End of the time in which the fault can have an effect.
+    until: SimTime,
+}
+
+impl Target<'_> {
+    fn of_clock(&self, is_jump: bool) -> Option<Circumstance> {
+        let (scenario, facts, process) =
+            (self.assessor.scenario, self.assessor.activity.facts, self.member.process);
+        let clock = DecidingClock::in_facts(&scenario.lock, facts);
+        let has_deadlines = facts.leases.iter().any(|lease| !lease.deadlines.is_empty());
+        match self.member.group {
+            Group::Stores => {
+                let store = scenario.store.iter().find(|store| *store.name == *self.member.name)?;
+                let has_timeouts = store.fence_ttl.is_some()
+                    || store.idempotency.is_some()
+                    || store.idle_timeout.is_some()
+                    || store.kind == StoreKind::Reservation;
+                (!has_timeouts).then_some(Circumstance::StoreReadsNoClock(process))
+            }
+            Group::LockService if clock.owner == ClockOwner::Waiter => {
+                let deletes =
+                    matches!(&scenario.lock, Lock::DynamodbItem(table) if table.deleted_after.is_some());
+                (!deletes).then_some(Circumstance::WaiterDecides(process))
+            }
+            Group::LockService => {
+                (is_jump && has_deadlines && !clock.is_wall).then_some(Circumstance::Monotonic(process))
+            }
+            Group::Workers => {
+                let is_waiter = clock.owner == ClockOwner::Waiter;
+                let has_stop_time =
+                    facts.beliefs.iter().any(|hold| hold.worker == process && !hold.stops.is_empty());
+                let reads_wall = stops_by_wall(facts, process) || (is_waiter && clock.is_wall);
+                (is_jump && (has_stop_time || is_waiter) && !reads_wall)
+                    .then_some(Circumstance::Monotonic(process))
+            }
+            Group::Sweepers | Group::Others => None,
+        }
+    }
+
+    fn of_state(&self, is_skew: bool) -> Option<Circumstance> {
+        let Activity { facts, topology, .. } = self.assessor.activity;
+        let (process, from) = (self.member.process, self.block.from);
+        let overlaps =
+            |start: SimTime, end: Option<SimTime>| start <= self.until && end.is_none_or(|end| end >= from);
+        match self.member.group {
+            Group::Workers if topology.group(Group::LockService).next().is_some() => {
+                let is_own = |lease: &&Lease| {
+                    lease.worker == process
+                        && overlaps(lease.granted, lease.end(self.until).map(|(at, _)| at))
+                };
+                let mut holds = facts.beliefs.iter().filter(|hold| hold.worker == process);
+                let believes = holds.any(|hold| overlaps(hold.from, hold.ended.map(|(at, _)| at)));
+                let Some(lease) = facts.leases.iter().find(is_own) else {
+                    return (!believes).then_some(Circumstance::DoesNotHold(process));
+                };
+                let mut losses = self.assessor.losses().filter(|hold| hold.belief.worker == process);
+                let has_lost = losses
+                    .any(|hold| hold.lost.is_some_and(|(at, _)| (lease.granted..=self.until).contains(&at)));
+                let is_kept = lease.end(self.until).is_none_or(|(_, ending)| ending == Ending::Released);
+                (believes && is_kept && !has_lost).then_some(Circumstance::KeepsLock(process))
+            }
+            Group::LockService if topology.shape.has_leader() && topology.only_server().is_none() => {
+                let mut terms = facts.leader_terms.iter().filter(|term| term.process == process);
+                let leads = terms.any(|term| overlaps(term.from, term.until));
+                (!leads).then_some(Circumstance::DoesNotLead(process))
+            }
+            Group::Stores if !is_skew && topology.journal_of(process).is_none() => {
+                let mut writes = facts.writes.iter().filter(|write| write.store == process);
+                let is_used = writes.any(|write| overlaps(write.sent, Some(write.at)));
+                (!is_used).then_some(Circumstance::GetsNoWrite(process))
+            }
+            _ => None,
+        }
+    }
+}

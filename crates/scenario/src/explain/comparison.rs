@@ -1,0 +1,394 @@
+//! Compares two runs: their results, and the first deciding events that differ.
+
+use std::rc::Rc;
+
+use document::model::Scenario;
+use kernel::{ProcessId, SimTime, Span};
+
+use super::course::{Change, Course, Decision, Entry, HoldEnd, What, tolerance};
+use super::outcome;
+use crate::judge::assessment::{Assessor, Finding, Findings, Unsettled};
+use crate::judge::facts::WriteKind;
+use crate::judge::verdict::{Activity, Verdict};
+use crate::world::topology::Group;
+
+/// The values of a run by which it is compared with another.
+pub(crate) struct RunResult {
+    pub(crate) findings: Findings,
+    pub(crate) verdict: Verdict,
+    pub(crate) course: Course,
+    gist: Gist,
+    /// True if nobody works under a wanted lock at the end.
+    pub(super) ends_idle: bool,
+    pub(super) longest_idle: Span,
+    /// True if the longest time without work lasts until the end.
+    pub(super) stays_idle: bool,
+    /// Start and end of that time.
+    pub(super) idle_period: Option<(SimTime, SimTime)>,
+    pub(super) has_loss: bool,
+    has_store: bool,
+}
+
+/// The first finding of a run, with the values that its summary is about.
+#[derive(PartialEq)]
+struct Gist {
+    finding: Finding,
+    size: u64,
+    /// Set if the run ends too early for its summary to name a finding.
+    unsettled: Option<Unsettled>,
+    /// The worker of the finding. Without a finding, all workers that wrote items.
+    workers: Vec<Rc<str>>,
+    /// Time of the first loss, if that is the finding.
+    lost_at: Option<SimTime>,
+    /// Number of effects that the stores have applied, if there is no finding.
+    effects: u64,
+    /// Worker, kind and duplicates of each stale or harmful write.
+    unusual_writes: Vec<(Rc<str>, WriteKind, u64)>,
+    /// Time for which the runs of a schedule overlap.
+    overlap: Span,
+}
+
+impl Gist {
+    fn of(assessor: &Assessor<'_>, findings: &Findings, unsettled: Option<Unsettled>) -> Self {
+        let (Activity { facts, topology, .. }, finding) = (&assessor.activity, findings.first());
+        let (_, subject) = outcome::of(assessor, finding);
+        let name = |process: ProcessId| topology.members[process.index()].name.clone();
+        let items = facts.writes.iter().filter_map(|write| match write.kind {
+            WriteKind::Item { effects, .. } if write.accepted => Some((write.worker, u64::from(effects))),
+            _ => None,
+        });
+        let is_calm = finding == Finding::Nothing;
+        let is_named = |worker: &ProcessId| {
+            if is_calm {
+                items.clone().any(|(writer, _)| writer == *worker)
+            } else {
+                subject.worker == Some(*worker)
+            }
+        };
+        let unusual = facts.writes.iter().filter(|write| write.stale || write.does_damage());
+        Self {
+            finding,
+            size: if finding.is_time() { rounded(findings.size(finding)) } else { findings.size(finding) },
+            unsettled: if finding.is_final() { None } else { unsettled },
+            workers: topology
+                .group(Group::Workers)
+                .map(|worker| worker.process)
+                .filter(is_named)
+                .map(name)
+                .collect(),
+            lost_at: (finding == Finding::Lost).then_some(subject.at),
+            effects: if is_calm { items.map(|(_, effects)| effects).sum() } else { 0 },
+            unusual_writes: unusual.map(|write| (name(write.worker), write.kind, write.duplicates)).collect(),
+            overlap: if topology.scheduled.is_empty() {
+                Span::ZERO
+            } else {
+                assessor.verdict.concurrent_work
+            },
+        }
+    }
+}
+
+/// Rounds microseconds to hundredths of a second from one second on, as a summary does.
+fn rounded(micros: u64) -> u64 {
+    const UNIT: u64 = 10_000;
+    if micros < 100 * UNIT { micros } else { (micros + UNIT / 2) / UNIT * UNIT }
+}
+
+impl RunResult {
+    pub(crate) fn of(assessor: &Assessor<'_>) -> Self {
+        let assessment = assessor.assessment();
+        let findings = assessor.findings(assessment);
+        Self {
+            gist: Gist::of(assessor, &findings, assessment.unsettled),
+            findings,
+            verdict: assessor.verdict,
+            course: Course::of(assessor),
+            ends_idle: assessor.ends_idle(),
+            longest_idle: assessor.longest_idle(),
+            stays_idle: assessor
+                .longest_idle_period()
+                .is_some_and(|(_, _, until)| until == assessor.activity.end),
+            idle_period: assessor.longest_idle_period().map(|(_, from, until)| (from, until)),
+            has_store: !assessor.scenario.store.is_empty(),
+            has_loss: assessor.losses().next().is_some(),
+        }
+    }
+
+    pub(crate) fn finding(&self) -> Finding {
+        self.findings.first()
+    }
+
+    /// Returns true if the run ends too early for its summary to name a finding.
+    pub(super) fn is_open(&self) -> bool {
+        self.gist.unsettled.is_some()
+    }
+
+    pub(super) fn is_worse_than(&self, other: &Self) -> bool {
+        // The other run's loss is no finding if its holder was paused, but it is a loss all the same.
+        let is_shared_loss = self.finding() == Finding::Lost && other.has_loss;
+        self.finding().is_worse_than(other.finding()) && !is_shared_loss
+    }
+
+    pub(super) fn has_same_finding(&self, other: &Self) -> bool {
+        self.gist == other.gist
+    }
+
+    /// `has_changes` is true if a grant, a hold or a store's decision differs.
+    fn difference_from(&self, other: &Self, has_changes: bool) -> ResultDifference {
+        let outage =
+            |result: &Self| result.findings.outage().map(|outage| (outage, result.findings.size(outage)));
+        // A summary about availability has further details. So only a quotation is certain to be true.
+        let is_of_availability = self.finding().is_of_availability() || self.finding() == Finding::Takeover;
+        if !self.has_same_finding(other) || (is_of_availability && has_changes) {
+            // Without a store, the summary of a calm run does not speak of losses.
+            let is_calm = other.finding() == Finding::Nothing && !other.is_open() && !other.has_store;
+            let is_about_loss = matches!(self.finding(), Finding::Lost | Finding::Takeover | Finding::Stuck);
+            let (own, others) = (&self.gist, &other.gist);
+            let is_alike = own.finding != Finding::Nothing
+                && (own.finding, own.size, own.unsettled, own.lost_at)
+                    == (others.finding, others.size, others.unsettled, others.lost_at);
+            if is_calm && is_about_loss {
+                ResultDifference::Loss
+            } else if is_alike {
+                ResultDifference::Details
+            } else {
+                ResultDifference::Summary
+            }
+        } else if outage(self) != outage(other) {
+            ResultDifference::Outage
+        } else if self.finding().is_unsafe() {
+            // Less concurrent work would sound like less damage.
+            ResultDifference::None
+        } else if self.verdict.concurrent_work != other.verdict.concurrent_work {
+            ResultDifference::ConcurrentWork
+        } else {
+            ResultDifference::None
+        }
+    }
+}
+
+/// Part of the result in which two runs differ.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum ResultDifference {
+    Summary,
+    /// Both runs have as much of the same finding, but their summaries may differ.
+    Details,
+    /// The summary differs, because no holder loses its lock in the other run.
+    Loss,
+    /// A failure of availability that is not the first finding.
+    Outage,
+    ConcurrentWork,
+    None,
+}
+
+/// A fact of a run that is not true of the other one.
+#[derive(Clone, Copy, PartialEq)]
+pub(crate) enum Contrast {
+    Happens(Entry),
+    /// This ordinary write is stale or late in the other run.
+    InTime(Entry),
+    /// The other run has this event at the time `otherwise`.
+    Moves {
+        entry: Entry,
+        otherwise: SimTime,
+    },
+    /// The worker has nothing like this entry of the other run from its time on. `had_one` tells if it has one before.
+    Lacks {
+        entry: Entry,
+        had_one: bool,
+    },
+}
+
+impl Contrast {
+    pub(crate) const fn entry(self) -> Entry {
+        match self {
+            Self::Happens(entry)
+            | Self::InTime(entry)
+            | Self::Moves { entry, .. }
+            | Self::Lacks { entry, .. } => entry,
+        }
+    }
+
+    /// Returns `None` for the crash of a holder, which is a fault and not its effect, and for an absence that would tell little.
+    fn of(change: Change, course: &Course) -> Option<Self> {
+        match change {
+            Change::Replaced { with, without } if is_too_late(without) && !with.is_upset() => {
+                Some(Self::InTime(with))
+            }
+            Change::Added(with) | Change::Replaced { with, .. } => Some(Self::Happens(with)),
+            Change::Moved { with, without } => Some(Self::Moves { entry: with, otherwise: without.at }),
+            Change::Removed(entry) if is_grant(entry) || is_write(entry) => {
+                let is_alike = |own: &&Entry| if is_grant(entry) { is_grant(**own) } else { is_write(**own) };
+                let last = course.entries_of(entry.process).filter(is_alike).map(|own| own.at).max();
+                // A worker that still has its lease needs no new grant.
+                let is_needless = is_grant(entry) && course.has_lease(entry.process, entry.at);
+                let is_lacking = last.is_none_or(|last| last < entry.at) && !is_needless;
+                is_lacking.then_some(Self::Lacks { entry, had_one: last.is_some() })
+            }
+            Change::Removed(_) => None,
+        }
+        .filter(|contrast| !is_crash(contrast.entry()))
+    }
+}
+
+fn is_crash(entry: Entry) -> bool {
+    entry.what == What::HoldEnded(HoldEnd::Crashed)
+}
+
+fn is_grant(entry: Entry) -> bool {
+    entry.what == What::Granted
+}
+
+fn is_write(entry: Entry) -> bool {
+    matches!(entry.what, What::Wrote { .. } | What::Replayed { .. })
+}
+
+fn is_too_late(entry: Entry) -> bool {
+    matches!(
+        entry.what,
+        What::Wrote { decision: Decision::StaleAccepted | Decision::StaleRejected | Decision::Late, .. }
+    )
+}
+
+fn is_election(entry: Entry) -> bool {
+    matches!(entry.what, What::Led { .. })
+}
+
+/// The first event that only one of two runs has at its time.
+#[derive(Clone, Copy)]
+pub(crate) struct Parting {
+    pub(crate) entry: Entry,
+    /// True if it is an event of the run that is explained.
+    pub(crate) is_own: bool,
+}
+
+/// How a run differs from another.
+pub(crate) struct Comparison {
+    pub(crate) result: ResultDifference,
+    /// At most two differences, the more telling one first.
+    pub(crate) deciding: Vec<Contrast>,
+    pub(crate) parting: Option<Parting>,
+    /// All differences, in order of time.
+    pub(super) changes: Vec<Change>,
+    /// True if a grant, a hold or a store's decision differs.
+    pub(crate) has_changes: bool,
+    /// True if the pictures of both runs show the same.
+    pub(crate) is_same_picture: bool,
+}
+
+impl Comparison {
+    /// Compares two runs that are the same before the instant `from`.
+    pub(crate) fn of(run: &RunResult, other: &RunResult, from: SimTime, scenario: &Scenario) -> Self {
+        let changes = run.course.changes_from(&other.course, scenario);
+        // A lease that is past its deadline can be saved until the service acts on that. The fault has not moved the
+        // deadline, so only its later effects are told.
+        let told = || changes.iter().copied().filter(|change| change.earlier().at >= from);
+        let parting = told()
+            .find(|change| !is_crash(change.earlier()) && !is_election(change.earlier()))
+            .map(|change| {
+                let entry = change.earlier();
+                Parting { entry, is_own: change.with() == Some(entry) }
+            });
+        let has_changes = changes.iter().any(|change| !is_election(change.earlier()));
+        Self {
+            result: run.difference_from(other, has_changes),
+            has_changes,
+            deciding: deciding(told(), &run.course),
+            parting,
+            is_same_picture: run.course == other.course && run.verdict == other.verdict,
+            changes,
+        }
+    }
+
+    /// Returns the deciding differences between `from` and the end of the shorter one of two runs.
+    pub(super) fn after(
+        from: SimTime,
+        run: &RunResult,
+        other: &RunResult,
+        scenario: &Scenario,
+    ) -> Vec<Contrast> {
+        let end = run.course.end().min(other.course.end());
+        if end <= from {
+            return Vec::new();
+        }
+        let is_in_both = |at: SimTime| from <= at && at + tolerance(scenario) < end;
+        let changes = run.course.changes_from(&other.course, scenario);
+        deciding(changes.into_iter().filter(|change| is_in_both(change.earlier().at)), &run.course)
+    }
+}
+
+/// Selects the difference that decides, and one that goes with it.
+fn deciding(changes: impl Iterator<Item = Change>, course: &Course) -> Vec<Contrast> {
+    let ranked = changes.filter_map(|change| {
+        let contrast = Contrast::of(change, course)?;
+        Some((Kind::of(change, contrast), contrast))
+    });
+    // Of each kind only the first counts. Later ones follow from it.
+    let mut firsts: Vec<(Kind, Contrast)> = Vec::new();
+    for (kind, contrast) in ranked {
+        if firsts.iter().all(|(known, _)| *known != kind) {
+            firsts.push((kind, contrast));
+        }
+    }
+    kernel::order::by_key(&mut firsts, |(kind, _)| *kind);
+    let Some(&(first_kind, first)) = firsts.first() else { return Vec::new() };
+    // After something unusual, an event that only moves would distract.
+    let least = if first_kind <= Kind::StoreUpset { Kind::Grant } else { Kind::Election };
+    let is_absence = |contrast: Contrast| matches!(contrast, Contrast::Lacks { .. });
+    let adds_something = |(kind, second): &&(Kind, Contrast)| {
+        let are_alike = (is_write(first.entry()) && is_write(second.entry()))
+            || (is_absence(first) && is_absence(*second));
+        *kind <= least && !are_alike
+    };
+    let second = firsts[1..].iter().find(adds_something).map(|(_, second)| *second);
+    std::iter::once(first).chain(second).collect()
+}
+
+/// Kind of a difference, the most telling first.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Kind {
+    /// Something unusual happens to a lease or a holder only in this run.
+    LockUpset,
+    /// A store decides something unusual only in this run.
+    StoreUpset,
+    /// A write is late only in this run.
+    LateWrite,
+    /// An unusual write of the other run is missing in this one.
+    UpsetMissing,
+    Grant,
+    /// A new leader restarts a lease.
+    Restart,
+    /// Something unusual happens at another time, or only in the other run.
+    UpsetMoved,
+    Write,
+    Election,
+    Other,
+}
+
+impl Kind {
+    fn of(change: Change, contrast: Contrast) -> Self {
+        let entry = contrast.entry();
+        let is_new_upset = matches!(contrast, Contrast::Happens(_)) && entry.is_upset();
+        let was_upset = change.without().is_some_and(Entry::is_upset);
+        if is_new_upset {
+            match entry.what {
+                What::Wrote { decision: Decision::Late, .. } => Self::LateWrite,
+                What::Wrote { .. } | What::Replayed { .. } => Self::StoreUpset,
+                What::Led { .. } => Self::Restart,
+                _ => Self::LockUpset,
+            }
+        } else if was_upset && matches!(contrast, Contrast::Lacks { .. }) {
+            Self::UpsetMissing
+        } else if is_grant(entry) || entry.what == What::RowLocked {
+            Self::Grant
+        } else if was_upset {
+            Self::UpsetMoved
+        } else if is_write(entry) {
+            Self::Write
+        } else if is_election(entry) {
+            Self::Election
+        } else {
+            Self::Other
+        }
+    }
+}

@@ -1,0 +1,283 @@
+//! Gives each fault its role, by comparing the run with the same run without that fault.
+
+use std::rc::Rc;
+
+use kernel::FaultId;
+
+use super::candidates::Candidate;
+use super::comparison::{Comparison, Contrast, RunResult};
+use super::course::{Change, Entry, What};
+use super::trials::Trials;
+pub(crate) use super::trials::Tried;
+use super::{Attribution, Explainer};
+use crate::judge::assessment::Finding;
+use crate::judge::facts::{Block, Ending, IncidentKind};
+use crate::judge::verdict::LostBy;
+
+/// Role of a fault: the first of these that fits.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum FaultRole {
+    /// The fault is among the tested causes.
+    Causes,
+    /// The result is worse without the fault.
+    Prevents,
+    /// Grants, holds or decisions of a store differ, by more than the network's delays.
+    Changes,
+    /// The fault plays no part.
+    None,
+    /// The run without the fault was not simulated.
+    Untested,
+}
+
+impl FaultRole {
+    /// Returns the name of the role in JSON, such as "causes".
+    pub const fn word(self) -> &'static str {
+        match self {
+            Self::Causes => "causes",
+            Self::Prevents => "prevents",
+            Self::Changes => "changes",
+            Self::None => "none",
+            Self::Untested => "untested",
+        }
+    }
+}
+
+/// Result of running a scenario without one fault.
+pub(crate) struct FaultTest {
+    pub(crate) fault: FaultId,
+    pub(crate) role: FaultRole,
+    /// Comparison of both runs at the scenario's duration.
+    pub(crate) comparison: Comparison,
+    /// Deciding differences after that, if there are none before.
+    pub(crate) later: Vec<Contrast>,
+    pub(crate) evidence: Evidence,
+}
+
+/// The run whose result shows best what a fault did.
+pub(crate) enum Evidence {
+    Without(Rc<Tried>),
+    /// The run without the fault, continued until it has settled.
+    LongerWithout(Rc<Tried>),
+    /// The run with the fault, continued until it has settled.
+    LongerWith(Rc<Tried>),
+}
+
+/// Gives each fault its role, after the causes among the candidates have been decided.
+pub(super) fn assign(trials: &mut Trials<'_>, candidates: &[Candidate], attribution: &mut Attribution) {
+    let (explainer, own) = (trials.explainer, trials.own.clone());
+    let mut continued = None;
+    attribution.behind_loss.clear();
+    for (index, candidate) in candidates.iter().enumerate().filter(|(_, candidate)| candidate.is_fault()) {
+        let Some(without) = trials.without(&[index]) else { continue };
+        let comparison = Comparison::of(&own, &without.result, candidate.at, explainer.scenario);
+        // If another fault would take its place, the run without a cause shows nothing of what the cause did.
+        let is_behind_loss = explainer.brings_loss(&comparison.changes)
+            || (candidate.is_cause && trials.remains(&without.result));
+        if candidate.is_cause && without.result.findings.size(own.finding()) == 0 {
+            attribution.needed.push(candidate.clone());
+        }
+        // A wrong clock has no role. It is a step if it hastened the loss.
+        let mut is_step = is_behind_loss;
+        if let Some(block) = explainer.block_of(candidate) {
+            let needs_longer = !own.finding().is_unsafe();
+            let needs_longer_without = !without.result.finding().is_unsafe();
+            let (mut longer, mut longer_without) = (None, None);
+            if needs_longer {
+                longer = continued.get_or_insert_with(|| trials.settled_without(&[])).clone();
+            }
+            if needs_longer_without {
+                longer_without = trials.settled_without(&[index]);
+            }
+            // A longer run says nothing about the fault unless the budget suffices to continue both.
+            if longer.is_some() != needs_longer || longer_without.is_some() != needs_longer_without {
+                (longer, longer_without) = (None, None);
+            }
+            let runs = Runs {
+                explainer,
+                block,
+                is_cause: candidate.is_cause,
+                own: &own,
+                without,
+                longer,
+                longer_without,
+                comparison,
+            };
+            is_step = runs.is_step();
+            attribution.faults.push(runs.test());
+        }
+        // Only a fault makes a service forget a grant. So that fault is a step, even if the damage does not need it.
+        let explains_loss =
+            is_behind_loss && matches!(explainer.subject.ended(), Some((_, Ending::Forgotten)));
+        if (is_step || explains_loss) && !candidate.is_cause {
+            attribution.influences.push(candidate.clone());
+        }
+        if is_behind_loss && (is_step || candidate.is_cause) {
+            attribution.behind_loss.push(candidate.clone());
+        }
+    }
+}
+
+/// The runs with and without a fault.
+struct Runs<'a> {
+    explainer: &'a Explainer<'a>,
+    block: &'a Block,
+    is_cause: bool,
+    own: &'a RunResult,
+    without: Rc<Tried>,
+    /// Both runs after they have settled. A run with damage is not continued.
+    longer: Option<Rc<Tried>>,
+    longer_without: Option<Rc<Tried>>,
+    comparison: Comparison,
+}
+
+/// Returns the `longer` run if it shows something new.
+fn news<'a>(plain: &RunResult, longer: &'a Option<Rc<Tried>>) -> Option<&'a Rc<Tried>> {
+    longer
+        .as_ref()
+        .filter(|longer| longer.result.is_worse_than(plain) || (plain.is_open() && !longer.result.is_open()))
+}
+
+impl Runs<'_> {
+    fn settled(&self) -> &RunResult {
+        news(self.own, &self.longer).map_or(self.own, |longer| &longer.result)
+    }
+
+    fn settled_without(&self) -> &RunResult {
+        &news(&self.without.result, &self.longer_without).unwrap_or(&self.without).result
+    }
+
+    fn role(&self) -> FaultRole {
+        if self.is_cause && self.own.finding() != Finding::Nothing {
+            FaultRole::Causes
+        } else if self.prevents() {
+            FaultRole::Prevents
+        } else if self.is_cause || self.comparison.has_changes || self.changes_result() {
+            FaultRole::Changes
+        } else {
+            FaultRole::None
+        }
+    }
+
+    /// After the duration, only damage counts. Many programs end there without a release, which would look like a stuck
+    /// lock that every crash prevents.
+    fn prevents(&self) -> bool {
+        if self.settled_without().finding().is_unsafe() {
+            return !self.settled().finding().is_unsafe();
+        }
+        self.without.result.is_worse_than(self.own) && !self.harms_later() && !self.postpones()
+    }
+
+    fn harms_later(&self) -> bool {
+        let settled = self.settled();
+        // Without the fault, that program would end in the same way, only after the duration.
+        if settled.finding() == Finding::Stuck && self.ends_without_release() {
+            return false;
+        }
+        settled.is_worse_than(self.own) && settled.is_worse_than(self.settled_without())
+    }
+
+    /// Returns true if the last holder has finished its program, and keeps its lock.
+    fn ends_without_release(&self) -> bool {
+        let facts = self.explainer.facts;
+        let Some(hold) = facts.beliefs.last().filter(|hold| hold.ended.is_none()) else { return false };
+        facts
+            .stop_of(hold, hold.from)
+            .is_some_and(|stop| facts.incidents[stop].what == IncidentKind::Finished)
+    }
+
+    /// Returns true if the worse finding of the run without the fault comes after the end of the run with it.
+    fn postpones(&self) -> bool {
+        let without = &self.without.result;
+        without.is_worse_than(self.own) && self.settled().findings.size(without.finding()) > 0
+    }
+
+    fn changes_result(&self) -> bool {
+        let without = &self.without.result;
+        let has_other_summary = !self.own.has_same_finding(without);
+        // The network alone moves the times in a summary a little.
+        (has_other_summary && self.comparison.has_changes)
+            || self.own.finding() != without.finding()
+            || self.own.is_open() != without.is_open()
+            || self.own.findings.outage() != without.findings.outage()
+            || self.harms_later()
+    }
+
+    /// Returns true if the steps need the fault, even if it is no cause.
+    fn is_step(&self) -> bool {
+        let without = &self.without.result;
+        match self.own.finding() {
+            Finding::Nothing => {
+                // A later fault that leaves the result as it is would only widen the picture.
+                let is_of_subject = self.block.from <= self.explainer.subject.at;
+                self.prevents() || self.changes_result() || (is_of_subject && self.role() != FaultRole::None)
+            }
+            // Another time of the loss is another loss.
+            Finding::Lost => self.prevents() || self.changes_result(),
+            finding => {
+                let adds_outage =
+                    self.own.findings.outage().is_some_and(|outage| without.findings.size(outage) == 0);
+                self.prevents() || finding != without.finding() || adds_outage
+            }
+        }
+    }
+
+    fn evidence(&self) -> Evidence {
+        let without = &self.without.result;
+        if let Some(longer) = &self.longer
+            && !self.is_cause
+            && (self.harms_later() || self.postpones())
+        {
+            return Evidence::LongerWith(longer.clone());
+        }
+        let leaves_question = without.is_open() && !without.is_worse_than(self.own);
+        match news(without, &self.longer_without) {
+            Some(longer)
+                if self.role() != FaultRole::None
+                    && (leaves_question || longer.result.finding().is_unsafe()) =>
+            {
+                Evidence::LongerWithout(longer.clone())
+            }
+            _ => Evidence::Without(self.without.clone()),
+        }
+    }
+
+    fn test(self) -> FaultTest {
+        let later = match (&self.longer, &self.longer_without) {
+            (Some(with), Some(without)) if self.comparison.changes.is_empty() => Comparison::after(
+                self.explainer.activity.end,
+                &with.result,
+                &without.result,
+                self.explainer.scenario,
+            ),
+            _ => Vec::new(),
+        };
+        FaultTest {
+            fault: self.block.fault,
+            role: self.role(),
+            evidence: self.evidence(),
+            later,
+            comparison: self.comparison,
+        }
+    }
+}
+
+impl Explainer<'_> {
+    /// Returns true if the changes bring about the event in which the subject lost its lock, or hasten it.
+    fn brings_loss(&self, changes: &[Change]) -> bool {
+        let Some((mut at, by)) = self.loss() else { return false };
+        if let (LostBy::Holder(_), Some((end, _))) =
+            (by, self.subject.hold.and_then(|hold| hold.belief.ended))
+        {
+            at = end;
+        }
+        let is_loss =
+            |with: Entry| with.at == at && !matches!(with.what, What::Wrote { .. } | What::Led { .. });
+        let is_delay =
+            |change: &Change| matches!(change, Change::Moved { with, without } if with.at > without.at);
+        let is_lease_end = |change: &&Change| matches!(change.earlier().what, What::LeaseEnded(_));
+        let losses = || changes.iter().filter(|change| change.with().is_some_and(is_loss));
+        // A later end of the lease can bring another successor.
+        !losses().filter(is_lease_end).any(is_delay) && !losses().all(is_delay)
+    }
+}

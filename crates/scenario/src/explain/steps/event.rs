@@ -1,0 +1,124 @@
+//! The events that a step can state.
+
+use kernel::{ProcessId, SimTime, Span};
+
+use crate::explain::candidates::Cause;
+use crate::judge::facts::{Block, Ending, Incident, Lease, LockDelay, LockWait, Write};
+use crate::judge::verdict::{Hold, Wait};
+
+/// An event of a run, with its time and the process that acts or is affected.
+#[derive(Clone)]
+pub(crate) struct Fact<'a> {
+    pub(crate) at: SimTime,
+    pub(crate) process: ProcessId,
+    pub(crate) event: Event<'a>,
+}
+
+#[derive(Clone)]
+pub(crate) enum Event<'a> {
+    WrongClock(Cause),
+    /// Equal faults at one instant.
+    Faults(Vec<&'a Block>),
+    /// `vacancy` is the time without a leader, if the subject's lease ran out during it.
+    NewLeader {
+        restarted: Option<ProcessId>,
+        vacancy: Option<Span>,
+    },
+
+    /// The workers use no lock.
+    NoLock,
+    /// The lock gives no token, and the process is a store that needs one.
+    NoToken,
+    Acquired(&'a Lease),
+    /// The worker took the lock for its own without a grant.
+    AssumedLock,
+    /// The grant `next` followed the grant `before`.
+    Succeeded {
+        before: &'a Lease,
+        next: &'a Lease,
+    },
+    /// The next grant came only after a late write.
+    LateGrant,
+    /// The first of these workers asked for the lock. None of them ever got it.
+    NeverGranted(Vec<&'a LockWait>),
+    LeaseEnded(Ending),
+    /// This worker replaced the lease of the process. `was_valid` is true if that was running and in time.
+    Replaced {
+        by: ProcessId,
+        was_valid: bool,
+    },
+    LockDelay(Ending, LockDelay),
+    /// The connection that had the lock was closed only after a long time without work.
+    ConnectionClosedLate,
+    /// The worker released the lock, and sent a write at this later time.
+    ReleasedEarly {
+        write: Option<SimTime>,
+    },
+    /// The holder's renewals kept its lease from expiring.
+    Renewed,
+    /// The holder had no confirmation of its lease for this long.
+    Unconfirmed(Span),
+
+    Lost(&'a Hold<'a>),
+    GaveUp(&'a str),
+    GaveUpWork,
+    WorkedOn,
+    /// The holder of this lock waited for another lock or for a store.
+    Blocked(&'a str, Wait<'a>),
+    Waited,
+    SkippedRuns(u64),
+    /// The worker's program ended. `lacked_token` is true if a fence had rejected its last write for that reason.
+    ProgramEnded {
+        end: &'a Incident,
+        lacked_token: bool,
+    },
+    /// The holder stopped for this reason before it wrote again.
+    StoppedInTime(&'a str),
+    CheckFailed,
+    /// The check before a late write. `was_lost` is true if the lock was lost by then.
+    Checked {
+        passed: bool,
+        was_lost: bool,
+    },
+    Read(ProcessId),
+    ReadFinishedWork(ProcessId),
+    /// This store knew the idempotency key of the worker's write.
+    KeyKnown(ProcessId),
+    StaleReplayed,
+    /// The worker waited for the row lock of this one.
+    RowAwaited(ProcessId),
+    AcknowledgedInVain,
+    DeadLettered,
+
+    Wrote(&'a Write),
+    /// The last write of a holder that lost its lock only afterwards.
+    WroteInTime(&'a Write),
+    /// The claim with which a newer holder meant to keep a stale write out.
+    Claimed(&'a Write),
+    /// The process is a store that accepted a stale write because it checks nothing.
+    ChecksNothing,
+    /// The process is a store that had not yet seen this token of the next holder.
+    TokenUnseen(u64),
+    Stale {
+        write: &'a Write,
+        sending: Sending,
+    },
+    Late,
+    Unlocked,
+    Rejected(&'a Write),
+    Repeated {
+        first: Option<&'a Write>,
+        second: &'a Write,
+    },
+    Requeued,
+}
+
+/// Way in which a write came to be stale.
+#[derive(Clone, Copy)]
+pub(crate) enum Sending {
+    /// It was sent in time, and delayed on its way.
+    InTime,
+    AfterLoss,
+    /// It was sent after a pause that is a step.
+    AfterPause,
+}

@@ -1,0 +1,47 @@
+//! Finds the grants and writes that the findings count.
+
+use kernel::SimTime;
+
+use super::Assessor;
+use crate::judge::facts::{Ending, Incident, IncidentKind, Lease, Write, WriteKind};
+
+impl<'a> Assessor<'a> {
+    /// Returns the first grant that the service lost after its holder had learned of it.
+    pub(crate) fn forgotten_grant(&self) -> Option<&Lease> {
+        let mut leases = self.activity.facts.leases.iter();
+        leases.find(|lease| matches!(lease.ended, Some((_, Ending::Forgotten))) && !lease.beliefs.is_empty())
+    }
+
+    pub(crate) fn newest_lease_at(&self, write: &Write) -> Option<&Lease> {
+        let (facts, lock) = (self.activity.facts, self.activity.topology.lock_of(write.store)?);
+        Some(&facts.leases[facts.newest_lease(lock, write.at)?])
+    }
+
+    /// Returns the items that a store accepted after the end of their lease, and before the next grant.
+    pub(crate) fn late_writes(&self) -> impl Iterator<Item = &'a Write> + use<'a> {
+        let (facts, topology) = (self.activity.facts, self.activity.topology);
+        facts.leases.iter().enumerate().flat_map(move |(index, lease)| {
+            let end = lease.lapse().unwrap_or(SimTime::NEVER);
+            let next = facts.leases[index + 1..].iter().find(|next| next.lock == lease.lock);
+            let until = next.map_or(SimTime::NEVER, |next| next.granted);
+            let later = &facts.writes[facts.writes.partition_point(|write| write.at <= end)..];
+            later.iter().take_while(move |write| write.at <= until).filter(move |write| {
+                let is_under_lease = (write.worker, write.under) == (lease.worker, Some(lease.grant))
+                    && topology.lock_of(write.store) == Some(&lease.lock);
+                is_under_lease
+                    && write.accepted
+                    && !write.stale
+                    && matches!(write.kind, WriteKind::Item { .. })
+            })
+        })
+    }
+
+    pub(crate) fn stale_replay(&self) -> Option<&Incident> {
+        let incidents = &self.activity.facts.incidents;
+        incidents.iter().find(|incident| matches!(incident.what, IncidentKind::Replayed { stale: true, .. }))
+    }
+
+    pub(crate) fn stale_writes(&self) -> impl Iterator<Item = &Write> {
+        self.activity.facts.writes.iter().filter(|write| write.stale)
+    }
+}

@@ -1,0 +1,48 @@
+//! The clocks that decide a run's leases.
+
+use kernel::{FaultId, ProcessId, SimTime};
+
+use crate::explain::circumstance::Circumstance;
+use crate::explain::deciding_clock::{self, ClockOwner, DecidingClock};
+use crate::present::run::Run;
+use crate::words::answer::{NO_CHANGE, circumstance_text};
+use crate::world::topology::Group;
+
+impl DecidingClock {
+    pub fn of(run: &Run) -> Self {
+        Self::in_facts(&run.scenario.lock, &run.facts)
+    }
+
+    /// Returns the process whose clock would end the lease of `holder` at an instant.
+    pub fn process(self, run: &Run, holder: ProcessId, at: SimTime) -> Option<ProcessId> {
+        let members = |group| run.topology.group(group).map(|member| member.process);
+        match self.owner {
+            ClockOwner::Server => {
+                let leader = run.facts.leader_terms.iter().rfind(|term| term.from <= at);
+                leader.map(|term| term.process).or_else(|| members(Group::LockService).next())
+            }
+            ClockOwner::Waiter => {
+                let waits = run.facts.lock_waits.iter().filter(|wait| wait.until.is_none_or(|end| end > at));
+                waits.map(|wait| wait.worker).chain(members(Group::Workers)).find(|next| *next != holder)
+            }
+            ClockOwner::Nobody => None,
+        }
+    }
+}
+
+/// Returns true if a worker measures its own lease on the wall clock.
+pub fn stops_by_wall(run: &Run, worker: ProcessId) -> bool {
+    deciding_clock::stops_by_wall(&run.facts, worker)
+}
+
+/// Returns the reason for which a jump or a drift moves no lease, given that it does not. If the run shows no reason, says
+/// only that. Returns `None` for a fault of another kind.
+pub fn skew_reason(run: &Run, fault: FaultId) -> Option<String> {
+    if !run.topology.faults.get(usize::from(fault.0))?.is_skew() {
+        return None;
+    }
+    let assessor = run.assessor();
+    let reason =
+        Circumstance::of(&assessor, fault).map(|circumstance| circumstance_text(&assessor, circumstance));
+    Some(reason.unwrap_or_else(|| NO_CHANGE.to_owned()))
+}

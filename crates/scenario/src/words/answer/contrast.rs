@@ -1,0 +1,135 @@
+//! States an event in which two runs differ, in the present tense.
+
+use document::text::possessive;
+use kernel::ProcessId;
+
+use crate::explain::comparison::Contrast;
+use crate::explain::course::{Decision, Entry, HoldEnd, What};
+use crate::judge::assessment::Assessor;
+use crate::judge::facts::{Ending, WriteKind};
+use crate::words::phrases::{effect_words, instant, is_queue, is_same_instant, leader_role, lock_name};
+use crate::words::sentence::Phrase;
+
+/// Words for the events of a run, and of the run that it is compared with.
+#[derive(Clone, Copy)]
+pub(super) struct Contrasts<'a> {
+    run: &'a Assessor<'a>,
+}
+
+impl<'a> Contrasts<'a> {
+    pub(super) fn of(run: &'a Assessor<'a>) -> Self {
+        Self { run }
+    }
+
+    pub(super) fn clause(self, contrast: Contrast) -> Phrase {
+        let entry = contrast.entry();
+        let name = self.run.name(entry.process);
+        let mut leases = self.run.activity.facts.leases.iter();
+        let is_again = entry.what == What::Granted
+            && leases.any(|lease| lease.worker == entry.process && lease.granted < entry.at);
+        let timed =
+            self.event(entry).then(if is_again { " again at " } else { " at " }).then(&instant(entry.at));
+        match contrast {
+            Contrast::Moves { otherwise, .. } if !is_same_instant(entry.at, otherwise) => {
+                timed.then(" instead of ").then(&instant(otherwise))
+            }
+            Contrast::InTime(_) => self.event(entry).then(" in time at ").then(&instant(entry.at)),
+            Contrast::Happens(_) | Contrast::Moves { .. } => timed,
+            Contrast::Lacks { had_one, .. } => match (entry.what, had_one) {
+                (What::Granted, false) => Phrase::by(name, format!("never gets {}", self.lock())),
+                (What::Granted, true) => Phrase::by(name, format!("does not get {} again", self.lock())),
+                (_, false) => Phrase::words(format!("no write of {name} arrives")),
+                (_, true) => Phrase::words(format!("no further write of {name} arrives")),
+            },
+        }
+    }
+
+    /// Returns the store's own reason for a rejection.
+    pub(super) fn reason(self, contrast: Contrast) -> Option<&'a str> {
+        let Contrast::Happens(Entry {
+            at,
+            process,
+            what: What::Wrote { store, decision: Decision::Rejected | Decision::StaleRejected, .. },
+        }) = contrast
+        else {
+            return None;
+        };
+        let mut writes = self.run.activity.facts.writes.iter();
+        Some(
+            &writes
+                .find(|write| {
+                    (write.at, write.worker, write.store) == (at, process, store) && !write.accepted
+                })?
+                .reason,
+        )
+    }
+
+    /// States an event without its time.
+    pub(super) fn event(self, Entry { process, what, .. }: Entry) -> Phrase {
+        let (name, is_queue) = (self.run.name(process), is_queue(self.run.scenario));
+        let owner = possessive(name);
+        match what {
+            What::Led { restarted: None } => {
+                Phrase::by(name, format!("becomes {}", leader_role(self.run.activity.topology)))
+            }
+            What::Led { restarted: Some(worker) } => Phrase::words(format!(
+                "the new {} {name} restarts {} lease",
+                leader_role(self.run.activity.topology),
+                possessive(self.run.name(worker))
+            )),
+            What::Granted | What::LeaseSuperseded => Phrase::by(name, format!("gets {}", self.lock())),
+            What::HoldBegan => Phrase::by(name, format!("learns that it holds {}", self.lock())),
+            What::HoldEnded(HoldEnd::Jeopardy) => Phrase::by(name, "suspends its work"),
+            What::HoldEnded(HoldEnd::Crashed) => Phrase::by(name, "crashes"),
+            What::HoldEnded(HoldEnd::GaveUp) => Phrase::by(name, format!("gives up {}", self.lock())),
+            What::LeaseEnded(Ending::Released) if is_queue => Phrase::by(name, "acknowledges the message"),
+            What::LeaseEnded(Ending::Released) => Phrase::by(name, format!("releases {}", self.lock())),
+            What::LeaseEnded(Ending::Expired) if is_queue => Phrase::of(name, "delivery times out"),
+            What::LeaseEnded(Ending::Expired) => Phrase::of(name, "lease expires"),
+            What::LeaseEnded(Ending::Replaced) => Phrase::of(name, "lease is taken over"),
+            What::LeaseEnded(Ending::Disconnected) => Phrase::of(name, "connection is closed"),
+            What::LeaseEnded(Ending::HostFailed) => Phrase::of(name, "session is ended"),
+            What::LeaseEnded(Ending::Forgotten) => {
+                Phrase::words(format!("the lock service loses {owner} grant"))
+            }
+            What::LeaseEnded(Ending::Deleted(_)) => Phrase::of(name, "lock is deleted"),
+            What::CheckFailed => Phrase::of(name, "check fails"),
+            What::RowLocked => Phrase::by(name, "locks the row"),
+            What::RolledBack => Phrase::of(name, "transaction is rolled back"),
+            What::Replayed { store } => {
+                Phrase::by(self.run.name(store), format!("ignores {owner} repeated write"))
+            }
+            What::Wrote { store, kind, decision } => self.write(name, store, kind, decision),
+        }
+    }
+
+    fn write(self, name: &str, store: ProcessId, kind: WriteKind, decision: Decision) -> Phrase {
+        let (owner, noun) = (possessive(name), kind.noun("write"));
+        match (decision, kind) {
+            (Decision::Rejected | Decision::StaleRejected, _) => {
+                Phrase::by(self.run.name(store), format!("rejects {owner} {noun}"))
+            }
+            (Decision::StaleAccepted, _) => {
+                Phrase::by(self.run.name(store), format!("accepts {owner} stale {noun}"))
+            }
+            (Decision::Repeated, _) => Phrase::by(name, "repeats a write"),
+            (Decision::Late, _) => Phrase::by(name, "writes late"),
+            (Decision::Unlocked, _) => Phrase::by(name, "writes without the lock"),
+            (Decision::Accepted, WriteKind::Item { item: 0, .. }) => Phrase::by(name, "writes"),
+            (Decision::Accepted, WriteKind::Item { item, .. }) => {
+                let noun = effect_words(self.run.scenario, self.run.activity.topology, store).item;
+                Phrase::by(name, format!("writes {noun} {}", item + 1))
+            }
+            (Decision::Accepted, WriteKind::Raise) => Phrase::by(name, "claims the job"),
+            (Decision::Accepted, WriteKind::Finish) => Phrase::by(name, "completes the job"),
+            (Decision::Accepted, WriteKind::Requeue) => Phrase::by(name, "re-queues the job"),
+        }
+    }
+
+    fn lock(self) -> String {
+        match self.run.scenario.locks()[..] {
+            [only] => lock_name(self.run.scenario, only),
+            _ => "a lock".to_owned(),
+        }
+    }
+}

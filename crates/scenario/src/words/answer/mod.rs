@@ -1,0 +1,164 @@
+//! Answers a move in one or two sentences: what differs from one other run, and the result of that run.
+
+mod contrast;
+
+use document::text::possessive;
+use kernel::{FaultId, Span};
+
+use self::contrast::Contrasts;
+use super::phrases::fault_name;
+use super::sentence::Phrase;
+use super::terms::{as_subject, service};
+use super::verdict::Summary;
+use crate::explain::circumstance::Circumstance;
+use crate::explain::comparison::{Comparison, Contrast, Parting, ResultDifference};
+use crate::explain::roles::{Evidence, FaultRole, FaultTest, Tried};
+use crate::judge::assessment::Assessor;
+use crate::world::topology::Group;
+
+/// Maximum number of words of an answer. A number and its unit count as two.
+const WORDS_MAX: usize = 30;
+
+pub(crate) const NO_CHANGE: &str = "No grant and no write changes.";
+
+/// Says what an edit has changed. `before` is the run before it.
+pub(crate) fn of_edit(run: &Assessor<'_>, before: &Assessor<'_>, comparison: &Comparison) -> String {
+    let result = match other_result(comparison.result, before) {
+        Some(result) => format!("Before{result}"),
+        None if comparison.has_changes => format!("The {} is the same.", result_noun(comparison)),
+        None => NO_CHANGE.to_owned(),
+    };
+    with_events(run, "Now ", &comparison.deciding, &result).unwrap_or(result)
+}
+
+/// Says what a fault does.
+pub(crate) fn of_fault(run: &Assessor<'_>, test: &FaultTest) -> String {
+    let FaultTest { fault, role, comparison, later, .. } = test;
+    let name = fault_name(run.activity.topology, run.activity.facts, *fault);
+    let is_idle = *role == FaultRole::None;
+    let answer = if later.is_empty() {
+        let result = if is_idle { NO_CHANGE.to_owned() } else { evidence(test, "it") };
+        with_events(run, &format!("With {name}, "), &comparison.deciding, &result)
+    } else {
+        let result = if is_idle {
+            "Before the run ends, no grant and no write changes.".to_owned()
+        } else {
+            evidence(test, "it")
+        };
+        with_events(run, &format!("In a longer run with {name}, "), later, &result)
+    };
+    match answer {
+        Some(answer) => answer,
+        None if is_idle => of_idle_fault(run, *fault, comparison.is_same_picture),
+        None => evidence(test, &name.to_string()),
+    }
+}
+
+/// States the result of the run that shows best what the fault with this `name` does.
+fn evidence(FaultTest { role, comparison, evidence, .. }: &FaultTest, name: &str) -> String {
+    let summary = |tried: &Tried| Summary::of(&tried.run.assessor()).lead;
+    match evidence {
+        Evidence::LongerWithout(longer) => format!("Without {name}, in a longer run: {}", summary(longer)),
+        Evidence::LongerWith(longer) => format!("With {name}, in a longer run: {}", summary(longer)),
+        Evidence::Without(without) => {
+            let result = other_result(comparison.result, &without.run.assessor()).unwrap_or_else(|| {
+                let reason = if *role == FaultRole::Causes { " for another reason" } else { "" };
+                format!(", the {} is the same{reason}.", result_noun(comparison))
+            });
+            format!("Without {name}{result}")
+        }
+    }
+}
+
+/// Says that a fault plays no part, with a circumstance if the run has one.
+pub(crate) fn of_idle_fault(run: &Assessor<'_>, fault: FaultId, is_same_picture: bool) -> String {
+    let name = fault_name(run.activity.topology, run.activity.facts, fault);
+    let lead = name
+        .then(if is_same_picture { " changes nothing" } else { " changes no grant and no write" })
+        .sentence();
+    match Circumstance::of(run, fault) {
+        Some(circumstance) => format!("{lead} {}", circumstance_text(run, circumstance)),
+        None => lead,
+    }
+}
+
+/// Labels the place at which the runs with and without a fault part: with the fault's name, and with a pronoun.
+pub(crate) fn parting_labels(
+    run: &Assessor<'_>,
+    fault: FaultId,
+    Parting { entry, is_own }: Parting,
+) -> [String; 2] {
+    let name = fault_name(run.activity.topology, run.activity.facts, fault);
+    let (run_word, event) = (if is_own { "with" } else { "without" }, Contrasts::of(run).event(entry));
+    [format!("{run_word} {name}: {event}"), format!("{run_word} it: {event}")]
+}
+
+pub(crate) fn circumstance_text(run: &Assessor<'_>, circumstance: Circumstance) -> String {
+    let topology = run.activity.topology;
+    let about = |process, rest: &str| Phrase::by(topology.name(process), rest).sentence();
+    match circumstance {
+        Circumstance::NotBegun => "It does not begin in this run.".to_owned(),
+        Circumstance::NoTarget => "No process has that role then.".to_owned(),
+        Circumstance::Monotonic(process) => {
+            let is_server = topology.members[process.index()].group == Group::LockService;
+            let name =
+                if is_server { as_subject(service(&run.scenario.lock)) } else { topology.name(process) };
+            format!("{name} measures leases on the monotonic clock, which a jump does not move.")
+        }
+        Circumstance::WaiterDecides(server) => {
+            format!(
+                "The waiting worker's clock decides when a lease is over, not {}.",
+                possessive(topology.name(server))
+            )
+        }
+        Circumstance::StoreReadsNoClock(store) => about(store, "reads no clock to decide a write"),
+        Circumstance::DoesNotLead(server) => about(server, "does not lead then"),
+        Circumstance::DoesNotHold(worker) => about(worker, "does not hold the lock then"),
+        Circumstance::KeepsLock(worker) => about(worker, "does not lose the lock meanwhile"),
+        Circumstance::GetsNoWrite(store) => format!("No write reaches {} then.", topology.name(store)),
+    }
+}
+
+/// Returns the rest of a sentence about the result of the other run; `None` if that run has nothing else to tell.
+fn other_result(difference: ResultDifference, other: &Assessor<'_>) -> Option<String> {
+    let quoted = match difference {
+        ResultDifference::Summary => Summary::of(other).lead,
+        ResultDifference::Details => return Some(format!(", too: {}", Summary::of(other).lead)),
+        ResultDifference::Outage => Summary::of(other).outage?,
+        ResultDifference::ConcurrentWork if other.verdict.concurrent_work == Span::ZERO => {
+            return Some(", no two workers worked at once.".to_owned());
+        }
+        ResultDifference::ConcurrentWork => Summary::of(other).at_once?,
+        ResultDifference::Loss => return Some(", no holder lost its lock.".to_owned()),
+        ResultDifference::None => return None,
+    };
+    Some(format!(": {quoted}"))
+}
+
+fn result_noun(comparison: &Comparison) -> &'static str {
+    if comparison.result == ResultDifference::None { "result" } else { "main result" }
+}
+
+/// Puts as many of the `deciding` events before the `result` as the limit of words allows. Returns `None` if that is none.
+fn with_events(run: &Assessor<'_>, lead: &str, deciding: &[Contrast], result: &str) -> Option<String> {
+    let contrasts = Contrasts::of(run);
+    let mut answers = (1..=deciding.len())
+        .rev()
+        .flat_map(|count| [(count, true), (count, false)])
+        .filter_map(|(count, with_reason)| {
+            let mut told = deciding[..count].to_vec();
+            kernel::order::by_key(&mut told, |contrast| {
+                (matches!(contrast, Contrast::Lacks { .. }), contrast.entry().at)
+            });
+            let events =
+                Phrase::list(&told.iter().map(|contrast| contrasts.clause(*contrast)).collect::<Vec<_>>())?;
+            let reason = told.last().and_then(|last| contrasts.reason(*last));
+            let reason = if with_reason { format!(": {}", reason?) } else { String::new() };
+            Some(format!("{lead}{events}{reason}. {result}").trim_end().to_owned())
+        });
+    answers.find(|answer| word_count(answer) <= WORDS_MAX)
+}
+
+fn word_count(text: &str) -> usize {
+    text.split_whitespace().count()
+}

@@ -1,0 +1,344 @@
+//! Says in one line how the lock was lost or kept, and why the store decided as it did.
+
+use document::text::{join_words, possessive};
+use kernel::{ProcessId, SimTime};
+
+use super::Narrator;
+use crate::explain::candidates::{Candidate, Cause};
+use crate::explain::outcome::Outcome;
+use crate::explain::steps::{Event, Fact, Step};
+use crate::explain::{Attribution, Explainer};
+use crate::judge::assessment::Finding;
+use crate::judge::facts::{Block, Ending, FaultTarget, Loss, Write};
+use crate::judge::verdict::{LostBy, regressions};
+use crate::words::phrases::{fault_name, fault_target, lock_name};
+use crate::words::sentence::Phrase;
+use crate::words::terms::Check;
+use crate::world::topology::Group;
+
+/// Length in bytes up to which a line gets further settings.
+const LINE_MAX: usize = 145;
+/// Number of workers that a line names.
+const WORKERS_MAX: usize = 3;
+
+impl<'a> Narrator<'a> {
+    /// See [`Focus::cause`](crate::Focus::cause).
+    pub(crate) fn cause_line(self, attribution: &'a Attribution, steps: &'a [Step<'a>]) -> String {
+        let mut line = Line {
+            narrator: self,
+            run: self.run,
+            attribution,
+            steps,
+            faults: Vec::new(),
+            causes: Vec::new(),
+        };
+        let is_clock = |cause: &Candidate| matches!(cause.what, Cause::Offset { .. } | Cause::Drift { .. });
+        let mut parts: Vec<Phrase> = line.cause(is_clock).into_iter().collect();
+        parts.extend(line.course().into_iter().flatten());
+        if parts.is_empty() {
+            parts.extend(line.cause(|_| true));
+        }
+        let mut sentences: Vec<String> = Phrase::list(&parts)
+            .into_iter()
+            .chain(line.needed_faults())
+            .map(|part| part.sentence())
+            .collect();
+        let room = LINE_MAX.saturating_sub(sentences.join(" ").len());
+        let mut settings = Vec::new();
+        while let Some(setting) = line.cause(|cause| !cause.is_fault()) {
+            settings.push(setting);
+            if Phrase::list(&settings).is_some_and(|all| all.sentence().len() > room) {
+                settings.pop();
+            }
+        }
+        sentences.extend(Phrase::list(&settings).map(|all| all.sentence()));
+        sentences.join(" ")
+    }
+}
+
+/// A line that is being written.
+struct Line<'a> {
+    narrator: Narrator<'a>,
+    run: &'a Explainer<'a>,
+    attribution: &'a Attribution,
+    steps: &'a [Step<'a>],
+    /// Faults that the line has named so far.
+    faults: Vec<&'a Block>,
+    /// Indices of the causes that it has described.
+    causes: Vec<usize>,
+}
+
+impl<'a> Line<'a> {
+    /// Describes the first cause of some kind that the line does not have yet.
+    fn cause(&mut self, is_wanted: impl Fn(&Candidate) -> bool) -> Option<Phrase> {
+        let mut causes = self.attribution.causes.iter().enumerate();
+        let (index, cause) =
+            causes.find(|(index, cause)| is_wanted(cause) && !self.causes.contains(index))?;
+        self.causes.push(index);
+        self.faults.extend(self.run.block_of(cause));
+        Some(self.narrator.cause(cause.at, &cause.what))
+    }
+
+    fn fact(&self, is_wanted: fn(&Event<'_>) -> bool) -> Option<&'a Fact<'a>> {
+        self.steps.iter().map(|step| &step.fact).find(|fact| is_wanted(&fact.event))
+    }
+
+    fn said(&self, is_wanted: fn(&Event<'_>) -> bool) -> Option<Phrase> {
+        Some(self.narrator.fact(self.fact(is_wanted)?))
+    }
+
+    /// Names the faults without which the run does not have its finding, unless the line has them.
+    fn needed_faults(&self) -> Option<Phrase> {
+        let mut needed = self.run.blocks_of(&self.attribution.needed);
+        needed.retain(|block| !self.faults.contains(block));
+        if needed.is_empty() || self.run.finding == Finding::Nothing {
+            return None;
+        }
+        let too = if self.faults.is_empty() { "" } else { ", too" };
+        Some(Phrase::words(format!("this needed {}{too}", self.nouns(&needed, None))))
+    }
+
+    /// Returns what happened to the lock, and what followed from that.
+    fn course(&mut self) -> [Option<Phrase>; 2] {
+        let Explainer { finding, outcome, subject, .. } = *self.run;
+        if let Some(reason) = self.said(|event| matches!(event, Event::NoLock | Event::NoToken)) {
+            return [Some(reason), None];
+        }
+        if matches!(outcome, Outcome::Stuck | Outcome::Abandoned(_))
+            && let Some(obstacle) = self.obstacle()
+        {
+            return [Some(obstacle), None];
+        }
+        match (outcome, subject.write) {
+            (Outcome::Abandoned(_), _) => {
+                let end =
+                    self.loss().or_else(|| self.said(|event| matches!(event, Event::ProgramEnded { .. })));
+                [
+                    end.or_else(|| self.cause(Candidate::is_fault)),
+                    Some(Phrase::words("nobody finished the work")),
+                ]
+            }
+            (Outcome::LateWrite, _) => [
+                self.loss(),
+                self.never_granted().or_else(|| self.said(|event| matches!(event, Event::LateGrant))),
+            ],
+            (_, Some(write)) if write.stale => [self.loss(), Some(self.decision(write))],
+            (_, Some(_)) => {
+                let is_subject = |event: &Event<'_>| {
+                    matches!(event, Event::Repeated { .. } | Event::Unlocked | Event::Rejected(_))
+                };
+                [self.said(is_subject), None]
+            }
+            (Outcome::Uneventful, None) => {
+                let protection = self.protection().or_else(|| self.never_granted());
+                match self.said(|event| matches!(event, Event::Renewed)).or_else(|| self.loss()) {
+                    Some(lock) => [Some(lock), protection.or_else(|| self.handover())],
+                    None => [self.handover(), protection],
+                }
+            }
+            (_, None) if finding == Finding::TokenRegression => {
+                let regression = regressions(self.run.facts, self.run.topology).next();
+                [
+                    regression.map(|(higher, lower)| {
+                        self.no_higher_token(lower.worker, lower.token == higher.token)
+                    }),
+                    None,
+                ]
+            }
+            (_, None) => [self.loss().or_else(|| self.cause(Candidate::is_fault)), self.handover()],
+        }
+    }
+
+    /// Says what kept the workers out during the longest time without work.
+    fn obstacle(&mut self) -> Option<Phrase> {
+        let (run, holder) = (self.run, self.run.subject.worker);
+        let obstacle =
+            match self.fact(|event| matches!(event, Event::LockDelay(..) | Event::ConnectionClosedLate)) {
+                Some(end) => self
+                    .narrator
+                    .fact(end)
+                    .then(&run.assessor.silence_limit(end.process, end.at).unwrap_or_default()),
+                None => {
+                    let obstacle = run.assessor.longest_obstacle()?;
+                    // These words say if the holder was paused or had crashed.
+                    let stops_holder = |block: &&Block| {
+                        run.kind(block).stops_processes()
+                            && holder.is_some_and(|holder| run.affects(block, holder))
+                    };
+                    self.faults.extend(run.facts.blocks.iter().filter(stops_holder));
+                    obstacle
+                }
+            };
+        Some(obstacle)
+    }
+
+    /// Says how the subject lost its lock, and during or after which faults.
+    fn loss(&mut self) -> Option<Phrase> {
+        let (run, behind_loss) = (self.run, &self.attribution.behind_loss);
+        // Without a fault, a setting says more than the loss that it led to.
+        if !behind_loss.iter().any(Candidate::is_fault)
+            && let Some(setting) =
+                self.cause(|cause| cause.group().is_some_and(|group| group != Group::Stores))
+        {
+            return Some(setting);
+        }
+        let worker = run.subject.worker?;
+        let name = run.name(worker);
+        if run.subject.lease.is_none() {
+            return (run.has_lock() && run.subject.hold.is_some())
+                .then(|| Phrase::by(name, "held the lock without a grant"));
+        }
+        let (at, by) = run.loss()?;
+        let text = match by {
+            LostBy::Holder(Loss::WriteRefused) => Phrase::of(name, "write was rejected"),
+            LostBy::Holder(Loss::LeaseGone) => Phrase::of(name, "renewal was refused"),
+            LostBy::Holder(Loss::StopTime | Loss::Expired | Loss::RenewalFailed) => {
+                Phrase::by(name, "got no renewal")
+            }
+            LostBy::Holder(Loss::Disconnected) => Phrase::of(name, "connection was closed"),
+            LostBy::Holder(_) => Phrase::by(name, "stopped"),
+            LostBy::SecondGrant(next) => Phrase::by(run.name(next.worker), "got the lock too"),
+            LostBy::Service(ending) => self.narrator.ending(worker, ending),
+        };
+        let mut faults = run.blocks_of(behind_loss);
+        // Only a fault of a server makes the service forget a grant.
+        let is_forgotten = matches!(by, LostBy::Service(Ending::Forgotten));
+        faults.retain(|block| {
+            block.from <= at && (!is_forgotten || run.affects_group(block, Group::LockService))
+        });
+        self.faults.extend(&faults);
+        // After the name of another process, "its" would seem to mean that one.
+        let is_only_name = text.begins_with(name) && faults.iter().all(|block| run.affects(block, worker));
+        let (during, after): (Vec<&Block>, Vec<&Block>) =
+            faults.iter().partition(|block| self.lasts_at(block, at));
+        let mut parts = Vec::new();
+        for (word, faults) in [("during", during), ("after", after)] {
+            if !faults.is_empty() {
+                parts.push(format!(" {word} {}", self.nouns(&faults, is_only_name.then_some(name))));
+            }
+        }
+        Some(text.then(&parts.join(" and")))
+    }
+
+    fn lasts_at(&self, block: &Block, at: SimTime) -> bool {
+        let kind = self.run.kind(block);
+        !kind.is_crash() && !kind.is_instant() && block.until.is_none_or(|until| at <= until)
+    }
+
+    /// Names faults. Equal ones share a noun, and those of the `speaker` get a pronoun.
+    fn nouns(&self, faults: &[&Block], speaker: Option<&str>) -> String {
+        let Explainer { facts, topology, .. } = *self.run;
+        let mut nouns = Vec::new();
+        for block in faults {
+            let fault = &topology.faults[usize::from(block.fault.0)];
+            let is_of_links = matches!(block.target, FaultTarget::Links(_));
+            let is_equal = |other: &&&Block| (self.run.kind(other), other.from) == (fault.kind, block.from);
+            let equal: Vec<&&Block> = faults.iter().filter(is_equal).collect();
+            if equal[0].fault != block.fault {
+                continue;
+            }
+            let targets: Vec<String> = equal.iter().map(|other| fault_target(topology, other)).collect();
+            nouns.push(if is_of_links {
+                fault_name(topology, facts, block.fault).to_string()
+            } else if targets.len() > 1 {
+                format!("the {} on {}", fault.kind.text().title.to_lowercase(), join_words(&targets, "and"))
+            } else if speaker == Some(&targets[0]) {
+                fault.details.fill(&fault.kind.text().noun.replace("{on's}", "its"))
+            } else {
+                fault.noun()
+            });
+        }
+        nouns.dedup();
+        join_words(&nouns, "and")
+    }
+
+    fn protection(&self) -> Option<Phrase> {
+        self.steps.iter().find_map(|Step { fact, .. }| {
+            let name = self.run.name(fact.process);
+            Some(match fact.event {
+                Event::WroteInTime(_) => Phrase::by(name, "still had the lock when it wrote"),
+                Event::CheckFailed => Phrase::of(name, "check stopped the next write"),
+                Event::StoppedInTime(_) => Phrase::by(name, "stopped before its next write"),
+                Event::ReadFinishedWork(_) => Phrase::by(name, "read that the work was done"),
+                Event::KeyKnown(store) => Phrase::by(
+                    self.run.name(store),
+                    format!("knew the idempotency key of {} write", possessive(name)),
+                ),
+                Event::RowAwaited(owner) => {
+                    Phrase::by(name, format!("had to wait for {} row lock", possessive(self.run.name(owner))))
+                }
+                _ => return None,
+            })
+        })
+    }
+
+    fn never_granted(&self) -> Option<Phrase> {
+        let Event::NeverGranted(waits) = &self.fact(|event| matches!(event, Event::NeverGranted(_)))?.event
+        else {
+            return None;
+        };
+        let names: Vec<&str> = waits.iter().map(|wait| self.run.name(wait.worker)).collect();
+        let all = if names.len() > WORKERS_MAX {
+            format!("{} workers", names.len())
+        } else {
+            join_words(&names, "and")
+        };
+        let is_one_lock = waits.iter().all(|wait| wait.lock == waits[0].lock);
+        let lock =
+            if is_one_lock { lock_name(self.run.scenario, &waits[0].lock) } else { "a lock".to_owned() };
+        Some(Phrase::by(&all, format!("never got {lock}")))
+    }
+
+    fn handover(&self) -> Option<Phrase> {
+        let (own, next) = (self.run.subject.lease?, self.run.next_lease()?);
+        if own.worker == next.worker {
+            return None;
+        }
+        let name = self.run.name(next.worker);
+        match own.end(next.granted)? {
+            (_, Ending::Released) => Some(Phrase::by(
+                name,
+                format!("got the lock after {} had released it", self.run.name(own.worker)),
+            )),
+            (_, Ending::Replaced) => None,
+            _ => Some(Phrase::by(name, "took over")),
+        }
+    }
+
+    fn no_higher_token(&self, worker: ProcessId, is_same: bool) -> Phrase {
+        Phrase::by(self.run.name(worker), if is_same { "got the same token" } else { "got a lower token" })
+    }
+
+    /// Says why the store of a stale write accepted or rejected it.
+    fn decision(&mut self, write: &Write) -> Phrase {
+        let (run, store) = (self.run, self.run.name(write.store));
+        let is_of_store = |cause: &Candidate| matches!(cause.what, Cause::Store(index, _) if run.scenario.store[index].name == store);
+        if let Some(setting) = self.cause(is_of_store) {
+            return setting;
+        }
+        let check = Check::of(write.store, run.topology);
+        if !write.accepted {
+            let is_below_fence = write.token.zip(write.fence).is_some_and(|(own, fence)| own < fence);
+            return if is_below_fence {
+                Phrase::by(store, "had already seen a higher token")
+            } else if matches!(check, Check::Etag | Check::Version) {
+                Phrase::words(format!("the {} had changed", check.noun()))
+            } else {
+                Phrase::words(&write.reason)
+            };
+        }
+        // No fence could have told such tokens apart.
+        if let (Some(own), Some(next)) =
+            (write.token.or(run.subject.lease.and_then(|lease| lease.token)), run.successor())
+            && let Some(newer) = next.token.filter(|newer| *newer <= own)
+            && matches!(check, Check::Token | Check::Nothing)
+        {
+            return self.no_higher_token(next.worker, newer == own);
+        }
+        if check == Check::Nothing && write.token.is_some() {
+            return Phrase::by(store, "does not check fencing tokens");
+        }
+        run.acceptance(write)
+            .map_or_else(|| Phrase::by(store, "did not stop the write"), |reason| self.narrator.fact(&reason))
+    }
+}

@@ -1,0 +1,204 @@
+//! States the event of a step.
+
+use document::text::{join_words, possessive, rounded_length};
+use kernel::ProcessId;
+
+use super::Narrator;
+use crate::explain::Explainer;
+use crate::explain::steps::{Event, Fact};
+use crate::judge::facts::{Ending, Incident, IncidentKind, Lease, LockDelay};
+use crate::judge::verdict::Awaited;
+use crate::words::phrases::{deleter, fault_target, instant, is_queue, leader_role, lock_name, plural};
+use crate::words::sentence::Phrase;
+
+impl Narrator<'_> {
+    pub(super) fn fact(self, fact: &Fact<'_>) -> Phrase {
+        let Explainer { scenario, topology, assessor, .. } = *self.run;
+        let (name, at) = (topology.name(fact.process), instant(fact.at));
+        let by = |rest: String| Phrase::by(name, rest);
+        let owner = |process: ProcessId| possessive(topology.name(process));
+        match fact.event {
+            Event::WrongClock(ref cause) => self.cause(fact.at, cause),
+            Event::Faults(ref equal) => {
+                let others: Vec<String> =
+                    equal[1..].iter().map(|block| fault_target(topology, block)).collect();
+                let text = self.fault(equal[0]);
+                if others.is_empty() {
+                    text
+                } else {
+                    text.then(", and the same happened to ").then(&join_words(&others, "and"))
+                }
+            }
+            Event::NewLeader { restarted, vacancy } => {
+                let after = vacancy.map(|gap| format!(", after {} without one", rounded_length(gap)));
+                let restart = restarted.map(|worker| format!(", and restarted {} lease", owner(worker)));
+                by(format!(
+                    "became {} at {at}{}",
+                    leader_role(topology),
+                    restart.or(after).unwrap_or_default()
+                ))
+            }
+            Event::NoLock => Phrase::words("no lock keeps the workers apart"),
+            Event::NoToken => Phrase::words(format!("this lock gives no token for the fence of {name}")),
+            Event::Acquired(lease) => by(format!("{} at {at}", self.acquired(lease))),
+            Event::AssumedLock => by(format!("assumed at {at} that it held the lock, without a grant")),
+            Event::Succeeded { before, next } => {
+                let how = if before.worker == next.worker {
+                    " again".to_owned()
+                } else if before.end(next.granted).is_none() {
+                    format!(" while {} still held it", topology.name(before.worker))
+                } else {
+                    String::new()
+                };
+                by(format!("{} at {at}{how}", self.acquired(next)))
+            }
+            Event::LateGrant => by(format!("got the lock only at {at}")),
+            Event::NeverGranted(ref waits) => {
+                by(format!("asked for {} at {at}, and never got it", lock_name(scenario, &waits[0].lock)))
+            }
+            Event::LeaseEnded(ending) => self.ending(fact.process, ending).then(&format!(" at {at}")),
+            Event::Replaced { by, was_valid } => {
+                let early = if was_valid {
+                    format!(", while {} lease was valid", possessive(name))
+                } else {
+                    String::new()
+                };
+                Phrase::by(topology.name(by), format!("took over at {at}{early}"))
+            }
+            Event::LockDelay(ending, delay) => {
+                self.ending(fact.process, ending).then(&format!(" at {at}, and {}", lock_delay(delay)))
+            }
+            Event::ConnectionClosedLate => {
+                Phrase::words(format!("the connection with the lock stayed open until {at}"))
+            }
+            Event::ReleasedEarly { write } => {
+                let early = write.map(|sent| format!(", before its write at {}", instant(sent)));
+                by(format!("released the lock at {at}{}", early.unwrap_or_default()))
+            }
+            Event::Renewed => by("renewed its lease in time".to_owned()),
+            Event::Unconfirmed(time) => {
+                by(format!("went {} without a confirmed renewal", rounded_length(time)))
+            }
+            Event::Lost(hold) => {
+                let (lead, how) = assessor.loss_of(hold).expect("the hold is lost");
+                lead.then(&how)
+            }
+            Event::GaveUp(lock) => by(format!("gave up {} at {at}", lock_name(scenario, lock))),
+            Event::GaveUpWork => by(format!("gave up at {at}, before the end of its work")),
+            Event::WorkedOn => by(format!("worked on until {at}")),
+            Event::Blocked(held, wait) => {
+                let awaited = match wait.awaited {
+                    Awaited::Lock(lock) => lock_name(scenario, lock),
+                    Awaited::Store(store) => topology.name(store).to_owned(),
+                };
+                by(format!("held {} and waited for {awaited} from {at} on", lock_name(scenario, held)))
+            }
+            Event::Waited => by(format!("waited for the lock from {at} on")),
+            Event::SkippedRuns(count) => {
+                let when = if count == 1 { format!("at {at}") } else { format!("from {at} on") };
+                by(format!("skipped {} {when}: the lock was taken", plural(count, "run", "runs")))
+            }
+            Event::ProgramEnded { end, lacked_token } => by(program_end(end, lacked_token)),
+            Event::StoppedInTime(IncidentKind::STOP_TIME) => {
+                by(format!("saw at {at} that its time was up, and stopped before its next write"))
+            }
+            Event::StoppedInTime(why) => by(format!("stopped at {at}, before its next write: {why}")),
+            Event::CheckFailed => {
+                by(format!("found at {at} that its stop time had passed, and did not write"))
+            }
+            Event::Checked { passed: false, .. } => {
+                Phrase::of(name, format!("check at {at} failed, but it went on"))
+            }
+            Event::Checked { was_lost, .. } => {
+                let state = if was_lost {
+                    "it had not noticed the loss of its lock"
+                } else {
+                    "it still had the lock"
+                };
+                Phrase::of(name, format!("check at {at} passed: {state}"))
+            }
+            Event::Read(store) => by(format!("read {} at {at}", topology.name(store))),
+            Event::ReadFinishedWork(store) => {
+                by(format!("read {} at {at}, and found the work done", topology.name(store)))
+            }
+            Event::KeyKnown(store) => Phrase::by(
+                topology.name(store),
+                format!("knew the idempotency key of {} write at {at}", possessive(name)),
+            ),
+            Event::StaleReplayed => {
+                Phrase::of(name, "stale write had no effect: the store knew its idempotency key")
+            }
+            Event::RowAwaited(holder) => by(format!("had to wait for {} row lock at {at}", owner(holder))),
+            Event::AcknowledgedInVain => {
+                Phrase::of(name, format!("acknowledgement at {at} came too late, and the queue ignored it"))
+            }
+            Event::DeadLettered => by(format!("found the message in the dead-letter queue at {at}")),
+            Event::Wrote(write) => self.wrote(write),
+            Event::WroteInTime(write) => self.wrote(write).then(", while it still had the lock"),
+            Event::Claimed(claim) => by(format!("{} at {at}", self.claimed(claim))),
+            Event::ChecksNothing => by("accepts every write".to_owned()),
+            Event::TokenUnseen(token) => by(format!("had not seen token {token} yet")),
+            Event::Stale { write, sending } => self.stale(write, sending),
+            Event::Late => by(format!("wrote at {at}: late, but nobody had taken over")),
+            Event::Unlocked => by(format!("wrote at {at} without the lock, while another worker held it")),
+            Event::Rejected(write) => {
+                Phrase::of(name, format!("write at {at} was rejected: {}", write.reason))
+            }
+            Event::Repeated { first, second } => self.repetition(first, second),
+            Event::Requeued => by(format!("re-queued the job at {at}")),
+        }
+    }
+
+    fn acquired(self, lease: &Lease) -> String {
+        let verb = if is_queue(self.run.scenario) {
+            "received"
+        } else if lease.beliefs.is_empty() {
+            "was granted"
+        } else {
+            "acquired"
+        };
+        format!("{verb} {}", lock_name(self.run.scenario, &lease.lock))
+    }
+
+    /// Says how the lease of a worker ended, without the time.
+    pub(super) fn ending(self, worker: ProcessId, ending: Ending) -> Phrase {
+        let (name, is_queue) = (self.run.name(worker), is_queue(self.run.scenario));
+        let owner = possessive(name);
+        match ending {
+            Ending::Expired if is_queue => Phrase::of(name, "delivery timed out"),
+            Ending::Expired => Phrase::of(name, "lease expired"),
+            Ending::Released if is_queue => Phrase::by(name, "acknowledged the message"),
+            Ending::Released => Phrase::by(name, "released the lock"),
+            Ending::Replaced => Phrase::of(name, "lease was taken over"),
+            Ending::Disconnected => Phrase::of(name, "connection was closed"),
+            Ending::HostFailed => Phrase::words(format!("the health check ended {owner} session")),
+            Ending::Forgotten => Phrase::words(format!("the lock service lost {owner} grant")),
+            Ending::Deleted(ProcessId::NONE) => Phrase::of(name, "lock was deleted"),
+            Ending::Deleted(by) => {
+                Phrase::by(deleter(self.run.topology, by), format!("deleted {owner} lock"))
+            }
+        }
+    }
+}
+
+fn lock_delay(LockDelay { from, until, requested }: LockDelay) -> String {
+    let length = until.since(from);
+    if length == requested {
+        return format!("a lock-delay of {} followed", rounded_length(length));
+    }
+    format!("its lock-delay of {} lasted only {}", rounded_length(requested), rounded_length(length))
+}
+
+fn program_end(end: &Incident, lacked_token: bool) -> String {
+    let at = instant(end.at);
+    let IncidentKind::Stopped { why } = &end.what else { return format!("finished its program at {at}") };
+    if end.what.is_skip() {
+        format!("found the lock taken at {at} and does not wait")
+    } else if lacked_token {
+        format!("stopped at {at}: it had no token for the fence")
+    } else if why == IncidentKind::STOP_TIME {
+        format!("saw at {at} that its time was up, and stopped")
+    } else {
+        format!("stopped at {at}: {why}")
+    }
+}

@@ -1,0 +1,87 @@
+//! Puts the causes and the steps of a run into words.
+
+mod cause_line;
+mod causes;
+mod facts;
+mod writes;
+
+use super::events::Headline;
+use super::sentence::Phrase;
+use super::verdict::headline;
+use crate::explain::Explainer;
+use crate::explain::candidates::Candidate;
+use crate::explain::steps::{Event, Step};
+use crate::judge::assessment::{Assessor, Finding};
+
+/// Words for the explanation of one run.
+#[derive(Clone, Copy)]
+pub(crate) struct Narrator<'a> {
+    run: &'a Explainer<'a>,
+}
+
+/// Returns the headline with the causes that the trace alone suggests.
+pub(crate) fn estimated_headline(assessor: &Assessor<'_>) -> Headline {
+    let assessment = assessor.assessment();
+    let findings = assessor.findings(assessment);
+    let explainer = Explainer::new(assessor, assessment, &findings);
+    let attribution = explainer.estimate();
+    Narrator::new(&explainer).headline(&attribution.causes, &explainer.steps(&attribution))
+}
+
+impl<'a> Narrator<'a> {
+    pub(crate) fn new(run: &'a Explainer<'a>) -> Self {
+        Self { run }
+    }
+
+    pub(crate) fn headline(self, causes: &[Candidate], steps: &[Step<'_>]) -> Headline {
+        let Explainer { assessor, assessment, findings, .. } = *self.run;
+        Headline { because: self.because(causes, steps), ..headline(assessor, assessment, findings) }
+    }
+
+    /// See [`FocusStep::text`](crate::FocusStep::text).
+    pub(crate) fn step(self, step: &Step<'_>) -> String {
+        let is_fault = matches!(step.fact.event, Event::Faults(_) | Event::WrongClock(_));
+        let separator = if is_fault { "; " } else { ", and " };
+        let joined =
+            step.joined.iter().fold(self.fact(&step.fact), |all, next| all.join(separator, &self.fact(next)));
+        match step.group.as_ref().and_then(writes::total) {
+            Some(total) => format!("{} {total}", joined.sentence()),
+            None => joined.sentence(),
+        }
+    }
+
+    /// Describes a cause, without a full stop.
+    pub(crate) fn setting(self, cause: &Candidate) -> String {
+        self.cause(cause.at, &cause.what).to_string()
+    }
+
+    /// Joins the causes and the steps that link them to the finding, in order of time.
+    fn because(self, causes: &[Candidate], steps: &[Step<'_>]) -> String {
+        struct Clause {
+            at: kernel::SimTime,
+            text: Phrase,
+            is_fault: bool,
+        }
+        let causes = if self.run.finding == Finding::Nothing { &[] } else { causes };
+        let causes = causes.iter().map(|cause| Clause {
+            at: cause.at,
+            text: self.cause(cause.at, &cause.what),
+            is_fault: cause.is_fault(),
+        });
+        let links = steps.iter().filter(|step| step.is_link);
+        let links =
+            links.map(|step| Clause { at: step.fact.at, text: self.fact(&step.fact), is_fault: false });
+        let mut clauses: Vec<_> = causes.chain(links).enumerate().collect();
+        kernel::order::by_key(&mut clauses, |(place, clause)| (clause.at, *place));
+
+        let name = self.run.subject.worker.map_or("", |worker| self.run.name(worker));
+        // "it" is clear only after a clause whose subject is the same worker.
+        let mut follows_worker = false;
+        let parts = clauses.into_iter().map(|(_, Clause { text, is_fault, .. })| {
+            let part = if follows_worker && !is_fault { text.with_pronoun(name) } else { text.clone() };
+            follows_worker = text.is_by(name);
+            part
+        });
+        parts.reduce(|all, next| all.join("; ", &next)).map_or_else(String::new, |all| all.sentence())
+    }
+}

@@ -1,0 +1,56 @@
+//! Describes a failover.
+
+use document::text::{length, possessive};
+
+use crate::judge::facts::{Facts, Failover, LeaseFate, Succession};
+use crate::world::topology::Topology;
+
+impl Failover {
+    /// Describes the time without a leader, the successor and the fate of each lease.
+    pub fn sentence(&self, facts: &Facts, topology: &Topology) -> String {
+        let server = topology.name(self.server);
+        let successor =
+            self.successor.map(|(next, since)| (topology.name(next), length(since.since(self.from))));
+        let mut text = match (self.how, successor) {
+            (Succession::Election, Some((next, gap))) => {
+                format!("{server} crashes. After {gap} without a leader, {next} is elected.")
+            }
+            (Succession::Promotion, Some((next, gap))) => {
+                format!("{server} crashes. After {gap} without a primary, {next} is promoted.")
+            }
+            (Succession::Restart, Some((_, gap))) if topology.only_server().is_none() => {
+                format!(
+                    "{server} crashes. It is the primary again after {gap}, before any replica is promoted."
+                )
+            }
+            (Succession::Restart, Some((_, gap))) => {
+                format!("{server} is the only server, so this is a restart. It serves again after {gap}.")
+            }
+            (Succession::Election, None) => {
+                format!("{server} crashes. No leader is elected before the run ends.")
+            }
+            (Succession::Promotion, None) => {
+                format!("{server} crashes. No replica is promoted before the run ends.")
+            }
+            (Succession::Restart, None) => {
+                format!("{server} is the only server. It does not serve again before the run ends.")
+            }
+        };
+        for &(index, fate) in &self.leases {
+            let lease = &facts.leases[index];
+            let owner = possessive(topology.name(lease.worker));
+            let what = lease.noun();
+            let is_one_of_several =
+                self.leases.iter().any(|(other, _)| facts.leases[*other].lock != lease.lock);
+            let of = if is_one_of_several { format!(" on {}", lease.lock) } else { String::new() };
+            let outcome = match fate {
+                LeaseFate::Restarted => "is restarted at full length",
+                LeaseFate::Kept => "is kept",
+                LeaseFate::Lost => "is lost",
+                LeaseFate::Expired => "has expired by then",
+            };
+            text += &format!(" {owner} {what}{of} {outcome}.");
+        }
+        text
+    }
+}
