@@ -34,7 +34,7 @@ pub(crate) fn pressed(
         "Escape" if playback.is_running.get_untracked() => playback.show_result(),
         "Escape" if session.focused_event.with_untracked(Option::is_some) => session.focus_on(None),
         "Escape" if session.selected_fault.with_untracked(Option::is_some) => {
-            session.selected_fault.set(None);
+            session.select_fault(None);
         }
         "+" | "=" if !in_field(event) && !control => zoom.step(true),
         "-" if !in_field(event) && !control => zoom.step(false),

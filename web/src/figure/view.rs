@@ -6,8 +6,8 @@ use web_sys::HtmlElement;
 
 use super::host_events::HostEvents;
 use crate::browser::keys;
+use crate::panels::answer::Answer;
 use crate::panels::events::Events;
-use crate::panels::faults::FaultSentence;
 use crate::panels::fence::FenceSwitch;
 use crate::panels::legend::Legend;
 use crate::panels::now::Now;
@@ -78,7 +78,7 @@ pub(super) fn figure(
             <div class="figure-pictures">
                 <div class="figure-timeline">
                     <Timeline main=true />
-                    <p class="selected-says"><FaultSentence /><OutcomeCaption /></p>
+                    <p class="selected-says"><Answer /><OutcomeCaption /></p>
                 </div>
                 <Show when=move || shows_now.get()>
                     <section id="now" aria-label="Now"><Now shows_details=RwSignal::new(false) /></section>

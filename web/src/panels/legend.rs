@@ -46,7 +46,7 @@ const SHAPES: [(Shape, &str); 23] = [
     (&[("fault", "M1 1.5h30v13h-30z"), ("grip", "M1.5 3.5v9M30.5 3.5v9")],
         "fault: drag it to move it, or an edge to resize it"),
     (&[("quiet", "M1 1.5h30v13h-30z")],
-        "fault that changes nothing"),
+        "fault that changes no grant and no write"),
     (&[("without", "M16 0v16")],
         "first difference from the run without the selected fault"),
     (&[("skew", "M0 13h8V7l16-4h8"), ("skew", "M21 3.5a3 3 0 1 0 6 0a3 3 0 1 0-6 0")],

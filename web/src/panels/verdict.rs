@@ -90,7 +90,7 @@ pub(crate) fn Verdict(
     let is_complete = move || session.hides_result() || playing.get() || !conclusion.ends_early();
     let show_harm = move |_| {
         if let Some(OtherStarts { fault, edit, .. }) = other_starts.get_untracked() {
-            session.selected_fault.set(Some(fault));
+            session.select_fault(Some(fault));
             session.commit(&[edit]);
         } else {
             conclusion.show_example();

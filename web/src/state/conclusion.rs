@@ -2,7 +2,7 @@
 //! simulates when the document has not changed for a moment.
 
 use document::Document;
-use explore::{LongerRun, Safety, SafetyExample, SafetySearch, examined, with_safety};
+use explore::{LongerRun, Safety, SafetyExample, SafetySearch, brief_outlook, examined, with_safety};
 use leptos::prelude::*;
 use scenario::{Data, Headline, Run};
 
@@ -74,11 +74,13 @@ impl Conclusion {
 
     /// Returns the results of other runs in a few words.
     pub(crate) fn outlook(self) -> String {
-        let (safety, outlook) = (safety_of(self.subject, self.safety), self.headline.read().outlook.clone());
-        match outlook.rsplit_once(&safety.text()) {
-            Some((longer_run, _)) => format!("{longer_run}{}", safety.summary()),
-            None => outlook,
-        }
+        let run = self.session.run.get();
+        let known = self.examined.get().filter(|(of, _)| *of == run);
+        brief_outlook(
+            &run,
+            known.map_or_else(|| run.headline.clone(), |(_, headline)| headline),
+            &safety_of(self.subject, self.safety),
+        )
     }
 
     /// Returns true if the outlook names another fault that does damage.
@@ -93,7 +95,7 @@ impl Conclusion {
         let Some(SafetyExample { changes, .. }) = example else { return };
         let edits: Vec<_> = changes.into_iter().map(|change| (change.path, change.value)).collect();
         session.commit(&edits);
-        session.selected_fault.set(session.document.read_untracked().fault_ids().pop());
+        session.select_fault(session.document.read_untracked().fault_ids().pop());
     }
 
     /// Returns true if the search has found no damage from pauses and partitions of a holder.

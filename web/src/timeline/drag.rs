@@ -265,7 +265,7 @@ impl PointerHandler {
     fn take(&self, fault: FaultId, part: BlockPart, from: Point) -> Gesture {
         let fault_drag = self.ctx.run.with_untracked(|run| FaultDrag::of(run, fault, part));
         let Some(fault_drag) = fault_drag else { return Gesture::None };
-        self.session.selected_fault.set_if_changed(Some(fault_drag.fault.clone()));
+        self.session.select_fault(Some(fault_drag.fault.clone()));
         let scale = self.ctx.layout.with_untracked(|layout| layout.scale);
         let happenings = self.ctx.run.with_untracked(|run| run.events.iter().map(|event| event.at).collect());
         let skew = self.ctx.run.with_untracked(|run| SkewDrag::of(run, fault));

@@ -12,7 +12,6 @@ use crate::state::fault_info::FaultInfo;
 use crate::state::outcomes::{Outcomes, next_change, start_of};
 use crate::state::session::Session;
 use crate::ui::format::{millis, rect_style};
-use crate::ui::signal::SetIfChanged as _;
 
 /// Minimum size of a slider in pixels. The style sheet adds to it on touch screens.
 const MIN_SIZE: f64 = 24.0;
@@ -92,7 +91,7 @@ fn FaultSlider(name: String, main: bool) -> impl IntoView {
             aria-describedby=described_by
             prop:style=place
             on:keydown=key
-            on:focus=move |_| session.selected_fault.set_if_changed(Some(name.get_value()))
+            on:focus=move |_| session.select_fault(Some(name.get_value()))
         ></div>
     }
 }

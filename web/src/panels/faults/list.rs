@@ -7,7 +7,6 @@ use leptos::prelude::*;
 use crate::panels::field::{Fields, deserves_field};
 use crate::state::fault_info::FaultInfo;
 use crate::state::session::Session;
-use crate::ui::signal::SetIfChanged as _;
 
 /// Returns a fault of the document.
 pub(super) fn fault_of(session: Session, id: Memo<String>) -> Memo<Option<Fault>> {
@@ -71,7 +70,7 @@ fn Row(id: Memo<String>) -> impl IntoView {
     view! {
         <div class="fault-row form" class:off=move || !is_on() role="group" aria-label=title
             aria-current=move || is_selected.get().then_some("true")
-            on:focusin=move |_| session.selected_fault.set_if_changed(Some(id.get_untracked()))>
+            on:focusin=move |_| session.select_fault(Some(id.get_untracked()))>
             <label class="check">
                 <input type="checkbox" data-field=move || format!("{}.enabled", id.read()) prop:checked=is_on on:change=switch />
                 <span>{title}</span>

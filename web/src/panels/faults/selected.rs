@@ -1,4 +1,4 @@
-//! The row below the timeline: the numbers of the selected fault, and what the fault does.
+//! The row below the timeline: the numbers of the selected fault, and the answer to the latest move.
 
 use document::model::{At, Fault};
 use document::text::drift;
@@ -7,8 +7,8 @@ use leptos::prelude::*;
 use scenario::facts::{Succession, failovers};
 use scenario::system::deciding_instant;
 
-use super::FaultSentence;
 use super::list::{fault_of, title_of};
+use crate::panels::answer::Answer;
 use crate::panels::field::ValueInput;
 use crate::state::fault_info::FaultInfo;
 use crate::state::search::INPUTS_MAX;
@@ -32,7 +32,7 @@ pub(crate) fn SelectedFault() -> impl IntoView {
     view! {
         <div id="selected" class="selected">
             <Show when=move || is_selected.get() fallback=|| view! { <Hint /> }><Numbers id fault /></Show>
-            <p class="selected-says"><FaultSentence /><Offer /><FailoverLink /><OutcomeCaption /></p>
+            <p class="selected-says"><Answer /><Offer /><FailoverLink /><OutcomeCaption /></p>
         </div>
     }
 }

@@ -264,7 +264,7 @@ impl Lesson {
         if step.now {
             self.tabs.tab.set(Tab::Now);
         }
-        self.session.selected_fault.set(step.fault);
+        self.session.select_fault(step.fault);
     }
 
     /// Opens the step's variant.

@@ -103,7 +103,7 @@ impl Playground {
         self.lesson.playback.stop();
         self.search.cancel();
         session.reset();
-        session.selected_fault.set(None);
+        session.select_fault(None);
         self.zoom.fit();
         self.attempt.set(None);
         self.lesson.change(|progress| progress.step = place);

@@ -66,9 +66,10 @@ impl Session {
 
     /// Applies any change of the document as one undo step.
     pub(crate) fn commit_change(self, change: &dyn Fn(&mut Document) -> Result<(), Problem>) -> bool {
-        let (text, summary) = (self.text(), self.summary());
+        let (text, summary, before) = (self.text(), self.summary(), self.run.get_untracked());
         let is_changed = self.change(change);
         if is_changed {
+            self.before_edit.set(Some(before));
             self.with_history(|history| history.branch(&text, summary));
         }
         is_changed
@@ -111,8 +112,12 @@ impl Session {
             document.clone_from(new);
             Ok(())
         });
-        if is_replaced {
-            self.selected_fault.set(fault);
+        if !is_replaced {
+            return;
+        }
+        match fault {
+            Some(fault) => self.select_fault(Some(fault)),
+            None => self.selected_fault.set(None),
         }
     }
 

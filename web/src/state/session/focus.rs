@@ -1,4 +1,4 @@
-//! The playhead and the selected event.
+//! The playhead, the selected fault and the selected event.
 
 use kernel::{RecordId, SimTime};
 use leptos::prelude::*;
@@ -27,6 +27,12 @@ impl CausalReach {
 }
 
 impl Session {
+    /// Selects a fault. The page then says what this fault does, and no longer what the latest edit did.
+    pub(crate) fn select_fault(self, id: Option<String>) {
+        self.selected_fault.set_if_changed(id);
+        self.before_edit.set_if_changed(None);
+    }
+
     /// Moves the playhead, at most to the end of what is shown.
     pub(crate) fn seek(self, at: SimTime) {
         self.playhead.set_if_changed(at.min(self.end()));

@@ -79,9 +79,11 @@ pub(crate) struct Session {
     /// Everything after this instant is hidden, and so is the verdict: until a question of a lesson is
     /// answered, or until the host page of a figure reveals it.
     pub(crate) hidden_after: RwSignal<Option<SimTime>>,
-    /// Id of the selected fault.
+    /// Id of the selected fault. [`Self::select_fault`] changes it.
     pub(crate) selected_fault: RwSignal<Option<String>>,
     pub(crate) run: Memo<Shared<Run>>,
+    /// The run before the latest edit. `None` if the latest move was to open a document, or to add or select a fault.
+    pub(crate) before_edit: RwSignal<Option<Shared<Run>>>,
     /// Progress of a long simulation in percent. Until its end, `run` is the previous run.
     pub(crate) progress: RwSignal<Option<u32>>,
     /// The record that was selected last, with its run and the playhead at that time.

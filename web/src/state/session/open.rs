@@ -175,6 +175,7 @@ impl Session {
             openings: RwSignal::new(0),
             hidden_after: RwSignal::new(None),
             selected_fault: RwSignal::new(opened.fault),
+            before_edit: RwSignal::new(None),
             run,
             progress,
             focus,
@@ -197,7 +198,7 @@ impl Session {
         self.rejection.set(None);
         self.link_problem.set_if_changed(None);
         self.draft.set(draft);
-        self.selected_fault.set(opened.fault);
+        self.select_fault(opened.fault);
         self.openings.update(|openings| *openings += 1);
         self.view.set(opened.view);
         self.comparison.set_if_changed(opened.comparison);

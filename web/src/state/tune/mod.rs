@@ -14,7 +14,6 @@ use scenario::Tone;
 use crate::state::search::{Goal, reason};
 use crate::state::session::{Session, ValidDocument, decisive_instant};
 use crate::ui::shared::Shared;
-use crate::ui::signal::SetIfChanged as _;
 pub(crate) use advice::Adviser;
 pub(crate) use sheet::{Figures, TradeOffs};
 pub(crate) use sliders::{Slider, Sliders};
@@ -77,7 +76,7 @@ impl Tuner {
         session.demonstrate(&|| session.replace(&run, None));
         let open = session.document.get_untracked();
         if open.document == run {
-            session.selected_fault.set(open.fault_ids().into_iter().next());
+            session.select_fault(open.fault_ids().into_iter().next());
             self.shown.set(Some(ShownRun { figure: figure.to_owned(), run: open, own, own_fault }));
             self.seek_result();
         }
@@ -122,7 +121,7 @@ impl Tuner {
         }
         session.overwrite(changed);
         if let Some(fault) = own_fault {
-            session.selected_fault.set_if_changed(fault);
+            session.select_fault(fault);
             self.seek_result();
         }
     }
