@@ -39,7 +39,7 @@ pub use questions::common_faults::{
     CommonFault, FaultOffer, IdleSkew, Placement, SkewOffer, add_common_fault, fault_offer, idle_skew,
     pause_at_line,
 };
-pub use questions::conclusion::{LongerRun, conclude, examined, with_safety};
+pub use questions::conclusion::{LongerRun, brief_outlook, conclude, examined, with_safety};
 pub use questions::counterexample::{
     Bounds, Counterexample, CounterexampleSearch, Coverage, Disruption, SearchAnswer, SearchEnd,
     SearchResult, SearchScope,

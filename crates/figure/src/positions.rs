@@ -39,8 +39,14 @@ struct Bisection {
     found: Vec<i64>,
 }
 
-/// The judgement of a run, and whether it has an accepted and a rejected stale write.
-type Outcome = (Assessment, bool, bool);
+/// The values of a run whose change gets a position on each side.
+#[derive(Clone, Copy, PartialEq)]
+struct Outcome {
+    assessment: Assessment,
+    has_stale_accepted: bool,
+    has_stale_rejected: bool,
+    has_concurrent_work: bool,
+}
 
 impl Changes {
     pub(crate) fn new(figure: &Figure) -> Result<Self, String> {
@@ -125,7 +131,12 @@ impl Bisection {
             return Ok(false);
         }
         let (_, run) = simulate(&figure.control, &figure.document, &value)?;
-        let outcome = (run.assessment, run.verdict.stale_accepted > 0, run.verdict.stale_rejected > 0);
+        let outcome = Outcome {
+            assessment: run.assessment,
+            has_stale_accepted: run.verdict.stale_accepted > 0,
+            has_stale_rejected: run.verdict.stale_rejected > 0,
+            has_concurrent_work: run.verdict.concurrent_work > Span::ZERO,
+        };
         // Readers see a drift in steps of 10 parts per million at best.
         let least = if self.unit == Unit::Drift { 10 } else { 1 };
         if let Some((before, _)) = self.last.filter(|(_, before)| *before != outcome) {

@@ -11,7 +11,7 @@ use crate::layout::{
     BeliefPiece, BeliefState, Hue, Lane, LeaderTermBand, LeaseBar, LeaseTick, LeaseTickKind, WaitLine,
 };
 use crate::placement::{HALF_LINE, Obstacle, beside, centred, inside};
-use crate::{Detail, Point, Rect, StepBadge, grants};
+use crate::{Detail, Point, Rect, StepBadge};
 
 pub(crate) fn add(builder: &mut LayoutBuilder<'_>) {
     leader_terms(builder);
@@ -66,7 +66,7 @@ fn row(lane: &Lane, (from_top, height): (f64, f64)) -> (f64, f64) {
 fn record_end(builder: &LayoutBuilder<'_>, belief: &Belief) -> Option<SimTime> {
     let facts = builder.scene.facts;
     match facts.lease_of(belief) {
-        Some(lease) => lease.ended.map(|_| grants::end(builder, lease)),
+        Some(lease) => lease.end(builder.scene.end).map(|(at, _)| at),
         // The lock service granted the lock to others, but never to this worker.
         None => facts.newest_lease(&belief.lock, belief.from).map(|_| belief.from),
     }

@@ -27,8 +27,7 @@ pub(crate) fn add(builder: &mut LayoutBuilder<'_>, fault: FaultId) {
     let above_bar = |body: Rect| body.y + builder.sizes.belief.0 - HALF_LINE;
     let rows = [heading, above_bar(lane.body), above_bar(first_body)];
     let plot = builder.layout.plot;
-    let short = difference.text.split_once(": ").map(|(_, event)| format!("without it: {event}"));
-    let texts = [&*difference.text, short.as_deref().unwrap_or(&difference.text), "differs without it"];
+    let texts = [&*difference.text, &difference.short_text];
     let texts = if builder.layout.options.captions == Captions::Above { &texts[..] } else { &texts[..1] };
     builder.label(Hue::Service, REQUIRED).texts(LabelStyle::ByBar, texts, &|width| {
         let mut positions = rows.map(|y| beside(Rect::around(Point { x, y }, 0.0), width)).concat();

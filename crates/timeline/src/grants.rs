@@ -64,11 +64,7 @@ pub(crate) fn add(builder: &mut LayoutBuilder<'_>) {
 }
 
 pub(crate) fn end(builder: &LayoutBuilder<'_>, lease: &Lease) -> SimTime {
-    match lease.ended {
-        Some((at, Ending::Expired)) => lease.expiry(at),
-        Some((at, _)) => at,
-        None => builder.scene.end,
-    }
+    lease.end(builder.scene.end).map_or(builder.scene.end, |(at, _)| at)
 }
 
 fn lease(builder: &mut LayoutBuilder<'_>, index: usize, lease: &Lease, row: Rect) {
@@ -80,7 +76,8 @@ fn lease(builder: &mut LayoutBuilder<'_>, index: usize, lease: &Lease, row: Rect
     if builder.is_hidden((lane, LEASE, hue), (x0, x1), rect.y) {
         return;
     }
-    builder.layout.leases.push(LeaseBar { lane, rect, hue, token: lease.token, open: lease.ended.is_none() });
+    let open = lease.end(builder.scene.end).is_none();
+    builder.layout.leases.push(LeaseBar { lane, rect, hue, token: lease.token, open });
     name(builder, lease, rect);
     let is_about_end = |step: &FocusStep| match step.subject {
         StepSubject::Lease(other) => step.at == until || (other == index && step.at > lease.granted),
@@ -122,7 +119,8 @@ fn name(builder: &mut LayoutBuilder<'_>, lease: &Lease, bar: Rect) {
 
 /// Names the end of a lease that is a step.
 fn ending(builder: &mut LayoutBuilder<'_>, lease: &Lease, until: SimTime) {
-    let (Some((_, how)), Some(x), Some(lane)) = (lease.ended, builder.x(until), builder.lanes.locks.first())
+    let (Some((_, how)), Some(x), Some(lane)) =
+        (lease.end(until), builder.x(until), builder.lanes.locks.first())
     else {
         return;
     };

@@ -80,7 +80,10 @@ fn affected<'a>(
 
 fn gap(builder: &mut LayoutBuilder<'_>, belief: &Belief, lease: &Lease, stop: SimTime, deadline: SimTime) {
     let is_late = stop > deadline;
-    if !is_late && builder.scene.detail != Detail::All {
+    // A late stop time does harm only if the lease has ended before it.
+    let has_ended =
+        lease.end(stop.min(builder.scene.end)).is_some_and(|(_, ending)| ending != Ending::Released);
+    if !(is_late && has_ended) && builder.scene.detail != Detail::All {
         return;
     }
     // A lease can be taken from its holder before its deadline.

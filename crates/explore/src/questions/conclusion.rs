@@ -50,6 +50,15 @@ pub fn examined(run: &Run) -> Headline {
 
 /// Returns a headline with the result of a [`SafetySearch`](crate::SafetySearch). Only this makes a headline green.
 pub fn with_safety(run: &Run, headline: Headline, safety: &Safety) -> Headline {
+    with_safety_text(run, headline, safety, safety.text())
+}
+
+/// Returns the outlook of [`with_safety`] with the [summary](Safety::summary) of the search, for a narrow place.
+pub fn brief_outlook(run: &Run, headline: Headline, safety: &Safety) -> String {
+    with_safety_text(run, headline, safety, safety.summary()).outlook
+}
+
+fn with_safety_text(run: &Run, headline: Headline, safety: &Safety, text: String) -> Headline {
     let tone = match safety {
         _ if run.assessment.data != Data::Intact => return headline,
         Safety::Protected(_) if headline.tone == Tone::Plain => Tone::Good,
@@ -57,7 +66,7 @@ pub fn with_safety(run: &Run, headline: Headline, safety: &Safety) -> Headline {
         Safety::Exposed { .. } | Safety::Damaged => Tone::Fault,
     };
     let untried = if tone == Tone::Good { not_tried(&run.scenario) } else { None };
-    let sentences = [headline.outlook.clone(), untried.unwrap_or_default(), safety.text()];
+    let sentences = [headline.outlook.clone(), untried.unwrap_or_default(), text];
     let sentences: Vec<String> = sentences.into_iter().filter(|sentence| !sentence.is_empty()).collect();
     Headline { tone, outlook: sentences.join(" "), ..headline }
 }

@@ -67,7 +67,7 @@ impl Safety {
                 };
                 format!("{fault} would do damage ({worker}, at {at}, as the only fault).")
             }
-            Self::Damaged => "Without its faults, the scenario does damage.".to_owned(),
+            Self::Damaged => "The faults hide a bug: without them, the scenario does damage.".to_owned(),
             Self::Unknown => String::new(),
         }
     }
@@ -81,9 +81,10 @@ impl Safety {
                     rounded_length(*longest)
                 )
             }
-            Self::Exposed { kind, worker, .. } => {
+            Self::Exposed { kind, worker, fault } => {
                 let noun = if *kind == HolderFault::Partition { "partition" } else { "pause" };
-                format!("A {noun} of {worker} at the wrong moment would do damage.")
+                let length = document::text::time(fault.length.display_micros());
+                format!("A {noun} of {length} would do damage if it hit {worker} at the wrong moment.")
             }
             Self::Damaged | Self::Unknown => self.text(),
         }

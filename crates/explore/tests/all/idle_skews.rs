@@ -24,18 +24,12 @@ fn reasons_and_offers_fit_the_service_and_the_host() {
         (
             (etcd, "W1", "1s", "3s"),
             (
-                "W1 measures its lease on the monotonic clock, which a jump does not move.",
+                "W1 measures leases on the monotonic clock, which a jump does not move.",
                 "Use a drift instead: 90 % slow",
             ),
         ),
-        (
-            (etcd, "W1", "1s", "-100000"),
-            (
-                "The skew is too small: W1's lease does not end before it is renewed or released.",
-                "Run W1's clock 90 % slow",
-            ),
-        ),
-        ((etcd, "W2", "1s", "100000"), ("W2 holds no lease then.", "Run s1's clock 300 % fast")),
+        ((etcd, "W1", "1s", "-100000"), ("W1 does not lose the lock meanwhile.", "Run W1's clock 90 % slow")),
+        ((etcd, "W2", "1s", "100000"), ("W2 does not hold the lock then.", "Run s1's clock 300 % fast")),
         (
             (etcd, "s1", "1s", "30s"),
             (
@@ -43,42 +37,15 @@ fn reasons_and_offers_fit_the_service_and_the_host() {
                 "Use a drift instead: 300 % fast",
             ),
         ),
-        (
-            (etcd, "s1", "1s", "100000"),
-            (
-                "The skew is too small: no lease expires by s1's clock before it is renewed or released.",
-                "Run s1's clock 300 % fast",
-            ),
-        ),
-        (
-            (etcd, "s2", "1s", "100000"),
-            ("s2 does not lead then, so its clock decides no lease.", "Run s1's clock 300 % fast"),
-        ),
+        ((etcd, "s1", "1s", "100000"), ("No grant and no write changes.", "Run s1's clock 300 % fast")),
+        ((etcd, "s2", "1s", "100000"), ("s2 does not lead then.", "Run s1's clock 300 % fast")),
         (
             (etcd, "storage", "1s", "3s"),
-            ("The store reads no clock to decide a write.", "Run s1's clock 300 % fast"),
+            ("storage reads no clock to decide a write.", "Run s1's clock 300 % fast"),
         ),
-        (
-            ("redis", "n1", "1s", "3s"),
-            (
-                "The skew is too small: no lease expires by n1's clock before it is renewed or released.",
-                "Set n1's clock 10 s ahead",
-            ),
-        ),
-        (
-            ("redis", "n1", "1s", "-3s"),
-            (
-                "With n1's clock behind, leases last longer, and none of them would have expired.",
-                "Set n1's clock 10 s ahead",
-            ),
-        ),
-        (
-            ("redlock", "n1", "1s", "30s"),
-            (
-                "A lock is held as long as a majority of the servers has it, and n1 is only one of them.",
-                "Run A's clock 75 % slow",
-            ),
-        ),
+        (("redis", "n1", "1s", "3s"), ("No grant and no write changes.", "Set n1's clock 10 s ahead")),
+        (("redis", "n1", "1s", "-3s"), ("No grant and no write changes.", "Set n1's clock 10 s ahead")),
+        (("redlock", "n1", "1s", "30s"), ("No grant and no write changes.", "Run A's clock 75 % slow")),
         (
             ("kubernetes", "n1", "1s", "3s"),
             (
@@ -89,17 +56,11 @@ fn reasons_and_offers_fit_the_service_and_the_host() {
         (
             ("kubernetes", "B", "2s", "30s"),
             (
-                "B times the holder's lease on the monotonic clock, which a jump does not move.",
+                "B measures leases on the monotonic clock, which a jump does not move.",
                 "Use a drift instead: 900 % fast",
             ),
         ),
-        (
-            ("kubernetes", "B", "2s", "100000"),
-            (
-                "B times the holder's lease, but with this drift it takes over no earlier or later.",
-                "Run B's clock 900 % fast",
-            ),
-        ),
+        (("kubernetes", "B", "2s", "100000"), ("B does not hold the lock then.", "Run B's clock 900 % fast")),
         (
             ("dynamodb-item", "n1", "1s", "30s"),
             (
@@ -109,10 +70,7 @@ fn reasons_and_offers_fit_the_service_and_the_host() {
         ),
         (
             ("dynamodb-item", "D", "1s", "1s"),
-            (
-                "The workers' wall clocks decide, but with this skew nobody takes over earlier or later.",
-                "Set D's clock 10 s ahead",
-            ),
+            ("D does not lose the lock meanwhile.", "Set D's clock 10 s ahead"),
         ),
     ];
     for ((name, on, at, size), expected) in cases {

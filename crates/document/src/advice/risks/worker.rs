@@ -120,7 +120,7 @@ fn giving_up(client: &Client<'_>, all: &mut Risks) {
                     Rule::LossIgnored,
                     &format!("{name} continues to work when it cannot renew its lease."),
                 );
-                "never gives up the lock by itself".to_owned()
+                "does not stop by itself when it loses the lock".to_owned()
             }
             GiveUp::Deadline => {
                 risk.remedy(Remedy::StopOnLoss, in_time);
