@@ -32,6 +32,10 @@ fn billing(criterion: &mut Criterion<CpuTime>) {
         bencher.iter(|| benchmarks::play_and_layout(&scenario));
     });
 
+    criterion.bench_function("billing/play and explanation", |bencher| {
+        bencher.iter(|| simulate(&scenario).explained())
+    });
+
     let began = ThreadTime::now();
     let measure_seeks = benchmarks::measure_seeks(&simulate(&scenario), || began.elapsed());
     println!("{}", benchmarks::time_line("billing/scrub, median", measure_seeks.median));

@@ -60,6 +60,7 @@ mod plays {
             black_box(simulate(&scenario));
         }
         bench(criterion, "billing/play", || simulate(&scenario));
+        bench(criterion, "billing/play and explanation", || simulate(&scenario).explained());
         bench(criterion, "billing/play and layout", || benchmarks::play_and_layout(&scenario));
 
         // A single scrub is too short for the resolution of `cpuUsage`.

@@ -154,8 +154,9 @@ fn a_fault_is_quiet_if_it_plays_no_part_and_else_shows_its_difference_when_selec
             let Some(difference) = &effect.difference else { continue };
             let has_line = layout.lease_ticks.iter().any(|tick| tick.x == layout.scale.x(difference.at));
             // A phone has shorter texts.
-            let is_name =
-                |text: &&str| *text == difference.text || (width == WIDTHS[0] && text.contains("without it"));
+            let is_name = |text: &&str| {
+                *text == difference.text || (width == WIDTHS[0] && *text == difference.short_text)
+            };
             let is_named = texts(&layout).iter().any(is_name);
             if (has_line && is_named) != (frame.view.from..=frame.view.to).contains(&difference.at) {
                 defects.push(format!("{name} at {width}: {}", difference.text));

@@ -1,4 +1,4 @@
-//! The page shows tested causes, and says what the selected fault did.
+//! The page shows tested causes, and answers each move.
 
 use fencepost_tests::played;
 use scenario::Run;
@@ -20,10 +20,18 @@ async fn shows_explanation(page: &Page, run: Run, fault: &str) {
     assert_eq!(page.text(".verdict-because").await, focus.cause);
 }
 
+async fn shows_answer(page: &Page, run: &Run, before: &Run) {
+    let answer = run.answer_since(before).expect("both runs are whole");
+    page.wait_for("the answer", &answer, async || page.text("#fault-effect").await.trim().to_owned()).await;
+    let cause = run.clone().explained().focus.cause;
+    page.wait_for("the cause", &cause, async || page.text(".verdict-because").await).await;
+}
+
 journey! {
     faults_are_explained:
     each_selected_fault_has_its_sentence,
     a_drag_gets_its_answer_when_the_pointer_rests_and_the_view_stays,
+    an_edit_and_its_undo_are_compared_with_the_run_before,
 }
 
 async fn each_selected_fault_has_its_sentence(page: &Page) {
@@ -42,8 +50,25 @@ async fn a_drag_gets_its_answer_when_the_pointer_rests_and_the_view_stays(page: 
     let at = page.value("[data-field='a-pause.at']").await;
     let view = page.attr("#in-view", "aria-valuetext").await;
     let run = played("billing", None, &[("fault.a-pause.at", &at)]);
-    shows_explanation(page, run.clone(), "a-pause").await;
+    let before = played("billing", None, &[]);
+    shows_answer(page, &run, &before).await;
+    page.release(Pointer::Mouse).await;
+    shows_answer(page, &run, &before).await;
+    assert_eq!(page.attr("#in-view", "aria-valuetext").await, view);
+
+    // A click selects the fault again, and so asks what it does.
+    let (block, _) = page.pause_block().await;
+    page.press(Pointer::Mouse, block.middle()).await;
     page.release(Pointer::Mouse).await;
     shows_explanation(page, run, "a-pause").await;
-    assert_eq!(page.attr("#in-view", "aria-valuetext").await, view);
+}
+
+async fn an_edit_and_its_undo_are_compared_with_the_run_before(page: &Page) {
+    page.enter("#v=1&story=billing").await;
+    let fenced = played("billing", None, &[]);
+    let unfenced = played("billing", None, &[("store.billing.kind", "unfenced")]);
+    page.click("#fence-switch").await;
+    shows_answer(page, &unfenced, &fenced).await;
+    page.click("#undo").await;
+    shows_answer(page, &fenced, &unfenced).await;
 }

@@ -14,9 +14,10 @@ enum Unit {
 }
 
 /// Rows of the table: benchmark, unit and target.
-const MEASURES: [(&str, Unit, &str); 22] = [
+const MEASURES: [(&str, Unit, &str); 23] = [
     ("billing/play", Unit::Time, "native at most 0.6 ms, wasm 1.6 times that"),
     ("billing/play and layout", Unit::Time, ""),
+    ("billing/play and explanation", Unit::Time, ""),
     ("billing/scrub, median", Unit::Time, ""),
     ("billing/scrub, worst", Unit::Time, "at most 0.2 ms"),
     ("billing/run of a search", Unit::Time, "a third of billing/play"),

@@ -44,7 +44,7 @@ fn damage_is_explained_by_the_faults_that_caused_it() {
     check("headline-omits-clock", &["B's wall clock was 12 s ahead", "lease was valid"], &[]);
     check(
         "headline-omits-server-crash",
-        &["n1 was down from 1 s to 10 s", "expired at 8 s", "never gives up"],
+        &["n1 was down from 1 s to 10 s", "expired at 8 s", "does not stop by itself"],
         &[],
     );
     check("headline-says-it-twice", &["connection", "closed at 1.5 s"], &[]);
@@ -65,12 +65,16 @@ fn damage_is_explained_by_the_settings_that_caused_it() {
         &["answer"],
     );
     for name in ["symfony-ttl", "servicebus-renew-cap"] {
-        check(name, &["does not renew its lease of 5 min", "expired at 5 min", "never gives up"], &[]);
+        check(
+            name,
+            &["does not renew its lease of 5 min", "expired at 5 min", "does not stop by itself"],
+            &[],
+        );
     }
     check(
         "mysql-wait-timeout",
         &["does not check its connection", "closed at 10 min"],
-        &["lease", "gives up"],
+        &["lease", "does not stop"],
     );
 }
 
@@ -84,7 +88,7 @@ fn a_lost_lock_is_explained() {
 #[test]
 fn a_stuck_lock_and_missing_progress_are_explained() {
     check("headline-silent-on-outage", &["partition", "on_lost_claim = \"leave\""], &[]);
-    check("laravel-24h", &["A was down from 2 s on"], &["renew", "gives up"]);
+    check("laravel-24h", &["A was down from 2 s on"], &["renew", "does not stop"]);
     check("terraform-orphan", &["A was down from 5 min on", "B found the lock taken"], &["renew"]);
     check("kafka-advice-livelock", &["does not renew its lease of 30 s", "before the end of its work"], &[]);
     // Without the pause, the lock is stuck for another reason.
@@ -151,8 +155,11 @@ fn the_trace_alone_explains_the_stories() {
             corrected.push(case.name());
         }
     }
-    // These have the same outcome without the fault of their first holder, which no trace can show.
-    assert_eq!(corrected, ["postgres-advisory/died-pooled", "handover", "stream/failover"]);
+    // These have the same outcome without the fault that their trace suggests.
+    assert_eq!(
+        corrected,
+        ["redis-failover/no-token", "postgres-advisory/died-pooled", "handover", "stream/failover"]
+    );
 }
 
 #[test]

@@ -124,7 +124,10 @@ fn two_workers_at_once_without_a_common_store_are_unsafe() {
         let Run { assessment, headline, .. } = run(TWO_STORES, changes);
         assert_eq!((assessment.data, assessment.is_unsafe), (Data::NotModelled, true), "{changes:?}");
         assert_eq!(headline.tone, Tone::Bad);
-        assert!(headline.sentence.starts_with("Two workers") && headline.because.contains("never gives up"));
+        assert!(
+            headline.sentence.starts_with("Two workers")
+                && headline.because.contains("does not stop by itself")
+        );
     }
     let vary: Vary = "fault.f.at=1s..2s".parse().unwrap();
     let strip = Strip::of(&document(TWO_STORES, &[]), &vary).unwrap();

@@ -18,7 +18,7 @@ pub(super) struct Dropped {
 }
 
 /// Returns the run, unless it is too long to repeat often.
-fn short_run(document: &Document) -> Option<Run> {
+pub(super) fn short_run(document: &Document) -> Option<Run> {
     let mut simulation = Simulation::with_budget(&document.scenario().ok()?, Simulation::STEPS_MAX / 40);
     simulation.advance(u64::MAX);
     Some(simulation.finish()).filter(|run| run.stopped_at.is_none())

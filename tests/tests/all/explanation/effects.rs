@@ -67,6 +67,13 @@ const EXAMPLES: &[Example] = &[
     NO_DEAD_LETTER,
     RESET_COUNTER,
     ("k8s-identity-collision", "kind = 'failover', at = '0.8s', for = '0.6s'"),
+    ("redlock", "kind = 'pause', on = 'n2', at = '4.11s', for = '14s'"),
+    ("redlock", "kind = 'clock-jump', on = 'n1', at = '4.27s', by = '-10s'"),
+    ("redis-failover", "kind = 'clock-jump', on = 'n3', at = '51s', by = '10s'"),
+    ("postgres-advisory", "kind = 'pause', on = 'n1', at = '0.16s', for = '20s'"),
+    ("postgres-advisory", "kind = 'failover', at = '0.39s', for = '20s'"),
+    ("raft", "kind = 'pause', on = 'r1', at = '4.46s', for = '2s'"),
+    ("chubby", "kind = 'failover', at = '7.5s', for = '20s'"),
 ];
 
 fn root() -> &'static Path {
@@ -126,7 +133,7 @@ fn the_retries_that_a_paused_store_applies_are_counted() {
         run.facts.sent_writes.iter().filter(|write| write.worker == worker && pause.contains(&write.at));
     let retries = attempts.count() as u64 - 1;
     assert!(retries > 2);
-    assert_eq!(numbers(&effect(&run).text)[0], retries, "{}", text_of(&run));
+    assert!(run.focus.steps.iter().any(|step| step.writes.len() as u64 == retries), "{}", text_of(&run));
 }
 
 #[test]
@@ -151,8 +158,9 @@ fn a_pause_after_the_late_write_has_left_is_no_cause() {
 }
 
 #[test]
-fn fewer_duplicates_come_with_the_number_of_writes() {
-    assert!(numbers(&effect(&explained(FEWER_WRITES)).text).contains(&9));
+fn a_fault_that_lessens_the_damage_quotes_the_greater_damage() {
+    let other = explained_with(FEWER_WRITES, &[("fault.further.enabled", "false")]);
+    assert!(effect(&explained(FEWER_WRITES)).text.ends_with(&other.focus.summary));
 }
 
 #[test]
@@ -182,24 +190,20 @@ fn work_that_takes_no_time_divides_a_time_without_work() {
 }
 
 #[test]
-fn a_fault_that_matters_only_after_the_end_says_when() {
+fn a_fault_that_matters_only_after_the_end_has_no_role() {
     let longer = explained_with(LATE_RESTART, &[("duration", "20m")]);
     assert_eq!(longer.facts.leases[1].granted, SimTime::from_millis(135_500));
-    let run = explained(LATE_RESTART);
-    assert!(effect(&run).text.contains("135.5 s"), "{}", text_of(&run));
+    assert_eq!(effect(&explained(LATE_RESTART)).role, FaultRole::None);
+    assert_ne!(effect(&longer).role, FaultRole::None);
 }
 
 #[test]
-fn a_cause_that_prevents_damage_says_both() {
+fn a_cause_that_prevents_damage_names_that_damage() {
     let (run, other) =
         (explained(SAVING_OUTAGE), explained_with(SAVING_OUTAGE, &[("fault.further.enabled", "false")]));
     assert!(other.assessment.is_unsafe && !run.assessment.is_unsafe);
     assert_eq!(effect(&run).role, FaultRole::Causes);
-    assert!(
-        effect(&run).text.contains("prevent") && run.focus.cause.contains("prevent"),
-        "{}",
-        text_of(&run)
-    );
+    assert!(effect(&run).text.ends_with(&other.focus.summary), "{}", text_of(&run));
 }
 
 #[test]
@@ -208,8 +212,9 @@ fn another_result_is_told_by_what_differs() {
     let other = explained_with(NO_DEAD_LETTER, &[("fault.further.enabled", "false")]);
     assert_eq!(run.focus.summary, other.focus.summary);
     let text = &effect(&run).text;
+    let (_, quoted) = text.split_once(": ").unwrap();
     assert!(
-        text.ends_with(&other.focus.availability.unwrap()) && !text.contains(&run.focus.summary),
+        other.focus.availability.unwrap().starts_with(quoted) && !text.contains(&run.focus.summary),
         "{text}"
     );
 }

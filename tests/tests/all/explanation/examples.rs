@@ -172,6 +172,49 @@ fn skipped_runs_are_a_step_and_their_short_waits_are_left_out() {
 }
 
 #[test]
+fn a_fault_that_the_result_does_not_need_is_no_cause() {
+    let run = file(INPUTS, "duplicate-without-the-pause", &[]);
+    assert_eq!(
+        run.verdict.duplicates,
+        file(INPUTS, "duplicate-without-the-pause", &[("fault", "[]")]).verdict.duplicates
+    );
+    assert_eq!(roles(&run), [FaultRole::Changes; 2]);
+    let run = file(INPUTS, "crash-shortens-the-outage", &[]);
+    assert_eq!(roles(&run).last(), Some(&FaultRole::Changes));
+}
+
+#[test]
+fn the_retry_of_a_stale_write_shares_its_step() {
+    let run = file(INPUTS, "retry-of-a-stale-write", &[]);
+    assert_eq!(
+        run.focus.steps.iter().map(|step| step.writes.len()).sum::<usize>() as u64,
+        run.verdict.duplicates
+    );
+}
+
+#[test]
+fn two_workers_at_once_are_no_plain_result() {
+    let run = file(INPUTS, "two-holders-without-a-write", &[]);
+    assert_eq!(
+        (run.verdict.stale_accepted, run.focus.tone, run.headline.tone),
+        (0, Tone::Fault, Tone::Fault)
+    );
+    assert!(run.focus.availability.is_some());
+}
+
+#[test]
+fn the_move_to_the_dead_letter_queue_is_a_step() {
+    let run = file(INPUTS, "dead-letter", &[]);
+    let stop = run
+        .facts
+        .incidents
+        .iter()
+        .find(|end| matches!(end.what, scenario::facts::IncidentKind::Stopped { .. }))
+        .unwrap();
+    assert!(run.focus.steps.iter().any(|step| (step.process, step.at) == (stop.process, stop.at)));
+}
+
+#[test]
 fn the_wording_is_that_of_the_golden_file() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR"));
     let stories = cases().into_iter().filter(|case| case.variant.is_none());

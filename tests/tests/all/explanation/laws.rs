@@ -15,7 +15,7 @@ use super::drops::{Dropped, drops, drops_of};
 use super::examples::text_of;
 use crate::sampling::sample;
 
-fn without(scenario: &Scenario, ids: &[&str]) -> Scenario {
+pub(super) fn without(scenario: &Scenario, ids: &[&str]) -> Scenario {
     let mut scenario = scenario.clone();
     scenario.fault.retain(|fault| !ids.contains(&fault.id()));
     scenario
@@ -91,7 +91,7 @@ struct Violations {
     innocent: Vec<String>,
     /// Faults that are not named although they change the finding.
     missing: Vec<String>,
-    /// Roles and sentences that the run without the fault refutes.
+    /// Roles that the run without the fault refutes.
     refuted: Vec<String>,
 }
 
@@ -121,8 +121,7 @@ impl Violations {
                 FaultRole::None => grade(run) == grade(&other) && grants(run) == grants(&other),
                 _ => grade(&other) <= grade(run),
             };
-            let quoted = effect.text.split_once("Without it: ").map(|(_, quoted)| quoted);
-            if !is_role_true || quoted.is_some_and(|quoted| !quoted.starts_with(&other.focus.summary)) {
+            if !is_role_true {
                 self.refuted.push(report());
             }
         }
