@@ -29,7 +29,7 @@ pub(crate) enum Circumstance {
 impl Circumstance {
     pub(crate) fn of(assessor: &Assessor<'_>, fault: FaultId) -> Option<Self> {
         let Activity { facts, topology, end, .. } = assessor.activity;
-        let Some(block) = facts.blocks.iter().find(|block| block.fault == fault) else {
+        let Some(block) = facts.block(fault) else {
             return Some(Self::NotBegun);
         };
         if block.target == FaultTarget::NotFound {
@@ -40,7 +40,7 @@ impl Circumstance {
             .filter(|member| topology.lock_owner(member.process) == member.process)
             .collect();
         let [member] = hit[..] else { return None };
-        let planned = &topology.faults[usize::from(fault.0)];
+        let planned = topology.fault(fault);
         // A clock stays wrong after a jump, and after a drift.
         let until = if planned.is_skew() { end } else { block.until.unwrap_or(end) };
         let target = Target { assessor, member, block, until };

@@ -25,7 +25,7 @@ pub(crate) fn deciding_clocks(
     let mut records = Vec::new();
     let mut add = |process, is_wall| {
         records.extend(wrong_clock(facts, topology, process, is_wall));
-        let is_of_clock = |block: &&Block| match topology.faults[usize::from(block.fault.0)].kind {
+        let is_of_clock = |block: &&Block| match topology.fault(block.fault).kind {
             FaultKind::ClockDrift => true,
             FaultKind::ClockJump => is_wall,
             _ => false,

@@ -5,7 +5,7 @@ use std::rc::Rc;
 use document::model::Scenario;
 use kernel::{ProcessId, SimTime, Span};
 
-use super::course::{Change, Course, Decision, Entry, HoldEnd, What, tolerance};
+use super::course::{Change, Course, Decision, Entry, HoldEnd, What};
 use super::outcome;
 use crate::judge::assessment::{Assessor, Finding, Findings, Unsettled};
 use crate::judge::facts::WriteKind;
@@ -57,10 +57,13 @@ impl Gist {
             WriteKind::Item { effects, .. } if write.accepted => Some((write.worker, u64::from(effects))),
             _ => None,
         });
+        // The summary of a calm run counts effects if the document has a noun for them, and else names the writers.
+        let has_nouns = assessor.scenario.store.iter().any(|store| store.effect.is_some());
         let is_calm = finding == Finding::Nothing;
+        let effects = if is_calm && has_nouns { items.clone().map(|(_, effects)| effects).sum() } else { 0 };
         let is_named = |worker: &ProcessId| {
             if is_calm {
-                items.clone().any(|(writer, _)| writer == *worker)
+                effects == 0 && items.clone().any(|(writer, _)| writer == *worker)
             } else {
                 subject.worker == Some(*worker)
             }
@@ -77,7 +80,7 @@ impl Gist {
                 .map(name)
                 .collect(),
             lost_at: (finding == Finding::Lost).then_some(subject.at),
-            effects: if is_calm { items.map(|(_, effects)| effects).sum() } else { 0 },
+            effects,
             unusual_writes: unusual.map(|write| (name(write.worker), write.kind, write.duplicates)).collect(),
             overlap: if topology.scheduled.is_empty() {
                 Span::ZERO
@@ -298,22 +301,6 @@ impl Comparison {
             is_same_picture: run.course == other.course && run.verdict == other.verdict,
             changes,
         }
-    }
-
-    /// Returns the deciding differences between `from` and the end of the shorter one of two runs.
-    pub(super) fn after(
-        from: SimTime,
-        run: &RunResult,
-        other: &RunResult,
-        scenario: &Scenario,
-    ) -> Vec<Contrast> {
-        let end = run.course.end().min(other.course.end());
-        if end <= from {
-            return Vec::new();
-        }
-        let is_in_both = |at: SimTime| from <= at && at + tolerance(scenario) < end;
-        let changes = run.course.changes_from(&other.course, scenario);
-        deciding(changes.into_iter().filter(|change| is_in_both(change.earlier().at)), &run.course)
     }
 }
 

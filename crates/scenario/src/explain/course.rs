@@ -274,10 +274,6 @@ impl Course {
         count(Topic::Grant) > count(Topic::LeaseEnd)
     }
 
-    pub(crate) fn end(&self) -> SimTime {
-        self.end
-    }
-
     /// Returns true if the same happens in this run, at about the same time.
     fn has(&self, entry: Entry, tolerance: Span) -> bool {
         let first =
@@ -377,7 +373,7 @@ const fn decision(write: &Write, is_late: bool) -> Decision {
 }
 
 /// Returns the time by which the network alone can move an event.
-pub(crate) fn tolerance(scenario: &Scenario) -> Span {
+fn tolerance(scenario: &Scenario) -> Span {
     /// Two round trips.
     const MESSAGES: u64 = 4;
     /// Sentences round their times to half of this.

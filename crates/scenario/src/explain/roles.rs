@@ -5,7 +5,7 @@ use std::rc::Rc;
 use kernel::FaultId;
 
 use super::candidates::Candidate;
-use super::comparison::{Comparison, Contrast, RunResult};
+use super::comparison::{Comparison, RunResult};
 use super::course::{Change, Entry, What};
 use super::trials::Trials;
 pub(crate) use super::trials::Tried;
@@ -49,8 +49,6 @@ pub(crate) struct FaultTest {
     pub(crate) role: FaultRole,
     /// Comparison of both runs at the scenario's duration.
     pub(crate) comparison: Comparison,
-    /// Deciding differences after that, if there are none before.
-    pub(crate) later: Vec<Contrast>,
     pub(crate) evidence: Evidence,
 }
 
@@ -243,20 +241,10 @@ impl Runs<'_> {
     }
 
     fn test(self) -> FaultTest {
-        let later = match (&self.longer, &self.longer_without) {
-            (Some(with), Some(without)) if self.comparison.changes.is_empty() => Comparison::after(
-                self.explainer.activity.end,
-                &with.result,
-                &without.result,
-                self.explainer.scenario,
-            ),
-            _ => Vec::new(),
-        };
         FaultTest {
             fault: self.block.fault,
             role: self.role(),
             evidence: self.evidence(),
-            later,
             comparison: self.comparison,
         }
     }

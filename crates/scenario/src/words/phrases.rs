@@ -124,7 +124,7 @@ pub(crate) fn deleter(topology: &Topology, by: ProcessId) -> &str {
 
 /// Names the target of a fault. If the document names a role, returns the process that had it.
 pub(crate) fn fault_target(topology: &Topology, block: &Block) -> String {
-    let fault = &topology.faults[usize::from(block.fault.0)];
+    let fault = topology.fault(block.fault);
     match &block.target {
         FaultTarget::Processes(processes) => {
             join_words(&processes.iter().map(|process| topology.name(*process)).collect::<Vec<_>>(), "and")
@@ -138,7 +138,7 @@ pub(crate) fn fault_target(topology: &Topology, block: &Block) -> String {
 
 /// Names a fault in the fewest words that tell it from the others: "A's pause", "the partition that began at 19 s".
 pub(super) fn fault_name(topology: &Topology, facts: &Facts, id: FaultId) -> Phrase {
-    let fault = &topology.faults[usize::from(id.0)];
+    let fault = topology.fault(id);
     let words = fault.kind.text();
     let (owner, details) = (&fault.details.on, &fault.details);
     let name = match words.noun.strip_prefix("{on's} ") {
@@ -151,7 +151,7 @@ pub(super) fn fault_name(topology: &Topology, facts: &Facts, id: FaultId) -> Phr
     let is_alike = |other: &PlannedFault| {
         other.id != fault.id && other.kind == fault.kind && (!is_named_by_owner || other.details.on == *owner)
     };
-    match facts.blocks.iter().find(|block| block.fault == id) {
+    match facts.block(id) {
         Some(block) if topology.faults.iter().any(is_alike) => {
             name.then(" that began at ").then(&instant(block.from))
         }

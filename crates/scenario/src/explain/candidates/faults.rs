@@ -57,14 +57,14 @@ impl Explainer<'_> {
 
     /// Returns true for a pause that held back what its process had decided before, and let it out at this instant.
     fn holds_back(&self, block: &Block, at: SimTime) -> bool {
-        let id = &*self.topology.faults[usize::from(block.fault.0)].id;
+        let id = &*self.topology.fault(block.fault).id;
         let fault = self.scenario.fault.iter().find(|fault| fault.id() == id);
         block.until == Some(at)
             && matches!(fault, Some(Fault::Pause(pause)) if pause.point == PausePoint::BeforeSend)
     }
 
     pub(crate) fn kind(&self, block: &Block) -> FaultKind {
-        self.topology.faults[usize::from(block.fault.0)].kind
+        self.topology.fault(block.fault).kind
     }
 
     pub(crate) fn affects(&self, block: &Block, process: ProcessId) -> bool {
@@ -151,7 +151,7 @@ impl Explainer<'_> {
     }
 
     fn is_of_clock(&self, block: &Block) -> bool {
-        self.topology.faults[usize::from(block.fault.0)].is_skew()
+        self.topology.fault(block.fault).is_skew()
     }
 
     /// Returns true for a fault of the subject between its last renewal and `until`.

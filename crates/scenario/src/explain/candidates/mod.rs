@@ -158,7 +158,7 @@ impl<'a> Explainer<'a> {
     /// Returns the block of a candidate that is a fault.
     pub(crate) fn block_of(&self, candidate: &Candidate) -> Option<&'a Block> {
         let Cause::Fault(fault) = candidate.what else { return None };
-        self.facts.blocks.iter().find(|block| block.fault == fault)
+        self.facts.block(fault)
     }
 
     /// Returns the blocks of those candidates that are faults.

@@ -3,7 +3,7 @@
 use kernel::{ProcessId, SimTime, Span};
 
 use crate::explain::candidates::Cause;
-use crate::judge::facts::{Block, Ending, Incident, Lease, LockDelay, LockWait, Write};
+use crate::judge::facts::{Block, Ending, Incident, Lease, LockDelay, Write};
 use crate::judge::verdict::{Hold, Wait};
 
 /// An event of a run, with its time and the process that acts or is affected.
@@ -39,8 +39,8 @@ pub(crate) enum Event<'a> {
     },
     /// The next grant came only after a late write.
     LateGrant,
-    /// The first of these workers asked for the lock. None of them ever got it.
-    NeverGranted(Vec<&'a LockWait>),
+    /// The worker asked for this lock, and never got one.
+    NeverGranted(&'a str),
     LeaseEnded(Ending),
     /// This worker replaced the lease of the process. `was_valid` is true if that was running and in time.
     Replaced {

@@ -4,7 +4,7 @@ use super::{Event, Rank, STEPS_MAX, StepSubject, Steps};
 use crate::explain::candidates::Cause;
 use crate::explain::course::restarted_by;
 use crate::explain::{Attribution, Explainer};
-use crate::judge::facts::{Block, LeaderTerm, LeaseFate, hit_by, leader_change};
+use crate::judge::facts::{Block, Ending, hit_by};
 use crate::world::topology::Group;
 
 /// Number of steps for faults. The last one names all further faults.
@@ -24,7 +24,7 @@ impl Steps<'_> {
         let mut blocks = [self.causes.clone(), explainer.blocks_of(influences)].concat();
         kernel::order::by_key(&mut blocks, |block| block.record);
         let likeness = |block: &Block| {
-            let fault = &topology.faults[usize::from(block.fault.0)];
+            let fault = topology.fault(block.fault);
             (fault.kind, block.from, block.until, &fault.details.detail, &fault.details.links)
         };
         for block in &blocks {
@@ -59,21 +59,16 @@ impl Steps<'_> {
         let Explainer { facts, subject, .. } = self.explainer;
         let mut terms = facts.leader_terms.iter();
         let Some(term) = terms.find(|term| fault.from < term.from && term.from <= subject.at) else { return };
-        let vacancy = self.has_expired_without_leader(fault, term).then(|| term.from.since(fault.from));
+        let has_no_leader = facts
+            .leader_terms
+            .iter()
+            .all(|old| old.from >= term.from || old.until.is_some_and(|until| until <= fault.from));
+        let has_expired = subject
+            .ended()
+            .is_some_and(|(at, how)| how == Ending::Expired && (fault.from..=term.from).contains(&at));
+        let vacancy = (has_no_leader && has_expired).then(|| term.from.since(fault.from));
         let restarted = restarted_by(term, facts).filter(|worker| Some(*worker) == subject.worker);
         let rank = if vacancy.is_some() || restarted.is_some() { Rank::Context } else { Rank::Filler };
         self.add(rank, term.from, term.process, Event::NewLeader { restarted, vacancy });
-    }
-
-    /// Returns true if the subject's lease ran out between the crash of a leader and the term of its successor.
-    fn has_expired_without_leader(&self, fault: &Block, term: &LeaderTerm) -> bool {
-        let Explainer { facts, topology, subject, .. } = self.explainer;
-        let Some(change) = leader_change(facts, topology, fault) else { return false };
-        let has_expired = |&(lease, fate): &(usize, LeaseFate)| {
-            fate == LeaseFate::Expired && subject.lease == Some(&facts.leases[lease])
-        };
-        self.explainer.kind(fault).is_crash()
-            && change.successor == Some((term.process, term.from))
-            && change.leases.iter().any(has_expired)
     }
 }

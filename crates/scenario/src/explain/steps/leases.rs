@@ -54,11 +54,8 @@ impl<'a> Steps<'a> {
         let mut at = own.subject.at;
         if let Some(next) = next {
             if own.outcome == Outcome::LateWrite {
-                self.add_lease(
-                    Rank::Context,
-                    Fact { at: next.granted, process: next.worker, event: Event::LateGrant },
-                    next,
-                );
+                let fact = Fact { at: next.granted, process: next.worker, event: Event::LateGrant };
+                self.add_lease(Rank::Context, fact, next);
             } else if own.subject.write.is_none() {
                 // Without a write, the takeover belongs to the outcome even if it is later.
                 at = at.max(next.granted);
@@ -93,11 +90,8 @@ impl<'a> Steps<'a> {
         let is_told =
             self.all.iter().any(|step| matches!(step.fact.event, Event::LeaseEnded(_)) && step.fact.at == at);
         if Some(by) == explainer.subject.worker && !is_told {
-            self.add_lease(
-                Rank::Context,
-                Fact { at, process: next.worker, event: Event::LeaseEnded(ending) },
-                next,
-            );
+            let fact = Fact { at, process: next.worker, event: Event::LeaseEnded(ending) };
+            self.add_lease(Rank::Context, fact, next);
         }
     }
 

@@ -7,7 +7,6 @@ use crate::explain::Explainer;
 use crate::explain::outcome::Outcome;
 use crate::judge::facts::{IncidentKind, LockWait, Loss, Write};
 use crate::judge::verdict::{LostBy, valid_rejections};
-use crate::world::topology::Group;
 
 /// Number of workers that an explanation lists.
 const WORKERS_MAX: usize = 3;
@@ -102,17 +101,15 @@ impl<'a> Steps<'a> {
         self.add(Rank::Context, first.at, first.process, Event::SkippedRuns(count));
     }
 
-    /// Adds the workers that asked for a lock and never held one.
+    /// Adds the first worker that asked for a lock and never held one.
     fn without_grant(&mut self) {
-        let Explainer { facts, topology, .. } = self.explainer;
-        let workers = topology.group(Group::Workers).map(|worker| worker.process);
-        let without = workers.filter(|worker| facts.leases.iter().all(|lease| lease.worker != *worker));
-        let without = without.filter(|worker| facts.beliefs.iter().all(|belief| belief.worker != *worker));
-        let mut waits: Vec<&LockWait> =
-            without.filter_map(|worker| facts.lock_waits.iter().find(|wait| wait.worker == worker)).collect();
-        kernel::order::by_key(&mut waits, |wait| wait.from);
-        if let Some(&first) = waits.first() {
-            self.add(Rank::Context, first.from, first.worker, Event::NeverGranted(waits));
+        let facts = self.explainer.facts;
+        let is_in_vain = |wait: &&LockWait| {
+            facts.leases.iter().all(|lease| lease.worker != wait.worker)
+                && facts.beliefs.iter().all(|belief| belief.worker != wait.worker)
+        };
+        if let Some(wait) = facts.lock_waits.iter().find(is_in_vain) {
+            self.add(Rank::Context, wait.from, wait.worker, Event::NeverGranted(&wait.lock));
         }
     }
 

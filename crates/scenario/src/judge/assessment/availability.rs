@@ -83,7 +83,7 @@ fn behind_row_locks<'a>(activity: &Activity<'_>) -> Vec<Idle<'a>> {
             facts.writes[next..].iter().find(|write| write.store == store).map_or(*end, |write| write.at);
         let until = over.get(&incident.process).map_or(decided, |at| decided.min(*at));
         let faults = facts.blocks.iter().filter(|block| {
-            let kind = topology.faults[usize::from(block.fault.0)].kind;
+            let kind = topology.fault(block.fault).kind;
             (kind.stops_processes() || kind == FaultKind::Partition)
                 && block.affects(owner, topology.host_of(owner))
         });

@@ -64,13 +64,9 @@ pub fn failovers(facts: &Facts, topology: &Topology) -> Vec<Failover> {
 /// Returns the processes that a fault crashed.
 fn crashed<'a>(topology: &Topology, block: &'a Block) -> &'a [ProcessId] {
     match &block.target {
-        FaultTarget::Processes(processes) if kind(topology, block).is_crash() => processes,
+        FaultTarget::Processes(processes) if topology.fault(block.fault).kind.is_crash() => processes,
         _ => &[],
     }
-}
-
-fn kind(topology: &Topology, block: &Block) -> FaultKind {
-    topology.faults[usize::from(block.fault.0)].kind
 }
 
 fn failover(facts: &Facts, topology: &Topology, block: &Block) -> Option<Failover> {
@@ -78,7 +74,7 @@ fn failover(facts: &Facts, topology: &Topology, block: &Block) -> Option<Failove
     let hit = crashed(topology, block);
     let server = match only {
         Some(only) => hit.contains(&only).then_some(only)?,
-        None if kind(topology, block) == FaultKind::Failover => *hit.first()?,
+        None if topology.fault(block.fault).kind == FaultKind::Failover => *hit.first()?,
         None => leader_before(facts, block).filter(|leader| hit.contains(leader))?,
     };
     let successor = if topology.shape.has_leader() {
@@ -87,37 +83,6 @@ fn failover(facts: &Facts, topology: &Topology, block: &Block) -> Option<Failove
     } else {
         restart(facts, topology, server, block).map(|at| (server, at))
     };
-    Some(succession(facts, topology, block, server, successor))
-}
-
-/// Returns the change of leader that a fault brought about: by a crash, or while the leader was paused or cut off.
-pub(crate) fn leader_change(facts: &Facts, topology: &Topology, block: &Block) -> Option<Failover> {
-    let kind = kind(topology, block);
-    if kind.is_crash() {
-        return failover(facts, topology, block);
-    }
-    let (old, new) =
-        facts.leader_terms.split_at(facts.leader_terms.partition_point(|term| !is_after(term.record, block)));
-    let (old, new) = (old.last()?, new.first()?);
-    let is_silenced = match &block.target {
-        FaultTarget::Links(links) => {
-            kind == FaultKind::Partition
-                && links.contains(&(topology.host_of(old.process), topology.host_of(new.process)))
-        }
-        _ => kind.stops_processes() && block.affects(old.process, topology.host_of(old.process)),
-    };
-    let still_led = old.until.is_none_or(|until| until > block.from);
-    (is_silenced && still_led && block.overlaps(new.from, new.from))
-        .then(|| succession(facts, topology, block, old.process, Some((new.process, new.from))))
-}
-
-fn succession(
-    facts: &Facts,
-    topology: &Topology,
-    block: &Block,
-    server: ProcessId,
-    successor: Option<(ProcessId, SimTime)>,
-) -> Failover {
     let how = match topology.shape {
         Shape::ReplicatedLog { .. } if topology.only_server().is_none() => Succession::Election,
         Shape::PrimaryWithReplicas if successor.is_none_or(|(next, _)| next != server) => {
@@ -131,7 +96,7 @@ fn succession(
     let open = facts.leases.iter().enumerate().filter(|(_, lease)| is_open(lease));
     let leases =
         open.filter_map(|(index, lease)| Some((index, fate(facts, topology, block, successor, lease)?)));
-    Failover { fault: block.fault, server, from: block.from, successor, how, leases: leases.collect() }
+    Some(Failover { fault: block.fault, server, from: block.from, successor, how, leases: leases.collect() })
 }
 
 fn is_after(record: RecordId, block: &Block) -> bool {

@@ -13,7 +13,7 @@ mod leases;
 mod roles;
 mod writes;
 
-use kernel::{HostId, ProcessId, RecordId, SimTime};
+use kernel::{FaultId, HostId, ProcessId, RecordId, SimTime};
 use locks::message_queue::MessageChange;
 
 use crate::world::topology::Job;
@@ -21,7 +21,6 @@ use crate::world::topology::Job;
 pub use ::stores::RowState;
 pub use beliefs::{Belief, LockWait, Loss, Stop};
 pub use clocks::{Clocks, WrongClock};
-pub(crate) use failovers::leader_change;
 pub use failovers::{Failover, LeaseFate, Succession, failovers};
 pub(crate) use faults::hit_by;
 pub use faults::{Block, FaultTarget};
@@ -75,6 +74,11 @@ impl Facts {
     /// Returns the lease of a belief; `None` if the service never granted it.
     pub fn lease_of(&self, belief: &Belief) -> Option<&Lease> {
         self.leases.get(belief.lease?)
+    }
+
+    /// Returns the block of a fault; `None` if the fault did not begin.
+    pub(crate) fn block(&self, fault: FaultId) -> Option<&Block> {
+        self.blocks.iter().find(|block| block.fault == fault)
     }
 
     /// Returns true if a queue has granted this lease to a busy consumer.

@@ -72,7 +72,7 @@ pub(crate) fn absences(facts: &Facts, topology: &Topology, end: SimTime) -> Map<
         absences.over = Some(record).filter(|_| !starts_again);
     }
     for block in &facts.blocks {
-        let fault = &topology.faults[usize::from(block.fault.0)];
+        let fault = topology.fault(block.fault);
         if !fault.kind.stops_processes() {
             continue;
         }

@@ -192,7 +192,7 @@ impl Activity<'_> {
         });
         let is_temporary = |block: &Block| match block.until {
             Some(ended) => block.from <= until && ended >= from,
-            None => block.from <= until && topology.faults[usize::from(block.fault.0)].span.is_some(),
+            None => block.from <= until && topology.fault(block.fault).span.is_some(),
         };
         let progress = last_progress(facts, topology, lock);
         let count = lost().take_while(|(from, _)| progress.is_none_or(|at| at < *from)).count() as u64;

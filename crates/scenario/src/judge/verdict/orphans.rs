@@ -44,7 +44,7 @@ fn is_orphan(facts: &Facts, topology: &Topology, row: &RowStep) -> bool {
 /// Returns true if a worker crashed or stopped after a claim that it made without a lock.
 fn has_left(facts: &Facts, topology: &Topology, claim: &Write) -> bool {
     let crashed = facts.blocks.iter().any(|block| {
-        let kind = topology.faults[usize::from(block.fault.0)].kind;
+        let kind = topology.fault(block.fault).kind;
         block.from >= claim.at
             && matches!(kind, FaultKind::Crash | FaultKind::PowerOff)
             && matches!(&block.target, FaultTarget::Processes(processes) if processes.contains(&claim.worker))

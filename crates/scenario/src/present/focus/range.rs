@@ -54,7 +54,7 @@ fn end_of_vacancy(facts: &Facts, at: SimTime) -> Option<SimTime> {
 /// Returns the other ends of the steps' faults and leases, and the time of the last duplicate.
 fn context<'a>(focus: &'a Focus, facts: &'a Facts) -> impl Iterator<Item = SimTime> + 'a {
     let other_ends = focus.steps.iter().filter_map(|step| match step.subject {
-        StepSubject::Fault(fault) => facts.blocks.iter().find(|block| block.fault == fault)?.until,
+        StepSubject::Fault(fault) => facts.block(fault)?.until,
         StepSubject::Lease(lease) => Some(facts.leases[lease].granted),
         StepSubject::Write(_) | StepSubject::Process => None,
     });

@@ -44,7 +44,7 @@ impl Program {
 
     /// Returns the position at which a pause or a suspension holds one of the workers.
     pub fn interrupted_by(&self, run: &Run, fault: FaultId) -> Option<Position> {
-        let block = run.facts.blocks.iter().find(|block| block.fault == fault)?;
+        let block = run.facts.block(fault)?;
         let is_hit = |worker| block.affects(worker, run.topology.host_of(worker));
         let kind = run.topology.faults.get(usize::from(fault.0))?.kind;
         if !kind.stops_processes() || !self.processes(run).any(is_hit) {

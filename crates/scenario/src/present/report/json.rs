@@ -75,7 +75,7 @@ fn focus(run: &Run) -> Value {
     let step = |step: &FocusStep| json!({ "at_us": step.at.as_micros(), "process": run.name(step.process), "text": step.text });
     let steps: Value = steps.iter().map(step).collect();
     let fault = |effect: &FaultEffect| {
-        let id = &*run.topology.faults[usize::from(effect.fault.0)].id;
+        let id = &*run.topology.fault(effect.fault).id;
         json!({ "id": id, "role": effect.role.word(), "text": effect.text })
     };
     let faults: Value = faults.iter().map(fault).collect();

@@ -62,7 +62,7 @@ impl<'a> Moment<'a> {
     fn faults(self) -> impl Iterator<Item = (&'a Block, FaultKind)> {
         let blocks = self.run.facts.blocks.iter();
         let active = blocks.filter(move |block| block.from <= self.at && self.is_before(block.until));
-        active.map(move |block| (block, self.run.topology.faults[usize::from(block.fault.0)].kind))
+        active.map(move |block| (block, self.run.topology.fault(block.fault).kind))
     }
 
     /// Returns the kinds of the faults in force at a process, its host or its links.
@@ -116,7 +116,7 @@ fn partitions(moment: Moment<'_>) -> Vec<Partition> {
         for &(from, to) in hosts.iter().filter(|(from, to)| from < to || !hosts.contains(&(*to, *from))) {
             links.extend(on_host(from).zip(on_host(to)));
         }
-        let fault = &topology.faults[usize::from(block.fault.0)];
+        let fault = topology.fault(block.fault);
         Some(Partition { text: fault.details.fill("A network partition separates {from} from {to}."), links })
     };
     moment.faults().filter_map(partition).collect()

@@ -7,15 +7,14 @@
 //!
 //! The chain of a number that the headline explains has the same faults as the headline.
 
-use kernel::{Map, ProcessId, RecordId, SimTime};
+use kernel::{ProcessId, RecordId, SimTime};
 
 use crate::explain::clocks::{deciding_clocks, timestamp_clock};
 use crate::explain::overlaps::{first_concurrent_work, first_overlap};
-use crate::judge::facts::{
-    Belief, Block, Ending, Facts, IncidentKind, Lease, LockWait, Stop, SweepKind, Write, WriteKind,
-};
+use crate::judge::assessment::Assessor;
+use crate::judge::facts::{Belief, Block, Facts, IncidentKind, Lease, Stop, SweepKind, Write, WriteKind};
 use crate::judge::verdict::verdict_number::VerdictNumber;
-use crate::judge::verdict::{Activity, absences, last_claim, regressions, unfinished_jobs, valid_rejections};
+use crate::judge::verdict::{last_claim, regressions, unfinished_jobs, valid_rejections};
 use crate::present::explanation::Basis;
 use crate::present::run::Run;
 use crate::words::events::Event;
@@ -59,7 +58,7 @@ impl Why {
 
 /// Returns an explanation for each nonzero number of the verdict.
 pub fn why(run: &Run) -> Vec<Why> {
-    let builder = ChainBuilder { run, facts: &run.facts, topology: &run.topology };
+    let builder = ChainBuilder { run, assessor: run.assessor(), facts: &run.facts, topology: &run.topology };
     let verdict = &run.verdict;
     let faults = Basis::of_headline(run);
     let mut all: Vec<Why> = Vec::new();
@@ -137,6 +136,7 @@ struct Explanation {
 
 struct ChainBuilder<'p> {
     run: &'p Run,
+    assessor: Assessor<'p>,
     facts: &'p Facts,
     topology: &'p Topology,
 }
@@ -281,7 +281,7 @@ impl ChainBuilder<'_> {
     /// key, and sweepers that re-queued the job after the worker had claimed it.
     fn store_records(&self, write: &Write, from: SimTime) -> Vec<RecordId> {
         let fence_off = |block: &&Block| {
-            self.topology.faults[usize::from(block.fault.0)].kind == FaultKind::FenceOff
+            self.topology.fault(block.fault).kind == FaultKind::FenceOff
                 && block.until.is_none_or(|until| until >= write.at)
         };
         let mut records: Vec<RecordId> =
@@ -343,8 +343,7 @@ impl ChainBuilder<'_> {
 
     /// Explains the first time at which two workers worked at once, up to the stop of the earlier one.
     fn of_concurrent_work(&self) -> Option<Explanation> {
-        let (first, second, at) =
-            first_concurrent_work(&Activity::new(self.facts, self.topology, self.run.end()))?;
+        let (first, second, at) = first_concurrent_work(&self.assessor.activity)?;
         let first = &self.facts.beliefs[first];
         let mut case = self.of_beliefs(first, &self.facts.beliefs[second]);
         if first.ended.is_some_and(|(ended, _)| ended <= at) {
@@ -390,10 +389,7 @@ impl ChainBuilder<'_> {
 
     /// Explains the first grant that the service lost after its holder had learned of it.
     fn of_forgotten(&self) -> Option<Explanation> {
-        let lease =
-            self.facts.leases.iter().find(|lease| {
-                matches!(lease.ended, Some((_, Ending::Forgotten))) && !lease.beliefs.is_empty()
-            })?;
+        let lease = self.assessor.forgotten_grant()?;
         let mut records = vec![self.facts.acquired_in(lease), lease.end_record];
         records.extend(self.server_records(lease.granted, lease.ended.map_or(SimTime::NEVER, |(at, _)| at)));
         Some(Explanation { records, act: None, outcome: None })
@@ -437,42 +433,22 @@ impl ChainBuilder<'_> {
 
     /// Explains unfinished work: the last claim, and why each worker does nothing more.
     fn of_unfinished(&self) -> Option<Explanation> {
-        let absences = absences(self.facts, self.topology, self.run.end());
-        let store = unfinished_jobs(&Activity::new(self.facts, self.topology, self.run.end())).next()?.store;
+        let absences = &self.assessor.activity.absences;
+        let store = unfinished_jobs(&self.assessor.activity).next()?.store;
         let jobs = self.topology.jobs.iter().filter(|job| job.store == store);
         let ends = jobs.filter_map(|job| absences.get(&job.worker)).flat_map(|end| [end.over, end.halted]);
         let claim = last_claim(self.facts, store).map(|claim| claim.record);
         Some(Explanation { records: ends.flatten().chain(claim).collect(), act: None, outcome: None })
     }
 
-    /// Explains the longest time during which a wanted lock was free: why the previous lease ended,
-    /// and which grant came next.
+    /// Explains the longest time in which nobody worked under a wanted lock: why the previous lease ended, and which grant
+    /// came next.
     fn of_gap(&self) -> Option<Explanation> {
-        let leases = &self.facts.leases;
-        let by_worker = waits(self.facts);
-        let mut last_end: Map<&str, SimTime> = Map::new();
-        let gaps = leases.iter().enumerate().filter_map(|(index, lease)| {
-            let end = lease.ended.map_or(SimTime::NEVER, |(at, _)| at);
-            let before = last_end.get(&*lease.lock).copied().unwrap_or_default();
-            last_end.insert(&lease.lock, end.max(before));
-            let (ended, _) = lease.ended?;
-            let after = leases.partition_point(|next| next.granted < ended);
-            let next = leases[after..].iter().find(|next| next.lock == lease.lock);
-            let until = next.map_or(self.run.horizon(), |next| next.granted);
-            // The lock is still held under another grant, issued before this one ended.
-            let covered = before > ended
-                || leases[index + 1..after.max(index + 1)]
-                    .iter()
-                    .any(|other| other.lock == lease.lock && other.ended.is_none_or(|(at, _)| at > ended));
-            let wanted = by_worker.iter().any(|waits| {
-                let first = waits.partition_point(|wait| wait.until.is_some_and(|end| end <= ended));
-                waits[first..].iter().take_while(|wait| wait.from < until).any(|wait| wait.lock == lease.lock)
-            });
-            (!covered && wanted && until > ended).then_some((lease, next, until.since(ended)))
-        });
-        let (lease, next, _) =
-            gaps.max_by_key(|(lease, _, length)| (*length, std::cmp::Reverse(lease.record)))?;
-        let ended = lease.ended.map_or(SimTime::ZERO, |(at, _)| at);
+        let (lock, from, _) = self.assessor.longest_idle_period()?;
+        let place = self.facts.newest_lease(lock, from)?;
+        let lease = &self.facts.leases[place];
+        let next = self.facts.leases[place + 1..].iter().find(|next| next.lock == lease.lock);
+        let (ended, _) = lease.ended?;
         let mut records = vec![self.facts.acquired_in(lease), lease.end_record];
         let renewed = lease.deadlines.last();
         records.extend(renewed.map(|deadline| deadline.record));
@@ -481,13 +457,4 @@ impl ChainBuilder<'_> {
         records.extend(next.map(|next| self.facts.acquired_in(next)));
         Some(Explanation { records, act: None, outcome: None })
     }
-}
-
-/// Returns the waits of each worker, in order. A worker waits for one lock at a time.
-fn waits(facts: &Facts) -> Vec<Vec<&LockWait>> {
-    let mut waits: Map<ProcessId, Vec<&LockWait>> = Map::new();
-    for lock_wait in &facts.lock_waits {
-        waits.entry(lock_wait.worker).or_default().push(lock_wait);
-    }
-    waits.values().cloned().collect()
 }

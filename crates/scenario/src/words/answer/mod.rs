@@ -33,21 +33,11 @@ pub(crate) fn of_edit(run: &Assessor<'_>, before: &Assessor<'_>, comparison: &Co
 
 /// Says what a fault does.
 pub(crate) fn of_fault(run: &Assessor<'_>, test: &FaultTest) -> String {
-    let FaultTest { fault, role, comparison, later, .. } = test;
+    let FaultTest { fault, role, comparison, .. } = test;
     let name = fault_name(run.activity.topology, run.activity.facts, *fault);
     let is_idle = *role == FaultRole::None;
-    let answer = if later.is_empty() {
-        let result = if is_idle { NO_CHANGE.to_owned() } else { evidence(test, "it") };
-        with_events(run, &format!("With {name}, "), &comparison.deciding, &result)
-    } else {
-        let result = if is_idle {
-            "Before the run ends, no grant and no write changes.".to_owned()
-        } else {
-            evidence(test, "it")
-        };
-        with_events(run, &format!("In a longer run with {name}, "), later, &result)
-    };
-    match answer {
+    let result = if is_idle { NO_CHANGE.to_owned() } else { evidence(test, "it") };
+    match with_events(run, &format!("With {name}, "), &comparison.deciding, &result) {
         Some(answer) => answer,
         None if is_idle => of_idle_fault(run, *fault, comparison.is_same_picture),
         None => evidence(test, &name.to_string()),
@@ -73,9 +63,10 @@ fn evidence(FaultTest { role, comparison, evidence, .. }: &FaultTest, name: &str
 /// Says that a fault plays no part, with a circumstance if the run has one.
 pub(crate) fn of_idle_fault(run: &Assessor<'_>, fault: FaultId, is_same_picture: bool) -> String {
     let name = fault_name(run.activity.topology, run.activity.facts, fault);
-    let lead = name
-        .then(if is_same_picture { " changes nothing" } else { " changes no grant and no write" })
-        .sentence();
+    let what = if is_same_picture { " changes nothing" } else { " changes no grant and no write" };
+    let has_end = run.activity.topology.fault(fault).span.is_some();
+    let outlasts_run = has_end && run.activity.facts.block(fault).is_some_and(|block| block.until.is_none());
+    let lead = name.then(what).then(if outlasts_run { " before the run ends" } else { "" }).sentence();
     match Circumstance::of(run, fault) {
         Some(circumstance) => format!("{lead} {}", circumstance_text(run, circumstance)),
         None => lead,

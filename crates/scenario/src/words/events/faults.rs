@@ -13,7 +13,7 @@ impl EventWriter<'_> {
     pub(super) fn faults(&mut self) {
         let facts = self.facts;
         for block in &facts.blocks {
-            let fault = self.topology.faults[usize::from(block.fault.0)].clone();
+            let fault = self.topology.fault(block.fault).clone();
             let text = fault.kind.text();
             let process = self.one_of(block);
             let (tone, record) = (Tone::Fault, block.record);
@@ -23,14 +23,8 @@ impl EventWriter<'_> {
                 continue;
             }
             let on = fault_target(self.topology, block);
-            self.add_event(
-                block.from,
-                process,
-                text.event,
-                tone,
-                record,
-                fault.details.fill_for(text.begins, &on),
-            );
+            let begins = fault.details.fill_for(text.begins, &on);
+            self.add_event(block.from, process, text.event, tone, record, begins);
             if let (Some(until), Some(ends)) = (block.until, text.ends) {
                 let ends = fault.details.fill_for(ends, &on);
                 self.add_event(until, process, EventKind::FaultEnded, tone, record, ends);
@@ -79,147 +73,128 @@ impl EventWriter<'_> {
     }
 
     pub(super) fn incidents(&mut self) {
-        let facts = self.facts;
-        let acts = WorkerActions::of(facts);
+        let (facts, acts) = (self.facts, WorkerActions::of(self.facts));
         for (index, incident) in facts.incidents.iter().enumerate() {
-            let name = self.name(incident.process);
-            let (kind, tone, text) = match &incident.what {
-                IncidentKind::Checked { passed, stop } => {
-                    if *passed && !self.check_mattered(&acts, incident.process, incident.at) {
-                        continue;
-                    }
-                    let stop = stop.map_or(String::new(), |stop| format!(" ({})", reading(stop)));
-                    let outcome = if *passed { "not reached yet" } else { "already passed" };
-                    (EventKind::Checked, Tone::Plain, format!("{name} checks its stop time{stop}: {outcome}"))
-                }
-                IncidentKind::RenewalFailed { server, why } => {
-                    let again =
-                        facts.incidents[..index].iter().rfind(|before| before.process == incident.process);
-                    if again.is_some_and(|before| matches!(before.what, IncidentKind::RenewalFailed { .. })) {
-                        continue; // Only the first of several failures in a row is an event.
-                    }
-                    let server = self.name(*server);
-                    (
-                        EventKind::RenewalFailed,
-                        Tone::Fault,
-                        format!("{name} cannot renew via {server}: {why}"),
-                    )
-                }
-                IncidentKind::RenewedForOther { holder } => {
-                    let before = facts.incidents[..index].iter().rev();
-                    let mut own = before.filter(|before| before.process == incident.process);
-                    let last = own.find(|before| {
-                        !matches!(before.what, IncidentKind::Checked { .. } | IncidentKind::Read { .. })
-                    });
-                    if last.is_some_and(|last| last.what == incident.what) {
-                        continue; // Only the first of several in a row is an event.
-                    }
-                    let other = document::text::possessive(self.name(*holder));
-                    (
-                        EventKind::Renewed,
-                        Tone::Bad,
-                        format!("{name} renews {other} lease, and takes it for its own"),
-                    )
-                }
-                IncidentKind::PlaceLost { starts_again } => {
-                    let next = if *starts_again { "starts again" } else { "waits on without a key" };
-                    (
-                        EventKind::RenewalFailed,
-                        Tone::Fault,
-                        format!("{name} has lost its lease while it waited, and {next}"),
-                    )
-                }
-                IncidentKind::GivesUp { lock } => {
-                    let lock = self.lock_name(lock);
-                    (
-                        EventKind::GaveUp,
-                        Tone::Plain,
-                        format!(
-                            "{name} gives up {lock}: its stop time has passed; it works on while it tries to release it"
-                        ),
-                    )
-                }
-                IncidentKind::ShutsDown { why } => {
-                    (EventKind::ShutsDown, Tone::Plain, format!("{name} shuts down: {why}"))
-                }
-                IncidentKind::Stopped { .. }
-                    if incident.what.is_skip() && self.topology.scheduled.contains(&incident.process) =>
-                {
-                    let is_end =
-                        |other: &&Incident| other.process == incident.process && other.what.ends_pass();
-                    if facts.incidents[..index]
-                        .iter()
-                        .rfind(is_end)
-                        .is_some_and(|before| before.what.is_skip())
-                    {
-                        continue; // Only the first of several in a row is an event.
-                    }
-                    let skips =
-                        facts.incidents[index..].iter().filter(is_end).take_while(|end| end.what.is_skip());
-                    let runs = plural(skips.count() as u64, "run", "runs in a row");
-                    (EventKind::Stopped, Tone::Plain, format!("{name} skips {runs}: the lock is taken"))
-                }
-                IncidentKind::Stopped { why } => {
-                    (EventKind::Stopped, Tone::Plain, format!("{name} stops: {why}"))
-                }
-                IncidentKind::Restarts { why } => {
-                    let is_renamed = why != IncidentKind::PREFETCHED
-                        && self.worker(incident.process).is_some_and(Worker::has_new_identity);
-                    let how = if is_renamed { " with a new identity" } else { "" };
-                    (EventKind::Restarted, Tone::Plain, format!("{name} restarts its program{how}: {why}"))
-                }
-                IncidentKind::HeldBack { why } => {
-                    let again =
-                        facts.incidents[..index].iter().rfind(|before| before.process == incident.process);
-                    if again.is_some_and(|before| before.what == incident.what) {
-                        continue; // Only the first of several in a row is an event.
-                    }
-                    (EventKind::Postponed, Tone::Good, format!("{name} holds back: {why}"))
-                }
-                IncidentKind::Woken { .. } => (
-                    EventKind::Notified,
-                    Tone::Plain,
-                    format!("{name} wakes: {}", self.scenario.lock.kind().phrases.told),
-                ),
-                IncidentKind::Read { from, stale: true } => {
-                    let from = self.name(*from);
-                    (
-                        EventKind::StaleRead,
-                        Tone::Bad,
-                        format!(
-                            "stale read: {from} answers {name} with an older value than one already acknowledged"
-                        ),
-                    )
-                }
-                IncidentKind::Restored => {
-                    (EventKind::Started, Tone::Fault, format!("{name} restarts from the backup"))
-                }
-                IncidentKind::Restarted => (EventKind::Started, Tone::Fault, format!("{name} restarts")),
-                IncidentKind::Woke => (EventKind::Resumed, Tone::Fault, format!("{name} resumes")),
-                IncidentKind::Starts { left_out: left_out @ 1.. } => {
-                    let starts = plural((*left_out).into(), "start", "starts");
-                    (
-                        EventKind::Started,
-                        Tone::Plain,
-                        format!(
-                            "{name} starts on schedule, after leaving out {starts} during its previous run"
-                        ),
-                    )
-                }
-                IncidentKind::Finished
-                | IncidentKind::Starts { .. }
-                | IncidentKind::Read { stale: false, .. }
-                | IncidentKind::LockHeld { .. }
-                | IncidentKind::Replayed { .. }
-                | IncidentKind::PutOff { .. }
-                | IncidentKind::RowLocked { .. }
-                | IncidentKind::RowAwaited { .. }
-                | IncidentKind::RolledBack { .. }
-                | IncidentKind::RecoveredEntry { .. }
-                | IncidentKind::AcceptedAlone { .. } => continue,
-            };
-            self.add_event(incident.at, incident.process, kind, tone, incident.record, text);
+            if let Some((kind, tone, text)) = self.incident(index, &acts) {
+                self.add_incident(incident, kind, tone, text);
+            }
         }
+    }
+
+    /// Returns the event of an incident, if it is worth one. Of several equal ones in a row, only the first is.
+    fn incident(&self, index: usize, acts: &WorkerActions) -> Option<(EventKind, Tone, String)> {
+        let (facts, incident) = (self.facts, &self.facts.incidents[index]);
+        let name = self.name(incident.process);
+        let earlier =
+            || facts.incidents[..index].iter().rev().filter(|before| before.process == incident.process);
+        Some(match &incident.what {
+            IncidentKind::Checked { passed, stop } => {
+                if *passed && !self.check_mattered(acts, incident.process, incident.at) {
+                    return None;
+                }
+                let stop = stop.map_or(String::new(), |stop| format!(" ({})", reading(stop)));
+                let outcome = if *passed { "not reached yet" } else { "already passed" };
+                (EventKind::Checked, Tone::Plain, format!("{name} checks its stop time{stop}: {outcome}"))
+            }
+            IncidentKind::RenewalFailed { server, why } => {
+                if earlier()
+                    .next()
+                    .is_some_and(|before| matches!(before.what, IncidentKind::RenewalFailed { .. }))
+                {
+                    return None;
+                }
+                let server = self.name(*server);
+                let text = format!("{name} cannot renew via {server}: {why}");
+                (EventKind::RenewalFailed, Tone::Fault, text)
+            }
+            IncidentKind::RenewedForOther { holder } => {
+                let last = earlier().find(|before| {
+                    !matches!(before.what, IncidentKind::Checked { .. } | IncidentKind::Read { .. })
+                });
+                if last.is_some_and(|last| last.what == incident.what) {
+                    return None;
+                }
+                let other = document::text::possessive(self.name(*holder));
+                let text = format!("{name} renews {other} lease, and takes it for its own");
+                (EventKind::Renewed, Tone::Bad, text)
+            }
+            IncidentKind::PlaceLost { starts_again } => {
+                let next = if *starts_again { "starts again" } else { "waits on without a key" };
+                let text = format!("{name} has lost its lease while it waited, and {next}");
+                (EventKind::RenewalFailed, Tone::Fault, text)
+            }
+            IncidentKind::GivesUp { lock } => {
+                let lock = self.lock_name(lock);
+                let text = format!(
+                    "{name} gives up {lock}: its stop time has passed; it works on while it tries to release it"
+                );
+                (EventKind::GaveUp, Tone::Plain, text)
+            }
+            IncidentKind::ShutsDown { why } => {
+                (EventKind::ShutsDown, Tone::Plain, format!("{name} shuts down: {why}"))
+            }
+            IncidentKind::Stopped { .. }
+                if incident.what.is_skip() && self.topology.scheduled.contains(&incident.process) =>
+            {
+                let is_end = |other: &&Incident| other.process == incident.process && other.what.ends_pass();
+                if earlier().find(is_end).is_some_and(|before| before.what.is_skip()) {
+                    return None;
+                }
+                let skips =
+                    facts.incidents[index..].iter().filter(is_end).take_while(|end| end.what.is_skip());
+                let runs = plural(skips.count() as u64, "run", "runs in a row");
+                (EventKind::Stopped, Tone::Plain, format!("{name} skips {runs}: the lock is taken"))
+            }
+            IncidentKind::Stopped { why } => {
+                (EventKind::Stopped, Tone::Plain, format!("{name} stops: {why}"))
+            }
+            IncidentKind::Restarts { why } => {
+                let is_renamed = why != IncidentKind::PREFETCHED
+                    && self.worker(incident.process).is_some_and(Worker::has_new_identity);
+                let how = if is_renamed { " with a new identity" } else { "" };
+                (EventKind::Restarted, Tone::Plain, format!("{name} restarts its program{how}: {why}"))
+            }
+            IncidentKind::HeldBack { why } => {
+                if earlier().next().is_some_and(|before| before.what == incident.what) {
+                    return None;
+                }
+                (EventKind::Postponed, Tone::Good, format!("{name} holds back: {why}"))
+            }
+            IncidentKind::Woken { .. } => (
+                EventKind::Notified,
+                Tone::Plain,
+                format!("{name} wakes: {}", self.scenario.lock.kind().phrases.told),
+            ),
+            IncidentKind::Read { from, stale: true } => {
+                let from = self.name(*from);
+                let text = format!(
+                    "stale read: {from} answers {name} with an older value than one already acknowledged"
+                );
+                (EventKind::StaleRead, Tone::Bad, text)
+            }
+            IncidentKind::Restored => {
+                (EventKind::Started, Tone::Fault, format!("{name} restarts from the backup"))
+            }
+            IncidentKind::Restarted => (EventKind::Started, Tone::Fault, format!("{name} restarts")),
+            IncidentKind::Woke => (EventKind::Resumed, Tone::Fault, format!("{name} resumes")),
+            IncidentKind::Starts { left_out: left_out @ 1.. } => {
+                let starts = plural((*left_out).into(), "start", "starts");
+                let text =
+                    format!("{name} starts on schedule, after leaving out {starts} during its previous run");
+                (EventKind::Started, Tone::Plain, text)
+            }
+            IncidentKind::Finished
+            | IncidentKind::Starts { .. }
+            | IncidentKind::Read { stale: false, .. }
+            | IncidentKind::LockHeld { .. }
+            | IncidentKind::Replayed { .. }
+            | IncidentKind::PutOff { .. }
+            | IncidentKind::RowLocked { .. }
+            | IncidentKind::RowAwaited { .. }
+            | IncidentKind::RolledBack { .. }
+            | IncidentKind::RecoveredEntry { .. }
+            | IncidentKind::AcceptedAlone { .. } => return None,
+        })
     }
 
     /// Returns true if the act that relied on a passed check was the first stale one of its kind, or

@@ -39,14 +39,7 @@ impl EventWriter<'_> {
                 }
                 (false, false) => continue,
             };
-            self.add_event(
-                incident.at,
-                incident.process,
-                EventKind::LockHeld,
-                Tone::Plain,
-                incident.record,
-                text,
-            );
+            self.add_incident(incident, EventKind::LockHeld, Tone::Plain, text);
         }
     }
 
@@ -81,14 +74,7 @@ impl EventWriter<'_> {
             let (name, store, claimant) =
                 (self.name(incident.process), self.name(store), self.name(claimant));
             let text = format!("{name} reads the row at {store}: {claimant} has claimed it");
-            self.add_event(
-                incident.at,
-                incident.process,
-                EventKind::LockHeld,
-                Tone::Plain,
-                incident.record,
-                text,
-            );
+            self.add_incident(incident, EventKind::LockHeld, Tone::Plain, text);
         }
     }
 }

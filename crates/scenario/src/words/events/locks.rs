@@ -3,7 +3,9 @@
 use kernel::{Map, ProcessId, SimTime, Span};
 
 use super::{EventWriter, Tone};
-use crate::judge::facts::{Belief, Deadline, DeadlineBy, Ending, Incident, IncidentKind, Lease, Loss, Stop};
+use crate::judge::facts::{
+    Belief, Deadline, DeadlineBy, Ending, Incident, IncidentKind, LeaderTerm, Lease, Loss, Stop,
+};
 use crate::judge::verdict::regressions;
 use crate::words::phrases::{deleter, instant, is_queue, length, reading};
 use document::Dur;
@@ -146,14 +148,8 @@ impl EventWriter<'_> {
                 let after_failure = next_failure.is_some_and(|at| *at <= deadline.set);
                 if last_with_this_leader || after_failure || kept_alive == Some(index) {
                     let text = self.renewal_text(lease, deadline);
-                    self.add_event(
-                        deadline.set,
-                        lease.worker,
-                        EventKind::Renewed,
-                        Tone::Plain,
-                        deadline.record,
-                        text,
-                    );
+                    let Deadline { set, record, .. } = *deadline;
+                    self.add_event(set, lease.worker, EventKind::Renewed, Tone::Plain, record, text);
                 }
             }
         }
@@ -189,39 +185,19 @@ impl EventWriter<'_> {
             Lock::Zookeeper(_) => ("leader", "epoch"),
             _ => ("leader", "term"),
         };
-        for (place, leader_term) in facts.leader_terms.iter().enumerate() {
-            let restarts = restarts.remove(&place).unwrap_or_default();
-            if leader_term.from > SimTime::ZERO {
-                let name = self.name(leader_term.process);
-                let term = leader_term.term;
-                let mut text = format!("{name} becomes {role} of the lock service ({revision_name} {term})");
-                if !restarts.is_empty() {
-                    text = format!("{text}; {}", restarts.join("; "));
-                }
-                self.add_event(
-                    leader_term.from,
-                    leader_term.process,
-                    EventKind::Leader,
-                    Tone::Plain,
-                    leader_term.record,
-                    text,
-                );
+        for (place, &LeaderTerm { process, term, from, record, .. }) in facts.leader_terms.iter().enumerate()
+        {
+            if from > SimTime::ZERO {
+                let name = self.name(process);
+                let begins = format!("{name} becomes {role} of the lock service ({revision_name} {term})");
+                let text = [vec![begins], restarts.remove(&place).unwrap_or_default()].concat().join("; ");
+                self.add_event(from, process, EventKind::Leader, Tone::Plain, record, text);
             }
         }
-        for leader_term in &facts.leader_terms {
-            if let Some(until) = leader_term.until
-                && !self.was_stopped(leader_term.process, until, until)
-            {
-                let text =
-                    format!("{} is no longer {role} of the lock service", self.name(leader_term.process));
-                self.add_event(
-                    until,
-                    leader_term.process,
-                    EventKind::LeaderLost,
-                    Tone::Plain,
-                    leader_term.record,
-                    text,
-                );
+        for &LeaderTerm { process, until, record, .. } in &facts.leader_terms {
+            if let Some(until) = until.filter(|until| !self.was_stopped(process, *until, *until)) {
+                let text = format!("{} is no longer {role} of the lock service", self.name(process));
+                self.add_event(until, process, EventKind::LeaderLost, Tone::Plain, record, text);
             }
         }
     }

@@ -13,7 +13,7 @@ mod write_groups;
 
 use kernel::{ProcessId, RecordId, SimTime};
 
-use crate::judge::facts::Facts;
+use crate::judge::facts::{Facts, Incident, Write};
 use crate::world::topology::Topology;
 use document::model::{EventKind, Scenario};
 
@@ -143,6 +143,14 @@ impl EventWriter<'_> {
         self.events.push(Event { n: 0, at, process, kind, text, tone, record });
     }
 
+    fn add_write(&mut self, write: &Write, kind: EventKind, tone: Tone, text: String) {
+        self.add_event(write.at, write.worker, kind, tone, write.record, text);
+    }
+
+    fn add_incident(&mut self, incident: &Incident, kind: EventKind, tone: Tone, text: String) {
+        self.add_event(incident.at, incident.process, kind, tone, incident.record, text);
+    }
+
     fn name(&self, process: ProcessId) -> &str {
         self.topology.name(process)
     }
@@ -155,7 +163,7 @@ impl EventWriter<'_> {
     fn was_stopped(&self, process: ProcessId, from: SimTime, until: SimTime) -> bool {
         let host = self.topology.host_of(process);
         self.facts.blocks.iter().any(|block| {
-            let kind = self.topology.faults[usize::from(block.fault.0)].kind;
+            let kind = self.topology.fault(block.fault).kind;
             block.affects(process, host)
                 && kind.stops_processes()
                 && block.from >= from

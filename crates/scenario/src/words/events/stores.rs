@@ -55,14 +55,7 @@ impl EventWriter<'_> {
                         "{} marks the job done under an old grant, and the store accepts it",
                         self.name(write.worker)
                     );
-                    self.add_event(
-                        write.at,
-                        write.worker,
-                        EventKind::StaleAccepted,
-                        Tone::Bad,
-                        write.record,
-                        text,
-                    );
+                    self.add_write(write, EventKind::StaleAccepted, Tone::Bad, text);
                 }
                 // An accepted re-queue is reported as the sweeper's event.
                 WriteKind::Requeue if write.accepted => {}
@@ -72,14 +65,7 @@ impl EventWriter<'_> {
                         possessive(self.name(write.worker)),
                         write.reason
                     );
-                    self.add_event(
-                        write.at,
-                        write.worker,
-                        EventKind::WriteRejected,
-                        Tone::Good,
-                        write.record,
-                        text,
-                    );
+                    self.add_write(write, EventKind::WriteRejected, Tone::Good, text);
                 }
                 WriteKind::Raise | WriteKind::Item { .. } | WriteKind::Finish => self.refusal(write),
             }
@@ -107,7 +93,7 @@ impl EventWriter<'_> {
             (_, None) | (None, _) => format!("{name} claims the row at {store}: {}", write.reason),
         };
         let tone = if write.stale { Tone::Bad } else { Tone::Plain };
-        self.add_event(write.at, write.worker, EventKind::Claimed, tone, write.record, text);
+        self.add_write(write, EventKind::Claimed, tone, text);
     }
 
     /// Reports the first and the last write of a series.
@@ -145,7 +131,7 @@ impl EventWriter<'_> {
             });
             format!("{name} writes {} {}{with}{done}{parts}", effect_words.item, item + 1)
         };
-        self.add_event(write.at, write.worker, EventKind::WriteAccepted, Tone::Plain, write.record, what);
+        self.add_write(write, EventKind::WriteAccepted, Tone::Plain, what);
     }
 
     fn bad_write(&mut self, write: &Write, parts: Option<&ItemParts>, item: u32) {
@@ -177,7 +163,7 @@ impl EventWriter<'_> {
             }
         };
         let kind = if write.stale { EventKind::StaleAccepted } else { EventKind::Duplicated };
-        self.add_event(write.at, write.worker, kind, Tone::Bad, write.record, text);
+        self.add_write(write, kind, Tone::Bad, text);
     }
 
     /// Names a write: "chunk 2", "claim".
@@ -201,7 +187,7 @@ impl EventWriter<'_> {
             let before = quantity(part.first.into(), effect_words.many);
             text = format!("{text}; {before} already {}", effect_words.done);
         }
-        self.add_event(write.at, write.worker, EventKind::WriteRejected, tone, write.record, text);
+        self.add_write(write, EventKind::WriteRejected, tone, text);
     }
 
     /// Reports answers that changed nothing: results of earlier writes, and requests to retry.
@@ -217,7 +203,7 @@ impl EventWriter<'_> {
                 continue;
             }
             if let Some((kind, tone, text)) = self.answer(self.name(incident.process), &incident.what) {
-                self.add_event(incident.at, incident.process, kind, tone, incident.record, text);
+                self.add_incident(incident, kind, tone, text);
             }
         }
     }
@@ -315,7 +301,7 @@ impl EventWriter<'_> {
     fn finish(&mut self, write: &Write) {
         let with = if write.carried.is_empty() { String::new() } else { format!(" with {}", write.carried) };
         let text = format!("{} marks the job done{with}", self.name(write.worker));
-        self.add_event(write.at, write.worker, EventKind::Finished, Tone::Good, write.record, text);
+        self.add_write(write, EventKind::Finished, Tone::Good, text);
     }
 
     /// Reports fences and idempotency keys whose expiry let a harmful write in.

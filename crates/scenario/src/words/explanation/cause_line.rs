@@ -18,8 +18,6 @@ use crate::world::topology::Group;
 
 /// Length in bytes up to which a line gets further settings.
 const LINE_MAX: usize = 145;
-/// Number of workers that a line names.
-const WORKERS_MAX: usize = 3;
 
 impl<'a> Narrator<'a> {
     /// See [`Focus::cause`](crate::Focus::cause).
@@ -230,7 +228,7 @@ impl<'a> Line<'a> {
         let Explainer { facts, topology, .. } = *self.run;
         let mut nouns = Vec::new();
         for block in faults {
-            let fault = &topology.faults[usize::from(block.fault.0)];
+            let fault = topology.fault(block.fault);
             let is_of_links = matches!(block.target, FaultTarget::Links(_));
             let is_equal = |other: &&&Block| (self.run.kind(other), other.from) == (fault.kind, block.from);
             let equal: Vec<&&Block> = faults.iter().filter(is_equal).collect();
@@ -273,20 +271,13 @@ impl<'a> Line<'a> {
     }
 
     fn never_granted(&self) -> Option<Phrase> {
-        let Event::NeverGranted(waits) = &self.fact(|event| matches!(event, Event::NeverGranted(_)))?.event
-        else {
-            return None;
-        };
-        let names: Vec<&str> = waits.iter().map(|wait| self.run.name(wait.worker)).collect();
-        let all = if names.len() > WORKERS_MAX {
-            format!("{} workers", names.len())
-        } else {
-            join_words(&names, "and")
-        };
-        let is_one_lock = waits.iter().all(|wait| wait.lock == waits[0].lock);
-        let lock =
-            if is_one_lock { lock_name(self.run.scenario, &waits[0].lock) } else { "a lock".to_owned() };
-        Some(Phrase::by(&all, format!("never got {lock}")))
+        self.steps.iter().find_map(|Step { fact, .. }| {
+            let Event::NeverGranted(lock) = fact.event else { return None };
+            Some(Phrase::by(
+                self.run.name(fact.process),
+                format!("never got {}", lock_name(self.run.scenario, lock)),
+            ))
+        })
     }
 
     fn handover(&self) -> Option<Phrase> {

@@ -18,7 +18,7 @@ impl Narrator<'_> {
         let host_name = |host: &HostId| &*self.run.topology.hosts[usize::from(host.0)];
         match cause {
             Cause::Fault(fault) => {
-                let block = self.run.facts.blocks.iter().find(|block| block.fault == *fault);
+                let block = self.run.facts.block(*fault);
                 self.fault(block.expect("only a fault that began is a candidate"))
             }
             Cause::Drift { host, ppm } => Phrase::of(host_name(host), format!("clocks ran {}", drift(*ppm))),
@@ -42,8 +42,7 @@ impl Narrator<'_> {
     }
 
     pub(super) fn fault(self, block: &Block) -> Phrase {
-        let (fault, target) =
-            (&self.run.topology.faults[usize::from(block.fault.0)], fault_target(self.run.topology, block));
+        let (fault, target) = (self.run.topology.fault(block.fault), fault_target(self.run.topology, block));
         let (past, fill) =
             (fault.kind.text().past, |template: &str| fault.details.fill_for(template, &target));
         let (has_names, are_several) = match &block.target {

@@ -53,8 +53,8 @@ impl Narrator<'_> {
                 by(format!("{} at {at}{how}", self.acquired(next)))
             }
             Event::LateGrant => by(format!("got the lock only at {at}")),
-            Event::NeverGranted(ref waits) => {
-                by(format!("asked for {} at {at}, and never got it", lock_name(scenario, &waits[0].lock)))
+            Event::NeverGranted(lock) => {
+                by(format!("asked for {} at {at}, and never got it", lock_name(scenario, lock)))
             }
             Event::LeaseEnded(ending) => self.ending(fact.process, ending).then(&format!(" at {at}")),
             Event::Replaced { by, was_valid } => {

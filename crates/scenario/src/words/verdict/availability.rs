@@ -214,14 +214,14 @@ impl<'a> Assessor<'a> {
             "{} took over {} after {}.",
             self.name(holds[next].belief.worker),
             rounded_length(idle.until.since(fault.from)),
-            topology.faults[usize::from(fault.fault.0)].noun()
+            topology.fault(fault.fault).noun()
         ))
     }
 
     pub(super) fn crash_of(&self, worker: ProcessId, from: SimTime, until: SimTime) -> Option<&Block> {
         let Activity { facts, topology, .. } = &self.activity;
         facts.blocks.iter().find(|block| {
-            topology.faults[usize::from(block.fault.0)].kind.is_crash()
+            topology.fault(block.fault).kind.is_crash()
                 && block.affects(worker, topology.host_of(worker))
                 && (from..=until).contains(&block.from)
         })

@@ -6,7 +6,7 @@ use document::text::{join_words, rounded_length};
 use kernel::{ProcessId, SimTime};
 
 use crate::judge::assessment::{Assessor, Blocked, Idle};
-use crate::judge::facts::{Block, Deadline, DeadlineBy, Ending, FaultTarget, Lease, Loss};
+use crate::judge::facts::{Block, Deadline, DeadlineBy, Ending, FaultTarget};
 use crate::judge::verdict::{Activity, Awaited};
 use crate::words::phrases::lock_name;
 use crate::words::sentence::Phrase;
@@ -28,35 +28,27 @@ impl<'a> Assessor<'a> {
         if self.is_service_stopped(idle.middle()) {
             return None;
         }
-        self.failed_acquisitions(idle).or_else(|| self.obstacle(idle))
+        self.obstacle(idle).or_else(|| self.failed_acquisitions(idle))
+    }
+
+    /// Counts the grants of an idle period that their workers took for failures and released.
+    fn failed_acquisitions(&self, idle: &Idle<'_>) -> Option<Phrase> {
+        let leases = self.activity.facts.leases.iter().filter(|lease| *lease.lock == *idle.lock);
+        let unused = leases
+            .filter(|lease| lease.beliefs.is_empty() && (idle.from..idle.until).contains(&lease.granted));
+        let count = unused.filter(|lease| matches!(lease.ended, Some((_, Ending::Released)))).count();
+        (count > 1).then(|| {
+            Phrase::words(format!("{count} attempts got the lock, but no confirmation, and released it"))
+        })
     }
 
     /// Returns true if a fault stops all servers of the lock service at an instant. No grant could have ended then.
     fn is_service_stopped(&self, at: SimTime) -> bool {
         let Activity { facts, topology, .. } = &self.activity;
-        let stops = |block: &Block| topology.faults[usize::from(block.fault.0)].kind.stops_processes();
+        let stops = |block: &Block| topology.fault(block.fault).kind.stops_processes();
         topology
             .group(Group::LockService)
             .all(|server| facts.blocks_at(server.process, server.host, at, at).any(stops))
-    }
-
-    /// Describes grants that their workers took for failures and released, if the middle of an idle period has one of several.
-    fn failed_acquisitions(&self, idle: &Idle<'_>) -> Option<Phrase> {
-        let facts = self.activity.facts;
-        let is_failed = |lease: &Lease| {
-            let is_released = matches!(lease.ended, Some((_, Ending::Released)));
-            *lease.lock == *idle.lock
-                && lease.beliefs.is_empty()
-                && is_released
-                && (idle.from..idle.until).contains(&lease.granted)
-        };
-        if !is_failed(&facts.leases[facts.newest_lease(idle.lock, idle.middle())?]) {
-            return None;
-        }
-        let count = facts.leases.iter().filter(|lease| is_failed(lease)).count();
-        (count > 1).then(|| {
-            Phrase::words(format!("{count} attempts got the lock, but no confirmation, and released it"))
-        })
     }
 
     /// Describes the grant that kept the workers out for most of an idle period.
@@ -65,9 +57,9 @@ impl<'a> Assessor<'a> {
         let middle = idle.middle();
         let lease = &facts.leases[facts.newest_lease(idle.lock, middle)?];
         let deadline = lease.deadlines.iter().rfind(|deadline| deadline.set < idle.until);
-        if lease.ended.is_some_and(|(at, _)| at <= middle)
-            || deadline.is_some_and(|last| last.until <= middle)
-        {
+        // Many short grants can follow each other. None of them is the obstacle then.
+        let held = lease.end(idle.until).map_or(idle.until, |(at, _)| at).since(lease.granted.max(idle.from));
+        if held <= idle.length().scaled(1, 2) {
             return None;
         }
         let (name, absent) = (self.name(lease.worker), self.activity.absences.get(&lease.worker));
@@ -82,8 +74,9 @@ impl<'a> Assessor<'a> {
             Some(last) if is_renewed && last.set > middle && last.by == DeadlineBy::Renewal => {
                 "is still renewed".to_owned()
             }
+            // A new leader has changed the deadline, which its step says.
             Some(last) if !matches!(last.by, DeadlineBy::Grant | DeadlineBy::Renewal | DeadlineBy::Date) => {
-                "is extended by each new leader".to_owned()
+                return None;
             }
             Some(last) if last.until.since(last.set) < DURATION_MAX => {
                 let Deadline { set, until, .. } = in_force.unwrap_or(last);
@@ -91,25 +84,14 @@ impl<'a> Assessor<'a> {
             }
             Some(_) | None => self.without_expiry(lease.worker, middle)?,
         };
-        let lock = match lease.beliefs.last().map(|last| facts.beliefs[*last].ended) {
-            None => Phrase::of(name, format!("lock, of which {name} never learned,")),
-            _ if self.crash_of(lease.worker, lease.granted, middle).is_some() => {
-                Phrase::words(format!("the lock of the crashed {name}"))
-            }
-            Some(Some((at, Loss::Released))) if at <= middle => {
-                Phrase::words(format!("the lock that {name} tried to release"))
-            }
-            Some(Some((at, Loss::Abandoned))) if at <= middle => {
-                Phrase::words(format!("the lock that {name} did not release"))
-            }
-            Some(Some((at, _))) if at <= middle => Phrase::words(format!("the lock that {name} gave up")),
-            _ if absent.is_some_and(|absent| absent.is_gone_at(middle)) => {
-                Phrase::words(format!("the lock that {name} did not release"))
-            }
-            _ if absent.is_some_and(|absent| absent.is_inactive_at(middle)) => {
-                Phrase::words(format!("the lock of the paused {name}"))
-            }
-            _ => Phrase::of(name, "lock"),
+        let lock = if lease.beliefs.is_empty() {
+            Phrase::of(name, format!("lock, of which {name} never learned,"))
+        } else if self.crash_of(lease.worker, lease.granted, middle).is_some() {
+            Phrase::words(format!("the lock of the crashed {name}"))
+        } else if absent.is_some_and(|absent| absent.is_inactive_at(middle) && !absent.is_gone_at(middle)) {
+            Phrase::words(format!("the lock of the paused {name}"))
+        } else {
+            Phrase::of(name, "lock")
         };
         Some(lock.then(" ").then(&lasts))
     }
@@ -129,7 +111,7 @@ impl<'a> Assessor<'a> {
         let Lock::PostgresAdvisory(server) = &self.scenario.lock else { return None };
         let Activity { facts, topology, .. } = &self.activity;
         let silences = |block: &Block| {
-            let kind = topology.faults[usize::from(block.fault.0)].kind;
+            let kind = topology.fault(block.fault).kind;
             match &block.target {
                 FaultTarget::Links(_) => {
                     kind == FaultKind::Partition

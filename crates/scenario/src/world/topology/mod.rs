@@ -7,7 +7,7 @@ mod workers;
 
 use std::rc::Rc;
 
-use kernel::{HostId, HostSpec, LinkSpec, Plan, ProcessId, ProcessSpec, Rate, SimTime, Span, Wall};
+use kernel::{FaultId, HostId, HostSpec, LinkSpec, Plan, ProcessId, ProcessSpec, Rate, SimTime, Span, Wall};
 
 pub use self::faults::PlannedFault;
 use actors::Actor;
@@ -86,6 +86,10 @@ pub struct Topology {
 }
 
 impl Topology {
+    pub(crate) fn fault(&self, fault: FaultId) -> &PlannedFault {
+        &self.faults[usize::from(fault.0)]
+    }
+
     pub fn name(&self, process: ProcessId) -> &str {
         self.members.get(process.index()).map_or("the network", |member| &member.name)
     }

@@ -25,7 +25,7 @@ impl Fold<'_> {
         } else {
             FaultTarget::Links(event.links.to_vec())
         };
-        let kind = self.topology.faults[usize::from(event.fault.0)].kind;
+        let kind = self.topology.fault(event.fault).kind;
         match event.phase {
             Phase::Begins | Phase::Skipped => {
                 let instant = kind.is_instant() || event.phase == Phase::Skipped;
@@ -80,7 +80,7 @@ impl Fold<'_> {
         self.facts.blocks.iter().any(|block| {
             let of_process =
                 matches!(&block.target, FaultTarget::Processes(processes) if processes.contains(&process));
-            let kind = self.topology.faults[usize::from(block.fault.0)].kind;
+            let kind = self.topology.fault(block.fault).kind;
             of_process && block.until.is_none() && kind.is_crash()
         })
     }
