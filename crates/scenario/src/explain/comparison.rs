@@ -10,7 +10,7 @@ use super::outcome;
 use crate::judge::assessment::{Assessor, Finding, Findings, Unsettled};
 use crate::judge::facts::WriteKind;
 use crate::judge::verdict::{Activity, Verdict};
-use crate::world::topology::Group;
+use crate::world::topology::{Group, Topology};
 
 /// The values of a run by which it is compared with another.
 pub(crate) struct RunResult {
@@ -36,7 +36,7 @@ struct Gist {
     size: u64,
     /// Set if the run ends too early for its summary to name a finding.
     unsettled: Option<Unsettled>,
-    /// The worker of the finding. Without a finding, all workers that wrote items.
+    /// The worker of the finding. Without a finding and without `effects`, all workers that wrote items.
     workers: Vec<Rc<str>>,
     /// Time of the first loss, if that is the finding.
     lost_at: Option<SimTime>,
@@ -97,6 +97,15 @@ fn rounded(micros: u64) -> u64 {
     if micros < 100 * UNIT { micros } else { (micros + UNIT / 2) / UNIT * UNIT }
 }
 
+/// Returns the process with the same name, or else the renamed one in the same place.
+fn counterpart(process: ProcessId, from: &Topology, to: &Topology) -> Option<ProcessId> {
+    let member = &from.members[process.index()];
+    to.process(&member.name).or_else(|| {
+        let in_place = to.members.get(process.index())?;
+        (in_place.group == member.group && from.process(&in_place.name).is_none()).then_some(process)
+    })
+}
+
 impl RunResult {
     pub(crate) fn of(assessor: &Assessor<'_>) -> Self {
         let assessment = assessor.assessment();
@@ -114,6 +123,17 @@ impl RunResult {
             idle_period: assessor.longest_idle_period().map(|(_, from, until)| (from, until)),
             has_store: !assessor.scenario.store.is_empty(),
             has_loss: assessor.losses().next().is_some(),
+        }
+    }
+
+    /// Gives the processes the IDs and names that they have after an edit.
+    pub(crate) fn translate(&mut self, from: &Topology, to: &Topology) {
+        self.course.translate(|process| counterpart(process, from, to));
+        let writers = self.gist.unusual_writes.iter_mut().map(|(worker, ..)| worker);
+        for name in self.gist.workers.iter_mut().chain(writers) {
+            if let Some(process) = from.process(name).and_then(|process| counterpart(process, from, to)) {
+                *name = to.name(process).into();
+            }
         }
     }
 
@@ -146,17 +166,7 @@ impl RunResult {
             // Without a store, the summary of a calm run does not speak of losses.
             let is_calm = other.finding() == Finding::Nothing && !other.is_open() && !other.has_store;
             let is_about_loss = matches!(self.finding(), Finding::Lost | Finding::Takeover | Finding::Stuck);
-            let (own, others) = (&self.gist, &other.gist);
-            let is_alike = own.finding != Finding::Nothing
-                && (own.finding, own.size, own.unsettled, own.lost_at)
-                    == (others.finding, others.size, others.unsettled, others.lost_at);
-            if is_calm && is_about_loss {
-                ResultDifference::Loss
-            } else if is_alike {
-                ResultDifference::Details
-            } else {
-                ResultDifference::Summary
-            }
+            if is_calm && is_about_loss { ResultDifference::Loss } else { ResultDifference::Summary }
         } else if outage(self) != outage(other) {
             ResultDifference::Outage
         } else if self.finding().is_unsafe() {
@@ -174,8 +184,6 @@ impl RunResult {
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum ResultDifference {
     Summary,
-    /// Both runs have as much of the same finding, but their summaries may differ.
-    Details,
     /// The summary differs, because no holder loses its lock in the other run.
     Loss,
     /// A failure of availability that is not the first finding.
@@ -195,10 +203,10 @@ pub(crate) enum Contrast {
         entry: Entry,
         otherwise: SimTime,
     },
-    /// The worker has nothing like this entry of the other run from its time on. `had_one` tells if it has one before.
+    /// The worker has nothing like this entry of the other run from its time on. Its `last` such event is earlier.
     Lacks {
         entry: Entry,
-        had_one: bool,
+        last: Option<SimTime>,
     },
 }
 
@@ -215,18 +223,21 @@ impl Contrast {
     /// Returns `None` for the crash of a holder, which is a fault and not its effect, and for an absence that would tell little.
     fn of(change: Change, course: &Course) -> Option<Self> {
         match change {
-            Change::Replaced { with, without } if is_too_late(without) && !with.is_upset() => {
+            Change::Replaced { with, without }
+                if is_too_late(without) && !with.is_upset() && course.has_lease(with.process, with.at) =>
+            {
                 Some(Self::InTime(with))
             }
             Change::Added(with) | Change::Replaced { with, .. } => Some(Self::Happens(with)),
             Change::Moved { with, without } => Some(Self::Moves { entry: with, otherwise: without.at }),
-            Change::Removed(entry) if is_grant(entry) || is_write(entry) => {
-                let is_alike = |own: &&Entry| if is_grant(entry) { is_grant(**own) } else { is_write(**own) };
-                let last = course.entries_of(entry.process).filter(is_alike).map(|own| own.at).max();
+            Change::Removed(entry) if entry.at <= course.end && (is_grant(entry) || entry.is_write()) => {
+                let worker = entry.process;
+                let last =
+                    if is_grant(entry) { course.last_grant(worker) } else { course.last_write(worker) };
                 // A worker that still has its lease needs no new grant.
-                let is_needless = is_grant(entry) && course.has_lease(entry.process, entry.at);
+                let is_needless = is_grant(entry) && course.has_lease(worker, entry.at);
                 let is_lacking = last.is_none_or(|last| last < entry.at) && !is_needless;
-                is_lacking.then_some(Self::Lacks { entry, had_one: last.is_some() })
+                is_lacking.then_some(Self::Lacks { entry, last })
             }
             Change::Removed(_) => None,
         }
@@ -240,10 +251,6 @@ fn is_crash(entry: Entry) -> bool {
 
 fn is_grant(entry: Entry) -> bool {
     entry.what == What::Granted
-}
-
-fn is_write(entry: Entry) -> bool {
-    matches!(entry.what, What::Wrote { .. } | What::Replayed { .. })
 }
 
 fn is_too_late(entry: Entry) -> bool {
@@ -292,7 +299,8 @@ impl Comparison {
                 let entry = change.earlier();
                 Parting { entry, is_own: change.with() == Some(entry) }
             });
-        let has_changes = changes.iter().any(|change| !is_election(change.earlier()));
+        let has_changes =
+            other.course.has_removed_process || changes.iter().any(|change| !is_election(change.earlier()));
         Self {
             result: run.difference_from(other, has_changes),
             has_changes,
@@ -323,7 +331,7 @@ fn deciding(changes: impl Iterator<Item = Change>, course: &Course) -> Vec<Contr
     let least = if first_kind <= Kind::StoreUpset { Kind::Grant } else { Kind::Election };
     let is_absence = |contrast: Contrast| matches!(contrast, Contrast::Lacks { .. });
     let adds_something = |(kind, second): &&(Kind, Contrast)| {
-        let are_alike = (is_write(first.entry()) && is_write(second.entry()))
+        let are_alike = (first.entry().is_write() && second.entry().is_write())
             || (is_absence(first) && is_absence(*second));
         *kind <= least && !are_alike
     };
@@ -370,7 +378,7 @@ impl Kind {
             Self::Grant
         } else if was_upset {
             Self::UpsetMoved
-        } else if is_write(entry) {
+        } else if entry.is_write() {
             Self::Write
         } else if is_election(entry) {
             Self::Election

@@ -6,7 +6,6 @@ use kernel::{ProcessId, RecordId, SimTime, Span};
 use crate::judge::assessment::Assessor;
 use crate::judge::facts::{DeadlineBy, Ending, Facts, IncidentKind, LeaderTerm, Loss, Write, WriteKind};
 use crate::judge::verdict::Activity;
-use crate::world::topology::Topology;
 
 /// The leaders, grants, holds and decisions of a run, by process, topic and time.
 #[derive(Clone, PartialEq)]
@@ -14,7 +13,11 @@ pub(crate) struct Course {
     entries: Vec<Entry>,
     /// Times of the other things that a picture shows: deadlines, stop times, releases, waits, campaigns and reads.
     details: Vec<SimTime>,
-    end: SimTime,
+    /// Time of the last write of each process, by its index.
+    last_writes: Vec<Option<SimTime>>,
+    /// True if entries were left out, because an edit has removed their process.
+    pub(super) has_removed_process: bool,
+    pub(super) end: SimTime,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -113,6 +116,10 @@ impl Entry {
 
     const fn key(&self) -> (ProcessId, Topic) {
         (self.process, self.topic())
+    }
+
+    pub(super) const fn is_write(self) -> bool {
+        matches!(self.what, What::Wrote { .. } | What::Replayed { .. })
     }
 
     /// Returns true for what does not happen in a calm run.
@@ -236,13 +243,21 @@ impl Course {
             let decision = decision(write, late.binary_search(&write.record).is_ok());
             add(write.at, write.worker, What::Wrote { store: write.store, kind: write.kind, decision });
         }
-        kernel::order::by_key(&mut entries, |entry| (entry.key(), entry.at));
-        Self { entries, details: details(facts), end }
+        Self::new(entries, details(facts), end)
     }
 
-    /// Gives the processes the IDs that their names have in another topology. Leaves out those that it lacks.
-    pub(crate) fn translate(&mut self, from: &Topology, to: &Topology) {
-        let id = |process: ProcessId| to.process(from.name(process));
+    fn new(mut entries: Vec<Entry>, details: Vec<SimTime>, end: SimTime) -> Self {
+        kernel::order::by_key(&mut entries, |entry| (entry.key(), entry.at));
+        let mut last_writes = vec![None; entries.last().map_or(0, |last| last.process.index() + 1)];
+        for write in entries.iter().filter(|entry| entry.is_write()) {
+            let last = &mut last_writes[write.process.index()];
+            *last = (*last).max(Some(write.at));
+        }
+        Self { entries, details, last_writes, has_removed_process: false, end }
+    }
+
+    /// Gives the processes other IDs. Leaves out those that have none.
+    pub(super) fn translate(&mut self, id: impl Fn(ProcessId) -> Option<ProcessId> + Copy) {
         let translated = |entry: &Entry| {
             let what = match entry.what {
                 What::Led { restarted } => What::Led { restarted: restarted.and_then(id) },
@@ -252,16 +267,28 @@ impl Course {
             };
             Some(Entry { at: entry.at, process: id(entry.process)?, what })
         };
-        self.entries = self.entries.iter().filter_map(translated).collect();
-        kernel::order::by_key(&mut self.entries, |entry| (entry.key(), entry.at));
+        let entries: Vec<Entry> = self.entries.iter().filter_map(translated).collect();
+        let has_removed_process = entries.len() < self.entries.len();
+        *self =
+            Self { has_removed_process, ..Self::new(entries, std::mem::take(&mut self.details), self.end) };
     }
 
-    pub(crate) fn entries_of(&self, process: ProcessId) -> impl Iterator<Item = &Entry> {
-        self.entries.iter().filter(move |entry| entry.process == process)
+    fn of_topic(&self, process: ProcessId, topic: Topic) -> &[Entry] {
+        let from = self.entries.partition_point(|entry| entry.key() < (process, topic));
+        let until = self.entries.partition_point(|entry| entry.key() <= (process, topic));
+        &self.entries[from..until]
+    }
+
+    pub(super) fn last_grant(&self, worker: ProcessId) -> Option<SimTime> {
+        Some(self.of_topic(worker, Topic::Grant).last()?.at)
+    }
+
+    pub(super) fn last_write(&self, worker: ProcessId) -> Option<SimTime> {
+        *self.last_writes.get(worker.index())?
     }
 
     pub(crate) fn has_ending(&self, worker: ProcessId, ending: Ending) -> bool {
-        self.entries_of(worker).any(|entry| {
+        self.of_topic(worker, Topic::LeaseEnd).iter().any(|entry| {
             entry.what == What::LeaseEnded(ending)
                 || (entry.what == What::LeaseSuperseded && ending == Ending::Replaced)
         })
@@ -269,8 +296,7 @@ impl Course {
 
     /// Returns true if a worker has had more grants than ends of leases by an instant.
     pub(crate) fn has_lease(&self, worker: ProcessId, at: SimTime) -> bool {
-        let count =
-            |topic| self.entries_of(worker).filter(|entry| entry.topic() == topic && entry.at <= at).count();
+        let count = |topic| self.of_topic(worker, topic).partition_point(|entry| entry.at <= at);
         count(Topic::Grant) > count(Topic::LeaseEnd)
     }
 
@@ -292,7 +318,8 @@ impl Course {
         let mut changes = Vec::new();
         while let Some(key) = ours.peek().into_iter().chain(theirs.peek()).map(Entry::key).min() {
             // The other run can have such an entry just after its end. A grant counts anyway: the picture shows it.
-            let counts = |entry: Entry| entry.at + tolerance < self.end || entry.what == What::Granted;
+            let counts =
+                |entry: Entry, run: &Self| entry.at + tolerance < run.end || entry.what == What::Granted;
             // An entry that both runs have waits for its twin, and is not paired with an earlier one.
             let waits = |entry: &Entry, rival: Option<Entry>, other: &Self| {
                 rival.is_some_and(|rival| rival.key() == key && rival.at + tolerance < entry.at)
@@ -310,8 +337,8 @@ impl Course {
                         changes.push(Change::Moved { with, without });
                     }
                 }
-                (Some(with), None) if counts(with) => changes.push(Change::Added(with)),
-                (None, Some(without)) if counts(without) => changes.push(Change::Removed(without)),
+                (Some(with), None) if counts(with, self) => changes.push(Change::Added(with)),
+                (None, Some(entry)) if counts(entry, without) => changes.push(Change::Removed(entry)),
                 _ => {}
             }
         }

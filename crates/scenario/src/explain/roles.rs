@@ -222,9 +222,12 @@ impl Runs<'_> {
 
     fn evidence(&self) -> Evidence {
         let without = &self.without.result;
+        let is_later_worse = !self.is_cause && (self.harms_later() || self.postpones());
+        // The later damage of the run without the fault would seem to be prevented.
+        let is_later_damage_shared =
+            self.settled().finding().is_unsafe() && self.settled_without().finding().is_unsafe();
         if let Some(longer) = &self.longer
-            && !self.is_cause
-            && (self.harms_later() || self.postpones())
+            && (is_later_worse || is_later_damage_shared)
         {
             return Evidence::LongerWith(longer.clone());
         }

@@ -34,7 +34,7 @@ impl Run {
         }
         let (own, other) = (self.assessor(), before.assessor());
         let mut earlier = RunResult::of(&other);
-        earlier.course.translate(&before.topology, &self.topology);
+        earlier.translate(&before.topology, &self.topology);
         let comparison = Comparison::of(&RunResult::of(&own), &earlier, SimTime::ZERO, &self.scenario);
         Some(answer::of_edit(&own, &other, &comparison))
     }

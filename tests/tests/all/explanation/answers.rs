@@ -2,7 +2,7 @@
 
 use document::model::Fault;
 use document::{Document, Dur};
-use fencepost_tests::played;
+use fencepost_tests::{played, run_text};
 use kernel::{SimTime, Span};
 use scenario::facts::Block;
 use scenario::{Availability, FaultEffect, FaultRole, Run, simulate};
@@ -51,6 +51,29 @@ fn decisions(run: &Run) -> impl PartialEq + use<> {
     (leases, writes)
 }
 
+/// Returns the claims that a worker has no grant or no write, at all or after some time, which the run refutes.
+fn false_absences(run: &Run, text: &str) -> Vec<String> {
+    let mut refuted = Vec::new();
+    for member in &run.topology.members {
+        let (worker, name) = (member.process, &member.name);
+        let grant = run.facts.leases.iter().filter(|one| one.worker == worker).map(|one| one.granted).max();
+        let write = run.facts.writes.iter().filter(|one| one.worker == worker).map(|one| one.at).max();
+        for (claim, last) in
+            [(format!(" {name} does not get "), grant), (format!("no write of {name} takes "), write)]
+        {
+            let (Some((_, rest)), Some(last)) = (text.split_once(&claim), last) else { continue };
+            let words: Vec<&str> = rest.split_whitespace().collect();
+            let period = words.iter().position(|word| ["in", "after"].contains(word)).unwrap();
+            let seconds =
+                if words[period] == "in" { -1.0 } else { words[period + 1].parse::<f64>().unwrap() };
+            if last.as_micros() as f64 / 1e6 > seconds + 0.0051 {
+                refuted.push(format!("{name} has one at {last:?}: {text}"));
+            }
+        }
+    }
+    refuted
+}
+
 /// Returns the defects of an answer about `run`. `quote` precedes a sentence of the `other` run.
 fn defects(text: &str, quote: &str, run: &Run, other: &Run) -> Vec<String> {
     let (events, quoted) = text.split_once(quote).map_or((text, None), |(events, rest)| (events, Some(rest)));
@@ -83,11 +106,7 @@ fn defects(text: &str, quote: &str, run: &Run, other: &Run) -> Vec<String> {
         !text.to_lowercase().contains("no grant and no write") || decisions(run) == decisions(other),
         "another course",
     );
-    for worker in
-        run.topology.members.iter().filter(|member| text.contains(&format!(" {} never gets", member.name)))
-    {
-        check(run.facts.leases.iter().all(|lease| lease.worker != worker.process), "has a grant");
-    }
+    defects.extend(false_absences(run, events));
     defects
 }
 
@@ -95,7 +114,7 @@ fn fault_defects(run: &Run, block: &Block, effect: &FaultEffect) -> Vec<String> 
     let (id, text) = (&*run.topology.faults[usize::from(block.fault.0)].id, &effect.text);
     let other = simulate(&without(&run.scenario, &[id]));
     let mut found = if let Some((events, _)) = text.split_once(" in a longer run: ") {
-        false_statements(run, events)
+        [false_statements(run, events), false_absences(run, events)].concat()
     } else {
         let quote =
             text.find("Without ").and_then(|from| Some(&text[from..from + text[from..].find(": ")? + 2]));
@@ -145,6 +164,7 @@ fn moves(document: &Document, run: &Run) -> Vec<Document> {
         edits.push(vec![(format!("fault.{id}.for"), part(2))]);
     }
     edits.push(vec![("lock.ttl".to_owned(), Dur(run.scenario.longest_lease().times(2)).to_string())]);
+    edits.push(vec![("duration".to_owned(), Dur(run.end().since(SimTime::ZERO).scaled(1, 2)).to_string())]);
     edits.push(vec![("lock.kind".to_owned(), "redis".to_owned())]);
     for protection in document.protections(&run.scenario).into_iter().take(1) {
         edits.push(protection.changes.into_iter().map(|change| (change.path, change.value)).collect());
@@ -164,14 +184,9 @@ fn the_answer_to_an_edit_is_short_and_true() {
         for run in moves(&document, &before).iter().filter_map(short_run) {
             let text = run.answer_since(&before).unwrap();
             found.extend(
-                defects(
-                    &text,
-                    if text.contains("Before, too: ") { "Before, too: " } else { "Before: " },
-                    &run,
-                    &before,
-                )
-                .into_iter()
-                .map(|defect| format!("{name}: {defect}")),
+                defects(&text, "Before: ", &run, &before)
+                    .into_iter()
+                    .map(|defect| format!("{name}: {defect}")),
             );
             stated += statements(&text).len();
         }
@@ -234,4 +249,42 @@ fn the_answers_to_the_usual_edits_are_those_of_the_golden_file() {
     };
     let path = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("golden/answers.txt");
     fencepost_tests::golden::check_file(&path, &edits.map(answer).join("\n")).unwrap();
+}
+
+#[test]
+fn a_new_name_is_answered_like_a_new_title() {
+    let before = fencepost_tests::case("kleppmann-gc-pause", None);
+    let retitled = played("kleppmann-gc-pause", None, &[("title", "Another title")]);
+    for name in ["W1", "W2", "storage"] {
+        let mut renamed = before.document.clone();
+        renamed.rename_process(name, "X").unwrap();
+        let run = simulate(&renamed.scenario().unwrap());
+        assert_eq!(run.answer_since(&before.run()), retitled.answer_since(&before.run()), "{name}");
+    }
+}
+
+#[test]
+fn the_grant_of_a_removed_worker_is_a_change() {
+    let worker = |name| {
+        format!(
+            "[[worker]]\nname = '{name}'\nprogram = [{{ acquire = 'job' }}, {{ work = '1s' }}, {{ release = 'job' }}]\n"
+        )
+    };
+    let alone = format!(
+        "version = 1\ntitle = 'Turns'\nduration = '10s'\n[lock]\nkind = 'redis'\nttl = '5s'\n{}",
+        worker("A")
+    );
+    let (run, before) = (run_text(&alone), run_text(&format!("{alone}{}", worker("B"))));
+    assert_eq!((run.facts.leases.len(), before.facts.leases.len()), (1, 2));
+    assert_ne!(run.answer_since(&before), run.answer_since(&run));
+}
+
+#[test]
+fn a_write_in_a_paused_store_has_not_been_stopped() {
+    let story = fencepost_tests::case("kleppmann-gc-pause", None).document.to_toml();
+    let pause = "[[fault]]\nid = 'store'\nkind = 'pause'\non = 'storage'\nat = '5s'\nfor = '1m'\n";
+    let run = run_text(&format!("{story}\n{pause}")).explained();
+    assert!(run.facts.writes.is_empty());
+    assert!(run.facts.sent_writes.iter().any(|sent| run.name(sent.worker) == "W1"));
+    assert!(run.focus.steps.iter().all(|step| !step.text.contains("W1 stopped")), "{:#?}", run.focus.steps);
 }

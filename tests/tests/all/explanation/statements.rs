@@ -115,6 +115,7 @@ fn events(run: &Run, clause: &str) -> Vec<(ProcessId, SimTime)> {
         " accepts ",
         " accepted",
         " writes",
+        "write took effect",
         "repeats",
         "raised the",
         "claimed",

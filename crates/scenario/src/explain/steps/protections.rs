@@ -6,7 +6,7 @@ use super::writes::is_item;
 use super::{Event, Fact, Rank, Steps};
 use crate::explain::Explainer;
 use crate::explain::outcome::Outcome;
-use crate::judge::facts::{DeadlineBy, IncidentKind, Lease, Write};
+use crate::judge::facts::{DeadlineBy, IncidentKind, Lease, SentWrite, Write};
 use crate::judge::verdict::Hold;
 
 impl<'a> Steps<'a> {
@@ -72,6 +72,13 @@ impl<'a> Steps<'a> {
             return;
         }
         let Some(stop) = facts.stop_of(hold.belief, lost).map(|stop| &facts.incidents[stop]) else { return };
+        // A write can be on its way, or wait in a paused store.
+        let last_sent = facts.sent_writes.iter().rfind(|sent| sent.worker == worker && sent.at <= stop.at);
+        let is_decided =
+            |sent: &SentWrite| facts.writes.iter().any(|write| write.worker == worker && write.at >= sent.at);
+        if !last_sent.is_none_or(is_decided) {
+            return;
+        }
         match &stop.what {
             IncidentKind::Checked { .. } => {
                 self.add(Rank::Outcome, stop.at, worker, Event::CheckFailed).is_link = true

@@ -35,12 +35,15 @@ impl<'a> Contrasts<'a> {
             }
             Contrast::InTime(_) => self.event(entry).then(" in time at ").then(&instant(entry.at)),
             Contrast::Happens(_) | Contrast::Moves { .. } => timed,
-            Contrast::Lacks { had_one, .. } => match (entry.what, had_one) {
-                (What::Granted, false) => Phrase::by(name, format!("never gets {}", self.lock())),
-                (What::Granted, true) => Phrase::by(name, format!("does not get {} again", self.lock())),
-                (_, false) => Phrase::words(format!("no write of {name} arrives")),
-                (_, true) => Phrase::words(format!("no further write of {name} arrives")),
-            },
+            Contrast::Lacks { last, .. } => {
+                let period =
+                    last.map_or_else(|| "in this run".to_owned(), |at| format!("after {}", instant(at)));
+                if entry.what == What::Granted {
+                    Phrase::by(name, format!("does not get {} {period}", self.lock()))
+                } else {
+                    Phrase::words(format!("no write of {name} takes effect {period}"))
+                }
+            }
         }
     }
 

@@ -12,6 +12,7 @@ use super::terms::{as_subject, service};
 use super::verdict::Summary;
 use crate::explain::circumstance::Circumstance;
 use crate::explain::comparison::{Comparison, Contrast, Parting, ResultDifference};
+use crate::explain::course::{Entry, What};
 use crate::explain::roles::{Evidence, FaultRole, FaultTest, Tried};
 use crate::judge::assessment::Assessor;
 use crate::world::topology::Group;
@@ -25,7 +26,7 @@ pub(crate) const NO_CHANGE: &str = "No grant and no write changes.";
 pub(crate) fn of_edit(run: &Assessor<'_>, before: &Assessor<'_>, comparison: &Comparison) -> String {
     let result = match other_result(comparison.result, before) {
         Some(result) => format!("Before{result}"),
-        None if comparison.has_changes => format!("The {} is the same.", result_noun(comparison)),
+        None if comparison.has_changes => "The main result is the same.".to_owned(),
         None => NO_CHANGE.to_owned(),
     };
     with_events(run, "Now ", &comparison.deciding, &result).unwrap_or(result)
@@ -53,7 +54,7 @@ fn evidence(FaultTest { role, comparison, evidence, .. }: &FaultTest, name: &str
         Evidence::Without(without) => {
             let result = other_result(comparison.result, &without.run.assessor()).unwrap_or_else(|| {
                 let reason = if *role == FaultRole::Causes { " for another reason" } else { "" };
-                format!(", the {} is the same{reason}.", result_noun(comparison))
+                format!(", the main result is the same{reason}.")
             });
             format!("Without {name}{result}")
         }
@@ -114,7 +115,6 @@ pub(crate) fn circumstance_text(run: &Assessor<'_>, circumstance: Circumstance) 
 fn other_result(difference: ResultDifference, other: &Assessor<'_>) -> Option<String> {
     let quoted = match difference {
         ResultDifference::Summary => Summary::of(other).lead,
-        ResultDifference::Details => return Some(format!(", too: {}", Summary::of(other).lead)),
         ResultDifference::Outage => Summary::of(other).outage?,
         ResultDifference::ConcurrentWork if other.verdict.concurrent_work == Span::ZERO => {
             return Some(", no two workers worked at once.".to_owned());
@@ -126,10 +126,6 @@ fn other_result(difference: ResultDifference, other: &Assessor<'_>) -> Option<St
     Some(format!(": {quoted}"))
 }
 
-fn result_noun(comparison: &Comparison) -> &'static str {
-    if comparison.result == ResultDifference::None { "result" } else { "main result" }
-}
-
 /// Puts as many of the `deciding` events before the `result` as the limit of words allows. Returns `None` if that is none.
 fn with_events(run: &Assessor<'_>, lead: &str, deciding: &[Contrast], result: &str) -> Option<String> {
     let contrasts = Contrasts::of(run);
@@ -139,7 +135,9 @@ fn with_events(run: &Assessor<'_>, lead: &str, deciding: &[Contrast], result: &s
         .filter_map(|(count, with_reason)| {
             let mut told = deciding[..count].to_vec();
             kernel::order::by_key(&mut told, |contrast| {
-                (matches!(contrast, Contrast::Lacks { .. }), contrast.entry().at)
+                let Entry { at, what, .. } = contrast.entry();
+                // A lease ends before the grant at the same instant.
+                (matches!(contrast, Contrast::Lacks { .. }), at, what == What::Granted)
             });
             let events =
                 Phrase::list(&told.iter().map(|contrast| contrasts.clause(*contrast)).collect::<Vec<_>>())?;

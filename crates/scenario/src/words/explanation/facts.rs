@@ -139,7 +139,9 @@ impl Narrator<'_> {
             Event::ChecksNothing => by("accepts every write".to_owned()),
             Event::TokenUnseen(token) => by(format!("had not seen token {token} yet")),
             Event::Stale { write, sending } => self.stale(write, sending),
-            Event::Late => by(format!("wrote at {at}: late, but nobody had taken over")),
+            Event::Late => {
+                Phrase::of(name, format!("write took effect at {at}: late, but nobody had taken over"))
+            }
             Event::Unlocked => by(format!("wrote at {at} without the lock, while another worker held it")),
             Event::Rejected(write) => {
                 Phrase::of(name, format!("write at {at} was rejected: {}", write.reason))
