@@ -19,7 +19,8 @@ impl Said {
         if session.hides_result() || session.progress.get().is_some() {
             return None;
         }
-        let run = session.run.get();
+        session.run.track();
+        let run = session.current_run()?;
         if let Some(before) = session.before_edit.get() {
             return Some(Self { role: "edit", text: run.answer_since(&before)? });
         }

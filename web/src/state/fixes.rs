@@ -59,7 +59,7 @@ impl FixFinder {
     pub(crate) fn apply(self, fix: &FixRow, compare: Compare) {
         let Ok(fixed) = Document::parse(&fix.document) else { return };
         let original = self.session.document.get_untracked();
-        self.session.replace(&fixed, self.session.selected_fault.get_untracked());
+        self.session.commit_document(&fixed);
         compare.applied(fix.name.clone(), &original.document);
         let applied =
             FixList { summary: format!("Applied: {}. {}", fix.name, fix.lines[2]), ..FixList::default() };

@@ -67,10 +67,16 @@ fn Row(id: Memo<String>) -> impl IntoView {
             event_target_checked(&event).to_string(),
         )]);
     };
+    // The next field of the same fault keeps the answer to the edit of the previous one.
+    let select = move |_| {
+        if !is_selected.get_untracked() {
+            session.select_fault(Some(id.get_untracked()));
+        }
+    };
     view! {
         <div class="fault-row form" class:off=move || !is_on() role="group" aria-label=title
             aria-current=move || is_selected.get().then_some("true")
-            on:focusin=move |_| session.select_fault(Some(id.get_untracked()))>
+            on:focusin=select>
             <label class="check">
                 <input type="checkbox" data-field=move || format!("{}.enabled", id.read()) prop:checked=is_on on:change=switch />
                 <span>{title}</span>

@@ -66,10 +66,10 @@ impl Session {
 
     /// Applies any change of the document as one undo step.
     pub(crate) fn commit_change(self, change: &dyn Fn(&mut Document) -> Result<(), Problem>) -> bool {
-        let (text, summary, before) = (self.text(), self.summary(), self.run.get_untracked());
+        let (text, summary, before) = (self.text(), self.summary(), self.current_run());
         let is_changed = self.change(change);
         if is_changed {
-            self.before_edit.set(Some(before));
+            self.before_edit.set(before);
             self.with_history(|history| history.branch(&text, summary));
         }
         is_changed
@@ -106,13 +106,17 @@ impl Session {
         }
     }
 
-    /// Replaces the document as one undo step, and selects a fault of the new one.
-    pub(crate) fn replace(self, new: &Document, fault: Option<String>) {
-        let is_replaced = self.commit_change(&|document| {
+    /// Replaces the document as one undo step. Returns false if the new one is invalid.
+    pub(crate) fn commit_document(self, new: &Document) -> bool {
+        self.commit_change(&|document| {
             document.clone_from(new);
             Ok(())
-        });
-        if !is_replaced {
+        })
+    }
+
+    /// Replaces the document as one undo step, and selects a fault of the new one.
+    pub(crate) fn replace(self, new: &Document, fault: Option<String>) {
+        if !self.commit_document(new) {
             return;
         }
         match fault {

@@ -2,9 +2,11 @@
 
 use kernel::{RecordId, SimTime};
 use leptos::prelude::*;
+use scenario::Run;
 
 use super::Session;
 use crate::ui::format::millis;
+use crate::ui::shared::Shared;
 use crate::ui::signal::SetIfChanged as _;
 
 /// Possible causes and effects of a record. Both lists are sorted.
@@ -31,6 +33,12 @@ impl Session {
     pub(crate) fn select_fault(self, id: Option<String>) {
         self.selected_fault.set_if_changed(id);
         self.before_edit.set_if_changed(None);
+    }
+
+    /// Returns the run, unless it is that of an earlier document, which stays in view during a long simulation.
+    pub(crate) fn current_run(self) -> Option<Shared<Run>> {
+        let run = self.run.get_untracked();
+        (run.scenario == self.document.read_untracked().scenario).then_some(run)
     }
 
     /// Moves the playhead, at most to the end of what is shown.

@@ -79,7 +79,7 @@ pub(crate) struct Session {
     /// Everything after this instant is hidden, and so is the verdict: until a question of a lesson is
     /// answered, or until the host page of a figure reveals it.
     pub(crate) hidden_after: RwSignal<Option<SimTime>>,
-    /// Id of the selected fault. [`Self::select_fault`] changes it.
+    /// Id of the selected fault.
     pub(crate) selected_fault: RwSignal<Option<String>>,
     pub(crate) run: Memo<Shared<Run>>,
     /// The run before the latest edit. `None` if the latest move was to open a document, or to add or select a fault.

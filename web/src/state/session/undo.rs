@@ -14,7 +14,7 @@ impl Session {
     /// edit.
     pub(crate) fn save_undo_step(self) {
         let (text, summary) = (self.text(), self.summary());
-        self.before_edit.set(Some(self.run.get_untracked()));
+        self.before_edit.set(self.current_run());
         self.with_history(|history| history.branch(&text, summary));
     }
 
@@ -67,7 +67,7 @@ impl Session {
         let Some(found) = self.with_history(|history| history.check_out(nth, &text, summary)) else { return };
         match checked(&found) {
             Ok(checked) => {
-                self.before_edit.set(Some(self.run.get_untracked()));
+                self.before_edit.set(self.current_run());
                 self.document.set(Shared::new(checked));
                 self.rejection.set_if_changed(None);
             }
