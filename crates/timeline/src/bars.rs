@@ -108,6 +108,7 @@ fn belief(builder: &mut LayoutBuilder<'_>, belief: &Belief, until: SimTime) {
     let shows_stop = builder.scene.shows(belief.worker, until)
         && belief.stops.last().is_some_and(|stop| stop.at <= until)
         || builder.scene.detail == Detail::All;
+    let is_named = builder.named_holds.has(belief.worker, belief.grant);
     let pieces = pieces(belief, until, gone, shows_stop);
     let last = pieces.len().saturating_sub(1);
     let mut is_seen = pieces.is_empty();
@@ -119,6 +120,17 @@ fn belief(builder: &mut LayoutBuilder<'_>, belief: &Belief, until: SimTime) {
         }
         is_seen = true;
         let rect = Rect::span(x0, top, x1, bottom);
+        if state == BeliefState::Valid && !is_named {
+            let open = belief.ended.is_none();
+            builder.layout.leases.push(LeaseBar {
+                lane: lane_index,
+                rect,
+                hue: lane.hue,
+                token: belief.token,
+                open,
+            });
+            continue;
+        }
         builder.layout.beliefs.push(BeliefPiece {
             lane: lane_index,
             rect,
@@ -128,7 +140,7 @@ fn belief(builder: &mut LayoutBuilder<'_>, belief: &Belief, until: SimTime) {
             first: nth == 0,
             last: nth == last,
         });
-        if state == BeliefState::Stale {
+        if state == BeliefState::Stale && is_named {
             let texts = if builder.scene.terms.is_queue {
                 ["still thinks it has the message", "timed out, unaware", "unaware", "late"]
             } else {
@@ -138,7 +150,7 @@ fn belief(builder: &mut LayoutBuilder<'_>, belief: &Belief, until: SimTime) {
             lease_end(builder, belief, from, top);
         }
     }
-    if !is_seen {
+    if !is_seen || !is_named {
         return;
     }
     token_label(builder, &lane, belief, until, first_piece);
@@ -211,7 +223,7 @@ fn token_label(
         _ => ("holds the lock", "holds"),
     };
     let token = belief.token.filter(|_| terms.tokens_matter() || builder.scene.detail == Detail::All);
-    let label = builder.label(lane.hue, 3);
+    let label = builder.label(lane.hue, 2);
     match token.map(|token| terms.token(token)) {
         Some(number) => {
             let text = format!("token {number}");
@@ -275,8 +287,13 @@ fn waits(builder: &mut LayoutBuilder<'_>) {
         }
         builder.layout.waits.push(WaitLine { lane: lane_index, x0, x1, y, hue: lane.hue });
         builder.space.occupy_line(Obstacle::Line, Point { x: x0, y }, Point { x: x1, y });
-        let above = Rect::span(x0, y - 2.0 * HALF_LINE, x1, y);
-        builder.label(lane.hue, 7).texts(LabelStyle::Mark, &["waiting"], &|width| inside(above, width));
+        if builder.scene.shows(lock_wait.worker, lock_wait.from) {
+            let above = Rect::span(x0, y - 2.0 * HALF_LINE, x1, y);
+            let priority = if builder.scene.detail == Detail::All { 7 } else { 3 };
+            builder
+                .label(lane.hue, priority)
+                .texts(LabelStyle::Mark, &["waiting"], &|width| inside(above, width));
+        }
     }
 }
 

@@ -12,6 +12,7 @@ use scenario::{FaultEffect, FaultRole, Focus, FocusStep, Run, Tone, Topology};
 use crate::labels::{LabelStyle, text_width};
 use crate::lanes::{Lanes, lanes};
 use crate::layout::{Hue, Lane, Layout, Mark, MarkKind};
+use crate::named_holds::NamedHolds;
 use crate::options::{Captions, Options, Sizes};
 use crate::placement::{LabelRequest, Obstacle, Space};
 use crate::{
@@ -55,7 +56,7 @@ pub struct Scene<'a> {
     /// Steps to number. With them, the picture also has a row that tells what it leaves out.
     pub focus: Option<&'a Focus>,
     pub detail: Detail,
-    /// Interval to magnify if it would be only a few pixels wide.
+    /// Interval to magnify if it would be less than 8 pixels wide.
     pub magnified: Option<View>,
 }
 
@@ -132,7 +133,7 @@ pub fn layout(scene: &Scene<'_>, options: &Options) -> Layout {
 
 /// Computes the layout of a scene, with a mark where the run without the selected fault first differs.
 pub fn layout_with_selection(scene: &Scene<'_>, options: &Options, selected: Option<FaultId>) -> Layout {
-    let mut builder = LayoutBuilder::new(scene, options);
+    let mut builder = LayoutBuilder::new(scene, options, selected);
     // Of labels with the same priority, the earlier part's get the better positions.
     remarks::add(&mut builder);
     skews::add(&mut builder);
@@ -164,6 +165,7 @@ pub(crate) struct LayoutBuilder<'a> {
     pub(crate) sizes: Sizes,
     pub(crate) lanes: Lanes,
     pub(crate) layout: Layout,
+    pub(crate) named_holds: NamedHolds,
     /// Space for labels.
     pub(crate) space: Space,
     /// X coordinate at which bars end at the latest.
@@ -185,7 +187,7 @@ fn is_crowded(facts: &Facts, View { from, to }: View) -> bool {
 }
 
 impl<'a> LayoutBuilder<'a> {
-    fn new(scene: &'a Scene<'a>, options: &Options) -> Self {
+    fn new(scene: &'a Scene<'a>, options: &Options, selected: Option<FaultId>) -> Self {
         let sizes = Sizes::of(scene.topology.members.len(), options.captions, scene.detail, 1.0);
         let left = match options.captions {
             Captions::Beside(width) => width,
@@ -194,7 +196,7 @@ impl<'a> LayoutBuilder<'a> {
         let View { from, to } = options.view.unwrap_or(View { from: SimTime::ZERO, to: scene.horizon });
         let scale = Scale::new(from, to, left, options.width - left - sizes.right_pad);
         let scale = scene.magnified.map_or(scale, |interval| scale.magnifying(interval));
-        let (lanes, sizes) = lanes(scene, options, &scale);
+        let (lanes, sizes) = lanes(scene, options, &scale, selected);
         let axis = Rect::span(scale.left(), 0.0, scale.right(), sizes.axis);
         let mut layout = Layout {
             options: *options,
@@ -238,8 +240,11 @@ impl<'a> LayoutBuilder<'a> {
         let hidden_from = scene.until.map_or(f64::INFINITY, |until| scale.x(until) + BEYOND_UNTIL);
         let right = options.width.min(scale.right() + LABEL_OVERHANG).min(hidden_from + 2.0);
         let mut space = Space::new(Rect::span(scale.left(), sizes.axis - 1.0, right, lanes.footer.y));
-        let titled = if scene.detail == Detail::Compact { &[][..] } else { &lanes.headings };
-        for heading in titled {
+        space.limits_labels = scene.detail != Detail::All;
+        if scene.detail == Detail::All {
+            layout.headings.clone_from(&lanes.headings);
+        }
+        for heading in &layout.headings {
             let x = if options.captions == Captions::Above { scale.left() } else { 0.0 };
             let w = text_width(heading.title(), LabelStyle::ByBar) * options.type_scale + 8.0;
             space.occupy(Obstacle::Solid, Rect { x, w, ..heading.rect });
@@ -255,6 +260,7 @@ impl<'a> LayoutBuilder<'a> {
             sizes,
             lanes,
             layout,
+            named_holds: NamedHolds::of(scene),
             requests: Vec::with_capacity(64),
             space,
             last_x: hidden_from.min(scale.right()).max(scale.left()),
@@ -363,7 +369,6 @@ impl<'a> LayoutBuilder<'a> {
         layout.lanes = lanes.lanes;
         layout.lock_lanes = lanes.locks;
         layout.hues = lanes.hues;
-        layout.headings = lanes.headings;
         layout.hosts = lanes.hosts;
         layout
     }

@@ -20,9 +20,8 @@ pub fn caption(scene: &Scene<'_>, process: ProcessId, at: SimTime) -> String {
         return label.to_string();
     }
     match member.group {
-        Group::Stores if scene.detail != Detail::All => role_caption(scene, process),
-        // The bars say as much.
-        Group::Workers if scene.detail != Detail::All => String::new(),
+        // The bars show the state.
+        Group::Stores | Group::Workers if scene.detail != Detail::All => role_caption(scene, process),
         Group::LockService => server(scene, process, at),
         Group::Workers => worker(scene, process, at),
         Group::Stores => store(scene, process, at),
@@ -33,17 +32,26 @@ pub fn caption(scene: &Scene<'_>, process: ProcessId, at: SimTime) -> String {
 /// Returns the name of a lock's lane: that of the service, or of the lock if there are several. It also says if
 /// the service gives no tokens to a store that could use them.
 pub fn lock_caption(scene: &Scene<'_>, lane: &LockLane) -> (String, &'static str) {
-    let (terms, facts) = (scene.terms, scene.facts);
+    let terms = scene.terms;
     let name = if terms.locks.len() > 1 { &terms.locks[lane.lock].0 } else { terms.service };
-    let lacks_tokens = !facts.leases.is_empty() && facts.leases.iter().all(|lease| lease.token.is_none());
-    (name.to_owned(), if lacks_tokens && terms.tokens_matter() && lane.lock == 0 { "no token" } else { "" })
+    let note = if scene.facts.lacks_tokens() && terms.tokens_matter() && lane.lock == 0 {
+        "no token"
+    } else if scene.detail == Detail::Steps {
+        "grants"
+    } else {
+        ""
+    };
+    (name.to_owned(), note)
 }
 
-/// Returns what a store checks, such as "no fence", or whose sidecar a process is; empty for any other process.
+/// Returns what a store checks, such as "no fence", whose sidecar a process is, or that a worker's lane shows its
+/// belief; empty for any other process.
 pub fn role_caption(scene: &Scene<'_>, process: ProcessId) -> String {
     let owner = scene.topology.lock_owner(process);
+    let is_worker = scene.topology.group(Group::Workers).any(|worker| worker.process == process);
     match scene.terms.store(process).map(|store| store.check) {
         None if owner != process => format!("renews for {}", scene.topology.name(owner)),
+        None if is_worker && scene.detail == Detail::Steps => "believes".to_owned(),
         None => String::new(),
         Some(Check::Nothing) => "no fence".to_owned(),
         Some(check) => format!("checks {}s", check.noun()),

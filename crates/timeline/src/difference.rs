@@ -6,10 +6,10 @@ use scenario::Group;
 use crate::builder::LayoutBuilder;
 use crate::labels::LabelStyle;
 use crate::lease_events::tick;
-use crate::placement::{HALF_LINE, REQUIRED, beside};
+use crate::placement::{HALF_LINE, LabelRequest, REQUIRED, beside};
 use crate::{Captions, Hue, LeaseTickKind, Point, Rect};
 
-/// Adds a dashed line from the heading of the workers through the lane of the one that differs.
+/// Adds a dashed line from the row above the workers through the lane of the one that differs.
 pub(crate) fn add(builder: &mut LayoutBuilder<'_>, fault: FaultId) {
     let Some(difference) = builder.scene.effect_of(fault).and_then(|effect| effect.difference.as_ref())
     else {
@@ -19,19 +19,22 @@ pub(crate) fn add(builder: &mut LayoutBuilder<'_>, fault: FaultId) {
     let lanes = &builder.lanes.lanes;
     let Some(first) = lanes.iter().position(|lane| lane.group == Group::Workers) else { return };
     let first_body = lanes[first].body;
-    let heading = lanes[first].caption.y.min(lanes[first].rect.y) - HALF_LINE;
+    let above_workers = lanes[first].rect.y - HALF_LINE;
     // A worker that acts only without the fault can be folded.
     let (index, lane) = builder.lane(difference.process).unwrap_or((first, lanes[first]));
-    let line = Rect::span(x, heading - HALF_LINE, x, lane.body.bottom());
+    let line = Rect::span(x, above_workers - HALF_LINE, x, lane.body.bottom());
     tick(builder, index, LeaseTickKind::Deadline, Hue::Service, line);
     let above_bar = |body: Rect| body.y + builder.sizes.belief.0 - HALF_LINE;
-    let rows = [heading, above_bar(lane.body), above_bar(first_body)];
     let plot = builder.layout.plot;
+    let rows = [above_workers, above_bar(lane.body), above_bar(first_body)];
     let texts = [&*difference.text, &difference.short_text];
     let texts = if builder.layout.options.captions == Captions::Above { &texts[..] } else { &texts[..1] };
-    builder.label(Hue::Service, REQUIRED).texts(LabelStyle::ByBar, texts, &|width| {
+    // It is the longest label, so it comes before those of the faults.
+    let mut label = LabelRequest::new(Hue::Service, REQUIRED, builder.layout.options.type_scale);
+    label.texts(LabelStyle::ByBar, texts, &|width| {
         let mut positions = rows.map(|y| beside(Rect::around(Point { x, y }, 0.0), width)).concat();
         positions.extend(rows.map(|y| Point { x: x.min(plot.right() - width).max(plot.x), y }));
         positions
     });
+    builder.place_now(label);
 }

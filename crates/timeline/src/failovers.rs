@@ -9,7 +9,7 @@ use crate::bars::server_bar;
 use crate::builder::LayoutBuilder;
 use crate::labels::LabelStyle;
 use crate::placement::{HALF_LINE, Obstacle, beside, centred};
-use crate::{Detail, Hue, Point, Rect};
+use crate::{Detail, FaultFamily, Hue, Point, Rect};
 
 /// Time from the crash of a leader until it has a successor.
 #[derive(Clone, Copy, PartialEq, Debug)]
@@ -63,7 +63,7 @@ fn shade(builder: &mut LayoutBuilder<'_>, failover: &Failover) {
     }
     let texts: Vec<&str> = texts.iter().map(String::as_str).chain([lack]).collect();
     let (left, right) = (lanes.x, builder.last_x);
-    builder.label(Hue::Plain, 1).texts(LabelStyle::MarkHarmful, &texts, &|width| {
+    builder.label(FaultFamily::Crash.hue(), 1).texts(LabelStyle::ByBar, &texts, &|width| {
         let held = |x: f64| Point { x: x.min(right - width).max(left), y };
         [rect.centre().x - width / 2.0, x0, x1, x0 - width].map(held).to_vec()
     });

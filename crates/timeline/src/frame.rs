@@ -10,12 +10,13 @@ use crate::View;
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 #[non_exhaustive]
 pub enum Detail {
-    /// Leases, beliefs, faults, the stores' data, and the events that are steps of the focus.
+    /// Leases, beliefs, faults, the stores' data, and the events that are steps of the focus. Only what the steps talk
+    /// about has labels.
     #[default]
     Steps,
-    /// Also renewals, stop times, checks and every write.
+    /// Also headings, renewals, stop times, checks and every write.
     All,
-    /// Like `Steps`, but low: without headings, numbers and folds.
+    /// Like `Steps`, but low: without numbers and folds.
     Compact,
 }
 
@@ -25,7 +26,7 @@ pub enum Detail {
 #[non_exhaustive]
 pub struct Frame {
     pub view: View,
-    /// Interval that is magnified if it would be only a few pixels wide.
+    /// Interval that is magnified if it would be less than 8 pixels wide.
     pub magnified: Option<View>,
     /// Processes that have a lane; `None` for all. The others are folded.
     pub processes: Option<Vec<ProcessId>>,

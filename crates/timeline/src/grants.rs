@@ -78,7 +78,9 @@ fn lease(builder: &mut LayoutBuilder<'_>, index: usize, lease: &Lease, row: Rect
     }
     let open = lease.end(builder.scene.end).is_none();
     builder.layout.leases.push(LeaseBar { lane, rect, hue, token: lease.token, open });
-    name(builder, lease, rect);
+    if builder.named_holds.has(lease.worker, lease.grant) {
+        name(builder, lease, rect);
+    }
     let is_about_end = |step: &FocusStep| match step.subject {
         StepSubject::Lease(other) => step.at == until || (other == index && step.at > lease.granted),
         _ => false,
@@ -192,11 +194,14 @@ fn copy(builder: &mut LayoutBuilder<'_>, copy: &GrantCopy) {
         return;
     };
     let (hue, rect) = (builder.hue(copy.worker), server_bar(&server, x0, x1));
-    if !builder.is_hidden((lane, LEASE, hue), (x0, x1), rect.y) {
-        builder.layout.leases.push(LeaseBar { lane, rect, hue, token: None, open: copy.until > until });
+    if builder.is_hidden((lane, LEASE, hue), (x0, x1), rect.y) {
+        return;
+    }
+    builder.layout.leases.push(LeaseBar { lane, rect, hue, token: None, open: copy.until > until });
+    if builder.named_holds.has(copy.worker, copy.grant) {
         let worker = builder.scene.topology.name(copy.worker);
         let texts = [&*format!("{} key", possessive(worker)), worker];
-        builder.label(hue, 4).texts(LabelStyle::LeaderTerm, &texts, &|width| inside(rect, width));
+        builder.label(hue, 3).texts(LabelStyle::LeaderTerm, &texts, &|width| inside(rect, width));
     }
 }
 
@@ -206,7 +211,7 @@ fn left_copies(builder: &mut LayoutBuilder<'_>, lease: &Lease, ended: SimTime) {
         builder.scene.facts.leases.iter().find(|next| next.lock == lease.lock && next.granted >= ended);
     let Some(at) = next.map(|next| next.granted) else { return };
     let left: Vec<_> = copies_of(builder, lease).filter(|copy| copy.from <= at && copy.until > at).collect();
-    let Some(last) = left.last() else { return };
+    let Some(last) = left.iter().rfind(|copy| builder.lane(copy.server).is_some()) else { return };
     let (Some((_, lane)), Some((x0, x1))) =
         (builder.lane(last.server), builder.x_range(at, last.until.min(builder.scene.end)))
     else {
@@ -240,7 +245,7 @@ fn missing_copy(builder: &mut LayoutBuilder<'_>, lease: &Lease, ended: SimTime) 
         .iter()
         .any(|term| (term.process, term.from) == (lease.ended_by, ended));
     let label = builder
-        .label(Hue::Service, 4)
+        .label(Hue::Service, 3)
         .texts(LabelStyle::MarkHarmful, &[&text], &|width| beside(point, width));
     if leads {
         label.texts(LabelStyle::LeaderTerm, &[&format!("({text})")], &|width| inside(band, width));

@@ -1,6 +1,6 @@
 //! Hit testing: finds the item under a pointer.
 
-use kernel::{FaultId, SimTime};
+use kernel::{FaultId, HostId, SimTime};
 
 use crate::layout::{Block, Layout};
 use crate::skews::HANDLE;
@@ -81,6 +81,12 @@ impl Layout {
             return Some(Hit::Playhead);
         }
         self.lanes.iter().position(|lane| lane.rect.contains(p)).map(Hit::Lane)
+    }
+
+    /// Returns the host whose handle for the offset of its clock is within `tolerance` of a point.
+    pub fn offset_at(&self, p: Point, tolerance: f64) -> Option<HostId> {
+        let is_near = |handle: Point| (handle.x - p.x).hypot(handle.y - p.y) <= HANDLE + tolerance;
+        Some(self.clocks.iter().find(|line| line.handle.is_some_and(is_near))?.host)
     }
 
     /// Returns the index of the nearest mark within `tolerance` of a point.

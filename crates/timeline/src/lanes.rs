@@ -1,22 +1,26 @@
 //! Positions of the lanes, their headings and the host brackets.
 
-use kernel::ProcessId;
+use kernel::{FaultId, ProcessId};
 use scenario::facts::FaultTarget;
 use scenario::{Group, Member};
 
+use crate::labels::{LabelStyle, text_width};
 use crate::layout::{Heading, HostBracket, Hue, Lane};
 use crate::options::{Captions, Options, Sizes};
 use crate::rows::Rows;
-use crate::{Detail, LockLane, Rect, Scale, Scene};
+use crate::shared_lanes::{self, SharedLane};
+use crate::{Detail, LockLane, Rect, Scale, Scene, role_caption};
 
 pub(crate) struct Lanes {
     pub(crate) lanes: Vec<Lane>,
     pub(crate) locks: Vec<LockLane>,
+    /// Rows above the groups of lanes. Labels use them, and titles with every detail.
     pub(crate) headings: Vec<Heading>,
     /// Colour of each process, by process id.
     pub(crate) hues: Vec<Hue>,
     /// Processes that have no lane, although they would have one with every detail.
     pub(crate) folded: Vec<ProcessId>,
+    pub(crate) shared: Vec<SharedLane>,
     /// Row below the lanes, which tells what is left out. It has no height without a focus.
     pub(crate) footer: Rect,
     pub(crate) outcomes: Option<Rect>,
@@ -37,8 +41,35 @@ const OUTCOMES: f64 = 18.0;
 const GROUPS: [Group; 5] =
     [Group::LockService, Group::Workers, Group::Stores, Group::Sweepers, Group::Others];
 
-/// Returns the lanes, and the largest sizes with which they fit into the available height.
-pub(crate) fn lanes(scene: &Scene<'_>, options: &Options, scale: &Scale) -> (Lanes, Sizes) {
+/// Returns the lanes, and the largest sizes with which they fit into the available height. If the store would be below
+/// that height, the servers that have no step and no fault are folded.
+pub(crate) fn lanes(
+    scene: &Scene<'_>,
+    options: &Options,
+    scale: &Scale,
+    selected: Option<FaultId>,
+) -> (Lanes, Sizes) {
+    let is_shown = |member: &Member| scene.shown.is_none_or(|shown| shown.contains(&member.process));
+    let (lanes, sizes) = fitted(scene, options, scale, selected, &is_shown);
+    let is_too_high = options.height.is_some_and(|height| lanes.footer.y > height);
+    if !is_too_high || scene.detail != Detail::Steps || scene.focus.is_none() {
+        return (lanes, sizes);
+    }
+    let is_needed = |member: &Member| {
+        member.group != Group::LockService
+            || is_struck(scene, member)
+            || shared_lanes::is_needed(scene, member, selected)
+    };
+    fitted(scene, options, scale, selected, &|member| is_shown(member) && is_needed(member))
+}
+
+fn fitted(
+    scene: &Scene<'_>,
+    options: &Options,
+    scale: &Scale,
+    selected: Option<FaultId>,
+    is_shown: &dyn Fn(&Member) -> bool,
+) -> (Lanes, Sizes) {
     let (mut members, mut folded) = (Vec::new(), Vec::new());
     let mut hues = vec![Hue::Plain; scene.topology.members.len()];
     for group in GROUPS {
@@ -49,7 +80,7 @@ pub(crate) fn lanes(scene: &Scene<'_>, options: &Options, scale: &Scale) -> (Lan
                 Group::LockService => Hue::Service,
                 Group::Stores | Group::Sweepers | Group::Others => Hue::Plain,
             };
-            match scene.shown.is_none_or(|shown| shown.contains(&member.process)) {
+            match is_shown(member) {
                 true => members.push(member),
                 false => folded.push(member.process),
             }
@@ -57,9 +88,15 @@ pub(crate) fn lanes(scene: &Scene<'_>, options: &Options, scale: &Scale) -> (Lan
     }
     let is_used = |users: &[ProcessId]| members.iter().any(|member| users.contains(&member.process));
     let locks = scene.terms.locks.iter().enumerate().filter(|(_, (_, users))| is_used(users));
+    let locks: Vec<LockLane> = locks.map(|(lock, _)| LockLane::new(lock)).collect();
+    // The switch of the servers, in the first lane of a lock, tells who shares a lane.
+    let shared =
+        if locks.is_empty() { Vec::new() } else { shared_lanes::of(scene, scale, &members, selected) };
+    members.retain(|member| shared.iter().all(|lane| lane.server != member.process));
     let mut lanes = Lanes {
         lanes: Vec::with_capacity(members.len()),
-        locks: locks.map(|(lock, _)| LockLane::new(lock)).collect(),
+        locks,
+        shared,
         hues,
         folded,
         footer: Rect::default(),
@@ -120,6 +157,16 @@ fn is_struck(scene: &Scene<'_>, member: &Member) -> bool {
     })
 }
 
+/// Returns the width of a caption in one line. That of a server has room for its role, or for those that share its lane.
+fn caption_width(scene: &Scene<'_>, member: &Member) -> f64 {
+    const PADDING: f64 = 20.0;
+    let note = match member.group {
+        Group::LockService => "leader · term 10".to_owned(),
+        _ => role_caption(scene, member.process),
+    };
+    text_width(&member.name, LabelStyle::ByBar) + text_width(&note, LabelStyle::Mark) + PADDING
+}
+
 /// Returns a bracket for each host with several adjacent lanes.
 fn brackets(lanes: &[Lane]) -> Vec<HostBracket> {
     let mut brackets: Vec<HostBracket> = Vec::new();
@@ -153,9 +200,11 @@ impl Lanes {
             Captions::Above => across(y, top),
         };
         let is_compact = scene.detail == Detail::Compact;
+        // Labels can use the rest of a caption's row.
+        let shares_rows = options.captions == Captions::Above && scene.detail == Detail::Steps;
         let mut heading = |group: Group, y: f64| {
             // The row of the first heading also has the labels of the leases.
-            if is_compact && group != Group::LockService {
+            if (is_compact || shares_rows) && group != Group::LockService {
                 return y;
             }
             let lanes = members.iter().filter(|member| member.group == group).count();
@@ -196,7 +245,10 @@ impl Lanes {
                     Group::Stores => sizes.store,
                     Group::Sweepers | Group::Others => sizes.small,
                 };
-            let (caption, hue) = (caption(y, top, bottom), self.hues[process.index()]);
+            let (mut caption, hue) = (caption(y, top, bottom), self.hues[process.index()]);
+            if shares_rows {
+                caption.w = caption.w.min(caption_width(scene, member) * options.type_scale);
+            }
             if let Some(of_process) = self.of_process.get_mut(usize::from(process.0)) {
                 *of_process = index;
             }

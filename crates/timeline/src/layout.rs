@@ -30,9 +30,9 @@ pub struct Layout {
     pub ticks: Vec<Tick>,
     /// Clock time at which the simulation starts. The axis then shows clock times.
     pub starts: Option<ClockTime>,
-    /// Headings of the groups of lanes.
+    /// Headings of the groups of lanes, with every detail.
     pub headings: Vec<Heading>,
-    /// Lanes from top to bottom, one for each process that is not folded.
+    /// Lanes from top to bottom, one for each process that is not folded and shares no other's lane.
     pub lanes: Vec<Lane>,
     /// Colour of each process, by process id.
     pub hues: Vec<Hue>,
@@ -61,7 +61,7 @@ pub struct Layout {
     pub failovers: Vec<FailoverShade>,
     /// Intervals in which servers were candidates.
     pub candidates: Vec<CandidateBar>,
-    /// Leases as the lock service recorded them.
+    /// Pale bars: leases as the lock service recorded them, and beliefs that no step talks about.
     pub leases: Vec<LeaseBar>,
     /// Intervals in which workers believed that they held a lock, split by [`BeliefState`].
     pub beliefs: Vec<BeliefPiece>,
@@ -433,8 +433,10 @@ impl Layout {
         let folded = self.lock_lanes.first().filter(|_| member.group == Group::LockService);
         self.lane_of(member.process).map(|lane| self.lanes[lane].body).or(folded.map(|lane| lane.rect))
     }
-    /// Returns the index of a process's lane.
+    /// Returns the index of a process's lane, or of the lane that it shares.
     pub fn lane_of(&self, process: ProcessId) -> Option<usize> {
+        let process =
+            self.shared_lanes().find(|lane| lane.server == process).map_or(process, |lane| lane.owner);
         self.lanes.iter().position(|lane| lane.process == process)
     }
 }

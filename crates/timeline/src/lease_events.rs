@@ -129,7 +129,9 @@ fn copy(builder: &mut LayoutBuilder<'_>, lease: &Lease, mark: &FocusMark, from: 
         tick(builder, index, LeaseTickKind::Deadline, hue, rect);
         (LabelStyle::MarkHarmful, format!("{owner} grant never arrives"), "no copy")
     };
-    builder.label(hue, 3).texts(style, &[&long, short], &|width| beside(rect, width));
+    builder
+        .label(hue, if arrives { 4 } else { 2 })
+        .texts(style, &[&long, short], &|width| beside(rect, width));
 }
 
 fn vote(builder: &mut LayoutBuilder<'_>, lease: &Lease, mark: &FocusMark, candidate: ProcessId) {

@@ -3,11 +3,12 @@
 use document::text::join_words;
 use kernel::{ProcessId, SimTime};
 use scenario::Group;
-use scenario::facts::FaultTarget;
+use scenario::facts::{Block, FaultTarget};
 
 use crate::builder::LayoutBuilder;
 use crate::labels::{LabelStyle, text_width};
 use crate::placement::Obstacle;
+use crate::shared_lanes::SharedLane;
 use crate::steps::is_in_view;
 use crate::{Captions, Detail, Rect};
 
@@ -21,6 +22,7 @@ pub struct Fold {
     pub folded: Vec<ProcessId>,
     pub text: String,
     pub rect: Rect,
+    pub(crate) shared: Vec<SharedLane>,
 }
 
 /// Tells of events before or after the view, or in folded lanes.
@@ -80,7 +82,8 @@ fn servers(builder: &mut LayoutBuilder<'_>) {
             Rect { x: caption.right() - w, y: caption.centre().y - HEIGHT / 2.0, w, h: HEIGHT }
         }
     };
-    builder.layout.folds.push(Fold { is_of_servers: true, folded: folded(builder, true), text, rect });
+    let (folded, shared) = (folded(builder, true), builder.lanes.shared.clone());
+    builder.layout.folds.push(Fold { is_of_servers: true, folded, text, rect, shared });
 }
 
 fn others(builder: &mut LayoutBuilder<'_>) {
@@ -100,7 +103,7 @@ fn others(builder: &mut LayoutBuilder<'_>) {
     let text =
         if x + width(builder, &long) + 12.0 <= right { long } else { format!("{} more", folded.len()) };
     let rect = Rect { x, w: width(builder, &text) + 12.0, ..footer };
-    builder.layout.folds.push(Fold { is_of_servers: false, folded, text, rect });
+    builder.layout.folds.push(Fold { is_of_servers: false, folded, text, rect, shared: Vec::new() });
 }
 
 fn markers(builder: &mut LayoutBuilder<'_>) {
@@ -112,11 +115,17 @@ fn markers(builder: &mut LayoutBuilder<'_>) {
         .writes
         .iter()
         .filter(|write| scene.is_damaged_by(write) && !is_drawn(write.store, write.at));
+    let is_in_shared_lane = |block: &Block| {
+        let mut servers =
+            builder.lanes.shared.iter().map(|lane| &scene.topology.members[lane.server.index()]);
+        builder.x(block.from).is_some() && servers.any(|server| block.affects(server.process, server.host))
+    };
     let faults = scene
         .facts
         .blocks
         .iter()
-        .filter(|block| block.target != FaultTarget::NotFound && layout.block(block.fault).is_none());
+        .filter(|block| block.target != FaultTarget::NotFound && layout.block(block.fault).is_none())
+        .filter(|block| !is_in_shared_lane(block));
     let steps = scene.steps().iter().filter(|step| {
         !is_in_view(builder, step) && !matches!(step.subject, scenario::StepSubject::Fault(_))
     });

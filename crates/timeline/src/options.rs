@@ -84,7 +84,7 @@ impl Sizes {
         let belief = (size(18.0, 17.0).min(22.0), size(23.0, 17.0));
         let data = (size(52.0, 40.0), size(23.0, 17.0));
         let sizes = Self {
-            axis: 34.0,
+            axis: if above { 28.0 } else { 34.0 },
             heading: size(21.0, 19.0).min(26.0),
             heading_gap: size(2.0, 0.0),
             gap: size(3.4, 2.0),

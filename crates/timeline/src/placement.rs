@@ -15,6 +15,16 @@ pub(crate) const DISPLACES_ARROWS: u8 = 2;
 /// Priority of the labels that are placed last.
 pub(crate) const LOWEST_PRIORITY: u8 = 7;
 
+/// Returns the number of labels from which on a picture without every detail leaves out those of this priority.
+const fn labels_max(priority: u8) -> usize {
+    match priority {
+        REQUIRED => usize::MAX,
+        1..=DISPLACES_ARROWS => 18,
+        3 => 13,
+        _ => 12,
+    }
+}
+
 /// Distance from the edge of a bar to its label.
 const INSET: f64 = 6.0;
 /// Distance between an item and a label beside it.
@@ -167,6 +177,9 @@ pub(crate) struct Space {
     bounds: Rect,
     /// Occupied space by band and by [`Obstacle`].
     bands: Vec<[OccupiedSpace; 5]>,
+    /// True if the picture has only its most important labels.
+    pub(crate) limits_labels: bool,
+    placed: usize,
 }
 
 /// Returns the free point that is nearest to `first`, on a grid with columns `apart`. Points at the same height
@@ -186,7 +199,8 @@ pub(crate) fn nearest(first: Point, apart: f64, is_free: &dyn Fn(&Point) -> bool
 
 impl Space {
     pub(crate) fn new(bounds: Rect) -> Self {
-        Self { bounds, bands: vec![Default::default(); (bounds.bottom() / BAND) as usize + 1] }
+        let bands = vec![Default::default(); (bounds.bottom() / BAND) as usize + 1];
+        Self { bounds, bands, limits_labels: false, placed: 0 }
     }
 
     fn bands_of(&self, rect: &Rect) -> std::ops::RangeInclusive<usize> {
@@ -294,7 +308,11 @@ impl Space {
         // There are few priorities, and a pass for each avoids the code size of a sort.
         for priority in 0..=LOWEST_PRIORITY {
             for request in requests.iter().filter(|request| request.priority == priority) {
+                if self.limits_labels && self.placed >= labels_max(priority) {
+                    break;
+                }
                 let Some((form, at)) = self.choose(request) else { continue };
+                self.placed += 1;
                 let margin = if form.is_on_arrow { 1.0 } else { 4.0 };
                 self.occupy(Obstacle::Solid, form.area(at).grown(margin, 0.0));
                 let (text, style) = (form.text.clone(), form.style);

@@ -25,6 +25,9 @@ struct Magnified {
 /// Width of a magnified interval in pixels, unless that is more than a quarter of the scale.
 const MAGNIFIED: f64 = 130.0;
 
+/// Distance in pixels below which two deciding events cannot be told apart.
+const APART_MIN: f64 = 8.0;
+
 #[derive(Clone, PartialEq, Debug)]
 pub struct Tick {
     pub at: SimTime,
@@ -56,7 +59,7 @@ impl Scale {
         let span = Span::from_micros(to.since(from).as_micros().max(1));
         Self { from, span, left, width: width.max(1.0), magnified: None }
     }
-    /// Magnifies an interval with a margin, if it is in view and only a few pixels wide.
+    /// Magnifies an interval with a margin, if it is in view and less than 8 pixels wide.
     #[must_use]
     pub fn magnifying(self, View { from, to }: View) -> Self {
         let margin = to.since(from).scaled(1, 5);
@@ -64,7 +67,11 @@ impl Scale {
             View { from: from.saturating_sub(margin).max(self.from), to: (to + margin).min(self.to()) };
         let (wanted, natural) =
             (MAGNIFIED.min(self.width / 4.0), self.x(interval.to) - self.x(interval.from));
-        let is_needed = self.from <= from && from < to && to <= self.to() && natural < wanted / 2.5;
+        let is_needed = self.from <= from
+            && from < to
+            && to <= self.to()
+            && self.x(to) - self.x(from) < APART_MIN
+            && natural < wanted;
         Self { magnified: is_needed.then_some(Magnified { interval, extra: wanted - natural }), ..self }
     }
     /// Returns the interval that is magnified.

@@ -1,8 +1,8 @@
-//! Dragging a clock jump or a clock drift up and down: translates the movement to its size.
+//! Dragging a clock jump, a clock drift or the offset of a host up and down: translates the movement to its size.
 
 use document::limits::{DURATION_MAX, PPM_MAX, PPM_MIN};
 use document::model::Fault;
-use kernel::{FaultId, Span};
+use kernel::{FaultId, HostId, Span};
 use scenario::Run;
 
 use crate::{Edit, Scene, duration, round_step};
@@ -10,8 +10,8 @@ use crate::{Edit, Scene, duration, round_step};
 /// A drag of a skew's size, with the size from before the drag.
 #[derive(Clone, PartialEq, Debug)]
 pub struct SkewDrag {
-    /// Name of the fault in the document.
-    fault: String,
+    /// Path of the size in the document.
+    path: String,
     size: Size,
 }
 
@@ -36,12 +36,21 @@ impl SkewDrag {
     /// Starts a drag. Returns `None` if the fault is neither a clock jump nor a clock drift.
     pub fn of(run: &Run, fault: FaultId) -> Option<Self> {
         let id = &*run.topology.faults.get(usize::from(fault.0))?.id;
-        let size = match run.scenario.fault.iter().find(|fault| fault.id() == id)? {
-            Fault::ClockJump(jump) => Size::Jump(jump.by.0, Scene::of(run).skew_reference),
-            Fault::ClockDrift(drift) => Size::Drift(drift.ppm.into()),
+        let (key, size) = match run.scenario.fault.iter().find(|fault| fault.id() == id)? {
+            Fault::ClockJump(jump) => ("by", Size::Jump(jump.by.0, Scene::of(run).skew_reference)),
+            Fault::ClockDrift(drift) => ("ppm", Size::Drift(drift.ppm.into())),
             _ => return None,
         };
-        Some(Self { fault: id.to_owned(), size })
+        Some(Self { path: format!("fault.{id}.{key}"), size })
+    }
+
+    /// Starts a drag of the offset that a host's wall clock has from the start. Returns `None` if the document has no
+    /// entry for the host.
+    pub fn of_offset(run: &Run, host: HostId) -> Option<Self> {
+        let name = &**run.topology.hosts.get(usize::from(host.0))?;
+        let offset = run.scenario.host.iter().find(|host| host.name == name)?.wall_offset.0;
+        let size = Size::Jump(offset, Scene::of(run).skew_reference);
+        Some(Self { path: format!("host.{name}.wall_offset"), size })
     }
 
     /// Returns the edit for a pointer that is `pixels_up` above the start of the drag. The size is
@@ -80,14 +89,14 @@ impl SkewDrag {
     }
 
     fn edit(&self, size: i64) -> Vec<Edit> {
-        let (key, value) = match self.size {
+        let value = match self.size {
             Size::Jump(..) => {
                 let length = duration(size.unsigned_abs().min(DURATION_MAX.as_micros()));
-                ("by", if size < 0 { format!("-{length}") } else { length })
+                if size < 0 { format!("-{length}") } else { length }
             }
-            Size::Drift(_) => ("ppm", size.clamp(PPM_MIN.into(), PPM_MAX.into()).to_string()),
+            Size::Drift(_) => size.clamp(PPM_MIN.into(), PPM_MAX.into()).to_string(),
         };
-        vec![(format!("fault.{}.{key}", self.fault), value)]
+        vec![(self.path.clone(), value)]
     }
 }
 
@@ -119,10 +128,10 @@ mod tests {
     use super::*;
 
     fn jump(millis: i64) -> SkewDrag {
-        SkewDrag { fault: "f".into(), size: Size::Jump(millis * 1_000, Span::from_secs(10)) }
+        SkewDrag { path: "f".into(), size: Size::Jump(millis * 1_000, Span::from_secs(10)) }
     }
     fn drift(ppm: i64) -> SkewDrag {
-        SkewDrag { fault: "f".into(), size: Size::Drift(ppm) }
+        SkewDrag { path: "f".into(), size: Size::Drift(ppm) }
     }
     fn value(mut edits: Vec<Edit>) -> String {
         edits.remove(0).1

@@ -22,6 +22,8 @@ pub struct ClockLine {
     pub row: Rect,
     /// Corners from left to right.
     pub corners: Vec<Point>,
+    /// Centre of the handle that changes the offset which the host has from the start.
+    pub handle: Option<Point>,
     /// Offset at the top of the row, in microseconds.
     range: f64,
     /// True if only faults that play no part make the clock wrong.
@@ -67,12 +69,14 @@ pub(crate) fn add(builder: &mut LayoutBuilder<'_>) {
         let mut faults =
             scene.facts.blocks.iter().filter(|block| skewed_host(scene, block) == Some(host)).peekable();
         let is_constant = faults.peek().is_none();
-        // Without a fault to drag, the error fills the row.
-        let reference = if is_constant { 0 } else { scene.skew_reference.as_micros() };
+        let has_offset = scene.facts.wrong_clocks.iter().any(|clock| clock.host == host && clock.offset != 0);
+        let has_handle = has_offset && builder.layout.options.has_handles;
+        // Without anything to drag, the error fills the row.
+        let reference = if is_constant && !has_handle { 0 } else { scene.skew_reference.as_micros() };
         let range = segments.iter().map(largest).fold(reference.max(1) as f64, f64::max);
         let is_quiet = scene.facts.wrong_clocks.iter().all(|clock| clock.host != host)
             && faults.all(|block| scene.plays_no_part(block.fault));
-        let mut line = ClockLine { lane, host, row, corners: Vec::new(), range, is_quiet };
+        let mut line = ClockLine { lane, host, row, corners: Vec::new(), handle: None, range, is_quiet };
         let scale = builder.layout.scale;
         for (segment, end) in segments {
             if builder.x_range(segment.from, end).is_some() {
@@ -84,6 +88,11 @@ pub(crate) fn add(builder: &mut LayoutBuilder<'_>) {
         for pair in line.corners.windows(2) {
             builder.space.occupy_line(Obstacle::Line, pair[0], pair[1]);
         }
+        if let (true, Some(start)) = (has_handle, line.corners.first()) {
+            let handle = Point { x: start.x + 2.0 * HANDLE, ..*start };
+            builder.space.occupy(Obstacle::Solid, Rect::around(handle, HANDLE + 1.0));
+            line.handle = Some(handle);
+        }
         name(builder, &line, is_constant);
         builder.layout.clocks.push(line);
     }
@@ -93,7 +102,9 @@ pub(crate) fn add(builder: &mut LayoutBuilder<'_>) {
 fn name(builder: &mut LayoutBuilder<'_>, line: &ClockLine, is_constant: bool) {
     let scene = builder.scene;
     let host = scene.topology.hosts.get(usize::from(line.host.0)).map_or("", |name| name);
-    let name = format!("{} clock", possessive(host));
+    let owner = builder.lanes.lanes[line.lane].process;
+    let is_shared = builder.lanes.shared.iter().any(|lane| lane.owner == owner);
+    let name = if is_shared { "each clock".to_owned() } else { format!("{} clock", possessive(host)) };
     let wrong = scene.facts.wrong_clocks.iter().find(|clock| clock.host == line.host);
     let long = match wrong.map_or((0, 0), |clock| (clock.offset, clock.drift_ppm)) {
         (0, 0) => name.clone(),
@@ -107,8 +118,9 @@ fn name(builder: &mut LayoutBuilder<'_>, line: &ClockLine, is_constant: bool) {
     let (row, zero) = (line.row, line.row.centre().y);
     // The side of the row that the line does not begin on comes first.
     let away = if line.corners.first().is_some_and(|first| first.y < zero - 0.5) { 1.0 } else { -1.0 };
-    let style = if wrong.is_some() { LabelStyle::Skew } else { LabelStyle::Mark };
-    builder.label(Hue::Plain, 3).texts(style, &[&long, &name], &|width| {
+    let (style, priority) = if wrong.is_some() { (LabelStyle::Skew, 1) } else { (LabelStyle::Mark, 3) };
+    let with_arrow = if line.handle.is_some() { format!("{long} ↕") } else { long };
+    builder.label(Hue::Plain, priority).texts(style, &[&with_arrow, &name], &|width| {
         let sides = |x: f64| [away, -away].map(|side| Point { x, y: zero + side * (HALF_LINE + 1.0) });
         [row.x + 6.0, row.x + 26.0, row.x + row.w / 8.0, row.centre().x, row.right() - 6.0 - width]
             .map(sides)

@@ -83,9 +83,12 @@ fn on_arrow(builder: &LayoutBuilder<'_>, step: &FocusStep) -> Option<Point> {
     })
 }
 
-/// Writes a setting in the row of its group's heading, away from the heading. Nothing else in the picture shows it.
+/// Writes a setting in the row above its group, or else in the first row. Nothing else in the picture shows it.
 fn setting(builder: &mut LayoutBuilder<'_>, group: Group, text: &str) {
-    let Some(heading) = builder.lanes.headings.iter().find(|heading| heading.group == group) else { return };
+    let headings = &builder.lanes.headings;
+    let Some(heading) = headings.iter().find(|heading| heading.group == group).or(headings.first()) else {
+        return;
+    };
     let row = Rect { y: heading.rect.bottom() - 2.0 * HALF_LINE, h: 2.0 * HALF_LINE, ..builder.layout.plot };
     let texts = [&*format!("Setting: {text}"), &format!("({text})")];
     builder

@@ -4,6 +4,7 @@
 use kernel::{ProcessId, SimTime};
 use scenario::facts::{EntryKind, RowStep, Write, WriteKind};
 use scenario::terms::{Check, StoreTerms};
+use scenario::{FocusStep, StepSubject};
 
 use crate::builder::LayoutBuilder;
 use crate::labels::LabelStyle;
@@ -129,7 +130,13 @@ fn wall_label(builder: &mut LayoutBuilder<'_>, store: &StoreLane<'_>, text: &str
         }
         positions
     };
-    builder.label(Hue::Plain, 3).texts(LabelStyle::Stop, &[text], &positions);
+    // The value that a step has set, or that rejects a step's write, explains the outcome.
+    let is_step = |step: &FocusStep| {
+        matches!(step.subject, StepSubject::Write(_))
+            && (from.x..=to).contains(&builder.layout.scale.x(step.at))
+    };
+    let priority = if builder.scene.steps().iter().any(is_step) { 2 } else { 4 };
+    builder.label(Hue::Plain, priority).texts(LabelStyle::Stop, &[text], &positions);
 }
 
 /// Returns the result of a write, with what the store compared where possible.

@@ -1,15 +1,16 @@
-//! Tooltips of marks, and the trace records that marks stand for.
+//! Tooltips of marks and bars, and the trace records that marks stand for.
 
-use document::text::time;
+use document::text::{instant, possessive, time};
 use kernel::{ProcessId, RecordId, SimTime};
 use scenario::facts::{Facts, IncidentKind, SweepKind, Write, WriteKind};
 use scenario::terms::Check;
+use scenario::{Group, Member};
 
 use crate::layout::{Mark, MarkSource};
 use crate::stores::verdict;
 use crate::with_commas;
 use crate::write_labels::claim_text;
-use crate::{Scene, layout::MarkTone};
+use crate::{Layout, MarkTone, Point, Rect, Scene};
 
 /// Returns the tooltip of a mark: the time and a sentence.
 pub fn tip(scene: &Scene<'_>, mark: &Mark) -> String {
@@ -29,6 +30,44 @@ pub fn tip(scene: &Scene<'_>, mark: &Mark) -> String {
         }),
     }
     .unwrap_or_default()
+}
+
+/// Returns the tooltip of the bar at a point, with the bar's area; `None` if there is no bar, or if it has a label.
+pub fn bar_tip(scene: &Scene<'_>, layout: &Layout, point: Point) -> Option<(String, Rect)> {
+    let leases = layout.leases.iter().map(|bar| (bar.rect, bar.hue));
+    let beliefs = layout.beliefs.iter().map(|piece| (piece.rect, piece.hue));
+    let data = layout.data.iter().map(|bar| (bar.rect, bar.hue));
+    let (bar, hue) = leases.chain(beliefs).chain(data).find(|(bar, _)| bar.contains(point))?;
+    let is_worker = |member: &&Member| layout.hues.get(member.process.index()) == Some(&hue);
+    let worker = scene.topology.group(Group::Workers).find(is_worker)?;
+    if layout.labels.iter().any(|label| bar.contains(label.at)) {
+        return None;
+    }
+    let (owner, at) = (possessive(&worker.name), layout.scale.at(point.x));
+    let period = |from: SimTime, until: Option<SimTime>, token: Option<u64>| {
+        let token = token.map(|token| format!(", token {token}")).unwrap_or_default();
+        match until {
+            Some(until) => format!("from {} to {}{token}", instant(from), instant(until)),
+            None => format!("from {} on{token}", instant(from)),
+        }
+    };
+    let text = match layout.lanes.iter().find(|lane| lane.rect.contains(point)).map(|lane| lane.group) {
+        Some(Group::Stores) => format!("{} wrote last", worker.name),
+        Some(Group::LockService) => format!("A copy of {owner} grant"),
+        Some(_) => {
+            let belief =
+                scene.facts.beliefs.iter().rfind(|one| one.worker == worker.process && one.from <= at)?;
+            let period = period(belief.from, belief.ended.map(|(ended, _)| ended), belief.token);
+            format!("{} believes that it holds the lock {period}", worker.name)
+        }
+        None => {
+            let lease =
+                scene.facts.leases.iter().rfind(|one| one.worker == worker.process && one.granted <= at)?;
+            let until = lease.end(scene.end).map(|(ended, _)| ended);
+            format!("{owner} {} {}", lease.noun(), period(lease.granted, until, lease.token))
+        }
+    };
+    Some((text, bar))
 }
 
 /// Returns the trace record of a mark.

@@ -74,8 +74,8 @@ pub(crate) fn add(builder: &mut LayoutBuilder<'_>, store: &StoreLane<'_>, named:
         if !(has_all || is_decisive || is_step || is_first_item) {
             continue;
         }
-        let is_first = is_first || is_step || (is_first_item && !has_all);
-        let is_ordinary = !is_first && !is_decisive;
+        let is_first = is_step || (is_first && has_all);
+        let is_ordinary = !is_first && !is_decisive && has_all;
         if is_ordinary && sender.open.is_some_and(|open| join(&mut builder.layout.marks[open], &mark)) {
             continue;
         }

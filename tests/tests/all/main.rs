@@ -7,6 +7,7 @@ mod arrows;
 mod assessment;
 mod availability;
 mod behavior;
+mod calm;
 mod cases;
 mod claims;
 mod clients;

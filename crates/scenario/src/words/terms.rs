@@ -3,10 +3,11 @@
 use std::rc::Rc;
 
 use document::model::{Lock, Scenario};
+use document::text::singular;
 use kernel::ProcessId;
 use stores::{ClaimMethod, Kind};
 
-use crate::judge::facts::Facts;
+use crate::judge::facts::{Facts, Write, WriteKind};
 use crate::words::effects::repeats;
 use crate::words::phrases::{effect_words, quantity};
 use crate::world::topology::{Group, Topology};
@@ -37,6 +38,9 @@ pub struct StoreTerms {
     /// Past participle for them: "charged".
     verb: String,
     repeats: String,
+    nothing_yet: String,
+    /// True if the document has these words.
+    are_given: bool,
 }
 
 /// Value by which a store decides whether it accepts a write.
@@ -100,6 +104,19 @@ impl StoreTerms {
         format!("{} {} twice", quantity(duplicates, &self.noun), self.verb)
     }
 
+    /// Says that a store has no data: "no customer charged yet".
+    pub fn nothing_yet(&self) -> &str {
+        &self.nothing_yet
+    }
+
+    /// Names the one effect that a write repeats for the first time: "customer 1 is charged twice". Returns `None` if
+    /// the write has several effects, or the document has no words for them.
+    pub fn repetition(&self, write: &Write) -> Option<String> {
+        let WriteKind::Item { item, effects: 1 } = write.kind else { return None };
+        let is_named = self.are_given && write.part.is_none();
+        is_named.then(|| format!("{} {} is {} twice", singular(&self.noun), item + 1, self.verb))
+    }
+
     /// Returns the store's duplicates in the whole run, such as "1 email sent 6 times"; empty if it has none.
     pub fn repeats(&self) -> &str {
         &self.repeats
@@ -123,7 +140,13 @@ impl Terms {
             let words = effect_words(scenario, topology, *process);
             let (noun, verb) = (words.many.to_owned(), words.done.to_owned());
             let repeats = repeats(scenario, topology, facts, &[*process]);
-            StoreTerms { process: *process, check: Check::of(*process, topology), noun, verb, repeats }
+            let (check, are_given) = (Check::of(*process, topology), words.are_given);
+            let nothing_yet = if are_given {
+                format!("no {} {verb} yet", singular(&noun))
+            } else {
+                "nothing written yet".to_owned()
+            };
+            StoreTerms { process: *process, check, noun, verb, repeats, nothing_yet, are_given }
         };
         let service = service(&scenario.lock);
         let locks = scenario.locks().into_iter().filter(|_| !service.is_empty());

@@ -2,16 +2,20 @@
 
 use super::pen::{self, wedge};
 use super::{Pen, Tint};
-use crate::{BeliefPiece, BeliefState, FailoverShade, Layout, LeaseTick, LeaseTickKind, Point, Rect, Timing};
+use crate::{
+    BeliefPiece, BeliefState, FailoverShade, FaultFamily, Layout, LeaseTick, LeaseTickKind, Point, Rect,
+    Timing,
+};
 
 /// Width of the edge with which a lease begins. The shortest hold is as wide.
 const EDGE: f64 = 2.0;
 
 pub(super) fn failovers(pen: &mut dyn Pen, layout: &Layout) {
+    let tint = Tint::of(FaultFamily::Crash.hue());
     for FailoverShade { rect, .. } in &layout.failovers {
-        pen.with_alpha(0.14, |pen| pen.fill(rect, Tint::Bad));
+        pen.with_alpha(0.14, |pen| pen.fill(rect, tint));
         let edges = [rect.x, rect.right()].map(|x| pen::upright(x, rect.y, rect.bottom()).into());
-        pen.with_alpha(0.5, |pen| pen.lines(&edges, 1.0, Tint::Bad));
+        pen.with_alpha(0.5, |pen| pen.lines(&edges, 1.0, tint));
     }
     for bar in &layout.candidates {
         pen.fill_round(&bar.rect, 2.0, Tint::Lane);

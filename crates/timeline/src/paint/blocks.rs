@@ -5,7 +5,7 @@ use kernel::FaultId;
 
 use super::pen::{upright, wedge};
 use super::{Pen, Tint, skews};
-use crate::{Block, Layout, PieceShape, Point, Rect};
+use crate::{Block, FaultFamily, Hue, Layout, PieceShape, Point, Rect};
 
 /// Draws the pieces that lie behind the bars and the lines of clocks.
 pub(super) fn shades(pen: &mut dyn Pen, layout: &Layout, looked_at: Option<FaultId>) {
@@ -21,7 +21,7 @@ pub(super) fn shades(pen: &mut dyn Pen, layout: &Layout, looked_at: Option<Fault
                 PieceShape::Shade => pen.with_alpha(0.35, |pen| pen.fill(rect, colours.wash)),
                 PieceShape::Skew if strong || !block.kind.is_instant() => {
                     let alpha = if strong { 0.16 } else { 0.06 };
-                    pen.with_alpha(alpha, |pen| pen.fill_round(rect, 4.0, skews::SKEW));
+                    pen.with_alpha(alpha, |pen| pen.fill_round(rect, 4.0, colours.line));
                 }
                 PieceShape::Connector
                 | PieceShape::Skew
@@ -56,7 +56,7 @@ pub(super) fn paint(pen: &mut dyn Pen, layout: &Layout, looked_at: Option<FaultI
             anchor(pen, block, x, &colours);
         }
         if let Some(at) = block.handle {
-            skews::handle(pen, at, strong, if is_quiet { QUIET.line } else { skews::SKEW });
+            skews::handle(pen, at, strong, colours.line);
         } else if block.is_resizable && (strong || !is_quiet) {
             handles(pen, layout, block, &colours, strong);
         }
@@ -73,29 +73,10 @@ struct Colours {
 const QUIET: Colours = Colours { line: Tint::Fault, wash: Tint::FaultWash, handle: Tint::Fault };
 
 impl Colours {
-    /// Returns red for faults that lose state or messages, and grey for those that only delay or
-    /// disturb.
     fn of(kind: FaultKind) -> Self {
-        match kind {
-            FaultKind::Crash
-            | FaultKind::Failover
-            | FaultKind::Restore
-            | FaultKind::PowerOff
-            | FaultKind::Partition
-            | FaultKind::PacketLoss
-            | FaultKind::LostWrites => Self { line: Tint::Bad, wash: Tint::BadWash, handle: Tint::Bad },
-            FaultKind::Pause
-            | FaultKind::Terminate
-            | FaultKind::Disconnect
-            | FaultKind::Promote
-            | FaultKind::ForceUnlock
-            | FaultKind::FenceOff
-            | FaultKind::Suspend
-            | FaultKind::ClockJump
-            | FaultKind::ClockDrift
-            | FaultKind::Delay
-            | FaultKind::Duplicate
-            | FaultKind::DiskStall => Self { line: Tint::Fault, wash: Tint::FaultWash, handle: Tint::Ink },
+        match FaultFamily::of(kind).hue() {
+            Hue::Plain => Self { line: Tint::Fault, wash: Tint::FaultWash, handle: Tint::Ink },
+            hue => Self { line: Tint::of(hue), wash: Tint::wash(hue), handle: Tint::of(hue) },
         }
     }
 }

@@ -2,7 +2,10 @@
 
 use super::pen::upright;
 use super::{Accent, Pen, Tint};
-use crate::{Hue, Layout, Mark, MarkKind, MarkTone, Point, Rect};
+use crate::{Hue, Layout, Mark, MarkKind, MarkSource, MarkTone, Point, Rect};
+
+/// Opacity of the writes that decide nothing.
+const PALE: f64 = 0.45;
 
 /// Draws an arrow from the sender of each write to its mark.
 pub(super) fn arrows(pen: &mut dyn Pen, layout: &Layout, accent: &Accent<'_>) {
@@ -13,7 +16,7 @@ pub(super) fn arrows(pen: &mut dyn Pen, layout: &Layout, accent: &Accent<'_>) {
         if mark.is_prominent || accent.mark == Some(nth) {
             pen.arrow(origin, mark.centre, short_by, 2.0, colour);
         } else {
-            pen.with_alpha(0.5, |pen| pen.arrow(origin, mark.centre, short_by, 1.0, colour));
+            pen.with_alpha(PALE, |pen| pen.arrow(origin, mark.centre, short_by, 1.0, colour));
         }
     }
 }
@@ -27,8 +30,8 @@ fn tone(mark: &Mark) -> Tint {
 }
 
 pub(super) fn marks(pen: &mut dyn Pen, layout: &Layout, accent: &Accent<'_>) {
+    let is_in_front = |mark: &Mark| mark.is_prominent || mark.tone != MarkTone::Normal;
     let marks = |are_in_front: bool| {
-        let is_in_front = |mark: &Mark| mark.is_prominent || mark.tone != MarkTone::Normal;
         layout.marks.iter().enumerate().filter(move |(_, mark)| is_in_front(mark) == are_in_front)
     };
     for (nth, mark) in marks(false).chain(marks(true)) {
@@ -41,7 +44,14 @@ pub(super) fn marks(pen: &mut dyn Pen, layout: &Layout, accent: &Accent<'_>) {
         // Without a wall, a claim is a write like any other.
         let is_plain =
             mark.kind == MarkKind::Raise && layout.fences.iter().all(|wall| wall.lane != mark.lane);
-        self::mark(pen, &if is_plain { Mark { kind: MarkKind::Item, ..*mark } } else { *mark });
+        let is_pale =
+            matches!(mark.source, MarkSource::Write(_)) && !is_in_front(mark) && accent.mark != Some(nth);
+        let mark = if is_plain { Mark { kind: MarkKind::Item, ..*mark } } else { *mark };
+        if is_pale {
+            pen.with_alpha(PALE, |pen| self::mark(pen, &mark));
+        } else {
+            self::mark(pen, &mark);
+        }
     }
 }
 

@@ -3,10 +3,10 @@
 use super::pen::{upright, wedge};
 use super::{Pen, Tint};
 use crate::skews::HANDLE;
-use crate::{Layout, Point};
+use crate::{FaultFamily, Layout, Point};
 
 /// Colour of a wrong clock.
-pub(super) const SKEW: Tint = Tint::Worker(2);
+pub(super) const SKEW: Tint = Tint::of(FaultFamily::Clock.hue());
 
 pub(super) fn clocks(pen: &mut dyn Pen, layout: &Layout) {
     for line in &layout.clocks {
@@ -21,10 +21,13 @@ pub(super) fn clocks(pen: &mut dyn Pen, layout: &Layout) {
         let error = [&line.corners[..], &[Point { y, ..*last }, Point { y, ..*first }]].concat();
         pen.with_alpha(0.14, |pen| pen.shape(&error, SKEW));
         pen.line(&line.corners, 2.0, SKEW);
+        if let Some(at) = line.handle {
+            handle(pen, at, false, SKEW);
+        }
     }
 }
 
-/// Draws the handle of a jump or a drift.
+/// Draws the handle of a jump, a drift or an offset.
 pub(super) fn handle(pen: &mut dyn Pen, at: Point, strong: bool, colour: Tint) {
     pen.disc(at, HANDLE, if strong { colour } else { Tint::Paper });
     pen.ring(at, HANDLE, 2.0, colour);

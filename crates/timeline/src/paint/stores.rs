@@ -9,7 +9,7 @@ pub(super) fn data(pen: &mut dyn Pen, layout: &Layout) {
     // A gap separates the data of two writers.
     let inset = |bar: &DataBar, least: f64| Rect { w: (bar.rect.w - 1.0).max(least), ..bar.rect };
     for bar in layout.data.iter().filter(|bar| !bar.is_damaged) {
-        let tint = if bar.hue == Hue::Plain { Tint::Line } else { Tint::of(bar.hue) };
+        let tint = if bar.hue == Hue::Plain || bar.is_pale { Tint::wash(bar.hue) } else { Tint::of(bar.hue) };
         pen.fill_round(&inset(bar, 1.0), 3.0, tint);
     }
     // Damage stays visible even if the next write follows at once.

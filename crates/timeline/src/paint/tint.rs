@@ -28,7 +28,7 @@ pub enum Tint {
     Bad,
     /// Pale variant of `Bad`.
     BadWash,
-    /// Fault that loses nothing.
+    /// Pause, or an act of an operator.
     Fault,
     /// Pale variant of `Fault`.
     FaultWash,
@@ -42,9 +42,9 @@ pub enum Tint {
 
 impl Tint {
     /// Returns the strong colour of an owner.
-    pub fn of(hue: Hue) -> Self {
+    pub const fn of(hue: Hue) -> Self {
         match hue {
-            Hue::Worker(nth) => Self::Worker(usize::from(nth) % HUES),
+            Hue::Worker(nth) => Self::Worker(nth as usize % HUES),
             Hue::Service => Self::Accent,
             Hue::Plain => Self::InkSoft,
         }

@@ -7,7 +7,7 @@ use crate::paint::{HUES, Tint};
 const fn token(tint: Tint) -> (&'static str, &'static str, &'static str) {
     match tint {
         Tint::Paper => ("paper", "#fbfaf7", "#11151b"),
-        Tint::Lane => ("lane", "#f2f1ec", "#171c24"),
+        Tint::Lane => ("lane", "#f6f5f1", "#151a21"),
         Tint::Line => ("line", "#e3e0d8", "#2a313c"),
         Tint::Ink => ("ink", "#1b2330", "#e9ebf0"),
         Tint::InkSoft => ("ink-soft", "#5a6270", "#a2aab8"),

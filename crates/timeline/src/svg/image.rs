@@ -228,7 +228,7 @@ pub(super) fn names(pen: &mut SvgPen, scene: &Scene<'_>, layout: &Layout) {
     // Arrows cross the names that are above the lanes.
     let halo = above.then_some(Tint::Paper);
     let is_compact = scene.detail == Detail::Compact;
-    for heading in layout.headings.iter().filter(|_| !is_compact) {
+    for heading in &layout.headings {
         let at = Point { x: left, y: heading.rect.bottom() - 9.0 };
         let text = heading.title();
         let tint = Tint::InkSoft;
@@ -245,7 +245,8 @@ pub(super) fn names(pen: &mut SvgPen, scene: &Scene<'_>, layout: &Layout) {
         }
     }
     for lane in &layout.lanes {
-        let (name, note) = (scene.topology.name(lane.process), role_caption(scene, lane.process));
+        let (name, note) =
+            (&layout.lane_name(scene.topology, lane.process), role_caption(scene, lane.process));
         if is_compact {
             compact_caption(pen, lane.caption, name, &note);
         } else {

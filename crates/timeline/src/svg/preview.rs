@@ -30,10 +30,8 @@ pub fn introduction(run: &Run, widths: &[f64]) -> String {
 fn html(run: &Run, widths: &[f64], schedule: Option<&Schedule>) -> String {
     let timelines: String = widths.iter().map(|width| timeline(run, *width, schedule)).collect();
     format!(
-        "{}<div class=\"timelines preview\">\n{timelines}</div>\n\
-         <div class=\"selected preview\"><p class=\"takeaway\">{}</p></div>\n",
+        "{}<div class=\"timelines preview\">\n{timelines}</div>\n",
         verdict(run, &schedule.map(captions).unwrap_or_default()),
-        escaped(&run.scenario.takeaway)
     )
 }
 

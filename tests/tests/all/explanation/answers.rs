@@ -62,10 +62,9 @@ fn false_absences(run: &Run, text: &str) -> Vec<String> {
             [(format!(" {name} does not get "), grant), (format!("no write of {name} takes "), write)]
         {
             let (Some((_, rest)), Some(last)) = (text.split_once(&claim), last) else { continue };
-            let words: Vec<&str> = rest.split_whitespace().collect();
-            let period = words.iter().position(|word| ["in", "after"].contains(word)).unwrap();
-            let seconds =
-                if words[period] == "in" { -1.0 } else { words[period + 1].parse::<f64>().unwrap() };
+            let clause = rest.split(". ").next().unwrap().split(", ").next().unwrap();
+            let after = clause.split_once(" after ").map(|(_, time)| time.split(' ').next().unwrap());
+            let seconds = after.map_or(-1.0, |seconds| seconds.parse::<f64>().unwrap());
             if last.as_micros() as f64 / 1e6 > seconds + 0.0051 {
                 refuted.push(format!("{name} has one at {last:?}: {text}"));
             }

@@ -71,6 +71,11 @@ pub struct Facts {
 }
 
 impl Facts {
+    /// Returns true if the lock service has granted leases, and none of them has a token.
+    pub fn lacks_tokens(&self) -> bool {
+        !self.leases.is_empty() && self.leases.iter().all(|lease| lease.token.is_none())
+    }
+
     /// Returns the lease of a belief; `None` if the service never granted it.
     pub fn lease_of(&self, belief: &Belief) -> Option<&Lease> {
         self.leases.get(belief.lease?)

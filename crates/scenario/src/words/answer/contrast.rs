@@ -36,12 +36,12 @@ impl<'a> Contrasts<'a> {
             Contrast::InTime(_) => self.event(entry).then(" in time at ").then(&instant(entry.at)),
             Contrast::Happens(_) | Contrast::Moves { .. } => timed,
             Contrast::Lacks { last, .. } => {
-                let period =
-                    last.map_or_else(|| "in this run".to_owned(), |at| format!("after {}", instant(at)));
+                let after = last.map(|at| format!(" after {}", instant(at)));
                 if entry.what == What::Granted {
-                    Phrase::by(name, format!("does not get {} {period}", self.lock()))
+                    Phrase::by(name, format!("does not get {}{}", self.lock(), after.unwrap_or_default()))
                 } else {
-                    Phrase::words(format!("no write of {name} takes effect {period}"))
+                    let period = after.as_deref().unwrap_or(" in this run");
+                    Phrase::words(format!("no write of {name} takes effect{period}"))
                 }
             }
         }
