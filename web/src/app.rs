@@ -55,7 +55,7 @@ pub(crate) fn App() -> impl IntoView {
 /// The space for the timelines.
 #[derive(Clone, Copy)]
 pub(crate) struct Room {
-    /// An element as high as the space. It is hidden on screens on which the page scrolls.
+    /// An element as high as the space. It is hidden where the lanes have their natural height.
     probe: NodeRef<html::Div>,
     /// Height that each timeline should fill.
     height: Signal<Option<f64>>,
@@ -72,7 +72,7 @@ pub(crate) fn provide_state(session: Session) -> Room {
     let probe = NodeRef::new();
     let whole = height_of(probe);
     let height = Memo::new(move |_| {
-        let minimap = if zoom.is_zoomed_in() { MINIMAP_HEIGHT + 4.0 } else { 0.0 };
+        let minimap = if zoom.is_zoomed_in() { MINIMAP_HEIGHT } else { 0.0 };
         whole.get().map(|whole| whole - minimap)
     })
     .into();
@@ -126,27 +126,22 @@ fn Page(room: Room, intro: Intro) -> impl IntoView {
         <Rejection />
         <SaveFailure />
         <main class="page" class:teaching=move || lesson.is_open.get() || playground.is_open.get() class:asking=move || session.hides_result() class:wide=is_wide
-            class:intro=playback.is_introduction class:inviting=move || invitation.get().is_some()
+            class:playing=playback.is_running class:intro=playback.is_introduction class:inviting=move || invitation.get().is_some()
             prop:style=move || format!("--dock-height:{}", px(dock_height.get().unwrap_or_default()))
             class:comparing=move || compare.is_open() class:own=move || session.choice.read().story.is_empty()>
-            <Verdict note=invitation><FenceSwitch invites=intro.invites /><VerdictButtons leads_on=intro.leads_on /></Verdict>
+            <Verdict note=invitation><VerdictButtons leads_on=intro.leads_on /><FenceSwitch invites=intro.invites /></Verdict>
             <LessonPanel />
             <PlaygroundPanel />
+            <div class="dock" node_ref=dock>
+                <Palette />
+                <div class="controls"><PlaybackButtons /><EditButtons /></div>
+            </div>
             <div class="timelines">
                 <div class="room" node_ref=room.probe></div>
                 <Timeline main=true />
             </div>
             <Show when=move || compare.is_open()><Compared height=room.height /></Show>
-            <SelectedFault />
-            <div class="dock" node_ref=dock>
-                <Palette />
-                <div class="controls">
-                    <ProgramButton />
-                    <PlaybackButtons />
-                    <ViewButtons />
-                    <EditButtons />
-                </div>
-            </div>
+            <div class="selected"><SelectedFault /><ProgramButton /><ViewButtons /></div>
             <SidePanel differs=compare.differs(|divergence| &divergence.one) />
         </main>
         <Definition />

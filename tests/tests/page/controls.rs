@@ -10,6 +10,8 @@ impl Page {
         if self.attrs(&format!("#tab-{tab}"), "id").await.is_empty() {
             if tab == "code" {
                 self.open_all_exports().await;
+            } else if tab == "import" {
+                self.click("#new-open").await;
             } else {
                 self.click("#more summary").await;
             }

@@ -625,8 +625,7 @@ fn a_figure_searches_only_when_it_is_used() {
         );
         page.press(Pointer::Mouse, place_in(&page, 0, ".verdict-icon").await.middle()).await;
         page.release(Pointer::Mouse).await;
-        page.wait_for("the search", &false, async || text_in(&page, 0, ".verdict-outlook").await.is_empty())
-            .await;
+        page.shown("the search", "return tones.at(-1)[0] === 'good'").await;
     });
 }
 

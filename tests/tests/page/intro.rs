@@ -141,7 +141,7 @@ fn the_first_story_fits_the_screen_of_a_phone() {
             assert_eq!(page.number("const root = document.scrollingElement; return root.scrollWidth - root.clientWidth + scrollY").await, 0.0);
             let dock = page.seen(".dock").await.y;
             for (css, bottom) in
-                [("#verdict", dock), ("#fence-switch", dock), ("#play", 740.0), ("[data-add]", 740.0)]
+                [("#verdict", dock), ("#fence-switch", 740.0), ("#play", 740.0), ("[data-add]", 740.0)]
             {
                 let rect = page.seen(css).await;
                 assert!(
@@ -155,7 +155,7 @@ fn the_first_story_fits_the_screen_of_a_phone() {
             let (stage, frame) = (page.seen(".stage").await, timeline::Frame::of(&run.focus));
             let layout = timeline::layout(
                 &timeline::Scene::framed(&run, &frame),
-                &timeline::Options::for_width(stage.w),
+                &timeline::Options { height: Some(stage.h), ..timeline::Options::for_width(stage.w) },
             );
             let store = stage.y + layout.lanes.last().unwrap().rect.bottom();
             assert!(store <= dock, "the store's lane ends at {store}, and the bar begins at {dock}");

@@ -28,6 +28,7 @@ mod accessibility;
 mod animation;
 mod appearance;
 mod blocks;
+mod calm;
 mod charts;
 mod comparison;
 mod digests;

@@ -129,7 +129,9 @@ async fn a_lucky_run_is_called_so(page: &Page) {
 async fn green_means_protected(page: &Page) {
     page.select("a-pause").await;
     page.shown("green", "return document.querySelector('#verdict.good') !== null").await;
-    assert!(page.text(".verdict-outlook").await.starts_with("No stale write did damage in the other "));
+    assert_eq!(page.text(".verdict-outlook").await, "", "the third line only warns");
+    page.click("#why-more").await;
+    assert!(page.text("#full-verdict").await.contains("No stale write did damage in "));
     page.fill("[data-field='a-pause.for']", "1s").await;
     page.shows_run_of("billing", None, &[("fault.a-pause.for", "1s")]).await;
     assert_eq!(page.attr("#verdict", "class").await, "verdict good");

@@ -1,12 +1,11 @@
 //! Elements of a figure.
 
-use leptos::ev;
 use leptos::prelude::*;
+use leptos::{ev, html};
 use web_sys::HtmlElement;
 
 use super::host_events::HostEvents;
 use crate::browser::keys;
-use crate::panels::answer::Answer;
 use crate::panels::events::Events;
 use crate::panels::fence::FenceSwitch;
 use crate::panels::legend::Legend;
@@ -22,8 +21,11 @@ use crate::state::playback::Playback;
 use crate::state::session::{OpenRequest, Session};
 use crate::state::tune::Tuner;
 use crate::state::zoom::Zoom;
-use crate::timeline::{OutcomeCaption, Timeline, TimelineContext, TimelineSource};
+use crate::timeline::{MINIMAP_HEIGHT, Timeline, TimelineContext, TimelineSource};
 use crate::ui::buttons::Toggle;
+use crate::ui::canvas::width_of;
+use crate::ui::format::px;
+use crate::ui::menu::Menu;
 use crate::ui::signal::SetIfChanged as _;
 use crate::ui::theme::{self, Theme};
 
@@ -57,7 +59,21 @@ pub(super) fn figure(
     provide_context(zoom);
     provide_context(theme);
     let alone = Memo::new(|_| Vec::new());
-    let timeline = TimelineContext::new(TimelineSource::of(session, alone, None.into()), session, zoom);
+    let (shows_now, pictures) = (RwSignal::new(false), NodeRef::<html::Div>::new());
+    // The height of the timeline with its minimap. An edit keeps it, so that the host page stays where it is.
+    let held_height = RwSignal::new(None::<f64>);
+    let minimap = move || if zoom.is_zoomed_in() { MINIMAP_HEIGHT } else { 0.0 };
+    let height = Memo::new(move |_| Some(held_height.get()? - minimap()));
+    let timeline = TimelineContext::new(TimelineSource::of(session, alone, height.into()), session, zoom);
+    let width = width_of(pictures);
+    Effect::new(move || {
+        width.track();
+        shows_now.track();
+        session.openings.track();
+        zoom.track_folds();
+        held_height.set(None);
+        held_height.set(Some(untrack(|| timeline.height() + minimap())));
+    });
     provide_context(timeline);
     provide_context(Outcomes::new(session, timeline.timing_path()));
     let is_used = RwSignal::new(false);
@@ -65,7 +81,6 @@ pub(super) fn figure(
         Conclusion::on_demand(session, Signal::derive(move || is_used.get() || session.is_edited()));
     provide_context(conclusion);
     host_events.follow(session, playback, conclusion);
-    let shows_now = RwSignal::new(false);
     let (shows_tune, tuner) = (RwSignal::new(false), Tuner::new(session, RwSignal::new(None)));
     provide_context(tuner);
     let is_tune = Memo::new(move |_| shows_tune.get());
@@ -73,12 +88,11 @@ pub(super) fn figure(
     let seen = view! {
         <div class="figure-parts" class:asking=move || session.hides_result() on:keydown=pressed
             on:click=move |_| is_used.set_if_changed(true)>
-            <Verdict />
+            <Verdict><FenceSwitch /></Verdict>
             <Rejection />
-            <div class="figure-pictures">
-                <div class="figure-timeline">
+            <div class="figure-pictures" node_ref=pictures>
+                <div class="figure-timeline" style:height=move || held_height.get().map(px).unwrap_or_default()>
                     <Timeline main=true />
-                    <p class="selected-says"><Answer /><OutcomeCaption /></p>
                 </div>
                 <Show when=move || shows_now.get()>
                     <section id="now" aria-label="Now"><Now shows_details=RwSignal::new(false) /></section>
@@ -86,22 +100,25 @@ pub(super) fn figure(
             </div>
             <div class="controls">
                 <PlaybackButtons />
-                <Speed />
-                <FenceSwitch />
-                <Toggle id="messages" label="Messages" is_on=zoom.messages />
                 <ViewButtons />
                 <EditButtons />
-                <Reset />
-                {app.map(|page| page_link(session, page))}
+                <Menu id="more" label="⋯" name="More">
+                    <Reset />
+                    <Toggle id="messages" label="Messages as lines" is_on=zoom.messages />
+                    <Speed />
+                </Menu>
             </div>
             <Show when=move || is_tune.get()><section id="tune" aria-label="Tune"><Tune is_open=is_tune /></section></Show>
-            <details class="figure-more"><summary>"Steps"</summary><Steps /></details>
-            <details id="all-events" class="figure-more">
-                <summary>"All events"</summary>
-                <p class="hint">{move || (!session.is_edited()).then(|| session.about())}</p>
-                <div id="events"><Events differs=alone /></div>
-            </details>
-            <details id="legend" class="figure-more"><summary>"Legend"</summary><Legend /></details>
+            <div class="figure-folds">
+                <details class="figure-more"><summary>"Steps"</summary><Steps /></details>
+                <details id="all-events" class="figure-more">
+                    <summary>"All events"</summary>
+                    <p class="hint">{move || (!session.is_edited()).then(|| session.about())}</p>
+                    <div id="events"><Events differs=alone /></div>
+                </details>
+                <details id="legend" class="figure-more"><summary>"Legend"</summary><Legend /></details>
+                {app.map(|page| page_link(session, page))}
+            </div>
         </div>
     };
     (Handles { session, playback, theme, shows_now, shows_tune, tuner, is_used }, seen)
@@ -118,5 +135,5 @@ fn page_link(session: Session, page: String) -> impl IntoView {
         session.selected_fault.track();
         format!("{page}#{}", session.link().fragment())
     };
-    view! { <a id="open-app" class="chip" target="_blank" rel="noopener" href=href>"Open in Fencepost"</a> }
+    view! { <a id="open-app" class="link" target="_blank" rel="noopener" href=href>"Open in Fencepost"</a> }
 }

@@ -137,14 +137,14 @@ pub(crate) fn Compared(height: Signal<Option<f64>>) -> impl IntoView {
         <section class="compared" aria-label="Comparison" node_ref=root>
             <div class=move || format!("verdict compared-verdict {}", tone_style(tone.get()).class)>
                 <ToneIcon tone />
-                <div class="verdict-buttons">
-                    <b title=move || compare.name()>"Compared with: "{move || compare.name()}</b>
-                    <button type="button" class="chip" id="compare-close" aria-label="Close the comparison" on:click=move |_| compare.close()>"Close"</button>
-                </div>
                 <div class="verdict-lines" aria-live="polite" aria-atomic="true">
                     <h2 class="verdict-sentence"><span>{sentence}</span></h2>" "
                     <p class="verdict-because">{line(|focus| focus.cause.clone())}</p>" "
                     <p class="verdict-outlook">{line(|focus| focus.availability.clone().unwrap_or_default())}</p>
+                </div>
+                <div class="verdict-buttons">
+                    <b title=move || compare.name()>"Compared with: "{move || compare.name()}</b>
+                    <button type="button" class="chip" id="compare-close" aria-label="Close the comparison" on:click=move |_| compare.close()>"Close"</button>
                 </div>
             </div>
             <div class="compared-run" hidden=move || !has_run()>

@@ -20,6 +20,7 @@ pub(crate) fn FenceSwitch(#[prop(optional, into)] invites: Signal<bool>) -> impl
     let is_on = move || {
         switch.with(|switch| switch.as_ref().is_some_and(|switch| switch.value == StoreKind::Unfenced.name()))
     };
+    let lacks_tokens = Memo::new(move |_| session.run.read().facts.lacks_tokens());
     let turn = move |_: MouseEvent| {
         if let Some(switch) = switch.get_untracked() {
             session.switch(&switch.path, &switch.value);
@@ -34,7 +35,10 @@ pub(crate) fn FenceSwitch(#[prop(optional, into)] invites: Signal<bool>) -> impl
         <button id="fence-switch" class="switch" type="button" role="switch"
             hidden=move || !is_there() aria-checked=move || is_on().to_string() on:click=turn>
             <span class="switch-track" aria-hidden="true"><span class="switch-thumb"></span></span>
-            <span data-definition=definition("fence")>{label}</span>
+            <span data-definition=definition("fence")>
+                {label}
+                {move || lacks_tokens.get().then(|| view! { " "<small>"The lock has no tokens"</small> })}
+            </span>
         </button>
     }
 }

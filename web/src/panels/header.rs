@@ -10,7 +10,7 @@ use crate::panels::new_scenario::{NewDialog, NewScenario};
 use crate::panels::saving::SaveStatus;
 use crate::panels::side_panel::TabButton;
 use crate::panels::transport::{Reset, Speed};
-use crate::state::tab::{OpenTab, Tab};
+use crate::state::tab::Tab;
 use crate::state::zoom::Zoom;
 use crate::ui::buttons::Toggle;
 use crate::ui::dialog::DialogHandle;
@@ -19,7 +19,7 @@ use crate::ui::theme::ThemeSwitch;
 
 #[component]
 pub(crate) fn Header() -> impl IntoView {
-    let (zoom, tabs) = (Zoom::from_context(), OpenTab::from_context());
+    let zoom = Zoom::from_context();
     let (learn, new) = (DialogHandle::new(), NewDialog::new());
     // A narrow header has these buttons in its menu.
     let ways_in = move |is_in_menu: bool| {
@@ -28,8 +28,6 @@ pub(crate) fn Header() -> impl IntoView {
             <div class=if is_in_menu { "if-narrow" } else { "if-wide" }>
                 <button id=id("learn") class="chip" type="button" aria-haspopup="dialog" on:click=move |_| learn.open()>"Learn"</button>
                 <button id=id("new") class="chip" type="button" aria-haspopup="dialog" on:click=move |_| new.handle.open()>"New"</button>
-                <button id=if is_in_menu { "menu-import" } else { "open-import" } class="chip" type="button"
-                    on:click=move |_| tabs.show(Tab::Import)>"Import"</button>
             </div>
         }
     };

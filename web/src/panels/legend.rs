@@ -18,7 +18,7 @@ const SHAPES: [(Shape, &str); 23] = [
     (&[("band", "M0 3h32v10h-32z"), ("accent", "M0 3h2.5v10h-2.5z")],
         "leader of the lock service, with its term"),
     (&[("own", "M0 2h32v12h-32z")],
-        "the worker believes that it holds the lock, with this token"),
+        "the worker believes that it holds the lock, with this token. Pale if no step talks about it"),
     (&[("past", "M1 2.5h30v11h-30z"), ("line", "M6 13l8-10M14 13l8-10M22 13l8-10")],
         "past its stop time: the worker must not write"),
     (&[("bad", "M0 2h32v12h-32z")],
@@ -54,7 +54,7 @@ const SHAPES: [(Shape, &str); 23] = [
     (&[("band", "M0 1h10v6h-10z"), ("gap", "M10 0h12v16h-12z"), ("band", "M22 9h10v6h-10z")],
         "failover: the time without a leader, until the election, promotion or restart"),
     (&[("safe", "M0 8h32"), ("harm", "M9 3v10M22 3v10")],
-        "what the selected fault does, for every start time: damage is red, a rejected stale write green, unfinished work yellow"),
+        "what the selected fault does, for every start time: damage is red, a rejected stale write green, unfinished work yellow. Pale if the run has that outcome without the fault, too"),
 ];
 
 #[component]

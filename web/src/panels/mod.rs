@@ -1,6 +1,6 @@
 //! The parts of the page around the timeline.
 
-pub(crate) mod answer;
+mod answer;
 mod code;
 pub(crate) mod compare;
 mod editor;

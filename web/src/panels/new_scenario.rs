@@ -8,6 +8,7 @@ use leptos::prelude::*;
 use scenario::listing;
 
 use crate::state::session::{Session, ValidDocument};
+use crate::state::tab::{OpenTab, Tab};
 use crate::ui::dialog::{Dialog, DialogHandle};
 use crate::ui::format::normalize_duration;
 use crate::ui::options::Options;
@@ -22,6 +23,10 @@ struct Form {
 }
 
 impl Form {
+    fn new(workload: Workload) -> Self {
+        Self { system: System::new(workload), job: String::new(), every: String::new() }
+    }
+
     /// Leaves out the answers to questions that are hidden.
     fn document(&self) -> Result<Shared<ValidDocument>, String> {
         let mut system = self.system.clone();
@@ -66,17 +71,45 @@ fn workloads(system: &System) -> Vec<Choice> {
     Workload::ALL.iter().enumerate().map(choice).collect()
 }
 
+/// Returns the locks that fit the workload, each with its index.
+fn fitting(system: &System) -> impl Iterator<Item = (usize, &'static LockChoice)> {
+    LockChoice::all().iter().enumerate().filter(|(_, lock)| lock.fits(system.workload))
+}
+
+/// Returns each library with the index of its usual lock. The locks without a library come first.
+fn libraries(system: &System) -> Vec<Choice> {
+    let (mut choices, chosen) = (Vec::<Choice>::new(), system.lock.library_title());
+    for (value, lock) in fitting(system) {
+        let title = lock.library_title();
+        if choices.iter().all(|choice| choice.title != title) {
+            choices.push(Choice { value, is_chosen: title == chosen, title, about: "" });
+        }
+    }
+    let has_library = |choice: &Choice| LockChoice::all()[choice.value].library().is_some();
+    kernel::order::by_key(&mut choices, |choice| (has_library(choice), choice.title.to_ascii_lowercase()));
+    choices
+}
+
+/// Returns the locks of the chosen library.
 fn locks(system: &System) -> Vec<Choice> {
     let choice = |(value, lock): (usize, &LockChoice)| Choice {
         value,
-        title: lock.title.clone(),
+        title: lock.backend_title(),
         about: lock.about(),
         is_chosen: lock.name == system.lock.name,
     };
-    let fitting = LockChoice::all().iter().enumerate().filter(|(_, lock)| lock.fits(system.workload));
-    let mut choices: Vec<Choice> = fitting.map(choice).collect();
+    let of_library = fitting(system).filter(|(_, lock)| lock.library() == system.lock.library());
+    let mut choices: Vec<Choice> = of_library.map(choice).collect();
     kernel::order::by_key(&mut choices, |choice| choice.title.to_ascii_lowercase());
     choices
+}
+
+/// A lease that was typed for one product says nothing about another.
+fn choose_lock(system: &mut System, lock: &'static LockChoice) {
+    if system.lock.name != lock.name {
+        system.lease.clear();
+    }
+    system.lock = lock;
 }
 
 fn stores(system: &System) -> Vec<Choice> {
@@ -120,7 +153,7 @@ fn incidents(system: &System) -> Vec<Choice> {
 fn choose_workload(system: &mut System, value: usize) {
     let usual = System::new(Workload::ALL[value]);
     if system.lock.name == system.workload.text().lock || !system.lock.fits(usual.workload) {
-        system.lock = usual.lock;
+        choose_lock(system, usual.lock);
     }
     system.workload = usual.workload;
 }
@@ -134,22 +167,28 @@ pub(super) struct NewDialog {
 
 impl NewDialog {
     pub(super) fn new() -> Self {
-        let form =
-            Form { system: System::new(Workload::ScheduledJob), job: String::new(), every: String::new() };
-        Self { handle: DialogHandle::new(), form: RwSignal::new(form) }
+        Self { handle: DialogHandle::new(), form: RwSignal::new(Form::new(Workload::ScheduledJob)) }
     }
 
-    /// Opens the dialog with the lock of this index, and its usual workload.
+    /// Opens the dialog with the lock of this index, its usual workload, and no other answers.
     pub(super) fn open_with(self, lock: usize) {
         let lock = &LockChoice::all()[lock];
-        self.form.update(|form| (form.system.lock, form.system.workload) = (lock, lock.workload));
+        let mut form = Form::new(lock.workload);
+        form.system.lock = lock;
+        self.form.set(form);
         self.handle.open();
     }
 }
 
 #[component]
 pub(super) fn NewScenario(new: NewDialog) -> impl IntoView {
-    view! { <Dialog id="new" title="New scenario" handle=new.handle><Questions new /></Dialog> }
+    let tabs = OpenTab::from_context();
+    let import = move |_| {
+        new.handle.close();
+        tabs.show(Tab::Import);
+    };
+    let head = view! { <button id="open-import" class="chip" type="button" on:click=import>"Import a log or a file"</button> };
+    view! { <Dialog id="new" title="New scenario" handle=new.handle head=head.into_any()><Questions new /></Dialog> }
 }
 
 #[component]
@@ -177,8 +216,10 @@ fn Questions(new: NewDialog) -> impl IntoView {
         <form on:submit=move |event| { event.prevent_default(); create(); }>
             <div class="questions">
                 <Question id="new-workload" title="What do you have?" form choices=workloads choose=choose_workload />
-                <Question id="new-lock" title="Which lock or library?" form choices=locks
-                    choose=|system, value| system.lock = &LockChoice::all()[value] />
+                <Question id="new-library" title="Which library?" form choices=libraries
+                    choose=|system, value| choose_lock(system, &LockChoice::all()[value]) />
+                <Question id="new-lock" title="Where is the lock?" form choices=locks
+                    choose=|system, value| choose_lock(system, &LockChoice::all()[value]) />
                 <Text id="new-lease" title="Lease" form field=|form| &mut form.system.lease usual=usual(usual_lease)
                     attr:hidden=move || !form.read().system.lock.has_lease() />
                 <Text id="new-job" title=job_title form field=|form| &mut form.job usual=usual(usual_job) />
@@ -247,10 +288,19 @@ fn Text(
     usual: Signal<Option<String>>,
 ) -> impl IntoView {
     let typed = move |event| form.update(|form| event_target_value(&event).trim().clone_into(field(form)));
+    let input = NodeRef::<leptos::html::Input>::new();
+    // Another answer can clear this one.
+    Effect::new(move || {
+        if let Some(input) = input.get()
+            && *field(&mut form.get()) != input.value().trim()
+        {
+            input.set_value("");
+        }
+    });
     view! {
         <label for=id>
             <b>{title}</b>
-            <input id=id type="text" autocomplete="off" autocapitalize="none" spellcheck="false" placeholder=usual on:input=typed />
+            <input id=id node_ref=input type="text" autocomplete="off" autocapitalize="none" spellcheck="false" placeholder=usual on:input=typed />
         </label>
     }
 }

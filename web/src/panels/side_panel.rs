@@ -18,6 +18,7 @@ use crate::panels::now::Now;
 use crate::panels::setup::Setup;
 use crate::panels::tune::Tune;
 use crate::panels::why::Why;
+use crate::state::session::Session;
 use crate::state::tab::{OpenTab, Tab};
 use crate::ui::focus::focus;
 
@@ -35,16 +36,23 @@ pub(crate) fn SidePanel(differs: Memo<Vec<usize>>) -> impl IntoView {
     let open = Memo::new(move |_| tabs.tab.get());
     let root = NodeRef::<html::Aside>::new();
     Effect::watch(move || tabs.requested.track(), move |(), _, _| reveal(root), false);
+    let session = Session::from_context();
     let content = move || match open.get() {
         Tab::Now => view! { <Now shows_details=tabs.shows_details /> }.into_any(),
         Tab::Why => view! { <Why /> }.into_any(),
-        Tab::Events => view! { <Events differs /> }.into_any(),
+        Tab::Events => {
+            session.needs_playhead();
+            view! { <Events differs /> }.into_any()
+        }
         Tab::Tune => ().into_any(),
         Tab::Setup => view! { <Setup /> }.into_any(),
         Tab::Fixes => view! { <Fixes /> }.into_any(),
         Tab::BreakIt => view! { <BreakIt /> }.into_any(),
         Tab::History => view! { <History /> }.into_any(),
-        Tab::Charts => view! { <Charts /> }.into_any(),
+        Tab::Charts => {
+            session.needs_playhead();
+            view! { <Charts /> }.into_any()
+        }
         Tab::Code => view! { <Code /> }.into_any(),
         Tab::Editor => view! { <Editor /> }.into_any(),
         Tab::Legend => view! { <Legend /> }.into_any(),

@@ -4,6 +4,7 @@ use leptos::prelude::*;
 use scenario::Tone;
 use timeline::tone_style;
 
+use crate::panels::answer::Answer;
 use crate::panels::faults::BreakItButton;
 use crate::state::assumptions::Assumptions;
 use crate::state::conclusion::Conclusion;
@@ -15,14 +16,20 @@ use crate::state::search::AssumptionRow;
 use crate::state::session::Session;
 use crate::state::tab::{OpenTab, Tab};
 use crate::ui::terms::WithTerms;
+use crate::ui::unbroken::unbroken;
 
-/// The three lines of the verdict.
+/// Number of characters that a line of a wide banner has room for.
+const LINE: usize = 120;
+
+/// The lines of the verdict.
 #[derive(Clone, Default, PartialEq)]
 struct Lines {
     tone: Tone,
     summary: String,
     cause: String,
-    /// Assumptions, a failure of availability, and the results of other runs. Only this line changes when a search ends.
+    /// Takes the place of the cause after a move.
+    answer: Option<Answer>,
+    /// Warns of assumptions, of a failure of availability, and of the results of other runs. Only this line changes when a search ends.
     note: String,
     /// What a good result rests on. It begins the third line.
     assumption: Option<AssumptionRow>,
@@ -36,10 +43,18 @@ impl Lines {
             Some(other_starts) => (Tone::Fault, other_starts.sentence),
             None => (conclusion.headline.read().tone, conclusion.outlook()),
         };
-        let outlook = if outlook.is_empty() { &focus.risk } else { &outlook };
+        // That other runs were fine is no warning. The full verdict says it.
+        let outlook = if outlook.is_empty() || tone == Tone::Good { &focus.risk } else { &outlook };
         let availability = focus.availability.as_deref().unwrap_or_default();
         let note = format!("{} {availability} {outlook}", focus.assumed).trim().to_owned();
-        Self { tone, summary: focus.summary.clone(), cause: focus.cause.clone(), note, assumption: None }
+        Self { tone, summary: focus.summary.clone(), cause: focus.cause.clone(), note, ..Self::default() }
+    }
+
+    /// Returns true if the warning needs the rest of the answer's last line.
+    fn is_long(&self) -> bool {
+        let answer = self.answer.as_ref().map_or(&self.cause, |answer| &answer.text);
+        let assumption = self.assumption.as_ref().map_or(0, |row| row.sentence.len());
+        answer.len().max(assumption + self.note.len()) > LINE
     }
 
     fn plain(summary: String, cause: &str) -> Self {
@@ -67,6 +82,7 @@ pub(crate) fn Verdict(
     let first_assumption = move || {
         if session.choice.read().story.is_empty() { assumptions?.rows.read().first().cloned() } else { None }
     };
+    let answer = Memo::new(move |_| Answer::of(session));
     let lines = Memo::new(move |_| match session.progress.get() {
         _ if let Some(caption) = playback.caption() => Lines::plain(caption.sentence, &caption.note),
         _ if session.hides_result() => Lines::plain(
@@ -83,6 +99,7 @@ pub(crate) fn Verdict(
             Lines {
                 note: note.get().map_or(lines.note, str::to_owned),
                 assumption: first_assumption(),
+                answer: answer.get(),
                 ..lines
             }
         }
@@ -104,23 +121,28 @@ pub(crate) fn Verdict(
     let part = move |read: fn(&Lines) -> &str| Memo::new(move |_| read(&lines.read()).to_owned());
     let (summary, cause) = (part(|lines| &lines.summary), part(|lines| &lines.cause));
     let assumption = Memo::new(move |_| lines.read().assumption.clone());
+    let answer = Memo::new(move |_| lines.read().answer.clone());
     let with_button = move |AssumptionRow { sentence, edits, .. }| {
         view! { {sentence}" "<button id="try-without" type="button" class="link" on:click=move |_| session.commit(&edits)>"Try without."</button>" " }
     };
     view! {
         <div id="verdict" class=move || format!("verdict {}", tone_style(tone.get()).class)>
             <ToneIcon tone />
-            <div class="verdict-lines" aria-live="polite" aria-atomic="true">
+            <div class="verdict-lines" class:long=move || lines.read().is_long() aria-live="polite" aria-atomic="true"
+                aria-busy=move || session.is_dragging.get().to_string()>
                 <h2 class="verdict-sentence"><WithTerms text=summary before=String::new() /></h2>" "
-                <p class="verdict-because"><WithTerms text=cause before=summary /></p>" "
+                <p class="verdict-because" hidden=move || answer.read().is_some()><WithTerms text=cause before=summary /></p>
+                <p id="fault-effect" data-role=move || answer.get().map(|answer| answer.role)>
+                    {move || answer.get().map(|answer| unbroken(&answer.text))}
+                </p>" "
                 <p class="verdict-outlook">{move || assumption.get().map(with_button)}{part(|lines| &lines.note)}</p>
             </div>
             <div class="verdict-buttons">
-                {children.map(|children| children())}
                 <button id="show-result" type="button" class="chip" hidden=move || !playing.get() || session.hides_result()
                     on:click=move |_| playback.show_result()>"Show result"</button>
                 <button id="run-longer" type="button" class="chip" hidden=is_complete on:click=move |_| conclusion.run_longer()>"Run longer"</button>
-                <button id="show-harm" type="button" class="chip" hidden=move || !has_harm() on:click=show_harm>"Show one"</button>
+                <button id="show-harm" type="button" class="chip" hidden=move || !has_harm() on:click=show_harm>"Show the damage"</button>
+                {children.map(|children| children())}
             </div>
         </div>
     }

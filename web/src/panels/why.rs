@@ -30,13 +30,14 @@ pub(super) fn Why() -> impl IntoView {
                 <Chains />
                 <div class="panel-head"><WhatIfButton /><CompareWith /></div>
             </Show>
+            <p class="takeaway">{move || session.takeaway()}</p>
             // They arrive later, so nothing follows them that would move.
             <AssumptionList />
         </div>
     }
 }
 
-/// Title and description of the scenario. Both can be edited.
+/// Title and description of the scenario. Both can be edited. Those of a story are folded.
 #[component]
 fn About() -> impl IntoView {
     let session = Session::from_context();
@@ -44,14 +45,15 @@ fn About() -> impl IntoView {
     let description = Memo::new(move |_| session.about());
     let is_outdated = move || session.is_edited() && !session.choice.read().story.is_empty();
     view! {
-        <section class="about">
+        <details class="about more" open=move || session.choice.read().story.is_empty()>
+            <summary>"About this scenario"</summary>
             <h2><EditableText label="Title" value=title kind=Editable::Line apply=move |text: String| session.set_or_reset("title", &text) /></h2>
             <p class="hint">
                 <b hidden=move || !is_outdated()>"Before your edits: "</b>
                 <EditableText label="Description" value=description kind=Editable::Lines
                     apply=move |text: String| session.set_or_reset(&session.path_of_about(), &text) />
             </p>
-        </section>
+        </details>
     }
 }
 

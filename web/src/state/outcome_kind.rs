@@ -1,7 +1,7 @@
 //! The outcomes that a strip tells apart.
 
 use explore::Interval;
-use scenario::Tone;
+use scenario::{Run, Tone};
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum OutcomeKind {
@@ -36,6 +36,15 @@ impl OutcomeKind {
         } else {
             Self::Harmless
         })
+    }
+
+    /// Returns the outcome of a run, if it is a sought one.
+    pub(crate) fn sought_in(run: &Run) -> Option<Self> {
+        if run.assessment.tone() == Tone::Bad {
+            Some(Self::Damage)
+        } else {
+            (run.verdict.stale_rejected > 0).then_some(Self::Rejected)
+        }
     }
 
     /// Returns true for the outcomes that users look for. A drag snaps to them, and they are named even if narrow.

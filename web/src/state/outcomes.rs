@@ -6,7 +6,7 @@ use document::model::At;
 use explore::{Strip, StripSearch, Vary};
 use kernel::{SimTime, Span};
 use leptos::prelude::*;
-use scenario::Tone;
+use scenario::{Simulation, Tone};
 use timeline::{Edit, Scale, duration};
 
 use crate::state::fault_info::FaultInfo;
@@ -24,6 +24,8 @@ const IDLE_MS: u32 = 1_200;
 const DRAG_MS: u32 = 150;
 /// Number of finished strips that are kept.
 const KEPT: usize = 16;
+/// Budget of the run without the selected fault: some tens of milliseconds.
+const STEPS_MAX: u64 = 150_000;
 /// Share of unknown values below which a strip replaces the one of the document before the edit.
 const COARSE: f64 = 0.4;
 
@@ -114,6 +116,8 @@ pub(crate) struct Outcomes {
     session: Session,
     /// The focused duration of a lease, or the start time of the selected fault.
     subject: Memo<Option<Subject>>,
+    /// The sought outcome that the run has without the selected fault. `None` while the subject is a duration.
+    pub(crate) without_fault: Memo<Option<OutcomeKind>>,
     searches: StoredValue<Searches, LocalStorage>,
     shown: RwSignal<Option<ShownStrip>>,
     /// The verdict's addition, and the document to which it belongs.
@@ -133,10 +137,24 @@ impl Outcomes {
                 None => Subject::start(checked, &fault?),
             })
         });
+        // A drag of the fault does not change this document.
+        let other_document = Memo::new(move |_| {
+            let fault = session.selected_fault.get()?;
+            let mut document = subject.get().filter(|of| of.vary.path == start_of(&fault))?.document;
+            document.remove_fault(&fault).ok()?;
+            Some(document)
+        });
+        let without_fault = Memo::new(move |_| {
+            let scenario = other_document.read().as_ref()?.scenario().ok()?;
+            let mut simulation = Simulation::with_budget(&scenario, STEPS_MAX);
+            simulation.advance(STEPS_MAX);
+            OutcomeKind::sought_in(&simulation.finish())
+        });
         let searches = StoredValue::new_local(Searches::default());
         let this = Self {
             session,
             subject,
+            without_fault,
             searches,
             shown: RwSignal::new(None),
             other_starts: RwSignal::new(None),

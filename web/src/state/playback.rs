@@ -249,7 +249,7 @@ impl Playback {
                 if !zoom.has_in_view(decisive) {
                     return (openings, at);
                 }
-                session.seek(decisive);
+                session.playhead.set_if_changed(decisive.min(session.end()));
             }
             (openings, decisive)
         });
@@ -267,6 +267,7 @@ impl Playback {
     pub(crate) fn show_result(self) {
         self.stop();
         self.session.seek(decisive_instant(&self.session.run.get_untracked()));
+        self.session.shows_playhead.set(false);
     }
 
     fn set_in_motion(self) {

@@ -190,6 +190,18 @@ impl Zoom {
         self.shows_others.set_if_changed(false);
     }
 
+    /// Returns true if the user has unfolded the servers.
+    pub(crate) fn shows_servers(self) -> bool {
+        self.shows_servers.get() == Some(true)
+    }
+
+    /// Subscribes to the user's choice of lanes and details.
+    pub(crate) fn track_folds(self) {
+        self.shows_servers.track();
+        self.shows_others.track();
+        self.session.shows_all.track();
+    }
+
     /// Returns true if the user has unfolded the lanes that take no part.
     pub(crate) fn shows_others(self) -> bool {
         self.shows_others.get() && !self.session.shows_all.get()

@@ -95,6 +95,10 @@ pub(super) fn Picture() -> impl IntoView {
         let of_text = (4.0 * fixed_seconds(session.at()).len() as f64 + 8.0).max(36.0);
         layout.options.type_scale * if layout.starts.is_some() { 52.0 } else { of_text }
     };
+    let handle = move || {
+        let layout = ctx.layout.read();
+        session.shows_playhead.get().then(|| (layout.scale.x(session.at()), half_handle(&layout)))
+    };
     let accent = Memo::new(move |_| Highlights {
         fault: ctx.hover.with(|hover| hover.fault.clone()).or_else(|| session.selected_fault.get()),
         mark: ctx.hover.with(|hover| hover.mark),
@@ -104,12 +108,8 @@ pub(super) fn Picture() -> impl IntoView {
         curtain: curtain(),
         flight: ctx.flight_path.get().zip(playback.flight()),
         spot: spot(),
-        covered_ticks: ctx
-            .layout
-            .with(|layout| layout.ticks_under(layout.scale.x(session.at()), half_handle(layout))),
-        moved_label: ctx
-            .layout
-            .with(|layout| layout.magnified_label_beside(layout.scale.x(session.at()), half_handle(layout))),
+        covered_ticks: handle().map(|(x, half)| ctx.layout.read().ticks_under(x, half)).unwrap_or_default(),
+        moved_label: handle().and_then(|(x, half)| ctx.layout.read().magnified_label_beside(x, half)),
     });
     let paint_now = move || {
         let Some(root) = ctx.root.get_untracked() else { return };

@@ -14,7 +14,7 @@ use crate::ui::in_place::{Editable, EditableText};
 /// Headings and captions, as HTML text over the canvas.
 #[component]
 pub(super) fn Captions() -> impl IntoView {
-    let ctx = TimelineContext::from_context();
+    let (ctx, zoom) = (TimelineContext::from_context(), Zoom::from_context());
     let processes =
         Memo::new(move |_| ctx.layout.read().lanes.iter().map(|lane| lane.process).collect::<Vec<_>>());
     let is_above = Memo::new(move |_| ctx.layout.read().options.captions == Place::Above);
@@ -30,9 +30,10 @@ pub(super) fn Captions() -> impl IntoView {
         layout.headings.iter().map(placed).collect::<Vec<_>>()
     });
     let locks = Memo::new(move |_| {
-        let (layout, run) = (ctx.layout.read(), ctx.run.read());
-        let named =
-            |lane: &LockLane| (timeline::lock_caption(&Scene::of(&run), lane), rect_style(lane.caption));
+        let (layout, run, detail) = (ctx.layout.read(), ctx.run.read(), zoom.frame.read().detail);
+        let named = |lane: &LockLane| {
+            (timeline::lock_caption(&Scene { detail, ..Scene::of(&run) }, lane), rect_style(lane.caption))
+        };
         layout.lock_lanes.iter().map(named).collect::<Vec<_>>()
     });
     let lock = |((name, note), style)| view! { <p class="caption lock" prop:style=style><b>{name}</b>" "<span>{note}</span></p> };
@@ -60,16 +61,29 @@ fn Caption(process: ProcessId) -> impl IntoView {
     let zoom = Zoom::from_context();
     let state = Memo::new(move |_| {
         let (run, detail) = (ctx.run.read(), zoom.frame.read().detail);
-        timeline::caption(&Scene { detail, ..Scene::of(&run) }, process, session.at())
+        let scene = Scene { detail, ..Scene::of(&run) };
+        if session.shows_playhead.get() {
+            timeline::caption(&scene, process, session.at())
+        } else {
+            timeline::role_caption(&scene, process)
+        }
     });
     let rename = move |new: String| {
         session.commit_change(&|document| document.rename_process(&name.get_untracked(), &new))
     };
     // Setup has a field for each name, for keyboards.
-    let name = if use_context::<OpenTab>().is_some() && ctx.run == session.run {
-        view! { <EditableText label="Name" value=name kind=Editable::Name apply=rename /> }.into_any()
-    } else {
-        name.into_any()
+    let is_editable = use_context::<OpenTab>().is_some() && ctx.run == session.run;
+    let shared_name = Memo::new(move |_| {
+        let layout = ctx.layout.read();
+        let is_shared = !layout.sharing_lane_of(process).is_empty();
+        is_shared.then(|| layout.lane_name(&ctx.run.read().topology, process))
+    });
+    let name = move || match shared_name.get() {
+        Some(names) => names.into_any(),
+        None if is_editable => {
+            view! { <EditableText label="Name" value=name kind=Editable::Name apply=rename /> }.into_any()
+        }
+        None => name.into_any(),
     };
     view! { <p class="caption" prop:style=place><b>{name}</b>" "<span>{state}</span></p> }
 }

@@ -94,6 +94,9 @@ impl PointerHandler {
         let from = drag_point(at, event);
         let gesture = match self.hit(at, event) {
             _ if let Some(handle) = self.ctx.held(event) => self.timing_drag(handle, from),
+            _ if let Some(skew) = self.offset_at(at, event) => {
+                Gesture::Drag(Drag { skew: Some(skew), ..Drag::new(DragTarget::Offset, from, scale) })
+            }
             Some(Hit::Fault(fault, part)) => self.take(fault, part, from),
             Some(Hit::Axis | Hit::Playhead) => Gesture::Scrub,
             Some(Hit::Mark(_) | Hit::Lane(_) | Hit::TimingHandle(_)) if coarse => Gesture::Tap { at },
@@ -244,14 +247,22 @@ impl PointerHandler {
     }
 
     fn hit(&self, at: Point, event: &PointerEvent) -> Option<Hit> {
-        let tolerance = if is_coarse(event) { tolerance::COARSE } else { tolerance::FINE };
         let playhead = self.session.playhead.get_untracked();
         let hidden_after = self.session.hidden_after.get_untracked();
         self.ctx.layout.with_untracked(|layout| {
             let is_hidden =
                 hidden_after.is_some_and(|end| layout.scale.x(end) < at.x && at.y > layout.plot.y);
-            if is_hidden { None } else { layout.hit(at, tolerance, Some(playhead)) }
+            if is_hidden { None } else { layout.hit(at, reach(event), Some(playhead)) }
         })
+    }
+
+    /// Starts the drag of a clock's offset, if its handle is at the pointer.
+    fn offset_at(&self, at: Point, event: &PointerEvent) -> Option<SkewDrag> {
+        if !self.shows_document() {
+            return None;
+        }
+        let host = self.ctx.layout.read_untracked().offset_at(at, reach(event))?;
+        SkewDrag::of_offset(&self.ctx.run.read_untracked(), host)
     }
 
     fn is_on_lock_lane(&self, at: Point) -> bool {
@@ -327,8 +338,9 @@ impl PointerHandler {
             Some(Hit::Playhead | Hit::Axis) => Hover { cursor: "ew-resize", ..Hover::default() },
             Some(Hit::Lane(lane)) => {
                 let instant = self.ctx.layout.with_untracked(|layout| layout.scale.at(at.x));
-                Hover { at: Some((lane, instant)), ..Hover::default() }
+                Hover { at: Some((lane, instant)), point: Some(at), ..Hover::default() }
             }
+            None if self.is_on_lock_lane(at) => Hover { point: Some(at), ..Hover::default() },
             Some(Hit::TimingHandle(_)) | None => Hover::default(),
         };
         self.ctx.hover.set_if_changed(hover);
@@ -338,6 +350,11 @@ impl PointerHandler {
 
 fn drag_point(at: Point, event: &PointerEvent) -> Point {
     Point { x: at.x, y: f64::from(event.client_y()) }
+}
+
+/// Returns the distance in pixels at which the pointer still hits an item.
+fn reach(event: &PointerEvent) -> f64 {
+    if is_coarse(event) { tolerance::COARSE } else { tolerance::FINE }
 }
 
 fn is_coarse(event: &PointerEvent) -> bool {

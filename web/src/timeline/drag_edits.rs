@@ -69,6 +69,8 @@ pub(super) enum DragTarget {
     Fault(FaultDrag, Rc<[SimTime]>),
     /// A duration of a lease.
     Lease(TimingDrag),
+    /// The offset of a host's clock, which has a size and no start.
+    Offset,
 }
 
 impl DragTarget {
@@ -93,6 +95,7 @@ impl DragTarget {
                 snapped.unwrap_or_else(|| fault_drag.moved(micros, scale.drag_step()))
             }
             Self::Lease(timing_drag) => timing_drag.moved(micros, scale.drag_step()),
+            Self::Offset => Vec::new(),
         }
     }
 }

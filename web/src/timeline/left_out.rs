@@ -18,7 +18,7 @@ pub(super) fn LeftOut(main: bool) -> impl IntoView {
     let place = Memo::new(move |_| {
         let layout = ctx.layout.read();
         match (layout.options.captions, layout.outcomes) {
-            (Captions::Above, Some(row)) => format!("right:0;top:{}", px(row.y - 22.0)),
+            (Captions::Above, Some(row)) => format!("right:8px;top:{}", px(row.y - 22.0)),
             _ => format!("left:0;top:2px;max-width:{}", px(layout.tick_labels_from())),
         }
     });

@@ -12,6 +12,7 @@ mod left_out;
 mod lesson_subject;
 mod log_marks;
 mod minimap;
+mod offsets;
 mod outcome_strip;
 mod pinned_store;
 mod playhead;
@@ -23,8 +24,6 @@ mod touches;
 pub(crate) use canvas::fault_named;
 pub(crate) use drop::DropPreview;
 pub(crate) use log_marks::log_marks;
-pub(crate) use minimap::HEIGHT as MINIMAP_HEIGHT;
-pub(crate) use outcome_strip::OutcomeCaption;
 pub(crate) use thumbnail::Thumbnail;
 pub(crate) use timing_controls::lease_durations;
 
@@ -33,7 +32,7 @@ use leptos::html;
 use leptos::prelude::*;
 use scenario::listing::Visit;
 use scenario::{Focus, Run};
-use timeline::{Captions, CausalCone, Detail, FlightPath, Hue, Layout, Options, Scene};
+use timeline::{Captions, CausalCone, Detail, FlightPath, Hue, Layout, Options, Point, Scene};
 use web_sys::{MouseEvent, PointerEvent, WheelEvent};
 
 use crate::state::compare::Compare;
@@ -48,6 +47,9 @@ use crate::ui::measure::measure;
 use crate::ui::palette;
 use crate::ui::shared::Shared;
 use crate::ui::signal::SetIfChanged as _;
+
+/// Height of the minimap with its margin.
+pub(crate) const MINIMAP_HEIGHT: f64 = minimap::HEIGHT + 4.0;
 
 /// Width of the captions' column in a comparison, and the smallest width of a timeline that has room for it.
 const NARROW_CAPTIONS: f64 = 104.0;
@@ -135,7 +137,14 @@ impl TimelineContext {
                 ..framed
             };
             let selected = session.selected_fault.get().and_then(|id| fault_named(&run.topology, &id));
-            measure("layout", || Shared::new(timeline::layout_with_selection(&scene, &options, selected)))
+            let lay_out = |options: &Options| timeline::layout_with_selection(&scene, options, selected);
+            let layout = measure("layout", || lay_out(&options));
+            // A layout folds servers for which it has no room. The user's wish to see them wins.
+            let folds_servers = layout.folds.iter().any(|fold| fold.is_of_servers && !fold.folded.is_empty());
+            if folds_servers && zoom.shows_servers() {
+                return Shared::new(lay_out(&Options { height: None, ..options }));
+            }
+            Shared::new(layout)
         };
         let layout = Memo::new(move |_| layout_until(playback.shown_until.get()));
         let flying = Memo::new(move |_| playback.flight().map(|flight| flight.write));
@@ -169,6 +178,11 @@ impl TimelineContext {
 
     pub(crate) fn from_context() -> Self {
         expect_context()
+    }
+
+    /// Returns the height of the picture.
+    pub(crate) fn height(self) -> f64 {
+        self.layout.read().height
     }
 
     /// Returns the colour of a process.
@@ -211,6 +225,8 @@ struct Hover {
     handle: Option<usize>,
     /// Lane and instant, if the pointer is over an empty part of a lane.
     at: Option<(usize, SimTime)>,
+    /// Position, if the pointer is over nothing that it can drag or click.
+    point: Option<Point>,
     /// CSS cursor.
     cursor: &'static str,
 }
@@ -253,6 +269,7 @@ pub(crate) fn Timeline(main: bool) -> impl IntoView {
                 <canvas::Picture />
                 <captions::Captions />
                 <faults::Faults main />
+                {main.then(|| view! { <offsets::Offsets /> })}
                 {main.then(|| view! { <outcome_strip::OutcomeStrip /> })}
                 {main.then(|| view! { <timing_controls::TimingControls /> })}
                 {main.then(|| view! { <log_marks::LogMarks /> })}

@@ -9,7 +9,7 @@ use timeline::{Captions, Rect, Scale};
 use super::TimelineContext;
 use crate::state::conclusion::Conclusion;
 use crate::state::outcome_kind::OutcomeKind;
-use crate::state::outcomes::Outcomes;
+use crate::state::outcomes::{Outcomes, ShownStrip};
 use crate::state::session::Session;
 use crate::ui::format::{px, rect_style};
 
@@ -26,7 +26,8 @@ pub(super) fn OutcomeStrip() -> impl IntoView {
         let (shown, axis, layout) = (outcomes.shown()?, axis.get()?, ctx.layout.read());
         let (row, scale, (left, right)) =
             (layout.outcomes?, layout.scale, axis.view(&shown.strip, layout.scale));
-        let colors = colors(&shown.strip, axis, scale, conclusion.is_protected());
+        let anyway = outcomes.without_fault.get();
+        let colors = colors(&shown, axis, scale, conclusion.is_protected(), anyway);
         let label = match layout.options.captions {
             Captions::Beside(_) => Rect { x: 0.0, w: row.x, ..row },
             Captions::Above => Rect { y: row.y - row.h, ..row },
@@ -34,20 +35,23 @@ pub(super) fn OutcomeStrip() -> impl IntoView {
         Some(Drawn {
             style: format!("{};--outcomes:{colors}", rect_style(Rect { x: left, w: right - left, ..row })),
             label: (label_of(&shown.strip.vary.path), rect_style(label)),
-            words: if shown.is_complete { words(&shown.strip, axis, scale) } else { Vec::new() },
+            words: if shown.is_complete { words(&shown, axis, scale, anyway) } else { Vec::new() },
         })
     });
     let of = move |read: fn(Drawn) -> String| move || strip.get().map_or_else(|| HIDDEN.to_owned(), read);
     let word = |Word { kind, text, place, x }| {
         let class = format!("{place} {}", if kind == OutcomeKind::Rejected { "rejected" } else { "" });
-        view! { <span class=class style:left=px(x) style:width=px(width(text))>{text}</span> }
+        let width = px(width(&text));
+        view! { <span class=class style:left=px(x) style:width=width>{text}</span> }
     };
     let is_outdated = move || outcomes.shown().is_some_and(|shown| shown.is_outdated);
+    let is_estimated = move || outcomes.shown().is_some_and(|shown| !shown.is_complete);
     view! {
         <p class="outcomes-label" aria-hidden="true" prop:style=of(|strip| strip.label.1)>{move || strip.get().map(|strip| strip.label.0)}</p>
-        <div class="outcomes" class:outdated=is_outdated aria-hidden="true" prop:style=of(|strip| strip.style)>
+        <div class="outcomes" class:outdated=is_outdated class:estimated=is_estimated aria-hidden="true" prop:style=of(|strip| strip.style)>
             {move || strip.get().map(|strip| strip.words.into_iter().map(word).collect_view())}
         </div>
+        <OutcomeCaption />
     }
 }
 
@@ -64,7 +68,7 @@ struct Drawn {
 #[derive(Clone, PartialEq)]
 struct Word {
     kind: OutcomeKind,
-    text: &'static str,
+    text: String,
     /// Class for its position relative to its range.
     place: &'static str,
     /// Its left end, from that of the strip.
@@ -98,14 +102,17 @@ fn label_of(path: &str) -> &'static str {
 }
 
 /// Names each outcome on its widest range, if that has room. A sought outcome is named beside a narrow range.
-fn words(strip: &Strip, axis: Axis, scale: Scale) -> Vec<Word> {
+/// The run has the outcome `anyway` without the fault.
+fn words(shown: &ShownStrip, axis: Axis, scale: Scale, anyway: Option<OutcomeKind>) -> Vec<Word> {
+    let strip = &*shown.strip;
     let (left, right) = axis.view(strip, scale);
     let sought = OutcomeKind::ALL.into_iter().filter(|kind| kind.is_sought());
-    let mut taken: Vec<(f64, f64)> = sought.flat_map(|kind| ranges(strip, axis, scale, kind)).collect();
+    let mut taken: Vec<(f64, f64)> = sought.flat_map(|kind| ranges(shown, axis, scale, kind)).collect();
     let mut words = Vec::new();
     for kind in OutcomeKind::ALL {
-        let (text, mut all) = (name(kind, strip), ranges(strip, axis, scale, kind));
-        let width = width(text);
+        let is_anyway = anyway == Some(kind);
+        let text = name(kind, strip).to_owned() + if is_anyway { ", as without this fault" } else { "" };
+        let (width, mut all) = (width(&text), ranges(shown, axis, scale, kind));
         kernel::order::by(&mut all, |(from, to), (other_from, other_to)| {
             (other_to - other_from).total_cmp(&(to - from))
         });
@@ -119,7 +126,7 @@ fn words(strip: &Strip, axis: Axis, scale: Scale) -> Vec<Word> {
         let placed = if !kind.is_sought() {
             centred.find(is_free).map(|x| ("", x))
         } else if let Some(x) = centred.next() {
-            Some(("on", x))
+            Some((if is_anyway { "" } else { "on" }, x))
         } else {
             let (after, before) =
                 (all.iter().map(|(_, to)| *to), all.iter().map(|(from, _)| (from - width).floor()));
@@ -133,9 +140,9 @@ fn words(strip: &Strip, axis: Axis, scale: Scale) -> Vec<Word> {
     words
 }
 
-/// Describes the strip, below the timeline.
+/// Describes the strip to screen readers, and as its tooltip.
 #[component]
-pub(crate) fn OutcomeCaption() -> impl IntoView {
+fn OutcomeCaption() -> impl IntoView {
     let session = Session::from_context();
     let ctx = TimelineContext::from_context();
     let outcomes = Outcomes::from_context();
@@ -147,7 +154,9 @@ pub(crate) fn OutcomeCaption() -> impl IntoView {
         None => String::new(),
     };
     let name = move || ctx.timing_name().map(|name| format!("{name}: "));
-    view! { <span class="outcomes-text"><b>{name}</b><span id=DESCRIPTION>{sentence}</span></span> }
+    view! {
+        <p class="outcomes-text tip" hidden=move || outcomes.shown().is_none()><b>{name}</b><span id=DESCRIPTION>{sentence}</span></p>
+    }
 }
 
 const HIDDEN: &str = "display:none";
@@ -194,11 +203,19 @@ impl TimelineContext {
 }
 
 /// Returns the colours of a strip as CSS gradients, one for each outcome, from front to back. Unknown
-/// outcomes have the strip's background.
-fn colors(strip: &Strip, axis: Axis, scale: Scale, is_protected: bool) -> String {
+/// outcomes have the strip's background. The outcome that the run has `anyway` is pale.
+fn colors(
+    shown: &ShownStrip,
+    axis: Axis,
+    scale: Scale,
+    is_protected: bool,
+    anyway: Option<OutcomeKind>,
+) -> String {
     let plain = if is_protected { "--good-wash" } else { "--line" };
     let gradients = OutcomeKind::ALL.map(|kind| {
         let color = match kind {
+            OutcomeKind::Damage if anyway == Some(kind) => "--bad-pale",
+            OutcomeKind::Rejected if anyway == Some(kind) => "--good-wash",
             OutcomeKind::Damage => "--bad",
             OutcomeKind::Rejected => "--good",
             OutcomeKind::HeldUp => "--warn-wash",
@@ -207,7 +224,7 @@ fn colors(strip: &Strip, axis: Axis, scale: Scale, is_protected: bool) -> String
         };
         let height = if kind.is_sought() { "100%" } else { "14px" };
         let mut stops = "linear-gradient(90deg,#0000 0".to_owned();
-        for (from, to) in ranges(strip, axis, scale, kind) {
+        for (from, to) in ranges(shown, axis, scale, kind) {
             let (from, to) = (px(from), px(to));
             stops.push_str(&format!(" {from},var({color}) {from} {to},#0000 {to}"));
         }
@@ -217,8 +234,9 @@ fn colors(strip: &Strip, axis: Axis, scale: Scale, is_protected: bool) -> String
 }
 
 /// Returns the ranges with an outcome in pixels from the left end of the strip. Short ones are widened, so that they
-/// stay visible. Ranges that touch are merged.
-fn ranges(strip: &Strip, axis: Axis, scale: Scale, kind: OutcomeKind) -> Vec<(f64, f64)> {
+/// stay visible. Ranges that touch are merged. During the search, an outcome reaches up to the next examined value.
+fn ranges(shown: &ShownStrip, axis: Axis, scale: Scale, kind: OutcomeKind) -> Vec<(f64, f64)> {
+    let strip = &*shown.strip;
     let width_min = if kind.is_sought() { 2.0 } else { 1.0 };
     let (left, right) = axis.view(strip, scale);
     let place = |interval: &Interval| {
@@ -227,7 +245,13 @@ fn ranges(strip: &Strip, axis: Axis, scale: Scale, kind: OutcomeKind) -> Vec<(f6
         let missing = (width_min - (to - from)).max(0.0) / 2.0;
         ((from - missing).max(0.0), (to + missing).min(right - left))
     };
-    let of_kind = strip.intervals().iter().filter(|interval| OutcomeKind::of(interval) == Some(kind));
+    let mut last = strip.intervals().iter().find_map(OutcomeKind::of);
+    let of_kind = strip.intervals().iter().filter(|interval| {
+        if shown.is_complete || !interval.is_unexamined() {
+            last = OutcomeKind::of(interval);
+        }
+        last == Some(kind)
+    });
     let mut places: Vec<(f64, f64)> = of_kind.map(place).filter(|(from, to)| from < to).collect();
     kernel::order::by(&mut places, |one, other| one.0.total_cmp(&other.0));
     let mut ranges: Vec<(f64, f64)> = Vec::new();
@@ -245,6 +269,7 @@ mod tests {
     use document::Document;
 
     use super::*;
+    use crate::ui::shared::Shared;
 
     /// Without a fence, the pause does damage in some ranges that are shorter than a pixel is long.
     #[wasm_bindgen_test::wasm_bindgen_test(unsupported = test)]
@@ -252,6 +277,7 @@ mod tests {
         let mut document = Document::parse(scenario::story("billing").unwrap().text).unwrap();
         document.set("store.billing.kind", "unfenced").unwrap();
         let strip = Strip::of(&document, &"fault.a-pause.at=0s..10s".parse().unwrap()).unwrap();
+        let strip = ShownStrip { strip: Shared::new(strip), is_complete: true, is_outdated: false };
         let scale = |from, to| Scale::new(SimTime::from_secs(from), SimTime::from_secs(to), 100.0, 300.0);
         let starts = Axis { zero: 0.0, factor: 1.0 };
         let harm = ranges(&strip, starts, scale(0, 600), OutcomeKind::Damage);

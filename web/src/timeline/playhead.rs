@@ -53,7 +53,7 @@ pub(super) fn Playhead(main: bool) -> impl IntoView {
         event.stop_propagation();
     };
     view! {
-        <div class="playhead" class:running=is_running hidden=out_of_view style:transform=move || format!("translateX({})", x())>
+        <div class="playhead" class:running=is_running class:resting=move || !session.shows_playhead.get() hidden=out_of_view style:transform=move || format!("translateX({})", x())>
             <div
                 id=main.then_some("playhead")
                 class="playhead-handle"
@@ -66,6 +66,7 @@ pub(super) fn Playhead(main: bool) -> impl IntoView {
                 aria-valuenow=move || millis(at.get()).to_string()
                 aria-valuetext=move || fixed_seconds(at.get())
                 on:keydown=key
+                on:focus=move |_| session.shows_playhead.set(true)
             >
                 {shown}
             </div>

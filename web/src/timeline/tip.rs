@@ -35,6 +35,10 @@ impl TimelineContext {
             let top = self.layout.with(|layout| layout.block(fault.id).map(|block| block.main))?;
             return Some((fault.sentence(), Point { x: top.centre().x, y: top.y }, false));
         }
+        if let Some(point) = self.hover.read().point {
+            let (said, bar) = timeline::bar_tip(&Scene::of(&self.run.read()), &self.layout.read(), point)?;
+            return Some((said, Point { x: bar.centre().x, y: bar.y }, false));
+        }
         self.layout.with(|layout| {
             let mark = layout.marks.get(mark?)?;
             let said = self.run.with(|run| {

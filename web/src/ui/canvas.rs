@@ -12,6 +12,7 @@ use wasm_bindgen::closure::Closure;
 use web_sys::{CanvasRenderingContext2d, HtmlCanvasElement, HtmlDivElement, ResizeObserver};
 
 use crate::ui::format::px;
+use crate::ui::pointer::zoom_of;
 use crate::ui::signal::SetIfChanged as _;
 
 /// Tracks the width of an element. Keeps the last width while the element is hidden.
@@ -97,7 +98,7 @@ pub(crate) fn fit_canvas(
     size: (f64, f64),
 ) -> Option<(HtmlCanvasElement, f64)> {
     let canvas: HtmlCanvasElement = root.query_selector(css).ok().flatten()?.dyn_into().ok()?;
-    let ratio = window().device_pixel_ratio().max(1.0);
+    let ratio = (window().device_pixel_ratio() * zoom_of(root)).max(1.0);
     let (width, height) = ((size.0 * ratio).round() as u32, (size.1 * ratio).round() as u32);
     if canvas.width() != width || canvas.height() != height {
         canvas.set_width(width);

@@ -26,14 +26,13 @@ const PROGRAM: Wasm = Wasm {
 };
 
 /// Parts of the style sheet, in order.
-const STYLES: [&str; 13] = [
+const STYLES: [&str; 12] = [
     "styles/figure.css",
     "tokens.css",
     "styles/base.css",
     "styles/controls.css",
     "styles/verdict.css",
     "styles/timeline.css",
-    "styles/faults.css",
     "styles/now.css",
     "styles/events.css",
     "styles/legend.css",

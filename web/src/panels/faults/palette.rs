@@ -4,6 +4,7 @@ use document::model::FaultKind;
 use explore::{CommonFault, Placement};
 use leptos::ev::{self, MouseEvent, PointerEvent};
 use leptos::prelude::*;
+use timeline::{FaultFamily, Hue};
 
 use super::BreakItButton;
 use crate::state::session::{Session, WithFault};
@@ -34,7 +35,13 @@ pub(crate) fn Palette() -> impl IntoView {
 fn CommonChip(fault: CommonFault) -> impl IntoView {
     let session = Session::from_context();
     let add = move |placement: Placement| session.with_common_fault(fault, &placement);
-    view! { <Chip title=fault.title() about=fault.about() accepts=|_| true add attr:data-add=fault.name() /> }
+    let family = match fault {
+        CommonFault::ClockSkew => FaultFamily::Clock,
+        CommonFault::Failover => FaultFamily::Crash,
+        CommonFault::Partition => FaultFamily::Network,
+        _ => FaultFamily::Pause,
+    };
+    view! { <Chip family title=fault.title() about=fault.about() accepts=|_| true add attr:data-add=fault.name() attr:data-icon=fault.name() /> }
 }
 
 /// A chip for every kind of fault, and the process to which a click adds it.
@@ -60,9 +67,13 @@ fn AllKinds() -> impl IntoView {
         // Such a chip can still be dragged to another process.
         let is_refused = move || (!accepts(kind, &target.read())).then_some("true");
         view! {
-            <Chip title=kind.text().title about=kind.text().about accepts=move |name: String| accepts(kind, &name) add
+            <Chip family=FaultFamily::of(kind) title=kind.text().title about=kind.text().about accepts=move |name: String| accepts(kind, &name) add
                 attr:data-kind=kind.name() attr:aria-disabled=is_refused />
         }
+    };
+    let group = move |family: &FaultFamily| {
+        let kinds = FaultKind::ALL.into_iter().filter(|kind| FaultFamily::of(*kind) == *family);
+        view! { <div role="group" aria-label=family.title()><b aria-hidden="true">{family.title()}</b>{kinds.map(chip).collect_view()}</div> }
     };
     view! {
         <p class="hint">
@@ -73,7 +84,7 @@ fn AllKinds() -> impl IntoView {
             </label>
             " at the playhead."
         </p>
-        <div class="chips">{FaultKind::ALL.map(chip).into_iter().collect_view()}</div>
+        <div class="families">{FaultFamily::ALL.iter().map(group).collect_view()}</div>
         <p class="hint">"Or search for a fault that does damage: "<BreakItButton id="menu-break" /></p>
     }
 }
@@ -109,6 +120,7 @@ fn previewer(add: Callback<Placement, WithFault>) -> Callback<Option<DropPoint>>
 /// A button that can be dragged onto the lane of a process that it `accepts`.
 #[component]
 fn Chip(
+    family: FaultFamily,
     title: &'static str,
     about: &'static str,
     #[prop(into)] accepts: Callback<String, bool>,
@@ -179,8 +191,12 @@ fn Chip(
             ctx.focus_fault(&id);
         }
     };
+    let colour = match family.hue() {
+        Hue::Worker(nth) => format!("--family:var(--hue-{nth})"),
+        Hue::Service | Hue::Plain => String::new(),
+    };
     view! {
-        <button type="button" class="chip fault-chip" class:dragged=is_dragged title=about aria-label=format!("Add {title}: {about}")
+        <button type="button" class="chip fault-chip" prop:style=colour class:dragged=is_dragged title=about aria-label=format!("Add {title}: {about}")
             on:pointerdown=down on:pointercancel=move |_| end() on:click=click>{title}</button>
     }
 }

@@ -1,4 +1,4 @@
-//! The row below the timeline: the numbers of the selected fault, and the answer to the latest move.
+//! The numbers of the selected fault, and links to what else it could do or show.
 
 use document::model::{At, Fault};
 use document::text::drift;
@@ -8,13 +8,12 @@ use scenario::facts::{Succession, failovers};
 use scenario::system::deciding_instant;
 
 use super::list::{fault_of, title_of};
-use crate::panels::answer::Answer;
 use crate::panels::field::ValueInput;
 use crate::state::fault_info::FaultInfo;
 use crate::state::search::INPUTS_MAX;
 use crate::state::session::Session;
 use crate::state::tab::{OpenTab, Tab};
-use crate::timeline::{OutcomeCaption, TimelineContext};
+use crate::timeline::TimelineContext;
 use crate::ui::format::normalize_duration;
 use crate::ui::signal::SetIfChanged as _;
 use crate::ui::timer::Debounce;
@@ -22,7 +21,7 @@ use crate::ui::timer::Debounce;
 /// Time without a change after which the page examines whether another fault would matter more.
 const IDLE_MS: u32 = 250;
 
-/// The row. It keeps its height. Without a selected fault, it has the scenario's conclusion and a hint.
+/// The row below the timeline. Without a selected fault, it has a hint.
 #[component]
 pub(crate) fn SelectedFault() -> impl IntoView {
     let session = Session::from_context();
@@ -30,9 +29,9 @@ pub(crate) fn SelectedFault() -> impl IntoView {
     let fault = fault_of(session, id);
     let is_selected = Memo::new(move |_| fault.read().is_some());
     view! {
-        <div id="selected" class="selected">
+        <div id="selected">
             <Show when=move || is_selected.get() fallback=|| view! { <Hint /> }><Numbers id fault /></Show>
-            <p class="selected-says"><Answer /><Offer /><FailoverLink /><OutcomeCaption /></p>
+            <p class="selected-links"><Offer /><FailoverLink /></p>
         </div>
     }
 }
@@ -42,7 +41,6 @@ fn Hint() -> impl IntoView {
     let session = Session::from_context();
     view! {
         <p class="hint">
-            <span class="takeaway">{move || session.takeaway()}</span>" "
             {move || if session.run.read().topology.faults.is_empty() { "Drag a fault onto a lane." } else { "Drag a fault along the timeline, or drag in another one." }}
         </p>
     }
@@ -137,7 +135,7 @@ fn Offer() -> impl IntoView {
             session.replace(&document, Some(fault.clone()));
             ctx.focus_fault(&fault);
         };
-        view! { <button id="skew-offer" type="button" class="link" on:click=apply>{label}</button>". " }
+        view! { <button id="skew-offer" type="button" class="link" on:click=apply>{label}</button> }
     };
     view! { <span id="skew-note" role="status">{move || offer.get().map(button)}</span> }
 }
@@ -164,7 +162,7 @@ fn FailoverLink() -> impl IntoView {
             session.seek(at);
             tabs.show(Tab::Now);
         };
-        view! { <button id="show-vote" type="button" class="link" on:click=show>{label}</button>". " }
+        view! { <button id="show-vote" type="button" class="link" on:click=show>{label}</button> }
     };
     move || note.get().map(|decided| view! { <span id="failover-note">{decided.map(button)}</span> })
 }

@@ -33,7 +33,7 @@ pub(crate) fn PlaygroundPanel() -> impl IntoView {
     };
     view! {
         <Show when=move || playground.is_open.get()>
-            <section id="playground" class="panel lesson" aria-labelledby="playground-title">
+            <section id="playground" class="panel lesson" class:brief=move || !playground.goal().is_repair() aria-labelledby="playground-title">
                 <div class="lesson-head">
                     <h2 id="playground-title">"Playground"</h2>
                     <div class="goals" role="group" aria-label="Goals">
@@ -71,18 +71,22 @@ fn Goal(goal: PlaygroundGoal, #[prop(into)] go: Callback<usize>) -> impl IntoVie
     let done = move || view! { <p id="playground-done" class="lesson-outcome good"><b>"Done. "</b>{goal.explanation}</p> };
     view! {
         {is_first.then(|| view! { <p class="hint if-wide">{unbroken(&untrack(|| session.about()))}</p> })}
-        <p id="playground-task" class="lesson-question" tabindex="-1">{goal.task}</p>
-        {goal.is_repair().then(|| view! {
-            <SettingFields paths=goal.settings.iter().map(ToString::to_string).collect() />
-            <ProgramLink />
-        })}
-        <div class="lesson-buttons">
-            {main_button}
-            <button id="playground-hint" type="button" class="chip" aria-expanded=move || shows_hint.get().to_string()
-                on:click=move |_| shows_hint.update(|shows| *shows = !*shows)>"Hint"</button>
+        <div class="goal">
+            <p id="playground-task" class="lesson-question" tabindex="-1">{goal.task}</p>
+            {goal.is_repair().then(|| view! {
+                <SettingFields paths=goal.settings.iter().map(ToString::to_string).collect() />
+                <ProgramLink />
+            })}
+            <div class="lesson-buttons">
+                {main_button}
+                <button id="playground-hint" type="button" class="chip" aria-expanded=move || shows_hint.get().to_string()
+                    on:click=move |_| shows_hint.update(|shows| *shows = !*shows)>"Hint"</button>
+            </div>
+            <p class="lesson-outcome" aria-live="polite">
+                {move || (shows_hint.get() && !is_reached.get()).then(|| unbroken(goal.hint))}
+            </p>
         </div>
         <div id="playground-said" aria-live="polite">
-            {move || (shows_hint.get() && !is_reached.get()).then(|| view! { <p class="lesson-outcome">{unbroken(goal.hint)}</p> })}
             {move || is_reached.get().then(done)}
             {move || playground.last_attempt().filter(|_| goal.is_repair() && !search.is_running()).map(attempt)}
         </div>

@@ -23,6 +23,7 @@ use crate::ui::theme::prefers_reduced_motion;
 #[component]
 pub(crate) fn Now(shows_details: RwSignal<bool>) -> impl IntoView {
     let session = Session::from_context();
+    session.needs_playhead();
     let playback = Playback::from_context();
     let heartbeats = RwSignal::new(false);
     let at = Memo::new(move |_| {

@@ -9,18 +9,18 @@ use crate::panels::field::TextInput;
 use crate::state::session::Session;
 use crate::ui::format::normalize_duration;
 use crate::ui::options::Options;
+use crate::ui::signal::SetIfChanged as _;
 use crate::ui::unbroken::unbroken;
-
-/// Keys whose defaults a story shows only with the controls.
-const SELDOM_DECISIVE: [&str; 3] = ["wait", "every", "release_on_terminate"];
 
 #[component]
 pub(super) fn Client(program: Memo<Program>, has_controls: RwSignal<bool>) -> impl IntoView {
     view! {
-        <h3>{move || program.read().client_heading()}</h3>
-        <ul class="behaviour" class:with-controls=has_controls>
-            <For each=move || program.get().behaviour key=identity let:first><Row program has_controls first /></For>
-        </ul>
+        <details class="more" open=has_controls>
+            <summary>{move || program.read().client_heading()}</summary>
+            <ul class="behaviour" class:with-controls=has_controls on:click=move |_| has_controls.set_if_changed(true)>
+                <For each=move || program.get().behaviour key=identity let:first><Row program has_controls first /></For>
+            </ul>
+        </details>
     }
 }
 
@@ -40,12 +40,8 @@ fn Row(program: Memo<Program>, has_controls: RwSignal<bool>, first: Behaviour) -
             .unwrap_or(&first)
             .clone()
     });
-    let is_left_out = move || {
-        !has_controls.get()
-            && now.with(|now| now.source == Source::Default && SELDOM_DECISIVE.contains(&now.key))
-    };
     view! {
-        <li data-behaviour=move || now.read().key hidden=is_left_out>
+        <li data-behaviour=move || now.read().key>
             <div>
                 {move || program.read().subject_of(&now.read())}
                 <Show when=move || has_controls.get() fallback=move || move || unbroken(&now.read().text())><Controls now /></Show>

@@ -68,7 +68,7 @@ pub(super) fn Programs() -> impl IntoView {
     let has_controls = RwSignal::new(invites_edits.get_untracked());
     Effect::watch(move || invites_edits.get(), move |invites, _, _| has_controls.set(*invites), false);
     view! {
-        <div id="programs" on:click=move |_| has_controls.set_if_changed(true)>
+        <div id="programs">
             <For each=move || 0..all.read().len() key=|nth| *nth let:nth>
                 <ProgramView has_controls is_first={nth == 0} program=Memo::new(move |_| all.read().get(nth).cloned().unwrap_or_default()) />
             </For>
@@ -101,7 +101,7 @@ fn ProgramView(program: Memo<Program>, has_controls: RwSignal<bool>, is_first: b
                     {move || if has_controls.get() { "Add a step" } else { "Edit" }}
                 </button>
             </div>
-            <ol class="listing">
+            <ol class="listing" on:click=move |_| has_controls.set_if_changed(true)>
                 <For each=move || 0..program.read().lines.len() key=|index| *index let:index>
                     <LineRow listing tags index />
                 </For>

@@ -44,6 +44,15 @@ impl Session {
     /// Moves the playhead, at most to the end of what is shown.
     pub(crate) fn seek(self, at: SimTime) {
         self.playhead.set_if_changed(at.min(self.end()));
+        self.shows_playhead.set_if_changed(true);
+    }
+
+    /// Shows the playhead for as long as the calling component exists, because that shows the state at this time.
+    pub(crate) fn needs_playhead(self) {
+        Effect::new(move || {
+            self.shows_playhead.track();
+            self.shows_playhead.set_if_changed(true);
+        });
     }
 
     /// Returns the end of the run, or the instant after which everything is hidden.

@@ -64,6 +64,8 @@ pub(crate) struct Session {
     /// Invalid text in the document editor, with its errors.
     pub(crate) draft: RwSignal<Option<Draft>>,
     pub(crate) playhead: RwSignal<SimTime>,
+    /// False while the playhead rests at the decisive event, and nothing has asked for it.
+    pub(crate) shows_playhead: RwSignal<bool>,
     /// Time range to which the user has zoomed or moved; `None` for the one that fits the focus.
     pub(crate) view: RwSignal<Option<View>>,
     /// True if the timeline shows every detail.

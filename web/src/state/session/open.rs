@@ -12,6 +12,7 @@ use super::simulate::simulate;
 use super::{CausalReach, Draft, Focus, Session};
 use crate::state::history::History;
 use crate::state::library::Library;
+use crate::ui::format::millis;
 use crate::ui::shared::Shared;
 use crate::ui::signal::SetIfChanged as _;
 
@@ -175,6 +176,7 @@ impl Session {
             openings: RwSignal::new(0),
             hidden_after: RwSignal::new(None),
             selected_fault: RwSignal::new(opened.fault),
+            shows_playhead: RwSignal::new(false),
             before_edit: RwSignal::new(None),
             run,
             progress,
@@ -203,7 +205,9 @@ impl Session {
         self.view.set(opened.view);
         self.comparison.set_if_changed(opened.comparison);
         opened.shows_all.into_iter().for_each(|shows_all| self.shows_all.set_if_changed(shows_all));
-        self.playhead.set(opened.at.unwrap_or_else(|| decisive_instant(&self.run.get_untracked())));
+        let decisive = decisive_instant(&self.run.get_untracked());
+        self.shows_playhead.set(opened.at.is_some_and(|at| millis(at) != millis(decisive)));
+        self.playhead.set(opened.at.unwrap_or(decisive));
     }
 
     /// Returns a link to the open document.

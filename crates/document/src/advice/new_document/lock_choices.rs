@@ -54,6 +54,24 @@ impl LockChoice {
         Self::all().iter().find(|lock| lock.name == name)
     }
 
+    /// Returns the client library; `None` for the user's own code, and for a library that has no model.
+    pub const fn library(&self) -> Option<Library> {
+        self.client
+    }
+
+    /// Returns the name of the library, as an answer to "Which library?".
+    pub fn library_title(&self) -> String {
+        match self.client {
+            Some(library) => title_of(library).trim_start_matches("the ").replace('`', ""),
+            None => "None, or another one".to_owned(),
+        }
+    }
+
+    /// Returns what tells the lock from the others with the same library.
+    pub fn backend_title(&self) -> String {
+        if self.client.is_some() { self.kind.replace('-', " ") } else { self.title.clone() }
+    }
+
     /// Returns an explanation in one line.
     pub fn about(&self) -> &'static str {
         if self.is_hand_written() {
@@ -107,6 +125,11 @@ impl LockChoice {
     }
 }
 
+fn title_of(library: Library) -> String {
+    let age = if library.product().outdated.is_some() { " (older version)" } else { "" };
+    format!("{}{age}", library.product().title)
+}
+
 fn choices() -> Vec<LockChoice> {
     let mut all: Vec<LockChoice> = LOCKS.iter().map(LockChoice::of_answer).collect();
     all.extend(WITHOUT_LIBRARY.iter().map(|(kind, title)| LockChoice::of_kind(kind, title)));
@@ -115,10 +138,9 @@ fn choices() -> Vec<LockChoice> {
         // A library that no file offers begins with its first service.
         let usual = all.iter().position(|lock| lock.client == client).unwrap_or(all.len());
         let workload = all.get(usual).map_or(Workload::Job, |lock| lock.workload);
-        let age = if library.product().outdated.is_some() { " (older version)" } else { "" };
         for kind in library.services() {
             if !all.iter().any(|lock| lock.client == client && lock.kind == *kind) {
-                let title = format!("{}{age} on {kind}", library.product().title);
+                let title = format!("{} on {kind}", title_of(library));
                 let about = "The library has its defaults.";
                 all.push(LockChoice { client, about, workload, ..LockChoice::of_kind(kind, &title) });
             }
