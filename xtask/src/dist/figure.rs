@@ -22,7 +22,7 @@ const PROGRAM: Wasm = Wasm {
     name: "figure",
     // `fence-post.js` passes the path of the module.
     bindgen: &["--omit-default-module-path"],
-    opt: &["-Oz"],
+    opt: &["-Os"],
 };
 
 /// Parts of the style sheet, in order.
