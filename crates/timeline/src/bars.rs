@@ -11,7 +11,7 @@ use crate::layout::{
     BeliefPiece, BeliefState, Hue, Lane, LeaderTermBand, LeaseBar, LeaseTick, LeaseTickKind, WaitLine,
 };
 use crate::placement::{HALF_LINE, Obstacle, beside, centred, inside};
-use crate::{Detail, Point, Rect, StepBadge};
+use crate::{Detail, Point, Rect, Scene, StepBadge};
 
 pub(crate) fn add(builder: &mut LayoutBuilder<'_>) {
     leader_terms(builder);
@@ -203,6 +203,17 @@ fn pieces(
     pieces
 }
 
+/// Returns what a worker does during a belief, in a long and a short form.
+pub(crate) fn hold_texts(scene: &Scene<'_>) -> [&'static str; 2] {
+    if scene.topology.shape == Shape::NoService {
+        ["works without a lock", "works"]
+    } else if scene.terms.is_queue {
+        ["has the message", "has it"]
+    } else {
+        ["holds the lock", "holds"]
+    }
+}
+
 /// Labels a belief with its token. Its pieces begin at `first_piece`.
 fn token_label(
     builder: &mut LayoutBuilder<'_>,
@@ -217,11 +228,7 @@ fn token_label(
     let valid = builder.layout.beliefs[first_piece..].iter().find(|piece| piece.state == BeliefState::Valid);
     let valid = valid.map_or(Rect::default(), |piece| piece.rect);
     let terms = builder.scene.terms;
-    let (long, short) = match builder.scene.topology.shape {
-        Shape::NoService => ("works without a lock", "works"),
-        _ if terms.is_queue => ("has the message", "has it"),
-        _ => ("holds the lock", "holds"),
-    };
+    let [long, short] = hold_texts(builder.scene);
     let token = belief.token.filter(|_| terms.tokens_matter() || builder.scene.detail == Detail::All);
     let label = builder.label(lane.hue, 2);
     match token.map(|token| terms.token(token)) {

@@ -64,17 +64,17 @@ fn last_renewal(builder: &mut LayoutBuilder<'_>, lease: &Lease, at: SimTime, unt
     let texts = [&*format!("{short}, valid for {length}"), &format!("{short}, +{length}"), short];
     let is_own = |bar: &&LeaseBar| bar.hue == hue && bar.rect.overlaps(&Rect { x, w: 0.1, ..lock.rect });
     let Some(bar) = builder.layout.leases.iter().find(is_own).map(|bar| bar.rect) else { return };
-    // A caption above the lane leaves only the row below it, and the room of the lease's name.
-    let (edge, y, priority) = match builder.layout.options.captions {
-        Captions::Beside(_) => (bar.y - 1.0, lock.rect.y - HALF_LINE - 1.0, 3),
-        Captions::Above => (bar.bottom(), lock.rect.bottom() + HALF_LINE + 1.0, 1),
+    // A caption above the lane leaves only the row below it.
+    let (edge, y) = match builder.layout.options.captions {
+        Captions::Beside(_) => (bar.y - 1.0, lock.rect.y - HALF_LINE - 1.0),
+        Captions::Above => (bar.bottom(), lock.rect.bottom() + HALF_LINE + 1.0),
     };
     tick(builder, lane, LeaseTickKind::Renewal, hue, Rect::span(x, edge - NOTCH, x, edge + NOTCH));
     let texts = &texts[if until == SimTime::NEVER { 2 } else { 0 }..];
     let rest = Rect::span(x, bar.y, bar.right(), bar.bottom());
     overdue(builder, lane, lease, bar, until);
     builder
-        .label(hue, priority)
+        .label(hue, 3)
         .texts(LabelStyle::Stop, texts, &|width| {
             [x - 3.0, x - width / 2.0, x + 3.0 - width].map(|x| Point { x, y }).to_vec()
         })

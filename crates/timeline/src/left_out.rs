@@ -118,7 +118,9 @@ fn markers(builder: &mut LayoutBuilder<'_>) {
     let is_in_shared_lane = |block: &Block| {
         let mut servers =
             builder.lanes.shared.iter().map(|lane| &scene.topology.members[lane.server.index()]);
-        builder.x(block.from).is_some() && servers.any(|server| block.affects(server.process, server.host))
+        !matches!(block.target, FaultTarget::Links(_))
+            && builder.x(block.from).is_some()
+            && servers.any(|server| block.affects(server.process, server.host))
     };
     let faults = scene
         .facts

@@ -29,6 +29,8 @@ enum Shown<'a> {
     Campaign,
     /// A fault with its size.
     Fault(FaultKind, &'a str),
+    /// A fault of the network. Another one can have another far side.
+    Links(FaultId),
     /// Offset and drift.
     WrongClock(i64, i32),
     Lease(usize, LeaseEvent),
@@ -64,7 +66,11 @@ impl<'a> Story<'a> {
             {
                 // A clock stays wrong after its fault.
                 let until = if planned.kind.is_instant() { None } else { block.until };
-                add(Shown::Fault(planned.kind, &planned.details.detail), block.from, until);
+                let shown = match block.target {
+                    FaultTarget::Links(_) => Shown::Links(block.fault),
+                    _ => Shown::Fault(planned.kind, &planned.details.detail),
+                };
+                add(shown, block.from, until);
             }
         }
         for clock in facts.wrong_clocks.iter().filter(|clock| clock.host == host) {

@@ -12,6 +12,8 @@ use crate::{Edit, Scene, duration, round_step};
 pub struct SkewDrag {
     /// Path of the size in the document.
     path: String,
+    /// True for the offset of a host, which would lose its handle at 0.
+    skips_zero: bool,
     size: Size,
 }
 
@@ -41,7 +43,7 @@ impl SkewDrag {
             Fault::ClockDrift(drift) => ("ppm", Size::Drift(drift.ppm.into())),
             _ => return None,
         };
-        Some(Self { path: format!("fault.{id}.{key}"), size })
+        Some(Self { path: format!("fault.{id}.{key}"), skips_zero: false, size })
     }
 
     /// Starts a drag of the offset that a host's wall clock has from the start. Returns `None` if the document has no
@@ -50,7 +52,7 @@ impl SkewDrag {
         let name = &**run.topology.hosts.get(usize::from(host.0))?;
         let offset = run.scenario.host.iter().find(|host| host.name == name)?.wall_offset.0;
         let size = Size::Jump(offset, Scene::of(run).skew_reference);
-        Some(Self { path: format!("host.{name}.wall_offset"), size })
+        Some(Self { path: format!("host.{name}.wall_offset"), skips_zero: true, size })
     }
 
     /// Returns the edit for a pointer that is `pixels_up` above the start of the drag. The size is
@@ -90,7 +92,9 @@ impl SkewDrag {
 
     fn edit(&self, size: i64) -> Vec<Edit> {
         let value = match self.size {
-            Size::Jump(..) => {
+            Size::Jump(before, reference) => {
+                let beyond_zero = -before.signum() * jump_step(reference.as_micros() as f64 / 10.0);
+                let size = if size == 0 && self.skips_zero { beyond_zero } else { size };
                 let length = duration(size.unsigned_abs().min(DURATION_MAX.as_micros()));
                 if size < 0 { format!("-{length}") } else { length }
             }
@@ -128,10 +132,14 @@ mod tests {
     use super::*;
 
     fn jump(millis: i64) -> SkewDrag {
-        SkewDrag { path: "f".into(), size: Size::Jump(millis * 1_000, Span::from_secs(10)) }
+        SkewDrag {
+            path: "f".into(),
+            skips_zero: false,
+            size: Size::Jump(millis * 1_000, Span::from_secs(10)),
+        }
     }
     fn drift(ppm: i64) -> SkewDrag {
-        SkewDrag { path: "f".into(), size: Size::Drift(ppm) }
+        SkewDrag { path: "f".into(), skips_zero: false, size: Size::Drift(ppm) }
     }
     fn value(mut edits: Vec<Edit>) -> String {
         edits.remove(0).1

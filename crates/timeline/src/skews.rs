@@ -11,7 +11,7 @@ use crate::labels::{LabelStyle, length};
 use crate::layout::{BlockPiece, Hue, PieceShape};
 use crate::placement::{HALF_LINE, Obstacle, REQUIRED, around, level};
 use crate::rows::skewed_host;
-use crate::{Point, Rect, Scene};
+use crate::{Detail, Point, Rect, Scene};
 
 /// Offset of a host's wall clock from true time. Above the middle of the row, the clock is ahead.
 #[derive(Clone, PartialEq, Debug)]
@@ -93,7 +93,12 @@ pub(crate) fn add(builder: &mut LayoutBuilder<'_>) {
             builder.space.occupy(Obstacle::Solid, Rect::around(handle, HANDLE + 1.0));
             line.handle = Some(handle);
         }
-        name(builder, &line, is_constant);
+        // Otherwise the label of its fault names the clock.
+        if builder.scene.detail == Detail::All
+            || scene.facts.wrong_clocks.iter().any(|clock| clock.host == host)
+        {
+            name(builder, &line, is_constant);
+        }
         builder.layout.clocks.push(line);
     }
 }
@@ -155,6 +160,9 @@ pub(crate) fn fault(
     let sign = if is_jump && detail.starts_with(|c: char| c.is_ascii_digit()) { "+" } else { "" };
     let plain = format!("{sign}{detail}");
     let text = if builder.layout.options.has_handles { format!("{plain} ↕") } else { plain.clone() };
+    let named = format!("clock {text}");
+    let texts = [&*named, &text, &plain];
+    let texts = if builder.scene.detail == Detail::All { &texts[1..] } else { &texts };
     let is_in_row = |at: &Point| at.y - 6.0 >= rect.y && at.y + 6.0 <= rect.bottom();
     let positions = |width: f64| {
         let edges = [rect.y + HALF_LINE, rect.bottom() - HALF_LINE].map(|y| level(handle.x, y, width));
@@ -162,7 +170,6 @@ pub(crate) fn fault(
         positions.retain(is_in_row);
         positions
     };
-    builder.label(Hue::Plain, REQUIRED).texts(LabelStyle::Skew, &[&text, &plain], &positions).fault =
-        Some(period.fault);
+    builder.label(Hue::Plain, REQUIRED).texts(LabelStyle::Skew, texts, &positions).fault = Some(period.fault);
     Some(handle)
 }

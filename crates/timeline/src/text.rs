@@ -44,10 +44,14 @@ fn write_all(text: &mut String, scene: &Scene<'_>, layout: &Layout) -> std::fmt:
         writeln!(text, "{} candidate: {}", names[bar.lane], rect(&bar.rect))?;
     }
     for bar in &layout.leases {
+        let lane = layout.lanes.get(bar.lane);
+        let is_belief =
+            lane.is_some_and(|lane| lane.group == scenario::Group::Workers && lane.rect.overlaps(&bar.rect));
         writeln!(
             text,
-            "{} lease, {}: {}{}",
+            "{} {}, {}: {}{}",
             names[bar.lane],
+            if is_belief { "pale belief" } else { "lease" },
             token(bar.token),
             rect(&bar.rect),
             open(bar.open)

@@ -6,6 +6,7 @@ use scenario::facts::{Facts, IncidentKind, SweepKind, Write, WriteKind};
 use scenario::terms::Check;
 use scenario::{Group, Member};
 
+use crate::bars::hold_texts;
 use crate::layout::{Mark, MarkSource};
 use crate::stores::verdict;
 use crate::with_commas;
@@ -32,11 +33,11 @@ pub fn tip(scene: &Scene<'_>, mark: &Mark) -> String {
     .unwrap_or_default()
 }
 
-/// Returns the tooltip of the bar at a point, with the bar's area; `None` if there is no bar, or if it has a label.
+/// Returns the tooltip of the bar at a point, with the bar's area; `None` if there is no bar, or if it has a label, as damage does.
 pub fn bar_tip(scene: &Scene<'_>, layout: &Layout, point: Point) -> Option<(String, Rect)> {
     let leases = layout.leases.iter().map(|bar| (bar.rect, bar.hue));
     let beliefs = layout.beliefs.iter().map(|piece| (piece.rect, piece.hue));
-    let data = layout.data.iter().map(|bar| (bar.rect, bar.hue));
+    let data = layout.data.iter().filter(|bar| !bar.is_damaged).map(|bar| (bar.rect, bar.hue));
     let (bar, hue) = leases.chain(beliefs).chain(data).find(|(bar, _)| bar.contains(point))?;
     let is_worker = |member: &&Member| layout.hues.get(member.process.index()) == Some(&hue);
     let worker = scene.topology.group(Group::Workers).find(is_worker)?;
@@ -47,8 +48,10 @@ pub fn bar_tip(scene: &Scene<'_>, layout: &Layout, point: Point) -> Option<(Stri
     let period = |from: SimTime, until: Option<SimTime>, token: Option<u64>| {
         let token = token.map(|token| format!(", token {token}")).unwrap_or_default();
         match until {
-            Some(until) => format!("from {} to {}{token}", instant(from), instant(until)),
-            None => format!("from {} on{token}", instant(from)),
+            Some(until) if scene.until.is_none_or(|shown| until <= shown) => {
+                format!("from {} to {}{token}", instant(from), instant(until))
+            }
+            Some(_) | None => format!("since {}{token}", instant(from)),
         }
     };
     let text = match layout.lanes.iter().find(|lane| lane.rect.contains(point)).map(|lane| lane.group) {
@@ -58,7 +61,7 @@ pub fn bar_tip(scene: &Scene<'_>, layout: &Layout, point: Point) -> Option<(Stri
             let belief =
                 scene.facts.beliefs.iter().rfind(|one| one.worker == worker.process && one.from <= at)?;
             let period = period(belief.from, belief.ended.map(|(ended, _)| ended), belief.token);
-            format!("{} believes that it holds the lock {period}", worker.name)
+            format!("{}, by its own account, {} {period}", worker.name, hold_texts(scene)[0])
         }
         None => {
             let lease =

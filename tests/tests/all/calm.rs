@@ -153,4 +153,22 @@ fn the_offset_of_a_host_is_dragged_like_a_jump() {
         document.set(&path, &value).unwrap();
     }
     assert_eq!(document.scenario().unwrap().host[0].wall_offset.0, -7_000_000);
+    assert_eq!(SkewDrag::of_offset(&run, host).unwrap().stepped(-3)[0].1, "-1s", "0 has no handle");
+}
+
+#[test]
+fn servers_that_are_cut_off_from_different_workers_have_their_own_lanes() {
+    let cut = |server, worker| {
+        format!(
+            "[[fault]]\nid = '{server}-cut'\nkind = 'partition'\nfrom = '{server}'\nto = '{worker}'\nat = '5s'\nfor = '10ms'\n"
+        )
+    };
+    let story = fencepost_tests::case("redlock", None).document.to_toml();
+    let run =
+        fencepost_tests::run_text(&format!("{story}\n{}{}", cut("n4", "A"), cut("n5", "B"))).explained();
+    let layout = picture(&run, (956.0, 900.0), None);
+    assert_eq!(
+        layout.blocks.iter().filter(|block| block.kind == document::model::FaultKind::Partition).count(),
+        2
+    );
 }

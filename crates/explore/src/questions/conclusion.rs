@@ -53,9 +53,11 @@ pub fn with_safety(run: &Run, headline: Headline, safety: &Safety) -> Headline {
     with_safety_text(run, headline, safety, safety.text())
 }
 
-/// Returns the outlook of [`with_safety`] with the [summary](Safety::summary) of the search, for a narrow place.
+/// Returns the warnings in the outlook of [`with_safety`], with the [summary](Safety::summary) of a search that has
+/// found damage. That a search has found none is no warning, but the faults that it has not tried are.
 pub fn brief_outlook(run: &Run, headline: Headline, safety: &Safety) -> String {
-    with_safety_text(run, headline, safety, safety.summary()).outlook
+    let warning = if matches!(safety, Safety::Protected(_)) { String::new() } else { safety.summary() };
+    with_safety_text(run, headline, safety, warning).outlook
 }
 
 fn with_safety_text(run: &Run, headline: Headline, safety: &Safety, text: String) -> Headline {

@@ -10,7 +10,7 @@ use super::image::{TYPE_SCALE_BOLD, draw};
 use super::pen::SvgPen;
 use super::text::{escaped, number};
 use crate::schedule::Schedule;
-use crate::{Frame, Layout, Options, Scene, tone_style};
+use crate::{Captions, Frame, Layout, Options, Scene, tone_style};
 
 /// Widths at which the timeline is drawn. `assets/styles/loading.css` shows the one that suits the window,
 /// stretched to the available width.
@@ -91,11 +91,16 @@ fn on_first_visit(animation: &Animation, id: &str) -> String {
 /// Width from which on the page fits the timeline into the window, and its proportions then.
 const FITTED_FROM: f64 = 900.0;
 const HEIGHT_PER_WIDTH: f64 = 0.52;
+/// It does that on a phone, too, which has about this height for it.
+const PHONE_HEIGHT: f64 = 500.0;
 const TALLER_THAN_ANY: f64 = 10_000.0;
 
 /// Returns the layout of the timeline in a preview of this width.
 pub fn preview_layout(run: &Run, width: f64) -> Layout {
-    let height = (width >= FITTED_FROM).then(|| (width * HEIGHT_PER_WIDTH).round());
+    let height = match Options::for_width(width).captions {
+        Captions::Above => Some(PHONE_HEIGHT),
+        Captions::Beside(_) => (width >= FITTED_FROM).then(|| (width * HEIGHT_PER_WIDTH).round()),
+    };
     let frame = Frame::of(&run.focus);
     let options =
         Options { height, view: Some(frame.view), type_scale: TYPE_SCALE_BOLD, ..Options::for_width(width) };
