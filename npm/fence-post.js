@@ -80,10 +80,10 @@ let baseSheet;
 const BASE_STYLE = `
   :host { display: block; position: relative; }
   :host([hidden]), [hidden] { display: none; }
-  .placeholder { min-height: var(--height, 770px); }
+  .placeholder { min-height: var(--height, 700px); }
   .placeholder.small { min-height: var(--height, 314px); }
   @media (width < 640px) {
-    .placeholder { min-height: var(--narrow-height, var(--height, 930px)); }
+    .placeholder { min-height: var(--narrow-height, var(--height, 800px)); }
     .placeholder.small { min-height: var(--narrow-height, var(--height, 314px)); }
   }
   @media screen { .printed { display: none; } }

@@ -462,7 +462,7 @@ fn a_sandboxed_frame_is_live() {
 async fn figures_without_content_keep_their_place(page: &Page) {
     let fill = "document.body.innerHTML = '<fence-post story=billing></fence-post>'.repeat(6);
         return [...document.querySelectorAll('fence-post')].map((figure) => figure.offsetHeight)";
-    assert_eq!(page.run(fill, vec![]).await, json!([770, 770, 770, 770, 770, 770]));
+    assert_eq!(page.run(fill, vec![]).await, json!([700, 700, 700, 700, 700, 700]));
     shows_run_of(page, 0, "billing", None, &[]).await;
     let live = "return [...document.querySelectorAll('fence-post')].map((figure) => figure.isLive)";
     let live: Vec<bool> = serde_json::from_value(page.run(live, vec![]).await).expect("six answers");

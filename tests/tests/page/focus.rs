@@ -9,7 +9,7 @@ use crate::page::Page;
 const MOUSE: Pointer = Pointer::Mouse;
 
 async fn lanes(page: &Page) -> Vec<String> {
-    page.texts(".caption:not(.lock) .editable").await
+    page.texts(".caption:not(.lock) b").await
 }
 
 async fn has_lanes(page: &Page, expected: &[&str]) {
@@ -51,7 +51,7 @@ async fn steps_are_reached_by_keyboard_and_by_their_numbers(page: &Page) {
 async fn folded_lanes_and_every_detail_are_one_click_away(page: &Page) {
     has_lanes(page, &["A", "B", "billing"]).await;
     page.click("#fold-servers").await;
-    has_lanes(page, &["n1", "n2", "n3", "A", "B", "billing"]).await;
+    has_lanes(page, &["n1", "n2 and n3", "A", "B", "billing"]).await;
     page.click("#fold-servers").await;
     page.click("#fold-others").await;
     has_lanes(page, &["A", "B", "C", "billing", "sweeper"]).await;

@@ -64,12 +64,12 @@ async fn a_dragged_in_fault_shows_the_block_that_the_drop_adds(page: &Page) {
 }
 
 async fn the_store_stays_on_a_small_screen_with_unfolded_servers(page: &Page) {
-    for (width, height) in [(360, 740), (1100, 560)] {
+    for (width, height, below) in [(360, 740, ".dock"), (1100, 560, ".selected")] {
         page.resize(width, height).await;
         page.enter("#v=1&story=redlock&detail=all").await;
         page.element(".pinned:not([hidden]) canvas[width]").await;
-        let (store, dock) = (page.seen(".pinned").await, page.seen(".dock").await);
-        assert!(store.h > 20.0 && store.y + store.h <= dock.y + 1.0, "{store:?}, {dock:?}");
+        let (store, next) = (page.seen(".pinned").await, page.seen(below).await);
+        assert!(store.h > 20.0 && store.y + store.h <= next.y + 1.0, "{store:?}, {next:?}");
         page.press(MOUSE, store.middle()).await;
         page.release(MOUSE).await;
         page.element(".pinned[hidden]").await;

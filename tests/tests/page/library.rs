@@ -42,6 +42,9 @@ impl Page {
 
     pub(crate) async fn set_title(&self, title: &str) {
         self.open_tab("why").await;
+        if self.attrs("details.about[open]", "class").await.is_empty() {
+            self.click(".about summary").await;
+        }
         self.fill(TITLE, title).await;
         self.has_title(title).await;
     }

@@ -26,7 +26,7 @@ use crate::ui::buttons::Toggle;
 use crate::ui::canvas::width_of;
 use crate::ui::format::px;
 use crate::ui::menu::Menu;
-use crate::ui::signal::SetIfChanged as _;
+use crate::ui::signal::{Depend as _, SetIfChanged as _};
 use crate::ui::theme::{self, Theme};
 
 /// Handles for the figure's JavaScript API.
@@ -60,13 +60,15 @@ pub(super) fn figure(
     provide_context(theme);
     let alone = Memo::new(|_| Vec::new());
     let (shows_now, pictures) = (RwSignal::new(false), NodeRef::<html::Div>::new());
-    // The height of the timeline with its minimap. An edit keeps it, so that the host page stays where it is.
+    // The height of the timeline with its minimap. An edit keeps it if the lanes fit, so that the host page stays where it is.
     let held_height = RwSignal::new(None::<f64>);
     let minimap = move || if zoom.is_zoomed_in() { MINIMAP_HEIGHT } else { 0.0 };
     let height = Memo::new(move |_| Some(held_height.get()? - minimap()));
     let timeline = TimelineContext::new(TimelineSource::of(session, alone, height.into()), session, zoom);
     let width = width_of(pictures);
+    let magnification = Memo::new(move |_| (zoom.frame.read().detail, zoom.is_zoomed_in()));
     Effect::new(move || {
+        magnification.depend();
         width.track();
         shows_now.track();
         session.openings.track();
@@ -91,7 +93,7 @@ pub(super) fn figure(
             <Verdict><FenceSwitch /></Verdict>
             <Rejection />
             <div class="figure-pictures" node_ref=pictures>
-                <div class="figure-timeline" style:height=move || held_height.get().map(px).unwrap_or_default()>
+                <div class="figure-timeline" style:min-height=move || held_height.get().map(px).unwrap_or_default()>
                     <Timeline main=true />
                 </div>
                 <Show when=move || shows_now.get()>

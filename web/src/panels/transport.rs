@@ -1,4 +1,4 @@
-//! Buttons below the timeline.
+//! Buttons for the playback, the zoom and the edits.
 
 use leptos::prelude::*;
 

@@ -20,6 +20,8 @@ use crate::ui::unbroken::unbroken;
 
 /// Number of characters that a line of a wide banner has room for.
 const LINE: usize = 120;
+/// Number of characters that a narrow banner has room for in its usual font.
+const NARROW: usize = 170;
 
 /// The lines of the verdict.
 #[derive(Clone, Default, PartialEq)]
@@ -43,18 +45,18 @@ impl Lines {
             Some(other_starts) => (Tone::Fault, other_starts.sentence),
             None => (conclusion.headline.read().tone, conclusion.outlook()),
         };
-        // That other runs were fine is no warning. The full verdict says it.
-        let outlook = if outlook.is_empty() || tone == Tone::Good { &focus.risk } else { &outlook };
+        let outlook = if outlook.is_empty() { &focus.risk } else { &outlook };
         let availability = focus.availability.as_deref().unwrap_or_default();
         let note = format!("{} {availability} {outlook}", focus.assumed).trim().to_owned();
         Self { tone, summary: focus.summary.clone(), cause: focus.cause.clone(), note, ..Self::default() }
     }
 
-    /// Returns true if the warning needs the rest of the answer's last line.
+    /// Returns true if the text must be set closer to fit the banner.
     fn is_long(&self) -> bool {
         let answer = self.answer.as_ref().map_or(&self.cause, |answer| &answer.text);
         let assumption = self.assumption.as_ref().map_or(0, |row| row.sentence.len());
-        answer.len().max(assumption + self.note.len()) > LINE
+        let warning = assumption + self.note.len();
+        answer.len().max(warning) > LINE || self.summary.len() + answer.len() + warning > NARROW
     }
 
     fn plain(summary: String, cause: &str) -> Self {
@@ -62,7 +64,7 @@ impl Lines {
     }
 }
 
-/// The verdict, at a fixed height. Colour, icon and a word for screen readers show the tone.
+/// The verdict. Colour, icon and a word for screen readers show the tone.
 /// Shows the latest step instead while the run is played, and a question while the result is hidden.
 /// `note` replaces the third line. The children are further buttons.
 #[component]
@@ -120,6 +122,7 @@ pub(crate) fn Verdict(
     let tone = Signal::derive(move || lines.read().tone);
     let part = move |read: fn(&Lines) -> &str| Memo::new(move |_| read(&lines.read()).to_owned());
     let (summary, cause) = (part(|lines| &lines.summary), part(|lines| &lines.cause));
+    let note = part(|lines| &lines.note);
     let assumption = Memo::new(move |_| lines.read().assumption.clone());
     let answer = Memo::new(move |_| lines.read().answer.clone());
     let with_button = move |AssumptionRow { sentence, edits, .. }| {
@@ -135,7 +138,7 @@ pub(crate) fn Verdict(
                 <p id="fault-effect" data-role=move || answer.get().map(|answer| answer.role)>
                     {move || answer.get().map(|answer| unbroken(&answer.text))}
                 </p>" "
-                <p class="verdict-outlook">{move || assumption.get().map(with_button)}{part(|lines| &lines.note)}</p>
+                <p class="verdict-outlook">{move || assumption.get().map(with_button)}{move || unbroken(&note.read())}</p>
             </div>
             <div class="verdict-buttons">
                 <button id="show-result" type="button" class="chip" hidden=move || !playing.get() || session.hides_result()

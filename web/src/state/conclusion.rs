@@ -72,7 +72,7 @@ impl Conclusion {
         expect_context()
     }
 
-    /// Returns the results of other runs in a few words.
+    /// Returns the warnings from other runs in a few words.
     pub(crate) fn outlook(self) -> String {
         let run = self.session.run.get();
         let known = self.examined.get().filter(|(of, _)| *of == run);

@@ -1,7 +1,7 @@
 //! The outcomes that a strip tells apart.
 
-use explore::Interval;
-use scenario::{Run, Tone};
+use explore::{Interval, Strip};
+use scenario::{Tone, Verdict};
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum OutcomeKind {
@@ -38,13 +38,18 @@ impl OutcomeKind {
         })
     }
 
-    /// Returns the outcome of a run, if it is a sought one.
-    pub(crate) fn sought_in(run: &Run) -> Option<Self> {
-        if run.assessment.tone() == Tone::Bad {
-            Some(Self::Damage)
+    /// Returns the sought outcome that a run has without the fault of a strip, unless some start time makes it worse.
+    pub(crate) fn regardless_of_fault(strip: &Strip, tone: Tone, without: Verdict) -> Option<Self> {
+        let kind = if tone == Tone::Bad {
+            Self::Damage
         } else {
-            (run.verdict.stale_rejected > 0).then_some(Self::Rejected)
-        }
+            (without.stale_rejected > 0).then_some(Self::Rejected)?
+        };
+        let is_worse = |Interval { most, .. }: &Interval| {
+            most.duplicates > without.duplicates || most.corrupting > without.corrupting
+        };
+        let mut of_kind = strip.intervals().iter().filter(|interval| Self::of(interval) == Some(kind));
+        (!of_kind.any(is_worse)).then_some(kind)
     }
 
     /// Returns true for the outcomes that users look for. A drag snaps to them, and they are named even if narrow.

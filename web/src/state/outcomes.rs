@@ -6,7 +6,7 @@ use document::model::At;
 use explore::{Strip, StripSearch, Vary};
 use kernel::{SimTime, Span};
 use leptos::prelude::*;
-use scenario::{Simulation, Tone};
+use scenario::{Simulation, Tone, Verdict};
 use timeline::{Edit, Scale, duration};
 
 use crate::state::fault_info::FaultInfo;
@@ -116,8 +116,8 @@ pub(crate) struct Outcomes {
     session: Session,
     /// The focused duration of a lease, or the start time of the selected fault.
     subject: Memo<Option<Subject>>,
-    /// The sought outcome that the run has without the selected fault. `None` while the subject is a duration.
-    pub(crate) without_fault: Memo<Option<OutcomeKind>>,
+    /// The result of the run without the selected fault. `None` while the subject is a duration.
+    pub(crate) without_fault: Memo<Option<(Tone, Verdict)>>,
     searches: StoredValue<Searches, LocalStorage>,
     shown: RwSignal<Option<ShownStrip>>,
     /// The verdict's addition, and the document to which it belongs.
@@ -148,7 +148,8 @@ impl Outcomes {
             let scenario = other_document.read().as_ref()?.scenario().ok()?;
             let mut simulation = Simulation::with_budget(&scenario, STEPS_MAX);
             simulation.advance(STEPS_MAX);
-            OutcomeKind::sought_in(&simulation.finish())
+            let run = simulation.finish();
+            Some((run.assessment.tone(), run.verdict))
         });
         let searches = StoredValue::new_local(Searches::default());
         let this = Self {

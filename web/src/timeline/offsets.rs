@@ -1,6 +1,7 @@
 //! A slider over the handle of each clock offset, for keyboards and assistive technology. A touch on the slider drags
 //! the offset instead of scrolling the page.
 
+use document::limits::DURATION_MAX;
 use document::text::time;
 use kernel::HostId;
 use leptos::ev::KeyboardEvent;
@@ -40,6 +41,7 @@ fn OffsetSlider(host: HostId) -> impl IntoView {
         let run = ctx.run.read();
         run.topology.hosts.get(usize::from(host.0)).map(|name| format!("Offset of the clock of {name}"))
     };
+    let millis_max = DURATION_MAX.as_micros() / 1_000;
     let key = move |event: KeyboardEvent| {
         let steps = if event.shift_key() { 10 } else { 1 };
         let steps = match event.key().as_str() {
@@ -54,6 +56,7 @@ fn OffsetSlider(host: HostId) -> impl IntoView {
     };
     view! {
         <div class="offset" role="slider" tabindex="0" aria-orientation="vertical" aria-label=label
+            aria-valuemin=format!("-{millis_max}") aria-valuemax=millis_max.to_string()
             aria-valuenow=move || (micros() / 1_000).to_string() aria-valuetext=move || time(micros())
             prop:style=place on:keydown=key></div>
     }

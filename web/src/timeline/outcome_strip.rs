@@ -26,7 +26,9 @@ pub(super) fn OutcomeStrip() -> impl IntoView {
         let (shown, axis, layout) = (outcomes.shown()?, axis.get()?, ctx.layout.read());
         let (row, scale, (left, right)) =
             (layout.outcomes?, layout.scale, axis.view(&shown.strip, layout.scale));
-        let anyway = outcomes.without_fault.get();
+        let without = outcomes.without_fault.get();
+        let anyway =
+            without.and_then(|(tone, verdict)| OutcomeKind::regardless_of_fault(&shown.strip, tone, verdict));
         let colors = colors(&shown, axis, scale, conclusion.is_protected(), anyway);
         let label = match layout.options.captions {
             Captions::Beside(_) => Rect { x: 0.0, w: row.x, ..row },
@@ -111,8 +113,11 @@ fn words(shown: &ShownStrip, axis: Axis, scale: Scale, anyway: Option<OutcomeKin
     let mut words = Vec::new();
     for kind in OutcomeKind::ALL {
         let is_anyway = anyway == Some(kind);
-        let text = name(kind, strip).to_owned() + if is_anyway { ", as without this fault" } else { "" };
-        let (width, mut all) = (width(&text), ranges(shown, axis, scale, kind));
+        let mut all = ranges(shown, axis, scale, kind);
+        let long = format!("{}, with or without this fault", name(kind, strip));
+        let is_long = is_anyway && all.iter().any(|(from, to)| to - from >= width(&long));
+        let text = if is_long { long } else { name(kind, strip).to_owned() };
+        let width = width(&text);
         kernel::order::by(&mut all, |(from, to), (other_from, other_to)| {
             (other_to - other_from).total_cmp(&(to - from))
         });

@@ -1,10 +1,12 @@
 //! Tooltip of the timeline.
 
+use kernel::SimTime;
 use leptos::prelude::*;
 use timeline::{Point, Scene, TimingDrag};
 
 use super::TimelineContext;
 use crate::state::fault_info::FaultInfo;
+use crate::state::session::Session;
 use crate::ui::format::px;
 
 impl TimelineContext {
@@ -19,7 +21,7 @@ impl TimelineContext {
 
     /// Returns text and position of the tooltip, for the element under the pointer or the focused
     /// duration, and whether it is below the position.
-    fn said(self) -> Option<(String, Point, bool)> {
+    fn said(self, hidden_after: Option<SimTime>) -> Option<(String, Point, bool)> {
         let (mark, handle) = self.hover.with(|hover| (hover.mark, hover.handle));
         let handle = handle.or_else(|| self.focused_handle());
         if let Some(place) = handle.filter(|_| mark.is_none()) {
@@ -36,7 +38,9 @@ impl TimelineContext {
             return Some((fault.sentence(), Point { x: top.centre().x, y: top.y }, false));
         }
         if let Some(point) = self.hover.read().point {
-            let (said, bar) = timeline::bar_tip(&Scene::of(&self.run.read()), &self.layout.read(), point)?;
+            let run = self.run.read();
+            let scene = Scene { until: hidden_after, ..Scene::of(&run) };
+            let (said, bar) = timeline::bar_tip(&scene, &self.layout.read(), point)?;
             return Some((said, Point { x: bar.centre().x, y: bar.y }, false));
         }
         self.layout.with(|layout| {
@@ -52,9 +56,9 @@ impl TimelineContext {
 
 #[component]
 pub(super) fn Tip() -> impl IntoView {
-    let ctx = TimelineContext::from_context();
+    let (ctx, session) = (TimelineContext::from_context(), Session::from_context());
     let tip = Memo::new(move |_| {
-        let (said, at, is_below) = ctx.said()?;
+        let (said, at, is_below) = ctx.said(session.hidden_after.get())?;
         let width = ctx.layout.with(|layout| layout.options.width);
         let shift = if at.x > width * 0.6 { "-100%" } else { "0" };
         let (y, up) = if is_below { (at.y + 10.0, "0") } else { (at.y - 10.0, "-100%") };

@@ -82,9 +82,9 @@ fn Goal(goal: PlaygroundGoal, #[prop(into)] go: Callback<usize>) -> impl IntoVie
                 <button id="playground-hint" type="button" class="chip" aria-expanded=move || shows_hint.get().to_string()
                     on:click=move |_| shows_hint.update(|shows| *shows = !*shows)>"Hint"</button>
             </div>
-            <p class="lesson-outcome" aria-live="polite">
-                {move || (shows_hint.get() && !is_reached.get()).then(|| unbroken(goal.hint))}
-            </p>
+            <div class="goal-hint" aria-live="polite">
+                {move || (shows_hint.get() && !is_reached.get()).then(|| view! { <p class="lesson-outcome">{unbroken(goal.hint)}</p> })}
+            </div>
         </div>
         <div id="playground-said" aria-live="polite">
             {move || is_reached.get().then(done)}

@@ -47,7 +47,7 @@ impl Session {
         self.shows_playhead.set_if_changed(true);
     }
 
-    /// Shows the playhead for as long as the calling component exists, because that shows the state at this time.
+    /// Keeps the playhead from resting while the calling component exists, which shows the state at its time.
     pub(crate) fn needs_playhead(self) {
         Effect::new(move || {
             self.shows_playhead.track();
