@@ -41,6 +41,7 @@ async fn every_drop_fits_a_phone(page: &Page) {
 }
 
 async fn the_playhead_appears_when_it_is_used(page: &Page) {
+    page.enter("#v=1&story=billing").await;
     page.element(".playhead.resting").await;
     page.open_tab("now").await;
     page.element(".playhead:not(.resting)").await;
@@ -93,7 +94,7 @@ fn a_figure_keeps_its_height_and_one_row_of_controls() {
                 text_in(&page, 0, ".verdict-outlook").await.is_empty()
             })
             .await;
-            page.becomes_idle().await;
+            wait_two_frames(&page).await;
             page.screenshot(&format!("figure-dragged-{width}")).await;
             assert_eq!(height().await, before, "after the drag, at {width} px");
             let (controls, last) = (place_in(&page, 0, ".controls").await, place_in(&page, 0, "#more").await);

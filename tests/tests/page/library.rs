@@ -40,11 +40,16 @@ impl Page {
         self.set_title(title).await;
     }
 
-    pub(crate) async fn set_title(&self, title: &str) {
-        self.open_tab("why").await;
+    /// The title and the description of a story are folded.
+    async fn unfold_about(&self) {
         if self.attrs("details.about[open]", "class").await.is_empty() {
             self.click(".about summary").await;
         }
+    }
+
+    pub(crate) async fn set_title(&self, title: &str) {
+        self.open_tab("why").await;
+        self.unfold_about().await;
         self.fill(TITLE, title).await;
         self.has_title(title).await;
     }
@@ -237,6 +242,7 @@ fn typed_text_is_saved_when_the_page_is_hidden_or_left() {
         page.stores("title", &["Mine"]).await;
         page.click("#gallery-close").await;
 
+        page.unfold_about().await;
         type_in(&page, DESCRIPTION, "Half a wo").await;
         hide(&page).await;
         page.stores("about", &["Half a wo"]).await;
