@@ -33,6 +33,7 @@ mod world;
 
 pub use deprecated::*;
 pub use judge::assessment::{Assessment, Availability, Data, Unsettled};
+pub use judge::facts::Facts;
 pub use judge::trial::{Judged, Trial};
 pub use judge::verdict::Verdict;
 pub use judge::verdict::verdict_number::{Amount, VerdictNumber, numbers};
