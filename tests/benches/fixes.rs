@@ -1,11 +1,12 @@
 //! Measures the searches for remedies by their CPU time on one core: `fencepost fix` over all stories and
-//! cases, with its memory, `tolerances` and `tune` over all presets, and the default table of `compare`.
+//! cases, with its memory, `tolerances` and `tune` over all presets, the default table of `compare`,
+//! and the attacks on each combination of the playground's cards.
 
 use std::time::Duration;
 
 use cpu_time::ThreadTime;
 use document::Document;
-use explore::{FixSearch, Goals, LockTable, ToleranceSearch, TuneSearch};
+use explore::{FixSearch, Goals, LockTable, PlaygroundGoal, RepairSearch, ToleranceSearch, TuneSearch};
 use fencepost_tests::benchmarks::{bytes_line, time_line};
 
 /// The allocator of the command line.
@@ -32,6 +33,29 @@ fn main() {
     print_times("tolerances", whole);
     print_times("tune", presets.iter().filter_map(time_of_tune).collect());
     println!("{}", time_line("compare/billing", time_of_table()));
+    print_times(
+        "attempt",
+        PlaygroundGoal::ALL.iter().filter(|goal| goal.is_repair()).flat_map(times_of_attempts).collect(),
+    );
+}
+
+fn times_of_attempts(goal: &PlaygroundGoal) -> Vec<Duration> {
+    let mut attempts = vec![RepairSearch::subject(&goal.first_document().expect("a valid goal"))];
+    for card in goal.cards.iter().filter(|card| goal.allows(**card)) {
+        for mut document in attempts.clone() {
+            let is_on = card.is_on(&document.scenario().expect("a valid scenario"));
+            card.switch(&mut document, !is_on).expect("the card fits");
+            attempts.push(document);
+        }
+    }
+    let time_of = |document: &Document| {
+        let began = ThreadTime::now();
+        let mut search = RepairSearch::new(document).expect("a valid scenario");
+        while !search.advance(u64::MAX) {}
+        std::hint::black_box(search.result());
+        began.elapsed()
+    };
+    attempts.iter().map(time_of).collect()
 }
 
 fn time_of_table() -> Duration {

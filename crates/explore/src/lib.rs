@@ -51,7 +51,9 @@ pub use questions::incidents::{
 pub use questions::locks::{Cell, CellSearch, LockFault, LockReport, LockRow, LockSetup, LockTable};
 pub use questions::longest_safe::{ExaminedLength, HarmfulFault, LongestSafe, LongestSafeSearch, OtherPoint};
 pub use questions::odds::{Odds, OddsSearch};
-pub use questions::playground::{Attempt, AttemptOutcome, PLAYGROUND, PlaygroundGoal, RepairSearch};
+pub use questions::playground::{
+    Attempt, AttemptOutcome, PLAYGROUND, PlaygroundGoal, RepairCard, RepairSearch,
+};
 pub use questions::promise::check_expectations;
 pub use questions::safety::{Safety, SafetySearch};
 pub use questions::safety_example::SafetyExample;

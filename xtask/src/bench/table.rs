@@ -14,7 +14,7 @@ enum Unit {
 }
 
 /// Rows of the table: benchmark, unit and target.
-const MEASURES: [(&str, Unit, &str); 23] = [
+const MEASURES: [(&str, Unit, &str); 25] = [
     ("billing/play", Unit::Time, "native at most 0.6 ms, wasm 1.6 times that"),
     ("billing/play and layout", Unit::Time, ""),
     ("billing/play and explanation", Unit::Time, ""),
@@ -30,6 +30,8 @@ const MEASURES: [(&str, Unit, &str); 23] = [
     ("tolerances/worst", Unit::Time, "at most 5 s"),
     ("tune/median", Unit::Time, "at most 5 s"),
     ("compare/billing", Unit::Time, "at most 10 s, which is 5 s on two cores"),
+    ("attempt/median", Unit::Time, ""),
+    ("attempt/worst", Unit::Time, "at most 2 s"),
     ("growth/a write of 200", Unit::Time, ""),
     ("growth/a write of 2000", Unit::Time, ""),
     ("growth/a write of 20000", Unit::Time, ""),

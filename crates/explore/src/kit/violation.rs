@@ -54,11 +54,6 @@ impl Sought {
     }
 }
 
-/// Returns true if two workers have applied the same effect, or one worker in two passes of its program.
-pub(crate) fn has_duplicate_work(facts: &Facts) -> bool {
-    Violation::of_duplicates(facts) == Some(Violation::Unsafe)
-}
-
 impl Violation {
     fn of(run: &Judged, facts: &Facts) -> Option<Self> {
         if !violates_safety(run) {
@@ -101,7 +96,7 @@ impl Violation {
 }
 
 /// Returns true if the write with this index only repeats one that its worker sent in the same pass of its program.
-fn is_repeat(facts: &Facts, index: usize, write: &Write) -> bool {
+pub(crate) fn is_repeat(facts: &Facts, index: usize, write: &Write) -> bool {
     let is_same_request = |other: &&Write| {
         other.accepted && (other.store, other.kind, other.part) == (write.store, write.kind, write.part)
     };

@@ -3,6 +3,7 @@
 use document::Document;
 use document::model::{Fault, FaultKind, PausePoint, Step};
 use document::text::{instant, length};
+use kernel::ProcessId;
 use scenario::Run;
 use scenario::facts::{Block, SentWrite};
 use scenario::listing::{Position, Program, programs};
@@ -23,7 +24,7 @@ fn sentence(programs: &[Program], run: &Run, block: &Block) -> String {
     if fault.kind == FaultKind::Pause
         && let Some((program, position)) = paused
     {
-        let place = place(program, position, holds_write_back(run, block, position));
+        let place = place(program, position, holds_write_back(run, block, position.worker));
         return format!("Pause {} {place}{lasts}.", run.name(position.worker));
     }
     let holder = run.facts.beliefs.iter().rfind(|belief| {
@@ -39,11 +40,10 @@ fn sentence(programs: &[Program], run: &Run, block: &Block) -> String {
 }
 
 /// Returns true if a pause has stopped a worker between the decision to write and the sending of that write.
-fn holds_write_back(run: &Run, block: &Block, position: Position) -> bool {
+pub(crate) fn holds_write_back(run: &Run, block: &Block, worker: ProcessId) -> bool {
     let pause = run.scenario.fault.iter().filter(|fault| fault.enabled()).nth(usize::from(block.fault.0));
     let is_before_send = matches!(pause, Some(Fault::Pause(pause)) if pause.point == PausePoint::BeforeSend);
-    let is_sent_on_resuming =
-        |write: &SentWrite| write.worker == position.worker && Some(write.at) == block.until;
+    let is_sent_on_resuming = |write: &SentWrite| write.worker == worker && Some(write.at) == block.until;
     is_before_send && run.facts.sent_writes.iter().any(is_sent_on_resuming)
 }
 

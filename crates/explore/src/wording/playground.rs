@@ -1,12 +1,85 @@
-//! The judgement of an attempt in the playground, in words.
+//! The playground's repairs and the judgement of an attempt, in words.
 
-use document::text::rounded_length;
+use document::text::{possessive, rounded_length};
 use kernel::Span;
+use scenario::Run;
 
-use super::counterexample::{IDEMPOTENT, runs};
-use crate::{Attempt, AttemptOutcome};
+use super::counterexample::runs;
+use crate::questions::playground::Defeat;
+use crate::{Attempt, AttemptOutcome, RepairCard};
+
+impl RepairCard {
+    /// Returns the name of the repair, as an instruction.
+    pub const fn title(self) -> &'static str {
+        match self {
+            Self::Check => "Check before the write",
+            Self::LongerLease => "Take a longer lease",
+            Self::Renewals => "Renew the lease",
+            Self::Fence => "Add a fence",
+            Self::RaiseFirst => "Raise the fence first",
+            Self::Etcd => "Move the lock to etcd",
+            Self::IdempotencyKey => "Send an idempotency key",
+        }
+    }
+
+    /// Returns a short sentence about what the repair does.
+    pub const fn note(self) -> &'static str {
+        match self {
+            Self::Check => "Stop if the lease's time is up.",
+            Self::LongerLease => "20 s instead of 5 s.",
+            Self::Renewals => "Extend it while the work lasts.",
+            Self::Fence => "Billing rejects outdated tokens.",
+            Self::RaiseFirst => "Send billing the token before reading.",
+            Self::Etcd => "It forgets no token when a server fails.",
+            Self::IdempotencyKey => "The provider recognizes a repeat.",
+        }
+    }
+}
 
 impl Attempt {
+    /// The faults that the search for a second charge leaves out.
+    pub const NOT_TRIED: &str =
+        "Not tried, and still a risk: lost or duplicated packets, a restored backup, two faults at once.";
+
+    /// Returns why the repairs of a run do not prevent its second charge; `None` if it has none, or if no repair has a part in it.
+    pub fn why_defeated(run: &Run) -> Option<String> {
+        let store = &run.scenario.store.first()?.name;
+        Some(match Defeat::of(run)? {
+            Defeat::KeyForgotten => {
+                format!("When the charge arrives again, {store} has forgotten its idempotency key.")
+            }
+            Defeat::SentAgain { worker } => {
+                format!(
+                    "{} gets no answer in time and sends its charge again, and {store} applies both.",
+                    run.name(worker)
+                )
+            }
+            Defeat::FenceNotRaised { late, holder } => format!(
+                "{} has only read, so the fence has not seen {} token when {} stale write arrives.",
+                run.name(holder),
+                possessive(run.name(holder)),
+                possessive(run.name(late))
+            ),
+            Defeat::TokenNotHigher { late: (late, late_token), holder: (holder, token) } => format!(
+                "The lock service forgets {} token {late_token} and gives {} token {token}, so the fence lets both through.",
+                possessive(run.name(late)),
+                run.name(holder)
+            ),
+            Defeat::PausedPastLease { late, length, follows_check } => {
+                let when = if follows_check { "passes its check, and then is" } else { "is" };
+                let renewal =
+                    if RepairCard::Renewals.is_on(&run.scenario) { " and cannot renew" } else { "" };
+                let no_fence =
+                    if RepairCard::RaiseFirst.is_on(&run.scenario) { "has no fence, so it " } else { "" };
+                format!(
+                    "{} {when} paused for {}{renewal}. Its lease expires, and {store} {no_fence}accepts its stale write.",
+                    run.name(late),
+                    rounded_length(length)
+                )
+            }
+        })
+    }
+
     /// Returns the run that defeats the attempt as an instruction, or what the attempt has withstood.
     pub fn sentence(&self) -> String {
         let all = Self::CUSTOMERS;
@@ -23,9 +96,9 @@ impl Attempt {
                 None => "A customer is charged twice.".to_owned(),
             },
             AttemptOutcome::Unknown => "The search could judge none of its runs.".to_owned(),
-            AttemptOutcome::Repaired => format!(
-                "In {tried}, no fault made two workers charge a customer twice. After a crash of the holder, the job still gets done."
-            ),
+            AttemptOutcome::Repaired => {
+                format!("Your repair has withstood pauses, crashes, partitions and clock jumps in {tried}.")
+            }
         }
     }
 
@@ -45,14 +118,10 @@ impl Attempt {
 
     /// Returns sentences about what a repair does not prevent; empty for any other attempt.
     pub fn remaining(&self) -> Vec<String> {
-        let Some(search) = self.search.as_ref() else { return Vec::new() };
         if self.outcome != AttemptOutcome::Repaired {
             return Vec::new();
         }
         let mut sentences = Vec::new();
-        if search.repeats_write {
-            sentences.push(format!("A holder that gets no answer in time sends its charge again, and the store applies both. {IDEMPOTENT}"));
-        }
         for store in self.document.scenario().iter().flat_map(|scenario| &scenario.store) {
             if let Some(keys) = store.idempotency.as_ref().filter(|keys| !keys.never_expires()) {
                 let (name, retention) = (&store.name, rounded_length(keys.retention.0));
@@ -71,7 +140,7 @@ impl Attempt {
                 rounded_length(self.idle_after_crash)
             ));
         }
-        sentences.push("Longer faults, two faults at once and drifting clocks were not tried.".to_owned());
+        sentences.push(Self::NOT_TRIED.to_owned());
         sentences
     }
 }

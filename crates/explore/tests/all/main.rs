@@ -9,5 +9,6 @@ mod incidents;
 mod longest_safe;
 mod offers;
 mod playground;
+mod repair_cards;
 mod saved_searches;
 mod sound_scenarios;

@@ -122,7 +122,14 @@ fn a_job_that_does_not_get_done_is_no_repair() {
 
 #[test]
 fn a_fence_that_is_raised_first_repairs_it_with_tokens_from_etcd() {
-    assert_eq!(attempt("claim", "", &[FENCE, ETCD]).outcome, AttemptOutcome::Repaired);
+    let read_first = ("worker.A.on_store_timeout", "read-first");
+    assert_eq!(attempt("claim", "", &[FENCE, ETCD, read_first]).outcome, AttemptOutcome::Repaired);
+}
+
+/// The goal has the verdict's criterion, whichever worker sends the second charge.
+#[test]
+fn a_charge_that_is_sent_again_defeats_a_repair() {
+    defeated_by(&attempt("claim", "", &[FENCE, ETCD]));
 }
 
 /// Redis still loses grants.

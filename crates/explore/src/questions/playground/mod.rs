@@ -1,14 +1,17 @@
 //! The goals of the playground. Runs judge them; no solution is stored.
 
+mod cards;
+mod defeat;
 mod goals;
 mod repair;
 
-use document::Document;
-use document::model::{Fault, FaultKind};
+use document::model::{Fault, FaultKind, Scenario, StoreKind};
+use document::{Document, Problem};
 use scenario::{Run, Trial};
 
+pub use self::cards::RepairCard;
+pub(crate) use self::defeat::Defeat;
 pub use self::repair::{Attempt, AttemptOutcome, RepairSearch};
-use crate::kit::violation::has_duplicate_work;
 
 /// Name of the playground's story.
 pub const PLAYGROUND: &str = "playground";
@@ -30,6 +33,27 @@ pub struct PlaygroundGoal {
     is_on_worker: bool,
     /// Paths of the settings that the goal offers, where the document allows them.
     pub settings: &'static [&'static str],
+    /// The repairs that the goal offers.
+    pub cards: &'static [RepairCard],
+    start: Option<Start>,
+}
+
+/// The system that a goal asks to repair, as changes of the story.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+struct Start {
+    store_timeout: &'static str,
+    on_store_timeout: &'static str,
+    /// Kind of the store, if the user may not choose it.
+    store: Option<StoreKind>,
+    /// The cards that are on at first.
+    repairs: &'static [RepairCard],
+    /// Faults that charge a customer twice.
+    attack: &'static str,
+}
+
+fn story() -> Document {
+    let story = scenario::story(PLAYGROUND).and_then(|story| Document::parse_built_in(story.text));
+    story.expect("the playground is built in")
 }
 
 impl PlaygroundGoal {
@@ -41,9 +65,52 @@ impl PlaygroundGoal {
         self.faults.is_empty()
     }
 
+    /// Gives a document the settings from which this goal starts, unless it has its own.
+    ///
+    /// # Errors
+    /// If other edits have left no place for them.
+    pub fn prepare(&self, document: &mut Document) -> Result<(), Problem> {
+        let Some(start) = self.start else { return Ok(()) };
+        let has_store = document.scenario().is_ok_and(|scenario| self.applies_to(&scenario));
+        if has_store && document.at("worker.0.on_store_timeout").is_some() {
+            return Ok(());
+        }
+        cards::set_for_workers(document, "store_timeout", start.store_timeout)?;
+        cards::set_for_workers(document, "on_store_timeout", start.on_store_timeout)?;
+        start.store.map_or(Ok(()), |kind| document.switch("store.0.kind", kind.name()))
+    }
+
+    /// Returns the document with which this goal begins. That of a repair has a first attack.
+    ///
+    /// # Errors
+    /// If the goal does not fit the story, which is a bug.
+    pub fn first_document(&self) -> Result<Document, Problem> {
+        let mut document = story();
+        self.prepare(&mut document)?;
+        if let Some(start) = self.start {
+            start.repairs.iter().try_for_each(|card| card.switch(&mut document, true))?;
+            document.set("fault", start.attack)?;
+        }
+        Ok(document)
+    }
+
+    /// Returns false if the goal's store cannot have this repair.
+    pub fn allows(&self, card: RepairCard) -> bool {
+        !card.needs_fence() || self.fixed_store().is_none()
+    }
+
+    /// Returns false if an edit has replaced the store that the goal is about.
+    pub fn applies_to(&self, scenario: &Scenario) -> bool {
+        self.fixed_store().is_none_or(|kind| scenario.store.iter().all(|store| store.kind == kind))
+    }
+
+    fn fixed_store(&self) -> Option<StoreKind> {
+        self.start?.store
+    }
+
     /// Returns true if the work is done twice in `run`, the run of the document, and not without the faults of this goal.
     pub fn is_reached(&self, document: &Document, run: &Run) -> bool {
-        if !has_duplicate_work(&run.facts) {
+        if run.verdict.duplicates == 0 {
             return false;
         }
         let mut without = document.clone();
@@ -59,8 +126,6 @@ impl PlaygroundGoal {
                 return false;
             }
         }
-        without
-            .scenario()
-            .is_ok_and(|scenario| !has_duplicate_work(&Trial::new(&scenario).settle_with_facts().1))
+        without.scenario().is_ok_and(|scenario| Trial::new(&scenario).settle().verdict.duplicates == 0)
     }
 }

@@ -25,7 +25,7 @@ pub enum AttemptOutcome {
     Incomplete(usize),
     /// Only this many customers are charged after a crash of the holder.
     StopsAfterCrash(usize),
-    /// Two workers charge a customer twice.
+    /// A customer is charged twice.
     ChargedTwice,
     /// The search has found nothing, but could judge none of its runs.
     Unknown,
@@ -58,8 +58,8 @@ impl Attempt {
     pub const CUSTOMERS: usize = 4;
 }
 
-/// Checks that the job gets done, also after a crash of the holder, and then searches for a fault by which two workers
-/// charge a customer twice. The document's own faults are removed.
+/// Checks that the job gets done, also after a crash of the holder, and then searches for a fault that gets a customer
+/// charged twice. The document's own faults are removed.
 #[derive(Clone, Debug)]
 pub struct RepairSearch {
     attempt: Attempt,
@@ -117,6 +117,19 @@ impl RepairSearch {
         Ok(Self { attempt, search: Some(search) })
     }
 
+    /// Returns the repair in a document: the document without the story's expectations, and without what an attack changes.
+    pub fn subject(document: &Document) -> Document {
+        let (mut subject, story) = (document.clone(), super::story());
+        // These edits fail only if there is nothing to remove.
+        for key in ["fault", "expect"] {
+            let _ = subject.remove(key);
+        }
+        for key in ["duration", "focus"] {
+            let _ = story.at(key).map(|value| subject.set_value(key, value.clone()));
+        }
+        subject
+    }
+
     /// Runs at most `runs` simulations. Returns true if the search is over.
     pub fn advance(&mut self, runs: u64) -> bool {
         self.search.as_mut().is_none_or(|search| search.advance(runs))
@@ -133,12 +146,10 @@ impl RepairSearch {
         let Some(search) = &self.search else { return attempt };
         let answer = search.answer();
         let is_judged = answer.result.judged > 0 && answer.result.end != SearchEnd::Interrupted;
-        if answer.has_flaw {
+        if let Some(found) = &answer.result.found {
             attempt.outcome = AttemptOutcome::ChargedTwice;
             attempt.instruction.clone_from(&answer.instruction);
-            if let Some(found) = &answer.result.found {
-                (attempt.document, attempt.fault) = (found.document.clone(), found.faults.first().cloned());
-            }
+            (attempt.document, attempt.fault) = (found.document.clone(), found.faults.first().cloned());
         } else if is_judged {
             attempt.outcome = AttemptOutcome::Repaired;
         }
