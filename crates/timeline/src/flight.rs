@@ -1,9 +1,9 @@
 //! A write on its way down its arrow. A rejected one bounces off the store's wall, and an accepted one sinks into the data.
 
 use kernel::Span;
-use scenario::Run;
+use scenario::facts::Write;
+use scenario::{FocusStep, Run, StepSubject};
 
-use crate::schedule::TravellingWrite;
 use crate::{Hue, Layout, MarkSource, Point};
 
 /// Time from the worker to the store.
@@ -16,6 +16,30 @@ const BOUNCE: f64 = 46.0;
 const SINK: f64 = 22.0;
 /// Distance from the middle of a write to its lower edge, in pixels.
 pub(crate) const HALF_HEIGHT: f64 = 11.0;
+
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub(crate) struct TravellingWrite {
+    /// Index in the facts.
+    pub(crate) index: usize,
+    pub(crate) is_accepted: bool,
+}
+
+impl TravellingWrite {
+    pub(crate) fn of(run: &Run, step: &FocusStep) -> Option<Self> {
+        let StepSubject::Write(index) = step.subject else { return None };
+        let write = run.facts.writes.get(index)?;
+        (write.at == step.at).then_some(Self { index, is_accepted: write.accepted })
+    }
+}
+
+/// Returns what a write carries for the store to compare, such as "token 33".
+pub(crate) fn carried(run: &Run, write: &Write) -> Option<String> {
+    if write.carried.is_empty() {
+        write.token.map(|token| format!("token {}", run.terms.token(token)))
+    } else {
+        Some(write.carried.clone())
+    }
+}
 
 /// Place and opacity of a write. Between two poses, all values change evenly.
 #[derive(Clone, Copy, PartialEq, Debug)]
@@ -54,6 +78,13 @@ pub struct Flight {
 }
 
 impl Flight {
+    /// Returns the flight of the first stale or rejected write among a run's steps, at this time since it was sent; `None`
+    /// without such a write, and once the flight is over.
+    pub fn of_deciding_write(run: &Run, elapsed: Span) -> Option<Self> {
+        let mut writes = run.focus.steps.iter().filter_map(|step| TravellingWrite::of(run, step));
+        Self::after(writes.find(|write| !write.is_accepted || run.facts.writes[write.index].stale)?, elapsed)
+    }
+
     /// Returns the flight at this time since the write was sent; `None` once it is over.
     pub(crate) fn after(write: TravellingWrite, elapsed: Span) -> Option<Self> {
         let all = poses(write);
@@ -87,13 +118,7 @@ impl FlightPath {
     pub fn of(run: &Run, layout: &Layout, write: usize) -> Option<Self> {
         let mark = layout.marks.iter().find(|mark| mark.source == MarkSource::Write(write))?;
         let write = run.facts.writes.get(write)?;
-        let text = if write.carried.is_empty() {
-            write
-                .token
-                .map_or_else(|| "write".to_owned(), |token| format!("token {}", run.terms.token(token)))
-        } else {
-            write.carried.clone()
-        };
+        let text = carried(run, write).unwrap_or_else(|| "write".to_owned());
         // The mark of a rejected write stands on the wall.
         let surface = mark.centre.y + if write.accepted { 0.0 } else { mark.radius };
         let to = Point { x: mark.centre.x, y: surface - HALF_HEIGHT };

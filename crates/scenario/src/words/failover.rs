@@ -11,7 +11,7 @@ impl Failover {
         let server = topology.name(self.server);
         let successor =
             self.successor.map(|(next, since)| (topology.name(next), length(since.since(self.from))));
-        let mut text = match (self.how, successor) {
+        let text = match (self.how, successor) {
             (Succession::Election, Some((next, gap))) => {
                 format!("{server} crashes. After {gap} without a leader, {next} is elected.")
             }
@@ -36,6 +36,12 @@ impl Failover {
                 format!("{server} is the only server. It does not serve again before the run ends.")
             }
         };
+        text + &self.fates(facts, topology)
+    }
+
+    /// Describes the fate of each lease. Each sentence follows a space.
+    pub(crate) fn fates(&self, facts: &Facts, topology: &Topology) -> String {
+        let mut text = String::new();
         for &(index, fate) in &self.leases {
             let lease = &facts.leases[index];
             let owner = possessive(topology.name(lease.worker));

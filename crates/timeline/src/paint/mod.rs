@@ -25,6 +25,7 @@ pub(crate) use flight::{flight_line, flying_write};
 pub use pen::{Align, Pen, Text};
 pub use steps::highlight;
 pub use tint::{HUES, Tint};
+pub(crate) use words::Inscription;
 
 /// Items to highlight.
 #[derive(Clone, Copy, Default, Debug)]
@@ -82,14 +83,23 @@ pub fn picture_with_moved_label(pen: &mut dyn Pen, layout: &Layout, accent: &Acc
 
 /// Draws everything above the page's playhead: arrows, marks and labels.
 pub fn words(pen: &mut dyn Pen, layout: &Layout, accent: &Accent<'_>) {
+    marks_without_words(pen, layout, accent);
+    let visible_until = accent.curtain.map_or(f64::INFINITY, |curtain| curtain.x);
+    let is_revealed = |text: &Inscription<'_>| text.revealed_at(layout) <= visible_until;
+    if let Some(curtain) = accent.curtain {
+        for text in Inscription::all(layout).filter(|text| curtain.opacity < 1.0 && !is_revealed(text)) {
+            text.draw(pen, layout);
+        }
+        background::curtain(pen, layout, curtain);
+    }
+    Inscription::all(layout).filter(is_revealed).for_each(|text| text.draw(pen, layout));
+}
+
+pub(crate) fn marks_without_words(pen: &mut dyn Pen, layout: &Layout, accent: &Accent<'_>) {
     marks::arrows(pen, layout, accent);
     marks::marks(pen, layout, accent);
     background::stopped(pen, layout);
-    steps::badges(pen, layout);
-    words::labels(pen, layout);
-    if let Some(curtain) = accent.curtain {
-        background::curtain(pen, layout, curtain);
-    }
+    steps::pointers(pen, layout);
 }
 
 /// Draws a thumbnail: everything except the axis and the labels.

@@ -3,25 +3,27 @@
 use super::{Align, Pen, Text, Tint};
 use crate::{Layout, Rect, StepBadge};
 
-pub(super) fn badges(pen: &mut dyn Pen, layout: &Layout) {
+/// Draws the lines from the numbers to their events, where they are apart.
+pub(super) fn pointers(pen: &mut dyn Pen, layout: &Layout) {
     let is_apart = |badge: &&StepBadge| !badge.area().grown(9.0, 3.0).contains(badge.anchor);
     for badge in layout.steps.iter().filter(is_apart) {
         pen.line(&[badge.anchor, badge.centre], 1.0, Tint::Ink);
     }
-    for &StepBadge { step, centre, .. } in &layout.steps {
-        pen.disc(centre, StepBadge::RADIUS + 1.0, Tint::Paper);
-        pen.disc(centre, StepBadge::RADIUS, Tint::Ink);
-        let text = &(step + 1).to_string();
-        pen.text(&Text {
-            text,
-            at: centre,
-            align: Align::Middle,
-            size: 12.0,
-            bold: true,
-            tint: Tint::Paper,
-            halo: None,
-        });
-    }
+}
+
+pub(super) fn badge(pen: &mut dyn Pen, &StepBadge { step, centre, .. }: &StepBadge) {
+    pen.disc(centre, StepBadge::RADIUS + 1.0, Tint::Paper);
+    pen.disc(centre, StepBadge::RADIUS, Tint::Ink);
+    let text = &(step + 1).to_string();
+    pen.text(&Text {
+        text,
+        at: centre,
+        align: Align::Middle,
+        size: 12.0,
+        bold: true,
+        tint: Tint::Paper,
+        halo: None,
+    });
 }
 
 /// Draws a frame around the area that the reader should look at, such as the badge of a step.

@@ -1,12 +1,36 @@
 //! Draws labels.
 
 use super::skews::SKEW;
-use super::{Align, Pen, Text, Tint};
+use super::{Align, Pen, Text, Tint, steps};
 use crate::labels::plate;
-use crate::{Hue, Label, LabelStyle, Layout, Point, Rect};
+use crate::{Hue, Label, LabelStyle, Layout, Point, Rect, StepBadge};
 
-pub(super) fn labels(pen: &mut dyn Pen, layout: &Layout) {
-    layout.labels.iter().for_each(|each| label(pen, layout, each));
+/// A label or the number of a step. A curtain never cuts one: it appears whole, or not at all.
+#[derive(Clone, Copy)]
+pub(crate) enum Inscription<'a> {
+    Number(&'a StepBadge),
+    Label(&'a Label),
+}
+
+impl<'a> Inscription<'a> {
+    pub(crate) fn all(layout: &'a Layout) -> impl Iterator<Item = Self> {
+        layout.steps.iter().map(Self::Number).chain(layout.labels.iter().map(Self::Label))
+    }
+
+    /// Returns the X coordinate that the curtain must have reached: the end of a label, or the event of a number.
+    pub(crate) fn revealed_at(self, layout: &Layout) -> f64 {
+        match self {
+            Self::Number(badge) => badge.anchor.x,
+            Self::Label(label) => plate(label.area(layout.options.type_scale)).right(),
+        }
+    }
+
+    pub(crate) fn draw(self, pen: &mut dyn Pen, layout: &Layout) {
+        match self {
+            Self::Number(badge) => steps::badge(pen, badge),
+            Self::Label(each) => label(pen, layout, each),
+        }
+    }
 }
 
 fn label(pen: &mut dyn Pen, layout: &Layout, label: &Label) {

@@ -8,7 +8,7 @@ use scenario::Run;
 use super::image::{draw_lanes, names};
 use super::pen::SvgPen;
 use super::text::number;
-use crate::paint::{self, Curtain, Pen as _, Tint};
+use crate::paint::{self, Accent, Curtain, Inscription, Pen as _, Tint};
 use crate::schedule::{Leg, Schedule, shown_until};
 use crate::{FlightPath, Layout, Point, Rect, Scene, flight};
 
@@ -55,19 +55,43 @@ impl Animation {
         scene: &Scene<'_>,
         layout: &Layout,
     ) {
-        let mut since = Span::ZERO;
+        let (mut since, mut before_steps) = (Span::ZERO, Vec::new());
         for leg in &schedule.legs {
-            let before_step = Scene { until: shown_until(&run.focus.steps, leg.step), ..*scene };
-            let class = self.shown_between(since, leg.arrives);
-            passing_group(pen, &class, |pen| draw_lanes(pen, &crate::layout(&before_step, &layout.options)));
+            let scene = Scene { until: shown_until(&run.focus.steps, leg.step), ..*scene };
+            let (class, layout) =
+                (self.shown_between(since, leg.arrives), crate::layout(&scene, &layout.options));
+            passing_group(pen, &class, |pen| {
+                paint::picture(pen, &layout, &Accent::default());
+                paint::marks_without_words(pen, &layout, &Accent::default());
+            });
+            before_steps.push((leg, class, layout));
             since = leg.arrives;
         }
         group(pen, &self.shown_from(since), |pen| draw_lanes(pen, layout));
         let class = self.shown_between(Span::ZERO, since);
         passing_group(pen, &class, |pen| self.playhead(pen, schedule, layout));
+        for (leg, class, layout) in &before_steps {
+            passing_group(pen, class, |pen| self.reveal(pen, leg, layout));
+        }
         names(pen, scene, layout);
         for leg in &schedule.legs {
             self.fly(pen, run, leg, layout);
+        }
+    }
+
+    /// Draws the texts of a leg. Each appears when the curtain has passed it.
+    fn reveal(&mut self, pen: &mut SvgPen, leg: &Leg, layout: &Layout) {
+        let [start, end] = [leg.from, leg.to].map(|at| Curtain::after(layout, at).x);
+        for text in Inscription::all(layout) {
+            let right = text.revealed_at(layout);
+            if right <= start {
+                text.draw(pen, layout);
+            } else if right <= end {
+                let moving = leg.stops.saturating_sub(leg.leaves).as_micros() as f64;
+                let passed =
+                    leg.leaves + Span::from_micros((moving * (right - start) / (end - start)) as u64);
+                group(pen, &self.shown_from(passed), |pen| text.draw(pen, layout));
+            }
         }
     }
 

@@ -64,18 +64,17 @@ fn icon(tone: Tone) -> String {
 fn captions(schedule: &Schedule) -> String {
     const ID: &str = "captions";
     let mut animation = Animation::once(schedule.length());
-    let (mut all, mut since) = (String::new(), Span::ZERO);
-    for leg in &schedule.legs {
-        let Some(caption) = schedule.caption(leg.step) else { break };
+    let mut all = String::new();
+    let ends = schedule.shown.iter().skip(1).map(|(since, _)| *since).chain([schedule.length()]);
+    for ((since, caption), until) in schedule.shown.iter().zip(ends) {
         all += &format!(
             "<div class=\"verdict {}\">{}<div class=\"verdict-lines\"><p class=\"verdict-sentence\">{}</p> \
              <p class=\"verdict-because\">{}</p></div><div class=\"verdict-buttons\"></div></div>\n",
-            animation.shown_between(since, leg.arrives),
+            animation.shown_between(*since, until),
             icon(Tone::Plain),
             escaped(&caption.sentence),
             escaped(&caption.note)
         );
-        since = leg.arrives;
     }
     format!(
         "<div id=\"{ID}\" aria-hidden=\"true\">\n<style>\n{}</style>\n{all}</div>\n",

@@ -16,19 +16,19 @@ const MESSAGES_MAX: usize = 32;
 
 /// The way of one message.
 #[derive(Clone, Copy)]
-struct Flight<'a> {
-    record: &'a Record<SimTypes>,
+pub(super) struct Flight<'a> {
+    pub(super) record: &'a Record<SimTypes>,
     to: ProcessId,
-    msg: &'a Msg,
+    pub(super) msg: &'a Msg,
     /// Time of the arrival. A message that is lost takes the network's usual delay.
-    ends: SimTime,
+    pub(super) ends: SimTime,
     delivery: Delivery,
 }
 
 impl<'a> Flight<'a> {
     /// Returns the flight that begins in a record. A worker and its sidecar are one process in the
     /// picture, so their messages have none.
-    fn of(run: &Run, record: &'a Record<SimTypes>) -> Option<Self> {
+    pub(super) fn of(run: &Run, record: &'a Record<SimTypes>) -> Option<Self> {
         let RecordKind::Sent { to, ref msg, delivery } = record.what else { return None };
         let ends = match delivery {
             Delivery::Arrives(at) | Delivery::ArrivesTwice(at, _) | Delivery::Refused(at) => at,

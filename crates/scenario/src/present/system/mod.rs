@@ -12,6 +12,7 @@ mod model;
 mod phrases;
 mod records;
 mod servers;
+mod stages;
 mod stores;
 
 use kernel::{Health, ProcessId, SimTime};
@@ -25,6 +26,7 @@ use document::text::instant;
 pub use flights::{deciding_instant, step};
 pub use lines::time_left;
 pub use model::*;
+pub use stages::{Stage, stages};
 
 /// Returns the system at an instant, after all inputs of that instant. Heartbeats and their answers
 /// are among the messages only if `heartbeats` is true.

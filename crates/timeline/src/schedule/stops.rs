@@ -1,0 +1,107 @@
+//! The places at which a playback stops, with their captions: the steps of the focus, and the stages of its failovers.
+
+use document::text::possessive;
+use kernel::SimTime;
+use scenario::facts::{WriteKind, failovers};
+use scenario::{FocusStep, Run, StepSubject, system};
+
+use super::Caption;
+use crate::flight::{TravellingWrite, carried};
+
+/// The captions of the first story for somebody who has never heard of a lease: one before the first step, and one for
+/// each step but the last.
+pub(super) const INTRODUCTION: [(&str, &str); 4] = [
+    ("Fencepost shows how distributed locks fail.", "W1 holds a lease: a lock that expires."),
+    ("W1 freezes, for example in garbage collection.", ""),
+    ("The lease expires, and W2 gets the lock.", "Each holder gets a higher token."),
+    ("W2 writes its data, with token 34.", ""),
+];
+
+#[derive(Clone, PartialEq, Debug)]
+pub(super) struct Stop {
+    pub(super) at: SimTime,
+    /// Instant from which the clock moves slowly, if this is a stage of a failover and no step.
+    pub(super) stage_from: Option<SimTime>,
+    pub(super) write: Option<TravellingWrite>,
+    /// The captions on the way to the stop, and once it has happened. Without one, the previous caption stays.
+    pub(super) before: Option<Caption>,
+    pub(super) after: Option<Caption>,
+    /// True from the first stage of a failover to its last one.
+    pub(super) shows_servers: bool,
+}
+
+pub(super) fn of_steps(run: &Run) -> Vec<Stop> {
+    let steps = &run.focus.steps;
+    let stop = |(index, step): (usize, &FocusStep)| {
+        let write = TravellingWrite::of(run, step);
+        let since = index.checked_sub(1).map_or(SimTime::ZERO, |before| steps[before].at);
+        Stop {
+            at: step.at,
+            stage_from: None,
+            write,
+            before: write.map(|write| Caption::line(sending(run, write.index, since))),
+            after: Some(Caption::after_steps(run, index + 1)),
+            shows_servers: false,
+        }
+    };
+    steps.iter().enumerate().map(stop).collect()
+}
+
+/// Returns the stops of the first story with the captions of a first visit. The verdict follows the last write.
+pub(super) fn of_introduction(run: &Run, captions: &[Caption]) -> Vec<Stop> {
+    let mut stops = of_steps(run);
+    for (index, stop) in stops.iter_mut().enumerate() {
+        stop.after = captions.get(index + 1).cloned();
+        if stop.write.is_some() {
+            stop.before = stop.after.take().or(stop.before.take());
+        }
+    }
+    stops
+}
+
+/// Returns the steps, and between them the stages of each failover that is a step.
+pub(super) fn with_stages(run: &Run) -> Vec<Stop> {
+    let mut stops = of_steps(run);
+    for failover in failovers(&run.facts, &run.topology) {
+        if run.focus.steps.iter().all(|step| step.subject != StepSubject::Fault(failover.fault)) {
+            continue;
+        }
+        let (mut first, mut last) = (None, None::<usize>);
+        for stage in system::stages(run, &failover) {
+            // A stage follows the crash and the earlier stages, and precedes the steps that it causes.
+            let earliest = last.map_or(0, |last| last + 1);
+            let place =
+                stops.partition_point(|stop| stop.at < stage.to || stop.at <= failover.from).max(earliest);
+            last = Some(place);
+            let before = Some(Caption::line(stage.sentence));
+            let stage_from = Some(stage.from);
+            stops.insert(
+                place,
+                Stop { at: stage.to, stage_from, write: None, before, after: None, shows_servers: true },
+            );
+            // A write between two stages needs the timeline.
+            let between = &mut stops[*first.get_or_insert(place)..place];
+            between.iter_mut().for_each(|stop| stop.shows_servers = stop.write.is_none());
+        }
+    }
+    stops
+}
+
+/// Announces a write without giving the store's decision away. `since` is the instant of the previous step.
+fn sending(run: &Run, write: usize, since: SimTime) -> String {
+    let write = &run.facts.writes[write];
+    let (worker, host) = (run.name(write.worker), run.topology.host_of(write.worker));
+    let noun = if write.kind == WriteKind::Raise { "claim" } else { "write" };
+    let with = carried(run, write).map_or_else(String::new, |carried| format!(", with {carried}"));
+    if write.sent < since {
+        return format!("{} {noun} is still on its way{with}.", possessive(worker));
+    }
+    let wakes_up = run.facts.blocks.iter().any(|block| {
+        let is_pause = run.topology.faults[usize::from(block.fault.0)].kind.stops_processes();
+        is_pause
+            && block.affects(write.worker, host)
+            && block.until.is_some_and(|until| (since..=write.sent).contains(&until))
+    });
+    let action = if wakes_up { "wakes up and sends" } else { "sends" };
+    format!("{worker} {action} its {noun}{with}.")
+}
