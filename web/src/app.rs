@@ -2,13 +2,17 @@
 
 use leptos::prelude::*;
 use leptos::{ev, html};
+use timeline::schedule::Schedule;
 
 use crate::browser::{address, keys, start, storage, transfer};
 use crate::panels::compare::Compared;
 use crate::panels::faults::{Palette, SelectedFault};
 use crate::panels::fence::FenceSwitch;
 use crate::panels::header::Header;
-use crate::panels::lesson::{LessonPanel, PlaygroundPanel};
+use crate::panels::lesson::LessonPanel;
+use crate::panels::new_scenario::NewDialog;
+use crate::panels::now::NowInPlaceOfTimeline;
+use crate::panels::playground::{self, AttackButtons, CardsBelowVerdict, GoalBar};
 use crate::panels::program::ProgramButton;
 use crate::panels::rejection::Rejection;
 use crate::panels::saving::SaveFailure;
@@ -32,6 +36,7 @@ use crate::state::zoom::Zoom;
 use crate::timeline::{MINIMAP_HEIGHT, Timeline, TimelineContext, TimelineSource};
 use crate::ui::canvas::height_of;
 use crate::ui::format::px;
+use crate::ui::screen::Screen;
 use crate::ui::terms::Definition;
 use crate::ui::theme;
 use crate::ui::typing::Typing;
@@ -65,7 +70,9 @@ pub(crate) struct Room {
 pub(crate) fn provide_state(session: Session) -> Room {
     provide_context(theme::theme());
     provide_context(Typing::default());
-    let (playback, compare, tabs) = (Playback::new(session), Compare::new(session), OpenTab::new());
+    provide_context(Screen::new());
+    let (playback, compare, tabs) =
+        (Playback::new(session, Schedule::with_failovers), Compare::new(session), OpenTab::new());
     let zoom = Zoom::new(session, Signal::derive(move || compare.other_run()));
     provide_context(playback);
     provide_context(compare);
@@ -89,8 +96,10 @@ pub(crate) fn provide_state(session: Session) -> Room {
     provide_context(timeline);
     provide_context(outcomes);
     provide_context(lesson);
-    provide_context(Playground::new(session, lesson, zoom));
-    provide_context(Conclusion::new(session));
+    let playground = Playground::new(session, lesson, zoom);
+    provide_context(playground);
+    // In the playground, the user and the attacks on a repair look for damage.
+    provide_context(Conclusion::on_demand(session, Signal::derive(move || !playground.is_open.get())));
     provide_context(Assumptions::new(session));
     provide_context(FixFinder::new(session, outcomes));
     provide_context(Breaker::new(session));
@@ -119,19 +128,26 @@ fn Page(room: Room, intro: Intro) -> impl IntoView {
     let is_wide = move || matches!(tabs.tab.get(), Tab::Code | Tab::Editor | Tab::Charts);
     let (playback, playground) = (Playback::from_context(), Playground::from_context());
     let invitation = Signal::derive(move || intro.invitation());
+    let revise = Callback::new(move |lines| playground::revise(session, playground, lines));
+    let new = NewDialog::new();
     let dock = NodeRef::new();
     let dock_height = height_of(dock);
     view! {
-        <Header />
+        <Header new />
         <Rejection />
         <SaveFailure />
-        <main class="page" class:teaching=move || lesson.is_open.get() || playground.is_open.get() class:asking=move || session.hides_result() class:wide=is_wide
+        <main class="page" class:teaching=move || lesson.is_open.get() && !lesson.is_brief() class:asking=move || session.hides_result() class:wide=is_wide
             class:playing=playback.is_running class:intro=playback.is_introduction class:inviting=move || invitation.get().is_some()
             prop:style=move || format!("--dock-height:{}", px(dock_height.get().unwrap_or_default()))
             class:comparing=move || compare.is_open() class:own=move || session.choice.read().story.is_empty()>
-            <Verdict note=invitation><VerdictButtons leads_on=intro.leads_on /><FenceSwitch invites=intro.invites /></Verdict>
+            <GoalBar new />
             <LessonPanel />
-            <PlaygroundPanel />
+            <Verdict note=invitation revise>
+                <VerdictButtons leads_on=intro.leads_on />
+                <AttackButtons />
+                <Show when=move || !playground.is_open.get()><FenceSwitch invites=intro.invites /></Show>
+            </Verdict>
+            <CardsBelowVerdict />
             <div class="dock" node_ref=dock>
                 <Palette />
                 <div class="controls"><PlaybackButtons /><EditButtons /></div>
@@ -139,6 +155,7 @@ fn Page(room: Room, intro: Intro) -> impl IntoView {
             <div class="timelines">
                 <div class="room" node_ref=room.probe></div>
                 <Timeline main=true />
+                <NowInPlaceOfTimeline />
             </div>
             <Show when=move || compare.is_open()><Compared height=room.height /></Show>
             <div class="selected"><SelectedFault /><ProgramButton /><ViewButtons /></div>

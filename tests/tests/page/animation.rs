@@ -10,8 +10,8 @@ const FRAMES: u32 = 5;
 /// Number of frames for which the result of a drag stays.
 const HELD: usize = 6;
 
-/// Number of frames in which the last write is sent and rejected.
-const STEP_FRAMES: usize = 11;
+/// Number of frames in which the last write is announced, sent and rejected.
+const STEP_FRAMES: usize = 15;
 
 /// The frames so far.
 struct Film<'a> {

@@ -200,7 +200,8 @@ fn the_keyboard_is_enough() {
             .shown("the playback", "return document.querySelector('#playhead').ariaValueNow < 16000")
             .await;
         let run = fencepost_tests::played("kleppmann-gc-pause", Some("fenced"), &[]).explained();
-        visitor.page.says(&run.focus.steps[2].text).await;
+        let last = timeline::schedule::Schedule::between(&run, run.focus.steps[3].at, kernel::SimTime::NEVER);
+        visitor.page.says(&last.caption_at(kernel::Span::ZERO).expect("an announcement").sentence).await;
         visitor.needs_at_most(2);
     });
 }

@@ -2,6 +2,7 @@
 
 use fantoccini::key::Key;
 use fencepost_tests::played;
+use kernel::Span;
 use timeline::schedule::Schedule;
 
 use crate::accessibility::findings;
@@ -44,10 +45,17 @@ fn a_first_visit_plays_the_story_once() {
         let seen: Vec<(String, u64)> = serde_json::from_value(page.run("return seen", vec![]).await).unwrap();
         // The preview has shown the captions that came before the program started.
         let schedule = Schedule::introduction(&played("kleppmann-gc-pause", None, &[]).explained());
-        let ranges = [0..=1_000, 1_000..=10_000, 10_000..=12_000, 12_000..=16_000];
-        let first = (ranges.len() + 1).checked_sub(seen.len()).expect("there is one caption for each step");
-        for ((said, at), (reached, range)) in seen.iter().zip(ranges.iter().enumerate().skip(first)) {
-            assert!(range.contains(at) && *said == schedule.caption(reached).unwrap().sentence, "{seen:?}");
+        let frames = (0..)
+            .map(|frame| Span::from_millis(20).times(frame))
+            .take_while(|elapsed| *elapsed < schedule.length());
+        let mut captions: Vec<&str> =
+            frames.map(|elapsed| schedule.caption_at(elapsed).unwrap().sentence.as_str()).collect();
+        captions.dedup();
+        let ranges = [0..=1_000, 1_000..=10_000, 10_000..=12_000, 10_000..=12_000, 12_000..=16_000];
+        assert_eq!(captions.len(), ranges.len());
+        let first = (ranges.len() + 1).checked_sub(seen.len()).expect("each caption is shown once");
+        for ((said, at), (caption, range)) in seen.iter().zip(captions.iter().zip(ranges).skip(first)) {
+            assert!(range.contains(at) && said == caption, "{seen:?}");
         }
         page.element(".inviting").await;
         assert_eq!(findings(&page).await, [""; 0]);
@@ -75,6 +83,30 @@ fn the_program_continues_where_the_preview_is() {
         // The pause begins at 1 s, and the first caption lasts less than the delay.
         let at: u64 = page.attr("#playhead", "aria-valuenow").await.parse().unwrap();
         assert!(at >= 1_000, "{at}");
+    });
+}
+
+#[test]
+fn a_slow_start_of_the_program_does_not_rewind_the_preview() {
+    in_browser("intro-slow-start", Site::of(dist()), async |page| {
+        if page.browser != Browser::Chromium {
+            return println!("skipped: only Chromium can delay the program");
+        }
+        page.has_changed_browser.set(true);
+        // 4.5 s pass between the start of the program and its first frame.
+        let slow = "const [get, now] = [fetch, performance.now.bind(performance)];
+            const plays = new Promise((go) => addEventListener('animationstart', go));
+            window.fetch = (...all) => plays.then(() => get(...all));
+            performance.now = () => now() + (document.querySelector('#playhead') ? 4500 : 0);
+            const look = (frames) => {
+                if (frames === 3) window.shown = +document.querySelector('#playhead').ariaValueNow;
+                else requestAnimationFrame(() => look(frames + (document.querySelector('#playhead') ? 1 : 0)));
+            };
+            look(0)";
+        page.devtools("Page.addScriptToEvaluateOnNewDocument", serde_json::json!({ "source": slow })).await;
+        page.visit("").await;
+        page.shown("three frames", "return window.shown !== undefined").await;
+        assert!(page.number("return window.shown").await >= 1_000.0);
     });
 }
 

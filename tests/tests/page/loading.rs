@@ -202,9 +202,8 @@ fn a_first_visit_plays_before_the_program_starts() {
             return [...document.querySelectorAll('#captions .verdict')].filter(e => getComputedStyle(e).opacity > 0)
                 .map(e => e.querySelector('.verdict-sentence').textContent)";
         for millis in [500, 5_000, 9_000, 10_700, 13_800, 16_000] {
-            let caption = schedule
-                .moment(Span::from_millis(millis))
-                .and_then(|moment| schedule.caption(moment.reached));
+            let elapsed = Span::from_millis(millis);
+            let caption = schedule.moment(elapsed).and(schedule.caption_at(elapsed));
             assert_eq!(
                 page.strings(look, vec![millis.into()]).await,
                 Vec::from_iter(caption.map(|caption| &*caption.sentence))

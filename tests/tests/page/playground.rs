@@ -26,7 +26,7 @@ async fn drop_fault(page: &Page, pointer: Pointer, fault: &str, lane: &str) {
 }
 
 #[test]
-fn each_fault_charges_a_customer_twice() {
+fn all_five_goals_are_reached_by_mouse_and_by_touch() {
     for (pointer, (width, height)) in [(Pointer::Mouse, (1366, 768)), (Pointer::Finger, (390, 844))] {
         in_browser("playground", Site::of(dist()), async move |page| {
             page.open("").await;
@@ -52,35 +52,69 @@ fn each_fault_charges_a_customer_twice() {
                 assert_eq!(page.strings(FIND_MISPLACED, vec![]).await, [""; 0]);
                 page.click("#playground-on").await;
             }
-            is_at_goal(&page, "repair").await;
-            assert_eq!(
-                page.attrs("#playground .goals .done", "data-goal").await,
-                ["pause", "clock", "failover"]
-            );
+            repairs_billing(&page).await;
+            repairs_the_provider(&page).await;
+            assert_eq!(page.attrs("#playground .goals .done", "data-goal").await.len(), 5);
+            page.click("#playground-on").await;
+            assert_eq!(page.texts("#playground-summary li").await.len(), 5);
             assert_eq!(findings(&page).await, [""; 0]);
+            page.click("#playground-own").await;
+            page.element("#new[open]").await;
         });
     }
 }
 
+/// Switches a card, and waits for an attack whose id has this word.
+async fn is_defeated_after(page: &Page, card: &str, kind: &str) {
+    page.click(&format!("[data-card='{card}']")).await;
+    page.element(&format!("[data-card='{card}'][aria-checked='true']")).await;
+    page.says_part("Your repair fails").await;
+    let has_attack =
+        async || page.attrs("[data-fault]", "data-fault").await.iter().all(|id| id.contains(kind));
+    page.wait_for(card, &true, has_attack).await;
+    page.element("#verdict.bad").await;
+    assert_eq!(page.texts("#playground-done").await, [""; 0]);
+}
+
+async fn repairs_billing(page: &Page) {
+    is_at_goal(page, "repair").await;
+    page.says_part("charged twice").await;
+    assert_eq!(page.attrs("[data-card]", "data-card").await.len(), 6);
+    is_defeated_after(page, "Fence", "pause").await;
+    assert_eq!(findings(page).await, [""; 0]);
+    assert_eq!(page.strings(FIND_MISPLACED, vec![]).await, [""; 0]);
+    is_defeated_after(page, "RaiseFirst", "crash").await;
+    page.click("[data-card='Etcd']").await;
+    page.element("#playground-done").await;
+    page.element("#verdict.good").await;
+    page.click("#playground-on").await;
+}
+
+async fn repairs_the_provider(page: &Page) {
+    is_at_goal(page, "provider").await;
+    assert_eq!(page.attrs("[data-card]:disabled", "data-card").await, ["Fence", "RaiseFirst"]);
+    is_defeated_after(page, "Check", "slow-provider").await;
+    page.click("[data-card='IdempotencyKey']").await;
+    page.element("#playground-done").await;
+    page.element("#verdict.good").await;
+}
+
 #[test]
-fn break_it_answers_each_attempt_until_the_repair() {
+fn a_link_keeps_its_run_and_runs_judge_any_edit() {
     in_browser("playground-repair", Site::of(dist()), async |page| {
         page.open("#v=1&story=playground&tab=goal,repair").await;
         page.resize(1366, 768).await;
-        is_at_goal(&page, "repair").await;
-        page.click("#fence-switch").await;
-        page.click("#playground-judge").await;
-        page.element("#playground-attempt.bad").await;
-        page.says_part("charged twice").await;
-        assert_eq!(page.attrs("[data-fault]", "data-fault").await.len(), 1);
-        page.screenshot("playground-defeated").await;
+        page.element("#show-attack:not([hidden])").await;
+        page.shows_run_of("playground", None, &[]).await;
+        page.click("#show-attack").await;
+        page.element("#verdict.bad").await;
 
-        page.choose("#playground [data-path='store.billing.kind']", "external-api").await;
-        page.fill("#playground [data-path='store.billing.idempotency.retention']", "24h").await;
-        page.click("#playground-judge").await;
+        page.open_tab("repair").await;
+        page.click("#playground-settings summary").await;
+        page.choose("#repair [data-path='store.billing.kind']", "external-api").await;
+        page.fill("#repair [data-path='store.billing.idempotency.retention']", "24h").await;
         page.element("#playground-done").await;
-        page.screenshot("playground-repaired").await;
-        assert_eq!(page.texts("#playground ul").await.len(), 2, "what remains, and what was tried");
+        page.element("#playground-tried").await;
         assert_eq!(findings(&page).await, [""; 0]);
         page.shown(
             "the link",
@@ -88,8 +122,32 @@ fn break_it_answers_each_attempt_until_the_repair() {
         )
         .await;
 
-        // The judgement is that of one document.
-        page.fill("#playground [data-path='store.billing.idempotency.retention']", "1s").await;
-        page.shown("the open goal", "return document.querySelector('#playground-done') === null").await;
+        // The judgement is that of one repair, and its attack is a part of the same undo step.
+        page.fill("#repair [data-path='store.billing.idempotency.retention']", "1s").await;
+        page.element("#verdict.bad").await;
+        assert_eq!(page.texts("#playground-done").await, [""; 0]);
+        page.click("#undo").await;
+        page.element("#playground-done").await;
+    });
+}
+
+#[test]
+fn play_shows_an_election_beside_the_timeline_or_in_its_place() {
+    in_browser("election", Site::of(dist()), async |page| {
+        page.prefer_less_motion().await;
+        page.open("#v=1&story=kleppmann-gc-pause&+fault={id=%22f%22,kind=%22failover%22,at=%224300ms%22,for=%2210s%22}").await;
+        for (width, picture) in [(1366, "#now canvas"), (390, "#now-in-place canvas")] {
+            page.resize(width, 768).await;
+            page.seek_start().await;
+            let mut shown = Vec::new();
+            for _ in 0..9 {
+                page.click("#step-on").await;
+                wait_two_frames(&page).await;
+                shown.push(!page.texts(picture).await.is_empty());
+            }
+            // Three steps lead to the crash. Four stages and the step of the new leader follow, and then the write.
+            assert_eq!(shown, [false, false, false, true, true, true, true, true, false], "{width}");
+            page.click("#show-result").await;
+        }
     });
 }

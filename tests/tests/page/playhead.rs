@@ -230,7 +230,12 @@ async fn play_goes_from_step_to_step_and_ends_on_the_result(page: &Page) {
     page.shown("the end", "return told.length > 2 && told.at(-1)[0] === told[0][0]").await;
     let told: Vec<(String, u64)> = serde_json::from_value(page.run("return told", vec![]).await).unwrap();
     let steps: Vec<_> = run.focus.steps.iter().map(|step| (step.text.clone(), shown(step.at))).collect();
-    assert_eq!(told[2..told.len() - 1], steps);
+    // The last two steps are writes. A caption announces each, before the clock reaches it.
+    let [pause, expiry, sends, write, wakes_up, rejection] = &told[2..told.len() - 1] else {
+        panic!("{told:?}")
+    };
+    assert_eq!([pause, expiry, write, rejection].map(Clone::clone)[..], steps);
+    assert!(sends.1 < write.1 && wakes_up.1 < rejection.1, "{told:?}");
     assert!(page.number("return lines.size").await > 1.0, "the marker moves through the listing");
     assert_eq!((at(page).await, page.attr("#play", "aria-label").await), (16_000, "Play".to_owned()));
 }

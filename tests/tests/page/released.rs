@@ -158,9 +158,9 @@ async fn follows_links_to_the_playground(page: &Page, release: &str) {
         page.enter(&format!("#{fragment}")).await;
         page.element(&format!("#playground [data-goal='{}'][aria-current]", goal.unwrap_or("clock"))).await;
         page.shows_run(fragment, &simulate(&scenario)).await;
-        // Each link with a fault reaches its goal. A repair does so only after a search.
+        // Each link with a goal reaches it.
         let is_reached = async || !page.texts("#playground-done").await.is_empty();
-        page.wait_for(fragment, &link.fault.is_some(), is_reached).await;
+        page.wait_for(fragment, &goal.is_some(), is_reached).await;
         if goal.is_none() {
             assert_eq!(page.attrs("#playground .goals .done", "data-goal").await, ["pause", "clock"]);
         }

@@ -1,6 +1,5 @@
 //! Reads what the page starts with: its address, its storage, and the scripts of its Web Workers.
 
-use kernel::Span;
 use leptos::prelude::{document, window};
 use wasm_bindgen::JsCast as _;
 use wasm_bindgen::closure::Closure;
@@ -9,7 +8,6 @@ use crate::browser::{address, storage};
 use crate::state::intro::{Intro, Visit};
 use crate::state::search;
 use crate::state::session::Session;
-use crate::ui::timer::now;
 
 /// Opens the link in the address; without one, the saved document or the first story.
 pub(crate) fn open_session() -> Result<Session, String> {
@@ -19,10 +17,9 @@ pub(crate) fn open_session() -> Result<Session, String> {
 /// Returns the kind of visit. A script in `index.html` decides it before the first paint.
 pub(crate) fn visit() -> Visit {
     let attribute = |name: &str| document().document_element()?.get_attribute(name);
-    let started = attribute("data-story-start").and_then(|millis| millis.parse::<u64>().ok());
-    let played = Span::from_millis(started.map_or(0, |started| (now() as u64).saturating_sub(started)));
+    let started = attribute("data-story-start").and_then(|millis| millis.parse::<u32>().ok()).map(f64::from);
     match attribute("data-visit").as_deref() {
-        Some("first") => Visit::First(played),
+        Some("first") => Visit::First(started),
         Some("first-without-motion") => Visit::FirstWithoutMotion,
         _ => Visit::Other,
     }

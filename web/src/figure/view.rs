@@ -51,7 +51,7 @@ pub(super) fn figure(
 ) -> (Handles, impl IntoView + use<>) {
     theme::provide_theme_root(theme_root.into());
     let session = Session::of(opened);
-    let playback = Playback::new(session);
+    let playback = Playback::new(session, timeline::schedule::Schedule::between);
     let theme = RwSignal::new(theme);
     provide_context(session);
     provide_context(playback);

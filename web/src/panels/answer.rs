@@ -7,7 +7,7 @@ use crate::state::session::{Session, awaits_test};
 
 #[derive(Clone, PartialEq)]
 pub(super) struct Answer {
-    /// Role of the selected fault, "off" if that is turned off, or "edit".
+    /// Role of the selected fault, "off" if that is turned off, "edit", or "goal" in the playground.
     pub(super) role: &'static str,
     pub(super) text: String,
 }

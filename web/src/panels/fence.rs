@@ -4,6 +4,7 @@ use document::model::StoreKind;
 use leptos::ev::MouseEvent;
 use leptos::prelude::*;
 
+use crate::state::playback::Playback;
 use crate::state::session::Session;
 use crate::ui::signal::Depend as _;
 use crate::ui::terms::definition;
@@ -11,7 +12,7 @@ use crate::ui::terms::definition;
 /// The switch. Hidden if no store has a fence that can be switched. Its label is a request while it `invites`.
 #[component]
 pub(crate) fn FenceSwitch(#[prop(optional, into)] invites: Signal<bool>) -> impl IntoView {
-    let session = Session::from_context();
+    let (session, playback) = (Session::from_context(), Playback::from_context());
     let switch = Memo::new(move |_| {
         session.kinds.depend();
         session.document.with_untracked(|checked| checked.document.fence_switch())
@@ -24,6 +25,7 @@ pub(crate) fn FenceSwitch(#[prop(optional, into)] invites: Signal<bool>) -> impl
     let turn = move |_: MouseEvent| {
         if let Some(switch) = switch.get_untracked() {
             session.switch(&switch.path, &switch.value);
+            playback.replay_write();
         }
     };
     let label = move || match is_on() {

@@ -18,9 +18,9 @@ use crate::ui::menu::Menu;
 use crate::ui::theme::ThemeSwitch;
 
 #[component]
-pub(crate) fn Header() -> impl IntoView {
+pub(crate) fn Header(new: NewDialog) -> impl IntoView {
     let zoom = Zoom::from_context();
-    let (learn, new) = (DialogHandle::new(), NewDialog::new());
+    let learn = DialogHandle::new();
     // A narrow header has these buttons in its menu.
     let ways_in = move |is_in_menu: bool| {
         let id = move |name: &str| if is_in_menu { format!("menu-{name}") } else { format!("{name}-open") };

@@ -8,7 +8,7 @@ use crate::state::lesson::{Lesson, Playground};
 use crate::ui::dialog::{Dialog, DialogHandle};
 
 /// Address of the book, whose front page is the essay.
-const ESSAY: &str = "docs/";
+pub(super) const ESSAY: &str = "docs/";
 
 #[component]
 pub(super) fn Learn(handle: DialogHandle) -> impl IntoView {

@@ -160,13 +160,13 @@ fn choose_workload(system: &mut System, value: usize) {
 
 /// The dialog's state.
 #[derive(Clone, Copy)]
-pub(super) struct NewDialog {
+pub(crate) struct NewDialog {
     pub(super) handle: DialogHandle,
     form: RwSignal<Form>,
 }
 
 impl NewDialog {
-    pub(super) fn new() -> Self {
+    pub(crate) fn new() -> Self {
         Self { handle: DialogHandle::new(), form: RwSignal::new(Form::new(Workload::ScheduledJob)) }
     }
 

@@ -15,12 +15,16 @@ use crate::panels::how_often::HowOften;
 use crate::panels::import::ImportPanel;
 use crate::panels::legend::Legend;
 use crate::panels::now::Now;
+use crate::panels::playground::RepairTab;
 use crate::panels::setup::Setup;
 use crate::panels::tune::Tune;
 use crate::panels::why::Why;
+use crate::state::lesson::Playground;
+use crate::state::playback::Playback;
 use crate::state::session::Session;
 use crate::state::tab::{OpenTab, Tab};
 use crate::ui::focus::focus;
+use crate::ui::screen::Screen;
 
 /// A button that opens one of the tabs that are not always listed.
 #[component]
@@ -36,6 +40,7 @@ pub(crate) fn SidePanel(differs: Memo<Vec<usize>>) -> impl IntoView {
     let open = Memo::new(move |_| tabs.tab.get());
     let root = NodeRef::<html::Aside>::new();
     Effect::watch(move || tabs.requested.track(), move |(), _, _| reveal(root), false);
+    open_now_during_failovers(tabs);
     let session = Session::from_context();
     let content = move || match open.get() {
         Tab::Now => view! { <Now shows_details=tabs.shows_details /> }.into_any(),
@@ -56,6 +61,7 @@ pub(crate) fn SidePanel(differs: Memo<Vec<usize>>) -> impl IntoView {
         Tab::Code => view! { <Code /> }.into_any(),
         Tab::Editor => view! { <Editor /> }.into_any(),
         Tab::Legend => view! { <Legend /> }.into_any(),
+        Tab::Repair => view! { <RepairTab /> }.into_any(),
         Tab::Import => view! { <ImportPanel /> }.into_any(),
     };
     // The legend has no control from which keys could scroll it.
@@ -84,14 +90,20 @@ pub(crate) fn SidePanel(differs: Memo<Vec<usize>>) -> impl IntoView {
 #[component]
 fn TabBar(open: Memo<Tab>) -> impl IntoView {
     let chosen = OpenTab::from_context().tab;
+    let is_at_repair = Playground::from_context().is_at_repair;
+    let always = move || if is_at_repair.get() { Tab::LISTED_AT_REPAIR } else { Tab::LISTED };
     let listed = move || {
-        let further = Some(open.get()).filter(|tab| !Tab::LISTED.contains(tab));
-        Tab::LISTED.into_iter().chain(further).collect::<Vec<_>>()
+        let mut all = always().to_vec();
+        if !all.contains(&open.get()) {
+            all.push(open.get());
+        }
+        all
     };
     let key = move |event: KeyboardEvent| {
-        let now = Tab::LISTED.iter().position(|tab| *tab == open.get_untracked());
-        let last = Tab::LISTED.len() - 1;
-        let next = Tab::LISTED[match event.key().as_str() {
+        let all = untrack(always);
+        let now = all.iter().position(|tab| *tab == open.get_untracked());
+        let last = all.len() - 1;
+        let next = all[match event.key().as_str() {
             "ArrowRight" => now.filter(|now| *now < last).map_or(0, |now| now + 1),
             "ArrowLeft" => now.and_then(|now| now.checked_sub(1)).unwrap_or(last),
             "Home" => 0,
@@ -113,6 +125,26 @@ fn TabBar(open: Memo<Tab>) -> impl IntoView {
             </For>
         </div>
     }
+}
+
+/// Opens "Now" while a playback is at a failover, and then returns to the user's tab. A narrow screen shows that picture in
+/// the timeline's place.
+fn open_now_during_failovers(tabs: OpenTab) {
+    let (playback, screen) = (Playback::from_context(), Screen::from_context());
+    let is_wanted = Memo::new(move |_| playback.shows_servers.get() && screen.is_wide.get());
+    Effect::new(move |left: Option<Option<Tab>>| {
+        let open = tabs.tab.get_untracked();
+        if is_wanted.get() {
+            tabs.tab.set(Tab::Now);
+            return Some(open);
+        }
+        if let Some(left) = left.flatten()
+            && open == Tab::Now
+        {
+            tabs.tab.set(left);
+        }
+        None
+    });
 }
 
 /// Scrolls to the panel, which is below the timeline on a narrow screen, and gives it the focus.

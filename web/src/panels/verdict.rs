@@ -25,21 +25,24 @@ const NARROW: usize = 170;
 
 /// The lines of the verdict.
 #[derive(Clone, Default, PartialEq)]
-struct Lines {
-    tone: Tone,
-    summary: String,
-    cause: String,
+pub(crate) struct Lines {
+    pub(super) tone: Tone,
+    pub(super) summary: String,
+    pub(super) cause: String,
     /// Takes the place of the cause after a move.
-    answer: Option<Answer>,
+    pub(super) answer: Option<Answer>,
     /// Warns of assumptions, of a failure of availability, and of the results of other runs. Only this line changes when a search ends.
-    note: String,
+    pub(super) note: String,
     /// What a good result rests on. It begins the third line.
-    assumption: Option<AssumptionRow>,
+    pub(super) assumption: Option<AssumptionRow>,
+    /// True if the note is about a run with damage that a button can show.
+    pub(super) offers_damage: bool,
 }
 
 impl Lines {
     fn of(session: Session, conclusion: Conclusion, other_starts: Option<OtherStarts>) -> Self {
         let focus = &session.run.read().focus;
+        let offers_damage = other_starts.is_some() || conclusion.has_example();
         let (tone, outlook) = match other_starts {
             // The document's own fault does damage, whatever other faults did.
             Some(other_starts) => (Tone::Fault, other_starts.sentence),
@@ -48,7 +51,14 @@ impl Lines {
         let outlook = if outlook.is_empty() { &focus.risk } else { &outlook };
         let availability = focus.availability.as_deref().unwrap_or_default();
         let note = format!("{} {availability} {outlook}", focus.assumed).trim().to_owned();
-        Self { tone, summary: focus.summary.clone(), cause: focus.cause.clone(), note, ..Self::default() }
+        Self {
+            tone,
+            summary: focus.summary.clone(),
+            cause: focus.cause.clone(),
+            note,
+            offers_damage,
+            ..Self::default()
+        }
     }
 
     /// Returns true if the text must be set closer to fit the banner.
@@ -59,17 +69,18 @@ impl Lines {
         answer.len().max(warning) > LINE || self.summary.len() + answer.len() + warning > NARROW
     }
 
-    fn plain(summary: String, cause: &str) -> Self {
+    pub(super) fn plain(summary: String, cause: &str) -> Self {
         Self { summary, cause: cause.to_owned(), ..Self::default() }
     }
 }
 
 /// The verdict. Colour, icon and a word for screen readers show the tone.
 /// Shows the latest step instead while the run is played, and a question while the result is hidden.
-/// `note` replaces the third line. The children are further buttons.
+/// `note` replaces the third line, and `revise` can change any line of the result. The children are further buttons.
 #[component]
 pub(crate) fn Verdict(
     #[prop(optional, into)] note: Signal<Option<&'static str>>,
+    #[prop(optional)] revise: Option<Callback<Lines, Lines>>,
     #[prop(optional)] children: Option<Children>,
 ) -> impl IntoView {
     let session = Session::from_context();
@@ -98,11 +109,15 @@ pub(crate) fn Verdict(
         ),
         None => {
             let lines = Lines::of(session, conclusion, other_starts.get());
-            Lines {
+            let lines = Lines {
                 note: note.get().map_or(lines.note, str::to_owned),
                 assumption: first_assumption(),
                 answer: answer.get(),
                 ..lines
+            };
+            match revise {
+                Some(revise) => revise.run(lines),
+                None => lines,
             }
         }
     });
@@ -115,13 +130,10 @@ pub(crate) fn Verdict(
             conclusion.show_example();
         }
     };
-    let has_harm = move || {
-        let shows_result = !session.hides_result() && !playing.get();
-        other_starts.read().is_some() || (shows_result && conclusion.has_example())
-    };
     let tone = Signal::derive(move || lines.read().tone);
     let part = move |read: fn(&Lines) -> &str| Memo::new(move |_| read(&lines.read()).to_owned());
     let (summary, cause) = (part(|lines| &lines.summary), part(|lines| &lines.cause));
+    let answer_text = part(|lines| lines.answer.as_ref().map_or("", |answer| &answer.text));
     let note = part(|lines| &lines.note);
     let assumption = Memo::new(move |_| lines.read().assumption.clone());
     let answer = Memo::new(move |_| lines.read().answer.clone());
@@ -136,7 +148,7 @@ pub(crate) fn Verdict(
                 <h2 class="verdict-sentence"><WithTerms text=summary before=String::new() /></h2>" "
                 <p class="verdict-because" hidden=move || answer.read().is_some()><WithTerms text=cause before=summary /></p>
                 <p id="fault-effect" data-role=move || answer.get().map(|answer| answer.role)>
-                    {move || answer.get().map(|answer| unbroken(&answer.text))}
+                    <WithTerms text=answer_text before=summary />
                 </p>" "
                 <p class="verdict-outlook">{move || assumption.get().map(with_button)}{move || unbroken(&note.read())}</p>
             </div>
@@ -144,7 +156,7 @@ pub(crate) fn Verdict(
                 <button id="show-result" type="button" class="chip" hidden=move || !playing.get() || session.hides_result()
                     on:click=move |_| playback.show_result()>"Show result"</button>
                 <button id="run-longer" type="button" class="chip" hidden=is_complete on:click=move |_| conclusion.run_longer()>"Run longer"</button>
-                <button id="show-harm" type="button" class="chip" hidden=move || !has_harm() on:click=show_harm>"Show the damage"</button>
+                <button id="show-harm" type="button" class="chip" hidden=move || !lines.read().offers_damage on:click=show_harm>"Show the damage"</button>
                 {children.map(|children| children())}
             </div>
         </div>
@@ -172,16 +184,14 @@ pub(crate) fn VerdictButtons(leads_on: Memo<bool>) -> impl IntoView {
     let finder: FixFinder = expect_context();
     let playing = Playback::from_context().is_running;
     let playground = Playground::from_context();
-    let shows_result = move || !session.hides_result() && !playing.get();
+    // The playground asks the user to do that work.
+    let shows_result = move || !session.hides_result() && !playing.get() && !playground.is_open.get();
     let (conclusion, outcomes) = (Conclusion::from_context(), Outcomes::from_context());
     let is_safe = move || conclusion.headline.read().tone == Tone::Good && outcomes.other_starts().is_none();
     let needs_fix = move || finder.is_needed() && !is_safe();
-    let wants_damage = move || playground.is_open.get() && !playground.is_at_repair();
-    let offers_fixes = move || shows_result() && needs_fix() && !wants_damage();
+    let offers_fixes = move || shows_result() && needs_fix();
     let offers_playground = move || shows_result() && !needs_fix() && leads_on.get();
-    // The playground's panel has that button, or asks the user to do its work.
-    let offers_search =
-        move || shows_result() && !needs_fix() && !leads_on.get() && !playground.is_open.get();
+    let offers_search = move || shows_result() && !needs_fix() && !leads_on.get();
     let find = move |_| {
         finder.find();
         tabs.show(Tab::Fixes);

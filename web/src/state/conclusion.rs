@@ -35,10 +35,6 @@ pub(crate) struct Conclusion {
 }
 
 impl Conclusion {
-    pub(crate) fn new(session: Session) -> Self {
-        Self::on_demand(session, true.into())
-    }
-
     /// The search for damage waits until `is_wanted`.
     pub(crate) fn on_demand(session: Session, is_wanted: Signal<bool>) -> Self {
         let subject =

@@ -1,6 +1,5 @@
 //! The way of a new user: the first story plays once, then the page points to the fence, and then to the playground.
 
-use kernel::Span;
 use leptos::prelude::*;
 use scenario::FIRST_STORY;
 
@@ -11,10 +10,10 @@ use crate::state::session::Session;
 const INVITATION: &str = "Fencepost shows how distributed locks fail. Now turn the fence on.";
 
 /// Kind of visit.
-#[derive(Clone, Copy, PartialEq, Eq)]
+#[derive(Clone, Copy, PartialEq)]
 pub(crate) enum Visit {
-    /// The first one, without a link. `index.html` has played the introduction for this long.
-    First(Span),
+    /// The first one, without a link. `index.html` has played the introduction since this time, in milliseconds.
+    First(Option<f64>),
     /// The same, with a preference for reduced motion.
     FirstWithoutMotion,
     Other,
@@ -42,10 +41,10 @@ impl Intro {
             let verdict = session.run.read().verdict;
             is_first_story() && verdict.stale_rejected > 0 && verdict.stale_accepted == 0
         });
-        if let Visit::First(played) = visit
+        if let Visit::First(started) = visit
             && untrack(is_original)
         {
-            playback.introduce(played);
+            playback.introduce(started);
         }
         Self { playback, visit, invites, leads_on }
     }

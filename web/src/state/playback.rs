@@ -12,19 +12,27 @@ use crate::state::zoom::Zoom;
 use crate::ui::shared::Shared;
 use crate::ui::signal::{Depend as _, SetIfChanged as _};
 use crate::ui::theme::prefers_reduced_motion;
-use crate::ui::timer::FrameClock;
+use crate::ui::timer::{FrameClock, now};
 
 /// Playback speeds, as multiples of real time.
 pub(crate) const SPEEDS: [u32; 6] = [1, 2, 4, 8, 30, 120];
 /// Speed for a run without steps.
 const SPEED_WITHOUT_STEPS: u32 = 4;
 
+/// Number of frames for which the introduction follows the preview's clock, however long they take.
+const CATCH_UP_FRAMES: u8 = 2;
+
+/// Returns the schedule of a run from one instant to another one.
+pub(crate) type Planner = fn(&Run, SimTime, SimTime) -> Schedule;
+
 /// A playback by steps.
 struct Stepping {
     schedule: Schedule,
     elapsed: Span,
-    /// The step that the user has asked for, and the time at which everything rests there.
+    /// The stop that the user has asked for, and the time at which everything rests there.
     target: Option<(usize, Span)>,
+    /// Time at which the preview began to play, in milliseconds, and the number of frames that still follow it.
+    preview: Option<(f64, u8)>,
 }
 
 /// State of the playback.
@@ -42,7 +50,13 @@ pub(crate) struct Playback {
     pub(crate) is_running: Memo<bool>,
     /// The instant just before the next step. The picture has nothing after it.
     pub(crate) shown_until: Memo<Option<SimTime>>,
+    /// True while the playback is at an election or a promotion.
+    pub(crate) shows_servers: Memo<bool>,
     session: Session,
+    planner: Planner,
+    caption: RwSignal<Option<Caption>>,
+    /// Time since the deciding write was sent again, while it travels over the result.
+    replay: RwSignal<Option<Span>>,
     stepping: StoredValue<Option<Stepping>>,
     moment: RwSignal<Option<Moment>>,
     /// The run in which the user last played or placed the playhead.
@@ -53,7 +67,7 @@ pub(crate) struct Playback {
 }
 
 impl Playback {
-    pub(crate) fn new(session: Session) -> Self {
+    pub(crate) fn new(session: Session, planner: Planner) -> Self {
         let (playing, moment) = (RwSignal::new(false), RwSignal::new(None::<Moment>));
         let reached = Memo::new(move |_| {
             let at_speed = || session.run.read().focus.steps.partition_point(|step| step.at <= session.at());
@@ -75,7 +89,11 @@ impl Playback {
             reached,
             is_running: Memo::new(move |_| reached.get().is_some()),
             shown_until: Memo::new(move |_| shown_until(&session.run.read().focus.steps, reached.get()?)),
+            shows_servers: Memo::new(move |_| moment.get().is_some_and(|moment| moment.shows_servers)),
             session,
+            planner,
+            caption: RwSignal::new(None),
+            replay: RwSignal::new(None),
             stepping: StoredValue::new(None),
             moment,
             seen,
@@ -121,15 +139,35 @@ impl Playback {
     /// Returns the lines that replace the verdict.
     pub(crate) fn caption(self) -> Option<Caption> {
         let reached = self.reached.get()?;
-        if self.is_introduction.get() {
-            return self.stepping.read_value().as_ref()?.schedule.caption(reached).cloned();
-        }
-        Some(Caption::after_steps(&self.session.run.read(), reached))
+        self.caption.get().or_else(|| Some(Caption::after_steps(&self.session.run.read(), reached)))
     }
 
     /// Returns the write that is on its way.
     pub(crate) fn flight(self) -> Option<Flight> {
-        self.moment.get()?.flight
+        match self.moment.get() {
+            Some(moment) => moment.flight,
+            None => self
+                .replay
+                .get()
+                .and_then(|elapsed| Flight::of_deciding_write(&self.session.run.read(), elapsed)),
+        }
+    }
+
+    /// Lets the deciding write travel once more, while the result stays in view.
+    pub(crate) fn replay_write(self) {
+        if !prefers_reduced_motion() && !untrack(|| self.is_at_speed()) {
+            self.stop();
+            self.replay.set(Some(Span::ZERO));
+            self.set_in_motion();
+        }
+    }
+
+    /// Plays all steps from the beginning.
+    pub(crate) fn play_again(self) {
+        self.stop();
+        self.seen.set_value(self.session.run.get_untracked());
+        self.session.seek(Schedule::beginning(&self.session.run.read_untracked()));
+        self.toggle();
     }
 
     /// Returns true while the run plays in true proportion.
@@ -156,7 +194,7 @@ impl Playback {
             let (start, run) = (self.start(), self.session.run.get_untracked());
             self.session.seek(start);
             if is_by_steps {
-                let rest = Schedule::between(&run, start, self.session.end());
+                let rest = (self.planner)(&run, start, self.session.end());
                 self.begin(
                     if rest.length() > Span::ZERO { rest } else { self.whole_schedule() },
                     Span::ZERO,
@@ -169,50 +207,61 @@ impl Playback {
         self.set_in_motion();
     }
 
-    /// Goes to the next or the previous step, and waits there. The result follows the last step.
+    /// Goes to the next or the previous stop, and waits there. The result follows the last one.
     pub(crate) fn step(self, is_forward: bool) {
-        let steps = &self.session.run.get_untracked().focus.steps;
+        let schedule = self.whole_schedule();
+        let (stops, playhead) = (schedule.instants(), self.session.playhead.get_untracked());
         let target = self.stepping.read_value().as_ref().and_then(|stepping| stepping.target);
-        let reached = target.map(|(step, _)| step + 1).or(self.reached.get_untracked());
-        let wanted = match (reached, is_forward) {
-            (Some(reached), true) => Some(reached),
-            (Some(reached), false) => Some(reached.saturating_sub(2)),
+        let at_speed = || self.playing.get_untracked().then(|| stops.partition_point(|at| *at <= playhead));
+        let in_moment = self.moment.get_untracked().map(|moment| moment.passed);
+        let wanted = match (target.map(|(stop, _)| stop + 1).or(in_moment).or_else(at_speed), is_forward) {
+            (Some(passed), true) => Some(passed),
+            (Some(passed), false) => Some(passed.saturating_sub(2)),
             (None, true) => {
                 let start = self.start();
-                steps.iter().position(|step| step.at >= start && step.at <= self.session.end()).or(Some(0))
+                stops.iter().position(|at| *at >= start).or(Some(0))
             }
-            (None, false) => steps.iter().rposition(|step| step.at <= self.session.playhead.get_untracked()),
+            (None, false) => stops.iter().rposition(|at| *at <= playhead),
         };
         let Some(wanted) = wanted else { return };
-        let schedule = self.whole_schedule();
-        let Some((leaves, rests)) = schedule.way_to(wanted) else { return self.show_result() };
+        let Some((leaves, rests)) = schedule.way_to_stop(wanted) else { return self.show_result() };
         self.playing.set_if_changed(false);
         let is_animated = is_forward && !prefers_reduced_motion();
         self.begin(schedule, if is_animated { leaves } else { rests }, Some((wanted, rests)));
         self.set_in_motion();
     }
 
-    /// Plays the introduction of the first story from this time on.
-    pub(crate) fn introduce(self, elapsed: Span) {
-        self.begin(Schedule::introduction(&self.session.run.get_untracked()), elapsed, None);
+    /// Plays the introduction of the first story. `started` is the time at which the preview began with it, in milliseconds.
+    pub(crate) fn introduce(self, started: Option<f64>) {
+        self.begin(
+            Schedule::introduction(&self.session.run.get_untracked()),
+            started.map_or(Span::ZERO, since),
+            None,
+        );
+        if let Some(stepping) = self.stepping.write_value().as_mut() {
+            stepping.preview = started.map(|started| (started, CATCH_UP_FRAMES));
+        }
         self.is_introduction.set(self.moment.get_untracked().is_some());
         self.set_in_motion();
     }
 
     fn whole_schedule(self) -> Schedule {
-        Schedule::until(&self.session.run.get_untracked(), self.session.end())
+        let run = self.session.run.get_untracked();
+        (self.planner)(&run, Schedule::beginning(&run), self.session.end())
     }
 
     /// Shows a moment of a schedule. Does nothing if the schedule has ended by then.
     fn begin(self, schedule: Schedule, elapsed: Span, target: Option<(usize, Span)>) {
         let Some(moment) = schedule.moment(elapsed) else { return };
-        self.stepping.set_value(Some(Stepping { schedule, elapsed, target }));
-        self.show(moment);
+        let caption = schedule.caption_at(elapsed).cloned();
+        self.stepping.set_value(Some(Stepping { schedule, elapsed, target, preview: None }));
+        self.show(moment, caption);
     }
 
-    fn show(self, moment: Moment) {
+    fn show(self, moment: Moment, caption: Option<Caption>) {
         self.session.seek(moment.at);
         self.moment.set_if_changed(Some(moment));
+        self.caption.set_if_changed(caption);
     }
 
     /// Returns the instant at which playback starts: after an edit, shortly before its first effect; at the decisive
@@ -260,6 +309,8 @@ impl Playback {
         self.playing.set_if_changed(false);
         self.is_introduction.set_if_changed(false);
         self.moment.set_if_changed(None);
+        self.caption.set_if_changed(None);
+        self.replay.set_if_changed(None);
         self.stepping.try_set_value(None);
     }
 
@@ -291,8 +342,10 @@ impl Playback {
         let passed = Span::from_micros(self.clock.tick());
         let goes_on = if self.moment.get_untracked().is_some() {
             self.advance_by_steps(passed)
-        } else {
+        } else if self.playing.get_untracked() {
             self.advance_at_speed(passed)
+        } else {
+            self.advance_replay(passed)
         };
         if goes_on {
             self.request_frame();
@@ -303,13 +356,19 @@ impl Playback {
     fn advance_by_steps(self, passed: Span) -> bool {
         let is_playing = self.playing.get_untracked() || self.is_introduction.get_untracked();
         let mut stepping = self.stepping.write_value();
-        let Some(Stepping { schedule, elapsed, target }) = stepping.as_mut() else { return false };
+        let Some(Stepping { schedule, elapsed, target, preview }) = stepping.as_mut() else { return false };
         let rests = target.map_or(*elapsed, |(_, rests)| rests);
         *elapsed = if is_playing { *elapsed + passed } else { rests.min(*elapsed + passed) };
+        // The preview plays on while the page builds its first frames.
+        if let Some((started, frames @ 1..)) = preview {
+            *elapsed = since(*started).max(*elapsed);
+            *frames -= 1;
+        }
+        let caption = schedule.caption_at(*elapsed).cloned();
         let (moment, goes_on) = (schedule.moment(*elapsed), is_playing || *elapsed < rests);
         drop(stepping);
         match moment {
-            Some(moment) => self.show(moment),
+            Some(moment) => self.show(moment, caption),
             None => self.show_result(),
         }
         goes_on && moment.is_some()
@@ -317,13 +376,24 @@ impl Playback {
 
     /// Returns true if the playback goes on.
     fn advance_at_speed(self, passed: Span) -> bool {
-        if !self.playing.get_untracked() {
-            return false;
-        }
         let speed = self.speed.get_untracked().unwrap_or(SPEED_WITHOUT_STEPS);
         self.session.seek(self.session.playhead.get_untracked() + passed.times(speed.into()));
         let goes_on = self.session.playhead.get_untracked() < self.session.end();
         self.playing.set_if_changed(goes_on);
         goes_on
     }
+
+    /// Returns true if the replay goes on.
+    fn advance_replay(self, passed: Span) -> bool {
+        let Some(elapsed) = self.replay.get_untracked() else { return false };
+        let goes_on =
+            Flight::of_deciding_write(&self.session.run.read_untracked(), elapsed + passed).is_some();
+        self.replay.set(goes_on.then_some(elapsed + passed));
+        goes_on
+    }
+}
+
+/// Returns the time since an instant of the page's clock.
+fn since(millis: f64) -> Span {
+    Span::from_millis((now() - millis) as u64)
 }

@@ -19,10 +19,11 @@ pub(crate) enum Tab {
     Editor,
     Legend,
     Import,
+    Repair,
 }
 
 /// Each tab with its id and its label. Links contain the ids, so they must not change.
-const TABS: [(Tab, &str, &str); 13] = [
+const TABS: [(Tab, &str, &str); 14] = [
     (Tab::Now, "now", "Now"),
     (Tab::Why, "why", "Why"),
     (Tab::Events, "events", "Events"),
@@ -36,11 +37,15 @@ const TABS: [(Tab, &str, &str); 13] = [
     (Tab::Editor, "words", "Document"),
     (Tab::Legend, "legend", "Legend"),
     (Tab::Import, "import", "Import"),
+    (Tab::Repair, "repair", "Repair"),
 ];
 
 impl Tab {
     /// The tabs that are always listed. A button opens each of the others.
     pub(crate) const LISTED: [Self; 5] = [Self::Why, Self::Now, Self::Events, Self::Tune, Self::Setup];
+    /// The same while the playground asks for a repair.
+    pub(crate) const LISTED_AT_REPAIR: [Self; 5] =
+        [Self::Repair, Self::Why, Self::Now, Self::Events, Self::Setup];
 
     pub(crate) fn id(self) -> &'static str {
         TABS[self as usize].1
@@ -55,6 +60,8 @@ impl Tab {
             "state" => Some(Self::Now),
             "steps" => Some(Self::Why),
             "curves" => Some(Self::Tune),
+            // The playground opens it at its goals.
+            "repair" => None,
             _ => TABS.iter().find(|(_, id, _)| *id == name).map(|(tab, ..)| *tab),
         }
     }
@@ -120,7 +127,9 @@ impl OpenTab {
     /// Returns the name for a link.
     pub(crate) fn name_in_link(self) -> String {
         match (self.tab.get_untracked(), self.goal.get_untracked()) {
-            (Tab::Why, _) if !self.shows_chains.get_untracked() => {
+            (tab @ (Tab::Why | Tab::Repair), _)
+                if tab == Tab::Repair || !self.shows_chains.get_untracked() =>
+            {
                 self.in_place_of_why.get_untracked().unwrap_or_else(|| "steps".to_owned())
             }
             (tab @ Tab::Tune, Some(goal)) => format!("{},{goal}", tab.id()),
@@ -135,7 +144,7 @@ mod tests {
 
     #[wasm_bindgen_test::wasm_bindgen_test(unsupported = test)]
     fn every_name_of_a_link_opens_its_tab() {
-        for (tab, id, _) in TABS {
+        for (tab, id, _) in TABS.into_iter().filter(|(tab, ..)| *tab != Tab::Repair) {
             assert_eq!((tab.id(), Tab::named(id)), (id, Some(tab)));
         }
         assert_eq!(["state", "curves", "x"].map(Tab::named), [Some(Tab::Now), Some(Tab::Tune), None]);

@@ -16,8 +16,8 @@ pub(crate) fn BreakItButton(id: &'static str) -> impl IntoView {
     let breaker: Breaker = expect_context();
     let playground = Playground::from_context();
     let break_it = move |_| {
-        if untrack(|| playground.is_at_repair()) {
-            return playground.judge();
+        if playground.is_judged.get_untracked() {
+            return playground.repair.attack();
         }
         breaker.find();
         tabs.show(Tab::BreakIt);

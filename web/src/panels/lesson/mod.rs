@@ -1,6 +1,5 @@
 //! The lesson's panel: text and question of the current step, and the buttons Back and Next.
 
-mod playground;
 pub(crate) mod question;
 
 use leptos::html;
@@ -11,7 +10,6 @@ use crate::panels::field::SettingFields;
 use crate::state::catalog::title_of;
 use crate::state::lesson::{Answer, Lesson};
 use crate::ui::focus::focus_in;
-pub(crate) use playground::PlaygroundPanel;
 use question::{Answered, OpenQuestion, TaskView};
 
 /// The panel. Hidden while the lesson is closed.
@@ -84,7 +82,7 @@ pub(crate) fn LessonPanel() -> impl IntoView {
         None => "Lesson".to_string(),
     };
     view! {
-        <section id="lesson" class="panel lesson" aria-labelledby="lesson-title" hidden=move || !lesson.is_open.get()
+        <section id="lesson" class="panel lesson" class:brief=move || lesson.is_brief() aria-labelledby="lesson-title" hidden=move || !lesson.is_open.get()
             prop:scrollTop=move || step.with(|_| 0)>
             <div class="lesson-head">
                 <h2 id="lesson-title">{title}</h2>

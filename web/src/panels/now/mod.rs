@@ -16,6 +16,7 @@ use crate::ui::canvas_pen::CanvasPen;
 use crate::ui::format::px;
 use crate::ui::measure::measure;
 use crate::ui::palette::{self, Palette};
+use crate::ui::screen::Screen;
 use crate::ui::shared::Shared;
 use crate::ui::signal::SetIfChanged as _;
 use crate::ui::theme::prefers_reduced_motion;
@@ -52,7 +53,7 @@ pub(crate) fn Now(shows_details: RwSignal<bool>) -> impl IntoView {
         <div class="now-steps">
             <IconButton id="message-back" label="Previous message" icon=STEP_BACK on_press=move || step(false) />
             <IconButton id="message-on" label="Next message" icon=STEP_ON on_press=move || step(true) />
-            <p id="now-sentence" aria-live=move || if is_moving() { "off" } else { "polite" }>{move || system.read().sentence.clone()}</p>
+            <p id="now-sentence" hidden=playback.shows_servers aria-live=move || if is_moving() { "off" } else { "polite" }>{move || system.read().sentence.clone()}</p>
         </div>
         <Picture system />
         <p id="now-text" class="visually-hidden">{move || system.read().lines().join(" ")}</p>
@@ -69,6 +70,18 @@ pub(crate) fn Now(shows_details: RwSignal<bool>) -> impl IntoView {
             </Show>
         </details>
     }
+}
+
+/// The picture alone, over the timeline, while a playback on a narrow screen is at a failover.
+#[component]
+pub(crate) fn NowInPlaceOfTimeline() -> impl IntoView {
+    let (session, playback, screen) =
+        (Session::from_context(), Playback::from_context(), Screen::from_context());
+    let picture = move || {
+        let system = Memo::new(move |_| Shared::new(system::view(&session.run.read(), session.at(), false)));
+        view! { <div id="now-in-place" aria-hidden="true"><Picture system /></div> }
+    };
+    view! { <Show when=move || playback.shows_servers.get() && !screen.is_wide.get()>{picture}</Show> }
 }
 
 #[component]

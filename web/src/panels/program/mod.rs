@@ -14,7 +14,6 @@ pub(super) use self::assumptions::AssumptionList;
 use self::behaviour::Client;
 use self::line::LineRow;
 use self::tags::Tags;
-use crate::state::lesson::Playground;
 use crate::state::session::Session;
 use crate::state::tab::{OpenTab, Tab};
 use crate::ui::buttons::IconButton;
@@ -62,9 +61,7 @@ pub(super) fn Programs() -> impl IntoView {
     let all = Memo::new(move |_| {
         sources.with(|_| session.document.with_untracked(|now| programs(&now.document, &now.scenario)))
     });
-    let playground = Playground::from_context();
-    let invites_edits =
-        Memo::new(move |_| session.choice.read().story.is_empty() || playground.is_at_repair());
+    let invites_edits = Memo::new(move |_| session.choice.read().story.is_empty());
     let has_controls = RwSignal::new(invites_edits.get_untracked());
     Effect::watch(move || invites_edits.get(), move |invites, _, _| has_controls.set(*invites), false);
     view! {
@@ -116,13 +113,6 @@ fn ProgramView(program: Memo<Program>, has_controls: RwSignal<bool>, is_first: b
 pub(crate) fn ProgramButton() -> impl IntoView {
     let tabs = OpenTab::from_context();
     view! { <IconButton id="show-program" label="The workers' program" icon=LINES_ICON on_press=move || show(tabs) /> }
-}
-
-/// A link to the listings.
-#[component]
-pub(super) fn ProgramLink() -> impl IntoView {
-    let tabs = OpenTab::from_context();
-    view! { <button id="edit-program" type="button" class="link" on:click=move |_| show(tabs)>"Edit the program"</button> }
 }
 
 fn show(tabs: OpenTab) {

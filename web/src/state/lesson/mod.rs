@@ -6,6 +6,7 @@
 
 mod playground;
 mod progress;
+mod repair;
 
 use document::Document;
 use document::model::LessonStep;
@@ -120,6 +121,11 @@ impl Lesson {
     /// Returns true if the story has a lesson.
     pub(crate) fn exists(self) -> bool {
         self.steps.with(|steps| !steps.is_empty())
+    }
+
+    /// Returns true if the lesson is only text. That fits into a bar above the verdict; questions and tasks need a column.
+    pub(crate) fn is_brief(self) -> bool {
+        self.steps.with(|steps| steps.iter().all(|step| step.ask.is_none() && step.task.is_none()))
     }
 
     /// Returns true if the user has finished the lesson of a story.

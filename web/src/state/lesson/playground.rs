@@ -1,15 +1,14 @@
-//! The playground: its current goal, and the attempts to repair it. Its progress is saved like that of a lesson, with a
+//! The playground: its current goal, and its cards. Its progress is saved like that of a lesson, with a
 //! step for each goal.
 
-use document::Document;
-use explore::{PLAYGROUND, PlaygroundGoal};
+use explore::{PLAYGROUND, PlaygroundGoal, RepairCard};
 use leptos::prelude::*;
 
+use super::repair::Repair;
 use super::{Answer, Lesson};
-use crate::state::search::{AttemptReport, Report, Task, UserSearch};
-use crate::state::session::{Choice, Session, ValidDocument};
+use crate::state::session::{Choice, Session};
+use crate::state::tab::Tab;
 use crate::state::zoom::Zoom;
-use crate::ui::shared::Shared;
 use crate::ui::signal::SetIfChanged as _;
 
 /// Beginning of the part `tab` of a link to a goal. The goal's name follows.
@@ -25,9 +24,11 @@ pub(crate) struct Playground {
     pub(crate) place: Memo<usize>,
     /// True if the open document reaches the current goal.
     pub(crate) is_reached: Memo<bool>,
-    pub(crate) search: UserSearch,
-    /// The answer to the last attempt, and the document that the page showed with it.
-    attempt: RwSignal<Option<(Shared<ValidDocument>, AttemptReport)>>,
+    /// True while the current goal asks for a repair.
+    pub(crate) is_at_repair: Memo<bool>,
+    /// True while the search judges repairs: the document still has the store that the goal is about.
+    pub(crate) is_judged: Memo<bool>,
+    pub(crate) repair: Repair,
 }
 
 impl Playground {
@@ -36,32 +37,27 @@ impl Playground {
         let place = Memo::new(move |_| {
             lesson.saved_progress.read().of(PLAYGROUND).step.min(PlaygroundGoal::ALL.len() - 1)
         });
-        let attempt = RwSignal::new(None::<(Shared<ValidDocument>, AttemptReport)>);
+        let is_at_repair = Memo::new(move |_| is_open.get() && PlaygroundGoal::ALL[place.get()].is_repair());
+        let is_judged = Memo::new(move |_| {
+            is_at_repair.get()
+                && PlaygroundGoal::ALL[place.get()].applies_to(&session.document.read().scenario)
+        });
+        let repair = Repair::new(session, lesson.tabs, is_judged);
         let is_reached = Memo::new(move |last: Option<&bool>| {
             let goal = PlaygroundGoal::ALL[place.get()];
             if !is_open.get() || session.progress.get().is_some() {
                 return false;
             }
             if goal.is_repair() {
-                return attempt
-                    .get()
-                    .is_some_and(|(of, report)| report.is_repaired && of == session.document.get());
+                return is_judged.get() && repair.holds();
             }
             if session.is_dragging.get() {
                 return last == Some(&true);
             }
             goal.is_reached(&session.document.read().document, &session.run.read())
         });
-        let playground = Self {
-            session,
-            lesson,
-            zoom,
-            is_open,
-            place,
-            is_reached,
-            search: UserSearch::new(session),
-            attempt,
-        };
+        let playground =
+            Self { session, lesson, zoom, is_open, place, is_reached, is_at_repair, is_judged, repair };
         Effect::new(move || {
             if is_reached.get() {
                 lesson.answer(Answer::Done);
@@ -71,7 +67,29 @@ impl Playground {
             let name = is_open.get().then(|| format!("{IN_LINK}{}", playground.goal().name));
             lesson.tabs.in_place_of_why.set_if_changed(name);
         });
+        Effect::new(move || {
+            session.openings.track();
+            if is_at_repair.get() && !session.is_edited_untracked() {
+                session.demonstrate(&|| untrack(|| playground.prepare()));
+            }
+        });
+        Effect::new(move || {
+            let (from, to) =
+                if is_at_repair.get() { (Tab::Why, Tab::Repair) } else { (Tab::Repair, Tab::Why) };
+            if lesson.tabs.tab.get_untracked() == from {
+                lesson.tabs.tab.set(to);
+            }
+        });
         playground
+    }
+
+    /// Gives the story the settings of the current goal. It adds no fault, so that a link keeps its result.
+    fn prepare(self) {
+        let mut document = self.session.document.read().document.clone();
+        if self.goal().prepare(&mut document).is_ok() {
+            self.session.overwrite(&document);
+            self.repair.settle();
+        }
     }
 
     pub(crate) fn from_context() -> Self {
@@ -82,11 +100,6 @@ impl Playground {
         PlaygroundGoal::ALL[self.place.get()]
     }
 
-    /// Returns true while *Break it* judges a repair.
-    pub(crate) fn is_at_repair(self) -> bool {
-        self.is_open.get() && self.goal().is_repair()
-    }
-
     /// Returns true if the user has ever reached the goal with this index.
     pub(crate) fn was_reached(self, place: usize) -> bool {
         self.lesson.saved_progress.read().of(PLAYGROUND).answer_to(place).is_some()
@@ -95,17 +108,24 @@ impl Playground {
     /// Opens the playground at the saved goal.
     pub(crate) fn open(self) {
         self.session.choose(&Choice { story: PLAYGROUND.to_owned(), variant: None });
+        if self.is_at_repair.get_untracked() {
+            self.go(self.place.get_untracked());
+        }
     }
 
-    /// Begins the goal with this index, with the healthy system.
+    /// Begins the goal with this index.
     pub(crate) fn go(self, place: usize) {
-        let session = self.session;
-        self.lesson.playback.stop();
-        self.search.cancel();
-        session.reset();
-        session.select_fault(None);
+        let (session, goal) = (self.session, PlaygroundGoal::ALL[place]);
+        match goal.first_document() {
+            Ok(first) if goal.is_repair() => session.replace(&first, first.get("fault.0.id")),
+            Ok(_) => {
+                session.reset();
+                session.select_fault(None);
+            }
+            Err(problem) => session.rejection.set(Some(problem.to_string())),
+        }
+        self.lesson.playback.show_result();
         self.zoom.fit();
-        self.attempt.set(None);
         self.lesson.change(|progress| progress.step = place);
     }
 
@@ -116,30 +136,16 @@ impl Playground {
         if let Some(place) = place
             && self.is_open.get_untracked()
         {
-            self.search.cancel();
             self.lesson.change(|progress| progress.step = place);
         }
     }
 
-    /// Judges the open document as a repair, and shows the run that defeats it.
-    pub(crate) fn judge(self) {
-        let session = self.session;
-        let document = session.document.read_untracked().document.to_toml();
-        self.search.run(Task::Repair { document }, move |report| {
-            let report = match report {
-                Report::Attempt(report) => report,
-                Report::Failed(why) => AttemptReport { sentence: why, ..AttemptReport::default() },
-                _ => return,
-            };
-            if let Some(shown) = report.document.as_ref().and_then(|text| Document::parse(text).ok()) {
-                session.replace(&shown, report.fault.clone());
-            }
-            self.attempt.set(Some((session.document.get_untracked(), report)));
+    /// Switches a card on or off, as one undo step.
+    pub(crate) fn switch(self, card: RepairCard, is_on: bool) {
+        let goal = untrack(|| self.goal());
+        self.session.commit_change(&|document| {
+            goal.prepare(document)?;
+            card.switch(document, is_on)
         });
-    }
-
-    /// Returns the answer to the last attempt, and true if the document has not changed since.
-    pub(crate) fn last_attempt(self) -> Option<(AttemptReport, bool)> {
-        self.attempt.get().map(|(of, report)| (report, of == self.session.document.get()))
     }
 }

@@ -130,6 +130,7 @@ impl Search for RepairSearch {
         let attempt = (moment == Moment::End).then(|| self.result())?;
         Some(Report::Attempt(AttemptReport {
             is_repaired: attempt.outcome == AttemptOutcome::Repaired,
+            is_charged_twice: attempt.outcome == AttemptOutcome::ChargedTwice,
             sentence: attempt.sentence(),
             tried: attempt.tried(),
             remaining: attempt.remaining(),

@@ -142,6 +142,7 @@ pub(crate) struct FixRow {
 #[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
 pub(crate) struct AttemptReport {
     pub(crate) is_repaired: bool,
+    pub(crate) is_charged_twice: bool,
     pub(crate) sentence: String,
     pub(crate) tried: Vec<String>,
     pub(crate) remaining: Vec<String>,

@@ -1,0 +1,65 @@
+//! The repairs as cards, and the tab "Repair".
+
+use explore::RepairCard;
+use leptos::prelude::*;
+
+use crate::panels::field::SettingFields;
+use crate::panels::program::Programs;
+use crate::state::lesson::Playground;
+use crate::state::session::Session;
+use crate::ui::screen::Screen;
+use crate::ui::unbroken::unbroken;
+
+/// The cards, the program that they change, and the ways to make other changes.
+#[component]
+pub(crate) fn RepairTab() -> impl IntoView {
+    let (playground, screen) = (Playground::from_context(), Screen::from_context());
+    let settings = move || {
+        let paths = playground.goal().settings.iter().map(ToString::to_string).collect();
+        view! { <SettingFields paths /> }
+    };
+    let limits = move || {
+        let report = playground.repair.report().filter(|report| report.is_repaired)?;
+        let items = report
+            .tried
+            .iter()
+            .chain(&report.remaining)
+            .map(|sentence| view! { <li>{unbroken(sentence)}</li> });
+        Some(view! {
+            <details id="playground-tried" class="more"><summary>"What the search tried"</summary><ul class="hint">{items.collect_view()}</ul></details>
+        })
+    };
+    view! {
+        <Show when=move || screen.is_wide.get()><Cards /></Show>
+        <Programs />
+        <details id="playground-settings" class="more"><summary>"Other locks and stores"</summary>{settings}</details>
+        {limits}
+    }
+}
+
+/// The cards of a narrow screen, where the tab would be out of sight.
+#[component]
+pub(crate) fn CardsBelowVerdict() -> impl IntoView {
+    let (playground, screen) = (Playground::from_context(), Screen::from_context());
+    view! { <Show when=move || playground.is_at_repair.get() && !screen.is_wide.get()><Cards /></Show> }
+}
+
+#[component]
+fn Cards() -> impl IntoView {
+    let (session, playground) = (Session::from_context(), Playground::from_context());
+    let card = move |card: RepairCard, is_allowed: bool| {
+        let is_on = move || card.is_on(&session.document.read().scenario);
+        let note = if is_allowed { card.note() } else { "The provider cannot check tokens." };
+        view! {
+            <button type="button" class="repair-card" role="checkbox" data-card=format!("{card:?}") disabled=!is_allowed
+                aria-checked=move || is_on().to_string() on:click=move |_| playground.switch(card, !untrack(is_on))>
+                <b>{card.title()}</b>" "<small>{unbroken(note)}</small>
+            </button>
+        }
+    };
+    let cards = move || {
+        let goal = playground.goal();
+        goal.cards.iter().map(|each| card(*each, goal.allows(*each))).collect_view()
+    };
+    view! { <div id="repair-cards" role="group" aria-label="Repairs">{cards}</div> }
+}
