@@ -22,10 +22,11 @@ const FEATURES: [&str; 7] = [
     "--enable-simd",
 ];
 
-/// No inlining in wasm-opt: inlining makes a module smaller, but larger when compressed. The page has the same
-/// settings (`index.html`). The first kilobyte of memory is the far end of the stack, so constant offsets can be folded
-/// into loads and stores.
-const SMALL: [&str; 9] = [
+/// Settings for a small download; the page has the same ones (`index.html`). Inlining and the skipped passes make a module
+/// smaller, but larger when compressed, because its code repeats less. In the order of their names, the instances of a
+/// generic function are neighbours. The first kilobyte of memory is the far end of the stack, so constant offsets can be
+/// folded into loads and stores.
+const SMALL: [&str; 14] = [
     "--low-memory-unused",
     "--always-inline-max-function-size",
     "0",
@@ -33,6 +34,11 @@ const SMALL: [&str; 9] = [
     "0",
     "--one-caller-inline-max-function-size",
     "0",
+    "--skip-pass=merge-similar-functions",
+    "--skip-pass=code-folding",
+    "--skip-pass=local-cse",
+    "--skip-pass=code-pushing",
+    "--reorder-functions-by-name",
     "--strip-debug",
     "--strip-producers",
 ];
@@ -77,7 +83,7 @@ impl Wasm {
             return Ok(());
         }
         let wasm = folder.join(format!("{}_bg.wasm", self.name));
-        let opt = toolbox.program(project, "wasm-opt").args(FEATURES).args(SMALL).args(self.opt);
+        let opt = toolbox.program(project, "wasm-opt").args(FEATURES).args(self.opt).args(SMALL);
         run(opt.arg(&wasm).arg("-o").arg(&wasm))
     }
 }
