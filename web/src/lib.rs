@@ -2,7 +2,7 @@
 //! timeline's layout, and paints it.
 //!
 //! The modules are layers: `ui`, `state`, `browser`, `timeline`, `charts`, `panels`, `app`, `figure`. Each
-//! imports only those before it. `README.md` in this crate lists the ids and attributes that tests and links rely on.
+//! imports only those before it. `README.md` in this crate describes them, and what the page stores in the browser.
 
 #![expect(unreachable_pub, reason = "`#[component]` generates `pub` items in private modules")]
 
