@@ -30,7 +30,27 @@ function checked(call) {
 const PART_BYTES = 1 << 20;
 
 const isPart = (input) => typeof input === "string" || input instanceof Uint8Array;
-const isInput = (input) => isPart(input) || typeof input?.[Symbol.asyncIterator] === "function";
+const isWebStream = (input) => typeof input?.getReader === "function";
+const isInput = (input) => isPart(input) || isWebStream(input) || typeof input?.[Symbol.asyncIterator] === "function";
+
+/** Yields the parts of an input. */
+async function* partsOf(input) {
+  if (isPart(input)) yield input;
+  else if (isWebStream(input)) yield* partsOfWebStream(input);
+  else yield* input;
+}
+
+/** Uses a reader, because a `ReadableStream` is not iterable before Safari 27 and Chrome 124. */
+async function* partsOfWebStream(stream) {
+  const reader = stream.getReader();
+  try {
+    for (let next = await reader.read(); !next.done; next = await reader.read()) yield next.value;
+  } finally {
+    // This stops the source if a part was refused. It fails only for a stream whose error `read` has thrown.
+    await reader.cancel().catch(() => {});
+    reader.releaseLock();
+  }
+}
 
 function feed(reader, part) {
   if (!isPart(part)) throw new TypeError("a stream must consist of strings or Uint8Arrays");
@@ -72,7 +92,7 @@ export function core(files) {
     try {
       for (const [name, input] of named) {
         reader.begin(name);
-        for await (const part of isPart(input) ? [input] : input) feed(reader, part);
+        for await (const part of partsOf(input)) feed(reader, part);
       }
       return JSON.parse(checked(() => reader.finish()));
     } finally {

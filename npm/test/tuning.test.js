@@ -22,6 +22,29 @@ test("`importLogs` reads texts, bytes and streams like the command line", async 
   }
 });
 
+/** Returns a `ReadableStream` that is not iterable, as in Safari 26. */
+const oldWebStream = (source) => Object.assign(new ReadableStream(source), { [Symbol.asyncIterator]: undefined });
+
+test("`importLogs` reads a web stream that is not iterable, and releases it", async () => {
+  const stream = oldWebStream({
+    start(controller) {
+      for (const part of log.match(/.{1,7}/gs)) controller.enqueue(Buffer.from(part));
+      controller.close();
+    },
+  });
+  assert.deepEqual(await importLogs(stream), await importLogs(log));
+  assert.equal(stream.locked, false);
+
+  const failing = oldWebStream({ pull: (controller) => controller.error(new Error("the disk is gone")) });
+  await assert.rejects(importLogs(failing), /the disk is gone/);
+  let isCancelled = false;
+  const cancel = () => {
+    isCancelled = true;
+  };
+  await assert.rejects(importLogs(oldWebStream({ pull: (controller) => controller.enqueue(1), cancel })), TypeError);
+  assert.ok(isCancelled);
+});
+
 test("`importLogs` says what it can read", async () => {
   await assert.rejects(importLogs("hello"), /^ScenarioError: inputs: found no lock events .*Patroni/s);
   for (const inputs of [undefined, {}, { "a.log": 1 }]) await assert.rejects(importLogs(inputs), TypeError);
