@@ -123,7 +123,10 @@ export interface Goals {
 }
 
 /** A log or settings: a text, its bytes, or a stream of either. */
-export type ImportInput = string | Uint8Array | AsyncIterable<string | Uint8Array>;
+export type ImportInput = string | Uint8Array | AsyncIterable<string | Uint8Array> | WebStream;
+
+/** A `ReadableStream`, such as `file.stream()`. This type needs neither the library `dom` nor Node's types. */
+export type WebStream = { getReader(): { read(): Promise<{ done: boolean; value?: string | Uint8Array }> } };
 
 /**
  * Turns logs and settings into a scenario. Returns the same object as `fencepost import --json`. Throws a
@@ -138,7 +141,7 @@ export interface SearchBounds {
   /** Maximum number of faults in one run, from 1 to 8. Default: 2. */
   faults?: number;
   /** Kinds of fault to try. Default: `pause`, `crash`, `partition` and `clock-jump`. */
-  kinds?: string[];
+  kinds?: FaultKind[];
   /** Maximum number of simulations, including those that reduce the faults. Default: 10,000. */
   budget?: number;
 }
@@ -179,9 +182,9 @@ export interface Problem {
 /** A setting that violates a rule. docs/lint.md describes the rules. */
 export interface Finding {
   /** Name of the rule, for example `unchecked-writes`. */
-  rule: string;
+  rule: LintRule;
   /** `error` or `warning`. */
-  level: string;
+  level: LintLevel;
   /** Name of the variant with the setting; null for the document without a variant. */
   variant: string | null;
   /** Path of the value, as in `set`; null if only the line is known. */
@@ -241,7 +244,7 @@ export interface Behaviour {
   /** Path of the deciding key in the document. */
   key: string;
   /** "document", "preset" or "default". */
-  source: string;
+  source: BehaviourSource;
 }
 
 /** A default or a read without which the run would be unsafe. */
@@ -256,9 +259,9 @@ export interface TestedAssumption {
 /** Judgement of a run. docs/verdicts.md defines the values. */
 export interface Judgement {
   /** `intact`, `damaged`, `open` (the run ended before it had settled) or `not-modelled` (there is no store). */
-  data: string;
+  data: DataState;
   /** `ok`, `lost`, `stuck` or `no-progress`. */
-  availability: string;
+  availability: Availability;
 }
 
 /** The verdict in two lines, and the steps that led to it. */
@@ -282,7 +285,7 @@ export interface Focus {
 export interface FaultEffect {
   id: string;
   /** "causes", "prevents", "changes", "none" or "untested". */
-  role: string;
+  role: FaultRole;
   text: string;
 }
 
@@ -294,8 +297,8 @@ export interface FocusStep {
 
 /** A `Judgement` with a text for each part. */
 export interface Assessment {
-  data: string;
-  availability: string;
+  data: DataState;
+  availability: Availability;
   data_text: string;
   availability_text: string;
 }
@@ -388,7 +391,7 @@ export interface Event {
   at_us: number;
   process: string;
   /** Kind of the event, for example `write-rejected`. */
-  kind: string;
+  kind: EventKind;
   text: string;
 }
 
@@ -479,7 +482,7 @@ export interface Interval {
    * `safe`, `stalled` (work remains that no worker can do), `harm` (data is damaged), `invalid` (the scenario cannot
    * have this value) or `unknown` (not examined, or the run did not settle).
    */
-  outcome: string;
+  outcome: IntervalOutcome;
   /** True if every value has this outcome. False if only some were simulated. */
   proven: boolean;
   /** Numbers of the verdict. Null if the outcome is `invalid` or `unknown`. */
@@ -527,7 +530,7 @@ export interface Fixes {
 /** How well the model of the workers' product is known. */
 export interface Evidence {
   /** "measured" if the tests compare the model with a recording, "read" if it follows the product's source. */
-  level: string;
+  level: EvidenceLevel;
   /** Version that was measured or read. */
   version: string;
   /** Behavior of the product that the model lacks, and that could change the result. */
@@ -541,13 +544,13 @@ export interface Evidence {
 /** A run that went wrong. */
 export interface FailedRun {
   /** "damage", "no-progress", "stuck" or "lost". Without a store, "damage" means that two workers work at once. */
-  failure: string;
+  failure: FailureKind;
   /** A clause such as "A's pause lasts 20 s". Empty for the scenario as written. */
   condition: string;
   /** Changes that give this run, in the format of the option `set`. */
   set: Record<string, string>;
   /** `new` if the fix creates the failure, `repeated-write` if the holder repeats its own write, or else `remains`. */
-  origin?: string;
+  origin?: FailureOrigin;
 }
 
 /** A change that repairs a failure. */
@@ -563,7 +566,7 @@ export interface Fix {
   limit: string | null;
   cost: Cost;
   /** "setting", "upgrade", "code-change", "other-lock" or "operation". */
-  sort: string;
+  sort: FixSort;
   /** Names of the settings in the library or server, or the version to upgrade to. */
   settings: string[];
   /** Every setting that it changes, in the product's unit and syntax, by format. */
@@ -571,7 +574,7 @@ export interface Fix {
   /** For each format, where its text belongs. */
   places?: Record<string, string>;
   /** The `failure` of the run that it repairs. */
-  repairs: string;
+  repairs: FailureKind;
   /** True if it removes the failure from that run, false if it only reduces it. */
   removes: boolean;
   /** Its effect in words. */
@@ -581,7 +584,7 @@ export interface Fix {
   /** What to do, as a heading: "Add a fence at ledger". */
   action?: string;
   /** Rule of `lint` that finds an error with this fix, and none without it. */
-  lint_error?: string | null;
+  lint_error?: LintRule | null;
 }
 
 /** Cost of a configuration. */
@@ -620,7 +623,7 @@ export interface SearchResult {
   /** Duration that shows the effect of the faults. It can be longer than the scenario's. */
   duration_us: number | null;
   /** Reason for the end of the search: `complete`, or the budget that it spent, `runs` or `steps`. */
-  end: string;
+  end: SearchEnd;
   /** The answer in words. */
   sentence: string;
   /** Sentences about runs that did not settle, lost and stuck locks, and what the search covers. */
@@ -630,7 +633,7 @@ export interface SearchResult {
 }
 
 /** A fault of a scenario document. It has further keys, depending on its kind. */
-export type Fault = { id: string; kind: string; at: string } & Record<string, unknown>;
+export type Fault = { id: string; kind: FaultKind; at: string } & Record<string, unknown>;
 
 /** What a search has examined, and what happened in its simulations. */
 export interface Coverage {
@@ -746,11 +749,11 @@ export interface Claim {
   /** One key with its value: `never`, `shows`, `always`, `takeover_within_us`, `overlap_within_us` or `idle_within_us`. */
   statement: object;
   /** `proven`, `sampled` or `example`. */
-  basis: string;
+  basis: ClaimBasis;
   /** Number of runs of a sampled claim. */
   runs: number | null;
   /** What else happens in every run of the scope: `server-crashes`, `between-servers` or `grant-is-known`. */
-  conditions?: string[];
+  conditions?: ClaimCondition[];
   /** Parts of the document that the search changed or dropped, and values that it assumed. */
   left_out: string[];
   /** A run at the limit, as `link` or as further changes in `set`. */
@@ -760,7 +763,7 @@ export interface Claim {
 /** The runs that a claim is about. */
 export interface ClaimScope {
   /** `nothing`, `duration`, `fault`, `fault-at-any-point` or `added-fault`. */
-  varied: string;
+  varied: ClaimVaried;
   /** Path of the duration, id of the fault, or kind of the added fault. */
   name: string | null;
   /** Smallest and largest size. */
@@ -821,11 +824,11 @@ export interface LockRow {
 /** The worst results over the starts of a fault. They are null if the lock cannot run with this setup. */
 export interface LockCell {
   /** `intact`, `damaged`, or `open` if a run has not settled. */
-  data: string | null;
+  data: DataState | null;
   /** True if a run is unsafe or loses a grant, and in a row without a lock. */
   unsafe?: boolean;
   /** `ok`, `lost`, `stuck` or `no-progress`. */
-  availability: string | null;
+  availability: Availability | null;
   text: string;
   /** Link to the run that is worst for the data, from `#` on. */
   link: string | null;
@@ -849,7 +852,7 @@ export interface Tolerance {
   /** Link to the run that shows the limit, from `#` on. */
   link: string | null;
   /** `found`, `not-found`, `not-applicable`, or `unknown` if a run had too many events or was invalid. */
-  status: string;
+  status: ToleranceStatus;
   /** For `not-found`, the longest time that was examined. */
   examined_us: number | null;
   /** Size of the fault in the linked run, or the time that it shows. */
@@ -867,7 +870,7 @@ export interface DriftTolerance {
   ppm: number | null;
   proven: boolean;
   link: string | null;
-  status: string;
+  status: ToleranceStatus;
   examined_ppm: number | null;
   shown_ppm: number | null;
   assumes?: string | null;
@@ -950,7 +953,7 @@ export interface ImportedLine {
   /** Number of the line in its input, from 1. */
   line: number;
   /** `used`, `missing` (the simulation lacks its event, or contradicts it) or `not-understood`. */
-  use: string;
+  use: LineUse;
   /** What was taken from the line. For one that was not understood, the number of similar ones, if any. */
   reading: string;
 }
@@ -964,9 +967,9 @@ export interface Observed {
   /** Name of the process that wrote the line. */
   party: string;
   /** `acquired`, `request-failed`, `gave-up` and so on. */
-  kind: string;
+  kind: ObservedKind;
   /** Reason for a failed request, such as `refused` or `timeout`. */
-  cause: string | null;
+  cause: ObservedCause | null;
   /** Name of the input. */
   input: string;
   /** Number of the line in its input, from 1. */
@@ -984,6 +987,216 @@ export interface Assumed {
   to: string | null;
   why: string;
 }
+
+// Names that results use. Each type also accepts any other string, because later releases can add names.
+
+/** State of the data after a run. */
+export type DataState = "intact" | "damaged" | "open" | "not-modelled" | (string & {});
+
+/** State of the lock and the work after a run. */
+export type Availability = "ok" | "lost" | "stuck" | "no-progress" | (string & {});
+
+/** Kind of an event. */
+export type EventKind =
+  | "acquired"
+  | "assumed-held"
+  | "lock-held"
+  | "renewed"
+  | "renewal-failed"
+  | "late-renewal"
+  | "expired"
+  | "released"
+  | "replaced"
+  | "deleted"
+  | "disconnected"
+  | "forgotten"
+  | "safe"
+  | "gave-up"
+  | "notified"
+  | "leader"
+  | "leader-lost"
+  | "claimed"
+  | "write-accepted"
+  | "stale-accepted"
+  | "duplicated"
+  | "write-rejected"
+  | "replayed"
+  | "retry-later"
+  | "entry-expired"
+  | "row-locked"
+  | "row-wait"
+  | "rolled-back"
+  | "recovered"
+  | "minority-write"
+  | "stale-read"
+  | "finished"
+  | "checked"
+  | "stopped"
+  | "restarted"
+  | "postponed"
+  | "orphan-found"
+  | "requeued"
+  | "paused"
+  | "suspended"
+  | "resumed"
+  | "crashed"
+  | "powered-off"
+  | "started"
+  | "terminated"
+  | "shuts-down"
+  | "clock-wrong"
+  | "clock-jumped"
+  | "promoted"
+  | "restored"
+  | "fence-off"
+  | "fault-started"
+  | "fault-ended"
+  | "fault-skipped"
+  | "sent"
+  | (string & {});
+
+/** Kind of a fault. */
+export type FaultKind =
+  | "pause"
+  | "suspend"
+  | "crash"
+  | "terminate"
+  | "clock-jump"
+  | "clock-drift"
+  | "partition"
+  | "packet-loss"
+  | "delay"
+  | "duplicate"
+  | "disconnect"
+  | "disk-stall"
+  | "lost-writes"
+  | "power-off"
+  | "promote"
+  | "fence-off"
+  | "restore"
+  | "failover"
+  | "force-unlock"
+  | (string & {});
+
+/** The part that a fault plays in a run. */
+export type FaultRole = "causes" | "prevents" | "changes" | "none" | "untested" | (string & {});
+
+/** Name of a rule of `lint`. */
+export type LintRule =
+  | "invalid"
+  | "unchecked-writes"
+  | "check-then-write"
+  | "writes-without-lock"
+  | "token-not-sent"
+  | "no-token"
+  | "token-restarts"
+  | "fence-expires"
+  | "equal-token-rejected"
+  | "no-idempotency-key"
+  | "equal-etags"
+  | "forgotten-timestamp"
+  | "wall-clock-lease"
+  | "clock-margin"
+  | "slow-clock"
+  | "lock-lost-on-failover"
+  | "queue-not-rechecked"
+  | "pooled-session-lock"
+  | "early-handover"
+  | "late-stop"
+  | "early-release"
+  | "unchecked-release"
+  | "same-identity"
+  | "claim-in-steps"
+  | "no-quorum"
+  | "patroni-ttl"
+  | "wall-clock-expiry"
+  | "heartbeat-lock"
+  | "lock-lost-on-restart"
+  | "read-before-claim"
+  | "starts-over"
+  | "unverified-transactions"
+  | "late-anchor"
+  | "rare-renewals"
+  | "adjusted-lease"
+  | "loss-ignored"
+  | "rejection-ignored"
+  | "renewed-by-sidecar"
+  | "clocked-reads"
+  | "slow-detection"
+  | "no-sweeper"
+  | "sweeper-without-limit"
+  | "no-effect"
+  | "idle-fault"
+  | "work-outlasts-lease"
+  | "older-version"
+  | (string & {});
+
+/** Severity of a finding. */
+export type LintLevel = "error" | "warning" | (string & {});
+
+/** Origin of a setting. */
+export type BehaviourSource = "document" | "preset" | "default" | (string & {});
+
+/** Outcome of the values in an interval. */
+export type IntervalOutcome = "safe" | "stalled" | "harm" | "invalid" | "unknown" | (string & {});
+
+/** How the model of a product was checked. */
+export type EvidenceLevel = "measured" | "read" | (string & {});
+
+/** What went wrong in a run. */
+export type FailureKind = "damage" | "no-progress" | "stuck" | "lost" | (string & {});
+
+/** Relation of a failure to a fix. */
+export type FailureOrigin = "new" | "repeated-write" | "remains" | (string & {});
+
+/** What a fix changes. */
+export type FixSort = "setting" | "upgrade" | "code-change" | "other-lock" | "operation" | (string & {});
+
+/** Reason for the end of a search. */
+export type SearchEnd = "complete" | "runs" | "steps" | (string & {});
+
+/** How a claim is known. */
+export type ClaimBasis = "proven" | "sampled" | "example" | (string & {});
+
+/** What else happens in the runs of a claim. */
+export type ClaimCondition = "server-crashes" | "between-servers" | "grant-is-known" | (string & {});
+
+/** What differs between the runs of a claim. */
+export type ClaimVaried = "nothing" | "duration" | "fault" | "fault-at-any-point" | "added-fault" | (string & {});
+
+/** Result of the search for a limit. */
+export type ToleranceStatus = "found" | "not-found" | "not-applicable" | "unknown" | (string & {});
+
+/** Use that was made of a line of a log. */
+export type LineUse = "used" | "missing" | "not-understood" | (string & {});
+
+/** Kind of an event in a log. */
+export type ObservedKind =
+  | "waiting"
+  | "acquired"
+  | "leads"
+  | "renewed"
+  | "follows"
+  | "connected"
+  | "request-failed"
+  | "suspended"
+  | "failsafe"
+  | "gave-up"
+  | "stopped"
+  | "shut-down"
+  | "paused"
+  | (string & {});
+
+/** Reason for a failed request in a log. */
+export type ObservedCause =
+  | "refused"
+  | "closed"
+  | "timeout"
+  | "error"
+  | "conflict"
+  | "not-sent"
+  | "gone"
+  | (string & {});
 
 // Deprecated names. TypeScript merges these interfaces with those above.
 

@@ -3,12 +3,21 @@
 import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 import test from "node:test";
-import { check, compare, fix, importLogs, lint, odds, run, search, tune } from "fencepost/core";
+import { check, compare, fix, importLogs, lint, odds, run, schema, search, tune } from "fencepost/core";
 import { stories } from "fencepost/stories";
+
+const declarations = (file) => readFile(new URL(`./node_modules/fencepost/${file}`, import.meta.url), "utf8");
+
+/** The names that each open union offers. */
+const UNIONS = Object.fromEntries(
+  [...(await declarations("core.d.ts")).matchAll(/^export type (\w+) =([^;]*)\| \(string & \{\}\);/gm)].map(
+    ([, name, values]) => [name, values.match(/[\w-]+/g)],
+  ),
+);
 
 /** Returns the fields of each interface in a file. */
 async function interfaces(file) {
-  const text = await readFile(new URL(`./node_modules/fencepost/${file}`, import.meta.url), "utf8");
+  const text = await declarations(file);
   const code = text.replace(/\/\*\*.*?\*\//gs, "");
   const found = {};
   for (const [, name, body] of code.matchAll(/^export interface (\w+) \{(.*?)^\}/gms)) {
@@ -46,6 +55,9 @@ function checkType(types, seen, value, type, where) {
     });
   } else if (type === "Fault") {
     for (const key of ["id", "kind", "at"]) assert.equal(typeof value[key], "string", `${where}.${key}`);
+    checkType(types, seen, value.kind, "FaultKind", `${where}.kind`);
+  } else if (UNIONS[type]) {
+    assert.ok(UNIONS[type].includes(value), `${where}: ${type} lacks ${JSON.stringify(value)}`);
   } else if (types[type]) {
     for (const key of Object.keys(value)) {
       assert.ok(
@@ -99,4 +111,13 @@ test("every scenario has its golden trace, and all JSON matches its type", async
 
 test("the stories match their type", async () => {
   checkType(await interfaces("stories.d.ts"), new Set(), stories, "Story[]", "stories");
+});
+
+test("the long unions have the names of the schema and of the manual", async () => {
+  const { EventKind, Fault } = (await schema()).$defs;
+  const manual = await readFile(`${process.env.FENCEPOST_ROOT}/docs/lint.md`, "utf8");
+  const check = (union, names) => assert.deepEqual(new Set(UNIONS[union]), new Set(names), union);
+  check("EventKind", EventKind.oneOf.map((kind) => kind.const));
+  check("FaultKind", Fault.oneOf.map(({ properties }) => properties.kind.const));
+  check("LintRule", manual.match(/(?<=^### ).*/gm));
 });
