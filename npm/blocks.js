@@ -5,7 +5,8 @@
 // Each figure is inserted before its block. The block is hidden but never moved, because frameworks
 // such as React keep references to their elements.
 
-import { DEPRECATED } from "./fence-post.js";
+import { ATTRIBUTES, parseBlock } from "./block-syntax.js";
+import { DEPRECATED, mistakes } from "./fence-post.js";
 
 /** Elements that contain the code, as documentation tools mark them. */
 const CODE = [
@@ -24,31 +25,6 @@ const CODE = [
 ].join(", ");
 /** Elements around the code that belong to the block, with its border, language and buttons. */
 const FRAMES = "[class~=language-fencepost], [class~=highlight-fencepost], .highlight, .expressive-code";
-/** Attributes of the figure that a block can set, in a line of its text or as `data-` attributes. */
-const OPTIONS = [
-  "app",
-  "at",
-  "caption",
-  "control",
-  "fault",
-  "height",
-  "hide-after",
-  "label",
-  "lanes",
-  "listing",
-  "loading",
-  "now",
-  "number",
-  "theme",
-  "tune",
-  "value",
-  "variant",
-  "view",
-];
-/** A line `name = "value"`. The only escapes in the value are `\"` and `\\`. */
-const OPTION_LINE = /^\s*([a-z-]+)\s*=\s*"((?:[^"\\]|\\["\\])*)"\s*$/;
-/** A line that starts a TOML table or a JSON object. From there on, keys such as `at` are the document's. */
-const END_OF_OPTIONS = /^\s*[[{]/;
 
 /** The figure of each block, with the text from which it was created. */
 const figures = new Map();
@@ -63,13 +39,11 @@ export function createFigures(root = document) {
     if (figures.has(block)) continue;
     const code = pre.querySelector("code") ?? pre;
     const figure = document.createElement("fence-post");
-    for (const name of [...OPTIONS, DEPRECATED.app]) {
+    for (const name of [...ATTRIBUTES, DEPRECATED.app]) {
       const value = pre.getAttribute(`data-${name}`);
       if (value !== null) figure.setAttribute(name, value);
     }
-    const { options, source } = splitOptions(textOf(code));
-    for (const [name, value] of options) figure.setAttribute(name, value);
-    figure.setAttribute("document", source);
+    setContent(figure, parseBlock(textOf(code)));
     // The block is hidden while its figure is loading or live, and visible if the figure fails.
     figure.addEventListener("fencepost-ready", () => hide(block, true));
     figure.addEventListener("fencepost-error", () => hide(block, figure.isLive));
@@ -103,18 +77,18 @@ function textOf(code) {
   return copy.textContent;
 }
 
-/** Splits a block's text into its options, as pairs of name and value, and the remaining source. */
-function splitOptions(text) {
-  const options = [];
-  const kept = [];
-  let hasEnded = false;
-  for (const line of text.split("\n")) {
-    hasEnded ||= END_OF_OPTIONS.test(line);
-    const [, name, value] = OPTION_LINE.exec(line) ?? [];
-    if (!hasEnded && OPTIONS.includes(name)) options.push([name, value.replace(/\\(["\\])/g, "$1")]);
-    else kept.push(line);
+/** Gives a figure the options and the scenario of its block, or the first mistake in it. */
+function setContent(figure, { options, keys, source, isDocument, mistakes: unreadable }) {
+  for (const name of ATTRIBUTES) {
+    if (options.has(name)) figure.setAttribute(name, options.get(name).value);
   }
-  return { options, source: kept.join("\n") };
+  figure.setAttribute("document", source);
+  const found = [...unreadable];
+  // The simulation judges the keys of a document.
+  if (!isDocument) found.push(...keys.map(({ name, line }) => ({ line, message: `unknown option \`${name}\`` })));
+  const file = options.get("file");
+  if (file) found.push({ line: file.line, message: "`file` works only in a block that is drawn at build time" });
+  if (found.length > 0) mistakes.set(figure, `line ${found[0].line}: ${found[0].message}`);
 }
 
 function hide(block, isHidden) {

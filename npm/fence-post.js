@@ -26,6 +26,9 @@ export function sendWithDeprecated(send, name, fields) {
   if (DEPRECATED.events[name]) send(DEPRECATED.events[name], detail);
 }
 
+/** Messages that elements show instead of their figures. `fencepost/blocks` adds the mistakes of code blocks. */
+export const mistakes = new WeakMap();
+
 /** Fetches the WebAssembly module. */
 let fetchModule = async () => {
   const url = new URL("./figure_bg.wasm", import.meta.url);
@@ -303,6 +306,7 @@ export class FencePost extends (globalThis.HTMLElement ?? Object) {
 
   /** Returns the source of the document, and true if that is a text rather than a link. */
   #source() {
+    if (mistakes.has(this)) throw new Error(mistakes.get(this));
     const hasLink = this.hasAttribute("link") || this.hasAttribute("story");
     const text = hasLink ? undefined : (this.getAttribute("document") ?? this.#text());
     if (text === undefined) return [this.#link(), false];

@@ -17,7 +17,7 @@ export default function fencepost(md, options = {}) {
   md.core.ruler.push("fencepost", (state) => {
     const { path, realPath, includes, sfcBlocks, page: eleventy } = state.env ?? {};
     const isVue = sfcBlocks !== undefined;
-    const page = new Page({ path: realPath ?? path ?? eleventy?.inputPath, importsFiles: isVue }, options);
+    const page = new Page({ path: realPath ?? path ?? eleventy?.inputPath, includes, importsFiles: isVue }, options);
     for (const token of state.tokens.filter(({ type }) => type === "fence")) {
       const html = page.draw({ info: token.info, text: token.content, line: (token.map?.[0] ?? 0) + 1 });
       if (html === undefined) continue;

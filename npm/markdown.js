@@ -1,12 +1,16 @@
-// Draws the code blocks of a Markdown page, for both plugins. The simulation reads their text.
-import { existsSync, readFileSync } from "node:fs";
+// Draws the code blocks of a Markdown page, for both plugins.
+import { readFileSync } from "node:fs";
 import { dirname, resolve } from "node:path";
+import { mistakesIn } from "./block-checks.js";
+import { locate, placeInPage } from "./block-places.js";
+import { parseBlock } from "./block-syntax.js";
 import { cached } from "./cache.js";
 import { messageOf, withContext } from "./errors.js";
-import { describeBlock, drawBlock, load, unknown } from "./program.js";
+import { drawBlock, load, unknown } from "./program.js";
 
+/** @import { CodeBlock } from "./block-places.js" */
+/** @import { Block } from "./block-syntax.js" */
 /** @import { PluginOptions } from "./plugin-options.js" */
-/** @typedef {{ info: string, text: string, line: number }} CodeBlock */
 
 const LANGUAGE = "fencepost";
 const CACHE = "node_modules/.cache/fencepost";
@@ -33,65 +37,72 @@ export class Page {
   figures = 0;
   /** Paths of the scenario files that the figures have read. @type {string[]} */
   scenarioFiles = [];
-  #path;
+  /** The page, if its path is known, and the files that it includes. */
+  #files;
   #options;
   #importsFiles;
 
   /**
-   * @param {{ path?: string, importsFiles: boolean }} page `importsFiles` is true if it imports the `SHARED_FILES`.
+   * @param {{ path?: string, includes?: string[], importsFiles: boolean }} page `importsFiles` is true if it imports
+   *   the `SHARED_FILES`.
    * @param {PluginOptions} options
    */
-  constructor({ path, importsFiles }, options) {
-    this.#path = path;
+  constructor({ path, includes = [], importsFiles }, options) {
+    this.#files = path === undefined ? [] : [path, ...includes];
     this.#importsFiles = importsFiles;
     this.#options = options;
   }
 
-  /** Returns the HTML of a `fencepost` block with a control, and nothing for any other block. */
-  /** @param {CodeBlock} block */
-  draw(block) {
-    if (block.info.trim().split(/[\s,]/)[0] !== LANGUAGE) return undefined;
-    const { has_control, file } = describeBlock(block.text);
-    if (!has_control) return undefined;
+  /** Returns the HTML of a `fencepost` block with a control, and nothing for any other block. Throws for a mistake. */
+  /** @param {CodeBlock} code */
+  draw(code) {
+    // Tools add their own settings to the language, as in `fencepost{1,3}` and `fencepost title="A"`.
+    if (code.info.trim().split(/[\s,:{[]/)[0] !== LANGUAGE) return undefined;
+    const block = parseBlock(code.text);
+    const mistakes = mistakesIn(block).map(({ line, message }) => `${placeInPage(this.#files, code, line)}: ${message}`);
+    if (mistakes.length > 0) throw new Error(mistakes.join("\n"));
+    if (!block.options.has("control")) return undefined;
     try {
-      const { output, warnings } = this.#drawn(block.text, file);
-      for (const warning of warnings) console.warn(`warning: ${this.#placeOf(block)}: ${warning}`);
+      const { output, warnings } = this.#drawn(block);
+      for (const warning of warnings) console.warn(`warning: ${placeInPage(this.#files, code, 0)}: ${warning}`);
       this.figures += 1;
       return output;
     } catch (error) {
-      throw new Error(`${this.#placeOf(block)}: ${messageOf(error)}`);
+      const problems = messageOf(error).split("\n");
+      throw new Error(problems.map((problem) => this.#withPlace(problem, code, block)).join("\n"));
     }
   }
 
-  /**
-   * @param {string} text
-   * @param {string | null} file
-   */
-  #drawn(text, file) {
+  /** @param {Block} block */
+  #drawn(block) {
     const { app, cache = CACHE } = this.#options;
-    const fileText = file === null ? undefined : this.#read(file);
-    const block = { text, fileText, app, includesFiles: this.figures === 0 && !this.#importsFiles };
-    const draw = () => drawBlock(block);
-    return cache === false ? draw() : cached(cache, [load(), block], draw);
+    const path = this.#scenarioFileOf(block);
+    const request = {
+      options: [...block.options.values()].map(({ name, value }) => ({ name, value })),
+      source: path === undefined ? block.source : this.#read(path),
+      app,
+      includesFiles: this.figures === 0 && !this.#importsFiles,
+    };
+    const draw = () => drawBlock(request);
+    return cache === false ? draw() : cached(cache, [load(), request], draw);
   }
 
-  /** @param {string} file */
-  #read(file) {
-    const path = resolve(dirname(this.#path ?? "."), file);
+  /** @param {Block} block */
+  #scenarioFileOf({ options }) {
+    const file = options.get("file");
+    return file && resolve(dirname(this.#files[0] ?? "."), file.value);
+  }
+
+  /** @param {string} path */
+  #read(path) {
     this.scenarioFiles.push(path);
     return withContext(`cannot read ${path}`, () => readFileSync(path, "utf8"));
   }
 
-  /** Returns `FILE:LINE`. Tools count lines without the front matter, so this looks for the block in the file. */
-  /** @param {CodeBlock} block */
-  #placeOf({ text, line }) {
-    if (this.#path === undefined) return `code block at line ${line}`;
-    const lines = existsSync(this.#path) ? readFileSync(this.#path, "utf8").split("\n") : [];
-    const content = text.trimEnd().split("\n");
-    /** @param {number} start */
-    const hasContentAfter = (start) =>
-      content.every((part, nth) => lines[start + 1 + nth]?.trimEnd().endsWith(part.trim()));
-    const found = lines.findIndex((fence, nth) => nth + 1 >= line && fence.includes(LANGUAGE) && hasContentAfter(nth));
-    return `${this.#path}:${found < 0 ? line : found + 1}`;
+  /** @type {(problem: string, code: CodeBlock, block: Block) => string} */
+  #withPlace(problem, code, block) {
+    const { message, line, isInFile } = locate(problem, block);
+    const place = isInFile ? `${this.#scenarioFileOf(block)}:${line}` : placeInPage(this.#files, code, line);
+    return `${place}: ${message}`;
   }
 }

@@ -29,15 +29,17 @@ function answerOf(call) {
   }
 }
 
-/** @type {(text: string) => { has_control: boolean, file: string | null }} */
-export const describeBlock = (text) => answerOf(() => headless.describe_block(text));
+/** @type {(document: string) => { rule: string, path: string | null }[]} */
+export const lintDocument = (document) => answerOf(() => headless.lint(document));
 
 /** @type {() => { options: string[], files: [name: string, text: string][] }} */
 export const describeFigures = () => answerOf(headless.describe_figures);
 
-/** @type {(block: { text: string, fileText?: string, app?: string, includesFiles: boolean }) => Drawn} */
-export const drawBlock = ({ text, fileText, app, includesFiles }) =>
-  answerOf(() => headless.draw_block(text, fileText, app, includesFiles));
+/** @type {(block: { options: { name: string, value: string }[], source: string, app?: string, includesFiles: boolean }) => Drawn} */
+export function drawBlock({ options, source, app, includesFiles }) {
+  const lines = options.map(({ name, value }) => `${name} = "${value.replace(/["\\]/g, "\\$&")}"\n`);
+  return answerOf(() => headless.draw_block(lines.join(""), source, app, includesFiles));
+}
 
 /** @type {(document: string, options: object, isSvg: boolean) => Drawn} */
 export const drawDocument = (document, options, isSvg) =>

@@ -47,6 +47,101 @@ test("other blocks stay", () => {
   assert.deepEqual(withRemark(blocks()), blocks());
 });
 
+test("other tools' settings after the language change nothing", () => {
+  const [figure] = withMarkdownIt([fence(BLOCK)]);
+  const wrong = 'contol = "fence"\nfile\n';
+  for (const meta of [' title="a.toml"', "{1,3}", " {1,3}", " showLineNumbers", " [name]", ":line-numbers"]) {
+    assert.deepEqual(withMarkdownIt([{ ...fence(BLOCK), info: `fencepost${meta}` }]), [figure], meta);
+    assert.deepEqual(withMarkdownIt([{ ...fence(""), content: wrong, info: `toml${meta}` }]), [wrong], meta);
+    const node = () => ({ ...code(wrong, "toml"), meta: meta.trim() });
+    assert.deepEqual(withRemark([node()]), [node()], meta);
+  }
+});
+
+test("single quotes and comments give the same figure", () => {
+  const draw = (...lines) => withRemark([code(lines.join("\n"))])[0].value;
+  const figure = draw('control = "fence"', String.raw`caption = "a \"#\" \\ b"`, "kleppmann-gc-pause");
+  assert.match(figure, /<figcaption>a (&quot;|")#(&quot;|") \\ b</);
+  const caption = String.raw`caption='a "#" \ b'`;
+  for (const lines of [
+    ["control = 'fence'", caption, "kleppmann-gc-pause"],
+    ['control = "fence" # the "switch"\r', `${caption}#c\r`, "kleppmann-gc-pause # a story\r"],
+    ["# A comment", '#label="A"', 'control = "fence"', caption, "kleppmann-gc-pause", "#billing"],
+    ['control = "fence"', caption, "# A link", "#v=1&story=kleppmann-gc-pause"],
+  ]) {
+    assert.equal(draw(...lines), figure, lines.join("\n"));
+  }
+});
+
+const DOCUMENT = `version = 1
+title = "T"
+duration = "5s"
+[lock]
+kind = "redis"
+ttl = "2s"
+[[worker]]
+name = "A"
+program = [{ acquire = "job" }]`;
+
+test("valid blocks without a control stay", () => {
+  for (const text of [
+    "variant=unfenced&story=billing",
+    "https://example.org/#v=1&story=billing",
+    "hide-after = '4s' # a question\nbilling",
+    `moral = "A key of an earlier release."\n${DOCUMENT}`,
+    `about = """\nfile\ncontrol = "fence"\n"""\n${DOCUMENT}`,
+    `${DOCUMENT}\n[[fault]]\nat = 1`,
+  ]) {
+    assert.deepEqual(withRemark([code(text)]), [code(text)]);
+  }
+});
+
+/** A block whose first line is line 6 of its page, and the start of its error. */
+const MISTAKES = [
+  ['contol = "fence"\nbilling', "page.md:6: unknown option `contol`; did you mean `control`?"],
+  ['control = "none"\nbilling\ncapton = "A"', "page.md:8: unknown option `capton`; did you mean `caption`?"],
+  [`contol = "fence"\n${DOCUMENT}`, "page.md:6: unknown option or key `contol`; did you mean `control`?"],
+  ['control = "none"\nfiel = "good.toml"', "page.md:7: unknown option `fiel`; did you mean `file`?"],
+  ["control = fence\nbilling", "page.md:6: control: expected a value in quotes"],
+  ["control=fence\nbilling", "page.md:6: expected one scenario, found `control=fence` and `billing`"],
+  ["control = \"fence'\nbilling", "page.md:6: control: expected a value in quotes"],
+  ["file", "page.md:6: file: expected a value in quotes"],
+  ["file =", "page.md:6: file: expected a value in quotes"],
+  ['control = "none"\nfile = ""', "page.md:7: file: expected the path"],
+  ['file = "good.toml"', "page.md:6: a block with `file` needs a `control`"],
+  ['control = "none"\nfile = "good.toml"\nbilling', "page.md:8: a block with `file` cannot have another scenario"],
+  ['label = "A"\ncontrol = "lock.tll=1s..2s"\nfile = "good.toml"', "page.md:7: control: lock.tll: unknown key"],
+  ['control = "none"\nbilling\nlanes = "X"', "page.md:8: lanes: unknown process"],
+  [`control = "none"\nlabel = "A"\n${DOCUMENT.replace("ttl", "tll")}`, "page.md:13: lock.tll: unknown key"],
+  [`control = "none"\n${DOCUMENT}\n= 1`, "page.md:16: invalid TOML"],
+  ['control = "none"\nfile = "bad.toml"', "bad.toml:6: lock.tll: unknown key"],
+];
+
+test("a mistake fails with the line to edit, in both plugins", () => {
+  const folder = newFolder();
+  const path = join(folder, "page.md");
+  writeFileSync(join(folder, "good.toml"), DOCUMENT);
+  writeFileSync(join(folder, "bad.toml"), DOCUMENT.replace("ttl", "tll"));
+  for (const [text, start] of MISTAKES) {
+    writeFileSync(path, `---\ntitle: A\n---\n\n\`\`\`fencepost\n${text}\n\`\`\`\n`);
+    const expected = join(folder, start);
+    const check = ({ message }) => {
+      assert.equal(message.slice(0, expected.length), expected);
+      return true;
+    };
+    assert.throws(() => withRemark([code(text)], { path }), check);
+    assert.throws(() => withMarkdownIt([fence(text)], { path }), check);
+  }
+});
+
+test("a mistake in an included file names that file", () => {
+  const folder = newFolder();
+  const [path, part] = ["page.md", "part.md"].map((name) => join(folder, name));
+  writeFileSync(path, "<!--@include: ./part.md-->\n");
+  writeFileSync(part, "```fencepost\nfile\n```\n");
+  assert.throws(() => withMarkdownIt([fence("file")], { path, includes: [part] }), /part\.md:2: file: /);
+});
+
 test("a component imports the shared files", () => {
   const [, ...imports] = withRemark([code(BLOCK)], { attachers: [[{ name: "rehypeRecma" }]] });
   assert.deepEqual(
@@ -64,10 +159,10 @@ test("a mistake names its file and its line, which counts the front matter", () 
   const path = join(newFolder(), "page.md");
   const wrong = 'control = "fence"\nbiling';
   writeFileSync(path, `---\ntitle: A\n---\n\n\`\`\`fencepost\n${BLOCK}\n\`\`\`\n\n> \`\`\`fencepost\n> control = "fence"\n> biling\n> \`\`\`\n`);
-  assert.throws(() => withRemark([code(wrong)], { path }), /page\.md:11: .*did you mean `billing`/);
-  assert.throws(() => withMarkdownIt([fence(wrong)], { path }), /page\.md:11: /);
-  assert.throws(() => withMarkdownIt([fence(wrong)]), /code block at line 5: /);
-  assert.throws(() => withRemark([code('control = "fence"\nfile = "no.toml"')], { path }), /page\.md:1: cannot read .*no\.toml/);
+  assert.throws(() => withRemark([code(wrong)], { path }), /page\.md:13: .*did you mean `billing`/);
+  assert.throws(() => withMarkdownIt([fence(wrong)], { path }), /page\.md:13: /);
+  assert.throws(() => withMarkdownIt([fence(wrong)]), /code block at line 7: /);
+  assert.throws(() => withRemark([code('control = "fence"\nfile = "no.toml"')], { path }), /page\.md:3: cannot read .*no\.toml/);
   assert.throws(() => withRemark([], { cach: false }), /did you mean `cache`/);
   assert.throws(() => withRemark([], { app: 1 }), /`app` .* must be a string/);
 });
