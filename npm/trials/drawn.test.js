@@ -1,12 +1,13 @@
 // Tests figures that are drawn at build time, in new sites of VitePress, Docusaurus, Starlight and Material for
 // MkDocs. Each site is the folder `drawn` of its tool, installs the packed package, and is built without Rust.
 //
-// Run this file in a copy of this folder. FENCEPOST_ARCHIVE is the path of the packed package.
+// Run this file in a copy of this folder, after `install.js`. FENCEPOST_ARCHIVE is the path of the packed package.
 import assert from "node:assert/strict";
 import { cp, mkdir, rm, symlink, writeFile } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { test } from "node:test";
-import { browser, NPM, PIP, PYTHON, run, SECOND, serve, waitFor } from "./sites.js";
+import { NPM_INSTALL, PYTHON, run, SECOND } from "./commands.js";
+import { browser, serve, waitFor } from "./sites.js";
 
 const SCENARIO = "report.toml";
 /** Text that would be code in HTML, Vue, MDX or a replacement pattern. */
@@ -20,15 +21,11 @@ const FIGURES = [
 ];
 const KEYS = { right: "\uE014", space: " " };
 
-/** `trials.test.js` needs the package in these folders, and an installation without it would remove it. */
-const NPM_WITH_PACKAGE = NPM.map((command) => [...command, process.env.FENCEPOST_ARCHIVE]);
-
 const node = (program, ...args) => [process.execPath, `../node_modules/${program}`, ...args];
 
-/** Each tool's commands, its folders, its pages with figures and their addresses, and a script that chooses dark colours. */
+/** Each tool's command, its folders, its pages with figures and their addresses, and a script that chooses dark colours. */
 const SITES = {
   vitepress: {
-    install: NPM_WITH_PACKAGE,
     build: node("vitepress/bin/vitepress.js", "build"),
     source: ".",
     output: ".vitepress/dist",
@@ -36,7 +33,6 @@ const SITES = {
     darken: `document.querySelector(".VPSwitchAppearance").click()`,
   },
   docusaurus: {
-    install: NPM_WITH_PACKAGE,
     build: node("@docusaurus/core/bin/docusaurus.mjs", "build"),
     source: "docs",
     output: "build",
@@ -44,8 +40,7 @@ const SITES = {
     darken: `document.querySelector("button[class*=toggleButton]").click()`,
   },
   starlight: {
-    install: NPM,
-    build: node("astro/astro.js", "build"),
+    build: node("astro/bin/astro.mjs", "build"),
     source: "src/content/docs",
     output: "dist",
     pages: { "figures.md": "figures/", "component.mdx": "component/" },
@@ -54,7 +49,6 @@ const SITES = {
       select.dispatchEvent(new Event("change"))`,
   },
   mkdocs: {
-    install: PIP,
     build: [join("..", PYTHON), "-m", "mkdocs", "build", "--strict"],
     usesCommand: true,
     source: "docs",
@@ -107,7 +101,7 @@ async function mistakeFailsBuild(folder, { source, build }) {
   await writeFile(file, page(["Some text.", block({ control: "lock.tll=4s..20s" })]));
   try {
     await assert.rejects(run(folder, build, VARIABLES), ({ stdout, stderr }) => {
-      assert.match(stdout + stderr, /mistake\.md:7: control: .*tll/);
+      assert.match(stdout + stderr, /mistake\.md:9: control: .*tll/);
       return true;
     });
   } finally {
@@ -167,11 +161,10 @@ async function tryPages(root, requested, { pages, darken }) {
 
 for (const [tool, site] of Object.entries(SITES)) {
   test(`${tool} shows figures that are drawn ahead`, { timeout: 600 * SECOND }, async () => {
-    for (const command of site.install) await run(tool, command);
     const folder = join(tool, "drawn");
     // This also removes the caches of an earlier run.
     await rm(join(folder, "node_modules"), { recursive: true, force: true });
-    await run(folder, [...NPM[0], "--prefix", ".", process.env.FENCEPOST_ARCHIVE]);
+    await run(folder, [...NPM_INSTALL, "--prefix", ".", process.env.FENCEPOST_ARCHIVE]);
     await writePages(folder, site);
     if (!site.usesCommand) await mistakeFailsBuild(folder, site);
     await serve(join(folder, site.output), async (root, requested) => {

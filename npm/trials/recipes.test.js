@@ -1,37 +1,36 @@
-// Tests the recipes of docs/recipes.md for MkDocs, Sphinx, Starlight and reveal.js: installs each tool,
-// builds its site, and uses the figure in Chromium. A trial whose tool cannot be installed is skipped.
+// Tests the recipes of docs/recipes.md for MkDocs, Sphinx, Starlight and reveal.js: builds each site, and uses
+// the figure in Chromium.
 //
-// Run this file in a copy of this folder. FENCEPOST_PACKAGE is the folder of the built package; the
+// Run this file in a copy of this folder, after `install.js`. FENCEPOST_PACKAGE is the folder of the built package; the
 // default is the package that is installed in `vite-react`.
 import assert from "node:assert/strict";
 import { cp, rm } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { test } from "node:test";
-import { browser, NPM, PIP, PYTHON, run, SECOND, serve, waitFor } from "./sites.js";
+import { PYTHON, run, SECOND } from "./commands.js";
+import { browser, serve, waitFor } from "./sites.js";
 
 const PACKAGE = resolve(process.env.FENCEPOST_PACKAGE ?? "vite-react/node_modules/fencepost");
 const MKDOCS_BUILD = [PYTHON, "-m", "mkdocs", "build", "--strict"];
-const MKDOCS = { folder: "mkdocs", install: PIP, packageFolder: "docs/fencepost", site: "site" };
+const MKDOCS = { folder: "mkdocs", packageFolder: "docs/fencepost", site: "site" };
 
-/** Each trial's folder, the commands that install its tool and build it, and the folder to serve. */
+/** Each trial's folder, the place of the package in it, the command that builds it, and the folder to serve. */
 const TRIALS = {
   mkdocs: { ...MKDOCS, build: MKDOCS_BUILD },
   "mkdocs with superfences": { ...MKDOCS, build: [...MKDOCS_BUILD, "--config-file", "superfences.yml"] },
   sphinx: {
     folder: "sphinx",
-    install: PIP,
     packageFolder: "source/_static/fencepost",
     build: [PYTHON, "-m", "sphinx", "-W", "-E", "source", "build"],
     site: "build",
   },
   starlight: {
     folder: "starlight",
-    install: NPM,
     packageFolder: "node_modules/fencepost",
-    build: [process.execPath, "node_modules/astro/astro.js", "build", "--force"],
+    build: [process.execPath, "node_modules/astro/bin/astro.mjs", "build", "--force"],
     site: "dist",
   },
-  "reveal.js": { folder: "reveal", install: NPM, packageFolder: "node_modules/fencepost", site: "." },
+  "reveal.js": { folder: "reveal", packageFolder: "node_modules/fencepost", site: "." },
 };
 
 const FIGURE = `const figure = document.querySelector("fence-post");`;
@@ -55,7 +54,7 @@ async function tryFigure(address) {
   assert.deepEqual(await browser.run(ATTRIBUTES), {
     control: "fault.gc.for=1s..18s",
     label: 'A "long" <b>pause</b> & more',
-    document: "\nkleppmann-gc-pause",
+    document: "\n\n\nkleppmann-gc-pause",
   });
   const leftOver = `return [...document.querySelectorAll("pre, .expressive-code, .highlight, .copy, .md-code__nav")]
     .filter((element) => element.checkVisibility()).map((element) => element.outerHTML)`;
@@ -72,14 +71,8 @@ async function tryFigure(address) {
   assert.deepEqual(await browser.errors(), []);
 }
 
-for (const [name, { folder, install, packageFolder, build, site }] of Object.entries(TRIALS)) {
-  test(name, { timeout: 400 * SECOND }, async (context) => {
-    try {
-      for (const command of install) await run(folder, command);
-    } catch (error) {
-      context.skip(`skipped, the tool cannot be installed: ${error.message.trim().split("\n").at(-1)}`);
-      return;
-    }
+for (const [name, { folder, packageFolder, build, site }] of Object.entries(TRIALS)) {
+  test(name, { timeout: 400 * SECOND }, async () => {
     await rm(join(folder, packageFolder), { recursive: true, force: true });
     await cp(PACKAGE, join(folder, packageFolder), { recursive: true });
     if (build) assert.doesNotMatch(await run(folder, build), /warn.*fencepost/i);
@@ -87,18 +80,27 @@ for (const [name, { folder, install, packageFolder, build, site }] of Object.ent
   });
 }
 
-/** Lines of a block, the attributes that they set, and the lines that remain in the document. */
+/** Lines of a block, the attributes that they set, and the lines of the document, which keep their numbers. */
 const BLOCKS = [
-  [['hide-after="4s"', '  now = "" ', "billing"], { "hide-after": "4s", now: "" }, ["billing"]],
-  [[String.raw`caption = "a\\\"b\\"`, "billing"], { caption: 'a\\"b\\' }, ["billing"]],
+  [['hide-after="4s"', '  now = "" ', "billing"], { "hide-after": "4s", now: "" }, ["", "", "billing"]],
+  [[String.raw`caption = "a\\\"b\\"`, "billing"], { caption: 'a\\"b\\' }, ["", "billing"]],
   [["billing", 'theme = "light"\r', 'view = "a"', 'view = "b"'], { theme: "light", view: "b" }, ["billing"]],
-  [['title = "T"', 'at = "3s"', "[[fault]]", 'at = "1s"'], { at: "3s" }, ['title = "T"', "[[fault]]", 'at = "1s"']],
+  [['title = "T"', 'at = "3s"', "[[fault]]", 'at = "1s"'], { at: "3s" }, ['title = "T"', "", "[[fault]]", 'at = "1s"']],
   [["  {", 'at = "1s"'], {}],
   [["variant=fenced&at=3s"], {}],
-  [['onclick = "a"', 'label = "a\\n"', 'label = "a" # b', "label = 'a'", 'label = "a"b"', "height = 300"], {}],
+  [['label = "a" # b', "caption = 'c'", "billing"], { label: "a", caption: "c" }, ["", "", "billing"]],
+  [['onclick = "a"', 'label = "a\\n"', 'label = "a"b"', "height = 300"], {}, []],
 ];
 
-test("options become attributes", { timeout: 60 * SECOND }, () =>
+/** Lines of a block with a mistake, and a part of the figure's message. */
+const MISTAKES = [
+  [['theme = "dark"', 'contol = "fence"', "billing"], "line 2: unknown option `contol`"],
+  [["billing", "height = 300"], 'line 2: height: expected a value in quotes, as in `height = "…"`'],
+  [['file = "mine.toml"'], "line 1: `file` works only in a block that is drawn at build time"],
+  [['theme = "dark"', 'label = "A"', "version = 1", 'titel = "T"'], "line 4, titel: unknown key; did you mean `title`?"],
+];
+
+test("options become attributes, and a mistake names its line", { timeout: 60 * SECOND }, () =>
   serve(PACKAGE, async (address) => {
     // Any page of the package's origin can import the module.
     await browser.go(`${address}README.md`);
@@ -108,6 +110,14 @@ test("options become attributes", { timeout: 60 * SECOND }, () =>
     for (const [lines, options, kept = lines] of BLOCKS) {
       await browser.run(fill, lines.join("\n"));
       await waitFor(ATTRIBUTES, { theme: "dark", "hide-after": "1s", ...options, document: kept.join("\n") });
+    }
+    const shows = (message) => `${FIGURE}
+      return figure.shadowRoot.querySelector(".note").textContent.includes(${JSON.stringify(message)})
+        && document.querySelector("pre").checkVisibility()`;
+    for (const [lines, message] of MISTAKES) {
+      await browser.run(fill, lines.join("\n"));
+      await waitFor(`${FIGURE} return figure !== null`, true);
+      await waitFor(shows(message), true);
     }
   }),
 );

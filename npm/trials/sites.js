@@ -1,21 +1,12 @@
 // Builds and serves the sites of the trials, and has a browser open while the tests of a file run.
 import assert from "node:assert/strict";
-import { execFile } from "node:child_process";
 import { readFile } from "node:fs/promises";
 import { createServer } from "node:http";
 import { extname, join } from "node:path";
 import { after } from "node:test";
 import { setTimeout as wait } from "node:timers/promises";
-import { isDeepStrictEqual, promisify } from "node:util";
+import { isDeepStrictEqual } from "node:util";
 import { openBrowser } from "./driver.js";
-
-export const SECOND = 1000;
-export const PYTHON = process.platform === "win32" ? ".venv/Scripts/python" : ".venv/bin/python";
-export const PIP = [
-  ["python3", "-m", "venv", ".venv"],
-  [PYTHON, "-m", "pip", "install", "--quiet", "--requirement", "requirements.txt"],
-];
-export const NPM = [["npm", "install", "--prefer-offline", "--ignore-scripts", "--no-audit", "--no-fund", "--no-save"]];
 
 const TYPES = {
   ".css": "text/css",
@@ -28,13 +19,6 @@ const TYPES = {
 
 export const browser = await openBrowser();
 after(() => browser.close());
-
-/** Runs a command in a folder, with further environment variables, and returns its output. */
-export async function run(cwd, [program, ...args], variables = {}) {
-  const env = { ...process.env, ASTRO_TELEMETRY_DISABLED: "1", ...variables };
-  const { stdout, stderr } = await promisify(execFile)(program, args, { cwd, env, timeout: 200 * SECOND });
-  return stdout + stderr;
-}
 
 /** Serves a folder while `use` runs with its URL and a growing list of the requested paths. */
 export async function serve(folder, use) {
