@@ -459,6 +459,7 @@ export interface Odds {
   rows?: OddsRow[];
   /** Share of the values whose outcome is unknown, from 0 to 1. They may do harm. */
   unknown: number;
+  evidence?: Evidence;
   /** The answers as data. */
   claims?: Claim[];
 }
@@ -535,6 +536,8 @@ export interface Evidence {
   version: string;
   /** Behavior of the product that the model lacks, and that could change the result. */
   not_modelled: string[];
+  /** The entries of `not_modelled` that could turn a safe result into damage. */
+  could_do_damage?: string[];
   /** Name of the product; empty for a general model. */
   product: string;
   /** Place of the recording in the repository. */
