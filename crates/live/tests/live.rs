@@ -5,6 +5,7 @@
 mod code;
 mod evidence;
 mod scripts;
+mod shared;
 mod staging;
 
 use std::ffi::{OsStr, OsString};

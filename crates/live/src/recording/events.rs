@@ -35,6 +35,8 @@ pub(crate) enum Event {
     Started { worker: String },
     /// A command ended with an error.
     Failed { worker: String, status: String },
+    /// A request of one of our processes to the lock service failed.
+    RequestFailed { worker: String, why: String },
     /// A command printed an event that cannot be read.
     Unreadable { worker: String, why: String },
     /// A command took its lock under `key`, while other workers use `usual`.

@@ -1,4 +1,4 @@
-//! Finds the reasons for which a recording does not show whether the user's commands are safe.
+//! Finds the reasons for which a recording does not show whether its workers are safe.
 
 use std::collections::BTreeSet;
 
@@ -36,6 +36,9 @@ impl Evidence<'_> {
         reasons.extend(self.first_of_each_worker(|entry| self.defect(entry)));
         if self.is_interrupted {
             reasons.push(format!("The run was interrupted at {}.", time(self.end())));
+        }
+        if reasons.is_empty() {
+            reasons.extend(self.no_grant());
         }
         if reasons.is_empty() && !self.context.works.is_empty() {
             reasons.extend(self.missed_faults());
@@ -182,6 +185,26 @@ impl Evidence<'_> {
         let run = self.recorded;
         let begun = || run.facts.blocks.iter().filter(|block| block.from.as_micros() <= at);
         run.topology.process(worker).is_some_and(|worker| begun().any(|block| reaches(run, block, worker)))
+    }
+
+    /// Requires that some worker gets a lock, if one does in the simulation.
+    fn no_grant(&self) -> Option<String> {
+        if !self.recorded.facts.leases.is_empty() {
+            return None;
+        }
+        let expected = self.simulated.facts.leases.first()?;
+        let failure = self.entries.iter().find_map(|entry| match &entry.what {
+            Event::RequestFailed { worker, why } => {
+                Some(format!("A request of {worker} failed: {}", why.trim_end_matches('.')))
+            }
+            _ => None,
+        });
+        Some(format!(
+            "The lock service showed no grant, although {} gets the lock at {} in the simulation. {}.",
+            self.simulated.name(expected.worker),
+            time(expected.granted.as_micros()),
+            failure.as_deref().unwrap_or("Check that the workers reach the service and request the lock")
+        ))
     }
 
     /// Requires that some fault hits a holder, and so does each one that hits a command in the simulation.

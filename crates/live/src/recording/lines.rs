@@ -103,7 +103,10 @@ impl<'a> Composer<'a> {
             }
             Event::Reported { worker, report, grant } => self.reported(at, worker, report, *grant),
             Event::Started { worker } => self.started(at, worker),
-            Event::Failed { .. } | Event::Unreadable { .. } | Event::OtherKey { .. } => {}
+            Event::Failed { .. }
+            | Event::RequestFailed { .. }
+            | Event::Unreadable { .. }
+            | Event::OtherKey { .. } => {}
         }
     }
 

@@ -2,6 +2,7 @@
 
 mod events;
 mod evidence;
+pub(crate) mod failures;
 mod holders;
 mod lines;
 #[cfg(test)]

@@ -8,7 +8,7 @@ use anyhow::{Result, bail, ensure};
 use document::model::{Scenario, Step, Worker};
 use kernel::ProcessId;
 use servers::Program;
-use tokio::io::{AsyncBufReadExt as _, AsyncWriteExt as _, BufReader};
+use tokio::io::{AsyncBufReadExt as _, AsyncWriteExt as _, BufReader, Lines};
 use tokio::process::{ChildStderr, ChildStdin, ChildStdout};
 use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender};
 use tokio::task::spawn_local;
@@ -19,7 +19,7 @@ use super::role::{self, READY, Role};
 use crate::backend;
 use crate::machine::secrets::tell;
 use crate::machine::{clock, data};
-use crate::recording::{Entry, Event, Work};
+use crate::recording::{Entry, Event, Work, failures};
 
 /// Maximum time until one of our processes is connected.
 const CONNECT_MAX: Duration = Duration::from_secs(60);
@@ -110,16 +110,7 @@ impl Client {
             bail!("{name} cannot connect to the servers");
         }
         self.input = Some(input);
-        let events = events.clone();
-        spawn_local(async move {
-            while let Ok(Some(line)) = lines.next_line().await {
-                if let Some((at, line)) = line.split_once(' ')
-                    && let Ok(at) = at.parse()
-                {
-                    let _ = events.send(Entry { at, what: Event::Line(line.to_owned()) });
-                }
-            }
-        });
+        spawn_local(read(lines, name, start.clone(), events.clone()));
         Ok(())
     }
 
@@ -152,6 +143,25 @@ impl Client {
         }
         let _ = events.send(Entry { at: now, what: finishes });
         Ok(())
+    }
+}
+
+/// Passes on the lines of one of our processes.
+async fn read(
+    mut lines: Lines<BufReader<ChildStdout>>,
+    name: String,
+    start: Start,
+    events: UnboundedSender<Entry>,
+) {
+    while let Ok(Some(line)) = lines.next_line().await {
+        if let Some(why) = failures::read(&line) {
+            let what = Event::RequestFailed { worker: name.clone(), why: why.to_owned() };
+            let _ = events.send(Entry { at: clock::monotonic().saturating_sub(start.get()), what });
+        } else if let Some((at, line)) = line.split_once(' ')
+            && let Ok(at) = at.parse()
+        {
+            let _ = events.send(Entry { at, what: Event::Line(line.to_owned()) });
+        }
     }
 }
 

@@ -23,6 +23,7 @@ use crate::backend::{self, Access, Answers, Arrival, Caller, LockClient};
 use crate::connection::Address;
 use crate::machine::clock::Clock;
 use crate::machine::secrets::{self, tell};
+use crate::recording::failures;
 
 /// Description of a process, which the program sends to it as one line of JSON.
 #[derive(Serialize, Deserialize)]
@@ -201,6 +202,9 @@ async fn send(
     };
     if let Err(why) = result {
         tell(format!("{me}: request to {server}: {why:#}"));
+        if matches!(msg, Msg::Lock(_)) {
+            failures::print(&format!("{why:#}"));
+        }
         let _ = answers.arrivals.send(Arrival::Refused { to, msg });
     }
 }

@@ -1,4 +1,4 @@
-//! A run with the user's workers passes only what its recording shows.
+//! A run passes only what its recording shows.
 
 use std::io::{BufRead as _, BufReader, Read as _};
 use std::process::{Command, Stdio};
@@ -17,7 +17,7 @@ fn both(habits: &str, arguments: &[&str]) -> Live {
 
 /// Checks that the output and the recording in the file name the cause, and call nothing safe.
 #[track_caller]
-fn is_inconclusive(live: &Live, cause: &str) {
+pub(crate) fn is_inconclusive(live: &Live, cause: &str) {
     live.exits(2).says(cause);
     let run = live.recorded();
     assert_eq!(run.assessment.data, Data::Open);
@@ -79,6 +79,15 @@ fn a_lock_that_the_recording_does_not_show_is_inconclusive() {
 fn a_constant_value_hides_no_stale_write() {
     let live = both("value=1", &[]);
     assert_ne!(live.code, Some(0), "{}", live.text);
+}
+
+#[test]
+fn a_run_without_a_grant_is_inconclusive() {
+    let waits = r#"sh -c 'echo "{\"event\": \"waiting\"}"; sleep 60'"#;
+    for service in ["etcd", "redis", "zookeeper", "postgres-row", "postgres-advisory"] {
+        let live = with_workers([waits, waits], &["--on", service, "--until=400ms"], &[]);
+        is_inconclusive(&live, "The lock service showed no grant, although A gets the lock at ");
+    }
 }
 
 #[test]

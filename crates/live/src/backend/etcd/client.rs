@@ -14,6 +14,7 @@ use serde_json::{Value, json};
 use super::api::{Api, decode, encode, first_created, number, problem};
 use crate::backend::interface::{Access, Answers, Caller, LockClient};
 use crate::connection::Address;
+use crate::recording::failures;
 
 /// Time before a watch that etcd has cancelled starts again.
 const WATCH_AGAIN: Duration = Duration::from_millis(50);
@@ -38,7 +39,12 @@ impl LockClient for Client {
             return Ok(());
         }
         let (method, body) = self.call_of(request);
-        reply(self.reply(request, &self.api.call(address, method, &body).await?));
+        let answer = self.api.call(address, method, &body).await?;
+        // The model's client knows only some of etcd's errors.
+        if let Some(problem) = problem(&answer) {
+            failures::print(problem);
+        }
+        reply(self.reply(request, &answer));
         Ok(())
     }
 }

@@ -4,7 +4,7 @@ use std::cell::Cell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use anyhow::{Context as _, Result, anyhow};
+use anyhow::{Context as _, Result, anyhow, ensure};
 use async_trait::async_trait;
 use document::model;
 use serde_json::{Value, json};
@@ -13,6 +13,9 @@ use super::api::{Api, decode, encode, first_created, number, prefix_end, problem
 use crate::backend::interface::{Access, Observer};
 use crate::machine::clock::Clock;
 use crate::recording::Held;
+
+/// Number of writes with which a run may raise the revision of a shared cluster. etcd keeps each until a compaction.
+const SHARED_WRITES_MAX: u64 = 100;
 
 pub(super) struct Cluster {
     api: Api,
@@ -90,6 +93,11 @@ impl Cluster {
         Ok(leases.filter_map(|lease| lease["ID"].as_str().map(str::to_owned)).collect())
     }
 
+    async fn revision(&self) -> Result<u64> {
+        let answer = self.ask("kv/range", &json!({ "key": encode(&self.access.prefix) })).await?;
+        Ok(number(&answer["header"]["revision"]))
+    }
+
     /// Makes the scenario's first leader the leader.
     async fn choose_leader(&mut self) -> Result<()> {
         let wanted = self.settings.leader.clone().or(self.settings.nodes.first().cloned());
@@ -121,9 +129,15 @@ impl Observer for Cluster {
 
     /// Chooses the leader, and writes until the store has the scenario's revision.
     async fn prepare(&mut self, _keys: &[String]) -> Result<()> {
-        let key = encode(&self.access.key("of-others"));
-        let (get, put) = (json!({ "key": key }), json!({ "key": key, "value": encode("0") }));
+        let put = json!({ "key": encode(&self.access.key("of-others")), "value": encode("0") });
+        let wanted = self.settings.revision;
         if self.is_shared {
+            let current = self.revision().await?;
+            ensure!(
+                wanted.saturating_sub(current) <= SHARED_WRITES_MAX,
+                "lock.revision: the scenario starts at revision {wanted}, but the cluster is at {current}, and a run adds \
+                 at most {SHARED_WRITES_MAX} revisions to prepare a running cluster; use --set lock.revision={current}"
+            );
             let probe = self.ask("kv/put", &put).await;
             probe
                 .with_context(|| format!("cannot write the keys that start with `{}`", self.access.prefix))?;
@@ -133,7 +147,7 @@ impl Observer for Cluster {
             // Others may rely on the leader of a shared cluster.
             self.choose_leader().await?;
         }
-        while number(&self.ask("kv/range", &get).await?["header"]["revision"]) < self.settings.revision {
+        while self.revision().await? < wanted {
             self.ask("kv/put", &put).await?;
         }
         Ok(())

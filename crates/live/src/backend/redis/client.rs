@@ -8,6 +8,7 @@ use locks::claim::{Reply, Request};
 use locks::{GrantId, Token};
 
 use super::connection::Connection;
+use super::names;
 use crate::backend::interface::{Access, Answers, LockClient, claim_request};
 
 /// Takes the lock, and counts the grant if there is a counter.
@@ -51,7 +52,7 @@ impl Client {
         Ok(match request {
             Request::Claim { nonce, unconditional, ttl, .. } => {
                 let mut keys = vec![key.clone()];
-                keys.extend(self.counts.then(|| format!("{key}:token")));
+                keys.extend(self.counts.then(|| names::counter(&key)));
                 let arguments = [value(*nonce), millis(*ttl), u8::from(*unconditional).to_string()];
                 match server.run(CLAIM, &keys, &arguments).await? {
                     -1 => Reply::Taken,

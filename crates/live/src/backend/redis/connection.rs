@@ -1,5 +1,7 @@
 //! A connection to Redis.
 
+use std::collections::BTreeMap;
+
 use anyhow::{Result, anyhow};
 use redis::Script;
 use redis::aio::MultiplexedConnection;
@@ -61,6 +63,18 @@ impl Connection {
         let result = call.query_async(&mut connection).await;
         self.closes_after(result).await
     }
+
+    /// Returns the properties of the server. Unlike `INFO`, the command needs no rights. There are no properties if the
+    /// server does not know it, as before Redis 6.
+    pub(super) async fn hello(&self) -> Result<BTreeMap<String, redis::Value>> {
+        let mut connection = self.get().await?;
+        let result = redis::cmd("HELLO").arg(2).query_async(&mut connection).await;
+        let is_unknown = result.as_ref().is_err_and(|error| error.code() == Some("ERR"));
+        if is_unknown {
+            return Ok(BTreeMap::new());
+        }
+        self.closes_after(result).await
+    }
 }
 
 /// Returns the error without its source, which its text contains already.
@@ -68,6 +82,11 @@ fn in_words(error: redis::RedisError) -> anyhow::Error {
     match error.code() {
         Some("NOAUTH") => {
             anyhow!("the server needs a password; set REDISCLI_AUTH, or write a `:` before it in the URL")
+        }
+        Some("MOVED") => {
+            anyhow!(
+                "another node of the cluster has the key; use the primary of a cluster with one shard: {error}"
+            )
         }
         _ if error.is_connection_dropped() && !error.is_connection_refusal() => {
             anyhow!("the server closed the connection; for TLS, the URL starts with rediss://: {error}")

@@ -2,6 +2,7 @@
 
 mod client;
 mod connection;
+mod names;
 mod observer;
 
 use anyhow::{Context as _, Result};

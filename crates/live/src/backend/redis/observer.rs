@@ -1,9 +1,11 @@
 //! The record of the locks, as a Redis server has it.
 
-use anyhow::{Context as _, Result};
+use anyhow::Result;
 use async_trait::async_trait;
+use redis::FromRedisValue as _;
 
 use super::connection::Connection;
+use super::names;
 use crate::backend::interface::Observer;
 use crate::machine::clock::Clock;
 use crate::machine::data::run_name;
@@ -35,20 +37,19 @@ impl Server {
 #[async_trait(?Send)]
 impl Observer for Server {
     async fn version(&mut self) -> Result<String> {
-        let info: String = self.connection.ask(&["INFO", "server"]).await?;
-        let value = |key: &str| info.lines().find_map(|line| line.strip_prefix(key)).map(str::trim);
-        Ok(match (value("valkey_version:"), value("redis_version:")) {
-            (Some(version), _) => format!("Valkey {version}"),
-            (None, version) => format!("Redis {}", version.context("no version")?),
-        })
+        let properties = self.connection.hello().await?;
+        let text = |name: &str| String::from_redis_value_ref(properties.get(name)?).ok();
+        let product = if text("server").as_deref() == Some("valkey") { "Valkey" } else { "Redis" };
+        Ok(text("version").map_or_else(|| product.to_owned(), |version| format!("{product} {version}")))
     }
 
     async fn prepare(&mut self, keys: &[String]) -> Result<()> {
         for key in keys {
             // Shows a missing right, or a replica, before the run.
+            self.value(key).await?;
             self.connection.ask::<i64>(&["DEL", key]).await?;
             if let Some(first) = self.counter {
-                self.connection.ask::<String>(&["SET", &format!("{key}:token"), &first.to_string()]).await?;
+                self.connection.ask::<String>(&["SET", &names::counter(key), &first.to_string()]).await?;
             }
         }
         Ok(())
@@ -62,7 +63,7 @@ impl Observer for Server {
             return Ok(None); // The key has expired since it was read.
         }
         let token: Option<u64> = match self.counter {
-            Some(_) => self.connection.ask(&["GET", &format!("{key}:token")]).await?,
+            Some(_) => self.connection.ask(&["GET", &names::counter(key)]).await?,
             None => None,
         };
         let (holder, grant) = value.split_once(':').unwrap_or((&value, ""));
@@ -86,7 +87,8 @@ impl Observer for Server {
 
     async fn clean_up(&mut self, keys: &[String]) -> Result<()> {
         for key in keys {
-            self.connection.ask::<i64>(&["DEL", key, &format!("{key}:token")]).await?;
+            self.connection.ask::<i64>(&["DEL", key]).await?;
+            self.connection.ask::<i64>(&["DEL", &names::counter(key)]).await?;
         }
         Ok(())
     }
