@@ -38,6 +38,14 @@ fn redis_scripts_work_only_with_the_lock() {
 }
 
 #[test]
+fn redis_scripts_work_in_cluster_mode() {
+    let redis = Server::redis_cluster();
+    for (settings, line) in [(REDIS, "working"), (REDIS_TOKEN, "working 1"), (REDIS_TOKEN, "working 2")] {
+        prints(&redis.run(&before(&lock(settings), "# Release", "echo working $token")), line);
+    }
+}
+
+#[test]
 fn an_error_of_redis_is_no_grant() {
     for (command, error) in [
         ("CONFIG SET min-replicas-to-write 1", "NOREPLICAS"),
@@ -137,6 +145,33 @@ fn sql_scripts_of_stores_stop_at_an_error() {
         prints(&postgres.run(&format!("DROP TABLE IF EXISTS billing;\n{script}")), "working");
         prints(&postgres.run("SELECT state FROM billing WHERE id = 1"), "done");
         stops(&postgres.run(&format!("SET default_transaction_read_only = on;\n{script}")), "read-only");
+    }
+}
+
+#[test]
+fn sql_scripts_of_stores_stop_at_a_rejected_write() {
+    let postgres = Server::postgres();
+    for (kind, write, takeover) in [
+        ("fenced-row", "-- Write.", "UPDATE billing SET fence = 6;"),
+        ("sql", "BEGIN;", "UPDATE fences SET token = 6;"),
+        ("versioned-row", "-- Write.", "UPDATE billing SET version = version + 1;"),
+    ] {
+        let script = format!("DROP TABLE IF EXISTS billing;\n\\set token 5\n{}\\echo working\n", store(kind));
+        stops(&postgres.run(&before(&script, write, takeover)), "no rows");
+        prints(&postgres.run("SELECT count(*) FROM billing WHERE state = 'done'"), "0");
+    }
+}
+
+#[test]
+fn sql_scripts_do_not_begin_the_work_with_an_old_token() {
+    let postgres = Server::postgres();
+    for (kind, work) in [("fenced-row", "-- Write."), ("sql", "BEGIN;")] {
+        let script = before(&store(kind), work, "\\echo working");
+        prints(&postgres.run(&format!("DROP TABLE IF EXISTS billing;\n\\set token 34\n{script}")), "working");
+        stops(&postgres.run(&format!("\\set token 33\n{script}")), "no rows");
+        for token in [34, 100] {
+            prints(&postgres.run(&format!("\\set token {token}\n{script}")), "working");
+        }
     }
 }
 

@@ -1,4 +1,4 @@
-//! Servers for one test. Each listens only on a socket file in a folder of its own.
+//! Servers for one test. Clients reach each through a socket file in a folder of its own.
 
 use std::fs::{self, Permissions};
 use std::os::unix::fs::PermissionsExt as _;
@@ -9,7 +9,7 @@ use std::time::{Duration, Instant};
 use servers::Program;
 use tempfile::TempDir;
 
-use crate::scripts::{Ran, bash};
+use crate::scripts::{Ran, bash, prints};
 use crate::{path, postgres_programs, program};
 
 fn shell_with_redis(folder: &Path, script: &str) -> Ran {
@@ -40,10 +40,22 @@ pub(super) struct Server {
 
 impl Server {
     pub(super) fn redis() -> Self {
+        Self::redis_with(&[])
+    }
+
+    /// Starts a cluster with one node. Its bus needs a port, although no other node uses it.
+    pub(super) fn redis_cluster() -> Self {
+        let bus = servers::reserve_address().unwrap().port().to_string();
+        let server = Self::redis_with(&["--cluster-enabled", "yes", "--cluster-port", &bus]);
+        prints(&server.run("redis-cli CLUSTER ADDSLOTSRANGE 0 16383"), "OK");
+        server.wait_for("redis-cli CLUSTER INFO | grep cluster_state:ok")
+    }
+
+    fn redis_with(options: &[&str]) -> Self {
         let (folder, no_port) = (private_folder(), ([127, 0, 0, 1], 0).into());
         let server =
             servers::redis::server("Redis", program("redis-server").as_ref(), no_port, folder.path());
-        let mut server = server.args(["--unixsocket", "socket", "--save", ""]);
+        let mut server = server.args(["--unixsocket", "socket", "--save", ""]).args(options);
         server.start().unwrap();
         Self { _program: server, folder, client: shell_with_redis }.wait_for("redis-cli PING")
     }

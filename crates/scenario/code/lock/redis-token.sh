@@ -5,11 +5,12 @@ value="{{worker}}-$(openssl rand -hex 16)"
 redis() { timeout {{timeout_s}} redis-cli "$@"; }
 
 # Acquire. The answer is the token. No answer: another worker holds the lock.
+# The braces put the counter into the hash slot of the lock, which cluster mode requires.
 token=$(redis EVAL '
   if redis.call("SET", KEYS[1], ARGV[1], "NX", "PX", ARGV[2]) then
     return redis.call("INCR", KEYS[2])
   end
-  return false' 2 "lock:{{lock}}" "token:{{lock}}" "$value" {{ttl_ms}})
+  return false' 2 "lock:{{lock}}" "token:{lock:{{lock}}}" "$value" {{ttl_ms}})
 # redis-cli prints the server's errors like answers, so accept only a number.
 case $token in
   '' | *[!0-9]*) echo "not acquired. $token" >&2; exit 1 ;;
