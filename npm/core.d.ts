@@ -442,6 +442,8 @@ export interface Counterfactual {
 
 /** Outcomes for every value of a duration, in whole milliseconds. */
 export interface Odds {
+  /** The basis of the model, and what it leaves out. */
+  evidence?: Evidence;
   /** Number of simulations. */
   runs: number;
   /** Share of the values whose outcome is proven, from 0 to 1. The others are sampled. */
@@ -459,7 +461,6 @@ export interface Odds {
   rows?: OddsRow[];
   /** Share of the values whose outcome is unknown, from 0 to 1. They may do harm. */
   unknown: number;
-  evidence?: Evidence;
   /** The answers as data. */
   claims?: Claim[];
 }
@@ -536,12 +537,12 @@ export interface Evidence {
   version: string;
   /** Behavior of the product that the model lacks, and that could change the result. */
   not_modelled: string[];
-  /** The entries of `not_modelled` that could turn a safe result into damage. */
-  could_do_damage?: string[];
   /** Name of the product; empty for a general model. */
   product: string;
   /** Place of the recording in the repository. */
   recording: string | null;
+  /** The entries of `not_modelled` that could turn a safe result into damage. */
+  could_do_damage?: string[];
 }
 
 /** A run that went wrong. */
