@@ -168,6 +168,9 @@ fn of_incident(history: &History, incident: &Incident) -> Vec<String> {
         (Ending::Replaced, None) => {
             format!("{holder} held the lock, and no line shows how its term ended before {at}.")
         }
+        (Ending::Kept, None) if incident.event.kind == Kind::Paused => {
+            format!("{holder} was paused. The import found no line in which it {loss}.")
+        }
         (_, failed) => format!(
             "{} {}. The import found no line in which it {loss}.",
             possessive(holder),
@@ -215,6 +218,9 @@ fn of_incident(history: &History, incident: &Incident) -> Vec<String> {
             "A line shows that it stayed leader in failsafe mode, which the scenario does not have."
                 .to_owned(),
         );
+    }
+    if let Some(release) = incident.release {
+        sentences.push(format!("Its release of the lease failed at {}.", when(history, release.at)));
     }
     let is_late_stop = |event: &&Event| {
         event.kind == Kind::Stopped && (SECOND..time::MINUTE).contains(&(event.at - incident.at))
@@ -387,6 +393,7 @@ pub(crate) fn event_at(history: &History, event: &Event) -> String {
         (Kind::Paused, _) => {
             &format!("resumes after a pause of {}", length(event.entry.duration.unwrap_or_default()))
         }
+        (Kind::RequestFailed, _) if event.entry.nuance == Nuance::Release => "fails to release the lease",
         (Kind::RequestFailed, _) if event.entry.reason == Some(Reason::REFUSED) => "is refused",
         (Kind::RequestFailed, Some(Cause::Timeout)) => "gets no answer in time",
         (Kind::RequestFailed, Some(Cause::Closed)) => "loses its connection",

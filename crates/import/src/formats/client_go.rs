@@ -6,6 +6,8 @@ use super::{Family, Lower, Message, Nuance, Phrases, after, find, name, word};
 use crate::Kind;
 use crate::time::{self, Millis};
 
+const RELEASE_FAILS: &str = "failed to release l";
+
 const PHRASES: &Phrases = &[
     ("attempting to acquire leader lease", Some(Kind::Waiting)),
     ("successfully acquired lease", Some(Kind::Acquired)),
@@ -20,6 +22,7 @@ const PHRASES: &Phrases = &[
     ("failed to update lock:", Some(Kind::RequestFailed)),
     ("failed to update lock optimi", Some(Kind::RequestFailed)),
     ("error initially creating l", Some(Kind::RequestFailed)),
+    (RELEASE_FAILS, Some(Kind::RequestFailed)),
     ("lock is held by", Some(Kind::Follows)),
     ("lease is held by", Some(Kind::Follows)),
     ("leaderelection lost", Some(Kind::Stopped)),
@@ -35,21 +38,23 @@ pub(super) fn message<'a>(line: &'a str, lower: &Lower) -> Option<Message<'a>> {
     }
     let mut message = find(Family::ClientGo, PHRASES, lower)?;
     message.subject = lease(lower, message.start);
+    let is_release = lower[message.start..].starts_with(RELEASE_FAILS);
+    // HDFS, Vault and others write the same words about their leases.
+    let has_no_election = message.subject.is_none() && !lower.has_any(&["leaderelection", "leader-election"]);
     let is_foreign = match message.kind {
-        // HDFS, Vault and others write the same words about their leases.
-        Kind::Acquired | Kind::Renewed | Kind::GaveUp => {
-            message.subject.is_none() && !lower.has_any(&["leaderelection", "leader-election"])
-        }
+        Kind::Acquired | Kind::Renewed | Kind::GaveUp => has_no_election,
         Kind::Follows => !lower.has_any(&["not yet expired"]),
         // The lease of a node is no lock.
-        Kind::RequestFailed => lower.has_any(&["kube-node-lease"]),
+        Kind::RequestFailed => lower.has_any(&["kube-node-lease"]) || (is_release && has_no_election),
         Kind::Stopped => !is_last_word(lower, message.start),
         _ => false,
     };
     if is_foreign {
         return None;
     }
-    if lower[message.start..].starts_with("stopping and waiting") {
+    if is_release {
+        message.nuance = Nuance::Release;
+    } else if lower[message.start..].starts_with("stopping and waiting") {
         message.nuance = Nuance::Cleanup;
     }
     let is_stopping = lower.has_any(&["context canceled", "after stop sequence"]);

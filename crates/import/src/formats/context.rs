@@ -45,7 +45,7 @@ pub(super) fn ends_header(head: &str) -> bool {
     last.is_empty()
         || is_time
         || LEVELS.contains(&last)
-        || last.ends_with([']', '|', '`'])
+        || last.ends_with([']', '|'])
         || last.ends_with("\\t")
 }
 
@@ -53,5 +53,5 @@ pub(super) fn ends_header(head: &str) -> bool {
 pub(super) fn ends_message(tail: &str) -> bool {
     let tail = tail.trim_start_matches(['.', '!', ',', ':', ' ']);
     let is_field = tail.split(' ').next().is_some_and(|word| word.contains('='));
-    tail.is_empty() || is_field || tail.starts_with(['"', '\\', '\t', '\r', '`', '{'])
+    tail.is_empty() || is_field || tail.starts_with(['"', '\\', '\t', '\r', '{'])
 }

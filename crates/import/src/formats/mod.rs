@@ -18,14 +18,8 @@ use crate::time::Millis;
 const NAME_BYTES_MAX: usize = 53;
 
 /// Parts of lines that repeat an event, or are routine.
-const ROUTINE: [&str; 6] = [
-    "failed to acquire lease",
-    "failed to release l",
-    "updated leader lock",
-    "failover key",
-    "kube-node-lease",
-    "unknown error)",
-];
+const ROUTINE: [&str; 5] =
+    ["failed to acquire lease", "updated leader lock", "failover key", "kube-node-lease", "unknown error)"];
 
 /// Library that writes a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -55,12 +49,15 @@ pub(crate) enum Nuance {
     OfDatabase,
     /// The program stops its parts, which it also does after a loss.
     Cleanup,
-    /// The line comes at the end of a demotion, which began with the last failed request.
+    /// The line comes at the end of a demotion, which began with the last failed request, or with a read of
+    /// another holder.
     Late,
     /// The program's last words, which it can write some seconds after it gave up.
     LastWords,
     /// Only a holder sends the request that has failed.
     OfHolder,
+    /// The request that has failed was to release the lease.
+    Release,
     /// The party read that nobody holds the lock.
     Vacant,
     /// An operator has asked for the acquisition.

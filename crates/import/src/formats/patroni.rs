@@ -37,6 +37,17 @@ const PHRASES: &Phrases = &[
     (KAZOO_FAILS, Some(Kind::RequestFailed)),
 ];
 
+/// Starts of the messages that have a nuance.
+const NUANCES: [(&str, Nuance); 6] = [
+    (DATABASE_STOPS, Nuance::OfDatabase),
+    (KAZOO_FAILS, Nuance::OfLibrary),
+    (UPDATE_FAILS, Nuance::OfHolder),
+    ("demoted", Nuance::Late),
+    // Patroni writes this line as the result of the cycle in which it has demoted itself.
+    ("demoting self because i do not have the lock", Nuance::Late),
+    ("lock owner: none;", Nuance::Vacant),
+];
+
 pub(super) fn message<'a>(line: &'a str, lower: &Lower) -> Option<Message<'a>> {
     if !lower.has_any(&["lock", "leader", "self", "dcs", "request", "cluster", "machines", KAZOO_FAILS]) {
         return None;
@@ -59,14 +70,8 @@ pub(super) fn message<'a>(line: &'a str, lower: &Lower) -> Option<Message<'a>> {
     } else if text.contains("because watchdog") {
         message.reason = Some(Reason::WATCHDOG);
     }
-    message.nuance = match text {
-        _ if text.starts_with(DATABASE_STOPS) => Nuance::OfDatabase,
-        _ if text.starts_with(KAZOO_FAILS) => Nuance::OfLibrary,
-        _ if text.starts_with(UPDATE_FAILS) => Nuance::OfHolder,
-        _ if text.starts_with("demoted") => Nuance::Late,
-        _ if text.starts_with("lock owner: none;") => Nuance::Vacant,
-        _ => Nuance::None,
-    };
+    let nuance = NUANCES.iter().find(|(start, _)| text.starts_with(start));
+    message.nuance = nuance.map_or(Nuance::None, |(_, nuance)| *nuance);
     if message.kind == Kind::Leads {
         after(lower, "; i am ")?;
         if name_after("lock owner: ") != message.name {

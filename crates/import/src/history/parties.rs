@@ -151,7 +151,8 @@ fn sections(events: &mut [Event]) -> Vec<Section> {
             section.name = name.cloned();
         }
         section.last_at = event.at;
-        if event.kind != Kind::RequestFailed || section.last != Kind::GaveUp {
+        let has_ended = matches!(section.last, Kind::GaveUp | Kind::ShutDown);
+        if event.kind != Kind::RequestFailed || !has_ended {
             section.last = event.kind;
         }
     }

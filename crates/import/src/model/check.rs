@@ -77,10 +77,12 @@ impl<'a> Outcome<'a> {
                 if logged.is_inferred { delay.max(0) } else { delay.abs() }
             })
         });
+        // The lines can end before they show if the session has outlasted a pause.
+        let has_any_end = plan.has_reported_pause() && !incident.has_reconnected;
         let has_same_end = check.is_of(&check.holds[0], incident.holder)
             && match (incident.ending, plan.stops) {
                 (_, Some(stops)) => lost.is_some_and(|lost| (lost - stops).abs() <= TOLERANCE),
-                (Ending::Kept, None) => lost.is_none() && next.is_none(),
+                (Ending::Kept, None) => has_any_end || (lost.is_none() && next.is_none()),
                 _ => incident.next.is_none() || next.is_some(),
             };
         let mut against: Vec<&Event> = (!has_same_end).then_some(incident.event).into_iter().collect();
@@ -145,12 +147,19 @@ impl Check<'_> {
             run.facts.blocks.iter().any(|block| block.affects(process, run.topology.host_of(process)))
         });
         let ends = plan.ends.unwrap_or(NEVER);
+        // Patroni can repeat the old holder's name during an outage. Only an answer gives it a new one.
+        let names_successor = history.leader_in(event).is_some_and(|named| named != incident.holder);
+        let is_answer = names_successor || matches!(event.kind, Kind::Renewed | Kind::Connected);
         let is_in_fault = is_hit && plan.ends.is_some() && plan.begins < early && late < ends;
-        if is_in_fault
-            && !event.is_inferred
-            && (plan.fault_id == "pause" || matches!(event.kind, Kind::Renewed | Kind::Connected))
-        {
+        if is_in_fault && !event.is_inferred && (plan.fault_id == "pause" || is_answer) {
             return true;
+        }
+        // A term lasts until its release has failed, and no longer.
+        if event.entry.nuance == Nuance::Release && own.clone().any(|hold| is_certain(&hold)) {
+            return true;
+        }
+        if incident.release.is_some_and(|release| std::ptr::eq(release, event)) {
+            return incident.ending == Ending::Lost && holds[0].until < early;
         }
         match event.kind {
             Kind::Acquired if is_holder && at <= plan.begins + TOLERANCE => false,

@@ -15,6 +15,8 @@ const SESSION_MAX: Millis = 30 * MINUTE;
 const AFTERMATH: Millis = 5 * SECOND;
 /// Time within which a client of ZooKeeper connects again if a server can be reached.
 pub(super) const RECONNECT: Millis = 5 * SECOND;
+/// Session timeout that Curator gets by default.
+pub(super) const USUAL_SESSION: Millis = 40 * SECOND;
 
 /// End of the holder's term.
 #[derive(Clone, Copy, PartialEq)]
@@ -25,20 +27,20 @@ pub(crate) enum Ending {
     ShutDown,
     /// The term ended, and no line of the holder tells why.
     Replaced,
-    /// Requests of the holder failed, and no line shows that it lost the lock.
+    /// Requests of the holder failed or it was paused, and no line shows that it lost the lock.
     Kept,
 }
 
 pub(crate) struct Incident<'a> {
     pub(crate) holder: usize,
     pub(crate) ending: Ending,
-    /// The loss, the stop, the first line after a change of the holder, or the last failed request.
+    /// The loss, the stop, the first line after a change of the holder, the last failed request, or the pause.
     pub(crate) event: &'a Event,
     /// Time of `event`; for a demotion, of its start.
     pub(crate) at: Millis,
     /// The holder's failed requests that lead up to `event`.
     pub(crate) failures: Vec<&'a Event>,
-    /// The holder's first failed request just after a loss, if no earlier line names a cause.
+    /// The holder's first failed request just after a loss, or its release, if no earlier line names a cause.
     pub(crate) aftermath: Option<&'a Event>,
     /// The holder's last acquisition before `event`.
     pub(crate) acquired: Option<Millis>,
@@ -52,17 +54,22 @@ pub(crate) struct Incident<'a> {
     pub(crate) advice: Option<&'static str>,
     /// The longest pause that a monitor has reported around the incident.
     pub(crate) pause: Option<&'a Event>,
+    /// The holder's failed attempt to release the lease after `event`.
+    pub(crate) release: Option<&'a Event>,
+    /// True if the holder's session has an answer after `event`.
+    pub(crate) has_reconnected: bool,
 }
 
 impl<'a> Incident<'a> {
-    /// Returns the first loss; otherwise the first change of the holder, or the holder's longest series of
-    /// failed requests.
+    /// Returns the first loss; otherwise the first change of the holder, the holder's longest series of
+    /// failed requests, or the longest pause.
     pub(crate) fn find(history: &'a History) -> Option<Self> {
         let loss = history.events.iter().find(|event| event.kind == Kind::GaveUp);
         let (holder, ending, event) = loss
             .map(|loss| (loss.party, Ending::Lost, loss))
             .or_else(|| change(history))
-            .or_else(|| survived(history))?;
+            .or_else(|| survived(history))
+            .or_else(|| paused(history))?;
         let is_own = |other: &&Event| history.family != Family::Zookeeper || is_same_session(other, event);
         let before = history.of(holder).rev().filter(|other| other.at <= event.at).filter(is_own);
         // Lines of one millisecond keep their order.
@@ -88,25 +95,28 @@ impl<'a> Incident<'a> {
         failures.retain(|failure| history.family != Family::Zookeeper || failure.is_outage());
         failures.reverse();
         let previous = before.clone().nth(1).filter(|previous| event.at - previous.at < MINUTE);
+        let read = previous.filter(|previous| previous.kind == Kind::Follows);
         let is_late = ending == Ending::Lost && event.entry.nuance == Nuance::Late;
-        let at = failures.last().filter(|_| is_late).map_or(event.at, |last| last.at);
+        let at = if is_late { failures.last().copied().or(read).unwrap_or(event).at } else { event.at };
         // The loss can follow at once after the last line.
         let is_last_line = history.of(holder).next_back().is_some_and(|last| std::ptr::eq(last, event));
         let loss = if ending == Ending::Lost || is_last_line { at } else { at + MINUTE };
         let mut reasons = reasons(failures.iter().copied().chain([event]), loss);
         // Any other cause says more.
         let vague = reasons.pop_if(|last| *last == Reason::INACCESSIBLE);
-        if ending == Ending::Lost
-            && reasons.is_empty()
-            && previous.is_some_and(|read| read.kind == Kind::Follows)
-        {
+        if ending == Ending::Lost && reasons.is_empty() && read.is_some() {
             reasons.push(Reason::GONE);
         }
+        let after = history.of(holder).filter(|other| std::ptr::from_ref(*other) > std::ptr::from_ref(event));
+        let release = after
+            .clone()
+            .take_while(|other| other.at - event.at < 5 * MINUTE && other.kind != Kind::Acquired)
+            .find(|other| other.entry.nuance == Nuance::Release);
+        let has_reconnected = after.clone().filter(is_own).any(|other| other.kind == Kind::Connected);
         // Old versions of client-go log the request that was under way after the loss.
-        let aftermath = history
-            .of(holder)
-            .filter(|other| std::ptr::from_ref(*other) > std::ptr::from_ref(event))
+        let aftermath = after
             .take_while(|other| other.at - event.at < AFTERMATH && !other.kind.is_answer())
+            .chain(release)
             .find(|other| other.is_outage() && other.entry.reason.is_some())
             .filter(|_| ending == Ending::Lost && reasons.is_empty() && history.family != Family::Zookeeper);
         reasons.extend(aftermath.and_then(|failure| failure.entry.reason));
@@ -134,6 +144,8 @@ impl<'a> Incident<'a> {
             advice: advice(failures.iter().copied().chain(aftermath), &reasons),
             reasons,
             pause,
+            release,
+            has_reconnected,
             failures,
             aftermath,
             acquired,
@@ -275,4 +287,17 @@ fn survived(history: &History) -> Option<(usize, Ending, &Event)> {
         }
     }
     longest.map(|(_, last)| (last.party, Ending::Kept, last))
+}
+
+/// Returns whether a pause is long enough to endanger a session. A shorter one only happens to be near an incident.
+pub(super) fn endangers(pause: Millis, session: Millis) -> bool {
+    3 * pause >= session
+}
+
+fn paused(history: &History) -> Option<(usize, Ending, &Event)> {
+    let pauses = history.events.iter().filter(|event| event.kind == Kind::Paused);
+    let longest = pauses.max_by_key(|pause| pause.entry.duration)?;
+    let opened = history.timeouts.iter().rfind(|opened| opened.party == longest.party);
+    let session = opened.and_then(|opened| opened.entry.duration).unwrap_or(USUAL_SESSION);
+    endangers(longest.entry.duration?, session).then_some((longest.party, Ending::Kept, longest))
 }

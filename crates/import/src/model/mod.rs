@@ -45,7 +45,8 @@ pub(crate) fn import(history: &History, settings: &Settings) -> Result<Import, E
                 let Some(outcome) = Outcome::of(&tried, &scenario::simulate(&scenario)) else { break };
                 let is_same_plan = draft.incident.is_some_and(|(_, chosen)| std::ptr::eq(chosen, plan));
                 let rank = |outcome: &Outcome, more| {
-                    (!outcome.has_same_end, outcome.against.len(), outcome.miss + more)
+                    let lacks_successor = outcome.miss == NEVER;
+                    (!outcome.has_same_end, lacks_successor, outcome.against.len(), outcome.miss + more)
                 };
                 // The plans come in the order of their likelihood, so a later one has to be clearly better.
                 let is_better =

@@ -2,6 +2,7 @@
 
 mod entries;
 mod lines;
+mod markup;
 mod prefix;
 mod quote;
 mod unread;
@@ -128,6 +129,11 @@ impl Reader {
 impl Found {
     fn read(&mut self, line: &str) {
         self.line += 1;
+        let unquoted = markup::unquote(line);
+        if unquoted.has_fence {
+            self.settings.end_block();
+        }
+        let line = unquoted.text.as_str();
         let lower = Lower::new(line);
         self.settings.note_signs(&lower, self.line);
         if self.open.as_ref().is_some_and(|open| self.line - open.line.number > CONTINUATION_LINES) {

@@ -173,10 +173,7 @@ impl Settings {
 
     /// Reads a line that is no event.
     pub(crate) fn read(&mut self, line: &str, lower: &Lower, number: u64) {
-        let text = lower.trim_start_matches([' ', '\t', '>']);
-        if text.starts_with("```") {
-            return self.end_block();
-        }
+        let text = lower.trim_start();
         // A prompt of a shell is no comment.
         if text.is_empty()
             || text.starts_with("//")
@@ -206,7 +203,7 @@ impl Settings {
             self.block.anchors.push((format!("{name:.80}"), format!("{value:.80}")));
         }
         if let Some(key) = self.block.open.take() {
-            self.add(key, "", text.trim_start_matches([' ', '-']), number);
+            self.add(key, "", text, number);
         }
         for key in if has_key { keys(line, lower) } else { Vec::new() } {
             let (head, rest) = (&lower[..key.start], &lower[key.end..]);

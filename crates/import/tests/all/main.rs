@@ -2,7 +2,9 @@
 
 mod evidence;
 mod formats;
+mod incidents;
 mod lines;
+mod quoted;
 mod recorded;
 mod robustness;
 mod settings;

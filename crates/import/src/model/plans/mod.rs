@@ -101,9 +101,13 @@ impl Planner<'_> {
                 .filter(|at| taken.is_none() && (timing.ttl..10 * MINUTE).contains(&(resumes - at)))
             {
                 Some(renewed) => (renewed, Bounded::middle(renewed, renewed + timing.period)),
-                None => self.silence_before(latest),
+                None => self.silence_before(latest, self.held()),
             };
-            plans.insert(0, self.pause(renewed, begins, Bounded::middle(resumes, resumes)));
+            // If the lock was gone sooner than the lease allows, only a pause that begins before the holder's last
+            // lines lets the successor take over. The check then names those lines.
+            for (renewed, begins) in [self.silence_before(latest, None), (renewed, begins)] {
+                plans.insert(0, self.pause(renewed, begins, Bounded::middle(resumes, resumes)));
+            }
         }
         if is_client_go {
             plans.into_iter().flat_map(|plan| self.with_release(plan)).collect()
@@ -112,7 +116,8 @@ impl Planner<'_> {
         }
     }
 
-    /// Returns the plan with and without an attempt to release the lease after the loss.
+    /// Returns the plan with and without an attempt to release the lease after the loss. A holder such as
+    /// kube-scheduler works on until that attempt has ended.
     fn with_release(&self, plan: Plan) -> Vec<Plan> {
         let lost = self.incident.at;
         let ends = |event: &&Event| {
@@ -128,22 +133,17 @@ impl Planner<'_> {
                 ..plan.clone()
             }
         };
-        let without =
-            with(false, lost, "No line shows that the holder waited for a release after it gave up.");
-        match stopped {
-            Some(stopped) if releases || stopped - lost > SECOND => {
-                vec![
-                    with(
-                        true,
-                        stopped,
-                        "The holder ended some time after it gave up, as with ReleaseOnCancel.",
-                    ),
-                    without,
-                ]
-            }
-            _ if releases => vec![with(true, lost, ""), without],
-            _ => vec![without],
+        let without = with(false, lost, "No line shows that the holder released the lease after it gave up.");
+        let failed = self.incident.release.map(|release| release.at);
+        let stops = stopped.or(failed).unwrap_or(lost);
+        let has_tried = releases || failed.is_some() || stops - lost > SECOND;
+        // The model's lock service accepts a release that reaches it, so a rejected one is left out.
+        let was_rejected = self.incident.release.is_some_and(|release| !release.is_outage());
+        if !has_tried || was_rejected {
+            return vec![without];
         }
+        let why = "The lines after the loss fit a release of the lease, as with ReleaseOnCancel.";
+        vec![with(true, stops, why), without]
     }
 
     fn survived(&self) -> Vec<Plan> {
@@ -198,15 +198,21 @@ impl Planner<'_> {
         Plan { ends: Some(ends.value), ..self.plan("pause", renewed, begins.value, fault) }
     }
 
-    /// Returns the last renewal and the start of the holder's silence, if the lock was taken over at an instant.
-    fn silence_before(&self, taken: Millis) -> (Millis, Bounded) {
+    /// Returns the time of the holder's last acquisition or renewal.
+    fn held(&self) -> Option<Millis> {
+        self.incident.acquired.max(self.incident.renewed)
+    }
+
+    /// Returns the last renewal and the start of the holder's silence, if the lock was taken over at an instant. Neither
+    /// is before `held`.
+    fn silence_before(&self, taken: Millis, held: Option<Millis>) -> (Millis, Bounded) {
         let Timing { ttl, period, .. } = *self.timing;
         // A candidate of client-go needs up to 2.2 periods to see the last renewal, and again to see the expiry.
         let (usual, most) = match self.history.family {
             Family::ClientGo => (period * 3 / 2, period * 22 / 5),
             _ => (SECOND / 2, period),
         };
-        let held = self.incident.acquired.max(self.incident.renewed).filter(|at| *at < taken);
+        let held = held.filter(|at| *at < taken);
         if let Some(renewed) =
             self.incident.renewed.filter(|at| (ttl - SECOND..=ttl + most).contains(&(taken - at)))
         {
@@ -234,11 +240,15 @@ impl Planner<'_> {
     fn terminations(&self, at: Millis, kind: Key, start: Key) -> Vec<Plan> {
         let plan =
             self.plan("stop", self.renewal_before(at), at, vec![kind, Key::text("on", self.name()), start]);
-        let Some(next) = self.incident.next else { return vec![plan] };
         let releases = matches!(self.timing.client, Some(Library::KubeScheduler | Library::Patroni));
-        let has_released = next.at - at < self.timing.ttl - self.timing.period;
-        let key = Key::raw("release_on_terminate", has_released.to_string())
-            .assumed("This fits the time of the takeover.");
+        let (has_released, why) = match (self.incident.release, self.incident.next) {
+            (Some(_), _) => (false, "A stop without a release stands for the release that failed."),
+            (None, Some(next)) => {
+                (next.at - at < self.timing.ttl - self.timing.period, "This fits the time of the takeover.")
+            }
+            (None, None) => return vec![plan],
+        };
+        let key = Key::raw("release_on_terminate", has_released.to_string()).assumed(why);
         vec![Plan { worker: (releases != has_released).then_some(key).into_iter().collect(), ..plan }]
     }
 
@@ -249,7 +259,7 @@ impl Planner<'_> {
         let restart = own().rfind(|event| event.kind == Kind::Waiting && Some(event.at) > incident.acquired);
         let gone_by = restart.map_or(taken, |restart| restart.at);
         let alive = own().rfind(|event| event.at < gone_by).map_or(gone_by - 1, |event| event.at);
-        let held = incident.acquired.max(incident.renewed).unwrap_or(Millis::MIN);
+        let held = self.held().unwrap_or(Millis::MIN);
         let waited = self.history.of(incident.event.party).rfind(|event| {
             event.kind == Kind::Waiting && event.at <= taken && incident.event.kind == Kind::Acquired
         });
@@ -270,7 +280,7 @@ impl Planner<'_> {
             let start = at.key("at", clock, "No line shows when the holder stopped.");
             return self.terminations(at.value, Key::text("kind", "terminate").assumed(why), start);
         }
-        let (renewed, begins) = self.silence_before(taken.min(gone_by + timing.ttl));
+        let (renewed, begins) = self.silence_before(taken.min(gone_by + timing.ttl), self.held());
         if incident.outage().next().is_some() {
             return self.outage(renewed, taken - SECOND);
         }

@@ -84,14 +84,16 @@ impl Planner<'_> {
             false => Key::text("mode", "silent")
                 .assumed("The requests timed out. A slow lock service gives the same lines as a partition."),
         };
-        let taken = incident.next.filter(|next| next.party != incident.holder && next.at > last);
-        let taken = taken.map(|next| next.at).filter(|at| answered.is_none_or(|answered| *at < answered));
+        let succeeded = incident.next.filter(|next| next.party != incident.holder).map(|next| next.at);
+        let taken = succeeded.filter(|at| *at > last && answered.is_none_or(|answered| *at < answered));
         let ends = [
             Some(last + STEP),
             ended_by.map(|ended_by| last.midpoint(ended_by)),
             answered.filter(|_| !is_kept).map(|answered| last.max(answered - STEP)),
             if is_kept { Some(last - STEP) } else { (failed < last).then_some(failed + STEP) },
             taken.map(|at| at + STEP),
+            // The successor takes over even if the lines leave less time than the lease needs. The check names them.
+            succeeded.map(|_| last.max(renewed + timing.ttl + 2 * timing.period)),
         ];
         let partition = |value| {
             let ends = Bounded { value, from: Some(failed), to: answered };

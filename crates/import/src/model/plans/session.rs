@@ -6,7 +6,7 @@ use super::{Bounded, Planner, STEP};
 use crate::formats::Nuance;
 use crate::model::check::TICK;
 use crate::model::draft::{Key, Plan};
-use crate::model::incident::{Ending, RECONNECT};
+use crate::model::incident::{Ending, RECONNECT, endangers};
 use crate::time::{SECOND, clock, duration};
 use crate::{Cause, Kind};
 
@@ -34,8 +34,7 @@ impl Planner<'_> {
         let has_expired = first.is_some_and(|first| first.entry.nuance == Nuance::Expired);
         let usual = if has_expired { 2 * timing.timeout } else { timing.timeout };
         let reported = incident.pause.and_then(|pause| Some((pause.at, pause.entry.duration?)));
-        // A short pause only happens to be near the incident.
-        let reported = reported.filter(|(at, length)| *at > heard && 3 * length >= timing.ttl);
+        let reported = reported.filter(|(at, length)| *at > heard && endangers(*length, timing.ttl));
         if let Some((until, length)) = reported {
             let begins = until - length;
             let fault = vec![
