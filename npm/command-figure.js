@@ -17,13 +17,14 @@ const FLAGS = /** @type {const} */ ({
   files: { type: "string" },
   "files-url": { type: "string" },
   output: { type: "string", short: "o" },
+  color: { type: "string" },
   help: { type: "boolean", short: "h" },
 });
 
-/** @typedef {{ set?: string[], svg?: boolean, help?: boolean } & Partial<Record<"seed" | "frames" | "files" | "files-url" | "output", string>>} Flags */
+/** @typedef {{ set?: string[], svg?: boolean, help?: boolean } & Partial<Record<"seed" | "frames" | "files" | "files-url" | "output" | "color", string>>} Flags */
 
 /** @param {string[]} names */
-const usage = (names) => `Print a figure with one control, drawn ahead
+const usage = (names) => `Print a pre-rendered figure with one control
 
 Usage: fencepost figure [OPTIONS] <NAME|FILE|->
 
@@ -39,6 +40,7 @@ Other options:
       --files <DIR>       Write the style sheet and the script into this folder and refer to them
       --files-url <URL>   Address of that folder, as the page sees it [default: DIR]
   -o, --output <FILE>     Write to a file instead of standard output
+      --color <WHEN>      Accepted as in the native command; this one prints no colours
   -h, --help              Print help
 `;
 
@@ -46,7 +48,7 @@ Other options:
 export async function figureCommand(args) {
   const { options: names, files: sharedFiles } = describeFigures();
   const { flags, positionals } = parse(args, names);
-  const { help, svg = false, files, "files-url": address, output, set = [], seed, frames, ...others } = flags;
+  const { help, svg = false, files, "files-url": address, output, color: _color, set = [], seed, frames, ...others } = flags;
   if (help) return process.stdout.write(usage(names));
   if (positionals.length !== 1) throw new Error("expected one scenario: a built-in name, a file, or `-` for standard input");
   if (address !== undefined && files === undefined) throw new Error("--files-url requires --files");

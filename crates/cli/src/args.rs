@@ -1,16 +1,31 @@
 //! Definition of the command line. The doc comments are the text of `--help`.
 
+mod formats;
+mod help;
+#[cfg(test)]
+mod manual;
+
 use std::ffi::OsString;
 use std::path::PathBuf;
 
-use clap::{Args as Arguments, Parser, Subcommand, ValueEnum};
+use clap::builder::{EnumValueParser, TypedValueParser as _};
+use clap::{
+    Arg, Args as Arguments, ColorChoice, CommandFactory as _, FromArgMatches as _, Parser, Subcommand,
+    ValueEnum,
+};
+use clap_complete::Shell;
 use document::Dur;
 use document::model::FaultKind;
-use explore::{FaultLengths, Figure, Goals, Vary};
+use explore::{FaultLengths, Figure, Goals, LockTable, Vary};
 use figure::Drawing;
 use timeline::svg::{WIDTH_MAX, WIDTH_MIN};
 
+use self::formats::ANY_FORMAT;
+pub(crate) use self::formats::{CompareFormat, Format, ListFormat, OddsFormat, RunFormat, SchemaFormat};
+use self::help::examples;
+use crate::fail_on::FailOn;
 use crate::new::NewArgs;
+use crate::output::use_color;
 use crate::shard::Shard;
 
 /// Seeds are below 2^53, so that JavaScript can represent them exactly.
@@ -21,55 +36,104 @@ const WIDTHS: std::ops::RangeInclusive<i64> = WIDTH_MIN as i64..=WIDTH_MAX as i6
 
 /// Simulate distributed leases, locks and fencing tokens under faults, and report stale writes
 #[derive(Debug, Parser)]
-#[command(
-    name = "fencepost",
-    version,
-    after_help = "Exit codes: 0 success, 1 failed expectation, safety violation found by `search`, error found by `lint` or goal that `tune` cannot meet, 2 invalid input, 3 `search` could judge no run."
-)]
-pub(crate) struct Args {
+#[command(name = "fencepost", version, styles = help::STYLES, after_help = help::overview())]
+struct Args {
     #[command(subcommand)]
-    pub(crate) command: Command,
+    command: Command,
+}
+
+/// Returns the complete definition, from which the help, the completions and the manual are made.
+pub(crate) fn command() -> clap::Command {
+    // The parser applies the choice at once, so that it also holds for clap's help and errors.
+    let color = Arg::new("color")
+        .long("color")
+        .value_name("WHEN")
+        .help("Use colours; auto uses them on a terminal, unless NO_COLOR is set [default: auto]")
+        .value_parser(EnumValueParser::<ColorChoice>::new().map(use_color))
+        .display_order(100)
+        .global(true);
+    Args::command().mut_subcommands(formats::with_flags).arg(color)
+}
+
+/// Reads the arguments of the process. Exits after the help, the version or an error.
+pub(crate) fn parse() -> Command {
+    Args::from_arg_matches(&command().get_matches()).unwrap_or_else(|error| error.exit()).command
 }
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum Command {
     /// List the built-in scenarios
+    #[command(after_help = examples(&["fencepost stories", "fencepost stories --all"]))]
     Stories(StoriesArgs),
     /// Print a scenario for your own job, consumer, leader or migration
+    #[command(after_help = examples(&["fencepost new scheduled-job --lock shedlock -o job.toml", "fencepost new leader --fault pause --store fenced"]))]
     New(NewArgs),
     /// Run a scenario and report the result
+    #[command(after_help = examples(&["fencepost run billing --variant unfenced", "fencepost run billing --set fault.a-pause.for=8s", "fencepost run billing --format svg -o billing.svg"]))]
     Run(RunArgs),
     /// Print a figure with one control as HTML that needs no download
+    #[command(after_help = examples(&["fencepost figure billing --control fence -o fence.html"]))]
     Figure(FigureArgs),
     /// Report the outcome for every value of a duration, such as the start of a pause
+    #[command(after_help = examples(&["fencepost odds billing --vary fault.a-pause.at=0s..60s"]))]
     Odds(OddsArgs),
     /// Combine the parts of `odds --shard` into the output of a single process
+    #[command(after_help = examples(&["fencepost merge part-1.json part-2.json"]))]
     Merge(MergeArgs),
     /// List the changes that repair damage, a lost or stuck lock, or a job without progress
+    #[command(after_help = examples(&["fencepost fix billing --variant unfenced"]))]
     Fix(FixArgs),
     /// Search for faults that violate safety
+    #[command(after_help = examples(&["fencepost search redis", "fencepost search billing --faults 1 --fail-on damage"]))]
     Search(SearchArgs),
     /// Print what a configuration survives, how long a takeover takes, and when data is at risk
+    #[command(after_help = examples(&["fencepost tolerances billing", "fencepost tolerances --preset controller-runtime"]))]
     Tolerances(TolerancesArgs),
     /// Find round settings that survive given faults, with the shortest takeover
+    #[command(after_help = examples(&["fencepost tune --preset client-go --survive outage=30s"]))]
     Tune(TuneArgs),
     /// Print one table of locks against faults, for the job, the store and the lease of a scenario
+    #[command(after_help = examples(&["fencepost compare billing --no-fence", "fencepost compare billing --locks own --fail-on unsafe"]))]
     Compare(CompareArgs),
     /// Turn logs or settings into a scenario
+    #[command(after_help = examples(&["fencepost import controller.log > incident.toml"]))]
     Import(ImportArgs),
     /// Run scenarios with all their variants and check their expectations
+    #[command(after_help = examples(&["fencepost check billing", "fencepost check scenarios/ --junit fencepost.xml"]))]
     Check(CheckArgs),
     /// Run a scenario on real servers with real worker processes (program `fencepost-live`)
     #[command(disable_help_flag = true)]
+    #[command(after_help = examples(&["fencepost live kleppmann-gc-pause --on etcd"]))]
     Live(LiveArgs),
     /// Judge scenarios before they run: risky settings, settings without effect, invalid values
+    #[command(after_help = examples(&["fencepost lint redis", "fencepost lint scenarios/ --json"]))]
     Lint(LintArgs),
     /// Replace the keys and values of earlier releases in files; keeps comments and layout
+    #[command(after_help = examples(&["fencepost upgrade scenarios/"]))]
     Upgrade(UpgradeArgs),
     /// Print the JSON Schema of scenario documents
-    Schema,
+    #[command(after_help = examples(&["fencepost schema > fencepost.schema.json"]))]
+    Schema {
+        /// Output format
+        #[arg(long, value_enum, default_value_t = SchemaFormat::Json)]
+        format: SchemaFormat,
+    },
     /// Turn `fencepost` code blocks into figures (called by mdBook as a preprocessor)
+    #[command(after_help = examples(&["fencepost book supports html"]))]
     Book(BookArgs),
+    /// Print the script that completes commands and options in a shell
+    #[command(after_help = examples(&["fencepost completions bash > fencepost.bash", "fencepost completions zsh > ~/.zfunc/_fencepost"]))]
+    Completions {
+        /// Shell that reads the script
+        shell: Shell,
+    },
+    /// Write the man pages into a folder
+    #[command(after_help = examples(&["fencepost man ~/.local/share/man/man1"]))]
+    Man {
+        /// Folder for the pages; it is created if necessary
+        #[arg(value_name = "DIR")]
+        folder: PathBuf,
+    },
 }
 
 #[derive(Debug, Arguments)]
@@ -126,9 +190,9 @@ pub(crate) struct ImportArgs {
     /// Logs of client-go, Patroni or ZooKeeper's client; flags, YAML or a Lease; `-` for standard input
     #[arg(required = true, value_name = "FILE")]
     pub(crate) files: Vec<PathBuf>,
-    /// Print the observed events, the assumed values and the document as JSON
-    #[arg(long)]
-    pub(crate) json: bool,
+    /// Output format; json has the observed events, the assumed values and the document
+    #[arg(long, value_enum, default_value_t = Format::Text)]
+    pub(crate) format: Format,
 }
 
 #[derive(Debug, Arguments)]
@@ -140,17 +204,12 @@ pub(crate) struct LiveArgs {
 
 #[derive(Clone, Copy, Debug, Arguments)]
 pub(crate) struct StoriesArgs {
-    /// Output format
-    #[arg(long, value_enum, default_value_t = ListFormat::Table)]
-    pub(crate) format: ListFormat,
-}
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-pub(crate) enum ListFormat {
-    /// Text for a terminal
-    Table,
-    /// JSON array
-    Json,
+    /// Output format [default: summary on a terminal, table in a pipe]
+    #[arg(long, value_enum)]
+    pub(crate) format: Option<ListFormat>,
+    /// List every scenario with its title and its variants
+    #[arg(long)]
+    pub(crate) all: bool,
 }
 
 #[derive(Debug, Arguments)]
@@ -165,9 +224,9 @@ pub(crate) struct LintArgs {
     /// repeated
     #[arg(long = "set", value_name = "PATH=VALUE", value_parser = setting)]
     pub(crate) sets: Vec<Setting>,
-    /// Print a JSON array
-    #[arg(long)]
-    pub(crate) json: bool,
+    /// Output format
+    #[arg(long, value_enum, default_value_t = Format::Text)]
+    pub(crate) format: Format,
 }
 
 #[derive(Debug, Arguments)]
@@ -218,34 +277,15 @@ pub(crate) struct RunArgs {
     /// Level of detail of the timeline (svg and png only) [default: steps]
     #[arg(long, value_enum, conflicts_with = "now")]
     pub(crate) detail: Option<DetailArg>,
-    /// Play the run again and again, also inside an <img> (svg only)
+    /// Play the run again and again, also inside an img element (svg only)
     #[arg(long, conflicts_with = "now")]
     pub(crate) animated: bool,
     /// Draw the system at this instant, for example 5.45s, instead of the timeline (svg and png only)
     #[arg(long, value_name = "TIME")]
     pub(crate) now: Option<Dur>,
-}
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-pub(crate) enum RunFormat {
-    /// The verdict, its steps and the numbers that are not 0, on one screen
-    Summary,
-    /// The verdict with all numbers, grants, writes and events
-    Table,
-    /// JSON object
-    Json,
-    /// Markdown for an issue or a post-mortem
-    Markdown,
-    /// Mermaid sequence diagram
-    Mermaid,
-    /// Timeline as a vector graphic
-    Svg,
-    /// Timeline as a bitmap
-    Png,
-    /// The workers' programs as pseudocode, and what their client does
-    Program,
-    /// Scenario document with --variant, --set and --seed applied
-    Toml,
+    /// Exit with 1 for this finding, in the run or when it is continued until it has settled
+    #[arg(long, value_enum, value_name = "FINDING", default_value_t = FailOn::Never)]
+    pub(crate) fail_on: FailOn,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
@@ -274,15 +314,12 @@ pub(crate) struct OddsArgs {
     /// sampled at about 20 values
     #[arg(long, value_name = "PATH=FROM..TO")]
     pub(crate) vary: Vec<Vary>,
-    /// Print a JSON object
-    #[arg(long, conflicts_with = "csv")]
-    pub(crate) json: bool,
-    /// Print a line of comma-separated values for each interval
-    #[arg(long)]
-    pub(crate) csv: bool,
+    /// Output format; csv has a line for each interval
+    #[arg(long, value_enum, default_value_t = OddsFormat::Text)]
+    pub(crate) format: OddsFormat,
     /// Report how often the fault violates safety if it has these lengths: one ("15s"), a range ("1s..20s")
     /// or percentiles ("p50 20ms, p99 800ms, p99.9 12s")
-    #[arg(long, value_name = "LENGTHS", conflicts_with_all = ["csv", "shard"])]
+    #[arg(long, value_name = "LENGTHS", conflicts_with = "shard")]
     pub(crate) lengths: Option<FaultLengths>,
     /// Number of faults per day for each worker; with --lengths
     #[arg(long, value_name = "N", default_value_t = 1.0, value_parser = positive, requires = "lengths")]
@@ -294,7 +331,7 @@ pub(crate) struct OddsArgs {
     #[arg(long, value_name = "N", default_value_t = 1, requires = "lengths")]
     pub(crate) workers: u64,
     /// Examine only one of N parts, for example 2/8, and print a file for `fencepost merge`
-    #[arg(long, value_name = "I/N", conflicts_with_all = ["json", "csv"])]
+    #[arg(long, value_name = "I/N", conflicts_with = ANY_FORMAT)]
     pub(crate) shard: Option<Shard>,
 }
 
@@ -303,12 +340,9 @@ pub(crate) struct MergeArgs {
     /// Files that `fencepost odds --shard` printed, in any order
     #[arg(required = true, value_name = "FILE")]
     pub(crate) files: Vec<PathBuf>,
-    /// Print a JSON object
-    #[arg(long, conflicts_with = "csv")]
-    pub(crate) json: bool,
-    /// Print a line of comma-separated values for each interval
-    #[arg(long)]
-    pub(crate) csv: bool,
+    /// Output format; csv has a line for each interval
+    #[arg(long, value_enum, default_value_t = OddsFormat::Text)]
+    pub(crate) format: OddsFormat,
 }
 
 #[derive(Debug, Arguments)]
@@ -319,23 +353,12 @@ pub(crate) struct FixArgs {
     /// of the starts of the first four faults]
     #[arg(long, value_name = "PATH=FROM..TO")]
     pub(crate) vary: Option<Vary>,
-    /// Print a JSON object
-    #[arg(long)]
-    pub(crate) json: bool,
     /// Output format [default: summary on a terminal, table in a pipe]
-    #[arg(long, value_enum, conflicts_with = "json")]
-    pub(crate) format: Option<FixFormat>,
+    #[arg(long, value_enum)]
+    pub(crate) format: Option<ListFormat>,
     /// List every remedy, with all details
     #[arg(long)]
     pub(crate) all: bool,
-}
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-pub(crate) enum FixFormat {
-    /// The best remedies, in a few lines each
-    Summary,
-    /// The full report
-    Table,
 }
 
 #[derive(Debug, Arguments)]
@@ -351,9 +374,12 @@ pub(crate) struct SearchArgs {
     /// Maximum number of simulations, including those that reduce the faults
     #[arg(long, value_name = "RUNS", default_value_t = 10_000, value_parser = clap::value_parser!(u64).range(1..))]
     pub(crate) budget: u64,
-    /// Print a JSON object
-    #[arg(long)]
-    pub(crate) json: bool,
+    /// Output format
+    #[arg(long, value_enum, default_value_t = Format::Text)]
+    pub(crate) format: Format,
+    /// Exit with 1 for this finding [default: unsafe]
+    #[arg(long, value_enum, value_name = "FINDING")]
+    pub(crate) fail_on: Option<FailOn>,
 }
 
 /// A scenario or a preset, and changes to it.
@@ -377,11 +403,11 @@ pub(crate) struct ConfigurationArgs {
 pub(crate) struct TolerancesArgs {
     #[command(flatten)]
     pub(crate) configuration: ConfigurationArgs,
-    /// Print a JSON object
-    #[arg(long)]
-    pub(crate) json: bool,
+    /// Output format
+    #[arg(long, value_enum, default_value_t = Format::Text)]
+    pub(crate) format: Format,
     /// Print the scenario that shows a tolerance, for example outage_refused
-    #[arg(long, value_name = "NAME", value_parser = crate::tolerances::figure, conflicts_with = "json")]
+    #[arg(long, value_name = "NAME", value_parser = crate::tolerances::figure, conflicts_with = ANY_FORMAT)]
     pub(crate) run: Option<Figure>,
 }
 
@@ -389,9 +415,7 @@ pub(crate) struct TolerancesArgs {
 pub(crate) struct CompareArgs {
     #[command(flatten)]
     pub(crate) configuration: ConfigurationArgs,
-    /// Rows: kinds of lock service, client libraries or `own`, separated by commas
-    #[arg(long, value_name = "NAMES", value_delimiter = ',', value_parser = crate::compare::lock,
-          default_values = explore::LockTable::ROWS)]
+    #[arg(long, value_name = "NAMES", value_delimiter = ',', value_parser = crate::compare::lock, help = locks_help())]
     pub(crate) locks: Vec<String>,
     /// Let the store check fencing tokens in all rows
     #[arg(long)]
@@ -399,18 +423,18 @@ pub(crate) struct CompareArgs {
     /// Turn the store's fence off in all rows
     #[arg(long, conflicts_with = "fence")]
     pub(crate) no_fence: bool,
-    /// Print a JSON object
-    #[arg(long)]
-    pub(crate) json: bool,
-    /// Print Markdown
-    #[arg(long, conflicts_with = "json")]
-    pub(crate) markdown: bool,
+    /// Output format
+    #[arg(long, value_enum, default_value_t = CompareFormat::Text)]
+    pub(crate) format: CompareFormat,
     /// Address of the page; each cell of the Markdown then links to its run
-    #[arg(long, value_name = "URL", requires = "markdown")]
+    #[arg(long, value_name = "URL")]
     pub(crate) page: Option<String>,
     /// Print the scenario that shows a cell, for example etcd:pause
-    #[arg(long, value_name = "LOCK:FAULT", value_parser = crate::compare::cell, conflicts_with_all = ["json", "markdown"])]
+    #[arg(long, value_name = "LOCK:FAULT", value_parser = crate::compare::cell, conflicts_with_all = [ANY_FORMAT, "fail_on"])]
     pub(crate) run: Option<(String, explore::LockFault)>,
+    /// Exit with 1 for this finding in a row that --locks names, or without --locks in the row `own`
+    #[arg(long, value_enum, value_name = "FINDING", default_value_t = FailOn::Never)]
+    pub(crate) fail_on: FailOn,
 }
 
 #[derive(Debug, Arguments)]
@@ -424,9 +448,14 @@ pub(crate) struct TuneArgs {
     /// Longest acceptable takeover after a crash
     #[arg(long, value_name = "DURATION", value_parser = Goals::duration)]
     pub(crate) takeover: Option<kernel::Span>,
-    /// Print a JSON object
-    #[arg(long)]
-    pub(crate) json: bool,
+    /// Output format
+    #[arg(long, value_enum, default_value_t = Format::Text)]
+    pub(crate) format: Format,
+}
+
+fn locks_help() -> String {
+    let rows = LockTable::ROWS.join(", ");
+    format!("Rows: kinds of lock service, client libraries or `own`, separated by commas [default: {rows}]")
 }
 
 fn fault_kind(name: &str) -> Result<FaultKind, String> {

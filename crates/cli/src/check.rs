@@ -14,14 +14,15 @@ use document::Problem;
 use document::model::Expect;
 use explore::check_expectations;
 use scenario::check::{Case, cases};
-use scenario::expect;
+use scenario::{Tone, expect};
 
 use crate::CommandOutcome;
 use crate::args::CheckArgs;
 use crate::junit;
 use crate::link::link;
-use crate::output::print;
+use crate::output::{Styled, print};
 use crate::scenarios::{Candidate, Content, all, problems_error};
+use crate::wrap::item;
 
 /// Result of a document, as written or with a variant.
 pub(crate) struct CheckedCase {
@@ -117,7 +118,7 @@ pub(crate) fn check(args: &CheckArgs) -> Result<CommandOutcome> {
             Ok((case, outcomes))
         });
         let checked = CheckedCase { document, variant, result };
-        print(&line(&checked))?;
+        line(&checked).print()?;
         checked_cases.push(checked);
     }
     print(&summary(&checked_cases))?;
@@ -202,31 +203,34 @@ fn full_name(document: &str, variant: Option<&str>) -> String {
     }
 }
 
-fn line(checked: &CheckedCase) -> String {
-    let (name, count) = (checked.name(), checked.outcomes().len());
-    let mut out = String::new();
-    let _ = match checked.status() {
-        CheckStatus::Passed if count == 1 => writeln!(out, "ok      {name}: 1 expectation met"),
-        CheckStatus::Passed => writeln!(out, "ok      {name}: all {count} expectations met"),
+fn line(checked: &CheckedCase) -> Styled {
+    let count = checked.outcomes().len();
+    let (tone, label, result) = match checked.status() {
+        CheckStatus::Passed if count == 1 => (Tone::Good, "ok", "1 expectation met".to_owned()),
+        CheckStatus::Passed => (Tone::Good, "ok", format!("all {count} expectations met")),
         CheckStatus::Failed => {
-            writeln!(out, "FAILED  {name}: {} of {count} expectations failed", checked.failures().count())
+            (Tone::Bad, "FAILED", format!("{} of {count} expectations failed", checked.failures().count()))
         }
-        CheckStatus::NoExpectations => writeln!(out, "empty   {name}: no expectations to check"),
-        CheckStatus::Invalid => writeln!(out, "INVALID {name}: cannot run"),
-        CheckStatus::Skipped => writeln!(out, "skipped {name}: not a scenario"),
+        CheckStatus::NoExpectations => (Tone::Fault, "empty", "no expectations to check".to_owned()),
+        CheckStatus::Invalid => (Tone::Bad, "INVALID", "cannot run".to_owned()),
+        CheckStatus::Skipped => (Tone::Plain, "skipped", "not a scenario".to_owned()),
     };
+    let mut out = Styled::default();
+    out.paint(tone, &format!("{label:8}"));
+    out.push(&format!("{}: {result}\n", checked.name()));
     if let Err(NotRun::Invalid(problems)) = &checked.result {
         for problem in problems.lines() {
-            let _ = writeln!(out, "        {problem}");
+            out.push(&item("        ", problem));
         }
     }
     for note in checked.notes() {
-        let _ = writeln!(out, "        note: {note}");
+        out.push(&item("        note: ", &note));
     }
     for failure in checked.failures() {
-        let _ = writeln!(out, "        expected {}\n        got      {}", failure.what, failure.got);
+        out.push(&item("        expected ", &failure.what));
+        out.push(&item("        got      ", &failure.got));
         if let Some(link) = checked.link(failure) {
-            let _ = writeln!(out, "        open     {link}");
+            out.push(&format!("        open     {link}\n"));
         }
     }
     out

@@ -1,27 +1,34 @@
 //! `fencepost compare`: one table of locks against faults.
 
-use std::fmt::Write as _;
-
-use anyhow::{Context as _, Result, anyhow};
+use anyhow::{Context as _, Result, anyhow, bail};
 use document::hint;
 use explore::{Cell, CellSearch, LockFault, LockReport, LockTable, Search};
+use scenario::{Availability, Tone};
 
 use crate::CommandOutcome;
 use crate::all_cores::finish;
-use crate::args::CompareArgs;
-use crate::output::print;
+use crate::args::{CompareArgs, CompareFormat};
+use crate::fail_on::{Finding, Findings};
+use crate::output::{Styled, print};
 use crate::scenarios::{NamedDocument, problems_error};
 use crate::tolerances::load;
+use crate::wrap::{Wrap, paragraph};
 
-/// Width of the sentences under the table.
-const WIDTH: usize = 80;
+/// Width of the sentences around the table in a pipe.
+const PIPE_WIDTH: usize = 80;
 
 pub(crate) fn compare(args: &CompareArgs) -> Result<CommandOutcome> {
+    if args.page.is_some() && args.format != CompareFormat::Markdown {
+        bail!("--page requires --markdown");
+    }
     let NamedDocument { name, document } = load(&args.configuration)?;
-    let locks: Vec<&str> = args.locks.iter().map(String::as_str).collect();
+    let named: Vec<&str> = args.locks.iter().map(String::as_str).collect();
+    // The default rows include locks that the user has not chosen, and one without a lock, so `--fail-on` ignores them.
+    let (locks, guarded) =
+        if named.is_empty() { (LockTable::ROWS, &[LockTable::OWN][..]) } else { (&named[..], &named[..]) };
     let fence = (args.fence || args.no_fence).then_some(args.fence);
     let table =
-        LockTable::new(&document, &locks, fence).map_err(|problems| problems_error(&name, &problems))?;
+        LockTable::new(&document, locks, fence).map_err(|problems| problems_error(&name, &problems))?;
     if let Some((lock, fault)) = &args.run {
         let row = table.rows.iter().find(|row| row.lock == *lock);
         let row = row.with_context(|| format!("the table has no row `{lock}`; add it with --locks"))?;
@@ -34,12 +41,14 @@ pub(crate) fn compare(args: &CompareArgs) -> Result<CommandOutcome> {
     let mut searches = table.column_searches();
     finish(searches.iter_mut().map(|search| search as &mut dyn Search))?;
     let cells: Vec<_> = searches.iter().map(CellSearch::result).collect();
-    print(&match (args.json, args.markdown) {
-        (true, _) => format!("{:#}\n", table.report(&cells).json()),
-        (_, true) => table.report(&cells).markdown(args.page.as_deref()),
-        _ => text(&table, &cells),
-    })?;
-    Ok(CommandOutcome::Done)
+    let report = table.report(&cells);
+    match args.format {
+        CompareFormat::Json => print(&format!("{:#}\n", report.json()))?,
+        CompareFormat::Markdown => print(&report.markdown(args.page.as_deref()))?,
+        CompareFormat::Text => text(&table, report).print()?,
+    }
+    let rows = report.rows().filter(|(row, _)| guarded.contains(&row.lock.as_str()));
+    Ok(args.fail_on.outcome(|| Findings::of_rows(rows.map(|(_, cells)| cells))))
 }
 
 /// Reads the name of a row.
@@ -63,58 +72,70 @@ pub(crate) fn cell(text: &str) -> Result<(String, LockFault), String> {
     Ok((lock(row)?, fault))
 }
 
-fn text(table: &LockTable, cells: &[Option<Cell>]) -> String {
-    let report = table.report(cells);
-    let mut text = format!("{}\n\n{}", wrapped(&report.conclusion(), ""), grid(report));
-    let _ = writeln!(text, "\n{}", wrapped(&format!("{} {}", LockTable::LEGEND, table.setup.text()), ""));
-    text.extend(report.notes().iter().map(|note| wrapped(&format!("- {note}"), "  ") + "\n"));
+fn text(table: &LockTable, report: LockReport<'_>) -> Styled {
+    let (mut out, wrap) = (Styled::default(), Wrap::for_output(PIPE_WIDTH));
+    out.push(&(wrap.item("", &report.conclusion()) + "\n"));
+    grid(&mut out, report);
+    out.push(&format!("\n{}", wrap.item("", &format!("{} {}", LockTable::LEGEND, table.setup.text()))));
+    for note in report.notes() {
+        out.push(&wrap.item("- ", &note));
+    }
     let switch =
         if table.setup.is_fenced { "--no-fence turns the fence off" } else { "--fence turns a fence on" };
-    text + &format!("\n{switch}. --run LOCK:FAULT prints a cell's scenario.\n")
+    out.push(&format!("\n{}", paragraph(&format!("{switch}. --run LOCK:FAULT prints a cell's scenario."))));
+    out
 }
 
-/// Returns the table, with two lines for the headings and for each lock.
-fn grid(report: LockReport<'_>) -> String {
-    let line = |title: &str, cells: Vec<String>| [vec![title.to_owned()], cells].concat();
+/// The text in one column of one line of the table.
+struct Entry {
+    text: String,
+    tone: Option<Tone>,
+}
+
+impl Entry {
+    fn plain(text: &str) -> Self {
+        Self { text: text.to_owned(), tone: None }
+    }
+
+    fn of_data(cell: &Cell) -> Self {
+        let text = cell.data_text();
+        let (text, tone) = match Findings::of_cell(cell).violation {
+            Finding::Present => (text.to_uppercase(), Tone::Bad),
+            Finding::Absent if cell.availability != Availability::NoProgress => (text.to_owned(), Tone::Good),
+            Finding::Absent | Finding::Unknown(_) => (text.to_owned(), Tone::Fault),
+        };
+        Self { text, tone: Some(tone) }
+    }
+}
+
+/// Adds the table, with two lines for the headings and for each lock.
+fn grid(out: &mut Styled, report: LockReport<'_>) {
+    let line = |title: &str, cells: Vec<Entry>| [Entry::plain(title)].into_iter().chain(cells).collect();
     let heading = |fault: &LockFault| {
         let (above, below) = fault.title().rsplit_once(' ').unwrap_or(("", fault.title()));
-        (above.to_owned(), below.to_owned())
+        (Entry::plain(above), Entry::plain(below))
     };
     let (above, below) = LockFault::COLUMNS.iter().map(heading).unzip();
-    let mut lines = vec![line("", above), line("", below)];
+    let mut lines: Vec<Vec<Entry>> = vec![line("", above), line("", below)];
     for (row, cells) in report.rows() {
-        let data = |cell: &Option<Cell>| match cell {
-            Some(cell) if cell.is_unsafe() => cell.data_text().to_uppercase(),
-            Some(cell) => cell.data_text().to_owned(),
-            None => "-".to_owned(),
-        };
+        let data = |cell: &Option<Cell>| cell.as_ref().map_or_else(|| Entry::plain("-"), Entry::of_data);
         lines.push(line(&row.title(), cells.iter().map(data).collect()));
         if cells.iter().any(Option::is_some) {
             let idle = cells.iter().map(|cell| cell.as_ref().map(Cell::short_idle_text).unwrap_or_default());
-            lines.push(line("  idle", idle.collect()));
+            lines.push(line("  idle", idle.map(|text| Entry::plain(&text)).collect()));
         }
     }
-    let width = |column: usize| lines.iter().map(|line| line[column].chars().count()).max().unwrap_or(0) + 2;
-    let mut text = String::new();
+    let width =
+        |column: usize| lines.iter().map(|line| line[column].text.chars().count()).max().unwrap_or(0) + 2;
     for line in &lines {
-        let padded = line.iter().enumerate().map(|(column, cell)| format!("{cell:<0$}", width(column)));
-        let _ = writeln!(text, "{}", padded.collect::<String>().trim_end());
-    }
-    text
-}
-
-/// Breaks a text into lines, but not between a number and its unit.
-fn wrapped(text: &str, indent: &str) -> String {
-    let mut lines = vec![String::new()];
-    let mut words = text.split(' ').peekable();
-    while let Some(word) = words.next() {
-        let unit = words.next_if(|_| word.ends_with(|last: char| last.is_ascii_digit()));
-        let word = unit.map_or_else(|| word.to_owned(), |unit| format!("{word} {unit}"));
-        match lines.last_mut() {
-            Some(line) if line.is_empty() => *line = word,
-            Some(line) if line.len() + word.len() < WIDTH => *line += &format!(" {word}"),
-            _ => lines.push(format!("{indent}{word}")),
+        let last = line.iter().rposition(|entry| !entry.text.is_empty()).unwrap_or(0);
+        for (column, Entry { text, tone }) in line[..=last].iter().enumerate() {
+            let padded = format!("{text:<0$}", if column == last { 0 } else { width(column) });
+            match tone {
+                Some(tone) => out.paint(*tone, &padded),
+                None => out.push(&padded),
+            }
         }
+        out.push("\n");
     }
-    lines.join("\n")
 }

@@ -8,7 +8,7 @@ use figure::{Drawn, FILES, Figure, Files, Options};
 use crate::CommandOutcome;
 use crate::args::FigureArgs;
 use crate::link::link_to;
-use crate::output::write_output;
+use crate::output::{print_warning, write_output};
 use crate::scenarios::{NamedDocument, load_changed, problems_error};
 
 pub(crate) fn figure(args: &FigureArgs) -> Result<CommandOutcome> {
@@ -45,7 +45,7 @@ pub(crate) fn figure(args: &FigureArgs) -> Result<CommandOutcome> {
 /// Prints the warnings of a figure, and returns its HTML.
 pub(crate) fn print_warnings(drawn: Drawn) -> String {
     for warning in &drawn.warnings {
-        eprintln!("warning: {warning}");
+        print_warning(warning);
     }
     drawn.html
 }

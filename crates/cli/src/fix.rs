@@ -1,7 +1,6 @@
 //! `fencepost fix`: lists the changes that repair damage, a lost or stuck lock, or a job without progress.
 
 use std::fmt::Write as _;
-use std::io::{self, IsTerminal as _};
 
 use anyhow::Result;
 use document::product::Snippet;
@@ -12,9 +11,10 @@ use scenario::listing;
 
 use crate::CommandOutcome;
 use crate::all_cores::finish;
-use crate::args::{FixArgs, FixFormat};
+use crate::args::{FixArgs, ListFormat};
 use crate::output::{print, write_output};
 use crate::scenarios::{NamedDocument, load_changed, problems_error};
+use crate::wrap::{item, paragraph};
 
 pub(crate) fn fix(args: &FixArgs) -> Result<CommandOutcome> {
     let NamedDocument { name, document } = load_changed(&args.scenario)?;
@@ -23,22 +23,21 @@ pub(crate) fn fix(args: &FixArgs) -> Result<CommandOutcome> {
         args.vary.as_ref().map_or_else(|| FixSearch::of(&document), |vary| FixSearch::new(&document, vary));
     let fixes = result(search.map_err(|problems| problems_error(&name, &problems))?)?;
     let assumptions = listing::assumptions(&document, &scenario);
-    if args.json {
+    let format = ListFormat::chosen(args.format, args.all);
+    if format == ListFormat::Json {
         let mut json = report::fixes_json_with(&fixes, &assumptions);
         report::add_warning(&mut json, fixes.warning(&document).as_ref());
         write_output(format!("{json:#}\n").as_bytes(), None)?;
     } else {
-        let is_short =
-            args.format.map_or_else(|| io::stdout().is_terminal(), |format| format == FixFormat::Summary);
         let mut text =
-            if is_short && !args.all { summary(&document, &fixes) } else { table(&document, &fixes) };
+            if format == ListFormat::Summary { summary(&document, &fixes) } else { table(&document, &fixes) };
         for assumption in &assumptions {
-            let _ = writeln!(text, "\n{}", assumption.text());
+            let _ = write!(text, "\n{}", paragraph(&assumption.text()));
             if fixes.needs_no_fix() {
                 text += &remedies_after(&assumption.changes, document.clone())?;
             }
         }
-        print(&format!("{}\n\n{text}", scenario.title))?;
+        print(&format!("{}\n{text}", paragraph(&scenario.title)))?;
     }
     Ok(CommandOutcome::Done)
 }
@@ -54,7 +53,7 @@ fn remedies_after(changes: &[ValueChange], mut document: Document) -> Result<Str
     let fixes = result(FixSearch::of(&document)?)?;
     let mut out = String::new();
     for fix in fixes.fixes.iter().take(Fixes::FIRST) {
-        let _ = writeln!(out, "- {}", fixes.lines_of(fix).heading);
+        out += &item("- ", &fixes.lines_of(fix).heading);
     }
     Ok(if out.is_empty() { out } else { format!("Remedies in that case:\n{out}") })
 }
@@ -74,18 +73,16 @@ fn changed_lines(document: &Document, fix: &Fix) -> String {
 fn summary(document: &Document, fixes: &Fixes) -> String {
     let first = &fixes.fixes[..fixes.fixes.len().min(Fixes::FIRST)];
     if first.is_empty() {
-        let last = if fixes.needs_no_fix() {
-            fixes.evidence.text()
-        } else {
-            "--all shows what was tried.".to_owned()
-        };
+        let last = "--all shows what was tried.".to_owned();
         let lines = [fixes.headline()].into_iter().chain(fixes.assumed.iter().cloned()).chain([last]);
-        return lines.collect::<Vec<_>>().join("\n") + "\n";
+        return lines.map(|line| paragraph(&line)).collect();
     }
-    let mut out = format!("{}\n\n", fixes.headline());
+    let mut out = paragraph(&fixes.headline()) + "\n";
     for (nth, fix) in (1..).zip(first) {
         let RemedyLines { heading, effect, price, limit, .. } = fixes.lines_of(fix);
-        let _ = writeln!(out, "{nth}. {heading}\n   {effect}\n   {price}\n   {limit}\n");
+        out += &item(&format!("{nth}. "), &heading);
+        out.extend([effect, price, limit].map(|line| item("   ", &line)));
+        out.push('\n');
     }
     out.push_str("Options for `fencepost run`:\n");
     for (nth, fix) in (1..).zip(first) {
@@ -93,7 +90,7 @@ fn summary(document: &Document, fixes: &Fixes) -> String {
     }
     out.push('\n');
     for sentence in &fixes.assumed {
-        let _ = writeln!(out, "{sentence}");
+        out += &paragraph(sentence);
     }
     out + &match fixes.fixes.len() - first.len() {
         0 => "--all shows the details.\n".to_owned(),
@@ -116,28 +113,26 @@ fn snippets(fix: &Fix) -> String {
 }
 
 fn table(document: &Document, fixes: &Fixes) -> String {
-    let mut out = format!("{}\n\n", fixes.summary());
+    let mut out = paragraph(&fixes.summary()) + "\n";
     for (index, fix) in fixes.fixes.iter().enumerate() {
-        let _ = writeln!(out, "{}. {} ({})", index + 1, fix.name, fix.sort_text());
+        out += &item(&format!("{}. ", index + 1), &format!("{} ({})", fix.name, fix.sort_text()));
         for line in [fixes.effect_of(fix), fixes.cost_of(fix), fixes.breaks_of(fix)] {
-            let _ = writeln!(out, "   {line}");
+            out += &item("   ", &line);
         }
         let _ = writeln!(out, "{}{}   {}\n", changed_lines(document, fix), snippets(fix), options(fix));
     }
     if let Some(note) = fixes.repeated_writes() {
-        let _ = writeln!(out, "{note}");
+        out += &paragraph(&note);
     }
     if !fixes.fixes.is_empty() {
         let (takeover, renewals) = (fixes.cost.takeover_text(), fixes.cost.renewals_text());
-        out.push_str("To try a change, add its options to `fencepost run` or `fencepost odds`.\n");
-        let _ = writeln!(
-            out,
+        out += &paragraph("To try a change, add its options to `fencepost run` or `fencepost odds`.");
+        out += &paragraph(&format!(
             "Takeover after a crash without a change: {takeover}. Renewals per hour: {renewals}."
-        );
+        ));
     }
-    let _ = writeln!(out, "{} Runs: {}.", fixes.coverage(), count(fixes.runs));
-    let _ = writeln!(out, "{}", fixes.evidence.text());
-    out
+    out += &paragraph(&format!("{} Runs: {}.", fixes.coverage(), count(fixes.runs)));
+    out + &paragraph(&fixes.evidence.text())
 }
 
 #[cfg(test)]

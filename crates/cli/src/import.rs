@@ -7,7 +7,7 @@ use std::path::Path;
 use anyhow::{Context as _, Result};
 use import::{BYTES_MAX, Error, Import, Reader};
 
-use crate::args::ImportArgs;
+use crate::args::{Format, ImportArgs};
 use crate::{CommandOutcome, output};
 
 pub(crate) fn import(args: &ImportArgs) -> Result<CommandOutcome> {
@@ -15,7 +15,7 @@ pub(crate) fn import(args: &ImportArgs) -> Result<CommandOutcome> {
     if sizes.fold(0, u64::saturating_add) > BYTES_MAX {
         return Err(Error::TooLarge.into());
     }
-    let mut reader = if args.json { Reader::new() } else { Reader::quoting() };
+    let mut reader = if args.format == Format::Json { Reader::new() } else { Reader::quoting() };
     for file in &args.files {
         let is_stdin = file == Path::new("-");
         let name = if is_stdin { "standard input".to_owned() } else { file.display().to_string() };
@@ -27,7 +27,7 @@ pub(crate) fn import(args: &ImportArgs) -> Result<CommandOutcome> {
         fed.with_context(|| format!("cannot read {name}"))?;
     }
     let import = reader.finish()?;
-    if args.json {
+    if args.format == Format::Json {
         output::write_output(format!("{:#}\n", import.to_json()).as_bytes(), None)?;
         return Ok(CommandOutcome::Done);
     }

@@ -1,18 +1,18 @@
 //! `fencepost lint`: judges scenarios before they run.
 
-use std::fmt::Write as _;
-
 use anyhow::Result;
 use document::ValueChange;
 use document::lint::Level;
 use document::text::count;
+use scenario::Tone;
 use scenario::lint::{VariantFinding, findings_json, lint as findings_of, lint_one};
 use serde_json::Value;
 
 use crate::CommandOutcome;
-use crate::args::LintArgs;
-use crate::output::{print, write_output};
+use crate::args::{Format, LintArgs};
+use crate::output::{Styled, write_output};
 use crate::scenarios::{Candidate, Content, all, changed};
+use crate::wrap::item;
 
 pub(crate) fn lint(args: &LintArgs) -> Result<CommandOutcome> {
     let mut candidates = Vec::new();
@@ -34,14 +34,14 @@ pub(crate) fn lint(args: &LintArgs) -> Result<CommandOutcome> {
             Content::Unreadable(error) => return Err(error),
         }
     }
-    if args.json {
+    if args.format == Format::Json {
         let objects = judged.iter().flat_map(|(name, findings)| {
             let Value::Array(findings) = findings_json(findings) else { return Vec::new() };
             findings.into_iter().map(|finding| with_document(finding, name)).collect()
         });
         write_output(format!("{:#}\n", Value::Array(objects.collect())).as_bytes(), None)?;
     } else {
-        print(&text(&judged))?;
+        text(&judged).print()?;
     }
     let has_error = judged.iter().flat_map(|(_, findings)| findings).any(is_error);
     Ok(if has_error { CommandOutcome::Failed } else { CommandOutcome::Done })
@@ -59,29 +59,28 @@ fn with_document(mut finding: Value, name: &str) -> Value {
     finding
 }
 
-fn text(judged: &[(String, Vec<VariantFinding>)]) -> String {
-    let mut out = String::new();
+fn text(judged: &[(String, Vec<VariantFinding>)]) -> Styled {
+    let mut out = Styled::default();
     for (name, findings) in judged {
         for (variant, finding) in findings {
             let (rule, problem) = (finding.rule, &finding.problem);
             let variant = variant.as_ref().map_or_else(String::new, |variant| format!(" [{variant}]"));
             let line = problem.line.map_or_else(String::new, |line| format!(", line {line}"));
-            let _ = writeln!(
-                out,
-                "{}: {name}{variant}{line}, {}: {}",
-                rule.level().name(),
-                problem.path,
-                rule.name()
-            );
-            let _ = writeln!(out, "  {}", problem.message);
+            let tone = match rule.level() {
+                Level::Error => Tone::Bad,
+                Level::Warning => Tone::Fault,
+            };
+            out.paint(tone, &format!("{}:", rule.level().name()));
+            out.push(&format!(" {name}{variant}{line}, {}: {}\n", problem.path, rule.name()));
+            out.push(&item("  ", &problem.message));
             if let Some(hint) = &problem.hint {
-                let _ = writeln!(out, "  {hint}");
+                out.push(&item("  ", hint));
             }
             if !finding.fix.is_empty() {
                 let sets: Vec<_> = finding.fix.iter().map(ValueChange::quoted_option).collect();
-                let _ = writeln!(out, "  fix: {}", sets.join(" "));
+                out.push(&format!("  fix: {}\n", sets.join(" ")));
             }
-            out.push('\n');
+            out.push("\n");
         }
     }
     let all = || judged.iter().flat_map(|(_, findings)| findings);
@@ -89,6 +88,6 @@ fn text(judged: &[(String, Vec<VariantFinding>)]) -> String {
     let number = |number: usize, noun: &str| {
         format!("{} {noun}{}", count(number as u64), if number == 1 { "" } else { "s" })
     };
-    let _ = writeln!(out, "{}, {}", number(errors, "error"), number(all().count() - errors, "warning"));
+    out.push(&format!("{}, {}\n", number(errors, "error"), number(all().count() - errors, "warning")));
     out
 }

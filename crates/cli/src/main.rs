@@ -1,16 +1,15 @@
 //! `fencepost`: runs scenarios of distributed leases, locks and fencing tokens, and checks their
 //! expectations.
 //!
-//! Exit codes: 0 success, 1 failed expectation, harm found by `search`, error found by `lint` or goal that `tune`
-//! cannot meet, 2 invalid input, 3 `search` could judge no run. Invalid input is reported on
-//! stderr, with nothing on stdout; only `check` lists invalid documents among its results,
-//! and `upgrade` continues with the other files.
+//! [`CommandOutcome`] has the exit codes. Invalid input is reported on stderr, with nothing on stdout; only `check`
+//! lists invalid documents among its results, and `upgrade` continues with the other files.
 
 mod all_cores;
 mod args;
 mod book;
 mod check;
 mod compare;
+mod fail_on;
 mod figure;
 mod fix;
 mod import;
@@ -27,28 +26,28 @@ mod scenarios;
 mod schema;
 mod search;
 mod shard;
+mod shell;
 mod stories;
 mod tolerances;
 mod tune;
 mod upgrade;
+mod wrap;
 
 use std::process::ExitCode;
 
-use clap::Parser as _;
-
-use crate::args::{Args, Command};
+use crate::args::{Command, SchemaFormat};
 
 /// Result of a command whose arguments were valid.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum CommandOutcome {
     /// Success.
     Done,
-    /// An expectation failed, `search` found harm, `lint` found an error, `tune` found no settings, or
-    /// `book` does not support the renderer.
+    /// An expectation failed, `search` or `--fail-on` found harm, `lint` found an error, `tune` found no
+    /// settings, or `book` does not support the renderer.
     Failed,
     /// Some documents are invalid; the remaining ones were processed.
     Invalid,
-    /// `search` could judge no run.
+    /// `search` could judge no run, or `--fail-on` cannot decide.
     Unknown,
 }
 
@@ -58,7 +57,7 @@ enum CommandOutcome {
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 fn main() -> ExitCode {
-    let outcome = match Args::parse().command {
+    let outcome = match args::parse() {
         Command::Stories(args) => stories::stories(args),
         Command::New(args) => new::new(args),
         Command::Run(args) => run::run(&args),
@@ -75,8 +74,10 @@ fn main() -> ExitCode {
         Command::Live(args) => live::live(&args.arguments),
         Command::Lint(args) => lint::lint(&args),
         Command::Upgrade(args) => upgrade::upgrade(&args),
-        Command::Schema => schema::schema(),
+        Command::Schema { format: SchemaFormat::Json } => schema::schema(),
         Command::Book(args) => book::book(&args),
+        Command::Completions { shell } => shell::completions(shell),
+        Command::Man { folder } => shell::man(&folder),
     };
     match outcome {
         Ok(CommandOutcome::Done) => ExitCode::SUCCESS,

@@ -10,11 +10,15 @@ use serde_json::json;
 
 use crate::CommandOutcome;
 use crate::all_cores::{finish, finish_round};
-use crate::args::OddsArgs;
+use crate::args::{OddsArgs, OddsFormat};
 use crate::output::{print, write_output};
 use crate::scenarios::{NamedDocument, load_changed, problems_error};
+use crate::wrap::{item, paragraph};
 
 pub(crate) fn odds(args: &OddsArgs) -> Result<CommandOutcome> {
+    if args.lengths.is_some() && args.format == OddsFormat::Csv {
+        bail!("--lengths cannot be used with --csv");
+    }
     let NamedDocument { name, document } = load_changed(&args.scenario)?;
     let scenario = document.scenario().map_err(|problems| problems_error(&name, &problems))?;
     let (first, second) = match args.vary.as_slice() {
@@ -45,7 +49,7 @@ pub(crate) fn odds(args: &OddsArgs) -> Result<CommandOutcome> {
         let OddsArgs { runs_per_day, faults_per_day, workers, .. } = *args;
         (search.result(), Exposure { runs_per_day, faults_per_day, workers, lengths })
     });
-    report(&scenario, first, &search.odds().map_err(wrong)?, incidents, args.json, args.csv)
+    report(&scenario, first, &search.odds().map_err(wrong)?, incidents, args.format)
 }
 
 /// Returns the fault whose start or length varies.
@@ -61,11 +65,10 @@ pub(crate) fn report(
     first: &Vary,
     odds: &Odds,
     incidents: Option<(HarmfulTime, Exposure)>,
-    json: bool,
-    csv: bool,
+    format: OddsFormat,
 ) -> Result<CommandOutcome> {
-    if json {
-        let mut object = report::json(odds);
+    if format == OddsFormat::Json {
+        let mut object = report::odds_json(odds, scenario);
         if let Some((time, exposure)) = incidents {
             let incidents = time.incidents(&exposure);
             object["incidents_per_year"] = incidents.per_year_in_all().into();
@@ -79,14 +82,15 @@ pub(crate) fn report(
             });
         }
         write_output(format!("{object:#}\n").as_bytes(), None)?;
-    } else if csv {
+    } else if format == OddsFormat::Csv {
         write_output(report::csv(odds).as_bytes(), None)?;
     } else {
         let often = incidents.map(|(time, exposure)| {
-            let answer = format!("\nHow often does it violate safety? {}\n", time.incidents(&exposure));
-            time.notes(&exposure).iter().fold(answer, |text, note| text + "  " + note + "\n")
+            let answer =
+                paragraph(&format!("\nHow often does it violate safety? {}", time.incidents(&exposure)));
+            time.notes(&exposure).iter().fold(answer, |text, note| text + &item("  ", note))
         });
-        print(&(text::table(&scenario.title, first, odds) + &often.unwrap_or_default()))?;
+        print(&(text::table(scenario, first, odds) + &often.unwrap_or_default()))?;
     }
     Ok(CommandOutcome::Done)
 }

@@ -8,14 +8,15 @@ use document::Document;
 use document::text::instant;
 use kernel::SimTime;
 use scenario::why::otherwise;
-use scenario::{Run, listing, report, simulate};
+use scenario::{Run, Tone, listing, report, simulate};
 use timeline::Frame;
 use timeline::svg::{NOW_WIDTH, SvgOptions, Theme, WIDTH, animated_svg, framed_svg, now, with_link};
 
 use crate::CommandOutcome;
 use crate::args::{DetailArg, RunArgs, RunFormat, ThemeArg};
+use crate::fail_on::Findings;
 use crate::link::link_to;
-use crate::output::{print, write_output};
+use crate::output::{Styled, print, write_output};
 use crate::png;
 use crate::scenarios::{NamedDocument, load_changed, problems_error};
 
@@ -34,12 +35,27 @@ pub(crate) fn run(args: &RunArgs) -> Result<CommandOutcome> {
     }
     let report = told(&document, &run, args, format)?;
     match (format, &args.output) {
-        (RunFormat::Summary | RunFormat::Table | RunFormat::Program, None) => {
-            print(&String::from_utf8_lossy(&report))?
+        (RunFormat::Summary | RunFormat::Table, None) => {
+            with_colour(&String::from_utf8_lossy(&report), run.headline.tone).print()?;
         }
+        (RunFormat::Program, None) => print(&String::from_utf8_lossy(&report))?,
         (_, output) => write_output(&report, output.as_deref())?,
     }
-    Ok(CommandOutcome::Done)
+    Ok(args.fail_on.outcome(|| Findings::of_run(&run)))
+}
+
+/// Colours the verdict of a report. It follows the title and an empty line, and continues on indented lines.
+fn with_colour(report: &str, tone: Tone) -> Styled {
+    let (title, rest) = report.split_at(report.find("\n\n").map_or(0, |end| end + 2));
+    let mut lines = rest.split_inclusive('\n');
+    let first = lines.next().map_or(0, str::len);
+    let further: usize = lines.take_while(|line| line.starts_with(' ')).map(str::len).sum();
+    let (verdict, rest) = rest.split_at(first + further);
+    let mut out = Styled::default();
+    out.push(title);
+    out.paint(tone, verdict);
+    out.push(rest);
+    out
 }
 
 /// Formats a run as the arguments ask.

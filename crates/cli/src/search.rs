@@ -1,18 +1,20 @@
 //! `fencepost search`: searches for faults that do harm.
 
-use std::fmt::Write as _;
-
 use anyhow::Result;
+use document::Problems;
+use document::model::Scenario;
 use document::text::length;
-use explore::{Bounds, CounterexampleSearch, report};
-use scenario::simulate;
+use explore::{Bounds, Counterexample, CounterexampleSearch, SearchAnswer, report};
+use scenario::{Tone, simulate};
 
 use crate::CommandOutcome;
 use crate::all_cores::finish_round;
-use crate::args::SearchArgs;
+use crate::args::{Format, SearchArgs};
+use crate::fail_on::{Finding, Findings};
 use crate::link::link;
-use crate::output::{print, write_output};
+use crate::output::{Styled, write_output};
 use crate::scenarios::{NamedDocument, load_changed, problems_error};
+use crate::wrap::paragraph;
 
 pub(crate) fn search(args: &SearchArgs) -> Result<CommandOutcome> {
     let NamedDocument { name, document } = load_changed(&args.scenario)?;
@@ -27,51 +29,74 @@ pub(crate) fn search(args: &SearchArgs) -> Result<CommandOutcome> {
     let variant = args.scenario.variant.as_deref();
     let found = result.found.as_ref();
     let link = found.map(|found| link(&found.document, variant, found.faults.first().map(String::as_str)));
-    if args.json {
-        let json = report::search_answer_json(&answer, link.as_deref());
-        write_output(format!("{json:#}\n").as_bytes(), None)?;
-    } else {
-        let mut out = format!("{}\n\n{}\n", scenario.title, answer.sentence());
-        if let Some(found) = found {
-            out.push('\n');
-            if let Some(instruction) = &answer.instruction {
-                let _ = writeln!(out, "{instruction}\n");
-            }
-            for fault in found.faults.iter().filter_map(|id| found.document.at(&format!("fault.{id}"))) {
-                let _ = writeln!(out, "  {fault}\n");
-            }
-            let shown = found.document.scenario().map_err(wrong)?;
-            let headline = explore::examined(&simulate(&shown));
-            let other = if headline.sentence == headline.availability {
-                headline.data
-            } else {
-                headline.availability
-            };
-            for sentence in
-                [headline.sentence, headline.because, other].iter().filter(|text| !text.is_empty())
-            {
-                let _ = writeln!(out, "{sentence}");
-            }
-            if shown.duration != scenario.duration {
-                let [needed, given] = [shown.duration.0, scenario.duration.0].map(length);
-                let _ = writeln!(
-                    out,
-                    "This run lasts {needed}: the scenario's {given} are too short to show it."
-                );
-            }
+    let findings = Findings::of_search(&answer);
+    match args.format {
+        Format::Json => {
+            let json = report::search_answer_json(&answer, link.as_deref());
+            write_output(format!("{json:#}\n").as_bytes(), None)?;
         }
-        let notes = answer.notes();
-        if !notes.is_empty() {
-            let _ = writeln!(out, "\n{}", notes.join("\n"));
-        }
-        if let Some(link) = link {
-            let _ = writeln!(out, "\nTo open this run, append this to the address of the page:\n{link}");
-        }
-        print(&out)?;
+        Format::Text => text(&scenario, &answer, findings.violation, link).map_err(wrong)?.print()?,
     }
-    Ok(match result.found {
-        Some(_) => CommandOutcome::Failed,
+    // Without the option, the exit code depends only on the reported run, also after an interruption.
+    Ok(match args.fail_on {
+        Some(fail_on) => fail_on.outcome(|| findings),
+        None if found.is_some() => CommandOutcome::Failed,
         None if result.judged == 0 => CommandOutcome::Unknown,
         None => CommandOutcome::Done,
     })
+}
+
+fn text(
+    scenario: &Scenario,
+    answer: &SearchAnswer,
+    violation: Finding,
+    link: Option<String>,
+) -> Result<Styled, Problems> {
+    let mut out = Styled::default();
+    out.push(&(paragraph(&scenario.title) + "\n"));
+    // A search is a sample, so it is not green if it finds nothing.
+    let tone = match violation {
+        Finding::Present if answer.has_flaw => Tone::Bad,
+        Finding::Present | Finding::Unknown(_) => Tone::Fault,
+        Finding::Absent => Tone::Plain,
+    };
+    out.paint(tone, &paragraph(&answer.sentence()));
+    if let Some(found) = &answer.result.found {
+        out.push("\n");
+        if let Some(instruction) = &answer.instruction {
+            out.push(&(paragraph(instruction) + "\n"));
+        }
+        describe(&mut out, scenario, found)?;
+    }
+    let notes = answer.notes();
+    if !notes.is_empty() {
+        out.push(&format!("\n{}", paragraph(&notes.join("\n"))));
+    }
+    if let Some(link) = link {
+        let advice = paragraph("To open this run, append this to the address of the page:");
+        out.push(&format!("\n{advice}{link}\n"));
+    }
+    Ok(out)
+}
+
+/// Adds the faults that were found, and the verdict of their run.
+fn describe(out: &mut Styled, scenario: &Scenario, found: &Counterexample) -> Result<(), Problems> {
+    for fault in found.faults.iter().filter_map(|id| found.document.at(&format!("fault.{id}"))) {
+        out.push(&format!("  {fault}\n\n"));
+    }
+    let shown = found.document.scenario()?;
+    let headline = explore::examined(&simulate(&shown));
+    let other =
+        if headline.sentence == headline.availability { headline.data } else { headline.availability };
+    out.paint(headline.tone, &paragraph(&headline.sentence));
+    for sentence in [headline.because, other].iter().filter(|text| !text.is_empty()) {
+        out.push(&paragraph(sentence));
+    }
+    if shown.duration != scenario.duration {
+        let [needed, given] = [shown.duration.0, scenario.duration.0].map(length);
+        out.push(&paragraph(&format!(
+            "This run lasts {needed}: the scenario's {given} are too short to show it."
+        )));
+    }
+    Ok(())
 }

@@ -190,5 +190,5 @@ pub(crate) fn merge(args: &MergeArgs) -> Result<CommandOutcome> {
         }
         piece.restore(&mut search)?;
     }
-    report(&scenario, varied, &search.odds().map_err(wrong)?, None, args.json, args.csv)
+    report(&scenario, varied, &search.odds().map_err(wrong)?, None, args.format)
 }

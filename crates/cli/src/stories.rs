@@ -10,6 +10,7 @@ use crate::CommandOutcome;
 use crate::args::{ListFormat, StoriesArgs};
 use crate::output::{print, write_output};
 use crate::scenarios::problems_error;
+use crate::wrap::{USUAL_COLUMNS, item, paragraph, terminal_columns};
 
 pub(crate) fn stories(args: StoriesArgs) -> Result<CommandOutcome> {
     let mut stories = Vec::new();
@@ -18,7 +19,8 @@ pub(crate) fn stories(args: StoriesArgs) -> Result<CommandOutcome> {
             Document::parse(story.text).map_err(|problems| problems_error(story.name, &problems))?;
         stories.push((story.name, document));
     }
-    match args.format {
+    match ListFormat::chosen(args.format, args.all) {
+        ListFormat::Summary => print(&names(&stories, terminal_columns().unwrap_or(USUAL_COLUMNS)))?,
         ListFormat::Table => print(&table(&stories))?,
         ListFormat::Json => {
             let list: Value = stories.iter().map(|(name, document)| entry(name, document)).collect();
@@ -28,17 +30,31 @@ pub(crate) fn stories(args: StoriesArgs) -> Result<CommandOutcome> {
     Ok(CommandOutcome::Done)
 }
 
+/// Returns the names in as many columns as fit.
+fn names(stories: &[(&str, Document)], room: usize) -> String {
+    const GAP: usize = 2;
+    let width = stories.iter().map(|(name, _)| name.len()).max().unwrap_or(0) + GAP;
+    let rows = stories.len().div_ceil(((room + GAP) / width).max(1));
+    let mut out = String::new();
+    for row in 0..rows {
+        let names = stories.iter().skip(row).step_by(rows).map(|(name, _)| format!("{name:width$}"));
+        let _ = writeln!(out, "{}", names.collect::<String>().trim_end());
+    }
+    out + "\n" + &paragraph("`fencepost run NAME` runs a scenario. --all shows the titles and the variants.")
+}
+
 fn table(stories: &[(&str, Document)]) -> String {
     let width = |names: &mut dyn Iterator<Item = usize>| names.max().unwrap_or(0);
     let name_width = width(&mut stories.iter().map(|(name, _)| name.chars().count()));
     let mut out = String::new();
     for (name, document) in stories {
         let title = document.get("title").unwrap_or_default();
-        let _ = writeln!(out, "{name:name_width$}  {title}");
+        out += &item(&format!("{name:name_width$}  "), &title);
         let variants = document.variants();
         let variant_width = width(&mut variants.iter().map(|(variant, _)| variant.chars().count()));
         for (variant, about) in variants {
-            let _ = writeln!(out, "{}", format!("  --variant {variant:variant_width$}  {about}").trim_end());
+            let lines = item(&format!("  --variant {variant:variant_width$}  "), &about);
+            let _ = writeln!(out, "{}", lines.trim_end());
         }
     }
     out

@@ -8,9 +8,10 @@ use explore::{Extent, Figure, Limit, Margin, Tolerance, ToleranceSearch, Toleran
 
 use crate::CommandOutcome;
 use crate::all_cores::finish;
-use crate::args::{ConfigurationArgs, ScenarioArgs, TolerancesArgs};
+use crate::args::{ConfigurationArgs, Format, ScenarioArgs, TolerancesArgs};
 use crate::output::print;
 use crate::scenarios::{NamedDocument, changed, load_changed, problems_error};
+use crate::wrap::{item, paragraph};
 
 pub(crate) fn tolerances(args: &TolerancesArgs) -> Result<CommandOutcome> {
     let NamedDocument { name, document } = load(&args.configuration)?;
@@ -19,11 +20,11 @@ pub(crate) fn tolerances(args: &TolerancesArgs) -> Result<CommandOutcome> {
     let mut search = search.map_err(|problems| problems_error(&name, &problems))?;
     finish(search.parts())?;
     let sheet = search.result();
-    match (&sheet.figures[..], args.json) {
+    match (&sheet.figures[..], args.format) {
         ([Tolerance { run: Some(run), .. }], _) => print(&run.to_toml())?,
         ([only], _) => bail!("{name}: no run shows `{}` ({})", only.figure.name(), only.value_text()),
-        (_, true) => print(&format!("{:#}\n", sheet.json()))?,
-        (_, false) => print(&format!("Tolerances of {name}\n{}", text(&sheet)))?,
+        (_, Format::Json) => print(&format!("{:#}\n", sheet.json()))?,
+        (_, Format::Text) => print(&format!("Tolerances of {name}\n{}", text(&sheet)))?,
     }
     Ok(CommandOutcome::Done)
 }
@@ -72,7 +73,7 @@ pub(crate) fn table(
             let _ = writeln!(text, "\n{}", figure.group().title());
         }
         let _ = writeln!(text, "  {:<32}{}", figure.label(), cells(tolerance).trim_end());
-        text.extend(tolerance.caveat().map(|caveat| format!("    ({caveat})\n")));
+        text.extend(tolerance.caveat().map(|caveat| item("    ", &format!("({caveat})"))));
         if figure == Figure::Overlap && last.margin.is_some() {
             let row = |cell: fn(Margin) -> Extent| {
                 let cell = |sheet: &&Tolerances| sheet.margin.map(|margin| cell(margin).to_string());
@@ -91,7 +92,7 @@ fn text(sheet: &Tolerances) -> String {
     let width = sheet.figures.iter().map(|tolerance| tolerance.value_text().len()).max().unwrap_or(0);
     let mut text = match sheet.settings_text() {
         none if none.is_empty() => none,
-        settings => format!("Settings of the holder: {settings}\n"),
+        settings => paragraph(&format!("Settings of the holder: {settings}")),
     };
     let cells = |tolerance: &Tolerance| {
         let shortest =
@@ -102,9 +103,11 @@ fn text(sheet: &Tolerances) -> String {
     };
     text += &table(&[sheet], cells, |values| values.concat());
     if let Some(requests) = sheet.requests {
-        let _ = writeln!(text, "\nRequests: {}.", requests.text());
+        text += &paragraph(&format!("\nRequests: {}.", requests.text()));
     }
-    let _ = writeln!(text, "\n{}\n{}", sheet.evidence.text(), sheet.notes.join("\n"));
-    text + "A proven value holds for all phases and random waits. A sampled one is the worst that was found.\n\
-            `--run NAME` prints the scenario that shows a value, for `fencepost run -`.\n"
+    text += &paragraph(&format!("\n{}\n{}", sheet.evidence.text(), sheet.notes.join("\n")));
+    text + &paragraph(
+        "A proven value holds for all phases and random waits. A sampled one is the worst that was found.\n\
+         `--run NAME` prints the scenario that shows a value, for `fencepost run -`.",
+    )
 }

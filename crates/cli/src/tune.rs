@@ -7,10 +7,11 @@ use explore::{Goals, Proposal, Tolerance, Tolerances, TuneSearch, Tuning};
 
 use crate::CommandOutcome;
 use crate::all_cores::finish_round;
-use crate::args::TuneArgs;
+use crate::args::{Format, TuneArgs};
 use crate::output::print;
 use crate::scenarios::{NamedDocument, problems_error};
 use crate::tolerances::{load, table};
+use crate::wrap::{item, paragraph};
 
 pub(crate) fn tune(args: &TuneArgs) -> Result<CommandOutcome> {
     let mut goals = Goals { takeover: args.takeover, ..Goals::default() };
@@ -23,10 +24,10 @@ pub(crate) fn tune(args: &TuneArgs) -> Result<CommandOutcome> {
     while finish_round(search.parts())? {}
     let tuning =
         search.result().with_context(|| format!("the search for settings of {name} has no result"))?;
-    match args.json {
-        true => print(&format!("{:#}\n", tuning.json()))?,
-        false => print(&format!("Goal for {name}: {}\n{}", goals.text(), text(&tuning, &search)))?,
-    }
+    print(&match args.format {
+        Format::Json => format!("{:#}\n", tuning.json()),
+        Format::Text => paragraph(&format!("Goal for {name}: {}", goals.text())) + &text(&tuning, &search),
+    })?;
     Ok(if tuning.conflict.is_none() { CommandOutcome::Done } else { CommandOutcome::Failed })
 }
 
@@ -35,16 +36,14 @@ fn text(tuning: &Tuning, search: &TuneSearch) -> String {
     let is_met = search.goals().are_met(&tuning.before);
     if is_met {
         let but = tuning.before.hazard().map(|hazard| format!(", but {hazard}")).unwrap_or_default();
-        let _ = match settings.has_assumed() {
-            true => writeln!(
-                text,
-                "The settings that the import assumed would meet this goal{but}. Yours can differ."
-            ),
-            false => writeln!(text, "The current settings already meet this goal{but}."),
-        };
+        text += &paragraph(&if settings.has_assumed() {
+            format!("The settings that the import assumed would meet this goal{but}. Yours can differ.")
+        } else {
+            format!("The current settings already meet this goal{but}.")
+        });
     }
     if let Some(conflict) = &tuning.conflict {
-        let _ = writeln!(text, "\nNo settings were found that meet this goal.\n{conflict}");
+        text += &paragraph(&format!("\nNo settings were found that meet this goal.\n{conflict}"));
     }
     let proposals: Vec<&Proposal> =
         tuning.proposals.iter().chain(&tuning.nearest).filter(|_| !is_met).collect();
@@ -55,14 +54,14 @@ fn text(tuning: &Tuning, search: &TuneSearch) -> String {
             (None, _) if nth == 1 => "Option 1".to_owned(),
             (None, _) => format!("Option {nth}, the closest to the goal"),
         };
-        let _ = writeln!(text, "\n{title}");
+        let _ = write!(text, "\n{}", paragraph(&title));
         for (setting, value) in settings.list().iter().zip(&proposal.values) {
             let now = if settings.is_assumed(setting) { "assumed to be" } else { "now" };
             let (name, old) = (setting.name, setting.text(setting.value));
             let _ = writeln!(text, "  {name}: {} ({now} {old})", setting.text(*value));
         }
         if let Some(hazard) = proposal.hazard(&tuning.before) {
-            let _ = writeln!(text, "  With these settings, {hazard}.");
+            text += &item("  ", &format!("With these settings, {hazard}."));
         }
         // Plain words would repeat the lines above.
         for snippet in proposal.snippets.iter().filter(|snippet| snippet.format != "settings") {
@@ -72,7 +71,7 @@ fn text(tuning: &Tuning, search: &TuneSearch) -> String {
     let sheets: Vec<&Tolerances> = std::iter::once(&tuning.before)
         .chain(proposals.iter().map(|proposal| &proposal.tolerances))
         .collect();
-    format!("{text}{}{}\n{}", comparison(&sheets), tuning.before.evidence.text(), notes(&sheets))
+    [text, comparison(&sheets), paragraph(&tuning.before.evidence.text()), notes(&sheets)].concat()
 }
 
 fn title(nth: usize, sheets: usize) -> String {
@@ -91,8 +90,8 @@ fn notes(sheets: &[&Tolerances]) -> String {
         let columns = (0..sheets.len()).filter(|nth| sheets[*nth].notes.contains(note));
         let columns: Vec<String> = columns.map(|nth| title(nth, sheets.len())).collect();
         let line = match columns.len() == sheets.len() {
-            true => format!("{note}\n"),
-            false => format!("({}) {note}\n", columns.join(", ")),
+            true => paragraph(note),
+            false => paragraph(&format!("({}) {note}", columns.join(", "))),
         };
         if !lines.contains(&line) {
             lines.push(line);
@@ -126,8 +125,6 @@ fn comparison(sheets: &[&Tolerances]) -> String {
         rate.unwrap_or_else(|| "-".to_owned())
     };
     let requests = row(sheets.iter().map(rate).collect());
-    format!(
-        "\n{:34}{titles}{figures}\n{:34}{requests}\n\nValues that are not proven are the worst of the sampled runs.\n",
-        "", "Holder's requests per second"
-    )
+    let note = paragraph("Values that are not proven are the worst of the sampled runs.");
+    format!("\n{:34}{titles}{figures}\n{:34}{requests}\n\n{note}", "", "Holder's requests per second")
 }

@@ -2,11 +2,15 @@
 
 use std::fmt::Write as _;
 
+use document::model::Scenario;
+use document::product::Evidence;
 use document::text::{count, join_words, length, seconds};
 use explore::{Interval, LongestSafe, Odds, Outcome, Strip, Vary};
 use kernel::Span;
 use scenario::report::Columns;
 use scenario::{Availability, Tone};
+
+use crate::wrap::paragraph;
 
 /// Number of characters in the picture of a strip.
 const WIDTH: u64 = 60;
@@ -39,8 +43,8 @@ const RANGES_MAX: usize = 6;
 /// Maximum number of rows in a table.
 const ROWS_MAX: usize = 30;
 
-pub(super) fn table(title: &str, vary: &Vary, odds: &Odds) -> String {
-    let mut out = format!("{title}\n\n");
+pub(super) fn table(scenario: &Scenario, vary: &Vary, odds: &Odds) -> String {
+    let mut out = paragraph(&scenario.title) + "\n";
     match (&odds.second, odds.rows.as_slice()) {
         (None, [(_, strip)]) => one(&mut out, vary, strip, odds.longest_safe.as_ref()),
         (second, rows) => {
@@ -49,7 +53,13 @@ pub(super) fn table(title: &str, vary: &Vary, odds: &Odds) -> String {
         }
     }
     out.push('\n');
-    out + &proof(odds)
+    out += &proof(odds);
+    if odds.share(Outcome::Safe) > 0.0
+        && let Some(condition) = Evidence::of(scenario).condition()
+    {
+        out += &paragraph(&condition);
+    }
+    out
 }
 
 fn one(out: &mut String, vary: &Vary, strip: &Strip, longest_safe: Option<&LongestSafe>) {
@@ -60,17 +70,17 @@ fn one(out: &mut String, vary: &Vary, strip: &Strip, longest_safe: Option<&Longe
         out.push_str(&sentence(start, has, strip));
     }
     if let Some(why) = strip.unsettled() {
-        let _ = writeln!(out, "Runs with an unknown outcome did not settle: {}.", why.text());
+        out.push_str(&paragraph(&format!("Runs with an unknown outcome did not settle: {}.", why.text())));
     }
     if strip.lacks_store() {
-        out.push_str("The workers have no common store, so data is not judged.\n");
+        out.push_str(&paragraph("The workers have no common store, so data is not judged."));
     } else if strip.share(Outcome::Safe) == 1.0 {
         let sampled = if strip.proven() < 1.0 { "sampled " } else { "" };
-        let _ = writeln!(out, "No safety violation for any of the {sampled}{}.", values(vary));
+        out.push_str(&paragraph(&format!("No safety violation for any of the {sampled}{}.", values(vary))));
     }
     // Without harm, unfinished work is the news.
     if let Some(longest_safe) = longest_safe.filter(|_| strip.worst() != Outcome::Stalled) {
-        let _ = writeln!(out, "{longest_safe}");
+        out.push_str(&paragraph(&longest_safe.to_string()));
     }
     let mut columns = Columns::new("Outcomes", &["from", "to", "outcome", ""]);
     for interval in intervals.iter().take(ROWS_MAX) {
@@ -138,7 +148,7 @@ fn sentence(start: &str, has: fn(&Interval) -> bool, strip: &Strip) -> String {
         ranges.push(format!("{} more ranges", more.len()));
     }
     let share = percent(strip.share_of(has));
-    format!("{start} for {share} of the {}: {}.\n", values(&strip.vary), join_words(&ranges, "and"))
+    paragraph(&format!("{start} for {share} of the {}: {}.", values(&strip.vary), join_words(&ranges, "and")))
 }
 
 fn range(interval: &Interval) -> String {
@@ -181,17 +191,17 @@ fn proof(odds: &Odds) -> String {
         _ => "sampled or unknown",
     };
     let mut out = match proven {
-        1.0 => format!("{runs} runs prove the outcome for every value, in whole milliseconds.\n"),
+        1.0 => format!("{runs} runs prove the outcome for every value, in whole milliseconds."),
         _ => format!(
-            "{runs} runs prove the outcome for {} of the values. The others are {others}.\n",
+            "{runs} runs prove the outcome for {} of the values. The others are {others}.",
             percent(proven)
         ),
     };
     if odds.second.is_some() {
         let _ =
-            writeln!(out, "This holds for the {rows} values{values} in the map. Others were not examined.");
+            write!(out, "\nThis holds for the {rows} values{values} in the map. Others were not examined.");
     }
-    out
+    paragraph(&out)
 }
 
 /// Formats a share as a percentage with one decimal. Only nothing is "0 %", and only all "100 %".

@@ -4,12 +4,13 @@
 mod check;
 mod common;
 mod compare;
+mod fail_on;
 mod files;
 mod fixes;
+mod flags;
 mod formats;
 mod import;
 mod lint;
-mod manual;
 mod new;
 mod odds;
 mod released;
@@ -19,6 +20,8 @@ mod search;
 mod shards;
 mod spellings;
 mod summary;
+#[cfg(unix)]
+mod terminal;
 mod tolerances;
 #[cfg(unix)]
 mod transcripts;

@@ -17,7 +17,10 @@ fn keys(value: &Value) -> Vec<&str> {
 fn every_interval_has_the_outcome_of_its_runs() {
     let text = odds(&["--vary", "fault.a-pause.at=0s..6s", "--json"]);
     let odds: Value = serde_json::from_str(&text).expect("the output is JSON");
-    assert_eq!(keys(&odds), ["runs", "proven", "harm", "longest_safe_us", "intervals", "unknown", "claims"]);
+    assert_eq!(
+        keys(&odds),
+        ["runs", "proven", "harm", "longest_safe_us", "intervals", "unknown", "claims", "evidence"]
+    );
     assert_eq!((&odds["proven"], &odds["longest_safe_us"]), (&json!(1.0), &json!(9_300_000)));
     let intervals = odds["intervals"].as_array().expect("intervals");
     assert_eq!(

@@ -34,12 +34,20 @@ pub(crate) fn with_input(args: &[&str], input: &str) -> Ran {
     Ran { code: output.status.code(), stdout: text(output.stdout), stderr: text(output.stderr) }
 }
 
-/// Runs a command whose standard output is a terminal.
+/// Runs a command whose standard output is a terminal of 80 columns without colours.
 #[cfg(unix)]
 pub(crate) fn on_terminal(mut command: Command) -> Ran {
+    command.env("NO_COLOR", "1");
+    on_terminal_of(80, command)
+}
+
+/// Runs a command whose standard output is a terminal of this width.
+#[cfg(unix)]
+pub(crate) fn on_terminal_of(columns: u16, mut command: Command) -> Ran {
     use std::io::Read as _;
 
-    let terminal = nix::pty::openpty(None, None).expect("open a pseudo-terminal");
+    let size = nix::pty::Winsize { ws_row: 24, ws_col: columns, ws_xpixel: 0, ws_ypixel: 0 };
+    let terminal = nix::pty::openpty(&size, None).expect("open a pseudo-terminal");
     command.stdin(Stdio::null()).stdout(terminal.slave).stderr(Stdio::piped());
     let child = command.spawn().expect("start the command");
     // The output does not end while the command keeps the terminal open.

@@ -1,0 +1,62 @@
+//! Tests of `--fail-on`.
+
+use crate::common::fencepost;
+
+/// Checks the exit codes of a command with `damage` and with `unsafe`, and that code 3 has a reason.
+#[track_caller]
+fn check(line: &str, expected: [i32; 2]) {
+    let codes = ["damage", "unsafe"].map(|finding| {
+        let ran = fencepost(&line.split(' ').chain(["--fail-on", finding]).collect::<Vec<_>>());
+        assert_eq!(ran.stderr.is_empty(), ran.code != Some(3), "{line}: {}", ran.stderr);
+        ran.code.unwrap()
+    });
+    assert_eq!(codes, expected, "{line}");
+}
+
+#[test]
+fn a_run_is_judged_after_it_has_settled() {
+    check("run lab", [0, 0]);
+    check("run none --format toml", [1, 1]);
+    // The damage comes after the end of the scenario.
+    check("run tests/answers/pause-outlasts-run.toml", [1, 1]);
+    // The service loses a grant, and the fence protects the data.
+    check("run felix --variant memory", [0, 1]);
+    // The scenario has no store.
+    check("run leader-election-lost", [3, 0]);
+}
+
+#[test]
+fn a_run_that_cannot_settle_does_not_pass() {
+    check("run tests/answers/stopped-run-is-safe.toml --format toml", [3, 3]);
+}
+
+#[test]
+fn a_search_passes_only_if_it_has_looked_for_the_finding() {
+    check("search versioned-row --budget 20", [0, 0]);
+    check("search none --budget 2", [1, 1]);
+    // The search stops at a lost grant.
+    check("search felix --variant memory --kinds crash --budget 200", [3, 1]);
+    // The only run has no fault.
+    check("search lab --budget 1", [3, 3]);
+    // The scenario has no store.
+    check("search leader-election-lost --budget 20", [3, 1]);
+}
+
+#[test]
+fn each_named_row_of_a_comparison_counts() {
+    check("compare lab --locks postgres-row --fence", [0, 0]);
+    check("compare lab --locks postgres-row,none", [3, 1]);
+    check("compare none --locks none", [1, 1]);
+    // The lock has no token, so the fence rejects every write.
+    check("compare lab --locks redlock --fence", [3, 3]);
+}
+
+#[test]
+fn only_a_search_fails_by_default() {
+    for (line, default) in [("run none", 0), ("compare none --locks none", 0), ("search none --budget 2", 1)]
+    {
+        let code =
+            |option: &[&str]| fencepost(&line.split(' ').chain(option.to_vec()).collect::<Vec<_>>()).code;
+        assert_eq!([code(&[]), code(&["--fail-on", "never"])], [Some(default), Some(0)], "{line}");
+    }
+}
