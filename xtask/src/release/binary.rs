@@ -1,14 +1,16 @@
 //! The command line for this system, as an archive.
 
+use std::collections::BTreeSet;
 use std::env::consts::EXE_SUFFIX;
 use std::fs::{self, File};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, Result, ensure};
 use flate2::Compression;
 use flate2::write::GzEncoder;
 use tar::{Builder, HeaderMode};
 
+use crate::folder;
 use crate::log::{self, Stopwatch};
 use crate::process::{Output, Program};
 use crate::project::{Project, VERSION};
@@ -26,7 +28,7 @@ const PROGRAMS: &[(&str, &str)] = &[
 /// Newest version 2.N of glibc that a published program may need (docs/compatibility.md).
 const GLIBC_MINOR_MAX: u32 = 34;
 
-/// Builds the command line and packs it with its licences and its README.
+/// Builds the command line and packs it with its man pages, its licences and its README.
 pub(super) fn build(project: &Project, into: &Path, is_published: bool) -> Result<()> {
     log::line("Building the command line (about five minutes the first time)");
     let watch = Stopwatch::start();
@@ -59,8 +61,23 @@ pub(super) fn build(project: &Project, into: &Path, is_published: bool) -> Resul
             .append_path_with_name(&file, to)
             .with_context(|| format!("cannot pack {}", file.display()))?;
     }
+    for page in man_pages(project)? {
+        let to = Path::new(&name).join("man1").join(page.file_name().context("the path has no file name")?);
+        archive
+            .append_path_with_name(&page, to)
+            .with_context(|| format!("cannot pack {}", page.display()))?;
+    }
     archive.into_inner()?.finish()?;
     Ok(())
+}
+
+/// Lets the built command write its man pages. Returns them sorted, so that the archive is the same each time.
+fn man_pages(project: &Project) -> Result<BTreeSet<PathBuf>> {
+    let pages = project.target().join("release/man1");
+    folder::empty(&pages)?;
+    let command = project.target().join(format!("release/fencepost{EXE_SUFFIX}"));
+    Program::new(command).arg("man").arg(&pages).succeed().context("cannot write the man pages")?;
+    fs::read_dir(&pages)?.map(|entry| Ok(entry?.path())).collect()
 }
 
 /// Returns the target triple of this system.
