@@ -151,13 +151,16 @@ impl<A: App> Raft<A> {
         now: Mono,
         out: &mut impl Outbox<RaftTypes<A>>,
     ) {
+        let protects = !forced && self.protects_a_leader(now);
         if term > self.term {
-            if !forced && self.protects_a_leader(now) {
+            if protects {
                 return;
             }
             self.follow(term, None, now, out);
         }
-        let granted = term == self.term && self.can_vote_for(from) && last >= self.log.last();
+        // A late answer can have raised this server's term while the lease of the last leader still lasts.
+        let keeps_lease = protects && matches!(self.config.reads, Reads::Lease { .. });
+        let granted = term == self.term && !keeps_lease && self.can_vote_for(from) && last >= self.log.last();
         if granted {
             if self.vote != Some(from) {
                 self.vote = Some(from);

@@ -5,7 +5,8 @@ use std::rc::Rc;
 
 use kernel::{Effect, Effects, Input, Mono, ProcessId, Rng, Span, Stream};
 use raft::{
-    App, Append, Config, Disk, ElectionTimeout, Entry, LogId, Message, Payload, Raft, RaftTypes, Rejection,
+    App, Append, Config, Disk, ElectionTimeout, Entry, LogId, Message, Payload, Raft, RaftTypes, Reads,
+    Rejection,
 };
 
 #[derive(Clone, Debug)]
@@ -22,9 +23,13 @@ fn entries(terms: &[u64], from: u64) -> Rc<[Entry<Nothing>]> {
 
 /// Creates server 0 of three, with entries of these terms.
 fn follower(terms: &[u64]) -> Raft<Nothing> {
+    follower_with(Reads::ReadIndex, terms)
+}
+
+fn follower_with(reads: Reads, terms: &[u64]) -> Raft<Nothing> {
     let election = ElectionTimeout::uniform(Span::from_millis(100), Span::from_millis(200));
     let peers = [ProcessId(0), ProcessId(1), ProcessId(2)];
-    let config = Config::new(ProcessId(0), peers, Span::from_millis(30), election);
+    let config = Config { reads, ..Config::new(ProcessId(0), peers, Span::from_millis(30), election) };
     let mut disk = Disk { term: 2, ..Disk::default() };
     disk.log.graft(&entries(terms, 1));
     Raft::start(config, &disk, Rng::new(Stream::new(1, 1, 1)))
@@ -121,4 +126,30 @@ fn a_late_append_takes_nothing_back() {
     let said = hears(&mut raft, append(LogId { term: 1, index: 1 }, 1, &[2]));
     assert!(matches!(said[..], [Message::Accepted { term: 3, through: 2 }]), "{said:?}");
     assert_eq!(raft.last_index(), 4);
+}
+
+/// A late refusal of a pre-vote raises the follower's term just after a heartbeat. The leader still counts on that
+/// heartbeat for its lease.
+#[test]
+fn a_follower_does_not_vote_inside_the_lease_of_its_last_leader() {
+    let votes_after = |reads, millis: u64| {
+        let mut raft = follower_with(reads, &[1]);
+        hears(&mut raft, Message::Heartbeat { term: 3, commit: 1, round: 1 });
+        hears(&mut raft, Message::PreVoteAnswer { term: 4, granted: false });
+        assert_eq!(raft.term(), 4);
+        let msg = Message::Vote { term: 4, last: LogId { term: 3, index: 2 }, forced: false };
+        let mut out = Effects::<RaftTypes<Nothing>>::default();
+        raft.on(
+            Input::Message { from: ProcessId(2), msg: &msg },
+            Mono::from_micros(millis * 1_000),
+            &mut out,
+        );
+        out.0.iter().any(|effect| {
+            matches!(effect, Effect::Send { msg: Message::VoteAnswer { granted: true, .. }, .. })
+        })
+    };
+    let lease = Reads::Lease { span: Span::from_millis(90) };
+    assert!(!votes_after(lease, 32) && !votes_after(lease, 99));
+    assert!(votes_after(lease, 100));
+    assert!(votes_after(Reads::ReadIndex, 32));
 }
