@@ -1,7 +1,7 @@
 //! Recordings: the events of a scenario that ran on real servers, as text in the document.
 //!
 //! Each line has a time, a process and an event. All times are microseconds since the start; `-`
-//! stands for a missing value. `docs/live.md` lists the events. Documents keep recordings for years,
+//! stands for a missing value. `verbs` lists the events. Documents keep recordings for years,
 //! so the meaning of a line must not change.
 
 mod invalid;

@@ -27,10 +27,14 @@ const MEASURES: &[Measure] = &[
     Measure::One("lock/postgres-advisory.sql", |_| sql::advisory_lock()),
     Measure::One("lock/postgres-row.sql", |_| sql::row_lock()),
     Measure::One("store/fenced-row.sql", |_| {
-        sql::store("fenced-row", &[("5", "UPDATE 1"), ("4", "UPDATE 0"), ("6", "UPDATE 1")], "free, held")
+        sql::store(
+            "fenced-row",
+            &[("5", sql::WRITTEN), ("4", sql::REJECTED), ("6", sql::WRITTEN)],
+            "free, held",
+        )
     }),
     Measure::One("store/sql.sql", |_| {
-        sql::store("sql", &[("5", "COMMIT"), ("4", "ROLLBACK"), ("6", "COMMIT")], "free, held")
+        sql::store("sql", &[("5", "COMMIT"), ("4", sql::REJECTED), ("6", "COMMIT")], "free, held")
     }),
     Measure::One("store/unfenced.sql", |_| {
         sql::store("unfenced", &[("5", "UPDATE 1"), ("4", "UPDATE 1")], "free")

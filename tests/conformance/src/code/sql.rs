@@ -9,6 +9,11 @@ use super::{before, text};
 use crate::postgres;
 use crate::recording::Observed;
 
+/// Line that follows the code of a store.
+pub(super) const WRITTEN: &str = "written";
+/// Error with which psql ends if a store rejects a write.
+pub(super) const REJECTED: &str = "no rows returned for \\gset";
+
 pub(super) fn advisory_lock() -> Result<Observed> {
     prints(&text("kind = \"postgres-advisory\"", "", "unfenced")?, &[("1", "t"), ("1", "t")], "free")
 }
@@ -27,22 +32,30 @@ pub(super) fn store(kind: &str, runs: &[(&str, &str)], situations: &str) -> Resu
 pub(super) fn versioned_row() -> Result<Observed> {
     let other = "UPDATE billing SET version = version + 1 WHERE :token = 4 \\g /dev/null";
     let text = before(&super::store("versioned-row")?, "-- Write", other)?;
-    prints(&text, &[("5", "UPDATE 1"), ("4", "UPDATE 0"), ("6", "UPDATE 1")], "free, held")
+    prints(&text, &[("5", WRITTEN), ("4", REJECTED), ("6", WRITTEN)], "free, held")
 }
 
-/// Runs the code with tokens, and checks whether the output of each run contains a line.
+/// Runs the code with tokens, and checks whether the output of each run contains a line, or ends with [`REJECTED`].
 fn prints(text: &str, runs: &[(&str, &str)], situations: &str) -> Result<Observed> {
     let system = &postgres::systems()[3];
     let database = postgres::Database::new(system, &[])?;
     let address = format!("postgresql://postgres@{}/postgres", database.0.host.address());
     let file = database.0.folder.join("code.sql");
-    fs::write(&file, text)?;
+    fs::write(&file, format!("{text}\n\\echo {WRITTEN}\n"))?;
     for (token, line) in runs {
         let mut psql = Command::new(system.program("psql"));
         psql.args([&address, "-At", "-v", &format!("token={token}"), "-f"]).arg(&file);
         let output = psql.output()?;
         let said = String::from_utf8_lossy(&output.stdout);
-        ensure!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
+        let errors = String::from_utf8_lossy(&output.stderr);
+        if *line == REJECTED {
+            ensure!(
+                !output.status.success() && errors.contains(REJECTED),
+                "token {token} is accepted: {said}{errors}"
+            );
+            continue;
+        }
+        ensure!(output.status.success(), "{errors}");
         ensure!(said.lines().any(|said| said == *line), "no line `{line}` with token {token}: {said}");
     }
     Ok(Observed::Answer(situations.into()))
