@@ -41,7 +41,8 @@ const STYLES: [&str; 12] = [
     "../crates/figure/assets/fencepost-figure.css",
 ];
 /// Files of `npm/` that a page with figures requests.
-const SCRIPTS: [&str; 5] = ["fence-post.js", "blocks.js", "frame.html", "frame.css", "frame.js"];
+const SCRIPTS: [&str; 6] =
+    ["fence-post.js", "blocks.js", "block-syntax.js", "frame.html", "frame.css", "frame.js"];
 
 /// Builds the figure into a folder, with all files that a page requests.
 pub(super) fn build(project: &Project, toolbox: &Toolbox, into: &Path) -> Result<()> {
