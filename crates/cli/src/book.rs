@@ -1,5 +1,5 @@
 //! `fencepost book`: a preprocessor for mdBook. Replaces code blocks in the language `fencepost`
-//! with figures. A block with a control is drawn ahead. Any other becomes the `<fence-post>` element,
+//! with figures. A block with a control is pre-rendered. Any other becomes the `<fence-post>` element,
 //! which runs the scenario in the page, around a static picture.
 
 use std::fmt::Write as _;
@@ -80,12 +80,11 @@ fn chapters(value: &mut Value, root: &Chapter) -> Result<()> {
     match value {
         Value::Array(items) => items.iter_mut().try_for_each(|value| chapters(value, root)),
         Value::Object(object) => {
-            let name = object.get("name").and_then(Value::as_str).unwrap_or_default().to_owned();
-            let mut chapter =
-                root.within(Path::new(object.get("path").and_then(Value::as_str).unwrap_or_default()));
+            let path = PathBuf::from(object.get("path").and_then(Value::as_str).unwrap_or_default());
+            let mut chapter = root.within(&path);
             if let Some(Value::String(content)) = object.get_mut("content") {
-                *content =
-                    with_figures(content, &mut chapter).with_context(|| format!("chapter \"{name}\""))?;
+                *content = with_figures(content, &mut chapter)
+                    .with_context(|| root.folder.join(&path).display().to_string())?;
             }
             object.values_mut().try_for_each(|value| chapters(value, root))
         }
@@ -123,7 +122,11 @@ fn with_figures(text: &str, chapter: &mut Chapter) -> Result<String> {
             out.extend([line, &block, end]);
             continue;
         }
-        let html = figure(&block, chapter).map_err(|why| anyhow!("code block at line {}: {why}", nth + 1))?;
+        let html = figure(Block::parse(&block), chapter).map_err(|why| {
+            // The second attempt fails with the line numbers of the page.
+            let why = figure(Block::parse_in_page(&block, nth + 1), chapter).err().unwrap_or(why);
+            anyhow!("code block at line {}: {why}", nth + 1)
+        })?;
         // An empty line would end the HTML block in Markdown, so there is one before and one after it, and none within.
         let indent = &line[..line.len() - line.trim_start_matches(' ').len()];
         out.push('\n');
@@ -151,13 +154,16 @@ fn fence(line: &str) -> Option<(&str, &str)> {
 }
 
 /// Returns the HTML of a block.
-fn figure(text: &str, chapter: &mut Chapter) -> Result<String, String> {
-    let mut block = Block::parse(text);
-    if let Some(file) = block.option("file") {
-        let path = chapter.folder.join(file);
-        block.source = std::fs::read_to_string(&path)
-            .map_err(|error| format!("cannot read {}: {error}", path.display()))?;
-    }
+fn figure(mut block: Block, chapter: &mut Chapter) -> Result<String, String> {
+    let Some(file) = block.option("file") else { return html(&block, chapter) };
+    let path = chapter.folder.join(file);
+    block.source =
+        std::fs::read_to_string(&path).map_err(|error| format!("cannot read {}: {error}", path.display()))?;
+    html(&block, chapter).map_err(|why| format!("{}: {why}", path.display()))
+}
+
+/// Returns the HTML of a block that has its scenario.
+fn html(block: &Block, chapter: &mut Chapter) -> Result<String, String> {
     if block.has_control() {
         let files =
             if std::mem::replace(&mut chapter.has_files, true) { Files::Loaded } else { Files::Inline };
@@ -250,6 +256,24 @@ mod tests {
         assert!(out.ends_with("\n  </fence-post>\n\n"), "{out}");
         let code = "```x``` is code\n";
         assert_eq!(with_figures(code).unwrap(), code);
+    }
+
+    #[test]
+    fn options_can_have_single_quotes_and_comments() {
+        let of = |option: &str| with_figures(&format!("```fencepost\n{option}\nbilling\n```\n"));
+        let plain = of("hide-after = \"4s\"").unwrap();
+        for option in ["hide-after = '4s'", "hide-after = \"4s\" # the question", "hide-after='4s'# 'why'"] {
+            assert_eq!(of(option).unwrap(), plain, "{option}");
+        }
+        assert!(of("hide-aftr = \"4s\"").is_err() && of("file").is_err());
+    }
+
+    #[test]
+    fn a_mistake_in_a_scenario_has_its_line_in_the_page() {
+        let page =
+            "# One\n\n```fencepost\ncontrol = \"none\"\nversion = 1\ntitle = \"t\"\nduration = ?\n```\n";
+        let refused = with_figures(page).unwrap_err().to_string();
+        assert!(refused.contains("line 7"), "{refused}");
     }
 
     #[test]

@@ -1,4 +1,4 @@
-//! A code block of a documentation page: options and a scenario. `npm/blocks.js` reads the same syntax.
+//! A code block of a documentation page: options and a scenario. `npm/block-syntax.js` reads the same syntax.
 
 use scenario::link::Link;
 
@@ -21,11 +21,24 @@ pub struct Block {
 impl Block {
     /// Splits the text of a block.
     pub fn parse(text: &str) -> Self {
+        Self::split(text, "")
+    }
+
+    /// Splits the text of a block that follows `lines_before` lines of its page. The source has empty lines in place of
+    /// those and of the options, so that its errors name lines of the page.
+    pub fn parse_in_page(text: &str, lines_before: usize) -> Self {
+        Self::split(&("\n".repeat(lines_before) + text), "\n")
+    }
+
+    fn split(text: &str, in_place_of_option: &str) -> Self {
         let (mut block, mut is_head) = (Self::default(), true);
         for line in text.split_inclusive('\n') {
             is_head &= !line.trim_start().starts_with(['[', '{']);
             match option(line).filter(|_| is_head) {
-                Some(option) => block.options.push(option),
+                Some(option) => {
+                    block.options.push(option);
+                    block.source.push_str(in_place_of_option);
+                }
                 None => block.source.push_str(line),
             }
         }
@@ -82,10 +95,21 @@ impl Block {
 fn option(line: &str) -> Option<(String, String)> {
     let (name, value) = line.split_once('=')?;
     let name = Options::ALL_NAMES.iter().chain(&OTHER_OPTIONS).find(|known| **known == name.trim())?;
-    let (mut letters, mut value) = (value.trim().strip_prefix('"')?.chars(), String::new());
+    let (value, rest) = quoted(value.trim())?;
+    let rest = rest.trim_start();
+    (rest.is_empty() || rest.starts_with('#')).then(|| ((*name).to_owned(), value))
+}
+
+/// Reads a value in single or double quotes, and returns it with the text after it. Only double quotes have escapes.
+fn quoted(text: &str) -> Option<(String, &str)> {
+    if let Some(literal) = text.strip_prefix('\'') {
+        let (value, rest) = literal.split_once('\'')?;
+        return Some((value.to_owned(), rest));
+    }
+    let (mut letters, mut value) = (text.strip_prefix('"')?.chars(), String::new());
     loop {
         match letters.next()? {
-            '"' => return letters.next().is_none().then(|| ((*name).to_owned(), value)),
+            '"' => return Some((value, letters.as_str())),
             '\\' => value.push(letters.next().filter(|letter| matches!(letter, '"' | '\\'))?),
             letter => value.push(letter),
         }
