@@ -19,6 +19,7 @@ use crate::link::link_to;
 use crate::output::{Styled, print, write_output};
 use crate::png;
 use crate::scenarios::{NamedDocument, load_changed, problems_error};
+use crate::wrap::terminal_columns;
 
 pub(crate) fn run(args: &RunArgs) -> Result<CommandOutcome> {
     let is_read_at_once = io::stdout().is_terminal() && args.output.is_none() && !args.trace;
@@ -65,7 +66,11 @@ fn told(document: &Document, run: &Run, args: &RunArgs, format: RunFormat) -> Re
         RunFormat::Program => listing::text(&listing::programs(document, &run.scenario)),
         RunFormat::Json => report::json_text(run, &otherwise(document, run), args.trace),
         RunFormat::Summary => {
-            report::summary(run, "To see every grant, write and event, use --format table.")
+            let last_line = "To see every grant, write and event, use --format table.";
+            match (terminal_columns(), &args.output) {
+                (Some(columns), None) => report::summary_for_terminal(run, last_line, columns),
+                _ => report::summary(run, last_line),
+            }
         }
         RunFormat::Table => report::table(run) + &trace(run, args.trace, "\nTrace, SHA-256 ", "", ""),
         RunFormat::Markdown => {

@@ -56,7 +56,7 @@ fn sentences_fit_the_terminal_and_keep_their_words() {
         assert!(narrow.lines().count() > piped.lines().count(), "{narrow}");
         assert!(narrow.split_whitespace().eq(piped.split_whitespace()), "{narrow}");
     }
-    for line in ["stories --all", "--help", "odds --help"] {
+    for line in ["run billing", "stories --all", "--help", "odds --help"] {
         let narrow = shown(60, line, "1");
         assert!(narrow.lines().all(|line| line.chars().count() <= 60), "{narrow}");
     }

@@ -21,7 +21,7 @@ pub use self::json::{assessment_json, json, json_text};
 pub use self::load::{Load, load};
 pub use self::markdown::markdown;
 pub use self::mermaid::mermaid;
-pub use self::summary::summary;
+pub use self::summary::{summary, summary_for_terminal};
 pub use self::table::{Columns, table};
 
 /// Returns the lines of the headline, and the likely mistake in the document.

@@ -11,6 +11,8 @@ use crate::present::run::Run;
 const LINES_MAX: usize = 25;
 /// Usual width of a terminal, and the width for a text that needs too many lines there.
 const WIDTHS: [usize; 2] = [80, 100];
+/// Least width, at which each number still fits into a row.
+const WIDTH_MIN: usize = 50;
 
 /// Lines of one sentence, step or table.
 type Paragraph = Vec<String>;
@@ -31,6 +33,19 @@ pub fn summary(run: &Run, last_line: &str) -> String {
         last.push_str(" …");
         longest.pop();
     }
+    joined(&sections)
+}
+
+/// Returns the [`summary`] for a terminal with this number of columns. In one with fewer than 100, it can need more lines.
+pub fn summary_for_terminal(run: &Run, last_line: &str, columns: usize) -> String {
+    let [narrow, wide] = WIDTHS;
+    if columns >= wide {
+        return summary(run, last_line);
+    }
+    joined(&sections_of(run, &verdict(run), last_line, columns.clamp(WIDTH_MIN, narrow)))
+}
+
+fn joined(sections: &[Vec<Paragraph>]) -> String {
     let sections: Vec<String> = sections.iter().map(|section| section.concat().join("\n") + "\n").collect();
     sections.join("\n")
 }
