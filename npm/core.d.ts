@@ -63,7 +63,7 @@ export interface FigureOptions {
   files?: string;
 }
 
-/** Returns the HTML of a figure that is drawn ahead, like `fencepost figure`. Throws a `ScenarioError`. */
+/** Returns the HTML of a pre-rendered figure, like `fencepost figure`. Throws a `ScenarioError`. */
 export function figure(document: ScenarioDocument, options?: Options & FigureOptions): Promise<string>;
 
 /**
