@@ -8,6 +8,7 @@ use std::rc::Rc;
 use kernel::{Input, Now, Outbox, ProcessId, Rng, StartReason};
 use locks::{ClientEvent, ClockReading, GrantId, Key, Token};
 
+use crate::LibraryBehavior;
 use crate::clients::{ForClient, client_of, first_request, for_client};
 use crate::types::{Msg, SimTypes, Timer};
 
@@ -101,6 +102,7 @@ pub struct SidecarConfig {
 #[derive(Clone, Debug)]
 pub struct Sidecar {
     config: Rc<SidecarConfig>,
+    library: LibraryBehavior,
     clients: Vec<locks::Client>,
     /// Last request number and last reported status of each lock.
     reported: Vec<(Option<u32>, LockStatus)>,
@@ -109,19 +111,26 @@ pub struct Sidecar {
 
 impl Sidecar {
     pub fn new(config: Rc<SidecarConfig>) -> Self {
-        let clients: Vec<locks::Client> = config.clients.iter().map(|client| client.client(0)).collect();
+        Self::with_library(config, LibraryBehavior::default())
+    }
+
+    /// Creates a sidecar that uses a particular client library.
+    pub fn with_library(config: Rc<SidecarConfig>, library: LibraryBehavior) -> Self {
+        let clients: Vec<locks::Client> =
+            config.clients.iter().map(|client| library.client(client, 0)).collect();
         Self {
             reported: vec![(None, LockStatus::default()); clients.len()],
             clients,
             config,
+            library,
             start: StartReason::First,
         }
     }
 
     pub(crate) fn start(&self, start: StartReason, mut rng: Rng) -> Self {
-        let mut fresh = Self { start, ..Self::new(self.config.clone()) };
+        let mut fresh = Self { start, ..Self::with_library(self.config.clone(), self.library) };
         for (index, config) in self.config.clients.iter().enumerate() {
-            fresh.clients[index] = config.client(first_request(index as u8, &mut rng));
+            fresh.clients[index] = self.library.client(config, first_request(index as u8, &mut rng));
         }
         fresh
     }

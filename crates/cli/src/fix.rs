@@ -74,7 +74,7 @@ fn summary(document: &Document, fixes: &Fixes) -> String {
     let first = &fixes.fixes[..fixes.fixes.len().min(Fixes::FIRST)];
     if first.is_empty() {
         let last = "--all shows what was tried.".to_owned();
-        let lines = [fixes.headline()].into_iter().chain(fixes.assumed.iter().cloned()).chain([last]);
+        let lines = [fixes.headline()].into_iter().chain(fixes.caveats()).chain([last]);
         return lines.map(|line| paragraph(&line)).collect();
     }
     let mut out = paragraph(&fixes.headline()) + "\n";
@@ -89,7 +89,7 @@ fn summary(document: &Document, fixes: &Fixes) -> String {
         let _ = write!(out, "{nth}. {}\n{}{}", options(fix), changed_lines(document, fix), snippets(fix));
     }
     out.push('\n');
-    for sentence in &fixes.assumed {
+    for sentence in &fixes.caveats() {
         out += &paragraph(sentence);
     }
     out + &match fixes.fixes.len() - first.len() {

@@ -17,8 +17,9 @@ const STRUCTS: [(&str, &str); 11] = [
     ("new", "LockPart"),
 ];
 /// Keys of words, with their enums.
-const ENUMS: [(&str, &str); 10] = [
+const ENUMS: [(&str, &str); 11] = [
     ("known", "Question"),
+    ("fixed_behavior", "FixedBehavior"),
     ("role", "Role"),
     ("conversion", "Conversion"),
     ("only", "Renewal"),

@@ -18,7 +18,7 @@ use crate::literal::{Literals, pascal_case};
 type Result<T> = std::result::Result<T, Box<dyn Error>>;
 
 /// Keys at the top of a file. The compiler checks those of its tables.
-const KEYS: [&str; 24] = [
+const KEYS: [&str; 25] = [
     "title",
     "about",
     "names",
@@ -29,6 +29,7 @@ const KEYS: [&str; 24] = [
     "services",
     "sample",
     "behavior",
+    "fixed_behavior",
     "other_remedy",
     "has_own_server",
     "measured",
@@ -95,7 +96,7 @@ impl File {
     }
 
     fn product(&self) -> Result<String> {
-        let kept = "title version source services has_own_server measured outdated not_modelled other_remedy setting";
+        let kept = "title version source services has_own_server measured outdated fixed_behavior not_modelled other_remedy setting";
         let mut fields = self.table.clone();
         fields.retain(|key, _| kept.split(' ').any(|kept| kept == key));
         fields.insert("remedy".to_owned(), self.entries("remedy", "kind"));

@@ -27,7 +27,7 @@ pub(crate) fn odds(document: &str, vary: &str, options: &str) -> Result<Value, V
     };
     let mut search = OddsSearch::new(&document, first, second)?;
     search.finish();
-    Ok(report::json(&search.odds()?))
+    Ok(report::odds_json(&search.odds()?, &document.scenario()?))
 }
 
 /// Returns the report of `fencepost fix --json`. `vary` is a JSON object with a path and a range, or an

@@ -216,7 +216,6 @@ impl Links {
     }
 
     /// Returns the end of the partitions that a message meets now, if the sender still retransmits it then.
-    /// A partition that refuses messages or selects a kind of them is final.
     fn retransmitted_at(
         &self,
         from: HostId,
@@ -225,6 +224,18 @@ impl Links {
         now: SimTime,
     ) -> Option<SimTime> {
         let (_, _, limit) = self.retransmissions.iter().rfind(|link| (link.0, link.1) == (from, to))?;
+        self.healed_at(from, to, kind, now).filter(|at| *at < now + *limit)
+    }
+
+    /// Returns the end of the partitions that a message meets now, or `now` if there are none. A partition that refuses
+    /// messages or selects a kind of them is final.
+    pub(crate) fn healed_at(
+        &self,
+        from: HostId,
+        to: HostId,
+        kind: Option<&'static str>,
+        now: SimTime,
+    ) -> Option<SimTime> {
         let mut at = now;
         for active in self.active.iter().filter(|active| active.affects(from, to, kind)) {
             match (active.rule, active.messages) {
@@ -233,7 +244,7 @@ impl Links {
                 (Rule::Loss(_) | Rule::Delay(_) | Rule::Duplicate(_), _) => {}
             }
         }
-        (at < now + *limit).then_some(at)
+        Some(at)
     }
 
     /// Returns the delay of a host's refusal. The network stack sends refusals, and they are never

@@ -85,6 +85,7 @@ pub struct Plan<M: Machine> {
     pub(crate) links: Vec<(HostId, HostId, LinkSpec)>,
     pub(crate) all_links: LinkSpec,
     pub(crate) retransmissions: Vec<(HostId, HostId, Span)>,
+    pub(crate) close_retransmission: Span,
     pub(crate) host_connections: Range<u64>,
     pub(crate) probe_relays: Vec<ProcessId>,
     pub(crate) faults: Vec<Fault<M::Types>>,
@@ -110,6 +111,7 @@ impl<M: Machine> Plan<M> {
             links: Vec::new(),
             all_links: LinkSpec::default(),
             retransmissions: Vec::new(),
+            close_retransmission: Span::ZERO,
             host_connections: 0..0,
             probe_relays: Vec::new(),
             faults: Vec::new(),
@@ -148,6 +150,12 @@ impl<M: Machine> Plan<M> {
     /// partition ends, if that is less than `limit` after it was sent. The last call for a link counts.
     pub fn retransmit(&mut self, from: HostId, to: HostId, limit: Span) {
         self.retransmissions.push((from, to, limit));
+    }
+
+    /// Makes hosts retransmit the end of a connection that a running process closes: if it meets a silent partition,
+    /// it leaves when the partition ends, if that is less than `limit` after the close.
+    pub fn retransmit_closes(&mut self, limit: Span) {
+        self.close_retransmission = limit;
     }
 
     /// Makes the connections with these numbers lead to the peer's host instead of the peer. Such a connection

@@ -95,9 +95,10 @@ pub(crate) fn evidence() -> String {
                 format!("{}{}, in `{}`", text(runs, "version"), services_of(runs), text(runs, "recording"))
             },
         );
-        let omissions = list(file, "not_modelled")
-            .iter()
-            .map(|entry| format!("{}{}", text(entry, "text"), services_of(entry)));
+        let omissions = list(file, "not_modelled").iter().map(|entry| {
+            let bold = if entry.get("can_do_damage").is_some() { "**" } else { "" };
+            format!("{bold}{}{bold}{}", text(entry, "text"), services_of(entry))
+        });
         let product = library.product();
         vec![
             product.version.to_owned(),

@@ -212,6 +212,11 @@ impl LockHandle {
             client.shutdown_begins(&mut ForClient { index, out });
         }
     }
+    pub(super) fn stop_prefetching(&mut self, index: u8, out: &mut impl Outbox<SimTypes>) {
+        if let Self::Own(client) = self {
+            client.stop_prefetching(&mut ForClient { index, out });
+        }
+    }
     pub(super) fn refused(&mut self, index: u8, out: &mut impl Outbox<SimTypes>) {
         match self {
             Self::Own(client) => client.write_rejected(&mut ForClient { index, out }),

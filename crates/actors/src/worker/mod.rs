@@ -1,13 +1,14 @@
 //! A worker: an application that runs a short program, which acquires locks and writes to stores.
 //!
-//! `program` defines the steps of a program, `run` executes them, `starts` starts them again, and
-//! `store_requests` sends requests to stores. This module handles the inputs of the process.
+//! `program` defines the steps of a program, `run` executes them, `starts` starts them again, `task` handles
+//! SIGTERM, and `store_requests` sends requests to stores. This module handles the inputs of the process.
 
 mod lock_handle;
 mod program;
 mod run;
 mod starts;
 mod store_requests;
+mod task;
 
 use std::rc::Rc;
 
@@ -21,6 +22,8 @@ pub use self::program::Op;
 use self::run::Waiting;
 use self::starts::Starts;
 pub use self::starts::{Restart, Schedule};
+use self::task::Task;
+use crate::LibraryBehavior;
 use crate::clients::{client_of, first_request};
 use crate::sidecar::SidecarMsg;
 use crate::types::{Msg, SimTypes, Timer};
@@ -184,6 +187,8 @@ struct Grant {
 #[derive(Clone, Debug)]
 pub struct Worker {
     config: Rc<WorkerConfig>,
+    library: LibraryBehavior,
+    task: Task,
     clients: Vec<LockHandle>,
     /// Last grant of each lock. The worker still relies on the grant after its client has lost the
     /// lock.
@@ -215,9 +220,14 @@ pub struct Worker {
 
 impl Worker {
     pub fn new(config: Rc<WorkerConfig>) -> Self {
+        Self::with_library(config, LibraryBehavior::default())
+    }
+
+    /// Creates a worker that uses a particular client library.
+    pub fn with_library(config: Rc<WorkerConfig>, library: LibraryBehavior) -> Self {
         let clients = config.clients.iter().map(|client| match config.sidecar {
             Some(sidecar) => LockHandle::ViaSidecar(ViaSidecar::new(sidecar, client.lock.clone())),
-            None => LockHandle::Own(client.client(0)),
+            None => LockHandle::Own(library.client(client, 0)),
         });
         Self {
             clients: clients.collect(),
@@ -236,17 +246,19 @@ impl Worker {
             next_id: 0,
             connection: 0,
             config,
+            library,
+            task: Task::None,
         }
     }
 
     pub(crate) fn start(&self, mut rng: Rng) -> Self {
-        let mut fresh = Self::new(self.config.clone());
+        let mut fresh = Self::with_library(self.config.clone(), self.library);
         fresh.next_id = rng.below(1 << 30) as u32;
         fresh.connection = fresh.next_id;
         fresh.journals = journals(&self.config, fresh.next_id);
         for (index, config) in self.config.clients.iter().enumerate() {
             if let LockHandle::Own(client) = &mut fresh.clients[index] {
-                *client = config.client(first_request(index as u8, &mut rng));
+                *client = self.library.client(config, first_request(index as u8, &mut rng));
             }
         }
         fresh
@@ -300,7 +312,7 @@ impl Worker {
                 self.send_heartbeats(now, out);
             }
             Input::Timer(Timer::Worker(WorkerTimer::Heartbeat)) => self.send_heartbeats(now, out),
-            Input::Message { msg: Msg::Terminate, .. } => self.shut_down(StopReason::Terminated, now, out),
+            Input::Message { msg: Msg::Terminate, .. } => self.on_sigterm(now, out),
             Input::Timer(Timer::Worker(WorkerTimer::Step)) => self.on_step_timer(now, out),
             Input::Timer(Timer::Worker(WorkerTimer::StoreTimeout)) => self.on_timeout(now, out),
             Input::Message { msg: Msg::Store(stores::Msg::Reply { id, version, answer }), .. } => {
@@ -394,6 +406,7 @@ impl Worker {
     }
 
     fn save_grant(&mut self, index: usize, grant: GrantId, token: Option<locks::Token>) {
+        self.begin_task();
         self.grants[index] = Some(Grant { id: grant, token: token.map(|token| Token(token.0)) });
     }
 

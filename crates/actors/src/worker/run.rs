@@ -112,11 +112,14 @@ impl Worker {
                 if let Some(why) = self.shutdown {
                     return self.stop(why, now, out);
                 }
-                if self.clients.iter().any(|client| client.has_prefetched()) {
+                if !self.is_last_task() && self.clients.iter().any(|client| client.has_prefetched()) {
                     return self.run_prefetched(now, out);
                 }
                 self.waiting = Waiting::Done;
                 out.note(WorkerNote::Finished);
+                if self.is_last_task() {
+                    return self.stop(StopReason::Terminated, now, out);
+                }
                 self.close_connections(out);
                 return self.await_schedule(now, out);
             };
@@ -150,6 +153,9 @@ impl Worker {
                     }
                 }
                 Op::Acquire(index) => {
+                    if self.is_last_task() {
+                        return self.stop(StopReason::Terminated, now, out);
+                    }
                     if !self.acquire(*index, now, out) {
                         return;
                     }

@@ -29,6 +29,8 @@ pub(super) struct Omission {
     /// Conditions of [`Client::is_on`] that must be on and off for it to matter, or empty.
     pub(super) with: &'static str,
     pub(super) without: &'static str,
+    /// True if it could turn a safe result into damage. The text is then a clause with "that".
+    pub(super) can_do_damage: bool,
 }
 
 impl Measured {
@@ -36,7 +38,8 @@ impl Measured {
 }
 
 impl Omission {
-    pub(super) const EMPTY: Self = Self { text: "", faults: &[], on: &[], with: "", without: "" };
+    pub(super) const EMPTY: Self =
+        Self { text: "", faults: &[], on: &[], with: "", without: "", can_do_damage: false };
 }
 
 /// Way in which the behavior of a product is known.
@@ -73,6 +76,8 @@ pub struct Evidence {
     pub recording: Option<&'static str>,
     /// Behavior of the product that the model lacks, and that could change the result.
     pub not_modelled: Vec<&'static str>,
+    /// The entries of `not_modelled` that could turn a safe result into damage.
+    pub could_do_damage: Vec<&'static str>,
     /// Clauses about remedies that the product has for such faults, and that the model lacks.
     pub other_remedies: Vec<&'static str>,
 }
@@ -81,9 +86,15 @@ impl Evidence {
     /// Returns the evidence for the runs of a scenario. Of several presets, it has the least known one, and the
     /// omissions of all.
     pub fn of(scenario: &Scenario) -> Self {
+        Self::with_faults(scenario, &[])
+    }
+
+    /// Returns the evidence for a search that also tries faults of these kinds. They add only the omissions that could do
+    /// damage.
+    pub fn with_faults(scenario: &Scenario, tried: &[FaultKind]) -> Self {
         let has = |kind| scenario.fault.iter().any(|fault| fault.enabled() && fault.kind() == kind);
         let holders = scenario.worker.iter().filter(|worker| !worker.locks().is_empty());
-        let all = holders.map(|worker| Client::of(scenario, worker).evidence_for(&has));
+        let all = holders.map(|worker| Client::of(scenario, worker).evidence_for(&has, tried));
         let weakest = all.reduce(|one, next| {
             let (mut weaker, other) = if next.level == EvidenceLevel::Read && one.level != next.level {
                 (next, one)
@@ -91,6 +102,7 @@ impl Evidence {
                 (one, next)
             };
             add_new(&mut weaker.not_modelled, other.not_modelled);
+            add_new(&mut weaker.could_do_damage, other.could_do_damage);
             add_new(&mut weaker.other_remedies, other.other_remedies);
             weaker
         });
@@ -117,6 +129,12 @@ impl Evidence {
         }
     }
 
+    /// Returns the sentence that goes with a safe result, if the model lacks something that could do damage.
+    pub fn condition(&self) -> Option<String> {
+        let clauses = self.could_do_damage.join(", and ");
+        (!clauses.is_empty()).then(|| format!("The model leaves out {clauses}."))
+    }
+
     /// Returns the field `evidence` of reports.
     pub fn json(&self) -> Value {
         json!({
@@ -125,6 +143,7 @@ impl Evidence {
             "not_modelled": self.not_modelled,
             "product": self.product,
             "recording": self.recording,
+            "could_do_damage": self.could_do_damage,
         })
     }
 }
@@ -132,7 +151,7 @@ impl Evidence {
 impl Client<'_> {
     /// Returns the evidence for results about any fault.
     pub fn evidence(&self) -> Evidence {
-        self.evidence_for(&|_| true)
+        self.evidence_for(&|_| true, &[])
     }
 
     /// Returns true if neither the document nor a product gives the timeout of a request, so that it is a default of the
@@ -165,6 +184,8 @@ impl Client<'_> {
         match key {
             "lock.health_check" => matches!(&*self.lock, Lock::Consul(session) if session.health_check),
             "worker.every" => self.worker.every.is_some(),
+            "worker.sidecar" => self.worker.sidecar.is_some(),
+            "worker.renew.automatic" => self.renews,
             "worker.renew.release_on_give_up" => self.renew.release_on_give_up == Some(true),
             "fence" => store.iter().any(requires_tokens),
             "outage" => fault.iter().any(|fault| fault.enabled() && can_cut_off(self.scenario, fault)),
@@ -178,25 +199,35 @@ impl Client<'_> {
         self.worker.client.map_or(self.lock.product(), Library::product)
     }
 
-    fn evidence_for(&self, has_fault: &dyn Fn(FaultKind) -> bool) -> Evidence {
+    fn evidence_for(&self, has_fault: &dyn Fn(FaultKind) -> bool, tried: &[FaultKind]) -> Evidence {
         let product = self.product();
         let measured = product.measured.as_ref().filter(|measured| includes(measured.on, &self.lock));
         let matters = |omission: &&Omission| {
+            let occurs =
+                |kind: &FaultKind| has_fault(*kind) || (omission.can_do_damage && tried.contains(kind));
             includes(omission.on, &self.lock)
                 && (omission.with.is_empty() || self.is_on(omission.with))
                 && !self.is_on(omission.without)
-                && (omission.faults.is_empty() || omission.faults.iter().any(|kind| has_fault(*kind)))
+                && (omission.faults.is_empty() || omission.faults.iter().any(occurs))
         };
-        let omissions = self.products().flat_map(|product| product.not_modelled).filter(matters);
+        let (mut not_modelled, mut could_do_damage) = (Vec::new(), Vec::new());
+        if self.worker.client.is_none() && !product.title.is_empty() {
+            not_modelled.push("a particular client library (set `client`)");
+        }
+        for omission in self.products().flat_map(|product| product.not_modelled).filter(matters) {
+            not_modelled.push(omission.text);
+            if omission.can_do_damage {
+                could_do_damage.push(omission.text);
+            }
+        }
         let remedies = self.products().flat_map(|product| product.other_remedy).filter(matters);
-        let is_general = self.worker.client.is_none() && !product.title.is_empty();
-        let client = is_general.then_some("a particular client library (set `client`)");
         Evidence {
             product: product.title,
             level: if measured.is_some() { EvidenceLevel::Measured } else { EvidenceLevel::Read },
             version: measured.map_or(product.version, |measured| measured.version),
             recording: measured.map(|measured| measured.recording),
-            not_modelled: client.into_iter().chain(omissions.map(|omission| omission.text)).collect(),
+            not_modelled,
+            could_do_damage,
             other_remedies: remedies.map(|remedy| remedy.text).collect(),
         }
     }

@@ -65,6 +65,7 @@ pub struct Product {
     /// Remedies that the product has and the model lacks.
     other_remedy: &'static [Omission],
     known: &'static [Question],
+    fixed_behavior: &'static [FixedBehavior],
     pub(crate) outdated: Option<Outdated>,
     setting: &'static [Setting],
     remedy: &'static [NamedRemedy],
@@ -84,6 +85,16 @@ pub enum Question {
     ReleasesOnSigterm,
     /// Gives the work a fencing token.
     PassesToken,
+}
+
+/// A behavior of a library for which documents have no key.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum FixedBehavior {
+    /// Ends the renewals for good when the lease has expired by the client's own clock.
+    NeverRenewsExpiredLease,
+    /// Finishes the current task after SIGTERM, and takes no other.
+    FinishesTaskAfterSigterm,
 }
 
 /// Warning about a preset that describes an older version.
@@ -139,6 +150,7 @@ impl Product {
         not_modelled: &[],
         other_remedy: &[],
         known: &[],
+        fixed_behavior: &[],
         outdated: None,
         setting: &[],
         remedy: &[],
@@ -230,6 +242,17 @@ impl Library {
 }
 
 impl Client<'_> {
+    /// Returns true if the worker has this behavior of its library. A worker with its own handling of SIGTERM keeps that.
+    pub fn has(&self, behavior: FixedBehavior) -> bool {
+        let applies = match behavior {
+            FixedBehavior::NeverRenewsExpiredLease => self.renews,
+            FixedBehavior::FinishesTaskAfterSigterm => {
+                self.worker.shutdown.is_none() && self.worker.release_on_terminate == Some(false)
+            }
+        };
+        applies && self.product().fixed_behavior.contains(&behavior)
+    }
+
     /// Returns the product of the lock service, unless the preset brings its own server.
     fn server(&self) -> Option<&'static Product> {
         let has_own = self.worker.client.is_some_and(|library| library.product().has_own_server);

@@ -1,21 +1,22 @@
 //! Completes the verdict of a run with the results of other runs.
 
 use document::Document;
+use document::model::FaultKind;
+use document::product::Evidence;
 use document::text::rounded_length;
 use kernel::{SimTime, Span};
 use scenario::{Availability, Data, Headline, Judged, Run, Tone, why};
 
 use crate::Safety;
-use crate::wording::faults::not_tried;
+use crate::wording::faults::limits;
 
 /// Gives a run its final headline and focus, as reports show them: with tested causes, with the outcome of a longer
 /// run, and with a [warning](Safety::warning) of a fault that would do damage.
 pub fn conclude(document: &Document, run: &mut Run) {
     run.explain();
     run.headline = examined(run);
-    if run.assessment.data == Data::Intact
-        && let Some(warning) = Safety::warning(document)
-    {
+    if run.assessment.data == Data::Intact {
+        let warning = Safety::warning(document).unwrap_or(Safety::Unknown);
         run.headline = with_safety(run, run.headline.clone(), &warning);
         if let Some(example) = warning.example(document) {
             example.add_duration_to(&mut run.headline);
@@ -54,21 +55,27 @@ pub fn with_safety(run: &Run, headline: Headline, safety: &Safety) -> Headline {
 }
 
 /// Returns the warnings in the outlook of [`with_safety`], with the [summary](Safety::summary) of a search that has
-/// found damage. That a search has found none is no warning, but the faults that it has not tried are.
+/// found damage. That a search has found none is no warning, but the limits of that result are.
 pub fn brief_outlook(run: &Run, headline: Headline, safety: &Safety) -> String {
     let warning = if matches!(safety, Safety::Protected(_)) { String::new() } else { safety.summary() };
     with_safety_text(run, headline, safety, warning).outlook
 }
 
 fn with_safety_text(run: &Run, headline: Headline, safety: &Safety, text: String) -> Headline {
-    let tone = match safety {
-        _ if run.assessment.data != Data::Intact => return headline,
-        Safety::Protected(_) if headline.tone == Tone::Plain => Tone::Good,
+    if run.assessment.data != Data::Intact {
+        return headline;
+    }
+    let (tone, limits, text) = match safety {
+        Safety::Exposed { .. } | Safety::Damaged => (Tone::Fault, None, text),
+        Safety::Protected(_) if headline.tone == Tone::Plain => {
+            (Tone::Good, limits(&run.scenario, &[FaultKind::Pause, FaultKind::Partition]), text)
+        }
+        Safety::Unknown if headline.tone == Tone::Plain && !run.is_recorded() => {
+            (Tone::Plain, Evidence::of(&run.scenario).condition(), text)
+        }
         Safety::Protected(_) | Safety::Unknown => return headline,
-        Safety::Exposed { .. } | Safety::Damaged => Tone::Fault,
     };
-    let untried = if tone == Tone::Good { not_tried(&run.scenario) } else { None };
-    let sentences = [headline.outlook.clone(), untried.unwrap_or_default(), text];
+    let sentences = [headline.outlook.clone(), limits.unwrap_or_default(), text];
     let sentences: Vec<String> = sentences.into_iter().filter(|sentence| !sentence.is_empty()).collect();
     Headline { tone, outlook: sentences.join(" "), ..headline }
 }

@@ -14,8 +14,8 @@ pub(super) const IDEMPOTENT: &str = "No lock prevents that; an idempotent write 
 impl SearchAnswer {
     /// Returns the answer in a sentence or two. The [instruction](Self::instruction) follows it.
     pub fn sentence(&self) -> String {
-        match &self.not_tried {
-            Some(not_tried) if !self.has_flaw => format!("{} {not_tried}", self.finding()),
+        match &self.limits {
+            Some(limits) if !self.has_flaw => format!("{} {limits}", self.finding()),
             _ => self.finding(),
         }
     }

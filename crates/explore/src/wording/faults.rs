@@ -1,6 +1,7 @@
 //! The faults of the catalogue in words.
 
-use document::model::Scenario;
+use document::model::{FaultKind, Scenario};
+use document::product::Evidence;
 use document::text::{join_words, possessive, rounded_length};
 
 use crate::kit::catalogue::{Lifetime, Role, Stated, untried};
@@ -33,6 +34,14 @@ pub(crate) fn clause(fault: &NewFault, role: Role) -> String {
 pub(crate) fn size(fault: &NewFault) -> String {
     let word = if matches!(fault.form, Form::Jump(_) | Form::Delay(..)) { "by" } else { "for" };
     fault.size().map_or_else(String::new, |size| format!(" {word} {}", rounded_length(size)))
+}
+
+/// Returns the limits of a safe result of a search with these kinds of fault: what it has not tried, and what the model
+/// leaves out.
+pub(crate) fn limits(scenario: &Scenario, tried: &[FaultKind]) -> Option<String> {
+    let sentences = [not_tried(scenario), Evidence::with_faults(scenario, tried).condition()];
+    let sentences: Vec<String> = sentences.into_iter().flatten().collect();
+    (!sentences.is_empty()).then(|| sentences.join(" "))
 }
 
 /// Returns a sentence about the durations of a scenario that no fault outlasts.

@@ -142,7 +142,7 @@ impl Fixes {
     pub fn summary(&self) -> String {
         let tried = (self.is_over && self.fixes.is_empty() && !self.tried.is_empty() && !self.is_open_ended)
             .then(|| format!("Tried without success: {}.", self.tried.join("; ")));
-        let rest = tried.into_iter().chain(self.assumed.iter().cloned());
+        let rest = tried.into_iter().chain(self.caveats());
         self.lead(true).into_iter().chain(rest).collect::<Vec<_>>().join(" ")
     }
 

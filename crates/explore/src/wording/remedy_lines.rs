@@ -27,6 +27,16 @@ impl Fixes {
         self.lead(false).join(" ")
     }
 
+    /// Returns the sentences that limit the whole answer: the assumptions of an import, and what the model leaves out
+    /// of a safe result.
+    pub fn caveats(&self) -> Vec<String> {
+        let mut sentences = self.assumed.clone();
+        if self.needs_no_fix() || !self.fixes.is_empty() {
+            sentences.extend(self.evidence.condition());
+        }
+        sentences
+    }
+
     /// Describes a fix briefly. [`Fixes::effect_of`], [`Fixes::cost_of`] and [`Fixes::breaks_of`] have all details.
     pub fn lines_of(&self, fix: &Fix) -> RemedyLines {
         let settings: Vec<&str> = fix.remedies.iter().filter_map(|remedy| remedy.setting).collect();

@@ -4,7 +4,8 @@
 use std::fmt::Write as _;
 
 use document::Dur;
-use document::product::Snippet;
+use document::model::Scenario;
+use document::product::{Evidence, Snippet};
 use kernel::Span;
 use scenario::listing::Assumption;
 use scenario::{Amount, VerdictNumber};
@@ -45,6 +46,13 @@ pub fn json(odds: &Odds) -> Value {
     out.insert("unknown".to_owned(), odds.share(Outcome::Unknown).into());
     out.insert("claims".to_owned(), claims::json(&odds.claims()));
     Value::Object(out)
+}
+
+/// Returns the [`json`] of the odds of a scenario, with its `evidence`.
+pub fn odds_json(odds: &Odds, scenario: &Scenario) -> Value {
+    let mut out = json(odds);
+    out["evidence"] = Evidence::of(scenario).json();
+    out
 }
 
 fn intervals(strip: &Strip) -> Value {

@@ -11,7 +11,7 @@ use crate::linear::keep_order;
 use crate::plan::{HostId, ProcessId};
 use crate::process::Pending;
 use crate::queue::Rank;
-use crate::{Health, Input, InputKind, Keepalive, Machine, Mono, RecordId, SimTime, Trace};
+use crate::{Health, Input, InputKind, Keepalive, Machine, Mono, RecordId, SimTime, Span, Trace};
 
 /// Incarnation that no process ever reaches. Marks an end whose other end is gone, but whose close
 /// notification was lost.
@@ -111,7 +111,8 @@ impl<M: Machine> World<M> {
             return self.stop_host_probes(owner, (peer, number));
         }
         let incarnation = self.processes[owner.index()].incarnation;
-        self.notify_peers_of_close(owner, incarnation, Some(number), cause);
+        let limit = self.static_plan.close_retransmission;
+        self.notify_peers_of_close(owner, incarnation, Some(number), limit, cause);
     }
 
     /// Removes the connections of a process that died in incarnation `incarnation`. If its host is still
@@ -120,16 +121,18 @@ impl<M: Machine> World<M> {
         self.remove_ends(process, |_| true);
         let state = &self.processes[process.index()];
         if state.host_answers() && self.hosts[state.host.index()].suspensions == 0 {
-            self.notify_peers_of_close(process, incarnation, None, cause);
+            self.notify_peers_of_close(process, incarnation, None, Span::ZERO, cause);
         }
     }
 
-    /// Notifies the other ends of this incarnation's connections, if the links carry anything.
+    /// Notifies the other ends of this incarnation's connections, if the links carry anything now, or again
+    /// within `limit`.
     fn notify_peers_of_close(
         &mut self,
         peer: ProcessId,
         incarnation: u32,
         number: Option<u64>,
+        limit: Span,
         cause: RecordId,
     ) {
         for place in 0..self.ends.len() {
@@ -139,13 +142,25 @@ impl<M: Machine> World<M> {
             {
                 let (here, there) = (self.host_of(peer), self.host_of(end.owner));
                 self.used(end.owner);
-                if self.can_deliver(here, there) {
-                    self.schedule_close(place, self.now + self.links.flush_time(here, there), cause);
-                } else {
-                    self.ends[place].incarnation = NO_INCARNATION;
+                match self.close_leaves_at(here, there, limit) {
+                    Some(at) => self.schedule_close(place, at + self.links.flush_time(here, there), cause),
+                    None => self.ends[place].incarnation = NO_INCARNATION,
                 }
             }
         }
+    }
+
+    /// Returns the time at which a close notification gets through, if its host retransmits it for `limit`.
+    fn close_leaves_at(&self, here: HostId, there: HostId, limit: Span) -> Option<SimTime> {
+        if self.can_deliver(here, there) {
+            return Some(self.now);
+        }
+        if limit == Span::ZERO {
+            return None;
+        }
+        self.links
+            .healed_at(here, there, None, self.now)
+            .filter(|at| self.now < *at && *at < self.now + limit)
     }
 
     /// Closes the connections between hosts, and notifies the owners of both ends.

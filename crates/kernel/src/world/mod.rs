@@ -57,6 +57,7 @@ struct Envelope<D: MachineTypes> {
 struct StaticPlan<M: Machine> {
     host_connections: Range<u64>,
     probe_relays: Vec<ProcessId>,
+    close_retransmission: crate::Span,
     seed: u64,
     horizon: SimTime,
     /// Machines as planned, before their first start.
@@ -167,6 +168,7 @@ impl<M: Machine> World<M> {
             links,
             all_links,
             retransmissions,
+            close_retransmission,
             host_connections,
             probe_relays,
             faults,
@@ -199,6 +201,7 @@ impl<M: Machine> World<M> {
             next_end: 0,
             sender_incarnation: 0,
             static_plan: Rc::new(StaticPlan {
+                close_retransmission,
                 seed,
                 horizon,
                 initial_machines,

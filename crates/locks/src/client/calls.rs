@@ -414,6 +414,9 @@ impl Client {
         now: Now,
         out: &mut impl Outbox<ClientTypes>,
     ) {
+        if purpose == Purpose::KeepAlive && self.is_too_late_to_renew(now) {
+            return;
+        }
         let request = self.protocol(now, |protocol, cx| protocol.resend(purpose, request, cx));
         self.send(purpose, request, failures, now, out);
     }

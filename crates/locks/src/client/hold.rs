@@ -79,6 +79,11 @@ impl Client {
         }
     }
 
+    /// Returns true if a holder must not send a renewal, because its lease has ended by its own count.
+    pub(super) fn is_too_late_to_renew(&self, now: Now) -> bool {
+        !self.renews_expired_lease && self.held.is_some() && now.mono > self.lease_start(now) + self.ttl
+    }
+
     /// Ends the renewals for good, and the lease if the policy says so. The worker is not told.
     fn stop_renewing(&mut self, now: Now, out: &mut impl Outbox<ClientTypes>) {
         self.calls.retain(|call| call.purpose != Purpose::KeepAlive);
@@ -171,7 +176,7 @@ impl Client {
             // without them.
             self.calls.retain(|call| call.purpose != Purpose::KeepAlive);
         }
-        if self.has_pending(Purpose::KeepAlive) {
+        if self.has_pending(Purpose::KeepAlive) || self.is_too_late_to_renew(now) {
             return;
         }
         if let Some(due) = self.renewal_due.filter(|due| *due > now.wall) {

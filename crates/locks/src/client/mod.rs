@@ -81,6 +81,7 @@ impl ClientConfig {
             refusals: 0,
             renewal_errors: 0,
             is_renewing: true,
+            renews_expired_lease: true,
             held: None,
             held_since: Mono::default(),
             first_attempt: None,
@@ -156,6 +157,8 @@ pub struct Client {
     renewal_errors: usize,
     /// False if the client has ended its renewals because the worker shuts down.
     is_renewing: bool,
+    /// False if a holder sends no renewal after its lease has ended by its own count.
+    renews_expired_lease: bool,
     held: Option<Held>,
     /// Start of the last grant: when the client sent its claim, or else when it learned of the grant.
     held_since: Mono,
@@ -179,6 +182,10 @@ pub struct Client {
 }
 
 impl Client {
+    /// Makes a holder end its renewals for good when its lease has ended by its own count. The worker is not told.
+    pub fn never_renew_expired_lease(&mut self) {
+        self.renews_expired_lease = false;
+    }
     /// Removes and returns the oldest event that the worker has not seen.
     pub fn next_event(&mut self) -> Option<ClientEvent> {
         self.events.pop_front()
@@ -317,7 +324,7 @@ impl Client {
             out.note(Note::AcquireCanceled { lock: self.config.lock.clone() });
         }
         self.forget(out);
-        *self = self.config.client(self.next_id);
+        *self = Self { renews_expired_lease: self.renews_expired_lease, ..self.config.client(self.next_id) };
     }
 
     fn drop_lock(&mut self, why: EndReason, out: &mut impl Outbox<ClientTypes>) {

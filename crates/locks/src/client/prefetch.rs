@@ -20,6 +20,11 @@ impl Client {
         }
     }
 
+    /// Asks for no further deliveries while the client holds the current one.
+    pub fn stop_prefetching(&mut self, out: &mut impl Outbox<ClientTypes>) {
+        out.disarm(ClientTimer::Prefetch);
+    }
+
     /// Asks for another delivery, without waiting for the answer.
     pub(super) fn prefetch(&mut self, now: Now, out: &mut impl Outbox<ClientTypes>) {
         if self.held.is_none() {

@@ -3,7 +3,9 @@
 use std::path::Path;
 
 use document::limits::HORIZON_MAX;
+use document::model::Client;
 use document::model::{FaultKind, Scenario};
+use document::product::FixedBehavior;
 use document::{Document, Dur};
 use explore::{Outcome, Safety, SafetySearch, Strip, Vary, examined};
 use kernel::{Rng, Span, Stream};
@@ -163,7 +165,13 @@ fn a_preset_and_its_keys_get_the_same_assessment() {
             let mut keys = preset.clone();
             keys.worker.iter_mut().for_each(|worker| worker.client = None);
             assert_eq!(simulate(&preset).assessment, simulate(&keys).assessment, "{library:?}");
-            assert_eq!(Trial::new(&preset).settle(), Trial::new(&keys).settle(), "{library:?}");
+            let (of_preset, mut of_keys) = (Trial::new(&preset).settle(), Trial::new(&keys).settle());
+            // No key describes this behavior. Here, it only saves renewals that would fail.
+            if Client::of(&preset, &preset.worker[0]).has(FixedBehavior::NeverRenewsExpiredLease) {
+                assert!(of_preset.steps <= of_keys.steps, "{library:?}");
+                of_keys.steps = of_preset.steps;
+            }
+            assert_eq!(of_preset, of_keys, "{library:?}");
         }
     }
 }

@@ -2,8 +2,10 @@
 
 mod connections;
 mod expiry;
+mod fixed;
 mod health_check;
 mod libraries;
+mod omissions;
 mod presets;
 mod queues;
 mod random;

@@ -185,7 +185,7 @@ fn fix_list(original: &Document, fixes: &Fixes) -> FixList {
             document: document.to_toml(),
         })
     };
-    let lead = std::iter::once(fixes.headline()).chain(fixes.assumed.iter().cloned());
+    let lead = std::iter::once(fixes.headline()).chain(fixes.caveats());
     FixList {
         summary: if fixes.fixes.is_empty() { fixes.summary() } else { lead.collect::<Vec<_>>().join(" ") },
         details: [fixes.repeated_writes(), Some(fixes.coverage()), Some(fixes.evidence.text())]

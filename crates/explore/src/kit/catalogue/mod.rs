@@ -16,6 +16,16 @@ pub(crate) use self::lengths::{Lengths, Lifetime, RESTART, SERVER_PAUSE_MAX, Sta
 pub(crate) use self::starts::{Starts, after_events, ends_between_actions};
 use super::new_fault::{Form, NewFault};
 
+/// Kinds of the faults that `fix` and `compare` try.
+pub(crate) const KINDS: [FaultKind; 6] = [
+    FaultKind::Pause,
+    FaultKind::Partition,
+    FaultKind::Delay,
+    FaultKind::Crash,
+    FaultKind::Failover,
+    FaultKind::ClockJump,
+];
+
 /// Part that the target of a fault plays in the run without faults.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Role {

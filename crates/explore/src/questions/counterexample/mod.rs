@@ -49,7 +49,7 @@ use crate::kit::runner::Work;
 use crate::kit::survey::Survey;
 use crate::kit::timed_fault::span;
 use crate::kit::violation::{Sought, Violation};
-use crate::wording::faults::not_tried;
+use crate::wording::faults::limits;
 use crate::wording::instruction::instruction;
 use crate::{Outcome, STEPS_MAX, Search};
 
@@ -229,7 +229,12 @@ impl CounterexampleSearch {
             has_flaw: search.found().is_some_and(|found| found.goal.is_flaw()),
             repeats_write: search.repeats_write,
             gets_work_done: !search.does_no_work,
-            not_tried: self.space.document.scenario().ok().as_ref().and_then(not_tried),
+            limits: self
+                .space
+                .document
+                .scenario()
+                .ok()
+                .and_then(|scenario| limits(&scenario, &result.scope.kinds)),
             result,
         }
     }

@@ -20,8 +20,8 @@ pub struct SearchAnswer {
     pub repeats_write: bool,
     /// False if the program gets no work done even without a fault.
     pub gets_work_done: bool,
-    /// Sentence about the durations of the scenario that no fault outlasts.
-    pub(crate) not_tried: Option<String>,
+    /// Sentences about what the search has not tried, and what the model leaves out.
+    pub(crate) limits: Option<String>,
 }
 
 /// Result of a search for counterexamples.

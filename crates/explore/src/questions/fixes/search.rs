@@ -16,6 +16,7 @@ use super::order::FIRST;
 use super::price::{Price, loses_host};
 use super::variations::{Range, described, harm, shares, varied};
 use super::{Cost, Failure, Fix, Fixes, choice, order};
+use crate::kit::catalogue::KINDS;
 use crate::kit::runner::{OVERHEAD, Runner, Step, Task, Work};
 use crate::kit::trial::changed;
 use crate::wording::{assumed, fixes::left_out};
@@ -243,7 +244,7 @@ impl FixSearch {
                 .find(|store| store.checks_nothing())
                 .map(|store| store.name.clone()),
             is_over: self.round == Round::Over,
-            evidence: Evidence::of(&subject.scenario),
+            evidence: Evidence::with_faults(&subject.scenario, &KINDS),
             assumed: assumed::sentences(&subject.scenario),
             is_open_ended: subject.is_open_ended()
                 || (goals.is_empty() && subject.scenario.warning_of_import().is_some()),

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use document::model::Worker;
+use document::product::FixedBehavior;
 use document::{Document, limits};
 use kernel::Span;
 use scenario::{Judged, Trial, Unsettled};
@@ -91,6 +92,9 @@ impl Experiment {
         let has_turns = is_exclusive && (is_kept || !configuration.renews());
         match self.figure {
             Figure::Job => is_exclusive && (!configuration.renews() || configuration.hold_limit().is_some()),
+            Figure::TakeoverStop => {
+                has_turns && !configuration.client().has(FixedBehavior::FinishesTaskAfterSigterm)
+            }
             Figure::TakeoverFailover => {
                 has_turns && configuration.scenario.lock.has_failover() && !configuration.is_leadership()
             }

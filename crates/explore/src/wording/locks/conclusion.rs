@@ -1,10 +1,12 @@
 //! The sentences with which a table opens.
 
 use document::model::Client;
+use document::product::Evidence;
 use document::remedies::{RemedyKind, has_no_token};
 use document::text::{capitalised, join_words};
 use kernel::Span;
 
+use crate::kit::catalogue::KINDS;
 use crate::questions::locks::{Adjustment, Standing};
 use crate::wording::faults::not_tried;
 use crate::{LockFault, LockReport, LockRow, LockTable};
@@ -40,8 +42,9 @@ impl LockReport<'_> {
         let second = (!clauses.is_empty()).then(|| format!("{}.", sentence_case(&clauses.join("; "))));
         let mut scenarios = self.table.rows.iter().filter_map(|row| row.document.scenario().ok());
         let untried = scenarios.find_map(|scenario| not_tried(&scenario));
+        let condition = self.table.rows.iter().find(|row| row.is_own()).and_then(LockRow::condition);
         let sentences =
-            [Some(first + "."), second, untried, self.differences(), Some(self.advice(&standing))];
+            [Some(first + "."), second, untried, condition, self.differences(), Some(self.advice(&standing))];
         sentences.into_iter().flatten().collect::<Vec<_>>().join(" ")
     }
 
@@ -102,6 +105,13 @@ impl LockReport<'_> {
             &[IdempotencyKeys, LongerRetention, AtomicWrite, Fence, Versions]
         };
         Some(kinds.iter().find_map(remedy)?.action)
+    }
+}
+
+impl LockRow {
+    /// Returns a sentence about what the model of the row's products leaves out, if that could do damage.
+    pub(super) fn condition(&self) -> Option<String> {
+        Evidence::with_faults(&self.document.scenario().ok()?, &KINDS).condition()
     }
 }
 

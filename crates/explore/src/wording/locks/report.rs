@@ -65,6 +65,10 @@ impl LockReport<'_> {
             if row.problem.is_none() {
                 sentences.extend(row.settings_text());
                 sentences.extend(row.times_text(setup));
+                // The conclusion has the condition of the user's own lock.
+                if !row.is_own() {
+                    sentences.extend(row.condition());
+                }
             }
             if !sentences.is_empty() {
                 notes.push(format!("{}: {}", row.title(), sentences.join(" ")));

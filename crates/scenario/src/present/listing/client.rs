@@ -4,7 +4,7 @@ use document::model::{
     Anchor, Client, DisconnectAction, FailureAction, GiveUp, LateAck, Lock, LossAction, RedisRelease, Store,
     StoreKind, Takeover, TimeoutAction, Timestamps, Wait, WaitSupport,
 };
-use document::product::Question;
+use document::product::{FixedBehavior, Question};
 use document::{Document, Dur};
 use kernel::Span;
 
@@ -193,6 +193,9 @@ impl Describer<'_> {
         if let Some(most) = renew.max_failures {
             let detail = format!(" after {} in a row", quantity(most.into(), "failures"));
             limits.push(Behaviour { detail, ..self.fact("renew.max_failures", "stops renewing for good") });
+        }
+        if self.client.has(FixedBehavior::NeverRenewsExpiredLease) {
+            limits.push(self.fact("client", "never renews a lease that has expired"));
         }
         if renew.end_at_max_duration == Some(true) && renew.max_duration.is_some() {
             limits.push(self.fact("renew.end_at_max_duration", "ends the lease when its renewals end"));
@@ -444,7 +447,12 @@ impl Describer<'_> {
 
     fn termination(&self) -> Behaviour {
         let releases = self.client.worker.release_on_terminate != Some(false);
-        let texts = ["releases the lock on SIGTERM", "does not release the lock on SIGTERM"];
+        let otherwise = if self.client.has(FixedBehavior::FinishesTaskAfterSigterm) {
+            "finishes its task after SIGTERM"
+        } else {
+            "does not release the lock on SIGTERM"
+        };
+        let texts = ["releases the lock on SIGTERM", otherwise];
         let mut release = self.flag(&["release_on_terminate"], Question::ReleasesOnSigterm, texts, releases);
         if self.lines.iter().any(|line| line.list == "shutdown") {
             release.detail.push_str(if releases {

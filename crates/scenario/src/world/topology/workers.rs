@@ -8,10 +8,14 @@ use locks::{HolderQuery, Policy};
 use super::service::Service;
 use super::{Group, Member, Topology, named};
 use actors::{
-    Actor, FailureAction, Op, Restart, Schedule, Sidecar, SidecarConfig, Sweeper, SweeperConfig,
-    TimeoutAction, WatchedWorkers, Worker, WorkerConfig,
+    Actor, FailureAction, LibraryBehavior, Op, Restart, Schedule, Sidecar, SidecarConfig, Sweeper,
+    SweeperConfig, TimeoutAction, WatchedWorkers, Worker, WorkerConfig,
 };
 use document::model::{self, Client, Scenario, Step};
+use document::product::FixedBehavior;
+
+/// Time for which Linux retransmits data, such as the statement that unlocks an advisory lock (`tcp_retries2`).
+const TCP_RETRANSMISSION: Span = Span::from_secs(924);
 
 fn policy(scenario: &Scenario, worker: &model::Worker) -> Policy {
     let client = Client::of(scenario, worker);
@@ -78,6 +82,13 @@ fn policy(scenario: &Scenario, worker: &model::Worker) -> Policy {
     }
 }
 
+fn library(scenario: &Scenario, worker: &model::Worker) -> LibraryBehavior {
+    let (client, mut library) = (Client::of(scenario, worker), LibraryBehavior::default());
+    library.never_renews_expired_lease = client.has(FixedBehavior::NeverRenewsExpiredLease);
+    library.finishes_task_after_sigterm = client.has(FixedBehavior::FinishesTaskAfterSigterm);
+    library
+}
+
 fn restart(worker: &model::Worker) -> Restart {
     let restart = worker.restart.unwrap_or_default();
     Restart {
@@ -94,8 +105,12 @@ fn schedule(topology: &Topology, worker: &model::Worker) -> Option<Schedule> {
     Some(Schedule { every: worker.every?.0, items: topology.stores.iter().map(items).collect() })
 }
 
-/// Makes the links between workers and lock servers retransmit, for as long as a client waits for an answer.
+/// Makes the links between workers and lock servers retransmit, for as long as a client waits for an answer. A
+/// client that gets none for the release of an advisory lock closes its connection, and that is retransmitted instead.
 pub(super) fn retransmissions(scenario: &Scenario, topology: &Topology, plan: &mut Plan<Actor>) {
+    if matches!(scenario.lock, model::Lock::PostgresAdvisory(_)) {
+        plan.retransmit_closes(TCP_RETRANSMISSION);
+    }
     for member in topology.group(Group::Workers) {
         let worker = named(&scenario.worker, |worker| &worker.name, &member.name);
         if let Client { retransmit: true, timeout, .. } = Client::of(scenario, worker) {
@@ -151,7 +166,7 @@ pub(super) fn worker(scenario: &Scenario, topology: &Topology, member: &Member) 
         .iter()
         .filter_map(|(store, lock)| Some((*store, locks.iter().position(|name| **name == **lock)?)))
         .collect();
-    Actor::Worker(Worker::new(Rc::new(WorkerConfig {
+    let config = WorkerConfig {
         start: worker.start.map_or(Span::ZERO, |start| start.0),
         schedule: schedule(topology, worker),
         restart: restart(worker),
@@ -173,7 +188,8 @@ pub(super) fn worker(scenario: &Scenario, topology: &Topology, member: &Member) 
         program,
         shutdown,
         heartbeats: heartbeats(scenario, topology, worker),
-    })))
+    };
+    Actor::Worker(Worker::with_library(Rc::new(config), library(scenario, worker)))
 }
 
 /// Returns the number of a worker's address: the position of the first worker with this address.
@@ -224,7 +240,10 @@ pub(super) fn sidecar(scenario: &Scenario, topology: &Topology, me: ProcessId) -
     let worker = named(&scenario.worker, |worker| &worker.name, topology.name(process));
     let locks: Vec<String> = worker.locks().into_iter().map(String::from).collect();
     let clients = clients(scenario, topology, worker, me, &locks);
-    Actor::Sidecar(Sidecar::new(Rc::new(SidecarConfig { worker: process, clients })))
+    Actor::Sidecar(Sidecar::with_library(
+        Rc::new(SidecarConfig { worker: process, clients }),
+        library(scenario, worker),
+    ))
 }
 
 /// Compiles nested program steps into a flat list of operations with jumps.

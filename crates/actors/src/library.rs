@@ -1,0 +1,24 @@
+//! Behavior of a client library that the configuration of a worker does not describe.
+
+use std::rc::Rc;
+
+/// Behavior of a particular client library. The default is that of a library without any of it.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct LibraryBehavior {
+    /// True if a holder ends its renewals for good when its lease has ended by its own count.
+    pub never_renews_expired_lease: bool,
+    /// True if a worker that is asked to stop finishes its current task first.
+    pub finishes_task_after_sigterm: bool,
+}
+
+impl LibraryBehavior {
+    /// Creates an idle lock client with this behavior.
+    pub(crate) fn client(self, config: &Rc<locks::ClientConfig>, first_id: u64) -> locks::Client {
+        let mut client = config.client(first_id);
+        if self.never_renews_expired_lease {
+            client.never_renew_expired_lease();
+        }
+        client
+    }
+}

@@ -1,0 +1,116 @@
+//! Behavior of libraries and of TCP for which documents have no key.
+
+use scenario::Data;
+
+use super::{holders, run};
+
+const AMAZON: &str = r#"
+duration = "300s"
+lock = { kind = "dynamodb-lock-client", ttl = "20s" }
+store = [{ name = "data", kind = "unfenced" }]
+fault = [{ id = "f", kind = "pause", on = "A", at = "7s", for = "25s" }]
+
+[[worker]]
+name = "A"
+client = "amazon-lock-client"
+program = [{ acquire = "job" }, { read = "data" }, { items = 1, steps = [{ work = "90s" }, { write = "data" }] }, { release = "job" }]
+
+[[worker]]
+name = "B"
+extends = "A"
+start = "40s"
+"#;
+
+const CELERY: &str = r#"
+duration = "2h"
+lock = { kind = "message-queue", ttl = "1h" }
+store = [{ name = "mail", kind = "external-api" }]
+fault = [{ id = "f", kind = "terminate", on = "A", at = "4s" }]
+
+[[worker]]
+name = "A"
+client = "celery"
+program = [{ acquire = "message" }, { work = "10s" }, { write = "mail" }, { release = "message" }]
+
+[[worker]]
+name = "B"
+extends = "A"
+start = "1s"
+"#;
+
+/// Returns the worker and the whole second of each write.
+fn writes(run: &scenario::Run) -> Vec<(&str, u64)> {
+    run.facts.writes.iter().map(|write| (run.name(write.worker), write.at.as_micros() / 1_000_000)).collect()
+}
+
+#[test]
+fn amazons_client_does_not_renew_an_expired_lease() {
+    let refusal = r#"[{ id = "f", kind = "partition", from = "A", to = "lock", mode = "refused", at = "7s", for = "25s" }]"#;
+    let in_sidecar = [("worker.A.sidecar", "agent"), ("worker.B.sidecar", "other"), ("fault.f.on", "agent")];
+    for changes in [&[][..], &[("fault", refusal)], &in_sidecar] {
+        let run = run(AMAZON, changes);
+        assert_eq!(holders(&run), [("A", 0), ("B", 60)], "{changes:?}");
+        assert_eq!(run.verdict.duplicates, 1, "{changes:?}");
+    }
+}
+
+#[test]
+fn amazons_client_renews_until_its_lease_ends() {
+    // The last heartbeat before the pause leaves at 5 s.
+    assert_eq!(run(AMAZON, &[("fault.f.for", "17.9s")]).assessment.data, Data::Intact);
+    assert_eq!(run(AMAZON, &[("fault.f.for", "18.1s")]).assessment.data, Data::Damaged);
+}
+
+#[test]
+fn amazons_client_waits_for_the_answer_to_a_heartbeat() {
+    let pause = [("fault.f.at", "15.002s"), ("fault.f.point", "before-send"), ("fault.f.for", "1.5s")];
+    assert_eq!(holders(&run(AMAZON, &pause)), [("A", 0), ("B", 90)]);
+}
+
+#[test]
+fn celery_finishes_its_task_after_sigterm() {
+    assert_eq!(writes(&run(CELERY, &[])), [("A", 10)]);
+    let acknowledges_first =
+        r#"[{ acquire = "message" }, { release = "message" }, { work = "10s" }, { write = "mail" }]"#;
+    assert_eq!(writes(&run(CELERY, &[("worker.A.program", acknowledges_first)])), [("A", 10)]);
+}
+
+#[test]
+fn celery_takes_no_task_after_sigterm() {
+    let waiting = run(CELERY, &[("fault.f.on", "B"), ("worker.A.program.1.work", "90m")]);
+    assert!(holders(&waiting).iter().all(|(worker, _)| *worker == "A"));
+    // A would otherwise receive its own task again.
+    let long = run(CELERY, &[("worker.A.program.1.work", "90m")]);
+    let workers: Vec<&str> = holders(&long).into_iter().map(|(worker, _)| worker).collect();
+    assert_eq!(workers, ["A", "B"]);
+}
+
+#[test]
+fn a_kill_after_the_grace_period_strands_celerys_task() {
+    let faults = r#"[{ id = "f", kind = "terminate", on = "A", at = "4s" }, { id = "kill", kind = "crash", on = "A", at = "8s" }]"#;
+    let run = run(CELERY, &[("fault", faults)]);
+    assert!(matches!(writes(&run)[..], [("B", at)] if at > 3_600));
+}
+
+#[test]
+fn a_worker_with_its_own_handler_stops_at_once() {
+    let run = run(CELERY, &[("worker.A.release_on_terminate", "true")]);
+    assert!(matches!(writes(&run)[..], [("B", at)] if at < 20));
+}
+
+#[test]
+fn the_release_of_an_advisory_lock_arrives_after_a_short_partition() {
+    let text = r#"
+        duration = "3h"
+        lock = { kind = "postgres-advisory" }
+        fault = [{ id = "f", kind = "partition", from = "A", to = "lock", at = "8s", for = "50s" }]
+        worker = [
+          { name = "A", program = [{ acquire = "job" }, { work = "15s" }, { release = "job" }] },
+          { name = "B", extends = "A", start = "1s" },
+        ]"#;
+    for client in [&[][..], &[("worker.A.client", "mysql-get-lock")]] {
+        assert_eq!(holders(&run(text, client)), [("A", 0), ("B", 58)]);
+    }
+    // TCP has given up by then, so only keepalive frees the lock.
+    assert!(holders(&run(text, &[("fault.f.for", "20m")]))[1].1 >= 7_200);
+}
