@@ -35,6 +35,8 @@ pub(super) struct End {
     missed: u32,
     /// A close notification is on its way, or waits in the owner's inbox.
     closing: bool,
+    /// Time until which the peer's host retransmits a close notification that a partition holds up.
+    retransmitted_until: Option<SimTime>,
     /// Record of the input that opened the connection.
     cause: RecordId,
 }
@@ -100,6 +102,7 @@ impl<M: Machine> World<M> {
             queued,
             missed: 0,
             closing: false,
+            retransmitted_until: None,
             cause,
         });
     }
@@ -122,6 +125,11 @@ impl<M: Machine> World<M> {
         let state = &self.processes[process.index()];
         if state.host_answers() && self.hosts[state.host.index()].suspensions == 0 {
             self.notify_peers_of_close(process, incarnation, None, Span::ZERO, cause);
+        } else {
+            // The host forgets what it was retransmitting.
+            for end in self.ends.iter_mut().filter(|end| end.peer == process) {
+                end.retransmitted_until = None;
+            }
         }
     }
 
@@ -142,25 +150,46 @@ impl<M: Machine> World<M> {
             {
                 let (here, there) = (self.host_of(peer), self.host_of(end.owner));
                 self.used(end.owner);
-                match self.close_leaves_at(here, there, limit) {
-                    Some(at) => self.schedule_close(place, at + self.links.flush_time(here, there), cause),
-                    None => self.ends[place].incarnation = NO_INCARNATION,
+                if self.can_deliver(here, there) {
+                    self.schedule_close(place, self.now + self.links.flush_time(here, there), cause);
+                } else {
+                    self.ends[place].incarnation = NO_INCARNATION;
+                    if limit > Span::ZERO {
+                        self.ends[place].retransmitted_until = Some(self.now + limit);
+                        self.await_end_of_partition(place, cause);
+                    }
                 }
             }
         }
     }
 
-    /// Returns the time at which a close notification gets through, if its host retransmits it for `limit`.
-    fn close_leaves_at(&self, here: HostId, there: HostId, limit: Span) -> Option<SimTime> {
+    /// Schedules a close notification again for the end of the partition, unless its host gives up before.
+    fn await_end_of_partition(&mut self, place: usize, cause: RecordId) {
+        let End { id, owner, peer, retransmitted_until, .. } = self.ends[place];
+        let healed = self.links.healed_at(self.host_of(peer), self.host_of(owner), None, self.now);
+        if let (Some(healed), Some(until)) = (healed, retransmitted_until)
+            && self.now < healed
+            && healed < until
+        {
+            self.schedule(healed, Rank::Other, Payload::RetransmitClose(id, cause));
+        }
+    }
+
+    /// Sends a close notification again, if keepalive has not closed the connection and the peer's host is still up.
+    pub(super) fn retransmit_close(&mut self, id: u32, cause: RecordId) {
+        let Some(place) = self.ends.iter().position(|end| end.id == id) else { return };
+        let End { owner, peer, retransmitted_until, .. } = self.ends[place];
+        self.used(owner);
+        self.used(peer);
+        if retransmitted_until.is_none() || !self.host_is_up(peer) {
+            return;
+        }
+        let (here, there) = (self.host_of(peer), self.host_of(owner));
         if self.can_deliver(here, there) {
-            return Some(self.now);
+            self.schedule_close(place, self.now + self.links.flush_time(here, there), cause);
+        } else {
+            self.await_end_of_partition(place, cause);
         }
-        if limit == Span::ZERO {
-            return None;
-        }
-        self.links
-            .healed_at(here, there, None, self.now)
-            .filter(|at| self.now < *at && *at < self.now + limit)
     }
 
     /// Closes the connections between hosts, and notifies the owners of both ends.

@@ -132,6 +132,10 @@ impl<M: Machine> World<M> {
                 self.probe(id);
                 false
             }
+            Payload::RetransmitClose(id, cause) => {
+                self.retransmit_close(id, cause);
+                false
+            }
             Payload::Closed(id, cause) => self.closed(id, cause, trace),
         }
     }

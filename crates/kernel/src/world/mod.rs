@@ -37,6 +37,8 @@ enum Payload {
     Probe(u32),
     /// Close notification: the ID of the connection, and the record that caused the close.
     Closed(u32, RecordId),
+    /// Another attempt to send such a notification.
+    RetransmitClose(u32, RecordId),
 }
 
 /// Message in transit.
