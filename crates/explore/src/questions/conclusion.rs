@@ -15,12 +15,11 @@ use crate::wording::faults::limits;
 pub fn conclude(document: &Document, run: &mut Run) {
     run.explain();
     run.headline = examined(run);
-    if run.assessment.data == Data::Intact {
-        let warning = Safety::warning(document).unwrap_or(Safety::Unknown);
-        run.headline = with_safety(run, run.headline.clone(), &warning);
-        if let Some(example) = warning.example(document) {
-            example.add_duration_to(&mut run.headline);
-        }
+    let warning = if run.assessment.data == Data::Intact { Safety::warning(document) } else { None };
+    let safety = warning.unwrap_or(Safety::Unknown);
+    run.headline = with_safety(run, run.headline.clone(), &safety);
+    if let Some(example) = safety.example(document) {
+        example.add_duration_to(&mut run.headline);
     }
 }
 
@@ -62,16 +61,18 @@ pub fn brief_outlook(run: &Run, headline: Headline, safety: &Safety) -> String {
 }
 
 fn with_safety_text(run: &Run, headline: Headline, safety: &Safety, text: String) -> Headline {
-    if run.assessment.data != Data::Intact {
-        return headline;
-    }
+    let safety = match run.assessment.data {
+        Data::Intact => safety,
+        Data::NotModelled => &Safety::Unknown,
+        Data::Damaged | Data::Open => return headline,
+    };
     let (tone, limits, text) = match safety {
         Safety::Exposed { .. } | Safety::Damaged => (Tone::Fault, None, text),
         Safety::Protected(_) if headline.tone == Tone::Plain => {
             (Tone::Good, limits(&run.scenario, &[FaultKind::Pause, FaultKind::Partition]), text)
         }
         Safety::Unknown if headline.tone == Tone::Plain && !run.is_recorded() => {
-            (Tone::Plain, Evidence::of(&run.scenario).condition(), text)
+            (Tone::Plain, Evidence::of(&run.scenario).condition(), String::new())
         }
         Safety::Protected(_) | Safety::Unknown => return headline,
     };

@@ -114,3 +114,42 @@ fn the_release_of_an_advisory_lock_arrives_after_a_short_partition() {
     // TCP has given up by then, so only keepalive frees the lock.
     assert!(holders(&run(text, &[("fault.f.for", "20m")]))[1].1 >= 7_200);
 }
+
+#[test]
+fn a_retransmitted_release_needs_its_host_and_a_way() {
+    let takeover = |lock: &str, other_fault: &str| {
+        let text = format!(
+            r#"
+            duration = "3h"
+            lock = {{ kind = "postgres-advisory" {lock} }}
+            fault = [{{ id = "f", kind = "partition", from = "A", to = "lock", at = "8s", for = "300s" }}, {other_fault}]
+            worker = [
+              {{ name = "A", program = [{{ acquire = "job" }}, {{ work = "15s" }}, {{ release = "job" }}] }},
+              {{ name = "B", extends = "A", start = "1s" }},
+            ]"#
+        );
+        let run = run(&text, &[]);
+        holders(&run).into_iter().find(|(worker, _)| *worker == "B").unwrap().1
+    };
+    assert_eq!(takeover("", ""), 308);
+    assert!(takeover("", r#"{ id = "g", kind = "power-off", on = "A", at = "30s" }"#) >= 7_200);
+    let again = |length| {
+        format!(
+            r#"{{ id = "g", kind = "partition", from = "A", to = "lock", at = "100s", for = "{length}" }}"#
+        )
+    };
+    assert_eq!(takeover("", &again("300s")), 400);
+    assert!(takeover("", &again("2h")) >= 7_200);
+    // Keepalive comes first.
+    assert_eq!(
+        takeover(r#", keepalives_idle = "30s", keepalives_interval = "10s", keepalives_count = 3"#, ""),
+        60
+    );
+}
+
+#[test]
+fn lint_accepts_the_renewals_of_amazons_client() {
+    let document = super::document(AMAZON, &[]);
+    let findings = document.lint(&document.scenario().unwrap());
+    assert!(findings.iter().all(|finding| finding.rule != document::lint::Rule::RareRenewals));
+}

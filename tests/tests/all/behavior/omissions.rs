@@ -67,6 +67,9 @@ fn each_such_omission_fits_into_the_sentence() {
 #[test]
 fn a_run_names_the_condition_of_its_own_faults() {
     assert!(outlook(&document(SCHEDULER, &[PAUSE])).contains(&condition()));
+    let without_store =
+        [PAUSE, ("worker.A.program", r#"[{ acquire = "job" }, { work = "1h" }]"#), ("store", "[]")];
+    assert!(outlook(&document(SCHEDULER, &without_store)).contains(&condition()));
     assert!(!outlook(&document(SCHEDULER, &[])).contains(&condition()));
 }
 

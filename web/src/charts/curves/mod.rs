@@ -6,6 +6,7 @@ mod found;
 use std::rc::Rc;
 
 use document::model::At;
+use document::product::Evidence;
 use explore::{Odds, OddsSearch, StripSearch, Vary};
 use kernel::{SimTime, Span};
 use leptos::html;
@@ -226,6 +227,7 @@ fn Results(
             .and_then(|vary| document.read().document.get(&vary.path)?.parse::<document::Dur>().ok());
         SimTime::ZERO + value.map_or(Span::ZERO, |value| value.0)
     });
+    let condition = Memo::new(move |_| Evidence::of(&document.read().scenario).condition());
     let axis = move |choose: Rc<dyn Fn(SimTime, i64)>| HorizontalAxis { ends, marked, choose };
     let row = move |(from, values, text): (Span, String, String)| {
         let label = format!("{values}: open the run");
@@ -242,6 +244,7 @@ fn Results(
                 <Frame id="chart-map" label="Map of the outcomes" said="curves-said" picture=map axis=axis(Rc::new(open_cell)) />
             </div>
             <ul id="curves-said" class="said">{move || rows.get().into_iter().map(row).collect_view()}</ul>
+            <p class="hint" hidden=move || condition.read().is_none()>{condition}</p>
         </div>
     }
 }

@@ -124,7 +124,7 @@ impl Linter<'_> {
             return;
         }
         let name = &worker.name;
-        let Client { margin, every, timeout, retry, give_up, renews: true, .. } =
+        let Client { margin, every, timeout, retry, give_up, retransmit, renews: true, .. } =
             Client::of(self.scenario, worker)
         else {
             return;
@@ -135,7 +135,8 @@ impl Linter<'_> {
             _ => (ttl, "its lease ends"),
         };
         let second = Span::from_micros([every, timeout, retry].map(Span::as_micros).iter().sum());
-        if second >= stop {
+        let is_retransmitted_in_time = retransmit && timeout >= stop;
+        if second >= stop && !is_retransmitted_in_time {
             let path = format!("worker.{name}.renew.every");
             let text = format!(
                 "One lost renewal is enough to lose the lock: {name} sends the next one {} after its last success, and {ends} after {}.",

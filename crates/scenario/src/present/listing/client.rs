@@ -195,7 +195,10 @@ impl Describer<'_> {
             limits.push(Behaviour { detail, ..self.fact("renew.max_failures", "stops renewing for good") });
         }
         if self.client.has(FixedBehavior::NeverRenewsExpiredLease) {
-            limits.push(self.fact("client", "never renews a lease that has expired"));
+            limits.push(Behaviour {
+                source: Source::Preset,
+                ..self.fact("client", "never renews a lease that has expired")
+            });
         }
         if renew.end_at_max_duration == Some(true) && renew.max_duration.is_some() {
             limits.push(self.fact("renew.end_at_max_duration", "ends the lease when its renewals end"));
