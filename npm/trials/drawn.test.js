@@ -160,7 +160,7 @@ async function tryPages(root, requested, { pages, darken }) {
 }
 
 for (const [tool, site] of Object.entries(SITES)) {
-  test(`${tool} shows figures that are drawn ahead`, { timeout: 600 * SECOND }, async () => {
+  test(`${tool} shows pre-rendered figures`, { timeout: 600 * SECOND }, async () => {
     const folder = join(tool, "drawn");
     // This also removes the caches of an earlier run.
     await rm(join(folder, "node_modules"), { recursive: true, force: true });

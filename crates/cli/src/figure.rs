@@ -1,4 +1,4 @@
-//! `fencepost figure`: prints a figure with one control, drawn ahead.
+//! `fencepost figure`: prints a pre-rendered figure with one control.
 
 use std::fs;
 

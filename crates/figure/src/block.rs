@@ -76,12 +76,12 @@ impl Block {
         options
     }
 
-    /// Returns true if the block is a figure with a control, which is drawn ahead.
+    /// Returns true if the block is a figure with a control, which is pre-rendered.
     pub fn has_control(&self) -> bool {
         self.option("control").is_some()
     }
 
-    /// Draws the block ahead. *Explore* opens `app`, unless the block has its own.
+    /// Pre-renders the block. *Explore* opens `app`, unless the block has its own.
     ///
     /// # Errors
     /// If the scenario or an option is invalid, or the figure is too large.

@@ -1,4 +1,4 @@
-//! Draws a figure ahead, for all positions of its control. It advances in small steps, so that a page can show
+//! Pre-renders a figure for all positions of its control. It advances in small steps, so that a page can show
 //! its progress.
 
 use document::text::count;

@@ -2,7 +2,7 @@
 //! of the run that is shown.
 //!
 //! A [`Figure`] has one time axis and one height for all values of its control, and draws the [`Picture`] of any
-//! value. The element `<fence-post>` calls it at each move of the slider. A [`Drawing`] calls it ahead for all
+//! value. The element `<fence-post>` calls it at each move of the slider. A [`Drawing`] calls it in advance for all
 //! positions, and writes them into HTML, whose script only shows them.
 #![doc = include_str!("../README.md")]
 #![warn(missing_docs)]

@@ -1,4 +1,4 @@
-//! Pictures of a run, and figures that are drawn ahead.
+//! Pictures of a run, and pre-rendered figures.
 
 use document::{Document, Problem, Problems};
 use figure::{Drawing, Drawn, Figure, Files};

@@ -1,4 +1,4 @@
-//! Figures with one control: drawn ahead, as an element, and in the essay. With `UPDATE=1`, writes the essay's
+//! Figures with one control: pre-rendered, as an element, and in the essay. With `UPDATE=1`, writes the essay's
 //! preview image.
 
 use std::fs;
