@@ -1,4 +1,4 @@
-//! The rejected write and the three drags of the README's animation. With `UPDATE=1`, writes `docs/images/drag.png`.
+//! The three drags and the rejected write of the README's animation. With `UPDATE=1`, writes `docs/images/drag.png`.
 
 use crate::appearance::wait_two_frames;
 use crate::driver::{on_link, workspace};
@@ -58,13 +58,10 @@ impl Film<'_> {
 
 #[test]
 fn a_pause_a_skew_and_a_failover_are_dragged() {
-    on_link("animation", "#v=1&story=kleppmann-gc-pause&variant=fenced&at=13s&tab=steps", async |page| {
+    on_link("animation", "#v=1&story=kleppmann-gc-pause&fault=gc", async |page| {
         page.resize(1366, 768).await;
         let mut film = Film { page: &page, frames: Vec::new() };
-        film.last_step().await;
-
-        page.open("#v=1&story=kleppmann-gc-pause&fault=gc").await;
-        page.resize(1366, 768).await;
+        // A viewer that does not animate shows only the first frame, so that one is a finished picture.
         page.shown("the strip", "return document.querySelector('.outcomes').checkVisibility()").await;
         film.take(HELD).await;
         let pause = page.seen("[data-fault='gc']").await;
@@ -86,6 +83,10 @@ fn a_pause_a_skew_and_a_failover_are_dragged() {
             .await;
         page.click("#show-vote").await;
         film.take(2 * HELD).await;
+
+        page.open("#v=1&story=kleppmann-gc-pause&variant=fenced&at=13s&tab=steps").await;
+        page.resize(1366, 768).await;
+        film.last_step().await;
         if page.renews_pictures() {
             write_animation(&workspace().join("docs/images/drag.png"), &film.frames);
         }
