@@ -35,7 +35,9 @@ pub(crate) fn build(project: &Project, toolbox: &Toolbox) -> Result<()> {
 /// Serves the page until the program is interrupted. Trunk builds it again after each edit, and reloads it in
 /// the browser. Leaves out the work that only shortens the download: LTO and wasm-opt.
 pub(crate) fn watch(project: &Project, toolbox: &Toolbox, port: u16) -> Result<()> {
-    log::line("Building the page (on two cores: 2 to 3 minutes the first time, 10 to 20 s after an edit)");
+    log::line(
+        "Building the page (on two cores: about 5 minutes the first time, under a minute after an edit)",
+    );
     let watch = Stopwatch::start();
     // `trunk serve` would continue after a failed build, without a page.
     compile(project, toolbox, "web-dev", "--bin=fencepost-web")
