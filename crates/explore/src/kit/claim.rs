@@ -137,7 +137,8 @@ pub enum Condition {
     ServerCrashes,
     /// The fault is between the servers of the lock service, because each worker shares a host with one.
     BetweenServers,
-    /// The holder has learned of its grant before the fault. Otherwise it cannot release the lock.
+    /// The holder has learned of its grant before the fault. Otherwise it cannot release the lock, and its crash
+    /// frees a connection's lock a round trip later.
     GrantIsKnown,
 }
 

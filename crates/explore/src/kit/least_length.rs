@@ -24,7 +24,7 @@ pub(crate) type Placed = (u64, u64);
 const SMALL_DECREASES: u32 = 30;
 /// Number of lengths to examine besides the longest one that passes.
 const SHORTER_LENGTHS: u64 = 5;
-/// Number of starts at which the length varies.
+/// Number of starts at which the length varies, besides the first one with a stale write.
 const SWEEPS: usize = 4;
 /// Number of simulations for each of these lengths and starts, and for each length of a search that is not thorough.
 const SAMPLE: Work = Work::runs(60);
@@ -175,20 +175,20 @@ impl LengthSearch<'_> {
                 // A length that is unknown makes a claim about longer ones false.
                 found.passing.retain(|(known, _)| *known < length);
                 break;
-            } else if runner.is_spent() {
+            }
+            // A length that passes stands for all shorter ones, so the sweeps of those come first.
+            let is_longest_so_far = found.longest().is_none_or(|(known, _)| known < length);
+            if self.is_thorough && is_longest_so_far {
+                for start in strip.with_stale_writes(SWEEPS).into_iter().rev() {
+                    if let Some(failing) = self.sweep(runner, start, length)? {
+                        return Ok(Some(failing));
+                    }
+                }
+            }
+            if runner.is_spent() {
                 break;
             }
             found.passing.push((length, strip.proven()));
-            for start in strip
-                .with_stale_writes(SWEEPS)
-                .into_iter()
-                .rev()
-                .filter(|_| self.is_thorough && length == longest)
-            {
-                if let Some(failing) = self.sweep(runner, start, longest)? {
-                    return Ok(Some(failing));
-                }
-            }
         }
         Ok(None)
     }

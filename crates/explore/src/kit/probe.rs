@@ -11,7 +11,7 @@ use super::runner::{Runner, Step, Work};
 use super::timed_fault::TimedFault;
 use crate::{HolderFault, Interval};
 
-/// Number of starts of each fault at which its length varies.
+/// Number of starts of each fault at which its length varies, besides the first one with a stale write.
 const SWEEPS: usize = 2;
 
 /// Numbers of simulations of a probe: for its starts, and for its lengths at one start.
@@ -67,6 +67,12 @@ impl Probe {
     /// Tries faults of at most `length` steps. Returns `None` without budget.
     pub(crate) fn run(&self, runner: &mut Runner, length: u64, depth: Depth) -> Step<Option<Probed>> {
         let search = self.search();
+        // Such a fault does damage only while the next worker holds the lock, and need not outlast a lease.
+        if let Some(start) = self.entry.starts.within_claim
+            && let Some(failing) = search.sweep_within(runner, (start, length), Work::runs(depth.lengths))?
+        {
+            return Ok(Some(Probed { failing: Some(failing), all_settled: true }));
+        }
         let Some(strip) = search.starts(runner, length, Work::runs(depth.starts))? else { return Ok(None) };
         let all_settled = strip.intervals().iter().all(|runs| runs.is_unexamined() || runs.tone().is_some());
         let mut failing = search.failing(&strip).map(|start| (start, length));

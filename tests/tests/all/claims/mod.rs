@@ -40,6 +40,9 @@ use std::path::Path;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::{env, thread};
 
+use explore::{LongestSafeSearch, Safety};
+use kernel::Span;
+
 use self::commands::COMMANDS;
 use self::documents::Named;
 use self::report::Report;
@@ -176,6 +179,47 @@ fn sheets_of_inputs_hold() {
 fn a_takeover_with_rare_polls_has_its_witness() {
     attack(&documents::generated([20_815_000_073].into_iter()), &["tolerances"], SAMPLE_DRAWS)
         .assert_holds(1);
+}
+
+#[test]
+fn a_crash_during_the_acquisition_is_within_the_takeover_or_left_out() {
+    let preset = explore::preset("postgres-advisory").unwrap();
+    let claims = commands::claims("tolerances", &preset).unwrap();
+    let crash = explore::Varied::Added(explore::AddedFault::Crash);
+    let claim = claims.iter().find(|claim| claim.scope.varied == crash).unwrap();
+    assert_eq!(claim.conditions, [explore::Condition::GrantIsKnown]);
+}
+
+/// A stale claim does damage only if it arrives between the successor's claim and its write.
+#[test]
+fn a_pause_before_a_claim_at_a_versioned_row_is_found() {
+    assert_finds_pause("stale-claim", Span::from_secs(5));
+}
+
+/// A pause between the check and the set does damage if it ends after the next worker's renewal at 2.34 s, and
+/// before its write.
+#[test]
+fn a_pause_within_a_slow_acquisition_is_found() {
+    assert_finds_pause("slow-claim-in-two-steps", Span::from_millis(2_400));
+}
+
+fn assert_finds_pause(input: &str, longest: Span) {
+    let (_, document) = documents::inputs().into_iter().find(|(name, _)| name.ends_with(input)).unwrap();
+    let found = Safety::warning(&document);
+    assert!(matches!(&found, Some(Safety::Exposed { fault, .. }) if fault.length <= longest), "{found:?}");
+}
+
+/// Pauses of 8 s do no damage here, but some of 3 to 7 s do.
+#[test]
+fn an_interrupted_search_calls_no_pause_safe_that_a_shorter_one_refutes() {
+    let document = generated::document(20_817_000_188);
+    let mut search = LongestSafeSearch::new(&document, "f").unwrap();
+    let mut longest = None;
+    while !search.advance(50) {
+        longest = longest.max(search.result().length());
+    }
+    let harmful = search.result().harmful.unwrap().length;
+    assert!(longest < Some(harmful), "{longest:?} was called safe, but {harmful} does damage");
 }
 
 #[test]

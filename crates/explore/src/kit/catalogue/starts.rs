@@ -1,6 +1,7 @@
 //! Takes the starts and the ends of faults from what the workers do in a run. Only the order of events matters, so one
 //! instant between each two actions stands for all.
 
+use document::model::{Lock, RedisClaim, RowClaim};
 use kernel::{ProcessId, STEP_MICROS, SimTime};
 use scenario::facts::{Facts, IncidentKind, SentWrite, WriteKind};
 use scenario::{Group, Run};
@@ -23,6 +24,8 @@ pub(crate) struct Starts {
     pub(crate) actions: Vec<u64>,
     /// Those just after the events of the process, in order of time.
     pub(crate) events: Vec<u64>,
+    /// The one between the check and the write of the worker's first claim, if these are separate requests.
+    pub(crate) within_claim: Option<u64>,
     /// First and last start within the hold; for a server, within all holds.
     pub(crate) hold: Steps,
 }
@@ -41,6 +44,16 @@ pub(super) fn holder(run: &Run) -> Option<ProcessId> {
     run.facts.beliefs.first().map(|hold| hold.worker).or_else(first_worker)
 }
 
+fn checks_then_writes(lock: &Lock) -> bool {
+    match lock {
+        Lock::Redis(redis) => redis.claim == RedisClaim::CheckThenSet,
+        Lock::RedisReplicated(redis) => redis.claim == RedisClaim::CheckThenSet,
+        Lock::PostgresRow(row) => row.claim == RowClaim::CheckThenWrite,
+        Lock::DynamodbItem(item) => item.claim == RowClaim::CheckThenWrite,
+        _ => false,
+    }
+}
+
 impl Starts {
     /// A process that never holds a lock gets the points of the first holder.
     pub(crate) fn of(run: &Run, process: ProcessId) -> Self {
@@ -51,7 +64,16 @@ impl Starts {
         let is_item = |kind| matches!(kind, WriteKind::Item { .. });
         let items = run.facts.writes.iter().filter(|write| write.store == process && is_item(write.kind));
         points.splice(..0, items.take(FIRST).map(|write| before(write.at)));
-        Self { points, actions: near_actions(run, process), events: after_events(run, process), hold }
+        let first_request = run.facts.lock_waits.iter().find(|wait| wait.worker == process);
+        let within_claim =
+            first_request.filter(|_| checks_then_writes(&run.scenario.lock)).map(|wait| after(wait.from));
+        Self {
+            points,
+            actions: near_actions(run, process),
+            events: after_events(run, process),
+            within_claim,
+            hold,
+        }
     }
 
     /// Returns all starts in the order in which to try them.

@@ -227,10 +227,15 @@ impl Strip {
         joined(&those, |one, next| one.steps.1 + 1 == next.steps.0)
     }
 
-    /// Returns at most `count` steps, from all parts of the range, with which a store decides a stale write.
+    /// Returns steps with which a store decides a stale write: the last one of at most `count` ranges from all parts
+    /// of the strip, and then the very first one. That start holds back the holder's first message, such as its claim.
     pub(crate) fn with_stale_writes(&self, count: usize) -> Vec<u64> {
         let stale = self.ranges(|interval| interval.most.stale_rejected + interval.most.stale_accepted > 0);
-        stale.iter().rev().step_by(stale.len().div_ceil(count).max(1)).map(|range| range.steps.1).collect()
+        let spread = stale.iter().rev().step_by(stale.len().div_ceil(count).max(1));
+        let mut steps: Vec<u64> = spread.map(|range| range.steps.1).collect();
+        steps.extend(stale.first().map(|range| range.steps.0));
+        steps.dedup();
+        steps
     }
 
     /// Returns the share of values that have a property, from 0 to 1.

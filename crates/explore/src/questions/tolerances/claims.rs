@@ -11,6 +11,12 @@ use crate::{
 };
 
 impl Experiment {
+    /// Returns true if the takeover follows the close of the crashed holder's connection, and waits for no lease.
+    fn crash_frees_lock(&self) -> bool {
+        self.figure == Figure::TakeoverCrash
+            && matches!(*self.configuration.client().lock, Lock::PostgresAdvisory(_))
+    }
+
     fn conditions(&self) -> Vec<Condition> {
         let Self { configuration, figure, .. } = self;
         let is_on_server = configuration.is_on_server(&configuration.holder);
@@ -18,7 +24,7 @@ impl Experiment {
         let all = [
             (is_on_server && figure.group() == FigureGroup::Takeover, Condition::ServerCrashes),
             (is_on_server && is_of_network, Condition::BetweenServers),
-            (*figure == Figure::TakeoverStop, Condition::GrantIsKnown),
+            (*figure == Figure::TakeoverStop || self.crash_frees_lock(), Condition::GrantIsKnown),
         ];
         all.into_iter().filter_map(|(applies, condition)| applies.then_some(condition)).collect()
     }
@@ -116,7 +122,6 @@ impl WorstCase {
         let candidate = Client::of(&configuration.scenario, &configuration.candidate);
         let is_outage = matches!(figure, Figure::OutageRefused | Figure::OutageSilent);
         let times_out = matches!(figure, Figure::OutageSilent | Figure::Pause) || tolerance.assumes.is_some();
-        let loses_host = figure == Figure::TakeoverCrash && matches!(*client.lock, Lock::PostgresAdvisory(_));
         let can_reject = configuration.scenario.store.iter().any(|store| !store.checks_nothing());
         let is_limited = client.renews && client.renew.max_duration.is_some() && figure != Figure::Job;
         let lacks_own_runs = variants.is_some() && self.experiment.own_rounds() == 0;
@@ -128,7 +133,7 @@ impl WorstCase {
             (times_out && client.has_assumed_timeout(), assumed("renew.timeout")),
             (is_outage && client.has_assumed_retry(), assumed("renew.retry")),
             (group == FigureGroup::Takeover && candidate.has_assumed_poll(), assumed("wait")),
-            (loses_host, LeftOut::LostHost(configuration.free_after())),
+            (self.experiment.crash_frees_lock(), LeftOut::LostHost(configuration.free_after())),
             (group == FigureGroup::Risk || (figure == Figure::Pause && can_reject), LeftOut::RepeatedWrites),
             (configuration.loses_packets(), LeftOut::PacketLoss),
             (is_limited && !figure.is_waiting_time(), part("renew.max_duration")),
