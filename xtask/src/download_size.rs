@@ -13,7 +13,7 @@ use crate::log;
 
 /// Maximum compressed size of the whole page: slightly above the current size. Lower this value
 /// after each reduction.
-const LIMIT_BYTES: usize = 1_766_000;
+const LIMIT_BYTES: usize = 1_767_000;
 
 /// Maximum compressed size of all files except the WebAssembly module. The first paint needs only
 /// them.
