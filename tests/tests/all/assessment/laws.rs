@@ -9,7 +9,7 @@ use document::product::FixedBehavior;
 use document::{Document, Dur};
 use explore::{Outcome, Safety, SafetySearch, Strip, Vary, examined};
 use kernel::{Rng, Span, Stream};
-use scenario::{Data, Tone, Trial, simulate};
+use scenario::{Data, Judged, Tone, Trial, simulate};
 
 use super::document;
 use crate::sampling::{self, sample};
@@ -77,8 +77,11 @@ fn a_safe_run_has_no_damage_if_it_is_ten_times_as_long() {
                 safe += 1;
                 let duration = Dur(scenario.duration.0.times(10).min(HORIZON_MAX));
                 let longer = Trial::new(&Scenario { duration, ..scenario }).judge();
+                // A compare-and-set can count a write as corrupting and still leave the data intact.
+                let counts_harm = |run: &Judged| Outcome::of(&run.verdict) == Outcome::Harm;
                 if longer.assessment.is_unsafe
-                    || (outcome != Outcome::Harm && Outcome::of(&longer.verdict) == Outcome::Harm)
+                    || (outcome != Outcome::Harm && Outcome::of_settled(&longer) == Outcome::Harm)
+                    || (!counts_harm(&settled) && counts_harm(&longer))
                 {
                     wrong.push(format!("{name}: settled at {:?}, then {:?}", settled.end, longer.verdict));
                 }
@@ -88,6 +91,21 @@ fn a_safe_run_has_no_damage_if_it_is_ten_times_as_long() {
     println!("{safe} safe, {} unknown: {unknown:#?}", unknown.len());
     assert!(wrong.is_empty(), "{wrong:#?}");
     assert!(safe > 20 * unknown.len() && safe > 100);
+}
+
+#[test]
+fn stale_writes_that_a_compare_and_set_puts_in_order_do_no_damage_in_a_longer_run() {
+    let runs: Vec<_> = runs_of([20_817_000_441, 20_817_000_733].into_iter()).collect();
+    assert_eq!(runs.len(), 2);
+    for (name, document, _) in runs {
+        let scenario = document.scenario().unwrap();
+        let settled = Trial::new(&scenario).settle();
+        let longer =
+            Trial::new(&Scenario { duration: Dur(scenario.duration.0.times(10)), ..scenario }).judge();
+        assert!(settled.verdict.corrupting > 0, "{name}");
+        assert_eq!([settled.assessment.data, longer.assessment.data], [Data::Intact; 2], "{name}");
+        assert_eq!(longer.verdict.corrupting, settled.verdict.corrupting, "{name}");
+    }
 }
 
 #[test]
