@@ -200,12 +200,17 @@ fn holder<'a>(activity: &'a Activity<'a>, lock: &str, held: SimTime, at: SimTime
 fn without_progress<'a>(assessor: &'a Assessor<'a>) -> Option<(Outcome, Subject<'a>)> {
     let activity = &assessor.activity;
     let Activity { topology, holds, end, .. } = activity;
+    if assessor.is_dead_lettered()
+        && let Some(loss) = first_loss(assessor)
+    {
+        return Some((Outcome::FailedAttempts, loss));
+    }
     // Then their ends explain the missing work, and not the attempts before them.
     let has_no_worker_left = || {
         let mut jobs = unfinished_jobs(activity).peekable();
         let is_left =
             |store| topology.jobs.iter().any(|job| job.store == store && !activity.is_final(job.worker));
-        !assessor.is_dead_lettered() && jobs.peek().is_some() && jobs.all(|job| !is_left(job.store))
+        jobs.peek().is_some() && jobs.all(|job| !is_left(job.store))
     };
     if assessor.failed_attempts().is_some() && !has_no_worker_left() {
         return Some((Outcome::FailedAttempts, first_loss(assessor)?));

@@ -74,6 +74,16 @@ fn a_fault_can_hide_the_effect_of_another() {
     assert_eq!(hiding, [vec!["f1", "f7"], vec![], vec!["f4"]]);
 }
 
+/// The added fault suspends a sweeper during the last delivery.
+#[test]
+fn a_fault_that_only_coincides_with_a_delivery_does_not_change_the_cause_of_a_dead_letter() {
+    let (_, document, added) = runs_of([20_817_001_118].into_iter()).next().unwrap();
+    let scenario = document.scenario().unwrap();
+    let [with, plain] = [&scenario, &without(&scenario, &added)].map(|run| causes(&short_run(run).unwrap()));
+    assert!(!plain.is_empty());
+    assert_eq!(with, plain);
+}
+
 #[test]
 fn a_fault_that_changes_nothing_does_not_change_the_explanation() {
     let history = |run: &Run| {
