@@ -76,6 +76,20 @@ fn assert_links_show_cells(table: &Table) {
     }
 }
 
+/// The holder's program has no release, and ends 6 s after the scenario.
+#[test]
+fn links_end_with_work_that_outlasts_the_scenario() {
+    let story = fencepost_tests::cases().into_iter().find(|case| case.name() == "id-generator").unwrap();
+    let own = table(&story.document, &[LockTable::OWN], None);
+    let intact: Vec<_> = cells(&own).map(|(_, cell)| cell).filter(|cell| !cell.is_unsafe()).collect();
+    assert_eq!(intact.len(), 5);
+    for cell in intact {
+        let longest = idle(cell.idle_run.as_ref().unwrap_or(&cell.run));
+        let is_shown = longest <= cell.idle && cell.idle <= longest.scaled(11, 10) + Span::from_millis(1);
+        assert!(is_shown, "{}: {longest:?} in the link, {:?} in the cell", cell.fault.name(), cell.idle);
+    }
+}
+
 #[test]
 fn without_a_fence_each_lock_has_its_known_weaknesses() {
     for (lock, faults) in [

@@ -43,8 +43,8 @@ pub struct Cell {
     tried: Vec<(AddedFault, Span)>,
 }
 
-/// Returns the document of a run. It lasts until the run has settled.
-fn document_of(row: &LockRow, sample: &Sample) -> Option<Document> {
+/// Returns the document of a run. It lasts until the end of the sample.
+pub(super) fn document_of(row: &LockRow, sample: &Sample) -> Option<Document> {
     let calm = if sample.repeats_writes { row.document.clone() } else { row.without_repeats()? };
     let duration = change("duration", span(sample.end).max(calm.scenario().ok()?.duration.0));
     let mut document = changed(&sample.fault.alone_in(&calm, span(sample.at))?.0, &[duration])?;

@@ -89,7 +89,7 @@ pub(super) struct Sample {
     pub(super) at: u64,
     /// True if a worker without an answer sends its write again.
     pub(super) repeats_writes: bool,
-    /// Step at which the run has settled.
+    /// Step at which the run has settled, or at which work that outlasts the scenario ends.
     pub(super) end: u64,
     pub(super) badness: Badness,
 }

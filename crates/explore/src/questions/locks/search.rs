@@ -10,6 +10,7 @@ use kernel::{SimTime, Span};
 use scenario::Data;
 use serde_json::Value;
 
+use super::cell::document_of;
 use super::found::{Badness, Found, Harm, Sample};
 use super::{Cell, LockFault, LockRow};
 use crate::Search;
@@ -93,7 +94,26 @@ fn search(runner: &mut Runner, row: &LockRow, fault: LockFault) -> Step<Option<F
     let mut column = Column { row, fault, survey, scenario, found: None };
     let budget = if row.is_own() { OWN_CELL } else { Work::steps(u64::MAX) };
     runner.within(budget, |runner| column.search(runner))?;
+    if let Some(found) = &mut column.found
+        && row.is_own()
+    {
+        end_with_work(runner, row, &mut found.worst)?;
+        end_with_work(runner, row, &mut found.idlest)?;
+    }
     Ok(column.found)
+}
+
+/// Ends the document of a harmless run with the holder's work, if that outlasts the scenario and has no release after it.
+/// The search does not take the time after it for a stuck lock, but a run of a longer document would.
+fn end_with_work(runner: &mut Runner, row: &LockRow, sample: &mut Sample) -> Step<()> {
+    if sample.badness.harm == Harm::None
+        && let Some(shown) = runner.judge(&|| document_of(row, sample)?.scenario().ok())?
+        && shown.ends_idle
+        && shown.longest_idle > sample.badness.idle.length
+    {
+        sample.end = steps(shown.end.since(SimTime::ZERO + shown.longest_idle));
+    }
+    Ok(())
 }
 
 /// Returns the lengths of a row's faults. The scenario of a preset is only as long as the table has made it.
