@@ -209,7 +209,7 @@ fn assert_finds_pause(input: &str, longest: Span) {
     assert!(matches!(&found, Some(Safety::Exposed { fault, .. }) if fault.length <= longest), "{found:?}");
 }
 
-/// Pauses of 8 s do no damage here, but some of 3 to 7 s do.
+/// Pauses of 8 s do no damage here, but one of 4.527 s does.
 #[test]
 fn an_interrupted_search_calls_no_pause_safe_that_a_shorter_one_refutes() {
     let document = generated::document(20_817_000_188);

@@ -41,9 +41,9 @@ pub(super) fn risks(scenario: &Scenario) -> Vec<Risk<Lock>> {
         "Two workers can find the lock free at the same time, and both take it.",
     );
     let deletes_next = "A worker whose lease has expired deletes the key of the next holder.";
-    risk!(Redis | RedisReplicated as s if s.claim == RedisClaim::CheckThenSet => claim = RedisClaim::Atomic;
+    risk!(Redis | RedisReplicated as _s if lock.checks_then_claims() => claim = RedisClaim::Atomic;
         remedy(Remedy::AtomicClaim, "atomic").cause(Sign::EarlyGrant, in_steps).warning(Rule::ClaimInSteps, both_take));
-    risk!(PostgresRow | DynamodbItem as s if s.claim == RowClaim::CheckThenWrite => claim = RowClaim::Atomic;
+    risk!(PostgresRow | DynamodbItem as _s if lock.checks_then_claims() => claim = RowClaim::Atomic;
         remedy(Remedy::AtomicClaim, "atomic").cause(Sign::EarlyGrant, in_steps).warning(Rule::ClaimInSteps, both_take));
     risk!(Redis | RedisReplicated as s if s.claim == RedisClaim::SetThenExpire => claim = RedisClaim::Atomic;
         remedy(Remedy::AtomicClaim, "atomic")

@@ -245,6 +245,18 @@ impl Lock {
     pub fn never_expires(&self) -> bool {
         self.section().never_expires()
     }
+    /// Returns true if a client checks that the lock is free, and takes it with a second request.
+    pub fn checks_then_claims(&self) -> bool {
+        match self {
+            Self::Redis(Redis { claim, .. }) | Self::RedisReplicated(RedisReplicated { claim, .. }) => {
+                *claim == RedisClaim::CheckThenSet
+            }
+            Self::PostgresRow(PostgresRow { claim, .. }) | Self::DynamodbItem(DynamodbItem { claim, .. }) => {
+                *claim == RowClaim::CheckThenWrite
+            }
+            _ => false,
+        }
+    }
     /// Returns true if each grant has a fencing token.
     pub fn issues_tokens(&self) -> bool {
         match self {

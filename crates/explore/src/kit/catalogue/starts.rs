@@ -1,7 +1,6 @@
 //! Takes the starts and the ends of faults from what the workers do in a run. Only the order of events matters, so one
 //! instant between each two actions stands for all.
 
-use document::model::{Lock, RedisClaim, RowClaim};
 use kernel::{ProcessId, STEP_MICROS, SimTime};
 use scenario::facts::{Facts, IncidentKind, SentWrite, WriteKind};
 use scenario::{Group, Run};
@@ -44,16 +43,6 @@ pub(super) fn holder(run: &Run) -> Option<ProcessId> {
     run.facts.beliefs.first().map(|hold| hold.worker).or_else(first_worker)
 }
 
-fn checks_then_writes(lock: &Lock) -> bool {
-    match lock {
-        Lock::Redis(redis) => redis.claim == RedisClaim::CheckThenSet,
-        Lock::RedisReplicated(redis) => redis.claim == RedisClaim::CheckThenSet,
-        Lock::PostgresRow(row) => row.claim == RowClaim::CheckThenWrite,
-        Lock::DynamodbItem(item) => item.claim == RowClaim::CheckThenWrite,
-        _ => false,
-    }
-}
-
 impl Starts {
     /// A process that never holds a lock gets the points of the first holder.
     pub(crate) fn of(run: &Run, process: ProcessId) -> Self {
@@ -64,9 +53,11 @@ impl Starts {
         let is_item = |kind| matches!(kind, WriteKind::Item { .. });
         let items = run.facts.writes.iter().filter(|write| write.store == process && is_item(write.kind));
         points.splice(..0, items.take(FIRST).map(|write| before(write.at)));
-        let first_request = run.facts.lock_waits.iter().find(|wait| wait.worker == process);
-        let within_claim =
-            first_request.filter(|_| checks_then_writes(&run.scenario.lock)).map(|wait| after(wait.from));
+        let within_claim = if run.scenario.lock.checks_then_claims() {
+            run.facts.lock_waits.iter().find(|wait| wait.worker == process).map(|first| after(first.from))
+        } else {
+            None
+        };
         Self {
             points,
             actions: near_actions(run, process),
