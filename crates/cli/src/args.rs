@@ -377,7 +377,7 @@ pub(crate) struct SearchArgs {
     /// Output format
     #[arg(long, value_enum, default_value_t = Format::Text)]
     pub(crate) format: Format,
-    /// Exit with 1 for this finding [default: unsafe]
+    /// Exit with 1 for this finding in any run. Without this option, only the reported run counts
     #[arg(long, value_enum, value_name = "FINDING")]
     pub(crate) fail_on: Option<FailOn>,
 }

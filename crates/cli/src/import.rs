@@ -8,6 +8,7 @@ use anyhow::{Context as _, Result};
 use import::{BYTES_MAX, Error, Import, Reader};
 
 use crate::args::{Format, ImportArgs};
+use crate::wrap::Wrap;
 use crate::{CommandOutcome, output};
 
 pub(crate) fn import(args: &ImportArgs) -> Result<CommandOutcome> {
@@ -32,16 +33,21 @@ pub(crate) fn import(args: &ImportArgs) -> Result<CommandOutcome> {
         return Ok(CommandOutcome::Done);
     }
     output::print(&import.document)?;
-    for line in answer(&import) {
-        // Logs and file names can contain sequences that control the terminal.
-        let _ = writeln!(io::stderr(), "{}", line.replace('\t', " ").replace(char::is_control, "?"));
-    }
+    let sentences =
+        import.sentences.iter().map(|sentence| Wrap::for_standard_error().item("", &plain(sentence)));
+    let answer: String = sentences.chain(details(&import).iter().map(|line| plain(line) + "\n")).collect();
+    let _ = write!(io::stderr(), "{answer}");
     Ok(CommandOutcome::Done)
 }
 
-/// Returns the lines for standard error.
-fn answer(import: &Import) -> Vec<String> {
-    let mut answer = import.sentences.clone();
+/// Replaces control characters. Logs and file names can contain sequences that control the terminal.
+fn plain(line: &str) -> String {
+    line.replace('\t', " ").replace(char::is_control, "?")
+}
+
+/// Returns the lines that follow the answer's sentences.
+fn details(import: &Import) -> Vec<String> {
+    let mut answer = Vec::new();
     for input in import.inputs.iter().filter(|input| !input.lines.is_empty()) {
         answer.extend([String::new(), format!("How {} was read:", input.name)]);
         for line in &input.lines {

@@ -71,7 +71,8 @@ fn text(judged: &[(String, Vec<VariantFinding>)]) -> Styled {
                 Level::Warning => Tone::Fault,
             };
             out.paint(tone, &format!("{}:", rule.level().name()));
-            out.push(&format!(" {name}{variant}{line}, {}: {}\n", problem.path, rule.name()));
+            let path = if problem.path.is_empty() { String::new() } else { format!(", {}", problem.path) };
+            out.push(&format!(" {name}{variant}{line}{path}: {}\n", rule.name()));
             out.push(&item("  ", &problem.message));
             if let Some(hint) = &problem.hint {
                 out.push(&item("  ", hint));

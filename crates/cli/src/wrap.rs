@@ -11,8 +11,11 @@ pub(crate) const USUAL_COLUMNS: usize = 80;
 
 /// Returns the width of the terminal; `None` if standard output is not a terminal.
 pub(crate) fn terminal_columns() -> Option<usize> {
-    let columns = || terminal_size().map_or(USUAL_COLUMNS, |(Width(columns), _)| usize::from(columns));
     io::stdout().is_terminal().then(columns)
+}
+
+fn columns() -> usize {
+    terminal_size().map_or(USUAL_COLUMNS, |(Width(columns), _)| usize::from(columns))
 }
 
 /// Returns a text with a final newline. It fits the terminal, and is unchanged in a pipe.
@@ -39,6 +42,12 @@ impl Wrap {
             Some(limit) => Self { limit, length: display_width },
             None => Self { limit: bytes_in_pipe, length: str::len },
         }
+    }
+
+    /// Returns the width of the terminal, or no limit if standard error goes to a pipe.
+    pub(crate) fn for_standard_error() -> Self {
+        let limit = if io::stderr().is_terminal() { columns() } else { usize::MAX };
+        Self { limit, length: display_width }
     }
 
     /// Does the same as [`item`], with this limit.

@@ -1,6 +1,6 @@
 //! Tests of `fencepost lint`.
 
-use crate::common::{bad, fencepost, good};
+use crate::common::{bad, fencepost, good, with_input};
 use serde_json::{Value, json};
 
 #[test]
@@ -41,4 +41,11 @@ fn only_the_changed_scenario_is_judged() {
         good(&["lint", "billing", "--variant", "unfenced", "--set", "store.billing.kind=fenced-row"]);
     assert!(fenced.contains("0 errors"), "{fenced}");
     assert!(bad(&["lint", "billing", "--variant", "unfencd"]).contains("did you mean `unfenced`?"));
+}
+
+#[test]
+fn a_finding_about_the_whole_document_has_no_path() {
+    let ran = with_input(&["lint", "-"], "title = 'T'");
+    let first = ran.stdout.lines().next().unwrap();
+    assert!(first.ends_with(", line 1: invalid"), "{first}");
 }

@@ -2,7 +2,7 @@
 
 use std::process::Command;
 
-use crate::common::{fencepost, good, on_terminal_of, with_input};
+use crate::common::{fencepost, good, on_terminal_of, root, with_input};
 
 const RED: &str = "\x1b[1m\x1b[31m";
 const YELLOW: &str = "\x1b[1m\x1b[33m";
@@ -47,6 +47,19 @@ fn a_title_cannot_add_control_sequences() {
     let ran = with_input(&args, &scenario);
     let output = ran.stdout + &ran.stderr;
     assert!(output.contains('\x1b') && !output.contains('\u{202e}'), "{output}");
+}
+
+#[test]
+fn the_answer_of_import_fits_the_terminal_while_the_scenario_goes_to_a_file() {
+    let log = "docs/tasks/controller.log";
+    let mut command = Command::new("sh");
+    let script = r#""$0" import "$1" 2>&1 >/dev/null"#;
+    command.args(["-c", script, env!("CARGO_BIN_EXE_fencepost"), log]).current_dir(root());
+    let (narrow, piped) = (on_terminal_of(50, command).stdout, fencepost(&["import", log]).stderr);
+    let (sentences, _) = narrow.split_once("\n\n").unwrap();
+    assert!(sentences.lines().all(|line| line.chars().count() <= 50), "{narrow}");
+    assert!(narrow.lines().count() > piped.lines().count(), "{narrow}");
+    assert!(narrow.split_whitespace().eq(piped.split_whitespace()), "{narrow}");
 }
 
 #[test]
