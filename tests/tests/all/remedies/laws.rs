@@ -6,7 +6,7 @@ use document::text::rounded_length;
 use document::{Document, Dur};
 use explore::{Failure, Fix, FixSearch, Fixes};
 use kernel::Span;
-use scenario::{Availability, Judged, Trial, report, simulate};
+use scenario::{Availability, Data, Judged, Trial, report, simulate};
 
 use super::{changed, finished, listed, options, settled, sheet_takeover};
 use crate::assessment::laws::documents;
@@ -26,10 +26,13 @@ fn sample(quick: u64) -> Vec<(String, Document)> {
 
 fn adds_no_damage_or_undone_work(before: &Judged, after: &Judged) -> bool {
     let has_no_new = |failure: Failure| failure.is_in(before.assessment) || !failure.is_in(after.assessment);
+    // A compare-and-set can count a write as corrupting and still leave the data intact.
+    let corrupts_more =
+        after.assessment.data != Data::Intact && after.verdict.corrupting > before.verdict.corrupting;
     has_no_new(Failure::Damage)
         && has_no_new(Failure::NoProgress)
         && after.verdict.duplicates <= before.verdict.duplicates
-        && after.verdict.corrupting <= before.verdict.corrupting
+        && !corrupts_more
         && after.verdict.unfinished <= before.verdict.unfinished
         && (after.items_done > 0 || before.items_done == 0)
 }
@@ -59,6 +62,17 @@ fn every_failure_gets_remedies_that_do_what_they_say() {
     }
     assert_eq!(wrong, [""; 0]);
     assert!(offered >= 5, "only {offered} fixes were checked");
+}
+
+#[test]
+fn a_version_check_that_accepts_only_the_stale_write_removes_the_duplicate() {
+    let document = super::document("late-extensions", &[]);
+    let fixes = listed(&document);
+    let kind = |fix: &Fix| changed(&document, &fix.changes).get("store.db.kind");
+    let fix = fixes.fixes.iter().find(|fix| kind(fix).as_deref() == Some("versioned-row")).unwrap();
+    let after = settled(&changed(&document, &fix.changes));
+    assert_eq!((after.verdict.corrupting, after.verdict.duplicates, after.items_done), (1, 0, 1));
+    removes_what_it_claims(&document, &fixes, fix);
 }
 
 fn a_failure_is_answered(document: &Document, fixes: &Fixes) {
