@@ -13,7 +13,7 @@ use crate::{artifacts, crates, mutants, released, rules, scripts, test_report};
 /// Stops a step that hangs. No step normally takes this long.
 pub(super) const DEADLINE_SECS: u64 = 2400;
 
-/// Default shares of the work of two steps. Each takes about 10 minutes of CPU time.
+/// Default shares of the work of two steps. `docs/performance.md` has their times.
 const CLAIMS_PERCENT: u8 = 10;
 const LAWS_PERCENT: u8 = 60;
 

@@ -15,7 +15,7 @@ pub(super) struct Sampling {
     /// Seed of the steps `claims` and `laws` [default: the number of days since 1970]
     #[arg(long)]
     seed: Option<u32>,
-    /// Share of their work that `claims` and `laws` do; 100 is all [default: about 10 minutes each]
+    /// Share of their work that `claims` and `laws` do; 100 is all [default: a share that suits a nightly run]
     #[arg(long, value_name = "PERCENT", value_parser = clap::value_parser!(u8).range(1..=100))]
     share: Option<u8>,
 }
