@@ -122,6 +122,7 @@ impl PointerHandler {
         }
         if let Gesture::Drag(_) | Gesture::Scrub = gesture {
             self.capture(event);
+            clear_selection();
         }
         self.set_gesture(match gesture {
             Gesture::Drag(drag) => Gesture::Drag(Drag { is_touch: coarse, ..drag }),
@@ -359,4 +360,11 @@ fn reach(event: &PointerEvent) -> f64 {
 
 fn is_coarse(event: &PointerEvent) -> bool {
     event.pointer_type() == "touch"
+}
+
+/// With Shift, Firefox would extend the page's selection to the pointer, and then drag that text instead of the fault.
+fn clear_selection() {
+    if let Ok(Some(selection)) = window().get_selection() {
+        let _ = selection.remove_all_ranges();
+    }
 }
