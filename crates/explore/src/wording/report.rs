@@ -48,7 +48,7 @@ pub fn json(odds: &Odds) -> Value {
     Value::Object(out)
 }
 
-/// Returns the [`json`] of the odds of a scenario, with its `evidence`.
+/// Returns the [`json()`] of the odds of a scenario, with its `evidence`.
 pub fn odds_json(odds: &Odds, scenario: &Scenario) -> Value {
     let mut out = json(odds);
     out["evidence"] = Evidence::of(scenario).json();
