@@ -1,7 +1,7 @@
 //! Tests of `fencepost check`.
 
 use std::fs;
-use std::path::Path;
+use std::path::{MAIN_SEPARATOR_STR, Path};
 
 use crate::common::{bad, fencepost, good};
 
@@ -42,6 +42,11 @@ fn text(path: &Path) -> &str {
     path.to_str().expect("the path is valid UTF-8")
 }
 
+/// Returns the name that `check` prints for a file of a directory, with the system's separators.
+fn name_in(directory: &tempfile::TempDir, file: &str) -> String {
+    text(&directory.path().join(file.replace('/', MAIN_SEPARATOR_STR))).to_owned()
+}
+
 #[test]
 fn a_story_is_checked_with_its_variants_by_file_or_by_name() {
     // The step `stories` of xtask checks all of them.
@@ -57,7 +62,7 @@ fn what_fails_is_told_and_is_exit_code_one() {
         directory(&[("a.toml", TEXT), ("notes.txt", "not a scenario"), (".hidden/b.toml", "nor this")]);
     let ran = fencepost(&["check", text(directory.path())]);
     assert_eq!((ran.code, ran.stderr.as_str()), (Some(1), ""));
-    let name = format!("{}/a.toml", text(directory.path()));
+    let name = name_in(&directory, "a.toml");
     assert!(ran.stdout.starts_with(&format!("ok      {name}: all 2 expectations met\n")), "{}", ran.stdout);
     assert!(
         ran.stdout.contains(&format!("FAILED  {name} [wrong]: 5 of 6 expectations failed\n")),
@@ -106,15 +111,17 @@ fn an_invalid_document_does_not_hide_the_results_of_others() {
     let (at, junit) = (text(directory.path()), directory.path().join("junit.xml"));
     let ran = fencepost(&["check", at, "--junit", text(&junit)]);
     assert_eq!((ran.code, ran.stderr.as_str()), (Some(2), ""), "{}", ran.stdout);
+    let [a, wrong, c, odd] =
+        ["a.toml", "b/wrong.toml", "c.json", "odd.toml"].map(|file| name_in(&directory, file));
     for lines in [
-        format!("ok      {at}/a.toml: all 2 expectations met\n"),
+        format!("ok      {a}: all 2 expectations met\n"),
         format!(
-            "INVALID {at}/b/wrong.toml: cannot run\n        {at}/b/wrong.toml, line 7, \
+            "INVALID {wrong}: cannot run\n        {wrong}, line 7, \
              worker.A.program.2.wriet: unknown step `wriet`; did you mean `write`?\n"
         ),
-        format!("INVALID {at}/c.json: cannot run\n        {at}/c.json, line 1: invalid JSON: "),
+        format!("INVALID {c}: cannot run\n        {c}, line 1: invalid JSON: "),
         format!(
-            "INVALID {at}/odd.toml [silent]: cannot run\n        {at}/odd.toml [silent], line 19, \
+            "INVALID {odd} [silent]: cannot run\n        {odd} [silent], line 19, \
              variant.silent.set.worker.B.margin: unknown worker `B`; use `A`\n"
         ),
         "\n3 run: 1 ok, 1 failed, 1 without expectations, 3 invalid\n".to_owned(),
@@ -161,7 +168,7 @@ fn other_data_is_skipped() {
     let (at, list) = (text(beside.path()), beside.path().join("list.json"));
     let ran = fencepost(&["check", at]);
     assert_eq!(ran.code, Some(1));
-    assert!(ran.stdout.contains(&format!("skipped {at}/list.json: not a scenario\n")), "{}", ran.stdout);
+    assert!(ran.stdout.contains(&format!("skipped {}: not a scenario\n", text(&list))), "{}", ran.stdout);
     assert!(ran.stdout.ends_with(", 2 skipped\n"), "{}", ran.stdout);
 
     let message = "line 1: expected a JSON object with `version`, `title` and other keys";

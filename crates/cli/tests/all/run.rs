@@ -178,12 +178,13 @@ fn files_and_standard_input_are_scenarios_too() {
 
 #[test]
 fn bad_input_is_told_on_stderr_alone() {
+    let stories = std::path::Path::new("crates/scenario/stories");
+    let [mistyped, nearest] =
+        ["biling.toml", "billing.toml"].map(|file| stories.join(file).display().to_string());
+    let suggestion = format!("error: unknown scenario or file `{mistyped}`; did you mean `{nearest}`?\n");
     for (args, told) in [
         (vec!["run", "biling"], "error: unknown scenario or file `biling`; did you mean `billing`?\n"),
-        (
-            vec!["run", "crates/scenario/stories/biling.toml"],
-            "error: unknown scenario or file `crates/scenario/stories/biling.toml`; did you mean `crates/scenario/stories/billing.toml`?\n",
-        ),
+        (vec!["run", &mistyped], &suggestion),
         (vec!["run", "assets"], "error: assets is a directory; use `fencepost check` for directories\n"),
         (
             vec!["run", "billing", "--variant", "unfensed"],
