@@ -37,6 +37,7 @@ const WIDTHS: std::ops::RangeInclusive<i64> = WIDTH_MIN as i64..=WIDTH_MAX as i6
 /// Simulate distributed leases, locks and fencing tokens under faults, and report stale writes
 #[derive(Debug, Parser)]
 #[command(name = "fencepost", version, styles = help::STYLES, after_help = help::overview())]
+#[command(long_version = env!("FENCEPOST_VERSION"))]
 struct Args {
     #[command(subcommand)]
     command: Command,

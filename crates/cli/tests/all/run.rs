@@ -270,6 +270,27 @@ fn help_and_version_are_no_errors() {
     }
 }
 
+#[test]
+fn the_long_version_names_the_commit_of_a_clone() {
+    let mut version = format!("fencepost {}", env!("CARGO_PKG_VERSION"));
+    assert_eq!(good(&["-V"]).trim_end(), version);
+
+    let mut git = std::process::Command::new("git");
+    git.args([
+        "--git-dir=.git",
+        "rev-list",
+        "-1",
+        "--no-commit-header",
+        "--abbrev=8",
+        "--format= (%h %cs)",
+        "HEAD",
+    ]);
+    if let Ok(commit) = git.current_dir(crate::common::root()).output() {
+        version += String::from_utf8_lossy(&commit.stdout).trim_end();
+    }
+    assert_eq!(good(&["--version"]).trim_end(), version);
+}
+
 /// `fencepost run .. | head -1` exits without an error.
 #[cfg(unix)]
 #[test]
