@@ -53,7 +53,7 @@ pub(crate) fn watch(project: &Project, toolbox: &Toolbox, port: u16) -> Result<(
 fn trunk_serve(project: &Project, toolbox: &Toolbox, port: u16, book: &str) -> Result<()> {
     let port = serve::listen(port)?.local_addr()?.port();
     let server = trunk(project, toolbox, "serve")
-        .args(["--release=false", "--cargo-profile", "web-dev", "--dist"])
+        .arg("--dist")
         .arg(project.target().join("serve"))
         .args(["--address", "127.0.0.1", "--port", &port.to_string(), "--serve-base", "/", "--no-spa"])
         .args(["--proxy-backend", book, "--proxy-no-system-proxy"])
