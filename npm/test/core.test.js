@@ -1,4 +1,4 @@
-// Compares the installed package with the command line. Run by `cargo xtask dist`.
+// Compares the installed package with the command line. Run by `cargo xtask test dist`.
 import assert from "node:assert/strict";
 import { execFileSync, spawnSync } from "node:child_process";
 import test from "node:test";

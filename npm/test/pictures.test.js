@@ -1,4 +1,4 @@
-// Compares the package's pictures and figures with those of the command line. Run by `cargo xtask dist`.
+// Compares the package's pictures and figures with those of the command line. Run by `cargo xtask test dist`.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import test from "node:test";

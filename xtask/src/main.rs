@@ -76,7 +76,7 @@ enum Task {
     },
     /// Build the page into dist/ and report its download size
     Build,
-    /// Build the npm package into target/npm/, report its download size and test it
+    /// Build the npm package into target/npm/ and report its download size
     Dist,
     /// Build the book with live figures into target/book/
     Docs {
@@ -139,10 +139,7 @@ fn run() -> Result<ExitCode> {
             page::build(&project, &toolbox)?;
             download_size::report(&project.dist())?;
         }
-        Task::Dist => {
-            dist::build(&project, &setup::ensure(&project, &Tool::DIST)?)?;
-            dist::test(&project, &artifacts::command_line(&project)?)?;
-        }
+        Task::Dist => dist::build(&project, &setup::ensure(&project, &Tool::DIST)?)?,
         Task::Docs { serve } => {
             let toolbox = setup::ensure(&project, &Tool::BOOK)?;
             dist::figure(&project, &toolbox, &project.figure())?;
