@@ -56,7 +56,7 @@ enum Task {
         #[arg(long)]
         release: bool,
     },
-    /// Run the checks that need only Rust, or the given steps
+    /// Run the quick tests, which need only Rust, or the given steps
     Test(steps::Selection),
     /// Run mutation tests: break the protocols' rules one by one in a copy of the sources, and
     /// check that a test fails
@@ -122,9 +122,7 @@ fn run() -> Result<ExitCode> {
     let arguments = Arguments::parse();
     let project = Project::here(arguments.install_system_packages)?;
     match arguments.task {
-        Task::Serve { port, release: false } => {
-            page::watch(&project, &setup::ensure(&project, &Tool::WATCH)?, port)?;
-        }
+        Task::Serve { port, release: false } => page::watch(&project, port)?,
         Task::Serve { port, release: true } => {
             let toolbox = setup::ensure(&project, &Tool::PAGE)?;
             page::build(&project, &toolbox)?;

@@ -9,7 +9,7 @@ use crate::log::{self, Stopwatch};
 use crate::process::{Output, Program};
 use crate::project::Project;
 use crate::serve;
-use crate::setup::{Tool, Toolbox};
+use crate::setup::{self, Tool, Toolbox};
 
 /// Builds the page into `dist/` with optimizations.
 pub(crate) fn build(project: &Project, toolbox: &Toolbox) -> Result<()> {
@@ -34,19 +34,28 @@ pub(crate) fn build(project: &Project, toolbox: &Toolbox) -> Result<()> {
 
 /// Serves the page until the program is interrupted. Trunk builds it again after each edit, and reloads it in
 /// the browser. Leaves out the work that only shortens the download: LTO and wasm-opt.
-pub(crate) fn watch(project: &Project, toolbox: &Toolbox, port: u16) -> Result<()> {
-    log::line(
-        "Building the page (on two cores: about 5 minutes the first time, under a minute after an edit)",
-    );
+pub(crate) fn watch(project: &Project, port: u16) -> Result<()> {
+    let compiler = setup::ensure(project, &[Tool::WasmTarget])?;
+    let toolbox = thread::scope(|scope| {
+        // Only the compiled program needs these tools.
+        let tools = scope.spawn(|| setup::ensure(project, &[Tool::WasmBindgen, Tool::Trunk]));
+        compile_for_development(project, &compiler)?;
+        tools.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic))
+    })?;
+    serve::with_book(&serve::Site::of(project), |book| trunk_serve(project, &toolbox, port, book))
+}
+
+/// Does the first build of `trunk serve`, which would continue after a failure, without a page.
+fn compile_for_development(project: &Project, toolbox: &Toolbox) -> Result<()> {
+    log::line("Building the page (on two cores: about 5 minutes the first time)");
     let watch = Stopwatch::start();
-    // `trunk serve` would continue after a failed build, without a page.
     compile(project, toolbox, "web-dev", "--bin=fencepost-web")
         .deadline_secs(3600)
         .output(Output::Heartbeat)
         .succeed()
         .context("cannot build the page")?;
     log::line(format!("      built in {}", log::duration(watch.elapsed())));
-    serve::with_book(&serve::Site::of(project), |book| trunk_serve(project, toolbox, port, book))
+    Ok(())
 }
 
 /// Runs Trunk's server, which passes requests for the book on to the address `book`.

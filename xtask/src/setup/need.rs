@@ -26,8 +26,6 @@ pub(crate) enum Tool {
 }
 
 impl Tool {
-    /// Tools for building the page during development.
-    pub(crate) const WATCH: [Self; 3] = [Self::WasmTarget, Self::WasmBindgen, Self::Trunk];
     /// Tools for building the page.
     pub(crate) const PAGE: [Self; 4] = [Self::WasmTarget, Self::WasmOpt, Self::WasmBindgen, Self::Trunk];
     /// Tools for building the npm package.
