@@ -16,7 +16,7 @@ jobs:
     steps:
       - uses: actions/checkout@v6
       - run: cargo xtask test
-      - run: cargo build
+      - run: cargo build --package fencepost-cli --package fencepost-live
 
   standard:
     runs-on: ubuntu-24.04

@@ -1,10 +1,20 @@
 //! Shared code of the tests and benchmarks: the built-in scenarios with their variants, golden
-//! files, and bare Raft clusters.
+//! files, bare Raft clusters, and what both the quick and the slow tests use.
 
 pub mod benchmarks;
 pub mod cluster;
 #[cfg(not(target_arch = "wasm32"))]
+pub mod documents;
+#[cfg(not(target_arch = "wasm32"))]
+pub mod explained;
+#[cfg(not(target_arch = "wasm32"))]
 pub mod golden;
+#[cfg(not(target_arch = "wasm32"))]
+pub mod layouts;
+#[cfg(not(target_arch = "wasm32"))]
+pub mod listings;
+#[cfg(not(target_arch = "wasm32"))]
+pub mod remedies;
 pub mod summary;
 
 use document::Document;

@@ -62,12 +62,12 @@ pub(crate) fn build(cargo: Program) -> Result<Vec<Artifact>> {
 
 /// Builds the command `fencepost`, and returns its path.
 pub(crate) fn command_line(project: &Project) -> Result<PathBuf> {
-    command_line_of(project, &["build", "--package", "fencepost-cli"])
+    // With `--package`, cargo would not reuse the libraries of the tests.
+    command_line_in(build(Program::new("cargo").args(["build", "--bin=fencepost"]).dir(&project.root))?)
 }
 
-/// Runs cargo with arguments that build the command `fencepost`, and returns its path.
-pub(crate) fn command_line_of(project: &Project, args: &[&str]) -> Result<PathBuf> {
-    let built = build(Program::new("cargo").args(args).dir(&project.root))?;
+/// Returns the path of the command `fencepost` among built programs.
+pub(crate) fn command_line_in(built: Vec<Artifact>) -> Result<PathBuf> {
     let program = built.into_iter().find(|artifact| artifact.is_of("fencepost-cli") && !artifact.is_test());
     Ok(program.context("cargo did not build the command line")?.executable)
 }

@@ -1,14 +1,41 @@
-//! Parses the summaries of test programs, because a run without any test succeeds too.
+//! Runs test programs and counts their tests, because a run without any test succeeds too.
 
-use anyhow::{Result, ensure};
+use std::sync::atomic::{AtomicUsize, Ordering};
 
+use anyhow::{Context as _, Result, ensure};
+
+use crate::log::{self, Stopwatch};
 use crate::process::{Output, Program};
+
+/// Number of tests in all test programs that have passed.
+static TOTAL: AtomicUsize = AtomicUsize::new(0);
 
 /// Runs tests and prints their output. Fails if a test fails, or if none runs.
 pub(crate) fn run(tests: Program) -> Result<()> {
-    let text = tests.output(Output::CapturedAndPrinted).succeed()?;
-    ensure!(passed(&text) > 0, "no test ran");
+    let count = passed(&tests.output(Output::CapturedAndPrinted).succeed()?);
+    ensure!(count > 0, "no test ran");
+    TOTAL.fetch_add(count, Ordering::Relaxed);
     Ok(())
+}
+
+/// Runs tests and returns their number. Prints their output only if one fails.
+pub(crate) fn run_quietly(name: &str, tests: Program) -> Result<usize> {
+    let watch = Stopwatch::start();
+    let ended = tests.label(name).output(Output::Heartbeat).run().with_context(|| name.to_owned())?;
+    if !ended.success() {
+        log::line(&ended.text);
+    }
+    ensure!(ended.status.is_some(), "{name} timed out");
+    ensure!(ended.success(), "{name} failed");
+    let count = passed(&ended.text);
+    TOTAL.fetch_add(count, Ordering::Relaxed);
+    log::line(format!("{name}: {count} passed in {}", log::duration(watch.elapsed())));
+    Ok(count)
+}
+
+/// Returns the number of tests that have passed in [`run`] and [`run_quietly`].
+pub(crate) fn total() -> usize {
+    TOTAL.load(Ordering::Relaxed)
 }
 
 /// Returns the number of passed tests in all summaries of an output.

@@ -25,7 +25,7 @@ use summary::{Outcome, Row};
 /// Group of steps, by how often they run.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Tier {
-    /// Needs only Rust, and runs when no step is named.
+    /// Shows that the product works. Needs only Rust, and runs when no step is named.
     Quick,
     /// Runs for every change, after the quick steps.
     Standard,

@@ -1,14 +1,11 @@
 //! Steps that need neither WebAssembly nor a browser.
 
-use std::fs;
-use std::path::PathBuf;
-
-use anyhow::{Result, bail};
+use anyhow::{Result, bail, ensure};
 
 use super::{CannotRun, Context, test_programs};
 use crate::artifacts::Artifact;
 use crate::process::{Output, Program};
-use crate::{artifacts, crates, mutants, released, rules, scripts, test_report};
+use crate::{artifacts, crates, log, mutants, released, rules, scripts, test_report};
 
 /// Stops a step that hangs. No step normally takes this long.
 pub(super) const DEADLINE_SECS: u64 = 2400;
@@ -17,18 +14,22 @@ pub(super) const DEADLINE_SECS: u64 = 2400;
 const CLAIMS_PERCENT: u8 = 10;
 const LAWS_PERCENT: u8 = 60;
 
-/// Selects the packages that work on every system, except `web`, whose tests run as WebAssembly. Steps share
-/// this selection, because another one would change the features of dependencies, and cargo would compile
-/// everything again.
-pub(super) const PORTABLE: [&str; 4] =
-    ["--workspace", "--exclude=fencepost-web", "--exclude=fencepost-conformance", "--exclude=fencepost-live"];
+/// Option of the quick steps, which leaves out the command line's renderer for PNG. Like a plain `cargo test`, they
+/// select the workspace's default members. With other packages, dependencies could get other features, and cargo would
+/// compile the libraries again.
+const QUICK: &str = "--no-default-features";
+
+/// Selects the test programs in the folders `tests/slow`.
+const SLOW: [&str; 3] = ["--features=slow", "--test=slow", "--test=broken"];
 
 /// Also selects `live` and the client for browsers. They have many dependencies in common, and still reuse the
-/// libraries of [`PORTABLE`].
-pub(super) const WITH_NETWORK: [&str; 4] = [
+/// libraries of the quick steps.
+pub(super) const WITH_NETWORK: [&str; 6] = [
     "--workspace",
     "--exclude=fencepost-web",
     "--exclude=fencepost-conformance",
+    "--exclude=fencepost-headless",
+    "--exclude=fencepost-xtask",
     "--features=fencepost-tests/browser",
 ];
 
@@ -44,94 +45,126 @@ pub(super) fn rules(context: &Context<'_>) -> Result<()> {
 }
 
 pub(super) fn clippy(context: &Context<'_>) -> Result<()> {
-    cargo(
-        context,
-        &["clippy", "--quiet", "--workspace", "--all-targets", "--all-features", "--", "-D", "warnings"],
-    )
+    // `--all-targets` leaves out the programs with `test = false`.
+    for targets in ["--all-targets", "--test=slow"] {
+        cargo(
+            context,
+            &["clippy", "--quiet", "--workspace", targets, "--all-features", "--", "-D", "warnings"],
+        )?;
+    }
+    Ok(())
 }
 
 pub(super) fn scripts(context: &Context<'_>) -> Result<()> {
     scripts::check(context.project, context.toolbox)
 }
 
-pub(super) fn tests(context: &Context<'_>) -> Result<()> {
-    let mut built =
-        artifacts::build(cargo_program(context, &["test", "--no-run", "--tests"]).args(PORTABLE))?;
-    built.retain(Artifact::is_test);
-    test_programs::run(context.project, built)
+pub(super) fn quick_tests(context: &Context<'_>) -> Result<()> {
+    log::line("Building the libraries and their tests (on two cores: about 5 minutes the first time)");
+    test_programs::run(context.project, build_quick_tests(context)?)
+}
+
+pub(super) fn slow_tests(context: &Context<'_>) -> Result<()> {
+    test_programs::run(context.project, build_tests(context, &SLOW)?)
+}
+
+/// Runs the tests of this program, with the dependencies that it was built with.
+pub(super) fn xtask_tests(context: &Context<'_>) -> Result<()> {
+    test_programs::run(
+        context.project,
+        build_tests(context, &["--package=fencepost-xtask", "--profile=xtask"])?,
+    )
 }
 
 /// Runs the tests of `fencepost live` that need no server.
 pub(super) fn live(context: &Context<'_>) -> Result<()> {
-    let cargo = cargo_program(context, &["test", "--no-run", "--lib", "--test", "without_servers"]);
-    let mut built = artifacts::build(cargo.args(WITH_NETWORK))?;
-    built.retain(|program| program.is_test() && program.is_of("fencepost-live"));
+    let mut built =
+        build_tests(context, &[&["--lib", "--test=without_servers"][..], &WITH_NETWORK].concat())?;
+    built.retain(|program| program.is_of("fencepost-live") || program.is_of("fencepost-servers"));
     test_programs::run(context.project, built)
 }
 
+fn build_quick_tests(context: &Context<'_>) -> Result<Vec<Artifact>> {
+    build_tests(context, &["--tests", QUICK])
+}
+
+/// Builds test programs, and the programs that they start.
+fn build_tests(context: &Context<'_>, selection: &[&str]) -> Result<Vec<Artifact>> {
+    artifacts::build(cargo_program(context, &["test", "--no-run"]).args(selection))
+}
+
 pub(super) fn doctests(context: &Context<'_>) -> Result<()> {
-    test_report::run(cargo_program(context, &["test", "--quiet", "--doc", "--no-fail-fast"]).args(PORTABLE))
+    let cargo = cargo_program(context, &["test", "--doc", "--no-fail-fast", QUICK]);
+    ensure!(test_report::run_quietly("examples", cargo)? > 0, "no test ran");
+    Ok(())
 }
 
 /// Checks the expectations of all built-in scenarios and incidents, and of their variants.
 pub(super) fn stories(context: &Context<'_>) -> Result<()> {
-    Program::new(command_line(context)?)
+    let checked = Program::new(artifacts::command_line_in(build_quick_tests(context)?)?)
         .args(["check", "crates/scenario/stories", "tests/cases", "--junit"])
         .arg(context.project.target().join("junit.xml"))
         .dir(&context.project.root)
         .deadline_secs(DEADLINE_SECS)
-        .output(Output::Inherited)
-        .succeed()?;
+        .output(Output::Heartbeat)
+        .run()?;
+    let summary = checked.text.lines().last().unwrap_or_default();
+    if !checked.success() {
+        log::line(&checked.text);
+        bail!("{summary}");
+    }
+    log::line(summary);
     Ok(())
-}
-
-/// Builds the command line as the step `native` does, and returns its path.
-pub(super) fn command_line(context: &Context<'_>) -> Result<PathBuf> {
-    fs::create_dir_all(context.project.target())?;
-    // With other targets, cargo would compile the libraries again.
-    artifacts::command_line_of(context.project, &[&["test", "--no-run", "--tests"][..], &PORTABLE].concat())
 }
 
 /// Runs the tests of the command line that need Python or a font.
 pub(super) fn system(context: &Context<'_>) -> Result<()> {
-    ignored_test(context, "the_dask_example_examines_everything")?;
-    ignored_test(context, "a_png_is_the_picture_in_pixels")
+    ignored_test(context, &SLOW, "the_dask_example_examines_everything")?;
+    ignored_test(context, &SLOW, "a_png_is_the_picture_in_pixels")
 }
 
 /// Computes the table in `docs/every-run.md`.
 pub(super) fn odds(context: &Context<'_>) -> Result<()> {
-    ignored_test(context, "every_row_of_the_odds_table_is_computed")
+    ignored_test(context, &["--test=all", QUICK], "every_row_of_the_odds_table_is_computed")
 }
 
 /// Computes the tables in `docs/defaults.md`.
 pub(super) fn defaults(context: &Context<'_>) -> Result<()> {
-    ignored_test(context, "the_page_has_the_figures_of_all_presets")
+    ignored_test(context, &SLOW, "the_page_has_the_figures_of_all_presets")
 }
 
 /// Compares the proven tolerances of all presets with random runs.
 pub(super) fn proven(context: &Context<'_>) -> Result<()> {
-    ignored_test(context, "random_runs_are_not_worse_than_proven_figures_of_any_preset")
+    ignored_test(context, &SLOW, "random_runs_are_not_worse_than_proven_figures_of_any_preset")
 }
 
-/// Attacks claims with plain runs; `native` attacks a small, fixed sample. Each test uses all cores.
+/// Attacks claims with plain runs; `slow` attacks a small, fixed sample. Each test uses all cores.
 pub(super) fn claims(context: &Context<'_>) -> Result<()> {
-    let tests = integration_tests(context).deadline_secs(4 * DEADLINE_SECS);
+    let tests = integration_tests(context, &SLOW).deadline_secs(4 * DEADLINE_SECS);
     context.sampling.run("claims", tests.args(["--ignored", "--test-threads=1", "claims::"]), CLAIMS_PERCENT)
 }
 
-/// Checks the properties of verdicts and remedies; `native` checks a small, fixed sample.
+/// Checks the properties of verdicts and remedies; `slow` checks a small, fixed sample.
 pub(super) fn laws(context: &Context<'_>) -> Result<()> {
-    let filters = ["--include-ignored", "::laws", "remedies::incidents", "any_world_is_sane"];
-    context.sampling.run("laws", integration_tests(context).args(filters), LAWS_PERCENT)
+    let filters = [
+        "--include-ignored",
+        "::laws",
+        "remedies::incidents",
+        "any_world_is_sane",
+        "values_in_proven_intervals",
+    ];
+    // The laws of `import` are among its quick tests.
+    let tests = integration_tests(context, &[&SLOW[..], &["--test=all"]].concat());
+    context.sampling.run("laws", tests.args(filters), LAWS_PERCENT)
 }
 
-fn ignored_test(context: &Context<'_>, name: &str) -> Result<()> {
-    test_report::run(integration_tests(context).args(["--ignored", name]))
+fn ignored_test(context: &Context<'_>, selection: &[&str], name: &str) -> Result<()> {
+    test_report::run(integration_tests(context, selection).args(["--ignored", name]))
 }
 
-/// Returns the command for the test programs `all`, to which the caller adds their arguments.
-fn integration_tests(context: &Context<'_>) -> Program {
-    cargo_program(context, &["test", "--quiet", "--test", "all"]).args(PORTABLE).arg("--")
+/// Returns the command for the selected test programs, to which the caller adds their arguments.
+fn integration_tests(context: &Context<'_>, selection: &[&str]) -> Program {
+    cargo_program(context, &["test", "--quiet"]).args(selection).arg("--")
 }
 
 pub(super) fn api(context: &Context<'_>) -> Result<()> {

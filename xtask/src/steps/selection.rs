@@ -91,7 +91,7 @@ mod tests {
 
     #[test]
     fn the_default_steps_need_no_tool() {
-        assert_eq!(chosen(""), ["fmt", "rules", "doctest", "native", "stories"]);
+        assert_eq!(chosen(""), ["fmt", "rules", "native", "doctest", "stories"]);
         assert!(parse("").steps().unwrap().iter().all(|step| step.needs.is_empty()));
     }
 

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use super::list::STEPS;
-use crate::log;
+use crate::{log, test_report};
 
 pub(super) enum Outcome {
     Passed,
@@ -40,13 +40,16 @@ pub(super) fn print(rows: &[Row], skip: &[String], setup: Duration, whole: Durat
     if !skip.is_empty() {
         log::line(format!("Incomplete test: --skip {}", skip.join(" --skip ")));
     }
-    let left_out: Vec<&str> =
-        STEPS.iter().map(|step| step.name).filter(|name| rows.iter().all(|row| row.step != *name)).collect();
-    if !left_out.is_empty() {
-        log::line(format!("Left out: {}.", left_out.join(", ")));
-        log::line("`cargo xtask test --all` runs every step; docs/testing.md lists what each needs.");
+    log::line(format!("Steps: {}", closing(rows)));
+    let has_failed = rows.iter().any(|row| matches!(row.outcome, Outcome::Failed(_)));
+    if !has_failed && test_report::total() > 0 {
+        log::line(format!("{} Rust tests passed", test_report::total()));
     }
-    log::line(closing(rows));
+    if rows.len() < STEPS.len() {
+        log::line(
+            "CI runs the tiers `quick` and `standard`, and `deep` has the rest: `cargo xtask test TIER`.",
+        );
+    }
 }
 
 fn closing(rows: &[Row]) -> String {

@@ -8,12 +8,11 @@ use std::ffi::{OsStr, OsString};
 use std::sync::Mutex;
 use std::{env, thread};
 
-use anyhow::{Context as _, Result, ensure};
+use anyhow::{Result, ensure};
 
 use super::native::DEADLINE_SECS;
 use crate::artifacts::Artifact;
-use crate::log::{self, Stopwatch};
-use crate::process::{Output, Program};
+use crate::process::Program;
 use crate::project::Project;
 use crate::test_report;
 
@@ -29,18 +28,19 @@ const LIBRARY_PATH: &str = if cfg!(windows) {
     "LD_LIBRARY_PATH"
 };
 
-/// Runs all tests of these programs. Fails if a test fails, or if none runs.
+/// Runs the test programs among these. Fails if a test fails, or if none runs.
 pub(super) fn run(project: &Project, mut programs: Vec<Artifact>) -> Result<()> {
     let libraries = library_path(project)?;
+    programs.retain(Artifact::is_test);
     // The largest programs take the longest, so they start first.
     programs.sort_by_key(|program| Reverse(program.executable.metadata().map_or(0, |file| file.len())));
-    let (waiting, results) = (Mutex::new(programs.iter()), Mutex::new(Vec::new()));
+    let (waiting, results) = (Mutex::new(programs.iter().zip(1..)), Mutex::new(Vec::new()));
     let next = || waiting.lock().expect("no thread panics with the lock").next();
     thread::scope(|scope| {
         for _ in 0..AT_ONCE {
             scope.spawn(|| {
-                while let Some(program) = next() {
-                    let result = run_one(program, &libraries);
+                while let Some((program, number)) = next() {
+                    let result = run_one(program, &format!("{number}/{}", programs.len()), &libraries);
                     results.lock().expect("no thread panics with the lock").push(result);
                 }
             });
@@ -56,7 +56,6 @@ pub(super) fn run(project: &Project, mut programs: Vec<Artifact>) -> Result<()> 
     }
     ensure!(failed.is_empty(), "{}", failed.join("; "));
     ensure!(passed > 0, "no test ran");
-    log::line(format!("{passed} tests passed"));
     Ok(())
 }
 
@@ -68,17 +67,8 @@ fn library_path(project: &Project) -> Result<OsString> {
     Ok(env::join_paths(others.chain([standard.trim().into()]))?)
 }
 
-/// Returns the number of passed tests. Prints the program's output only if it fails.
-fn run_one(program: &Artifact, libraries: &OsStr) -> Result<usize> {
-    let (name, watch) = (program.name(), Stopwatch::start());
+/// Returns the number of passed tests. `place` is the program's number among all, such as `3/20`.
+fn run_one(program: &Artifact, place: &str, libraries: &OsStr) -> Result<usize> {
     let tests = program.command()?.env(LIBRARY_PATH, libraries).deadline_secs(DEADLINE_SECS);
-    let ended = tests.label(&name).output(Output::Heartbeat).run().with_context(|| name.clone())?;
-    if !ended.success() {
-        log::line(&ended.text);
-    }
-    ensure!(ended.status.is_some(), "{name} timed out");
-    ensure!(ended.success(), "{name} failed");
-    let passed = test_report::passed(&ended.text);
-    log::line(format!("{name}: {passed} passed in {}", log::duration(watch.elapsed())));
-    Ok(passed)
+    test_report::run_quietly(&format!("[{place}] {}", program.name()), tests)
 }

@@ -5,7 +5,7 @@ use anyhow::{Context as _, Result, bail};
 use super::{CannotRun, Context, native};
 use crate::process::{Output, Program};
 use crate::setup::{AXE_VARIABLE, CHROMEDRIVER_VARIABLE, CHROMIUM_VARIABLE, FIREFOX_VARIABLE, Tool};
-use crate::{book, dist, download_size, log, page, test_report, trials};
+use crate::{artifacts, book, dist, download_size, log, page, test_report, trials};
 
 const GECKODRIVER: &str = "geckodriver";
 
@@ -40,7 +40,7 @@ fn wasm_pack(context: &Context<'_>, args: &[&str]) -> Result<()> {
 /// Builds the npm package, and tests it as installed.
 pub(super) fn dist(context: &Context<'_>) -> Result<()> {
     dist::build(context.project, context.toolbox)?;
-    dist::test(context.project, &native::command_line(context)?)
+    dist::test(context.project, &artifacts::command_line(context.project)?)
 }
 
 pub(super) fn page(context: &Context<'_>) -> Result<()> {
@@ -54,7 +54,7 @@ pub(super) fn page(context: &Context<'_>) -> Result<()> {
 /// Builds the book, and the examples of embedded figures.
 pub(super) fn book(context: &Context<'_>) -> Result<()> {
     let package = context.project.package();
-    let command = native::command_line(context)?;
+    let command = artifacts::command_line(context.project)?;
     book::build(context.project, context.toolbox, &package, &command, None)?;
     book::examples(context.project, context.toolbox, &package, &command)
 }

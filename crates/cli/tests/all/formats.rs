@@ -2,23 +2,7 @@
 
 use std::fs;
 
-use crate::common::{bad, good};
-
-/// Returns the file written with `--output`. Nothing must be printed.
-fn written(args: &[&str]) -> Vec<u8> {
-    let directory = tempfile::tempdir().expect("create a temporary directory");
-    let file = directory.path().join("out");
-    let told = good(&[&["run"], args, &["--output", file.to_str().expect("valid UTF-8")]].concat());
-    assert_eq!(told, "", "{args:?}");
-    fs::read(file).expect("read the output")
-}
-
-/// Returns the width and the height from a PNG's header.
-fn size_of(png: &[u8]) -> (u32, u32) {
-    assert_eq!(png.get(..8), Some(b"\x89PNG\r\n\x1a\n".as_slice()), "not a PNG");
-    let number = |at: usize| u32::from_be_bytes(png[at..at + 4].try_into().expect("four bytes"));
-    (number(16), number(20))
-}
+use crate::common::{bad, good, written};
 
 #[test]
 fn an_svg_is_as_wide_and_in_the_colours_that_are_asked_for() {
@@ -95,41 +79,6 @@ fn what_does_not_go_together_is_told() {
         let found = bad(&[&["run", "billing"], args].concat());
         assert!(found.contains(told), "{args:?}: {found}");
     }
-}
-
-/// A PNG has two pixels for each CSS pixel, and is not empty.
-#[cfg(feature = "png")]
-#[test]
-#[ignore = "needs a font: `cargo xtask test system` runs it"]
-fn a_png_is_the_picture_in_pixels() {
-    let height = |svg: String| -> u32 {
-        let (_, rest) = svg.split_once(" height=\"").expect("the SVG has a height");
-        rest.split('"').next().and_then(|number| number.parse().ok()).expect("a number")
-    };
-    for width in ["1000", "700"] {
-        let tall = height(good(&["run", "billing", "--format", "svg", "--width", width]));
-        let light = written(&["billing", "--format", "png", "--width", width]);
-        assert_eq!(size_of(&light), (2 * width.parse::<u32>().expect("a number"), 2 * tall));
-        let dark = written(&["billing", "--format", "png", "--width", width, "--theme", "dark"]);
-        assert_eq!(size_of(&dark), size_of(&light));
-        // An empty picture of this size has only a few kB.
-        assert!(light.len() > 30_000 && dark.len() > 30_000 && light != dark);
-    }
-}
-
-/// Runs the command in a pseudo-terminal.
-#[cfg(all(unix, feature = "png"))]
-#[test]
-fn a_png_is_not_for_a_terminal() {
-    let terminal = nix::pty::openpty(None, None).expect("open a pseudo-terminal");
-    let ran = std::process::Command::new(env!("CARGO_BIN_EXE_fencepost"))
-        .args(["run", "billing", "--format", "png"])
-        .stdout(terminal.slave)
-        .output()
-        .expect("run the command");
-    let told = String::from_utf8_lossy(&ran.stderr);
-    assert!(told.contains("error: cannot write a PNG to a terminal; use --output FILE"), "{told}");
-    assert_eq!(ran.status.code(), Some(2));
 }
 
 #[test]

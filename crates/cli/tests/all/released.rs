@@ -12,21 +12,8 @@ use scenario::{Run, report, simulate};
 use serde_json::{Value, json};
 use sha2::{Digest as _, Sha256};
 
-use crate::common::{fencepost, root};
-
-fn releases() -> [PathBuf; 5] {
-    ["b2d82aa", "f2a0024", "a67416d", "0bcccf22", "f6b1ee8b"]
-        .map(|commit| root().join("tests/released").join(commit))
-}
-
-fn read(release: &Path, file: &str) -> String {
-    fs::read_to_string(release.join(file)).unwrap_or_else(|error| panic!("{file}: {error}"))
-}
-
-/// Returns the names of the fields that each command of a release printed.
-fn released_fields(release: &Path) -> BTreeMap<String, Vec<String>> {
-    serde_json::from_str(&read(release, "fields.json")).unwrap()
-}
+use crate::common::releases::{read, released_fields, releases};
+use crate::common::root;
 
 fn count_files(folder: &Path) -> usize {
     let entries = fs::read_dir(folder).unwrap().map(Result::unwrap);
@@ -186,31 +173,6 @@ fn an_upgrade_keeps_the_meaning_and_the_lines_of_each_document() {
             assert_eq!(upgraded.text().lines().count(), text.lines().count(), "{path:?}");
             assert_eq!(upgraded.text() != text, release.ends_with("b2d82aa"), "{path:?}");
         }
-    }
-}
-
-fn collect_fields(value: &Value, path: &str, found: &mut BTreeSet<String>) {
-    found.insert(path.to_owned());
-    for item in value.as_array().into_iter().flatten() {
-        collect_fields(item, &format!("{path}[]"), found);
-    }
-    for (key, value) in value.as_object().into_iter().flatten() {
-        collect_fields(value, &format!("{path}.{key}"), found);
-    }
-}
-
-#[test]
-fn json_outputs_keep_their_fields() {
-    let mut commands: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
-    for (command, fields) in releases().iter().flat_map(|release| released_fields(release)) {
-        commands.entry(command).or_default().extend(fields);
-    }
-    for (command, fields) in commands {
-        let ran = fencepost(&command.split(' ').collect::<Vec<_>>());
-        let mut found = BTreeSet::new();
-        collect_fields(&serde_json::from_str(&ran.stdout).expect(&ran.stderr), "", &mut found);
-        let missing: Vec<_> = fields.iter().filter(|field| !found.contains(*field)).collect();
-        assert!(missing.is_empty(), "{command}: {missing:?}");
     }
 }
 

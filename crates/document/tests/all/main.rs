@@ -9,7 +9,6 @@ mod form;
 mod help;
 mod lesson;
 mod products;
-mod random;
 mod read;
 mod structure;
 mod upgrade;

@@ -6,11 +6,7 @@ use explore::{Bounds, CommonFault, CounterexampleSearch, Placement, add_common_f
 use kernel::SimTime;
 use scenario::{Run, simulate};
 
-use crate::counterexamples::story;
-
-pub(crate) fn run(document: &Document) -> Run {
-    simulate(&document.scenario().unwrap())
-}
+use crate::common::{run, story};
 
 /// Returns a story without its faults.
 pub(crate) fn calm(name: &str) -> Document {

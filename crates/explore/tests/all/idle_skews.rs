@@ -4,8 +4,8 @@ use document::Document;
 use document::model::FaultKind;
 use explore::{IdleSkew, idle_skew};
 
-use crate::common_faults::{calm, differs, run};
-use crate::counterexamples::story;
+use crate::common::{run, story};
+use crate::common_faults::{calm, differs};
 
 /// Adds a jump ("3s") or a drift of 10 s (in ppm), and explains it.
 fn explain(document: &Document, on: &str, at: &str, size: &str) -> Option<IdleSkew> {

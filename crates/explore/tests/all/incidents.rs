@@ -4,7 +4,7 @@ use document::Document;
 use explore::{Certainty, Exposure, HarmfulTime, HarmfulTimeSearch, Outcome, Strip, Vary};
 use kernel::Span;
 
-use crate::counterexamples::{nightly, story, without_store};
+use crate::common::{nightly, story, without_store};
 
 fn hourly(lengths: &str) -> Exposure {
     Exposure { runs_per_day: 24.0, faults_per_day: 10.0, workers: 1, lengths: lengths.parse().unwrap() }

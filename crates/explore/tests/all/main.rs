@@ -1,14 +1,12 @@
 //! Tests of the searches, in one binary so that it is linked only once.
-//! `cargo test -p fencepost-explore --test all sound_scenarios::` runs a single module.
+//! `cargo test -p fencepost-explore --test all incidents::` runs a single module.
+
+#[path = "../common/mod.rs"]
+mod common;
 
 mod common_faults;
-mod counterexamples;
-mod fixes;
 mod idle_skews;
 mod incidents;
 mod longest_safe;
 mod offers;
-mod playground;
-mod repair_cards;
 mod saved_searches;
-mod sound_scenarios;

@@ -5,8 +5,8 @@ use document::model::FaultKind;
 use explore::fault_offer;
 use scenario::Data;
 
-use crate::common_faults::{calm, differs, run};
-use crate::counterexamples::story;
+use crate::common::{run, story};
+use crate::common_faults::{calm, differs};
 
 const FIRST: &str = "kleppmann-gc-pause";
 

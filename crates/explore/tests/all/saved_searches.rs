@@ -4,7 +4,7 @@ use document::Document;
 use explore::{HarmfulTimeSearch, OddsSearch, Safety, SafetySearch, StripSearch, Vary};
 use serde_json::{Value, json};
 
-use crate::counterexamples::{nightly, story};
+use crate::common::{nightly, story};
 
 fn sent(value: &Value) -> Value {
     serde_json::from_str(&value.to_string()).unwrap()

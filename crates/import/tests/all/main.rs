@@ -1,40 +1,20 @@
 //! Tests of `fencepost-import`.
 
+#[path = "../common/mod.rs"]
+mod common;
+
 mod evidence;
 mod formats;
 mod incidents;
 mod lines;
 mod quoted;
 mod recorded;
-mod robustness;
 mod settings;
 
 use document::Document;
-use import::{Import, Reader};
+use import::Import;
 
-/// Imports named inputs, and checks that each assumed key is in the document and can be set.
-fn read(inputs: &[(&str, &str)]) -> Import {
-    let mut reader = Reader::new();
-    for (name, text) in inputs {
-        reader.begin(name);
-        reader.feed(text.as_bytes()).unwrap();
-    }
-    let import = reader.finish().unwrap_or_else(|error| panic!("{error}: {inputs:?}"));
-    let document = Document::parse(&import.document).unwrap();
-    assert_eq!(document.scenario().unwrap().assumed.len(), import.assumed.len());
-    assert_eq!(import.contradiction.is_some(), import.reproduced == Some(false));
-    for assumed in &import.assumed {
-        let mut changed = document.clone();
-        assert!(document.at(&assumed.key).is_some(), "{assumed}");
-        changed.set(&assumed.key, &assumed.value).unwrap();
-        assert_eq!(changed.scenario().unwrap(), document.scenario().unwrap(), "{assumed}");
-    }
-    import
-}
-
-fn one(text: &str) -> Import {
-    read(&[("text", text)])
-}
+use crate::common::{one, read};
 
 /// Returns a value of the document.
 fn value(import: &Import, path: &str) -> String {

@@ -3,13 +3,11 @@
 
 mod budget;
 mod causes;
-mod document_played;
 mod expectations;
 mod items;
 mod links;
 mod lint;
 mod missed;
-mod offers;
 mod recording;
 mod series;
 mod settings;

@@ -2,10 +2,9 @@
 
 use document::model::EventKind;
 use fencepost_tests::cases;
+use fencepost_tests::documents::document;
 use scenario::why::{causes, why};
 use scenario::{Run, VerdictNumber, simulate};
-
-use super::document;
 
 /// Returns a run with its final explanation.
 fn explained(name: &str) -> Run {

@@ -1,5 +1,6 @@
 //! Restarts, schedules, queues, locks without expiry and closed connections, each in a small scenario.
 
+mod clients;
 mod connections;
 mod expiry;
 mod fixed;
@@ -8,21 +9,13 @@ mod libraries;
 mod omissions;
 mod presets;
 mod queues;
-mod random;
 mod renewals;
 mod restarts;
 mod schedules;
 
 use document::Document;
+use fencepost_tests::documents::untitled as document;
 use scenario::{Run, simulate};
-
-fn document(text: &str, changes: &[(&str, &str)]) -> Document {
-    let mut document = Document::parse(&format!("version = 1\ntitle = \"t\"\n{text}")).unwrap();
-    for (path, value) in changes {
-        document.set(path, value).unwrap();
-    }
-    document
-}
 
 fn run(text: &str, changes: &[(&str, &str)]) -> Run {
     simulate(&document(text, changes).scenario().unwrap_or_else(|problems| panic!("{problems}")))
@@ -48,5 +41,5 @@ fn assert_event(run: &Run, text: &str) {
 }
 
 fn first_fix(document: &Document) -> explore::Fix {
-    crate::remedies::listed(document).fixes.remove(0)
+    fencepost_tests::remedies::listed(document).fixes.remove(0)
 }

@@ -8,7 +8,7 @@ use kernel::{SimTime, Span};
 use scenario::Run;
 
 use super::{holders, run};
-use crate::product_tables::{answer, file};
+use crate::manual::product_tables::{answer, file};
 
 const HOLDER: &str = r#"
 duration = "5m"
@@ -114,7 +114,7 @@ fn only_yes_and_no_are_known() {
     let questions = [Renews, ReportsLoss, ChecksOwner, ReleasesOnSigterm, PassesToken];
     for library in Library::ALL {
         let file: Value = file(library);
-        for (question, key) in questions.into_iter().zip(crate::product_tables::QUESTIONS) {
+        for (question, key) in questions.into_iter().zip(crate::manual::product_tables::QUESTIONS) {
             let is_settled = matches!(answer(&file, key), Some(("yes" | "no", _)));
             assert_eq!(library.product().is_known(question), is_settled, "{}: {key}", library.name());
         }

@@ -19,7 +19,7 @@ fn a_short_task_runs_on_each_worker_unless_the_lock_is_kept() {
     let twice = run(SHORT_TASK, &[]);
     assert_eq!(holders(&twice)[..4], [("A", 0), ("B", 5), ("A", 60), ("B", 65)]);
     assert_eq!(twice.verdict.duplicates, 3);
-    let fixes = crate::remedies::listed(&document(SHORT_TASK, &[])).fixes;
+    let fixes = fencepost_tests::remedies::listed(&document(SHORT_TASK, &[])).fixes;
     assert!(fixes.iter().take(3).any(|fix| fix.removes && fix.remedies[0].setting == Some("lockAtLeastFor")));
 
     let kept = run(SHORT_TASK, &[("worker.A.hold_at_least", "45s"), ("takeover_goal", "10s")]);
@@ -78,7 +78,7 @@ fn shedlock_has_no_token_for_a_fence() {
             ("fault", r#"[{ id = "f", kind = "pause", on = "A", at = "1s", for = "100s" }]"#),
         ],
     );
-    let fixes = crate::remedies::listed(&paused).fixes;
+    let fixes = fencepost_tests::remedies::listed(&paused).fixes;
     assert!(!fixes.is_empty());
     for change in fixes.iter().flat_map(|fix| &fix.changes) {
         assert!(change.value != "fenced-row" && !change.path.ends_with("token"), "{change:?}");

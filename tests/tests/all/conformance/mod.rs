@@ -1,12 +1,14 @@
 //! Compares the models of lock services and stores with recordings of real servers. `cargo xtask conformance`
 //! makes the recordings; `tests/conformance/README.md` describes the files.
 
+mod availability;
 mod check;
 mod jobs;
 mod libraries;
 mod model;
 pub(crate) mod page;
 mod recording;
+mod samples;
 
 use check::{Check, checks};
 use recording::{Observed, Recording, recordings};

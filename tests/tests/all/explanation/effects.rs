@@ -3,12 +3,11 @@
 use std::path::Path;
 
 use document::Document;
+use fencepost_tests::explained::{numbers, text_of};
 use fencepost_tests::golden;
 use kernel::{SimTime, Span};
 use scenario::facts::{LeaseFate, failovers};
 use scenario::{FaultEffect, FaultRole, Run, Trial, simulate};
-
-use super::examples::text_of;
 
 /// The name of a story or a case, and the keys of the further fault.
 type Example = (&'static str, &'static str);
@@ -99,10 +98,6 @@ fn explained_with((name, fault): Example, changes: &[(&str, &str)]) -> Run {
 
 fn effect(run: &Run) -> &FaultEffect {
     run.focus.faults.last().unwrap()
-}
-
-pub(super) fn numbers(text: &str) -> Vec<u64> {
-    text.split(' ').filter_map(|word| word.parse().ok()).collect()
 }
 
 #[test]

@@ -4,29 +4,14 @@ use std::fmt::Write as _;
 use std::path::Path;
 
 use document::Document;
+use fencepost_tests::explained::{numbers, text_of};
 use fencepost_tests::{cases, golden, played};
 use kernel::{SimTime, Span};
 use scenario::{FaultRole, Group, Run, StepSubject, Tone, VerdictNumber, report, simulate};
 
-use super::effects::numbers;
-
 const FIRST: &str = "kleppmann-gc-pause";
 const INPUTS: &str = "tests/all/explanation/inputs";
 const PAUSE: &str = r#"{ id = "gc", kind = "pause", on = "W1", at = "1s", for = "15s" }"#;
-
-pub(super) fn text_of(run: &Run) -> String {
-    let focus = &run.focus;
-    let lines = [&focus.summary, &focus.cause].into_iter().chain(&focus.availability);
-    let mut text: String = lines.filter(|line| !line.is_empty()).map(|line| line.clone() + "\n").collect();
-    for (step, number) in focus.steps.iter().zip(1..) {
-        writeln!(text, "  {number}. {}", step.text).unwrap();
-    }
-    for effect in &focus.faults {
-        let mark = effect.difference.as_ref().map(|mark| format!(" [{}, {}]", mark.at, mark.text));
-        writeln!(text, "  - {}{}", effect.text, mark.unwrap_or_default()).unwrap();
-    }
-    text
-}
 
 fn file(folder: &str, name: &str, changes: &[(&str, &str)]) -> Run {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join(folder).join(name).with_extension("toml");

@@ -2,10 +2,10 @@
 
 use document::Document;
 use document::new_document::Workload;
+use fencepost_tests::documents::new;
 use scenario::listing::assumptions;
 
 use super::design;
-use crate::agreement::new;
 
 const LONG_HANDLER: [(&str, &str); 3] = [
     ("lock", "{ kind = 'message-queue', ttl = '30s' }"),

@@ -2,10 +2,11 @@
 
 mod assumptions;
 mod edits;
-mod laws;
+mod new_documents;
 mod systems;
 
 use document::Document;
+use fencepost_tests::listings::{listed, run};
 use fencepost_tests::{cases, golden};
 use scenario::listing::{Behaviour, Program, Source, changed_lines, programs, text};
 use scenario::{Run, simulate};
@@ -51,14 +52,6 @@ fn design(edits: &[(&str, &str)]) -> Document {
     let mut document = Document::parse(CHECK_THEN_WRITE).unwrap();
     edits.iter().for_each(|(path, value)| document.set(path, value).unwrap());
     document
-}
-
-fn listed(document: &Document) -> Vec<Program> {
-    programs(document, &document.scenario().unwrap())
-}
-
-fn run(document: &Document) -> Run {
-    simulate(&document.scenario().unwrap())
 }
 
 fn behaviour(document: &Document, key: &str) -> Behaviour {

@@ -2,8 +2,12 @@
 
 mod anchors;
 mod billing;
+mod cases;
+mod determinism;
 mod edge_cases;
+mod golden;
 mod lessons;
+mod links;
 mod run;
 mod services;
 mod sidecar;

@@ -1,0 +1,68 @@
+//! Runs each command whose other tests are slow once, on a small input.
+
+use serde_json::{Value, json};
+
+use crate::common::{fencepost, with_input};
+
+/// A job of 2 s under a lease of 10 s, whose store checks nothing. Its first worker is paused for 15 s.
+const JOB: &str = "crates/cli/tests/files/job.toml";
+
+fn answer(args: &[&str], exit_code: i32) -> Value {
+    let ran = fencepost(&[args, &["--json"]].concat());
+    assert_eq!(ran.code, Some(exit_code), "{ran:?}");
+    serde_json::from_str(&ran.stdout).unwrap()
+}
+
+/// Runs a scenario with the changes of a remedy, and returns the assessment.
+fn assessment_with(story: &str, changes: &Value) -> Value {
+    let option = |(path, value): (&String, &Value)| format!("--set={path}={}", value.as_str().unwrap());
+    let options: Vec<String> = changes.as_object().unwrap().iter().map(option).collect();
+    let options: Vec<&str> = options.iter().map(String::as_str).collect();
+    answer(&[&["run", story], options.as_slice()].concat(), 0)["assessment"].take()
+}
+
+#[test]
+fn search_finds_a_pause_that_repeats_the_job() {
+    let found = answer(&["search", JOB, "--kinds", "pause", "--faults", "1"], 1);
+    assert_eq!(found["faults"][0]["kind"], "pause");
+    assert_eq!(found["verdict"]["duplicates"], 1);
+}
+
+#[test]
+fn odds_prove_that_a_pause_does_damage_only_during_the_job() {
+    let odds = answer(&["odds", JOB, "--vary", "fault.gc.at=0s..4s"], 0);
+    assert_eq!(odds["proven"], 1.0);
+    assert!((0.49..0.51).contains(&odds["harm"].as_f64().unwrap()), "{odds}");
+}
+
+#[test]
+fn fix_frees_a_lock_that_is_never_released() {
+    let story = "lock-never-released";
+    let fixes = answer(&["fix", story], 0);
+    assert_eq!(assessment_with(story, &json!({}))["availability"], "no-progress");
+    assert_eq!(assessment_with(story, &fixes["fixes"][0]["set"])["availability"], "ok");
+}
+
+#[test]
+fn tolerances_have_the_lease_as_the_takeover_after_a_crash() {
+    let sheet = answer(&["tolerances", "--preset", "shedlock"], 0);
+    assert_eq!(sheet["takeover_crash"]["us"], 60_010_000);
+}
+
+#[test]
+fn tune_finds_settings_that_survive_a_pause() {
+    let tuning = answer(&["tune", "--preset", "redisson4", "--survive", "pause=30s"], 0);
+    let pause_secs = |sheet: &Value| sheet["pause"]["us"].as_u64().unwrap() / 1_000_000;
+    assert!(pause_secs(&tuning["before"]) < 30);
+    assert!(pause_secs(&tuning["settings"][0]["tolerances"]) >= 30);
+}
+
+#[test]
+fn book_replaces_a_block_with_a_figure() {
+    let chapter =
+        json!({ "name": "One", "path": "one.md", "content": "```fencepost\nstory = \"lab\"\n```\n" });
+    let ran = with_input(&["book"], &json!([{}, { "items": [{ "Chapter": chapter }] }]).to_string());
+    let book: Value = serde_json::from_str(&ran.stdout).expect(&ran.stderr);
+    let content = book["items"][0]["Chapter"]["content"].as_str().unwrap();
+    assert!(content.contains("<fence-post") && !content.contains("```"), "{content}");
+}

@@ -1,0 +1,18 @@
+//! Tests of the commands with long searches, of PNG output, and of the transcripts in the manual. `cargo xtask test slow` runs them.
+
+#[path = "../common/mod.rs"]
+mod common;
+
+mod fixes;
+mod odds;
+#[cfg(feature = "png")]
+mod png;
+mod released;
+mod search;
+mod shards;
+mod summary;
+#[cfg(unix)]
+mod terminal;
+mod tolerances;
+#[cfg(unix)]
+mod transcripts;

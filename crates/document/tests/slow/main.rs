@@ -1,0 +1,3 @@
+//! Sweeps over random documents. `cargo xtask test slow` runs them.
+
+mod random;

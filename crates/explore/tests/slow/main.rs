@@ -1,0 +1,10 @@
+//! Tests with long searches. `cargo xtask test slow` runs them.
+
+#[path = "../common/mod.rs"]
+mod common;
+
+mod counterexamples;
+mod fixes;
+mod playground;
+mod repair_cards;
+mod sound_scenarios;

@@ -1,0 +1,39 @@
+//! Documents that tests start from.
+
+use std::path::Path;
+
+use document::Document;
+use document::new_document::{LockChoice, STORES, System, Workload};
+
+/// Returns a document of `tests/answers` or a story, with changes.
+pub fn document(name: &str, changes: &[(&str, &str)]) -> Document {
+    let file = Path::new(env!("CARGO_MANIFEST_DIR")).join(format!("answers/{name}.toml"));
+    let text = scenario::story(name)
+        .map_or_else(|| std::fs::read_to_string(file).unwrap(), |story| story.text.to_owned());
+    changed(Document::parse(&text).unwrap(), changes)
+}
+
+/// Returns the document of a text that has no version and no title, with changes.
+pub fn untitled(text: &str, changes: &[(&str, &str)]) -> Document {
+    changed(Document::parse(&format!("version = 1\ntitle = \"t\"\n{text}")).unwrap(), changes)
+}
+
+/// Returns the document of a client library's preset, with changes.
+pub fn preset(name: &str, changes: &[(&str, &str)]) -> Document {
+    changed(explore::preset(name).unwrap(), changes)
+}
+
+/// Returns a document of `fencepost new`, with changes. `store` is a part of the store's title.
+pub fn new(workload: Workload, lock: &str, store: &str, changes: &[(&str, &str)]) -> Document {
+    let mut system = System::new(workload);
+    system.lock = LockChoice::named(lock).unwrap();
+    system.store = STORES.iter().find(|known| known.title.contains(store)).unwrap();
+    changed(system.document().unwrap(), changes)
+}
+
+fn changed(mut document: Document, changes: &[(&str, &str)]) -> Document {
+    for (path, value) in changes {
+        document.set(path, value).unwrap();
+    }
+    document
+}

@@ -1,0 +1,57 @@
+//! Finds what covers something else in a layout.
+
+use timeline::{Layout, PieceShape, Point, Rect};
+
+pub fn texts(layout: &Layout) -> Vec<&str> {
+    layout.labels.iter().map(|label| label.text.as_str()).collect()
+}
+
+fn bars(layout: &Layout) -> Vec<Rect> {
+    let terms = layout.leader_terms.iter().map(|band| band.rect);
+    let leases = layout.leases.iter().map(|bar| bar.rect).chain(layout.data.iter().map(|bar| bar.rect));
+    let candidates = layout.candidates.iter().map(|bar| bar.rect);
+    terms.chain(leases).chain(candidates).chain(layout.beliefs.iter().map(|piece| piece.rect)).collect()
+}
+
+pub fn label_defects(layout: &Layout) -> Vec<String> {
+    let (mut defects, bars) = (Vec::new(), bars(layout));
+    let picture = Rect { x: 0.0, y: 0.0, w: layout.options.width, h: layout.height }.grown(0.01, 0.01);
+    let labels =
+        layout.labels.iter().map(|label| (label.text.clone(), label.area(layout.options.type_scale)));
+    let all: Vec<(String, Rect)> =
+        labels.chain(layout.ticks.iter().map(|tick| layout.tick_label(tick))).collect();
+    for (nth, (text, area)) in all.iter().enumerate() {
+        if !picture.contains(Point { x: area.x, y: area.y })
+            || !picture.contains(Point { x: area.right(), y: area.bottom() })
+        {
+            defects.push(format!("{text:?} leaves the picture"));
+        }
+        for (other, _) in all[..nth].iter().filter(|(_, other)| other.overlaps(area)) {
+            defects.push(format!("{text:?} overlaps {other:?}"));
+        }
+        if layout.lanes.iter().any(|lane| lane.caption.overlaps(area)) {
+            defects.push(format!("{text:?} overlaps a caption"));
+        }
+        let has_halo = layout.labels.get(nth).is_some_and(|label| label.style.has_halo());
+        if has_halo && bars.iter().any(|bar| bar.overlaps(area)) {
+            defects.push(format!("{text:?} lies on a bar"));
+        }
+    }
+    defects
+}
+
+pub fn fault_defects(layout: &Layout) -> Vec<String> {
+    let (mut defects, bars) = (Vec::new(), bars(layout));
+    for block in &layout.blocks {
+        if !layout.labels.iter().any(|label| label.fault == Some(block.fault)) {
+            defects.push(format!("{:?} has no label", block.kind));
+        }
+        for piece in &layout.pieces[block.pieces.clone()] {
+            let is_behind = piece.shape == PieceShape::Shade;
+            if !is_behind && bars.iter().any(|bar| bar.overlaps(&piece.rect)) {
+                defects.push(format!("{:?} covers a bar", block.kind));
+            }
+        }
+    }
+    defects
+}

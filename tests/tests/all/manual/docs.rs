@@ -1,0 +1,419 @@
+//! Checks the documentation. Each lock service has a page that starts with a table of the same
+//! rows. The table in docs/locks/README.md is generated from these, and the diagram in docs/exports.md
+//! and the pictures of the tasks from their scenarios. `UPDATE=1 cargo test -p fencepost-tests --test all docs::`
+//! rewrites them.
+//! `UPDATE=1 cargo xtask test odds` rewrites the table in docs/every-run.md.
+
+use std::fs;
+use std::path::PathBuf;
+use std::sync::OnceLock;
+use std::sync::atomic::{AtomicUsize, Ordering};
+use std::thread;
+
+use document::lint::{Level, Rule};
+use document::model::KINDS;
+use document::text::length;
+use document::{Document, Dur};
+use explore::{OddsSearch, Outcome};
+
+const ROWS: [&str; 6] = ["decided by", "clock", "token", "lost on failover", "waiting", "defaults"];
+const BEGIN: &str =
+    "<!-- locks: made from docs/locks by `UPDATE=1 cargo test -p fencepost-tests --test all docs::` -->";
+const END: &str = "<!-- end of locks -->";
+
+fn root() -> PathBuf {
+    PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("..")
+}
+
+fn page(kind: &str) -> String {
+    let path = root().join("docs/locks").join(format!("{kind}.md"));
+    fs::read_to_string(&path)
+        .unwrap_or_else(|error| panic!("no page for {kind}: {}: {error}", path.display()))
+}
+
+/// Returns the cells of a page's table in the order of [`ROWS`]. Panics if the page does not start
+/// with the table.
+fn cells(kind: &str) -> Vec<String> {
+    let text = page(kind);
+    let lines: Vec<&str> = text.lines().collect();
+    let heading = lines.first().copied().unwrap_or_default();
+    assert!(
+        heading.starts_with("# ") && heading.ends_with(&format!("`lock.kind = \"{kind}\"`")),
+        "docs/locks/{kind}.md: its heading is {heading:?}"
+    );
+    assert_eq!(lines.get(1..4), Some(["", "| | |", "|---|---|"].as_slice()), "docs/locks/{kind}.md");
+    let table: Vec<&str> = lines[4..].iter().take_while(|line| line.starts_with('|')).copied().collect();
+    assert_eq!(table.len(), ROWS.len(), "docs/locks/{kind}.md: the rows of its table");
+    let cell = |(line, row): (&&str, &str)| {
+        let of_row = line.strip_prefix(&format!("| {row} | ")).and_then(|rest| rest.strip_suffix(" |"));
+        let cell = of_row.unwrap_or_else(|| panic!("docs/locks/{kind}.md: a row {row:?}, not {line:?}"));
+        assert!(!cell.is_empty() && !cell.contains('|'), "docs/locks/{kind}.md: {line:?}");
+        cell.to_owned()
+    };
+    table.iter().zip(ROWS).map(cell).collect()
+}
+
+fn table() -> String {
+    let mut table = format!("| kind | {} |\n|---|{}\n", ROWS.join(" | "), "---|".repeat(ROWS.len()));
+    for kind in KINDS {
+        let name = kind.name;
+        table.push_str(&format!("| [{name}]({name}.md) | {} |\n", cells(name).join(" | ")));
+    }
+    table
+}
+
+/// Compares the text between two markers of a file with `wanted`, or rewrites it if `UPDATE` is
+/// set.
+fn check_generated(file: &str, [begin, end]: [&str; 2], wanted: &str) {
+    let path = root().join(file);
+    let text = fs::read_to_string(&path).unwrap_or_else(|error| panic!("{file}: {error}"));
+    let (before, rest) = text.split_once(begin).unwrap_or_else(|| panic!("{file} has no {begin}"));
+    let (found, after) = rest.split_once(end).unwrap_or_else(|| panic!("{file} has no {end}"));
+    let wanted = format!("\n{wanted}");
+    if std::env::var_os("UPDATE").is_some() {
+        fs::write(&path, format!("{before}{begin}{wanted}{end}{after}")).expect("write the file");
+        return;
+    }
+    assert_eq!(found, wanted, "{file} is outdated: {begin}");
+}
+
+#[test]
+fn the_table_of_lock_services_is_that_of_the_pages() {
+    check_generated("docs/locks/README.md", [BEGIN, END], &table());
+}
+
+/// The page about exports shows the output of `fencepost run --format mermaid`.
+#[test]
+fn the_diagram_in_the_docs_is_the_story_s() {
+    let diagram = scenario::report::mermaid(&fencepost_tests::played("kleppmann-gc-pause", None, &[]));
+    let marks = [
+        "<!-- mermaid: made by `UPDATE=1 cargo test -p fencepost-tests --test all docs::` -->",
+        "<!-- end of mermaid -->",
+    ];
+    check_generated("docs/exports.md", marks, &format!("```mermaid\n{diagram}```\n"));
+}
+
+/// Scenarios whose rows in `docs/every-run.md` are quick to compute. All rows take minutes.
+const QUICK: [&str; 2] = ["kleppmann-gc-pause", "lab"];
+const ODDS: [&str; 2] = ["<!-- odds: made by `UPDATE=1 cargo xtask test odds` -->", "<!-- end of odds -->"];
+const ODDS_HEADER: &str =
+    "| scenario | fault | store | harmful starts | longest safe length |\n|---|---|---|---|---|\n";
+
+/// A row of the table in `docs/every-run.md`: a fault with a start and a length.
+struct OddsRow {
+    story: &'static str,
+    document: Document,
+    fault: String,
+}
+
+impl OddsRow {
+    fn all() -> Vec<Self> {
+        let cases = fencepost_tests::cases().into_iter().filter(|case| case.variant.is_none());
+        let rows = cases.flat_map(|case| {
+            let faults = timed_faults(&case.document).into_iter();
+            faults.map(move |(document, fault)| Self { story: case.story, document, fault })
+        });
+        rows.collect()
+    }
+
+    fn start(&self) -> String {
+        row_start(self.story, &self.document, &self.fault)
+    }
+
+    fn compute(&self) -> String {
+        self.start() + &odds_cells(&self.document, &self.fault)
+    }
+}
+
+/// Returns the rows that `docs/every-run.md` shows.
+fn documented_odds() -> Vec<String> {
+    let text = fs::read_to_string(root().join("docs/every-run.md")).expect("read the page");
+    let table = text.lines().skip_while(|line| *line != ODDS[0]).skip(1).take_while(|line| *line != ODDS[1]);
+    table.skip(ODDS_HEADER.lines().count()).map(str::to_owned).collect()
+}
+
+/// Compares the scenario, the fault and the store of each row, but no results.
+#[test]
+fn the_odds_table_has_a_row_for_each_timed_fault() {
+    let start = |row: &String| row.split_inclusive(" | ").take(3).collect();
+    let found: Vec<String> = documented_odds().iter().map(start).collect();
+    let wanted: Vec<String> = OddsRow::all().iter().map(OddsRow::start).collect();
+    assert_eq!(found, wanted, "docs/every-run.md is outdated: {}", ODDS[0]);
+}
+
+#[test]
+fn the_quick_rows_of_the_odds_table_are_computed() {
+    let rows = OddsRow::all();
+    for story in QUICK {
+        let wanted: Vec<String> =
+            rows.iter().filter(|row| row.story == story).map(OddsRow::compute).collect();
+        assert!(!wanted.is_empty(), "{story} has no fault with a length");
+        let mut found = documented_odds();
+        found.retain(|row| row.starts_with(&format!("| `{story}` |")));
+        assert_eq!(found, wanted, "docs/every-run.md is outdated: {}", ODDS[0]);
+    }
+}
+
+#[test]
+#[ignore = "slow: `cargo xtask test odds` runs it"]
+fn every_row_of_the_odds_table_is_computed() {
+    let rows: Vec<_> = OddsRow::all().into_iter().map(|row| (row, OnceLock::new())).collect();
+    let next = AtomicUsize::new(0);
+    thread::scope(|scope| {
+        for _ in 0..thread::available_parallelism().map_or(1, usize::from) {
+            scope.spawn(|| {
+                while let Some((row, line)) = rows.get(next.fetch_add(1, Ordering::Relaxed)) {
+                    line.set(row.compute() + "\n").expect("one thread computes a row");
+                }
+            });
+        }
+    });
+    let lines: String =
+        rows.into_iter().map(|(_, line)| line.into_inner().expect("a computed row")).collect();
+    check_generated("docs/every-run.md", ODDS, &format!("{ODDS_HEADER}{lines}"));
+}
+
+/// Returns the enabled faults with a length, each with the document without a fence and with one, if
+/// the fence can be switched.
+fn timed_faults(document: &Document) -> Vec<(Document, String)> {
+    let mut documents = vec![document.clone()];
+    if let Some(switch) = document.fence_switch() {
+        let mut other = document.clone();
+        other.switch(&switch.path, &switch.value).expect("the fence can be switched");
+        documents.insert(usize::from(switch.value == "fenced-row"), other);
+    }
+    let scenario = document.scenario().expect("a valid scenario");
+    let faults = scenario.fault.iter().filter(|fault| fault.enabled() && fault.span().is_some());
+    let ids = faults.map(|fault| fault.id().to_owned());
+    ids.flat_map(|id| documents.clone().into_iter().map(move |document| (document, id.clone()))).collect()
+}
+
+/// Returns the first cells of a row: the scenario, the fault with its length, and the store.
+fn row_start(story: &str, document: &Document, fault: &str) -> String {
+    let run = scenario::simulate(&document.scenario().expect("a valid scenario"));
+    let planned = run.topology.faults.iter().find(|planned| &*planned.id == fault).expect("the fault");
+    let mut stores: Vec<&str> = run.scenario.store.iter().map(|store| store.kind.name()).collect();
+    stores.dedup();
+    let stores = if stores.is_empty() { "none".to_owned() } else { stores.join(", ") };
+    let span: Dur = document.get(&format!("fault.{fault}.for")).expect("a length").parse().expect("a length");
+    format!("| `{story}` | {}, {} | {stores} | ", planned.noun(), length(span.0))
+}
+
+/// Returns the last cells of a row: the share of harmful starts, and the longest safe length.
+fn odds_cells(document: &Document, fault: &str) -> String {
+    let end = document.get("duration").expect("a duration");
+    let vary = format!("fault.{fault}.at=0s..{end}").parse().expect("a range");
+    let mut search = OddsSearch::new(document, &vary, None).expect("a duration that can vary");
+    search.finish();
+    let odds = search.odds().expect("a valid scenario");
+    let safe = odds.longest_safe.as_ref().map(|safe| (safe.length(), safe.harmful));
+    let safe = match safe {
+        None => "unknown: violated without this fault".to_owned(),
+        Some((None, _)) => "none".to_owned(),
+        Some((Some(safe), None)) => format!("no violation up to {}", length(safe)),
+        Some((Some(safe), Some(_))) => length(safe),
+    };
+    let harm = match odds.share(Outcome::Harm) {
+        0.0 => "none".to_owned(),
+        share if share < 0.001 => "less than 0.1 %".to_owned(),
+        share => format!("{:.1} %", 100.0 * share),
+    };
+    format!("{harm} | {safe} |")
+}
+
+#[test]
+fn every_page_is_of_a_kind() {
+    for entry in fs::read_dir(root().join("docs/locks")).expect("read docs/locks") {
+        let name =
+            entry.expect("read the folder").file_name().into_string().expect("the name is valid UTF-8");
+        let kind = name.strip_suffix(".md").unwrap_or(&name);
+        let is_known = kind == "README" || KINDS.iter().any(|known| known.name == kind);
+        assert!(is_known, "docs/locks/{name}: no such lock service");
+    }
+}
+
+#[test]
+fn every_page_has_the_same_sections() {
+    for kind in KINDS {
+        let text = page(kind.name);
+        for section in [
+            "How it works",
+            "Clock",
+            "Fencing token",
+            "Failover",
+            "Client library",
+            "Not modelled",
+            "Scenarios",
+            "Sources",
+        ] {
+            let heading = format!("\n## {section}\n\n");
+            assert!(text.contains(&heading), "docs/locks/{}.md has no section {section:?}", kind.name);
+        }
+    }
+}
+
+/// Pages must name only existing scenarios and variants.
+#[test]
+fn every_story_that_a_page_names_is_there() {
+    let cases = fencepost_tests::cases();
+    for kind in KINDS {
+        let text = page(kind.name);
+        let (_, stories) = text.split_once("\n## Scenarios\n\n").expect("a page names its scenarios");
+        let stories = stories.split("\n\n").next().unwrap_or_default();
+        let names: Vec<&str> = stories.split('`').skip(1).step_by(2).collect();
+        assert!(!names.is_empty(), "docs/locks/{}.md names no scenario", kind.name);
+        for name in names {
+            let is_known =
+                cases.iter().any(|case| case.story == name || case.variant.as_deref() == Some(name));
+            assert!(is_known, "docs/locks/{}.md: unknown scenario or variant `{name}`", kind.name);
+        }
+    }
+}
+
+/// The pages about the format and the model must link to the page of each lock service.
+#[test]
+fn the_pages_are_linked() {
+    for file in ["docs/scenario.md", "docs/model.md"] {
+        let text = fs::read_to_string(root().join(file)).expect("read the page");
+        for kind in KINDS {
+            let link = format!("(locks/{}.md)", kind.name);
+            assert!(text.contains(&link), "{file} does not link to {link}");
+        }
+    }
+}
+
+/// Returns all files in a folder and its subfolders whose names end with `end`.
+fn files(folder: &str, end: &str) -> Vec<PathBuf> {
+    let mut found = Vec::new();
+    let mut folders = vec![root().join(folder)];
+    while let Some(folder) = folders.pop() {
+        for entry in fs::read_dir(&folder).unwrap_or_else(|error| panic!("{}: {error}", folder.display())) {
+            let path = entry.expect("read the folder").path();
+            if path.is_dir() {
+                folders.push(path);
+            } else if path.to_string_lossy().ends_with(end) {
+                found.push(path);
+            }
+        }
+    }
+    found.sort();
+    found
+}
+
+/// Figures in the book and in the examples must show valid documents.
+#[test]
+fn every_figure_opens() {
+    let mut figures = 0;
+    for path in files("docs", ".md").into_iter().chain(files("npm/examples", ".md")) {
+        let text = fs::read_to_string(&path).expect("read the page");
+        let blocks = |begin, end| text.split(begin).skip(1).filter_map(move |rest| rest.split(end).next());
+        for block in blocks("```fencepost\n", "```").chain(blocks("<!-- fencepost\n", "-->")) {
+            let mut parsed = figure::Block::parse(block);
+            if let Some(file) = parsed.option("file") {
+                parsed.source = fs::read_to_string(path.with_file_name(file)).expect("read the scenario");
+            }
+            let opened = parsed.link().and_then(|link| link.document());
+            let played = opened.and_then(|document| document.scenario().map_err(|why| why.to_string()));
+            assert!(played.is_ok(), "{}: {block}\n{}", path.display(), played.err().unwrap_or_default());
+            figures += 1;
+        }
+    }
+    assert!(figures > KINDS.len(), "only {figures} figures, less than one per lock service");
+}
+
+/// GitHub shows a code block as code, so only examples of the syntax may be one.
+#[test]
+fn each_figure_of_the_reference_has_a_current_picture() {
+    let mut pictures = Vec::new();
+    for page in files("docs", ".md") {
+        let text = fs::read_to_string(&page).expect("read the page");
+        assert!(!text.contains("\n\n```fencepost\n"), "{} has a figure without a picture", page.display());
+        if text.contains("images/reference/") {
+            let (figures, _) = crate::manual::essay::figures_of(&page, "reference");
+            crate::manual::essay::check_pictures(&figures, "reference");
+            pictures
+                .extend(figures.keys().map(|name| root().join(format!("docs/images/reference/{name}.svg"))));
+        }
+    }
+    pictures.sort();
+    pictures.dedup();
+    assert_eq!(pictures, files("docs/images/reference", ".svg"));
+}
+
+/// Compares the order, too: errors first, then as in the code.
+#[test]
+fn every_rule_has_a_section() {
+    let page = fs::read_to_string(root().join("docs/lint.md")).expect("the page exists");
+    let (errors, warnings) = page.split_once("\n## Warnings\n").expect("errors, then warnings");
+    for (level, part) in [(Level::Error, errors), (Level::Warning, warnings)] {
+        let sections: Vec<&str> = part.lines().filter_map(|line| line.strip_prefix("### ")).collect();
+        let rules = Rule::ALL.iter().filter(|rule| rule.level() == level).map(|rule| rule.name());
+        assert_eq!(sections, rules.collect::<Vec<_>>());
+    }
+}
+
+#[test]
+fn the_tables_of_client_libraries_are_those_of_their_files() {
+    use crate::manual::product_tables::{behavior, evidence, presets, settings};
+    for (name, table) in
+        [("presets", presets()), ("behavior", behavior()), ("evidence", evidence()), ("settings", settings())]
+    {
+        let begin = format!(
+            "<!-- {name}: made from crates/document/products by `UPDATE=1 cargo test -p fencepost-tests --test all docs::` -->"
+        );
+        // The three tables are in one file, so one test rewrites them.
+        check_generated("docs/clients.md", [&begin, &format!("<!-- end of {name} -->")], &table);
+    }
+}
+
+#[test]
+fn the_book_has_every_page() {
+    let contents = fs::read_to_string(root().join("docs/SUMMARY.md")).expect("read the table of contents");
+    for path in files("docs", ".md") {
+        let path = path.strip_prefix(root().join("docs")).expect("a path in docs");
+        let link = format!("({})", path.display()).replace('\\', "/");
+        assert!(path.ends_with("SUMMARY.md") || contents.contains(&link), "docs/SUMMARY.md lacks {link}");
+    }
+}
+
+/// Returns the pages below a title of the table of contents.
+fn pages_of(part: &str) -> Vec<PathBuf> {
+    let contents = fs::read_to_string(root().join("docs/SUMMARY.md")).expect("read the table of contents");
+    let list =
+        contents.split("\n# ").find_map(|section| section.strip_prefix(part)).expect("a part of the book");
+    let files = list.lines().filter_map(|line| line.split_once("](")?.1.strip_suffix(')'));
+    files.map(|file| root().join("docs").join(file)).collect()
+}
+
+/// Counts as `wc -w` does, so commands and their output are included.
+#[test]
+fn the_manual_before_the_reference_has_less_than_8000_words() {
+    let pages = ["Start", "Tasks", "Concepts"].into_iter().flat_map(pages_of);
+    let words: usize =
+        pages.map(|page| fs::read_to_string(page).expect("read the page").split_whitespace().count()).sum();
+    assert!((1..8000).contains(&words), "start, tasks and concepts have {words} words");
+}
+
+/// The tests of the command line compare the output of the commands (`transcripts`).
+#[test]
+fn each_task_has_a_command_a_current_picture_and_a_next_step() {
+    let mut pages = pages_of("Tasks");
+    pages.sort();
+    assert_eq!(pages, files("docs/tasks", ".md"));
+    for page in pages {
+        let (figures, text) = crate::manual::essay::figures_of(&page, "tasks");
+        let has_all = text.contains("\n$ fencepost ") && !figures.is_empty() && text.contains("\n## Next\n");
+        assert!(has_all, "{}", page.display());
+        crate::manual::essay::check_pictures(&figures, "tasks");
+    }
+}
+
+/// The scenario that a new user copies first.
+#[test]
+fn the_scenario_of_the_tour_meets_its_expectations() {
+    let page = fs::read_to_string(root().join("docs/tour.md")).expect("read the page");
+    let text = page.split("```").find_map(|block| block.strip_prefix("toml")).expect("a document");
+    let scenario = Document::parse(text).expect("a document").scenario().expect("a valid scenario");
+    let outcomes = scenario::expect::check_expectations(&scenario::simulate(&scenario));
+    assert!(!outcomes.is_empty() && outcomes.iter().all(|outcome| outcome.ok), "{outcomes:?}");
+}

@@ -1,0 +1,240 @@
+//! The essay, `docs/README.md`: its pictures are current, and its numbers and claims are those of its figures' runs.
+//! `UPDATE=1` rewrites the pictures.
+
+use std::collections::BTreeMap;
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use document::text::{instant, length, rounded_length};
+use document::{Document, Dur};
+use fencepost_tests::golden;
+use figure::{Block, Drawing, Figure, Files};
+use kernel::SimTime;
+use scenario::Run;
+use scenario::facts::WriteKind;
+
+fn docs() -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs")
+}
+
+/// Returns the figures of a page by the names of their pictures in `images/{folder}`, and the text between them.
+pub(crate) fn figures_of(page: &Path, folder: &str) -> (BTreeMap<String, Block>, String) {
+    let whole = fs::read_to_string(page).unwrap();
+    let mut parts = whole.split("\n\n<!-- fencepost\n");
+    let (mut figures, mut text) = (BTreeMap::new(), parts.next().unwrap().to_owned());
+    for part in parts {
+        let (block, rest) = part.split_once("-->\n").unwrap();
+        let (name, rest) =
+            rest.split_once(&format!("images/{folder}/")).unwrap().1.split_once(".svg)").unwrap();
+        let mut block = Block::parse(block);
+        if let Some(file) = block.option("file") {
+            block.source = fs::read_to_string(page.with_file_name(file)).unwrap();
+        }
+        figures.insert(name.to_owned(), block);
+        // The rest of the line can have a second picture.
+        text += rest.trim_start_matches(|letter| letter != '\n');
+    }
+    (figures, text)
+}
+
+/// Compares the picture of each figure with its file in `images/{folder}`.
+pub(crate) fn check_pictures(figures: &BTreeMap<String, Block>, folder: &str) {
+    for (name, block) in figures {
+        let path = docs().join(format!("images/{folder}/{name}.svg"));
+        golden::check_file(&path, &figure(block, None).svg().unwrap()).unwrap();
+    }
+}
+
+pub(crate) fn essay() -> (BTreeMap<String, Block>, String) {
+    figures_of(&docs().join("README.md"), "essay")
+}
+
+pub(crate) fn figure(block: &Block, value: Option<&str>) -> Figure {
+    let mut options = block.figure_options();
+    options.value = value.map(str::to_owned).or(options.value);
+    Figure::new(&block.link().unwrap(), &options).unwrap()
+}
+
+pub(crate) fn run(name: &str, value: Option<&str>) -> (Document, Run) {
+    let figure = figure(&essay().0[name], value);
+    figure.run(figure.start()).unwrap()
+}
+
+fn charges(run: &Run) -> Vec<SimTime> {
+    let charges = run
+        .facts
+        .writes
+        .iter()
+        .filter(|write| write.accepted && matches!(write.kind, WriteKind::Item { .. }));
+    charges.map(|write| write.at).collect()
+}
+
+fn tokens(run: &Run) -> Vec<String> {
+    run.facts.leases.iter().map(|lease| lease.token.unwrap().to_string()).collect()
+}
+
+#[test]
+fn each_figure_has_its_picture() {
+    let figures = essay().0;
+    assert!((12..=14).contains(&figures.len()));
+    check_pictures(&figures, "essay");
+}
+
+/// A second picture has the name of the first, and the value of the control.
+#[test]
+fn each_repair_has_a_second_picture_with_another_sentence() {
+    let (page, figures) = (fs::read_to_string(docs().join("README.md")).unwrap(), essay().0);
+    let mut with_two = Vec::new();
+    for line in page.lines() {
+        let names: Vec<&str> =
+            line.split("images/essay/").skip(1).map(|rest| rest.split_once(".svg").unwrap().0).collect();
+        let [name, second] = names[..] else { continue };
+        let value = second.strip_prefix(&format!("{name}-")).unwrap();
+        let [first, other] = [None, Some(value)].map(|value| figure(&figures[name], value));
+        let sentence = |figure: &Figure| figure.picture(figure.start()).unwrap().summary;
+        assert_ne!(sentence(&first), sentence(&other), "{second}");
+        golden::check_file(&docs().join(format!("images/essay/{second}.svg")), &other.svg().unwrap())
+            .unwrap();
+        with_two.push(name);
+    }
+    assert_eq!(
+        with_two,
+        ["twice", "no-lock", "pause", "check", "longer", "price", "token", "raise", "redis", "idempotency"]
+    );
+}
+
+#[test]
+fn each_figure_shows_the_cause_that_its_text_names() {
+    for (name, value, label) in [
+        ("no-lock", "500ms", "reads: nothing yet"),
+        ("no-lock", "3s", "reads: already done"),
+        ("check", "1.2s", "check fails"),
+        ("check", "1.7s", "check passes"),
+        ("raise", "with-the-write", "reads: nothing yet"),
+        ("raise", "before-the-read", "raises the fence"),
+        ("redis", "1.5s", "grant never arrives"),
+        ("redis", "500ms", "copy of W1's grant"),
+        ("raft", "1s", "votes for n2"),
+        ("price", "30s", "Longest takeover: 29.1 s."),
+    ] {
+        assert!(
+            figure(&essay().0[name], Some(value)).svg().unwrap().contains(label),
+            "{name}, {value}: {label}"
+        );
+    }
+}
+
+/// The style sheet scales a picture down to 5/6.
+#[test]
+fn no_font_has_less_than_12_pixels() {
+    for (name, block) in essay().0 {
+        let figure = figure(&block, None);
+        for value in figure.positions(7) {
+            for elements in figure.picture(&value).unwrap().elements {
+                assert!(crate::pictures::figures::smallest_font(&elements) >= 12.0, "{name}, {}", value.text);
+            }
+        }
+    }
+}
+
+#[test]
+fn every_number_of_the_text_comes_from_a_run() {
+    let setting = |name, value, path| length(run(name, value).0.get(path).unwrap().parse::<Dur>().unwrap().0);
+    let (pause, token, redis) =
+        (run("pause", None).1, tokens(&run("token", None).1), tokens(&run("redis", None).1));
+    let check = run("check", Some("2.5s")).1;
+    let checked = run("check", None)
+        .1
+        .events
+        .iter()
+        .find(|event| event.kind == document::model::EventKind::Checked)
+        .unwrap()
+        .at;
+    let price = run("price", Some("30s")).1;
+    let idle = price.facts.leases[1].granted.since(price.facts.blocks[0].from);
+    let phrases = [
+        format!("With a pause of {},", setting("twice", Some("5s"), "fault.pause.for")),
+        "[playground]: ../#v=1&story=playground".to_owned(),
+        format!("which takes {}", length(charges(&run("no-lock", None).1)[0].since(SimTime::ZERO))),
+        format!("Ours lasts {}", setting("lease", None, "lock.ttl")),
+        format!("here every {}", setting("lease", None, "worker.W1.renew.every")),
+        format!("paused for {}.", setting("pause", None, "fault.pause.for")),
+        format!(
+            "lease expires at {}",
+            rounded_length(pause.facts.leases[0].ended.unwrap().0.since(SimTime::ZERO))
+        ),
+        format!("At {}, W1 resumes", instant(charges(&pause)[1])),
+        format!("checks at {}, and its write leaves at {}", instant(checked), instant(charges(&check)[0])),
+        format!("With a lease of {}, W1 resumes", setting("longer", Some("20s"), "lock.ttl")),
+        format!(
+            "lease of {}, nobody works for {}",
+            setting("price", Some("30s"), "lock.ttl"),
+            rounded_length(idle)
+        ),
+        format!("With a jump of {}", setting("clock", None, "fault.jump.by")),
+        format!("W1 gets token {}, and W2 gets token {}", token[0], token[1]),
+        format!("already seen {}, and rejects {}", token[1], token[0]),
+        format!("paused for just {}", setting("raise", None, "fault.pause.for")),
+        format!("has not seen token {} yet", tokens(&run("raise", None).1)[1]),
+        format!("crashes at {}", setting("redis", None, "fault.failover.at")),
+        format!("with token {} again", redis[1]),
+    ];
+    assert_eq!(redis[0], redis[1]);
+    let mut text = essay().1.split_whitespace().collect::<Vec<_>>().join(" ");
+    for markup in ["<b class=\"w1\">", "<b class=\"w2\">", "</b>"] {
+        text = text.replace(markup, "");
+    }
+    for phrase in phrases {
+        assert!(text.contains(&phrase), "the essay should say: {phrase}");
+        text = text.replace(&phrase, "");
+    }
+    let is_name = |word: &&str| {
+        ["W1", "W2", "n1", "n2", "n3"].iter().any(|name| word.starts_with(name)) || word.contains("://")
+    };
+    let unchecked: Vec<_> =
+        text.split(' ').filter(|word| !is_name(word) && word.contains(char::is_numeric)).collect();
+    assert_eq!(unchecked, [""; 0]);
+}
+
+/// The number of charges where the text says what a position of a slider does.
+#[test]
+fn each_figure_shows_what_the_text_says() {
+    for (name, value, count) in [
+        ("twice", None, 2),
+        ("twice", Some("5s"), 1),
+        ("no-lock", None, 2),
+        ("no-lock", Some("2.1s"), 1),
+        ("crash", None, 0),
+        ("lease", Some("never"), 0),
+        ("lease", None, 1),
+        ("pause", Some("2.1s"), 1),
+        ("check", Some("1.4s"), 1),
+        ("check", None, 2),
+        ("longer", None, 2),
+        ("longer", Some("20s"), 1),
+        ("clock", None, 2),
+        ("token", None, 1),
+        ("token", Some("off"), 2),
+        ("raise", None, 2),
+        ("raise", Some("before-the-read"), 1),
+        ("redis", None, 2),
+        ("redis", Some("100ms"), 1),
+        ("redis", Some("500ms"), 1),
+    ] {
+        assert_eq!(charges(&run(name, value).1).len(), count, "{name}, {value:?}");
+    }
+    let duplicates = |value| run("idempotency", Some(value)).1.verdict.duplicates;
+    assert_eq!((duplicates("no-key"), duplicates("idempotency-key")), (1, 0));
+    let clock = run("clock", None).1;
+    assert_eq!(instant(clock.facts.leases[0].ended.unwrap().0), instant(clock.facts.blocks[0].from));
+
+    let raft = figure(&essay().0["raft"], None);
+    let mut drawing = Drawing::new(raft.clone(), Drawing::FRAMES).unwrap();
+    drawing.finish(&Files::Loaded).unwrap();
+    let runs: Vec<Run> = drawing.positions().iter().map(|value| raft.run(value).unwrap().1).collect();
+    assert!(
+        runs.iter()
+            .all(|run| run.verdict.duplicates == 0 && tokens(run).windows(2).all(|pair| pair[0] != pair[1]))
+    );
+    assert!(runs.iter().any(|run| run.verdict.stale_rejected == 0), "a lease that outlasts the pause");
+}

@@ -1,0 +1,5 @@
+//! The pages of the book, and their generated tables and pictures.
+
+mod docs;
+pub(crate) mod essay;
+pub(crate) mod product_tables;

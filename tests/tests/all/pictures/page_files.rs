@@ -1,0 +1,47 @@
+//! Generates the files in `assets/generated`, which Trunk copies into the page.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use document::Document;
+use fencepost_tests::{golden, run_text};
+use scenario::link::Link;
+use timeline::svg::{PREVIEW_WIDTHS, introduction};
+
+fn assets() -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("../assets")
+}
+
+#[test]
+fn the_preview_shows_the_first_story() {
+    let html = introduction(&run_text(scenario::FIRST_STORY.text).explained(), &PREVIEW_WIDTHS);
+    golden::check_file(&assets().join("generated/preview.html"), &html).unwrap();
+}
+
+#[test]
+fn each_recording_has_a_page_that_opens_it() {
+    let pages = assets().join("generated/recorded");
+    let recordings: Vec<_> = fs::read_dir(assets().join("recorded")).unwrap().map(Result::unwrap).collect();
+    for file in recordings.iter().map(fs::DirEntry::path) {
+        let name = file.file_stem().unwrap().to_str().unwrap();
+        let story = scenario::story(name).expect("a recording has the name of its story");
+        let text = format!("{}\n{}", story.text, fs::read_to_string(&file).unwrap());
+        // The fragment has no quotes: they are encoded.
+        let address = format!("../#{}", Link::to_whole(&Document::parse(&text).unwrap()).fragment());
+        let page = format!(
+            "<!DOCTYPE html><meta charset=utf-8><title>Fencepost</title>\
+             <meta http-equiv=refresh content=\"0;url={address}\"><a href=\"{address}\">Open the recording</a>"
+        );
+        golden::check_file(&pages.join(name).with_extension("html"), &page).unwrap();
+    }
+    assert_eq!(fs::read_dir(pages).unwrap().count(), recordings.len(), "a page has no recording");
+}
+
+#[test]
+fn the_gallery_lists_every_recording() {
+    let cards = include_str!("../../../../web/src/panels/gallery/cards.rs");
+    for file in fs::read_dir(assets().join("recorded")).unwrap() {
+        let name = file.unwrap().file_name().into_string().unwrap();
+        assert!(cards.contains(&format!("assets/recorded/{name}")), "{name}");
+    }
+}

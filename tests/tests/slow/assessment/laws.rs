@@ -1,0 +1,195 @@
+//! Properties of stories, cases and generated documents. `cargo xtask test laws` examines many more runs.
+
+use std::path::Path;
+
+use document::limits::HORIZON_MAX;
+use document::model::Client;
+use document::model::{FaultKind, Scenario};
+use document::product::FixedBehavior;
+use document::{Document, Dur};
+use explore::{Outcome, Safety, SafetySearch, Strip, Vary, examined};
+use fencepost_tests::documents::document;
+use kernel::{Rng, Span, Stream};
+use scenario::{Data, Judged, Tone, Trial, simulate};
+
+use crate::sampling::{self, sample};
+use crate::worlds::draw::{Kind, draw};
+
+pub(crate) fn documents() -> Vec<(String, Document)> {
+    let mut all: Vec<_> =
+        fencepost_tests::cases().into_iter().map(|case| (case.name(), case.document)).collect();
+    for folder in ["cases", "answers"] {
+        let files = std::fs::read_dir(Path::new(env!("CARGO_MANIFEST_DIR")).join(folder)).unwrap();
+        let mut files: Vec<_> = files.map(|file| file.unwrap().path()).collect();
+        files.sort();
+        for file in files.iter().filter(|file| file.extension().is_some_and(|extension| extension == "toml"))
+        {
+            all.push((
+                file.display().to_string(),
+                Document::parse(&std::fs::read_to_string(file).unwrap()).unwrap(),
+            ));
+        }
+    }
+    all
+}
+
+/// Returns documents with a further fault at a random time. Some end soon after their last fault begins.
+pub(super) fn runs(count: u64) -> impl Iterator<Item = (String, Document, String)> {
+    runs_of(sampling::seeds(count))
+}
+
+pub(super) fn runs_of(seeds: impl Iterator<Item = u64>) -> impl Iterator<Item = (String, Document, String)> {
+    let documents = documents();
+    seeds.filter_map(move |seed| {
+        let mut rng = Rng::new(Stream::new(seed, 27_001, 0));
+        let (name, mut document) = match rng.below(4) {
+            0 => ("generated".to_owned(), Document::parse(&draw(seed, Kind::Any).text).unwrap()),
+            _ => documents[rng.below(documents.len() as u64) as usize].clone(),
+        };
+        if rng.below(2) == 0 {
+            document = SafetySearch::subject(&document);
+        }
+        let scenario = document.scenario().unwrap();
+        let millis = scenario.duration.as_micros() / 1_000;
+        let [at, length] = [(); 2].map(|()| Span::from_millis(1 + rng.below(millis)));
+        let members = scenario::topology::plan(&scenario).0.members;
+        let on = &members[rng.below(members.len() as u64) as usize].name;
+        let kind = FaultKind::ALL[rng.below(FaultKind::ALL.len() as u64) as usize];
+        let kind = if document.accepts_fault(kind, on) { kind } else { FaultKind::Pause };
+        let id = document.add_fault(kind, on, Dur(at), Dur(length)).ok()?;
+        let mut shorter = document.clone();
+        shorter.set("duration", &Dur(at + Span::from_millis(rng.below(3_000))).to_string()).unwrap();
+        let document = if rng.below(2) == 0 && shorter.scenario().is_ok() { shorter } else { document };
+        document.scenario().is_ok().then(|| (format!("seed {seed}, {name}, {id}"), document, id))
+    })
+}
+
+#[test]
+fn a_safe_run_has_no_damage_if_it_is_ten_times_as_long() {
+    let (mut safe, mut unknown, mut wrong) = (0, Vec::new(), Vec::new());
+    for (name, document, _) in runs(sample(400, 8_000)) {
+        let scenario = document.scenario().unwrap();
+        let settled = Trial::new(&scenario).settle();
+        match Outcome::of_settled(&settled) {
+            Outcome::Unknown => unknown.push(format!("{name}: {:?}", settled.assessment.unsettled)),
+            _ if settled.assessment.is_unsafe => {}
+            outcome => {
+                safe += 1;
+                let duration = Dur(scenario.duration.0.times(10).min(HORIZON_MAX));
+                let longer = Trial::new(&Scenario { duration, ..scenario }).judge();
+                // A compare-and-set can count a write as corrupting and still leave the data intact.
+                let counts_harm = |run: &Judged| Outcome::of(&run.verdict) == Outcome::Harm;
+                if longer.assessment.is_unsafe
+                    || (outcome != Outcome::Harm && Outcome::of_settled(&longer) == Outcome::Harm)
+                    || (!counts_harm(&settled) && counts_harm(&longer))
+                {
+                    wrong.push(format!("{name}: settled at {:?}, then {:?}", settled.end, longer.verdict));
+                }
+            }
+        }
+    }
+    println!("{safe} safe, {} unknown: {unknown:#?}", unknown.len());
+    assert!(wrong.is_empty(), "{wrong:#?}");
+    assert!(safe > 20 * unknown.len() && safe > 100);
+}
+
+#[test]
+fn stale_writes_that_a_compare_and_set_puts_in_order_do_no_damage_in_a_longer_run() {
+    let runs: Vec<_> = runs_of([20_817_000_441, 20_817_000_733].into_iter()).collect();
+    assert_eq!(runs.len(), 2);
+    for (name, document, _) in runs {
+        let scenario = document.scenario().unwrap();
+        let settled = Trial::new(&scenario).settle();
+        let longer =
+            Trial::new(&Scenario { duration: Dur(scenario.duration.0.times(10)), ..scenario }).judge();
+        assert!(settled.verdict.corrupting > 0, "{name}");
+        assert_eq!([settled.assessment.data, longer.assessment.data], [Data::Intact; 2], "{name}");
+        assert_eq!(longer.verdict.corrupting, settled.verdict.corrupting, "{name}");
+    }
+}
+
+#[test]
+fn banner_strip_and_report_agree() {
+    for (name, document, fault) in runs(sample(150, 2_000)) {
+        let run = simulate(&document.scenario().unwrap());
+        assert_eq!(Trial::new(&run.scenario).judge().assessment, run.assessment, "{name}");
+        let report = scenario::report::assessment_json(&run);
+        assert_eq!(report["data"], run.assessment.data.name(), "{name}");
+        assert_eq!(report["availability"], run.assessment.availability.name(), "{name}");
+        let path = format!("fault.{fault}.at");
+        let Dur(at) = document.get(&path).unwrap().parse().unwrap();
+        let strip = Strip::of(&document, &Vary { path, from: at, to: at }).unwrap();
+        let banner = examined(&run);
+        assert_ne!(banner.tone, Tone::Good, "{name}");
+        if run.stopped_at.is_none() {
+            assert_eq!(banner.tone == Tone::Bad, run.assessment.is_unsafe, "{name}");
+            let is_announced =
+                banner.outlook.ends_with("does damage.") || banner.outlook.ends_with("at once.");
+            assert_eq!(strip.intervals()[0].is_unsafe(), banner.tone == Tone::Bad || is_announced, "{name}");
+        }
+    }
+}
+
+/// The search samples. Other pauses of the same workers must not contradict it.
+#[test]
+fn no_pause_damages_a_protected_scenario() {
+    let (mut protected, mut wrong) = (0, Vec::new());
+    let all = documents();
+    let (chosen, pauses) = if sampling::is_deep() {
+        let count = sample(20, all.len() as u64);
+        (sampling::choose(all, count), 300)
+    } else {
+        (all.into_iter().skip(1).step_by(24).collect(), 50)
+    };
+    for (name, document) in chosen {
+        let mut search = SafetySearch::new(&document, 50_000_000).unwrap();
+        while !search.advance(u64::MAX) {}
+        println!("{name}: {}", search.result().text());
+        let Safety::Protected(longest) = *search.result() else { continue };
+        protected += 1;
+        let (subject, mut rng) = (SafetySearch::subject(&document), sampling::rng(27_002));
+        let scenario = subject.scenario().unwrap();
+        for _ in 0..pauses {
+            let [at, length] = [scenario.duration.0, longest]
+                .map(|most| Dur(Span::from_millis(1 + rng.below(most.as_micros() / 1_000))));
+            let mut paused = subject.clone();
+            paused.add_fault(FaultKind::Pause, "holder", at, length).unwrap();
+            if Trial::new(&paused.scenario().unwrap()).settle().assessment.data == Data::Damaged {
+                wrong.push(format!("{name}: at {at} for {length}"));
+                break;
+            }
+        }
+    }
+    assert!(wrong.is_empty() && protected > 0, "{wrong:#?}");
+}
+
+#[test]
+fn a_preset_and_its_keys_get_the_same_assessment() {
+    for library in document::model::Library::ALL {
+        let changes = [
+            ("lock.kind", library.services()[0]),
+            (
+                if library.services()[0] == "postgres-advisory" { "lock.idle_timeout" } else { "lock.ttl" },
+                "30s",
+            ),
+            ("worker.A.client", library.name()),
+            ("worker.A.program.2.repeat", "100"),
+        ];
+        for duration in ["5s", "25s", "200s"] {
+            let mut preset = document("fix-ignores-client-preset", &changes);
+            preset.set("duration", duration).unwrap();
+            let preset = preset.scenario().unwrap();
+            // A scenario has the keys of its presets written out.
+            let mut keys = preset.clone();
+            keys.worker.iter_mut().for_each(|worker| worker.client = None);
+            assert_eq!(simulate(&preset).assessment, simulate(&keys).assessment, "{library:?}");
+            let (of_preset, mut of_keys) = (Trial::new(&preset).settle(), Trial::new(&keys).settle());
+            // No key describes this behavior. Here, it only saves renewals that would fail.
+            if Client::of(&preset, &preset.worker[0]).has(FixedBehavior::NeverRenewsExpiredLease) {
+                assert!(of_preset.steps <= of_keys.steps, "{library:?}");
+                of_keys.steps = of_preset.steps;
+            }
+            assert_eq!(of_preset, of_keys, "{library:?}");
+        }
+    }
+}

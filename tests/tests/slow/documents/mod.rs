@@ -1,0 +1,4 @@
+//! The reader of documents against the JSON Schema.
+
+mod schema;
+mod spellings;

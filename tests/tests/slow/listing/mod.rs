@@ -1,0 +1,3 @@
+//! Laws of the workers' listings.
+
+mod laws;

@@ -1,0 +1,19 @@
+//! Sweeps, laws and long searches of all crates together.
+//! `cargo test --features slow --test slow worlds::` runs a single module.
+#![cfg(not(target_arch = "wasm32"))]
+
+mod assessment;
+mod claims;
+mod documents;
+mod explanation;
+mod listing;
+mod pictures;
+mod remedies;
+mod sampling;
+mod searches;
+mod tolerances;
+mod worlds;
+
+/// The allocator of the command line, with which simulations are faster.
+#[global_allocator]
+static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;

@@ -1,0 +1,3 @@
+//! Pictures of runs with random faults.
+
+mod calm;

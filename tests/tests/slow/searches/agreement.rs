@@ -1,0 +1,198 @@
+//! `compare` and `fix` call nothing safe that `search` damages with one fault, and no remedy costs a store its work.
+//! `cargo xtask test laws` examines many more documents.
+
+use document::Document;
+use document::model::{FaultKind, Scenario};
+use document::new_document::{LockChoice, STORES, System, Workload};
+use explore::{Bounds, Cell, CounterexampleSearch, Fix, FixSearch, Fixes, LockFault, LockTable};
+use fencepost_tests::documents::new;
+use scenario::facts::WriteKind;
+use scenario::{Data, Trial, topology};
+
+use crate::assessment::laws::documents;
+use crate::sampling;
+use crate::worlds::draw::{Kind, draw};
+
+/// Returns a sample of the stories and cases, of the documents of `new`, and of generated ones.
+fn sample(quick: u64) -> Vec<(String, Document)> {
+    let mut all = documents();
+    let mut of_new = Vec::new();
+    for (workload, lock) in
+        Workload::ALL.iter().flat_map(|workload| LockChoice::all().iter().map(move |lock| (workload, lock)))
+    {
+        for store in STORES {
+            let mut system = System::new(*workload);
+            (system.lock, system.store) = (lock, store);
+            of_new.push(system);
+        }
+    }
+    for system in sampling::choose(of_new, sampling::sample(60, 600)) {
+        all.extend(system.document().map(|document| (format!("{system:?}"), document)));
+    }
+    for seed in sampling::seeds(60) {
+        all.push((format!("seed {seed}"), Document::parse(&draw(seed, Kind::Any).text).unwrap()));
+    }
+    let count = sampling::sample(quick, all.len() as u64 / 8);
+    sampling::choose(all, count)
+}
+
+/// Returns the document with one fault of these kinds that damages the data, other than by a repeated write.
+fn damaged_by(document: &Document, kinds: &[FaultKind]) -> Option<Document> {
+    let bounds =
+        Bounds { faults: 1, kinds: kinds.to_vec(), budget: if sampling::is_deep() { 600 } else { 200 } };
+    let mut search = CounterexampleSearch::new(document, bounds).ok()?.with_budget(10_000_000);
+    while !search.advance(u64::MAX) {}
+    let answer = search.answer();
+    if !answer.has_flaw {
+        return None;
+    }
+    let found = answer.result.found?.document;
+    (Trial::new(&found.scenario().unwrap()).judge().assessment.data == Data::Damaged).then_some(found)
+}
+
+fn own_cell(document: &Document, fault: LockFault) -> Option<Cell> {
+    let mut search = LockTable::new(document, &[LockTable::OWN], None).ok()?.rows[0].search(fault);
+    search.advance(u64::MAX);
+    search.result()
+}
+
+/// Returns the column of the last fault of a document.
+fn column(document: &Document) -> LockFault {
+    let scenario = document.scenario().unwrap();
+    let Some(fault) = scenario.fault.iter().rfind(|fault| fault.enabled()) else { return LockFault::Pause };
+    let hits_server = document
+        .get(&format!("fault.{}.on", fault.id()))
+        .is_some_and(|on| scenario.lock.nodes().contains(&on));
+    match fault.kind() {
+        FaultKind::Pause => LockFault::Pause,
+        FaultKind::Delay => LockFault::DelayedWrite,
+        FaultKind::Partition => LockFault::Partition,
+        FaultKind::ClockJump => LockFault::ClockJump,
+        FaultKind::Crash if hits_server => LockFault::ServerFailure,
+        _ => LockFault::Crash,
+    }
+}
+
+fn fixes(document: &Document) -> Fixes {
+    let mut search = FixSearch::of(document).unwrap().with_budget(FixSearch::STEPS_MAX / 2);
+    while !search.advance(u64::MAX) {}
+    search.result()
+}
+
+/// Returns the stores that accept an item in the settled run without faults.
+fn served(document: &Document) -> Vec<String> {
+    let calm = Scenario { fault: Vec::new(), ..document.scenario().unwrap() };
+    let (facts, topology) = (Trial::new(&calm).settle_with_facts().1, topology::plan(&calm).0);
+    let items =
+        facts.writes.iter().filter(|write| write.accepted && matches!(write.kind, WriteKind::Item { .. }));
+    items.map(|write| topology.name(write.store).to_owned()).collect()
+}
+
+mod laws {
+    use super::*;
+
+    #[test]
+    fn no_cell_is_intact_under_a_kind_of_fault_that_does_damage() {
+        use FaultKind::{ClockJump, Crash, Delay, Partition, Pause};
+        let (mut damaged, mut wrong) = (0, Vec::new());
+        for (name, document) in sample(6) {
+            for kind in [Pause, Crash, Partition, ClockJump, Delay] {
+                let Some(found) = damaged_by(&document, &[kind]) else { continue };
+                damaged += 1;
+                if own_cell(&document, column(&found)).is_some_and(|cell| cell.data_text() == "intact") {
+                    wrong.push(format!("{name}: {}", found.get("fault").unwrap_or_default()));
+                }
+            }
+        }
+        assert!(wrong.is_empty() && damaged > 0, "{wrong:#?}");
+    }
+
+    #[test]
+    fn no_remedy_claims_too_much_or_costs_a_store_its_work() {
+        let (mut offered, mut wrong) = (0, Vec::new());
+        for (name, document) in sample(4) {
+            let (found, before) = (fixes(&document), served(&document));
+            let is_exposed = |document: &Document| damaged_by(document, &Bounds::default().kinds).is_some();
+            if found.needs_no_fix() && !found.is_cut_short && is_exposed(&document) {
+                wrong.push(format!("{name}: nothing to fix"));
+            }
+            for fix in &found.fixes {
+                offered += 1;
+                let mut fixed = document.clone();
+                fix.apply(&mut fixed).unwrap();
+                let claims_no_damage = fix.other_faults > 0 && fix.still_breaks.is_empty();
+                if claims_no_damage && is_exposed(&fixed) {
+                    wrong.push(format!("{name}: {} is damaged", fix.name));
+                }
+                let after = served(&fixed);
+                if before.iter().any(|store| !after.contains(store)) {
+                    wrong.push(format!("{name}: with {}, a store gets no work", fix.name));
+                }
+            }
+        }
+        assert!(wrong.is_empty() && offered > 0, "{wrong:#?}");
+    }
+}
+
+#[test]
+fn the_own_row_shows_the_flaws_of_the_program_as_it_is() {
+    use LockFault::{ClockJump, Crash, Partition, Pause};
+    use Workload::{Job, QueueConsumer, ScheduledJob};
+    let claims =
+        "[{ acquire = 'job' }, { claim = 'data' }, { work = '2s' }, { write = 'data' }, { release = 'job' }]";
+    let fenced =
+        |key, value| new(Job, "postgres-row", "fencing", &[("worker.A.program", claims), (key, value)]);
+    let consumer = new(QueueConsumer, "sqs-consumer", "without idempotency", &[]);
+    let with_keys = |retention| {
+        new(
+            QueueConsumer,
+            "sqs-consumer",
+            "with idempotency",
+            &[("store.api.idempotency.retention", retention)],
+        )
+    };
+    for (name, document, fault, expected) in [
+        ("crash before the acknowledgement", consumer.clone(), Crash, Data::Damaged),
+        ("lost acknowledgement", consumer, Partition, Data::Damaged),
+        (
+            "period that runs twice",
+            new(ScheduledJob, "etcd", "checks nothing", &[]),
+            ClockJump,
+            Data::Damaged,
+        ),
+        ("keys of 5 min", with_keys("5m"), Pause, Data::Damaged),
+        ("unique key", new(QueueConsumer, "sqs-consumer", "unique key", &[]), Pause, Data::Intact),
+        ("fence of 10 min", fenced("store.data.fence_ttl", "10m"), Pause, Data::Damaged),
+        ("check in two steps", fenced("store.data.check_gap", "50ms"), Pause, Data::Damaged),
+        ("sound fence", fenced("store.data.check_gap", "0s"), Pause, Data::Intact),
+    ] {
+        let cell = own_cell(&document, fault).unwrap();
+        assert_eq!(cell.data, expected, "{name}");
+        assert_eq!(Trial::new(&cell.run.scenario().unwrap()).judge().assessment.data, expected, "{name}");
+    }
+}
+
+#[test]
+fn every_answer_names_a_lifetime_that_no_fault_outlasts() {
+    for (store, is_named) in [("with idempotency", true), ("unique key", false)] {
+        let document = new(Workload::QueueConsumer, "sqs-consumer", store, &[]);
+        let mut search =
+            CounterexampleSearch::new(&document, Bounds { budget: 50, ..Bounds::default() }).unwrap();
+        while !search.advance(u64::MAX) {}
+        let table = LockTable::new(&document, &[LockTable::OWN], None).unwrap();
+        let found = fixes(&document);
+        assert!(found.needs_no_fix());
+        for text in
+            [search.answer().sentence(), table.report(&table.column_cells()).conclusion(), found.headline()]
+        {
+            assert_eq!(text.contains("24 h"), is_named, "{text}");
+        }
+    }
+}
+
+#[test]
+fn a_harmless_run_gets_protection_before_any_check_of_the_lease() {
+    let found = fixes(&System::new(Workload::Job).document().unwrap());
+    let checks_at_store = |fix: &Fix| fix.changes.iter().any(|change| change.path.starts_with("store."));
+    assert!(found.fixes[..3].iter().all(checks_at_store), "{}", found.summary());
+}

@@ -1,0 +1,7 @@
+//! The searches against known answers, plain runs and each other.
+
+mod agreement;
+mod designs;
+mod lock_table;
+mod pause_lengths;
+mod proven;
