@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use document::Document;
 use fencepost_tests::{case, played, run_text};
 use scenario::link::Link;
 use scenario::simulate;
@@ -12,7 +13,7 @@ use crate::embeds::{go, html};
 use crate::page::Page;
 use crate::site::Site;
 
-const RELEASES: [&str; 5] = ["b2d82aa", "f2a0024", "a67416d", "0bcccf22", "f6b1ee8b"];
+const RELEASES: [&str; 6] = ["b2d82aa", "f2a0024", "a67416d", "0bcccf22", "f6b1ee8b", "7034d8b4"];
 /// Number of the first releases, which stored one document instead of a list.
 const WITHOUT_LIST: usize = 4;
 /// Beginning of the key of a scenario in the list.
@@ -169,13 +170,12 @@ async fn follows_links_to_the_playground(page: &Page, release: &str) {
     assert_eq!(goals, ["", "pause", "clock", "failover", "repair"]);
 }
 
-/// One browser goes through all releases, so the load with the list also reads what the earlier loads have stored.
+/// One browser goes through the releases up to the first with a list, so that load also reads what the earlier loads have stored.
 #[test]
 fn saved_state_and_links_to_the_playground_open_whole() {
     in_browser("released-state", Site::of(dist()), async |page| {
-        let (without_list, with_list) = RELEASES.split_at(WITHOUT_LIST);
         let mut expected: BTreeMap<String, Value> = BTreeMap::new();
-        for release in without_list {
+        for release in &RELEASES[..WITHOUT_LIST] {
             let saved = state(release, "local-storage.json");
             let entry = json!({
                 "text": saved["fencepost-document"],
@@ -189,18 +189,48 @@ fn saved_state_and_links_to_the_playground_open_whole() {
             let id = ids.find(|id| !expected.contains_key(id)).expect("the document has become an entry");
             expected.insert(id, entry);
         }
-        for release in with_list {
-            let saved = state(release, "local-storage.json");
-            expected.extend(entries(&saved));
-            load(&page, &saved).await;
-            shows_entry(&page, &expected[&saved["fencepost-start"]]).await;
-            keeps_progress(&page, &saved).await;
-            follows_links_to_the_playground(&page, release).await;
-        }
+        let release = RELEASES[WITHOUT_LIST];
+        let saved = state(release, "local-storage.json");
+        expected.extend(entries(&saved));
+        load(&page, &saved).await;
+        shows_entry(&page, &expected[&saved["fencepost-start"]]).await;
+        keeps_progress(&page, &saved).await;
+        follows_links_to_the_playground(&page, release).await;
         // No link has replaced a scenario, or added one.
         assert_eq!(page.stored().await.len(), expected.len());
         for (id, entry) in &expected {
             opens_whole(&page, id, entry).await;
+        }
+    });
+}
+
+/// The state and the links are those of one visit that reached all five goals.
+#[test]
+fn the_five_goals_keep_their_progress_and_their_links() {
+    const GOALS: [&str; 5] = ["pause", "clock", "failover", "repair", "provider"];
+    in_browser("released-goals", Site::of(dist()), async |page| {
+        let saved = state("7034d8b4", "local-storage.json");
+        let entry = &entries(&saved)[&saved["fencepost-start"]];
+        load(&page, &saved).await;
+        page.element("#playground [data-goal='provider'][aria-current]").await;
+        assert_eq!(page.attrs("#playground .goals .done", "data-goal").await, GOALS);
+        keeps_progress(&page, &saved).await;
+        page.open_tab("words").await;
+        editor_has(&page, "the saved repair", &text(&entry["text"])).await;
+        has_history(&page, &serde_json::from_str::<Vec<Value>>(&text(&entry["history"])).expect("JSON"))
+            .await;
+
+        let links = read("7034d8b4", "links.txt");
+        for goal in GOALS {
+            let line = links.lines().find(|line| line.contains(&format!("&tab=goal,{goal}&"))).expect(goal);
+            let (fragment, _) = line.split_once('\t').expect("the numbers follow the link");
+            let document = Link::parse(fragment).and_then(|link| link.document()).expect(goal);
+            page.enter(&format!("#{fragment}")).await;
+            page.element(&format!("#playground [data-goal='{goal}'][aria-current]")).await;
+            page.element("#playground-done").await;
+            page.open_tab("words").await;
+            let shown = async || Document::parse(&page.value("#document").await).ok();
+            page.wait_for(goal, &Some(document), shown).await;
         }
     });
 }

@@ -10,8 +10,12 @@ use crate::project::Project;
 use crate::workspace;
 
 /// Releases whose programs must compile.
-pub(crate) const COMMITS: [&str; 3] =
-    ["a67416dfdac1404e8d41d64628040b95f0b037a7", "0bcccf22fbaae9699be3424080aeddba3f4a35ee", LATEST];
+pub(crate) const COMMITS: [&str; 4] = [
+    "a67416dfdac1404e8d41d64628040b95f0b037a7",
+    "0bcccf22fbaae9699be3424080aeddba3f4a35ee",
+    "f6b1ee8b848d551ba522a8760a90d58d8b459d9e",
+    LATEST,
+];
 /// Folders of the release's programs, and of the files that they include.
 const FOLDERS: [&str; 4] = ["crates/cli", "crates/headless", "web", "assets"];
 const PACKAGES: [&str; 3] = ["fencepost-cli", "fencepost-headless", "fencepost-web"];

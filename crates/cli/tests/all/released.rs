@@ -247,6 +247,7 @@ programs! {
     causes_of_f6b1ee8b "f6b1ee8b/programs/causes.rs",
     listing_of_f6b1ee8b "f6b1ee8b/programs/listing.rs",
     playground_of_f6b1ee8b "f6b1ee8b/programs/playground.rs",
+    cards_of_7034d8b4 "7034d8b4/programs/cards.rs",
 }
 
 #[test]
