@@ -6,7 +6,7 @@ pub fn texts(layout: &Layout) -> Vec<&str> {
     layout.labels.iter().map(|label| label.text.as_str()).collect()
 }
 
-fn bars(layout: &Layout) -> Vec<Rect> {
+pub fn bars(layout: &Layout) -> Vec<Rect> {
     let terms = layout.leader_terms.iter().map(|band| band.rect);
     let leases = layout.leases.iter().map(|bar| bar.rect).chain(layout.data.iter().map(|bar| bar.rect));
     let candidates = layout.candidates.iter().map(|bar| bar.rect);

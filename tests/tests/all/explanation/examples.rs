@@ -1,6 +1,5 @@
 //! Explanations whose causes are known. `tests/golden/explanations.txt` has their wording.
 
-use std::fmt::Write as _;
 use std::path::Path;
 
 use document::Document;

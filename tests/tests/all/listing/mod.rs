@@ -8,8 +8,7 @@ mod systems;
 use document::Document;
 use fencepost_tests::listings::{listed, run};
 use fencepost_tests::{cases, golden};
-use scenario::listing::{Behaviour, Program, Source, changed_lines, programs, text};
-use scenario::{Run, simulate};
+use scenario::listing::{Behaviour, Source, changed_lines, text};
 
 /// Two workers that check their lease before they charge a customer.
 const CHECK_THEN_WRITE: &str = r#"

@@ -1,12 +1,11 @@
 //! Tests the layouts of all stories and variants: nothing covers anything that the reader needs.
 
-use fencepost_tests::layouts::{fault_defects, label_defects, texts};
+use fencepost_tests::layouts::{bars, fault_defects, label_defects, texts};
 use fencepost_tests::{cases, played};
 use kernel::SimTime;
 use scenario::Run;
 use timeline::{
-    BlockPart, Frame, Hit, LabelStyle, Layout, MarkSource, MarkTone, Options, PieceShape, Point, Rect, Scene,
-    View, layout, tolerance,
+    BlockPart, Frame, Hit, LabelStyle, Layout, MarkSource, MarkTone, Options, Scene, View, layout, tolerance,
 };
 
 const FIRST: &str = "kleppmann-gc-pause";
