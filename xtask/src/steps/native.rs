@@ -152,6 +152,7 @@ pub(super) fn laws(context: &Context<'_>) -> Result<()> {
         "remedies::incidents",
         "any_world_is_sane",
         "values_in_proven_intervals",
+        "repair_cards::",
     ];
     // The laws of `import` are among its quick tests.
     let tests = integration_tests(context, &[&SLOW[..], &["--test=all"]].concat());

@@ -34,13 +34,21 @@ fn combinations(goal: PlaygroundGoal) -> Vec<Vec<RepairCard>> {
     all
 }
 
-fn judges_all_combinations(goal: PlaygroundGoal, count: usize, needed: &[RepairCard]) {
+/// Judges every combination that must fail, and the smallest and the largest repair. Each repair takes a whole search,
+/// so those between them are judged only by `cargo xtask test laws`, which sets `FENCEPOST_SHARE`.
+fn judges_combinations(goal: PlaygroundGoal, count: usize, needed: &[RepairCard]) {
     assert_eq!(combinations(goal).len(), count);
+    let is_deep = std::env::var_os("FENCEPOST_SHARE").is_some();
+    let most = combinations(goal).iter().map(Vec::len).max().unwrap();
     for cards in combinations(goal) {
+        let is_repair = needed.iter().all(|card| cards.contains(card));
+        let is_between = needed.len() < cards.len() && cards.len() < most;
+        if is_repair && is_between && !is_deep {
+            continue;
+        }
         let mut search = RepairSearch::new(&RepairSearch::subject(&with_cards(goal, &cards))).unwrap();
         while !search.advance(100) {}
         let attempt = search.result();
-        let is_repair = needed.iter().all(|card| cards.contains(card));
         let expected = if is_repair { AttemptOutcome::Repaired } else { AttemptOutcome::ChargedTwice };
         assert_eq!(attempt.outcome, expected, "{cards:?}");
         let attack = run(&attempt.document);
@@ -55,12 +63,12 @@ fn judges_all_combinations(goal: PlaygroundGoal, count: usize, needed: &[RepairC
 
 #[test]
 fn only_a_fence_that_is_raised_first_with_tokens_from_etcd_repairs_billing() {
-    judges_all_combinations(FENCE_GOAL, 64, &FULL_REPAIR);
+    judges_combinations(FENCE_GOAL, 64, &FULL_REPAIR);
 }
 
 #[test]
 fn only_a_key_repairs_the_provider() {
-    judges_all_combinations(PROVIDER_GOAL, 32, &[IdempotencyKey]);
+    judges_combinations(PROVIDER_GOAL, 32, &[IdempotencyKey]);
 }
 
 #[test]

@@ -14,8 +14,11 @@ use kernel::{Rng, Span, Stream};
 use scenario::topology::plan;
 use scenario::{Trial, VerdictNumber};
 
-/// Default number of faults, for CI.
-const CASES: u64 = 400;
+use crate::sampling::sample;
+
+/// Number of faults in CI, and for all the work of `cargo xtask test laws`.
+const CASES: u64 = 200;
+const CASES_DEEP: u64 = 1_000;
 /// Number of simulations of a search. They prove a part of the range.
 const RUNS: u64 = 24;
 /// Number of values that are compared with single runs, for each fault.
@@ -25,7 +28,7 @@ const VALUES: u64 = 24;
 fn values_in_proven_intervals_have_the_proven_outcome() {
     let number = |variable| env::var(variable).ok().map(|text| text.parse::<u64>().unwrap());
     let (first, all) = (number("SEED").unwrap_or(0), number("CASES"));
-    let all = all.unwrap_or(if env::var("SEED").is_ok() { 1 } else { CASES });
+    let all = all.unwrap_or(if env::var("SEED").is_ok() { 1 } else { sample(CASES, CASES_DEEP) });
     let scenarios = cases();
     let (mut compared, mut wrong) = (0, Vec::new());
     for seed in first..first + all {
