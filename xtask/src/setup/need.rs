@@ -100,7 +100,7 @@ impl Tool {
             Self::WasmOpt | Self::Axe => 5,
             Self::Chromium | Self::Linters => 40,
             Self::Firefox | Self::WebKit => 75,
-            Self::WasmBindgen => 100,
+            Self::WasmBindgen => 120,
             Self::Trunk | Self::SemverChecks => 200,
             Self::WasmPack => 60,
             Self::MdBook | Self::Geckodriver => 100,

@@ -24,8 +24,13 @@ pub(super) const WASM_BINDGEN: CargoTool = CargoTool {
     }),
     conda_checksum: None,
     // Without TLS, because it connects only to a local driver. Without `--locked`, because its lock
-    // file can contain versions that were never published.
-    options: &["--no-default-features"],
+    // file can contain versions that were never published. walrus reads and writes the whole module after
+    // each edit, and is worth optimizing.
+    options: &[
+        "--no-default-features",
+        "--config=profile.release.package.walrus.opt-level=2",
+        "--config=profile.release.package.walrus.codegen-units=1",
+    ],
 };
 
 /// Version 0.22 needs a newer compiler than this project.
