@@ -18,7 +18,7 @@ pub fn check_file(path: &Path, actual: &str) -> Result<(), String> {
     match first_difference(&golden, actual) {
         None => Ok(()),
         Some((line, golden, actual)) => Err(format!(
-            "{}:{line}\n  golden: {golden}\n  actual: {actual}\n(if this change is intended: UPDATE=1 cargo test -p fencepost-tests)",
+            "{}:{line}\n  golden: {golden}\n  actual: {actual}\n(if this change is intended: run the test with UPDATE=1)",
             path.display()
         )),
     }

@@ -1,9 +1,10 @@
 //! Sweeps, laws and long searches of all crates together.
-//! `cargo test --features slow --test slow worlds::` runs a single module.
+//! `cargo test --test slow worlds::` runs a single module.
 #![cfg(not(target_arch = "wasm32"))]
 
 mod assessment;
 mod claims;
+#[cfg(feature = "jsonschema")]
 mod documents;
 mod explanation;
 mod listing;

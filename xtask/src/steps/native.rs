@@ -20,7 +20,7 @@ const LAWS_PERCENT: u8 = 60;
 const QUICK: &str = "--no-default-features";
 
 /// Selects the test programs in the folders `tests/slow`.
-const SLOW: [&str; 3] = ["--features=slow", "--test=slow", "--test=broken"];
+const SLOW: [&str; 3] = ["--features=fencepost-tests/jsonschema", "--test=slow", "--test=broken"];
 
 /// Also selects `live` and the client for browsers. They have many dependencies in common, and still reuse the
 /// libraries of the quick steps.
@@ -46,11 +46,9 @@ pub(super) fn rules(context: &Context<'_>) -> Result<()> {
 
 pub(super) fn clippy(context: &Context<'_>) -> Result<()> {
     // `--all-targets` leaves out the programs with `test = false`.
-    for targets in ["--all-targets", "--test=slow"] {
-        cargo(
-            context,
-            &["clippy", "--quiet", "--workspace", targets, "--all-features", "--", "-D", "warnings"],
-        )?;
+    for targets in [&["--all-targets"][..], &SLOW] {
+        let clippy = cargo_program(context, &["clippy", "--quiet", "--workspace", "--all-features"]);
+        clippy.args(targets).args(["--", "-D", "warnings"]).succeed()?;
     }
     Ok(())
 }

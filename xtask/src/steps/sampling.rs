@@ -1,4 +1,4 @@
-//! Seed and amount of work of the steps `claims` and `laws`. `tests/tests/all/sampling.rs` receives them.
+//! Seed and amount of work of the steps `claims` and `laws`. `tests/tests/slow/sampling.rs` receives them.
 
 use std::time::UNIX_EPOCH;
 

@@ -1,5 +1,5 @@
 //! Runs the commands in the book's `console` blocks on a terminal, and compares their output with the page.
-//! `UPDATE=1 cargo test -p fencepost-cli --test all transcripts::` rewrites the output.
+//! `UPDATE=1 cargo test --test slow transcripts::` rewrites the output.
 //!
 //! A command follows `$ `, and continues after a backslash. Each page runs in a copy of `docs/tasks`. A block
 //! shows standard error, then standard output. A command must succeed, unless its output ends with

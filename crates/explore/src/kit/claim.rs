@@ -1,7 +1,7 @@
 //! Statements about runs that the user has not seen.
 //!
 //! Every search returns its answers as claims. `wording` makes the sentences and the JSON from them, and
-//! `tests/tests/all/claims` tries to refute them with plain runs.
+//! `tests/tests/slow/claims` tries to refute them with plain runs.
 
 use document::{Document, ValueChange};
 use kernel::Span;

@@ -3,7 +3,7 @@
 //! and within 500 MB.
 //!
 //! A failure prints its seed and writes the document to a file. To repeat it:
-//! `SEED=n cargo test -p fencepost-tests --test broken`. `CASES=50000` runs that many documents,
+//! `SEED=n cargo test --test broken`. `CASES=50000` runs that many documents,
 //! starting with `SEED`.
 #![cfg(not(target_arch = "wasm32"))]
 

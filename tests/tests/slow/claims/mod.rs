@@ -19,7 +19,7 @@
 //! | `CLAIMS_DRAWS` | runs for each claim about a fault; default 64 | `500` |
 //!
 //! ```sh
-//! CLAIMS_NAMES=redis CLAIMS_COMMANDS=tolerances cargo test -p fencepost-tests --test all claims::all_presets -- --ignored --nocapture
+//! CLAIMS_NAMES=redis CLAIMS_COMMANDS=tolerances cargo test --test slow claims::all_presets -- --ignored --nocapture
 //! ```
 
 mod added_fault;

@@ -2,7 +2,7 @@
 //!
 //! The tests read the printed text back, as a user of the product would enter it, and compare the result with the
 //! promised scenario. They take only the templates from the products' files, and convert units and keys themselves.
-//! `UPDATE=1 cargo test -p fencepost-tests --test all printed::` rewrites the golden file.
+//! `UPDATE=1 cargo test --test slow printed::` rewrites the golden file.
 
 mod switches;
 

@@ -1,7 +1,7 @@
 //! Compares the intervals that `explore` proves with single runs, for random faults of all kinds in
 //! all built-in scenarios.
 //!
-//! A failure prints its seed. To repeat it: `SEED=n cargo test -p fencepost-tests --test all proven::`.
+//! A failure prints its seed. To repeat it: `SEED=n cargo test --test slow proven::`.
 //! `CASES=20000` examines that many faults, starting with `SEED`.
 
 use std::env;

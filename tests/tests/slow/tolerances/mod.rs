@@ -1,5 +1,5 @@
 //! Data sheets and tuning. The ignored tests examine every preset, and run on demand:
-//! `cargo test -p fencepost-tests --test all tolerances:: -- --include-ignored`.
+//! `cargo test --test slow tolerances:: -- --include-ignored`.
 
 mod defaults;
 mod measured;

@@ -2,7 +2,7 @@
 //! invariants, compare the verdict with a simple second implementation, and compare restored states
 //! with a simulation from the start.
 //!
-//! A failure prints its seed. `WORLD_SEED=n cargo test -p fencepost-tests --test all worlds::` repeats
+//! A failure prints its seed. `WORLD_SEED=n cargo test --test slow worlds::` repeats
 //! only that scenario and prints its document and its events; `WORLD_TRACE=1` also prints the
 //! trace.
 

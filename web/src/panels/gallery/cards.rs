@@ -62,7 +62,7 @@ mod tests {
 
     #[wasm_bindgen_test::wasm_bindgen_test(unsupported = test)]
     fn every_recording_has_a_link_that_names_its_servers() {
-        // A browser cannot list the folder. `tests/tests/all/page_files.rs` checks that no file is missing here.
+        // A browser cannot list the folder. `tests/tests/all/pictures/page_files.rs` checks that no file is missing here.
         let texts = [
             include_str!("../../../../assets/recorded/kleppmann-gc-pause.toml"),
             include_str!("../../../../assets/recorded/billing.toml"),

@@ -1,5 +1,5 @@
 //! Conditions under which a figure holds for all phases and random waits. `docs/tolerances.md` has the
-//! arguments, and `tests/tests/all/tolerances` compares them with random runs.
+//! arguments, and `tests/tests/slow/tolerances` compares them with random runs.
 
 use document::model::{Anchor, Client, DurationOf, GiveUp, Lock, Shape, Takeover, Wait};
 use kernel::Span;
