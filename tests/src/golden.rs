@@ -24,6 +24,21 @@ pub fn check_file(path: &Path, actual: &str) -> Result<(), String> {
     }
 }
 
+/// Compares the text between two markers of a file of the repository with `wanted`, or rewrites it if `UPDATE` is
+/// set.
+pub fn check_generated(file: &str, [begin, end]: [&str; 2], wanted: &str) {
+    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("..").join(file);
+    let text = fs::read_to_string(&path).unwrap_or_else(|error| panic!("{file}: {error}"));
+    let (before, rest) = text.split_once(begin).unwrap_or_else(|| panic!("{file} has no {begin}"));
+    let (found, after) = rest.split_once(end).unwrap_or_else(|| panic!("{file} has no {end}"));
+    let wanted = format!("\n{wanted}");
+    if std::env::var_os("UPDATE").is_some() {
+        fs::write(&path, format!("{before}{begin}{wanted}{end}{after}")).expect("write the file");
+        return;
+    }
+    assert_eq!(found, wanted, "{file} is outdated: {begin}");
+}
+
 /// Returns the path of a golden file.
 pub fn path(name: &str) -> PathBuf {
     PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("golden").join(name)

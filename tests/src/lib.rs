@@ -14,6 +14,8 @@ pub mod layouts;
 #[cfg(not(target_arch = "wasm32"))]
 pub mod listings;
 #[cfg(not(target_arch = "wasm32"))]
+pub mod markup;
+#[cfg(not(target_arch = "wasm32"))]
 pub mod remedies;
 pub mod summary;
 

@@ -7,12 +7,13 @@ const IN_CHROMIUM: [Tool; 4] = [Tool::WasmTarget, Tool::WasmBindgen, Tool::WasmP
 const IN_FIREFOX: [Tool; 5] =
     [Tool::WasmTarget, Tool::WasmBindgen, Tool::WasmPack, Tool::Firefox, Tool::Geckodriver];
 
-pub(super) const STEPS: [Step; 34] = [
-    Step::new(Tier::Quick, "fmt", native::fmt),
+pub(super) const STEPS: [Step; 35] = [
+    Step::new(Tier::Quick, "fmt", native::fmt).parallel(),
     Step::new(Tier::Quick, "rules", native::rules),
-    Step::new(Tier::Quick, "native", native::quick_tests),
-    Step::new(Tier::Quick, "doctest", native::doctests).parallel(),
-    Step::new(Tier::Quick, "stories", native::stories),
+    Step::new(Tier::Quick, "build", native::build),
+    Step::new(Tier::Quick, "doctest", native::doctests).after(&["build"]).parallel(),
+    Step::new(Tier::Quick, "stories", native::stories).after(&["build"]),
+    Step::new(Tier::Quick, "native", native::quick_tests).after(&["build"]),
     Step::new(Tier::Standard, "xtask", native::xtask_tests).parallel(),
     Step::new(Tier::Standard, "slow", native::slow_tests),
     Step::new(Tier::Standard, "scripts", native::scripts).needs(&[Tool::Linters]),

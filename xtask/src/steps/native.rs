@@ -57,13 +57,19 @@ pub(super) fn scripts(context: &Context<'_>) -> Result<()> {
     scripts::check(context.project, context.toolbox)
 }
 
-pub(super) fn quick_tests(context: &Context<'_>) -> Result<()> {
+pub(super) fn build(context: &Context<'_>) -> Result<()> {
     log::line("Building the libraries and their tests (on two cores: about 5 minutes the first time)");
+    build_quick_tests(context)?;
+    Ok(())
+}
+
+pub(super) fn quick_tests(context: &Context<'_>) -> Result<()> {
     test_programs::run(context.project, build_quick_tests(context)?)
 }
 
 pub(super) fn slow_tests(context: &Context<'_>) -> Result<()> {
-    test_programs::run(context.project, build_tests(context, &SLOW)?)
+    // The unit tests of the command line run again, now with those of the renderer for PNG.
+    test_programs::run(context.project, build_tests(context, &[&SLOW[..], &["--bin=fencepost"]].concat())?)
 }
 
 /// Runs the tests of this program, with the dependencies that it was built with.
@@ -117,23 +123,23 @@ pub(super) fn stories(context: &Context<'_>) -> Result<()> {
 
 /// Runs the tests of the command line that need Python or a font.
 pub(super) fn system(context: &Context<'_>) -> Result<()> {
-    ignored_test(context, &SLOW, "the_dask_example_examines_everything")?;
-    ignored_test(context, &SLOW, "a_png_is_the_picture_in_pixels")
+    ignored_test(context, "the_dask_example_examines_everything")?;
+    ignored_test(context, "a_png_is_the_picture_in_pixels")
 }
 
 /// Computes the table in `docs/every-run.md`.
 pub(super) fn odds(context: &Context<'_>) -> Result<()> {
-    ignored_test(context, &["--test=all", QUICK], "every_row_of_the_odds_table_is_computed")
+    ignored_test(context, "every_row_of_the_odds_table_is_computed")
 }
 
 /// Computes the tables in `docs/defaults.md`.
 pub(super) fn defaults(context: &Context<'_>) -> Result<()> {
-    ignored_test(context, &SLOW, "the_page_has_the_figures_of_all_presets")
+    ignored_test(context, "the_page_has_the_figures_of_all_presets")
 }
 
 /// Compares the proven tolerances of all presets with random runs.
 pub(super) fn proven(context: &Context<'_>) -> Result<()> {
-    ignored_test(context, &SLOW, "random_runs_are_not_worse_than_proven_figures_of_any_preset")
+    ignored_test(context, "random_runs_are_not_worse_than_proven_figures_of_any_preset")
 }
 
 /// Attacks claims with plain runs; `slow` attacks a small, fixed sample. Each test uses all cores.
@@ -157,8 +163,8 @@ pub(super) fn laws(context: &Context<'_>) -> Result<()> {
     context.sampling.run("laws", tests.args(filters), LAWS_PERCENT)
 }
 
-fn ignored_test(context: &Context<'_>, selection: &[&str], name: &str) -> Result<()> {
-    test_report::run(integration_tests(context, selection).args(["--ignored", name]))
+fn ignored_test(context: &Context<'_>, name: &str) -> Result<()> {
+    test_report::run(integration_tests(context, &SLOW).args(["--ignored", name]))
 }
 
 /// Returns the command for the selected test programs, to which the caller adds their arguments.

@@ -91,7 +91,7 @@ mod tests {
 
     #[test]
     fn the_default_steps_need_no_tool() {
-        assert_eq!(chosen(""), ["fmt", "rules", "native", "doctest", "stories"]);
+        assert_eq!(chosen(""), ["fmt", "rules", "build", "doctest", "stories", "native"]);
         assert!(parse("").steps().unwrap().iter().all(|step| step.needs.is_empty()));
     }
 
@@ -129,7 +129,7 @@ mod tests {
     #[test]
     fn a_step_is_skipped_with_those_that_need_it() {
         assert_eq!(chosen("e2e --skip dist"), ["page"]);
-        assert_eq!(chosen("--skip native"), ["fmt", "rules", "doctest", "stories"]);
+        assert_eq!(chosen("--skip native"), ["fmt", "rules", "build", "doctest", "stories"]);
     }
 
     #[test]

@@ -59,8 +59,8 @@ fn tune_finds_settings_that_survive_a_pause() {
 
 #[test]
 fn book_replaces_a_block_with_a_figure() {
-    let chapter =
-        json!({ "name": "One", "path": "one.md", "content": "```fencepost\nstory = \"lab\"\n```\n" });
+    let block = format!("```fencepost\n{}```\n", include_str!("../files/job.toml"));
+    let chapter = json!({ "name": "One", "path": "one.md", "content": block });
     let ran = with_input(&["book"], &json!([{}, { "items": [{ "Chapter": chapter }] }]).to_string());
     let book: Value = serde_json::from_str(&ran.stdout).expect(&ran.stderr);
     let content = book["items"][0]["Chapter"]["content"].as_str().unwrap();

@@ -4,7 +4,7 @@ use document::Document;
 use document::model::FaultKind;
 use explore::{Bounds, CommonFault, CounterexampleSearch, Placement, add_common_fault};
 use kernel::SimTime;
-use scenario::{Run, simulate};
+use scenario::Run;
 
 use crate::common::{run, story};
 

@@ -1,5 +1,5 @@
 //! Tests of Raft, in one binary so that it is linked only once.
-//! `cargo test -p fencepost-raft --test all worlds::` runs a single module.
+//! `cargo test -p fencepost-raft --test all crafted::` runs a single module.
 
 mod bare;
 mod crafted;
@@ -7,4 +7,3 @@ mod idle;
 mod interaction;
 mod lab;
 mod twins;
-mod worlds;

@@ -5,7 +5,6 @@ mod budget;
 mod causes;
 mod expectations;
 mod items;
-mod links;
 mod lint;
 mod missed;
 mod recording;

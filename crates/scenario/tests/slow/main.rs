@@ -1,4 +1,5 @@
-//! Sweeps over composed documents, and over the edits that the page offers. `cargo xtask test slow` runs them.
+//! Sweeps over composed documents, links, and the edits that the page offers. `cargo xtask test slow` runs them.
 
 mod document_played;
+mod links;
 mod offers;

@@ -131,7 +131,7 @@ fn no_font_has_less_than_12_pixels() {
         let figure = figure(&block, None);
         for value in figure.positions(7) {
             for elements in figure.picture(&value).unwrap().elements {
-                assert!(crate::pictures::figures::smallest_font(&elements) >= 12.0, "{name}, {}", value.text);
+                assert!(fencepost_tests::markup::smallest_font(&elements) >= 12.0, "{name}, {}", value.text);
             }
         }
     }

@@ -1,8 +1,7 @@
-//! The timeline, the picture "Now", figures and exports.
+//! The timeline, the picture "Now", and exports.
 
 mod arrows;
 mod exports;
-pub(crate) mod figures;
 mod focus;
 mod layouts;
 mod marks;

@@ -1,3 +1,4 @@
-//! Pictures of runs with random faults.
+//! Pictures of runs with random faults, and figures, which search for their frames.
 
 mod calm;
+mod figures;

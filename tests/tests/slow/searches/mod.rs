@@ -3,5 +3,6 @@
 mod agreement;
 mod designs;
 mod lock_table;
+mod odds_table;
 mod pause_lengths;
 mod proven;

@@ -2,6 +2,7 @@
 
 use document::Document;
 use fencepost_tests::golden;
+use fencepost_tests::markup::{attribute, smallest_font};
 use figure::{Block, Drawing, Figure, Files, Options, Picture, Value};
 use scenario::Tone;
 use scenario::link::Link;
@@ -200,17 +201,6 @@ fn finished(figure: &Figure) -> Drawing {
     let mut drawing = Drawing::new(figure.clone(), Drawing::FRAMES).unwrap();
     drawing.finish(&Files::Loaded).unwrap();
     drawing
-}
-
-fn attribute<'a>(html: &'a str, name: &str) -> Option<&'a str> {
-    html.split_once(&format!(" {name}=\""))?.1.split('"').next()
-}
-
-/// Returns the size of the smallest font among SVG elements that are not scaled.
-pub(crate) fn smallest_font(elements: &str) -> f64 {
-    assert!(!elements.contains("scale("));
-    let sizes = elements.lines().filter_map(|line| attribute(line, "font-size"));
-    sizes.map(|size| size.parse().unwrap()).reduce(f64::min).unwrap()
 }
 
 /// Takes every third story, because each control costs about ten runs.

@@ -1,7 +1,7 @@
 //! Tests random simulations on the real kernel. Clusters, clients and faults are drawn from a seed,
 //! and the invariants of Raft are checked at every step.
 //!
-//! `RAFT_SEED=17 cargo test -p fencepost-raft --test all worlds::` repeats a single simulation; with
+//! `RAFT_SEED=17 cargo test -p fencepost-raft --test slow worlds::` repeats a single simulation; with
 //! `RAFT_TELL=1` it also prints the events. `RAFT_WORLDS=100000` runs more simulations.
 
 mod cast;
@@ -33,7 +33,7 @@ impl Drop for Replay {
     fn drop(&mut self) {
         if std::thread::panicking() {
             eprintln!("world {}: {}", self.seed, self.about);
-            eprintln!("again: RAFT_SEED={} cargo test -p fencepost-raft --test all worlds::", self.seed);
+            eprintln!("again: RAFT_SEED={} cargo test -p fencepost-raft --test slow worlds::", self.seed);
         }
     }
 }

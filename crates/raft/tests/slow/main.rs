@@ -1,0 +1,3 @@
+//! Sweeps over random clusters. `cargo xtask test slow` runs them.
+
+mod worlds;
