@@ -275,17 +275,12 @@ fn the_long_version_names_the_commit_of_a_clone() {
     let mut version = format!("fencepost {}", env!("CARGO_PKG_VERSION"));
     assert_eq!(good(&["-V"]).trim_end(), version);
 
+    let root = crate::common::root();
     let mut git = std::process::Command::new("git");
-    git.args([
-        "--git-dir=.git",
-        "rev-list",
-        "-1",
-        "--no-commit-header",
-        "--abbrev=8",
-        "--format= (%h %cs)",
-        "HEAD",
-    ]);
-    if let Ok(commit) = git.current_dir(crate::common::root()).output() {
+    git.args(["log", "-1", "--no-show-signature", "--abbrev=8", "--format= (%h %cs)"]).current_dir(&root);
+    if root.join(".git").exists()
+        && let Ok(commit) = git.output()
+    {
         version += String::from_utf8_lossy(&commit.stdout).trim_end();
     }
     assert_eq!(good(&["--version"]).trim_end(), version);
