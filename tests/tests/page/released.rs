@@ -217,8 +217,12 @@ fn the_five_goals_keep_their_progress_and_their_links() {
         keeps_progress(&page, &saved).await;
         page.open_tab("words").await;
         editor_has(&page, "the saved repair", &text(&entry["text"])).await;
-        has_history(&page, &serde_json::from_str::<Vec<Value>>(&text(&entry["history"])).expect("JSON"))
-            .await;
+        // The history has no branches, and is too long for its tab to list every revision.
+        let revisions: Vec<Value> = serde_json::from_str(&text(&entry["history"])).expect("JSON");
+        for earlier in revision_texts(&revisions).iter().rev().skip(1) {
+            page.click("#undo").await;
+            editor_has(&page, "the revision before", earlier).await;
+        }
 
         let links = read("7034d8b4", "links.txt");
         for goal in GOALS {
