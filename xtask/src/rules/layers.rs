@@ -8,16 +8,20 @@ use super::Violation;
 use super::sources::{self, Source};
 
 /// Folders, each with its modules from the lowest layer to the highest.
-const FOLDERS: [(&str, &[&str]); 3] = [
+const FOLDERS: [(&str, &[&str]); 4] = [
     ("web/src", &["ui", "state", "browser", "timeline", "charts", "panels", "app", "figure"]),
     (
         "crates/live/src",
         &["machine", "connection", "recording", "backend", "faults", "worker", "run", "command"],
     ),
     ("crates/scenario/src", &["world", "judge", "explain", "words", "present", "stories"]),
+    (
+        "crates/timeline/src",
+        &["model", "placement", "lanes", "build", "pointer", "paint", "schedule", "now", "svg"],
+    ),
 ];
 /// Entry points, old names and tests, which may use every layer.
-const ABOVE_ALL: [&str; 5] = ["lib", "main", "bin", "deprecated", "component_tests"];
+const ABOVE_ALL: [&str; 7] = ["lib", "main", "bin", "deprecated", "component_tests", "tests", "fixture"];
 
 pub(super) fn check(root: &Path) -> Result<Vec<Violation>> {
     let mut violations = Vec::new();

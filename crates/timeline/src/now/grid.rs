@@ -6,8 +6,8 @@ use scenario::system::Node;
 
 use super::sheet::{Figure, Font, Sheet};
 use super::{LINE, MARGIN};
+use crate::model::{Point, Rect};
 use crate::paint::{Align, Tint};
-use crate::{Point, Rect};
 
 /// Height of the space above a row, in which messages travel.
 pub(super) const GAP: f64 = 42.0;

@@ -7,8 +7,8 @@ use scenario::system::{MessageView, SystemView};
 use super::grid::GAP;
 use super::hue;
 use super::sheet::{Figure, Sheet};
+use crate::model::{Point, Rect};
 use crate::paint::Tint;
-use crate::{Point, Rect};
 
 /// Number of cut links that are drawn.
 const CUTS_MAX: usize = 60;

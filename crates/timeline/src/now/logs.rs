@@ -5,8 +5,8 @@ use scenario::system::{LogEntry, SystemView};
 
 use super::sheet::{Font, Sheet};
 use super::{MARGIN, hue};
+use crate::model::{Hue, Rect};
 use crate::paint::{Align, Tint};
-use crate::{Hue, Rect};
 
 const ROW: f64 = 22.0;
 /// Distance between two entries.

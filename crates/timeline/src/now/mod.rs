@@ -16,8 +16,8 @@ use kernel::ProcessId;
 use scenario::system::SystemView;
 
 use self::sheet::{Figure, Font, Sheet};
+use crate::model::{Hue, Point, Rect};
 use crate::paint::{Align, Pen, Text, Tint};
-use crate::{Hue, Point, Rect};
 
 /// Options of the picture.
 #[derive(Clone, Copy, PartialEq, Debug)]

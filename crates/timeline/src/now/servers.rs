@@ -7,7 +7,7 @@ use scenario::system::{ServerView, SystemView, time_left};
 use super::grid::{Circle, circles};
 use super::hue;
 use super::sheet::{Font, Sheet};
-use crate::Rect;
+use crate::model::Rect;
 use crate::paint::{Align, Tint};
 
 pub(super) fn add(sheet: &mut Sheet, view: &SystemView) {

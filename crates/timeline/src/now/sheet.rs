@@ -3,9 +3,9 @@
 use kernel::ProcessId;
 
 use super::{LINE, MARGIN, NowLayout, NowOptions, NowText};
-use crate::labels::width;
+use crate::model::labels::width;
+use crate::model::{Point, Rect};
 use crate::paint::{Align, Tint};
-use crate::{Point, Rect};
 
 /// A part of the picture that is not text.
 #[derive(Clone, PartialEq, Debug)]
@@ -116,7 +116,7 @@ impl Sheet {
         }
         // An ellipsis is as wide as the font is high, which is more than the estimate.
         let room = room - font.size / 2.0;
-        crate::labels::shortened(wordings.last()?, &|text| self.measure(text, font) <= room)
+        crate::model::labels::shortened(wordings.last()?, &|text| self.measure(text, font) <= room)
     }
 
     fn is_free(&self, rect: &Rect) -> bool {

@@ -6,7 +6,7 @@ use scenario::system::{Node, StoreView, SystemView};
 use super::grid::cells;
 use super::sheet::{Font, Sheet};
 use super::{LINE, MARGIN};
-use crate::Rect;
+use crate::model::Rect;
 use crate::paint::{Align, Tint};
 
 const HEIGHT: f64 = 62.0;

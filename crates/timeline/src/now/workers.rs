@@ -7,7 +7,7 @@ use scenario::system::{Node, ServiceLease, SystemView, WorkerState, WorkerView, 
 use super::grid::{Circle, circles};
 use super::hue;
 use super::sheet::{Font, Sheet};
-use crate::Hue;
+use crate::model::Hue;
 use crate::paint::{Align, Tint};
 
 pub(super) fn add(sheet: &mut Sheet, view: &SystemView) {

@@ -2,7 +2,7 @@
 
 use super::pen::upright;
 use super::{Align, Curtain, Pen, Text, Tint};
-use crate::{Layout, Rect, View};
+use crate::model::{Layout, Rect, View};
 
 /// Font size of the axis.
 const TICK: f64 = 13.0;

@@ -2,7 +2,7 @@
 
 use super::pen::{self, wedge};
 use super::{Pen, Tint};
-use crate::{
+use crate::model::{
     BeliefPiece, BeliefState, FailoverShade, FaultFamily, Layout, LeaseTick, LeaseTickKind, Point, Rect,
     Timing,
 };

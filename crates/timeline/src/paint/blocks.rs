@@ -5,7 +5,7 @@ use kernel::FaultId;
 
 use super::pen::{upright, wedge};
 use super::{Pen, Tint, skews};
-use crate::{Block, FaultFamily, Hue, Layout, PieceShape, Point, Rect};
+use crate::model::{Block, FaultFamily, Hue, Layout, PieceShape, Point, Rect};
 
 /// Draws the pieces that lie behind the bars and the lines of clocks.
 pub(super) fn shades(pen: &mut dyn Pen, layout: &Layout, looked_at: Option<FaultId>) {

@@ -2,7 +2,7 @@
 
 use super::pen::upright;
 use super::{Pen, Tint};
-use crate::{CausalCone, Layout, MessageArrow, Rect};
+use crate::model::{CausalCone, Layout, MessageArrow, Rect};
 
 /// Opacity of the layer that fades unrelated events.
 const VEIL: f64 = 0.62;

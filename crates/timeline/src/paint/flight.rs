@@ -1,9 +1,9 @@
 //! Draws a write on its way.
 
 use super::{Align, Pen, Text, Tint};
-use crate::flight::HALF_HEIGHT;
-use crate::labels::width;
-use crate::{Flight, FlightPath, Point, Rect};
+use crate::model::flight::HALF_HEIGHT;
+use crate::model::labels::width;
+use crate::model::{Flight, FlightPath, Point, Rect};
 
 const FONT_SIZE: f64 = 13.0;
 /// Distance between the text and the ends of its plate, in pixels.

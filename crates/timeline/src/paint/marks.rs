@@ -2,7 +2,7 @@
 
 use super::pen::upright;
 use super::{Accent, Pen, Tint};
-use crate::{Hue, Layout, Mark, MarkKind, MarkSource, MarkTone, Point, Rect};
+use crate::model::{Hue, Layout, Mark, MarkKind, MarkSource, MarkTone, Point, Rect};
 
 /// Opacity of the writes that decide nothing.
 const PALE: f64 = 0.45;

@@ -17,7 +17,7 @@ mod words;
 
 use kernel::{FaultId, SimTime};
 
-use crate::{CausalCone, Layout, MessageArrow, Rect};
+use crate::model::{CausalCone, Layout, MessageArrow, Rect};
 
 pub(crate) use background::curtain;
 pub use flight::flight;

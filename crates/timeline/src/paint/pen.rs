@@ -1,7 +1,7 @@
 //! The drawing operations that a canvas and an SVG file have in common.
 
 use super::Tint;
-use crate::{Point, Rect};
+use crate::model::{Point, Rect};
 
 /// A target of drawing operations.
 pub trait Pen {

@@ -2,8 +2,8 @@
 
 use super::pen::{upright, wedge};
 use super::{Pen, Tint};
-use crate::skews::HANDLE;
-use crate::{FaultFamily, Layout, Point};
+use crate::model::items::HANDLE;
+use crate::model::{FaultFamily, Layout, Point};
 
 /// Colour of a wrong clock.
 pub(super) const SKEW: Tint = Tint::of(FaultFamily::Clock.hue());

@@ -1,7 +1,7 @@
 //! Draws the numbers of the steps, and highlights.
 
 use super::{Align, Pen, Text, Tint};
-use crate::{Layout, Rect, StepBadge};
+use crate::model::{Layout, Rect, StepBadge};
 
 /// Draws the lines from the numbers to their events, where they are apart.
 pub(super) fn pointers(pen: &mut dyn Pen, layout: &Layout) {

@@ -3,7 +3,7 @@
 use super::bars::harmful;
 use super::pen::upright;
 use super::{Pen, Tint};
-use crate::{DataBar, Hue, Layout, Rect};
+use crate::model::{DataBar, Hue, Layout, Rect};
 
 pub(super) fn data(pen: &mut dyn Pen, layout: &Layout) {
     // A gap separates the data of two writers.

@@ -1,7 +1,7 @@
 //! Colours by purpose. Their values for light and dark themes are the tokens in
 //! `assets/tokens.css`.
 
-use crate::Hue;
+use crate::model::Hue;
 
 /// Number of colours for workers. Further workers reuse them from the first.
 pub const HUES: usize = 6;

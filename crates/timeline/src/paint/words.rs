@@ -2,8 +2,8 @@
 
 use super::skews::SKEW;
 use super::{Align, Pen, Text, Tint, steps};
-use crate::labels::plate;
-use crate::{Hue, Label, LabelStyle, Layout, Point, Rect, StepBadge};
+use crate::model::labels::plate;
+use crate::model::{Hue, Label, LabelStyle, Layout, Point, Rect, StepBadge};
 
 /// A label or the number of a step. A curtain never cuts one: it appears whole, or not at all.
 #[derive(Clone, Copy)]

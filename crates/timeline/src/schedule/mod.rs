@@ -10,7 +10,8 @@ use kernel::{SimTime, Span};
 use scenario::{FocusStep, Run};
 
 use self::stops::Stop;
-use crate::flight::{self, Flight, TravellingWrite};
+use crate::model::flight::TravellingWrite;
+use crate::model::{Flight, flight};
 
 /// Time for which a caption stays: this much, and `PER_WORD` for each word.
 const GLANCE: Span = Span::from_millis(600);

@@ -6,7 +6,7 @@ use scenario::facts::{WriteKind, failovers};
 use scenario::{FocusStep, Run, StepSubject, system};
 
 use super::Caption;
-use crate::flight::{TravellingWrite, carried};
+use crate::model::flight::{TravellingWrite, carried};
 
 /// The captions of the first story for somebody who has never heard of a lease: one before the first step, and one for
 /// each step but the last.

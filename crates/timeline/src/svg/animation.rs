@@ -8,9 +8,9 @@ use scenario::Run;
 use super::image::{draw_lanes, names};
 use super::pen::SvgPen;
 use super::text::number;
+use crate::model::{FlightPath, Layout, Point, Rect, Scene, flight};
 use crate::paint::{self, Accent, Curtain, Inscription, Pen as _, Tint};
 use crate::schedule::{Leg, Schedule, shown_until};
-use crate::{FlightPath, Layout, Point, Rect, Scene, flight};
 
 /// Time for which the result stays before an animation begins again.
 const RESULT: Span = Span::from_secs(6);
@@ -59,7 +59,7 @@ impl Animation {
         for leg in &schedule.legs {
             let scene = Scene { until: shown_until(&run.focus.steps, leg.step), ..*scene };
             let (class, layout) =
-                (self.shown_between(since, leg.arrives), crate::layout(&scene, &layout.options));
+                (self.shown_between(since, leg.arrives), crate::build::layout(&scene, &layout.options));
             passing_group(pen, &class, |pen| {
                 paint::picture(pen, &layout, &Accent::default());
                 paint::marks_without_words(pen, &layout, &Accent::default());

@@ -6,8 +6,8 @@ use super::image::{NAME_GAP, SvgImage, TYPE_SCALE_BOLD, draw, name_width};
 use super::pen::SvgPen;
 use super::text::{line, number};
 use super::{SvgOptions, Theme};
+use crate::model::{Captions, Detail, Frame, Layout, Options, Point, Rect, Scene};
 use crate::paint::{Align, Pen as _, Text, Tint};
-use crate::{Captions, Detail, Frame, Layout, Options, Point, Rect, Scene};
 
 /// Margin of a file.
 const MARGIN: f64 = 10.0;
@@ -64,7 +64,7 @@ pub fn compact_layout(run: &Run, frame: &Frame, width: f64, height: Option<f64>)
         has_handles: false,
         ..Options::for_width(width)
     };
-    crate::layout(&scene, &options)
+    crate::build::layout(&scene, &options)
 }
 
 /// Returns the SVG elements of the compact picture of a run, one on each line. They fit into this size, and have

@@ -10,10 +10,12 @@ use super::colours::rules;
 use super::pen::SvgPen;
 use super::text::{escaped, line, lines, number};
 use super::{SvgOptions, Theme, WIDTH_MAX, WIDTH_MIN};
-use crate::labels::width;
+use crate::model::labels::width;
+use crate::model::{
+    Captions, Detail, Frame, Layout, Options, Point, Rect, Scene, View, lock_caption, role_caption,
+};
 use crate::paint::{self, Accent, Align, Pen as _, Text, Tint};
 use crate::schedule::Schedule;
-use crate::{Captions, Detail, Frame, Layout, Options, Point, Rect, Scene, View, lock_caption, role_caption};
 
 /// Margin around the content, in pixels.
 const MARGIN: f64 = 16.0;
@@ -189,7 +191,7 @@ impl SvgImage {
         background.stroke_round(&card.grown(0.5, 0.5), 10.0, 1.0, Tint::Line);
         let mut used = pen.used;
         for colour in background.used {
-            crate::builder::insert(&mut used, colour);
+            crate::model::sorted::insert(&mut used, colour);
         }
         let title = escaped(title);
         let description = escaped(description);
@@ -336,7 +338,7 @@ fn svg_layout(scene: &Scene<'_>, view: View, image: f64) -> Layout {
         }
         Captions::Above => options.width -= 2.0 * MARGIN_NARROW,
     }
-    crate::layout(scene, &options)
+    crate::build::layout(scene, &options)
 }
 
 pub(super) fn name_width(name: &str) -> f64 {

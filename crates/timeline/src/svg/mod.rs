@@ -1,5 +1,5 @@
 //! The timeline of a run as a self-contained SVG file, below the title and the verdict. It uses the
-//! same [`layout`](crate::layout()) and the same [`paint`](crate::paint) as the page.
+//! same [`layout`](crate::build::layout()) and the same [`paint`](crate::paint) as the page.
 //!
 //! Text stays text, so that readers can search, copy and listen to it. Colours are plain rules of a
 //! style sheet within the file, with those of the dark theme behind a media query: programs that
@@ -17,7 +17,7 @@ mod text;
 
 use scenario::Run;
 
-use crate::{Frame, View};
+use crate::model::{Frame, View};
 
 pub use colours::colour_rules;
 pub use compact::{CompactTexts, ListingLine, compact, compact_layout, compact_svg, compact_svg_with};

@@ -2,9 +2,9 @@
 
 use super::colours::{ColourUse, class};
 use super::text::{escaped, number};
-use crate::builder::insert;
+use crate::model::sorted::insert;
+use crate::model::{Point, Rect};
 use crate::paint::{Align, Pen, Text, Tint};
-use crate::{Point, Rect};
 
 /// Distance from the centre line of a text to its baseline, relative to the font size. Not every
 /// renderer supports `dominant-baseline`.

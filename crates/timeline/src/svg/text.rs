@@ -2,7 +2,7 @@
 
 use document::text::words;
 
-use crate::labels::{shortened, width};
+use crate::model::labels::{shortened, width};
 
 /// Escapes text for XML. Characters that XML does not allow are replaced with U+FFFD.
 pub fn escaped(text: &str) -> String {

@@ -1,0 +1,151 @@
+//! Layout of faults as blocks that the user can drag, in rows above the bars.
+
+use document::model::FaultKind;
+use kernel::SimTime;
+use scenario::PlannedFault;
+use scenario::facts::{self, FaultTarget};
+
+use crate::build::builder::LayoutBuilder;
+use crate::build::skews;
+use crate::lanes::rows::{skewed_host, smaller_side};
+use crate::model::labels::length;
+use crate::model::{Block, BlockPiece, Hue, LabelStyle, PieceShape, Rect};
+use crate::placement::{Obstacle, REQUIRED, beside, centred, inside};
+
+pub(crate) fn add(builder: &mut LayoutBuilder<'_>) {
+    for (nth, block) in builder.scene.facts.blocks.iter().enumerate() {
+        self::block(builder, nth, block);
+    }
+}
+
+/// Half the width of a block's handle.
+const EDGE: f64 = 3.5;
+/// Half the width of an instantaneous fault's marker.
+const POINT: f64 = 6.0;
+
+fn block(builder: &mut LayoutBuilder<'_>, nth: usize, period: &facts::Block) {
+    let Some(planned) = builder.scene.topology.faults.get(usize::from(period.fault.0)) else { return };
+    let is_instant = planned.kind.is_instant();
+    let until = if is_instant { period.from } else { period.until.unwrap_or(builder.scene.end) };
+    let scale = builder.layout.scale;
+    if until < scale.from() || period.from > scale.to() {
+        return;
+    }
+    let xs = (scale.x_within(period.from), scale.x_within(until));
+    let first = builder.layout.pieces.len();
+    let handle = match skewed_host(builder.scene, period) {
+        Some(host) => skews::fault(builder, host, period, planned, until),
+        None => {
+            in_rows(builder, nth, period, planned, xs);
+            None
+        }
+    };
+    let Some(main) = builder.layout.pieces.get(first).map(|piece| piece.rect) else { return };
+    if builder.scene.plays_no_part(period.fault) {
+        builder.layout.pieces[first..].iter_mut().for_each(|piece| piece.shape = PieceShape::Shade);
+    }
+    builder.layout.blocks.push(Block {
+        fault: period.fault,
+        kind: planned.kind,
+        from: period.from,
+        until: period.until,
+        pieces: first..builder.layout.pieces.len(),
+        main,
+        is_resizable: !is_instant && builder.layout.options.has_handles,
+        is_assumed: planned.details.is_assumed,
+        anchor: planned.after.as_ref().map(|(_, plus)| {
+            let waited = period.from.since(SimTime::ZERO).saturating_sub(*plus);
+            scale.x_within(SimTime::ZERO + waited)
+        }),
+        handle,
+    });
+}
+
+/// Adds a block to each row of the fault, and the pieces that lie behind the bars.
+fn in_rows(
+    builder: &mut LayoutBuilder<'_>,
+    nth: usize,
+    period: &facts::Block,
+    planned: &PlannedFault,
+    (x0, x1): (f64, f64),
+) {
+    let places = builder.lanes.rows.of_block[nth].clone();
+    let Some(&(main_lane, _)) = places.first() else { return };
+    let is_instant = planned.kind.is_instant();
+    for (lane, row) in places {
+        let height = builder.sizes.fault;
+        let top = builder.lanes.lanes[lane].body.y - (row + 1) as f64 * height;
+        let rect = Rect::span(x0, top + 1.0, x1, top + height);
+        let (rect, shape) = match is_instant {
+            true => (rect.grown(POINT, 0.0), PieceShape::Point),
+            false => (rect, PieceShape::Full),
+        };
+        builder.layout.pieces.push(BlockPiece { rect, shape });
+        builder.space.occupy(Obstacle::Bar, rect);
+        for x in [x0, x1] {
+            builder.space.occupy(Obstacle::Solid, Rect { x, w: 0.0, ..rect }.grown(EDGE, 0.0));
+        }
+        label(builder, period, planned, (lane, rect), if lane == main_lane { REQUIRED } else { 4 });
+    }
+    if is_instant {
+        return;
+    }
+    // Of a network fault, only the side with the block is shaded.
+    let side = match &period.target {
+        FaultTarget::Links(links) => smaller_side(links),
+        _ => Vec::new(),
+    };
+    let main_host = builder.lanes.lanes[main_lane].host;
+    for lane in &builder.lanes.lanes {
+        if period.affects(lane.process, lane.host) && side.contains(&lane.host) == side.contains(&main_host) {
+            let rect = Rect::span(x0, lane.body.y, x1, lane.body.bottom());
+            builder.layout.pieces.push(BlockPiece { rect, shape: PieceShape::Shade });
+        }
+    }
+}
+
+fn label(
+    builder: &mut LayoutBuilder<'_>,
+    period: &facts::Block,
+    planned: &PlannedFault,
+    (lane, block): (usize, Rect),
+    priority: u8,
+) {
+    let is_restart = planned.kind == FaultKind::Failover && builder.scene.topology.only_server().is_some();
+    let name = if is_restart { "restart".to_owned() } else { planned.label() };
+    // The duration of a failover is the time without a leader, which has a label of its own.
+    let has_length = !planned.kind.is_instant() && planned.kind != FaultKind::Failover;
+    let long = match period.until.filter(|_| has_length) {
+        Some(until) => format!("{name} {}", length(until.since(period.from))),
+        None => name.clone(),
+    };
+    let longest = match planned.kind {
+        FaultKind::Pause => planned
+            .details
+            .fill(&planned.span.map_or("paused".to_owned(), |span| format!("paused for {}", length(span)))),
+        FaultKind::Partition if !planned.details.is_assumed => {
+            planned.details.fill("{from} cut off from {to}")
+        }
+        FaultKind::Delay | FaultKind::PacketLoss | FaultKind::Duplicate => {
+            format!("{name} {}", planned.details.links)
+        }
+        _ => long.clone(),
+    };
+    let shown = Rect::span(block.x, block.y, block.right().min(builder.last_x), block.bottom());
+    // A block that lasts until the end is named where it begins.
+    let on_block = |width| if period.until.is_some() { centred(shown, width) } else { inside(shown, width) };
+    // In the lane of the process that is cut off, its name goes without saying.
+    let own_name = builder.scene.topology.name(builder.lanes.lanes[lane].process);
+    let sides = [&*longest, longest.strip_prefix(&format!("{own_name} ")).unwrap_or(&longest)];
+    let label = builder.label(Hue::Plain, priority).texts(LabelStyle::OnFault, &[&longest], &on_block);
+    // Only the longest text names the other side.
+    if matches!(period.target, FaultTarget::Links(_)) {
+        label
+            .texts(LabelStyle::OnFault, &sides[1..], &on_block)
+            .texts(LabelStyle::Fault, &sides, &|width| beside(block, width));
+    }
+    label
+        .texts(LabelStyle::OnFault, &[&long, &name], &on_block)
+        .texts(LabelStyle::Fault, &[&long, &name], &|width| beside(block, width))
+        .fault = Some(period.fault);
+}

@@ -1,0 +1,235 @@
+//! Layout of what the lock service grants: leases as named bars, and their copies on the servers.
+
+use document::limits::DURATION_MAX;
+use document::text::{possessive, rounded_length};
+use kernel::SimTime;
+use scenario::facts::{DeadlineBy, Ending, GrantCopy, Lease};
+use scenario::{FocusStep, Group, StepSubject};
+
+use crate::build::bars::{LEASE, server_bar};
+use crate::build::builder::LayoutBuilder;
+use crate::build::timing_handles;
+use crate::model::{Detail, Hue, LabelStyle, LeaseBar, LeaseTick, LeaseTickKind, Point, Rect};
+use crate::placement::{HALF_LINE, Obstacle, beside, inside, level};
+
+/// Number of later grants that are compared with a lease to find those that it overlaps.
+const NEIGHBOURS: usize = 8;
+
+pub(crate) fn add(builder: &mut LayoutBuilder<'_>) {
+    let facts = builder.scene.facts;
+    for nth in 0..builder.lanes.locks.len() {
+        let lane = builder.lanes.locks[nth];
+        let name = &builder.scene.terms.locks[lane.lock].0;
+        let leases: Vec<_> =
+            facts.leases.iter().enumerate().filter(|(_, lease)| lease.lock == *name).collect();
+        // Leases that overlap take turns in the upper and the lower half of the lane.
+        let mut is_lower = false;
+        for (place, &(index, lease)) in leases.iter().enumerate() {
+            let overlaps = |earlier: &Lease, later: &Lease| end(builder, earlier) > later.granted;
+            let earlier =
+                leases[place.saturating_sub(NEIGHBOURS)..place].iter().rfind(|(_, one)| overlaps(one, lease));
+            let is_split =
+                earlier.is_some() || leases.get(place + 1).is_some_and(|(_, next)| overlaps(lease, next));
+            is_lower = earlier.is_some() && !is_lower;
+            let row = lane.rect.grown(
+                0.0,
+                if is_split { -1.0 } else { -3.0_f64.max((lane.rect.h - builder.sizes.lock) / 2.0 + 3.0) },
+            );
+            let half =
+                Rect { y: if is_lower { row.centre().y + 0.5 } else { row.y }, h: row.h / 2.0 - 0.5, ..row };
+            self::lease(builder, index, lease, if is_split { half } else { row });
+        }
+    }
+    for copy in &facts.grant_copies {
+        self::copy(builder, copy);
+    }
+}
+
+pub(crate) fn end(builder: &LayoutBuilder<'_>, lease: &Lease) -> SimTime {
+    lease.end(builder.scene.end).map_or(builder.scene.end, |(at, _)| at)
+}
+
+fn lease(builder: &mut LayoutBuilder<'_>, index: usize, lease: &Lease, row: Rect) {
+    let until = end(builder, lease);
+    let Some((x0, x1)) = builder.x_range(lease.granted, until) else { return };
+    let (hue, rect) = (builder.hue(lease.worker), Rect::span(x0, row.y, x1, row.bottom()));
+    let holder = builder.lane(lease.worker).map(|(lane, _)| lane);
+    let lane = holder.unwrap_or_default();
+    if builder.is_hidden((lane, LEASE, hue), (x0, x1), rect.y) {
+        return;
+    }
+    let open = lease.end(builder.scene.end).is_none();
+    builder.layout.leases.push(LeaseBar { lane, rect, hue, token: lease.token, open });
+    if builder.named_holds.has(lease.worker, lease.grant) {
+        name(builder, lease, rect);
+    }
+    let is_about_end = |step: &FocusStep| match step.subject {
+        StepSubject::Lease(other) => step.at == until || (other == index && step.at > lease.granted),
+        _ => false,
+    };
+    if builder.scene.steps().iter().any(is_about_end) {
+        ending(builder, lease, until);
+    }
+    if holder.is_some() && builder.scene.detail == Detail::All {
+        ticks(builder, lane, lease, rect);
+    }
+    if holder.is_some() && builder.layout.options.has_handles {
+        timing_handles::lease(builder, lane, lease, rect);
+    }
+}
+
+fn name(builder: &mut LayoutBuilder<'_>, lease: &Lease, bar: Rect) {
+    let (scene, hue) = (builder.scene, builder.hue(lease.worker));
+    let worker = scene.topology.name(lease.worker);
+    let noun = if scene.terms.is_queue { "delivery" } else { lease.noun() };
+    let short = format!("{} {noun}", possessive(worker));
+    let copies = copies_of(builder, lease).filter(|copy| copy.from <= end(builder, lease)).count();
+    let servers = scene.topology.group(Group::LockService).count();
+    let long = match &lease.deadlines[..] {
+        _ if copies > 0 => format!("{short}: {} of {servers} keys", copies.min(servers)),
+        [] => format!("{short}, no expiry"),
+        [first] if first.until.since(first.set) >= DURATION_MAX => format!("{short}, no expiry"),
+        [first] => {
+            format!("{short}, {}", rounded_length(first.until.since(first.set)))
+        }
+        all if all.iter().any(|one| one.by == DeadlineBy::Renewal && !builder.is_after_until(one.set)) => {
+            format!("{short}, renewed")
+        }
+        _ => short.clone(),
+    };
+    let texts = [&*long, &short, worker];
+    builder.label(hue, 2).texts(LabelStyle::LeaderTerm, &texts, &|width| inside(bar, width));
+}
+
+/// Names the end of a lease that is a step.
+fn ending(builder: &mut LayoutBuilder<'_>, lease: &Lease, until: SimTime) {
+    let (Some((_, how)), Some(x), Some(lane)) =
+        (lease.end(until), builder.x(until), builder.lanes.locks.first())
+    else {
+        return;
+    };
+    let leases = &builder.scene.facts.leases;
+    let is_retaken = leases.iter().any(|next| (next.worker, next.granted) == (lease.worker, until));
+    let text = match how {
+        Ending::Replaced if is_retaken => "acquired again",
+        Ending::Expired if builder.scene.terms.is_queue => "times out",
+        Ending::Expired => "expires",
+        Ending::Released => "released",
+        Ending::Replaced => "taken over",
+        Ending::HostFailed => "check failed",
+        Ending::Disconnected => "connection closed",
+        Ending::Forgotten => "grant lost",
+        Ending::Deleted(_) => "deleted",
+    };
+    // Only the first lane has a free row above it.
+    if builder.scene.terms.locks[lane.lock].0 == lease.lock {
+        let y = lane.caption.y.min(lane.rect.y) - HALF_LINE - 1.0;
+        let positions =
+            |width| [beside(Rect::around(Point { x, y }, 9.0), width), level(x, y, width)].concat();
+        let early = lease.taken_early().map(|early| format!("{text} {} early", rounded_length(early)));
+        let texts: Vec<&str> = early.iter().map(String::as_str).chain([text]).collect();
+        builder.label(Hue::Plain, 2).texts(LabelStyle::Stop, &texts, &positions);
+    }
+    left_copies(builder, lease, until);
+    missing_copy(builder, lease, until);
+}
+
+/// Adds renewals, restarts and the deadlines that they replaced.
+fn ticks(builder: &mut LayoutBuilder<'_>, lane: usize, lease: &Lease, bar: Rect) {
+    let (hue, until) = (builder.hue(lease.worker), end(builder, lease));
+    let (top, bottom) = (bar.bottom() - 5.0, bar.bottom());
+    for (nth, deadline) in lease.deadlines.iter().enumerate() {
+        let came = match deadline.by {
+            DeadlineBy::Grant => None,
+            DeadlineBy::Renewal => Some(LeaseTickKind::Renewal),
+            _ => Some(LeaseTickKind::Restart),
+        };
+        let is_moved = nth + 1 < lease.deadlines.len() && deadline.until < until;
+        let ticks = [
+            came.map(|kind| (kind, deadline.set)),
+            is_moved.then_some((LeaseTickKind::Deadline, deadline.until)),
+        ];
+        for (kind, at) in ticks.into_iter().flatten() {
+            if let Some(x) = builder.x(at)
+                && !builder.is_already_drawn((lane, kind as u8, hue), Point { x, y: top }, 1.0)
+            {
+                builder.layout.lease_ticks.push(LeaseTick { lane, kind, x, top, bottom, hue });
+            }
+        }
+    }
+}
+
+fn copies_of<'a>(
+    builder: &LayoutBuilder<'a>,
+    lease: &Lease,
+) -> impl Iterator<Item = &'a GrantCopy> + use<'a> {
+    let (worker, grant) = (lease.worker, lease.grant);
+    builder.scene.facts.grant_copies.iter().filter(move |copy| (copy.worker, copy.grant) == (worker, grant))
+}
+
+/// Adds a key to the lane of its server.
+fn copy(builder: &mut LayoutBuilder<'_>, copy: &GrantCopy) {
+    let until = copy.until.min(builder.scene.end);
+    let (Some((lane, server)), Some((x0, x1))) =
+        (builder.lane(copy.server), builder.x_range(copy.from, until))
+    else {
+        return;
+    };
+    let (hue, rect) = (builder.hue(copy.worker), server_bar(&server, x0, x1));
+    if builder.is_hidden((lane, LEASE, hue), (x0, x1), rect.y) {
+        return;
+    }
+    builder.layout.leases.push(LeaseBar { lane, rect, hue, token: None, open: copy.until > until });
+    if builder.named_holds.has(copy.worker, copy.grant) {
+        let worker = builder.scene.topology.name(copy.worker);
+        let texts = [&*format!("{} key", possessive(worker)), worker];
+        builder.label(hue, 3).texts(LabelStyle::LeaderTerm, &texts, &|width| inside(rect, width));
+    }
+}
+
+/// Counts the keys that are left after a lease has lost its majority.
+fn left_copies(builder: &mut LayoutBuilder<'_>, lease: &Lease, ended: SimTime) {
+    let next =
+        builder.scene.facts.leases.iter().find(|next| next.lock == lease.lock && next.granted >= ended);
+    let Some(at) = next.map(|next| next.granted) else { return };
+    let left: Vec<_> = copies_of(builder, lease).filter(|copy| copy.from <= at && copy.until > at).collect();
+    let Some(last) = left.iter().rfind(|copy| builder.lane(copy.server).is_some()) else { return };
+    let (Some((_, lane)), Some((x0, x1))) =
+        (builder.lane(last.server), builder.x_range(at, last.until.min(builder.scene.end)))
+    else {
+        return;
+    };
+    let (topology, bar) = (builder.scene.topology, server_bar(&lane, x0, x1));
+    let short = format!("{} of {}", left.len(), topology.group(Group::LockService).count());
+    let texts = [&*format!("{} has only {short}", topology.name(lease.worker)), &short];
+    builder
+        .label(builder.hue(lease.worker), 1)
+        .texts(LabelStyle::LeaderTerm, &texts, &|width| inside(bar, width));
+}
+
+/// Says that the server which took over did not have a grant.
+fn missing_copy(builder: &mut LayoutBuilder<'_>, lease: &Lease, ended: SimTime) {
+    let (Some((_, Ending::Forgotten)), Some((_, lane)), Some(x)) =
+        (lease.ended, builder.lane(lease.ended_by), builder.x(ended))
+    else {
+        return;
+    };
+    let (topology, y) = (builder.scene.topology, lane.body.centre().y);
+    let text =
+        format!("{} lacks {} grant", topology.name(lease.ended_by), possessive(topology.name(lease.worker)));
+    let point = Rect::around(Point { x, y }, 2.0);
+    builder.space.occupy(Obstacle::Line, point);
+    let band = server_bar(&lane, x, builder.last_x);
+    let leads = builder
+        .scene
+        .facts
+        .leader_terms
+        .iter()
+        .any(|term| (term.process, term.from) == (lease.ended_by, ended));
+    let label = builder
+        .label(Hue::Service, 3)
+        .texts(LabelStyle::MarkHarmful, &[&text], &|width| beside(point, width));
+    if leads {
+        label.texts(LabelStyle::LeaderTerm, &[&format!("({text})")], &|width| inside(band, width));
+    }
+}

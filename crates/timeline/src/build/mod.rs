@@ -1,0 +1,62 @@
+//! Builds a layout. Each part adds its items to the [`LayoutBuilder`].
+
+pub(crate) mod bars;
+mod blocks;
+mod builder;
+mod data;
+mod difference;
+mod failovers;
+mod grants;
+mod lease_events;
+mod left_out;
+mod marks;
+mod named_holds;
+mod remarks;
+mod skew_gaps;
+mod skews;
+mod steps;
+pub(crate) mod stores;
+mod timing_handles;
+pub(crate) mod write_labels;
+mod writes;
+
+use kernel::FaultId;
+
+use self::builder::LayoutBuilder;
+use crate::model::{Layout, Options, Scene};
+
+/// Computes the layout of a scene.
+pub fn layout(scene: &Scene<'_>, options: &Options) -> Layout {
+    layout_with_selection(scene, options, None)
+}
+
+/// Computes the layout of a scene, with a mark where the run without the selected fault first differs.
+pub fn layout_with_selection(scene: &Scene<'_>, options: &Options, selected: Option<FaultId>) -> Layout {
+    let mut builder = LayoutBuilder::new(scene, options, selected);
+    // Of labels with the same priority, the earlier part's get the better positions.
+    remarks::add(&mut builder);
+    skews::add(&mut builder);
+    blocks::add(&mut builder);
+    failovers::add(&mut builder);
+    skew_gaps::add(&mut builder);
+    grants::add(&mut builder);
+    lease_events::add(&mut builder);
+    bars::add(&mut builder);
+    if options.has_handles {
+        timing_handles::add(&mut builder);
+    }
+    let named = stores::add(&mut builder);
+    marks::add(&mut builder);
+    builder.occupy_bars();
+    left_out::add(&mut builder);
+    builder.place_first_labels();
+    // The labels of writes have the fewest positions, so they come before the numbers of the steps.
+    write_labels::add(&mut builder, &named);
+    steps::add(&mut builder);
+    if let Some(fault) = selected {
+        difference::add(&mut builder, fault);
+    }
+    let mut layout = builder.finish();
+    write_labels::remove_covered_arrows(&mut layout, &named);
+    layout
+}

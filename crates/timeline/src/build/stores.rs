@@ -1,0 +1,194 @@
+//! Layout of the stores' lanes. From top to bottom: arriving writes, the store's check as a wall, its data, and
+//! the damage.
+
+use kernel::SimTime;
+use scenario::facts::{EntryKind, RowStep, Write, WriteKind};
+use scenario::terms::{Check, StoreTerms};
+use scenario::{FocusStep, StepSubject};
+
+use crate::build::builder::LayoutBuilder;
+use crate::build::{data, writes};
+use crate::model::{FenceLine, Hue, LabelStyle, Lane, Point, Rect, Scene};
+use crate::placement::{HALF_LINE, Obstacle};
+
+/// The lane of a store, with its rows.
+#[derive(Clone, Copy)]
+pub(crate) struct StoreLane<'a> {
+    pub(crate) index: usize,
+    pub(crate) lane: Lane,
+    pub(crate) terms: &'a StoreTerms,
+    /// Height of the wall.
+    pub(crate) wall: f64,
+    /// Row of the data.
+    pub(crate) data: Rect,
+}
+
+/// Distance from the wall to the data.
+pub(crate) const WALL_ABOVE: f64 = 12.0;
+
+/// Returns the indices of the marks whose writes get labels.
+pub(crate) fn add(builder: &mut LayoutBuilder<'_>) -> Vec<usize> {
+    let mut named = Vec::new();
+    for index in 0..builder.lanes.lanes.len() {
+        let lane = builder.lanes.lanes[index];
+        let Some(terms) = builder.scene.terms.store(lane.process) else { continue };
+        let (top, height) = builder.sizes.data;
+        let data = Rect { y: lane.body.y + top, h: height, ..lane.body };
+        let store = StoreLane { index, lane, terms, wall: data.y - WALL_ABOVE, data };
+        data::add(builder, &store);
+        writes::add(builder, &store, &mut named);
+        wall(builder, &store);
+    }
+    named
+}
+
+/// Returns the instants at which a store's check changes, each with the label of the wall from then on. The wall
+/// has a gap where there is no label.
+fn changes(scene: &Scene<'_>, store: &StoreLane<'_>) -> Vec<(SimTime, Option<String>)> {
+    let (facts, process, check) = (scene.facts, store.lane.process, store.terms.check);
+    let mut changes = Vec::new();
+    if check == Check::Token {
+        // A row starts with the fence 0, which is also the first token of some services.
+        let has_zero = |write: &&Write| write.store == process && write.accepted && write.token == Some(0);
+        changes
+            .extend(facts.writes.iter().find(has_zero).map(|write| (write.at, Some("fence 0".to_owned()))));
+        let mut last = 0;
+        for RowStep { at, fence, .. } in facts.rows.iter().filter(|row| row.store == process) {
+            let fence = fence.unwrap_or_default();
+            if std::mem::replace(&mut last, fence) != fence {
+                changes.push((*at, (fence > 0).then(|| format!("fence {}", scene.terms.token(fence)))));
+            }
+        }
+    } else if check != Check::Nothing {
+        changes.push((SimTime::ZERO, Some(format!("checks the {}", check.noun()))));
+        // A new writer changes the value that the writes of the old one name.
+        if matches!(check, Check::Version | Check::Etag | Check::Offset | Check::Epoch | Check::Reservation) {
+            let mut writer = None;
+            let accepted = facts.writes.iter().filter(|write| write.store == process && write.accepted);
+            for write in accepted.filter(|write| write.kind != WriteKind::Requeue) {
+                let is_new = writer.replace(write.worker).is_some_and(|old| old != write.worker);
+                match (is_new, write.stale) {
+                    (true, false) => changes.push((write.at, Some(format!("new {}", check.noun())))),
+                    // The last change has not kept this write out.
+                    (true, true) if changes.len() > 1 => changes.truncate(changes.len() - 1),
+                    _ => {}
+                }
+            }
+        }
+    }
+    let expired = facts.expired_entries.iter().filter(|entry| entry.store == process);
+    changes.extend(
+        expired
+            .filter(|entry| !matches!(entry.kind, EntryKind::IdempotencyKey(_)))
+            .map(|entry| (entry.at, None)),
+    );
+    kernel::order::by_key(&mut changes, |(at, _)| *at);
+    changes
+}
+
+fn wall(builder: &mut LayoutBuilder<'_>, store: &StoreLane<'_>) {
+    let changes = changes(builder.scene, store);
+    let mut corners: Vec<Point> = Vec::new();
+    for (nth, (at, text)) in changes.iter().enumerate() {
+        let until = changes.get(nth + 1).map_or(builder.scene.end, |(next, _)| *next);
+        let (Some(text), Some((x0, x1))) = (text, builder.x_range(*at, until)) else {
+            finish_wall(builder, store, &mut corners);
+            continue;
+        };
+        let [from, to] = [x0, x1].map(|x| Point { x, y: store.wall });
+        if corners.is_empty() {
+            corners.push(from);
+        }
+        if x1 - x0 >= 1.0 {
+            corners.push(to);
+            builder.space.occupy(Obstacle::Solid, Rect::span(x0, store.wall - 2.0, x1, store.wall + 2.0));
+            wall_label(builder, store, text, from, x1);
+        }
+    }
+    finish_wall(builder, store, &mut corners);
+}
+
+fn finish_wall(builder: &mut LayoutBuilder<'_>, store: &StoreLane<'_>, corners: &mut Vec<Point>) {
+    let corners = std::mem::take(corners);
+    if corners.len() > 1 {
+        builder.layout.fences.push(FenceLine { lane: store.index, corners });
+    }
+}
+
+/// Labels a part of the wall, which reaches from `from` to `to`.
+fn wall_label(builder: &mut LayoutBuilder<'_>, store: &StoreLane<'_>, text: &str, from: Point, to: f64) {
+    // Without damage, the row below the data is free.
+    let is_intact = builder.layout.data.iter().all(|bar| !bar.is_damaged);
+    let is_last = to >= builder.last_x;
+    let positions = |width: f64| {
+        let room = (to - from.x - width - 20.0).max(0.0);
+        let xs = [0.0, 0.15, 0.3, 0.5, 0.75, 1.0].map(|share| from.x + 10.0 + share * room);
+        let mut positions = xs.map(|x| Point { x, y: from.y - HALF_LINE - 2.0 }).to_vec();
+        if is_intact && is_last && room > 0.0 {
+            positions.push(Point { x: to - width, y: store.data.bottom() + HALF_LINE + 1.0 });
+        }
+        positions
+    };
+    // The value that a step has set, or that rejects a step's write, explains the outcome.
+    let is_step = |step: &FocusStep| {
+        matches!(step.subject, StepSubject::Write(_))
+            && (from.x..=to).contains(&builder.layout.scale.x(step.at))
+    };
+    let priority = if builder.scene.steps().iter().any(is_step) { 2 } else { 4 };
+    builder.label(Hue::Plain, priority).texts(LabelStyle::Stop, &[text], &positions);
+}
+
+/// Returns the result of a write, with what the store compared where possible.
+pub(crate) fn verdict(scene: &Scene<'_>, write: &Write) -> String {
+    let check = scene.terms.store(write.store).map_or(Check::Nothing, |store| store.check);
+    let number = |token| scene.terms.token(token);
+    match (write.accepted, write.token, write.fence) {
+        (false, Some(token), Some(fence)) if token < fence => {
+            format!("{} < {}, rejected", number(token), number(fence))
+        }
+        (false, Some(token), Some(fence)) if token == fence => format!("{0} = {0}, rejected", number(token)),
+        (false, ..)
+            if write.stale
+                && matches!(check, Check::Version | Check::Etag | Check::Offset | Check::Epoch) =>
+        {
+            format!("old {}, rejected", check.noun())
+        }
+        (false, ..) if write.stale => "stale write rejected".to_owned(),
+        (false, ..) => "rejected".to_owned(),
+        (true, Some(token), Some(fence)) if write.stale && token == fence => {
+            format!("stale, but {0} = {0}: accepted", number(token))
+        }
+        (true, ..) if write.stale && check == Check::Epoch => {
+            "knows no newer epoch: stale write accepted".to_owned()
+        }
+        (true, ..) if write.stale => "stale write accepted".to_owned(),
+        (true, ..) if write.unlocked => "accepted without the lock".to_owned(),
+        (true, ..) if write.duplicates > 0 => "repeated write accepted".to_owned(),
+        (true, ..) => "accepted".to_owned(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{fixture, with_commas};
+
+    #[test]
+    fn thousands_are_set_apart() {
+        for (number, text) in [(0, "0"), (999, "999"), (5_000, "5,000"), (1_234_567, "1,234,567")] {
+            assert_eq!(with_commas(number), text);
+        }
+    }
+
+    #[test]
+    fn a_verdict_says_the_comparison_that_was_made() {
+        fixture::with_scene(|scene| {
+            let refused = fixture::write(19_050, fixture::A, Some(7), Some(12), false);
+            assert_eq!(verdict(scene, &refused), "7 < 12, rejected");
+            let equal = fixture::write(1_000, fixture::A, Some(7), Some(7), false);
+            assert_eq!(verdict(scene, &equal), "7 = 7, rejected");
+            let passed = Write { stale: true, accepted: true, ..equal };
+            assert_eq!(verdict(scene, &passed), "stale, but 7 = 7: accepted");
+        });
+    }
+}

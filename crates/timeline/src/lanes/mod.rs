@@ -1,0 +1,275 @@
+//! Positions of the lanes, their headings and the host brackets.
+
+pub(crate) mod rows;
+mod shared_lanes;
+
+use kernel::{FaultId, ProcessId};
+use scenario::facts::FaultTarget;
+use scenario::{Group, Member};
+
+use crate::lanes::rows::Rows;
+use crate::model::items::SharedLane;
+use crate::model::options::Sizes;
+use crate::model::{
+    Captions, Detail, Heading, HostBracket, Hue, LabelStyle, Lane, LockLane, Options, Rect, Scale, Scene,
+    role_caption, text_width,
+};
+
+pub(crate) struct Lanes {
+    pub(crate) lanes: Vec<Lane>,
+    pub(crate) locks: Vec<LockLane>,
+    /// Rows above the groups of lanes. Labels use them, and titles with every detail.
+    pub(crate) headings: Vec<Heading>,
+    /// Colour of each process, by process id.
+    pub(crate) hues: Vec<Hue>,
+    /// Processes that have no lane, although they would have one with every detail.
+    pub(crate) folded: Vec<ProcessId>,
+    pub(crate) shared: Vec<SharedLane>,
+    /// Row below the lanes, which tells what is left out. It has no height without a focus.
+    pub(crate) footer: Rect,
+    pub(crate) outcomes: Option<Rect>,
+    pub(crate) hosts: Vec<HostBracket>,
+    pub(crate) rows: Rows,
+    /// Lanes that show a clock, with the area of its row.
+    pub(crate) clock_rows: Vec<(usize, Rect)>,
+    /// Index of each process's lane, by process id.
+    of_process: Vec<usize>,
+    pub(crate) height: f64,
+}
+
+/// Heights of a caption with two lines, of the footer, and of the row for outcomes.
+const TWO_LINES: f64 = 40.0;
+const FOOTER: f64 = 24.0;
+const OUTCOMES: f64 = 18.0;
+
+const GROUPS: [Group; 5] =
+    [Group::LockService, Group::Workers, Group::Stores, Group::Sweepers, Group::Others];
+
+/// Returns the lanes, and the largest sizes with which they fit into the available height. If the store would be below
+/// that height, the servers that have no step and no fault are folded.
+pub(crate) fn lanes(
+    scene: &Scene<'_>,
+    options: &Options,
+    scale: &Scale,
+    selected: Option<FaultId>,
+) -> (Lanes, Sizes) {
+    let is_shown = |member: &Member| scene.shown.is_none_or(|shown| shown.contains(&member.process));
+    let (lanes, sizes) = fitted(scene, options, scale, selected, &is_shown);
+    let is_too_high = options.height.is_some_and(|height| lanes.footer.y > height);
+    if !is_too_high || scene.detail != Detail::Steps || scene.focus.is_none() {
+        return (lanes, sizes);
+    }
+    let is_needed = |member: &Member| {
+        member.group != Group::LockService
+            || is_struck(scene, member)
+            || shared_lanes::is_needed(scene, member, selected)
+    };
+    fitted(scene, options, scale, selected, &|member| is_shown(member) && is_needed(member))
+}
+
+fn fitted(
+    scene: &Scene<'_>,
+    options: &Options,
+    scale: &Scale,
+    selected: Option<FaultId>,
+    is_shown: &dyn Fn(&Member) -> bool,
+) -> (Lanes, Sizes) {
+    let (mut members, mut folded) = (Vec::new(), Vec::new());
+    let mut hues = vec![Hue::Plain; scene.topology.members.len()];
+    for group in GROUPS {
+        // Each worker keeps its colour if others are not shown.
+        for (nth, member) in in_order(scene, group).into_iter().enumerate() {
+            hues[member.process.index()] = match group {
+                Group::Workers => Hue::Worker(nth as u16),
+                Group::LockService => Hue::Service,
+                Group::Stores | Group::Sweepers | Group::Others => Hue::Plain,
+            };
+            match is_shown(member) {
+                true => members.push(member),
+                false => folded.push(member.process),
+            }
+        }
+    }
+    let is_used = |users: &[ProcessId]| members.iter().any(|member| users.contains(&member.process));
+    let locks = scene.terms.locks.iter().enumerate().filter(|(_, (_, users))| is_used(users));
+    let locks: Vec<LockLane> = locks.map(|(lock, _)| LockLane::new(lock)).collect();
+    // The switch of the servers, in the first lane of a lock, tells who shares a lane.
+    let shared =
+        if locks.is_empty() { Vec::new() } else { shared_lanes::of(scene, scale, &members, selected) };
+    members.retain(|member| shared.iter().all(|lane| lane.server != member.process));
+    let mut lanes = Lanes {
+        lanes: Vec::with_capacity(members.len()),
+        locks,
+        shared,
+        hues,
+        folded,
+        footer: Rect::default(),
+        outcomes: None,
+        headings: Vec::new(),
+        hosts: Vec::new(),
+        rows: Rows::of(scene, &members),
+        clock_rows: Vec::new(),
+        of_process: vec![0; scene.topology.members.len()],
+        height: 0.0,
+    };
+    let count = members.len() + lanes.locks.len();
+    let sizes = |stretch: f64| Sizes::of(count, options.captions, scene.detail, stretch);
+    let mut stretch = 1.0;
+    if let Some(height) = options.height {
+        let (mut fits, mut too_large) = Sizes::STRETCH;
+        for _ in 0..8 {
+            let middle = (fits + too_large) / 2.0;
+            lanes.stack(scene, &members, options, &sizes(middle), scale);
+            if lanes.height <= height { fits = middle } else { too_large = middle }
+        }
+        stretch = fits;
+    }
+    let sizes = sizes(stretch);
+    lanes.stack(scene, &members, options, &sizes, scale);
+    // Rounded sizes leave a few pixels, by which the picture would change its height from run to run.
+    lanes.height = options
+        .height
+        .filter(|height| (0.0..FOOTER).contains(&(height - lanes.height)))
+        .unwrap_or(lanes.height);
+    lanes.hosts = brackets(&lanes.lanes);
+    (lanes, sizes)
+}
+
+/// Returns the processes of a group in the cast's order, except that processes of one host are
+/// adjacent. Background clients are included only if a fault affects them: the timeline shows
+/// nothing else about them.
+fn in_order<'a>(scene: &Scene<'a>, group: Group) -> Vec<&'a Member> {
+    let mut members: Vec<&Member> = Vec::new();
+    for member in scene.topology.group(group) {
+        if group == Group::Others && !is_struck(scene, member) {
+            continue;
+        }
+        match members.iter().rposition(|other| other.host == member.host) {
+            Some(index) => members.insert(index + 1, member),
+            None => members.push(member),
+        }
+    }
+    members
+}
+
+fn is_struck(scene: &Scene<'_>, member: &Member) -> bool {
+    scene.facts.blocks.iter().any(|block| match &block.target {
+        FaultTarget::Processes(processes) => processes.contains(&member.process),
+        FaultTarget::Host(host) => *host == member.host,
+        // A partition between two sets of hosts affects every process; it is no reason for a lane.
+        FaultTarget::Links(_) | FaultTarget::NotFound => false,
+    })
+}
+
+/// Returns the width of a caption in one line. That of a server has room for its role, or for those that share its lane.
+fn caption_width(scene: &Scene<'_>, member: &Member) -> f64 {
+    const PADDING: f64 = 20.0;
+    let note = match member.group {
+        Group::LockService => "leader · term 10".to_owned(),
+        _ => role_caption(scene, member.process),
+    };
+    text_width(&member.name, LabelStyle::ByBar) + text_width(&note, LabelStyle::Mark) + PADDING
+}
+
+/// Returns a bracket for each host with several adjacent lanes.
+fn brackets(lanes: &[Lane]) -> Vec<HostBracket> {
+    let mut brackets: Vec<HostBracket> = Vec::new();
+    for pair in lanes.windows(2).filter(|pair| pair[0].host == pair[1].host && pair[0].group == pair[1].group)
+    {
+        match brackets.last_mut().filter(|last| last.host == pair[0].host) {
+            Some(last) => last.rect = last.rect.with(&pair[1].rect),
+            None => brackets.push(HostBracket { host: pair[0].host, rect: pair[0].rect.with(&pair[1].rect) }),
+        }
+    }
+    brackets
+}
+
+impl Lanes {
+    /// Puts the lanes and their headings one below the other.
+    fn stack(
+        &mut self,
+        scene: &Scene<'_>,
+        members: &[&Member],
+        options: &Options,
+        sizes: &Sizes,
+        scale: &Scale,
+    ) {
+        self.lanes.clear();
+        self.headings.clear();
+        self.clock_rows.clear();
+        let across = |top: f64, bottom: f64| Rect::span(scale.left(), top, scale.right(), bottom);
+        let mut y = sizes.axis;
+        let caption = |y: f64, top: f64, bottom: f64| match options.captions {
+            Captions::Beside(width) => Rect::span(0.0, top, width - 12.0, bottom),
+            Captions::Above => across(y, top),
+        };
+        let is_compact = scene.detail == Detail::Compact;
+        // Labels can use the rest of a caption's row.
+        let shares_rows = options.captions == Captions::Above && scene.detail == Detail::Steps;
+        let mut heading = |group: Group, y: f64| {
+            // The row of the first heading also has the labels of the leases.
+            if (is_compact || shares_rows) && group != Group::LockService {
+                return y;
+            }
+            let lanes = members.iter().filter(|member| member.group == group).count();
+            let rect = Rect { x: 0.0, y: y + sizes.heading_gap, w: options.width, h: sizes.heading };
+            self.headings.push(Heading { group, lanes, rect });
+            rect.bottom()
+        };
+        let mut before = None;
+        for (nth, lane) in self.locks.iter_mut().enumerate() {
+            if before.replace(Group::LockService).is_none() {
+                y = heading(Group::LockService, y);
+            }
+            // Beside the first lane, the caption has a second line for the servers.
+            let least =
+                if nth == 0 && options.captions != Captions::Above && !is_compact { TWO_LINES } else { 0.0 };
+            let (top, bottom) = (y + sizes.caption, y + sizes.caption + sizes.lock.max(least));
+            (lane.rect, lane.caption) = (across(top, bottom), caption(y, top, bottom));
+            y = bottom + sizes.gap;
+        }
+        for (index, member) in members.iter().enumerate() {
+            let Member { process, host, group, .. } = **member;
+            if before != Some(group) && (before, group) != (Some(Group::Stores), Group::Sweepers) {
+                y = heading(group, y);
+            }
+            before = Some(group);
+            let top = y + sizes.caption;
+            let mut body_top = top + self.rows.fault_rows(index) as f64 * sizes.fault;
+            if self.rows.clocks.contains(&index) {
+                self.clock_rows.push((index, across(top, top + sizes.clock)));
+                body_top += sizes.clock;
+            }
+            let bottom = body_top
+                + match group {
+                    Group::LockService => sizes.server,
+                    Group::Workers => sizes.worker,
+                    // The further nodes of a journal decide no writes.
+                    Group::Stores if scene.terms.store(process).is_none() => sizes.small,
+                    Group::Stores => sizes.store,
+                    Group::Sweepers | Group::Others => sizes.small,
+                };
+            let (mut caption, hue) = (caption(y, top, bottom), self.hues[process.index()]);
+            if shares_rows {
+                caption.w = caption.w.min(caption_width(scene, member) * options.type_scale);
+            }
+            if let Some(of_process) = self.of_process.get_mut(usize::from(process.0)) {
+                *of_process = index;
+            }
+            let (rect, body) = (across(top, bottom), across(body_top, bottom));
+            self.lanes.push(Lane { process, host, group, hue, rect, body, caption });
+            y = bottom + sizes.gap;
+        }
+        self.footer = across(y, if scene.focus.is_some() && !is_compact { y + FOOTER } else { y });
+        y = self.footer.bottom();
+        let has_outcomes = options.has_handles && scene.focus.is_some();
+        self.outcomes = has_outcomes.then(|| across(y + sizes.caption, y + sizes.caption + OUTCOMES));
+        self.height = self.outcomes.map_or(y, |row| row.bottom()) + 4.0;
+    }
+
+    /// Returns the lane of a process with its index; `None` if the process has no lane.
+    pub(crate) fn of(&self, process: ProcessId) -> Option<(usize, &Lane)> {
+        let index = *self.of_process.get(usize::from(process.0))?;
+        self.lanes.get(index).filter(|lane| lane.process == process).map(|lane| (index, lane))
+    }
+}

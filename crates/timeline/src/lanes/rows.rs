@@ -1,0 +1,94 @@
+//! Rows above the bars of a lane: one for each fault, and one for a wrong clock.
+
+use document::model::FaultKind;
+use kernel::HostId;
+use scenario::facts::{Block, FaultTarget};
+use scenario::{Group, Member};
+
+use crate::model::Scene;
+
+/// Maximum number of rows for faults in a lane. Further faults share them.
+const FAULT_ROWS: usize = 3;
+
+/// Rows of all lanes. They don't depend on the times of the faults, so that a drag moves no lane.
+pub(crate) struct Rows {
+    /// Number of faults with a block, by lane.
+    faults: Vec<usize>,
+    /// Lanes and rows of the blocks of each fault, by index in `facts.blocks`.
+    pub(crate) of_block: Vec<Vec<(usize, usize)>>,
+    /// Lanes that show the clock of their host.
+    pub(crate) clocks: Vec<usize>,
+}
+
+/// Returns true if the fault is drawn as a part of its host's clock.
+pub(crate) fn is_skew(kind: FaultKind) -> bool {
+    matches!(kind, FaultKind::ClockJump | FaultKind::ClockDrift)
+}
+
+/// Returns the host whose clock a fault skews.
+pub(crate) fn skewed_host(scene: &Scene<'_>, block: &Block) -> Option<HostId> {
+    let FaultTarget::Host(host) = block.target else { return None };
+    is_skew(scene.topology.faults.get(usize::from(block.fault.0))?.kind).then_some(host)
+}
+
+impl Rows {
+    /// `members` are the processes of the lanes.
+    pub(crate) fn of(scene: &Scene<'_>, members: &[&Member]) -> Self {
+        let mut rows = Self { faults: vec![0; members.len()], of_block: Vec::new(), clocks: Vec::new() };
+        for clock in &scene.facts.wrong_clocks {
+            rows.add_clock(members, clock.host);
+        }
+        for block in &scene.facts.blocks {
+            let mut places = Vec::new();
+            match skewed_host(scene, block) {
+                Some(host) => rows.add_clock(members, host),
+                None => {
+                    for lane in lanes_with_block(block, members) {
+                        places.push((lane, rows.faults[lane] % FAULT_ROWS));
+                        rows.faults[lane] += 1;
+                    }
+                }
+            }
+            rows.of_block.push(places);
+        }
+        rows
+    }
+
+    /// Returns the number of rows for faults in a lane.
+    pub(crate) fn fault_rows(&self, lane: usize) -> usize {
+        self.faults[lane].min(FAULT_ROWS)
+    }
+
+    fn add_clock(&mut self, members: &[&Member], host: HostId) {
+        self.clocks.extend(main_lane(members, host).filter(|lane| !self.clocks.contains(lane)));
+    }
+}
+
+/// Returns the lane that stands for a host: that of its first worker, or else of its first process.
+fn main_lane(members: &[&Member], host: HostId) -> Option<usize> {
+    let worker = members.iter().position(|member| member.host == host && member.group == Group::Workers);
+    worker.or_else(|| members.iter().position(|member| member.host == host))
+}
+
+/// Returns the hosts on the smaller side of a network fault. Of equal sides, it is that of the first sender.
+pub(crate) fn smaller_side(links: &[(HostId, HostId)]) -> Vec<HostId> {
+    let Some(&(sender, receiver)) = links.first() else { return Vec::new() };
+    let senders: Vec<_> = links.iter().filter(|(_, to)| *to == receiver).map(|(from, _)| *from).collect();
+    let receivers: Vec<_> = links.iter().filter(|(from, _)| *from == sender).map(|(_, to)| *to).collect();
+    if receivers.len() < senders.len() { receivers } else { senders }
+}
+
+/// Returns the lanes that have a block of a fault. A network fault has one, on its smaller side if that has a lane.
+fn lanes_with_block(block: &Block, members: &[&Member]) -> Vec<usize> {
+    let FaultTarget::Links(links) = &block.target else {
+        let is_struck = |lane: &usize| block.affects(members[*lane].process, members[*lane].host);
+        return (0..members.len()).filter(is_struck).collect();
+    };
+    let hosts = links.iter().flat_map(|(from, to)| [*from, *to]);
+    smaller_side(links)
+        .into_iter()
+        .chain(hosts)
+        .find_map(|host| main_lane(members, host))
+        .into_iter()
+        .collect()
+}

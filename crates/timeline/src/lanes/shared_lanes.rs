@@ -1,0 +1,145 @@
+//! Servers whose lanes would look the same share one.
+
+use document::model::FaultKind;
+use document::text::join_words;
+use kernel::{FaultId, ProcessId, SimTime};
+use scenario::facts::FaultTarget;
+use scenario::focus::{LeaseEvent, MarkSubject};
+use scenario::{Group, Member, StepSubject, Topology};
+
+use crate::lanes::rows::smaller_side;
+use crate::model::items::SharedLane;
+use crate::model::{Detail, Layout, Scale, Scene};
+
+/// Distance in pixels within which two instants look the same.
+const SAME_PLACE: f64 = 3.0;
+
+/// Something that a server's lane shows.
+#[derive(PartialEq)]
+enum Shown<'a> {
+    KeyOf(ProcessId),
+    Term(u64),
+    Campaign,
+    /// A fault with its size.
+    Fault(FaultKind, &'a str),
+    /// A fault of the network. Another one can have another far side.
+    Links(FaultId),
+    /// Offset and drift.
+    WrongClock(i64, i32),
+    Lease(usize, LeaseEvent),
+}
+
+/// The things in a lane, each with its left and its right end.
+struct Story<'a>(Vec<(Shown<'a>, f64, f64)>);
+
+impl<'a> Story<'a> {
+    fn of(scene: &Scene<'a>, scale: &Scale, &Member { process, host, .. }: &Member) -> Self {
+        let (facts, mut story) = (scene.facts, Vec::new());
+        let mut add = |shown, from: SimTime, until: Option<SimTime>| {
+            let until = until.map_or(scene.end, |until| until.min(scene.end));
+            if from <= scale.to() && scale.from() <= until {
+                story.push((shown, scale.x_within(from), scale.x_within(until)));
+            }
+        };
+        for copy in facts.grant_copies.iter().filter(|copy| copy.server == process) {
+            add(Shown::KeyOf(copy.worker), copy.from, Some(copy.until));
+        }
+        for term in facts.leader_terms.iter().filter(|term| term.process == process) {
+            add(Shown::Term(term.term), term.from, term.until);
+        }
+        for campaign in facts.campaigns.iter().filter(|campaign| campaign.process == process) {
+            add(Shown::Campaign, campaign.from, campaign.until);
+        }
+        for block in &facts.blocks {
+            let is_struck = match &block.target {
+                FaultTarget::Links(links) => smaller_side(links).contains(&host),
+                _ => block.affects(process, host),
+            };
+            if let (true, Some(planned)) = (is_struck, scene.topology.faults.get(usize::from(block.fault.0)))
+            {
+                // A clock stays wrong after its fault.
+                let until = if planned.kind.is_instant() { None } else { block.until };
+                let shown = match block.target {
+                    FaultTarget::Links(_) => Shown::Links(block.fault),
+                    _ => Shown::Fault(planned.kind, &planned.details.detail),
+                };
+                add(shown, block.from, until);
+            }
+        }
+        for clock in facts.wrong_clocks.iter().filter(|clock| clock.host == host) {
+            add(Shown::WrongClock(clock.offset, clock.drift_ppm), SimTime::ZERO, None);
+        }
+        for mark in scene.marks().iter().filter(|mark| mark.process == process) {
+            if let MarkSubject::Lease(lease, event) = mark.subject {
+                add(Shown::Lease(lease, event), mark.at, Some(mark.at));
+            }
+        }
+        Self(story)
+    }
+
+    fn looks_like(&self, other: &Self) -> bool {
+        let is_near = |one: f64, other: f64| (one - other).abs() < SAME_PLACE;
+        self.0.len() == other.0.len()
+            && self.0.iter().zip(&other.0).all(|((shown, left, right), (other, other_left, other_right))| {
+                shown == other && is_near(*left, *other_left) && is_near(*right, *other_right)
+            })
+    }
+}
+
+/// Returns true if a step or the `selected` fault needs a place in the lane of a server.
+pub(crate) fn is_needed(scene: &Scene<'_>, member: &Member, selected: Option<FaultId>) -> bool {
+    let strikes = |fault: FaultId| {
+        let mut blocks = scene.facts.blocks.iter().filter(|block| block.fault == fault);
+        blocks.any(|block| match &block.target {
+            FaultTarget::Links(links) => smaller_side(links).first() == Some(&member.host),
+            _ => block.affects(member.process, member.host),
+        })
+    };
+    let is_step = scene.steps().iter().any(|step| match step.subject {
+        StepSubject::Fault(fault) => strikes(fault),
+        _ => step.process == member.process,
+    });
+    is_step || selected.is_some_and(strikes)
+}
+
+/// Returns the servers among the `members` that an earlier one stands for.
+pub(crate) fn of(
+    scene: &Scene<'_>,
+    scale: &Scale,
+    members: &[&Member],
+    selected: Option<FaultId>,
+) -> Vec<SharedLane> {
+    let mut shared = Vec::new();
+    if scene.detail != Detail::Steps || scene.focus.is_none() {
+        return shared;
+    }
+    let mut owners: Vec<(ProcessId, Story<'_>)> = Vec::new();
+    for server in members.iter().filter(|member| member.group == Group::LockService) {
+        let story = Story::of(scene, scale, server);
+        match owners.iter().find(|(_, other)| other.looks_like(&story)) {
+            Some(&(owner, _)) if !is_needed(scene, server, selected) => {
+                shared.push(SharedLane { server: server.process, owner });
+            }
+            Some(_) | None => owners.push((server.process, story)),
+        }
+    }
+    shared
+}
+
+impl Layout {
+    pub(crate) fn shared_lanes(&self) -> impl Iterator<Item = &SharedLane> {
+        self.folds.iter().flat_map(|fold| &fold.shared)
+    }
+
+    /// Returns the servers that share the lane of a process, without that process.
+    pub fn sharing_lane_of(&self, process: ProcessId) -> Vec<ProcessId> {
+        self.shared_lanes().filter(|lane| lane.owner == process).map(|lane| lane.server).collect()
+    }
+
+    /// Returns the name of a process's lane, with those of the servers that share it: "n4 and n5".
+    pub fn lane_name(&self, topology: &Topology, process: ProcessId) -> String {
+        let processes = std::iter::once(process).chain(self.sharing_lane_of(process));
+        let names: Vec<&str> = processes.map(|process| topology.name(process)).collect();
+        if names.len() > 2 { names.join(", ") } else { join_words(&names, "and") }
+    }
+}

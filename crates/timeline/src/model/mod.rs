@@ -1,0 +1,42 @@
+//! The layout as data, its input, and what can be read from both.
+
+pub(crate) mod axis;
+mod caption;
+mod cone;
+mod fault_family;
+pub(crate) mod flight;
+mod frame;
+mod geometry;
+pub(crate) mod items;
+pub(crate) mod labels;
+mod layout;
+pub(crate) mod options;
+mod scale;
+mod scene;
+pub(crate) mod sorted;
+mod text;
+mod tone_style;
+mod view;
+
+pub use self::caption::{caption, lock_caption, role_caption};
+pub use self::cone::{CausalCone, MessageArrow, cone, in_flight, messages};
+pub use self::fault_family::FaultFamily;
+pub use self::flight::{Flight, FlightPath};
+pub use self::frame::{Detail, Frame};
+pub use self::geometry::{Point, Rect};
+pub use self::items::{
+    CandidateBar, ClockLine, DataBar, FailoverShade, Fold, LockLane, Marker, SkewGap, StepBadge, Timing,
+    TimingHandle,
+};
+pub use self::labels::{Label, LabelStyle, text_width};
+pub use self::layout::{
+    BeliefPiece, BeliefState, Block, BlockPiece, FenceLine, Heading, HostBracket, Hue, Lane, Layout,
+    LeaderTermBand, LeaseBar, LeaseTick, LeaseTickKind, Mark, MarkKind, MarkSource, MarkTone, PieceShape,
+    WaitLine,
+};
+pub use self::options::{Captions, Options};
+pub use self::scale::{Scale, Tick, round_step};
+pub use self::scene::Scene;
+pub use self::text::describe;
+pub use self::tone_style::{ToneStyle, subjects, tone_style};
+pub use self::view::View;

@@ -1,0 +1,107 @@
+//! The input of a layout.
+
+use document::ClockTime;
+use kernel::{ClockSegment, FaultId, HostId, ProcessId, SimTime, Span};
+use scenario::facts::{Facts, Write};
+use scenario::focus::FocusMark;
+use scenario::terms::Terms;
+use scenario::{FaultEffect, FaultRole, Focus, FocusStep, Run, Tone, Topology};
+
+use crate::model::{Detail, Frame, View};
+
+/// Input of a layout.
+#[derive(Clone, Copy, Debug)]
+pub struct Scene<'a> {
+    /// Processes, hosts and planned faults.
+    pub topology: &'a Topology,
+    /// Facts of the run.
+    pub facts: &'a Facts,
+    /// Planned end of the run.
+    pub horizon: SimTime,
+    /// Actual end of the run: earlier than `horizon` if the run reached its limit of events.
+    pub end: SimTime,
+    /// Clock time at which the simulation starts, in the zone of the document, if the scenario has one.
+    pub starts: Option<ClockTime>,
+    /// Processes that have a lane; `None` for all.
+    pub shown: Option<&'a [ProcessId]>,
+    /// Segments of the hosts' clocks, in order of time.
+    pub clocks: &'a [(HostId, ClockSegment)],
+    /// Offset of a clock that fills half of its row: the duration of a lease, or a quarter of the
+    /// run if the service has no leases.
+    pub skew_reference: Span,
+    /// Instant after which events are left out, for a lesson; `None` to show the whole run.
+    pub until: Option<SimTime>,
+    /// Words of the lock service and the stores.
+    pub terms: &'a Terms,
+    /// Steps to number. With them, the picture also has a row that tells what it leaves out.
+    pub focus: Option<&'a Focus>,
+    pub detail: Detail,
+    /// Interval to magnify if it would be less than 8 pixels wide.
+    pub magnified: Option<View>,
+}
+
+impl<'a> Scene<'a> {
+    /// Returns true if a write does damage. A compare-and-set can accept a stale write in a run without any.
+    pub(crate) fn is_damaged_by(&self, write: &Write) -> bool {
+        write.does_damage() && self.focus.is_none_or(|focus| focus.tone == Tone::Bad)
+    }
+
+    /// Returns the scene with all lanes and every detail.
+    pub fn of(run: &'a Run) -> Self {
+        let lease = run.scenario.lock.granted_ttl().0;
+        let quarter = Span::from_micros(run.horizon().as_micros() / 4);
+        Self {
+            topology: &run.topology,
+            facts: &run.facts,
+            horizon: run.horizon(),
+            end: run.end(),
+            starts: run.scenario.local_start(),
+            shown: None,
+            clocks: run.trace.clocks(),
+            skew_reference: if lease > Span::ZERO { lease } else { quarter },
+            until: None,
+            terms: &run.terms,
+            focus: None,
+            detail: Detail::All,
+            magnified: None,
+        }
+    }
+
+    /// Returns the scene in a frame, with the steps of the run's focus. The frame's view belongs into the
+    /// [`Options`](crate::Options).
+    pub fn framed(run: &'a Run, frame: &'a Frame) -> Self {
+        let Frame { magnified, detail, .. } = *frame;
+        Self {
+            shown: frame.processes.as_deref(),
+            focus: Some(&run.focus),
+            detail,
+            magnified,
+            ..Self::of(run)
+        }
+    }
+
+    pub(crate) fn steps(&self) -> &'a [FocusStep] {
+        self.focus.map_or(&[], |focus| &focus.steps)
+    }
+
+    pub(crate) fn marks(&self) -> &'a [FocusMark] {
+        self.focus.map_or(&[], |focus| &focus.marks)
+    }
+
+    /// Returns the part that a fault plays. A lesson hides it, because it could give away an answer.
+    pub(crate) fn effect_of(&self, fault: FaultId) -> Option<&'a FaultEffect> {
+        if self.until.is_some() {
+            return None;
+        }
+        self.focus?.faults.iter().find(|effect| effect.fault == fault)
+    }
+
+    pub(crate) fn plays_no_part(&self, fault: FaultId) -> bool {
+        self.effect_of(fault).is_some_and(|effect| effect.role == FaultRole::None)
+    }
+
+    /// Returns true if the scene has every detail, or a step at this event.
+    pub(crate) fn shows(&self, process: ProcessId, at: SimTime) -> bool {
+        self.detail == Detail::All || self.steps().iter().any(|step| (step.process, step.at) == (process, at))
+    }
+}
