@@ -13,6 +13,19 @@ pub fn document(name: &str, changes: &[(&str, &str)]) -> Document {
     changed(Document::parse(&text).unwrap(), changes)
 }
 
+/// Returns the documents in a folder of `tests`, in order, each with the name of its file without the extension.
+pub fn in_folder(folder: &str) -> Vec<(String, Document)> {
+    let entries = std::fs::read_dir(Path::new(env!("CARGO_MANIFEST_DIR")).join(folder)).unwrap();
+    let mut paths: Vec<_> = entries.map(|entry| entry.unwrap().path()).collect();
+    paths.retain(|path| path.extension().is_some_and(|extension| extension == "toml"));
+    paths.sort();
+    paths.iter().map(|path| (path.file_stem().unwrap().display().to_string(), of_file(path))).collect()
+}
+
+pub fn of_file(path: &Path) -> Document {
+    crate::parsed(&std::fs::read_to_string(path).unwrap())
+}
+
 /// Returns the document of a text that has no version and no title, with changes.
 pub fn untitled(text: &str, changes: &[(&str, &str)]) -> Document {
     changed(Document::parse(&format!("version = 1\ntitle = \"t\"\n{text}")).unwrap(), changes)

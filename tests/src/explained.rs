@@ -1,25 +1,18 @@
 //! Explained runs and their text.
 
 use std::fmt::Write as _;
-use std::fs;
-use std::path::Path;
 
 use scenario::{Run, simulate};
 
-use crate::{cases, parsed};
+use crate::cases;
+use crate::documents::in_folder;
 
 /// Returns the runs of all stories and variants, and of each incident as reported and fixed, with their names.
 pub fn runs() -> Vec<(String, Run)> {
     let mut documents: Vec<_> = cases().into_iter().map(|case| (case.name(), case.document)).collect();
-    let incidents = fs::read_dir(Path::new(env!("CARGO_MANIFEST_DIR")).join("cases")).unwrap();
-    let mut files: Vec<_> = incidents.map(|file| file.unwrap().path()).collect();
-    files.retain(|file| file.extension().is_some_and(|extension| extension == "toml"));
-    files.sort();
-    for file in files {
-        let name = file.file_stem().unwrap().display();
-        let reported = parsed(&fs::read_to_string(&file).unwrap());
+    for (name, reported) in in_folder("cases") {
         let fixed = reported.with_variant("fixed").unwrap();
-        documents.extend([(name.to_string(), reported), (format!("{name}/fixed"), fixed)]);
+        documents.extend([(name.clone(), reported), (format!("{name}/fixed"), fixed)]);
     }
     documents
         .into_iter()

@@ -1,14 +1,12 @@
 //! Properties of stories, cases and generated documents. `cargo xtask test laws` examines many more runs.
 
-use std::path::Path;
-
 use document::limits::HORIZON_MAX;
 use document::model::Client;
 use document::model::{FaultKind, Scenario};
 use document::product::FixedBehavior;
 use document::{Document, Dur};
 use explore::{Outcome, Safety, SafetySearch, Strip, Vary, examined};
-use fencepost_tests::documents::document;
+use fencepost_tests::documents::{document, in_folder};
 use kernel::{Rng, Span, Stream};
 use scenario::{Data, Judged, Tone, Trial, simulate};
 
@@ -19,16 +17,9 @@ pub(crate) fn documents() -> Vec<(String, Document)> {
     let mut all: Vec<_> =
         fencepost_tests::cases().into_iter().map(|case| (case.name(), case.document)).collect();
     for folder in ["cases", "answers"] {
-        let files = std::fs::read_dir(Path::new(env!("CARGO_MANIFEST_DIR")).join(folder)).unwrap();
-        let mut files: Vec<_> = files.map(|file| file.unwrap().path()).collect();
-        files.sort();
-        for file in files.iter().filter(|file| file.extension().is_some_and(|extension| extension == "toml"))
-        {
-            all.push((
-                file.display().to_string(),
-                Document::parse(&std::fs::read_to_string(file).unwrap()).unwrap(),
-            ));
-        }
+        all.extend(
+            in_folder(folder).into_iter().map(|(name, document)| (format!("{folder}/{name}"), document)),
+        );
     }
     all
 }

@@ -252,7 +252,7 @@ fn claims_about_a_sample_of_the_other_documents_hold() {
 fn all_inputs() {
     let files = listed("CLAIMS_FILES").unwrap_or_default().into_iter();
     all(files
-        .map(|file| (file.clone(), documents::of_file(Path::new(&file))))
+        .map(|file| (file.clone(), fencepost_tests::documents::of_file(Path::new(&file))))
         .chain(share(documents::inputs()))
         .collect());
 }
