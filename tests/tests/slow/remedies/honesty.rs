@@ -301,3 +301,18 @@ fn a_remedy_that_no_run_defeats_still_names_a_store_that_checks_nothing() {
         assert_eq!(fix.has_unchecked_store, !changes_store, "{}", fix.name);
     }
 }
+
+#[test]
+fn a_repeated_write_does_not_hide_that_a_failover_repeats_a_token() {
+    let lock = r#"{ kind = "redis-replicated", nodes = ["n1", "n2", "n3"], ttl = "30s", wait = 1, down_after = "3s", persistence = "always", token = "counter" }"#;
+    let fixes = examined(&ledger(&[("lock", lock), ("fault", PAUSE), ("fault.f.for", "40s")]));
+    let adds_only_fence = |fix: &&Fix| {
+        fix.changes.iter().any(|change| change.value.contains("fenced-row")) && fix.remedies.len() == 1
+    };
+    let fence = fixes.fixes.iter().find(adds_only_fence).unwrap();
+    assert!(
+        fence.still_breaks.iter().any(|run| run.judged.verdict.token_regressions > 0),
+        "{:#?}",
+        fence.still_breaks
+    );
+}

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use document::model::{At, FaultKind};
+use document::model::{At, FaultKind, Shape};
 use kernel::Span;
 
 use super::breaks::Fixed;
@@ -23,6 +23,8 @@ use crate::{Bounds, Claim, HolderFault, Safety, Witness};
 const BREAKS_MAX: usize = 3;
 /// Number of starts of each fault that no probe covers.
 pub(super) const STARTS: u64 = 4;
+/// Number of starts of a server's outage. They reach the instant at which a grant is on its way to the replicas.
+const FAILOVER_STARTS: u64 = 8;
 /// Time after the start of the document's first fault at which a restart joins it.
 const JOINS: Span = Span::from_millis(500);
 const PAUSES: &[HolderFault] = &[HolderFault::Pause, HolderFault::PauseBeforeSend];
@@ -34,6 +36,11 @@ pub(super) fn is_usual(entry: &Entry) -> bool {
 
 fn is_restart(entry: &Entry) -> bool {
     (entry.role, entry.fault.form) == (Role::Servers, Form::Crash) && !entry.fault.on.is_empty()
+}
+
+fn is_outage_of_server(entry: &Entry) -> bool {
+    entry.role == Role::Server
+        && matches!(entry.fault.form.kind(), FaultKind::Crash | FaultKind::Partition | FaultKind::Delay)
 }
 
 fn is_jump_of_servers(entry: &Entry) -> bool {
@@ -64,20 +71,37 @@ impl Fixed {
             }
         }
         if fix.still_breaks.len() < BREAKS_MAX {
-            let mut run = self.first_flaw(runner, subject, &survey, &is_restart)?;
+            let mut run = self.first_flaw(runner, subject, &survey, &is_restart, STARTS)?;
             if run.is_none() {
                 run = self.with_restart(runner, subject, &survey)?;
             }
             fix.still_breaks.extend(run);
         }
         if fix.still_breaks.len() < BREAKS_MAX {
-            fix.still_breaks.extend(self.first_flaw(runner, subject, &survey, &is_jump_of_servers)?);
+            fix.still_breaks.extend(self.first_flaw(
+                runner,
+                subject,
+                &survey,
+                &is_jump_of_servers,
+                STARTS,
+            )?);
+        }
+        // A repeated write ends the search. It must not hide that a promoted replica can lack a grant or a token.
+        let has_replicas = self.scenario.lock.kind().shape == Shape::PrimaryWithReplicas;
+        if has_replicas && repeat.is_some() && fix.still_breaks.is_empty() {
+            fix.still_breaks.extend(self.first_flaw(
+                runner,
+                subject,
+                &survey,
+                &is_outage_of_server,
+                FAILOVER_STARTS,
+            )?);
         }
         if fix.still_breaks.len() < BREAKS_MAX {
             fix.still_breaks.extend(repeat.map(|hit| self.run_of(&hit, Origin::RepeatedWrite)));
         }
         if fix.still_breaks.is_empty() {
-            fix.still_breaks.extend(self.first_flaw(runner, subject, &survey, &is_usual)?);
+            fix.still_breaks.extend(self.first_flaw(runner, subject, &survey, &is_usual, STARTS)?);
         }
         // A sample that the budget has cut short must not read as one in which nothing broke.
         if !fix.still_breaks.is_empty() || !runner.is_cut_short {
@@ -100,13 +124,14 @@ impl Fixed {
         subject: &Subject,
         survey: &Survey,
         is_chosen: &dyn Fn(&Entry) -> bool,
+        starts: u64,
     ) -> Step<Option<FailedRun>> {
-        let Some(hit) = survey.damage(runner, is_chosen, STARTS)?.flaw else { return Ok(None) };
+        let Some(hit) = survey.damage(runner, is_chosen, starts)?.flaw else { return Ok(None) };
         let mut run = self.run_of(&hit, Origin::Remains);
         let is_same =
             |entry: &Entry| (entry.role, entry.fault.form.kind()) == (hit.role, hit.fault.form.kind());
         if let Some(unchanged) = survivor(runner, subject, &run)?
-            && unchanged.damage(runner, &is_same, STARTS)?.flaw.is_none()
+            && unchanged.damage(runner, &is_same, starts)?.flaw.is_none()
             && !runner.is_spent()
         {
             run.origin = Origin::New;
