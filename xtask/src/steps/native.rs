@@ -153,6 +153,7 @@ pub(super) fn laws(context: &Context<'_>) -> Result<()> {
     let filters = [
         "--include-ignored",
         "::laws",
+        "explanation::",
         "remedies::incidents",
         "any_world_is_sane",
         "values_in_proven_intervals",

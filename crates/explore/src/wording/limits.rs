@@ -67,7 +67,7 @@ impl Safety {
                 };
                 format!("{fault} would do damage ({worker}, at {at}, as the only fault).")
             }
-            Self::Damaged => "The faults hide a bug: without them, the scenario does damage.".to_owned(),
+            Self::Damaged => "The scenario does damage even without faults.".to_owned(),
             Self::Unknown => String::new(),
         }
     }

@@ -7,6 +7,7 @@ use kernel::{ProcessId, SimTime, Span};
 
 use super::course::{Change, Course, Decision, Entry, HoldEnd, What};
 use super::outcome;
+use super::quotation::{Figures, are_alike};
 use crate::judge::assessment::{Assessor, Finding, Findings, Unsettled};
 use crate::judge::facts::WriteKind;
 use crate::judge::verdict::{Activity, Verdict};
@@ -26,7 +27,8 @@ pub(crate) struct RunResult {
     /// Start and end of that time.
     pub(super) idle_period: Option<(SimTime, SimTime)>,
     pub(super) has_loss: bool,
-    has_store: bool,
+    pub(super) has_store: bool,
+    pub(super) figures: Figures,
 }
 
 /// The first finding of a run, with the values that its summary is about.
@@ -115,6 +117,7 @@ impl RunResult {
             findings,
             verdict: assessor.verdict,
             course: Course::of(assessor),
+            figures: Figures::of(assessor),
             ends_idle: assessor.ends_idle(),
             longest_idle: assessor.longest_idle(),
             stays_idle: assessor
@@ -152,30 +155,52 @@ impl RunResult {
         self.finding().is_worse_than(other.finding()) && !is_shared_loss
     }
 
+    pub(super) fn has_overlapping_runs(&self) -> bool {
+        self.gist.overlap > Span::ZERO
+    }
+
     pub(super) fn has_same_finding(&self, other: &Self) -> bool {
         self.gist == other.gist
     }
 
     /// `has_changes` is true if a grant, a hold or a store's decision differs.
     fn difference_from(&self, other: &Self, has_changes: bool) -> ResultDifference {
-        let outage =
-            |result: &Self| result.findings.outage().map(|outage| (outage, result.findings.size(outage)));
-        // A summary about availability has further details. So only a quotation is certain to be true.
+        // A summary about availability has further details, so it is not certain to be the same.
         let is_of_availability = self.finding().is_of_availability() || self.finding() == Finding::Takeover;
-        if !self.has_same_finding(other) || (is_of_availability && has_changes) {
-            // Without a store, the summary of a calm run does not speak of losses.
-            let is_calm = other.finding() == Finding::Nothing && !other.is_open() && !other.has_store;
-            let is_about_loss = matches!(self.finding(), Finding::Lost | Finding::Takeover | Finding::Stuck);
-            if is_calm && is_about_loss { ResultDifference::Loss } else { ResultDifference::Summary }
-        } else if outage(self) != outage(other) {
+        let is_same = self.has_same_finding(other) && !(is_of_availability && has_changes);
+        if !is_same && !self.shares_summary(other) {
+            return ResultDifference::Summary;
+        }
+        if let Some(absence) = self.absence_in(other) {
+            return absence;
+        }
+        let has_other_overlap = !are_alike(self.verdict.concurrent_work, other.verdict.concurrent_work);
+        if other.findings.outage().is_some_and(|outage| !self.shares(other, outage)) {
             ResultDifference::Outage
-        } else if self.finding().is_unsafe() {
-            // Less concurrent work would sound like less damage.
-            ResultDifference::None
-        } else if self.verdict.concurrent_work != other.verdict.concurrent_work {
+        } else if !is_same {
+            ResultDifference::Shared
+        } else if has_other_overlap && !self.finding().is_unsafe() {
+            // After damage, less concurrent work would sound like less damage.
             ResultDifference::ConcurrentWork
         } else {
             ResultDifference::None
+        }
+    }
+
+    /// Names the first finding of this run as something that the `other` run lacks.
+    fn absence_in(&self, other: &Self) -> Option<ResultDifference> {
+        if self.finding() == other.finding() {
+            return None;
+        }
+        let is_idle = matches!(self.finding(), Finding::Stuck | Finding::Takeover);
+        if self.figures.has_stale_write && !other.figures.has_stale_write {
+            Some(ResultDifference::StaleWrite)
+        } else if self.has_loss && !other.has_loss && !other.finding().is_failure() {
+            Some(ResultDifference::Loss)
+        } else if is_idle && !are_alike(self.longest_idle, other.longest_idle) {
+            Some(ResultDifference::Wait)
+        } else {
+            None
         }
     }
 }
@@ -183,12 +208,20 @@ impl RunResult {
 /// Part of the result in which two runs differ.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum ResultDifference {
+    /// The summary of the other run is not true of this one.
     Summary,
-    /// The summary differs, because no holder loses its lock in the other run.
+    /// No holder loses its lock in the other run, but one does in this run.
     Loss,
-    /// A failure of availability that is not the first finding.
+    /// Only this run has a stale write.
+    StaleWrite,
+    /// The longest time without work.
+    Wait,
+    /// A failure of availability that is not the first finding, and that only the other run has.
     Outage,
     ConcurrentWork,
+    /// The results may differ, but the summary of the other run can be true of this one too. There is nothing to quote.
+    Shared,
+    /// The summaries are the same.
     None,
 }
 
@@ -321,8 +354,15 @@ fn deciding(changes: impl Iterator<Item = Change>, course: &Course) -> Vec<Contr
     // Of each kind only the first counts. Later ones follow from it.
     let mut firsts: Vec<(Kind, Contrast)> = Vec::new();
     for (kind, contrast) in ranked {
-        if firsts.iter().all(|(known, _)| *known != kind) {
-            firsts.push((kind, contrast));
+        match firsts.iter_mut().find(|(known, _)| *known == kind) {
+            None => firsts.push((kind, contrast)),
+            // That a worker gets the lock says more than that another one does not.
+            Some((Kind::Grant, first @ Contrast::Lacks { .. }))
+                if matches!(contrast, Contrast::Happens(_)) =>
+            {
+                *first = contrast
+            }
+            Some(_) => {}
         }
     }
     kernel::order::by_key(&mut firsts, |(kind, _)| *kind);

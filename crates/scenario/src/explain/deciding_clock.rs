@@ -1,9 +1,9 @@
 //! The clock by which a lease is over.
 
-use document::model::{ClockKind, Lock, Takeover, Timestamps};
+use document::model::{ClockKind, Lock, Takeover};
 use kernel::ProcessId;
 
-use crate::judge::facts::Facts;
+use crate::judge::facts::{Facts, is_timed_by_workers};
 
 /// Process whose clock ends a lease.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -26,18 +26,17 @@ pub struct DecidingClock {
 
 impl DecidingClock {
     pub(crate) fn in_facts(lock: &Lock, facts: &Facts) -> Self {
-        let mut deadlines = facts.leases.iter().flat_map(|lease| &lease.deadlines);
-        let (owner, is_wall) = match lock {
-            Lock::PostgresAdvisory(_) | Lock::None(_) => (ClockOwner::Nobody, false),
-            lock if lock.never_expires() => (ClockOwner::Nobody, false),
-            // The deadlines of these services do not tell whose clock counts, or which.
-            Lock::Kubernetes(lock) => (ClockOwner::Waiter, lock.takeover != Takeover::Unchanged),
-            Lock::DynamodbLockClient(lock) => (ClockOwner::Waiter, lock.takeover != Takeover::Unchanged),
-            Lock::DynamodbItem(_) => (ClockOwner::Waiter, true),
-            Lock::PostgresRow(row) if row.timestamps == Timestamps::Client => (ClockOwner::Waiter, true),
-            Lock::Handover(_) => (ClockOwner::Waiter, false),
-            Lock::Etcd(lock) => (ClockOwner::Server, lock.clock == ClockKind::Wall),
-            _ => (ClockOwner::Server, deadlines.any(|deadline| deadline.on_wall)),
+        if matches!(lock, Lock::PostgresAdvisory(_) | Lock::None(_)) || lock.never_expires() {
+            return Self { owner: ClockOwner::Nobody, is_wall: false };
+        }
+        let owner = if is_timed_by_workers(lock) { ClockOwner::Waiter } else { ClockOwner::Server };
+        let is_wall = match lock {
+            // The deadlines of these services do not tell which clock counts.
+            Lock::Kubernetes(lock) => lock.takeover != Takeover::Unchanged,
+            Lock::DynamodbLockClient(lock) => lock.takeover != Takeover::Unchanged,
+            Lock::Etcd(lock) => lock.clock == ClockKind::Wall,
+            Lock::DynamodbItem(_) | Lock::PostgresRow(_) => true,
+            _ => facts.leases.iter().flat_map(|lease| &lease.deadlines).any(|deadline| deadline.on_wall),
         };
         Self { owner, is_wall }
     }

@@ -16,6 +16,7 @@ pub(crate) mod deciding_clock;
 mod framing;
 pub(crate) mod outcome;
 pub(crate) mod overlaps;
+mod quotation;
 mod reduce;
 pub(crate) mod roles;
 pub(crate) mod steps;

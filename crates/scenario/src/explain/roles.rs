@@ -91,6 +91,8 @@ pub(super) fn assign(trials: &mut Trials<'_>, candidates: &[Candidate], attribut
             if longer.is_some() != needs_longer || longer_without.is_some() != needs_longer_without {
                 (longer, longer_without) = (None, None);
             }
+            let is_skew = explainer.topology.fault(block.fault).is_skew();
+            let explains_expiry = is_skew && explainer.moves_expiry(&comparison.changes);
             let runs = Runs {
                 explainer,
                 block,
@@ -101,7 +103,7 @@ pub(super) fn assign(trials: &mut Trials<'_>, candidates: &[Candidate], attribut
                 longer_without,
                 comparison,
             };
-            is_step = runs.is_step();
+            is_step = runs.is_step() || explains_expiry;
             attribution.faults.push(runs.test());
         }
         // Only a fault makes a service forget a grant. So that fault is a step, even if the damage does not need it.
@@ -235,6 +237,7 @@ impl Runs<'_> {
         match news(without, &self.longer_without) {
             Some(longer)
                 if self.role() != FaultRole::None
+                    && !self.own.shares_summary(&longer.result)
                     && (leaves_question || longer.result.finding().is_unsafe()) =>
             {
                 Evidence::LongerWithout(longer.clone())
@@ -254,6 +257,16 @@ impl Runs<'_> {
 }
 
 impl Explainer<'_> {
+    /// Returns true if the subject's lease expires or is taken over only with these changes, or at another time.
+    fn moves_expiry(&self, changes: &[Change]) -> bool {
+        let Some(lease) = self.subject.lease else { return false };
+        let Some((at, ending @ (Ending::Expired | Ending::Replaced))) = lease.end(self.activity.end) else {
+            return false;
+        };
+        let expiry = Entry { at, process: lease.worker, what: What::LeaseEnded(ending) };
+        changes.iter().any(|change| change.with() == Some(expiry))
+    }
+
     /// Returns true if the changes bring about the event in which the subject lost its lock, or hasten it.
     fn brings_loss(&self, changes: &[Change]) -> bool {
         let Some((mut at, by)) = self.loss() else { return false };

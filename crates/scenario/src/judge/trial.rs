@@ -11,7 +11,7 @@ use kernel::{FaultId, Plan, Record, RecordKind, SimTime, Span, Trace, World};
 use super::cancel;
 use super::reruns::Rerun;
 use crate::judge::assessment::{Assessment, Assessor, Unsettled};
-use crate::judge::facts::{Facts, IncidentKind, fold, needed_for_verdict};
+use crate::judge::facts::{Facts, IncidentKind, facts_of, needed_for_verdict};
 use crate::judge::verdict::{Activity, Verdict, verdict};
 use crate::world::topology::{Topology, plan_until};
 
@@ -130,7 +130,7 @@ impl Trial {
     /// [`simulate`](crate::simulate).
     pub fn verdict(mut self) -> Verdict {
         self.run_until(SimTime::NEVER);
-        verdict(&fold(&self.trace, &self.topology), &self.topology, self.now())
+        verdict(&facts_of(&self.trace, &self.topology, &self.scenario.lock), &self.topology, self.now())
     }
 
     /// Runs to the scenario's duration. Verdict and assessment are the same as those of
@@ -152,7 +152,7 @@ impl Trial {
     /// need, such as the messages between servers.
     pub fn settle_with_facts(mut self) -> (Judged, Facts) {
         let judged = self.run_until_settled();
-        (judged, fold(&self.trace, &self.topology))
+        (judged, facts_of(&self.trace, &self.topology, &self.scenario.lock))
     }
 
     /// Returns the facts of the run so far; `None` if the budget is spent.
@@ -161,7 +161,12 @@ impl Trial {
             return None;
         }
         let (scenario, topology) = (self.scenario.clone(), self.topology.clone());
-        Some(Rerun { scenario, topology, facts: fold(&self.trace, &self.topology), end: self.now() })
+        Some(Rerun {
+            scenario,
+            topology,
+            facts: facts_of(&self.trace, &self.topology, &self.scenario.lock),
+            end: self.now(),
+        })
     }
 
     pub(super) fn run_until_settled(&mut self) -> Judged {
@@ -222,7 +227,7 @@ impl Trial {
 
     /// Returns the result so far, and whether a longer run would have the same.
     fn judge_now(&self, is_cut_short: bool, is_at_limit: bool) -> (Judged, bool) {
-        let facts = fold(&self.trace, &self.topology);
+        let facts = facts_of(&self.trace, &self.topology, &self.scenario.lock);
         let assessor =
             Assessor::new(Activity::new(&facts, &self.topology, self.now()), &self.scenario, is_cut_short);
         let rows = self

@@ -4,7 +4,7 @@ use kernel::{Mono, ProcessId, SimTime, Trace, Wall, World};
 use sha2::{Digest, Sha256};
 
 use crate::judge::assessment::{Assessment, Assessor, Data};
-use crate::judge::facts::{Facts, fold};
+use crate::judge::facts::{Facts, facts_of};
 use crate::judge::trial::{self, step};
 use crate::judge::verdict::{Activity, Verdict, orphans};
 use crate::present::explanation::{Basis, Explanation};
@@ -238,7 +238,7 @@ impl Run {
             fault.details.is_assumed = scenario.assumed_fault(&fault.id).is_some();
         }
         let end = stopped_at.unwrap_or(SimTime::ZERO + scenario.duration.0);
-        let facts = fold(&trace, &topology);
+        let facts = facts_of(&trace, &topology, &scenario.lock);
         let assessor = Assessor::new(Activity::new(&facts, &topology, end), &scenario, stopped_at.is_some());
         let (verdict, assessment) = (assessor.verdict, assessor.assessment());
         let events = events::events(&facts, &topology, &scenario, end);

@@ -1,67 +1,13 @@
-//! Counts how often the stores applied each effect, and says so in the nouns of the document.
+//! Says how often the stores applied each effect, in the nouns of the document.
 
 use document::model::Scenario;
 use document::text::{count, singular};
 use kernel::ProcessId;
 
 use super::phrases::{EffectWords, effect_words, plural, quantity};
-use crate::judge::assessment::overwrites_update;
+use crate::judge::assessment::{Tally, lost_updates, overwrites_update};
 use crate::judge::facts::{Facts, Write, WriteKind};
 use crate::world::topology::Topology;
-
-/// Effects that some stores applied.
-struct Tally {
-    /// Number of different effects.
-    all: u64,
-    /// Number of those that were applied more than once.
-    repeated: u64,
-    /// Least and most times that one of those was applied.
-    times_min: u64,
-    times_max: u64,
-    /// Number of all applications after the first.
-    surplus: u64,
-}
-
-/// Start or end of the effects that one write applied to an item.
-struct Edge {
-    store: ProcessId,
-    item: u32,
-    effect: u32,
-    is_start: bool,
-}
-
-impl Tally {
-    fn of(writes: &[&Write]) -> Self {
-        let mut edges = Vec::new();
-        for write in writes {
-            let WriteKind::Item { item, effects: effects @ 1.. } = write.kind else { continue };
-            let (store, first) = (write.store, write.part.map_or(0, |part| part.first));
-            edges.push(Edge { store, item, effect: first, is_start: true });
-            edges.push(Edge { store, item, effect: first.saturating_add(effects), is_start: false });
-        }
-        kernel::order::by_key(&mut edges, |edge| (edge.store, edge.item, edge.effect, !edge.is_start));
-        let mut tally = Self { all: 0, repeated: 0, times_min: u64::MAX, times_max: 0, surplus: 0 };
-        let (mut times, mut from) = (0, 0);
-        for edge in edges {
-            if times > 0 && edge.effect > from {
-                tally.add(u64::from(edge.effect - from), times);
-            }
-            times = if edge.is_start { times + 1 } else { times - 1 };
-            from = edge.effect;
-        }
-        tally
-    }
-
-    fn add(&mut self, effects: u64, times: u64) {
-        self.all += effects;
-        if times > 1 {
-            self.repeated += effects;
-            self.surplus += effects * (times - 1);
-            self.times_min = self.times_min.min(times);
-            self.times_max = self.times_max.max(times);
-        }
-    }
-}
 
 /// Accepted writes of the stores that have the same words.
 struct Applied<'a> {
@@ -95,7 +41,17 @@ pub(crate) fn repeats(
     stores: &[ProcessId],
 ) -> String {
     let is_lost_update = |write: &Write| overwrites_update(scenario, topology, facts, write);
-    let text = |applied: &Applied<'_>| applied.lost_updates(is_lost_update).or_else(|| applied.repeats());
+    let text = |applied: &Applied<'_>| {
+        if !applied.repeats_only(is_lost_update) {
+            return applied.repeats();
+        }
+        let count: usize =
+            stores.iter().map(|store| lost_updates(scenario, topology, facts, *store).len()).sum();
+        if count == 0 {
+            return applied.repeats();
+        }
+        Some(format!("{} lost", plural(count as u64, "update", "updates")))
+    };
     let texts: Vec<String> = applied(scenario, topology, facts, stores).iter().filter_map(text).collect();
     texts.join(", and ")
 }
@@ -114,14 +70,10 @@ pub(crate) fn applied_once(scenario: &Scenario, topology: &Topology, facts: &Fac
 }
 
 impl Applied<'_> {
-    /// Counts the lost updates, if there are no other duplicates.
-    fn lost_updates(&self, is_lost_update: impl Fn(&Write) -> bool) -> Option<String> {
-        let repeats = || self.writes.iter().filter(|write| write.duplicates > 0);
-        let count = repeats().count() as u64;
-        if count == 0 || !repeats().all(|write| is_lost_update(write)) {
-            return None;
-        }
-        Some(format!("{} lost", plural(count, "update", "updates")))
+    /// Returns true if there are duplicates, and all of them are of one kind.
+    fn repeats_only(&self, is_of_kind: impl Fn(&Write) -> bool) -> bool {
+        let mut repeats = self.writes.iter().filter(|write| write.duplicates > 0).peekable();
+        repeats.peek().is_some() && repeats.all(|write| is_of_kind(write))
     }
 
     fn repeats(&self) -> Option<String> {

@@ -3,7 +3,7 @@
 use kernel::{FaultId, ProcessId, SimTime, Span};
 
 use super::sentence::Phrase;
-use crate::judge::facts::{Block, Facts, FaultTarget};
+use crate::judge::facts::{Block, Facts, FaultInterval, FaultTarget};
 use crate::world::topology::{PlannedFault, Topology};
 use document::model::{Lock, Scenario, Shape};
 use document::text::{self, count, join_words, singular};
@@ -78,6 +78,15 @@ pub(super) fn is_same_instant(one: SimTime, other: SimTime) -> bool {
 /// Formats a rounded instant: "28.26 s" for 28.263 s.
 pub(crate) fn instant(at: SimTime) -> String {
     if at == SimTime::NEVER { text::instant(at) } else { reading(at.as_micros() as i64) }
+}
+
+/// Formats an interval: "from 4 s to 19 s", or "from 4 s on".
+pub(crate) fn period(interval: FaultInterval) -> String {
+    let from = instant(interval.from);
+    match interval.until {
+        Some(until) => format!("from {from} to {}", instant(until)),
+        None => format!("from {from} on"),
+    }
 }
 
 /// Formats a rounded clock reading, in microseconds.

@@ -1,8 +1,8 @@
 //! Layout of leader terms, beliefs (a worker holds the lock, as far as it knows) and waits.
 
-use document::model::Shape;
+use document::model::{FaultKind, Shape};
 use kernel::SimTime;
-use scenario::facts::{Belief, DeadlineBy};
+use scenario::facts::{Belief, DeadlineBy, Ending, Loss};
 use scenario::focus::MarkSubject;
 
 use crate::build::builder::LayoutBuilder;
@@ -71,6 +71,24 @@ fn record_end(builder: &LayoutBuilder<'_>, belief: &Belief) -> Option<SimTime> {
     }
 }
 
+/// Returns true if a holder's client runs and renews its lease throughout an interval.
+fn keeps_renewing(scene: &Scene<'_>, belief: &Belief, from: SimTime, until: SimTime) -> bool {
+    let Scene { facts, topology, .. } = *scene;
+    let Some(lease) = facts.lease_of(belief) else { return false };
+    let client = topology.sidecar_of(belief.worker).unwrap_or(belief.worker);
+    let is_hindered = facts.blocks.iter().any(|block| {
+        let kind = topology.faults[usize::from(block.fault.0)].kind;
+        let is_within = block.from < until && block.until.is_none_or(|end| end > from);
+        is_within
+            && (kind.stops_processes() || kind == FaultKind::Partition)
+            && block.affects(client, topology.host_of(client))
+    });
+    let has_expired = matches!(lease.end(until), Some((_, Ending::Expired)));
+    let has_given_up = matches!(belief.ended, Some((_, Loss::StopTime | Loss::RenewalFailed)));
+    let has_renewed = lease.deadlines.iter().any(|one| one.by == DeadlineBy::Renewal && one.set > from);
+    has_renewed && !is_hindered && !has_expired && !has_given_up
+}
+
 /// Adds a pale bar for the time in which a worker has the lock after the end of its program.
 fn unreleased(builder: &mut LayoutBuilder<'_>, belief: &Belief, from: SimTime, until: SimTime) {
     let until = record_end(builder, belief).map_or(until, |gone| gone.min(until)).max(from);
@@ -87,8 +105,7 @@ fn unreleased(builder: &mut LayoutBuilder<'_>, belief: &Belief, from: SimTime, u
         token: belief.token,
         open: belief.ended.is_none(),
     });
-    let mut deadlines = builder.scene.facts.lease_of(belief).into_iter().flat_map(|lease| &lease.deadlines);
-    let is_renewed = deadlines.any(|deadline| deadline.by == DeadlineBy::Renewal && deadline.set > from);
+    let is_renewed = keeps_renewing(builder.scene, belief, from, until);
     let texts = [
         "program ended; its client still renews the lock",
         "program ended, lock not released",

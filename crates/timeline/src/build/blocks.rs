@@ -119,7 +119,11 @@ fn label(
         Some(until) => format!("{name} {}", length(until.since(period.from))),
         None => name.clone(),
     };
+    let interval = builder.scene.facts.interval(period, builder.scene.topology);
     let longest = match planned.kind {
+        FaultKind::Pause if interval.is_joined => planned.details.fill(
+            &interval.length.map_or("paused".to_owned(), |all| format!("paused for {} in all", length(all))),
+        ),
         FaultKind::Pause => planned
             .details
             .fill(&planned.span.map_or("paused".to_owned(), |span| format!("paused for {}", length(span)))),

@@ -3,7 +3,7 @@
 use document::limits::DURATION_MAX;
 use document::text::{possessive, rounded_length};
 use kernel::SimTime;
-use scenario::facts::{DeadlineBy, Ending, GrantCopy, Lease};
+use scenario::facts::{Deadline, DeadlineBy, Ending, GrantCopy, Lease};
 use scenario::{FocusStep, Group, StepSubject};
 
 use crate::build::bars::{LEASE, server_bar};
@@ -85,12 +85,23 @@ fn name(builder: &mut LayoutBuilder<'_>, lease: &Lease, bar: Rect) {
     let short = format!("{} {noun}", possessive(worker));
     let copies = copies_of(builder, lease).filter(|copy| copy.from <= end(builder, lease)).count();
     let servers = scene.topology.group(Group::LockService).count();
+    // A lease can outlast the run because of one distant deadline, and not because of its renewals.
+    let rests_on = |last: &Deadline| {
+        let covers_most = scene.end.since(last.set) > last.set.since(lease.granted);
+        covers_most
+            && last.until < SimTime::NEVER
+            && lease.end(scene.end).is_none()
+            && !builder.is_after_until(last.set)
+    };
     let long = match &lease.deadlines[..] {
         _ if copies > 0 => format!("{short}: {} of {servers} keys", copies.min(servers)),
         [] => format!("{short}, no expiry"),
         [first] if first.until.since(first.set) >= DURATION_MAX => format!("{short}, no expiry"),
         [first] => {
             format!("{short}, {}", rounded_length(first.until.since(first.set)))
+        }
+        [.., last] if rests_on(last) => {
+            format!("{short}, valid for {}", rounded_length(last.until.since(last.set)))
         }
         all if all.iter().any(|one| one.by == DeadlineBy::Renewal && !builder.is_after_until(one.set)) => {
             format!("{short}, renewed")

@@ -24,7 +24,17 @@ pub(crate) fn add(builder: &mut LayoutBuilder<'_>) {
         let Some(lease) = builder.scene.facts.leases.get(index) else { continue };
         match event {
             LeaseEvent::LastRenewal { until } => last_renewal(builder, lease, mark.at, until),
-            LeaseEvent::LockDelay { until } => lock_delay(builder, lease, mark.at, until),
+            LeaseEvent::LockDelay { until } => {
+                let long = format!("lock-delay, {}", rounded_length(until.since(mark.at)));
+                without_holder(builder, lease, mark.at, until, &[&long, "lock-delay"]);
+            }
+            LeaseEvent::Vacant => without_holder(
+                builder,
+                lease,
+                mark.at,
+                builder.scene.end,
+                &["nobody takes over", "no holder"],
+            ),
             LeaseEvent::Copied { from } => copy(builder, lease, mark, from, true),
             LeaseEvent::NotCopied { from } => copy(builder, lease, mark, from, false),
             LeaseEvent::Vote { candidate } => vote(builder, lease, mark, candidate),
@@ -98,7 +108,14 @@ fn overdue(builder: &mut LayoutBuilder<'_>, lane: usize, lease: &Lease, bar: Rec
     }
 }
 
-fn lock_delay(builder: &mut LayoutBuilder<'_>, lease: &Lease, from: SimTime, until: SimTime) {
+/// Adds a named line for a time after a lease in which nobody has its lock.
+fn without_holder(
+    builder: &mut LayoutBuilder<'_>,
+    lease: &Lease,
+    from: SimTime,
+    until: SimTime,
+    texts: &[&str],
+) {
     let (Some(&lock), Some((lane, _)), Some((x0, x1))) =
         (builder.lock_lane(&lease.lock), builder.lane(lease.worker), builder.x_range(from, until))
     else {
@@ -107,8 +124,7 @@ fn lock_delay(builder: &mut LayoutBuilder<'_>, lease: &Lease, from: SimTime, unt
     let y = lock.rect.centre().y + HALF_LINE;
     builder.layout.waits.push(WaitLine { lane, x0, x1, y, hue: Hue::Plain });
     let above = Rect::span(x0, y - 2.0 * HALF_LINE, x1, y);
-    let texts = [&*format!("lock-delay, {}", rounded_length(until.since(from))), "lock-delay"];
-    builder.label(Hue::Plain, 2).texts(LabelStyle::Stop, &texts, &|width| centred(above, width));
+    builder.label(Hue::Plain, 2).texts(LabelStyle::Stop, texts, &|width| centred(above, width));
 }
 
 fn copy(builder: &mut LayoutBuilder<'_>, lease: &Lease, mark: &FocusMark, from: ProcessId, arrives: bool) {

@@ -3,6 +3,7 @@
 
 use kernel::SimTime;
 use scenario::facts::{EntryKind, RowStep, Write, WriteKind};
+use scenario::focus::{FocusMark, MarkSubject, WriteRole};
 use scenario::terms::{Check, StoreTerms};
 use scenario::{FocusStep, StepSubject};
 
@@ -142,6 +143,10 @@ fn wall_label(builder: &mut LayoutBuilder<'_>, store: &StoreLane<'_>, text: &str
 pub(crate) fn verdict(scene: &Scene<'_>, write: &Write) -> String {
     let check = scene.terms.store(write.store).map_or(Check::Nothing, |store| store.check);
     let number = |token| scene.terms.token(token);
+    let is_overwrite = |mark: &FocusMark| {
+        let MarkSubject::Write(index, WriteRole::Overwrite) = mark.subject else { return false };
+        scene.facts.writes[index].record == write.record
+    };
     match (write.accepted, write.token, write.fence) {
         (false, Some(token), Some(fence)) if token < fence => {
             format!("{} < {}, rejected", number(token), number(fence))
@@ -164,6 +169,7 @@ pub(crate) fn verdict(scene: &Scene<'_>, write: &Write) -> String {
         (true, ..) if write.stale => "stale write accepted".to_owned(),
         (true, ..) if write.unlocked => "accepted without the lock".to_owned(),
         (true, ..) if write.duplicates > 0 => "repeated write accepted".to_owned(),
+        (true, ..) if scene.marks().iter().any(is_overwrite) => "overwrites an unread update".to_owned(),
         (true, ..) => "accepted".to_owned(),
     }
 }

@@ -247,6 +247,8 @@ fn outcome(builder: &mut LayoutBuilder<'_>, arrow: &Arrow) -> bool {
         long = verdict(builder.scene, write);
         if write.stale && write.accepted {
             &[&long, "stale, accepted", "accepted"]
+        } else if role_of(builder.scene, nth) == Some(WriteRole::Overwrite) {
+            &[&long, "overwrites"]
         } else {
             &[&long, short_verdict(write)]
         }

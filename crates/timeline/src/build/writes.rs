@@ -163,7 +163,8 @@ fn replays(builder: &mut LayoutBuilder<'_>, store: &StoreLane<'_>, named: &mut V
 }
 
 fn mark(builder: &LayoutBuilder<'_>, store: &StoreLane<'_>, nth: usize, write: &Write, x: f64) -> Mark {
-    let tone = tone(write);
+    let is_overwrite = role_of(builder.scene, nth) == Some(WriteRole::Overwrite);
+    let tone = if is_overwrite { MarkTone::Harmful } else { tone(write) };
     let kind = match write.kind {
         WriteKind::Raise => MarkKind::Raise,
         WriteKind::Item { .. } => MarkKind::Item,

@@ -114,9 +114,9 @@ fn a_later_outage_is_no_cause_of_the_longest_one() {
 #[test]
 fn an_event_of_both_runs_is_no_difference() {
     let run = explained(EARLIER_LOSS);
-    let (reason, without) = effect(&run).text.split_once("Without it").unwrap();
+    let text = &effect(&run).text;
     assert_eq!(effect(&run).difference.as_ref().unwrap().at.since(SimTime::ZERO).as_micros() / 10_000, 456);
-    assert!(numbers(without).contains(&20) && !numbers(reason).contains(&20), "{reason}");
+    assert!(!numbers(text).contains(&20), "{text}");
 }
 
 #[test]

@@ -3,3 +3,4 @@
 mod effects;
 mod examples;
 mod sentences;
+mod truth;

@@ -31,6 +31,7 @@ fn no_golden_file_is_without_its_story() {
             "sample-notes.txt",
             "printed-settings.txt",
             "sentences.txt",
+            "truth.txt",
         ]
         .map(str::to_owned),
     );

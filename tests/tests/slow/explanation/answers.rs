@@ -7,9 +7,9 @@ use kernel::{SimTime, Span};
 use scenario::facts::Block;
 use scenario::{Availability, FaultEffect, FaultRole, Run, simulate};
 
-use super::drops::{Dropped, drops, short_run};
+use super::drops::{Dropped, aimed_drops, drops, short_run};
 use super::laws::without;
-use super::statements::{false_statements, is_in, statements};
+use super::statements::{Said, false_statements, is_in, statements};
 use crate::sampling::sample;
 
 const WORDS_MAX: usize = 30;
@@ -63,14 +63,22 @@ fn false_absences(run: &Run, text: &str) -> Vec<String> {
         {
             let (Some((_, rest)), Some(last)) = (text.split_once(&claim), last) else { continue };
             let clause = rest.split(". ").next().unwrap().split(", ").next().unwrap();
-            let after = clause.split_once(" after ").map(|(_, time)| time.split(' ').next().unwrap());
-            let seconds = after.map_or(-1.0, |seconds| seconds.parse::<f64>().unwrap());
-            if last.as_micros() as f64 / 1e6 > seconds + 0.0051 {
+            let after = clause.split_once(" after ").map(|(_, time)| Said::parse(time).unwrap());
+            if after.is_none_or(|after| after.is_before(last)) {
                 refuted.push(format!("{name} has one at {last:?}: {text}"));
             }
         }
     }
     refuted
+}
+
+/// Returns true if a run says this sentence too, or has the rejection that it names.
+fn is_true_of(run: &Run, sentence: &str) -> bool {
+    let mut rejected = run.facts.writes.iter().filter(|write| write.stale && !write.accepted);
+    run.focus.summary == sentence
+        || run.focus.availability.as_ref().is_some_and(|besides| besides.contains(sentence))
+        || rejected
+            .any(|write| sentence.starts_with(&format!("The store rejected {}'s", run.name(write.worker))))
 }
 
 /// Returns the defects of an answer about `run`. `quote` precedes a sentence of the `other` run.
@@ -91,6 +99,11 @@ fn defects(text: &str, quote: &str, run: &Run, other: &Run) -> Vec<String> {
     }
     let besides = other.focus.availability.clone().unwrap_or_default();
     check(quoted.is_none_or(|quoted| quoted == other.focus.summary || besides.contains(quoted)), "misquoted");
+    check(quoted.is_none_or(|quoted| !is_true_of(run, quoted)), "also true of this run");
+    check(
+        !text.contains(", no write was stale") || other.facts.writes.iter().all(|write| !write.stale),
+        "has a stale write",
+    );
     check(
         !text.contains(", no holder lost") || other.assessment.availability == Availability::Ok,
         "has a loss",
@@ -136,7 +149,7 @@ fn fault_defects(run: &Run, block: &Block, effect: &FaultEffect) -> Vec<String> 
 #[test]
 fn the_answer_to_a_drop_is_short_and_true() {
     let (mut found, mut stated, mut idle) = (Vec::new(), 0, 0);
-    for Dropped { name, run, .. } in drops(sample(200, 5_000)) {
+    for Dropped { name, run, .. } in drops(sample(200, 5_000)).chain(aimed_drops(sample(40, 1_000))) {
         let run = run.explained();
         for block in &run.facts.blocks {
             let effect = &run.focus.faults[usize::from(block.fault.0)];

@@ -4,7 +4,7 @@ use document::model::FaultKind;
 use document::{Document, Dur};
 use explore::{CommonFault, Placement, SafetySearch, add_common_fault};
 use kernel::{Rng, SimTime, Span, Stream};
-use scenario::{Run, Simulation};
+use scenario::{Group, Run, Simulation};
 
 use crate::assessment::laws::documents;
 use crate::sampling::seeds;
@@ -65,4 +65,80 @@ pub(super) fn drops_of(seeds: impl Iterator<Item = u64>) -> impl Iterator<Item =
         }
         Some(Dropped { name: format!("seed {seed}, {name}"), document, run })
     })
+}
+
+/// Returns explained runs of the stories in turn, each with the faults that `add` gives it.
+fn stories_with(
+    count: u64,
+    add: fn(&mut Rng, &mut Document, &Run) -> Option<()>,
+) -> impl Iterator<Item = Dropped> {
+    seeds(count).filter_map(move |seed| {
+        let stories = scenario::stories();
+        let story = &stories[(seed % stories.len() as u64) as usize];
+        let mut document = Document::parse(story.text).unwrap();
+        let plain = short_run(&document)?;
+        add(&mut Rng::new(Stream::new(seed, 27_055, 0)), &mut document, &plain)?;
+        let run = short_run(&document)?.explained();
+        Some(Dropped { name: format!("seed {seed}, {}", story.name), document, run })
+    })
+}
+
+fn up_to(rng: &mut Rng, most: Span) -> Span {
+    most.scaled(1 + rng.below(20), 20)
+}
+
+/// Returns stories with two further faults of one process. The second begins before the first is over.
+pub(super) fn overlapping_faults(count: u64) -> impl Iterator<Item = Dropped> {
+    use FaultKind::{ClockDrift, Crash, DiskStall, Pause, PowerOff, Suspend};
+    const PAIRS: [[FaultKind; 2]; 8] = [
+        [Pause, Pause],
+        [Crash, Crash],
+        [Pause, Crash],
+        [Crash, Pause],
+        [Pause, Suspend],
+        [Crash, PowerOff],
+        [ClockDrift, ClockDrift],
+        [DiskStall, DiskStall],
+    ];
+    stories_with(count, |rng, document, run| {
+        let group = *pick(rng, &[Group::Workers, Group::LockService]);
+        let on = &run.topology.group(group).next()?.name;
+        let third = run.scenario.duration.0.scaled(1, 3);
+        let mut at = up_to(rng, third);
+        for kind in *pick(rng, &PAIRS) {
+            let length = up_to(rng, third);
+            document.add_fault(kind, on, Dur(at), Dur(length)).ok()?;
+            at += up_to(rng, length);
+        }
+        Some(())
+    })
+}
+
+/// Returns stories whose last fault is a jump or a drift of the first lock server's clock.
+pub(super) fn server_skews(count: u64) -> impl Iterator<Item = Dropped> {
+    stories_with(count, |rng, document, run| {
+        let on = &run.topology.group(Group::LockService).next()?.name;
+        let duration = run.scenario.duration.0;
+        let at = Dur(up_to(rng, duration.scaled(1, 4)));
+        let length = Dur(up_to(rng, duration));
+        let size = if rng.below(3) == 0 {
+            format!("kind = 'clock-jump'\nby = '{}{length}'", pick(rng, &["", "-"]))
+        } else {
+            format!(
+                "kind = 'clock-drift'\nfor = '{length}'\nppm = {}",
+                pick(rng, &[-500_000, 1_000_000, 3_000_000])
+            )
+        };
+        let text = format!(
+            "{}\n[[fault]]\nid = 'server-skew'\non = '{on}'\nat = '{at}'\n{size}",
+            document.to_toml()
+        );
+        *document = Document::parse(&text).ok()?;
+        Some(())
+    })
+}
+
+/// Returns overlapping faults and skews of servers, which random drops seldom make.
+pub(super) fn aimed_drops(count: u64) -> impl Iterator<Item = Dropped> {
+    overlapping_faults(count).chain(server_skews(count))
 }

@@ -7,7 +7,7 @@ use document::{Document, Dur};
 use explore::{HolderFault, Safety, SafetySearch};
 use fencepost_tests::explained::text_of;
 use kernel::SimTime;
-use scenario::facts::{Block, WriteKind};
+use scenario::facts::{Block, IncidentKind, WriteKind};
 use scenario::{Availability, Data, FaultRole, Run, StepSubject, Trial, report, simulate};
 use timeline::Frame;
 use timeline::svg::{SvgOptions, framed_svg};
@@ -50,12 +50,19 @@ fn has_own_step(run: &Run, block: &Block) -> bool {
     run.focus.steps.iter().any(|step| step.subject == StepSubject::Fault(block.fault))
 }
 
-/// Equal faults, and those after the third, share a step.
+/// Equal or joined faults, and those after the third, share a step.
 fn is_in_steps(run: &Run, block: &Block) -> bool {
     let past = run.topology.faults[usize::from(block.fault.0)].kind.text().past;
     let words =
         past.split(['{', '}']).step_by(2).flat_map(str::split_whitespace).filter(|word| *word != "was");
-    has_own_step(run, block)
+    let interval = |block| run.facts.interval(block, &run.topology);
+    let is_joined = |other| {
+        (interval(other).from, interval(other).until) == (interval(block).from, interval(block).until)
+    };
+    run.facts
+        .blocks
+        .iter()
+        .any(|other| other.target == block.target && is_joined(other) && has_own_step(run, other))
         || run.focus.steps.iter().any(|step| {
             let is_shared =
                 step.text.contains("; ") || (step.at == block.from && step.text.contains("the same"));
@@ -238,6 +245,20 @@ fn a_hint_is_true_when_it_is_followed() {
     assert!(followed >= 3, "only {followed} hints were followed");
 }
 
+/// Replays the reads and writes as increments of a counter. Returns how many of them its final value lacks.
+fn missing_increments(run: &Run) -> u64 {
+    let reads = run.facts.incidents.iter().filter(|one| matches!(one.what, IncidentKind::Read { .. }));
+    let writes =
+        run.facts.writes.iter().filter(|one| one.accepted && matches!(one.kind, WriteKind::Item { .. }));
+    let mut values = BTreeMap::new();
+    for write in writes {
+        let read = reads.clone().rfind(|read| read.process == write.worker && read.at <= write.sent).unwrap();
+        let seen = values.range(..read.record).next_back().map_or(0, |(_, value)| *value);
+        values.insert(write.record, seen + 1);
+    }
+    values.len() as u64 - values.values().next_back().unwrap()
+}
+
 #[test]
 fn a_number_counts_what_its_sentence_names() {
     let mut counted = 0;
@@ -254,8 +275,7 @@ fn a_number_counts_what_its_sentence_names() {
         let expected = if store.guard().uses_client_clock() {
             continue;
         } else if summary.contains(" lost: ") && !repeated.is_empty() {
-            // Each further write of the same value replaces one update.
-            vec![repeated.iter().map(|times| times - 1).sum()]
+            vec![missing_increments(&run)]
         } else if let (Some(&least), Some(&most)) = (repeated.iter().min(), repeated.iter().max()) {
             let range = if least == most { vec![most] } else { vec![least, most] };
             [vec![repeated.len() as u64], range].concat()

@@ -2,7 +2,7 @@
 
 use kernel::{ProcessId, SimTime, Span};
 use scenario::Run;
-use scenario::facts::{Ending, IncidentKind};
+use scenario::facts::{DeadlineBy, Ending, IncidentKind};
 
 /// A time in a sentence, with the error that its rounding allows.
 #[derive(Clone, Copy, Debug)]
@@ -13,7 +13,7 @@ pub(super) struct Said {
 
 impl Said {
     /// Reads a time such as "6 min 1.5 s" from the beginning of a text.
-    fn parse(text: &str) -> Option<Self> {
+    pub(super) fn parse(text: &str) -> Option<Self> {
         let words: Vec<&str> = text.split(' ').collect();
         let mut total = None;
         for pair in words.chunks_exact(2) {
@@ -98,6 +98,13 @@ fn events(run: &Run, clause: &str) -> Vec<(ProcessId, SimTime)> {
     let grants = facts.leases.iter().map(|lease| (lease.worker, lease.granted));
     if has(&["that began"]) && clause.ends_with("began") {
         faults.collect()
+    } else if has(&["still renewed"]) {
+        let deadlines =
+            facts.leases.iter().flat_map(|lease| lease.deadlines.iter().map(|one| (lease.worker, one)));
+        deadlines
+            .filter(|(_, one)| one.by == DeadlineBy::Renewal)
+            .map(|(worker, one)| (worker, one.set))
+            .collect()
     } else if has(&["lease expire", "delivery time"]) {
         expiries(run)
     } else if has(&["acquired ", " gets ", "got the lock", "received the", "received message", "was granted"])

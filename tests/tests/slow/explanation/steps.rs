@@ -6,7 +6,7 @@ use scenario::facts::{Ending, Write, WriteKind};
 use scenario::{FaultRole, Run, Tone, Trial, simulate};
 use timeline::{Frame, Options, Scene, layout};
 
-use super::drops::{Dropped, drops};
+use super::drops::{Dropped, aimed_drops, drops};
 use super::laws::without;
 use super::statements::{expiries, false_statements, statements};
 use crate::sampling::sample;
@@ -133,6 +133,18 @@ fn expiry_defects(run: &Run) -> Vec<String> {
     Vec::from_iter(expires.then(|| "the lock expires in a longer run".to_owned()))
 }
 
+/// Finds a holder that is said to have had no renewal since a fault, although all holders of that name had one.
+fn renewal_defects(run: &Run) -> Vec<String> {
+    let sentence = run.focus.cause.split(". ").next().unwrap_or_default();
+    let Some((name, faults)) = sentence.split_once(" got no renewal ") else { return Vec::new() };
+    let holds = run.facts.beliefs.iter().filter(|hold| run.name(hold.worker) == name);
+    let Some(renewed) = holds.filter_map(|hold| Some(hold.last_renewal()?.sent)).min() else {
+        return Vec::new();
+    };
+    let refuted = statements(faults).into_iter().filter(|start| start.at.is_before(renewed));
+    refuted.map(|_| format!("{name} renewed at {renewed}")).collect()
+}
+
 fn concurrency_defects(run: &Run) -> Vec<String> {
     let said = format!("{} {}", run.focus.summary, run.focus.availability.clone().unwrap_or_default());
     let is_shown =
@@ -143,7 +155,9 @@ fn concurrency_defects(run: &Run) -> Vec<String> {
 
 #[test]
 fn causes_and_steps_agree_with_the_run_and_its_picture() {
-    let dropped = drops(sample(200, 5_000)).map(|Dropped { name, run, .. }| (name, run.explained()));
+    let dropped = drops(sample(200, 5_000))
+        .chain(aimed_drops(sample(40, 1_000)))
+        .map(|Dropped { name, run, .. }| (name, run.explained()));
     let (mut found, mut groups) = (Vec::new(), 0);
     for (name, run) in runs().into_iter().chain(dropped).filter(|(_, run)| run.focus.is_tested) {
         let defects = [
@@ -153,6 +167,7 @@ fn causes_and_steps_agree_with_the_run_and_its_picture() {
             cause_defects,
             expiry_defects,
             concurrency_defects,
+            renewal_defects,
         ]
         .map(|find| find(&run));
         let defects = defects.concat();

@@ -105,7 +105,7 @@ impl Clash<'_> {
             has_passed && incident.process == late.worker && (old.granted..=last_check).contains(&incident.at)
         });
         let checks_nothing = run.scenario.store.iter().all(|store| store.checks_nothing());
-        let length = pause.until?.since(pause.from);
+        let length = run.facts.interval(pause, &run.topology).length?;
         checks_nothing.then_some(Defeat::PausedPastLease { late: late.worker, length, follows_check })
     }
 }

@@ -1,19 +1,19 @@
 //! Faults and wrong clocks as candidates for causes.
 
 use document::model::{Fault, FaultKind, PausePoint};
-use kernel::{ProcessId, RecordId, SimTime};
+use kernel::{ProcessId, RecordId, SimTime, Span};
 
 use super::{Candidate, Cause, Explainer, Removal};
 use crate::explain::clocks::{deciding_clocks, timestamp_clock};
 use crate::explain::outcome::Outcome;
-use crate::judge::facts::{Block, Ending, FaultTarget, IncidentKind, WrongClock};
+use crate::judge::facts::{Block, Ending, FaultInterval, FaultTarget, IncidentKind, WrongClock};
 use crate::judge::verdict::LostBy;
 use crate::world::topology::Group;
 
 impl Explainer<'_> {
     /// Returns the wrong clocks, and the faults that took effect.
     pub(super) fn faults(&self) -> Vec<Candidate> {
-        let suspects = self.suspects();
+        let suspects = self.without_contained(self.suspects());
         let mut all = Vec::new();
         let mut add = |at, what, removal, record| {
             all.push(Candidate { at, what, removal, is_cause: suspects.contains(&record), record });
@@ -63,6 +63,60 @@ impl Explainer<'_> {
             && matches!(fault, Some(Fault::Pause(pause)) if pause.point == PausePoint::BeforeSend)
     }
 
+    pub(crate) fn interval(&self, block: &Block) -> FaultInterval {
+        self.facts.interval(block, self.topology)
+    }
+
+    /// Returns true if two faults keep one target in one state, without a break.
+    pub(crate) fn are_joined(&self, one: &Block, other: &Block) -> bool {
+        if one.target != other.target {
+            return false;
+        }
+        let [first, second] = [one, other].map(|block| self.interval(block));
+        let is_down = |block| matches!(self.kind(block), FaultKind::Crash | FaultKind::Failover);
+        let is_same_state = self.kind(one) == self.kind(other) || (is_down(one) && is_down(other));
+        let is_same_time = (first.from, first.until) == (second.from, second.until);
+        is_same_state && is_same_time && (first.is_joined || second.is_joined)
+    }
+
+    /// Returns true if a fault is joined with an earlier one of these.
+    pub(crate) fn continues(&self, block: &Block, others: &[&Block]) -> bool {
+        others.iter().any(|earlier| earlier.record < block.record && self.are_joined(earlier, block))
+    }
+
+    /// Returns true for a drift during which a later one gave the clocks another rate.
+    pub(crate) fn is_overridden(&self, block: &Block) -> bool {
+        if self.kind(block) != FaultKind::ClockDrift {
+            return false;
+        }
+        let FaultInterval { from, until, .. } = self.interval(block);
+        let rate = |drift: &Block| &self.topology.fault(drift.fault).details.detail;
+        self.facts.drifts_of(&block.target, self.topology).any(|other| {
+            let is_later = other.record > block.record || other.from > from;
+            is_later && rate(other) != rate(block) && until.is_none_or(|until| other.from < until)
+        })
+    }
+
+    /// Returns true if the subject's lease ended while it was stopped or cut off for at least this long.
+    pub(super) fn was_out_of_reach(&self, least: Span) -> bool {
+        let (Some(worker), Some((ended, _))) = (self.subject.worker, self.subject.ended()) else {
+            return false;
+        };
+        let client = self.topology.sidecar_of(worker).unwrap_or(worker);
+        let host = self.topology.host_of(client);
+        self.facts.blocks_at(client, host, ended, ended).any(|block| {
+            let stops_renewals = match &block.target {
+                FaultTarget::Links(links) => {
+                    let mut servers = self.topology.group(Group::LockService);
+                    self.kind(block) == FaultKind::Partition
+                        && servers.all(|server| links.contains(&(host, server.host)))
+                }
+                _ => self.kind(block).stops_processes(),
+            };
+            stops_renewals && self.interval(block).length.is_none_or(|length| length >= least)
+        })
+    }
+
     pub(crate) fn kind(&self, block: &Block) -> FaultKind {
         self.topology.fault(block.fault).kind
     }
@@ -92,6 +146,23 @@ impl Explainer<'_> {
         let sidecar = self.topology.sidecar_of(worker);
         !is_of_stores
             && (self.affects(block, worker) || sidecar.is_some_and(|sidecar| self.affects(block, sidecar)))
+    }
+
+    /// Removes the faults that begin and end within an earlier suspect with the same effect.
+    fn without_contained(&self, mut suspects: Vec<RecordId>) -> Vec<RecordId> {
+        let end = |block: &Block| block.until.unwrap_or(SimTime::NEVER);
+        for block in &self.facts.blocks {
+            let outlasting: Vec<&Block> = self
+                .facts
+                .blocks
+                .iter()
+                .filter(|other| suspects.contains(&other.record) && end(other) >= end(block))
+                .collect();
+            if self.continues(block, &outlasting) {
+                suspects.retain(|record| *record != block.record);
+            }
+        }
+        suspects
     }
 
     /// Returns the records of the faults and clocks that the trace suggests as causes.

@@ -111,14 +111,18 @@ impl Explainer<'_> {
             is_lost && set.max_duration.is_some_and(|most| has_reached(most.0)),
             |worker| renew(worker).max_duration = None,
         );
-        let rare = set.every.filter(|every| every.0 > usual.renew_every.max(expires_after.scaled(1, 2)));
+        // No rate of renewals bridges a whole lease. Another one would change the outcome only by its timing.
+        let could_renew = client.ttl == Span::ZERO || !self.was_out_of_reach(expires_after);
+        let rare = set
+            .every
+            .filter(|every| could_renew && every.0 > usual.renew_every.max(expires_after.scaled(1, 2)));
         add(
             "renew.every",
             rare.map(|every| WorkerSetting::RenewalInterval(every.0)),
             is_lost && has_no_fault && set.max_duration.is_none(),
             |worker| renew(worker).every = None,
         );
-        let late = set.retry.filter(|retry| retry.0 > usual.retry.max(usual.renew_every));
+        let late = set.retry.filter(|retry| could_renew && retry.0 > usual.retry.max(usual.renew_every));
         add("renew.retry", late.map(|retry| WorkerSetting::Retry(retry.0)), is_lost, |worker| {
             renew(worker).retry = None
         });

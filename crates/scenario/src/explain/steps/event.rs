@@ -39,8 +39,11 @@ pub(crate) enum Event<'a> {
     },
     /// The next grant came only after a late write.
     LateGrant,
-    /// The worker asked for this lock, and never got one.
-    NeverGranted(&'a str),
+    /// The worker asked for this lock, and got none in this run.
+    NeverGranted {
+        lock: &'a str,
+        still_waits: bool,
+    },
     LeaseEnded(Ending),
     /// This worker replaced the lease of the process. `was_valid` is true if that was running and in time.
     Replaced {
@@ -56,6 +59,8 @@ pub(crate) enum Event<'a> {
     },
     /// The holder's renewals kept its lease from expiring.
     Renewed,
+    /// The service renewed the lease until this time, after its holder had given up.
+    RenewedLate(SimTime),
     /// The holder had no confirmation of its lease for this long.
     Unconfirmed(Span),
 
@@ -110,6 +115,8 @@ pub(crate) enum Event<'a> {
         first: Option<&'a Write>,
         second: &'a Write,
     },
+    /// The write replaced an update of this worker, which the final value lacks.
+    Overwrote(ProcessId),
     Requeued,
 }
 

@@ -11,7 +11,7 @@ use crate::world::topology::Group;
 const FAULT_STEPS_MAX: usize = 3;
 
 impl Steps<'_> {
-    /// Adds the faults and wrong clocks among the causes and the influences. Equal faults are one step.
+    /// Adds the faults and wrong clocks among the causes and the influences. Equal or joined faults are one step.
     pub(super) fn faults(&mut self, Attribution { causes, influences, .. }: &Attribution) {
         let (explainer, topology) = (self.explainer, self.explainer.topology);
         for cause in causes.iter().chain(influences) {
@@ -23,9 +23,12 @@ impl Steps<'_> {
         }
         let mut blocks = [self.causes.clone(), explainer.blocks_of(influences)].concat();
         kernel::order::by_key(&mut blocks, |block| block.record);
+
+        let (further, blocks): (Vec<&Block>, Vec<&Block>) =
+            blocks.iter().partition(|block| explainer.continues(block, &blocks));
         let likeness = |block: &Block| {
             let fault = topology.fault(block.fault);
-            (fault.kind, block.from, block.until, &fault.details.detail, &fault.details.links)
+            (fault.kind, block.from, explainer.interval(block), &fault.details.detail, &fault.details.links)
         };
         for block in &blocks {
             let equal: Vec<&Block> =
@@ -34,8 +37,9 @@ impl Steps<'_> {
                 continue;
             }
             let Some(member) = hit_by(block, topology).next() else { continue };
-            self.add(Rank::Fault, block.from, member.process, Event::Faults(equal)).subject =
-                StepSubject::Fault(block.fault);
+            let step = self.add(Rank::Fault, block.from, member.process, Event::Faults(equal));
+            step.subject = StepSubject::Fault(block.fault);
+            step.further_faults = further.iter().filter(|other| explainer.are_joined(block, other)).count();
         }
         if let Some(first) = blocks.iter().find(|block| explainer.affects_group(block, Group::LockService)) {
             self.new_leader(first);

@@ -58,6 +58,8 @@ pub(crate) struct Step<'a> {
     pub(crate) group: Option<WriteGroup>,
     /// True if the full verdict needs the fact to link the causes to the finding.
     pub(crate) is_link: bool,
+    /// Number of further faults in the interval that the step states.
+    further_faults: usize,
     rank: Rank,
 }
 
@@ -73,6 +75,8 @@ impl<'a> Explainer<'a> {
         steps.holder();
         steps.writes();
         steps.counted_writes();
+        steps.overwrite();
+        steps.late_renewal();
         steps.foreign_release();
         steps.requeue();
         steps.dead_letter();
@@ -87,7 +91,9 @@ pub(crate) fn listed(steps: Vec<Step<'_>>) -> Vec<Step<'_>> {
     let mut all: Vec<_> = steps.into_iter().filter(|step| step.rank != Rank::Unlisted).enumerate().collect();
     kernel::order::by_key(&mut all, |(place, step)| (step.rank, *place));
     let wanted = all.iter().filter(|(_, step)| step.rank != Rank::Filler).count();
-    all.truncate(wanted.clamp(FILLED, STEPS_MAX));
+    // Faults that share a step each have a block, so they leave the picture no more room for fillers.
+    let further_faults = all.iter().map(|(_, step)| step.further_faults).sum();
+    all.truncate(wanted.clamp(FILLED.saturating_sub(further_faults), STEPS_MAX));
     kernel::order::by_key(&mut all, |(place, step)| (step.fact.at, *place));
     all.into_iter().map(|(_, step)| step).collect()
 }
@@ -103,7 +109,15 @@ struct Steps<'a> {
 impl<'a> Steps<'a> {
     fn add_fact(&mut self, rank: Rank, fact: Fact<'a>) -> &mut Step<'a> {
         let (index, subject) = (self.all.len(), StepSubject::Process);
-        self.all.push(Step { fact, joined: Vec::new(), subject, group: None, is_link: false, rank });
+        self.all.push(Step {
+            fact,
+            joined: Vec::new(),
+            subject,
+            group: None,
+            is_link: false,
+            further_faults: 0,
+            rank,
+        });
         &mut self.all[index]
     }
 

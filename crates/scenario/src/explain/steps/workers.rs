@@ -37,6 +37,16 @@ impl<'a> Steps<'a> {
         }
     }
 
+    /// Adds the renewal that kept the lock taken after the subject had given it up.
+    pub(super) fn late_renewal(&mut self) {
+        let Explainer { facts, subject, .. } = self.explainer;
+        if let Some(lease) = subject.lease
+            && let Some(renewal) = facts.late_renewal(lease)
+        {
+            self.add(Rank::Context, renewal.set, lease.worker, Event::RenewedLate(renewal.until));
+        }
+    }
+
     /// Adds why the workers that could have gone on with the work did not.
     pub(super) fn other_workers(&mut self) {
         match self.explainer.outcome {
@@ -101,15 +111,25 @@ impl<'a> Steps<'a> {
         self.add(Rank::Context, first.at, first.process, Event::SkippedRuns(count));
     }
 
-    /// Adds the first worker that asked for a lock and never held one.
+    /// Adds the first worker that asked for a lock and never held one, unless another worker took over.
     fn without_grant(&mut self) {
-        let facts = self.explainer.facts;
+        let Explainer { facts, subject, .. } = self.explainer;
+        if self.explainer.next_lease().is_some_and(|next| Some(next.worker) != subject.worker) {
+            return;
+        }
         let is_in_vain = |wait: &&LockWait| {
             facts.leases.iter().all(|lease| lease.worker != wait.worker)
                 && facts.beliefs.iter().all(|belief| belief.worker != wait.worker)
         };
         if let Some(wait) = facts.lock_waits.iter().find(is_in_vain) {
-            self.add(Rank::Context, wait.from, wait.worker, Event::NeverGranted(&wait.lock));
+            let still_waits =
+                facts.lock_waits.iter().any(|last| last.worker == wait.worker && last.until.is_none());
+            self.add(
+                Rank::Context,
+                wait.from,
+                wait.worker,
+                Event::NeverGranted { lock: &wait.lock, still_waits },
+            );
         }
     }
 

@@ -5,6 +5,7 @@ use stores::Kind;
 use super::{Event, Fact, Rank, Sending, StepSubject, Steps};
 use crate::explain::Explainer;
 use crate::explain::outcome::{Outcome, Subject};
+use crate::judge::assessment::{LostUpdate, first_lost_update};
 use crate::judge::facts::{Block, Incident, IncidentKind, Write, WriteKind};
 
 pub(super) fn is_item(write: &&Write) -> bool {
@@ -29,7 +30,7 @@ impl<'a> Steps<'a> {
         }
         match explainer.write_before(write, claim.is_some()) {
             Some(met) => _ = self.add_write(Rank::Cause, Event::Wrote(met), met),
-            None => self.read_before(write),
+            None => self.outdated_read(write),
         }
         self.passed_check();
         self.add_write(Rank::Outcome, self.unusual(write), write).is_link = !write.stale;
@@ -62,7 +63,7 @@ impl<'a> Steps<'a> {
             let kind = self.explainer.kind(block);
             kind.stops_processes()
                 && !kind.is_crash()
-                && block.until.is_some_and(|until| until <= write.sent)
+                && self.explainer.interval(block).until.is_some_and(|until| until <= write.sent)
                 && self.all.iter().any(|step| step.subject == StepSubject::Fault(block.fault))
         };
         let mut faults = facts.blocks_at(write.worker, topology.host_of(write.worker), lost, write.sent);
@@ -70,17 +71,25 @@ impl<'a> Steps<'a> {
     }
 
     /// Adds the read of the next holder that a stale write made outdated.
-    fn read_before(&mut self, write: &Write) {
-        let Some(next) = self.explainer.successor() else { return };
-        let is_read = |read: &&Incident| {
-            read.process == next.worker
-                && (next.granted..=write.at).contains(&read.at)
-                && matches!(read.what, IncidentKind::Read { from, .. } if from == write.store)
-        };
+    fn outdated_read(&mut self, write: &Write) {
         if write.corrupting
-            && let Some(read) = self.explainer.facts.incidents.iter().find(is_read)
+            && let Some(read) = self.explainer.read_before(write)
         {
-            self.add(Rank::Cause, read.at, next.worker, Event::Read(write.store));
+            self.add(Rank::Cause, read.at, read.process, Event::Read(write.store));
+        }
+    }
+
+    /// Adds the write that lost an update, unless it has a step as a stale one.
+    pub(super) fn overwrite(&mut self) {
+        let Explainer { scenario, topology, facts, .. } = self.explainer;
+        let Some(LostUpdate { lost, by }) = first_lost_update(scenario, topology, facts) else { return };
+        let event = Event::Overwrote(lost.worker);
+        let is_own =
+            |subject| matches!(subject, StepSubject::Write(index) if facts.writes[index].record == by.record);
+        match self.all.iter_mut().find(|step| is_own(step.subject)) {
+            Some(step) if matches!(step.fact.event, Event::Stale { .. }) => {}
+            Some(step) => step.fact.event = event,
+            None => _ = self.add_write(Rank::Outcome, event, by),
         }
     }
 
@@ -128,6 +137,16 @@ impl<'a> Explainer<'a> {
         writes[..writes.partition_point(|other| other.record < write.record)]
             .iter()
             .filter(move |other| other.store == store)
+    }
+
+    /// Returns the next holder's first read of the store before a stale write.
+    pub(crate) fn read_before(&self, write: &Write) -> Option<&'a Incident> {
+        let next = self.successor()?;
+        self.facts.incidents.iter().find(|read| {
+            read.process == next.worker
+                && (next.granted..=write.at).contains(&read.at)
+                && matches!(read.what, IncidentKind::Read { from, .. } if from == write.store)
+        })
     }
 
     pub(super) fn repetition(&self, second: &'a Write) -> Event<'a> {

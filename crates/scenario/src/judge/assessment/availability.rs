@@ -1,12 +1,12 @@
 //! Finds lost locks, stuck locks and work without progress.
 
-use document::model::{Availability, FaultKind, Scenario};
+use document::model::{Availability, FaultKind, Scenario, Step};
 use kernel::{Map, ProcessId, SimTime, Span};
 
 use super::Assessor;
 use crate::judge::facts::{Incident, IncidentKind, Lease, Loss, RowState};
 use crate::judge::verdict::{
-    Activity, Hold, Period, covered, instant_work, periods_of, waits, without, without_waits,
+    Activity, Hold, LostBy, Period, covered, instant_work, periods_of, waits, without, without_waits,
 };
 use crate::world::topology::Group;
 
@@ -45,6 +45,11 @@ pub(crate) fn idle<'a>(activity: &Activity<'_>, scenario: &'a Scenario) -> Vec<I
     }
     idle.extend(behind_row_locks(activity));
     idle
+}
+
+/// Returns true if each program ends with work that repeats, and so never gives up its lock.
+pub(crate) fn has_only_leaders(scenario: &Scenario) -> bool {
+    scenario.worker.iter().all(|worker| matches!(worker.program.as_deref(), Some([.., Step::Repeat(_)])))
 }
 
 /// Returns the periods in which somebody works under a lock and is not blocked.
@@ -207,6 +212,18 @@ impl<'a> Assessor<'a> {
 
     pub(crate) fn losses(&self) -> impl Iterator<Item = &Hold<'a>> {
         self.activity.holds.iter().filter(|hold| hold.lost.is_some())
+    }
+
+    /// Returns the loss of a hold. If the service has ended it, the lease can have run out before that was recorded.
+    pub(crate) fn earliest_loss<'h>(&self, hold: &Hold<'h>) -> Option<(SimTime, LostBy<'h>)> {
+        let (at, by) = hold.lost?;
+        let end = self.activity.facts.lease_of(hold.belief).and_then(|lease| lease.end(at));
+        if let (Some((end, ending)), LostBy::Service(_) | LostBy::SecondGrant(_)) = (end, by)
+            && end < at
+        {
+            return Some((end, LostBy::Service(ending)));
+        }
+        Some((at, by))
     }
 
     /// Returns a lock that is granted and lost again and again, and how often.

@@ -9,6 +9,7 @@ mod finding;
 mod messages;
 mod settled;
 mod starved;
+mod tally;
 mod unjudged;
 mod updates;
 
@@ -16,12 +17,13 @@ use document::model::Scenario;
 pub use document::model::{Availability, Data};
 use kernel::{ProcessId, Span};
 
-pub(crate) use self::availability::{Idle, unblocked};
+pub(crate) use self::availability::{Idle, has_only_leaders, unblocked};
 pub(crate) use self::blocked::Blocked;
 pub(crate) use self::finding::{Finding, Findings, NOTABLE_IDLE};
 pub(crate) use self::settled::Subject as UnsettledSubject;
 pub use self::settled::Unsettled;
-pub(crate) use self::updates::{is_by_updater, overwrites_update};
+pub(crate) use self::tally::Tally;
+pub(crate) use self::updates::{LostUpdate, first_lost_update, lost_updates, overwrites_update};
 use crate::judge::verdict::{Activity, Verdict, verdict_of};
 
 /// Rating of an event or a verdict.

@@ -1,6 +1,7 @@
 //! Converts readings of host clocks to true time, and finds clocks that are wrong from the start.
 
-use kernel::{ClockSegment, HostId, Map, Rate, RecordId, SimTime, Trace};
+use document::model::{Lock, Timestamps};
+use kernel::{ClockSegment, HostId, Map, Mono, Rate, RecordId, SimTime, Span, Trace, Wall};
 use locks::ClockReading;
 
 use actors::types::SimTypes;
@@ -15,6 +16,15 @@ pub struct WrongClock {
     pub drift_ppm: i32,
     /// First record of a process on the host.
     pub record: RecordId,
+}
+
+/// Returns true if the workers judge when a lease is over, so that no server's clock has a part in it.
+pub(crate) fn is_timed_by_workers(lock: &Lock) -> bool {
+    match lock {
+        Lock::Kubernetes(_) | Lock::DynamodbLockClient(_) | Lock::DynamodbItem(_) | Lock::Handover(_) => true,
+        Lock::PostgresRow(row) => row.timestamps == Timestamps::Client,
+        _ => false,
+    }
 }
 
 /// Clocks of all hosts during a run.
@@ -47,6 +57,35 @@ impl<'a> Clocks<'a> {
             let offset = first.wall.as_micros();
             (offset != 0 || drift_ppm != 0).then_some((*host, offset, drift_ppm))
         })
+    }
+
+    fn mono_at(&self, host: HostId, at: SimTime) -> Mono {
+        let line = self.lines(host).iter().rfind(|line| line.from <= at);
+        line.expect("a host has clocks from the start").mono_at(at)
+    }
+
+    /// Returns the instant at which a host has measured `length` since `from`.
+    pub(crate) fn after(&self, host: HostId, from: SimTime, length: Span) -> SimTime {
+        self.when(host, from, ClockReading::Mono(self.mono_at(host, from) + length))
+    }
+
+    /// Returns the end of a lease that a `server` has only stored, and that the workers judge. Their clocks can
+    /// disagree, so a correct clock counts. If all of their wall clocks err to one side, the nearest one does.
+    pub(super) fn when_for_workers(
+        &self,
+        server: HostId,
+        workers: impl Iterator<Item = HostId>,
+        set: SimTime,
+        reading: ClockReading,
+    ) -> SimTime {
+        let wall = match reading {
+            ClockReading::Mono(mono) => return set + mono.since(self.mono_at(server, set)),
+            ClockReading::Wall(wall) => wall,
+        };
+        let correct = set.max(SimTime::ZERO + wall.since(Wall::from_micros(0)));
+        let ends = workers.map(|host| self.when(host, set, reading)).map(|end| (end, end));
+        let range = ends.reduce(|(first, last), (end, _)| (first.min(end), last.max(end)));
+        range.map_or(correct, |(first, last)| correct.max(first).min(last))
     }
 
     /// Returns the first instant at or after `from` at which a host's clock reads at least

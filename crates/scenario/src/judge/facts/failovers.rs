@@ -77,11 +77,16 @@ fn failover(facts: &Facts, topology: &Topology, block: &Block) -> Option<Failove
         None if topology.fault(block.fault).kind == FaultKind::Failover => *hit.first()?,
         None => leader_before(facts, block).filter(|leader| hit.contains(leader))?,
     };
+    let downtime = facts.downtime(block, server, topology);
+    // A server that is down already leads nothing.
+    if downtime.from < block.from {
+        return None;
+    }
     let successor = if topology.shape.has_leader() {
         let next = facts.leader_terms.iter().find(|term| is_after(term.record, block));
         next.map(|term| (term.process, term.from))
     } else {
-        restart(facts, topology, server, block).map(|at| (server, at))
+        downtime.until.map(|at| (server, at))
     };
     let how = match topology.shape {
         Shape::ReplicatedLog { .. } if topology.only_server().is_none() => Succession::Election,
@@ -108,17 +113,6 @@ fn leader_before(facts: &Facts, block: &Block) -> Option<ProcessId> {
     let before = facts.leader_terms.iter().filter(|term| !is_after(term.record, block));
     let newest = before.max_by_key(|term| term.term)?;
     (newest.until == Some(block.from)).then_some(newest.process)
-}
-
-/// Returns when a server runs again. Other crashes can keep it down after the end of this one.
-fn restart(facts: &Facts, topology: &Topology, server: ProcessId, block: &Block) -> Option<SimTime> {
-    let mut until = block.until?;
-    for other in facts.blocks.iter().filter(|other| crashed(topology, other).contains(&server)) {
-        if other.from < until {
-            until = until.max(other.until?);
-        }
-    }
-    Some(until)
 }
 
 fn fate(

@@ -2,12 +2,12 @@
 
 use std::rc::Rc;
 
-use document::model::Scenario;
+use document::model::{FaultKind, Scenario};
 use kernel::{ProcessId, RecordId, SimTime, Span};
 use locks::message_queue::MessageChange;
 
-use super::Facts;
-use crate::world::topology::Topology;
+use super::{Facts, Loss};
+use crate::world::topology::{Group, Topology};
 
 /// Time during which a server was the leader.
 #[derive(Clone, Debug, PartialEq)]
@@ -82,7 +82,7 @@ pub struct Deadline {
     /// True if the deadline is on the wall clock, false if on the monotonic clock.
     pub on_wall: bool,
     /// True time at which the clock reaches the reading. After the end of the simulation, the clock
-    /// is assumed to keep its rate.
+    /// is assumed to keep its rate. If the workers judge the expiry, an error of the server's clock does not count.
     pub until: SimTime,
     pub by: DeadlineBy,
     pub server: ProcessId,
@@ -163,7 +163,10 @@ impl Lease {
 #[derive(Clone, Copy)]
 pub(crate) struct LockDelay {
     pub(crate) from: SimTime,
-    pub(crate) until: SimTime,
+    /// Time of the next grant; [`SimTime::NEVER`] if there is none.
+    pub(crate) next_grant: SimTime,
+    /// True if the clock of a server ran at a wrong rate before that grant.
+    pub(crate) is_skewed: bool,
     /// Length that the holder had asked for. A new leader can forget the delay, and so end it early.
     pub(crate) requested: Span,
 }
@@ -183,7 +186,21 @@ impl Facts {
             return None;
         }
         let next = self.leases.iter().find(|next| next.lock == lease.lock && next.record > lease.record);
-        let until = next.map_or(SimTime::NEVER, |next| next.granted).min(from + requested);
-        Some(LockDelay { from, until, requested })
+        let next_grant = next.map_or(SimTime::NEVER, |next| next.granted);
+        let is_skewed = topology.group(Group::LockService).any(|server| {
+            let mut faults = self.blocks_at(server.process, server.host, from, next_grant);
+            faults.any(|block| {
+                matches!(topology.fault(block.fault).kind, FaultKind::ClockDrift | FaultKind::Suspend)
+            }) || self.wrong_clocks.iter().any(|clock| clock.host == server.host && clock.drift_ppm != 0)
+        });
+        Some(LockDelay { from, next_grant, is_skewed, requested })
+    }
+
+    /// Returns the last renewal of a lease, if the service granted it after the holder had run out of time.
+    pub(crate) fn late_renewal<'a>(&self, lease: &'a Lease) -> Option<&'a Deadline> {
+        let belief = &self.beliefs[*lease.beliefs.last()?];
+        let (ended, Loss::StopTime | Loss::RenewalFailed) = belief.ended? else { return None };
+        let last = lease.deadlines.iter().rfind(|deadline| deadline.by == DeadlineBy::Renewal)?;
+        (last.set >= ended && last.until > last.set).then_some(last)
     }
 }

@@ -62,13 +62,15 @@ pub enum WriteRole {
     Late,
     /// The last write of a holder that lost or gave up its lock afterwards.
     Last,
+    /// The write replaces an update that its worker had not read.
+    Overwrite,
 }
 
 /// Event in the life of a lease.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum LeaseEvent {
-    /// The last renewal before the lock was lost, with the deadline that it set.
+    /// The last renewal of a lock that was lost, with the deadline that it set.
     LastRenewal { until: SimTime },
     /// The service keeps the lock blocked after the end of the lease.
     LockDelay { until: SimTime },
@@ -78,6 +80,8 @@ pub enum LeaseEvent {
     NotCopied { from: ProcessId },
     /// A server votes for the leader that inherits the lease.
     Vote { candidate: ProcessId },
+    /// A leader's lease ends, and nobody takes over.
+    Vacant,
 }
 
 /// Maximum number of marks of a kind that no step leads to. More would repeat the point.
@@ -86,6 +90,8 @@ const EXAMPLES: usize = 2;
 /// Returns the marks for the steps, the range and the processes of a run's focus, in order of time.
 pub(crate) fn marks(run: &Run) -> Vec<FocusMark> {
     let mut marks = Marks { run, all: Vec::new() };
+    // First, because a picture shows only the first role of a write.
+    marks.overwrite();
     marks.holds();
     marks.stores();
     marks.replication();

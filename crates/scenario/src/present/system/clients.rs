@@ -3,7 +3,7 @@
 use kernel::{Health, ProcessId, SimTime};
 
 use super::{Countdown, Moment, Node, ServerView, ServiceLease, WorkerState, WorkerView};
-use crate::judge::facts::{Lease, ServerRole};
+use crate::judge::facts::{Lease, ServerRole, is_timed_by_workers};
 use crate::world::topology::Group;
 use document::model::Shape;
 
@@ -78,6 +78,10 @@ fn open_lease(moment: Moment<'_>, lease: &Lease, servers: &[ServerView]) -> Serv
         Shape::IndependentMajority | Shape::SingleRecord | Shape::NoService => running.find(has_set),
     };
     keeper.map_or(ServiceLease::Unknown, |server| {
+        if is_timed_by_workers(&moment.run.scenario.lock) {
+            let left_at = |at: SimTime| deadline.until.display_micros() - at.display_micros();
+            return ServiceLease::Runs(part_of(left_at(moment.at), left_at(deadline.set)));
+        }
         ServiceLease::Runs(countdown(
             moment,
             server.node.process,
@@ -91,6 +95,10 @@ fn open_lease(moment: Moment<'_>, lease: &Lease, servers: &[ServerView]) -> Serv
 /// Returns the time until a process's clock shows `reading`, which was fixed at the instant `set`.
 fn countdown(moment: Moment<'_>, process: ProcessId, set: SimTime, reading: i64, on_wall: bool) -> Countdown {
     let left = moment.until(process, reading, on_wall);
-    let whole = Moment { at: set, ..moment }.until(process, reading, on_wall).max(1);
-    Countdown { left, share: (left as f64 / whole as f64).clamp(0.0, 1.0) }
+    let whole = Moment { at: set, ..moment }.until(process, reading, on_wall);
+    part_of(left, whole)
+}
+
+fn part_of(left: i64, whole: i64) -> Countdown {
+    Countdown { left, share: (left as f64 / whole.max(1) as f64).clamp(0.0, 1.0) }
 }

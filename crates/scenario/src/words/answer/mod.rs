@@ -2,7 +2,7 @@
 
 mod contrast;
 
-use document::text::possessive;
+use document::text::{possessive, rounded_length};
 use kernel::{FaultId, Span};
 
 use self::contrast::Contrasts;
@@ -26,6 +26,10 @@ pub(crate) const NO_CHANGE: &str = "No grant and no write changes.";
 pub(crate) fn of_edit(run: &Assessor<'_>, before: &Assessor<'_>, comparison: &Comparison) -> String {
     let result = match other_result(comparison.result, before) {
         Some(result) => format!("Before{result}"),
+        None if comparison.result == ResultDifference::Shared && comparison.has_changes => {
+            return with_events(run, "Now ", &comparison.deciding, "")
+                .unwrap_or_else(|| "The run takes another course.".to_owned());
+        }
         None if comparison.has_changes => "The main result is the same.".to_owned(),
         None => NO_CHANGE.to_owned(),
     };
@@ -37,10 +41,19 @@ pub(crate) fn of_fault(run: &Assessor<'_>, test: &FaultTest) -> String {
     let FaultTest { fault, role, comparison, .. } = test;
     let name = fault_name(run.activity.topology, run.activity.facts, *fault);
     let is_idle = *role == FaultRole::None;
-    let result = if is_idle { NO_CHANGE.to_owned() } else { evidence(test, "it") };
+    let is_shared =
+        comparison.result == ResultDifference::Shared && matches!(test.evidence, Evidence::Without(_));
+    let result = if is_idle {
+        NO_CHANGE.to_owned()
+    } else if is_shared {
+        String::new()
+    } else {
+        evidence(test, "it")
+    };
     match with_events(run, &format!("With {name}, "), &comparison.deciding, &result) {
         Some(answer) => answer,
         None if is_idle => of_idle_fault(run, *fault, comparison.is_same_picture),
+        None if is_shared && !comparison.has_changes => of_idle_fault(run, *fault, false),
         None => evidence(test, &name.to_string()),
     }
 }
@@ -51,6 +64,9 @@ fn evidence(FaultTest { role, comparison, evidence, .. }: &FaultTest, name: &str
     match evidence {
         Evidence::LongerWithout(longer) => format!("Without {name}, in a longer run: {}", summary(longer)),
         Evidence::LongerWith(longer) => format!("With {name}, in a longer run: {}", summary(longer)),
+        Evidence::Without(_) if comparison.result == ResultDifference::Shared => {
+            format!("Without {name}, the run takes another course.")
+        }
         Evidence::Without(without) => {
             let result = other_result(comparison.result, &without.run.assessor()).unwrap_or_else(|| {
                 let reason = if *role == FaultRole::Causes { " for another reason" } else { "" };
@@ -121,7 +137,14 @@ fn other_result(difference: ResultDifference, other: &Assessor<'_>) -> Option<St
         }
         ResultDifference::ConcurrentWork => Summary::of(other).at_once?,
         ResultDifference::Loss => return Some(", no holder lost its lock.".to_owned()),
-        ResultDifference::None => return None,
+        ResultDifference::StaleWrite => return Some(", no write was stale.".to_owned()),
+        ResultDifference::Wait => {
+            return Some(format!(
+                ", the longest time without work was {}.",
+                rounded_length(other.longest_idle())
+            ));
+        }
+        ResultDifference::Shared | ResultDifference::None => return None,
     };
     Some(format!(": {quoted}"))
 }

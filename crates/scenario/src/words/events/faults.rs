@@ -4,9 +4,9 @@ use kernel::{Map, ProcessId, RecordId, SimTime, Span};
 
 use super::missed_faults::{never_started, no_target_text};
 use super::{EventWriter, Tone};
-use crate::judge::facts::{Block, Facts, FaultTarget, Incident, IncidentKind};
-use crate::words::phrases::{fault_target, plural};
-use document::model::{EventKind, Worker};
+use crate::judge::facts::{Block, Facts, FaultInterval, FaultTarget, Incident, IncidentKind};
+use crate::words::phrases::{fault_target, period, plural};
+use document::model::{EventKind, FaultKind, Worker};
 use document::text::{drift, length, possessive, reading};
 
 impl EventWriter<'_> {
@@ -22,11 +22,12 @@ impl EventWriter<'_> {
                 self.add_event(block.from, process, EventKind::FaultSkipped, tone, record, text);
                 continue;
             }
-            let on = fault_target(self.topology, block);
-            let begins = fault.details.fill_for(text.begins, &on);
-            self.add_event(block.from, process, text.event, tone, record, begins);
-            if let (Some(until), Some(ends)) = (block.until, text.ends) {
-                let ends = fault.details.fill_for(ends, &on);
+            let interval = facts.interval(block, self.topology);
+            self.add_event(block.from, process, text.event, tone, record, self.start_text(block, interval));
+            if let Some(until) = block.until
+                && interval.until == block.until
+                && let Some(ends) = self.end_text(block, until)
+            {
                 self.add_event(until, process, EventKind::FaultEnded, tone, record, ends);
             }
         }
@@ -37,6 +38,47 @@ impl EventWriter<'_> {
                 self.add_event(self.end, process, kind, Tone::Fault, RecordId::NONE, text);
             }
         }
+    }
+
+    fn start_text(&self, block: &Block, interval: FaultInterval) -> String {
+        let fault = self.topology.fault(block.fault);
+        let on = fault_target(self.topology, block);
+        let mut details = fault.details.clone();
+        if interval.from < block.from {
+            let noun = details.fill_for(fault.kind.text().noun, &on);
+            return format!("{noun} joins an earlier fault: together they last {}", period(interval));
+        }
+        if interval.is_joined {
+            details.duration =
+                interval.length.map_or_else(String::new, |all| format!(" for {} in all", length(all)));
+        }
+        details.fill_for(fault.kind.text().begins, &on)
+    }
+
+    /// Returns `None` if another event tells the end of a fault, or if its end changes nothing.
+    fn end_text(&self, block: &Block, at: SimTime) -> Option<String> {
+        let fault = self.topology.fault(block.fault);
+        let on = fault_target(self.topology, block);
+        let usual = fault.details.fill_for(fault.kind.text().ends?, &on);
+        if fault.kind != FaultKind::ClockDrift {
+            return Some(usual);
+        }
+        // The newest drift sets the rate. Without any, the host has its own rate again.
+        let other = self
+            .facts
+            .drifts_of(&block.target, self.topology)
+            .rfind(|other| other.overlaps(at, at) && other.until != Some(at));
+        let rate = match other {
+            Some(newer) if newer.record > block.record => return None,
+            Some(older) => Some(self.topology.fault(older.fault).details.detail.clone()),
+            None => {
+                let mut drifting = self.facts.wrong_clocks.iter().filter(|clock| clock.drift_ppm != 0);
+                drifting
+                    .find(|clock| block.target == FaultTarget::Host(clock.host))
+                    .map(|clock| drift(clock.drift_ppm))
+            }
+        };
+        Some(rate.map_or(usual, |rate| format!("{} clocks run {rate} again", possessive(&on))))
     }
 
     /// Reports clocks that are wrong from the start.
@@ -172,10 +214,14 @@ impl EventWriter<'_> {
                 );
                 (EventKind::StaleRead, Tone::Bad, text)
             }
-            IncidentKind::Restored => {
-                (EventKind::Started, Tone::Fault, format!("{name} restarts from the backup"))
+            IncidentKind::Restored | IncidentKind::Restarted => {
+                let source = if incident.what == IncidentKind::Restored { " from the backup" } else { "" };
+                let mut faults = facts.in_force(incident.process, incident.at, self.topology);
+                let is_paused =
+                    faults.any(|fault| matches!(fault.kind, FaultKind::Pause | FaultKind::Suspend));
+                let state = if is_paused { ", but is still paused" } else { "" };
+                (EventKind::Started, Tone::Fault, format!("{name} restarts{source}{state}"))
             }
-            IncidentKind::Restarted => (EventKind::Started, Tone::Fault, format!("{name} restarts")),
             IncidentKind::Woke => (EventKind::Resumed, Tone::Fault, format!("{name} resumes")),
             IncidentKind::Starts { left_out: left_out @ 1.. } => {
                 let starts = plural((*left_out).into(), "start", "starts");

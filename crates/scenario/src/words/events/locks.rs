@@ -8,7 +8,6 @@ use crate::judge::facts::{
 };
 use crate::judge::verdict::regressions;
 use crate::words::phrases::{deleter, instant, is_queue, length, reading};
-use document::Dur;
 use document::model::{Anchor, Client, EventKind, Kind, Lock, Worker};
 use document::text::{possessive, token};
 
@@ -281,13 +280,15 @@ impl EventWriter<'_> {
                     let does = lease.end_revision.map_or(String::new(), |revision| {
                         format!("{} ({revision_name} {revision}); ", phrases.on_expiry)
                     });
-                    let service = &self.scenario.lock;
-                    let comes_of_it = match self
-                        .worker(lease.worker)
-                        .map_or_else(|| service.delay(), |worker| service.for_worker(worker).delay())
-                    {
-                        Dur(delay) if delay == Span::ZERO => format!("{lock} is free"),
-                        Dur(delay) => format!("{lock} stays blocked for {} (lock-delay)", length(delay)),
+                    let comes_of_it = match facts.lock_delay(lease, self.scenario, self.topology) {
+                        None => format!("{lock} is free"),
+                        Some(delay) => {
+                            let clock = if delay.is_skewed { " by the server's clock" } else { "" };
+                            format!(
+                                "{lock} stays blocked for {}{clock} (lock-delay)",
+                                length(delay.requested)
+                            )
+                        }
                     };
                     let overdue = lease
                         .deadlines
@@ -457,7 +458,7 @@ impl EventWriter<'_> {
         let (ended, how) = lease.ended.filter(|(ended, _)| *ended + Span::from_millis(10) <= at)?;
         let ago = length(at.since(ended));
         Some(match how {
-            Ending::Expired => format!("; the lease expired {ago} ago"),
+            Ending::Expired => format!("; the lease expired {} ago", length(at.since(lease.expiry(ended)))),
             Ending::Replaced => {
                 format!("; {} took over {ago} ago", self.successor(lease).unwrap_or("another worker"))
             }

@@ -8,7 +8,7 @@ use crate::explain::candidates::{Candidate, Cause};
 use crate::explain::outcome::Outcome;
 use crate::explain::steps::{Event, Fact, Step};
 use crate::explain::{Attribution, Explainer};
-use crate::judge::assessment::Finding;
+use crate::judge::assessment::{Finding, has_only_leaders};
 use crate::judge::facts::{Block, Ending, FaultTarget, Loss, Write};
 use crate::judge::verdict::{LostBy, regressions};
 use crate::words::phrases::{fault_name, fault_target, lock_name};
@@ -88,7 +88,9 @@ impl<'a> Line<'a> {
     /// Names the faults without which the run does not have its finding, unless the line has them.
     fn needed_faults(&self) -> Option<Phrase> {
         let mut needed = self.run.blocks_of(&self.attribution.needed);
-        needed.retain(|block| !self.faults.contains(block));
+        needed.retain(|block| {
+            !self.faults.iter().any(|named| named == block || self.run.are_joined(named, block))
+        });
         if needed.is_empty() || self.run.finding == Finding::Nothing {
             return None;
         }
@@ -109,11 +111,16 @@ impl<'a> Line<'a> {
         }
         match (outcome, subject.write) {
             (Outcome::Abandoned(_), _) => {
+                let is_vacant = has_only_leaders(self.run.scenario) && self.run.next_lease().is_none();
                 let end =
                     self.loss().or_else(|| self.said(|event| matches!(event, Event::ProgramEnded { .. })));
                 [
                     end.or_else(|| self.cause(Candidate::is_fault)),
-                    Some(Phrase::words("nobody finished the work")),
+                    Some(Phrase::words(if is_vacant {
+                        "nobody took over"
+                    } else {
+                        "nobody finished the work"
+                    })),
                 ]
             }
             (Outcome::LateWrite, _) => [
@@ -123,7 +130,10 @@ impl<'a> Line<'a> {
             (_, Some(write)) if write.stale => [self.loss(), Some(self.decision(write))],
             (_, Some(_)) => {
                 let is_subject = |event: &Event<'_>| {
-                    matches!(event, Event::Repeated { .. } | Event::Unlocked | Event::Rejected(_))
+                    matches!(
+                        event,
+                        Event::Repeated { .. } | Event::Overwrote(_) | Event::Unlocked | Event::Rejected(_)
+                    )
                 };
                 [self.said(is_subject), None]
             }
@@ -187,23 +197,19 @@ impl<'a> Line<'a> {
                 .then(|| Phrase::by(name, "held the lock without a grant"));
         }
         let (at, by) = run.loss()?;
+        let faults = self.faults_behind(at, by);
+        let has_renewed_since = faults.iter().any(|block| block.from < run.subject.renewed());
         let text = match by {
             LostBy::Holder(Loss::WriteRefused) => Phrase::of(name, "write was rejected"),
             LostBy::Holder(Loss::LeaseGone) => Phrase::of(name, "renewal was refused"),
             LostBy::Holder(Loss::StopTime | Loss::Expired | Loss::RenewalFailed) => {
-                Phrase::by(name, "got no renewal")
+                Phrase::by(name, if has_renewed_since { "could not renew in time" } else { "got no renewal" })
             }
             LostBy::Holder(Loss::Disconnected) => Phrase::of(name, "connection was closed"),
             LostBy::Holder(_) => Phrase::by(name, "stopped"),
             LostBy::SecondGrant(next) => Phrase::by(run.name(next.worker), "got the lock too"),
             LostBy::Service(ending) => self.narrator.ending(worker, ending),
         };
-        let mut faults = run.blocks_of(behind_loss);
-        // Only a fault of a server makes the service forget a grant.
-        let is_forgotten = matches!(by, LostBy::Service(Ending::Forgotten));
-        faults.retain(|block| {
-            block.from <= at && (!is_forgotten || run.affects_group(block, Group::LockService))
-        });
         self.faults.extend(&faults);
         // After the name of another process, "its" would seem to mean that one.
         let is_only_name = text.begins_with(name) && faults.iter().all(|block| run.affects(block, worker));
@@ -218,9 +224,39 @@ impl<'a> Line<'a> {
         Some(text.then(&parts.join(" and")))
     }
 
+    /// Returns the faults that had a direct part in the loss of the subject's lock at an instant.
+    fn faults_behind(&self, at: SimTime, by: LostBy<'_>) -> Vec<&'a Block> {
+        let run = self.run;
+        let mut faults = run.blocks_of(&self.attribution.behind_loss);
+        faults.retain(|block| block.from <= at);
+        match by {
+            // Only a fault of a server makes the service forget a grant.
+            LostBy::Service(Ending::Forgotten) => {
+                faults.retain(|block| run.affects_group(block, Group::LockService))
+            }
+            // A fault of another worker, or one that was over before the last renewal, did not prevent the next one.
+            LostBy::Service(Ending::Expired)
+            | LostBy::Holder(Loss::StopTime | Loss::Expired | Loss::RenewalFailed) => {
+                faults.retain(|block| {
+                    let has_lasting_effect =
+                        run.kind(block).is_instant() || run.topology.fault(block.fault).is_skew();
+                    let is_of_rival = matches!(block.target, FaultTarget::Processes(_))
+                        && run.affects_group(block, Group::Workers)
+                        && !run.affects_group(block, Group::LockService)
+                        && run.subject.worker.is_some_and(|holder| !run.affects(block, holder));
+                    !is_of_rival && (has_lasting_effect || block.overlaps(run.subject.renewed(), at))
+                })
+            }
+            LostBy::Service(_) | LostBy::Holder(_) | LostBy::SecondGrant(_) => {}
+        }
+        faults
+    }
+
     fn lasts_at(&self, block: &Block, at: SimTime) -> bool {
         let kind = self.run.kind(block);
-        !kind.is_crash() && !kind.is_instant() && block.until.is_none_or(|until| at <= until)
+        !kind.is_crash()
+            && !kind.is_instant()
+            && self.run.interval(block).until.is_none_or(|until| at <= until)
     }
 
     /// Names faults. Equal ones share a noun, and those of the `speaker` get a pronoun.
@@ -236,7 +272,10 @@ impl<'a> Line<'a> {
                 continue;
             }
             let targets: Vec<String> = equal.iter().map(|other| fault_target(topology, other)).collect();
-            nouns.push(if is_of_links {
+            let mut named = self.faults.iter().filter(|named| !faults.contains(named));
+            let has_namesake =
+                named.any(|named| named.target == block.target && self.run.kind(named) == fault.kind);
+            nouns.push(if is_of_links || (has_namesake && speaker.is_none() && targets.len() == 1) {
                 fault_name(topology, facts, block.fault).to_string()
             } else if targets.len() > 1 {
                 format!("the {} on {}", fault.kind.text().title.to_lowercase(), join_words(&targets, "and"))
@@ -272,10 +311,11 @@ impl<'a> Line<'a> {
 
     fn never_granted(&self) -> Option<Phrase> {
         self.steps.iter().find_map(|Step { fact, .. }| {
-            let Event::NeverGranted(lock) = fact.event else { return None };
+            let Event::NeverGranted { lock, still_waits } = fact.event else { return None };
+            let verb = if still_waits { "was still waiting for" } else { "never got" };
             Some(Phrase::by(
                 self.run.name(fact.process),
-                format!("never got {}", lock_name(self.run.scenario, lock)),
+                format!("{verb} {}", lock_name(self.run.scenario, lock)),
             ))
         })
     }
@@ -319,17 +359,24 @@ impl<'a> Line<'a> {
             };
         }
         // No fence could have told such tokens apart.
-        if let (Some(own), Some(next)) =
-            (write.token.or(run.subject.lease.and_then(|lease| lease.token)), run.successor())
-            && let Some(newer) = next.token.filter(|newer| *newer <= own)
+        let mut later = run.successor().into_iter().chain(run.assessor.newest_lease_at(write));
+        if let Some(own) = write.token.or(run.subject.lease.and_then(|lease| lease.token))
+            && let Some(next) = later.find(|next| next.token.is_some_and(|newer| newer <= own))
             && matches!(check, Check::Token | Check::Nothing)
         {
-            return self.no_higher_token(next.worker, newer == own);
+            return self.no_higher_token(next.worker, next.token == Some(own));
         }
         if check == Check::Nothing && write.token.is_some() {
             return Phrase::by(store, "does not check fencing tokens");
         }
-        run.acceptance(write)
-            .map_or_else(|| Phrase::by(store, "did not stop the write"), |reason| self.narrator.fact(&reason))
+        match run.acceptance(write) {
+            Some(Fact { event: Event::TokenUnseen(_), .. }) if let Some(next) = run.successor() => {
+                let did =
+                    if run.read_before(write).is_some() { "had only read" } else { "had not written yet" };
+                Phrase::by(run.name(next.worker), format!("{did}, so the fence had not seen its token"))
+            }
+            Some(reason) => self.narrator.fact(&reason),
+            None => Phrase::by(store, format!("accepted the write: {}", write.reason)),
+        }
     }
 }

@@ -9,7 +9,7 @@ use crate::explain::candidates::{Cause, NetworkSetting, StoreSetting, WorkerSett
 use crate::explain::outcome::Outcome;
 use crate::judge::facts::{Block, EntryKind, FaultTarget, Loss};
 use crate::judge::verdict::LostBy;
-use crate::words::phrases::{fault_target, instant, length};
+use crate::words::phrases::{fault_target, instant, length, period};
 use crate::words::sentence::Phrase;
 
 impl Narrator<'_> {
@@ -59,15 +59,18 @@ impl Narrator<'_> {
             Some(("{on's}", rest)) if has_names => Phrase::of(&target, fill(rest)),
             _ => Phrase::words(fill(past)),
         };
-        let from = instant(block.from);
         if fault.kind.is_instant() {
-            return what.then(&format!(" at {from}"));
+            return what.then(" at ").then(&instant(block.from));
         }
-        let check = if self.run.follows_check(block) { ", after checking its lease" } else { "" };
-        what.then(&match block.until {
-            Some(until) => format!(" from {from} to {}{check}", instant(until)),
-            None => format!(" from {from} on"),
-        })
+        let interval = self.run.interval(block);
+        let remark = if interval.until.is_some() && self.run.follows_check(block) {
+            ", after checking its lease"
+        } else if self.run.is_overridden(block) {
+            ", except during another drift"
+        } else {
+            ""
+        };
+        what.then(" ").then(&period(interval)).then(remark)
     }
 
     /// Returns the words after the name of the worker.

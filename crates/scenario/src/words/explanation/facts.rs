@@ -53,8 +53,9 @@ impl Narrator<'_> {
                 by(format!("{} at {at}{how}", self.acquired(next)))
             }
             Event::LateGrant => by(format!("got the lock only at {at}")),
-            Event::NeverGranted(lock) => {
-                by(format!("asked for {} at {at}, and never got it", lock_name(scenario, lock)))
+            Event::NeverGranted { lock, still_waits } => {
+                let result = if still_waits { "was still waiting at the end" } else { "never got it" };
+                by(format!("asked for {} at {at}, and {result}", lock_name(scenario, lock)))
             }
             Event::LeaseEnded(ending) => self.ending(fact.process, ending).then(&format!(" at {at}")),
             Event::Replaced { by, was_valid } => {
@@ -76,6 +77,10 @@ impl Narrator<'_> {
                 by(format!("released the lock at {at}{}", early.unwrap_or_default()))
             }
             Event::Renewed => by("renewed its lease in time".to_owned()),
+            Event::RenewedLate(until) => Phrase::of(
+                name,
+                format!("lease was still renewed at {at}, until {}, but {name} had given up", instant(until)),
+            ),
             Event::Unconfirmed(time) => {
                 by(format!("went {} without a confirmed renewal", rounded_length(time)))
             }
@@ -147,6 +152,9 @@ impl Narrator<'_> {
                 Phrase::of(name, format!("write at {at} was rejected: {}", write.reason))
             }
             Event::Repeated { first, second } => self.repetition(first, second),
+            Event::Overwrote(loser) => {
+                by(format!("wrote at {at} without having read {} update, and so overwrote it", owner(loser)))
+            }
             Event::Requeued => by(format!("re-queued the job at {at}")),
         }
     }
@@ -183,12 +191,15 @@ impl Narrator<'_> {
     }
 }
 
-fn lock_delay(LockDelay { from, until, requested }: LockDelay) -> String {
-    let length = until.since(from);
-    if length == requested {
-        return format!("a lock-delay of {} followed", rounded_length(length));
+fn lock_delay(LockDelay { from, next_grant, is_skewed, requested }: LockDelay) -> String {
+    let length = rounded_length(requested);
+    if is_skewed {
+        format!("a lock-delay of {length} by the server's clock followed")
+    } else if next_grant < from + requested {
+        format!("its lock-delay of {length} was cut short")
+    } else {
+        format!("a lock-delay of {length} followed")
     }
-    format!("its lock-delay of {} lasted only {}", rounded_length(requested), rounded_length(length))
 }
 
 fn program_end(end: &Incident, lacked_token: bool) -> String {

@@ -63,7 +63,11 @@ impl<'a> Narrator<'a> {
             is_fault: bool,
         }
         let causes = if self.run.finding == Finding::Nothing { &[] } else { causes };
-        let causes = causes.iter().map(|cause| Clause {
+        let blocks = self.run.blocks_of(causes);
+        let is_told = |cause: &Candidate| {
+            self.run.block_of(cause).is_some_and(|block| self.run.continues(block, &blocks))
+        };
+        let causes = causes.iter().filter(|cause| !is_told(cause)).map(|cause| Clause {
             at: cause.at,
             text: self.cause(cause.at, &cause.what),
             is_fault: cause.is_fault(),

@@ -94,13 +94,7 @@ impl Narrator<'_> {
             end.process == first.worker && end.what.ends_pass() && (earlier..=later).contains(&end.at)
         };
         if overwrites_update(scenario, topology, facts, second) {
-            Phrase::by(
-                name,
-                format!(
-                    "wrote at {at} without having read {} update, and so overwrote it",
-                    possessive(before)
-                ),
-            )
+            Phrase::by(name, format!("wrote at {at} without having read {} update", possessive(before)))
         } else if first.worker != second.worker {
             Phrase::by(name, format!("wrote {item} at {at}, which {before} had already written"))
         } else if earlier == later {

@@ -22,19 +22,18 @@ impl<'a> Assessor<'a> {
             Some(format!("{lead}{rest}."))
         };
         let is_stuck = self.longest_idle() > self.scenario.takeover_goal();
+        let vacancy = || Some(self.vacancy()? + ".");
         let sentences = match availability {
             Availability::NoProgress if self.is_dead_lettered() => [no_progress(), None],
             Availability::NoProgress if is_stuck => [no_progress(), idle],
-            Availability::NoProgress => [no_progress(), self.without_successor().or(idle)],
+            Availability::NoProgress => [no_progress(), vacancy().or(idle)],
             Availability::Stuck => [idle, self.loss()],
-            Availability::Lost => [self.loss(), self.without_successor().or(idle)],
+            Availability::Lost => [self.loss(), vacancy().or(idle)],
             Availability::Ok => match longest.and_then(|idle| self.takeover(idle)) {
-                Some(takeover) => [Some(takeover), self.without_successor()],
+                Some(takeover) => [Some(takeover), vacancy()],
                 None if !has_service => [Some("The workers use no lock service.".to_owned()), idle],
                 None if self.activity.holds.is_empty() => [Some("No worker held a lock.".to_owned()), idle],
-                None => {
-                    [Some("No running holder lost its lock.".to_owned()), self.without_successor().or(idle)]
-                }
+                None => [Some("No running holder lost its lock.".to_owned()), vacancy().or(idle)],
             },
         };
         // Without a store that judges it, the sentence about the data has this.
@@ -86,6 +85,7 @@ impl<'a> Assessor<'a> {
                 ),
             };
         }
+
         (capitalised(&self.undone()), ": no worker is left to finish the work".to_owned())
     }
 
@@ -145,13 +145,7 @@ impl<'a> Assessor<'a> {
 
     /// Returns the first part of a sentence about the loss of a hold, and its continuation with the reason.
     pub(in crate::words) fn loss_of(&self, hold: &Hold<'_>) -> Option<(Phrase, String)> {
-        let (mut at, mut by) = hold.lost?;
-        let end = self.activity.facts.lease_of(hold.belief).and_then(|lease| lease.end(at));
-        if let (Some((end, ending)), LostBy::Service(_) | LostBy::SecondGrant(_)) = (end, by)
-            && end < at
-        {
-            (at, by) = (end, LostBy::Service(ending));
-        }
+        let (at, by) = self.earliest_loss(hold)?;
         let (name, lock) = (self.name(hold.belief.worker), lock_name(self.scenario, &hold.belief.lock));
         let (verb, at, how) = match by {
             LostBy::Holder(Loss::StopTime) if !self.renews(hold) => {
@@ -228,7 +222,7 @@ impl<'a> Assessor<'a> {
     }
 
     /// Says that the last holder failed and that nobody followed it, if that is the longest time without work.
-    fn without_successor(&self) -> Option<String> {
+    pub(super) fn vacancy(&self) -> Option<String> {
         let Activity { facts, holds, working, end, .. } = &self.activity;
         let last = holds
             .last()
@@ -238,7 +232,7 @@ impl<'a> Assessor<'a> {
             facts.incidents.iter().any(|end| end.what == IncidentKind::Finished && end.at >= worked);
         let rest = end.since(worked);
         (!is_done && rest > self.longest_idle())
-            .then(|| self.nobody_worked(&format!("the last {} of the run.", rounded_length(rest))))
+            .then(|| self.nobody_worked(&format!("the last {} of the run", rounded_length(rest))))
     }
 
     pub(super) fn idle_lead(&self, idle: &Idle<'_>) -> String {

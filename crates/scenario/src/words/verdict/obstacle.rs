@@ -8,7 +8,7 @@ use kernel::{ProcessId, SimTime};
 use crate::judge::assessment::{Assessor, Blocked, Idle};
 use crate::judge::facts::{Block, Deadline, DeadlineBy, Ending, FaultTarget};
 use crate::judge::verdict::{Activity, Awaited};
-use crate::words::phrases::lock_name;
+use crate::words::phrases::{instant, lock_name};
 use crate::words::sentence::Phrase;
 use crate::world::topology::Group;
 
@@ -71,6 +71,9 @@ impl<'a> Assessor<'a> {
         let in_force =
             lease.deadlines.iter().rfind(|deadline| deadline.set <= middle && middle < deadline.until);
         let lasts = match deadline {
+            Some(last) if facts.late_renewal(lease) == Some(last) => {
+                format!("lasts until {}, because of a late renewal", instant(last.until))
+            }
             Some(last) if is_renewed && last.set > middle && last.by == DeadlineBy::Renewal => {
                 "is still renewed".to_owned()
             }

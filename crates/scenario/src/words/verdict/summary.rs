@@ -1,10 +1,10 @@
 //! States the first finding in one short sentence.
 
-use document::model::{Availability, Data, Step, Worker};
+use document::model::{Availability, Data};
 use document::text::{capitalised, join_words, possessive, rounded_length};
 use kernel::Span;
 
-use crate::judge::assessment::{Assessment, Assessor, Finding, Findings};
+use crate::judge::assessment::{Assessment, Assessor, Finding, Findings, has_only_leaders};
 use crate::judge::facts::{Write, WriteKind};
 use crate::words::effects::applied_once;
 use crate::words::phrases::plural;
@@ -52,9 +52,8 @@ impl Assessor<'_> {
     /// Returns the sentence about the time between two leaders, in a run that has nothing else to tell.
     fn change_of_leader(&self, findings: &Findings) -> Option<String> {
         let is_taken_over = self.longest()?.until < self.activity.end && self.has_notable_takeover();
-        let is_only_news = findings.first() == Finding::Nothing
-            && is_taken_over
-            && self.scenario.worker.iter().all(is_leader);
+        let is_only_news =
+            findings.first() == Finding::Nothing && is_taken_over && has_only_leaders(self.scenario);
         if !is_only_news {
             return None;
         }
@@ -69,6 +68,15 @@ impl Assessor<'_> {
         Some(match finding {
             Finding::Corruption => self.corruption(self.corruptions(self.availability()).next()?),
             Finding::ConcurrentWork => self.unjudged_work(),
+            // A leader has no job that it could finish.
+            Finding::NoProgress
+                if has_only_leaders(self.scenario)
+                    && self.verdict.valid_rejected == 0
+                    && self.failed_attempts().is_none()
+                    && let Some(vacancy) = self.vacancy() =>
+            {
+                vacancy
+            }
             Finding::NoProgress => self.no_progress().0,
             Finding::Stuck | Finding::Takeover => {
                 let idle = self.longest()?;
@@ -155,11 +163,6 @@ impl Assessor<'_> {
             many => format!("{many} workers wrote, and no write was stale"),
         }
     }
-}
-
-/// Returns true if a program ends with work that repeats, and so never gives up its lock.
-fn is_leader(worker: &Worker) -> bool {
-    matches!(worker.program.as_deref().and_then(<[Step]>::last), Some(Step::Repeat(_)))
 }
 
 fn open_end(finding: Finding, assessment: Assessment) -> Option<&'static str> {

@@ -2,28 +2,17 @@
 
 use document::text::{possessive, rounded_length};
 
-use crate::judge::assessment::{Assessor, is_by_updater};
+use crate::judge::assessment::{Assessor, LostUpdate, first_lost_update};
 use crate::judge::facts::{Write, WriteKind};
 use crate::words::phrases::effect_words;
 
 impl Assessor<'_> {
-    /// Describes the first damage, if two workers have read the same value and each has written a new one.
+    /// Describes the first update that the final value lacks.
     pub(super) fn lost_update(&self) -> Option<String> {
-        let writes = &self.activity.facts.writes;
-        let damaging = writes.iter().find(|write| write.does_damage())?;
-        if !matches!(damaging.kind, WriteKind::Item { effects: 0 | 1, .. }) {
-            return None;
-        }
-        let mut same = writes
-            .iter()
-            .filter(|write| write.accepted && (write.store, write.kind) == (damaging.store, damaging.kind));
-        let (first, second) = (same.next()?, same.next()?);
-        let updates = |write| is_by_updater(self.scenario, self.activity.topology, write);
-        if first.worker == second.worker || !updates(first) || !updates(second) {
-            return None;
-        }
-        let (winner, loser) = (self.name(second.worker), possessive(self.name(first.worker)));
-        Some(format!("{winner} overwrote {loser} update of {}", self.name(first.store)))
+        let LostUpdate { lost, by } =
+            first_lost_update(self.scenario, self.activity.topology, self.activity.facts)?;
+        let loser = possessive(self.name(lost.worker));
+        Some(format!("{} overwrote {loser} update of {}", self.name(by.worker), self.name(by.store)))
     }
 
     /// Describes a stale write of a scheduled job, if the next holder's run has its effects, too.

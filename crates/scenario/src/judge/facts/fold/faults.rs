@@ -42,28 +42,42 @@ impl Fold<'_> {
                 if let Some(block) = self.facts.blocks.iter_mut().find(open) {
                     block.until = Some(at);
                 }
-                let resumed = match kind {
-                    FaultKind::Restore => IncidentKind::Restored,
-                    _ if kind.is_crash() => IncidentKind::Restarted,
-                    _ if kind.stops_processes() => IncidentKind::Woke,
-                    _ => return,
-                };
+                if !kind.stops_processes() {
+                    return;
+                }
                 // A suspension names the host only.
                 let on_host = self.topology.members.iter().filter(|member| Some(member.host) == event.host);
                 let of_host: Vec<ProcessId> = on_host.map(|member| member.process).collect();
                 let processes = if event.processes.is_empty() { of_host } else { event.processes.to_vec() };
                 for process in processes {
-                    self.incident(id, at, process, resumed.clone());
+                    if let Some(what) = self.return_from(kind, process, at) {
+                        self.incident(id, at, process, what);
+                    }
                 }
             }
         }
+    }
+
+    /// Returns how a process comes back at the end of a fault; `None` if another fault prevents that.
+    fn return_from(&mut self, ended: FaultKind, process: ProcessId, at: SimTime) -> Option<IncidentKind> {
+        let mut others = self.facts.in_force(process, at, self.topology).map(|fault| fault.kind);
+        if !ended.is_crash() {
+            return (!others.any(FaultKind::stops_processes)).then_some(IncidentKind::Woke);
+        }
+        if ended == FaultKind::Restore {
+            self.restored.insert(process);
+        }
+        if others.any(FaultKind::is_crash) {
+            return None;
+        }
+        Some(if self.restored.remove(&process) { IncidentKind::Restored } else { IncidentKind::Restarted })
     }
 
     pub(super) fn process_crashed(&mut self, id: RecordId, at: SimTime, process: ProcessId) {
         self.leader_term_ends(process, at);
         self.campaign_ends(process, at);
         let worker = self.topology.lock_owner(process);
-        if process != worker && !self.is_crashed(worker) {
+        if process != worker && !self.is_crashed(worker, at) {
             // The worker still believes in its locks, or waits for them.
             self.without_sidecar.insert(worker);
             return;
@@ -76,13 +90,8 @@ impl Fold<'_> {
         self.beliefs_end(id, at, worker, Loss::Crashed);
     }
 
-    fn is_crashed(&self, process: ProcessId) -> bool {
-        self.facts.blocks.iter().any(|block| {
-            let of_process =
-                matches!(&block.target, FaultTarget::Processes(processes) if processes.contains(&process));
-            let kind = self.topology.fault(block.fault).kind;
-            of_process && block.until.is_none() && kind.is_crash()
-        })
+    fn is_crashed(&self, process: ProcessId, at: SimTime) -> bool {
+        self.facts.in_force(process, at, self.topology).any(|fault| fault.kind.is_crash())
     }
 
     /// Ends the beliefs of a worker that gives up a lock while its sidecar is down. The sidecar

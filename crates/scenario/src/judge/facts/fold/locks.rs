@@ -7,6 +7,7 @@ use super::Fold;
 use crate::judge::facts::{
     Belief, Deadline, DeadlineBy, Ending, IncidentKind, Lease, LockWait, Loss, MessageStep, Stop,
 };
+use crate::world::topology::Group;
 use actors::types::SimTypes;
 
 pub(super) fn ending(how: Freed) -> Ending {
@@ -176,7 +177,12 @@ impl Fold<'_> {
         by: DeadlineBy,
     ) -> Deadline {
         let host = self.host(record.process);
-        let until = self.clocks.when(host, record.at, deadline);
+        let until = if self.is_timed_by_workers {
+            let workers = self.topology.group(Group::Workers).map(|worker| worker.host);
+            self.clocks.when_for_workers(host, workers, record.at, deadline)
+        } else {
+            self.clocks.when(host, record.at, deadline)
+        };
         let (reading, on_wall) = micros(deadline);
         Deadline { set: record.at, reading, on_wall, until, by, server: record.process, record: id }
     }

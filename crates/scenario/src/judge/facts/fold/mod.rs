@@ -16,6 +16,7 @@ use std::collections::BTreeSet;
 
 use ::locks::{GrantId, Key};
 use ::stores::Op;
+use document::model::Lock;
 use kernel::{HostId, InputKind, LastEvent, Map, ProcessId, Record, RecordId, RecordKind, SimTime, Trace};
 
 use self::effects::Applied;
@@ -24,15 +25,26 @@ use self::index::FactIndex;
 use self::request_map::RequestMap;
 use self::store_waits::OpenRequest;
 use self::stores::StoredEntry;
-use super::clocks::Clocks;
+use super::clocks::{Clocks, is_timed_by_workers};
 use super::{Facts, Incident, IncidentKind, Loss, WrongClock};
 use crate::world::topology::Topology;
 use actors::SidecarMsg;
 use actors::types::{Msg, Note, SimTypes, Write};
 
-/// Derives the facts of a run from its trace.
+/// Derives the facts of a run from its trace. A trace does not tell whose clock ends a lease, so this reads all deadlines
+/// on the servers' clocks. The facts of a [`Run`](crate::Run) do so only if those decide.
 pub fn fold(trace: &Trace<SimTypes>, topology: &Topology) -> Facts {
+    fold_with(trace, topology, false)
+}
+
+/// Derives the facts of a run with this lock service.
+pub(crate) fn facts_of(trace: &Trace<SimTypes>, topology: &Topology, lock: &Lock) -> Facts {
+    fold_with(trace, topology, is_timed_by_workers(lock))
+}
+
+fn fold_with(trace: &Trace<SimTypes>, topology: &Topology, is_timed_by_workers: bool) -> Facts {
     let mut fold = Fold {
+        is_timed_by_workers,
         trace,
         topology,
         clocks: Clocks::new(trace),
@@ -51,6 +63,7 @@ pub fn fold(trace: &Trace<SimTypes>, topology: &Topology) -> Facts {
         last_grant: LastEvent::default(),
         last_decisions: Map::new(),
         without_sidecar: BTreeSet::new(),
+        restored: BTreeSet::new(),
         journals: Map::new(),
         entries: Map::new(),
         seen_records: Map::new(),
@@ -86,6 +99,7 @@ struct Fold<'a> {
     trace: &'a Trace<SimTypes>,
     topology: &'a Topology,
     clocks: Clocks<'a>,
+    is_timed_by_workers: bool,
     facts: Facts,
     index: FactIndex,
     /// Copies of each grant, for Redlock and handover.
@@ -112,6 +126,8 @@ struct Fold<'a> {
     last_decisions: Map<ProcessId, LastEvent>,
     /// Workers whose sidecar has crashed with their locks, until they learn of it.
     without_sidecar: BTreeSet<ProcessId>,
+    /// Processes whose next start is from a backup.
+    restored: BTreeSet<ProcessId>,
     /// Answers of each journal's nodes.
     journals: Map<ProcessId, self::journal::Journal>,
     /// Entries of the stores that have a lifetime.

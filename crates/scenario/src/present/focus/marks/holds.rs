@@ -1,10 +1,12 @@
 //! Marks for the way in which a holder lost its lock, and for what it did afterwards.
 
+use document::model::Availability;
 use kernel::SimTime;
 
 use super::{IncidentRole, LeaseEvent, MarkSubject, Marks, WriteRole};
+use crate::judge::assessment::has_only_leaders;
 use crate::judge::facts::{
-    Belief, DeadlineBy, Ending, Incident, IncidentKind, Lease, LockDelay, Loss, Write, WriteKind,
+    Belief, Clocks, DeadlineBy, Ending, Incident, IncidentKind, Lease, LockDelay, Loss, Write, WriteKind,
 };
 use crate::present::focus::{FocusStep, StepSubject};
 
@@ -28,6 +30,7 @@ impl Marks<'_> {
             if run.focus.steps.iter().any(|step| self.is_about(step, belief)) {
                 self.renewals(belief, lease);
                 self.lock_delay(lease);
+                self.vacancy(lease);
                 self.after_loss(belief, &run.facts.leases[lease]);
                 self.after_stop_time(belief, &run.facts.leases[lease]);
                 self.unreleased(index, belief);
@@ -61,12 +64,13 @@ impl Marks<'_> {
         if until > self.run.focus.to {
             return;
         }
-        let last = lease.deadlines.iter().rfind(|one| one.by == DeadlineBy::Renewal && one.set <= until);
-        if let Some(last) = last {
+        let in_time = lease.deadlines.iter().rfind(|one| one.by == DeadlineBy::Renewal && one.set <= until);
+        if let Some(last) = self.run.facts.late_renewal(lease).or(in_time) {
             let event = LeaseEvent::LastRenewal { until: last.until };
             self.add(last.set, belief.worker, MarkSubject::Lease(index, event));
         }
-        let unrenewed = last.map_or(belief.from, |last| last.set)..=until.min(end_of(belief));
+
+        let unrenewed = in_time.map_or(belief.from, |last| last.set)..=until.min(end_of(belief));
         let is_failure = |incident: &Incident| {
             matches!(incident.what, IncidentKind::RenewalFailed { .. }) && unrenewed.contains(&incident.at)
         };
@@ -78,9 +82,37 @@ impl Marks<'_> {
     fn lock_delay(&mut self, index: usize) {
         let run = self.run;
         let lease = &run.facts.leases[index];
-        if let Some(LockDelay { from, until, .. }) = run.facts.lock_delay(lease, &run.scenario, &run.topology)
+        let Some(LockDelay { from, next_grant, requested, .. }) =
+            run.facts.lock_delay(lease, &run.scenario, &run.topology)
+        else {
+            return;
+        };
+        // Each server measures the delay on its own clock, and the leader's counts.
+        let clocks = Clocks::new(&run.trace);
+        let end_on = |server| clocks.after(run.topology.host_of(server), from, requested);
+        let mut until = end_on(lease.ended_by);
+        for term in &run.facts.leader_terms {
+            if (from..until).contains(&term.from) {
+                until = end_on(term.process).max(term.from);
+            }
+        }
+        let event = LeaseEvent::LockDelay { until: until.min(next_grant) };
+        self.add(from, lease.worker, MarkSubject::Lease(index, event));
+    }
+
+    /// Adds the end of the last leader's lease, if no worker is left to take over.
+    fn vacancy(&mut self, index: usize) {
+        let run = self.run;
+        let lease = &run.facts.leases[index];
+        let is_last = run.facts.newest_lease(&lease.lock, run.end()) == Some(index);
+        let is_blocked = run.facts.lock_delay(lease, &run.scenario, &run.topology).is_some();
+        if run.assessment.availability == Availability::NoProgress
+            && has_only_leaders(&run.scenario)
+            && is_last
+            && !is_blocked
+            && let Some(at) = lease.lapse().filter(|at| *at < run.focus.to)
         {
-            self.add(from, lease.worker, MarkSubject::Lease(index, LeaseEvent::LockDelay { until }));
+            self.add(at, lease.worker, MarkSubject::Lease(index, LeaseEvent::Vacant));
         }
     }
 

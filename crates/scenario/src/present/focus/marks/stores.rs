@@ -2,6 +2,7 @@
 
 use super::holds::is_under;
 use super::{EXAMPLES, IncidentRole, Marks, WriteRole};
+use crate::judge::assessment::{LostUpdate, first_lost_update};
 use crate::judge::facts::{IncidentKind, Write, WriteKind};
 use crate::present::focus::StepSubject;
 use crate::words::terms::Check;
@@ -29,6 +30,20 @@ impl Marks<'_> {
         }
         if !has_damage {
             self.reads_of_finished_work();
+        }
+    }
+
+    /// Adds the write that lost an update, if nothing else marks it as harmful.
+    pub(super) fn overwrite(&mut self) {
+        let run = self.run;
+        if let Some(LostUpdate { by, .. }) = first_lost_update(&run.scenario, &run.topology, &run.facts)
+            && !by.stale
+            && !by.does_damage()
+        {
+            self.add_write(
+                run.facts.writes.partition_point(|write| write.record < by.record),
+                WriteRole::Overwrite,
+            );
         }
     }
 
