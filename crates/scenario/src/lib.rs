@@ -32,12 +32,13 @@ mod words;
 mod world;
 
 pub use deprecated::*;
-pub use judge::assessment::{Assessment, Availability, Data, Unsettled};
+pub use judge::assessment::{Assessment, Availability, Colour, Data, Unsettled};
 pub use judge::facts::Facts;
 pub use judge::trial::{Judged, Trial};
 pub use judge::verdict::Verdict;
 pub use judge::verdict::verdict_number::{Amount, VerdictNumber, numbers};
 pub use judge::{cancel, facts, verdict};
+pub use present::banner::{Banner, Move};
 pub use present::focus::{FaultDifference, FaultEffect, FaultRole, Focus, FocusStep, StepSubject};
 pub use present::report::{code, compare};
 pub use present::run::{Run, Simulation, View, simulate};

@@ -2,6 +2,7 @@
 
 use kernel::{FaultId, RecordId, SimTime};
 
+use super::banner::Banner;
 use super::focus::{FaultDifference, FaultEffect, Focus, FocusStep};
 use super::run::Run;
 use crate::explain::candidates::Candidate;
@@ -9,11 +10,12 @@ use crate::explain::comparison::{Comparison, RunResult};
 use crate::explain::roles::FaultRole;
 use crate::explain::steps::{Step, listed};
 use crate::explain::{Attribution, Explainer};
-use crate::judge::assessment::Assessor;
+use crate::judge::assessment::{Assessor, Rating};
 use crate::judge::facts::FaultTarget;
 use crate::judge::trial::Judged;
 use crate::judge::verdict::verdict_number::VerdictNumber;
 use crate::words::answer;
+use crate::words::answer::brief::{self, BriefAnswer};
 use crate::words::events::Headline;
 use crate::words::explanation::Narrator;
 use crate::words::verdict::{Summary, assumed_text, risk};
@@ -32,11 +34,20 @@ impl Run {
         if self.stopped_at.is_some() || before.stopped_at.is_some() {
             return None;
         }
+        Some(self.compared_with(before, answer::of_edit))
+    }
+
+    /// Gives `tell` this run, the one `before` an edit, and their differences.
+    pub(super) fn compared_with<T>(
+        &self,
+        before: &Self,
+        tell: fn(&Assessor<'_>, &Assessor<'_>, &Comparison) -> T,
+    ) -> T {
         let (own, other) = (self.assessor(), before.assessor());
         let mut earlier = RunResult::of(&other);
         earlier.translate(&before.topology, &self.topology);
         let comparison = Comparison::of(&RunResult::of(&own), &earlier, SimTime::ZERO, &self.scenario);
-        Some(answer::of_edit(&own, &other, &comparison))
+        tell(&own, &other, &comparison)
     }
 }
 
@@ -60,6 +71,10 @@ pub(crate) struct Basis {
     pub(crate) estimate: Option<String>,
     /// Result of the run after it has settled, if a test has needed it.
     pub(crate) settled: Option<Judged>,
+    /// The banner before any move; `None` if the run has no verdict.
+    pub(crate) banner: Option<Banner>,
+    /// What each fault did, in the order of [`Focus::faults`].
+    pub(crate) answers: Vec<BriefAnswer>,
 }
 
 impl Basis {
@@ -101,24 +116,35 @@ impl Explanation {
         let records = |candidates: &[Candidate]| {
             candidates.iter().filter(|candidate| candidate.is_fault()).map(|fault| fault.record).collect()
         };
+        let summary = Summary::with(assessor, assessment, &findings);
+        let rating = Rating::of(assessor, assessment, &findings);
+        let cause = narrator.cause_line(&attribution, &steps);
+        let without_causes =
+            (!attribution.is_tested).then(|| narrator.cause_line(&Attribution::default(), &steps));
+        let confirmed = without_causes.as_ref().unwrap_or(&cause);
+        let (headline, details) = summary.headline_and_details(rating);
         let basis = Basis {
+            banner: Some(Banner {
+                colour: rating.colour(),
+                headline,
+                cause: confirmed.sentence.clone(),
+                details,
+            }),
+            answers: answers(assessor, &attribution, &confirmed.faults),
             numbers: explainer.numbers(),
             named: records(&attribution.causes),
             others: records(&attribution.others),
-            line_without_causes: (!attribution.is_tested)
-                .then(|| narrator.cause_line(&Attribution::default(), &steps)),
+            line_without_causes: without_causes.map(|line| line.text),
             estimate: None,
             settled: attribution.settled,
         };
         let headline = narrator.headline(&attribution.causes, &steps);
-        let summary = Summary::with(assessor, assessment, &findings);
         let mut settings: Vec<_> = attribution
             .causes
             .iter()
             .filter_map(|cause| Some((cause.group()?, narrator.setting(cause))))
             .collect();
         settings.dedup_by_key(|(group, _)| *group);
-        let cause = narrator.cause_line(&attribution, &steps);
         let shown = |step: Step<'_>| FocusStep {
             at: step.fact.at,
             process: step.fact.process,
@@ -127,12 +153,12 @@ impl Explanation {
             writes: step.group.map(|group| group.writes).unwrap_or_default(),
         };
         let mut focus = Focus {
-            cause,
+            cause: cause.text,
             availability: summary.besides(),
             summary: summary.lead,
             assumed: assumed_text(assessor.scenario, "in Tune"),
             risk: risk(assessor, explainer.finding).unwrap_or_default(),
-            tone: findings.tone(assessment, &assessor.verdict),
+            tone: rating.tone(),
             steps: listed(steps).into_iter().map(shown).collect(),
             settings,
             processes: explainer.deciding_servers(),
@@ -146,13 +172,28 @@ impl Explanation {
     }
 }
 
+fn has_target(assessor: &Assessor<'_>, fault: FaultId) -> bool {
+    let mut blocks = assessor.activity.facts.blocks.iter();
+    blocks.any(|block| block.fault == fault && block.target != FaultTarget::NotFound)
+}
+
+/// `in_cause` are the faults that the banner's own sentence is about.
+fn answers(assessor: &Assessor<'_>, attribution: &Attribution, in_cause: &[FaultId]) -> Vec<BriefAnswer> {
+    let answer = |fault: FaultId| match attribution.faults.iter().find(|test| test.fault == fault) {
+        Some(test) => brief::of_fault(assessor, test, in_cause.contains(&fault)),
+        None if has_target(assessor, fault) => BriefAnswer::default(),
+        None => {
+            BriefAnswer { sentence: Some(brief::of_idle_fault(assessor, fault, true)), other_result: None }
+        }
+    };
+    (0..).map(FaultId).take(assessor.activity.topology.faults.len()).map(answer).collect()
+}
+
 fn effects(assessor: &Assessor<'_>, attribution: &Attribution) -> Vec<FaultEffect> {
     let mut effects = FaultEffect::all_untested(assessor.activity.topology);
-    let has_target = |fault: FaultId| {
-        let mut blocks = assessor.activity.facts.blocks.iter();
-        blocks.any(|block| block.fault == fault && block.target != FaultTarget::NotFound)
-    };
-    for effect in effects.iter_mut().filter(|effect| attribution.is_tested && !has_target(effect.fault)) {
+    for effect in
+        effects.iter_mut().filter(|effect| attribution.is_tested && !has_target(assessor, effect.fault))
+    {
         (effect.role, effect.text) = (FaultRole::None, answer::of_idle_fault(assessor, effect.fault, true));
     }
     for test in &attribution.faults {

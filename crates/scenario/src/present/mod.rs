@@ -1,5 +1,6 @@
 //! Assembles a [`Run`](run::Run), and presents it: its focus, reports, listings and the state at an instant.
 
+pub(crate) mod banner;
 pub(crate) mod explanation;
 pub mod focus;
 pub mod listing;

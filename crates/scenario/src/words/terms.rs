@@ -7,6 +7,7 @@ use document::text::singular;
 use kernel::ProcessId;
 use stores::{ClaimMethod, Kind};
 
+use super::sentence::Phrase;
 use crate::judge::facts::{Facts, Write, WriteKind};
 use crate::words::effects::repeats;
 use crate::words::phrases::{effect_words, quantity};
@@ -205,6 +206,17 @@ pub(super) fn as_subject(service: &'static str) -> &'static str {
         "queue" => "The queue",
         "" | "lock service" => "The lock service",
         name => name,
+    }
+}
+
+/// Returns a phrase with the lock service as its subject.
+pub(super) fn by_service(lock: &Lock, rest: &str) -> Phrase {
+    let subject = as_subject(service(lock));
+    let is_name = subject == service(lock);
+    if is_name {
+        Phrase::by(subject, rest)
+    } else {
+        Phrase::words(format!("{} {rest}", subject.to_lowercase()))
     }
 }
 

@@ -24,6 +24,7 @@ fn no_golden_file_is_without_its_story() {
             "digests.txt",
             "explanations.txt",
             "answers.txt",
+            "banners.txt",
             "fault-effects.txt",
             "listings.txt",
             "new-documents.txt",

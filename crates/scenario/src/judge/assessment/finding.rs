@@ -3,8 +3,7 @@
 use document::model::{Availability, Data};
 use kernel::Span;
 
-use super::{Assessment, Assessor, Tone};
-use crate::judge::verdict::Verdict;
+use super::{Assessment, Assessor};
 
 /// Something that happened in a run, the worst first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -97,23 +96,6 @@ impl Findings {
     /// Returns true if another run has at least half of this finding.
     pub(crate) fn remains_in(&self, other: &Self, finding: Finding) -> bool {
         other.size(finding) >= self.size(finding).div_ceil(2)
-    }
-
-    /// Returns the tone of a text that speaks only of this run: good if a store has stopped a stale write.
-    pub(crate) fn tone(&self, assessment: Assessment, verdict: &Verdict) -> Tone {
-        let first = self.first();
-        let was_stopped = matches!(first, Finding::StaleRejected | Finding::StaleReplayed);
-        if assessment.tone() != Tone::Plain {
-            assessment.tone()
-        } else if first.is_anomaly() || (self.size(Finding::LateWrite) > 0 && !was_stopped) {
-            Tone::Fault
-        } else if was_stopped && assessment.data == Data::Intact {
-            Tone::Good
-        } else if verdict.concurrent_work > Span::ZERO {
-            Tone::Fault
-        } else {
-            Tone::Plain
-        }
     }
 }
 

@@ -4,6 +4,7 @@
 mod availability;
 mod blocked;
 mod cases;
+mod colour;
 mod compare_and_set;
 mod finding;
 mod messages;
@@ -19,6 +20,8 @@ use kernel::{ProcessId, Span};
 
 pub(crate) use self::availability::{Idle, has_only_leaders, unblocked};
 pub(crate) use self::blocked::Blocked;
+pub use self::colour::Colour;
+pub(crate) use self::colour::Rating;
 pub(crate) use self::finding::{Finding, Findings, NOTABLE_IDLE};
 pub(crate) use self::settled::Subject as UnsettledSubject;
 pub use self::settled::Unsettled;

@@ -1,5 +1,6 @@
 //! Answers a move in one or two sentences: what differs from one other run, and the result of that run.
 
+pub(crate) mod brief;
 mod contrast;
 
 use document::text::{possessive, rounded_length};
@@ -8,7 +9,7 @@ use kernel::{FaultId, Span};
 use self::contrast::Contrasts;
 use super::phrases::fault_name;
 use super::sentence::Phrase;
-use super::terms::{as_subject, service};
+use super::terms::by_service;
 use super::verdict::Summary;
 use crate::explain::circumstance::Circumstance;
 use crate::explain::comparison::{Comparison, Contrast, Parting, ResultDifference};
@@ -27,13 +28,13 @@ pub(crate) fn of_edit(run: &Assessor<'_>, before: &Assessor<'_>, comparison: &Co
     let result = match other_result(comparison.result, before) {
         Some(result) => format!("Before{result}"),
         None if comparison.result == ResultDifference::Shared && comparison.has_changes => {
-            return with_events(run, "Now ", &comparison.deciding, "")
+            return with_events(run, "Now ", &comparison.deciding, ".")
                 .unwrap_or_else(|| "The run takes another course.".to_owned());
         }
         None if comparison.has_changes => "The main result is the same.".to_owned(),
         None => NO_CHANGE.to_owned(),
     };
-    with_events(run, "Now ", &comparison.deciding, &result).unwrap_or(result)
+    with_events(run, "Now ", &comparison.deciding, &format!(". {result}")).unwrap_or(result)
 }
 
 /// Says what a fault does.
@@ -50,7 +51,8 @@ pub(crate) fn of_fault(run: &Assessor<'_>, test: &FaultTest) -> String {
     } else {
         evidence(test, "it")
     };
-    match with_events(run, &format!("With {name}, "), &comparison.deciding, &result) {
+    match with_events(run, &format!("With {name}, "), &comparison.deciding, format!(". {result}").trim_end())
+    {
         Some(answer) => answer,
         None if is_idle => of_idle_fault(run, *fault, comparison.is_same_picture),
         None if is_shared && !comparison.has_changes => of_idle_fault(run, *fault, false),
@@ -79,15 +81,19 @@ fn evidence(FaultTest { role, comparison, evidence, .. }: &FaultTest, name: &str
 
 /// Says that a fault plays no part, with a circumstance if the run has one.
 pub(crate) fn of_idle_fault(run: &Assessor<'_>, fault: FaultId, is_same_picture: bool) -> String {
-    let name = fault_name(run.activity.topology, run.activity.facts, fault);
-    let what = if is_same_picture { " changes nothing" } else { " changes no grant and no write" };
-    let has_end = run.activity.topology.fault(fault).span.is_some();
-    let outlasts_run = has_end && run.activity.facts.block(fault).is_some_and(|block| block.until.is_none());
-    let lead = name.then(what).then(if outlasts_run { " before the run ends" } else { "" }).sentence();
+    let lead = idleness(run, fault, is_same_picture).sentence();
     match Circumstance::of(run, fault) {
         Some(circumstance) => format!("{lead} {}", circumstance_text(run, circumstance)),
         None => lead,
     }
+}
+
+fn idleness(run: &Assessor<'_>, fault: FaultId, is_same_picture: bool) -> Phrase {
+    let name = fault_name(run.activity.topology, run.activity.facts, fault);
+    let what = if is_same_picture { " changes nothing" } else { " changes no grant and no write" };
+    let has_end = run.activity.topology.fault(fault).span.is_some();
+    let outlasts_run = has_end && run.activity.facts.block(fault).is_some_and(|block| block.until.is_none());
+    name.then(what).then(if outlasts_run { " before the run ends" } else { "" })
 }
 
 /// Labels the place at which the runs with and without a fault part: with the fault's name, and with a pronoun.
@@ -102,28 +108,31 @@ pub(crate) fn parting_labels(
 }
 
 pub(crate) fn circumstance_text(run: &Assessor<'_>, circumstance: Circumstance) -> String {
+    circumstance_phrase(run, circumstance).sentence()
+}
+
+fn circumstance_phrase(run: &Assessor<'_>, circumstance: Circumstance) -> Phrase {
     let topology = run.activity.topology;
-    let about = |process, rest: &str| Phrase::by(topology.name(process), rest).sentence();
+    let about = |process, rest: &str| Phrase::by(topology.name(process), rest);
     match circumstance {
-        Circumstance::NotBegun => "It does not begin in this run.".to_owned(),
-        Circumstance::NoTarget => "No process has that role then.".to_owned(),
+        Circumstance::NotBegun => Phrase::words("it does not begin in this run"),
+        Circumstance::NoTarget => Phrase::words("no process has that role then"),
         Circumstance::Monotonic(process) => {
             let is_server = topology.members[process.index()].group == Group::LockService;
-            let name =
-                if is_server { as_subject(service(&run.scenario.lock)) } else { topology.name(process) };
-            format!("{name} measures leases on the monotonic clock, which a jump does not move.")
+            let rest = "measures leases on the monotonic clock, which a jump does not move";
+            if is_server { by_service(&run.scenario.lock, rest) } else { about(process, rest) }
         }
-        Circumstance::WaiterDecides(server) => {
-            format!(
-                "The waiting worker's clock decides when a lease is over, not {}.",
-                possessive(topology.name(server))
-            )
-        }
+        Circumstance::WaiterDecides(server) => Phrase::words(format!(
+            "the waiting worker's clock decides when a lease is over, not {}",
+            possessive(topology.name(server))
+        )),
         Circumstance::StoreReadsNoClock(store) => about(store, "reads no clock to decide a write"),
         Circumstance::DoesNotLead(server) => about(server, "does not lead then"),
         Circumstance::DoesNotHold(worker) => about(worker, "does not hold the lock then"),
         Circumstance::KeepsLock(worker) => about(worker, "does not lose the lock meanwhile"),
-        Circumstance::GetsNoWrite(store) => format!("No write reaches {} then.", topology.name(store)),
+        Circumstance::GetsNoWrite(store) => {
+            Phrase::words(format!("no write reaches {} then", topology.name(store)))
+        }
     }
 }
 
@@ -149,8 +158,8 @@ fn other_result(difference: ResultDifference, other: &Assessor<'_>) -> Option<St
     Some(format!(": {quoted}"))
 }
 
-/// Puts as many of the `deciding` events before the `result` as the limit of words allows. Returns `None` if that is none.
-fn with_events(run: &Assessor<'_>, lead: &str, deciding: &[Contrast], result: &str) -> Option<String> {
+/// Puts as many of the `deciding` events before the `ending` as the limit of words allows. Returns `None` if that is none.
+fn with_events(run: &Assessor<'_>, lead: &str, deciding: &[Contrast], ending: &str) -> Option<String> {
     let contrasts = Contrasts::of(run);
     let mut answers = (1..=deciding.len())
         .rev()
@@ -166,7 +175,7 @@ fn with_events(run: &Assessor<'_>, lead: &str, deciding: &[Contrast], result: &s
                 Phrase::list(&told.iter().map(|contrast| contrasts.clause(*contrast)).collect::<Vec<_>>())?;
             let reason = told.last().and_then(|last| contrasts.reason(*last));
             let reason = if with_reason { format!(": {}", reason?) } else { String::new() };
-            Some(format!("{lead}{events}{reason}. {result}").trim_end().to_owned())
+            Some(format!("{lead}{events}{reason}{ending}"))
         });
     answers.find(|answer| word_count(answer) <= WORDS_MAX)
 }

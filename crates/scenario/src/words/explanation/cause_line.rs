@@ -1,7 +1,7 @@
 //! Says in one line how the lock was lost or kept, and why the store decided as it did.
 
 use document::text::{join_words, possessive};
-use kernel::{ProcessId, SimTime};
+use kernel::{FaultId, ProcessId, SimTime};
 
 use super::Narrator;
 use crate::explain::candidates::{Candidate, Cause};
@@ -19,9 +19,17 @@ use crate::world::topology::Group;
 /// Length in bytes up to which a line gets further settings.
 const LINE_MAX: usize = 145;
 
-impl<'a> Narrator<'a> {
+pub(crate) struct CauseLine {
     /// See [`Focus::cause`](crate::Focus::cause).
-    pub(crate) fn cause_line(self, attribution: &'a Attribution, steps: &'a [Step<'a>]) -> String {
+    pub(crate) text: String,
+    /// The same in one sentence, without the further settings.
+    pub(crate) sentence: String,
+    /// Faults whose part in the outcome that sentence tells.
+    pub(crate) faults: Vec<FaultId>,
+}
+
+impl<'a> Narrator<'a> {
+    pub(crate) fn cause_line(self, attribution: &'a Attribution, steps: &'a [Step<'a>]) -> CauseLine {
         let mut line = Line {
             narrator: self,
             run: self.run,
@@ -36,11 +44,9 @@ impl<'a> Narrator<'a> {
         if parts.is_empty() {
             parts.extend(line.cause(|_| true));
         }
-        let mut sentences: Vec<String> = Phrase::list(&parts)
-            .into_iter()
-            .chain(line.needed_faults())
-            .map(|part| part.sentence())
-            .collect();
+        let clauses: Vec<Phrase> = Phrase::list(&parts).into_iter().chain(line.needed_faults()).collect();
+        let mut sentences: Vec<String> = clauses.iter().map(Phrase::sentence).collect();
+        let joined = clauses.into_iter().reduce(|all, next| all.join("; ", &next));
         let room = LINE_MAX.saturating_sub(sentences.join(" ").len());
         let mut settings = Vec::new();
         while let Some(setting) = line.cause(|cause| !cause.is_fault()) {
@@ -50,7 +56,15 @@ impl<'a> Narrator<'a> {
             }
         }
         sentences.extend(Phrase::list(&settings).map(|all| all.sentence()));
-        sentences.join(" ")
+        // The line says why a store decided as it did, but seldom how a further fault has kept the workers out.
+        if !self.run.finding.is_of_availability() && self.run.finding != Finding::Nothing {
+            line.faults.extend(self.run.blocks_of(&attribution.needed));
+        }
+        CauseLine {
+            text: sentences.join(" "),
+            sentence: joined.as_ref().map(Phrase::sentence).unwrap_or_default(),
+            faults: line.faults.iter().map(|block| block.fault).collect(),
+        }
     }
 }
 

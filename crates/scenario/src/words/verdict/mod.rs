@@ -7,11 +7,9 @@ mod obstacle;
 mod summary;
 mod workloads;
 
-use kernel::Span;
-
 pub(crate) use self::assumed::assumed_text;
 use super::events::Headline;
-use crate::judge::assessment::{Assessment, Assessor, Finding, Findings, Tone};
+use crate::judge::assessment::{Assessment, Assessor, Finding, Findings, Rating};
 
 /// Returns the judgement in words, without its causes.
 pub(crate) fn headline(assessor: &Assessor<'_>, assessment: Assessment, findings: &Findings) -> Headline {
@@ -20,14 +18,7 @@ pub(crate) fn headline(assessor: &Assessor<'_>, assessment: Assessment, findings
     let is_takeover = findings.first() == Finding::Takeover && assessment.unsettled.is_none();
     let sentence =
         if is_takeover || findings.first().is_of_availability() { &availability } else { &data }.clone();
-    let is_at_risk = findings.iter().any(Finding::is_anomaly)
-        || assessor.unchecked_store().is_some()
-        || (assessor.verdict.concurrent_work > Span::ZERO
-            && findings.tone(assessment, &assessor.verdict) != Tone::Good);
-    let tone = match assessment.tone() {
-        Tone::Plain if is_at_risk => Tone::Fault,
-        tone => tone,
-    };
+    let tone = Rating::of(assessor, assessment, findings).tone_before_search();
     let assumed = assumed_text(assessor.scenario, "with `fencepost tune --survive`");
     Headline { tone, sentence, data, availability, assumed, ..Headline::default() }
 }
@@ -51,6 +42,16 @@ impl Summary {
             lead: assessor.summary(findings.first(), assessment),
             outage: assessor.outage(findings),
             at_once: assessor.at_once(findings.first()),
+        }
+    }
+
+    /// Returns the sentence that accounts for the run's colour, and the other sentences.
+    pub(crate) fn headline_and_details(&self, rating: Rating) -> (String, Vec<String>) {
+        match &self.at_once {
+            Some(at_once) if rating.has_only_concurrent_work() => {
+                (at_once.clone(), std::iter::once(&self.lead).chain(&self.outage).cloned().collect())
+            }
+            Some(_) | None => (self.lead.clone(), Vec::from_iter(self.besides())),
         }
     }
 
