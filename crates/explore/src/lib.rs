@@ -39,7 +39,7 @@ pub use questions::common_faults::{
     CommonFault, FaultOffer, IdleSkew, Placement, SkewOffer, add_common_fault, fault_offer, idle_skew,
     pause_at_line,
 };
-pub use questions::conclusion::{LongerRun, brief_outlook, conclude, examined, with_safety};
+pub use questions::conclusion::{LongerRun, brief_outlook, conclude, examined, final_headline, with_safety};
 pub use questions::counterexample::{
     Bounds, Counterexample, CounterexampleSearch, Coverage, Disruption, SearchAnswer, SearchEnd,
     SearchResult, SearchScope,
@@ -51,6 +51,7 @@ pub use questions::incidents::{
 pub use questions::locks::{Cell, CellSearch, LockFault, LockReport, LockRow, LockSetup, LockTable};
 pub use questions::longest_safe::{ExaminedLength, HarmfulFault, LongestSafe, LongestSafeSearch, OtherPoint};
 pub use questions::odds::{Odds, OddsSearch};
+pub use questions::other_faults::{BreakingRun, OtherFaultSearch};
 pub use questions::playground::{
     Attempt, AttemptOutcome, PLAYGROUND, PlaygroundGoal, RepairCard, RepairSearch,
 };

@@ -14,13 +14,19 @@ use crate::wording::faults::limits;
 /// run, and with a [warning](Safety::warning) of a fault that would do damage.
 pub fn conclude(document: &Document, run: &mut Run) {
     run.explain();
-    run.headline = examined(run);
     let warning = if run.assessment.data == Data::Intact { Safety::warning(document) } else { None };
-    let safety = warning.unwrap_or(Safety::Unknown);
-    run.headline = with_safety(run, run.headline.clone(), &safety);
-    if let Some(example) = safety.example(document) {
-        example.add_duration_to(&mut run.headline);
+    run.headline = final_headline(document, run, &warning.unwrap_or(Safety::Unknown));
+}
+
+/// Returns the [examined] headline of a document's run [with the result of a search](with_safety). Takes a few simulations.
+pub fn final_headline(document: &Document, run: &Run, safety: &Safety) -> Headline {
+    let mut headline = with_safety(run, examined(run), safety);
+    if run.assessment.data == Data::Intact
+        && let Some(example) = safety.example(document)
+    {
+        example.add_duration_to(&mut headline);
     }
+    headline
 }
 
 /// Returns the headline of a run with its final causes, and with the outcome of a longer run if that is
@@ -48,7 +54,7 @@ pub fn examined(run: &Run) -> Headline {
     headline
 }
 
-/// Returns a headline with the result of a [`SafetySearch`](crate::SafetySearch). Only this makes a headline green.
+/// Returns a headline with the result of a [`SafetySearch`](crate::SafetySearch). Only this gives it [`Tone::Good`].
 pub fn with_safety(run: &Run, headline: Headline, safety: &Safety) -> Headline {
     with_safety_text(run, headline, safety, safety.text())
 }
@@ -67,6 +73,8 @@ fn with_safety_text(run: &Run, headline: Headline, safety: &Safety, text: String
         Data::Damaged | Data::Open => return headline,
     };
     let (tone, limits, text) = match safety {
+        // That is the longer run, which the outlook has already.
+        Safety::Damaged if run.topology.faults.is_empty() => (Tone::Fault, None, String::new()),
         Safety::Exposed { .. } | Safety::Damaged => (Tone::Fault, None, text),
         Safety::Protected(_) if headline.tone == Tone::Plain => {
             (Tone::Good, limits(&run.scenario, &[FaultKind::Pause, FaultKind::Partition]), text)

@@ -8,6 +8,7 @@ pub(crate) mod incidents;
 pub(crate) mod locks;
 pub(crate) mod longest_safe;
 pub(crate) mod odds;
+pub(crate) mod other_faults;
 pub(crate) mod playground;
 pub(crate) mod promise;
 pub(crate) mod safety;

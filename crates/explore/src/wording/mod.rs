@@ -9,6 +9,7 @@ mod frequency;
 pub(crate) mod instruction;
 mod limits;
 mod locks;
+mod other_faults;
 mod playground;
 pub(crate) mod remedy_lines;
 pub mod report;

@@ -5,6 +5,7 @@ mod common;
 
 mod counterexamples;
 mod fixes;
+mod other_faults;
 mod playground;
 mod repair_cards;
 mod sound_scenarios;

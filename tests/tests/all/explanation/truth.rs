@@ -189,3 +189,20 @@ fn the_sentences_and_labels_are_those_of_the_golden_file() {
     golden::check_file(&Path::new(env!("CARGO_MANIFEST_DIR")).join("golden/truth.txt"), &texts.join("\n"))
         .unwrap();
 }
+
+#[test]
+fn a_scenario_without_faults_is_not_compared_with_itself() {
+    let document = three_workers(
+        "kind = 'postgres-row', ttl = '5m', timestamps = 'client'",
+        "client = 'shedlock'\nevery = '300s'\n\
+         program = [{ acquire = 'job' }, { work = '60s' }, { write = 'data' }, { release = 'job' }]",
+        &[("host", "[{ name = 'B', wall_offset = '20m' }]"), ("duration", "4m")],
+    );
+    let mut run = with_faults(&document, &[]);
+    assert_eq!(run.assessment.data, scenario::Data::Intact);
+    assert_eq!(explore::Safety::warning(&document), Some(explore::Safety::Damaged));
+    let of_longer_run = explore::examined(&run).outlook;
+    explore::conclude(&document, &mut run);
+    assert!(!of_longer_run.is_empty());
+    assert_eq!(run.headline.outlook, of_longer_run);
+}

@@ -43,6 +43,7 @@ pub use self::result::{
     Counterexample, Coverage, Disruption, SearchAnswer, SearchEnd, SearchResult, SearchScope,
 };
 use self::shrink::Shrinking;
+pub(crate) use self::shrink::{rounded_up, roundest};
 use crate::kit::catalogue::{Entry, Role};
 use crate::kit::new_fault::Form;
 use crate::kit::runner::Work;

@@ -141,13 +141,13 @@ fn shrink(runner: &mut Runner, goal: Violation, sought: Sought, found: &mut Coun
 }
 
 /// Rounds up to two significant digits.
-fn rounded_up(steps: u64) -> u64 {
+pub(crate) fn rounded_up(steps: u64) -> u64 {
     let unit = 10_u64.pow(steps.checked_ilog10().unwrap_or(0).saturating_sub(1));
     steps.div_ceil(unit) * unit
 }
 
 /// Returns the number in a range that is a multiple of the highest unit.
-fn roundest(first: u64, last: u64) -> u64 {
+pub(crate) fn roundest(first: u64, last: u64) -> u64 {
     let units = [10_000, 5_000, 1_000, 500, 100, 50, 10, 5].into_iter();
     let mut multiples = units.map(|unit| first.div_ceil(unit) * unit);
     multiples.find(|multiple| *multiple <= last).unwrap_or(first)

@@ -1,0 +1,85 @@
+//! The run that shows what a search for other faults has found.
+
+use document::model::Fault;
+use document::{Document, ValueChange};
+use kernel::Span;
+use scenario::Trial;
+
+use crate::kit::timed_fault::{span, steps};
+use crate::kit::trial::{change, changed};
+use crate::questions::counterexample::{rounded_up, roundest};
+use crate::{Counterexample, HarmfulFault, Interval, Safety, SafetyExample};
+
+/// A changed document whose plain run violates safety.
+#[derive(Clone, Debug)]
+pub struct BreakingRun {
+    pub document: Document,
+    pub(crate) difference: Difference,
+    /// False if the lock service loses a grant, but the data stays intact.
+    pub(crate) is_unsafe: bool,
+}
+
+/// How a breaking run differs from the document's own.
+#[derive(Clone, Debug)]
+pub(crate) enum Difference {
+    /// This fault replaces all others.
+    OnlyFault(Fault),
+    /// This fault of the document has another start.
+    Start(Fault, Span),
+    NoFault,
+    Duration,
+}
+
+impl BreakingRun {
+    /// Returns the id of the fault that was added or moved.
+    pub fn fault(&self) -> Option<&str> {
+        match &self.difference {
+            Difference::OnlyFault(fault) | Difference::Start(fault, _) => Some(fault.id()),
+            Difference::NoFault | Difference::Duration => None,
+        }
+    }
+
+    /// The fault gets a round length if that does damage, too, as in the search for counterexamples.
+    pub(super) fn of_safety(document: &Document, safety: &Safety) -> Option<Self> {
+        let Safety::Exposed { kind, worker, fault } = safety else { return None };
+        let round = HarmfulFault { length: span(rounded_up(steps(fault.length))), ..*fault };
+        let with = |fault| damaged(document, kind.as_only_fault(document, worker, fault));
+        Self::with_one_fault_at_most(with(round).or_else(|| with(*fault))?)
+    }
+
+    pub(super) fn of_counterexample(found: Counterexample) -> Option<Self> {
+        Self::with_one_fault_at_most(found.document)
+    }
+
+    pub(super) fn longer(document: &Document) -> Option<Self> {
+        Some(Self {
+            document: damaged(document, Vec::new())?,
+            difference: Difference::Duration,
+            is_unsafe: true,
+        })
+    }
+
+    /// Moves a fault to one of its harmful `starts`.
+    pub(super) fn moved(document: &Document, fault: &Fault, starts: &Interval) -> Option<Self> {
+        let (first, last) = starts.steps;
+        let at = span(roundest(first, last));
+        let document = damaged(document, vec![change(&format!("fault.{}.at", fault.id()), at)])?;
+        Some(Self { document, difference: Difference::Start(fault.clone(), at), is_unsafe: true })
+    }
+
+    fn with_one_fault_at_most(document: Document) -> Option<Self> {
+        let scenario = document.scenario().ok()?;
+        let is_unsafe = Trial::new(&scenario).judge().assessment.is_unsafe;
+        let fault = scenario.fault.into_iter().find(Fault::enabled);
+        Some(Self {
+            document,
+            difference: fault.map_or(Difference::NoFault, Difference::OnlyFault),
+            is_unsafe,
+        })
+    }
+}
+
+/// Returns the changed document, with a duration that shows its damage; `None` if it does none.
+fn damaged(document: &Document, changes: Vec<ValueChange>) -> Option<Document> {
+    changed(document, &SafetyExample::of(document, changes)?.changes)
+}

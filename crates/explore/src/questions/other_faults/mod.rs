@@ -1,0 +1,224 @@
+//! Whether another fault breaks a scenario whose own run does no damage.
+//!
+//! [`OtherFaultSearch`] runs other searches one after the other, and ends at the first violation of safety.
+
+mod breaking_run;
+
+use document::model::{At, Fault, FaultKind, Scenario};
+use document::{Document, Problems};
+use kernel::Span;
+use serde_json::{Value, json};
+
+pub use self::breaking_run::BreakingRun;
+pub(crate) use self::breaking_run::Difference;
+use crate::kit::snapshots;
+use crate::{Bounds, CounterexampleSearch, Safety, SafetySearch, StripSearch, Vary};
+
+/// Simulation steps of each stage.
+const STAGE_STEPS: u64 = 50_000_000;
+/// Number of runs for each kind of single fault.
+const RUNS_PER_KIND: u64 = 300;
+
+pub(crate) const HOLDER_FAULTS: [FaultKind; 2] = [FaultKind::Pause, FaultKind::Partition];
+pub(crate) const SKEWS_AND_FAILOVERS: [FaultKind; 3] =
+    [FaultKind::ClockJump, FaultKind::ClockDrift, FaultKind::Failover];
+
+/// The stages in their order.
+#[derive(Clone, Debug)]
+enum Stage {
+    Start,
+    /// Pauses and partitions of a worker.
+    Holders(Box<SafetySearch>),
+    /// The document's own run, continued until it has settled.
+    LongerRun,
+    /// Single clock skews and failovers.
+    Singles(Box<CounterexampleSearch>),
+    /// Other starts of the document's faults, the next one last.
+    Starts(Vec<(Fault, StripSearch)>),
+    Over,
+}
+
+/// What the search for single faults has tried, without finding a violation.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct Singles {
+    pub(crate) judged: u64,
+    pub(crate) unsettled: u64,
+    /// Number of faults for which the budget did not suffice.
+    pub(crate) untried: u64,
+}
+
+/// Search for a [`BreakingRun`], which can be interrupted at any time.
+#[derive(Clone, Debug)]
+pub struct OtherFaultSearch {
+    document: Document,
+    pub(crate) scenario: Scenario,
+    stage: Stage,
+    safety: Option<Safety>,
+    pub(crate) singles: Option<Singles>,
+    found: Option<BreakingRun>,
+}
+
+impl OtherFaultSearch {
+    /// Starts a search.
+    ///
+    /// # Errors
+    /// If the document is invalid.
+    pub fn new(document: &Document) -> Result<Self, Problems> {
+        let scenario = document.scenario()?;
+        Ok(Self {
+            document: document.clone(),
+            scenario,
+            stage: Stage::Start,
+            safety: None,
+            singles: None,
+            found: None,
+        })
+    }
+
+    /// Returns the results that do not depend on the document's faults, as JSON.
+    pub fn save(&self) -> Value {
+        let singles = self.singles.map(|Singles { judged, unsettled, untried }| [judged, unsettled, untried]);
+        json!([self.safety.as_ref().map(Safety::save), singles])
+    }
+
+    /// Skips the work that a search for a document with the same [subject](SafetySearch::subject) has [saved](Self::save).
+    #[must_use]
+    pub fn resuming(self, saved: &Value) -> Self {
+        let singles = || {
+            let number = |index: usize| saved[1][index].as_u64();
+            Some(Singles { judged: number(0)?, unsettled: number(1)?, untried: number(2)? })
+        };
+        Self { safety: Safety::restore(&saved[0]), singles: singles(), ..self }
+    }
+
+    /// Runs about `runs` simulations. Returns true if the search is over.
+    pub fn advance(&mut self, runs: u64) -> bool {
+        for _ in 0..runs {
+            if self.is_over() {
+                break;
+            }
+            if let Some(next) = self.step() {
+                self.stage = next;
+            }
+        }
+        if self.is_over() {
+            snapshots::forget();
+        }
+        self.is_over()
+    }
+
+    pub fn is_over(&self) -> bool {
+        self.found.is_some() || matches!(self.stage, Stage::Over)
+    }
+
+    pub fn found(&self) -> Option<&BreakingRun> {
+        self.found.as_ref()
+    }
+
+    /// Returns the result for pauses and partitions of a worker, which is the first that the search has.
+    pub fn safety(&self) -> &Safety {
+        self.safety.as_ref().unwrap_or(&Safety::Unknown)
+    }
+
+    /// Returns true if the search has tried each of its faults, and has judged runs without finding a violation.
+    pub fn has_found_none(&self) -> bool {
+        let is_warned = matches!(self.safety(), Safety::Exposed { .. } | Safety::Damaged);
+        let has_tried_all =
+            self.singles.is_some_and(|singles| singles.judged > singles.unsettled && singles.untried == 0);
+        self.is_over() && self.found.is_none() && has_tried_all && !is_warned
+    }
+
+    /// Returns the document's faults whose start can vary.
+    pub(crate) fn movable_faults(&self) -> impl DoubleEndedIterator<Item = &Fault> {
+        self.scenario.fault.iter().filter(|fault| fault.enabled() && matches!(fault.at(), At::Instant(_)))
+    }
+
+    /// Returns the kinds of the single faults. They include those for which the first stage has no answer.
+    pub(crate) fn single_kinds(&self) -> Vec<FaultKind> {
+        let mut kinds =
+            if matches!(self.safety(), Safety::Protected(_)) { Vec::new() } else { HOLDER_FAULTS.to_vec() };
+        kinds.extend(SKEWS_AND_FAILOVERS);
+        kinds.retain(|kind| *kind != FaultKind::Failover || self.scenario.lock.has_failover());
+        kinds
+    }
+
+    /// Advances the current stage. Returns the next one if it is over.
+    fn step(&mut self) -> Option<Stage> {
+        match &mut self.stage {
+            Stage::Start if self.safety.is_some() => Some(self.after_holders()),
+            Stage::Start => {
+                let search = SafetySearch::new(&self.document, STAGE_STEPS);
+                Some(search.map_or(Stage::LongerRun, |search| Stage::Holders(Box::new(search))))
+            }
+            Stage::Holders(search) => {
+                if !search.advance(1) {
+                    return None;
+                }
+                self.safety = Some(search.result().clone());
+                Some(self.after_holders())
+            }
+            Stage::LongerRun => {
+                self.found = BreakingRun::longer(&self.document);
+                Some(self.singles_stage().unwrap_or_else(|| self.starts_stage()))
+            }
+            Stage::Singles(search) => {
+                if !search.advance(1) {
+                    return None;
+                }
+                let result = search.result();
+                if let Some(found) = result.found {
+                    self.found = BreakingRun::of_counterexample(found);
+                } else {
+                    let unsettled = result.unjudged.iter().map(|(_, runs)| runs).sum();
+                    self.singles = Some(Singles {
+                        judged: result.judged,
+                        unsettled,
+                        untried: result.covered.untried_faults as u64,
+                    });
+                }
+                Some(self.starts_stage())
+            }
+            Stage::Starts(left) => {
+                let Some((fault, search)) = left.last_mut() else { return Some(Stage::Over) };
+                match search.examine_next() {
+                    Some(starts) if starts.is_unsafe() => {
+                        self.found = BreakingRun::moved(&self.document, fault, &starts)
+                    }
+                    Some(_) => {}
+                    None => _ = left.pop(),
+                }
+                None
+            }
+            Stage::Over => None,
+        }
+    }
+
+    fn after_holders(&mut self) -> Stage {
+        self.found = BreakingRun::of_safety(&self.document, self.safety());
+        Stage::LongerRun
+    }
+
+    /// Returns `None` if the result is known, or if the document allows none of the faults.
+    fn singles_stage(&self) -> Option<Stage> {
+        if self.singles.is_some() {
+            return None;
+        }
+        let kinds = self.single_kinds();
+        let bounds = Bounds { faults: 1, budget: RUNS_PER_KIND * kinds.len() as u64, kinds };
+        let search = CounterexampleSearch::new(&self.document, bounds).ok()?;
+        Some(Stage::Singles(Box::new(search.with_budget(STAGE_STEPS))))
+    }
+
+    fn starts_stage(&self) -> Stage {
+        let budget = STAGE_STEPS / self.movable_faults().count().max(1) as u64;
+        let with_search = |fault: &Fault| {
+            let vary = Vary {
+                path: format!("fault.{}.at", fault.id()),
+                from: Span::ZERO,
+                to: self.scenario.duration.0,
+            };
+            Some((fault.clone(), StripSearch::new(&self.document, &vary).ok()?.with_budget(budget)))
+        };
+        Stage::Starts(self.movable_faults().rev().filter_map(with_search).collect())
+    }
+}

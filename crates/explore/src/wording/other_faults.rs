@@ -1,0 +1,126 @@
+//! Whether another fault breaks a scenario, in words.
+
+use document::fault_text::FaultDetails;
+use document::model::{At, Fault, FaultKind};
+use document::text::{count, join_words, length, rounded_length};
+use kernel::Span;
+
+use super::counterexample::runs;
+use super::faults::limits;
+use crate::questions::other_faults::{Difference, HOLDER_FAULTS, SKEWS_AND_FAILOVERS, Singles};
+use crate::{BreakingRun, OtherFaultSearch, Safety};
+
+const NOT_TRIED: &str = "This is a sample, not a proof. Not covered: skews of other sizes, crashes, other faults of servers and \
+                         stores, delayed or lost messages, a holder that repeats its own write, and a new fault together \
+                         with any other.";
+
+impl OtherFaultSearch {
+    /// The [summary](Self::summary) of a search that has no result yet.
+    pub const CHECKING: &str = "Checking…";
+
+    /// Returns the result so far in a few words, such as "A pause of 11 s breaks it".
+    pub fn summary(&self) -> String {
+        if let Some(found) = self.found() {
+            return found.summary();
+        }
+        let summary = if self.has_found_none() {
+            "None found"
+        } else if self.is_over() {
+            "Could not be decided"
+        } else if self.singles.is_some() {
+            "No single fault found; checking…"
+        } else if matches!(self.safety(), Safety::Protected(_)) {
+            "No pause or partition; checking…"
+        } else {
+            Self::CHECKING
+        };
+        summary.to_owned()
+    }
+
+    /// Returns sentences about what the search has found, or else about what it has tried and what it has not.
+    pub fn details(&self) -> Vec<String> {
+        if let Some(found) = self.found() {
+            return vec![found.sentence()];
+        }
+        let mut details = match self.safety() {
+            Safety::Protected(longest) => vec![format!(
+                "No stale write did damage in pauses and partitions of a worker, up to {}.",
+                rounded_length(*longest)
+            )],
+            Safety::Unknown => Vec::new(),
+            Safety::Exposed { .. } | Safety::Damaged => vec![self.safety().text()],
+        };
+        details.extend(self.singles.map(|singles| singles_text(singles, &self.single_kinds())));
+        if self.is_over() {
+            if self.movable_faults().next().is_some() {
+                details.push(
+                    "The scenario's own faults with a fixed start did no damage at the other starts that were tried.".to_owned(),
+                );
+            }
+            details.push(NOT_TRIED.to_owned());
+            details
+                .extend(limits(&self.scenario, &[HOLDER_FAULTS.as_slice(), &SKEWS_AND_FAILOVERS].concat()));
+        }
+        details
+    }
+}
+
+fn singles_text(Singles { judged, unsettled, untried }: Singles, kinds: &[FaultKind]) -> String {
+    if judged == 0 {
+        return "No run could be judged: the runs do not settle, or the program gets no work done."
+            .to_owned();
+    }
+    let kinds: Vec<&str> = kinds.iter().map(|kind| kind.text().plural).collect();
+    let mut text = format!("Single {} did no damage in {}.", join_words(&kinds, "and"), runs(judged));
+    if unsettled > 0 {
+        text += &format!(" Another {} did not settle.", count(unsettled));
+    }
+    if untried > 0 {
+        text += &format!(" The budget did not suffice for {} of these faults.", count(untried));
+    }
+    text
+}
+
+impl BreakingRun {
+    fn summary(&self) -> String {
+        let kind = |fault: &Fault| fault.kind().text().title.to_lowercase();
+        let subject = match &self.difference {
+            Difference::OnlyFault(fault) => format!("A {}{}", kind(fault), size(fault)),
+            Difference::Start(_, at) => format!("A start at {}", length(*at)),
+            Difference::NoFault => "A run without faults".to_owned(),
+            Difference::Duration => "A longer run".to_owned(),
+        };
+        format!("{subject} {}", if self.is_unsafe { "breaks it" } else { "loses the lock" })
+    }
+
+    fn sentence(&self) -> String {
+        let noun = |fault: &Fault| FaultDetails::of(fault).fill(fault.kind().text().noun);
+        let condition = match &self.difference {
+            Difference::OnlyFault(fault) => {
+                format!("With {}{}{} as the only fault", noun(fault), size(fault), start(fault))
+            }
+            Difference::Start(fault, at) => format!("With {} at {}", noun(fault), length(*at)),
+            Difference::NoFault => "Without any fault".to_owned(),
+            Difference::Duration => "If it goes on for longer".to_owned(),
+        };
+        let result = if self.is_unsafe { "the run is unsafe" } else { "the lock service loses a grant" };
+        format!("{condition}, {result}.")
+    }
+}
+
+fn start(fault: &Fault) -> String {
+    match fault.at() {
+        At::Instant(at) => format!(" at {}", length(at.0)),
+        At::After(_) => String::new(),
+    }
+}
+
+/// Returns the size that decides what a fault does, with its leading space: " of 11 s".
+fn size(fault: &Fault) -> String {
+    let size = match fault {
+        Fault::ClockJump(jump) => Some(Span::from_micros(jump.by.0.unsigned_abs())),
+        Fault::Pause(_) | Fault::Partition(_) => fault.span().map(Span::from),
+        _ => None,
+    };
+    size.map_or_else(String::new, |size| format!(" of {}", length(size)))
+}
