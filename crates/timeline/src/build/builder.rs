@@ -6,7 +6,7 @@ use kernel::{FaultId, ProcessId, SimTime};
 use scenario::facts::Facts;
 
 use crate::build::named_holds::NamedHolds;
-use crate::lanes::{Lanes, lanes};
+use crate::lanes::{Arrangement, Lanes, lanes};
 use crate::model::axis::LABEL_OVERHANG;
 use crate::model::options::Sizes;
 use crate::model::{
@@ -31,6 +31,7 @@ pub(crate) struct LayoutBuilder<'a> {
     pub(crate) space: Space,
     /// X coordinate at which bars end at the latest.
     pub(crate) last_x: f64,
+    arrangement: Arrangement,
     requests: Vec<LabelRequest>,
     covered: BTreeSet<((usize, u8, Hue), i32, i32)>,
 }
@@ -48,7 +49,12 @@ fn is_crowded(facts: &Facts, View { from, to }: View) -> bool {
 }
 
 impl<'a> LayoutBuilder<'a> {
-    pub(super) fn new(scene: &'a Scene<'a>, options: &Options, selected: Option<FaultId>) -> Self {
+    pub(super) fn new(
+        scene: &'a Scene<'a>,
+        options: &Options,
+        selected: Option<FaultId>,
+        previous: &Arrangement,
+    ) -> Self {
         let sizes = Sizes::of(scene.topology.members.len(), options.captions, scene.detail, 1.0);
         let left = match options.captions {
             Captions::Beside(width) => width,
@@ -57,7 +63,7 @@ impl<'a> LayoutBuilder<'a> {
         let View { from, to } = options.view.unwrap_or(View { from: SimTime::ZERO, to: scene.horizon });
         let scale = Scale::new(from, to, left, options.width - left - sizes.right_pad);
         let scale = scene.magnified.map_or(scale, |interval| scale.magnifying(interval));
-        let (lanes, sizes) = lanes(scene, options, &scale, selected);
+        let (lanes, sizes, arrangement) = lanes(scene, options, &scale, selected, previous);
         let axis = Rect::span(scale.left(), 0.0, scale.right(), sizes.axis);
         let mut layout = Layout {
             options: *options,
@@ -120,6 +126,7 @@ impl<'a> LayoutBuilder<'a> {
             scene,
             sizes,
             lanes,
+            arrangement,
             layout,
             named_holds: NamedHolds::of(scene),
             requests: Vec::with_capacity(64),
@@ -223,13 +230,13 @@ impl<'a> LayoutBuilder<'a> {
         }
     }
 
-    pub(super) fn finish(self) -> Layout {
-        let Self { mut layout, lanes, requests, mut space, .. } = self;
+    pub(super) fn finish(self) -> (Layout, Arrangement) {
+        let Self { mut layout, lanes, requests, mut space, arrangement, .. } = self;
         layout.labels.extend(space.place(&requests));
         layout.lanes = lanes.lanes;
         layout.lock_lanes = lanes.locks;
         layout.hues = lanes.hues;
         layout.hosts = lanes.hosts;
-        layout
+        (layout, arrangement)
     }
 }

@@ -14,6 +14,8 @@ use crate::placement::Obstacle;
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Event {
     Damage,
+    /// The last step.
+    Result,
     Fault,
     Step,
 }
@@ -108,7 +110,9 @@ fn markers(builder: &mut LayoutBuilder<'_>) {
     let events =
         damage.map(|write| (Event::Damage, write.at)).chain(faults.map(|block| (Event::Fault, block.from)));
     let events = events
-        .chain(steps.map(|step| (Event::Step, step.at)))
+        .chain(steps.map(|step| {
+            (if scene.steps().last() == Some(step) { Event::Result } else { Event::Step }, step.at)
+        }))
         .filter(|(event, at)| !builder.is_after_until(*at) && (!is_compact || *event == Event::Damage));
     let (early, late): (Vec<_>, Vec<_>) = events.partition(|(_, at)| *at < layout.scale.from());
     // A compact picture has no footer: its markers are at the bottom of the last lane.
@@ -126,6 +130,7 @@ fn markers(builder: &mut LayoutBuilder<'_>) {
         let count = |kind| events.iter().filter(|(other, _)| *other == kind).count();
         let text = match (nearest, count(Event::Fault)) {
             (Event::Damage, _) => "damage".to_owned(),
+            (Event::Result, _) => "result".to_owned(),
             (Event::Fault, 1) => "1 fault".to_owned(),
             (Event::Fault, faults) => format!("{faults} faults"),
             (Event::Step, _) => "steps".to_owned(),
@@ -140,6 +145,12 @@ fn markers(builder: &mut LayoutBuilder<'_>) {
         let w = width(builder, &text);
         let rect = Rect { x: if is_early { footer.x } else { footer.right() - w }, w, ..footer };
         builder.space.occupy(Obstacle::Solid, rect);
-        builder.layout.markers.push(Marker { at, has_damage: nearest == Event::Damage, text, rect });
+        builder.layout.markers.push(Marker {
+            at,
+            has_damage: nearest == Event::Damage,
+            has_result: count(Event::Result) > 0,
+            text,
+            rect,
+        });
     }
 }

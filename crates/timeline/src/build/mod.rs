@@ -23,6 +23,7 @@ mod writes;
 use kernel::FaultId;
 
 use self::builder::LayoutBuilder;
+use crate::lanes::Arrangement;
 use crate::model::{Layout, Options, Scene};
 
 /// Computes the layout of a scene.
@@ -32,7 +33,19 @@ pub fn layout(scene: &Scene<'_>, options: &Options) -> Layout {
 
 /// Computes the layout of a scene, with a mark where the run without the selected fault first differs.
 pub fn layout_with_selection(scene: &Scene<'_>, options: &Options, selected: Option<FaultId>) -> Layout {
-    let mut builder = LayoutBuilder::new(scene, options, selected);
+    let (layout, _) = layout_like(&Arrangement::default(), scene, options, selected);
+    layout
+}
+
+/// Computes the [layout](layout_with_selection) of an edited run with the lanes and rows of the `previous` one, so that
+/// the picture holds still. Also returns the arrangement for the next edit.
+pub fn layout_like(
+    previous: &Arrangement,
+    scene: &Scene<'_>,
+    options: &Options,
+    selected: Option<FaultId>,
+) -> (Layout, Arrangement) {
+    let mut builder = LayoutBuilder::new(scene, options, selected, previous);
     // Of labels with the same priority, the earlier part's get the better positions.
     remarks::add(&mut builder);
     skews::add(&mut builder);
@@ -56,7 +69,7 @@ pub fn layout_with_selection(scene: &Scene<'_>, options: &Options, selected: Opt
     if let Some(fault) = selected {
         difference::add(&mut builder, fault);
     }
-    let mut layout = builder.finish();
+    let (mut layout, arrangement) = builder.finish();
     write_labels::remove_covered_arrows(&mut layout, &named);
-    layout
+    (layout, arrangement)
 }

@@ -1,5 +1,6 @@
 //! Positions of the lanes, their headings and the host brackets.
 
+mod arrangement;
 pub(crate) mod rows;
 mod shared_lanes;
 
@@ -7,6 +8,8 @@ use kernel::{FaultId, ProcessId};
 use scenario::facts::FaultTarget;
 use scenario::{Group, Member};
 
+pub use self::arrangement::{Arrangement, lanes_of_fault};
+use self::shared_lanes::Needs;
 use crate::lanes::rows::Rows;
 use crate::model::items::SharedLane;
 use crate::model::options::Sizes;
@@ -52,28 +55,34 @@ pub(crate) fn lanes(
     options: &Options,
     scale: &Scale,
     selected: Option<FaultId>,
-) -> (Lanes, Sizes) {
+    previous: &Arrangement,
+) -> (Lanes, Sizes, Arrangement) {
+    let kept = previous.for_scene(scene);
+    let needs = Needs { scene, selected, kept: &kept };
     let is_shown = |member: &Member| scene.shown.is_none_or(|shown| shown.contains(&member.process));
-    let (lanes, sizes) = fitted(scene, options, scale, selected, &is_shown);
+    let (mut lanes, mut sizes) = fitted(needs, options, scale, &is_shown);
     let is_too_high = options.height.is_some_and(|height| lanes.footer.y > height);
-    if !is_too_high || scene.detail != Detail::Steps || scene.focus.is_none() {
-        return (lanes, sizes);
+    if is_too_high && scene.detail == Detail::Steps && scene.focus.is_some() {
+        let is_needed = |member: &Member| {
+            member.group != Group::LockService || is_struck(scene, member) || needs.needs_lane(member)
+        };
+        (lanes, sizes) = fitted(needs, options, scale, &|member| is_shown(member) && is_needed(member));
     }
-    let is_needed = |member: &Member| {
-        member.group != Group::LockService
-            || is_struck(scene, member)
-            || shared_lanes::is_needed(scene, member, selected)
-    };
-    fitted(scene, options, scale, selected, &|member| is_shown(member) && is_needed(member))
+    let servers = scene.topology.group(Group::LockService).filter(|server| is_shown(server));
+    let (with_lane, without_lane) =
+        servers.map(|server| server.process).partition(|server| lanes.of(*server).is_some());
+    let arrangement =
+        Arrangement { with_lane, without_lane, rows: lanes.rows.all.clone(), faults: kept.faults };
+    (lanes, sizes, arrangement)
 }
 
 fn fitted(
-    scene: &Scene<'_>,
+    needs: Needs<'_>,
     options: &Options,
     scale: &Scale,
-    selected: Option<FaultId>,
     is_shown: &dyn Fn(&Member) -> bool,
 ) -> (Lanes, Sizes) {
+    let scene = needs.scene;
     let (mut members, mut folded) = (Vec::new(), Vec::new());
     let mut hues = vec![Hue::Plain; scene.topology.members.len()];
     for group in GROUPS {
@@ -94,9 +103,11 @@ fn fitted(
     let locks = scene.terms.locks.iter().enumerate().filter(|(_, (_, users))| is_used(users));
     let locks: Vec<LockLane> = locks.map(|(lock, _)| LockLane::new(lock)).collect();
     // The switch of the servers, in the first lane of a lock, tells who shares a lane.
-    let shared =
-        if locks.is_empty() { Vec::new() } else { shared_lanes::of(scene, scale, &members, selected) };
+    let shared = if locks.is_empty() { Vec::new() } else { shared_lanes::of(needs, scale, &members) };
     members.retain(|member| shared.iter().all(|lane| lane.server != member.process));
+    folded.extend(
+        members.extract_if(.., |member| needs.stays_without_lane(member)).map(|member| member.process),
+    );
     let mut lanes = Lanes {
         lanes: Vec::with_capacity(members.len()),
         locks,
@@ -107,7 +118,7 @@ fn fitted(
         outcomes: None,
         headings: Vec::new(),
         hosts: Vec::new(),
-        rows: Rows::of(scene, &members),
+        rows: Rows::of(scene, &members, &needs.kept.rows),
         clock_rows: Vec::new(),
         of_process: vec![0; scene.topology.members.len()],
         height: 0.0,

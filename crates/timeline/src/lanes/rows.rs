@@ -1,7 +1,7 @@
 //! Rows above the bars of a lane: one for each fault, and one for a wrong clock.
 
 use document::model::FaultKind;
-use kernel::HostId;
+use kernel::{HostId, ProcessId};
 use scenario::facts::{Block, FaultTarget};
 use scenario::{Group, Member};
 
@@ -10,8 +10,18 @@ use crate::model::Scene;
 /// Maximum number of rows for faults in a lane. Further faults share them.
 const FAULT_ROWS: usize = 3;
 
-/// Rows of all lanes. They don't depend on the times of the faults, so that a drag moves no lane.
+/// A row that a lane has for a fault, or for a clock that is wrong from the start.
+#[derive(Clone, PartialEq, Debug)]
+pub(super) struct Row {
+    process: ProcessId,
+    /// Id of the fault.
+    pub(super) fault: Option<String>,
+    is_of_clock: bool,
+}
+
+/// Rows of all lanes.
 pub(crate) struct Rows {
+    pub(super) all: Vec<Row>,
     /// Number of faults with a block, by lane.
     faults: Vec<usize>,
     /// Lanes and rows of the blocks of each fault, by index in `facts.blocks`.
@@ -32,24 +42,46 @@ pub(crate) fn skewed_host(scene: &Scene<'_>, block: &Block) -> Option<HostId> {
 }
 
 impl Rows {
-    /// `members` are the processes of the lanes.
-    pub(crate) fn of(scene: &Scene<'_>, members: &[&Member]) -> Self {
-        let mut rows = Self { faults: vec![0; members.len()], of_block: Vec::new(), clocks: Vec::new() };
-        for clock in &scene.facts.wrong_clocks {
-            rows.add_clock(members, clock.host);
+    /// `members` are the processes of the lanes. The `kept` rows stay in their places, even if they are empty now.
+    pub(super) fn of(scene: &Scene<'_>, members: &[&Member], kept: &[Row]) -> Self {
+        let mut all = kept.to_vec();
+        // Returns the number of rows for faults above this one.
+        let mut place = |lane: usize, fault: Option<&str>, is_of_clock: bool| {
+            let row = Row { process: members[lane].process, fault: fault.map(str::to_owned), is_of_clock };
+            if !all.contains(&row) {
+                all.push(row.clone());
+            }
+            let earlier = all.iter().take_while(|other| **other != row);
+            earlier.filter(|other| other.process == row.process && !other.is_of_clock).count()
+        };
+        for lane in scene.facts.wrong_clocks.iter().filter_map(|clock| main_lane(members, clock.host)) {
+            place(lane, None, true);
         }
+        let mut of_block = Vec::new();
         for block in &scene.facts.blocks {
+            let id = scene.topology.faults.get(usize::from(block.fault.0)).map(|fault| &*fault.id);
             let mut places = Vec::new();
-            match skewed_host(scene, block) {
-                Some(host) => rows.add_clock(members, host),
-                None => {
-                    for lane in lanes_with_block(block, members) {
-                        places.push((lane, rows.faults[lane] % FAULT_ROWS));
-                        rows.faults[lane] += 1;
-                    }
+            if let Some(host) = skewed_host(scene, block) {
+                if let Some(lane) = main_lane(members, host) {
+                    place(lane, id, true);
+                }
+            } else {
+                for lane in lanes_with_block(block, members) {
+                    places.push((lane, place(lane, id, false) % FAULT_ROWS));
                 }
             }
-            rows.of_block.push(places);
+            of_block.push(places);
+        }
+        let mut rows = Self { all, faults: vec![0; members.len()], of_block, clocks: Vec::new() };
+        for row in &rows.all {
+            let Some(lane) = members.iter().position(|member| member.process == row.process) else {
+                continue;
+            };
+            if row.is_of_clock {
+                rows.clocks.push(lane);
+            } else {
+                rows.faults[lane] += 1;
+            }
         }
         rows
     }
@@ -58,14 +90,10 @@ impl Rows {
     pub(crate) fn fault_rows(&self, lane: usize) -> usize {
         self.faults[lane].min(FAULT_ROWS)
     }
-
-    fn add_clock(&mut self, members: &[&Member], host: HostId) {
-        self.clocks.extend(main_lane(members, host).filter(|lane| !self.clocks.contains(lane)));
-    }
 }
 
 /// Returns the lane that stands for a host: that of its first worker, or else of its first process.
-fn main_lane(members: &[&Member], host: HostId) -> Option<usize> {
+pub(super) fn main_lane(members: &[&Member], host: HostId) -> Option<usize> {
     let worker = members.iter().position(|member| member.host == host && member.group == Group::Workers);
     worker.or_else(|| members.iter().position(|member| member.host == host))
 }

@@ -7,6 +7,7 @@ use scenario::facts::FaultTarget;
 use scenario::focus::{LeaseEvent, MarkSubject};
 use scenario::{Group, Member, StepSubject, Topology};
 
+use super::Arrangement;
 use crate::lanes::rows::smaller_side;
 use crate::model::items::SharedLane;
 use crate::model::{Detail, Layout, Scale, Scene};
@@ -86,29 +87,48 @@ impl<'a> Story<'a> {
     }
 }
 
-/// Returns true if a step or the `selected` fault needs a place in the lane of a server.
-pub(crate) fn is_needed(scene: &Scene<'_>, member: &Member, selected: Option<FaultId>) -> bool {
-    let strikes = |fault: FaultId| {
-        let mut blocks = scene.facts.blocks.iter().filter(|block| block.fault == fault);
+/// Decides which servers get a lane of their own.
+#[derive(Clone, Copy)]
+pub(super) struct Needs<'a> {
+    pub(super) scene: &'a Scene<'a>,
+    pub(super) selected: Option<FaultId>,
+    pub(super) kept: &'a Arrangement,
+}
+
+impl Needs<'_> {
+    fn strikes(self, fault: FaultId, server: &Member) -> bool {
+        let mut blocks = self.scene.facts.blocks.iter().filter(|block| block.fault == fault);
         blocks.any(|block| match &block.target {
-            FaultTarget::Links(links) => smaller_side(links).first() == Some(&member.host),
-            _ => block.affects(member.process, member.host),
+            FaultTarget::Links(links) => smaller_side(links).first() == Some(&server.host),
+            _ => block.affects(server.process, server.host),
         })
-    };
-    let is_step = scene.steps().iter().any(|step| match step.subject {
-        StepSubject::Fault(fault) => strikes(fault),
-        _ => step.process == member.process,
-    });
-    is_step || selected.is_some_and(strikes)
+    }
+
+    fn has_selected_fault(self, server: &Member) -> bool {
+        self.selected.is_some_and(|fault| self.strikes(fault, server))
+    }
+
+    /// Returns true if a server had no lane before an edit, and can do without one.
+    pub(super) fn stays_without_lane(self, server: &Member) -> bool {
+        self.kept.without_lane.contains(&server.process) && !self.has_selected_fault(server)
+    }
+
+    /// Returns true if a server keeps its lane, or if a step or the selected fault needs a place in it.
+    pub(super) fn needs_lane(self, server: &Member) -> bool {
+        if self.stays_without_lane(server) {
+            return false;
+        }
+        let has_step = self.scene.steps().iter().any(|step| match step.subject {
+            StepSubject::Fault(fault) => self.strikes(fault, server),
+            _ => step.process == server.process,
+        });
+        has_step || self.has_selected_fault(server) || self.kept.with_lane.contains(&server.process)
+    }
 }
 
 /// Returns the servers among the `members` that an earlier one stands for.
-pub(crate) fn of(
-    scene: &Scene<'_>,
-    scale: &Scale,
-    members: &[&Member],
-    selected: Option<FaultId>,
-) -> Vec<SharedLane> {
+pub(super) fn of(needs: Needs<'_>, scale: &Scale, members: &[&Member]) -> Vec<SharedLane> {
+    let scene = needs.scene;
     let mut shared = Vec::new();
     if scene.detail != Detail::Steps || scene.focus.is_none() {
         return shared;
@@ -117,9 +137,10 @@ pub(crate) fn of(
     for server in members.iter().filter(|member| member.group == Group::LockService) {
         let story = Story::of(scene, scale, server);
         match owners.iter().find(|(_, other)| other.looks_like(&story)) {
-            Some(&(owner, _)) if !is_needed(scene, server, selected) => {
+            Some(&(owner, _)) if !needs.needs_lane(server) => {
                 shared.push(SharedLane { server: server.process, owner });
             }
+            None if needs.stays_without_lane(server) => {}
             Some(_) | None => owners.push((server.process, story)),
         }
     }

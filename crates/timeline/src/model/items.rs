@@ -165,6 +165,8 @@ pub struct Marker {
     /// Instant of the nearest damage, or else of the nearest other event.
     pub at: SimTime,
     pub has_damage: bool,
+    /// True if the last step of the focus is among the events.
+    pub has_result: bool,
     pub text: String,
     pub rect: Rect,
 }

@@ -38,5 +38,5 @@ pub use self::options::{Captions, Options};
 pub use self::scale::{Scale, Tick, round_step};
 pub use self::scene::Scene;
 pub use self::text::describe;
-pub use self::tone_style::{ToneStyle, subjects, tone_style};
+pub use self::tone_style::{ToneStyle, colour_style, subjects, tone_style};
 pub use self::view::View;

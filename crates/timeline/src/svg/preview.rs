@@ -2,14 +2,14 @@
 
 use document::text::TextHash;
 use kernel::Span;
-use scenario::{Focus, Run, Tone};
+use scenario::{Banner, Colour, Move, Run};
 
 use super::animation::Animation;
 use super::colours::rules_by_token;
 use super::image::{TYPE_SCALE_BOLD, draw};
 use super::pen::SvgPen;
 use super::text::{escaped, number};
-use crate::model::{Captions, Frame, Layout, Options, Scene, tone_style};
+use crate::model::{Captions, Frame, Layout, Options, Scene, colour_style};
 use crate::schedule::Schedule;
 
 /// Widths at which the timeline is drawn. `assets/styles/loading.css` shows the one that suits the window,
@@ -37,26 +37,26 @@ fn html(run: &Run, widths: &[f64], schedule: Option<&Schedule>) -> String {
 
 /// Returns the verdict, with further elements at its end.
 fn verdict(run: &Run, further: &str) -> String {
-    let Focus { summary, cause, availability, assumed, .. } = &run.focus;
+    let Banner { colour, headline, cause, .. } = run.banner(Move::Opened);
     format!(
         "<div class=\"verdict preview {}\">\n{}\n\
          <div class=\"verdict-lines\"><h2 class=\"verdict-sentence\">{}</h2> <p class=\"verdict-because\">{}</p> \
          <p class=\"verdict-outlook\">{}</p></div>\n\
          <div class=\"verdict-buttons\"></div>\n{further}</div>\n",
-        tone_style(run.headline.tone).class,
-        icon(run.headline.tone),
-        escaped(summary),
-        escaped(cause),
-        escaped(format!("{assumed} {}", availability.as_deref().unwrap_or_default()).trim())
+        colour_style(colour).class,
+        icon(colour),
+        escaped(&headline),
+        escaped(&cause),
+        escaped(&run.focus.assumed)
     )
 }
 
-fn icon(tone: Tone) -> String {
-    let tone_style = tone_style(tone);
+fn icon(colour: Colour) -> String {
+    let style = colour_style(colour);
     format!(
         "<svg class=\"verdict-icon\" viewBox=\"0 0 24 24\" role=\"img\" aria-label=\"{}\">\
          <circle cx=\"12\" cy=\"12\" r=\"12\"/><path d=\"{}\"/></svg>",
-        tone_style.word, tone_style.icon
+        style.word, style.icon
     )
 }
 
@@ -71,7 +71,7 @@ fn captions(schedule: &Schedule) -> String {
             "<div class=\"verdict {}\">{}<div class=\"verdict-lines\"><p class=\"verdict-sentence\">{}</p> \
              <p class=\"verdict-because\">{}</p></div><div class=\"verdict-buttons\"></div></div>\n",
             animation.shown_between(*since, until),
-            icon(Tone::Plain),
+            icon(Colour::Neutral),
             escaped(&caption.sentence),
             escaped(&caption.note)
         );

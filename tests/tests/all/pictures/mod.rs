@@ -1,5 +1,6 @@
 //! The timeline, the picture "Now", and exports.
 
+mod arrangements;
 mod arrows;
 mod exports;
 mod focus;

@@ -1,0 +1,53 @@
+//! What a layout keeps from the previous one, so that an edit moves no lane.
+
+use document::model::FaultKind;
+use kernel::{FaultId, ProcessId};
+use scenario::facts::FaultTarget;
+use scenario::{Group, Member};
+
+use super::rows::{Row, main_lane, smaller_side};
+use crate::model::Scene;
+
+/// The choices of a layout that depend on its run: which servers have a lane of their own, and which rows each lane has.
+/// The default has made no choice.
+#[derive(Clone, Debug, Default)]
+pub struct Arrangement {
+    pub(super) with_lane: Vec<ProcessId>,
+    /// Servers of the scene that share a lane, or for which there is no room.
+    pub(super) without_lane: Vec<ProcessId>,
+    pub(super) rows: Vec<Row>,
+    /// Ids of the run's faults.
+    pub(super) faults: Vec<String>,
+}
+
+impl Arrangement {
+    /// Returns the choices that still hold for an edited run. A removed fault loses its rows, and a new fault of a
+    /// server can divide a shared lane.
+    pub(super) fn for_scene(&self, scene: &Scene<'_>) -> Self {
+        let mut kept = self.clone();
+        kept.faults = scene.topology.faults.iter().map(|fault| fault.id.to_string()).collect();
+        kept.rows.retain(|row| row.fault.as_ref().is_none_or(|id| kept.faults.contains(id)));
+        let is_server =
+            |process: &ProcessId| scene.topology.members[process.index()].group == Group::LockService;
+        let mut new = kept.faults.iter().zip((0..).map(FaultId)).filter(|(id, _)| !self.faults.contains(id));
+        if new.any(|(_, fault)| lanes_of_fault(scene, fault).iter().any(is_server)) {
+            kept.without_lane.clear();
+        }
+        kept
+    }
+}
+
+/// Returns the processes whose lanes a fault needs: those with its block, and all servers for a failover.
+pub fn lanes_of_fault(scene: &Scene<'_>, fault: FaultId) -> Vec<ProcessId> {
+    let Some(block) = scene.facts.blocks.iter().find(|block| block.fault == fault) else { return Vec::new() };
+    let mut members: Vec<&Member> = scene.topology.members.iter().collect();
+    if let FaultTarget::Links(links) = &block.target {
+        let lane = smaller_side(links).into_iter().find_map(|host| main_lane(&members, host));
+        return Vec::from_iter(lane.map(|lane| members[lane].process));
+    }
+    let is_failover = scene.topology.faults[usize::from(fault.0)].kind == FaultKind::Failover;
+    members.retain(|member| {
+        block.affects(member.process, member.host) || (is_failover && member.group == Group::LockService)
+    });
+    members.iter().map(|member| member.process).collect()
+}
