@@ -19,7 +19,6 @@ use crate::panels::saving::SaveFailure;
 use crate::panels::side_panel::SidePanel;
 use crate::panels::transport::{EditButtons, PlaybackButtons, ViewButtons};
 use crate::panels::verdict::{Verdict, VerdictButtons};
-use crate::state::assumptions::Assumptions;
 use crate::state::break_it::Breaker;
 use crate::state::compare::Compare;
 use crate::state::conclusion::Conclusion;
@@ -89,19 +88,17 @@ pub(crate) fn provide_state(session: Session) -> Room {
     let lesson = Lesson::new(session, playback, tabs);
     lesson.guide(zoom);
     playback.follow_decisive_event(lesson.is_open, zoom);
-    outcomes.examine_when_idle(lesson);
     provide_context(session);
     provide_context(zoom);
     provide_context(tabs);
     provide_context(timeline);
     provide_context(outcomes);
     provide_context(lesson);
-    let playground = Playground::new(session, lesson, zoom);
+    let playground = Playground::new(session, lesson);
     provide_context(playground);
     // In the playground, the user and the attacks on a repair look for damage.
-    provide_context(Conclusion::on_demand(session, Signal::derive(move || !playground.is_open.get())));
-    provide_context(Assumptions::new(session));
-    provide_context(FixFinder::new(session, outcomes));
+    provide_context(Conclusion::on_demand(session, Memo::new(move |_| !playground.is_open.get())));
+    provide_context(FixFinder::new(session));
     provide_context(Breaker::new(session));
     provide_context(Tuner::new(session, tabs.goal));
     provide_context(Importer::new(session, tabs));
@@ -142,7 +139,7 @@ fn Page(room: Room, intro: Intro) -> impl IntoView {
             class:comparing=move || compare.is_open() class:own=move || session.choice.read().story.is_empty()>
             <GoalBar new />
             <LessonPanel />
-            <Verdict note=invitation revise>
+            <Verdict note=invitation revise open_other_faults=move || tabs.show(Tab::OtherFaults)>
                 <VerdictButtons leads_on=intro.leads_on />
                 <AttackButtons />
                 <Show when=move || !playground.is_open.get()><FenceSwitch invites=intro.invites /></Show>

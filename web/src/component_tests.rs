@@ -90,7 +90,11 @@ impl Drop for Mounted {
 
 #[wasm_bindgen_test]
 async fn the_verdict_follows_the_fence() {
-    let page = Mounted::new("v=1&story=billing", || view! { <Verdict><FenceSwitch /></Verdict> }).await;
+    let page = Mounted::new(
+        "v=1&story=billing",
+        || view! { <Verdict open_other_faults=|| ()><FenceSwitch /></Verdict> },
+    )
+    .await;
     assert!(!page.find("#verdict").class_name().contains("bad"));
     page.click("#fence-switch").await;
     assert_eq!(page.text("#fence-switch"), "Fence off");

@@ -66,7 +66,11 @@ enum Task {
         names: Vec<String>,
     },
     /// Run the benchmarks natively and as WebAssembly
-    Bench,
+    Bench {
+        /// Measure only a move of a drag, and compare it with the built page of another version in this folder
+        #[arg(long, value_name = "FOLDER")]
+        drag_against: Option<std::path::PathBuf>,
+    },
     /// Install real servers, and record how they behave for the tests of the models; takes about
     /// 25 minutes
     Conformance {
@@ -130,7 +134,8 @@ fn run() -> Result<ExitCode> {
         }
         Task::Test(selection) => return Ok(code(steps::run(&project, &selection)?)),
         Task::Mutants { names } => return Ok(code(mutants::run(&project, &names)?)),
-        Task::Bench => bench::run(&project)?,
+        Task::Bench { drag_against: None } => bench::run(&project)?,
+        Task::Bench { drag_against: Some(other) } => bench::compare_drag(&project, &other)?,
         Task::Conformance { systems } => conformance::run(&project, &systems)?,
         Task::Build => {
             let toolbox = setup::ensure(&project, &Tool::PAGE)?;

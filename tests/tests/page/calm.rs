@@ -1,8 +1,9 @@
 //! After a drop, the answer, the workers, the store and the faults to drag in are on one screen.
 
 use crate::appearance::wait_two_frames;
+use crate::banner::Host;
 use crate::driver::{in_browser, journey};
-use crate::embeds::{go, html, place_in, shows_run_of, text_in};
+use crate::embeds::{go, html, place_in, shows_run_of};
 use crate::input::Pointer;
 use crate::page::Page;
 
@@ -11,7 +12,7 @@ const FIND_HIDDEN: &str = "
     const all = css => [...document.querySelectorAll(css)], box = e => e.getBoundingClientRect();
     const dock = box(all('.dock')[0]), timelines = box(all('.timelines')[0]);
     const bottom = Math.min(innerHeight, dock.top > timelines.top ? dock.top : timelines.bottom);
-    const found = all('#fault-effect, .caption').filter(e => box(e).top < 0 || box(e).bottom > bottom + 1);
+    const found = all('.verdict-because, .caption').filter(e => box(e).top < 0 || box(e).bottom > bottom + 1);
     found.push(...all('[data-add]').filter(e => box(e).top < 0 || box(e).bottom > innerHeight));
     return found.concat(all('.pinned:not([hidden])')).map(e => e.textContent)";
 
@@ -29,7 +30,7 @@ async fn every_drop_fits_a_phone(page: &Page) {
         for fault in ["pause", "clock-skew", "failover", "partition"] {
             page.enter(&format!("#v=1&{link}")).await;
             page.click(&format!("[data-add='{fault}']")).await;
-            page.element("#fault-effect[data-role]").await;
+            page.element("#remove-fault").await;
             wait_two_frames(page).await;
             page.screenshot(&format!("phone-drop-{}-{fault}", &link[6..10])).await;
             page.wait_for(&format!("{link}, {fault}"), &Vec::new(), async || {
@@ -90,10 +91,7 @@ fn a_figure_keeps_its_height_and_one_row_of_controls() {
             page.move_pointer(Pointer::Mouse, from, (block.x + block.w / 3.0, from.1), 6).await;
             assert_eq!(height().await, before, "during the drag, at {width} px");
             page.release(Pointer::Mouse).await;
-            page.wait_for("a warning", &false, async || {
-                text_in(&page, 0, ".verdict-outlook").await.is_empty()
-            })
-            .await;
+            page.has_checked_other_faults(Host::Figure(0)).await;
             wait_two_frames(&page).await;
             page.screenshot(&format!("figure-dragged-{width}")).await;
             assert_eq!(height().await, before, "after the drag, at {width} px");

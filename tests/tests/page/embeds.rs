@@ -9,6 +9,7 @@ use serde_json::{Value, json};
 
 use crate::accessibility::findings;
 use crate::appearance::wait_two_frames;
+use crate::banner::Host;
 use crate::driver::{in_browser, workspace};
 use crate::input::Pointer;
 use crate::page::{Page, Rect};
@@ -57,12 +58,8 @@ pub(crate) async fn shows_run_of(
     edits: &[(&str, &str)],
 ) {
     let run = played(story, variant, edits).explained();
-    let expected = [run.focus.summary.clone(), run.focus.cause.clone()];
     let what = format!("figure {nth}, {story} {variant:?} {edits:?}");
-    page.wait_for(&what, &expected, async || {
-        [text_in(page, nth, ".verdict-sentence").await, text_in(page, nth, ".verdict-because").await]
-    })
-    .await;
+    page.shows_banner_of(Host::Figure(nth), &what, &run).await;
 }
 
 /// Scrolls an element of a figure into view and returns its position.

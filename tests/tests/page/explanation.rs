@@ -1,30 +1,18 @@
 //! The page shows tested causes, and answers each move.
 
+use fantoccini::key::Key;
 use fencepost_tests::played;
-use scenario::Run;
+use scenario::{Move, Run};
 
+use crate::banner::Host;
 use crate::driver::journey;
 use crate::input::Pointer;
 use crate::page::Page;
 
-async fn shows_explanation(page: &Page, run: Run, fault: &str) {
-    let index =
-        run.topology.faults.iter().position(|known| *known.id == *fault).expect("the run has the fault");
-    let focus = run.explained().focus;
-    let effect = &focus.faults[index];
-    page.wait_for("the fault's sentence", &effect.text, async || {
-        page.text("#fault-effect").await.trim().to_owned()
-    })
-    .await;
-    assert_eq!(page.attr("#fault-effect", "data-role").await, effect.role.word());
-    assert_eq!(page.text(".verdict-because").await, focus.cause);
-}
-
-async fn shows_answer(page: &Page, run: &Run, before: &Run) {
-    let answer = run.answer_since(before).expect("both runs are whole");
-    page.wait_for("the answer", &answer, async || page.text("#fault-effect").await.trim().to_owned()).await;
-    let cause = run.clone().explained().focus.cause;
-    page.wait_for("the cause", &cause, async || page.text(".verdict-because").await).await;
+async fn shows_answer(page: &Page, run: &Run, latest: Move<'_>) {
+    let banner = run.clone().explained().banner(latest);
+    page.wait_for("the details", &banner.details.join(" "), async || page.text("#run-details").await).await;
+    page.shows_banner(Host::Page, "the answer", banner).await;
 }
 
 journey! {
@@ -38,7 +26,7 @@ async fn each_selected_fault_has_its_sentence(page: &Page) {
     let run = played("billing", None, &[]);
     for fault in &run.topology.faults {
         page.enter(&format!("#v=1&story=billing&fault={}", fault.id)).await;
-        shows_explanation(page, run.clone(), &fault.id).await;
+        shows_answer(page, &run, Move::Selected(&fault.id)).await;
     }
 }
 
@@ -51,24 +39,27 @@ async fn a_drag_gets_its_answer_when_the_pointer_rests_and_the_view_stays(page: 
     let view = page.attr("#in-view", "aria-valuetext").await;
     let run = played("billing", None, &[("fault.a-pause.at", &at)]);
     let before = played("billing", None, &[]);
-    shows_answer(page, &run, &before).await;
+    shows_answer(page, &run, Move::Edited(&before)).await;
     page.release(Pointer::Mouse).await;
-    shows_answer(page, &run, &before).await;
+    shows_answer(page, &run, Move::Edited(&before)).await;
     assert_eq!(page.attr("#in-view", "aria-valuetext").await, view);
 
     // A click selects the fault again, and so asks what it does.
     let (block, _) = page.pause_block().await;
     page.press(Pointer::Mouse, block.middle()).await;
     page.release(Pointer::Mouse).await;
-    shows_explanation(page, run, "a-pause").await;
+    shows_answer(page, &run, Move::Selected("a-pause")).await;
 }
 
 async fn an_edit_and_its_undo_are_compared_with_the_run_before(page: &Page) {
     page.enter("#v=1&story=billing").await;
-    let fenced = played("billing", None, &[]);
-    let unfenced = played("billing", None, &[("store.billing.kind", "unfenced")]);
+    let fenced = played("billing", None, &[]).explained();
+    let unfenced = played("billing", None, &[("store.billing.kind", "unfenced")]).explained();
     page.click("#fence-switch").await;
-    shows_answer(page, &unfenced, &fenced).await;
+    shows_answer(page, &unfenced, Move::Edited(&fenced)).await;
     page.click("#undo").await;
-    shows_answer(page, &fenced, &unfenced).await;
+    shows_answer(page, &fenced, Move::Edited(&unfenced)).await;
+
+    page.keys("[data-length='lock.ttl']", &format!("{}{}", Key::Shift, Key::Right)).await;
+    shows_answer(page, &played("billing", None, &[("lock.ttl", "11s")]), Move::Edited(&fenced)).await;
 }

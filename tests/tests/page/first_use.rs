@@ -136,7 +136,7 @@ fn an_engineer_tries_another_lease() {
         visitor.acts();
         visitor.page.keys("[data-duration='lock.ttl']", &format!("{}a", Key::Control)).await;
         visitor.page.keys("[data-duration='lock.ttl']", &format!("20s{}", Key::Enter)).await;
-        visitor.verdict_class("warn").await;
+        visitor.verdict_class("plain").await;
         visitor.needs_at_most(3);
     });
 }

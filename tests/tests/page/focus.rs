@@ -2,6 +2,7 @@
 
 use fencepost_tests::played;
 
+use crate::banner::Host;
 use crate::driver::journey;
 use crate::input::{PAUSE, Pointer};
 use crate::page::Page;
@@ -28,6 +29,7 @@ journey! {
     a_drag_at_the_edge_pans_to_the_rest_of_the_run,
     a_failover_dropped_on_the_folded_service_unfolds_its_servers,
     a_marker_leads_to_a_fault_outside_the_view_and_the_link_keeps_the_view,
+    an_edit_keeps_the_axis_and_a_marker_leads_to_its_result,
     folded_lanes_and_every_detail_are_one_click_away,
 }
 
@@ -92,11 +94,32 @@ async fn the_picture_holds_still_during_and_after_a_drag(page: &Page) {
     page.shows_pause_without_stale_write().await;
     is_as_before().await;
     page.release(MOUSE).await;
-    page.shown("the end of the search", "return document.querySelector('#verdict.good') !== null").await;
+    page.has_checked_other_faults(Host::Page).await;
     is_as_before().await;
 
     page.click("#whole").await;
     page.wait_for("another scale", &true, async || (page.place(PAUSE).await.w - block.w).abs() > 1.0).await;
+}
+
+async fn an_edit_keeps_the_axis_and_a_marker_leads_to_its_result(page: &Page) {
+    page.select("a-pause").await;
+    let before = page.place(PAUSE).await;
+    page.fill("[data-field='a-pause.for']", "7.5s").await;
+    page.element(".marker.result").await;
+    page.click("#fence-switch").await;
+    page.shows_run_of("billing", None, &[("fault.a-pause.for", "7.5s"), ("store.billing.kind", "unfenced")])
+        .await;
+    let after = page.place(PAUSE).await;
+    assert!(
+        (after.x, after.y) == (before.x, before.y) && (after.w - before.w / 2.0).abs() < 1.0,
+        "{after:?}, {before:?}"
+    );
+    assert!((page.seen(".outcomes-current").await.middle().0 - after.x).abs() < 1.0);
+    has_lanes(page, &["A", "B", "billing"]).await;
+
+    page.click(".marker.result").await;
+    page.wait_for("the result in view", &Vec::new(), async || page.texts(".marker.result").await).await;
+    assert!(lanes(page).await.contains(&"C".to_owned()));
 }
 
 async fn a_drag_at_the_edge_pans_to_the_rest_of_the_run(page: &Page) {

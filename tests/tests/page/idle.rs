@@ -1,5 +1,6 @@
 //! The page does no work while nobody uses it.
 
+use crate::banner::Host;
 use crate::driver::on_page;
 use crate::input::Pointer;
 use crate::page::Page;
@@ -53,7 +54,7 @@ fn the_searches_after_a_drag_end_and_nothing_else_is_scheduled() {
         page.press(Pointer::Mouse, from).await;
         page.move_pointer(Pointer::Mouse, from, to, 5).await;
         page.release(Pointer::Mouse).await;
-        page.element("#verdict.good").await;
+        page.has_checked_other_faults(Host::Page).await;
         page.becomes_idle().await;
         assert_ne!(page.text("#outcomes-text").await, "");
     });

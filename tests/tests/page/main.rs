@@ -14,6 +14,7 @@
 //! The tests compare the page's texts with a native run of the same document.
 #![cfg(not(target_arch = "wasm32"))]
 
+mod banner;
 mod browser;
 mod browser_commands;
 mod controls;
@@ -60,12 +61,14 @@ mod links;
 mod loading;
 mod locks;
 mod long_runs;
+mod move_time;
 mod one_screen;
 mod outcomes;
 mod playground;
 mod playhead;
 mod program;
 mod released;
+mod still;
 mod stories;
 mod tune;
 mod two_tabs;

@@ -94,7 +94,7 @@ async fn a_skew_that_changes_nothing_says_why_and_offers_a_change(page: &Page) {
     page.choose("#add-whom", "A").await;
     page.click("[data-kind='clock-jump']").await;
     page.element("#skew-offer").await;
-    let note = page.text("#fault-effect").await;
+    let note = page.text(".verdict-because").await;
     assert!(note.contains("A measures leases on the monotonic clock"), "{note}");
     assert_eq!(findings(page).await, [""; 0]);
     let events = async || page.with_events(async || page.texts("#events tbody tr").await).await;

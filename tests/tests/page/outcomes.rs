@@ -1,10 +1,11 @@
-//! The outcome of every start time of a fault: the strip on the timeline, and the verdict about
-//! other start times.
+//! The outcome of every start time of a fault: the strip on the timeline, and the search for
+//! other faults.
 
 use explore::{Interval, Outcome, Strip};
 use fantoccini::key::Key;
 use fencepost_tests::{case, played};
 
+use crate::accessibility::findings;
 use crate::appearance::{SIZES, wait_two_frames};
 use crate::driver::{UNFENCED_BILLING, journey, on_link};
 use crate::input::{PAUSE, Pointer};
@@ -33,11 +34,8 @@ async fn starts_at(page: &Page) -> u64 {
     page.attr(PAUSE, "aria-valuenow").await.parse().expect("milliseconds")
 }
 
-/// Waits until the verdict offers a start time that does damage.
+/// Waits until the banner offers a run that does damage.
 async fn says_luck(page: &Page) {
-    // The button can appear earlier, for the fault that another search has found.
-    page.wait_for("the outlook", &true, async || page.text(".verdict-outlook").await.contains("A's pause"))
-        .await;
     page.shown("the offer", "return document.querySelector('#show-harm').checkVisibility()").await;
 }
 
@@ -47,7 +45,7 @@ async fn focus(page: &Page) {
 
 journey! {
     other_start_times_and_durations_are_examined:
-    green_means_protected,
+    the_colour_is_about_this_run_and_the_control_about_others,
     a_fault_shows_the_outcome_of_every_start_time,
     a_lucky_run_is_called_so,
     a_run_that_ends_too_early_offers_a_longer_one,
@@ -95,7 +93,7 @@ async fn a_fault_shows_the_outcome_of_every_start_time(page: &Page) {
     assert!(starts_at(page).await > to, "with Alt nothing snaps");
 }
 
-/// A run without damage is no proof. The button moves the fault to a start time that does damage,
+/// A run without damage is no proof. The button opens a run that does damage,
 /// as one undo step. Nothing moves when the verdict changes.
 async fn a_lucky_run_is_called_so(page: &Page) {
     page.select("a-pause").await;
@@ -116,32 +114,37 @@ async fn a_lucky_run_is_called_so(page: &Page) {
         page.screenshot(&format!("luck-{}", size.0)).await;
     }
     page.click("#show-harm").await;
-    page.shown(
-        "damage",
-        &format!("return document.querySelector('{SENTENCE}').textContent.includes('charged twice.')"),
-    )
-    .await;
+    page.element("#verdict.bad").await;
     page.click("#undo").await;
     says_luck(page).await;
 }
 
-/// With a fence, the verdict turns green after a search. A moved fault keeps its result.
-async fn green_means_protected(page: &Page) {
+async fn the_colour_is_about_this_run_and_the_control_about_others(page: &Page) {
     page.select("a-pause").await;
-    page.shown("green", "return document.querySelector('#verdict.good') !== null").await;
-    assert_eq!(page.text(".verdict-outlook").await, "", "the third line only warns");
+    assert_eq!(page.attr("#verdict", "class").await, "verdict good");
+    let control = page.seen("#other-faults").await;
+    page.element("#other-faults[data-state='over']").await;
     page.click("#why-more").await;
     assert!(page.text("#full-verdict").await.contains("No stale write did damage in "));
     page.fill("[data-field='a-pause.for']", "1s").await;
     page.shows_run_of("billing", None, &[("fault.a-pause.for", "1s")]).await;
-    assert_eq!(page.attr("#verdict", "class").await, "verdict good");
+    assert_eq!(page.attr("#verdict", "class").await, "verdict plain");
 
     page.click("#fence-switch").await;
-    let pause = "return /^A pause of .* would do damage/.test(document.querySelector('.verdict-outlook').textContent)";
-    page.shown("the shortest pause", pause).await;
-    assert_eq!(page.attr("#verdict", "class").await, "verdict warn");
+    says_luck(page).await;
+    assert_eq!(page.attr("#verdict", "class").await, "verdict plain");
+    let with_answer = page.seen("#other-faults").await;
+    assert_eq!((with_answer.w, with_answer.h), (control.w, control.h));
+    page.click("#open-other-faults").await;
+    page.element("#other-faults-said p").await;
+    assert_eq!(findings(page).await, [""; 0]);
     page.click("#show-harm").await;
     page.shown("damage", "return document.querySelector('#verdict.bad') !== null").await;
+    // Both the found run and the return from it get a view that fits.
+    page.element(".zoomed.idle").await;
+    page.click("#undo").await;
+    page.element("#verdict.plain").await;
+    page.element(".zoomed.idle").await;
 }
 
 async fn a_run_that_ends_too_early_offers_a_longer_one(page: &Page) {
@@ -168,11 +171,12 @@ async fn a_lease_shows_the_outcome_of_its_durations(page: &Page) {
     page.screenshot("look-lease-outcomes").await;
 }
 
-/// "Break it" finds a fault that does damage and adds it to the timeline, as one undo step.
+/// The full search finds a fault that does damage and adds it to the timeline, as one undo step.
 #[test]
 fn a_harmful_fault_is_found() {
     on_link("break", UNFENCED_BILLING, async |page| {
-        page.click_in_menu("#all-faults", "#menu-break").await;
+        page.open_tab("break").await;
+        page.click("#break-it").await;
         page.shown(
             "the result",
             "return document.querySelector('#break-said').textContent.includes('one fault is enough')",

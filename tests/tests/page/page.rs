@@ -13,6 +13,7 @@ use scenario::Run;
 use serde_json::{Value, json};
 
 use crate::appearance::wait_two_frames;
+use crate::banner::Host;
 use crate::browser::Browser;
 use crate::driver::{BILLING, workspace};
 
@@ -246,12 +247,7 @@ impl Page {
 
     /// Waits until the page shows the verdict, explanation and events of this run.
     pub(crate) async fn shows_run(&self, what: &str, run: &Run) {
-        let focus = run.clone().explained().focus;
-        let expected = [focus.summary, focus.cause];
-        self.wait_for(what, &expected, async || {
-            [self.text(SENTENCE).await, self.text("#verdict .verdict-because").await]
-        })
-        .await;
+        self.shows_banner_of(Host::Page, what, &run.clone().explained()).await;
         let events: Vec<String> = run.events.iter().map(|event| event.text.clone()).collect();
         let listed = async || self.texts("#events tbody td:last-child").await;
         self.with_events(async || self.wait_for("the events", &events, listed).await).await;

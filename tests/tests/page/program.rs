@@ -8,6 +8,7 @@ use scenario::link::Link;
 use scenario::listing::programs;
 
 use crate::accessibility::findings;
+use crate::banner::Host;
 use crate::driver::{dist, in_browser};
 use crate::page::Page;
 use crate::site::Site;
@@ -48,7 +49,7 @@ fn a_check_is_added_and_the_program_is_edited_with_keys_and_in_setup() {
 async fn pause_after_a_new_check(page: &Page) {
     page.click("[data-line='4'] > button").await;
     // The highlight outlasts the results that arrive later, and axe sees them too.
-    page.element(".assumption").await;
+    page.has_checked_other_faults(Host::Page).await;
     page.element(".visit").await;
     page.click("[data-do='add']").await;
     assert_eq!(findings(page).await, [""; 0]);
@@ -66,9 +67,9 @@ async fn pause_after_a_new_check(page: &Page) {
 }
 
 async fn try_without_the_assumption(page: &Page) {
-    let sentence = page.text(".assumption b").await;
-    assert!(page.text(".verdict-outlook").await.contains(&sentence));
-    page.click("#try-without").await;
+    page.click("#open-other-faults").await;
+    page.click(".assumption button").await;
+    page.open_tab("why").await;
     page.element("#verdict.bad").await;
     page.click("#undo").await;
     shows(page, &job()).await;

@@ -38,7 +38,7 @@ pub(crate) fn pressed(
         }
         "+" | "=" if !in_field(event) && !control => zoom.step(true),
         "-" if !in_field(event) && !control => zoom.step(false),
-        "0" if !in_field(event) && !control => zoom.fit(),
+        "0" if !in_field(event) && !control => session.fit(),
         "[" if !in_field(event) && !control => zoom.pan_by(-0.5),
         "]" if !in_field(event) && !control => zoom.pan_by(0.5),
         _ => return,

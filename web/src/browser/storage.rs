@@ -29,6 +29,7 @@ pub(crate) fn save_changes(session: Session, lesson: Lesson) {
     // The page may end before an effect runs. Returns false if the typed text was rejected.
     let save_all = move || {
         let is_applied = has_crashed() || typing.apply();
+        session.apply_drag();
         session.save();
         is_applied
     };

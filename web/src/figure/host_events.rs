@@ -48,7 +48,7 @@ impl HostEvents {
     pub(super) fn follow(&self, session: Session, playback: Playback, conclusion: Conclusion) {
         let host_events = self.clone();
         Effect::new(move || {
-            host_events.emit("verdict", &verdict(&session.run.get(), &conclusion.headline.get()))
+            host_events.emit("verdict", &verdict(&session.live_run.get(), &conclusion.live_headline()))
         });
         let (host_events, at) = (self.clone(), Memo::new(move |_| session.at()));
         Effect::new(move || host_events.emit("playhead", &[("at_us", (at.get().as_micros() as f64).into())]));
@@ -56,9 +56,9 @@ impl HostEvents {
         Effect::new(move || host_events.emit("playing", &[("playing", playback.playing.get().into())]));
         let host_events = self.clone();
         Effect::new(move || {
-            session.document.track();
+            let is_edited = session.differs_from_original(&session.live_document());
             let link = session.link().fragment();
-            host_events.emit("change", &[("link", link.into()), ("edited", session.is_edited().into())]);
+            host_events.emit("change", &[("link", link.into()), ("edited", is_edited.into())]);
         });
         let host_events = self.clone();
         Effect::new(move || {

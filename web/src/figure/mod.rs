@@ -166,7 +166,7 @@ impl Figure {
 
     /// Returns the current document as TOML.
     pub fn document(&self) -> String {
-        self.parts.session.document.with_untracked(|now| now.document.to_toml())
+        untrack(|| self.parts.session.live_document()).document.to_toml()
     }
 }
 

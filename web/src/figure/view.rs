@@ -10,6 +10,7 @@ use crate::panels::events::Events;
 use crate::panels::fence::FenceSwitch;
 use crate::panels::legend::Legend;
 use crate::panels::now::Now;
+use crate::panels::other_faults::OtherFaultsDetails;
 use crate::panels::rejection::Rejection;
 use crate::panels::steps::Steps;
 use crate::panels::transport::{EditButtons, PlaybackButtons, Reset, Speed, ViewButtons};
@@ -79,18 +80,19 @@ pub(super) fn figure(
     provide_context(timeline);
     provide_context(Outcomes::new(session, timeline.timing_path()));
     let is_used = RwSignal::new(false);
-    let conclusion =
-        Conclusion::on_demand(session, Signal::derive(move || is_used.get() || session.is_edited()));
+    let conclusion = Conclusion::on_demand(session, Memo::new(move |_| is_used.get() || session.is_edited()));
     provide_context(conclusion);
     host_events.follow(session, playback, conclusion);
     let (shows_tune, tuner) = (RwSignal::new(false), Tuner::new(session, RwSignal::new(None)));
     provide_context(tuner);
     let is_tune = Memo::new(move |_| shows_tune.get());
+    let shows_other_faults = RwSignal::new(false);
     let pressed = move |event: ev::KeyboardEvent| keys::pressed(&event, session, playback, zoom, None);
     let seen = view! {
         <div class="figure-parts" class:asking=move || session.hides_result() on:keydown=pressed
             on:click=move |_| is_used.set_if_changed(true)>
-            <Verdict><FenceSwitch /></Verdict>
+            <Verdict open_other_faults=move || shows_other_faults.update(|shows| *shows = !*shows)><FenceSwitch /></Verdict>
+            <Show when=move || shows_other_faults.get()><OtherFaultsDetails /></Show>
             <Rejection />
             <div class="figure-pictures" node_ref=pictures>
                 <div class="figure-timeline" style:min-height=move || held_height.get().map(px).unwrap_or_default()>

@@ -3,10 +3,10 @@
 use document::model::StoreKind;
 use document::{Protection, ProtectionEffect, ValueChange};
 use leptos::prelude::*;
-use scenario::{Focus, Tone};
-use timeline::tone_style;
+use scenario::{Banner, Move};
+use timeline::colour_style;
 
-use crate::panels::verdict::ToneIcon;
+use crate::panels::verdict::ColourIcon;
 use crate::state::compare::Compare;
 use crate::state::session::{Session, ValidDocument};
 use crate::state::zoom::Zoom;
@@ -119,9 +119,10 @@ pub(crate) fn Compared(height: Signal<Option<f64>>) -> impl IntoView {
     };
     let ctx = TimelineContext::new(source, session, Zoom::from_context());
     let has_run = move || compare.problem().is_none();
-    let tone = Signal::derive(move || if has_run() { run.read().headline.tone } else { Tone::Plain });
-    let line = move |read: fn(&Focus) -> String| move || has_run().then(|| read(&run.read().focus));
-    let sentence = move || compare.problem().unwrap_or_else(|| run.read().focus.summary.clone());
+    let banner =
+        Memo::new(move |_| if has_run() { run.read().banner(Move::Opened) } else { Banner::default() });
+    let colour = Memo::new(move |_| banner.read().colour);
+    let sentence = move || compare.problem().unwrap_or_else(|| banner.get().headline);
     let difference = move || match compare.first_difference() {
         Some(first) => format!("First difference at {}", fixed_seconds(first)),
         None => "No difference".to_owned(),
@@ -135,12 +136,12 @@ pub(crate) fn Compared(height: Signal<Option<f64>>) -> impl IntoView {
     }
     view! {
         <section class="compared" aria-label="Comparison" node_ref=root>
-            <div class=move || format!("verdict compared-verdict {}", tone_style(tone.get()).class)>
-                <ToneIcon tone />
+            <div class=move || format!("verdict compared-verdict {}", colour_style(colour.get()).class)>
+                <ColourIcon colour />
                 <div class="verdict-lines" aria-live="polite" aria-atomic="true">
                     <h2 class="verdict-sentence"><span>{sentence}</span></h2>" "
-                    <p class="verdict-because">{line(|focus| focus.cause.clone())}</p>" "
-                    <p class="verdict-outlook">{line(|focus| focus.availability.clone().unwrap_or_default())}</p>
+                    <p class="verdict-because">{move || banner.get().cause}</p>" "
+                    <p class="verdict-outlook">{move || banner.read().details.join(" ")}</p>
                 </div>
                 <div class="verdict-buttons">
                     <b title=move || compare.name()>"Compared with: "{move || compare.name()}</b>

@@ -4,8 +4,8 @@
 use document::Document;
 use leptos::prelude::*;
 
+use crate::panels::assumptions::AssumptionList;
 use crate::panels::code::SettingsText;
-use crate::panels::program::AssumptionList;
 use crate::state::compare::Compare;
 use crate::state::fixes::{FixFinder, other_changes};
 use crate::state::search::FixRow;

@@ -47,6 +47,7 @@ pub(crate) fn Header(new: NewDialog) -> impl IntoView {
                     <Reset />
                     <TabButton tab=Tab::History />
                     <TabButton tab=Tab::Editor />
+                    <TabButton tab=Tab::OtherFaults />
                     <TabButton tab=Tab::Charts />
                     <TabButton tab=Tab::Legend />
                     <Toggle id="messages" label="Messages as lines" is_on=zoom.messages />

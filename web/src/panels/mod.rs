@@ -1,6 +1,6 @@
 //! The parts of the page around the timeline.
 
-mod answer;
+mod assumptions;
 mod code;
 pub(crate) mod compare;
 mod editor;
@@ -21,6 +21,7 @@ pub(crate) mod lesson;
 mod locks;
 pub(crate) mod new_scenario;
 pub(crate) mod now;
+pub(crate) mod other_faults;
 pub(crate) mod playground;
 pub(crate) mod program;
 pub(crate) mod rejection;

@@ -1,4 +1,5 @@
-//! The steps of the focus as a list. Pointing at a step highlights its number in the picture, and the reverse.
+//! The steps of the focus as a list, and what the banner has no room for. Pointing at a step highlights its number in the
+//! picture, and the reverse.
 
 use leptos::prelude::*;
 
@@ -15,10 +16,16 @@ pub(crate) fn Steps() -> impl IntoView {
         let end = session.hidden_after.get();
         session.run.read().focus.steps.iter().filter(|step| end.is_none_or(|end| step.at <= end)).count()
     });
+    let is_playing = Playback::from_context().is_running;
+    let details =
+        Memo::new(
+            move |_| if session.hides_result() { String::new() } else { session.banner().details.join(" ") },
+        );
     view! {
         <ol id="steps" class="steps" aria-label="What happened">
             <For each=move || 0..count.get() key=|index| *index let:index><Step index /></For>
         </ol>
+        <p id="run-details" class:ahead=is_playing hidden=move || details.read().is_empty()>{move || unbroken(&details.read())}</p>
     }
 }
 

@@ -53,13 +53,13 @@ pub(crate) fn Speed() -> impl IntoView {
 /// Buttons for the zoom.
 #[component]
 pub(crate) fn ViewButtons() -> impl IntoView {
-    let zoom = Zoom::from_context();
+    let (session, zoom) = (Session::from_context(), Zoom::from_context());
     let (is_whole, fits) = (Memo::new(move |_| zoom.is_whole()), Memo::new(move |_| !zoom.can_fit()));
     view! {
         <div class="view" role="group" aria-label="View">
             <span class="zoomed" class:idle=fits>
                 <Show when=move || zoom.is_zoomed_in()><Toggle id="follow" label="Follow" is_on=zoom.follows /></Show>
-                <button id="whole" class="chip" type="button" title="Fit the timeline to the steps" on:click=move |_| zoom.fit()>"Fit"</button>
+                <button id="whole" class="chip" type="button" title="Fit the timeline to the steps" on:click=move |_| session.fit()>"Fit"</button>
             </span>
             <IconButton id="farther" label="Zoom out" icon=FARTHER is_idle=is_whole on_press=move || zoom.step(false) />
             <IconButton id="closer" label="Zoom in" icon=CLOSER on_press=move || zoom.step(true) />

@@ -7,7 +7,7 @@ use scenario::{Event, Group, Run};
 
 use crate::panels::compare::CompareWith;
 use crate::panels::fixes::WhatIfButton;
-use crate::panels::program::{AssumptionList, Programs};
+use crate::panels::program::Programs;
 use crate::panels::steps::Steps;
 use crate::state::conclusion::Conclusion;
 use crate::state::session::Session;
@@ -31,8 +31,6 @@ pub(super) fn Why() -> impl IntoView {
                 <div class="panel-head"><WhatIfButton /><CompareWith /></div>
             </Show>
             <p class="takeaway">{move || session.takeaway()}</p>
-            // They arrive later, so nothing follows them that would move.
-            <AssumptionList />
         </div>
     }
 }

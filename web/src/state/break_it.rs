@@ -7,6 +7,13 @@ use crate::state::search::{Report, Task, UserSearch};
 use crate::state::session::{Session, ValidDocument};
 use crate::ui::shared::Shared;
 
+#[derive(Clone, Default)]
+pub(crate) struct Answer {
+    pub(crate) text: String,
+    /// The other findings of the search, and its limits.
+    pub(crate) notes: Vec<String>,
+}
+
 #[derive(Clone, Copy)]
 pub(crate) struct Breaker {
     session: Session,
@@ -14,7 +21,7 @@ pub(crate) struct Breaker {
     /// Maximum number of faults.
     pub(crate) faults: RwSignal<usize>,
     /// The result in words, and the document to which it belongs.
-    result: RwSignal<Option<(Shared<ValidDocument>, String)>>,
+    result: RwSignal<Option<(Shared<ValidDocument>, Answer)>>,
 }
 
 impl Breaker {
@@ -32,24 +39,28 @@ impl Breaker {
         self.search.run(
             Task::Counterexample { document, faults: self.faults.get_untracked() },
             move |report| {
-                let text = match report {
-                    Report::Counterexample { text, document, fault } => {
+                let answer = match report {
+                    Report::Counterexample { text, notes, document, fault } => {
                         if let Some(found) = document.and_then(|found| Document::parse(&found).ok()) {
                             self.session.replace(&found, fault);
+                            self.session.fit();
                         }
-                        text
+                        Answer { text, notes }
                     }
-                    Report::Failed(why) => why,
+                    Report::Failed(text) => Answer { text, notes: Vec::new() },
                     _ => return,
                 };
-                self.result.set(Some((self.session.document.get_untracked(), text)));
+                self.result.set(Some((self.session.document.get_untracked(), answer)));
             },
         );
     }
 
     /// Returns the progress, or the result for the open document.
-    pub(crate) fn status(self) -> String {
-        let result = || self.result.get().filter(|(of, _)| *of == self.session.document.get());
-        self.search.progress.get().or_else(|| result().map(|(_, text)| text)).unwrap_or_default()
+    pub(crate) fn status(self) -> Answer {
+        if let Some(text) = self.search.progress.get() {
+            return Answer { text, notes: Vec::new() };
+        }
+        let result = self.result.get().filter(|(of, _)| *of == self.session.document.get());
+        result.map(|(_, answer)| answer).unwrap_or_default()
     }
 }

@@ -2,10 +2,9 @@
 
 use document::Document;
 use leptos::prelude::*;
-use scenario::{Availability, Run, Tone};
+use scenario::{Availability, Tone};
 
 use crate::state::compare::Compare;
-use crate::state::outcomes::{Outcomes, starts_of};
 use crate::state::search::{FixList, FixRow, Report, Task, UserSearch};
 use crate::state::session::{Session, ValidDocument};
 use crate::ui::shared::Shared;
@@ -15,35 +14,27 @@ use crate::ui::timer::Debounce;
 #[derive(Clone, Copy)]
 pub(crate) struct FixFinder {
     session: Session,
-    outcomes: Outcomes,
     pub(crate) search: UserSearch,
     found: RwSignal<Option<(Shared<ValidDocument>, FixList)>>,
 }
 
 impl FixFinder {
-    pub(crate) fn new(session: Session, outcomes: Outcomes) -> Self {
-        Self { session, outcomes, search: UserSearch::new(session), found: RwSignal::new(None) }
+    pub(crate) fn new(session: Session) -> Self {
+        Self { session, search: UserSearch::new(session), found: RwSignal::new(None) }
     }
 
-    /// Reports if this run has a failure or a risk, or one with another start time does damage.
+    /// Returns true if this run has a failure or a risk.
     pub(crate) fn is_needed(self) -> bool {
+        let run = self.session.live_run.read();
         // A loss that ends with a rejected stale write is what a fence is for.
-        let has_failure = |run: &Run| {
-            run.headline.tone != Tone::Plain
-                || (run.assessment.availability == Availability::Lost && run.verdict.stale_rejected == 0)
-        };
-        self.session.run.with(|run| has_failure(run)) || self.outcomes.other_starts().is_some()
+        run.headline.tone != Tone::Plain
+            || (run.assessment.availability == Availability::Lost && run.verdict.stale_rejected == 0)
     }
 
-    /// Searches for fixes. If the verdict names harmful start times of a fault, examines all of them.
+    /// Searches for fixes.
     pub(crate) fn find(self) {
         let checked = self.session.document.get_untracked();
-        let harmful = untrack(|| self.outcomes.other_starts()).map(|other| other.fault);
-        let vary = starts_of(&checked).into_iter().find(|(id, _)| Some(id) == harmful.as_ref());
-        let task = Task::Fixes {
-            document: checked.document.to_toml(),
-            vary: vary.map(|(_, vary)| vary.to_string()),
-        };
+        let task = Task::Fixes { document: checked.document.to_toml() };
         self.found.set(None);
         self.search.run(task, move |report| {
             let list = match report {

@@ -38,7 +38,7 @@ impl Intro {
         let invites =
             Memo::new(move |_| is_original() && !playback.is_running.get() && !session.hides_result());
         let leads_on = Memo::new(move |_| {
-            let verdict = session.run.read().verdict;
+            let verdict = session.live_run.read().verdict;
             is_first_story() && verdict.stale_rejected > 0 && verdict.stale_accepted == 0
         });
         if let Visit::First(started) = visit

@@ -1,12 +1,12 @@
 //! State of the page: the document, its run, and the searches over other runs. No elements.
 
-pub(crate) mod assumptions;
 pub(crate) mod break_it;
 pub(crate) mod catalog;
 pub(crate) mod compare;
 pub(crate) mod conclusion;
 pub(crate) mod fault_info;
 pub(crate) mod fixes;
+mod held_frame;
 pub(crate) mod history;
 pub(crate) mod importer;
 pub(crate) mod intro;

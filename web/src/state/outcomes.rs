@@ -7,19 +7,15 @@ use explore::{Strip, StripSearch, Vary};
 use kernel::{SimTime, Span};
 use leptos::prelude::*;
 use scenario::{Simulation, Tone, Verdict};
-use timeline::{Edit, Scale, duration};
+use timeline::Scale;
 
-use crate::state::fault_info::FaultInfo;
-use crate::state::lesson::Lesson;
 use crate::state::outcome_kind::OutcomeKind;
 use crate::state::search::{INPUTS_MAX, Status, Task, Ticket, submit};
 use crate::state::session::{Session, ValidDocument};
 use crate::ui::shared::Shared;
 use crate::ui::signal::{Depend as _, SetIfChanged as _};
-use crate::ui::timer::{Debounce, after};
+use crate::ui::timer::after;
 
-/// Time without a change of the document after which all faults are examined.
-const IDLE_MS: u32 = 1_200;
 /// Time between two searches while a drag changes their subject with every move.
 const DRAG_MS: u32 = 150;
 /// Number of finished strips that are kept.
@@ -84,22 +80,11 @@ pub(crate) struct ShownStrip {
     pub(crate) is_outdated: bool,
 }
 
-/// Other start times of a fault that do damage, for a run without damage.
-#[derive(Clone, PartialEq)]
-pub(crate) struct OtherStarts {
-    pub(crate) sentence: String,
-    pub(crate) fault: String,
-    /// Edit that moves the fault to such a time.
-    pub(crate) edit: Edit,
-}
-
 #[derive(Default)]
 struct Searches {
     running: Option<(Subject, Ticket)>,
     /// Finished strips, oldest first.
     known: Vec<(Subject, Shared<Strip>)>,
-    /// Ids of the faults that are examined for the verdict, in order.
-    waiting: Vec<(String, Subject)>,
     /// True if the next search is scheduled.
     is_scheduled: bool,
 }
@@ -120,8 +105,6 @@ pub(crate) struct Outcomes {
     pub(crate) without_fault: Memo<Option<(Tone, Verdict)>>,
     searches: StoredValue<Searches, LocalStorage>,
     shown: RwSignal<Option<ShownStrip>>,
-    /// The verdict's addition, and the document to which it belongs.
-    other_starts: RwSignal<Option<(Shared<ValidDocument>, OtherStarts)>>,
 }
 
 impl Outcomes {
@@ -152,14 +135,7 @@ impl Outcomes {
             Some((run.assessment.tone(), run.verdict))
         });
         let searches = StoredValue::new_local(Searches::default());
-        let this = Self {
-            session,
-            subject,
-            without_fault,
-            searches,
-            shown: RwSignal::new(None),
-            other_starts: RwSignal::new(None),
-        };
+        let this = Self { session, subject, without_fault, searches, shown: RwSignal::new(None) };
         Effect::new(move || {
             this.subject.depend();
             this.show_subject();
@@ -171,23 +147,6 @@ impl Outcomes {
         expect_context()
     }
 
-    /// Examines all faults for the verdict whenever the document has not changed for a moment.
-    /// Not during a lesson, which explains this run and not others.
-    pub(crate) fn examine_when_idle(self, lesson: Lesson) {
-        let idle = Debounce::new(IDLE_MS);
-        Effect::new(move || {
-            self.session.document.track();
-            self.session.run.track();
-            self.with(|searches| searches.waiting.clear());
-            if lesson.is_open.get() {
-                idle.cancel();
-                self.other_starts.set(None);
-            } else {
-                idle.call(move || self.examine_all());
-            }
-        });
-    }
-
     /// Returns the strip of the focused duration or the selected fault.
     pub(crate) fn shown(self) -> Option<ShownStrip> {
         self.shown.get()
@@ -197,12 +156,6 @@ impl Outcomes {
     pub(crate) fn strip_of(self, fault: &str) -> Option<Shared<Strip>> {
         let shown = self.shown.get_untracked().filter(|shown| !shown.is_outdated)?;
         (shown.strip.vary.path == start_of(fault)).then_some(shown.strip)
-    }
-
-    /// Returns other start times that do damage, once they are found.
-    pub(crate) fn other_starts(self) -> Option<OtherStarts> {
-        let (of, other_starts) = self.other_starts.get()?;
-        (of == self.session.document.get()).then_some(other_starts)
     }
 
     fn with<R>(self, read: impl FnOnce(&mut Searches) -> R) -> R {
@@ -233,23 +186,16 @@ impl Outcomes {
         }
     }
 
-    /// Returns the missing strip that is needed first.
-    fn next_subject(self) -> Option<Subject> {
-        let selected = self.subject.get_untracked();
-        self.with(|searches| {
-            let missing = |subject: &Subject| searches.known(subject).is_none();
-            let mut waiting = searches.waiting.iter().map(|(_, subject)| subject);
-            selected.filter(missing).or_else(|| waiting.find(|of| missing(of)).cloned())
-        })
-    }
-
-    /// Searches for the missing strip that is needed first, instead of any other.
+    /// Searches for the strip of the subject if that is missing, instead of any other.
     fn search_next(self) {
         if self.searches.is_disposed() {
             return;
         }
         self.with(|searches| searches.is_scheduled = false);
-        let subject = self.next_subject();
+        let subject = self
+            .subject
+            .get_untracked()
+            .filter(|subject| self.with(|searches| searches.known(subject).is_none()));
         if self.with(|searches| searches.running.as_ref().map(|(of, _)| of) == subject.as_ref()) {
             return;
         }
@@ -283,54 +229,6 @@ impl Outcomes {
                 let surplus = searches.known.len().saturating_sub(KEPT);
                 searches.known.drain(..surplus);
             });
-            self.conclude();
-            self.schedule();
-        }
-    }
-
-    /// Begins to examine all faults, if the run did no damage.
-    fn examine_all(self) {
-        if self.session.document.is_disposed() {
-            return;
-        }
-        let is_worth_it = self.session.run.with_untracked(|run| {
-            run.assessment.tone() == Tone::Plain
-                && run.assessment.unsettled.is_none()
-                && run.inputs_taken <= INPUTS_MAX
-        });
-        if is_worth_it && self.session.progress.get_untracked().is_none() {
-            let waiting = self.session.document.with_untracked(|checked| {
-                let starts = starts_of(checked).into_iter();
-                starts.filter_map(|(id, vary)| Some((id, Subject::new(checked, vary)?))).collect()
-            });
-            self.with(|searches| searches.waiting = waiting);
-            self.conclude();
-            self.schedule();
-        }
-    }
-
-    /// Tells the verdict of other start times, as soon as one does damage.
-    fn conclude(self) {
-        let examined: Vec<(String, Option<Shared<Strip>>)> = self.with(|searches| {
-            let waiting = searches.waiting.iter();
-            waiting.map(|(fault, subject)| (fault.clone(), searches.known(subject))).collect()
-        });
-        let run = self.session.run.get_untracked();
-        let harmful = examined.iter().find_map(|(fault, strip)| {
-            let strip = strip.as_ref()?;
-            let info = FaultInfo::find(&run, fault)?;
-            let start = info.times.map_or(SimTime::ZERO, |times| times.0);
-            let at = middle_of_harm(strip, start)?;
-            let edit = (start_of(fault), duration(at.as_micros()));
-            let result = if strip.lacks_store() { "two workers work at once" } else { "the run does damage" };
-            let noun = run.topology.faults[usize::from(info.id.0)].noun();
-            let sentence = format!("With {noun} at {}, {result}.", document::text::instant(at));
-            Some(OtherStarts { sentence, fault: fault.clone(), edit })
-        });
-        if let Some(other_starts) = harmful {
-            // One finding is enough.
-            self.with(|searches| searches.waiting.clear());
-            self.other_starts.set(Some((self.session.document.get_untracked(), other_starts)));
         }
     }
 }

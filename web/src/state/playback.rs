@@ -108,11 +108,13 @@ impl Playback {
         expect_context()
     }
 
-    /// Ends a playback by steps when its steps change, or when the user moves the playhead. Continues with a new speed.
+    /// Ends a playback by steps when its steps change, or when the user drags or moves the playhead.
+    /// Continues with a new speed.
     fn follow_changes(self) {
         let session = self.session;
         let steps = Memo::new(move |_| {
-            (session.document.get(), session.hidden_after.get(), session.run.read().focus.steps.clone())
+            let steps = session.run.read().focus.steps.clone();
+            (session.document.get(), session.is_dragging.get(), session.hidden_after.get(), steps)
         });
         Effect::watch(move || steps.depend(), move |(), _, _| self.end_steps(), false);
         Effect::new(move || {

@@ -1,27 +1,33 @@
 //! The part of the run that the timeline shows: the frame that fits the focus, and the user's changes to it.
 
+use document::model::Scenario;
 use kernel::{ProcessId, SimTime};
 use leptos::prelude::*;
 use scenario::{Focus, Group, Run};
 use timeline::{Detail, Frame, Scale, View};
 
 use crate::state::fault_info::FaultInfo;
+use crate::state::held_frame::{HeldFrame, Occasion, Request};
 use crate::state::session::Session;
 use crate::ui::shared::Shared;
-use crate::ui::signal::SetIfChanged as _;
+use crate::ui::signal::{Depend as _, SetIfChanged as _};
 
 /// Zoom factors of a click or key press, and of a notch of the mouse wheel.
 const STEP: f64 = 0.5;
 const NOTCH: f64 = 0.85;
 
+/// Focus of a lesson's step, and the scenario whose own focus it replaces.
+type LessonFocus = RwSignal<Option<(Scenario, Focus)>>;
+
 #[derive(Clone, Copy)]
 pub(crate) struct Zoom {
     session: Session,
-    /// Focus of a lesson's step, which replaces that of the run.
-    lesson_focus: RwSignal<Option<Focus>>,
-    /// Number of requests to fit the frame.
-    fits: RwSignal<u32>,
-    fitted: Memo<Fitted>,
+    lesson_focus: LessonFocus,
+    /// Number of requests for something that the picture leaves out.
+    reveals: RwSignal<u32>,
+    held: Memo<HeldFrame>,
+    /// A number that changes whenever the user asks for another view or other lanes, and not with an edit.
+    pub(crate) choices: Memo<u32>,
     /// The user's choice to see the lanes of the servers, or not; `None` leaves it to the run.
     shows_servers: RwSignal<Option<bool>>,
     /// True if the user has unfolded the lanes that take no part.
@@ -34,72 +40,39 @@ pub(crate) struct Zoom {
     pub(crate) messages: RwSignal<bool>,
 }
 
-/// A frame that was fitted to a focus. It stays while the run is edited, so that the picture holds still.
-#[derive(Clone, PartialEq)]
-struct Fitted {
-    /// Everything whose change needs a new frame: the opened document, its processes, its duration, and requests.
-    key: (u32, Vec<String>, SimTime, u32),
-    run: Shared<Run>,
-    frame: Frame,
-}
-
-impl Fitted {
-    /// Returns the frame for a run after an edit that is no drag. The view stays if it has all steps; a new one
-    /// includes the selected fault.
-    fn edited(&self, run: &Run, focus: &Focus, selected: Option<String>) -> Frame {
-        let View { from, to } = self.frame.view;
-        let mut frame = Frame::of(focus);
-        if run.focus.steps.iter().all(|step| (from..=to).contains(&step.at)) {
-            frame.view = self.frame.view;
-            frame.unfold(self.frame.processes.iter().flatten().copied());
-        } else if let Some((begins, ends)) = selected.and_then(|id| FaultInfo::find(run, &id)?.times) {
-            let margin = focus.to.since(focus.from).scaled(1, 20);
-            frame.view.from = focus.from.min(begins.saturating_sub(margin));
-            frame.view.to = focus.to.max((ends.unwrap_or(begins) + margin).min(run.horizon()));
-        }
-        frame
-    }
-}
-
 impl Zoom {
     /// The fitted view also has the focus of the `compared` run.
     pub(crate) fn new(session: Session, compared: Signal<Option<Shared<Run>>>) -> Self {
-        let (lesson_focus, fits) = (RwSignal::new(None::<Focus>), RwSignal::new(0));
-        let fitted = Memo::new(move |last: Option<&Fitted>| {
-            let (run, is_dragging, lesson) =
-                (session.run.get(), session.is_dragging.get(), lesson_focus.get());
-            let key = (session.openings.get(), session.kinds.read().1.clone(), run.horizon(), fits.get());
-            let focus = lesson.as_ref().unwrap_or(&run.focus);
-            let mut frame = match last.filter(|last| last.key == key) {
-                None => Frame::of(focus),
-                Some(last) if is_dragging || is_same_simulation(&last.run, &run) => last.frame.clone(),
-                Some(last) => last.edited(&run, focus, session.selected_fault.get_untracked()),
-            };
-            if !is_dragging {
-                frame.unfold_active(&run);
-            }
-            Fitted { key, run, frame }
-        });
+        let (lesson_focus, reveals) = (RwSignal::new(None), RwSignal::new(0));
+        let held = held_frame(session, lesson_focus, reveals);
         let (shows_servers, shows_others) = (RwSignal::new(None), RwSignal::new(false));
-        let frame = Memo::new(move |last: Option<&Frame>| {
+        let asked = Memo::new(move |_| {
+            let held = held.read();
+            (held.occasion.clone(), held.unfolded_for, compared.read().is_some())
+        });
+        let choices = Memo::new(move |last: Option<&u32>| {
+            asked.depend();
+            session.comparison.track();
+            shows_servers.track();
+            shows_others.track();
+            last.map_or(0, |last| last.wrapping_add(1))
+        });
+        let compared_view = Memo::new(move |_| {
+            choices.depend();
+            compared.get_untracked().map(|other| Frame::of(&other.focus).view)
+        });
+        let frame = Memo::new(move |_| {
             let run = session.run.get();
-            let mut frame =
-                if session.shows_all.get() { Frame::all(&run) } else { fitted.read().frame.clone() };
-            if let Some(other) = compared.get().filter(|_| session.view.read().is_none()) {
+            let mut frame = if session.shows_all.get() { Frame::all(&run) } else { held.read().frame(&run) };
+            if let Some(other) = compared_view.get().filter(|_| session.view.read().is_none()) {
                 let View { from, to } = frame.view;
-                let both =
-                    View { from: from.min(other.focus.from), to: to.max(other.focus.to).min(run.horizon()) };
-                frame.view = last.filter(|_| session.is_dragging.get()).map_or(both, |last| last.view);
+                frame.view = View { from: from.min(other.from), to: to.max(other.to).min(run.horizon()) };
             }
             if let Some(view) = session.view.get().map(|view| view.within(run.horizon())) {
                 if view.span() * 2 <= frame.view.span() {
                     frame.detail = Detail::All;
                 }
                 frame.view = view;
-                frame.unfold_active(&run);
-            }
-            if let Some(last) = last.filter(|_| session.is_dragging.get()) {
-                frame.processes.clone_from(&last.processes);
             }
             folded(frame, &run, shows_servers.get(), shows_others.get())
         });
@@ -107,8 +80,9 @@ impl Zoom {
         let zoom = Self {
             session,
             lesson_focus,
-            fits,
-            fitted,
+            reveals,
+            held,
+            choices,
             shows_servers,
             shows_others,
             frame,
@@ -126,11 +100,13 @@ impl Zoom {
             }
             session.openings.get()
         });
+        let selected =
+            Memo::new(move |_| FaultInfo::find(&session.run.read(), &session.selected_fault.get()?));
         Effect::new(move |last: Option<u32>| {
-            session.selected_fault.track();
-            session.run.track();
-            if !keeps_view(last) {
-                zoom.show_selected_fault();
+            if let Some((begins, ends)) = selected.get().and_then(|fault| fault.times)
+                && !keeps_view(last)
+            {
+                zoom.show_selected_fault(begins, ends);
             }
             session.openings.get()
         });
@@ -150,33 +126,28 @@ impl Zoom {
     pub(crate) fn is_zoomed_in(self) -> bool {
         let horizon = self.session.run.with(|run| run.horizon());
         let fitted =
-            if self.session.shows_all.get() { View::whole(horizon) } else { self.fitted.read().frame.view };
-        self.frame.read().view.span() < fitted.span()
+            if self.session.shows_all.get() { View::whole(horizon) } else { self.held.read().fitted.view };
+        self.session.view.read().is_some() && self.frame.read().view.span() < fitted.span()
     }
 
     pub(crate) fn is_whole(self) -> bool {
         self.frame.read().view.is_whole(self.session.run.with(|run| run.horizon()))
     }
 
-    /// Returns true if [`Self::fit`] would change the view.
+    /// Returns true if [`Session::fit`] would change the view.
     pub(crate) fn can_fit(self) -> bool {
-        let wanted = Frame::of(self.lesson_focus.read().as_ref().unwrap_or(&self.session.run.read().focus));
-        let fitted = &self.fitted.read().frame;
+        let wanted = Frame::of(&focus_to_fit(self.lesson_focus, &self.session.run.read()));
+        let fitted = &self.held.read().fitted;
         let is_outdated = (fitted.view, fitted.magnified) != (wanted.view, wanted.magnified);
         self.session.view.read().is_some() || (is_outdated && !self.session.shows_all.get())
-    }
-
-    /// Fits the view to the steps, or to the whole run if every detail is shown.
-    pub(crate) fn fit(self) {
-        self.session.view.set_if_changed(None);
-        self.fits.update(|fits| *fits += 1);
     }
 
     /// Fits the view to the step of a lesson; `None` returns to the run's focus.
     pub(crate) fn fit_lesson(self, focus: Option<Focus>) {
         if focus.is_some() || self.lesson_focus.read_untracked().is_some() {
-            self.lesson_focus.set(focus);
-            self.fit();
+            let scenario = self.session.run.read_untracked().scenario.clone();
+            self.lesson_focus.set(focus.map(|focus| (scenario, focus)));
+            self.session.fit();
         }
     }
 
@@ -197,6 +168,7 @@ impl Zoom {
 
     /// Subscribes to the user's choice of lanes and details.
     pub(crate) fn track_folds(self) {
+        self.reveals.track();
         self.shows_servers.track();
         self.shows_others.track();
         self.session.shows_all.track();
@@ -222,21 +194,16 @@ impl Zoom {
     /// Shows an event that the picture leaves out, and unfolds the servers if the user has folded them.
     pub(crate) fn reveal(self, at: SimTime) {
         self.shows_servers.update(|shows| *shows = shows.filter(|shows| *shows));
-        self.change(|view, horizon| view.scrolled_to(horizon, at));
+        self.reveals.update(|reveals| *reveals += 1);
+        self.show(at);
     }
 
     /// Keeps the selected fault in view when it is selected, added, or moved by a key.
-    fn show_selected_fault(self) {
-        let (id, run) = (self.session.selected_fault.get(), self.session.run.get());
-        let is_selected = |fault: usize| Some(&*run.topology.faults[fault].id) == id.as_deref();
-        let Some(block) = run.facts.blocks.iter().find(|block| is_selected(block.fault.0.into())) else {
-            return;
-        };
+    fn show_selected_fault(self, begins: SimTime, ends: Option<SimTime>) {
         let View { from, to } = self.frame.read_untracked().view;
-        if !self.session.is_dragging.get_untracked()
-            && (block.from > to || block.until.is_some_and(|until| until < from))
-        {
-            self.reveal(block.from);
+        let is_out_of_view = begins > to || ends.is_some_and(|ends| ends < from);
+        if is_out_of_view && !self.session.is_dragging.get_untracked() {
+            self.reveal(begins);
         }
     }
 
@@ -296,7 +263,32 @@ fn folded(mut frame: Frame, run: &Run, shows_servers: Option<bool>, shows_others
     frame
 }
 
-/// Returns true if two runs differ at most in the test of their causes, which does not move the view.
-fn is_same_simulation(one: &Run, other: &Run) -> bool {
-    one.scenario == other.scenario && one.end() == other.end()
+fn focus_to_fit(lesson_focus: LessonFocus, run: &Run) -> Focus {
+    match &*lesson_focus.read() {
+        Some((scenario, focus)) if *scenario == run.scenario => focus.clone(),
+        Some(_) | None => run.focus.clone(),
+    }
+}
+
+/// Fits a frame to the focus of the run or of a lesson, and then holds it.
+fn held_frame(session: Session, lesson_focus: LessonFocus, reveals: RwSignal<u32>) -> Memo<HeldFrame> {
+    Memo::new(move |last: Option<&HeldFrame>| {
+        let run = session.run.get();
+        let occasion = Occasion {
+            openings: session.openings.get(),
+            fits: session.fits.get(),
+            groups: run.topology.members.iter().map(|member| member.group).collect(),
+            focus: run.scenario.focus.clone(),
+            is_stopped: run.stopped_at.is_some(),
+        };
+        let mut held =
+            last.filter(|last| last.occasion.as_ref() == Some(&occasion)).cloned().unwrap_or_else(|| {
+                let is_final = session.current_run().is_some();
+                HeldFrame::new(is_final.then_some(occasion), &run, &focus_to_fit(lesson_focus, &run))
+            });
+        held.follow_run(&run, session.selected_fault.read().as_deref());
+        let request = Request { view: session.view.get(), reveals: reveals.get() };
+        held.follow_request(&run, request, session.is_dragging.get_untracked());
+        held
+    })
 }

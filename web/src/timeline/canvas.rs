@@ -1,5 +1,7 @@
 //! The timeline's two canvases: one below the playhead, and one above it for marks and text.
 
+use std::cell::Cell;
+
 use kernel::{FaultId, SimTime};
 use leptos::prelude::*;
 use scenario::Topology;
@@ -46,6 +48,12 @@ pub(crate) fn fault_named(topology: &Topology, id: &str) -> Option<FaultId> {
 }
 
 impl Highlights {
+    /// Leaves out the highlights that belong to the events of one run.
+    fn for_any_run(self) -> Self {
+        let Self { fault, curtain, covered_ticks, moved_label, .. } = self;
+        Self { fault, curtain, covered_ticks, moved_label, ..Self::default() }
+    }
+
     /// Resolves the fault's id in a run.
     fn of(&self, topology: &Topology) -> Accent<'_> {
         Accent {
@@ -88,7 +96,7 @@ pub(super) fn Picture() -> impl IntoView {
     let spot = move || {
         let (layout, step) = (ctx.layout.read(), session.pointed_step.get());
         let badge = layout.steps.iter().find(|badge| Some(badge.step) == step).map(|badge| badge.area());
-        let subject = session.lesson_subject.get().filter(|_| ctx.run == session.run && !session.is_edited());
+        let subject = session.lesson_subject.get().filter(|_| ctx.is_main && !session.is_edited());
         badge.or_else(|| subject.and_then(|(process, at)| layout.spot(&ctx.run.read().topology, process, at)))
     };
     let half_handle = move |layout: &Layout| {
@@ -111,16 +119,22 @@ pub(super) fn Picture() -> impl IntoView {
         covered_ticks: handle().map(|(x, half)| ctx.layout.read().ticks_under(x, half)).unwrap_or_default(),
         moved_label: handle().and_then(|(x, half)| ctx.layout.read().magnified_label_beside(x, half)),
     });
+    let is_upper_empty = Cell::new(false);
     let paint_now = move || {
         let Some(root) = ctx.root.get_untracked() else { return };
-        let run = ctx.run.get_untracked();
-        let layout = ctx.layout.get_untracked();
+        let run = ctx.live_run.get_untracked();
+        let layout = ctx.live_layout.get_untracked();
         let (palette, accent) = (palette.get_untracked(), accent.get_untracked());
+        let is_moving = run != ctx.run.get_untracked();
+        let accent = if is_moving { accent.for_any_run() } else { accent };
         let size = (layout.options.width, layout.height);
-        let (Some(picture), Some(words)) =
-            (cleared_context(&root, ".picture", size), cleared_context(&root, ".words", size))
-        else {
-            return;
+        let Some(picture) = cleared_context(&root, ".picture", size) else { return };
+        // The browser copies each canvas that has changed. So a move paints only one, and the other stays empty.
+        let was_moving = is_upper_empty.replace(is_moving);
+        let upper = if is_moving && was_moving { None } else { cleared_context(&root, ".words", size) };
+        let words = match upper {
+            Some(upper) if !is_moving => upper,
+            Some(_) | None => picture.clone(),
         };
         measure("paint", || {
             let (spot, label, flight, accent) =
@@ -137,7 +151,7 @@ pub(super) fn Picture() -> impl IntoView {
         });
     };
     let track = move || {
-        ctx.layout.track();
+        ctx.live_layout.track();
         palette.track();
         accent.track();
         ctx.root.track();

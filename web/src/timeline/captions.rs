@@ -72,7 +72,7 @@ fn Caption(process: ProcessId) -> impl IntoView {
         session.commit_change(&|document| document.rename_process(&name.get_untracked(), &new))
     };
     // Setup has a field for each name, for keyboards.
-    let is_editable = use_context::<OpenTab>().is_some() && ctx.run == session.run;
+    let is_editable = use_context::<OpenTab>().is_some() && ctx.is_main;
     let shared_name = Memo::new(move |_| {
         let layout = ctx.layout.read();
         let is_shared = !layout.sharing_lane_of(process).is_empty();

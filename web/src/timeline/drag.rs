@@ -1,5 +1,4 @@
-//! Pointer input on the timeline: mouse, pen and touch. Every move of a drag edits the document,
-//! and the scenario is simulated again before the next frame.
+//! Pointer input on the timeline: mouse, pen and touch. Every move of a drag is simulated before the next frame.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -18,6 +17,7 @@ use crate::state::session::Session;
 use crate::state::zoom::Zoom;
 use crate::ui::pointer::position;
 use crate::ui::signal::SetIfChanged as _;
+use crate::ui::timer::Debounce;
 
 /// Gesture of a pressed pointer.
 #[derive(Clone)]
@@ -38,6 +38,8 @@ const TAP: f64 = 8.0;
 const EDGE: f64 = 8.0;
 const PAN_MAX: f64 = 24.0;
 const PAN_EVERY_MS: u32 = 30;
+/// Time without a move after which the whole page shows the dragged document.
+const REST_MS: u32 = 250;
 
 /// Handles pointer events of a timeline.
 #[derive(Clone)]
@@ -50,6 +52,7 @@ pub(super) struct PointerHandler {
     touches: Rc<RefCell<Touches>>,
     /// Next step of the view during a drag at an edge.
     next_pan: Rc<RefCell<Option<Timeout>>>,
+    rest: Rc<Debounce>,
 }
 
 /// Handlers for pointer down, move, up and cancel.
@@ -67,6 +70,7 @@ impl PointerHandler {
             gesture,
             touches: Rc::default(),
             next_pan: Rc::default(),
+            rest: Rc::new(Debounce::new(REST_MS)),
         }
     }
 
@@ -75,7 +79,11 @@ impl PointerHandler {
     }
 
     fn set_gesture(&self, gesture: Gesture) {
-        self.session.is_dragging.set_if_changed(matches!(gesture, Gesture::Drag(_)));
+        let is_drag = matches!(gesture, Gesture::Drag(_));
+        self.session.is_dragging.set_if_changed(is_drag);
+        if !is_drag {
+            self.session.apply_drag();
+        }
         *self.gesture.borrow_mut() = gesture;
     }
 
@@ -167,8 +175,12 @@ impl PointerHandler {
         }
         let scale = self.ctx.layout.with_untracked(|layout| layout.scale);
         let edits = drag.edits(at, &scale, snaps_to, self.outcomes);
+        let session = self.session;
+        self.rest.call(move || session.apply_drag());
+        if edits == drag.latest_edits {
+            return;
+        }
         match drag.history_version {
-            _ if edits.is_empty() => return,
             None => {
                 self.session.save_undo_step();
                 drag.history_version = Some(self.session.history_version());
@@ -179,8 +191,8 @@ impl PointerHandler {
             }
             Some(_) => {}
         }
-        self.set_gesture(Gesture::Drag(drag));
-        self.session.edit(&edits);
+        session.drag(&edits);
+        self.set_gesture(Gesture::Drag(Drag { latest_edits: edits, ..drag }));
     }
 
     /// Goes on with a drag while the pointer rests at an edge and the view can move.
@@ -239,7 +251,7 @@ impl PointerHandler {
     /// Returns true if this timeline shows the document's run. The compared run has durations that
     /// the document cannot change.
     fn shows_document(&self) -> bool {
-        self.ctx.run == self.session.run
+        self.ctx.is_main
     }
 
     /// Returns the pointer's position on the timeline.

@@ -25,6 +25,7 @@ pub(super) struct Drag {
     pub(super) is_touch: bool,
     /// State of the edit history after the first move.
     pub(super) history_version: Option<u32>,
+    pub(super) latest_edits: Vec<Edit>,
 }
 
 impl Drag {
@@ -37,6 +38,7 @@ impl Drag {
             has_moved: (false, false),
             is_touch: false,
             history_version: None,
+            latest_edits: Vec::new(),
         }
     }
 

@@ -2,13 +2,14 @@
 
 use leptos::ev::PointerEvent;
 use leptos::prelude::*;
-use timeline::{Captions, Rect};
+use timeline::{Captions, Marker, Rect};
 
 use super::TimelineContext;
 use crate::state::session::Session;
 use crate::state::zoom::Zoom;
 use crate::ui::buttons::Toggle;
 use crate::ui::format::{px, rect_style};
+use crate::ui::signal::mirrored;
 
 /// The buttons over the canvas. A compared run has only markers.
 #[component]
@@ -22,6 +23,7 @@ pub(super) fn LeftOut(main: bool) -> impl IntoView {
             _ => format!("left:0;top:2px;max-width:{}", px(layout.tick_labels_from())),
         }
     });
+    let markers = mirrored(move || ctx.live_layout.read().markers.clone());
     let switches = move || {
         view! {
             <FoldButton is_of_servers=true />
@@ -33,8 +35,8 @@ pub(super) fn LeftOut(main: bool) -> impl IntoView {
         // A press on a button must not start a gesture of the timeline.
         <div class="left-out" on:pointerdown=|event: PointerEvent| event.stop_propagation()>
             {main.then(switches)}
-            <MarkerButton nth=0 />
-            <MarkerButton nth=1 />
+            <MarkerButton nth=0 markers />
+            <MarkerButton nth=1 markers />
         </div>
     }
 }
@@ -67,16 +69,20 @@ fn FoldButton(is_of_servers: bool) -> impl IntoView {
 }
 
 #[component]
-fn MarkerButton(nth: usize) -> impl IntoView {
-    let (ctx, zoom) = (TimelineContext::from_context(), Zoom::from_context());
-    let marker = Memo::new(move |_| ctx.layout.read().markers.get(nth).cloned());
+fn MarkerButton(nth: usize, markers: ReadSignal<Vec<Marker>>) -> impl IntoView {
+    let (session, zoom) = (Session::from_context(), Zoom::from_context());
+    let marker = Memo::new(move |_| markers.read().get(nth).cloned());
     let go = move |_| {
         if let Some(marker) = marker.get_untracked() {
+            if marker.has_result {
+                session.fit();
+            }
             zoom.reveal(marker.at);
         }
     };
     view! {
         <button class="marker" type="button" title="Not in view: click to go there" hidden=move || marker.read().is_none()
+            class:result=move || marker.get().is_some_and(|marker| marker.has_result)
             class:bad=move || marker.get().is_some_and(|marker| marker.has_damage)
             prop:style=move || marker.get().map(|marker| rect_style(marker.rect)).unwrap_or_default()
             on:click=go>{move || marker.get().map_or_else(|| "Not in view".to_owned(), |marker| marker.text)}</button>

@@ -8,6 +8,7 @@ mod drag_edits;
 mod drop;
 mod faults;
 mod highlight;
+mod layouts;
 mod left_out;
 mod lesson_subject;
 mod log_marks;
@@ -30,11 +31,12 @@ pub(crate) use timing_controls::lease_durations;
 use kernel::{ProcessId, RecordId, SimTime};
 use leptos::html;
 use leptos::prelude::*;
+use scenario::Run;
 use scenario::listing::Visit;
-use scenario::{Focus, Run};
-use timeline::{Captions, CausalCone, Detail, FlightPath, Hue, Layout, Options, Point, Scene};
+use timeline::{CausalCone, FlightPath, Hue, Layout, Point};
 use web_sys::{MouseEvent, PointerEvent, WheelEvent};
 
+use self::layouts::Layouts;
 use crate::state::compare::Compare;
 use crate::state::playback::Playback;
 use crate::state::session::Session;
@@ -43,17 +45,11 @@ use crate::state::zoom::Zoom;
 use crate::ui::canvas::width_of;
 use crate::ui::focus::focus_in;
 use crate::ui::format::px;
-use crate::ui::measure::measure;
-use crate::ui::palette;
 use crate::ui::shared::Shared;
 use crate::ui::signal::SetIfChanged as _;
 
 /// Height of the minimap with its margin.
 pub(crate) const MINIMAP_HEIGHT: f64 = minimap::HEIGHT + 4.0;
-
-/// Width of the captions' column in a comparison, and the smallest width of a timeline that has room for it.
-const NARROW_CAPTIONS: f64 = 104.0;
-const BESIDE_MIN: f64 = 400.0;
 
 /// State that the parts of a timeline share.
 #[derive(Clone, Copy)]
@@ -61,6 +57,11 @@ pub(crate) struct TimelineContext {
     root: NodeRef<html::Div>,
     run: Memo<Shared<Run>>,
     layout: Memo<Shared<Layout>>,
+    /// The same two with the latest move of a drag: see [`Self::live`].
+    live_run: Memo<Shared<Run>>,
+    live_layout: Memo<Shared<Layout>>,
+    /// False for the compared run.
+    is_main: bool,
     /// Arrow of the write that is on its way during a playback.
     flight_path: Memo<Option<FlightPath>>,
     /// Possible causes and effects of the selected event.
@@ -102,59 +103,26 @@ impl TimelineContext {
     pub(crate) fn new(source: TimelineSource, session: Session, zoom: Zoom) -> Self {
         let TimelineSource { run, focused_event, differs, height } = source;
         let root = NodeRef::<html::Div>::new();
-        let width = width_of(root);
-        let type_scale = palette::type_scale();
         let focused_timing = RwSignal::new(None::<timing_controls::FocusedTiming>);
         let needs_handles =
             Memo::new(move |_| focused_timing.read().as_ref().is_some_and(|timing| timing.is_detail()));
         let playback = Playback::from_context();
-        let compare = use_context::<Compare>();
-        let is_compared = move || compare.is_some_and(Compare::is_open);
-        let layout_until = move |until: Option<SimTime>| {
-            let (is_main, run, frame) = (run == session.run, run.get(), zoom.frame.get());
-            let mut no_steps = Focus::default();
-            no_steps.tone = run.focus.tone;
-            let frame = if is_main { frame } else { frame.for_compared(&session.run.read(), &run) };
-            let mut options = Options {
-                type_scale,
-                view: Some(frame.view),
-                height: height.get(),
-                ..Options::for_width(width.get())
-            };
-            // Two runs side by side have no height for captions above their lanes.
-            if options.captions == Captions::Above
-                && options.width >= BESIDE_MIN
-                && options.height.is_some()
-                && is_compared()
-            {
-                options.captions = Captions::Beside(NARROW_CAPTIONS);
-            }
-            let framed = Scene::framed(&run, &frame);
-            let scene = Scene {
-                focus: if is_main { framed.focus } else { Some(&no_steps) },
-                detail: if needs_handles.get() { Detail::All } else { frame.detail },
-                until: session.hidden_after.get().into_iter().chain(until).min(),
-                ..framed
-            };
-            let selected = session.selected_fault.get().and_then(|id| fault_named(&run.topology, &id));
-            let lay_out = |options: &Options| timeline::layout_with_selection(&scene, options, selected);
-            let layout = measure("layout", || lay_out(&options));
-            // A layout folds servers for which it has no room. The user's wish to see them wins.
-            let folds_servers = layout.folds.iter().any(|fold| fold.is_of_servers && !fold.folded.is_empty());
-            if folds_servers && zoom.shows_servers() {
-                return Shared::new(lay_out(&Options { height: None, ..options }));
-            }
-            Shared::new(layout)
-        };
-        let layout = Memo::new(move |_| layout_until(playback.shown_until.get()));
+        let is_main = run == session.run;
+        let layouts = Layouts::new(session, zoom, is_main, width_of(root), height, needs_handles);
+        let layout = Memo::new(move |_| layouts.of(&run.get(), playback.shown_until.get()));
+        let live_run = if is_main { session.live_run } else { run };
+        let live_layout = Memo::new(move |_| {
+            let live = live_run.get();
+            if live == run.get() { layout.get() } else { layouts.of(&live, playback.shown_until.get()) }
+        });
         let flying = Memo::new(move |_| playback.flight().map(|flight| flight.write));
         let flight_path = Memo::new(move |_| {
-            if run != session.run {
+            if !is_main {
                 return None;
             }
             // The picture has the write only once it has arrived.
             let write = flying.get()?;
-            FlightPath::of(&run.get(), &layout_until(None), write)
+            FlightPath::of(&run.get(), &layouts.of(&run.get(), None), write)
         });
         let cone = Memo::new(move |_| {
             let record = focused_event.get()?;
@@ -165,6 +133,9 @@ impl TimelineContext {
             root,
             run,
             layout,
+            live_run,
+            live_layout,
+            is_main,
             flight_path,
             cone,
             differs,
@@ -178,6 +149,11 @@ impl TimelineContext {
 
     pub(crate) fn from_context() -> Self {
         expect_context()
+    }
+
+    /// Returns the context for a part that follows every move of a drag. The others wait until the pointer rests.
+    fn live(self) -> Self {
+        Self { run: self.live_run, layout: self.live_layout, ..self }
     }
 
     /// Returns the height of the picture.

@@ -1,13 +1,13 @@
 //! Strip with the outcome of every start time of the selected fault, or of every duration of a
 //! lease, and its description.
 
+use document::Dur;
 use explore::{Interval, Strip};
 use kernel::{SimTime, Span};
 use leptos::prelude::*;
 use timeline::{Captions, Rect, Scale};
 
 use super::TimelineContext;
-use crate::state::conclusion::Conclusion;
 use crate::state::outcome_kind::OutcomeKind;
 use crate::state::outcomes::{Outcomes, ShownStrip};
 use crate::state::session::Session;
@@ -20,16 +20,22 @@ pub(super) const DESCRIPTION: &str = "outcomes-text";
 pub(super) fn OutcomeStrip() -> impl IntoView {
     let ctx = TimelineContext::from_context();
     let outcomes = Outcomes::from_context();
-    let conclusion = Conclusion::from_context();
-    let axis = Memo::new(move |_| ctx.axis_of(&outcomes.shown()?.strip.vary.path));
+    let session = Session::from_context();
+    // An edit can move the handle of a duration out of view. Its strip then stays where it was.
+    let of_duration = Memo::new(move |last: Option<&Option<(String, Option<Axis>)>>| {
+        let path = ctx.focused_duration()?.path;
+        let kept = last.and_then(Option::as_ref).filter(|(of, _)| *of == path).and_then(|(_, axis)| *axis);
+        Some((path, ctx.axis_of_handle().or(kept)))
+    });
+    let axis = Memo::new(move |_| of_duration.get().map_or(Some(Axis::STARTS), |(_, axis)| axis));
     let strip = Memo::new(move |_| {
-        let (shown, axis, layout) = (outcomes.shown()?, axis.get()?, ctx.layout.read());
+        let (axis, shown, layout) = (axis.get()?, outcomes.shown()?, ctx.layout.read());
         let (row, scale, (left, right)) =
             (layout.outcomes?, layout.scale, axis.view(&shown.strip, layout.scale));
         let without = outcomes.without_fault.get();
         let anyway =
             without.and_then(|(tone, verdict)| OutcomeKind::regardless_of_fault(&shown.strip, tone, verdict));
-        let colors = colors(&shown, axis, scale, conclusion.is_protected(), anyway);
+        let colors = colors(&shown, axis, scale, anyway);
         let label = match layout.options.captions {
             Captions::Beside(_) => Rect { x: 0.0, w: row.x, ..row },
             Captions::Above => Rect { y: row.y - row.h, ..row },
@@ -46,6 +52,17 @@ pub(super) fn OutcomeStrip() -> impl IntoView {
         let width = px(width(&text));
         view! { <span class=class style:left=px(x) style:width=width>{text}</span> }
     };
+    let path = Memo::new(move |_| Some(outcomes.shown()?.strip.vary.path.clone()));
+    let current = move || {
+        let path = path.get()?;
+        let value = match ctx.live().focused_duration() {
+            Some(duration) => duration.length,
+            None => session.live_document().document.get(&path)?.parse::<Dur>().ok()?.0,
+        };
+        let layout = ctx.layout.read();
+        let (row, x) = (layout.outcomes?, axis.get()?.x(value, layout.scale));
+        (row.x..=row.right()).contains(&x).then(|| format!("translate:{} {}", px(x), px(row.y)))
+    };
     let is_outdated = move || outcomes.shown().is_some_and(|shown| shown.is_outdated);
     let is_estimated = move || outcomes.shown().is_some_and(|shown| !shown.is_complete);
     view! {
@@ -53,6 +70,7 @@ pub(super) fn OutcomeStrip() -> impl IntoView {
         <div class="outcomes" class:outdated=is_outdated class:estimated=is_estimated aria-hidden="true" prop:style=of(|strip| strip.style)>
             {move || strip.get().map(|strip| strip.words.into_iter().map(word).collect_view())}
         </div>
+        <div class="outcomes-current" prop:style=move || current().unwrap_or_else(|| HIDDEN.to_owned())></div>
         <OutcomeCaption />
     }
 }
@@ -176,6 +194,9 @@ struct Axis {
 }
 
 impl Axis {
+    /// The start times of a fault.
+    const STARTS: Self = Self { zero: 0.0, factor: 1.0 };
+
     fn x(self, value: Span, scale: Scale) -> f64 {
         let at = self.zero + self.factor * value.as_micros() as f64;
         scale.x(SimTime::from_micros(at.max(0.0) as u64))
@@ -190,42 +211,28 @@ impl Axis {
 }
 
 impl TimelineContext {
-    /// Returns the position of a duration's values: the start times of a fault, or the durations of
-    /// a lease, so that each is where a drag of the lease's handle would set it.
-    fn axis_of(self, path: &str) -> Option<Axis> {
-        if !path.starts_with("fault.") {
-            let handle = self.focused_handle()?;
-            let length = self.timing_drag_of(handle)?.length.as_micros() as f64;
-            return self.layout.with(|layout| {
-                let handle = layout.timing_handles.get(handle)?;
-                let factor = 1.0 / handle.factor;
-                let zero = handle.at.as_micros() as f64 - factor * length;
-                Some(Axis { zero, factor })
-            });
-        }
-        Some(Axis { zero: 0.0, factor: 1.0 })
+    /// Returns the position of the focused duration's values, so that each is where a drag of its handle would set it.
+    fn axis_of_handle(self) -> Option<Axis> {
+        let handle = self.focused_handle()?;
+        let length = self.timing_drag_of(handle)?.length.as_micros() as f64;
+        let handle = *self.layout.read().timing_handles.get(handle)?;
+        let factor = 1.0 / handle.factor;
+        Some(Axis { zero: handle.at.as_micros() as f64 - factor * length, factor })
     }
 }
 
 /// Returns the colours of a strip as CSS gradients, one for each outcome, from front to back. Unknown
 /// outcomes have the strip's background. The outcome that the run has `anyway` is pale.
-fn colors(
-    shown: &ShownStrip,
-    axis: Axis,
-    scale: Scale,
-    is_protected: bool,
-    anyway: Option<OutcomeKind>,
-) -> String {
-    let plain = if is_protected { "--good-wash" } else { "--line" };
+fn colors(shown: &ShownStrip, axis: Axis, scale: Scale, anyway: Option<OutcomeKind>) -> String {
     let gradients = OutcomeKind::ALL.map(|kind| {
         let color = match kind {
             OutcomeKind::Damage if anyway == Some(kind) => "--bad-pale",
-            OutcomeKind::Rejected if anyway == Some(kind) => "--good-wash",
+            OutcomeKind::Rejected if anyway == Some(kind) => "--good-pale",
             OutcomeKind::Damage => "--bad",
             OutcomeKind::Rejected => "--good",
-            OutcomeKind::HeldUp => "--warn-wash",
-            OutcomeKind::Accepted => "--fault-wash",
-            OutcomeKind::NoStaleWrite | OutcomeKind::Harmless => plain,
+            OutcomeKind::HeldUp => "--warn-pale",
+            OutcomeKind::Accepted => "--hue-wash-2",
+            OutcomeKind::NoStaleWrite | OutcomeKind::Harmless => "--strip",
         };
         let height = if kind.is_sought() { "100%" } else { "14px" };
         let mut stops = "linear-gradient(90deg,#0000 0".to_owned();
@@ -284,7 +291,7 @@ mod tests {
         let strip = Strip::of(&document, &"fault.a-pause.at=0s..10s".parse().unwrap()).unwrap();
         let strip = ShownStrip { strip: Shared::new(strip), is_complete: true, is_outdated: false };
         let scale = |from, to| Scale::new(SimTime::from_secs(from), SimTime::from_secs(to), 100.0, 300.0);
-        let starts = Axis { zero: 0.0, factor: 1.0 };
+        let starts = Axis::STARTS;
         let harm = ranges(&strip, starts, scale(0, 600), OutcomeKind::Damage);
         assert!(!harm.is_empty());
         assert!(harm.iter().all(|(from, to)| to - from >= 2.0), "{harm:?}");

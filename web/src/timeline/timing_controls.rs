@@ -112,10 +112,11 @@ impl TimelineContext {
 
     /// Returns the path of the focused duration.
     pub(crate) fn timing_path(self) -> Memo<Option<String>> {
-        Memo::new(move |_| {
-            let focused_timing = self.focused_timing.get()?;
-            self.run.with(|run| Some(focused_timing.length.timing_drag(&run.scenario)?.path))
-        })
+        Memo::new(move |_| Some(self.focused_duration()?.path))
+    }
+
+    pub(super) fn focused_duration(self) -> Option<TimingDrag> {
+        self.focused_timing.get()?.length.timing_drag(&self.run.read().scenario)
     }
 
     /// Shows the outcomes of the duration with this path, if the timeline has a handle for it.
@@ -170,11 +171,13 @@ fn TimingSlider(of_lease: Length) -> impl IntoView {
     let is_tab_stop = of_lease.timing == Timing::Ttl || use_context::<OpenTab>().is_none();
     let own = StoredValue::new(of_lease);
     let first_handle = move || FocusedTiming { length: own.get_value(), nth: 0 };
-    let timing_drag = Memo::new(move |_| own.read_value().timing_drag(&ctx.run.read().scenario));
-    let of = move |read: fn(&TimingDrag) -> String| move || timing_drag.read().as_ref().map(read);
     let focused = move || ctx.focused_timing.get().filter(|focused| focused.length == *own.read_value());
     let is_chosen = move || focused().is_some();
+    let shown = move || if is_chosen() { ctx.live() } else { ctx };
+    let timing_drag = Memo::new(move |_| own.read_value().timing_drag(&shown().run.read().scenario));
+    let of = move |read: fn(&TimingDrag) -> String| move || timing_drag.read().as_ref().map(read);
     let place = Memo::new(move |last: Option<&String>| {
+        let ctx = shown();
         let handle = ctx.grip_of(&focused().unwrap_or_else(first_handle));
         let style = handle.and_then(|place| ctx.layout.read().timing_handles.get(place).map(style));
         // The focused slider keeps its last position while the layout has no handle for it.

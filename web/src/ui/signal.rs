@@ -15,6 +15,16 @@ impl<T: PartialEq + Send + Sync + 'static> SetIfChanged<T> for RwSignal<T> {
     }
 }
 
+/// Returns a signal with the latest value of `read`. Unlike the readers of a memo, its readers are not even woken while the
+/// value stays the same. That matters for a value with many readers whose sources change at each move of a drag.
+pub(crate) fn mirrored<T: PartialEq + Send + Sync + 'static>(
+    read: impl Fn() -> T + 'static,
+) -> ReadSignal<T> {
+    let mirror = RwSignal::new(untrack(&read));
+    Effect::new(move || mirror.set_if_changed(read()));
+    mirror.read_only()
+}
+
 pub(crate) trait Depend {
     /// Makes the running effect or memo depend on this memo. `track` is not enough: a memo that nobody reads is
     /// not computed, and reports no changes.

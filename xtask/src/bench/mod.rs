@@ -4,7 +4,9 @@
 mod lines;
 mod table;
 
-use anyhow::{Context as _, Result};
+use std::path::Path;
+
+use anyhow::{Context as _, Result, ensure};
 
 use crate::log;
 use crate::page;
@@ -21,7 +23,7 @@ pub(crate) fn run(project: &Project) -> Result<()> {
     log::line("");
     table::lines(&native, &wasm).iter().for_each(log::line);
     log::line("");
-    let frames = frames(project)?;
+    let frames = frames(project, None)?;
     log::line(
         "\nThe page in Chromium. Target for each frame: at most 8 ms for run, layout and drawing (95th percentile)",
     );
@@ -29,6 +31,13 @@ pub(crate) fn run(project: &Project) -> Result<()> {
     if let Some(load) = load() {
         log::line(format!("\nAll times are CPU time. Load average at the end: {load}."));
     }
+    Ok(())
+}
+
+/// Compares a move of a drag with one on the page in another folder.
+pub(crate) fn compare_drag(project: &Project, other: &Path) -> Result<()> {
+    ensure!(other.join("index.html").is_file(), "{} has no built page", other.display());
+    frames(project, Some(&other.canonicalize()?))?.iter().for_each(log::line);
     Ok(())
 }
 
@@ -64,16 +73,21 @@ fn wasm(project: &Project) -> Result<Values> {
     Ok(lines::read(&text))
 }
 
-/// Measures the built page during a drag of five seconds and during ten thousand edits.
-fn frames(project: &Project) -> Result<Vec<String>> {
+/// Measures the built page. With an `other` page, measures only a move on both.
+fn frames(project: &Project, other: Option<&Path>) -> Result<Vec<String>> {
     let needs = [Tool::PAGE.as_slice(), &[Tool::Chromium]].concat();
     let toolbox = setup::ensure(project, &needs)?;
     page::build(project, &toolbox)?;
     log::line("The page in Chromium: up to 12 minutes after the build");
     let driver = toolbox.var(CHROMEDRIVER_VARIABLE).context("chromedriver was not found")?;
-    let text = Program::new("cargo")
+    let tests = Program::new("cargo")
         .args(["test", "--package", "fencepost-tests", "--features", "browser", "--test", "page"])
-        .args(["--", "--include-ignored", "--nocapture", "--test-threads=1", "measured"])
+        .args(["--", "--include-ignored", "--nocapture", "--test-threads=1"]);
+    let tests = match other {
+        Some(other) => tests.arg("a_move_is_measured").env("FENCEPOST_OTHER_DIST", other),
+        None => tests.arg("measured"),
+    };
+    let text = tests
         .dir(&project.root)
         .env("FENCEPOST_DIST", project.dist())
         .env("FENCEPOST_CHROMEDRIVER", driver)

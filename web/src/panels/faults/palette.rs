@@ -6,7 +6,6 @@ use leptos::ev::{self, MouseEvent, PointerEvent};
 use leptos::prelude::*;
 use timeline::{FaultFamily, Hue};
 
-use super::BreakItButton;
 use crate::state::session::{Session, WithFault};
 use crate::timeline::{DropPoint, DropPreview, TimelineContext};
 use crate::ui::menu::Menu;
@@ -85,7 +84,6 @@ fn AllKinds() -> impl IntoView {
             " at the playhead."
         </p>
         <div class="families">{FaultFamily::ALL.iter().map(group).collect_view()}</div>
-        <p class="hint">"Or search for a fault that does damage: "<BreakItButton id="menu-break" /></p>
     }
 }
 

@@ -5,7 +5,6 @@ use leptos::prelude::*;
 
 use super::GalleryContext;
 use crate::state::catalog::{StoryInfo, books};
-use crate::ui::colours::tone_class;
 use crate::ui::theme::Theme;
 
 /// Stories with a recording in `assets/recorded`, and the lock service that it was made with.
@@ -50,7 +49,7 @@ pub(super) fn Card(ctx: GalleryContext, place: usize) -> impl IntoView {
             <p>{about}</p>
             <p class="hint">{kinds}</p>
             // The card truncates long verdicts.
-            <p class=move || format!("story-verdict {}", preview.get().map_or("", |preview| tone_class(preview.tone))) title=sentence>{sentence}</p>
+            <p class=move || format!("story-verdict {}", preview.get().map_or("", |preview| timeline::colour_style(preview.colour).class)) title=sentence>{sentence}</p>
             <div class="chips">{lesson}{recorded}</div>
         </li>
     }

@@ -3,7 +3,7 @@
 
 use document::Document;
 use leptos::prelude::*;
-use scenario::Tone;
+use scenario::{Banner, Colour, Move};
 
 use crate::timeline::Thumbnail;
 use crate::ui::dialog::DialogHandle;
@@ -13,7 +13,7 @@ use crate::ui::shared::Shared;
 /// Verdict and picture of a simulated story.
 pub(super) struct Preview {
     pub(super) sentence: String,
-    pub(super) tone: Tone,
+    pub(super) colour: Colour,
     pub(super) picture: Thumbnail,
 }
 
@@ -52,6 +52,7 @@ impl Preview {
         let scenario = Document::parse(story.text).and_then(|document| document.scenario()).ok()?;
         let run = scenario::simulate(&scenario);
         let picture = Thumbnail::of(&run);
-        Some(Self { sentence: run.focus.summary, tone: run.headline.tone, picture })
+        let Banner { headline, colour, .. } = run.banner(Move::Opened);
+        Some(Self { sentence: headline, colour, picture })
     }
 }

@@ -1,10 +1,9 @@
 //! What the verdict says in the playground. At a repair it has the goal's criterion: nobody is charged twice.
 
-use explore::{Attempt, RepairCard};
+use explore::Attempt;
 use leptos::prelude::*;
-use scenario::Tone;
+use scenario::Colour;
 
-use crate::panels::answer::Answer;
 use crate::panels::verdict::Lines;
 use crate::state::lesson::Playground;
 use crate::state::playback::Playback;
@@ -15,8 +14,13 @@ const LEASE: &str = "The lock is a lease: it expires after 5 s.";
 
 /// Returns the verdict's lines for the current goal; outside the playground, the lines as they are.
 pub(crate) fn revise(session: Session, playground: Playground, lines: Lines) -> Lines {
+    if !playground.is_open.get() {
+        return lines;
+    }
+    // Finding another fault is the task.
+    let lines = Lines { asks_for_other_faults: false, ..lines };
     if playground.is_judged.get() {
-        let lines = Lines { note: String::new(), offers_damage: false, ..lines };
+        let lines = Lines { note: String::new(), ..lines };
         if playground.repair.is_defeated.get() {
             defeated(session, playground, lines)
         } else {
@@ -25,10 +29,9 @@ pub(crate) fn revise(session: Session, playground: Playground, lines: Lines) -> 
     } else if playground.is_at_repair.get() {
         Lines {
             note: "This goal is about the payment provider. Any card brings it back.".to_owned(),
-            offers_damage: false,
             ..lines
         }
-    } else if playground.is_open.get() && !session.is_edited() {
+    } else if !session.is_edited() {
         Lines { note: String::new(), ..answered(lines, format!("{} {LEASE}", session.about())) }
     } else {
         lines
@@ -37,15 +40,10 @@ pub(crate) fn revise(session: Session, playground: Playground, lines: Lines) -> 
 
 /// Returns the lines for a run that charges a customer twice.
 fn defeated(session: Session, playground: Playground, mut lines: Lines) -> Lines {
-    let (goal, open) = (playground.goal(), session.document.get());
-    let first = goal.first_document().ok().and_then(|first| first.scenario().ok());
-    let is_added = |card: &RepairCard| {
-        card.is_on(&open.scenario) && first.as_ref().is_some_and(|first| !card.is_on(first))
-    };
-    if goal.cards.iter().any(is_added) {
-        lines.summary = format!("Your repair fails: {}", lines.summary);
+    if playground.has_added_card.get() {
+        lines.headline = format!("Your repair fails: {}", lines.headline);
     }
-    match Attempt::why_defeated(&session.run.read()) {
+    match Attempt::why_defeated(&session.live_run.read()) {
         Some(why) => answered(lines, why),
         None => lines,
     }
@@ -54,33 +52,36 @@ fn defeated(session: Session, playground: Playground, mut lines: Lines) -> Lines
 /// Returns the lines for a run that charges nobody twice.
 fn withstood(session: Session, playground: Playground, lines: Lines) -> Lines {
     let repair = playground.repair;
-    let is_unsafe = session.run.read().assessment.is_unsafe;
+    let is_unsafe = session.live_run.read().assessment.is_unsafe;
     let Some(report) = repair.report() else {
         let others = if repair.search.is_running() {
             "The search is trying other attacks…"
         } else {
             "Other attacks have not been tried."
         };
-        let tone = if is_unsafe { Tone::Fault } else { Tone::Plain };
-        return Lines { tone, ..answered(lines, format!("Nobody is charged twice in this run. {others}")) };
+        let colour = if is_unsafe { Colour::Amber } else { Colour::Neutral };
+        return Lines { colour, ..answered(lines, format!("Nobody is charged twice in this run. {others}")) };
     };
     if report.is_charged_twice {
         return Lines {
-            tone: Tone::Fault,
+            colour: Colour::Amber,
             note: "Another attack charges a customer twice.".to_owned(),
             ..lines
         };
     }
     if !report.is_repaired {
-        return Lines { tone: Tone::Bad, ..Lines::plain("Your repair fails.".to_owned(), &report.sentence) };
+        return Lines {
+            colour: Colour::Red,
+            ..Lines::plain("Your repair fails.".to_owned(), &report.sentence)
+        };
     }
-    let tone = if is_unsafe { Tone::Fault } else { Tone::Good };
-    let holds = Lines { tone, note: Attempt::NOT_TRIED.to_owned(), ..lines };
+    let colour = if is_unsafe { Colour::Amber } else { Colour::Green };
+    let holds = Lines { colour, note: Attempt::NOT_TRIED.to_owned(), ..lines };
     if repair.has_moved() { holds } else { answered(holds, report.sentence) }
 }
 
-fn answered(lines: Lines, text: String) -> Lines {
-    Lines { answer: Some(Answer { role: "goal", text }), ..lines }
+fn answered(lines: Lines, cause: String) -> Lines {
+    Lines { cause, ..lines }
 }
 
 /// The verdict's buttons at a repair.

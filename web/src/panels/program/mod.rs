@@ -1,6 +1,5 @@
 //! The workers' programs as numbered lines, with what their client does. Both can be edited.
 
-mod assumptions;
 mod behaviour;
 mod editor;
 mod line;
@@ -10,7 +9,6 @@ use leptos::html;
 use leptos::prelude::*;
 use scenario::listing::{Program, Visit, programs};
 
-pub(super) use self::assumptions::AssumptionList;
 use self::behaviour::Client;
 use self::line::LineRow;
 use self::tags::Tags;

@@ -8,7 +8,6 @@ use super::repair::Repair;
 use super::{Answer, Lesson};
 use crate::state::session::{Choice, Session};
 use crate::state::tab::Tab;
-use crate::state::zoom::Zoom;
 use crate::ui::signal::SetIfChanged as _;
 
 /// Beginning of the part `tab` of a link to a goal. The goal's name follows.
@@ -18,7 +17,6 @@ const IN_LINK: &str = "goal,";
 pub(crate) struct Playground {
     session: Session,
     lesson: Lesson,
-    zoom: Zoom,
     pub(crate) is_open: Memo<bool>,
     /// Index of the current goal.
     pub(crate) place: Memo<usize>,
@@ -28,11 +26,13 @@ pub(crate) struct Playground {
     pub(crate) is_at_repair: Memo<bool>,
     /// True while the search judges repairs: the document still has the store that the goal is about.
     pub(crate) is_judged: Memo<bool>,
+    /// True if a card is on that the current goal does not begin with.
+    pub(crate) has_added_card: Memo<bool>,
     pub(crate) repair: Repair,
 }
 
 impl Playground {
-    pub(crate) fn new(session: Session, lesson: Lesson, zoom: Zoom) -> Self {
+    pub(crate) fn new(session: Session, lesson: Lesson) -> Self {
         let is_open = Memo::new(move |_| session.choice.read().story == PLAYGROUND);
         let place = Memo::new(move |_| {
             lesson.saved_progress.read().of(PLAYGROUND).step.min(PlaygroundGoal::ALL.len() - 1)
@@ -41,6 +41,14 @@ impl Playground {
         let is_judged = Memo::new(move |_| {
             is_at_repair.get()
                 && PlaygroundGoal::ALL[place.get()].applies_to(&session.document.read().scenario)
+        });
+        let has_added_card = Memo::new(move |_| {
+            let (goal, open) = (PlaygroundGoal::ALL[place.get()], session.document.get());
+            let first = goal.first_document().ok().and_then(|first| first.scenario().ok());
+            let is_added = |card: &RepairCard| {
+                card.is_on(&open.scenario) && first.as_ref().is_some_and(|first| !card.is_on(first))
+            };
+            goal.cards.iter().any(is_added)
         });
         let repair = Repair::new(session, lesson.tabs, is_judged);
         let is_reached = Memo::new(move |last: Option<&bool>| {
@@ -56,8 +64,17 @@ impl Playground {
             }
             goal.is_reached(&session.document.read().document, &session.run.read())
         });
-        let playground =
-            Self { session, lesson, zoom, is_open, place, is_reached, is_at_repair, is_judged, repair };
+        let playground = Self {
+            session,
+            lesson,
+            is_open,
+            place,
+            is_reached,
+            is_at_repair,
+            is_judged,
+            has_added_card,
+            repair,
+        };
         Effect::new(move || {
             if is_reached.get() {
                 lesson.answer(Answer::Done);
@@ -88,6 +105,7 @@ impl Playground {
         let mut document = self.session.document.read().document.clone();
         if self.goal().prepare(&mut document).is_ok() {
             self.session.overwrite(&document);
+            self.session.fit();
             self.repair.settle();
         }
     }
@@ -125,7 +143,7 @@ impl Playground {
             Err(problem) => session.rejection.set(Some(problem.to_string())),
         }
         self.lesson.playback.show_result();
-        self.zoom.fit();
+        session.fit();
         self.lesson.change(|progress| progress.step = place);
     }
 

@@ -37,7 +37,7 @@ impl Repair {
     /// Attacks each new repair while `is_wanted`.
     pub(super) fn new(session: Session, tabs: OpenTab, is_wanted: Memo<bool>) -> Self {
         let subject = Memo::new(move |_| RepairSearch::subject(&session.document.read().document));
-        let is_defeated = Memo::new(move |_| session.run.read().verdict.duplicates > 0);
+        let is_defeated = Memo::new(move |_| session.live_run.read().verdict.duplicates > 0);
         let (latest, settled) = (RwSignal::new(None), StoredValue::new(None));
         let repair =
             Self { session, search: UserSearch::new(session), subject, is_defeated, latest, settled };
@@ -91,6 +91,7 @@ impl Repair {
         if let Some((document, fault)) = self.found() {
             self.session.overwrite(&document);
             self.session.select_fault(Some(fault));
+            self.session.fit();
         }
     }
 
@@ -98,6 +99,7 @@ impl Repair {
     pub(crate) fn show_attack(self) {
         if let Some((document, fault)) = untrack(|| self.found()) {
             self.session.replace(&document, Some(fault));
+            self.session.fit();
         }
     }
 
@@ -117,7 +119,7 @@ impl Repair {
 
     /// Returns true if the user has changed a fault since the search ended.
     pub(crate) fn has_moved(self) -> bool {
-        self.latest.read().as_ref().is_none_or(|latest| latest.shown != self.session.document.get())
+        self.latest.read().as_ref().is_none_or(|latest| latest.shown != self.session.live_document())
     }
 
     /// Returns true if neither the search nor the open run charges a customer twice.

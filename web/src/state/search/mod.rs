@@ -22,7 +22,7 @@ use crate::ui::timer::now;
 pub(crate) use page_searches::cell_search;
 pub(crate) use pool::{Ticket, submit, use_workers};
 pub(crate) use running::enable_page_searches;
-pub(crate) use task::{AssumptionRow, AttemptReport, FixList, FixRow, Report, Status, Task};
+pub(crate) use task::{AssumptionRow, AttemptReport, FixList, FixRow, OtherFaults, Report, Status, Task};
 pub(crate) use tuning::{Advice, CurvePoint, Goal, Offer, Sheet, SheetRow, reason};
 pub(crate) use worker::{Scripts, serve};
 

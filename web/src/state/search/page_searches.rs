@@ -5,7 +5,7 @@ use document::text::count;
 use document::{Document, Problems};
 use explore::{
     AttemptOutcome, Bounds, CellSearch, CounterexampleSearch, Fix, FixSearch, Fixes, LockFault, LockTable,
-    RemedyLines, RepairSearch, SearchAnswer, Vary,
+    RemedyLines, RepairSearch, SearchAnswer,
 };
 use scenario::link::Link;
 use scenario::listing::{Assumption, assumptions, changed_lines};
@@ -23,12 +23,9 @@ pub(super) fn begin(task: &Task) -> Result<Box<dyn Search>, String> {
     let text = |problems: Problems| problems.to_string();
     let parse = |document| Document::parse(document).map_err(text);
     Ok(match task {
-        Task::Fixes { document, vary } => {
+        Task::Fixes { document } => {
             let document = parse(document)?;
-            let search = match vary.as_deref().map(str::parse::<Vary>).transpose()? {
-                Some(vary) => FixSearch::new(&document, &vary),
-                None => FixSearch::of(&document),
-            };
+            let search = FixSearch::of(&document);
             Box::new((search.map_err(text)?.with_budget(FixSearch::STEPS_MAX), document))
         }
         Task::OtherChanges { document } => {
@@ -197,13 +194,9 @@ fn fix_list(original: &Document, fixes: &Fixes) -> FixList {
 }
 
 fn counterexample(document: &Document, answer: &SearchAnswer) -> Report {
-    let (result, notes) = (&answer.result, answer.notes().join(" "));
+    let (result, notes) = (&answer.result, answer.notes());
     let Some(found) = &result.found else {
-        return Report::Counterexample {
-            text: format!("{} {notes}", answer.sentence()),
-            document: None,
-            fault: None,
-        };
+        return Report::Counterexample { text: answer.sentence(), notes, document: None, fault: None };
     };
     let (runs, instruction) = (count(result.runs), answer.instruction.as_deref().unwrap_or_default());
     let answer = if !answer.has_flaw || result.concurrent.is_some() {
@@ -220,7 +213,8 @@ fn counterexample(document: &Document, answer: &SearchAnswer) -> Report {
     let is_longer = document.get("duration") != found.document.get("duration");
     let longer = if is_longer { " The scenario now runs longer, to show it." } else { "" };
     Report::Counterexample {
-        text: format!("{answer}{longer} {notes}"),
+        text: format!("{answer}{longer}"),
+        notes,
         document: Some(found.document.to_toml()),
         fault: found.faults.first().cloned(),
     }

@@ -3,17 +3,20 @@
 use std::cell::Cell;
 
 use document::{Document, Problems};
-use explore::{SafetySearch, StripSearch, ToleranceSearch, TradeOffSearch, TuneSearch};
+use explore::{BreakingRun, OtherFaultSearch, StripSearch, ToleranceSearch, TradeOffSearch, TuneSearch};
+use serde_json::Value;
 
 use super::page_searches;
-use super::task::{Report, Status, Task};
+use super::task::{OtherFaults, Report, Status, Task};
 use super::tuning::{Advice, CurvePoint, Sheet, reason};
 use crate::ui::timer::now;
 
-/// Interval between two intermediate reports, in milliseconds.
+/// Least interval between two intermediate reports, in milliseconds.
 const REPORT_EVERY_MS: f64 = 80.0;
-/// Simulation steps of the search for a holder's fault that does damage.
-const SAFETY_STEPS: u64 = 50_000_000;
+/// Factor by which that interval grows, and its limit. Later reports are larger and tell less, and the page may read them
+/// during a drag.
+const REPORT_SLOWDOWN: f64 = 1.5;
+const REPORT_EVERY_MAX_MS: f64 = 1_000.0;
 
 /// A task that has begun.
 pub(super) trait Search {
@@ -54,13 +57,14 @@ pub(crate) fn enable_page_searches() {
 pub(super) struct Slices {
     search: Option<Box<dyn Search>>,
     reported_ms: Option<f64>,
+    interval_ms: f64,
 }
 
 impl Slices {
     /// Begins a task, or continues the last one, for about `slice_ms` milliseconds.
     pub(super) fn run(&mut self, task: Option<&Task>, slice_ms: f64) -> Status {
         match task.map(begin) {
-            Some(Ok(search)) => *self = Self { search: Some(search), reported_ms: None },
+            Some(Ok(search)) => *self = Self { search: Some(search), ..Self::default() },
             Some(Err(why)) => return Status::failed(why),
             None => {}
         }
@@ -71,11 +75,13 @@ impl Slices {
         let report = search.report(match self.reported_ms {
             _ if is_over => Moment::End,
             None => Moment::First,
-            Some(before) if now() - before < REPORT_EVERY_MS => Moment::Early,
+            Some(before) if now() - before < self.interval_ms => Moment::Early,
             Some(_) => Moment::Due,
         });
         if report.is_some() {
             self.reported_ms = Some(now());
+            self.interval_ms =
+                (self.interval_ms * REPORT_SLOWDOWN).clamp(REPORT_EVERY_MS, REPORT_EVERY_MAX_MS);
         }
         let permille = (search.share_done() * 1_000.0) as u32;
         self.search = (!is_over).then_some(search);
@@ -92,8 +98,9 @@ fn begin(task: &Task) -> Result<Box<dyn Search>, String> {
             let search = StripSearch::new(&parse(document)?, &vary.parse()?).map_err(text)?;
             Box::new(Strip { search: search.with_budget(*budget), is_part: *is_part })
         }
-        Task::Safety { document } => {
-            Box::new(SafetySearch::new(&parse(document)?, SAFETY_STEPS).map_err(text)?)
+        Task::OtherFaults { document, saved } => {
+            let search = OtherFaultSearch::new(&parse(document)?).map_err(text)?.resuming(saved);
+            Box::new(OtherFaultStages { reported: search.save(), search })
         }
         Task::Tolerances { document } => Box::new(ToleranceSearch::new(&parse(document)?).map_err(reason)?),
         Task::Tune { document, goal } => {
@@ -144,13 +151,32 @@ impl Search for Strip {
     }
 }
 
-impl Search for SafetySearch {
+/// Reports whenever a stage has added to the saved work.
+struct OtherFaultStages {
+    search: OtherFaultSearch,
+    reported: Value,
+}
+
+impl Search for OtherFaultStages {
     fn step(&mut self, _: f64) -> bool {
-        self.advance(1)
+        self.search.advance(1)
     }
 
     fn report(&mut self, moment: Moment) -> Option<Report> {
-        (moment == Moment::End).then(|| Report::Safety(self.result().save()))
+        let Self { search, reported } = self;
+        let saved = search.save();
+        if moment != Moment::End && saved == *reported {
+            return None;
+        }
+        reported.clone_from(&saved);
+        let answer = OtherFaults {
+            summary: search.summary(),
+            details: search.details(),
+            is_over: search.is_over(),
+            document: search.found().map(|found| found.document.to_toml()),
+            fault: search.found().and_then(BreakingRun::fault).map(str::to_owned),
+        };
+        Some(Report::OtherFaults { answer: Box::new(answer), safety: search.safety().save(), saved })
     }
 }
 

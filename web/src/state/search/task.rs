@@ -11,10 +11,10 @@ use super::tuning::{Advice, CurvePoint, Goal, Sheet};
 pub(crate) enum Task {
     /// The outcome for every value of a duration. A part of a larger search has no intermediate reports.
     Strip { document: String, vary: String, budget: u64, is_part: bool },
-    /// Search for a pause or a partition of a holder that does damage.
-    Safety { document: String },
-    /// Changes that repair the run, or all runs of a range.
-    Fixes { document: String, vary: Option<String> },
+    /// Another fault that does damage. An earlier search may have `saved` some of the work.
+    OtherFaults { document: String, saved: Value },
+    /// Changes that repair the run.
+    Fixes { document: String },
     /// Changes for risky settings, and the scenario without each fault or protection.
     OtherChanges { document: String },
     /// The assumptions of a good result.
@@ -75,13 +75,18 @@ impl Status {
 pub(crate) enum Report {
     /// State of a [`StripSearch`].
     Strip(Value),
-    /// A saved [`Safety`](explore::Safety).
-    Safety(Value),
+    /// With a saved [`Safety`](explore::Safety), and the saved search.
+    OtherFaults {
+        answer: Box<OtherFaults>,
+        safety: Value,
+        saved: Value,
+    },
     Fixes(FixList),
     Assumptions(Vec<AssumptionRow>),
     /// The result in words. If faults were found: the document with them, and the id of the first.
     Counterexample {
         text: String,
+        notes: Vec<String>,
         document: Option<String>,
         fault: Option<String>,
     },
@@ -105,6 +110,27 @@ impl Report {
         };
         restored
             .ok_or_else(|| "The search has answered another question. This is a bug in Fencepost.".to_owned())
+    }
+}
+
+/// The result of an [`OtherFaultSearch`](explore::OtherFaultSearch) in words.
+#[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
+pub(crate) struct OtherFaults {
+    pub(crate) summary: String,
+    pub(crate) details: Vec<String>,
+    pub(crate) is_over: bool,
+    /// The document of the run that was found, and the id of its fault.
+    pub(crate) document: Option<String>,
+    pub(crate) fault: Option<String>,
+}
+
+impl OtherFaults {
+    pub(crate) fn saying(summary: &str) -> Self {
+        Self { summary: summary.to_owned(), ..Self::default() }
+    }
+
+    pub(crate) fn not_checked() -> Self {
+        Self::saying("Not checked")
     }
 }
 

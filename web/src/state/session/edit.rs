@@ -16,25 +16,28 @@ use crate::ui::signal::SetIfChanged as _;
 pub(crate) type WithFault = Result<(Document, String), String>;
 
 impl Session {
-    /// Applies all edits. If the result is invalid, shows the reason, keeps the document and
-    /// returns false.
-    pub(crate) fn edit(self, edits: &[Edit]) -> bool {
-        self.change(&|document| edits.iter().try_for_each(|(path, value)| document.set(path, value)))
+    fn change(self, change: &dyn Fn(&mut Document) -> Result<(), Problem>) -> bool {
+        let Some(checked) = self.changed(change) else { return false };
+        self.document.set(checked);
+        true
     }
 
-    fn change(self, change: &dyn Fn(&mut Document) -> Result<(), Problem>) -> bool {
+    /// Returns the document after a change. If that is invalid, shows the reason.
+    pub(super) fn changed(
+        self,
+        change: &dyn Fn(&mut Document) -> Result<(), Problem>,
+    ) -> Option<Shared<ValidDocument>> {
         let mut document = self.document.with_untracked(|checked| checked.document.clone());
         match change(&mut document).map_err(Problems::from).and_then(|()| ValidDocument::new(document)) {
             Ok(checked) => {
-                self.document.set(Shared::new(checked));
                 self.rejection.set_if_changed(None);
-                true
+                Some(Shared::new(checked))
             }
             Err(mut problems) => {
                 // The user has seen no text, and so no lines.
                 problems.0.iter_mut().for_each(|problem| problem.line = None);
                 self.rejection.set(Some(problems.to_string()));
-                false
+                None
             }
         }
     }
@@ -47,7 +50,13 @@ impl Session {
                 if begins {
                     self.save_undo_step();
                 }
+                // A pasted scenario can have quite another scale.
+                let has_other_duration =
+                    checked.scenario.duration != self.document.read_untracked().scenario.duration;
                 self.document.set(Shared::new(checked));
+                if has_other_duration {
+                    self.fit();
+                }
                 self.rejection.set_if_changed(None);
                 self.draft.set_if_changed(None);
                 true
@@ -61,11 +70,12 @@ impl Session {
 
     /// Applies edits as one undo step.
     pub(crate) fn commit(self, edits: &[Edit]) {
-        self.commit_change(&|document| edits.iter().try_for_each(|(path, value)| document.set(path, value)));
+        self.commit_change(&|document| set_all(document, edits));
     }
 
     /// Applies any change of the document as one undo step.
     pub(crate) fn commit_change(self, change: &dyn Fn(&mut Document) -> Result<(), Problem>) -> bool {
+        self.apply_drag();
         let (text, summary, before) = (self.text(), self.summary(), self.current_run());
         let is_changed = self.change(change);
         if is_changed {
@@ -180,9 +190,14 @@ impl Session {
         if self.is_edited() {
             self.save_undo_step();
             self.document.set(self.original.get_untracked());
+            self.fit();
         }
         self.rejection.set_if_changed(None);
     }
+}
+
+pub(super) fn set_all(document: &mut Document, edits: &[Edit]) -> Result<(), Problem> {
+    edits.iter().try_for_each(|(path, value)| document.set(path, value))
 }
 
 /// Returns the duration of a new fault: a tenth of the run, in whole seconds if that is at least

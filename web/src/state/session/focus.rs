@@ -2,9 +2,9 @@
 
 use kernel::{RecordId, SimTime};
 use leptos::prelude::*;
-use scenario::Run;
+use scenario::{Banner, Move, Run};
 
-use super::Session;
+use super::{Session, ValidDocument};
 use crate::ui::format::millis;
 use crate::ui::shared::Shared;
 use crate::ui::signal::SetIfChanged as _;
@@ -33,6 +33,35 @@ impl Session {
     pub(crate) fn select_fault(self, id: Option<String>) {
         self.selected_fault.set_if_changed(id);
         self.before_edit.set_if_changed(None);
+    }
+
+    /// Returns the banner of the run, with the answer to the latest move.
+    pub(crate) fn banner(self) -> Banner {
+        let run = self.run.get();
+        if let Some(before) = self.before_edit.get() {
+            return run.banner(Move::Edited(&before));
+        }
+        run.banner(self.selected_fault.read().as_deref().map_or(Move::Opened, Move::Selected))
+    }
+
+    /// Fits the timeline to the steps, or to the whole run if every detail is shown. An edit alone keeps the view.
+    pub(crate) fn fit(self) {
+        self.fitted.set_value(Some(self.document.get_untracked()));
+        self.request_fit();
+    }
+
+    /// Fits the timeline again if an undo or a redo leaves the fitted document, or returns to it.
+    pub(super) fn fit_to_revision(self, revision: &ValidDocument) {
+        let Some(fitted) = self.fitted.get_value() else { return };
+        if fitted.document == revision.document || fitted.document == self.document.read_untracked().document
+        {
+            self.request_fit();
+        }
+    }
+
+    fn request_fit(self) {
+        self.view.set_if_changed(None);
+        self.fits.update(|fits| *fits += 1);
     }
 
     /// Returns the run, unless it is that of an earlier document, which stays in view during a long simulation.

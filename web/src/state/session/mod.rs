@@ -1,5 +1,6 @@
 //! State of the page: one document, and the values that are computed from it.
 
+mod drag;
 mod edit;
 mod focus;
 mod open;
@@ -15,6 +16,7 @@ use scenario::Run;
 use scenario::link::Comparison;
 use timeline::View;
 
+use drag::Preview;
 pub(crate) use edit::WithFault;
 pub(crate) use focus::CausalReach;
 pub(crate) use open::{Choice, OpenRequest, ValidDocument, decisive_instant};
@@ -39,7 +41,7 @@ pub(crate) struct Session {
     pub(crate) choice: RwSignal<Choice>,
     pub(crate) document: RwSignal<Shared<ValidDocument>>,
     /// The open story, the names of its processes, and the kinds of its lock service and stores. The
-    /// available switches depend only on these. A drag changes the document with every move, but not these.
+    /// available switches depend only on these. Most edits leave them as they are.
     pub(crate) kinds: Memo<(Choice, Vec<String>)>,
     /// True while a pointer drags a fault or a duration.
     pub(crate) is_dragging: RwSignal<bool>,
@@ -68,6 +70,10 @@ pub(crate) struct Session {
     pub(crate) shows_playhead: RwSignal<bool>,
     /// Time range to which the user has zoomed or moved; `None` for the one that fits the focus.
     pub(crate) view: RwSignal<Option<View>>,
+    /// Number of requests to fit the timeline to the run.
+    pub(crate) fits: RwSignal<u32>,
+    /// The open document at the latest of these requests.
+    fitted: StoredValue<Option<Shared<ValidDocument>>>,
     /// True if the timeline shows every detail.
     pub(crate) shows_all: RwSignal<bool>,
     /// The changed document whose run is shown beside the document's.
@@ -84,6 +90,9 @@ pub(crate) struct Session {
     /// Id of the selected fault.
     pub(crate) selected_fault: RwSignal<Option<String>>,
     pub(crate) run: Memo<Shared<Run>>,
+    preview: RwSignal<Option<Preview>>,
+    /// The run of a drag's latest move, and otherwise `run`. Each reader makes every move slower.
+    pub(crate) live_run: Memo<Shared<Run>>,
     /// The run before the latest edit. `None` if the latest move was to open a document, or to add or select a fault.
     pub(crate) before_edit: RwSignal<Option<Shared<Run>>>,
     /// Progress of a long simulation in percent. Until its end, `run` is the previous run.
@@ -105,8 +114,11 @@ impl Session {
 
     /// Returns true if the document differs from the original.
     pub(crate) fn is_edited(self) -> bool {
-        self.document
-            .with(|now| self.original.with(|original| now != original && now.document != original.document))
+        self.differs_from_original(&self.document.read())
+    }
+
+    pub(crate) fn differs_from_original(self, now: &Shared<ValidDocument>) -> bool {
+        self.original.with(|original| now != original && now.document != original.document)
     }
 
     /// Same as [`Self::is_edited`], without tracking.

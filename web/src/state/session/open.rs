@@ -9,7 +9,7 @@ use scenario::{Run, Tone};
 use timeline::View;
 
 use super::simulate::simulate;
-use super::{CausalReach, Draft, Focus, Session};
+use super::{CausalReach, Draft, Focus, Preview, Session};
 use crate::state::history::History;
 use crate::state::library::Library;
 use crate::ui::format::millis;
@@ -140,6 +140,11 @@ impl Session {
         let document = RwSignal::new(opened.document);
         let is_dragging = RwSignal::new(false);
         let (run, progress) = simulate(document, is_dragging);
+        let preview = RwSignal::new(None::<Preview>);
+        let live_run = Memo::new(move |_| match preview.get() {
+            Some(preview) if preview.base == document.get() => preview.run,
+            Some(_) | None => run.get(),
+        });
         let playhead = RwSignal::new(opened.at.unwrap_or_else(|| decisive_instant(&run.get_untracked())));
         let focus: RwSignal<Option<Focus>> = RwSignal::new(None);
         let focused_event = Memo::new(move |_| {
@@ -179,6 +184,10 @@ impl Session {
             shows_playhead: RwSignal::new(false),
             before_edit: RwSignal::new(None),
             run,
+            preview,
+            live_run,
+            fits: RwSignal::new(0),
+            fitted: StoredValue::new(None),
             progress,
             focus,
             focused_event,
@@ -212,7 +221,7 @@ impl Session {
 
     /// Returns a link to the open document.
     pub(crate) fn link(self) -> Link {
-        let (original, now) = (self.original.get_untracked(), self.document.get_untracked());
+        let (original, now) = (self.original.get_untracked(), untrack(|| self.live_document()));
         let choice = self.choice.get_untracked();
         let link = match (choice.story.as_str(), choice.variant) {
             ("", None) => Link { text: Some(now.document.to_toml()), ..Link::default() },

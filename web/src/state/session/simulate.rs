@@ -19,8 +19,6 @@ use crate::ui::timer::{Debounce, after, now};
 /// Simulation steps per slice, which take some tens of milliseconds. Stories need a tenth of that.
 const SLICE: u64 = 150_000;
 
-/// Time that the test of the causes may add to a frame of a drag.
-const TEST_IN_FRAME_MS: f64 = 2.0;
 /// Time without a change after which the causes of a short and of a long run are tested.
 const SHORT_REST_MS: u32 = 40;
 const LONG_REST_MS: u32 = 500;
@@ -32,14 +30,29 @@ pub(crate) fn awaits_test(run: &Run) -> bool {
     run.can_explain() && run.inputs_taken <= TESTED_INPUTS_MAX
 }
 
+/// Returns the run of a document without tested causes, unless it takes more than a slice.
+pub(super) fn quick_run(checked: &Shared<ValidDocument>) -> Option<Shared<Run>> {
+    record_run(checked, || {
+        let mut simulation = Simulation::new(&checked.scenario);
+        if !measure("play", || simulation.advance(SLICE)) {
+            return None;
+        }
+        let mut run = measure("fold", || simulation.finish());
+        run.withhold_estimate();
+        Some(Shared::new(run))
+    })
+}
+
+fn test(checked: &Shared<ValidDocument>, run: &mut Run) {
+    record_run(checked, || measure("causes", || run.explain()));
+}
+
 /// The simulation in progress and the last finished run.
 #[derive(Default)]
 struct Runs {
     /// The document that is being simulated.
     running: Option<(Shared<ValidDocument>, Simulation)>,
     last: Option<(Shared<ValidDocument>, Shared<Run>)>,
-    /// Time that the latest test of causes took.
-    test_ms: f64,
     /// Time at which the latest simulation finished.
     finished_ms: Option<f64>,
 }
@@ -122,20 +135,13 @@ impl Simulator {
         let follows_closely =
             self.with(|runs| runs.finished_ms).is_some_and(|last| now() - last < SHORT_REST_MS.into());
         let is_moving = follows_closely || self.is_dragging.get_untracked();
-        let has_time = !is_moving || self.with(|runs| runs.test_ms) <= TEST_IN_FRAME_MS;
-        if has_time && run.inputs_taken <= INPUTS_MAX {
-            self.test(checked, &mut run);
+        if !is_moving && run.inputs_taken <= INPUTS_MAX {
+            test(checked, &mut run);
         } else {
             run.withhold_estimate();
         }
         self.with(|runs| runs.finished_ms = Some(now()));
         Shared::new(run)
-    }
-
-    fn test(self, checked: &Shared<ValidDocument>, run: &mut Run) {
-        let start = now();
-        record_run(checked, || measure("causes", || run.explain()));
-        self.with(|runs| runs.test_ms = now() - start);
     }
 
     /// Replaces a run by the same one with tested causes, unless the document has changed.
@@ -145,7 +151,7 @@ impl Simulator {
             return;
         }
         let mut tested = Run::clone(run);
-        self.test(&checked, &mut tested);
+        test(&checked, &mut tested);
         self.with(|runs| runs.last = Some((checked, Shared::new(tested))));
         self.finished.update(|finished| *finished = finished.wrapping_add(1));
     }

@@ -63,11 +63,13 @@ impl Session {
 
     /// Opens another revision.
     pub(crate) fn open_revision(self, nth: usize) {
+        self.apply_drag();
         let (text, summary) = (self.text(), self.summary());
         let Some(found) = self.with_history(|history| history.check_out(nth, &text, summary)) else { return };
         match checked(&found) {
             Ok(checked) => {
                 self.before_edit.set(self.current_run());
+                self.fit_to_revision(&checked);
                 self.document.set(Shared::new(checked));
                 self.rejection.set_if_changed(None);
             }

@@ -90,8 +90,9 @@ impl Tuner {
         }
     }
 
-    /// Moves the playhead to the deciding event, or else to the first fault.
+    /// Fits the view, and moves the playhead to the deciding event, or else to the first fault.
     fn seek_result(self) {
+        self.session.fit();
         let run = self.session.run.get_untracked();
         let fault = run.events.iter().find(|event| event.tone == Tone::Fault).map(|event| event.at);
         self.session.seek(decisive_instant(&run).max(fault.unwrap_or_default()));

@@ -1,0 +1,82 @@
+//! Measures the time of the page's thread for one move of a drag, with the browser's own work.
+
+use std::time::Duration;
+
+use serde_json::json;
+
+use crate::driver::{dist, in_browser};
+use crate::input::Pointer;
+use crate::page::Page;
+use crate::site::{Site, serve};
+
+/// Names the folder of another version's page, to compare with.
+const OTHER_PAGE: &str = "FENCEPOST_OTHER_DIST";
+
+const STORIES: [(&str, &str); 3] = [
+    ("kleppmann-gc-pause", ""),
+    ("billing", ""),
+    ("playground", "&+fault={id=%22gc%22,kind=%22pause%22,on=%22A%22,at=%221s%22,for=%227s%22}"),
+];
+/// A round goes this number of moves to the right, and back again.
+const MOVES: u32 = 30;
+const PIXELS_PER_MOVE: f64 = 5.0;
+const FRAME: Duration = Duration::from_millis(16);
+/// Measured rounds of a drag. Another one comes first, in which the browser compiles.
+const ROUNDS: u32 = 2;
+/// Number of drags on each page. The pages take turns, because a machine's speed varies.
+const TURNS: u32 = 3;
+
+async fn thread_seconds(page: &Page) -> f64 {
+    let metrics = page.asked("Performance.getMetrics", json!({})).await;
+    let tasks =
+        metrics["metrics"].as_array().into_iter().flatten().find(|metric| metric["name"] == "TaskDuration");
+    tasks.and_then(|metric| metric["value"].as_f64()).expect("Chromium reports the time of its tasks")
+}
+
+async fn millis_per_move(page: &Page, link: &str) -> f64 {
+    page.visit(link).await;
+    page.devtools("Performance.enable", json!({ "timeDomain": "threadTicks" })).await;
+    let left = page.place("[data-fault]").await.middle();
+    let right = (left.0 + PIXELS_PER_MOVE * f64::from(MOVES), left.1);
+    let round = async || {
+        page.pull_at(left, right, MOVES, FRAME).await;
+        page.pull_at(right, left, MOVES, FRAME).await;
+    };
+    page.press(Pointer::Mouse, left).await;
+    round().await;
+    // A busy page gets fewer moves than were sent.
+    page.run("window.moves = 0; addEventListener('pointermove', () => moves++)", vec![]).await;
+    let before = thread_seconds(page).await;
+    for _ in 0..ROUNDS {
+        round().await;
+    }
+    let seconds = thread_seconds(page).await - before;
+    page.release(Pointer::Mouse).await;
+    page.devtools("Performance.disable", json!({})).await;
+    seconds * 1e3 / page.number("return moves").await
+}
+
+#[test]
+#[ignore = "a measure: cargo xtask bench"]
+fn a_move_is_measured() {
+    in_browser("move-measured", Site::of(dist()), async |page| {
+        page.resize(1440, 820).await;
+        let mut pages = vec![page.clone()];
+        if let Some(folder) = std::env::var_os(OTHER_PAGE) {
+            pages.push(Page { address: serve(Site::of(folder.into())).await, ..page });
+        }
+        for (story, edits) in STORIES {
+            let mut means = vec![0.0; pages.len()];
+            for _ in 0..TURNS {
+                for (page, mean) in pages.iter().zip(&mut means) {
+                    *mean +=
+                        millis_per_move(page, &format!("#v=1&story={story}{edits}")).await / f64::from(TURNS);
+                }
+            }
+            let own = means[0];
+            let ratio =
+                means.get(1).map(|other| format!(", {:.2} of the other page's {other:.1} ms", own / other));
+            println!("measured: a move in {story}: {own:.1} ms{}", ratio.unwrap_or_default());
+        }
+    });
+}
