@@ -27,7 +27,7 @@ fn the_page_opens_with_damage_that_the_fence_prevents() {
         page.screenshot("opens").await;
         page.click("#fence-switch").await;
         page.shows_run_of("kleppmann-gc-pause", None, &[("store.storage.kind", "fenced-row")]).await;
-        page.wait_for("the search", &"Safe:".to_owned(), async || {
+        page.wait_for("the icon", &"Write stopped:".to_owned(), async || {
             page.attr("#verdict svg", "aria-label").await
         })
         .await;
