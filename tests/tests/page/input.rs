@@ -34,7 +34,7 @@ impl Page {
         }
     }
 
-    /// Moves the pointer in `steps` steps.
+    /// Moves the pointer in `steps` steps, and rests until the whole page has followed a drag.
     pub(crate) async fn move_pointer(&self, pointer: Pointer, from: (f64, f64), end: (f64, f64), steps: u32) {
         let part = |step: u32| f64::from(step) / f64::from(steps);
         let places = (1..=steps)
@@ -47,6 +47,10 @@ impl Page {
                 }
             }
         }
+        let has_followed =
+            "const figures = [...document.querySelectorAll('fence-post')].map(e => e.shadowRoot);
+            return [document, ...figures].every(root => !root?.querySelector('.stage.moving'))";
+        self.shown("the rest of the pointer", has_followed).await;
     }
 
     /// Moves the mouse in `steps` steps of duration `each`.

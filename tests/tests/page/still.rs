@@ -1,6 +1,8 @@
 //! Forty drops and moves at arbitrary places, on the page and in a figure. Each gets the banner of a native run at once,
 //! and moves nothing that it has not touched.
 
+use std::time::Duration;
+
 use document::Document;
 use fencepost_tests::played;
 use scenario::link::Link;
@@ -80,7 +82,7 @@ async fn gesture(page: &Page, host: Host, from: (f64, f64), to: (f64, f64), awai
     let original = document(page, host).await;
     let before = page.run(&host.script(WATCH), vec![]).await;
     page.press(Pointer::Mouse, from).await;
-    page.move_pointer(Pointer::Mouse, from, to, 3).await;
+    page.pull_at(from, to, 3, Duration::from_millis(12)).await;
     wait_two_frames(page).await;
     let at_release = page.run("return look()", vec![]).await;
     page.release(Pointer::Mouse).await;

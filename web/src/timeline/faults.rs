@@ -36,16 +36,11 @@ fn FaultSlider(name: String, main: bool) -> impl IntoView {
     let ctx = TimelineContext::from_context();
     let outcomes = Outcomes::from_context();
     let name = StoredValue::new(name);
-    let is_selected = Memo::new(move |_| session.selected_fault.read().as_ref() == Some(&*name.read_value()));
-    let shown = move || if is_selected.get() { ctx.live() } else { ctx };
     let info = Memo::new(move |_| FaultInfo::find(&ctx.run.read(), &name.read_value()));
-    let live_info = Memo::new(move |_| FaultInfo::find(&shown().run.read(), &name.read_value()));
-    let of = |info: Memo<Option<FaultInfo>>, read: fn(&FaultInfo) -> String| {
-        move || info.read().as_ref().map(read)
-    };
+    let of = move |read: fn(&FaultInfo) -> String| move || info.read().as_ref().map(read);
     let id = move || info.read().as_ref().map(|info| info.id);
     let place = move || {
-        let block = id().and_then(|id| Some(shown().layout.read().block(id)?.main));
+        let block = id().and_then(|id| Some(ctx.layout.read().block(id)?.main));
         block.map_or_else(|| "display:none".to_owned(), |rect| rect_style(rect.at_least(MIN_SIZE)))
     };
     let described_by = move || {
@@ -88,11 +83,11 @@ fn FaultSlider(name: String, main: bool) -> impl IntoView {
     view! {
         <div class="fault" class:skew=move || skew_drag().is_some() role="slider" tabindex="0"
             data-fault=name.get_value()
-            aria-label=of(info, |info| info.text.clone())
+            aria-label=of(|info| info.text.clone())
             aria-valuemin="0"
-            aria-valuemax=of(info, |info| millis(info.horizon).to_string())
-            aria-valuenow=of(live_info, |info| millis(info.times.map_or(SimTime::ZERO, |times| times.0)).to_string())
-            aria-valuetext=of(live_info, FaultInfo::sentence)
+            aria-valuemax=of(|info| millis(info.horizon).to_string())
+            aria-valuenow=of(|info| millis(info.times.map_or(SimTime::ZERO, |times| times.0)).to_string())
+            aria-valuetext=of(FaultInfo::sentence)
             aria-describedby=described_by
             prop:style=place
             on:keydown=key

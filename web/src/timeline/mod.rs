@@ -224,10 +224,12 @@ pub(crate) fn Timeline(main: bool) -> impl IntoView {
     let is_on_page = use_context::<OpenTab>().is_some();
     let height = move || px(layout.with(|layout| layout.height));
     let cursor = move || ctx.hover.with(|hover| hover.cursor.to_string());
+    let is_moving = move || ctx.live_run.get() != ctx.run.get();
     view! {
         <section class="timeline" aria-label=if main { "Timeline" } else { "Timeline of the comparison" }>
             <div
                 class="stage"
+                class:moving=is_moving
                 node_ref=root
                 style:height=height
                 style:cursor=cursor

@@ -56,7 +56,7 @@ impl TimelineContext {
 
 #[component]
 pub(super) fn Tip() -> impl IntoView {
-    let (ctx, session) = (TimelineContext::from_context().live(), Session::from_context());
+    let (ctx, session) = (TimelineContext::from_context(), Session::from_context());
     let tip = Memo::new(move |_| {
         let (said, at, is_below) = ctx.said(session.hidden_after.get())?;
         let width = ctx.layout.with(|layout| layout.options.width);

@@ -80,22 +80,19 @@ fn Numbers(id: Memo<String>, fault: Memo<Option<Fault>>) -> impl IntoView {
     view! {
         <div class="selected-numbers" role="group" aria-label="Selected fault">
             <b title=title>{title}</b>
-            <For each=move || all.get() key=Clone::clone let((key, label))><Number id key label /></For>
+            <For each=move || all.get() key=Clone::clone let((key, label))><Number id fault key label /></For>
             <button id="remove-fault" type="button" class="chip" on:click=remove>"Remove"</button>
         </div>
     }
 }
 
 #[component]
-fn Number(id: Memo<String>, key: &'static str, label: String) -> impl IntoView {
+fn Number(id: Memo<String>, fault: Memo<Option<Fault>>, key: &'static str, label: String) -> impl IntoView {
     let session = Session::from_context();
     let path = Memo::new(move |_| format!("fault.{}.{key}", id.read()));
-    let shown = Memo::new(move |_| {
-        let open = session.live_document();
-        match open.scenario.fault.iter().find(|fault| fault.id() == *id.read()) {
-            Some(Fault::ClockDrift(fault)) if key == "ppm" => drift(fault.ppm),
-            _ => open.document.get(&path.read()).unwrap_or_default(),
-        }
+    let shown = Memo::new(move |_| match fault.read().as_ref() {
+        Some(Fault::ClockDrift(fault)) if key == "ppm" => drift(fault.ppm),
+        _ => session.document.read().document.get(&path.read()).unwrap_or_default(),
     });
     let (normalize, placeholder): (fn(&str) -> String, _) = match key {
         "ppm" => (percent_by_default, ""),
