@@ -47,7 +47,7 @@ impl Page {
     pub(crate) async fn shows_banner_of(&self, host: Host, what: &str, run: &Run) {
         let moves = run.scenario.fault.iter().map(|fault| Move::Selected(fault.id()));
         let answers: Vec<String> = moves.map(|latest| run.banner(latest).cause).collect();
-        // What an edit has changed depends on the run before it. `explanation.rs` tests that.
+        // The answer to an edit depends on the run before it. `explanation.rs` tests that.
         let is_answer = |sentence: &String| {
             answers.contains(sentence)
                 || ["Now ", "This edit "].iter().any(|start| sentence.starts_with(start))

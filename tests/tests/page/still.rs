@@ -51,7 +51,7 @@ impl Places {
     }
 }
 
-/// What `look` has returned around a gesture.
+/// Results of `look` before, during and after a gesture.
 struct Seen {
     before: Value,
     at_release: Value,

@@ -1,4 +1,4 @@
-//! Whether another fault breaks the scenario: the control in the banner, and the tab with the details and the full search.
+//! The search for other faults: the control in the banner, and the tab with the details and the full search.
 
 use document::text::join_words;
 use explore::Bounds;
@@ -48,7 +48,7 @@ pub(super) fn OtherFaultsControl(open: Callback<()>) -> impl IntoView {
     }
 }
 
-/// What the search behind the control has found or tried.
+/// The result and the limits of the search behind the control.
 #[component]
 pub(crate) fn OtherFaultsDetails() -> impl IntoView {
     let (session, conclusion) = (Session::from_context(), Conclusion::from_context());

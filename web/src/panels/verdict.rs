@@ -20,7 +20,7 @@ const LINE: usize = 120;
 /// Number of characters that a narrow banner has room for in its usual font.
 const NARROW: usize = 170;
 
-/// What the banner shows.
+/// Content of the banner.
 #[derive(Clone, Default, PartialEq)]
 pub(crate) struct Lines {
     pub(super) colour: Colour,

@@ -1,4 +1,4 @@
-//! What other runs add to the open one. They begin when the document has not changed for a moment.
+//! Results of other runs than the open one. They begin when the document has not changed for a moment.
 
 use document::Document;
 use explore::{LongerRun, OtherFaultSearch, Safety, SafetySearch, final_headline, with_safety};
@@ -30,7 +30,7 @@ pub(crate) struct Conclusion {
     pub(crate) rested: Memo<Option<Shared<ValidDocument>>>,
     /// The full verdict, with the tone of reports.
     pub(crate) headline: Memo<Headline>,
-    /// Whether another fault breaks the open document, as far as that is known.
+    /// The latest result of the search for another fault that breaks the open document.
     pub(crate) other_faults: Memo<OtherFaults>,
     /// The oldest first.
     known: RwSignal<Vec<Known>>,

@@ -7,7 +7,7 @@ use timeline::{Frame, Scene, View, lanes_of_fault};
 
 use crate::state::session::awaits_test;
 
-/// Everything whose change needs a new frame.
+/// Inputs of a frame. If one of them changes, the frame is fitted again.
 #[derive(Clone, PartialEq)]
 pub(super) struct Occasion {
     /// Numbers of opened documents, and of requests to fit the frame.

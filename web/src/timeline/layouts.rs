@@ -17,7 +17,7 @@ use crate::ui::shared::Shared;
 const NARROW_CAPTIONS: f64 = 104.0;
 const BESIDE_MIN: f64 = 400.0;
 
-/// Everything whose change arranges the lanes anew.
+/// Inputs of an arrangement. If one of them changes, the lanes are arranged again.
 #[derive(Clone, Copy, PartialEq)]
 struct Occasion {
     /// See [`Zoom::choices`].

@@ -1,4 +1,4 @@
-//! Whether another fault breaks a scenario, in words.
+//! The result of the search for other faults, in words.
 
 use document::fault_text::FaultDetails;
 use document::model::{At, Fault, FaultKind};

@@ -1,4 +1,4 @@
-//! What happened in a run: a headline, one sentence of cause, and a colour.
+//! The banner of a run: a headline, one sentence of cause, and a colour.
 
 use document::model::{Fault, Scenario};
 
@@ -7,7 +7,7 @@ use crate::judge::assessment::Colour;
 use crate::words::answer::brief::{self, BriefAnswer};
 use crate::words::events::Headline;
 
-/// What happened in one run. Its headline and its colour are final as soon as the run is simulated.
+/// The result of one run. Its headline and its colour are final as soon as the run is simulated.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Banner {

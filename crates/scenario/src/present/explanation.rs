@@ -73,7 +73,7 @@ pub(crate) struct Basis {
     pub(crate) settled: Option<Judged>,
     /// The banner before any move; `None` if the run has no verdict.
     pub(crate) banner: Option<Banner>,
-    /// What each fault did, in the order of [`Focus::faults`].
+    /// The answer about each fault, in the order of [`Focus::faults`].
     pub(crate) answers: Vec<BriefAnswer>,
 }
 

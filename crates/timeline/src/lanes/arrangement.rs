@@ -1,4 +1,4 @@
-//! What a layout keeps from the previous one, so that an edit moves no lane.
+//! The lanes and rows that a layout keeps from the previous one, so that an edit moves no lane.
 
 use document::model::FaultKind;
 use kernel::{FaultId, ProcessId};

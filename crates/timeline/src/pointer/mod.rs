@@ -1,4 +1,4 @@
-//! What is under a pointer, its tooltip, and the edits that a drag makes.
+//! Hit tests, tooltips, and the edits that a drag makes.
 
 mod clock_readings;
 mod fault_drag;

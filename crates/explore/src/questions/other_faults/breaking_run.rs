@@ -19,7 +19,7 @@ pub struct BreakingRun {
     pub(crate) is_unsafe: bool,
 }
 
-/// How a breaking run differs from the document's own.
+/// Difference between a breaking run and the document's own.
 #[derive(Clone, Debug)]
 pub(crate) enum Difference {
     /// This fault replaces all others.

@@ -1,4 +1,4 @@
-//! Whether another fault breaks a scenario whose own run does no damage.
+//! Searches for another fault that breaks a scenario whose own run does no damage.
 //!
 //! [`OtherFaultSearch`] runs other searches one after the other, and ends at the first violation of safety.
 
@@ -38,7 +38,7 @@ enum Stage {
     Over,
 }
 
-/// What the search for single faults has tried, without finding a violation.
+/// Coverage of a search for single faults that has found no violation.
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct Singles {
     pub(crate) judged: u64,
