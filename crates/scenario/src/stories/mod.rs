@@ -64,6 +64,9 @@ pub const fn stories() -> &'static [Story] {
         "leader-election-lost",
         "message-processed-twice",
         "lock-never-released",
+        "clock-skew",
+        "failover",
+        "two-leaders",
         "playground",
     ]
 }
