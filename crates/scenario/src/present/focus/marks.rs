@@ -30,6 +30,11 @@ pub enum MarkSubject {
     Lease(usize, LeaseEvent),
     /// The worker's program ends, but this belief goes on.
     Unreleased(usize),
+    /// A reading of the process's wrong clock decides something. A host has at most one such mark.
+    ClockReading {
+        /// False for the monotonic clock, whose reading is the time that it has counted since the start of the run.
+        is_wall: bool,
+    },
 }
 
 /// Reason for which an incident matters.
