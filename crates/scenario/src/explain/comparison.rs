@@ -320,6 +320,11 @@ pub(crate) struct Comparison {
 }
 
 impl Comparison {
+    /// Returns true if a server becomes the leader only in this run.
+    pub(super) fn adds_leader(&self) -> bool {
+        self.changes.iter().any(|change| matches!(change, Change::Added(entry) if is_election(*entry)))
+    }
+
     /// Compares two runs that are the same before the instant `from`.
     pub(crate) fn of(run: &RunResult, other: &RunResult, from: SimTime, scenario: &Scenario) -> Self {
         let changes = run.course.changes_from(&other.course, scenario);

@@ -1,9 +1,10 @@
 //! The clock by which a lease is over.
 
 use document::model::{ClockKind, Lock, Takeover};
-use kernel::ProcessId;
+use kernel::{ProcessId, SimTime};
 
 use crate::judge::facts::{Facts, is_timed_by_workers};
+use crate::world::topology::{Group, Topology};
 
 /// Process whose clock ends a lease.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -40,6 +41,12 @@ impl DecidingClock {
         };
         Self { owner, is_wall }
     }
+}
+
+/// Returns the newest leader at an instant, or else the first server.
+pub(crate) fn server_at(facts: &Facts, topology: &Topology, at: SimTime) -> Option<ProcessId> {
+    let leader = facts.leader_terms.iter().rfind(|term| term.from <= at);
+    leader.map(|term| term.process).or_else(|| Some(topology.group(Group::LockService).next()?.process))
 }
 
 /// See [`stops_by_wall`](crate::why::stops_by_wall).

@@ -9,14 +9,17 @@
 
 pub(crate) mod candidates;
 pub(crate) mod circumstance;
+pub(crate) mod clock_use;
 pub(crate) mod clocks;
 pub(crate) mod comparison;
 pub(crate) mod course;
 pub(crate) mod deciding_clock;
 mod framing;
+pub(crate) mod leaders;
 pub(crate) mod outcome;
 pub(crate) mod overlaps;
 mod quotation;
+pub(crate) mod readings;
 mod reduce;
 pub(crate) mod roles;
 pub(crate) mod steps;
@@ -30,7 +33,7 @@ use self::outcome::{Outcome, Subject};
 use self::roles::FaultTest;
 use self::trials::Trials;
 use crate::judge::assessment::{Assessment, Assessor, Finding, Findings};
-use crate::judge::facts::Facts;
+use crate::judge::facts::{Clocks, Facts};
 use crate::judge::trial::Judged;
 use crate::judge::verdict::Activity;
 use crate::world::topology::Topology;
@@ -67,6 +70,8 @@ pub(crate) struct Explainer<'a> {
     pub(crate) assessor: &'a Assessor<'a>,
     pub(crate) activity: &'a Activity<'a>,
     pub(crate) facts: &'a Facts,
+    /// Empty if the trace is not at hand. Then no step has a reading.
+    clocks: &'a Clocks<'a>,
     pub(crate) topology: &'a Topology,
     pub(crate) scenario: &'a Scenario,
     pub(crate) assessment: Assessment,
@@ -77,7 +82,12 @@ pub(crate) struct Explainer<'a> {
 }
 
 impl<'a> Explainer<'a> {
-    pub(crate) fn new(assessor: &'a Assessor<'a>, assessment: Assessment, findings: &'a Findings) -> Self {
+    pub(crate) fn new(
+        assessor: &'a Assessor<'a>,
+        clocks: &'a Clocks<'a>,
+        assessment: Assessment,
+        findings: &'a Findings,
+    ) -> Self {
         let (activity, scenario, finding) = (&assessor.activity, assessor.scenario, findings.first());
         let Activity { facts, topology, .. } = *activity;
         let (outcome, subject) = outcome::of(assessor, finding);
@@ -85,6 +95,7 @@ impl<'a> Explainer<'a> {
             assessor,
             activity,
             facts,
+            clocks,
             topology,
             scenario,
             assessment,

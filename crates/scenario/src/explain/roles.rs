@@ -92,7 +92,8 @@ pub(super) fn assign(trials: &mut Trials<'_>, candidates: &[Candidate], attribut
                 (longer, longer_without) = (None, None);
             }
             let is_skew = explainer.topology.fault(block.fault).is_skew();
-            let explains_expiry = is_skew && explainer.moves_expiry(&comparison.changes);
+            let explains_expiry =
+                (is_skew || comparison.adds_leader()) && explainer.moves_expiry(&comparison.changes);
             let runs = Runs {
                 explainer,
                 block,
@@ -210,7 +211,8 @@ impl Runs<'_> {
             Finding::Nothing => {
                 // A later fault that leaves the result as it is would only widen the picture.
                 let is_of_subject = self.block.from <= self.explainer.subject.at;
-                self.prevents() || self.changes_result() || (is_of_subject && self.role() != FaultRole::None)
+                let has_effect = self.role() != FaultRole::None || self.comparison.adds_leader();
+                self.prevents() || self.changes_result() || (is_of_subject && has_effect)
             }
             // Another time of the loss is another loss.
             Finding::Lost => self.prevents() || self.changes_result(),

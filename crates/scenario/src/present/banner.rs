@@ -75,9 +75,9 @@ impl Run {
     fn answer_to_edit(&self, before: &Self, own: &Banner) -> BriefAnswer {
         let Some(earlier) = &before.basis.banner else { return BriefAnswer::default() };
         let mut answer = self.compared_with(before, brief::of_edit);
-        // A neutral run has little to explain, so the changed events say more.
-        let has_new_cause =
-            own.colour != Colour::Neutral && !own.cause.is_empty() && own.cause != earlier.cause;
+        // A neutral run has little to explain, so the changed events say more, unless a safeguard has kept it calm.
+        let has_point = own.colour != Colour::Neutral || self.basis.names_safeguard;
+        let has_new_cause = has_point && !own.cause.is_empty() && own.cause != earlier.cause;
         if let Some(fault) = only_edited_fault(&before.scenario, &self.scenario) {
             answer.sentence = self.answer_about(fault.id()).sentence;
         } else if !self.focus.is_tested || has_new_cause {

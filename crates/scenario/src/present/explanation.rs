@@ -7,11 +7,12 @@ use super::focus::{FaultDifference, FaultEffect, Focus, FocusStep};
 use super::run::Run;
 use crate::explain::candidates::Candidate;
 use crate::explain::comparison::{Comparison, RunResult};
+use crate::explain::readings::Reading;
 use crate::explain::roles::FaultRole;
 use crate::explain::steps::{Step, listed};
 use crate::explain::{Attribution, Explainer};
 use crate::judge::assessment::{Assessor, Rating};
-use crate::judge::facts::FaultTarget;
+use crate::judge::facts::{Clocks, FaultTarget};
 use crate::judge::trial::Judged;
 use crate::judge::verdict::verdict_number::VerdictNumber;
 use crate::words::answer;
@@ -75,6 +76,10 @@ pub(crate) struct Basis {
     pub(crate) banner: Option<Banner>,
     /// The answer about each fault, in the order of [`Focus::faults`].
     pub(crate) answers: Vec<BriefAnswer>,
+    /// True if the banner's sentence says why a fault did no harm.
+    pub(crate) names_safeguard: bool,
+    /// The readings of clocks that decide the steps, in order of time.
+    pub(crate) readings: Vec<Reading>,
 }
 
 impl Basis {
@@ -89,8 +94,8 @@ impl Basis {
 
 impl Explanation {
     /// Returns the explanation that the trace alone suggests.
-    pub(crate) fn estimated(assessor: &Assessor<'_>) -> Self {
-        let mut explanation = Self::of(assessor, |explainer| explainer.estimate());
+    pub(crate) fn estimated(assessor: &Assessor<'_>, clocks: &Clocks<'_>) -> Self {
+        let mut explanation = Self::of(assessor, clocks, |explainer| explainer.estimate());
         explanation.basis.estimate = Some(explanation.headline.because.clone());
         explanation
     }
@@ -100,17 +105,22 @@ impl Explanation {
         if !run.can_explain() {
             return None;
         }
-        let mut explanation = Self::of(&run.assessor(), |explainer| explainer.test());
+        let mut explanation =
+            Self::of(&run.assessor(), &Clocks::new(&run.trace), |explainer| explainer.test());
         if !explanation.focus.is_tested && !explanation.focus.cause.is_empty() {
             explanation.focus.cause.push_str(" This is an estimate: the run is too long to test it.");
         }
         Some(explanation)
     }
 
-    fn of(assessor: &Assessor<'_>, attribute: fn(&Explainer<'_>) -> Attribution) -> Self {
+    fn of(
+        assessor: &Assessor<'_>,
+        clocks: &Clocks<'_>,
+        attribute: fn(&Explainer<'_>) -> Attribution,
+    ) -> Self {
         let assessment = assessor.assessment();
         let findings = assessor.findings(assessment);
-        let explainer = Explainer::new(assessor, assessment, &findings);
+        let explainer = Explainer::new(assessor, clocks, assessment, &findings);
         let (attribution, narrator) = (attribute(&explainer), Narrator::new(&explainer));
         let steps = explainer.steps(&attribution);
         let records = |candidates: &[Candidate]| {
@@ -123,6 +133,8 @@ impl Explanation {
             (!attribution.is_tested).then(|| narrator.cause_line(&Attribution::default(), &steps));
         let confirmed = without_causes.as_ref().unwrap_or(&cause);
         let (headline, details) = summary.headline_and_details(rating);
+        let verdict = narrator.headline(&attribution.causes, &steps);
+        let steps = listed(steps);
         let basis = Basis {
             banner: Some(Banner {
                 colour: rating.colour(),
@@ -131,6 +143,8 @@ impl Explanation {
                 details,
             }),
             answers: answers(assessor, &attribution, &confirmed.faults),
+            names_safeguard: confirmed.names_safeguard,
+            readings: steps.iter().filter_map(|step| step.reading).collect(),
             numbers: explainer.numbers(),
             named: records(&attribution.causes),
             others: records(&attribution.others),
@@ -138,7 +152,6 @@ impl Explanation {
             estimate: None,
             settled: attribution.settled,
         };
-        let headline = narrator.headline(&attribution.causes, &steps);
         let mut settings: Vec<_> = attribution
             .causes
             .iter()
@@ -159,7 +172,7 @@ impl Explanation {
             assumed: assumed_text(assessor.scenario, "in Tune"),
             risk: risk(assessor, explainer.finding).unwrap_or_default(),
             tone: rating.tone(),
-            steps: listed(steps).into_iter().map(shown).collect(),
+            steps: steps.into_iter().map(shown).collect(),
             settings,
             processes: explainer.deciding_servers(),
             decisive: explainer.decisive(),
@@ -168,7 +181,7 @@ impl Explanation {
             ..Focus::default()
         };
         focus.frame(explainer.activity, assessor.scenario);
-        Self { headline, focus, basis }
+        Self { headline: verdict, focus, basis }
     }
 }
 

@@ -4,7 +4,7 @@ use kernel::{Mono, ProcessId, SimTime, Trace, Wall, World};
 use sha2::{Digest, Sha256};
 
 use crate::judge::assessment::{Assessment, Assessor, Data};
-use crate::judge::facts::{Facts, facts_of};
+use crate::judge::facts::{Clocks, Facts, facts_of};
 use crate::judge::trial::{self, step};
 use crate::judge::verdict::{Activity, Verdict, orphans};
 use crate::present::explanation::{Basis, Explanation};
@@ -251,7 +251,7 @@ impl Run {
                 let focus = Focus::without_steps(&headline, &topology, SimTime::ZERO + scenario.duration.0);
                 Explanation { headline, focus, basis: Basis::default() }
             }
-            None => Explanation::estimated(&assessor),
+            None => Explanation::estimated(&assessor, &Clocks::new(&trace)),
         };
         let mut run = Self {
             focus,

@@ -3,5 +3,6 @@
 mod banners;
 mod effects;
 mod examples;
+mod mechanisms;
 mod sentences;
 mod truth;

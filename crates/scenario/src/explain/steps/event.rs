@@ -3,6 +3,7 @@
 use kernel::{ProcessId, SimTime, Span};
 
 use crate::explain::candidates::Cause;
+use crate::explain::leaders::NewLeader;
 use crate::judge::facts::{Block, Ending, Incident, Lease, LockDelay, Write};
 use crate::judge::verdict::{Hold, Wait};
 
@@ -19,11 +20,9 @@ pub(crate) enum Event<'a> {
     WrongClock(Cause),
     /// Equal faults at one instant.
     Faults(Vec<&'a Block>),
-    /// `vacancy` is the time without a leader, if the subject's lease ran out during it.
-    NewLeader {
-        restarted: Option<ProcessId>,
-        vacancy: Option<Span>,
-    },
+    NewLeader(NewLeader<'a>),
+    /// The process is a deposed leader whose leader lease had not run out.
+    LeaderLeaseValid,
 
     /// The workers use no lock.
     NoLock,

@@ -1,10 +1,9 @@
-//! Steps for faults, wrong clocks, and the leader that followed a fault.
+//! Steps for faults and wrong clocks.
 
 use super::{Event, Rank, STEPS_MAX, StepSubject, Steps};
+use crate::explain::Attribution;
 use crate::explain::candidates::Cause;
-use crate::explain::course::restarted_by;
-use crate::explain::{Attribution, Explainer};
-use crate::judge::facts::{Block, Ending, hit_by};
+use crate::judge::facts::{Block, hit_by};
 use crate::world::topology::Group;
 
 /// Number of steps for faults. The last one names all further faults.
@@ -57,22 +56,5 @@ impl Steps<'_> {
             let fact = self.all[*place].fact.clone();
             self.all[places[room - 1]].joined.push(fact);
         }
-    }
-
-    fn new_leader(&mut self, fault: &Block) {
-        let Explainer { facts, subject, .. } = self.explainer;
-        let mut terms = facts.leader_terms.iter();
-        let Some(term) = terms.find(|term| fault.from < term.from && term.from <= subject.at) else { return };
-        let has_no_leader = facts
-            .leader_terms
-            .iter()
-            .all(|old| old.from >= term.from || old.until.is_some_and(|until| until <= fault.from));
-        let has_expired = subject
-            .ended()
-            .is_some_and(|(at, how)| how == Ending::Expired && (fault.from..=term.from).contains(&at));
-        let vacancy = (has_no_leader && has_expired).then(|| term.from.since(fault.from));
-        let restarted = restarted_by(term, facts).filter(|worker| Some(*worker) == subject.worker);
-        let rank = if vacancy.is_some() || restarted.is_some() { Rank::Context } else { Rank::Filler };
-        self.add(rank, term.from, term.process, Event::NewLeader { restarted, vacancy });
     }
 }

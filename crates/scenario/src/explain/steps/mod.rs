@@ -1,8 +1,10 @@
 //! Collects the events that lead from the causes and protections to the finding. Each is a fact of the run.
 
+mod clocks;
 mod event;
 mod faults;
 mod groups;
+mod leaders;
 mod leases;
 mod protections;
 mod workers;
@@ -12,6 +14,8 @@ use kernel::{FaultId, ProcessId, SimTime};
 
 pub(crate) use self::event::{Event, Fact, Sending};
 pub(crate) use self::groups::{GroupKind, WriteGroup};
+pub(crate) use self::leaders::new_leader_in;
+use super::readings::Reading;
 use super::{Attribution, Explainer};
 use crate::judge::facts::{Block, Lease, Write};
 
@@ -53,6 +57,10 @@ pub(crate) struct Step<'a> {
     pub(crate) fact: Fact<'a>,
     /// Further facts that share the step.
     pub(crate) joined: Vec<Fact<'a>>,
+    /// The check that let the step's write out at the same instant, although the lock was lost.
+    pub(crate) check: Option<Fact<'a>>,
+    /// The reading that decided the check, or else the fact.
+    pub(crate) reading: Option<Reading>,
     pub(crate) subject: StepSubject,
     /// The counted writes for which the step stands.
     pub(crate) group: Option<WriteGroup>,
@@ -81,6 +89,8 @@ impl<'a> Explainer<'a> {
         steps.requeue();
         steps.dead_letter();
         steps.other_workers();
+        steps.merge_new_leader();
+        steps.readings();
         steps.merge_faults();
         steps.all
     }
@@ -112,6 +122,8 @@ impl<'a> Steps<'a> {
         self.all.push(Step {
             fact,
             joined: Vec::new(),
+            check: None,
+            reading: None,
             subject,
             group: None,
             is_link: false,

@@ -32,8 +32,17 @@ impl<'a> Steps<'a> {
             Some(met) => _ = self.add_write(Rank::Cause, Event::Wrote(met), met),
             None => self.outdated_read(write),
         }
-        self.passed_check();
-        self.add_write(Rank::Outcome, self.unusual(write), write).is_link = !write.stale;
+        let mut check = self.last_check();
+        let is_one_step = |check: &Fact<'_>| {
+            let is_misled = matches!(check.event, Event::Checked { passed: true, was_lost: true });
+            is_misled && check.at == write.sent
+        };
+        if let Some(earlier) = check.take_if(|check| !is_one_step(check)) {
+            self.add_fact(Rank::Cause, earlier);
+        }
+        let step = self.add_write(Rank::Outcome, self.unusual(write), write);
+        step.is_link = !write.stale;
+        step.check = check;
     }
 
     /// Returns what was unusual about a write.
@@ -93,24 +102,22 @@ impl<'a> Steps<'a> {
         }
     }
 
-    /// Adds the check that let a write out although the lock was lost, unless the step of a pause mentions it.
-    fn passed_check(&mut self) {
+    /// Returns the check that let a write out although the lock was lost, unless the step of a pause mentions it.
+    fn last_check(&self) -> Option<Fact<'a>> {
         let explainer = self.explainer;
-        let (Some(write), Some(hold)) = (explainer.late_or_stale_write(), explainer.subject.hold) else {
-            return;
-        };
+        let (write, hold) = (explainer.late_or_stale_write()?, explainer.subject.hold?);
         if self.causes.iter().any(|block| explainer.follows_check(block)) {
-            return;
+            return None;
         }
         let is_check = |check: &&Incident| {
             check.process == write.worker
                 && (hold.belief.from..=write.sent).contains(&check.at)
                 && matches!(check.what, IncidentKind::Checked { .. })
         };
-        let Some(check) = explainer.facts.incidents.iter().rfind(is_check) else { return };
+        let check = explainer.facts.incidents.iter().rfind(is_check)?;
         let passed = matches!(check.what, IncidentKind::Checked { passed: true, .. });
         let was_lost = explainer.loss().is_some_and(|(at, _)| at <= check.at);
-        self.add(Rank::Cause, check.at, write.worker, Event::Checked { passed, was_lost });
+        Some(Fact { at: check.at, process: write.worker, event: Event::Checked { passed, was_lost } })
     }
 
     /// Adds that a sweeper took the job from the subject.

@@ -28,7 +28,7 @@ pub(crate) fn is_timed_by_workers(lock: &Lock) -> bool {
 }
 
 /// Clocks of all hosts during a run.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub struct Clocks<'a> {
     lines: Map<HostId, Vec<&'a ClockSegment>>,
 }
@@ -62,6 +62,12 @@ impl<'a> Clocks<'a> {
     fn mono_at(&self, host: HostId, at: SimTime) -> Mono {
         let line = self.lines(host).iter().rfind(|line| line.from <= at);
         line.expect("a host has clocks from the start").mono_at(at)
+    }
+
+    /// Returns the reading of a host's wall clock or monotonic clock in microseconds, as in a deadline or a stop time.
+    pub(crate) fn micros_at(&self, host: HostId, at: SimTime, is_wall: bool) -> Option<i64> {
+        let line = self.lines(host).iter().rfind(|line| line.from <= at)?;
+        Some(if is_wall { line.wall_at(at).as_micros() } else { line.mono_at(at).as_micros() as i64 })
     }
 
     /// Returns the instant at which a host has measured `length` since `from`.

@@ -1,6 +1,7 @@
 //! Selects the small events that decide the outcome without being steps: reads, checks, renewals and copies of
 //! grants. A picture draws and names them.
 
+mod clocks;
 mod holds;
 mod replication;
 mod stores;
@@ -100,6 +101,7 @@ pub(crate) fn marks(run: &Run) -> Vec<FocusMark> {
     marks.holds();
     marks.stores();
     marks.replication();
+    marks.clocks();
     kernel::order::by_key(&mut marks.all, |mark| mark.at);
     marks.all
 }

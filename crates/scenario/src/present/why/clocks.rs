@@ -17,10 +17,7 @@ impl DecidingClock {
     pub fn process(self, run: &Run, holder: ProcessId, at: SimTime) -> Option<ProcessId> {
         let members = |group| run.topology.group(group).map(|member| member.process);
         match self.owner {
-            ClockOwner::Server => {
-                let leader = run.facts.leader_terms.iter().rfind(|term| term.from <= at);
-                leader.map(|term| term.process).or_else(|| members(Group::LockService).next())
-            }
+            ClockOwner::Server => deciding_clock::server_at(&run.facts, &run.topology, at),
             ClockOwner::Waiter => {
                 let waits = run.facts.lock_waits.iter().filter(|wait| wait.until.is_none_or(|end| end > at));
                 waits.map(|wait| wait.worker).chain(members(Group::Workers)).find(|next| *next != holder)

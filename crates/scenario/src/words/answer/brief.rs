@@ -2,12 +2,14 @@
 
 use kernel::FaultId;
 
-use super::{circumstance_phrase, evidence, idleness, other_result, with_events};
+use super::{circumstance_phrase, evidence, idleness, mechanism, other_result, with_events};
 use crate::explain::circumstance::Circumstance;
+use crate::explain::clock_use::LeaseClock;
 use crate::explain::comparison::{Comparison, ResultDifference};
 use crate::explain::roles::{Evidence, FaultRole, FaultTest};
 use crate::judge::assessment::Assessor;
 use crate::words::phrases::fault_name;
+use crate::words::sentence::Phrase;
 
 const SAME_RESULT: &str = ", but the main result is the same.";
 
@@ -42,6 +44,8 @@ pub(crate) fn of_fault(run: &Assessor<'_>, test: &FaultTest, is_in_cause: bool) 
     let is_idle = test.role == FaultRole::None;
     let sentence = if is_in_cause && !is_idle {
         None
+    } else if let Some(reason) = mechanism::of_failover(run, test).or_else(|| mechanism::of_skew(run, test)) {
+        Some(reason)
     } else {
         let ending = ending(run, test, has_other_result);
         let events = with_events(run, &format!("With {name}, "), &test.comparison.deciding, &ending);
@@ -65,11 +69,24 @@ fn ending(run: &Assessor<'_>, test: &FaultTest, has_other_result: bool) -> Strin
 }
 
 pub(crate) fn of_idle_fault(run: &Assessor<'_>, fault: FaultId, is_same_picture: bool) -> String {
+    idle_phrase(run, fault, is_same_picture).sentence()
+}
+
+/// Says that a fault plays no part, and why. For a skew, names the clock that counts.
+pub(crate) fn idle_phrase(run: &Assessor<'_>, fault: FaultId, is_same_picture: bool) -> Phrase {
+    use Circumstance::{DoesNotLead, Monotonic, NoTarget, WaiterDecides};
     let lead = idleness(run, fault, is_same_picture);
-    match Circumstance::of(run, fault) {
-        Some(circumstance) => lead.join(": ", &circumstance_phrase(run, circumstance)).sentence(),
-        None => lead.sentence(),
-    }
+    let reason = match (Circumstance::of(run, fault), LeaseClock::of(run, fault)) {
+        (Some(own @ (NoTarget | Monotonic(_) | WaiterDecides(_))), _) | (Some(own), None) => {
+            circumstance_phrase(run, own)
+        }
+        (Some(own @ DoesNotLead(_)), Some(clock)) => {
+            circumstance_phrase(run, own).join(", and ", &mechanism::lease_clock(run, clock))
+        }
+        (_, Some(clock)) => mechanism::lease_clock(run, clock),
+        (None, None) => return lead,
+    };
+    lead.join(": ", &reason)
 }
 
 pub(crate) fn of_disabled_fault() -> BriefAnswer {

@@ -2,6 +2,7 @@
 
 pub(crate) mod brief;
 mod contrast;
+mod mechanism;
 
 use document::text::{possessive, rounded_length};
 use kernel::{FaultId, Span};

@@ -1,5 +1,8 @@
 //! Says in one line how the lock was lost or kept, and why the store decided as it did.
 
+mod clocks;
+mod leaders;
+
 use document::text::{join_words, possessive};
 use kernel::{FaultId, ProcessId, SimTime};
 
@@ -26,6 +29,8 @@ pub(crate) struct CauseLine {
     pub(crate) sentence: String,
     /// Faults whose part in the outcome that sentence tells.
     pub(crate) faults: Vec<FaultId>,
+    /// True if the sentence says why a skew, a failover or a leader without a majority did no harm.
+    pub(crate) names_safeguard: bool,
 }
 
 impl<'a> Narrator<'a> {
@@ -40,7 +45,13 @@ impl<'a> Narrator<'a> {
         };
         let is_clock = |cause: &Candidate| matches!(cause.what, Cause::Offset { .. } | Cause::Drift { .. });
         let mut parts: Vec<Phrase> = line.cause(is_clock).into_iter().collect();
-        parts.extend(line.course().into_iter().flatten());
+        let safeguard =
+            line.unconfirmed_leader().or_else(|| line.inherited_lock()).or_else(|| line.unread_clock());
+        let names_safeguard = safeguard.is_some();
+        match safeguard {
+            Some(safeguard) => parts.push(safeguard),
+            None => parts.extend(line.course().into_iter().flatten()),
+        }
         if parts.is_empty() {
             parts.extend(line.cause(|_| true));
         }
@@ -64,6 +75,7 @@ impl<'a> Narrator<'a> {
             text: sentences.join(" "),
             sentence: joined.as_ref().map(Phrase::sentence).unwrap_or_default(),
             faults: line.faults.iter().map(|block| block.fault).collect(),
+            names_safeguard,
         }
     }
 }
@@ -141,7 +153,10 @@ impl<'a> Line<'a> {
                 self.loss(),
                 self.never_granted().or_else(|| self.said(|event| matches!(event, Event::LateGrant))),
             ],
-            (_, Some(write)) if write.stale => [self.loss(), Some(self.decision(write))],
+            (_, Some(write)) if write.stale => match (self.loss(), self.misled_check(write)) {
+                (Some(loss), Some(check)) => [Some(loss.join(", but ", &check)), None],
+                (loss, _) => [loss, Some(self.decision(write))],
+            },
             (_, Some(_)) => {
                 let is_subject = |event: &Event<'_>| {
                     matches!(
@@ -212,6 +227,12 @@ impl<'a> Line<'a> {
         }
         let (at, by) = run.loss()?;
         let faults = self.faults_behind(at, by);
+        self.faults.extend(&faults);
+        if let Some(text) =
+            self.loss_by_leader(at, by, &faults).or_else(|| self.loss_by_clock(at, by, &faults))
+        {
+            return Some(text);
+        }
         let has_renewed_since = faults.iter().any(|block| block.from < run.subject.renewed());
         let text = match by {
             LostBy::Holder(Loss::WriteRefused) => Phrase::of(name, "write was rejected"),
@@ -224,18 +245,22 @@ impl<'a> Line<'a> {
             LostBy::SecondGrant(next) => Phrase::by(run.name(next.worker), "got the lock too"),
             LostBy::Service(ending) => self.narrator.ending(worker, ending),
         };
-        self.faults.extend(&faults);
         // After the name of another process, "its" would seem to mean that one.
         let is_only_name = text.begins_with(name) && faults.iter().all(|block| run.affects(block, worker));
+        Some(text.then(&self.during(&faults, at, is_only_name.then_some(name))))
+    }
+
+    /// Says during or after which faults an instant came. Begins with a space, unless there are none.
+    fn during(&self, faults: &[&Block], at: SimTime, speaker: Option<&str>) -> String {
         let (during, after): (Vec<&Block>, Vec<&Block>) =
             faults.iter().partition(|block| self.lasts_at(block, at));
         let mut parts = Vec::new();
         for (word, faults) in [("during", during), ("after", after)] {
             if !faults.is_empty() {
-                parts.push(format!(" {word} {}", self.nouns(&faults, is_only_name.then_some(name))));
+                parts.push(format!(" {word} {}", self.nouns(&faults, speaker)));
             }
         }
-        Some(text.then(&parts.join(" and")))
+        parts.join(" and")
     }
 
     /// Returns the faults that had a direct part in the loss of the subject's lock at an instant.
@@ -365,7 +390,8 @@ impl<'a> Line<'a> {
         if !write.accepted {
             let is_below_fence = write.token.zip(write.fence).is_some_and(|(own, fence)| own < fence);
             return if is_below_fence {
-                Phrase::by(store, "had already seen a higher token")
+                let token = if run.topology.tokens_are_terms { "term" } else { "token" };
+                Phrase::by(store, format!("had already seen a higher {token}"))
             } else if matches!(check, Check::Etag | Check::Version) {
                 Phrase::words(format!("the {} had changed", check.noun()))
             } else {
@@ -378,7 +404,9 @@ impl<'a> Line<'a> {
             && let Some(next) = later.find(|next| next.token.is_some_and(|newer| newer <= own))
             && matches!(check, Check::Token | Check::Nothing)
         {
-            return self.no_higher_token(next.worker, next.token == Some(own));
+            return self
+                .reissued(next, own)
+                .unwrap_or_else(|| self.no_higher_token(next.worker, next.token == Some(own)));
         }
         if check == Check::Nothing && write.token.is_some() {
             return Phrase::by(store, "does not check fencing tokens");

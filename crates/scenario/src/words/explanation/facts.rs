@@ -5,8 +5,9 @@ use kernel::ProcessId;
 
 use super::Narrator;
 use crate::explain::Explainer;
+use crate::explain::leaders::NewLeader;
 use crate::explain::steps::{Event, Fact};
-use crate::judge::facts::{Ending, Incident, IncidentKind, Lease, LockDelay};
+use crate::judge::facts::{Ending, Incident, IncidentKind, Lease, LeaseFate, LockDelay};
 use crate::judge::verdict::Awaited;
 use crate::words::phrases::{deleter, fault_target, instant, is_queue, leader_role, lock_name, plural};
 use crate::words::sentence::Phrase;
@@ -29,15 +30,8 @@ impl Narrator<'_> {
                     text.then(", and the same happened to ").then(&join_words(&others, "and"))
                 }
             }
-            Event::NewLeader { restarted, vacancy } => {
-                let after = vacancy.map(|gap| format!(", after {} without one", rounded_length(gap)));
-                let restart = restarted.map(|worker| format!(", and restarted {} lease", owner(worker)));
-                by(format!(
-                    "became {} at {at}{}",
-                    leader_role(topology),
-                    restart.or(after).unwrap_or_default()
-                ))
-            }
+            Event::NewLeader(leader) => by(self.new_leader(leader)),
+            Event::LeaderLeaseValid => by(format!("still trusted its leader lease at {at}")),
             Event::NoLock => Phrase::words("no lock keeps the workers apart"),
             Event::NoToken => Phrase::words(format!("this lock gives no token for the fence of {name}")),
             Event::Acquired(lease) => by(format!("{} at {at}", self.acquired(lease))),
@@ -157,6 +151,27 @@ impl Narrator<'_> {
             }
             Event::Requeued => by(format!("re-queued the job at {at}")),
         }
+    }
+
+    /// Returns the words for an election or a promotion after the name of the server.
+    fn new_leader(self, NewLeader { term, is_elected, deposed, fate, vacancy }: NewLeader<'_>) -> String {
+        let mut text = format!("became {} at {}", leader_role(self.run.topology), instant(term.from));
+        if is_elected {
+            let servers = self.run.scenario.lock.nodes().len();
+            text += &format!(" with {} of {servers} votes in term {}", servers / 2 + 1, term.term);
+        }
+        let holder = possessive(self.run.subject.worker.map_or("", |worker| self.run.name(worker)));
+        text += &match (fate, vacancy) {
+            (Some(LeaseFate::Restarted), _) => format!(", and restarted {holder} lease"),
+            (Some(LeaseFate::Kept), _) => format!(", and kept {holder} lock"),
+            (Some(LeaseFate::Lost), _) => format!(" without {holder} lock"),
+            (_, Some(gap)) => format!(", after {} without one", rounded_length(gap)),
+            (_, None) => String::new(),
+        };
+        if let Some(old) = deposed {
+            text += &format!(", while {} still thought that it led", self.run.name(old));
+        }
+        text
     }
 
     fn acquired(self, lease: &Lease) -> String {

@@ -2,6 +2,7 @@
 
 mod cause_line;
 mod causes;
+mod clocks;
 mod facts;
 mod writes;
 
@@ -12,6 +13,7 @@ use crate::explain::Explainer;
 use crate::explain::candidates::Candidate;
 use crate::explain::steps::{Event, Step};
 use crate::judge::assessment::{Assessor, Finding};
+use crate::judge::facts::Clocks;
 
 /// Words for the explanation of one run.
 #[derive(Clone, Copy)]
@@ -23,7 +25,8 @@ pub(crate) struct Narrator<'a> {
 pub(crate) fn estimated_headline(assessor: &Assessor<'_>) -> Headline {
     let assessment = assessor.assessment();
     let findings = assessor.findings(assessment);
-    let explainer = Explainer::new(assessor, assessment, &findings);
+    let clocks = Clocks::default();
+    let explainer = Explainer::new(assessor, &clocks, assessment, &findings);
     let attribution = explainer.estimate();
     Narrator::new(&explainer).headline(&attribution.causes, &explainer.steps(&attribution))
 }
@@ -42,8 +45,13 @@ impl<'a> Narrator<'a> {
     pub(crate) fn step(self, step: &Step<'_>) -> String {
         let is_fault = matches!(step.fact.event, Event::Faults(_) | Event::WrongClock(_));
         let separator = if is_fault { "; " } else { ", and " };
-        let joined =
-            step.joined.iter().fold(self.fact(&step.fact), |all, next| all.join(separator, &self.fact(next)));
+        let first = match &step.check {
+            Some(check) => self
+                .fact_with_clock(check, step.reading)
+                .join("; ", &self.fact(&step.fact).with_pronoun(self.run.name(check.process))),
+            None => self.fact_with_clock(&step.fact, step.reading),
+        };
+        let joined = step.joined.iter().fold(first, |all, next| all.join(separator, &self.fact(next)));
         match step.group.as_ref().and_then(writes::total) {
             Some(total) => format!("{} {total}", joined.sentence()),
             None => joined.sentence(),

@@ -65,7 +65,15 @@ impl Narrator<'_> {
         let [name, store] = [write.worker, write.store].map(|process| self.run.name(process));
         let (what, at) = (write.kind.noun("write"), instant(write.at));
         let verb = if write.accepted { "accepted" } else { "rejected" };
-        let sent = format!("sent a stale {what}, which {store} {verb} at {at}");
+        let is_token_reused =
+            self.run.successor().is_some_and(|next| next.token == write.token && next.worker != write.worker);
+        let token = match write.token {
+            Some(token) if is_token_reused && write.fence == Some(token) => {
+                format!(" with the same token {token}")
+            }
+            _ => String::new(),
+        };
+        let sent = format!("sent a stale {what}{token}, which {store} {verb} at {at}");
         match sending {
             Sending::InTime => {
                 Phrase::by(store, format!("{verb} {} delayed {what} at {at}", possessive(name)))

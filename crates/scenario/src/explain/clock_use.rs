@@ -1,0 +1,124 @@
+//! Finds the use of a clock through which a skew changes a run, or the reason why it ends no lease.
+
+use document::model::{Client, FaultKind};
+use kernel::{FaultId, ProcessId};
+
+use super::course::{Entry, What};
+use super::deciding_clock::{ClockOwner, DecidingClock, server_at};
+use super::roles::FaultTest;
+use crate::judge::assessment::Assessor;
+use crate::judge::facts::{Block, Ending, hit_by};
+use crate::judge::verdict::Activity;
+use crate::world::topology::{Group, Member};
+
+/// Something that a process times on its host's clock.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum ClockUse {
+    Leases,
+    Elections,
+    StopTime,
+    Renewals,
+    /// The attempts to get a lock.
+    Attempts,
+    Work,
+}
+
+impl ClockUse {
+    /// Returns the process and the use that fit the first difference that a skew makes.
+    pub(crate) fn of(run: &Assessor<'_>, test: &FaultTest) -> Option<(ProcessId, Self)> {
+        let mut hit = hit_by(skew(run, test.fault)?, run.activity.topology);
+        hit.find_map(|member| Some((member.process, Self::by(run, test, member)?)))
+    }
+
+    fn by(run: &Assessor<'_>, test: &FaultTest, member: &Member) -> Option<Self> {
+        let Activity { facts, topology, .. } = run.activity;
+        let clock = DecidingClock::in_facts(&run.scenario.lock, facts);
+        let is_drift = topology.fault(test.fault).kind == FaultKind::ClockDrift;
+        let first = test.comparison.changes.first()?.earlier();
+        let is_lapse =
+            |entry: Entry| matches!(entry.what, What::LeaseEnded(Ending::Expired | Ending::Replaced));
+        let is_handover = is_lapse(first) || first.what == What::Granted;
+        if member.group == Group::LockService {
+            if is_drift && matches!(first.what, What::Led { .. }) {
+                return Some(Self::Elections);
+            }
+            return (is_handover && clock.owner == ClockOwner::Server).then_some(Self::Leases);
+        }
+        if member.group != Group::Workers {
+            return None;
+        }
+        let mut deciding = test.comparison.deciding.iter().map(|contrast| contrast.entry());
+        let has_lapsed = deciding.any(|entry| entry.process == member.process && is_lapse(entry));
+        if is_drift && has_lapsed && renews(run, member.process) {
+            return Some(Self::Renewals);
+        }
+        if is_handover && clock.owner == ClockOwner::Waiter {
+            return Some(Self::Leases);
+        }
+        if first.process != member.process {
+            return None;
+        }
+        match first.what {
+            What::HoldEnded(_) | What::CheckFailed => Some(Self::StopTime),
+            What::Granted if is_drift => Some(Self::Attempts),
+            What::Wrote { .. } | What::LeaseEnded(Ending::Released) if is_drift => Some(Self::Work),
+            _ => None,
+        }
+    }
+}
+
+/// Returns true if a worker's client renews its lease on a timer.
+pub(crate) fn renews(run: &Assessor<'_>, worker: ProcessId) -> bool {
+    run.worker(worker).is_some_and(|worker| Client::of(run.scenario, worker).renews)
+}
+
+fn skew<'a>(run: &'a Assessor<'_>, fault: FaultId) -> Option<&'a Block> {
+    if run.activity.topology.fault(fault).is_skew() { run.activity.facts.block(fault) } else { None }
+}
+
+/// The clock that ends leases, seen from the host of a skew.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum LeaseClock {
+    /// The lock has no lease.
+    None,
+    /// The clock of this server, on another host.
+    Server(ProcessId),
+    /// The clocks of a majority of independent servers.
+    Majority,
+    Waiter,
+    /// The skewed clock, but no lease is open during the skew.
+    Unused,
+    /// The skewed clock, but no lease that is open during the skew runs out.
+    InTime,
+}
+
+impl LeaseClock {
+    pub(crate) fn of(run: &Assessor<'_>, fault: FaultId) -> Option<Self> {
+        let Activity { facts, topology, end, .. } = run.activity;
+        let block = skew(run, fault)?;
+        let is_hit = |process| block.affects(process, topology.host_of(process));
+        match DecidingClock::in_facts(&run.scenario.lock, facts).owner {
+            ClockOwner::Nobody => return Some(Self::None),
+            ClockOwner::Server if topology.has_grant_copies => return Some(Self::Majority),
+            ClockOwner::Server => {
+                let server = server_at(facts, topology, block.from)?;
+                if !is_hit(server) {
+                    return Some(Self::Server(server));
+                }
+            }
+            ClockOwner::Waiter => {
+                let mut waits = facts.lock_waits.iter().filter(|wait| is_hit(wait.worker));
+                if !waits.any(|wait| block.overlaps(wait.from, wait.until.unwrap_or(end))) {
+                    return Some(Self::Waiter);
+                }
+            }
+        }
+        let leases = facts.leases.iter();
+        let mut open =
+            leases.filter(|lease| block.overlaps(lease.granted, lease.end(end).map_or(end, |(at, _)| at)));
+        if open.clone().next().is_none() {
+            return Some(Self::Unused);
+        }
+        open.all(|lease| lease.lapse().is_none_or(|at| at > end)).then_some(Self::InTime)
+    }
+}

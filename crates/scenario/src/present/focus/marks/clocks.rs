@@ -1,0 +1,18 @@
+//! Marks for the readings of wrong clocks.
+
+use super::{MarkSubject, Marks};
+
+impl Marks<'_> {
+    /// Adds the first wrong reading of each host that a step gives.
+    pub(super) fn clocks(&mut self) {
+        let run = self.run;
+        let mut marked = Vec::new();
+        for reading in run.basis.readings.iter().filter(|reading| reading.is_wrong()) {
+            let host = run.topology.host_of(reading.process);
+            if !marked.contains(&host) {
+                marked.push(host);
+                self.add(reading.at, reading.process, MarkSubject::ClockReading { is_wall: reading.is_wall });
+            }
+        }
+    }
+}

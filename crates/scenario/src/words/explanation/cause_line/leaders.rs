@@ -1,0 +1,108 @@
+//! Says how a change of the leader cost the subject its lock, or why it did no harm.
+
+use document::model::{FaultKind, Reads};
+use document::text::possessive;
+use kernel::SimTime;
+
+use super::Line;
+use crate::explain::outcome::Outcome;
+use crate::explain::steps::new_leader_in;
+use crate::judge::assessment::Finding;
+use crate::judge::facts::{Block, Ending, Lease, LeaseFate, Loss};
+use crate::judge::verdict::LostBy;
+use crate::words::phrases::leader_role;
+use crate::words::sentence::Phrase;
+
+impl Line<'_> {
+    /// Describes a loss to a new leader that lacked the lock, or of which the old one did not know.
+    pub(super) fn loss_by_leader(&self, at: SimTime, by: LostBy<'_>, faults: &[&Block]) -> Option<Phrase> {
+        let (run, leader) = (self.run, new_leader_in(self.steps)?);
+        let name = run.name(leader.term.process);
+        if matches!(by, LostBy::Service(Ending::Forgotten)) && leader.fate == Some(LeaseFate::Lost) {
+            let holder = possessive(run.name(run.subject.worker?));
+            let (role, when) = (leader_role(run.topology), self.during(faults, at, Some(name)));
+            return Some(Phrase::by(name, format!("became {role}{when} with no copy of {holder} lock")));
+        }
+        let (node, _) = run.own_node()?;
+        let is_replaced = matches!(by, LostBy::Service(Ending::Replaced) | LostBy::SecondGrant(_));
+        if !is_replaced || leader.deposed != Some(node) || !run.is_next_grant(leader.term) {
+            return None;
+        }
+        let is_own_drift =
+            |block: &&Block| run.kind(block) == FaultKind::ClockDrift && run.affects(block, node);
+        let mut faults = faults.to_vec();
+        let drift = faults.iter().copied().find(is_own_drift);
+        let belief = match run.leased_during(leader.term) {
+            Some(at) if drift.is_some_and(|drift| run.ran_slow(node, drift.from, at)) => {
+                faults.retain(|block| !is_own_drift(block));
+                Phrase::of(run.name(node), "slow clock kept its leader lease valid")
+            }
+            Some(_) => Phrase::by(run.name(node), "still trusted its leader lease"),
+            None => Phrase::by(run.name(node), "still thought that it led"),
+        };
+        Some(
+            belief.then(&format!(" when {name} was elected{}", self.during(&faults, leader.term.from, None))),
+        )
+    }
+
+    /// Says that a new leader without the subject's lock gave its `token` to the `next` holder.
+    pub(super) fn reissued(&self, next: &Lease, token: u64) -> Option<Phrase> {
+        let leader = new_leader_in(self.steps)?;
+        let issuer = next.deadlines.first()?.server;
+        let is_reissued = leader.fate == Some(LeaseFate::Lost)
+            && issuer == leader.term.process
+            && next.token == Some(token);
+        is_reissued.then(|| Phrase::by(self.run.name(issuer), format!("issued token {token} again")))
+    }
+
+    /// Says why the subject of a calm run kept its lock under a new leader.
+    pub(super) fn inherited_lock(&self) -> Option<Phrase> {
+        let (run, leader) = (self.run, new_leader_in(self.steps)?);
+        let lease = run.subject.lease?;
+        let is_calm = run.finding == Finding::Nothing && run.loss().is_none();
+        let is_kept = matches!(leader.fate, Some(LeaseFate::Kept | LeaseFate::Restarted));
+        if !is_calm || !is_kept || lease.deadlines.first()?.server == leader.term.process {
+            return None;
+        }
+        let (name, holder) = (run.name(leader.term.process), possessive(run.name(lease.worker)));
+        Some(if run.commits_by_majority() {
+            Phrase::words(format!("a majority had stored {holder} lock, so the new leader {name} kept it"))
+        } else {
+            Phrase::by(
+                name,
+                format!("had a copy of {holder} lock when it became {}", leader_role(run.topology)),
+            )
+        })
+    }
+
+    /// Says why a leader without a majority stopped its worker before another one was elected.
+    pub(super) fn unconfirmed_leader(&mut self) -> Option<Phrase> {
+        let run = self.run;
+        let (node, reads) = run.own_node()?;
+        let (at, by @ LostBy::Holder(Loss::StopTime | Loss::RenewalFailed)) = run.loss()? else {
+            return None;
+        };
+        let [cut] = self.faults_behind(at, by)[..] else { return None };
+        let next = new_leader_in(self.steps)?.term;
+        let is_cut_off = run.cuts_off_majority(cut, node) && self.lasts_at(cut, at);
+        if run.outcome != Outcome::Lost || !is_cut_off || next.from <= at {
+            return None;
+        }
+        let (name, when) = (run.name(node), self.during(&[cut], at, None));
+        let text = match reads {
+            Reads::ReadIndex => Phrase::words(format!(
+                "ReadIndex asks a majority instead of a clock, and {name} reached none{when}"
+            )),
+            Reads::Lease => Phrase::of(
+                name,
+                format!(
+                    "leader lease ran out by its own clock{when}, before {} was elected",
+                    run.name(next.process)
+                ),
+            ),
+            Reads::CheckQuorum => return None,
+        };
+        self.faults.push(cut);
+        Some(text)
+    }
+}
