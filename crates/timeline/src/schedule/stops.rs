@@ -2,7 +2,7 @@
 
 use document::text::possessive;
 use kernel::SimTime;
-use scenario::facts::{WriteKind, failovers};
+use scenario::facts::{Failover, Succession, WriteKind, failovers};
 use scenario::{FocusStep, Run, StepSubject, system};
 
 use super::Caption;
@@ -59,16 +59,44 @@ pub(super) fn of_introduction(run: &Run, captions: &[Caption]) -> Vec<Stop> {
     stops
 }
 
-/// Returns the steps, and between them the stages of each failover that is a step.
+/// Returns the changes of the leader that the steps tell: after a crash, or by an election after any other fault.
+fn successions(run: &Run) -> Vec<Failover> {
+    let mut all = failovers(&run.facts, &run.topology);
+    let election = election(run).filter(|one| all.iter().all(|crash| crash.successor != one.successor));
+    all.retain(|crash| run.focus.steps.iter().any(|step| step.subject == StepSubject::Fault(crash.fault)));
+    all.extend(election);
+    all
+}
+
+/// Returns the election that is a step, as if the last fault before its campaign had crashed the old leader.
+fn election(run: &Run) -> Option<Failover> {
+    let (steps, terms) = (&run.focus.steps, &run.facts.leader_terms);
+    let (old, new) = terms
+        .iter()
+        .zip(terms.iter().skip(1))
+        .find(|(_, new)| steps.iter().any(|step| step.process == new.process && step.at == new.from))?;
+    let campaign =
+        run.facts.campaigns.iter().find(|won| won.process == new.process && won.until == Some(new.from))?;
+    steps.iter().rev().filter(|step| step.at <= campaign.from).find_map(|step| {
+        let StepSubject::Fault(fault) = step.subject else { return None };
+        Some(Failover {
+            fault,
+            server: old.process,
+            from: step.at,
+            successor: Some((new.process, new.from)),
+            how: Succession::Election,
+            leases: Vec::new(),
+        })
+    })
+}
+
+/// Returns the steps, and between them the stages of each change of the leader.
 pub(super) fn with_stages(run: &Run) -> Vec<Stop> {
     let mut stops = of_steps(run);
-    for failover in failovers(&run.facts, &run.topology) {
-        if run.focus.steps.iter().all(|step| step.subject != StepSubject::Fault(failover.fault)) {
-            continue;
-        }
+    for failover in successions(run) {
         let (mut first, mut last) = (None, None::<usize>);
         for stage in system::stages(run, &failover) {
-            // A stage follows the crash and the earlier stages, and precedes the steps that it causes.
+            // A stage follows the fault and the earlier stages, and precedes the steps that it causes.
             let earliest = last.map_or(0, |last| last + 1);
             let place =
                 stops.partition_point(|stop| stop.at < stage.to || stop.at <= failover.from).max(earliest);
