@@ -1,5 +1,6 @@
 //! The faults to try, in order.
 
+use document::model::Client;
 use document::{Document, Problem};
 use kernel::{ProcessId, STEP_MICROS, SimTime, Span};
 use scenario::why::{ClockOwner, DecidingClock, stops_by_wall};
@@ -9,9 +10,9 @@ use super::{CommonFault, sizes};
 use crate::kit::catalogue::SERVER_PAUSE_MAX;
 use crate::kit::new_fault::{Form, NewFault};
 
-/// Drifts in parts per million with which a clock runs 2, 4 and 10 times too fast or too slow.
-const FAST: [i32; 3] = [1_000_000, 3_000_000, 9_000_000];
-const SLOW: [i32; 3] = [-500_000, -750_000, -900_000];
+/// Drifts in parts per million with which a clock runs 4 and 10 times too fast or too slow. A dropped skew has the first.
+const FAST: [i32; 2] = [3_000_000, 9_000_000];
+const SLOW: [i32; 2] = [-750_000, -900_000];
 
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(super) struct Candidate {
@@ -26,11 +27,6 @@ impl Candidate {
     /// Adds the fault to a document. Returns its id.
     pub(super) fn add_to(&self, document: &mut Document) -> Result<String, Problem> {
         NewFault::new(self.form, &self.on, Some(self.length)).add_to(document, self.at)
-    }
-
-    /// Returns true for a drift that most renewals withstand.
-    pub(super) fn is_modest(&self) -> bool {
-        [Form::Drift(FAST[0]), Form::Drift(SLOW[0])].contains(&self.form)
     }
 }
 
@@ -173,34 +169,34 @@ fn forms(run: &Run, fault: CommonFault, site: &Site) -> Vec<(Form, ProcessId, Sp
     }
 }
 
-/// Returns jumps if a wall clock counts, and then drifts, the modest ones first.
+/// Returns the skews for a site. The first one puts the clock ahead: by a jump of one lease if the wall clock decides
+/// something, and otherwise by a drift. A holder's clock that falls behind comes last.
 fn skews(run: &Run, site: &Site) -> Vec<(Form, ProcessId)> {
     let (clock, target) = (DecidingClock::of(run), site.process);
     let lease = sizes::rounded_up(sizes::lease(&run.scenario)).display_micros();
-    let (ahead, back) = (Form::Jump(lease), Form::Jump(-lease));
-    let holder = Site::of_holder(run, site.at).map(|holder| holder.process);
-    // A lease ends early if the deciding clock is fast, or if the holder's is slow.
-    let (fast, slow) = if site.is_fixed {
-        (Some(target), target)
-    } else {
-        (clock.process(run, target, SimTime::ZERO + site.at), target)
-    };
     let is_wall = |process| match group(run, process) {
         Group::LockService => clock.is_wall && clock.owner == ClockOwner::Server,
         Group::Workers => (clock.is_wall && clock.owner == ClockOwner::Waiter) || stops_by_wall(run, process),
         Group::Stores => true,
         Group::Sweepers | Group::Others => false,
     };
-    let ordered = |on_fast: Form, on_slow: Form| {
-        let mut pair = [fast.map(|fast| (on_fast, fast)), Some((on_slow, slow))];
-        if site.is_fixed && holder == Some(target) {
-            pair.reverse();
-        }
-        pair.into_iter().flatten()
-    };
-    let mut skews: Vec<_> = ordered(ahead, back).filter(|(_, on)| is_wall(*on)).collect();
-    let rates = FAST.into_iter().zip(SLOW).skip(usize::from(!skews.is_empty()));
-    skews.extend(rates.flat_map(|(fast, slow)| ordered(Form::Drift(fast), Form::Drift(slow))));
+    let deciding = clock.process(run, target, SimTime::ZERO + site.at);
+    let ahead = if site.is_fixed { target } else { deciding.unwrap_or(target) };
+    let host = run.topology.host_of(ahead);
+    let mut skews = Vec::new();
+    if run.topology.members.iter().any(|member| member.host == host && is_wall(member.process)) {
+        skews.push((Form::Jump(lease), ahead));
+    } else {
+        skews.extend(FAST.map(|ppm| (Form::Drift(ppm), ahead)));
+    }
+    if stops_by_wall(run, target) {
+        skews.push((Form::Jump(-lease), target));
+    }
+    // Without renewals, a slow clock would lose the lease only by stretching the work, which says nothing about clocks.
+    let mut workers = run.scenario.worker.iter().filter(|worker| worker.name == run.name(target));
+    if workers.any(|worker| Client::of(&run.scenario, worker).renews) {
+        skews.extend(SLOW.map(|ppm| (Form::Drift(ppm), target)));
+    }
     skews
 }
 

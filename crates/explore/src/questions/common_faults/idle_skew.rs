@@ -3,13 +3,14 @@
 use document::model::Fault;
 use document::text::{drift, instant, offset, possessive};
 use document::{Document, Dur};
-use kernel::{FaultId, SimTime, Span};
+use kernel::{FaultId, ProcessId, SimTime, Span};
 use scenario::facts::FaultTarget;
-use scenario::why::{ClockOwner, DecidingClock, skew_reason, stops_by_wall};
-use scenario::{Group, Member, Run, simulate};
+use scenario::why::{DecidingClock, skew_reason, stops_by_wall};
+use scenario::{Member, Run, simulate};
 
 use super::candidate::{Candidate, Site, at_sites};
 use super::difference::Difference;
+use super::offer::Impact;
 use super::{CommonFault, INPUTS_MAX, RUNS_MAX, sizes};
 use crate::kit::new_fault::Form;
 
@@ -34,42 +35,44 @@ pub struct SkewOffer {
 /// Explains the fault with this id, if it is an enabled jump or drift that changes nothing. `run` is the run
 /// of the document. A long run gets no offer.
 pub fn idle_skew(document: &Document, run: &Run, fault: &str) -> Option<IdleSkew> {
-    let form = match run.scenario.fault.iter().find(|known| known.id() == fault && known.enabled())? {
-        Fault::ClockJump(jump) => Form::Jump(jump.by.0),
-        Fault::ClockDrift(drift) => Form::Drift(drift.ppm),
-        _ => return None,
-    };
-    if run.is_recorded() || run.stopped_at.is_some() {
+    let skew = Skew::of(document, run, fault)?;
+    if Difference::of(&skew.without, run) != Difference::None {
         return None;
     }
-    let without = run_without(document, fault)?;
-    if Difference::of(&without, run) != Difference::None {
-        return None;
-    }
-    let id = FaultId(run.topology.faults.iter().position(|known| *known.id == *fault)? as u16);
-    let offer = || {
-        let block = run.facts.blocks.iter().find(|block| block.fault == id)?;
-        let is_hit = |of: &&Member| {
-            block.target == FaultTarget::Host(of.host) && run.topology.lock_owner(of.process) == of.process
-        };
-        let member = run.topology.members.iter().find(is_hit)?;
-        let skew = Skew { run, form, from: block.from, until: block.until.unwrap_or(run.end()) };
-        OfferSearch { document, fault, skew, member, without }.first()
-    };
-    let offer = if run.inputs_taken <= INPUTS_MAX { offer() } else { None };
-    Some(IdleSkew { reason: skew_reason(run, id)?, offer })
+    let reason = skew_reason(run, skew.id)?;
+    Some(IdleSkew { reason, offer: OfferSearch::of(document, fault, skew).and_then(|search| search.first()) })
 }
 
-/// A clock fault that has begun in a run.
+/// Returns a change for a skew that changes nothing, or that is on a clock that ends no lease and makes no write stale.
+pub(super) fn skew_offer(document: &Document, run: &Run, fault: &str) -> Option<SkewOffer> {
+    let search = OfferSearch::of(document, fault, Skew::of(document, run, fault)?)?;
+    let without = &search.skew.without;
+    let is_misplaced = !search.is_on_deciding_clock() && Impact::of(without, run) < Impact::Overlap;
+    if is_misplaced || Difference::of(without, run) == Difference::None { search.first() } else { None }
+}
+
+/// An enabled clock fault.
 struct Skew<'a> {
     run: &'a Run,
+    without: Run,
+    id: FaultId,
     form: Form,
-    from: SimTime,
-    /// End of a drift. For a jump, its instant.
-    until: SimTime,
 }
 
-impl Skew<'_> {
+impl<'a> Skew<'a> {
+    fn of(document: &Document, run: &'a Run, fault: &str) -> Option<Self> {
+        let form = match run.scenario.fault.iter().find(|known| known.id() == fault && known.enabled())? {
+            Fault::ClockJump(jump) => Form::Jump(jump.by.0),
+            Fault::ClockDrift(drift) => Form::Drift(drift.ppm),
+            _ => return None,
+        };
+        if run.is_recorded() || run.stopped_at.is_some() {
+            return None;
+        }
+        let id = FaultId(run.topology.faults.iter().position(|known| *known.id == *fault)? as u16);
+        Some(Self { run, without: run_without(document, fault)?, id, form })
+    }
+
     const fn is_jump(&self) -> bool {
         matches!(self.form, Form::Jump(_))
     }
@@ -91,17 +94,38 @@ struct OfferSearch<'a> {
     skew: Skew<'a>,
     /// First process on the host of the skew.
     member: &'a Member,
-    without: Run,
+    from: SimTime,
+    /// End of a drift. For a jump, its instant.
+    until: SimTime,
 }
 
-impl OfferSearch<'_> {
+impl<'a> OfferSearch<'a> {
     /// Number of simulations for [`OfferSearch::with_wall_clock`].
     const WALL_RUNS: usize = 3;
+
+    /// Returns `None` if the skew has not begun, or if the run is long.
+    fn of(document: &'a Document, fault: &'a str, skew: Skew<'a>) -> Option<Self> {
+        let run = skew.run;
+        let block = run.facts.blocks.iter().find(|block| block.fault == skew.id)?;
+        let is_hit = |of: &&Member| {
+            block.target == FaultTarget::Host(of.host) && run.topology.lock_owner(of.process) == of.process
+        };
+        let member = run.topology.members.iter().find(is_hit)?;
+        let until = block.until.unwrap_or(run.end());
+        (run.inputs_taken <= INPUTS_MAX).then_some(Self {
+            document,
+            fault,
+            skew,
+            member,
+            from: block.from,
+            until,
+        })
+    }
 
     fn first(&self) -> Option<SkewOffer> {
         let run = self.skew.run;
         let measures_lease = run.facts.beliefs.iter().any(|hold| {
-            let is_hit = hold.from <= self.skew.until && hold.ended.is_none_or(|(at, _)| at > self.skew.from);
+            let is_hit = hold.from <= self.until && hold.ended.is_none_or(|(at, _)| at > self.from);
             hold.worker == self.member.process && is_hit && !hold.stops.is_empty()
         });
         let tries_wall = self.skew.is_jump() && measures_lease && !stops_by_wall(run, self.member.process);
@@ -109,7 +133,7 @@ impl OfferSearch<'_> {
         tries_wall.then(|| self.with_wall_clock()).flatten().or_else(|| {
             let mut offers =
                 self.candidates().into_iter().take(runs).filter_map(|other| self.replaced_by(&other));
-            offers.find(|offer| matters(offer, &self.without))
+            offers.find(|offer| offer.document != *self.document && matters(offer, &self.skew.without))
         })
     }
 
@@ -131,31 +155,23 @@ impl OfferSearch<'_> {
     }
 
     fn start(&self) -> Span {
-        Site::on(self.member.process, self.skew.from).at
+        Site::on(self.member.process, self.from).at
     }
 
-    /// Returns other skews: on the same host, on other hosts, and early in the first hold.
+    /// Returns true if the skew is on the clock that would end the lease at its start.
+    fn is_on_deciding_clock(&self) -> bool {
+        let run = &self.skew.without;
+        let holder = Site::of_holder(run, self.start()).map_or(ProcessId::NONE, |holder| holder.process);
+        let deciding = DecidingClock::of(run).process(run, holder, self.from);
+        deciding.is_some_and(|process| run.topology.host_of(process) == self.member.host)
+    }
+
+    /// Returns other skews, first on the clock that ends the lease: at the same start, and early in the first hold.
     fn candidates(&self) -> Vec<Candidate> {
-        const PER_SITE: usize = 3;
-        let (run, process) = (&self.without, self.member.process);
-        let clock = DecidingClock::of(run);
-        let holder = Site::of_holder(run, self.start());
-        let counts = holder.is_some_and(|holder| {
-            holder.process == process
-                || clock.process(run, holder.process, self.skew.from) == Some(process)
-                || (clock.owner == ClockOwner::Waiter && self.member.group == Group::Workers)
-        });
-        let mut candidates: Vec<Candidate> = Vec::new();
-        for site in [counts.then(|| Site::on(process, self.skew.from)), holder, Site::early(run)]
-            .into_iter()
-            .flatten()
-        {
-            let is_new = |other: &Candidate| !other.is_modest() && !candidates.contains(other);
-            let new = at_sites(run, CommonFault::ClockSkew, &[site]).into_iter().filter(is_new);
-            let new: Vec<Candidate> = new.take(PER_SITE).collect();
-            candidates.extend(new);
-        }
-        candidates
+        let run = &self.skew.without;
+        let sites: Vec<Site> =
+            [Site::of_holder(run, self.start()), Site::early(run)].into_iter().flatten().collect();
+        at_sites(run, CommonFault::ClockSkew, &sites)
     }
 
     fn replaced_by(&self, other: &Candidate) -> Option<SkewOffer> {
@@ -170,7 +186,7 @@ impl OfferSearch<'_> {
             if has_moved {
                 set("at", other.at)?;
             }
-            if !self.skew.is_jump() && self.skew.until.since(self.skew.from) < other.length {
+            if !self.skew.is_jump() && self.until.since(self.from) < other.length {
                 set("for", other.length)?;
             }
         } else {

@@ -85,6 +85,9 @@ pub enum Placement {
 /// decided to one that changes only times. Simulates none if the run is long. A failover lasts until another server
 /// can lead, and extends a run that would end before that.
 ///
+/// A skew [on a process](Placement::On) always has one size: a jump ahead by one lease if that host's wall clock decides
+/// something, and otherwise a drift of 300 %.
+///
 /// # Errors
 /// A sentence that says why the scenario cannot have such a fault.
 pub fn add_common_fault(
@@ -104,7 +107,11 @@ pub fn add_common_fault(
         Placement::On(name, at) => {
             let process =
                 run.topology.process(name).ok_or_else(|| format!("No process is called {name}."))?;
-            candidate::at_sites(run, fault, &[Site::on(process, *at)])
+            let mut candidates = candidate::at_sites(run, fault, &[Site::on(process, *at)]);
+            if fault == CommonFault::ClockSkew {
+                candidates.truncate(1);
+            }
+            candidates
         }
     };
     let mut refusal = "The scenario has no worker.".to_owned();
@@ -126,9 +133,9 @@ pub fn add_common_fault(
         if difference == Difference::Decisions {
             return Ok(added);
         }
-        let rank = (difference == Difference::Times, !candidate.is_modest());
-        if best.as_ref().is_none_or(|(best, _)| rank > *best) {
-            best = Some((rank, added));
+        let moves_times = difference == Difference::Times;
+        if best.as_ref().is_none_or(|(has_moved_times, _): &(bool, _)| moves_times && !has_moved_times) {
+            best = Some((moves_times, added));
         }
     }
     best.map(|(_, added)| added).ok_or(refusal)

@@ -8,7 +8,7 @@ use scenario::Run;
 
 use super::candidate::{Candidate, Site, at_sites};
 use super::difference::Difference;
-use super::idle_skew::{SkewOffer, idle_skew, run_of, run_without};
+use super::idle_skew::{SkewOffer, run_of, run_without, skew_offer};
 use super::{CommonFault, INPUTS_MAX, RUNS_MAX};
 use crate::kit::catalogue::RESTART;
 use crate::kit::new_fault::Form;
@@ -18,7 +18,7 @@ pub type FaultOffer = SkewOffer;
 
 /// Effect of a fault, compared with the run without it.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-enum Impact {
+pub(super) enum Impact {
     Little,
     /// See [`Difference::Decisions`].
     Decisions,
@@ -29,7 +29,7 @@ enum Impact {
 }
 
 impl Impact {
-    fn of(without: &Run, with: &Run) -> Self {
+    pub(super) fn of(without: &Run, with: &Run) -> Self {
         let stale_writes = |run: &Run| run.verdict.stale_accepted + run.verdict.stale_rejected;
         if with.assessment.is_unsafe && !without.assessment.is_unsafe {
             Self::Unsafe
@@ -51,7 +51,7 @@ impl Impact {
 pub fn fault_offer(document: &Document, run: &Run, id: &str) -> Option<FaultOffer> {
     let fault = run.scenario.fault.iter().find(|fault| fault.id() == id && fault.enabled())?;
     let (common, target) = match fault.kind() {
-        FaultKind::ClockJump | FaultKind::ClockDrift => return idle_skew(document, run, id)?.offer,
+        FaultKind::ClockJump | FaultKind::ClockDrift => return skew_offer(document, run, id),
         FaultKind::Pause => (CommonFault::Pause, document.get(&format!("fault.{id}.on"))),
         FaultKind::Partition => (CommonFault::Partition, document.get(&format!("fault.{id}.from"))),
         FaultKind::Failover => (CommonFault::Failover, None),
