@@ -100,7 +100,7 @@ pub(crate) fn provide_state(session: Session) -> Room {
     provide_context(Conclusion::on_demand(session, Memo::new(move |_| !playground.is_open.get())));
     provide_context(FixFinder::new(session));
     provide_context(Breaker::new(session));
-    provide_context(Tuner::new(session, tabs.goal));
+    provide_context(Tuner::new(session, tabs.goal, Session::demonstrate));
     provide_context(Importer::new(session, tabs));
     Room { probe, height }
 }

@@ -83,7 +83,8 @@ pub(super) fn figure(
     let conclusion = Conclusion::on_demand(session, Memo::new(move |_| is_used.get() || session.is_edited()));
     provide_context(conclusion);
     host_events.follow(session, playback, conclusion);
-    let (shows_tune, tuner) = (RwSignal::new(false), Tuner::new(session, RwSignal::new(None)));
+    let shows_tune = RwSignal::new(false);
+    let tuner = Tuner::new(session, RwSignal::new(None), |_, change| change());
     provide_context(tuner);
     let is_tune = Memo::new(move |_| shows_tune.get());
     let shows_other_faults = RwSignal::new(false);

@@ -23,10 +23,16 @@ thread_local! {
     static POOL: RefCell<Pool> = RefCell::default();
 }
 
+/// Starts a Web Worker for the runner with this id. Only [`use_workers`] names the workers' code, so a figure is linked
+/// without it, and without the JSON of their messages.
+type StartWorker = Box<dyn Fn(u64) -> Option<AskWorker>>;
+/// Owns a [`SearchWorker`], and asks it for a slice.
+type AskWorker = Box<dyn Fn(Option<&Task>)>;
+
 #[derive(Default)]
 struct Pool {
     /// `None` if there are no workers.
-    scripts: Option<Scripts>,
+    start_worker: Option<StartWorker>,
     waiting: Vec<Job>,
     runners: Vec<Runner>,
     last_id: u64,
@@ -50,7 +56,7 @@ struct Runner {
 }
 
 enum Engine {
-    Worker(SearchWorker),
+    Worker(AskWorker),
     Page(Rc<RefCell<Slices>>),
 }
 
@@ -66,7 +72,11 @@ impl Drop for Ticket {
 
 /// Runs tasks in Web Workers from now on.
 pub(crate) fn use_workers(scripts: Scripts) {
-    POOL.with_borrow_mut(|pool| pool.scripts = Some(scripts));
+    let start = move |id| -> Option<AskWorker> {
+        let worker = SearchWorker::start(&scripts, move |answer| heard(id, answer))?;
+        Some(Box::new(move |task| worker.ask(task)))
+    };
+    POOL.with_borrow_mut(|pool| pool.start_worker = Some(Box::new(start)));
 }
 
 /// Runs a task, and calls `on_status` after each of its slices.
@@ -99,7 +109,7 @@ impl Pool {
     /// Starts the waiting jobs that may start.
     fn dispatch(&mut self) {
         let cores = window().navigator().hardware_concurrency() as usize;
-        let parts_max = if self.scripts.is_some() { cores.clamp(1, PARTS_MAX) } else { 1 };
+        let parts_max = if self.start_worker.is_some() { cores.clamp(1, PARTS_MAX) } else { 1 };
         for job in std::mem::take(&mut self.waiting) {
             let running = self.runners.iter().filter_map(|runner| runner.job.as_ref());
             if job.task.is_part() && running.filter(|job| job.task.is_part()).count() >= parts_max {
@@ -125,13 +135,10 @@ impl Pool {
             return None;
         }
         let id = self.new_id();
-        let worker = self
-            .scripts
-            .as_ref()
-            .and_then(|scripts| SearchWorker::start(scripts, move |answer| heard(id, answer)));
+        let worker = self.start_worker.as_ref().and_then(|start| start(id));
         let is_ready = worker.is_none();
         if is_ready {
-            self.scripts = None;
+            self.start_worker = None;
         }
         let engine = worker.map_or_else(|| Engine::Page(Rc::default()), Engine::Worker);
         self.runners.push(Runner { id, engine, job: None, is_ready, is_busy: false });
@@ -144,7 +151,7 @@ impl Runner {
     fn ask(&mut self, task: Option<Rc<Task>>) {
         self.is_busy = true;
         match &self.engine {
-            Engine::Worker(worker) => worker.ask(task.as_deref()),
+            Engine::Worker(ask) => ask(task.as_deref()),
             Engine::Page(slices) => {
                 let (id, slices) = (self.id, Rc::clone(slices));
                 after(0, move || {
@@ -196,7 +203,7 @@ fn remove(id: u64) {
         if is_ready {
             return job;
         }
-        pool.scripts = None;
+        pool.start_worker = None;
         pool.waiting.splice(0..0, job);
         None
     });

@@ -29,7 +29,12 @@ pub(crate) struct Tuner {
     configuration: Memo<String>,
     /// The goal that was asked for last.
     pub(crate) goal: RwSignal<Option<Goal>>,
+    demonstrate: Demonstrate,
 }
+
+/// Makes a change that only shows something. The page passes [`Session::demonstrate`]. An embedded figure saves nothing,
+/// and is linked without the library.
+type Demonstrate = fn(Session, &dyn Fn());
 
 /// The run of a figure, and the scenario that it has replaced.
 #[derive(Clone)]
@@ -41,14 +46,14 @@ struct ShownRun {
 }
 
 impl Tuner {
-    pub(crate) fn new(session: Session, goal: RwSignal<Option<Goal>>) -> Self {
+    pub(crate) fn new(session: Session, goal: RwSignal<Option<Goal>>, demonstrate: Demonstrate) -> Self {
         let shown: RwSignal<Option<ShownRun>> = RwSignal::new(None);
         let subject = Memo::new(move |_| {
             let open = session.document.get();
             shown.get().filter(|shown| shown.run.document == open.document).map_or(open, |shown| shown.own)
         });
         let configuration = Memo::new(move |_| configuration(&subject.read().document));
-        Self { session, shown, subject, configuration, goal }
+        Self { session, shown, subject, configuration, goal, demonstrate }
     }
 
     pub(crate) fn from_context() -> Self {
@@ -73,7 +78,7 @@ impl Tuner {
             Some(shown) => (shown.own, shown.own_fault),
             None => (session.document.get_untracked(), session.selected_fault.get_untracked()),
         };
-        session.demonstrate(&|| session.replace(&run, None));
+        (self.demonstrate)(session, &|| session.replace(&run, None));
         let open = session.document.get_untracked();
         if open.document == run {
             session.select_fault(open.fault_ids().into_iter().next());
