@@ -1,6 +1,7 @@
 //! Searches over many runs. They run in Web Workers, or in slices of a few milliseconds on the page's thread
 //! where there are none.
 
+mod message;
 mod other_changes;
 mod page_searches;
 mod pool;

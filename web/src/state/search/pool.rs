@@ -24,7 +24,7 @@ thread_local! {
 }
 
 /// Starts a Web Worker for the runner with this id. Only [`use_workers`] names the workers' code, so a figure is linked
-/// without it, and without the JSON of their messages.
+/// without it, and without the format of their messages.
 type StartWorker = Box<dyn Fn(u64) -> Option<AskWorker>>;
 /// Owns a [`SearchWorker`], and asks it for a slice.
 type AskWorker = Box<dyn Fn(Option<&Task>)>;

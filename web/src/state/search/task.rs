@@ -4,6 +4,7 @@ use explore::StripSearch;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
+use super::message::json;
 use super::tuning::{Advice, CurvePoint, Goal, Sheet};
 
 /// A question. Documents are in TOML, and ranges such as `fault.gc.at=0s..20s`.
@@ -12,7 +13,11 @@ pub(crate) enum Task {
     /// The outcome for every value of a duration. A part of a larger search has no intermediate reports.
     Strip { document: String, vary: String, budget: u64, is_part: bool },
     /// Another fault that does damage. An earlier search may have `saved` some of the work.
-    OtherFaults { document: String, saved: Value },
+    OtherFaults {
+        document: String,
+        #[serde(with = "json")]
+        saved: Value,
+    },
     /// Changes that repair the run.
     Fixes { document: String },
     /// Changes for risky settings, and the scenario without each fault or protection.
@@ -74,11 +79,13 @@ impl Status {
 #[derive(Serialize, Deserialize)]
 pub(crate) enum Report {
     /// State of a [`StripSearch`].
-    Strip(Value),
+    Strip(#[serde(with = "json")] Value),
     /// With a saved [`Safety`](explore::Safety), and the saved search.
     OtherFaults {
         answer: Box<OtherFaults>,
+        #[serde(with = "json")]
         safety: Value,
+        #[serde(with = "json")]
         saved: Value,
     },
     Fixes(FixList),
@@ -96,7 +103,7 @@ pub(crate) enum Report {
     TradeOff(Vec<CurvePoint>),
     Figure(String),
     /// A saved [`CellSearch`](explore::CellSearch).
-    LockCell(Value),
+    LockCell(#[serde(with = "json")] Value),
     Failed(String),
 }
 
@@ -172,7 +179,7 @@ pub(crate) struct AttemptReport {
     pub(crate) sentence: String,
     pub(crate) tried: Vec<String>,
     pub(crate) remaining: Vec<String>,
-    /// The document to show, and the id of its fault.
+    /// The document with an attack that defeats the attempt or that the repair stops, and the id of its fault.
     pub(crate) document: Option<String>,
     pub(crate) fault: Option<String>,
 }

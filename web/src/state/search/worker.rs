@@ -1,4 +1,4 @@
-//! Both ends of a Web Worker. The page sends a task, or `null` to continue the last one. The worker runs one
+//! Both ends of a Web Worker. The page sends a task, or `None` to continue the last one. The worker runs one
 //! slice and answers with its status. So a search stops as soon as the page no longer asks.
 
 use js_sys::Array;
@@ -6,6 +6,7 @@ use wasm_bindgen::closure::Closure;
 use wasm_bindgen::{JsCast as _, JsValue};
 use web_sys::{DedicatedWorkerGlobalScope, Event, MessageEvent, Worker, WorkerOptions, WorkerType};
 
+use super::message::{decode, encode};
 use super::running::Slices;
 use super::task::{Status, Task};
 
@@ -51,8 +52,8 @@ impl SearchWorker {
 
     /// Asks for a slice of a new task, or of the last one.
     pub(super) fn ask(&self, task: Option<&Task>) {
-        // A task consists of texts and numbers, so neither call can fail.
-        let _ = self.worker.post_message(&serde_json::to_string(&task).unwrap_or_default().into());
+        // Bytes can always be sent.
+        let _ = self.worker.post_message(&encode(&task));
     }
 }
 
@@ -65,8 +66,7 @@ impl Drop for SearchWorker {
 }
 
 fn answer(event: &Event) -> Answer {
-    let text = event.dyn_ref::<MessageEvent>().and_then(|message| message.data().as_string());
-    match text.and_then(|text| serde_json::from_str::<Option<Status>>(&text).ok()) {
+    match event.dyn_ref::<MessageEvent>().and_then(|message| decode::<Option<Status>>(&message.data())) {
         Some(Some(status)) => Answer::Status(status),
         Some(None) => Answer::Ready,
         None => Answer::Broken,
@@ -79,16 +79,15 @@ pub(crate) fn serve() {
     let send = {
         let scope = scope.clone();
         move |status: Option<Status>| {
-            let _ = scope.post_message(&serde_json::to_string(&status).unwrap_or_default().into());
+            let _ = scope.post_message(&encode(&status));
         }
     };
     send(None);
     let mut slices = Slices::default();
     let listener = Closure::<dyn FnMut(MessageEvent)>::new(move |message: MessageEvent| {
-        let task = serde_json::from_str::<Option<Task>>(&message.data().as_string().unwrap_or_default());
-        send(Some(match task {
-            Ok(task) => slices.run(task.as_ref(), SLICE_MS),
-            Err(_) => Status::failed("The search did not understand its task.".to_owned()),
+        send(Some(match decode::<Option<Task>>(&message.data()) {
+            Some(task) => slices.run(task.as_ref(), SLICE_MS),
+            None => Status::failed("The search did not understand its task.".to_owned()),
         }));
     });
     scope.set_onmessage(Some(listener.as_ref().unchecked_ref()));
