@@ -53,7 +53,7 @@ pub use questions::longest_safe::{ExaminedLength, HarmfulFault, LongestSafe, Lon
 pub use questions::odds::{Odds, OddsSearch};
 pub use questions::other_faults::{BreakingRun, OtherFaultSearch};
 pub use questions::playground::{
-    Attempt, AttemptOutcome, PLAYGROUND, PlaygroundGoal, RepairCard, RepairSearch,
+    Attempt, AttemptOutcome, PLAYGROUND, PlaygroundGoal, RepairCard, RepairSearch, UnneededCardSearch,
 };
 pub use questions::promise::check_expectations;
 pub use questions::safety::{Safety, SafetySearch};

@@ -27,7 +27,7 @@ async fn drop_fault(page: &Page, pointer: Pointer, fault: &str, lane: &str) {
 
 #[test]
 fn all_five_goals_are_reached_by_mouse_and_by_touch() {
-    for (pointer, (width, height)) in [(Pointer::Mouse, (1366, 768)), (Pointer::Finger, (390, 844))] {
+    for (pointer, (width, height)) in [(Pointer::Mouse, (1366, 768)), (Pointer::Finger, (390, 720))] {
         in_browser("playground", Site::of(dist()), async move |page| {
             page.open("").await;
             page.resize(width, height).await;
@@ -52,11 +52,15 @@ fn all_five_goals_are_reached_by_mouse_and_by_touch() {
                 assert_eq!(page.strings(FIND_MISPLACED, vec![]).await, [""; 0]);
                 page.click("#playground-on").await;
             }
+            page.watch_work().await;
             repairs_billing(&page).await;
             repairs_the_provider(&page).await;
             assert_eq!(page.attrs("#playground .goals .done", "data-goal").await.len(), 5);
             page.click("#playground-on").await;
             assert_eq!(page.texts("#playground-summary li").await.len(), 5);
+            let names_etcd =
+                async || page.texts("#playground-unneeded").await.concat().contains("renewals and etcd");
+            page.wait_for("the unneeded cards", &true, names_etcd).await;
             assert_eq!(findings(&page).await, [""; 0]);
             page.click("#playground-own").await;
             page.element("#new[open]").await;
@@ -64,14 +68,40 @@ fn all_five_goals_are_reached_by_mouse_and_by_touch() {
     }
 }
 
-/// Switches a card, and waits for an attack whose id has this word.
-async fn is_defeated_after(page: &Page, card: &str, kind: &str) {
+async fn switch_on(page: &Page, card: &str) {
     page.click(&format!("[data-card='{card}']")).await;
     page.element(&format!("[data-card='{card}'][aria-checked='true']")).await;
+}
+
+async fn attack_again(page: &Page) {
+    page.click("#attack.main:not([hidden])").await;
+}
+
+/// Switches on a card that stops the attack on the screen. That attack stays, and reaches no goal.
+async fn stops_attack_with(page: &Page, card: &str) {
+    let attack = page.attrs("[data-fault]", "data-fault").await;
+    switch_on(page, card).await;
+    page.element("#attack.main").await;
+    page.becomes_idle().await;
+    assert_eq!(page.attrs("[data-fault]", "data-fault").await, attack);
+    assert_eq!(page.texts("#playground-done, #verdict.bad, #verdict.good").await, [""; 0]);
+}
+
+/// Checks that the first screen has all lanes, so that no pinned copy of the store covers a worker.
+async fn has_lanes_in_view(page: &Page) {
+    page.run("scrollTo(0, 0)", vec![]).await;
+    wait_two_frames(page).await;
+    let script = "const isInView = (caption) => caption.getBoundingClientRect().bottom < innerHeight;
+        return [...document.querySelectorAll('.caption')].every(isInView) && !document.querySelector('.pinned:not([hidden])')";
+    page.shown("all lanes", script).await;
+}
+
+/// Waits for an attack whose id has this word.
+async fn is_defeated_by(page: &Page, kind: &str) {
     page.says_part("Your repair fails").await;
     let has_attack =
         async || page.attrs("[data-fault]", "data-fault").await.iter().all(|id| id.contains(kind));
-    page.wait_for(card, &true, has_attack).await;
+    page.wait_for(kind, &true, has_attack).await;
     page.element("#verdict.bad").await;
     assert_eq!(page.texts("#playground-done").await, [""; 0]);
 }
@@ -80,12 +110,21 @@ async fn repairs_billing(page: &Page) {
     is_at_goal(page, "repair").await;
     page.says_part("charged twice").await;
     assert_eq!(page.attrs("[data-card]", "data-card").await.len(), 6);
-    is_defeated_after(page, "Fence", "pause").await;
+    has_lanes_in_view(page).await;
+    switch_on(page, "Fence").await;
+    is_defeated_by(page, "pause").await;
     assert_eq!(findings(page).await, [""; 0]);
     assert_eq!(page.strings(FIND_MISPLACED, vec![]).await, [""; 0]);
-    is_defeated_after(page, "RaiseFirst", "crash").await;
-    page.click("[data-card='Etcd']").await;
+    stops_attack_with(page, "RaiseFirst").await;
+    page.says_part("rejected").await;
+    attack_again(page).await;
+    is_defeated_by(page, "crash").await;
+    has_lanes_in_view(page).await;
+    stops_attack_with(page, "Etcd").await;
+    attack_again(page).await;
     page.element("#playground-done").await;
+    page.says_part("rejected").await;
+    has_lanes_in_view(page).await;
     page.element("#verdict.good").await;
     page.click("#playground-on").await;
 }
@@ -93,8 +132,11 @@ async fn repairs_billing(page: &Page) {
 async fn repairs_the_provider(page: &Page) {
     is_at_goal(page, "provider").await;
     assert_eq!(page.attrs("[data-card]:disabled", "data-card").await, ["Fence", "RaiseFirst"]);
-    is_defeated_after(page, "Check", "slow-provider").await;
-    page.click("[data-card='IdempotencyKey']").await;
+    has_lanes_in_view(page).await;
+    switch_on(page, "Check").await;
+    is_defeated_by(page, "slow-provider").await;
+    stops_attack_with(page, "IdempotencyKey").await;
+    attack_again(page).await;
     page.element("#playground-done").await;
     page.element("#verdict.good").await;
 }
@@ -104,15 +146,16 @@ fn a_link_keeps_its_run_and_runs_judge_any_edit() {
     in_browser("playground-repair", Site::of(dist()), async |page| {
         page.open("#v=1&story=playground&tab=goal,repair").await;
         page.resize(1366, 768).await;
-        page.element("#show-attack:not([hidden])").await;
+        page.element("#verdict.warn #attack.main").await;
         page.shows_run_of("playground", None, &[]).await;
-        page.click("#show-attack").await;
+        attack_again(&page).await;
         page.element("#verdict.bad").await;
 
         page.open_tab("repair").await;
         page.click("#playground-settings summary").await;
         page.choose("#repair [data-path='store.billing.kind']", "external-api").await;
         page.fill("#repair [data-path='store.billing.idempotency.retention']", "24h").await;
+        attack_again(&page).await;
         page.element("#playground-done").await;
         page.element("#playground-tried").await;
         assert_eq!(findings(&page).await, [""; 0]);
@@ -122,12 +165,20 @@ fn a_link_keeps_its_run_and_runs_judge_any_edit() {
         )
         .await;
 
-        // The judgement is that of one repair, and its attack is a part of the same undo step.
-        page.fill("#repair [data-path='store.billing.idempotency.retention']", "1s").await;
-        page.element("#verdict.bad").await;
+        // The judgement is that of one repair.
+        page.fill("#repair [data-path='store.billing.idempotency.retention']", "10s").await;
+        page.element("#attack.main").await;
         assert_eq!(page.texts("#playground-done").await, [""; 0]);
         page.click("#undo").await;
         page.element("#playground-done").await;
+
+        // An attack is an undo step of its own.
+        page.click("#redo").await;
+        attack_again(&page).await;
+        page.element("#verdict.bad").await;
+        page.click("#undo").await;
+        page.element("#verdict.warn #attack.main").await;
+        assert_eq!(page.texts("#playground-done").await, [""; 0]);
     });
 }
 

@@ -1,12 +1,12 @@
 //! The playground's repairs and the judgement of an attempt, in words.
 
-use document::text::{possessive, rounded_length};
+use document::text::{join_words, possessive, rounded_length};
 use kernel::Span;
 use scenario::Run;
 
 use super::counterexample::runs;
 use crate::questions::playground::Defeat;
-use crate::{Attempt, AttemptOutcome, RepairCard};
+use crate::{Attempt, AttemptOutcome, RepairCard, UnneededCardSearch};
 
 impl RepairCard {
     /// Returns the name of the repair, as an instruction.
@@ -22,6 +22,19 @@ impl RepairCard {
         }
     }
 
+    /// Returns the name in two words, for a narrow screen.
+    pub const fn short_title(self) -> &'static str {
+        match self {
+            Self::Check => "Check lease",
+            Self::LongerLease => "Longer lease",
+            Self::Renewals => "Renew lease",
+            Self::Fence => "Add fence",
+            Self::RaiseFirst => "Raise fence",
+            Self::Etcd => "Use etcd",
+            Self::IdempotencyKey => "Send key",
+        }
+    }
+
     /// Returns a short sentence about what the repair does.
     pub const fn note(self) -> &'static str {
         match self {
@@ -33,6 +46,22 @@ impl RepairCard {
             Self::Etcd => "It forgets no token when a server fails.",
             Self::IdempotencyKey => "The provider recognizes a repeat.",
         }
+    }
+}
+
+impl UnneededCardSearch {
+    /// Returns the cards of the result in words, such as "the check and renewals".
+    pub fn names(&self) -> String {
+        let name = |card: &RepairCard| match card {
+            RepairCard::Check => "the check",
+            RepairCard::LongerLease => "the longer lease",
+            RepairCard::Renewals => "renewals",
+            RepairCard::Fence => "the fence",
+            RepairCard::RaiseFirst => "raising the fence",
+            RepairCard::Etcd => "etcd",
+            RepairCard::IdempotencyKey => "the idempotency key",
+        };
+        join_words(&self.result().iter().map(name).collect::<Vec<_>>(), "and")
     }
 }
 

@@ -7,5 +7,4 @@ mod counterexamples;
 mod fixes;
 mod other_faults;
 mod playground;
-mod repair_cards;
 mod sound_scenarios;

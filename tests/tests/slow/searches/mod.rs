@@ -6,3 +6,4 @@ mod lock_table;
 mod odds_table;
 mod pause_lengths;
 mod proven;
+mod repair_cards;

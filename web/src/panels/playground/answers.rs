@@ -60,7 +60,7 @@ fn withstood(session: Session, playground: Playground, lines: Lines) -> Lines {
             "Other attacks have not been tried."
         };
         let colour = if is_unsafe { Colour::Amber } else { Colour::Neutral };
-        return Lines { colour, ..answered(lines, format!("Nobody is charged twice in this run. {others}")) };
+        return Lines { colour, note: others.to_owned(), ..lines };
     };
     if report.is_charged_twice {
         return Lines {
@@ -84,24 +84,46 @@ fn answered(lines: Lines, cause: String) -> Lines {
     Lines { cause, ..lines }
 }
 
-/// The verdict's buttons at a repair.
+/// The next move at a repair.
+#[derive(Clone, Copy, PartialEq)]
+enum Action {
+    Attack,
+    Cancel,
+    Replay,
+}
+
+/// The verdict's button at a repair, and the progress of its search. One button has all actions, and so keeps the focus.
 #[component]
 pub(crate) fn AttackButtons() -> impl IntoView {
     let (playground, playback) = (Playground::from_context(), Playback::from_context());
-    let (repair, search) = (playground.repair, playground.repair.search);
-    let is_shown = move || playground.is_judged.get() && !playback.is_running.get();
-    let can_replay = move || is_shown() && repair.is_defeated.get();
-    let is_open = move || is_shown() && !repair.is_defeated.get();
-    let has_other = move || is_open() && repair.report().is_some_and(|report| report.is_charged_twice);
-    let lacks_result = move || is_open() && repair.report().is_none();
-    let start_or_cancel =
-        move |_| if untrack(|| search.is_running()) { search.cancel() } else { repair.attack() };
+    let (session, repair) = (Session::from_context(), playground.repair);
+    let action = move || {
+        if !playground.is_judged.get() || playback.is_running.get() {
+            return None;
+        }
+        if repair.search.is_running() {
+            return Some(Action::Cancel);
+        }
+        let run = session.run.get();
+        if run.verdict.duplicates == 0 && repair.report().is_none_or(|report| report.is_charged_twice) {
+            return Some(Action::Attack);
+        }
+        (!run.topology.faults.is_empty()).then_some(Action::Replay)
+    };
+    let press = move |_| match untrack(action) {
+        Some(Action::Attack) => repair.attack(),
+        Some(Action::Cancel) => repair.search.cancel(),
+        Some(Action::Replay) => playback.play_again(),
+        None => {}
+    };
+    let label = move || match action() {
+        Some(Action::Attack) | None => "Attack again",
+        Some(Action::Cancel) => "Cancel",
+        Some(Action::Replay) => "Replay the attack",
+    };
     view! {
-        <button id="replay-attack" type="button" class="chip" hidden=move || !can_replay() on:click=move |_| playback.play_again()>"Replay the attack"</button>
-        <button id="show-attack" type="button" class="chip" hidden=move || !has_other() on:click=move |_| repair.show_attack()>"Show the attack"</button>
-        <span id="playground-progress" class="hint" hidden=move || !lacks_result()>{move || search.progress.get()}</span>
-        <button id="playground-judge" type="button" class="chip" hidden=move || !lacks_result() on:click=start_or_cancel>
-            {move || if search.is_running() { "Cancel" } else { "Break it" }}
-        </button>
+        <span id="playground-progress" class="hint" hidden=move || action() != Some(Action::Cancel)>{move || repair.search.progress.get()}</span>
+        <button id="attack" type="button" class="chip" class:main=move || action() == Some(Action::Attack) hidden=move || action().is_none()
+            on:click=press>{label}</button>
     }
 }

@@ -53,7 +53,7 @@ fn Cards() -> impl IntoView {
         view! {
             <button type="button" class="repair-card" role="checkbox" data-card=format!("{card:?}") disabled=!is_allowed
                 aria-checked=move || is_on().to_string() on:click=move |_| playground.switch(card, !untrack(is_on))>
-                <b>{card.title()}</b>" "<small>{unbroken(note)}</small>
+                <span class="short">{card.short_title()}" "</span><b>{card.title()}</b>" "<small>{unbroken(note)}</small>
             </button>
         }
     };

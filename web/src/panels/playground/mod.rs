@@ -48,9 +48,13 @@ pub(crate) fn GoalBar(new: NewDialog) -> impl IntoView {
     let task = move || {
         let goal = playground.goal();
         let (id, lead, text) = if is_reached.get() {
-            (Some("playground-done"), "✓ Done. ".to_owned(), goal.explanation)
+            let text = match playground.unneeded.names(playground.place.get()) {
+                Some(cards) => format!("Not needed here: {cards}."),
+                None => goal.explanation.to_owned(),
+            };
+            (Some("playground-done"), "✓ Done. ".to_owned(), text)
         } else {
-            (None, format!("Goal {}: ", playground.place.get() + 1), goal.task)
+            (None, format!("Goal {}: ", playground.place.get() + 1), goal.task.to_owned())
         };
         view! { <span id=id><b>{lead}</b>{text}</span> }
     };

@@ -1,4 +1,4 @@
-//! The end of the playground: what each repair stops, and where to go next.
+//! The end of the playground: what each repair stops, the cards that were not needed, and where to go next.
 
 use explore::{PLAYGROUND, PlaygroundGoal};
 use leptos::prelude::*;
@@ -6,6 +6,7 @@ use leptos::task::spawn_local;
 
 use crate::panels::learn::ESSAY;
 use crate::panels::new_scenario::NewDialog;
+use crate::state::lesson::Playground;
 use crate::ui::dialog::{Dialog, DialogHandle};
 use crate::ui::download::copied;
 
@@ -46,9 +47,15 @@ pub(super) fn Summary(handle: DialogHandle, new: NewDialog) -> impl IntoView {
             });
         });
     };
+    let unneeded = Playground::from_context().unneeded;
+    let of_goal = move |goal: usize| {
+        Some(format!("In goal {}, you did not need {}. ", goal + 1, unneeded.names(goal)?))
+    };
+    let unneeded_cards = move || (0..PlaygroundGoal::ALL.len()).filter_map(of_goal).collect::<String>();
     view! {
         <Dialog id="playground-summary" title="What each repair stops" handle>
             <ul>{LESSONS.map(|(repair, effect)| view! { <li><b>{repair}</b>{effect}</li> })}</ul>
+            <p id="playground-unneeded" aria-live="polite">{unneeded_cards}</p>
             <div class="chips">
                 <button id="playground-own" type="button" class="chip main" on:click=describe>"Describe your own system"</button>
                 <a class="chip" href=ESSAY>"Read the essay"</a>

@@ -7,6 +7,7 @@
 mod playground;
 mod progress;
 mod repair;
+mod unneeded;
 
 use document::Document;
 use document::model::LessonStep;

@@ -5,6 +5,7 @@ use explore::{PLAYGROUND, PlaygroundGoal, RepairCard};
 use leptos::prelude::*;
 
 use super::repair::Repair;
+use super::unneeded::UnneededCards;
 use super::{Answer, Lesson};
 use crate::state::session::{Choice, Session};
 use crate::state::tab::Tab;
@@ -29,6 +30,7 @@ pub(crate) struct Playground {
     /// True if a card is on that the current goal does not begin with.
     pub(crate) has_added_card: Memo<bool>,
     pub(crate) repair: Repair,
+    pub(crate) unneeded: UnneededCards,
 }
 
 impl Playground {
@@ -50,7 +52,7 @@ impl Playground {
             };
             goal.cards.iter().any(is_added)
         });
-        let repair = Repair::new(session, lesson.tabs, is_judged);
+        let repair = Repair::new(session, is_judged);
         let is_reached = Memo::new(move |last: Option<&bool>| {
             let goal = PlaygroundGoal::ALL[place.get()];
             if !is_open.get() || session.progress.get().is_some() {
@@ -74,10 +76,16 @@ impl Playground {
             is_judged,
             has_added_card,
             repair,
+            unneeded: UnneededCards::new(),
         };
         Effect::new(move || {
             if is_reached.get() {
                 lesson.answer(Answer::Done);
+            }
+        });
+        Effect::new(move || {
+            if is_reached.get() && is_at_repair.get() {
+                playground.unneeded.examine(place.get(), repair.subject.read().to_toml());
             }
         });
         Effect::new(move || {
@@ -106,7 +114,7 @@ impl Playground {
         if self.goal().prepare(&mut document).is_ok() {
             self.session.overwrite(&document);
             self.session.fit();
-            self.repair.settle();
+            self.repair.mark_as_opened();
         }
     }
 

@@ -1,5 +1,5 @@
 //! The attacks on the user's repair of the playground. The fault in the document is the first attack. If it charges nobody
-//! twice, a search looks for another one.
+//! twice, it stays on the screen until the user asks a search for another one.
 
 use document::Document;
 use explore::RepairSearch;
@@ -7,7 +7,6 @@ use leptos::prelude::*;
 
 use crate::state::search::{AttemptReport, Report, Task, UserSearch};
 use crate::state::session::{Session, ValidDocument};
-use crate::state::tab::{OpenTab, Tab};
 use crate::ui::shared::Shared;
 
 /// The result of a search.
@@ -15,7 +14,7 @@ use crate::ui::shared::Shared;
 struct Judgement {
     subject: Document,
     report: AttemptReport,
-    /// The open document when the search ended.
+    /// The open document at the end of the search, with its attack if the user has asked for that.
     shown: Shared<ValidDocument>,
 }
 
@@ -24,23 +23,21 @@ pub(crate) struct Repair {
     session: Session,
     pub(crate) search: UserSearch,
     /// The document without its attack.
-    subject: Memo<Document>,
+    pub(super) subject: Memo<Document>,
     /// True if the open run charges a customer twice.
     pub(crate) is_defeated: Memo<bool>,
     latest: RwSignal<Option<Judgement>>,
-    /// The subject for which the user has seen an attack or has opened a link, and the number of openings then. The search
-    /// replaces the faults only after the next change of the repair.
-    settled: StoredValue<Option<(u32, Document)>>,
+    /// The subject of the latest link or saved scenario, after the number of its opening.
+    opened: StoredValue<Option<(u32, Document)>>,
 }
 
 impl Repair {
-    /// Attacks each new repair while `is_wanted`.
-    pub(super) fn new(session: Session, tabs: OpenTab, is_wanted: Memo<bool>) -> Self {
+    /// While `is_wanted`, judges the repair of each opened document. That document keeps its faults.
+    pub(super) fn new(session: Session, is_wanted: Memo<bool>) -> Self {
         let subject = Memo::new(move |_| RepairSearch::subject(&session.document.read().document));
         let is_defeated = Memo::new(move |_| session.live_run.read().verdict.duplicates > 0);
-        let (latest, settled) = (RwSignal::new(None), StoredValue::new(None));
-        let repair =
-            Self { session, search: UserSearch::new(session), subject, is_defeated, latest, settled };
+        let (latest, opened) = (RwSignal::new(None), StoredValue::new(None));
+        let repair = Self { session, search: UserSearch::new(session), subject, is_defeated, latest, opened };
         Effect::new(move || {
             if !is_wanted.get() {
                 return repair.search.cancel();
@@ -50,25 +47,31 @@ impl Repair {
             if session.is_dragging.get() || session.progress.read().is_some() {
                 return;
             }
-            let is_opened = settled.read_value().as_ref().is_none_or(|(known, _)| *known != openings);
-            // A new fault would replace the text that the user is typing.
-            if is_opened || is_defeated.get() || tabs.tab.get_untracked() == Tab::Editor {
-                repair.settle();
+            if opened.read_value().as_ref().is_none_or(|(known, _)| *known != openings) {
+                repair.mark_as_opened();
             }
-            if is_defeated.get() {
-                return;
+            let is_as_opened =
+                opened.read_value().as_ref().is_some_and(|(_, first)| *first == *subject.read());
+            if is_as_opened && !is_defeated.get() && untrack(|| repair.report()).is_none() {
+                repair.judge(|_, _| {});
             }
-            untrack(|| if repair.report().is_some() { repair.answer_change() } else { repair.attack() });
         });
         repair
     }
 
-    pub(super) fn settle(self) {
-        self.settled.set_value(Some((self.session.openings.get_untracked(), self.subject.get_untracked())));
+    pub(super) fn mark_as_opened(self) {
+        self.opened.set_value(Some((self.session.openings.get_untracked(), self.subject.get_untracked())));
     }
 
-    /// Starts the search.
+    /// Shows an attack that defeats the repair. If the search finds none, shows one that the repair stops.
     pub(crate) fn attack(self) {
+        match untrack(|| self.report()) {
+            Some(report) => self.show_attack(&report),
+            None => self.judge(Self::show_attack),
+        }
+    }
+
+    fn judge(self, on_report: fn(Self, &AttemptReport)) {
         let subject = self.subject.get_untracked();
         self.search.run(Task::Repair { document: subject.to_toml() }, move |report| {
             let report = match report {
@@ -76,36 +79,18 @@ impl Repair {
                 Report::Failed(why) => AttemptReport { sentence: why, ..AttemptReport::default() },
                 _ => return,
             };
+            on_report(self, &report);
             let shown = self.session.document.get_untracked();
             self.latest.set(Some(Judgement { subject: subject.clone(), report, shown }));
-            untrack(|| self.answer_change());
         });
     }
 
-    /// Shows the attack that the search has found, as a part of the user's change.
-    fn answer_change(self) {
-        if self.settled.read_value().as_ref().is_some_and(|(_, subject)| *subject == *self.subject.read()) {
-            return;
-        }
-        self.settle();
-        if let Some((document, fault)) = self.found() {
-            self.session.overwrite(&document);
-            self.session.select_fault(Some(fault));
+    /// Replaces the document's faults with the attack of a report, as one undo step.
+    fn show_attack(self, report: &AttemptReport) {
+        if let Some(Ok(document)) = report.document.as_deref().map(Document::parse) {
+            self.session.replace(&document, report.fault.clone());
             self.session.fit();
         }
-    }
-
-    /// Replaces the document's faults with the attack that the search has found.
-    pub(crate) fn show_attack(self) {
-        if let Some((document, fault)) = untrack(|| self.found()) {
-            self.session.replace(&document, Some(fault));
-            self.session.fit();
-        }
-    }
-
-    fn found(self) -> Option<(Document, String)> {
-        let AttemptReport { document, fault, .. } = self.report()?;
-        Document::parse(&document?).ok().zip(fault)
     }
 
     /// Returns the result of the search for the open repair.

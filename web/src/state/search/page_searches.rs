@@ -5,7 +5,7 @@ use document::text::count;
 use document::{Document, Problems};
 use explore::{
     AttemptOutcome, Bounds, CellSearch, CounterexampleSearch, Fix, FixSearch, Fixes, LockFault, LockTable,
-    RemedyLines, RepairSearch, SearchAnswer,
+    PlaygroundGoal, RemedyLines, RepairSearch, SearchAnswer, UnneededCardSearch,
 };
 use scenario::link::Link;
 use scenario::listing::{Assumption, assumptions, changed_lines};
@@ -45,6 +45,9 @@ pub(super) fn begin(task: &Task) -> Result<Box<dyn Search>, String> {
             Box::new((search.with_budget(COUNTEREXAMPLE_STEPS), document))
         }
         Task::Repair { document } => Box::new(RepairSearch::new(&parse(document)?).map_err(text)?),
+        Task::UnneededCards { document, goal } => Box::new(
+            UnneededCardSearch::new(&parse(document)?, PlaygroundGoal::ALL[*goal].cards).map_err(text)?,
+        ),
         Task::Figure { link, control, app } => {
             let mut options = Options::default();
             (options.control, options.app) = (Some(control.clone()), app.clone());
@@ -125,15 +128,32 @@ impl Search for RepairSearch {
 
     fn report(&mut self, moment: Moment) -> Option<Report> {
         let attempt = (moment == Moment::End).then(|| self.result())?;
+        let is_repaired = attempt.outcome == AttemptOutcome::Repaired;
+        let attack = if is_repaired {
+            self.stopped_attack()
+        } else {
+            attempt.fault.clone().map(|fault| (attempt.document.clone(), fault))
+        };
+        let (document, fault) = attack.map(|(document, fault)| (document.to_toml(), fault)).unzip();
         Some(Report::Attempt(AttemptReport {
-            is_repaired: attempt.outcome == AttemptOutcome::Repaired,
+            is_repaired,
             is_charged_twice: attempt.outcome == AttemptOutcome::ChargedTwice,
             sentence: attempt.sentence(),
             tried: attempt.tried(),
             remaining: attempt.remaining(),
-            document: Some(attempt.document.to_toml()),
-            fault: attempt.fault,
+            document,
+            fault,
         }))
+    }
+}
+
+impl Search for UnneededCardSearch {
+    fn step(&mut self, _: f64) -> bool {
+        self.advance(1)
+    }
+
+    fn report(&mut self, moment: Moment) -> Option<Report> {
+        (moment == Moment::End).then(|| Report::UnneededCards(self.names()))
     }
 }
 

@@ -112,6 +112,7 @@ fn begin(task: &Task) -> Result<Box<dyn Search>, String> {
         | Task::Assumptions { .. }
         | Task::Counterexample { .. }
         | Task::Repair { .. }
+        | Task::UnneededCards { .. }
         | Task::Figure { .. }
         | Task::LockCell { .. } => {
             return PAGE_SEARCHES.get().ok_or("A figure does not have this search.")?(task);

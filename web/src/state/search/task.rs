@@ -28,6 +28,8 @@ pub(crate) enum Task {
     Counterexample { document: String, faults: usize },
     /// The judgement of an attempt to repair the playground.
     Repair { document: String },
+    /// The cards that a repair does not need, of the goal with this index.
+    UnneededCards { document: String, goal: usize },
     /// The tolerances of the lock's settings.
     Tolerances { document: String },
     /// Settings that meet a goal.
@@ -98,6 +100,8 @@ pub(crate) enum Report {
         fault: Option<String>,
     },
     Attempt(AttemptReport),
+    /// Their names; empty if there are none.
+    UnneededCards(String),
     Sheet(Sheet),
     Advice(Advice),
     TradeOff(Vec<CurvePoint>),

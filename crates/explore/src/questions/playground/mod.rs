@@ -4,6 +4,8 @@ mod cards;
 mod defeat;
 mod goals;
 mod repair;
+mod stopped_attack;
+mod unneeded;
 
 use document::model::{Fault, FaultKind, Scenario, StoreKind};
 use document::{Document, Problem};
@@ -12,6 +14,7 @@ use scenario::{Run, Trial};
 pub use self::cards::RepairCard;
 pub(crate) use self::defeat::Defeat;
 pub use self::repair::{Attempt, AttemptOutcome, RepairSearch};
+pub use self::unneeded::UnneededCardSearch;
 
 /// Name of the playground's story.
 pub const PLAYGROUND: &str = "playground";

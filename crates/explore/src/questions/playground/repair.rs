@@ -155,6 +155,12 @@ impl RepairSearch {
         }
         Attempt { search: Some(answer), other_violations: search.other_violations(), ..attempt }
     }
+
+    /// Returns a document in whose run the store rejects a charge or recognizes its key, and nothing is damaged, with the
+    /// id of its fault. Simulates pauses of the holder and of the store to find it.
+    pub fn stopped_attack(&self) -> Option<(Document, String)> {
+        super::stopped_attack::find(&self.attempt.document, &self.search.as_ref()?.survey().entries)
+    }
 }
 
 /// Lengthens the run to its last write, because the search starts faults only within the run.
@@ -167,7 +173,7 @@ fn cover_writes(document: &mut Document, scenario: &Scenario, facts: &Facts) -> 
 }
 
 /// Returns the customer whom a request charges.
-const fn customer(kind: WriteKind) -> Option<u32> {
+pub(super) const fn customer(kind: WriteKind) -> Option<u32> {
     match kind {
         WriteKind::Item { item, effects: 1.. } => Some(item),
         _ => None,

@@ -5,15 +5,21 @@ use document::{Document, Dur};
 use explore::RepairCard::{Check, Etcd, Fence, IdempotencyKey, LongerLease, RaiseFirst, Renewals};
 use explore::{
     Attempt, AttemptOutcome, CommonFault, Placement, PlaygroundGoal, RepairCard, RepairSearch,
-    add_common_fault,
+    UnneededCardSearch, add_common_fault,
 };
 use kernel::{SimTime, Span};
+use scenario::facts::IncidentKind;
+use scenario::{Run, simulate};
 
-use crate::common::run;
+use crate::sampling::is_deep;
 
 const FENCE_GOAL: PlaygroundGoal = PlaygroundGoal::ALL[3];
 const PROVIDER_GOAL: PlaygroundGoal = PlaygroundGoal::ALL[4];
 const FULL_REPAIR: [RepairCard; 3] = [Fence, RaiseFirst, Etcd];
+
+fn run(document: &Document) -> Run {
+    simulate(&document.scenario().unwrap())
+}
 
 /// Returns the goal's first document, with its attack, and with exactly these cards.
 fn with_cards(goal: PlaygroundGoal, cards: &[RepairCard]) -> Document {
@@ -35,15 +41,14 @@ fn combinations(goal: PlaygroundGoal) -> Vec<Vec<RepairCard>> {
 }
 
 /// Judges every combination that must fail, and the smallest and the largest repair. Each repair takes a whole search,
-/// so those between them are judged only by `cargo xtask test laws`, which sets `FENCEPOST_SHARE`.
+/// so those between them are judged only by `cargo xtask test laws`.
 fn judges_combinations(goal: PlaygroundGoal, count: usize, needed: &[RepairCard]) {
     assert_eq!(combinations(goal).len(), count);
-    let is_deep = std::env::var_os("FENCEPOST_SHARE").is_some();
     let most = combinations(goal).iter().map(Vec::len).max().unwrap();
     for cards in combinations(goal) {
         let is_repair = needed.iter().all(|card| cards.contains(card));
         let is_between = needed.len() < cards.len() && cards.len() < most;
-        if is_repair && is_between && !is_deep {
+        if is_repair && is_between && !is_deep() {
             continue;
         }
         let mut search = RepairSearch::new(&RepairSearch::subject(&with_cards(goal, &cards))).unwrap();
@@ -69,6 +74,43 @@ fn only_a_fence_that_is_raised_first_with_tokens_from_etcd_repairs_billing() {
 #[test]
 fn only_a_key_repairs_the_provider() {
     judges_combinations(PROVIDER_GOAL, 32, &[IdempotencyKey]);
+}
+
+#[test]
+fn every_repair_has_a_picture_in_which_the_store_stops_a_charge() {
+    for (goal, needed) in [(FENCE_GOAL, &FULL_REPAIR[..]), (PROVIDER_GOAL, &[IdempotencyKey])] {
+        for cards in combinations(goal).iter().filter(|cards| needed.iter().all(|card| cards.contains(card)))
+        {
+            let repair = RepairSearch::subject(&with_cards(goal, cards));
+            let found = RepairSearch::new(&repair).unwrap().stopped_attack();
+            let (document, _) = found.unwrap_or_else(|| panic!("{cards:?}"));
+            assert_eq!(RepairSearch::subject(&document), repair, "{cards:?}");
+            let run = run(&document).explained();
+            assert_eq!((run.verdict.duplicates, run.assessment.is_unsafe), (0, false), "{cards:?}");
+            let stopped = if goal == FENCE_GOAL {
+                run.facts.writes.iter().find(|write| write.stale && !write.accepted).map(|write| write.at)
+            } else {
+                let mut incidents = run.facts.incidents.iter();
+                incidents.find(|each| matches!(each.what, IncidentKind::Replayed { .. })).map(|each| each.at)
+            };
+            println!("DBG {cards:?} {:?} {:?}", document.get("fault"), run.banner(scenario::Move::Opened));
+            assert!(stopped.is_some_and(|at| (run.focus.from..=run.focus.to).contains(&at)), "{cards:?}");
+        }
+    }
+}
+
+fn unneeded(goal: PlaygroundGoal, cards: &[RepairCard]) -> Vec<RepairCard> {
+    let repair = RepairSearch::subject(&with_cards(goal, cards));
+    let mut search = UnneededCardSearch::new(&repair, goal.cards).unwrap();
+    while !search.advance(100) {}
+    search.result().to_vec()
+}
+
+#[test]
+fn the_unneeded_cards_are_those_outside_the_smallest_repair() {
+    assert_eq!(unneeded(FENCE_GOAL, FENCE_GOAL.cards), [Check, LongerLease, Renewals]);
+    assert_eq!(unneeded(FENCE_GOAL, &FULL_REPAIR), []);
+    assert_eq!(unneeded(PROVIDER_GOAL, &[Renewals, Etcd, IdempotencyKey]), [Renewals, Etcd]);
 }
 
 #[test]
