@@ -351,6 +351,17 @@ async fn share_offers_a_figure_an_animation_and_a_picture(page: &Page) {
     page.shown("the reason", "return document.querySelector('#figure-said').textContent.includes('ttl')")
         .await;
     page.element("#copy-figure:disabled").await;
+    let frame = page.value("#frame-html").await;
+    copies("#copy-frame", json!(frame)).await;
+    let parse = "return [...new DOMParser().parseFromString(arguments[0], 'text/html').body.children]
+        .flatMap(frame => [frame.title, ...frame.getAttribute('src').split('#')])";
+    let [frame_title, file, fragment] = &page.strings(parse, vec![frame.into()]).await[..] else {
+        panic!("the HTML is not one frame with a link");
+    };
+    assert_eq!(frame_title, title);
+    assert_eq!(Link::parse(fragment).unwrap().document().unwrap(), document);
+    page.click("#save-page").await;
+    page.wait_for(file, &false, async || downloads.read(file).is_empty()).await;
     page.click("#share-embed-close").await;
 
     page.click_in_menu(MENU, "#picture-open").await;

@@ -1,20 +1,23 @@
-//! The dialog "Embed": a figure with one control, with a preview.
+//! The dialog "Embed": a figure with one control, with a preview, and a frame with the whole page.
 
 use ::figure::controls;
 use document::text::capitalised;
 use leptos::prelude::*;
+use timeline::svg::escaped;
 
-use super::{ShareDialog, copy, file, save};
+use super::file::File;
+use super::{ShareDialog, copy, file, save, taker};
 use crate::browser::address;
 use crate::state::search::{Report, Task, UserSearch};
 use crate::state::session::Session;
+use crate::state::tab::OpenTab;
 use crate::ui::dialog::DialogHandle;
 use crate::ui::options::Options;
 use crate::ui::theme::Theme;
 
 #[component]
 pub(super) fn EmbedDialog(handle: DialogHandle) -> impl IntoView {
-    view! { <ShareDialog id="share-embed" title="Embed" handle><FigureSection /></ShareDialog> }
+    view! { <ShareDialog id="share-embed" title="Embed" handle><FigureSection /><LiveSection /></ShareDialog> }
 }
 
 #[component]
@@ -80,6 +83,39 @@ fn FigureSection() -> impl IntoView {
                 </label>
             </div>
             <p id="figure-said" class="hint status" role="status">{status}</p>
+        </section>
+    }
+}
+
+/// A frame with this page. Readers cannot reach a local page, so its frame has the saved file.
+#[component]
+fn LiveSection() -> impl IntoView {
+    let session = Session::from_context();
+    let (public, name) = (address::public(), file::name(session, File::Html.extension()));
+    let can_save = public.is_none() && file::can_save_page();
+    let hint = if public.is_some() {
+        "The frame loads this page.".to_owned()
+    } else if can_save {
+        format!("This page is local. Save it, and put {name} next to your page.")
+    } else {
+        format!("This page is local. Copy its file next to your page, as {name}.")
+    };
+    let source = format!("{}#{}", public.unwrap_or(name), address::link(session, OpenTab::from_context()));
+    let html = format!(
+        r#"<iframe title="{}" src="{}" width="100%" height="800" loading="lazy"></iframe>"#,
+        escaped(&session.document.read_untracked().scenario.title),
+        escaped(&source)
+    );
+    let (shown, take) = (html.clone(), taker(File::Html));
+    view! {
+        <section>
+            <h3>"A live figure, in which readers add and drag faults"</h3>
+            <div class="chips">
+                <button id="copy-frame" class="chip" type="button" on:click=move |_| copy(session, html.clone(), "HTML")>"Copy iframe"</button>
+                <button id="save-page" class="chip" type="button" hidden=!can_save on:click=move |_| take(false)>"Save page"</button>
+                <input id="frame-html" type="text" aria-label="HTML of the frame" readonly value=shown />
+            </div>
+            <p class="hint">{hint}</p>
         </section>
     }
 }
