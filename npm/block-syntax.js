@@ -17,6 +17,7 @@
 
 /** Options that are attributes of the element. */
 export const ATTRIBUTES = [
+  "add-faults",
   "app",
   "at",
   "caption",

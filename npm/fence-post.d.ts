@@ -54,6 +54,8 @@ export interface FencePostAttributes {
   app?: string;
   /** Instant such as `4s`: hides the verdict and everything after it until `reveal()`. */
   "hide-after"?: string;
+  /** Adds the buttons Pause, Clock skew and Failover, which readers can drag onto a lane, and Remove. */
+  "add-faults"?: boolean | "" | "true" | "false";
   /** Adds "Now", the picture of the system at the playhead. */
   now?: boolean | "" | "true" | "false";
   /** Adds the lock's settings and their tolerances. The value can be a goal: "outage:30s,takeover:90s". */

@@ -103,6 +103,7 @@ const BASE_STYLE = `
 export class FencePost extends (globalThis.HTMLElement ?? Object) {
   static observedAttributes = [
     ...LINK_PARTS, ...CONTROL_OPTIONS, "link", "document", "theme", "height", "hide-after", "now", "tune",
+    "add-faults",
   ];
 
   #figure;
@@ -177,6 +178,7 @@ export class FencePost extends (globalThis.HTMLElement ?? Object) {
     else if (name === "hide-after") this.#hide();
     else if (name === "now") this.#showNow();
     else if (name === "tune") this.#showTune();
+    else if (name === "add-faults") this.#showPalette();
     else this.#update();
   }
 
@@ -286,13 +288,20 @@ export class FencePost extends (globalThis.HTMLElement ?? Object) {
   }
 
   /** Frameworks write a boolean attribute that is off as "false". */
+  #isOn(name) {
+    return ![null, "false"].includes(this.getAttribute(name));
+  }
+
   #showNow() {
-    this.#figure?.show_now(![null, "false"].includes(this.getAttribute("now")));
+    this.#figure?.show_now(this.#isOn("now"));
+  }
+
+  #showPalette() {
+    this.#figure?.show_palette(this.#isOn("add-faults"));
   }
 
   #showTune() {
-    const goal = this.getAttribute("tune");
-    this.#figure?.show_tune([null, "false"].includes(goal) ? undefined : goal);
+    this.#figure?.show_tune(this.#isOn("tune") ? this.getAttribute("tune") : undefined);
   }
 
   #call(call) {
@@ -387,6 +396,7 @@ export class FencePost extends (globalThis.HTMLElement ?? Object) {
       this.#hide();
       this.#showNow();
       this.#showTune();
+      this.#showPalette();
       this.#figureListeners = new AbortController();
       frames.watchColours(() => this.#setTheme(), this.#figureListeners.signal);
       this.#runCalls();
@@ -532,6 +542,7 @@ class Controlled {
   hide_after() {}
   show_now() {}
   show_tune() {}
+  show_palette() {}
 }
 
 /** Returns `value` as a finite number. Throws a `TypeError` if it is none or is below `min`. */

@@ -87,6 +87,7 @@ test("valid blocks without a control stay", () => {
   for (const text of [
     "variant=unfenced&story=billing",
     "https://example.org/#v=1&story=billing",
+    'add-faults = "true"\nbilling',
     "hide-after = '4s' # a question\nbilling",
     `moral = "A key of an earlier release."\n${DOCUMENT}`,
     `about = """\nfile\ncontrol = "fence"\n"""\n${DOCUMENT}`,

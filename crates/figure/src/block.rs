@@ -5,8 +5,19 @@ use scenario::link::Link;
 use crate::{Drawing, Drawn, Figure, Files, Options};
 
 /// Options of a block besides those of [`Options`].
-const OTHER_OPTIONS: [&str; 10] =
-    ["variant", "at", "fault", "hide-after", "now", "tune", "theme", "height", "loading", "file"];
+const OTHER_OPTIONS: [&str; 11] = [
+    "variant",
+    "at",
+    "fault",
+    "add-faults",
+    "hide-after",
+    "now",
+    "tune",
+    "theme",
+    "height",
+    "loading",
+    "file",
+];
 
 /// The text of a code block, in its parts.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

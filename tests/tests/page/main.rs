@@ -40,6 +40,7 @@ mod explanation;
 mod exports;
 mod faults;
 mod fence;
+mod figure_faults;
 mod figures;
 mod first_use;
 mod fixes;

@@ -56,6 +56,11 @@ impl Figure {
         self.0.show_now(is_shown);
     }
 
+    /// Shows or hides the buttons that add a fault.
+    pub fn show_palette(&self, is_shown: bool) {
+        self.0.show_palette(is_shown);
+    }
+
     /// Shows the settings and their tolerances, with a goal if the text has one. `undefined` hides them.
     pub fn show_tune(&self, goal: Option<String>) {
         self.0.show_tune(goal.as_deref());

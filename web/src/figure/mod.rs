@@ -131,6 +131,11 @@ impl Figure {
         self.parts.shows_now.set(is_shown);
     }
 
+    /// Shows or hides the buttons that add a fault.
+    pub fn show_palette(&self, is_shown: bool) {
+        self.parts.shows_palette.set(is_shown);
+    }
+
     /// Shows the settings and their tolerances, and searches for a goal such as `outage:30s` if the text has one.
     /// `None` hides them.
     pub fn show_tune(&self, goal: Option<&str>) {

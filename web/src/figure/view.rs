@@ -7,6 +7,7 @@ use web_sys::HtmlElement;
 use super::host_events::HostEvents;
 use crate::browser::keys;
 use crate::panels::events::Events;
+use crate::panels::faults::FigurePalette;
 use crate::panels::fence::FenceSwitch;
 use crate::panels::legend::Legend;
 use crate::panels::now::Now;
@@ -36,6 +37,7 @@ pub(super) struct Handles {
     pub(super) playback: Playback,
     pub(super) theme: RwSignal<Theme>,
     pub(super) shows_now: RwSignal<bool>,
+    pub(super) shows_palette: RwSignal<bool>,
     pub(super) shows_tune: RwSignal<bool>,
     pub(super) tuner: Tuner,
     /// True once the reader has clicked the figure, or the host page has asked for its verdict.
@@ -88,6 +90,7 @@ pub(super) fn figure(
     provide_context(tuner);
     let is_tune = Memo::new(move |_| shows_tune.get());
     let shows_other_faults = RwSignal::new(false);
+    let shows_palette = RwSignal::new(false);
     let pressed = move |event: ev::KeyboardEvent| keys::pressed(&event, session, playback, zoom, None);
     let seen = view! {
         <div class="figure-parts" class:asking=move || session.hides_result() on:keydown=pressed
@@ -95,6 +98,7 @@ pub(super) fn figure(
             <Verdict open_other_faults=move || shows_other_faults.update(|shows| *shows = !*shows)><FenceSwitch /></Verdict>
             <Show when=move || shows_other_faults.get()><OtherFaultsDetails /></Show>
             <Rejection />
+            <Show when=move || shows_palette.get()><FigurePalette /></Show>
             <div class="figure-pictures" node_ref=pictures>
                 <div class="figure-timeline" style:min-height=move || held_height.get().map(px).unwrap_or_default()>
                     <Timeline main=true />
@@ -126,7 +130,7 @@ pub(super) fn figure(
             </div>
         </div>
     };
-    (Handles { session, playback, theme, shows_now, shows_tune, tuner, is_used }, seen)
+    (Handles { session, playback, theme, shows_now, shows_palette, shows_tune, tuner, is_used }, seen)
 }
 
 /// Link that opens the figure's document on the full page.

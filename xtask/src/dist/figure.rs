@@ -26,12 +26,13 @@ const PROGRAM: Wasm = Wasm {
 };
 
 /// Parts of the style sheet, in order.
-const STYLES: [&str; 12] = [
+const STYLES: [&str; 13] = [
     "styles/figure.css",
     "tokens.css",
     "styles/base.css",
     "styles/controls.css",
     "styles/verdict.css",
+    "styles/faults.css",
     "styles/timeline.css",
     "styles/now.css",
     "styles/events.css",

@@ -5,5 +5,5 @@ mod palette;
 mod selected;
 
 pub(super) use list::FaultList;
-pub(crate) use palette::Palette;
+pub(crate) use palette::{FigurePalette, Palette};
 pub(crate) use selected::SelectedFault;

@@ -6,6 +6,7 @@ use leptos::ev::{self, MouseEvent, PointerEvent};
 use leptos::prelude::*;
 use timeline::{FaultFamily, Hue};
 
+use super::selected::RemoveButton;
 use crate::state::session::{Session, WithFault};
 use crate::timeline::{DropPoint, DropPreview, TimelineContext};
 use crate::ui::menu::Menu;
@@ -26,6 +27,19 @@ pub(crate) fn Palette() -> impl IntoView {
             <span class="hint">"Drag in"</span>
             {CommonFault::ALL.map(|fault| view! { <CommonChip fault /> }).into_iter().collect_view()}
             <Menu id="all-faults" label="More"><AllKinds /></Menu>
+        </div>
+    }
+}
+
+/// The faults that the reader of an embedded figure can add, and the button that removes one.
+#[component]
+pub(crate) fn FigurePalette() -> impl IntoView {
+    let faults = [CommonFault::Pause, CommonFault::ClockSkew, CommonFault::Failover];
+    view! {
+        <div class="palette" role="group" aria-label="Add or remove a fault">
+            <span class="hint">"Drag in"</span>
+            {faults.map(|fault| view! { <CommonChip fault /> }).into_iter().collect_view()}
+            <RemoveButton />
         </div>
     }
 }

@@ -66,14 +66,26 @@ fn numbers(fault: &Fault) -> Vec<(&'static str, String)> {
 }
 
 #[component]
-fn Numbers(id: Memo<String>, fault: Memo<Option<Fault>>) -> impl IntoView {
-    let session = Session::from_context();
-    let all = Memo::new(move |_| fault.read().as_ref().map_or_else(Vec::new, numbers));
-    let ctx = TimelineContext::from_context();
+pub(super) fn RemoveButton() -> impl IntoView {
+    let (session, ctx) = (Session::from_context(), TimelineContext::from_context());
+    // After an undo, the selected fault may no longer exist.
+    let selected =
+        move || session.selected_fault.get().filter(|id| session.document.read().fault_ids().contains(id));
     let remove = move |_| {
-        session.remove_fault(&id.get_untracked());
-        ctx.focus_playhead();
+        if let Some(id) = untrack(selected) {
+            session.remove_fault(&id);
+            ctx.focus_playhead();
+        }
     };
+    view! {
+        <button id="remove-fault" type="button" class="chip" title="Remove the selected fault" disabled=move || selected().is_none()
+            on:click=remove>"Remove"</button>
+    }
+}
+
+#[component]
+fn Numbers(id: Memo<String>, fault: Memo<Option<Fault>>) -> impl IntoView {
+    let all = Memo::new(move |_| fault.read().as_ref().map_or_else(Vec::new, numbers));
     let noun = title_of(fault);
     let title =
         move || noun.get().map(|noun| noun.replacen("the ", "The ", usize::from(noun.starts_with("the "))));
@@ -81,7 +93,7 @@ fn Numbers(id: Memo<String>, fault: Memo<Option<Fault>>) -> impl IntoView {
         <div class="selected-numbers" role="group" aria-label="Selected fault">
             <b title=title>{title}</b>
             <For each=move || all.get() key=Clone::clone let((key, label))><Number id fault key label /></For>
-            <button id="remove-fault" type="button" class="chip" on:click=remove>"Remove"</button>
+            <RemoveButton />
         </div>
     }
 }

@@ -1,0 +1,90 @@
+//! Readers add faults to a figure with the attribute `add-faults`, and remove them.
+
+use document::Document;
+use document::model::{FaultKind, Scenario};
+use fantoccini::actions::{InputSource as _, KeyAction, KeyActions};
+use fantoccini::key::Key;
+use scenario::simulate;
+
+use crate::accessibility::findings;
+use crate::appearance::wait_two_frames;
+use crate::driver::in_browser;
+use crate::embeds::{go, html, place_in, shows_run_of, text_in};
+use crate::input::Pointer;
+use crate::page::Page;
+
+/// A story without faults, whose lock service has replicas.
+const STORY: &str = "playground";
+const FIGURE: &str = "document.querySelector('fence-post')";
+
+/// Waits until the figure has exactly these faults, and returns its scenario.
+async fn has_faults(page: &Page, kinds: &[FaultKind]) -> Scenario {
+    let scenario = async || {
+        let text = page.run(&format!("return {FIGURE}.document"), vec![]).await;
+        Document::parse(text.as_str().unwrap()).unwrap().scenario().unwrap()
+    };
+    let shown = async || scenario().await.fault.iter().map(|fault| fault.kind()).collect();
+    page.wait_for("the faults", &kinds.to_vec(), shown).await;
+    wait_two_frames(page).await;
+    scenario().await
+}
+
+async fn set_attribute(page: &Page, value: &str, is_on: bool) {
+    page.run(&format!("{FIGURE}.setAttribute('add-faults', '{value}')"), vec![]).await;
+    page.wait_for("the buttons", &is_on, async || !text_in(page, 0, ".palette").await.is_empty()).await;
+}
+
+async fn drags_in_and_removes_each_fault(page: &Page, pointer: Pointer) {
+    for (fault, lane, kind) in [
+        ("pause", ".caption:not(.lock)", FaultKind::Pause),
+        ("clock-skew", ".caption.lock", FaultKind::ClockJump),
+        ("failover", ".caption.lock", FaultKind::Failover),
+    ] {
+        let lane = place_in(page, 0, lane).await;
+        let chip = place_in(page, 0, &format!("[data-add='{fault}']")).await.middle();
+        page.press(pointer, chip).await;
+        page.move_pointer(pointer, chip, (lane.x + lane.w + 40.0, lane.middle().1), 6).await;
+        page.release(pointer).await;
+        let run = simulate(&has_faults(page, &[kind]).await).explained();
+        let headline = run.banner(scenario::Move::Opened).headline;
+        let shown = async || text_in(page, 0, ".verdict-sentence").await.replace('\u{a0}', " ");
+        page.wait_for(fault, &headline, shown).await;
+        page.press(pointer, place_in(page, 0, "#remove-fault").await.middle()).await;
+        page.release(pointer).await;
+        has_faults(page, &[]).await;
+    }
+}
+
+async fn press_key(page: &Page, key: Key) {
+    let value = key.into();
+    let keys =
+        KeyActions::new("keys".to_owned()).then(KeyAction::Down { value }).then(KeyAction::Up { value });
+    page.client.perform_actions(keys).await.expect("the browser takes the key");
+}
+
+#[test]
+fn faults_are_added_and_removed_by_mouse_touch_and_keyboard() {
+    in_browser("figure-faults", html(), async |page| {
+        go(&page, "").await;
+        let add = format!(
+            "document.body.innerHTML = '<main><h1>Locks</h1><fence-post story={STORY}></fence-post></main>'"
+        );
+        page.run(&add, vec![]).await;
+        shows_run_of(&page, 0, STORY, None, &[]).await;
+        assert_eq!(text_in(&page, 0, ".palette").await, "");
+        set_attribute(&page, "", true).await;
+        assert_eq!(findings(&page).await, [""; 0]);
+        drags_in_and_removes_each_fault(&page, Pointer::Mouse).await;
+
+        page.run(&format!("{FIGURE}.shadowRoot.querySelector('[data-add=pause]').focus()"), vec![]).await;
+        press_key(&page, Key::Enter).await;
+        has_faults(&page, &[FaultKind::Pause]).await;
+        press_key(&page, Key::Delete).await;
+        has_faults(&page, &[]).await;
+
+        page.resize(390, 1200).await;
+        wait_two_frames(&page).await;
+        drags_in_and_removes_each_fault(&page, Pointer::Finger).await;
+        set_attribute(&page, "false", false).await;
+    });
+}
