@@ -2,6 +2,7 @@
 //! grants. A picture draws and names them.
 
 mod clocks;
+mod elections;
 mod holds;
 mod replication;
 mod stores;
@@ -29,6 +30,8 @@ pub enum MarkSubject {
     Write(usize, WriteRole),
     /// An event in the life of a lease.
     Lease(usize, LeaseEvent),
+    /// An event in the election that begins this leader term.
+    Election(usize, ElectionEvent),
     /// The worker's program ends, but this belief goes on.
     Unreleased(usize),
     /// A reading of the process's wrong clock decides something. A host has at most one such mark.
@@ -90,6 +93,16 @@ pub enum LeaseEvent {
     Vacant,
 }
 
+/// Event in an election.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum ElectionEvent {
+    /// The winner hears from the previous leader for the last time before its campaign.
+    LastHeartbeat,
+    /// A server sends the vote that completes the majority.
+    DecidingVote,
+}
+
 /// Maximum number of marks of a kind that no step leads to. More would repeat the point.
 const EXAMPLES: usize = 2;
 
@@ -102,6 +115,7 @@ pub(crate) fn marks(run: &Run) -> Vec<FocusMark> {
     marks.stores();
     marks.replication();
     marks.clocks();
+    marks.election();
     kernel::order::by_key(&mut marks.all, |mark| mark.at);
     marks.all
 }

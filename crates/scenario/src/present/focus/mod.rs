@@ -11,7 +11,7 @@ use kernel::{ProcessId, SimTime};
 
 pub use self::faults::{FaultDifference, FaultEffect};
 pub(crate) use self::marks::marks;
-pub use self::marks::{FocusMark, IncidentRole, LeaseEvent, MarkSubject, WriteRole};
+pub use self::marks::{ElectionEvent, FocusMark, IncidentRole, LeaseEvent, MarkSubject, WriteRole};
 pub use self::processes::active_processes;
 pub use crate::explain::roles::FaultRole;
 use crate::explain::steps;

@@ -75,7 +75,7 @@ impl<'a> Flight<'a> {
 }
 
 /// Returns the vote that caused the note of a new leader.
-fn vote_behind(run: &Run, note: RecordId) -> Option<&Record<SimTypes>> {
+pub(crate) fn vote_behind(run: &Run, note: RecordId) -> Option<&Record<SimTypes>> {
     let note = run.trace.get(note)?;
     let causes = std::iter::successors(Some(note), |record| run.trace.get(record.cause));
     let sent = causes.take(8).find(|record| record.process != note.process)?;

@@ -23,6 +23,7 @@ use crate::present::run::Run;
 use document::model::{FaultKind, Shape};
 use document::text::instant;
 
+pub(crate) use flights::vote_behind;
 pub use flights::{deciding_instant, step};
 pub use lines::time_left;
 pub use model::*;

@@ -8,7 +8,7 @@ use locks::{Peer, etcd, redis_replicated};
 use raft::Message;
 
 use super::{LeaseEvent, MarkSubject, Marks};
-use crate::judge::facts::{Ending, LeaderTerm, Lease};
+use crate::judge::facts::{Clocks, Ending, LeaderTerm, Lease};
 use crate::world::topology::Group;
 
 /// Number of records before a grant that are searched for the confirmations of its log entry.
@@ -68,7 +68,7 @@ impl<'a> Marks<'a> {
         let is_open = |lease: &Lease| {
             lease.granted < term.from && lease.ended.is_none_or(|(ended, _)| ended >= term.from)
         };
-        let takes_part = |lease: &Lease| run.focus.steps.iter().any(|step| step.process == lease.worker);
+        let takes_part = |lease: &Lease| run.focus.processes.contains(&lease.worker);
         let index = run.facts.leases.iter().rposition(|lease| is_open(lease) && takes_part(lease))?;
         let lease = &run.facts.leases[index];
         let (from, grant) = (run.trace.get(lease.record)?.process, lease.record.index()?);
@@ -87,13 +87,15 @@ impl<'a> Marks<'a> {
     /// Adds the first state with the grant that reached the next primary, or its absence.
     fn replica(&mut self, Inherited { index, lease, from, term, records, grant }: Inherited<'_>, lag: Span) {
         let trace = &self.run.trace;
+        // Heartbeats repeat an older state for as long as the lag holds the grant back.
+        let due = Clocks::new(trace).after(self.run.topology.host_of(from), lease.granted, lag);
         let is_copy = |record: &&Record<SimTypes>| {
             let is_arrival = matches!(record.what, RecordKind::Input(InputKind::Message));
             is_arrival
                 && record.process == term.process
                 && trace
                     .get(record.cause)
-                    .is_some_and(|sent| sent.process == from && sent.at >= lease.granted && sends_state(sent))
+                    .is_some_and(|sent| sent.process == from && sent.at >= due && sends_state(sent))
         };
         let own_term =
             self.run.facts.leader_terms.iter().rfind(|own| own.process == from && own.from <= lease.granted);
@@ -101,7 +103,7 @@ impl<'a> Marks<'a> {
         let is_lost = lease.ended == Some((term.from, Ending::Forgotten));
         let (at, event) = match records[grant..].iter().find(is_copy) {
             Some(copy) if !is_lost => (copy.at, LeaseEvent::Copied { from }),
-            None if is_lost => ((lease.granted + lag).min(last_chance), LeaseEvent::NotCopied { from }),
+            None if is_lost => (due.min(last_chance), LeaseEvent::NotCopied { from }),
             Some(_) | None => return,
         };
         self.add(at, term.process, MarkSubject::Lease(index, event));

@@ -1,0 +1,46 @@
+//! Marks for the messages that begin and decide an election.
+
+use kernel::{InputKind, RecordKind, SimTime};
+
+use super::{ElectionEvent, MarkSubject, Marks};
+use crate::judge::facts::LeaderTerm;
+use crate::present::system::vote_behind;
+
+impl Marks<'_> {
+    /// Marks the election that is a step, or else the first one in the range.
+    pub(super) fn election(&mut self) {
+        let run = self.run;
+        let terms = run.facts.leader_terms.iter().enumerate();
+        let in_range = terms.filter(|(_, term)| (run.focus.from..=run.focus.to).contains(&term.from));
+        let is_step = |term: &LeaderTerm| {
+            run.focus.steps.iter().any(|step| (step.process, step.at) == (term.process, term.from))
+        };
+        let elections =
+            in_range.filter_map(|(index, term)| Some((index, term, vote_behind(run, term.record)?)));
+        let Some((index, term, vote)) = elections.min_by_key(|(_, term, _)| !is_step(term)) else {
+            return;
+        };
+        self.add(vote.at, vote.process, MarkSubject::Election(index, ElectionEvent::DecidingVote));
+        if let Some(at) = self.last_heartbeat(index, term) {
+            self.add(at, term.process, MarkSubject::Election(index, ElectionEvent::LastHeartbeat));
+        }
+    }
+
+    /// Returns the last time before its campaign at which the winner of a term heard from the previous leader.
+    fn last_heartbeat(&self, index: usize, term: &LeaderTerm) -> Option<SimTime> {
+        let (facts, trace) = (&self.run.facts, &self.run.trace);
+        let previous = facts.leader_terms[..index].last()?;
+        let campaign =
+            facts.campaigns.iter().rfind(|one| one.process == term.process && one.from <= term.from)?;
+        let during_previous = trace.records().get(previous.record.index()?..term.record.index()?)?;
+        let arrival = during_previous.iter().rfind(|record| {
+            record.process == term.process
+                && record.at <= campaign.from
+                && matches!(record.what, RecordKind::Input(InputKind::Message))
+                && trace.get(record.cause).is_some_and(|sent| {
+                    sent.process == previous.process && previous.until.is_none_or(|until| sent.at <= until)
+                })
+        })?;
+        Some(arrival.at)
+    }
+}
