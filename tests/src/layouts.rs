@@ -7,10 +7,10 @@ pub fn texts(layout: &Layout) -> Vec<&str> {
 }
 
 pub fn bars(layout: &Layout) -> Vec<Rect> {
-    let terms = layout.leader_terms.iter().map(|band| band.rect);
+    let roles = layout.roles().map(|bar| bar.rect);
     let leases = layout.leases.iter().map(|bar| bar.rect).chain(layout.data.iter().map(|bar| bar.rect));
     let candidates = layout.candidates.iter().map(|bar| bar.rect);
-    terms.chain(leases).chain(candidates).chain(layout.beliefs.iter().map(|piece| piece.rect)).collect()
+    roles.chain(leases).chain(candidates).chain(layout.beliefs.iter().map(|piece| piece.rect)).collect()
 }
 
 pub fn label_defects(layout: &Layout) -> Vec<String> {
@@ -18,8 +18,10 @@ pub fn label_defects(layout: &Layout) -> Vec<String> {
     let picture = Rect { x: 0.0, y: 0.0, w: layout.options.width, h: layout.height }.grown(0.01, 0.01);
     let labels =
         layout.labels.iter().map(|label| (label.text.clone(), label.area(layout.options.type_scale)));
-    let all: Vec<(String, Rect)> =
-        labels.chain(layout.ticks.iter().map(|tick| layout.tick_label(tick))).collect();
+    let ticks = layout.ticks.iter().map(|tick| layout.tick_label(tick));
+    let readings =
+        layout.clocks.iter().flat_map(|line| line.readings()).map(|one| (one.text.clone(), one.area));
+    let all: Vec<(String, Rect)> = labels.chain(ticks).chain(readings).collect();
     for (nth, (text, area)) in all.iter().enumerate() {
         if !picture.contains(Point { x: area.x, y: area.y })
             || !picture.contains(Point { x: area.right(), y: area.bottom() })

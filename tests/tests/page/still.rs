@@ -137,9 +137,7 @@ async fn drop_fault(page: &Page, kind: &str, places: &mut Places) {
     let Seen { before, after, run, fault, .. } = gesture(page, Host::Page, chip.middle(), to, false).await;
 
     let block = place_of(&after, &fault);
-    let is_jump = run.scenario.fault.last().unwrap().kind().is_instant();
-    let start = if is_jump { block.middle().0 } else { block.x };
-    assert!((start - to.0).abs() < SNAP, "{block:?}, dropped at {to:?}");
+    assert!((block.x - to.0).abs() < SNAP, "{block:?}, dropped at {to:?}");
     let without_servers = |look: &Value| {
         let mut names = look["names"].as_array().unwrap().clone();
         names.retain(|name| run.topology.group(Group::LockService).all(|server| *name != *server.name));

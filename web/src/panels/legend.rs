@@ -8,15 +8,17 @@ use crate::ui::terms::TERMS;
 type Shape = &'static [(&'static str, &'static str)];
 
 #[rustfmt::skip]
-const SHAPES: [(Shape, &str); 23] = [
+const SHAPES: [(Shape, &str); 24] = [
     (&[("ink", "M9 8a7 7 0 1 0 14 0a7 7 0 1 0-14 0"), ("on", "M14 6l2-2v8")],
         "a step of the explanation; Why has its sentence"),
     (&[("wash", "M0 2h30v12h-30z"), ("ink", "M27.5 3h4v10h-4z"), ("line", "M9 10v4M18 10v4")],
         "lease that the lock service has granted. Drag its end to change the lease. Each tick is a renewal"),
-    (&[("dots", "M2 1l18 8"), ("wash", "M20 3h9v12h-9z"), ("own", "M20 3h2v12h-2z")],
-        "a copy of a grant reaches another server"),
-    (&[("band", "M0 3h32v10h-32z"), ("accent", "M0 3h2.5v10h-2.5z")],
-        "leader of the lock service, with its term"),
+    (&[("leader", "M0 3h12v10h-12z"), ("bad", "M12 3h9v10h-9z"), ("follower", "M21 3h11v10h-11z")],
+        "role of a server: leader or primary; replaced, but it has not stepped down; follower or replica"),
+    (&[("line", "M1 2l8 8M17 2l9 9"), ("own", "M13 14l-8-2 6-6z"), ("cross", "M23 8l7 7M30 8l-7 7")],
+        "the copy of a lock reaches another server, or is lost"),
+    (&[("election", "M0 14h20V4zM26.2 15V7H23l4-6 4 6h-3.2v8z")],
+        "a follower gets no heartbeat, and its timer runs out; the vote that gives it a majority"),
     (&[("own", "M0 2h32v12h-32z")],
         "the worker believes that it holds the lock, with this token. Pale if no step talks about it"),
     (&[("past", "M1 2.5h30v11h-30z"), ("line", "M6 13l8-10M14 13l8-10M22 13l8-10")],
@@ -49,9 +51,9 @@ const SHAPES: [(Shape, &str); 23] = [
         "fault that changes no grant and no write"),
     (&[("without", "M16 0v16")],
         "first difference from the run without the selected fault"),
-    (&[("skew", "M0 13h8V7l16-4h8"), ("skew", "M21 3.5a3 3 0 1 0 6 0a3 3 0 1 0-6 0")],
-        "clock skew: the clock's offset over time. Drag it sideways for its start, up or down for the size of a jump or the rate of a drift"),
-    (&[("band", "M0 1h10v6h-10z"), ("gap", "M10 0h12v16h-12z"), ("band", "M22 9h10v6h-10z")],
+    (&[("skew", "M1 4h30v10h-30zM6 4v4M11 4v4M21 4v4")],
+        "a wrong clock with its own readings; the filled one decides. Drag a skew sideways for its start, and up or down for its size"),
+    (&[("leader", "M0 1h10v6h-10z"), ("gap", "M10 0h12v16h-12z"), ("leader", "M22 9h10v6h-10z")],
         "failover: the time without a leader, until the election, promotion or restart"),
     (&[("safe", "M0 8h32"), ("harm", "M9 3v10M22 3v10")],
         "what the selected fault does, for every start time: damage is red, a rejected stale write green, unfinished work yellow. Pale if the run has that outcome without the fault, too. The frame marks the current start"),

@@ -96,8 +96,13 @@ pub(super) fn Picture() -> impl IntoView {
     let spot = move || {
         let (layout, step) = (ctx.layout.read(), session.pointed_step.get());
         let badge = layout.steps.iter().find(|badge| Some(badge.step) == step).map(|badge| badge.area());
-        let subject = session.lesson_subject.get().filter(|_| ctx.is_main && !session.is_edited());
-        badge.or_else(|| subject.and_then(|(process, at)| layout.spot(&ctx.run.read().topology, process, at)))
+        badge.or_else(|| {
+            let (process, at) = session.lesson_subject.get()?;
+            if !ctx.is_main || session.is_edited() {
+                return None;
+            }
+            layout.spot(&ctx.run.read().topology, process, at)
+        })
     };
     let half_handle = move |layout: &Layout| {
         let of_text = (4.0 * fixed_seconds(session.at()).len() as f64 + 8.0).max(36.0);

@@ -1,4 +1,4 @@
-//! Layout of leader terms, beliefs (a worker holds the lock, as far as it knows) and waits.
+//! Layout of beliefs (a worker holds the lock, as far as it knows) and waits.
 
 use document::model::{FaultKind, Shape};
 use kernel::SimTime;
@@ -7,13 +7,12 @@ use scenario::focus::MarkSubject;
 
 use crate::build::builder::LayoutBuilder;
 use crate::model::{
-    BeliefPiece, BeliefState, Detail, Hue, LabelStyle, Lane, LeaderTermBand, LeaseBar, LeaseTick,
-    LeaseTickKind, Point, Rect, Scene, StepBadge, WaitLine,
+    BeliefPiece, BeliefState, Detail, Hue, LabelStyle, Lane, LeaseBar, LeaseTick, LeaseTickKind, Point, Rect,
+    Scene, StepBadge, WaitLine,
 };
 use crate::placement::{HALF_LINE, Obstacle, beside, centred, inside};
 
 pub(crate) fn add(builder: &mut LayoutBuilder<'_>) {
-    leader_terms(builder);
     let scene = builder.scene;
     for (nth, belief) in scene.facts.beliefs.iter().enumerate() {
         let until = belief.ended.map_or(scene.end, |(at, _)| at);
@@ -31,27 +30,10 @@ pub(crate) const LEASE: u8 = 200;
 const WAIT: u8 = 201;
 const BELIEF: u8 = 202;
 
-fn leader_terms(builder: &mut LayoutBuilder<'_>) {
-    for leader_term in &builder.scene.facts.leader_terms {
-        let until = leader_term.until.unwrap_or(builder.scene.end);
-        let (Some((lane_index, lane)), Some((x0, x1))) =
-            (builder.lane(leader_term.process), builder.x_range(leader_term.from, until))
-        else {
-            continue;
-        };
-        let rect = server_bar(&lane, x0, x1);
-        builder.layout.leader_terms.push(LeaderTermBand { lane: lane_index, rect, term: leader_term.term });
-        let term = format!("term {}", leader_term.term);
-        let leader = format!("leader, {term}");
-        let has_terms = builder.scene.topology.shape != Shape::PrimaryWithReplicas;
-        let texts: &[&str] = if has_terms { &[&leader, &term] } else { &["primary"] };
-        builder.label(Hue::Service, 3).texts(LabelStyle::LeaderTerm, texts, &|width| inside(rect, width));
-    }
-}
-
 /// Returns the area of a bar in a server's lane.
 pub(crate) fn server_bar(lane: &Lane, x0: f64, x1: f64) -> Rect {
-    let margin = (lane.body.h * 0.15).round().max(3.0);
+    // Of the height that a label does not need, the arrows between the bars get most.
+    let margin = ((lane.body.h - HALF_LINE * 2.0) * 0.35).round().max(3.0);
     Rect::span(x0, lane.body.y + margin, x1, lane.body.bottom() - margin)
 }
 

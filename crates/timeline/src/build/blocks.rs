@@ -25,16 +25,11 @@ const POINT: f64 = 6.0;
 
 fn block(builder: &mut LayoutBuilder<'_>, nth: usize, period: &facts::Block) {
     let Some(planned) = builder.scene.topology.faults.get(usize::from(period.fault.0)) else { return };
-    let is_instant = planned.kind.is_instant();
-    let until = if is_instant { period.from } else { period.until.unwrap_or(builder.scene.end) };
-    let scale = builder.layout.scale;
-    if until < scale.from() || period.from > scale.to() {
-        return;
-    }
-    let xs = (scale.x_within(period.from), scale.x_within(until));
+    let Some(xs) = builder.fault_range(period) else { return };
+    let (is_instant, scale) = (planned.kind.is_instant(), builder.layout.scale);
     let first = builder.layout.pieces.len();
     let handle = match skewed_host(builder.scene, period) {
-        Some(host) => skews::fault(builder, host, period, planned, until),
+        Some(host) => skews::fault(builder, host, period, planned, xs),
         None => {
             in_rows(builder, nth, period, planned, xs);
             None

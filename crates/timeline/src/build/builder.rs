@@ -3,12 +3,13 @@
 use std::collections::BTreeSet;
 
 use kernel::{FaultId, ProcessId, SimTime};
-use scenario::facts::Facts;
+use scenario::facts::{Block, Facts};
 
 use crate::build::named_holds::NamedHolds;
 use crate::lanes::{Arrangement, Lanes, lanes};
 use crate::model::axis::LABEL_OVERHANG;
 use crate::model::options::Sizes;
+use crate::model::servers::ServerItems;
 use crate::model::{
     Captions, Detail, Hue, LabelStyle, Lane, Layout, LockLane, Mark, MarkKind, Options, Point, Rect, Scale,
     Scene, View, axis, text_width,
@@ -27,6 +28,7 @@ pub(crate) struct LayoutBuilder<'a> {
     pub(crate) lanes: Lanes,
     pub(crate) layout: Layout,
     pub(crate) named_holds: NamedHolds,
+    pub(crate) servers: ServerItems,
     /// Space for labels.
     pub(crate) space: Space,
     /// X coordinate at which bars end at the latest.
@@ -129,6 +131,7 @@ impl<'a> LayoutBuilder<'a> {
             arrangement,
             layout,
             named_holds: NamedHolds::of(scene),
+            servers: ServerItems::default(),
             requests: Vec::with_capacity(64),
             space,
             last_x: hidden_from.min(scale.right()).max(scale.left()),
@@ -158,6 +161,16 @@ impl<'a> LayoutBuilder<'a> {
             return None;
         }
         Some((scale.x_within(from), scale.x_within(until).min(self.last_x)))
+    }
+
+    /// Returns the x coordinates of a fault, clamped to the view; `None` if it is outside.
+    pub(crate) fn fault_range(&self, block: &Block) -> Option<(f64, f64)> {
+        let (scale, planned) =
+            (&self.layout.scale, self.scene.topology.faults.get(usize::from(block.fault.0))?);
+        let until =
+            if planned.kind.is_instant() { block.from } else { block.until.unwrap_or(self.scene.end) };
+        let is_in_view = scale.from() <= until && block.from <= scale.to();
+        is_in_view.then(|| (scale.x_within(block.from), scale.x_within(until)))
     }
 
     /// Returns the x coordinate of an instant; `None` if the instant is outside the view or after
@@ -223,9 +236,8 @@ impl<'a> LayoutBuilder<'a> {
 
     pub(super) fn occupy_bars(&mut self) {
         let Self { layout, space, .. } = self;
-        let terms = layout.leader_terms.iter().map(|band| band.rect);
         let leases = layout.leases.iter().map(|bar| bar.rect).chain(layout.data.iter().map(|bar| bar.rect));
-        for bar in terms.chain(leases).chain(layout.beliefs.iter().map(|piece| piece.rect)) {
+        for bar in leases.chain(layout.beliefs.iter().map(|piece| piece.rect)) {
             space.occupy(Obstacle::Bar, bar);
         }
     }

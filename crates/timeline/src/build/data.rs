@@ -23,14 +23,14 @@ pub(crate) fn add(builder: &mut LayoutBuilder<'_>, store: &StoreLane<'_>) {
         let is_damaged = builder.scene.is_damaged_by(write);
         let next = Some((write.worker, is_damaged));
         if next != last {
-            bar(builder, store, last, from, write.at);
+            bar(builder, store, last, from, write.at, is_damaged);
             (from, last) = (write.at, next);
         }
         if is_damaged && write.duplicates > 0 && has_lasting_damage(builder.scene, store) {
             break;
         }
     }
-    bar(builder, store, last, from, builder.scene.end);
+    bar(builder, store, last, from, builder.scene.end, false);
     if !duplicates(builder, store, &writes) {
         corruption(builder, store, &writes);
     }
@@ -43,6 +43,7 @@ fn bar(
     writer: Option<(ProcessId, bool)>,
     from: SimTime,
     until: SimTime,
+    precedes_damage: bool,
 ) {
     let Some((x0, x1)) = builder.x_range(from, until) else { return };
     let rect = Rect::span(x0, store.data.y, x1, store.data.bottom());
@@ -63,7 +64,8 @@ fn bar(
         Some(_) if is_pale || (is_damaged && has_lasting_damage(builder.scene, store)) => {}
         Some(name) => {
             let owner = possessive(name);
-            builder.label(hue, if is_damaged { 3 } else { 2 }).texts(
+            // The colour tells the writer. The name matters most for data that the next write damages.
+            builder.label(hue, if precedes_damage && !is_damaged { 2 } else { 3 }).texts(
                 LabelStyle::OnBar,
                 &[&format!("{owner} data"), &owner, name],
                 &within,

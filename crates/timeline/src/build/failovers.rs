@@ -1,24 +1,19 @@
-//! Layout of failovers: the time without a leader, the candidates, and what became of the leases.
+//! Layout of failovers: the time without a leader, and what became of the leases.
 
 use document::text::rounded_length;
 use kernel::SimTime;
 use scenario::Group;
 use scenario::facts::{Failover, LeaseFate, Succession, failovers};
 
-use crate::build::bars::server_bar;
 use crate::build::builder::LayoutBuilder;
-use crate::model::{CandidateBar, Detail, FailoverShade, FaultFamily, Hue, LabelStyle, Point, Rect};
-use crate::placement::{HALF_LINE, Obstacle, beside, centred};
-
-/// Minimum width of a candidate's bar. An election can take less than a millisecond.
-const CANDIDATE: f64 = 6.0;
+use crate::model::{Detail, FailoverShade, FaultFamily, LabelStyle, Point, Rect};
+use crate::placement::{HALF_LINE, beside};
 
 pub(crate) fn add(builder: &mut LayoutBuilder<'_>) {
     for failover in failovers(builder.scene.facts, builder.scene.topology) {
         shade(builder, &failover);
         leases(builder, &failover);
     }
-    candidates(builder);
 }
 
 fn shade(builder: &mut LayoutBuilder<'_>, failover: &Failover) {
@@ -67,24 +62,5 @@ fn leases(builder: &mut LayoutBuilder<'_>, failover: &Failover) {
         let (text, y) = (format!("{} {}", lease.noun(), fate.word()), lane.rect.centre().y);
         let positions = |width| beside(Rect::around(Point { x, y }, 1.0), width);
         builder.label(builder.hue(lease.worker), 1).texts(LabelStyle::LeaderTerm, &[&text], &positions);
-    }
-}
-
-fn candidates(builder: &mut LayoutBuilder<'_>) {
-    for campaign in &builder.scene.facts.campaigns {
-        let until = campaign.until.unwrap_or(builder.scene.end);
-        let (Some((index, lane)), Some((x0, x1))) =
-            (builder.lane(campaign.process), builder.x_range(campaign.from, until))
-        else {
-            continue;
-        };
-        // The bar grows to the left, because the band of the leader's term follows it.
-        let rect = server_bar(&lane, x0.min(x1 - CANDIDATE).max(lane.rect.x), x1);
-        builder.layout.candidates.push(CandidateBar { lane: index, rect });
-        builder.space.occupy(Obstacle::Bar, rect);
-        builder
-            .label(Hue::Service, 6)
-            .texts(LabelStyle::LeaderTerm, &["candidate"], &|width| centred(rect, width))
-            .texts(LabelStyle::Mark, &["candidate"], &|width| beside(rect, width));
     }
 }

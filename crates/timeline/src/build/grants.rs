@@ -2,14 +2,15 @@
 
 use document::limits::DURATION_MAX;
 use document::text::{possessive, rounded_length};
-use kernel::SimTime;
+use kernel::{SimTime, Span};
 use scenario::facts::{Deadline, DeadlineBy, Ending, GrantCopy, Lease};
+use scenario::focus::MarkSubject;
 use scenario::{FocusStep, Group, StepSubject};
 
 use crate::build::bars::{LEASE, server_bar};
 use crate::build::builder::LayoutBuilder;
 use crate::build::timing_handles;
-use crate::model::{Detail, Hue, LabelStyle, LeaseBar, LeaseTick, LeaseTickKind, Point, Rect};
+use crate::model::{Detail, Hue, LabelStyle, LeaseBar, LeaseTick, LeaseTickKind, Point, Rect, Scene};
 use crate::placement::{HALF_LINE, Obstacle, beside, inside, level};
 
 /// Number of later grants that are compared with a lease to find those that it overlaps.
@@ -81,6 +82,12 @@ fn lease(builder: &mut LayoutBuilder<'_>, index: usize, lease: &Lease, row: Rect
 fn name(builder: &mut LayoutBuilder<'_>, lease: &Lease, bar: Rect) {
     let (scene, hue) = (builder.scene, builder.hue(lease.worker));
     let worker = scene.topology.name(lease.worker);
+    // The word "lease" would suggest a leader lease.
+    if scene.topology.tokens_are_terms {
+        let texts = [&*format!("{} lock", possessive(worker)), worker];
+        builder.label(hue, 2).texts(LabelStyle::LeaderTerm, &texts, &|width| inside(bar, width));
+        return;
+    }
     let noun = if scene.terms.is_queue { "delivery" } else { lease.noun() };
     let short = format!("{} {noun}", possessive(worker));
     let copies = copies_of(builder, lease).filter(|copy| copy.from <= end(builder, lease)).count();
@@ -98,7 +105,7 @@ fn name(builder: &mut LayoutBuilder<'_>, lease: &Lease, bar: Rect) {
         [] => format!("{short}, no expiry"),
         [first] if first.until.since(first.set) >= DURATION_MAX => format!("{short}, no expiry"),
         [first] => {
-            format!("{short}, {}", rounded_length(first.until.since(first.set)))
+            format!("{short}, {}", rounded_length(intended_end(scene, first).since(first.set)))
         }
         [.., last] if rests_on(last) => {
             format!("{short}, valid for {}", rounded_length(last.until.since(last.set)))
@@ -110,6 +117,35 @@ fn name(builder: &mut LayoutBuilder<'_>, lease: &Lease, bar: Rect) {
     };
     let texts = [&*long, &short, worker];
     builder.label(hue, 2).texts(LabelStyle::LeaderTerm, &texts, &|width| inside(bar, width));
+}
+
+/// Returns the true time of a deadline, without the error of its server's clock if that decides.
+fn intended_end(scene: &Scene<'_>, deadline: &Deadline) -> SimTime {
+    let clock_decides = scene.marks().iter().any(|mark| {
+        matches!(mark.subject, MarkSubject::ClockReading { .. }) && mark.process == deadline.server
+    });
+    match scene.reading(scene.topology.host_of(deadline.server), deadline.set, deadline.on_wall) {
+        Some(set) if clock_decides => {
+            deadline.set + Span::from_micros((deadline.reading - set).max(0) as u64)
+        }
+        Some(_) | None => deadline.until,
+    }
+}
+
+/// Returns the distance of a lease's end from the intended one: "6 s early".
+fn deviation(scene: &Scene<'_>, lease: &Lease, how: Ending) -> Option<String> {
+    // A term ends with the next election, and not at a deadline.
+    if scene.topology.tokens_are_terms {
+        return None;
+    }
+    if how != Ending::Expired {
+        return lease.taken_early().map(|early| format!("{} early", rounded_length(early)));
+    }
+    let deadline = lease.deadlines.last()?;
+    let (actual, intended) = (deadline.until, intended_end(scene, deadline));
+    let (error, way) =
+        if actual < intended { (intended.since(actual), "early") } else { (actual.since(intended), "late") };
+    (error >= Span::from_millis(1)).then(|| format!("{} {way}", rounded_length(error)))
 }
 
 /// Names the end of a lease that is a step.
@@ -137,8 +173,8 @@ fn ending(builder: &mut LayoutBuilder<'_>, lease: &Lease, until: SimTime) {
         let y = lane.caption.y.min(lane.rect.y) - HALF_LINE - 1.0;
         let positions =
             |width| [beside(Rect::around(Point { x, y }, 9.0), width), level(x, y, width)].concat();
-        let early = lease.taken_early().map(|early| format!("{text} {} early", rounded_length(early)));
-        let texts: Vec<&str> = early.iter().map(String::as_str).chain([text]).collect();
+        let long = deviation(builder.scene, lease, how).map(|deviation| format!("{text} {deviation}"));
+        let texts: Vec<&str> = long.iter().map(String::as_str).chain([text]).collect();
         builder.label(Hue::Plain, 2).texts(LabelStyle::Stop, &texts, &positions);
     }
     left_copies(builder, lease, until);
@@ -218,29 +254,19 @@ fn left_copies(builder: &mut LayoutBuilder<'_>, lease: &Lease, ended: SimTime) {
         .texts(LabelStyle::LeaderTerm, &texts, &|width| inside(bar, width));
 }
 
-/// Says that the server which took over did not have a grant.
+/// Says that a server which has no roles came back without a grant. The bar of a new leader says that itself.
 fn missing_copy(builder: &mut LayoutBuilder<'_>, lease: &Lease, ended: SimTime) {
-    let (Some((_, Ending::Forgotten)), Some((_, lane)), Some(x)) =
-        (lease.ended, builder.lane(lease.ended_by), builder.x(ended))
-    else {
-        return;
-    };
-    let (topology, y) = (builder.scene.topology, lane.body.centre().y);
-    let text =
-        format!("{} lacks {} grant", topology.name(lease.ended_by), possessive(topology.name(lease.worker)));
-    let point = Rect::around(Point { x, y }, 2.0);
-    builder.space.occupy(Obstacle::Line, point);
-    let band = server_bar(&lane, x, builder.last_x);
-    let leads = builder
-        .scene
-        .facts
-        .leader_terms
-        .iter()
-        .any(|term| (term.process, term.from) == (lease.ended_by, ended));
-    let label = builder
-        .label(Hue::Service, 3)
-        .texts(LabelStyle::MarkHarmful, &[&text], &|width| beside(point, width));
-    if leads {
-        label.texts(LabelStyle::LeaderTerm, &[&format!("({text})")], &|width| inside(band, width));
+    let topology = builder.scene.topology;
+    if let Some((_, Ending::Forgotten)) = lease.ended
+        && !topology.shape.has_leader()
+        && let Some(((_, lane), x)) = builder.lane(lease.ended_by).zip(builder.x(ended))
+    {
+        let owner = possessive(topology.name(lease.worker));
+        let text = format!("{} lacks {owner} lock", topology.name(lease.ended_by));
+        let point = Rect::around(Point { x, y: lane.body.centre().y }, 2.0);
+        builder.space.occupy(Obstacle::Line, point);
+        builder
+            .label(Hue::Service, 3)
+            .texts(LabelStyle::MarkHarmful, &[&text], &|width| beside(point, width));
     }
 }

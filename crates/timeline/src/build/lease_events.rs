@@ -1,18 +1,14 @@
-//! Layout of the events of a lease that decide the outcome: its last renewal, its lock-delay, and its way to the
-//! next leader.
+//! Layout of the events of a lease that decide the outcome: its last renewal, and a time after it without a holder.
 
-use document::text::{possessive, rounded_length};
-use kernel::{ProcessId, SimTime};
+use document::text::rounded_length;
+use kernel::SimTime;
 use scenario::facts::Lease;
-use scenario::focus::{FocusMark, LeaseEvent, MarkSubject};
+use scenario::focus::{LeaseEvent, MarkSubject};
 
-use crate::build::bars::server_bar;
 use crate::build::builder::LayoutBuilder;
 use crate::model::{Captions, Hue, LabelStyle, LeaseBar, LeaseTick, LeaseTickKind, Point, Rect, WaitLine};
-use crate::placement::{HALF_LINE, Obstacle, beside, centred, inside};
+use crate::placement::{HALF_LINE, Obstacle, at_start, centred, inside};
 
-/// Width of the bar that stands for the arrival of a copy.
-const COPY: f64 = 9.0;
 /// Half the length of the line of a renewal, across the edge of its lease.
 const NOTCH: f64 = 4.0;
 /// Width that the overdue part of a lease needs for its name.
@@ -35,9 +31,6 @@ pub(crate) fn add(builder: &mut LayoutBuilder<'_>) {
                 builder.scene.end,
                 &["nobody takes over", "no holder"],
             ),
-            LeaseEvent::Copied { from } => copy(builder, lease, mark, from, true),
-            LeaseEvent::NotCopied { from } => copy(builder, lease, mark, from, false),
-            LeaseEvent::Vote { candidate } => vote(builder, lease, mark, candidate),
             _ => {}
         }
     }
@@ -86,7 +79,7 @@ fn last_renewal(builder: &mut LayoutBuilder<'_>, lease: &Lease, at: SimTime, unt
         .texts(LabelStyle::Stop, texts, &|width| {
             [x - 3.0, x - width / 2.0, x + 3.0 - width].map(|x| Point { x, y }).to_vec()
         })
-        .texts(LabelStyle::LeaderTerm, texts, &|width| inside(rest, width).into_iter().take(1).collect());
+        .texts(LabelStyle::LeaderTerm, texts, &|width| at_start(rest, width));
 }
 
 /// Marks a deadline that passes while the service keeps its record of the lease.
@@ -125,38 +118,4 @@ fn without_holder(
     builder.layout.waits.push(WaitLine { lane, x0, x1, y, hue: Hue::Plain });
     let above = Rect::span(x0, y - 2.0 * HALF_LINE, x1, y);
     builder.label(Hue::Plain, 2).texts(LabelStyle::Stop, texts, &|width| centred(above, width));
-}
-
-fn copy(builder: &mut LayoutBuilder<'_>, lease: &Lease, mark: &FocusMark, from: ProcessId, arrives: bool) {
-    let (Some((index, lane)), Some(x)) = (builder.lane(mark.process), builder.x(mark.at)) else { return };
-    let (hue, rect) = (builder.hue(lease.worker), server_bar(&lane, x, x + if arrives { COPY } else { 0.0 }));
-    if let (Some((_, source)), Some(start)) = (builder.lane(from), builder.x(lease.granted.min(mark.at))) {
-        let (start, end) = (Point { x: start, y: source.body.centre().y }, rect.centre());
-        builder.space.occupy_line(Obstacle::Line, start, end);
-        builder.layout.lease_ends.push((start, end));
-    }
-    let owner = possessive(builder.scene.topology.name(lease.worker));
-    let (style, long, short) = if arrives {
-        builder.layout.leases.push(LeaseBar { lane: index, rect, hue, token: lease.token, open: false });
-        (LabelStyle::ByBar, format!("copy of {owner} grant"), "copy")
-    } else {
-        tick(builder, index, LeaseTickKind::Deadline, hue, rect);
-        (LabelStyle::MarkHarmful, format!("{owner} grant never arrives"), "no copy")
-    };
-    builder
-        .label(hue, if arrives { 4 } else { 2 })
-        .texts(style, &[&long, short], &|width| beside(rect, width));
-}
-
-fn vote(builder: &mut LayoutBuilder<'_>, lease: &Lease, mark: &FocusMark, candidate: ProcessId) {
-    let (Some((index, lane)), Some(x)) = (builder.lane(mark.process), builder.x(mark.at)) else { return };
-    let (topology, line) = (builder.scene.topology, server_bar(&lane, x, x));
-    tick(builder, index, LeaseTickKind::Renewal, Hue::Service, line);
-    let short = format!("votes for {}", topology.name(candidate));
-    let long = format!("{short}, which has {} grant", possessive(topology.name(lease.worker)));
-    builder.label(Hue::Service, 2).texts(
-        LabelStyle::Stop,
-        &[&long, &format!("{short} (has the grant)"), &short, "votes"],
-        &|width| beside(line, width),
-    );
 }

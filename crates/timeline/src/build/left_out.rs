@@ -25,12 +25,12 @@ const HEIGHT: f64 = 24.0;
 const COMPACT_HEIGHT: f64 = 18.0;
 
 pub(crate) fn add(builder: &mut LayoutBuilder<'_>) {
-    if builder.scene.focus.is_none() {
-        return;
+    let has_switches = builder.scene.focus.is_some() && builder.scene.detail != Detail::Compact;
+    if builder.scene.focus.is_some() {
+        markers(builder);
     }
-    markers(builder);
-    if builder.scene.detail != Detail::Compact {
-        servers(builder);
+    servers(builder, has_switches);
+    if has_switches {
         others(builder);
     }
 }
@@ -45,8 +45,19 @@ fn folded(builder: &LayoutBuilder<'_>, are_servers: bool) -> Vec<ProcessId> {
     builder.lanes.folded.iter().copied().filter(|process| is_server(process) == are_servers).collect()
 }
 
-fn servers(builder: &mut LayoutBuilder<'_>) {
-    let Some(lane) = builder.lanes.locks.first() else { return };
+/// Adds the group of the servers, which also carries their roles.
+fn servers(builder: &mut LayoutBuilder<'_>, has_switch: bool) {
+    let switch = if has_switch { switch_of_servers(builder) } else { None };
+    let items = std::mem::take(&mut builder.servers);
+    if switch.is_some() || !items.roles.is_empty() {
+        let (text, rect) = switch.unwrap_or_default();
+        let (folded, shared) = (folded(builder, true), builder.lanes.shared.clone());
+        builder.layout.folds.push(Fold { is_of_servers: true, folded, text, rect, shared, items });
+    }
+}
+
+fn switch_of_servers(builder: &LayoutBuilder<'_>) -> Option<(String, Rect)> {
+    let lane = builder.lanes.locks.first()?;
     let text = match builder.scene.topology.group(Group::LockService).count() {
         1 => "1 server".to_owned(),
         count => format!("{count} servers"),
@@ -58,8 +69,7 @@ fn servers(builder: &mut LayoutBuilder<'_>) {
             Rect { x: caption.right() - w, y: caption.centre().y - HEIGHT / 2.0, w, h: HEIGHT }
         }
     };
-    let (folded, shared) = (folded(builder, true), builder.lanes.shared.clone());
-    builder.layout.folds.push(Fold { is_of_servers: true, folded, text, rect, shared });
+    Some((text, rect))
 }
 
 fn others(builder: &mut LayoutBuilder<'_>) {
@@ -79,7 +89,7 @@ fn others(builder: &mut LayoutBuilder<'_>) {
     let text =
         if x + width(builder, &long) + 12.0 <= right { long } else { format!("{} more", folded.len()) };
     let rect = Rect { x, w: width(builder, &text) + 12.0, ..footer };
-    builder.layout.folds.push(Fold { is_of_servers: false, folded, text, rect, shared: Vec::new() });
+    builder.layout.folds.push(Fold { is_of_servers: false, folded, text, rect, ..Fold::default() });
 }
 
 fn markers(builder: &mut LayoutBuilder<'_>) {

@@ -140,12 +140,9 @@ fn deciding(
     let style = if kind == MarkKind::CheckFailed { LabelStyle::MarkPrevented } else { LabelStyle::Stop };
     let at_bar = Rect::around(Point { x, y: lane.body.y + top + height / 2.0 }, 2.0);
     let mut places = vec![mark.area().grown(-1.0, 0.0), at_bar];
-    // The number of a step is next to the mark, and the line of a skew takes its row.
+    // The number of a step is next to the mark.
     if builder.scene.steps().iter().any(|step| (step.process, step.at) == (lane.process, at)) {
         places.push(mark.area().grown(2.5 * StepBadge::RADIUS, 0.0));
-    }
-    if builder.layout.skew_gaps.iter().any(|gap| gap.lane == index) {
-        places.push(Rect::around(Point { x, y: centre.y - 1.5 * HALF_LINE }, 0.0));
     }
     builder
         .label(Hue::Plain, 2)

@@ -12,6 +12,9 @@ mod left_out;
 mod marks;
 mod named_holds;
 mod remarks;
+mod replication;
+pub(crate) mod roles;
+mod rulers;
 mod skew_gaps;
 mod skews;
 mod steps;
@@ -51,9 +54,11 @@ pub fn layout_like(
     skews::add(&mut builder);
     blocks::add(&mut builder);
     failovers::add(&mut builder);
-    skew_gaps::add(&mut builder);
     grants::add(&mut builder);
+    skew_gaps::add(&mut builder);
     lease_events::add(&mut builder);
+    roles::add(&mut builder);
+    replication::add(&mut builder);
     bars::add(&mut builder);
     if options.has_handles {
         timing_handles::add(&mut builder);

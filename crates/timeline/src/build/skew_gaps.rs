@@ -7,24 +7,29 @@ use scenario::facts::{Belief, Deadline, Ending, Lease, Stop};
 
 use crate::build::builder::LayoutBuilder;
 use crate::lanes::rows::skewed_host;
-use crate::model::{Detail, Hue, LabelStyle, Point, Rect, Scene, SkewGap};
-use crate::placement::{HALF_LINE, Obstacle, beside, level};
+use crate::model::{Detail, LabelStyle, Point, Rect, Scene, SkewGap};
+use crate::placement::{HALF_LINE, inside};
 
 /// Host with a wrong clock, and the start and the end of the jump or the drift.
 type Skew = (HostId, SimTime, SimTime);
 
 pub(crate) fn add(builder: &mut LayoutBuilder<'_>) {
     let (scene, facts) = (builder.scene, builder.scene.facts);
+    // A term has no deadline that its holder could miss.
+    if scene.topology.tokens_are_terms && scene.detail != Detail::All {
+        return;
+    }
     let faults = facts
         .blocks
         .iter()
+        .filter(|block| scene.detail == Detail::All || !scene.plays_no_part(block.fault))
         .filter_map(|block| Some((skewed_host(scene, block)?, block.from, block.until.unwrap_or(scene.end))));
     let from_start = facts.wrong_clocks.iter().map(|clock| (clock.host, SimTime::ZERO, scene.end));
     let skews: Vec<Skew> = faults.chain(from_start).collect();
     for belief in &facts.beliefs {
         let Some(lease) = facts.lease_of(belief) else { continue };
         if let Some((stop, deadline)) = skews.iter().find_map(|skew| affected(scene, belief, lease, *skew)) {
-            gap(builder, belief, lease, stop.at, deadline.until);
+            gap(builder, lease, stop.at, deadline.until);
         }
     }
 }
@@ -59,7 +64,7 @@ fn affected<'a>(
     (is_finite && (is_skewed(belief.worker) || is_skewed(deadline.server))).then_some((stop, deadline))
 }
 
-fn gap(builder: &mut LayoutBuilder<'_>, belief: &Belief, lease: &Lease, stop: SimTime, deadline: SimTime) {
+fn gap(builder: &mut LayoutBuilder<'_>, lease: &Lease, stop: SimTime, deadline: SimTime) {
     let is_late = stop > deadline;
     // A late stop time does harm only if the lease has ended before it.
     let has_ended =
@@ -73,35 +78,31 @@ fn gap(builder: &mut LayoutBuilder<'_>, belief: &Belief, lease: &Lease, stop: Si
         Some(_) | None => deadline,
     };
     let (first, second) = (stop.min(deadline), stop.max(deadline));
-    let (Some((index, lane)), Some((x0, x1))) = (builder.lane(lease.worker), builder.x_range(first, second))
+    let (Some((index, lane)), Some(&lock), Some((x0, x1))) =
+        (builder.lane(lease.worker), builder.lock_lane(&lease.lock), builder.x_range(first, second))
     else {
         return;
     };
-    let y = lane.body.y + builder.sizes.belief.0 / 2.0;
+    let y = lock.rect.centre().y;
     if builder.is_already_drawn((index, u8::MAX, lane.hue), Point { x: x0, y }, 8.0) {
         return;
     }
     let gap =
         SkewGap { lane: index, x0, x1, y, stop: builder.x(stop), deadline: builder.x(deadline), is_late };
     builder.layout.skew_gaps.push(gap);
-    let line = Rect::span(x0, y, x1, y).grown(4.0, 3.0);
-    builder.space.occupy(Obstacle::Solid, line);
     if builder.is_after_until(second) {
         return;
     }
     let (name, length) = (builder.scene.topology.name(lease.worker), rounded_length(second.since(first)));
-    // The holder can learn of its loss before its stop time.
-    let verb = if belief.ended.is_some_and(|(at, _)| at < stop) { "would trust" } else { "trusts" };
-    let (style, long, short) = match is_late {
-        true => (
-            LabelStyle::MarkHarmful,
-            format!("{name} {verb} its lease {length} too long"),
-            format!("{length} too long"),
-        ),
-        false => (LabelStyle::Stop, format!("{name} would stop {length} early"), format!("{length} early")),
+    let (long, short) = if is_late {
+        (format!("{name} expects its lease to last {length} more"), format!("{name} expects {length} more"))
+    } else {
+        (format!("{name} would stop {length} early"), format!("{length} early"))
     };
-    let texts = [&*long, &short];
-    builder.label(Hue::Plain, 1).texts(style, &texts, &|width| {
-        [beside(line, width), level(line.centre().x, line.y - HALF_LINE, width)].concat()
-    });
+    let frame = Rect { x: x0, w: x1 - x0, ..lock.rect };
+    let above = |width: f64| [x1 - width, x1].map(|x| Point { x, y: frame.y - HALF_LINE - 1.0 }).to_vec();
+    builder
+        .label(lane.hue, 2)
+        .texts(LabelStyle::ByBar, &[&long, &short], &|width| inside(frame, width).into_iter().rev().collect())
+        .texts(LabelStyle::ByBar, &[&long, &short], &above);
 }

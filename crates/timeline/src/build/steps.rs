@@ -86,10 +86,7 @@ fn place(builder: &LayoutBuilder<'_>, step: &FocusStep, x: f64) -> Option<(Point
     let above = |y: f64| (Point { x, y }, Point { x, y: y - clear });
     match step.subject {
         StepSubject::Fault(fault) if let Some(block) = layout.block(fault) => {
-            let anchor = block
-                .handle
-                .filter(|_| block.kind.is_instant())
-                .unwrap_or(Point { x, y: block.main.centre().y });
+            let anchor = block.handle.unwrap_or(Point { x, y: block.main.centre().y });
             let has_room = block.handle.is_none() && block.main.w > 110.0;
             Some((anchor, Point { x: x + if has_room { clear + 6.0 } else { -clear - 8.0 }, ..anchor }))
         }
@@ -114,8 +111,14 @@ fn place(builder: &LayoutBuilder<'_>, step: &FocusStep, x: f64) -> Option<(Point
                 && let host = builder.scene.topology.members[step.process.index()].host
                 && let Some(line) = layout.clocks.iter().find(|line| line.host == host) =>
         {
-            let anchor = *line.corners.first()?;
+            let anchor = line.above_ruler(x);
             Some((anchor, Point { x: x + clear, ..anchor }))
+        }
+        _ if let Some((_, lane)) = lanes.of(step.process)
+            && lane.group == Group::LockService =>
+        {
+            let anchor = Point { x, y: lane.body.centre().y };
+            Some((anchor, Point { x: x + clear + 4.0, ..anchor }))
         }
         _ => {
             let (_, lane) = lanes.of(step.process)?;

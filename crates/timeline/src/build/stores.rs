@@ -135,7 +135,7 @@ fn wall_label(builder: &mut LayoutBuilder<'_>, store: &StoreLane<'_>, text: &str
         matches!(step.subject, StepSubject::Write(_))
             && (from.x..=to).contains(&builder.layout.scale.x(step.at))
     };
-    let priority = if builder.scene.steps().iter().any(is_step) { 2 } else { 4 };
+    let priority = if builder.scene.steps().iter().any(is_step) { 3 } else { 4 };
     builder.label(Hue::Plain, priority).texts(LabelStyle::Stop, &[text], &positions);
 }
 

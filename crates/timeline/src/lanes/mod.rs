@@ -4,6 +4,7 @@ mod arrangement;
 pub(crate) mod rows;
 mod shared_lanes;
 
+use document::model::Shape;
 use kernel::{FaultId, ProcessId};
 use scenario::facts::FaultTarget;
 use scenario::{Group, Member};
@@ -247,12 +248,17 @@ impl Lanes {
             before = Some(group);
             let top = y + sizes.caption;
             let mut body_top = top + self.rows.fault_rows(index) as f64 * sizes.fault;
-            if self.rows.clocks.contains(&index) {
+            let has_ruler = self.rows.clocks.contains(&index);
+            if has_ruler {
                 self.clock_rows.push((index, across(top, top + sizes.clock)));
                 body_top += sizes.clock;
             }
             let bottom = body_top
                 + match group {
+                    // Such a server has no bars.
+                    Group::LockService if has_ruler && scene.topology.shape == Shape::SingleRecord => {
+                        sizes.gap
+                    }
                     Group::LockService => sizes.server,
                     Group::Workers => sizes.worker,
                     // The further nodes of a journal decide no writes.

@@ -92,10 +92,11 @@ impl Rows {
     }
 }
 
-/// Returns the lane that stands for a host: that of its first worker, or else of its first process.
+/// Returns the lane that stands for a host: that of its server or its worker, or else of its first process.
 pub(super) fn main_lane(members: &[&Member], host: HostId) -> Option<usize> {
-    let worker = members.iter().position(|member| member.host == host && member.group == Group::Workers);
-    worker.or_else(|| members.iter().position(|member| member.host == host))
+    let first_of = |group| members.iter().position(|member| member.host == host && member.group == group);
+    let first = || members.iter().position(|member| member.host == host);
+    first_of(Group::LockService).or_else(|| first_of(Group::Workers)).or_else(first)
 }
 
 /// Returns the hosts on the smaller side of a network fault. Of equal sides, it is that of the first sender.

@@ -4,7 +4,7 @@ use document::model::FaultKind;
 use document::text::join_words;
 use kernel::{FaultId, ProcessId, SimTime};
 use scenario::facts::FaultTarget;
-use scenario::focus::{LeaseEvent, MarkSubject};
+use scenario::focus::MarkSubject;
 use scenario::{Group, Member, StepSubject, Topology};
 
 use super::Arrangement;
@@ -27,7 +27,7 @@ enum Shown<'a> {
     Links(FaultId),
     /// Offset and drift.
     WrongClock(i64, i32),
-    Lease(usize, LeaseEvent),
+    Mark(MarkSubject),
 }
 
 /// The things in a lane, each with its left and its right end.
@@ -71,8 +71,8 @@ impl<'a> Story<'a> {
             add(Shown::WrongClock(clock.offset, clock.drift_ppm), SimTime::ZERO, None);
         }
         for mark in scene.marks().iter().filter(|mark| mark.process == process) {
-            if let MarkSubject::Lease(lease, event) = mark.subject {
-                add(Shown::Lease(lease, event), mark.at, Some(mark.at));
+            if matches!(mark.subject, MarkSubject::Lease(..) | MarkSubject::Election(..)) {
+                add(Shown::Mark(mark.subject), mark.at, Some(mark.at));
             }
         }
         Self(story)

@@ -32,10 +32,10 @@ pub(crate) fn ticks(layout: &Layout) -> Vec<Tick> {
     ticks
 }
 
-/// Formats the instant of a tick. An axis that reaches long times has minutes from its start.
-fn tick_text(at: SimTime, last: SimTime) -> String {
+/// Formats a number on an axis that ends at `last`. An axis that reaches long times has minutes from its start.
+pub(crate) fn time_text(micros: i64, last: SimTime) -> String {
     const MINUTE: i64 = 60_000_000;
-    let (micros, long) = (at.display_micros(), LONG_TIME.display_micros());
+    let long = LONG_TIME.display_micros();
     if last.display_micros() < long || !(MINUTE..long).contains(&micros) {
         return time(micros);
     }
@@ -78,9 +78,10 @@ impl Layout {
 
     /// Returns the text of a tick's label and its area, which lies within the picture.
     pub fn tick_label(&self, tick: &Tick) -> (String, Rect) {
-        let text = self
-            .starts
-            .map_or_else(|| tick_text(tick.at, self.scale.to()), |starts| starts.time_of_day(tick.at));
+        let text = self.starts.map_or_else(
+            || time_text(tick.at.display_micros(), self.scale.to()),
+            |starts| starts.time_of_day(tick.at),
+        );
         let width = text_width(&text, LabelStyle::Mark) * self.options.type_scale;
         let x = (tick.x - width / 2.0).min(self.options.width - width).max(self.tick_labels_from());
         (text, LabelStyle::Mark.area(Point { x, y: self.axis.y + 15.0 }, width))

@@ -50,7 +50,13 @@ pub fn role_caption(scene: &Scene<'_>, process: ProcessId) -> String {
     let is_worker = scene.topology.group(Group::Workers).any(|worker| worker.process == process);
     match scene.terms.store(process).map(|store| store.check) {
         None if owner != process => format!("renews for {}", scene.topology.name(owner)),
-        None if is_worker && scene.detail == Detail::Steps => "believes".to_owned(),
+        None if is_worker && scene.detail == Detail::Steps => {
+            let host = scene.topology.host_of(process);
+            match scene.topology.group(Group::LockService).find(|server| server.host == host) {
+                Some(server) => format!("on {}, believes", server.name),
+                None => "believes".to_owned(),
+            }
+        }
         None => String::new(),
         Some(Check::Nothing) => "no fence".to_owned(),
         Some(check) => format!("checks {}s", check.noun()),

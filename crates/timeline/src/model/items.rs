@@ -1,7 +1,8 @@
 //! Items of a layout besides its bars, blocks and marks.
 
-use kernel::{FaultId, HostId, ProcessId, SimTime};
+use kernel::{FaultId, ProcessId, SimTime};
 
+use crate::model::servers::ServerItems;
 use crate::model::{Hue, Point, Rect};
 
 /// Lane with the leases of a lock.
@@ -51,34 +52,14 @@ pub struct CandidateBar {
     pub rect: Rect,
 }
 
-/// Offset of a host's wall clock from true time. Above the middle of the row, the clock is ahead.
-#[derive(Clone, PartialEq, Debug)]
-pub struct ClockLine {
-    pub lane: usize,
-    pub host: HostId,
-    /// Area of the line.
-    pub row: Rect,
-    /// Corners from left to right.
-    pub corners: Vec<Point>,
-    /// Centre of the handle that changes the offset which the host has from the start.
-    pub handle: Option<Point>,
-    /// Offset at the top of the row, in microseconds.
-    pub(crate) range: f64,
-    /// True if only faults that play no part make the clock wrong.
-    pub(crate) is_quiet: bool,
-}
-
-/// Radius of the handle of a jump or a drift.
-pub(crate) const HANDLE: f64 = 5.5;
-
-/// A stop time and a deadline in true time, as two markers that a line joins.
+/// A stop time and a deadline in true time, as a dashed frame between them in the lane of the lock.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct SkewGap {
     /// Lane of the holder.
     pub lane: usize,
-    /// Left end of the line.
+    /// Left end of the frame.
     pub x0: f64,
-    /// Right end of the line.
+    /// Right end of the frame.
     pub x1: f64,
     pub y: f64,
     /// X coordinate of the stop time, if it is in view.
@@ -138,7 +119,7 @@ pub struct TimingHandle {
 }
 
 /// A group of lanes that can be folded, with the place of its switch.
-#[derive(Clone, PartialEq, Debug)]
+#[derive(Clone, PartialEq, Debug, Default)]
 #[non_exhaustive]
 pub struct Fold {
     /// True for the servers of the lock service, false for the other processes that take no part.
@@ -148,6 +129,14 @@ pub struct Fold {
     pub text: String,
     pub rect: Rect,
     pub(crate) shared: Vec<SharedLane>,
+    pub(crate) items: ServerItems,
+}
+
+impl Fold {
+    /// Returns false if the picture has no place for the switch. Its `text` and its `rect` are then empty.
+    pub fn has_switch(&self) -> bool {
+        !self.text.is_empty()
+    }
 }
 
 /// A server without a lane of its own.

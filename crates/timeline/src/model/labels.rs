@@ -8,9 +8,9 @@ use crate::model::{Hue, Point, Rect};
 /// Purpose of a label, which determines its font and colour.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum LabelStyle {
-    /// Within a pale bar, such as the band of a leader's term.
+    /// Within a pale bar, such as that of a lease or a follower.
     LeaderTerm,
-    /// Within the bar of a belief.
+    /// Within the bar of a belief or a leader.
     OnBar,
     /// Beside a bar.
     ByBar,
@@ -72,6 +72,11 @@ impl LabelStyle {
     /// have none.
     pub fn has_halo(self) -> bool {
         !matches!(self, Self::LeaderTerm | Self::OnBar | Self::OnFault)
+    }
+
+    /// Returns true if a shorter text is better than one over a line. A ruler needs its name.
+    pub(crate) fn avoids_lines(self) -> bool {
+        self.has_halo() && self != Self::Skew
     }
 
     /// Returns the area of a text of this width.

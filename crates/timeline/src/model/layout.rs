@@ -43,8 +43,7 @@ pub struct Layout {
     pub duplicates: Vec<Vec<Point>>,
     /// Numbered steps of the focus that are in view.
     pub steps: Vec<StepBadge>,
-    /// Dotted lines from the end of a lease down to its holder, who still believes in it, and from a grant to its
-    /// copies.
+    /// Dotted lines from the end of a lease down to its holder, who still believes in it.
     pub lease_ends: Vec<(Point, Point)>,
     /// Groups of lanes that can be folded.
     pub folds: Vec<Fold>,
@@ -193,7 +192,7 @@ pub struct WaitLine {
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum LeaseTickKind {
-    /// The lock service received a renewal, or a server voted.
+    /// The lock service received a renewal.
     Renewal,
     /// Instant at which something would have happened, such as a deadline that a renewal has extended.
     Deadline,
@@ -253,7 +252,7 @@ pub enum PieceShape {
     Full,
     /// Pale area behind the bars. A fault that plays no part has no other pieces.
     Shade,
-    /// Area around a jump or a drift on the line of a clock.
+    /// Part of a clock's row that a jump or a drift changes.
     Skew,
     /// Not used.
     Strip,

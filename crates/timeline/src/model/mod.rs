@@ -11,8 +11,10 @@ pub(crate) mod items;
 pub(crate) mod labels;
 mod layout;
 pub(crate) mod options;
+pub(crate) mod ruler;
 mod scale;
 mod scene;
+pub(crate) mod servers;
 pub(crate) mod sorted;
 mod text;
 mod tone_style;
@@ -25,8 +27,7 @@ pub use self::flight::{Flight, FlightPath};
 pub use self::frame::{Detail, Frame};
 pub use self::geometry::{Point, Rect};
 pub use self::items::{
-    CandidateBar, ClockLine, DataBar, FailoverShade, Fold, LockLane, Marker, SkewGap, StepBadge, Timing,
-    TimingHandle,
+    CandidateBar, DataBar, FailoverShade, Fold, LockLane, Marker, SkewGap, StepBadge, Timing, TimingHandle,
 };
 pub use self::labels::{Label, LabelStyle, text_width};
 pub use self::layout::{
@@ -35,8 +36,10 @@ pub use self::layout::{
     WaitLine,
 };
 pub use self::options::{Captions, Options};
+pub use self::ruler::{ClockLine, Reading};
 pub use self::scale::{Scale, Tick, round_step};
 pub use self::scene::Scene;
+pub use self::servers::{Role, RoleBar};
 pub use self::text::describe;
 pub use self::tone_style::{ToneStyle, colour_style, subjects, tone_style};
 pub use self::view::View;

@@ -26,7 +26,7 @@ pub struct Scene<'a> {
     pub shown: Option<&'a [ProcessId]>,
     /// Segments of the hosts' clocks, in order of time.
     pub clocks: &'a [(HostId, ClockSegment)],
-    /// Offset of a clock that fills half of its row: the duration of a lease, or a quarter of the
+    /// Offset of a clock that counts as large: the duration of a lease, or a quarter of the
     /// run if the service has no leases.
     pub skew_reference: Span,
     /// Instant after which events are left out, for a lesson; `None` to show the whole run.
@@ -78,6 +78,12 @@ impl<'a> Scene<'a> {
             magnified,
             ..Self::of(run)
         }
+    }
+
+    /// Returns the reading of a host's wall clock or monotonic clock in microseconds.
+    pub(crate) fn reading(&self, host: HostId, at: SimTime, is_wall: bool) -> Option<i64> {
+        let (_, clock) = self.clocks.iter().rfind(|(of, clock)| *of == host && clock.from <= at)?;
+        Some(if is_wall { clock.wall_at(at).as_micros() } else { clock.mono_at(at).as_micros() as i64 })
     }
 
     pub(crate) fn steps(&self) -> &'a [FocusStep] {

@@ -36,6 +36,13 @@ fn write_all(text: &mut String, scene: &Scene<'_>, layout: &Layout) -> std::fmt:
     for band in &layout.leader_terms {
         writeln!(text, "{} leader, term {}: {}", names[band.lane], band.term, rect(&band.rect))?;
     }
+    for bar in layout.roles() {
+        writeln!(text, "{} {:?}: {}", names[bar.lane], bar.role, rect(&bar.rect))?;
+    }
+    for arrow in layout.copies().chain(layout.deciding_votes()) {
+        let loss = if arrow.arrives { "" } else { ", lost" };
+        writeln!(text, "message from {} to {}{loss}", point(&arrow.from), point(&arrow.to))?;
+    }
     for shade in &layout.failovers {
         writeln!(text, "no leader: {}", rect(&shade.rect))?;
     }
@@ -73,8 +80,11 @@ fn write_all(text: &mut String, scene: &Scene<'_>, layout: &Layout) -> std::fmt:
         writeln!(text, "{} notch {:?}: x {:.1}", names[notch.lane], notch.kind, notch.x)?;
     }
     for clock in &layout.clocks {
-        let corners: Vec<String> = clock.corners.iter().map(point).collect();
-        writeln!(text, "{} clock, {}: {}", names[clock.lane], rect(&clock.row), corners.join(" "))?;
+        writeln!(text, "{} clock: {}", names[clock.lane], rect(&clock.row))?;
+        for reading in clock.readings() {
+            let note = if reading.is_deciding { ", decides" } else { "" };
+            writeln!(text, "  {} at {:.1}{note}", reading.text, reading.x)?;
+        }
     }
     for gap in &layout.skew_gaps {
         let way = if gap.is_late { "after" } else { "before" };

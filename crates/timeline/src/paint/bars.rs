@@ -1,36 +1,11 @@
-//! Draws failovers, leader terms, leases, beliefs, waits and stop times.
+//! Draws leases, beliefs, waits and stop times.
 
 use super::pen::{self, wedge};
 use super::{Pen, Tint};
-use crate::model::{
-    BeliefPiece, BeliefState, FailoverShade, FaultFamily, Layout, LeaseTick, LeaseTickKind, Point, Rect,
-    Timing,
-};
+use crate::model::{BeliefPiece, BeliefState, Layout, LeaseTick, LeaseTickKind, Point, Rect, Timing};
 
 /// Width of the edge with which a lease begins. The shortest hold is as wide.
 const EDGE: f64 = 2.0;
-
-pub(super) fn failovers(pen: &mut dyn Pen, layout: &Layout) {
-    let tint = Tint::of(FaultFamily::Crash.hue());
-    for FailoverShade { rect, .. } in &layout.failovers {
-        pen.with_alpha(0.14, |pen| pen.fill(rect, tint));
-        let edges = [rect.x, rect.right()].map(|x| pen::upright(x, rect.y, rect.bottom()).into());
-        pen.with_alpha(0.5, |pen| pen.lines(&edges, 1.0, tint));
-    }
-    for bar in &layout.candidates {
-        pen.fill_round(&bar.rect, 2.0, Tint::Lane);
-        pen.with_alpha(0.3, |pen| pen.hatch(&bar.rect, 4.0, 1.2, Tint::Accent));
-        pen.stroke_round(&bar.rect, 2.0, 1.0, Tint::Accent);
-    }
-}
-
-pub(super) fn leader_terms(pen: &mut dyn Pen, layout: &Layout) {
-    for band in &layout.leader_terms {
-        pen.fill_round(&band.rect, 3.0, Tint::AccentWash);
-        let edge = Rect { w: band.rect.w.min(2.5), ..band.rect };
-        pen.fill(&edge, Tint::Accent);
-    }
-}
 
 pub(super) fn leases(pen: &mut dyn Pen, layout: &Layout) {
     for bar in &layout.leases {

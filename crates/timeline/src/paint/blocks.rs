@@ -7,28 +7,14 @@ use super::pen::{upright, wedge};
 use super::{Pen, Tint, skews};
 use crate::model::{Block, FaultFamily, Hue, Layout, PieceShape, Point, Rect};
 
-/// Draws the pieces that lie behind the bars and the lines of clocks.
-pub(super) fn shades(pen: &mut dyn Pen, layout: &Layout, looked_at: Option<FaultId>) {
-    for block in &layout.blocks {
-        let strong = looked_at == Some(block.fault);
-        let colours = Colours::of(block.kind);
-        for piece in layout.pieces.get(block.pieces.clone()).unwrap_or_default() {
-            let rect = &piece.rect;
-            match piece.shape {
-                PieceShape::Shade if layout.is_quiet(block) => {
-                    pen.with_alpha(0.14, |pen| pen.fill(rect, QUIET.wash))
-                }
-                PieceShape::Shade => pen.with_alpha(0.35, |pen| pen.fill(rect, colours.wash)),
-                PieceShape::Skew if strong || !block.kind.is_instant() => {
-                    let alpha = if strong { 0.16 } else { 0.06 };
-                    pen.with_alpha(alpha, |pen| pen.fill_round(rect, 4.0, colours.line));
-                }
-                PieceShape::Connector
-                | PieceShape::Skew
-                | PieceShape::Full
-                | PieceShape::Strip
-                | PieceShape::Point => {}
-            }
+/// Draws the pieces that lie behind the bars.
+pub(super) fn shades(pen: &mut dyn Pen, layout: &Layout) {
+    for block in layout.blocks.iter().filter(|block| block.handle.is_none()) {
+        let (alpha, colours) =
+            if layout.is_quiet(block) { (0.14, QUIET) } else { (0.35, Colours::of(block.kind)) };
+        let pieces = layout.pieces.get(block.pieces.clone()).unwrap_or_default();
+        for piece in pieces.iter().filter(|piece| piece.shape == PieceShape::Shade) {
+            pen.with_alpha(alpha, |pen| pen.fill(&piece.rect, colours.wash));
         }
     }
 }
@@ -55,10 +41,12 @@ pub(super) fn paint(pen: &mut dyn Pen, layout: &Layout, looked_at: Option<FaultI
         if let Some(x) = block.anchor {
             anchor(pen, block, x, &colours);
         }
-        if let Some(at) = block.handle {
-            skews::handle(pen, at, strong, colours.line);
-        } else if block.is_resizable && (strong || !is_quiet) {
-            handles(pen, layout, block, &colours, strong);
+        let frame = match block.handle {
+            Some(at) => skews::fault(pen, block, at, strong, colours.line),
+            None => block.main,
+        };
+        if block.is_resizable && (strong || !is_quiet) {
+            handles(pen, layout, block, &frame, &colours, strong);
         }
     }
 }
@@ -83,9 +71,8 @@ impl Colours {
 
 /// Draws a line from an anchored fault to the event to which the fault is anchored.
 fn anchor(pen: &mut dyn Pen, block: &Block, x: f64, colours: &Colours) {
-    let y = block.main.y + block.main.h / 2.0;
-    let is_jump = block.handle.is_some() && block.kind.is_instant();
-    let to = Point { x: if is_jump { block.main.centre().x } else { block.main.x }, y };
+    let y = block.handle.unwrap_or(block.main.centre()).y;
+    let to = Point { x: block.main.x, y };
     pen.line(&[Point { x, y }, to], 1.5, colours.line);
     pen.disc(Point { x, y }, 4.5, Tint::Paper);
     pen.ring(Point { x, y }, 4.0, 1.75, colours.line);
@@ -125,8 +112,7 @@ fn point(pen: &mut dyn Pen, rect: &Rect, colours: &Colours, strong: bool) {
 }
 
 /// Draws a drag handle at each edge that is in view, if the block is wide enough.
-fn handles(pen: &mut dyn Pen, layout: &Layout, block: &Block, colours: &Colours, strong: bool) {
-    let rect = &block.main;
+fn handles(pen: &mut dyn Pen, layout: &Layout, block: &Block, rect: &Rect, colours: &Colours, strong: bool) {
     if rect.w < 14.0 {
         return;
     }

@@ -9,6 +9,7 @@ mod cone;
 mod flight;
 mod marks;
 mod pen;
+mod servers;
 mod skews;
 mod steps;
 mod stores;
@@ -75,6 +76,7 @@ pub fn picture_with_moved_label(pen: &mut dyn Pen, layout: &Layout, accent: &Acc
     background::lanes(pen, layout);
     background::axis(pen, layout, accent.covered_ticks, area);
     history(pen, layout, accent);
+    skews::readings(pen, layout);
     cone::messages(pen, accent.messages);
     if let Some(cone) = accent.cone {
         cone::paint(pen, layout, cone);
@@ -112,17 +114,17 @@ pub fn thumbnail(pen: &mut dyn Pen, layout: &Layout) {
 }
 
 fn history(pen: &mut dyn Pen, layout: &Layout, accent: &Accent<'_>) {
-    blocks::shades(pen, layout, accent.fault);
+    blocks::shades(pen, layout);
     bars::lease_ends(pen, layout);
-    bars::failovers(pen, layout);
-    bars::leader_terms(pen, layout);
+    servers::paint(pen, layout);
     bars::leases(pen, layout);
     bars::beliefs(pen, layout);
     bars::waits(pen, layout);
     stores::data(pen, layout);
     stores::walls(pen, layout);
-    skews::clocks(pen, layout);
+    skews::rulers(pen, layout);
     blocks::paint(pen, layout, accent.fault);
+    servers::arrows(pen, layout);
     bars::stops(pen, layout);
     skews::gaps(pen, layout);
     bars::grips(pen, layout);

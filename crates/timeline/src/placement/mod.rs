@@ -116,6 +116,11 @@ pub(crate) fn inside(bar: Rect, width: f64) -> Vec<Point> {
     shares.iter().map(|share| Point { x: bar.x + INSET + share * room, y: bar.centre().y }).collect()
 }
 
+/// Returns the position at the start of a bar; none if the text is too wide.
+pub(crate) fn at_start(bar: Rect, width: f64) -> Vec<Point> {
+    inside(bar, width).into_iter().take(1).collect()
+}
+
 /// Returns positions within a bar, with the one in the middle first.
 pub(crate) fn centred(bar: Rect, width: f64) -> Vec<Point> {
     let mut positions = inside(bar, width);
@@ -134,13 +139,6 @@ pub(crate) fn beside(item: Rect, width: f64) -> Vec<Point> {
 /// Returns the positions at height `y` that are centred on `x`, begin there and end there.
 pub(crate) fn level(x: f64, y: f64, width: f64) -> Vec<Point> {
     [x - width / 2.0, x + GAP, x - GAP - width].map(|x| Point { x, y }).to_vec()
-}
-
-/// Returns the positions beside, below and above an item.
-pub(crate) fn around(item: Rect, width: f64) -> Vec<Point> {
-    let x = item.centre().x;
-    let (below, above) = (item.bottom() + HALF_LINE, item.y - HALF_LINE);
-    [beside(item, width), level(x, below, width), level(x, above, width)].concat()
 }
 
 /// Kind of an item that is in the way of labels.
@@ -236,7 +234,7 @@ impl Space {
     fn in_the_way(&self, form: &Form, at: Point, covering: Covering) -> Option<f64> {
         let (rect, has_halo) = (form.area(at), form.style.has_halo());
         let (avoids_arrows, avoids_lines) =
-            (covering < Covering::Arrows, has_halo && covering < Covering::Lines);
+            (covering < Covering::Arrows, form.style.avoids_lines() && covering < Covering::Lines);
         for [solid, bars, lines, arrows, named_arrows] in &self.bands[self.bands_of(&rect)] {
             let kinds = [
                 (solid, true),

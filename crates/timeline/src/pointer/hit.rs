@@ -2,7 +2,7 @@
 
 use kernel::{FaultId, HostId, SimTime};
 
-use crate::model::items::HANDLE;
+use crate::model::ruler::HANDLE;
 use crate::model::{Block, Layout, Point, Rect, TimingHandle};
 
 /// Part of a fault's block.

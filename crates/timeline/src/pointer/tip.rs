@@ -8,6 +8,7 @@ use scenario::terms::Check;
 use scenario::{Group, Member};
 
 use crate::build::bars::hold_texts;
+use crate::build::roles::role_texts;
 use crate::build::stores::verdict;
 use crate::build::write_labels::claim_text;
 use crate::model::{Layout, Mark, MarkSource, MarkTone, Point, Rect, Scene};
@@ -34,13 +35,18 @@ pub fn tip(scene: &Scene<'_>, mark: &Mark) -> String {
 
 /// Returns the tooltip of the bar at a point, with the bar's area; `None` if there is no bar, or if it has a label, as damage does.
 pub fn bar_tip(scene: &Scene<'_>, layout: &Layout, point: Point) -> Option<(String, Rect)> {
+    let has_label = |bar: Rect| layout.labels.iter().any(|label| bar.contains(label.at));
+    if let Some(bar) = layout.roles().find(|bar| bar.rect.contains(point) && !has_label(bar.rect)) {
+        let server = layout.lane_name(scene.topology, layout.lanes[bar.lane].process);
+        return Some((format!("{server}: {}", role_texts(scene, bar.role)[0]), bar.rect));
+    }
     let leases = layout.leases.iter().map(|bar| (bar.rect, bar.hue));
     let beliefs = layout.beliefs.iter().map(|piece| (piece.rect, piece.hue));
     let data = layout.data.iter().filter(|bar| !bar.is_damaged).map(|bar| (bar.rect, bar.hue));
     let (bar, hue) = leases.chain(beliefs).chain(data).find(|(bar, _)| bar.contains(point))?;
     let is_worker = |member: &&Member| layout.hues.get(member.process.index()) == Some(&hue);
     let worker = scene.topology.group(Group::Workers).find(is_worker)?;
-    if layout.labels.iter().any(|label| bar.contains(label.at)) {
+    if has_label(bar) {
         return None;
     }
     let (owner, at) = (possessive(&worker.name), layout.scale.at(point.x));

@@ -71,21 +71,21 @@ fn lanes_fill_the_available_height() {
 }
 
 #[test]
-fn a_skew_is_a_line_with_a_handle_and_moves_the_stop_time() {
+fn a_skew_is_a_ruler_with_a_handle_and_moves_the_stop_time() {
     let drift = r#"{ id = "d", kind = "clock-drift", on = "W1", at = "1s", for = "6s", ppm = "50 % slow" }"#;
     let run = first_with(&format!("{PAUSE}, {drift}"));
     let layout = layout(&Scene::of(&run), &laptop());
     let (block, line) = (&layout.blocks[1], &layout.clocks[0]);
     let handle = block.handle.expect("a drift has a handle");
-    assert!(line.corners.contains(&handle) && handle.y > line.row.centre().y, "the clock is behind");
+    assert!(line.corners.last().unwrap().y > line.row.centre().y, "the clock is behind");
+    assert_eq!(handle.x, layout.scale.x(block.from));
     for at in [handle, block.main.centre()] {
         assert_eq!(layout.hit(at, tolerance::FINE, None), Some(Hit::Fault(block.fault, BlockPart::Body)));
     }
     let gap = layout.skew_gaps[0];
     assert!(gap.is_late && gap.stop > gap.deadline);
-    let texts = texts(&layout);
-    assert!(texts.contains(&"W1's clock") && texts.contains(&"50 % slow ↕"), "{texts:?}");
-    assert!(texts.contains(&"W1 trusts its lease 3 s too long"), "{texts:?}");
+    assert_eq!((layout.scale.micros_of(gap.x1 - gap.x0) + 500) / 1_000, 3_000);
+    assert!(texts(&layout).contains(&"W1's clock runs 50 % slow ↕"), "{:?}", texts(&layout));
 }
 
 #[test]

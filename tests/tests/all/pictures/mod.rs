@@ -8,4 +8,6 @@ mod layouts;
 mod marks;
 mod now;
 mod page_files;
+mod roles;
+mod rulers;
 mod schedule;

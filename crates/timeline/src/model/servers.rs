@@ -1,0 +1,55 @@
+//! The items in the lanes of replicated servers: their roles, and the messages that decide a change of the leader.
+
+use crate::model::{Hue, Layout, MessageArrow, Rect};
+
+/// Role of a running server that is no candidate.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub enum Role {
+    /// The leader of the newest term, or the newest primary.
+    Leader,
+    /// A leader or a primary that has a successor, and has not stepped down.
+    Deposed,
+    /// A follower or a replica.
+    Follower,
+}
+
+/// Interval in which a server had a role.
+#[derive(Clone, Copy, PartialEq, Debug)]
+#[non_exhaustive]
+pub struct RoleBar {
+    pub lane: usize,
+    pub rect: Rect,
+    pub role: Role,
+}
+
+#[derive(Clone, PartialEq, Debug, Default)]
+pub(crate) struct ServerItems {
+    pub(crate) roles: Vec<RoleBar>,
+    /// Copies of a grant, with the colour of its holder.
+    pub(crate) copies: Vec<(MessageArrow, Hue)>,
+    pub(crate) votes: Vec<MessageArrow>,
+    /// Parts of followers' bars in which they wait in vain for their leader.
+    pub(crate) timeouts: Vec<Rect>,
+}
+
+impl Layout {
+    pub(crate) fn server_items(&self) -> impl Iterator<Item = &ServerItems> {
+        self.folds.iter().map(|fold| &fold.items)
+    }
+
+    /// Returns the roles of the servers that have a lane.
+    pub fn roles(&self) -> impl Iterator<Item = &RoleBar> {
+        self.server_items().flat_map(|items| &items.roles)
+    }
+
+    /// Returns the arrows of the copies of a grant that the next leader inherits or lacks.
+    pub fn copies(&self) -> impl Iterator<Item = &MessageArrow> {
+        self.server_items().flat_map(|items| &items.copies).map(|(arrow, _)| arrow)
+    }
+
+    /// Returns the arrows of the votes that complete a majority.
+    pub fn deciding_votes(&self) -> impl Iterator<Item = &MessageArrow> {
+        self.server_items().flat_map(|items| &items.votes)
+    }
+}

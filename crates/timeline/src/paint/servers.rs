@@ -1,0 +1,55 @@
+//! Draws the lanes of replicated servers: the time without a leader, the roles, and the deciding messages.
+
+use super::bars::harmful;
+use super::pen::upright;
+use super::{Pen, Tint};
+use crate::model::{FailoverShade, FaultFamily, Layout, MessageArrow, Point, Role};
+
+/// Colour of the events of a failover and an election.
+const ELECTION: Tint = Tint::of(FaultFamily::Crash.hue());
+/// Colour of a leader. No worker has it.
+const LEADER: Tint = Tint::InkSoft;
+/// Half the width of the cross at the end of a lost message.
+const CROSS: f64 = 4.0;
+
+pub(super) fn paint(pen: &mut dyn Pen, layout: &Layout) {
+    for FailoverShade { rect, .. } in &layout.failovers {
+        pen.with_alpha(0.14, |pen| pen.fill(rect, ELECTION));
+        let edges = [rect.x, rect.right()].map(|x| upright(x, rect.y, rect.bottom()).into());
+        pen.with_alpha(0.5, |pen| pen.lines(&edges, 1.0, ELECTION));
+    }
+    for bar in layout.roles() {
+        match bar.role {
+            Role::Leader => pen.fill_round(&bar.rect, 3.0, LEADER),
+            Role::Deposed => harmful(pen, &bar.rect),
+            Role::Follower => pen.fill_round(&bar.rect, 3.0, Tint::Line),
+        }
+    }
+    // The ramp rises as the election timer runs out.
+    for rect in layout.server_items().flat_map(|items| &items.timeouts) {
+        let [top, bottom] = upright(rect.right(), rect.y, rect.bottom());
+        pen.with_alpha(0.2, |pen| pen.shape(&[Point { x: rect.x, ..bottom }, top, bottom], ELECTION));
+    }
+    for bar in &layout.candidates {
+        pen.fill_round(&bar.rect, 2.0, Tint::Lane);
+        pen.stroke_round(&bar.rect, 2.0, 1.0, LEADER);
+    }
+}
+
+pub(super) fn arrows(pen: &mut dyn Pen, layout: &Layout) {
+    for (copy, hue) in layout.server_items().flat_map(|items| &items.copies) {
+        arrow(pen, copy, Tint::of(*hue));
+    }
+    for vote in layout.deciding_votes() {
+        arrow(pen, vote, ELECTION);
+    }
+}
+
+fn arrow(pen: &mut dyn Pen, &MessageArrow { from, to, arrives }: &MessageArrow, colour: Tint) {
+    if arrives {
+        return pen.arrow(from, to, 0.0, 1.5, colour);
+    }
+    pen.line(&[from, to], 1.5, colour);
+    let stroke = |dy: f64| (Point { x: to.x - CROSS, y: to.y - dy }, Point { x: to.x + CROSS, y: to.y + dy });
+    pen.lines(&[stroke(CROSS), stroke(-CROSS)], 2.25, Tint::Bad);
+}
