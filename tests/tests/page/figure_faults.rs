@@ -40,10 +40,11 @@ async fn drags_in_and_removes_each_fault(page: &Page, pointer: Pointer) {
         ("clock-skew", ".caption.lock", FaultKind::ClockJump),
         ("failover", ".caption.lock", FaultKind::Failover),
     ] {
+        let timeline = place_in(page, 0, ".figure-timeline").await;
         let lane = place_in(page, 0, lane).await;
         let chip = place_in(page, 0, &format!("[data-add='{fault}']")).await.middle();
         page.press(pointer, chip).await;
-        page.move_pointer(pointer, chip, (lane.x + lane.w + 40.0, lane.middle().1), 6).await;
+        page.move_pointer(pointer, chip, (timeline.x + timeline.w / 3.0, lane.middle().1), 6).await;
         page.release(pointer).await;
         let run = simulate(&has_faults(page, &[kind]).await).explained();
         let headline = run.banner(scenario::Move::Opened).headline;

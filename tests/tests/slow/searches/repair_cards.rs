@@ -93,7 +93,6 @@ fn every_repair_has_a_picture_in_which_the_store_stops_a_charge() {
                 let mut incidents = run.facts.incidents.iter();
                 incidents.find(|each| matches!(each.what, IncidentKind::Replayed { .. })).map(|each| each.at)
             };
-            println!("DBG {cards:?} {:?} {:?}", document.get("fault"), run.banner(scenario::Move::Opened));
             assert!(stopped.is_some_and(|at| (run.focus.from..=run.focus.to).contains(&at)), "{cards:?}");
         }
     }
