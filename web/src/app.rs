@@ -5,6 +5,7 @@ use leptos::{ev, html};
 use timeline::schedule::Schedule;
 
 use crate::browser::{address, keys, start, storage, transfer};
+use crate::panels::chapters::NextMoveButton;
 use crate::panels::compare::Compared;
 use crate::panels::faults::{Palette, SelectedFault};
 use crate::panels::fence::FenceSwitch;
@@ -20,11 +21,11 @@ use crate::panels::side_panel::SidePanel;
 use crate::panels::transport::{EditButtons, PlaybackButtons, ViewButtons};
 use crate::panels::verdict::{Verdict, VerdictButtons};
 use crate::state::break_it::Breaker;
+use crate::state::chapters::{Chapters, NextMove};
 use crate::state::compare::Compare;
 use crate::state::conclusion::Conclusion;
 use crate::state::fixes::FixFinder;
 use crate::state::importer::Importer;
-use crate::state::intro::Intro;
 use crate::state::lesson::{Lesson, Playground};
 use crate::state::outcomes::Outcomes;
 use crate::state::playback::Playback;
@@ -46,9 +47,8 @@ pub(crate) fn App() -> impl IntoView {
         Ok(session) => {
             let room = provide_state(session);
             connect_to_browser(session);
-            let intro = Intro::new(session, Playback::from_context(), start::visit());
-            start::stop_at_input(intro);
-            view! { <Page room intro /> }.into_any()
+            start::continue_introduction(Chapters::from_context(), Playback::from_context());
+            view! { <Page room /> }.into_any()
         }
         Err(problem) => {
             view! { <p class="refusal" role="alert">"Cannot load the scenario: " {problem}</p> }.into_any()
@@ -96,6 +96,7 @@ pub(crate) fn provide_state(session: Session) -> Room {
     provide_context(lesson);
     let playground = Playground::new(session, lesson);
     provide_context(playground);
+    provide_context(Chapters::new(session, playback, lesson, playground));
     // In the playground, the user and the attacks on a repair look for damage.
     provide_context(Conclusion::on_demand(session, Memo::new(move |_| !playground.is_open.get())));
     provide_context(FixFinder::new(session));
@@ -119,12 +120,13 @@ fn connect_to_browser(session: Session) {
 }
 
 #[component]
-fn Page(room: Room, intro: Intro) -> impl IntoView {
+fn Page(room: Room) -> impl IntoView {
     let session = Session::from_context();
     let (tabs, lesson, compare) = (OpenTab::from_context(), Lesson::from_context(), Compare::from_context());
     let is_wide = move || matches!(tabs.tab.get(), Tab::Code | Tab::Editor | Tab::Charts);
     let (playback, playground) = (Playback::from_context(), Playground::from_context());
-    let invitation = Signal::derive(move || intro.invitation());
+    let next_move = Chapters::from_context().next;
+    let invites = Signal::derive(move || next_move.get() == Some(NextMove::Switch));
     let revise = Callback::new(move |lines| playground::revise(session, playground, lines));
     let new = NewDialog::new();
     let dock = NodeRef::new();
@@ -134,15 +136,16 @@ fn Page(room: Room, intro: Intro) -> impl IntoView {
         <Rejection />
         <SaveFailure />
         <main class="page" class:teaching=move || lesson.is_open.get() && !lesson.is_brief() class:asking=move || session.hides_result() class:wide=is_wide
-            class:playing=playback.is_running class:intro=playback.is_introduction class:inviting=move || invitation.get().is_some()
+            class:playing=playback.is_running class:intro=playback.is_introduction class:inviting=invites
             prop:style=move || format!("--dock-height:{}", px(dock_height.get().unwrap_or_default()))
             class:comparing=move || compare.is_open() class:own=move || session.choice.read().story.is_empty()>
             <GoalBar new />
             <LessonPanel />
-            <Verdict note=invitation revise open_other_faults=move || tabs.show(Tab::OtherFaults)>
-                <VerdictButtons leads_on=intro.leads_on />
+            <Verdict revise open_other_faults=move || tabs.show(Tab::OtherFaults)>
+                <VerdictButtons />
+                <NextMoveButton />
                 <AttackButtons />
-                <Show when=move || !playground.is_open.get()><FenceSwitch invites=intro.invites /></Show>
+                <Show when=move || !playground.is_open.get()><FenceSwitch invites /></Show>
             </Verdict>
             <CardsBelowVerdict />
             <div class="dock" node_ref=dock>

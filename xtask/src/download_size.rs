@@ -36,8 +36,8 @@ impl Size {
     }
 }
 
-/// Folder of the page's files with a page for each recording. The page only links to them.
-const LINKED: &str = "recorded";
+/// Folders whose files only a link loads, one at a time: the pages of recordings, and the previews of chapters.
+const LINKED: [&str; 2] = ["recorded", "chapters"];
 
 /// Prints the sizes by file type, and fails if the page exceeds a limit.
 pub(crate) fn report(dist: &Path) -> Result<()> {
@@ -87,7 +87,7 @@ fn measure(dir: &Path, kinds: &mut BTreeMap<String, Size>) -> Result<()> {
     for entry in entries {
         let path = entry?.path();
         if path.is_dir() {
-            if !path.ends_with(LINKED) {
+            if !LINKED.iter().any(|folder| path.ends_with(folder)) {
                 measure(&path, kinds)?;
             }
             continue;

@@ -86,21 +86,30 @@ impl Page {
 
     /// Opens a story from the gallery.
     pub(crate) async fn choose_story(&self, story: &str) {
-        self.choose_in_gallery(&format!(".story-card[data-story='{story}'] [data-do='open']")).await;
+        let card = format!(".story-card[data-story='{story}'] [data-do='open']");
+        self.click("#story").await;
+        // `click` scrolls only to an element that exists.
+        self.element(&card).await;
+        self.click(&card).await;
     }
 
     /// Chooses a variant of the open story; with an empty text, the story itself.
     pub(crate) async fn choose_variant(&self, variant: &str) {
         if self.variant().await != variant {
-            self.choose_in_gallery(&format!("#gallery-variants [value='{variant}']")).await;
+            let tab = self.attr(".side-content", "id").await;
+            self.open_tab("why").await;
+            self.click(&format!("#variants [value='{variant}']")).await;
+            self.open_tab(&tab).await;
         }
     }
 
-    async fn choose_in_gallery(&self, css: &str) {
-        self.click("#story").await;
-        // `click` scrolls only to an element that exists.
-        self.element(css).await;
-        self.click(css).await;
+    /// Opens a chapter or the playground by its number in the header.
+    pub(crate) async fn open_place(&self, number: usize) {
+        if self.run("return document.querySelector('#chapters').checkVisibility()", vec![]).await == true {
+            self.click_in_menu("#chapters", &format!("#chapters [value='{number}']")).await;
+        } else {
+            self.click(&format!(".places > [value='{number}']")).await;
+        }
     }
 
     /// Opens the tab Why with the full verdict.

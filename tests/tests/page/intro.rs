@@ -148,7 +148,6 @@ fn a_link_and_reduced_motion_show_the_finished_picture() {
             page.visit(query).await;
             assert!(!is_playing(&page).await);
             shows_the_end(&page).await;
-            assert_eq!(page.text(".verdict-outlook").await.starts_with("Fencepost"), query.is_empty());
         });
     }
 }

@@ -4,7 +4,7 @@
 use document::model::LessonStep;
 use fantoccini::key::Key;
 use fencepost_tests::{case, played};
-use scenario::COURSE;
+use scenario::LESSONS;
 use scenario::lesson::instant;
 
 use crate::driver::{on_link, on_page};
@@ -147,7 +147,7 @@ fn a_lesson_asks_before_it_shows_and_goes_back_as_it_goes_on() {
         page.wait_for("the task", &"Done.".to_owned(), async || page.text(".lesson-outcome b").await).await;
         assert!(page.text("#lesson-on").await.starts_with("Next lesson: "));
         page.click("#lesson-on").await;
-        at_step(&page, COURSE[2], 0).await;
+        at_step(&page, LESSONS[2].story, 0).await;
     });
 }
 
@@ -241,7 +241,7 @@ fn an_edit_does_not_break_a_lesson() {
 fn every_task_has_its_field_in_the_lesson() {
     on_link("lesson-fields", "", async |page| {
         page.resize(1366, 768).await;
-        for story in COURSE {
+        for story in LESSONS.iter().map(|lesson| lesson.story) {
             let all = steps(story);
             let progress = format!(
                 "localStorage['fencepost-lessons'] = 'open\\n{story} {} {}'",

@@ -160,6 +160,41 @@ fn the_preview_stands_where_the_timeline_will_be() {
     });
 }
 
+/// A link to an unchanged chapter shows its preview, and the header that the program is going to show.
+#[test]
+fn a_link_to_a_chapter_has_a_preview() {
+    const LOOK: &str = "return [...document.querySelectorAll('.places > *, .page > .verdict')].filter(e => e.checkVisibility())
+        .map(e => [e.ariaCurrent, e.matches('.place') && e.textContent, e.offsetLeft, e.offsetTop, e.offsetWidth, e.offsetHeight])";
+    let looks = Rc::new(RefCell::new(Vec::new()));
+    for site in [Site { policy: Some(NO_PROGRAM), ..Site::of(dist()) }, Site::of(dist())] {
+        let is_blocked = site.policy == Some(NO_PROGRAM);
+        let looks = Rc::clone(&looks);
+        in_browser("chapter-preview", site, async move |page| {
+            for chapter in scenario::CHAPTERS {
+                page.client.goto("about:blank").await.expect("about:blank loads");
+                let link = format!("{}#v=1&story={}&at=2s&tab=steps", page.address, chapter.story);
+                page.client.goto(&link).await.expect("the page is served");
+                let banner =
+                    if is_blocked { ":root:not([data-preview]) .verdict.preview" } else { "#verdict" };
+                let summary = played(chapter.story, None, &[]).explained().focus.summary;
+                assert_eq!(page.text(&format!("{banner} .verdict-sentence")).await, summary);
+                for width in [1366, 900, 390] {
+                    page.resize(width, 768).await;
+                    wait_two_frames(&page).await;
+                    let look = page.run(LOOK, vec![]).await;
+                    looks.borrow_mut().push(look);
+                }
+            }
+            if is_blocked {
+                let _ = page.console_errors().await;
+            }
+        });
+    }
+    let looks = looks.borrow();
+    let (before, after) = looks.split_at(looks.len() / 2);
+    assert_eq!(before, after);
+}
+
 /// The preview of the first story is hidden if a link or saved edits open another document.
 #[test]
 fn the_preview_is_hidden_where_something_else_opens() {
@@ -177,9 +212,14 @@ fn the_preview_is_hidden_where_something_else_opens() {
         page.client.refresh().await.expect("the page loads again");
         page.wait_for("the frame", &(false.into(), true.into()), look).await;
         page.run("localStorage.clear()", vec![]).await;
-        page.client.goto("about:blank").await.expect("about:blank loads");
-        page.client.goto(&format!("{}#v=1&story=redis", page.address)).await.expect("the page is served");
-        page.wait_for("the frame", &(false.into(), true.into()), look).await;
+        for story in ["redis", "kleppmann-gc-pause&variant=fenced", "kleppmann-gc-pause&=fault.gc.at=4s"] {
+            page.client.goto("about:blank").await.expect("about:blank loads");
+            page.client
+                .goto(&format!("{}#v=1&story={story}", page.address))
+                .await
+                .expect("the page is served");
+            page.wait_for("the frame", &(false.into(), true.into()), look).await;
+        }
         let _ = page.console_errors().await;
     });
 }

@@ -30,6 +30,7 @@ mod animation;
 mod appearance;
 mod blocks;
 mod calm;
+mod chapters;
 mod charts;
 mod comparison;
 mod digests;

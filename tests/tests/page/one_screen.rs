@@ -83,7 +83,7 @@ async fn every_tab_of_a_link_opens_its_content(page: &Page) {
 
 async fn an_edited_story_has_no_conclusion(page: &Page) {
     assert_ne!(page.text(".takeaway").await, "");
-    page.click("#fence-switch").await;
+    page.keys("[data-fault='a-pause']", &Key::Right).await;
     page.wait_for("the conclusion", &String::new(), async || page.text(".takeaway").await).await;
     assert!(page.text("#story b").await.starts_with("Edited: "));
 }

@@ -31,10 +31,7 @@ fn all_five_goals_are_reached_by_mouse_and_by_touch() {
         in_browser("playground", Site::of(dist()), async move |page| {
             page.open("").await;
             page.resize(width, height).await;
-            page.click("#fence-switch").await;
-            page.shown("the way on", "return document.querySelector('#break-it-yourself').checkVisibility()")
-                .await;
-            page.click("#break-it-yourself").await;
+            page.open_place(5).await;
             for (goal, fault, lane) in [
                 ("pause", "pause", ".caption:not(.lock)"),
                 ("clock", "clock-skew", ".caption.lock"),

@@ -24,9 +24,7 @@ fn the_picker_turns_to_another_story_its_variant_and_back() {
         assert_eq!(page.attr("#fence-switch", "aria-checked").await, "false");
         let names: Vec<String> =
             case("kleppmann-gc-pause", None).document.variants().into_iter().map(|(name, _)| name).collect();
-        page.click("#story").await;
-        assert_eq!(page.attrs("#gallery-variants button", "value").await, names);
-        page.click("#gallery-close").await;
+        assert_eq!(page.attrs("#variants button", "value").await[1..], names);
 
         open(&page, "kleppmann-gc-pause", Some("fenced")).await;
         let held = page.text(SENTENCE).await;

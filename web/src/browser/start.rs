@@ -1,11 +1,12 @@
 //! Reads what the page starts with: its address, its storage, and the scripts of its Web Workers.
 
-use leptos::prelude::{document, window};
+use leptos::prelude::{GetUntracked as _, document, window};
 use wasm_bindgen::JsCast as _;
 use wasm_bindgen::closure::Closure;
 
 use crate::browser::{address, storage};
-use crate::state::intro::{Intro, Visit};
+use crate::state::chapters::Chapters;
+use crate::state::playback::Playback;
 use crate::state::search;
 use crate::state::session::Session;
 
@@ -14,20 +15,24 @@ pub(crate) fn open_session() -> Result<Session, String> {
     Session::resume(address::requested(), storage::take_reloaded_id().or_else(address::requested_id))
 }
 
-/// Returns the kind of visit. A script in `index.html` decides it before the first paint.
-pub(crate) fn visit() -> Visit {
+/// Continues the introduction, which a script in `index.html` starts on a first visit.
+pub(crate) fn continue_introduction(chapters: Chapters, playback: Playback) {
     let attribute = |name: &str| document().document_element()?.get_attribute(name);
-    let started = attribute("data-story-start").and_then(|millis| millis.parse::<u32>().ok()).map(f64::from);
-    match attribute("data-visit").as_deref() {
-        Some("first") => Visit::First(started),
-        Some("first-without-motion") => Visit::FirstWithoutMotion,
-        _ => Visit::Other,
+    if attribute("data-visit").as_deref() == Some("first") {
+        let started = attribute("data-story-start").and_then(|millis| millis.parse::<u32>().ok());
+        chapters.continue_preview(started.map(f64::from));
+        stop_at_input(playback);
     }
 }
 
 /// Stops the introduction at any input, before that input has its usual effect.
-pub(crate) fn stop_at_input(intro: Intro) {
-    let stop = Closure::<dyn Fn()>::new(move || intro.stop()).into_js_value();
+fn stop_at_input(playback: Playback) {
+    let stop = move || {
+        if playback.is_introduction.get_untracked() {
+            playback.show_result();
+        }
+    };
+    let stop = Closure::<dyn Fn()>::new(stop).into_js_value();
     for input in ["pointerdown", "click", "keydown", "wheel", "input", "paste", "drop", "popstate"] {
         let _ = window().add_event_listener_with_callback_and_bool(input, stop.unchecked_ref(), true);
     }

@@ -1,9 +1,8 @@
 //! The dialog "Learn": the playground, the lessons in their order with a mark on those that are finished, and the essay.
 
 use leptos::prelude::*;
-use scenario::COURSE;
+use scenario::{CourseLesson, LESSONS};
 
-use crate::state::catalog::title_of;
 use crate::state::lesson::{Lesson, Playground};
 use crate::ui::dialog::{Dialog, DialogHandle};
 
@@ -13,7 +12,7 @@ pub(super) const ESSAY: &str = "docs/";
 #[component]
 pub(super) fn Learn(handle: DialogHandle) -> impl IntoView {
     let (lesson, playground) = (Lesson::from_context(), Playground::from_context());
-    let row = move |name: &'static str| {
+    let row = move |&CourseLesson { story: name, question, .. }: &CourseLesson| {
         let open = move |_| {
             lesson.start(name);
             handle.close();
@@ -21,7 +20,7 @@ pub(super) fn Learn(handle: DialogHandle) -> impl IntoView {
         view! {
             <li data-story=name>
                 <button type="button" class="row-button" data-do="lesson" on:click=open>
-                    {title_of(name)}<b class="finished" hidden=move || !lesson.is_finished(name)>" ✓ finished"</b>
+                    {question}<b class="finished" hidden=move || !lesson.is_finished(name)>" ✓ finished"</b>
                 </button>
             </li>
         }
@@ -40,11 +39,11 @@ pub(super) fn Learn(handle: DialogHandle) -> impl IntoView {
             <p class="hint">"Break a healthy system with a pause, a clock and a failover. Then repair it."</p>
             <button id="playground-open" type="button" class="chip main" on:click=play>"Open the playground"</button>
             <h3>"Read"</h3>
-            <p>"The essay "<a id="essay" href=ESSAY>"Leases and fencing tokens"</a>", about 12 minutes."</p>
+            <p>"The essay "<a id="essay" href=ESSAY>"Leases and fencing tokens"</a>", about 14 minutes."</p>
             <h3>"Take the lessons"</h3>
-            <p class="hint">{format!("{} lessons with questions, about an hour in all. The first one needs no knowledge of locks.", COURSE.len())}</p>
+            <p class="hint">{format!("{} lessons, about an hour in all. The first one needs no knowledge of locks.", LESSONS.len())}</p>
             <button id="lesson-open" type="button" class="chip" hidden=move || !lesson.exists() on:click=open_own>"Lesson of the open scenario"</button>
-            <ol id="course">{COURSE.into_iter().map(row).collect_view()}</ol>
+            <ol id="course">{LESSONS.iter().map(row).collect_view()}</ol>
         </Dialog>
     }
 }

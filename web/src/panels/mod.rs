@@ -1,6 +1,7 @@
 //! The parts of the page around the timeline.
 
 mod assumptions;
+pub(crate) mod chapters;
 mod code;
 pub(crate) mod compare;
 mod editor;
@@ -31,5 +32,6 @@ pub(crate) mod side_panel;
 pub(crate) mod steps;
 pub(crate) mod transport;
 pub(crate) mod tune;
+mod variants;
 pub(crate) mod verdict;
 mod why;

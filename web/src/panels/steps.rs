@@ -17,10 +17,9 @@ pub(crate) fn Steps() -> impl IntoView {
         session.run.read().focus.steps.iter().filter(|step| end.is_none_or(|end| step.at <= end)).count()
     });
     let is_playing = Playback::from_context().is_running;
-    let details =
-        Memo::new(
-            move |_| if session.hides_result() { String::new() } else { session.banner().details.join(" ") },
-        );
+    let details = Memo::new(move |_| {
+        if session.hides_result() { String::new() } else { session.banner.read().details.join(" ") }
+    });
     view! {
         <ol id="steps" class="steps" aria-label="What happened">
             <For each=move || 0..count.get() key=|index| *index let:index><Step index /></For>

@@ -5,6 +5,7 @@ use scenario::{Banner, Colour, Move};
 use timeline::colour_style;
 
 use crate::panels::other_faults::OtherFaultsControl;
+use crate::state::chapters::Chapters;
 use crate::state::conclusion::Conclusion;
 use crate::state::fixes::FixFinder;
 use crate::state::lesson::Playground;
@@ -38,7 +39,7 @@ impl Lines {
         let run = session.live_run.get();
         // A move gets its answer when the pointer rests.
         let Banner { colour, headline, cause, .. } =
-            if run == session.run.get() { session.banner() } else { run.banner(Move::Opened) };
+            if run == session.run.get() { session.banner.get() } else { run.banner(Move::Opened) };
         let is_undamaged = colour != Colour::Red;
         Self {
             colour,
@@ -63,11 +64,10 @@ impl Lines {
 
 /// The banner. An icon and a word for screen readers repeat its colour.
 /// Shows the latest step instead while the run is played, and a question while the result is hidden.
-/// `note` replaces the third line, and `revise` can change any line of the result. The children are further buttons.
+/// `revise` can change any line of the result. The children are further buttons.
 #[component]
 pub(crate) fn Verdict(
     #[prop(into)] open_other_faults: Callback<()>,
-    #[prop(optional, into)] note: Signal<Option<&'static str>>,
     #[prop(optional)] revise: Option<Callback<Lines, Lines>>,
     #[prop(optional)] children: Option<Children>,
 ) -> impl IntoView {
@@ -91,7 +91,6 @@ pub(crate) fn Verdict(
     let lines = mirrored(move || {
         in_place_of_result.get().unwrap_or_else(|| {
             let lines = Lines::of_run(session);
-            let lines = Lines { note: note.get().map_or(lines.note, str::to_owned), ..lines };
             match revise {
                 Some(revise) => revise.run(lines),
                 None => lines,
@@ -135,10 +134,22 @@ pub(super) fn ColourIcon(colour: Memo<Colour>) -> impl IntoView {
     }
 }
 
-/// The page's buttons in the verdict. A figure has neither fixes nor a document editor. If it `leads_on`, a run that
-/// needs no fix offers the playground.
+/// The page's buttons in the verdict. A figure has neither fixes nor a document editor.
 #[component]
-pub(crate) fn VerdictButtons(leads_on: Memo<bool>) -> impl IntoView {
+pub(crate) fn VerdictButtons() -> impl IntoView {
+    let session = Session::from_context();
+    let tabs = OpenTab::from_context();
+    let next_move = Chapters::from_context().next;
+    let is_whole = move || session.progress.get().is_some() || session.run.read().stopped_at.is_none();
+    view! {
+        <Show when=move || next_move.get().is_none()><FixButton /></Show>
+        <button id="open-document" type="button" class="chip" hidden=is_whole on:click=move |_| tabs.show(Tab::Editor)>"Open document"</button>
+    }
+}
+
+/// The button that searches for fixes. It is in the tab Why while the banner offers a chapter's next move.
+#[component]
+pub(super) fn FixButton() -> impl IntoView {
     let session = Session::from_context();
     let tabs = OpenTab::from_context();
     let finder: FixFinder = expect_context();
@@ -148,16 +159,9 @@ pub(crate) fn VerdictButtons(leads_on: Memo<bool>) -> impl IntoView {
     let shows_result = move || !session.hides_result() && !playing.get() && !playground.is_open.get();
     let needs_fix = mirrored(move || finder.is_needed());
     let offers_fixes = move || shows_result() && needs_fix.get();
-    let offers_playground = move || shows_result() && !needs_fix.get() && leads_on.get();
     let find = move |_| {
         finder.find();
         tabs.show(Tab::Fixes);
     };
-    let is_whole = move || session.progress.get().is_some() || session.run.read().stopped_at.is_none();
-    view! {
-        <button id="find-fixes" type="button" class="chip" hidden=move || !offers_fixes() on:click=find>"Fix this"</button>
-        <button id="break-it-yourself" type="button" class="chip main" hidden=move || !offers_playground()
-            on:click=move |_| playground.open()>"Now break it yourself"</button>
-        <button id="open-document" type="button" class="chip" hidden=is_whole on:click=move |_| tabs.show(Tab::Editor)>"Open document"</button>
-    }
+    view! { <button id="find-fixes" type="button" class="chip" hidden=move || !offers_fixes() on:click=find>"Fix this"</button> }
 }

@@ -1,4 +1,4 @@
-//! The tab Why: the steps, the workers' programs and the scenario's description; on request the whole verdict and its causes.
+//! The tab Why: the steps, the variants, the workers' programs and the description; on request the whole verdict and its causes.
 
 use document::text::count;
 use leptos::prelude::*;
@@ -9,6 +9,9 @@ use crate::panels::compare::CompareWith;
 use crate::panels::fixes::WhatIfButton;
 use crate::panels::program::Programs;
 use crate::panels::steps::Steps;
+use crate::panels::variants::Variants;
+use crate::panels::verdict::FixButton;
+use crate::state::chapters::Chapters;
 use crate::state::conclusion::Conclusion;
 use crate::state::session::Session;
 use crate::state::tab::OpenTab;
@@ -19,18 +22,20 @@ use crate::ui::in_place::{Editable, EditableText};
 #[component]
 pub(super) fn Why() -> impl IntoView {
     let (session, is_open) = (Session::from_context(), OpenTab::from_context().shows_chains);
+    let next_move = Chapters::from_context().next;
     view! {
         <Steps />
+        <Variants />
         <Programs />
         <div hidden=move || session.hides_result()>
             <About />
             <button id="why-more" type="button" class="chip" aria-expanded=move || is_open.get().to_string()
                 on:click=move |_| is_open.update(|is_open| *is_open = !*is_open)>"Full verdict, and what if?"</button>
+            " "<Show when=move || next_move.get().is_some()><FixButton /></Show>
             <Show when=move || is_open.get()>
                 <Chains />
                 <div class="panel-head"><WhatIfButton /><CompareWith /></div>
             </Show>
-            <p class="takeaway">{move || session.takeaway()}</p>
         </div>
     }
 }

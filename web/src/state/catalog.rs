@@ -1,4 +1,4 @@
-//! Catalog of the built-in stories, for the gallery and the course. Needs no simulation.
+//! Catalog of the built-in stories, for the gallery. Needs no simulation.
 
 use document::Document;
 
@@ -26,11 +26,6 @@ thread_local! {
 /// Calls `read` with all stories, in display order. Parses their documents once.
 pub(crate) fn books<T>(read: impl FnOnce(&[StoryInfo]) -> T) -> T {
     CATALOG.with(|books| read(books))
-}
-
-/// Returns the title of a story.
-pub(crate) fn title_of(name: &str) -> Option<String> {
-    books(|books| books.iter().find(|story| story.name == name).map(|story| story.title.clone()))
 }
 
 /// Describes a story. An invalid document would leave only the name; tests of the stories rule that

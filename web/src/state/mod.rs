@@ -2,6 +2,7 @@
 
 pub(crate) mod break_it;
 pub(crate) mod catalog;
+pub(crate) mod chapters;
 pub(crate) mod compare;
 pub(crate) mod conclusion;
 pub(crate) mod fault_info;
@@ -9,7 +10,6 @@ pub(crate) mod fixes;
 mod held_frame;
 pub(crate) mod history;
 pub(crate) mod importer;
-pub(crate) mod intro;
 pub(crate) mod lesson;
 pub(crate) mod library;
 pub(crate) mod locks;

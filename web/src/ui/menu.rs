@@ -13,7 +13,7 @@ use crate::ui::focus::focus;
 #[component]
 pub(crate) fn Menu(
     id: &'static str,
-    label: &'static str,
+    #[prop(into)] label: Signal<String>,
     /// Name for screen readers, if the label is a symbol.
     #[prop(optional)]
     name: Option<&'static str>,

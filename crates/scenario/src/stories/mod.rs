@@ -1,6 +1,8 @@
 //! Built-in stories, with their lessons, their links and the checks of their expectations.
 
+pub(crate) mod chapters;
 pub mod check;
+pub(crate) mod course;
 pub mod lesson;
 pub mod link;
 
@@ -71,7 +73,7 @@ pub const fn stories() -> &'static [Story] {
     ]
 }
 
-/// Stories whose lessons form the course, in order.
+/// Stories of eleven lessons, in order. The array cannot grow; [`LESSONS`](crate::LESSONS) has the whole course.
 pub const COURSE: [&str; 11] = [
     "kleppmann-gc-pause",
     "billing",

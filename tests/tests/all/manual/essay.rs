@@ -76,7 +76,7 @@ fn tokens(run: &Run) -> Vec<String> {
 #[test]
 fn each_figure_has_its_picture() {
     let figures = essay().0;
-    assert!((12..=14).contains(&figures.len()));
+    assert_eq!(figures.len(), 16);
     check_pictures(&figures, "essay");
 }
 
@@ -99,7 +99,20 @@ fn each_repair_has_a_second_picture_with_another_sentence() {
     }
     assert_eq!(
         with_two,
-        ["twice", "no-lock", "pause", "check", "longer", "price", "token", "raise", "redis", "idempotency"]
+        [
+            "twice",
+            "no-lock",
+            "pause",
+            "check",
+            "longer",
+            "price",
+            "token",
+            "raise",
+            "redis",
+            "leaders",
+            "reads",
+            "idempotency"
+        ]
     );
 }
 
@@ -225,6 +238,15 @@ fn each_figure_shows_what_the_text_says() {
     }
     let duplicates = |value| run("idempotency", Some(value)).1.verdict.duplicates;
     assert_eq!((duplicates("no-key"), duplicates("idempotency-key")), (1, 0));
+    for (name, value, overwritten) in [
+        ("leaders", "off", 1),
+        ("leaders", "on", 0),
+        ("reads", "lease", 0),
+        ("reads", "slow-lease", 1),
+        ("reads", "slow-read-index", 0),
+    ] {
+        assert_eq!(run(name, Some(value)).1.verdict.corrupting, overwritten, "{name}, {value}");
+    }
     let clock = run("clock", None).1;
     assert_eq!(instant(clock.facts.leases[0].ended.unwrap().0), instant(clock.facts.blocks[0].from));
 

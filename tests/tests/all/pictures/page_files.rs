@@ -4,9 +4,10 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use document::Document;
-use fencepost_tests::{golden, run_text};
+use fencepost_tests::{golden, played, run_text};
+use scenario::CHAPTERS;
 use scenario::link::Link;
-use timeline::svg::{PREVIEW_WIDTHS, introduction};
+use timeline::svg::{PREVIEW_WIDTHS, introduction, preview};
 
 fn assets() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../assets")
@@ -16,6 +17,16 @@ fn assets() -> PathBuf {
 fn the_preview_shows_the_first_story() {
     let html = introduction(&run_text(scenario::FIRST_STORY.text).explained(), &PREVIEW_WIDTHS);
     golden::check_file(&assets().join("generated/preview.html"), &html).unwrap();
+}
+
+#[test]
+fn each_later_chapter_has_a_preview() {
+    let folder = assets().join("generated/chapters");
+    for chapter in &CHAPTERS[1..] {
+        let html = preview(&played(chapter.story, None, &[]).explained(), &PREVIEW_WIDTHS);
+        golden::check_file(&folder.join(chapter.story).with_extension("html"), &html).unwrap();
+    }
+    assert_eq!(fs::read_dir(folder).unwrap().count(), CHAPTERS.len() - 1, "a preview has no chapter");
 }
 
 #[test]

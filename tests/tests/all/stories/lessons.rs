@@ -9,7 +9,7 @@ use document::model::LessonStep;
 use fencepost_tests::{ScenarioCase, case, cases};
 use kernel::{SimTime, Span};
 use scenario::lesson::{check_expectations, instant};
-use scenario::{COURSE, Run, stories};
+use scenario::{COURSE, LESSONS, Run, stories};
 
 use super::run::ms;
 
@@ -57,7 +57,7 @@ fn every_lesson_ends_with_a_task_that_its_solution_completes() {
         let outcomes = cases.iter().flat_map(scenario::check::Case::check_expectations);
         outcomes.filter(|outcome| !outcome.ok).map(|outcome| outcome.what).collect()
     };
-    for story in COURSE {
+    for story in LESSONS.iter().map(|lesson| lesson.story) {
         let mut document = case(story, None).document;
         assert!(steps(story).last().is_some_and(|step| step.task.is_some()), "{story}");
         assert_eq!(failures(&document), [""; 0], "{story}");
@@ -78,10 +78,11 @@ fn the_course_asks_and_no_answer_is_always_in_the_same_place() {
         .map(|story| story.name)
         .filter(|story| steps(story).iter().any(|step| step.ask.is_some()))
         .collect();
-    let mut lessons = COURSE.to_vec();
+    let mut lessons: Vec<&str> = LESSONS.iter().map(|lesson| lesson.story).collect();
+    assert!(COURSE.iter().all(|story| lessons.contains(story)));
     lessons.sort_unstable_by_key(|story| stories().iter().position(|known| known.name == *story));
     assert_eq!(asking, lessons);
-    for story in COURSE {
+    for story in LESSONS.iter().map(|lesson| lesson.story) {
         let places: BTreeSet<Option<usize>> = steps(story)
             .iter()
             .filter_map(|step| step.ask.as_ref())
@@ -94,7 +95,7 @@ fn the_course_asks_and_no_answer_is_always_in_the_same_place() {
 /// A question must come before the events that answer it.
 #[test]
 fn a_question_comes_before_its_answer() {
-    for story in COURSE {
+    for story in LESSONS.iter().map(|lesson| lesson.story) {
         for step in steps(story) {
             let Some(ask) = &step.ask else { continue };
             let run = case(story, step.variant.as_deref()).run();

@@ -3,6 +3,7 @@
 mod anchors;
 mod billing;
 mod cases;
+mod chapters;
 mod determinism;
 mod edge_cases;
 mod golden;

@@ -1,12 +1,13 @@
 //! The scenario picker: a gallery with a card for each built-in story, and the other scenarios that one can open.
 
 mod cards;
-mod lists;
 mod own;
 mod previews;
+mod products;
 
 use leptos::prelude::*;
 
+use crate::panels::chapters::Places;
 use crate::panels::new_scenario::NewDialog;
 use crate::state::catalog::{StoryInfo, books};
 use crate::state::lesson::Lesson;
@@ -14,9 +15,9 @@ use crate::state::session::Session;
 use crate::ui::dialog::{Dialog, DialogHandle};
 use crate::ui::focus::focus;
 use cards::Card;
-use lists::{Products, Variants, products};
 use own::{OwnScenarios, own_scenarios};
 use previews::Previews;
+use products::{Products, products};
 
 /// State that the parts of the gallery share.
 #[derive(Clone, Copy)]
@@ -59,7 +60,7 @@ impl GalleryContext {
     }
 }
 
-/// The button with the title of the open scenario, and the gallery that it opens.
+/// The gallery, and its button beside the chapters. Outside the chapters, the button shows the title of the open scenario.
 #[component]
 pub(super) fn Gallery(new: NewDialog) -> impl IntoView {
     let (session, lesson, dialog) = (Session::from_context(), Lesson::from_context(), DialogHandle::new());
@@ -98,15 +99,17 @@ pub(super) fn Gallery(new: NewDialog) -> impl IntoView {
             on:input=move |event| ctx.words.set(event_target_value(&event).to_lowercase()) />
     };
     view! {
-        <button id="story" class="chip picker" type="button" value=value aria-haspopup="dialog" title="All scenarios" on:click=open>
-            <span class="visually-hidden">"Scenario: "</span><b>{title}</b>
-        </button>
+        <Places>
+            <button id="story" class="chip picker" type="button" value=value aria-haspopup="dialog" title="All scenarios" on:click=open>
+                <span class="all">"All"<span class="if-wide">" scenarios"</span></span>
+                <span class="visually-hidden">"Scenario: "</span><b>{title}</b>
+            </button>
+        </Places>
         <Dialog id="gallery" title="Scenarios" handle=dialog head=head.into_any()>
             <p id="gallery-none" class="hint" role="status">{move || finds_none().then_some("No matches.")}</p>
             <div class="gallery-list">
                 <OwnScenarios ctx />
                 <Products ctx new />
-                <Variants ctx />
                 {books(subjects).into_iter().map(|(subject, places)| view! { <Subject ctx subject places /> }).collect_view()}
             </div>
         </Dialog>

@@ -4,10 +4,9 @@ pub(crate) mod question;
 
 use leptos::html;
 use leptos::prelude::*;
-use scenario::COURSE;
+use scenario::LESSONS;
 
 use crate::panels::field::SettingFields;
-use crate::state::catalog::title_of;
 use crate::state::lesson::{Answer, Lesson};
 use crate::ui::focus::focus_in;
 use question::{Answered, OpenQuestion, TaskView};
@@ -57,8 +56,8 @@ pub(crate) fn LessonPanel() -> impl IntoView {
     let progress = move || format!("{} of {}", nth() + 1, lesson.count());
     // Title of the next lesson in the course.
     let next_title = Memo::new(move |_| {
-        let next = COURSE.get(lesson.place_in_course()? + 1)?;
-        title_of(next)
+        let next = LESSONS.get(lesson.place_in_course()? + 1)?;
+        Some(next.question)
     });
     let back = move |_| untrack(nth).checked_sub(1).into_iter().for_each(|before| lesson.go(before));
     let ahead = move |_| {
@@ -78,7 +77,7 @@ pub(crate) fn LessonPanel() -> impl IntoView {
         None => "Start over".to_string(),
     };
     let title = move || match lesson.place_in_course() {
-        Some(place) => format!("Lesson {} of {}", place + 1, COURSE.len()),
+        Some(place) => format!("Lesson {} of {}", place + 1, LESSONS.len()),
         None => "Lesson".to_string(),
     };
     view! {

@@ -13,7 +13,7 @@ use document::Document;
 use document::model::LessonStep;
 use kernel::SimTime;
 use leptos::prelude::*;
-use scenario::{COURSE, Run};
+use scenario::{LESSONS, Run};
 
 use crate::state::playback::Playback;
 use crate::state::session::{Choice, Session};
@@ -203,14 +203,14 @@ impl Lesson {
 
     /// Returns the place of the open story in the course, counted from 0.
     pub(crate) fn place_in_course(self) -> Option<usize> {
-        self.story.with(|story| COURSE.iter().position(|name| name == story))
+        self.story.with(|story| LESSONS.iter().position(|lesson| lesson.story == story))
     }
 
     /// Opens the next lesson of the course, at its saved step.
     pub(crate) fn open_next(self) {
-        let next = self.place_in_course().and_then(|place| COURSE.get(place + 1));
-        if let Some(story) = next {
-            self.session.choose(&Choice { story: (*story).to_string(), variant: None });
+        let next = self.place_in_course().and_then(|place| LESSONS.get(place + 1));
+        if let Some(next) = next {
+            self.session.choose(&Choice { story: next.story.to_owned(), variant: None });
         }
     }
 

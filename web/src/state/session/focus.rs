@@ -2,7 +2,7 @@
 
 use kernel::{RecordId, SimTime};
 use leptos::prelude::*;
-use scenario::{Banner, Move, Run};
+use scenario::Run;
 
 use super::{Session, ValidDocument};
 use crate::ui::format::millis;
@@ -33,15 +33,6 @@ impl Session {
     pub(crate) fn select_fault(self, id: Option<String>) {
         self.selected_fault.set_if_changed(id);
         self.before_edit.set_if_changed(None);
-    }
-
-    /// Returns the banner of the run, with the answer to the latest move.
-    pub(crate) fn banner(self) -> Banner {
-        let run = self.run.get();
-        if let Some(before) = self.before_edit.get() {
-            return run.banner(Move::Edited(&before));
-        }
-        run.banner(self.selected_fault.read().as_deref().map_or(Move::Opened, Move::Selected))
     }
 
     /// Fits the timeline to the steps, or to the whole run if every detail is shown. An edit alone keeps the view.

@@ -8,12 +8,13 @@ mod save;
 mod simulate;
 mod switch;
 mod undo;
+mod variants;
 
 use document::Problem;
 use kernel::{ProcessId, RecordId, SimTime};
 use leptos::prelude::*;
-use scenario::Run;
 use scenario::link::Comparison;
+use scenario::{Banner, Run};
 use timeline::View;
 
 use drag::Preview;
@@ -95,6 +96,8 @@ pub(crate) struct Session {
     pub(crate) live_run: Memo<Shared<Run>>,
     /// The run before the latest edit. `None` if the latest move was to open a document, or to add or select a fault.
     pub(crate) before_edit: RwSignal<Option<Shared<Run>>>,
+    /// The banner of `run`, with the answer to the latest move.
+    pub(crate) banner: Memo<Banner>,
     /// Progress of a long simulation in percent. Until its end, `run` is the previous run.
     pub(crate) progress: RwSignal<Option<u32>>,
     /// The record that was selected last, with its run and the playhead at that time.
@@ -128,13 +131,11 @@ impl Session {
 
     /// Returns true if the document has edits, and still the title of its built-in story.
     pub(crate) fn is_edited_story(self) -> bool {
-        let has_title = self.document.read().scenario.title == self.original.read().scenario.title;
-        has_title && !self.choice.read().story.is_empty() && self.is_edited()
+        self.has_original_title() && !self.choice.read().story.is_empty() && self.is_edited()
     }
 
-    /// Returns the scenario's conclusion, unless edits may have made it wrong.
-    pub(crate) fn takeaway(self) -> String {
-        if self.is_edited() { String::new() } else { self.document.read().scenario.takeaway.clone() }
+    pub(crate) fn has_original_title(self) -> bool {
+        self.document.read().scenario.title == self.original.read().scenario.title
     }
 
     /// Returns the path of the description that [`Self::about`] returns.

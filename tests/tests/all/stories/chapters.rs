@@ -1,0 +1,105 @@
+//! Tests that each chapter and each of its moves has the result that its texts promise, for the reason that they give.
+
+use fencepost_tests::{case, played};
+use scenario::{CHAPTERS, Run};
+
+#[derive(Debug, PartialEq)]
+enum StaleWrite {
+    Overwrites,
+    Rejected,
+    NotSent,
+}
+use StaleWrite::{NotSent, Overwrites, Rejected};
+
+fn stale_write(run: &Run) -> StaleWrite {
+    let verdict = run.verdict;
+    match (verdict.stale_accepted, verdict.corrupting, verdict.stale_rejected) {
+        (1, 1, 0) => Overwrites,
+        (0, 0, 1) => Rejected,
+        (0, 0, 0) => NotSent,
+        _ => panic!("{}: {verdict:?}", run.scenario.title),
+    }
+}
+
+#[test]
+fn each_move_has_its_result() {
+    let promised: [&[StaleWrite]; 4] = [
+        &[Overwrites, Rejected],
+        &[Overwrites, Rejected, NotSent],
+        &[Overwrites, NotSent],
+        &[Overwrites, Rejected, NotSent, Overwrites, NotSent],
+    ];
+    assert_eq!(CHAPTERS.len(), promised.len());
+    for (chapter, promised) in CHAPTERS.iter().zip(promised) {
+        let variants = [None].into_iter().chain(chapter.moves.iter().map(|each| Some(each.variant)));
+        let results: Vec<_> =
+            variants.map(|variant| stale_write(&played(chapter.story, variant, &[]))).collect();
+        assert_eq!(results, promised, "{}", chapter.story);
+    }
+}
+
+#[test]
+fn each_chapter_has_one_fault_that_can_be_dragged_away() {
+    for (chapter, harmless) in CHAPTERS.iter().zip(["3s", "9s", "4s", "2s"]) {
+        assert_eq!(played(chapter.story, None, &[]).topology.faults.len(), 1, "{}", chapter.story);
+        let dragged = played(chapter.story, None, &[("fault.0.at", harmless)]);
+        assert_eq!(stale_write(&dragged), NotSent, "{}", chapter.story);
+    }
+}
+
+#[test]
+fn the_switch_makes_the_move_to_the_fence() {
+    for chapter in CHAPTERS {
+        let Some(fence) = chapter.moves.iter().find(|each| each.is_fence()) else { continue };
+        let mut document = case(chapter.story, None).document;
+        let switch = document.fence_switch().unwrap();
+        document.switch(&switch.path, &switch.value).unwrap();
+        let switched = scenario::simulate(&document.scenario().unwrap());
+        assert_eq!(switched.verdict, played(chapter.story, Some(fence.variant), &[]).verdict);
+    }
+}
+
+#[test]
+fn the_next_move_follows_the_variant_and_the_switch() {
+    let leaders = CHAPTERS[3];
+    for (variant, is_fence_on, next) in [
+        (None, false, Some("fenced")),
+        (None, true, Some("lease")),
+        (Some("fenced"), false, Some("fenced")),
+        (Some("fenced"), true, Some("lease")),
+        (Some("lease"), false, Some("slow-lease")),
+        (Some("slow-lease"), true, Some("slow-read-index")),
+        (Some("slow-read-index"), false, None),
+    ] {
+        assert_eq!(leaders.next_move(variant, is_fence_on).map(|next| next.variant), next, "{variant:?}");
+    }
+}
+
+/// The slow clock also stretches W1's work. Here W1 is due to write at 2.8 s of true time with either clock.
+#[test]
+fn the_slow_clock_acts_through_the_leader_lease() {
+    let writing_at = |variant, reading: &str| {
+        let write = "{ write = 'storage', effects = 0 }";
+        let program = format!("[{{ acquire = 'leadership' }}, {write}, {{ until = '{reading}' }}, {write}]");
+        stale_write(&played("two-leaders", Some(variant), &[("worker.W1.program", &program)]))
+    };
+    assert_eq!(writing_at("lease", "2.8s"), NotSent);
+    assert_eq!(writing_at("slow-lease", "1.9s"), Overwrites);
+    assert_eq!(writing_at("slow-read-index", "1.9s"), NotSent);
+}
+
+#[test]
+fn a_fast_clock_ends_a_lease_of_etcd_early() {
+    let drift = "{ id = 'fast', kind = 'clock-drift', on = 'n1', at = '2s', ppm = 3000000 }";
+    assert_eq!(stale_write(&played("clock-skew", Some("etcd"), &[("fault.0", drift)])), Overwrites);
+}
+
+#[test]
+fn the_failover_hits_the_leader_of_both_services() {
+    for variant in [None, Some("etcd")] {
+        let run = played("failover", variant, &[]);
+        let failover = scenario::facts::failovers(&run.facts, &run.topology).remove(0);
+        let (successor, _) = failover.successor.unwrap();
+        assert_eq!([run.name(failover.server), run.name(successor)], ["n1", "n2"]);
+    }
+}
