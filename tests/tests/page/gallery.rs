@@ -156,14 +156,14 @@ async fn words_leave_those_stories_that_have_them(page: &Page) {
         "{found:?}"
     );
     page.keys("#gallery-filter", " FAILOVER").await;
-    assert_eq!(shown_cards(page).await, ["redis-failover"]);
+    assert_eq!(shown_cards(page).await, ["redis-failover", "failover"]);
     assert_eq!(page.number(headings).await, 1.0, "a heading without cards is not shown");
     page.keys("#gallery-filter", " nowhere").await;
     assert!(shown_cards(page).await.is_empty());
     assert_eq!(page.text("#gallery-none").await, "No matches.");
     page.keys("#gallery-filter", &format!("{}a", Key::Control)).await;
     page.keys("#gallery-filter", &Key::Delete.to_string()).await;
-    assert_eq!(page.number(headings).await, all_headings, "the variants are shown again");
+    assert_eq!(page.number(headings).await, all_headings, "all subjects are shown again");
 }
 
 /// A product without a story of its own leads to "New", which asks for the job's duration.

@@ -40,7 +40,7 @@ fn each_move_has_its_result() {
 
 #[test]
 fn each_chapter_has_one_fault_that_can_be_dragged_away() {
-    for (chapter, harmless) in CHAPTERS.iter().zip(["3s", "9s", "4s", "2s"]) {
+    for (chapter, harmless) in CHAPTERS.iter().zip(["3s", "9s", "4s", "1.9s"]) {
         assert_eq!(played(chapter.story, None, &[]).topology.faults.len(), 1, "{}", chapter.story);
         let dragged = played(chapter.story, None, &[("fault.0.at", harmless)]);
         assert_eq!(stale_write(&dragged), NotSent, "{}", chapter.story);
