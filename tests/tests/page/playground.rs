@@ -163,7 +163,7 @@ fn a_link_keeps_its_run_and_runs_judge_any_edit() {
         .await;
 
         // The judgement is that of one repair.
-        page.fill("#repair [data-path='store.billing.idempotency.retention']", "10s").await;
+        page.fill("#repair [data-path='store.billing.idempotency.retention']", "2m").await;
         page.element("#attack.main").await;
         assert_eq!(page.texts("#playground-done").await, [""; 0]);
         page.click("#undo").await;

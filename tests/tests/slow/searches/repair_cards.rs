@@ -9,7 +9,7 @@ use explore::{
 };
 use kernel::{SimTime, Span};
 use scenario::facts::IncidentKind;
-use scenario::{Run, simulate};
+use scenario::{Colour, Move, Run, simulate};
 
 use crate::sampling::is_deep;
 
@@ -87,6 +87,7 @@ fn every_repair_has_a_picture_in_which_the_store_stops_a_charge() {
             assert_eq!(RepairSearch::subject(&document), repair, "{cards:?}");
             let run = run(&document).explained();
             assert_eq!((run.verdict.duplicates, run.assessment.is_unsafe), (0, false), "{cards:?}");
+            assert_eq!(run.banner(Move::Opened).colour, Colour::Green, "{cards:?}");
             let stopped = if goal == FENCE_GOAL {
                 run.facts.writes.iter().find(|write| write.stale && !write.accepted).map(|write| write.at)
             } else {

@@ -2,8 +2,8 @@
 
 use document::{Document, Dur};
 use kernel::{SimTime, Span};
-use scenario::Trial;
 use scenario::facts::{Facts, IncidentKind};
+use scenario::{Colour, Move, Trial, simulate};
 
 use super::RepairCard;
 use super::repair::customer;
@@ -13,8 +13,6 @@ use crate::kit::timed_fault::span;
 
 /// Number of starts that are tried for each pause.
 const STARTS: usize = 8;
-/// Least time for which the run continues after the store has stopped the charge.
-const MARGIN: Span = Span::from_secs(1);
 
 /// Returns the document with a pause after which the store stops a charge, and the id of that pause.
 pub(super) fn find(calm: &Document, catalogue: &[Entry]) -> Option<(Document, String)> {
@@ -32,11 +30,14 @@ pub(super) fn find(calm: &Document, catalogue: &[Entry]) -> Option<(Document, St
     for Entry { fault, starts, .. } in pauses {
         for start in starts.all().take(STARTS) {
             let Some((mut attacked, id)) = fault.alone_in(calm, span(start)) else { continue };
-            let (run, facts) = Trial::new(&attacked.scenario().ok()?).settle_with_facts();
-            let is_harmless = run.verdict.duplicates == 0 && !run.assessment.is_unsafe;
-            if is_harmless && let Some(stopped) = first_stopped_charge(&facts) {
-                let end = (stopped + MARGIN).since(SimTime::ZERO).rounded_up_to(MARGIN);
-                attacked.set("duration", &Dur(end.max(scenario.duration.0)).to_string()).ok()?;
+            let (settled, facts) = Trial::new(&attacked.scenario().ok()?).settle_with_facts();
+            if !has_stopped_charge(&facts) {
+                continue;
+            }
+            let end = settled.end.since(SimTime::ZERO).rounded_up_to(Span::from_secs(1));
+            attacked.set("duration", &Dur(end.max(scenario.duration.0)).to_string()).ok()?;
+            // In an amber run, something else has gone wrong, and the headline would be about that.
+            if simulate(&attacked.scenario().ok()?).banner(Move::Opened).colour == Colour::Green {
                 return Some((attacked, id));
             }
         }
@@ -44,10 +45,8 @@ pub(super) fn find(calm: &Document, catalogue: &[Entry]) -> Option<(Document, St
     None
 }
 
-/// Returns the instant at which the store first rejects a charge, or else recognizes the key of one.
-fn first_stopped_charge(facts: &Facts) -> Option<SimTime> {
-    let rejected = facts.writes.iter().find(|write| !write.accepted && customer(write.kind).is_some());
-    let known =
-        facts.incidents.iter().find(|incident| matches!(incident.what, IncidentKind::Replayed { .. }));
-    rejected.map(|write| write.at).or(known.map(|incident| incident.at))
+/// Returns true if the store has rejected a charge, or has recognized the key of one.
+fn has_stopped_charge(facts: &Facts) -> bool {
+    facts.writes.iter().any(|write| !write.accepted && customer(write.kind).is_some())
+        || facts.incidents.iter().any(|incident| matches!(incident.what, IncidentKind::Replayed { .. }))
 }
