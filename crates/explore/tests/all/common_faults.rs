@@ -59,12 +59,14 @@ fn something_happens_in_nearly_every_story() {
     }
     refused.dedup();
     assert_eq!(refused, ["redlock", "handover", "none", "row-lock"]);
-    // `row-lock` has no lock service. In `raft`, the holder and the leader share a clock.
+    // `row-lock` has no lock service. In `raft` and `two-leaders`, the holder and the leader share a clock.
     quiet.retain(|case| !case.starts_with("row-lock"));
     // Nothing but an operator frees a lock without expiry whose holder is dead.
-    let of_dead_holder =
-        ["pause", "clock-skew", "partition"].map(|fault| format!("lock-never-released {fault}"));
-    assert_eq!(quiet, [&["raft (calm) clock-skew".to_owned()], &of_dead_holder[..]].concat());
+    let of_dead_holder = ["lock-never-released pause", "lock-never-released partition"];
+    assert_eq!(
+        quiet,
+        [&["raft (calm) clock-skew"], &of_dead_holder[..], &["two-leaders (calm) clock-skew"]].concat()
+    );
 }
 
 /// Reports if leases, holds or the number of stale, rejected and repeated writes differ.
@@ -129,10 +131,34 @@ fn a_drop_keeps_its_target_and_start() {
         add(&first, CommonFault::Partition, &on("s1")),
     ];
     let expected =
-        ["clock-drift W1 1.25s 15s -900000", "pause W2 1.25s 15s", "partition s1 others 1.25s 15s"];
+        ["clock-drift W1 1.25s 15s 3000000", "pause W2 1.25s 15s", "partition s1 others 1.25s 15s"];
     assert_eq!(added.each_ref().map(keys), expected);
     let unknown = add_common_fault(&first, &run(&first), CommonFault::Pause, &on("W9"));
     assert_eq!(unknown.unwrap_err(), "No process is called W9.");
+}
+
+#[test]
+fn a_dropped_skew_is_a_jump_only_where_the_wall_clock_decides() {
+    let drops = [
+        ("redis", "n1", "clock-jump n1 2s 10s"),
+        ("redis", "A", "clock-drift A 2s 15s 3000000"),
+        ("dynamodb-item", "D", "clock-jump D 2s 10s"),
+        ("kleppmann-gc-pause", "s1", "clock-drift s1 2s 15s 3000000"),
+    ];
+    for (name, on, expected) in drops {
+        let placement = Placement::On(on.to_owned(), SimTime::from_secs(2));
+        assert_eq!(keys(&add(&calm(name), CommonFault::ClockSkew, &placement)), expected, "{name}");
+    }
+}
+
+#[test]
+fn the_playground_is_broken_by_the_clock_of_its_server_and_not_by_slow_work() {
+    let drop = Placement::On("A".to_owned(), SimTime::from_secs(2));
+    let (document, id) = add(&story(explore::PLAYGROUND, &[]), CommonFault::ClockSkew, &drop);
+    assert_eq!(run(&document).verdict.duplicates, 0);
+    let offer = explore::fault_offer(&document, &run(&document), &id).unwrap();
+    assert!(run(&offer.document).verdict.duplicates > 0);
+    assert_eq!(keys(&(offer.document, offer.fault)), "clock-jump n1 2s 5s");
 }
 
 #[test]

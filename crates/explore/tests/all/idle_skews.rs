@@ -25,10 +25,13 @@ fn reasons_and_offers_fit_the_service_and_the_host() {
             (etcd, "W1", "1s", "3s"),
             (
                 "W1 measures leases on the monotonic clock, which a jump does not move.",
-                "Use a drift instead: 90 % slow",
+                "Run s1's clock 300 % fast",
             ),
         ),
-        ((etcd, "W1", "1s", "-100000"), ("W1 does not lose the lock meanwhile.", "Run W1's clock 90 % slow")),
+        (
+            (etcd, "W1", "1s", "-100000"),
+            ("W1 does not lose the lock meanwhile.", "Run s1's clock 300 % fast"),
+        ),
         ((etcd, "W2", "1s", "100000"), ("W2 does not hold the lock then.", "Run s1's clock 300 % fast")),
         (
             (etcd, "s1", "1s", "30s"),

@@ -47,8 +47,8 @@ impl ClockUse {
         if member.group != Group::Workers {
             return None;
         }
-        let mut deciding = test.comparison.deciding.iter().map(|contrast| contrast.entry());
-        let has_lapsed = deciding.any(|entry| entry.process == member.process && is_lapse(entry));
+        let deciding = test.comparison.deciding.first()?.entry();
+        let has_lapsed = deciding.process == member.process && is_lapse(deciding);
         if is_drift && has_lapsed && renews(run, member.process) {
             return Some(Self::Renewals);
         }

@@ -310,6 +310,8 @@ pub(crate) struct Comparison {
     pub(crate) result: ResultDifference,
     /// At most two differences, the more telling one first.
     pub(crate) deciding: Vec<Contrast>,
+    /// The earliest difference, if a sentence can state it.
+    pub(crate) first: Option<Contrast>,
     pub(crate) parting: Option<Parting>,
     /// All differences, in order of time.
     pub(super) changes: Vec<Change>,
@@ -320,9 +322,9 @@ pub(crate) struct Comparison {
 }
 
 impl Comparison {
-    /// Returns true if a server becomes the leader only in this run.
-    pub(super) fn adds_leader(&self) -> bool {
-        self.changes.iter().any(|change| matches!(change, Change::Added(entry) if is_election(*entry)))
+    /// Returns true if a server becomes the leader only in this run, or at another time.
+    pub(super) fn changes_leader(&self) -> bool {
+        self.changes.iter().any(|change| change.with().is_some_and(is_election))
     }
 
     /// Compares two runs that are the same before the instant `from`.
@@ -343,6 +345,7 @@ impl Comparison {
             result: run.difference_from(other, has_changes),
             has_changes,
             deciding: deciding(told(), &run.course),
+            first: changes.first().and_then(|change| Contrast::of(*change, &run.course)),
             parting,
             is_same_picture: run.course == other.course && run.verdict == other.verdict,
             changes,

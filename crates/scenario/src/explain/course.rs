@@ -118,7 +118,7 @@ impl Entry {
         (self.process, self.topic())
     }
 
-    pub(super) const fn is_write(self) -> bool {
+    pub(crate) const fn is_write(self) -> bool {
         matches!(self.what, What::Wrote { .. } | What::Replayed { .. })
     }
 

@@ -5,6 +5,7 @@ use kernel::{ProcessId, SimTime, Span};
 
 use super::Explainer;
 use super::course::restarted_by;
+use crate::judge::assessment::Assessor;
 use crate::judge::facts::{Block, Ending, FaultTarget, LeaderTerm, LeaseFate, failovers};
 use crate::world::topology::Group;
 
@@ -22,14 +23,19 @@ pub(crate) struct NewLeader<'a> {
     pub(crate) vacancy: Option<Span>,
 }
 
+/// Returns true if the service answers a request for a lock only after a majority has stored the grant.
+pub(crate) fn commits_by_majority(run: &Assessor<'_>) -> bool {
+    let can_answer_alone = matches!(run.scenario.lock, Lock::Felix(_));
+    matches!(run.activity.topology.shape, Shape::ReplicatedLog { .. }) && !can_answer_alone
+}
+
 impl<'a> Explainer<'a> {
     /// Returns the change of the leader that ended the subject's lease, or else the first one after a fault.
     pub(super) fn new_leader(&self, fault: &Block) -> Option<NewLeader<'a>> {
         let Self { facts, subject, .. } = *self;
-        let until = self.next_lease().map_or(subject.at, |next| next.granted.max(subject.at));
-        let mut terms = facts.leader_terms.iter().filter(|term| fault.from < term.from && term.from <= until);
+        let mut terms = facts.leader_terms.iter().filter(|term| fault.from < term.from);
         let is_decisive = |term: &&LeaderTerm| self.forgets_lease(term) || self.is_next_grant(term);
-        let term = terms.clone().find(is_decisive).or_else(|| terms.next())?;
+        let term = terms.clone().find(is_decisive).or_else(|| terms.find(|term| term.from <= subject.at))?;
         let leader_at = |at: SimTime| {
             let mut earlier = facts.leader_terms.iter().filter(|old| old.from < term.from);
             earlier.rfind(|old| old.until.is_none_or(|until| until > at)).map(|old| old.process)
@@ -71,12 +77,6 @@ impl<'a> Explainer<'a> {
         let mut all = failovers(self.facts, self.topology).into_iter();
         let failover = all.find(|failover| failover.successor == Some((term.process, term.from)))?;
         failover.leases.iter().any(is_kept).then_some(LeaseFate::Kept)
-    }
-
-    /// Returns true if the service answers a request for a lock only after a majority has stored the grant.
-    pub(crate) fn commits_by_majority(&self) -> bool {
-        let can_answer_alone = matches!(self.scenario.lock, Lock::Felix(_));
-        matches!(self.topology.shape, Shape::ReplicatedLog { .. }) && !can_answer_alone
     }
 
     /// Returns the subject's node and its way to confirm that it leads, if leadership is the lock.

@@ -21,7 +21,7 @@ pub(crate) struct Reading {
 
 impl Reading {
     /// Returns the microseconds by which the clock is ahead.
-    fn error(self) -> i64 {
+    pub(super) fn error(self) -> i64 {
         self.micros - self.at.as_micros() as i64
     }
 

@@ -93,7 +93,7 @@ pub(super) fn assign(trials: &mut Trials<'_>, candidates: &[Candidate], attribut
             }
             let is_skew = explainer.topology.fault(block.fault).is_skew();
             let explains_expiry =
-                (is_skew || comparison.adds_leader()) && explainer.moves_expiry(&comparison.changes);
+                (is_skew || comparison.changes_leader()) && explainer.moves_expiry(&comparison.changes);
             let runs = Runs {
                 explainer,
                 block,
@@ -211,7 +211,7 @@ impl Runs<'_> {
             Finding::Nothing => {
                 // A later fault that leaves the result as it is would only widen the picture.
                 let is_of_subject = self.block.from <= self.explainer.subject.at;
-                let has_effect = self.role() != FaultRole::None || self.comparison.adds_leader();
+                let has_effect = self.role() != FaultRole::None || self.comparison.changes_leader();
                 self.prevents() || self.changes_result() || (is_of_subject && has_effect)
             }
             // Another time of the loss is another loss.

@@ -138,6 +138,17 @@ pub(super) fn server_skews(count: u64) -> impl Iterator<Item = Dropped> {
     })
 }
 
+/// Returns stories with a skew or a failover from the page's buttons.
+pub(super) fn skews_and_failovers(count: u64) -> impl Iterator<Item = Dropped> {
+    stories_with(count, |rng, document, run| {
+        let fault = *pick(rng, &[CommonFault::ClockSkew, CommonFault::Failover]);
+        let on = pick(rng, &run.topology.members).name.to_string();
+        let at = SimTime::ZERO + up_to(rng, run.scenario.duration.0.scaled(1, 3));
+        *document = add_common_fault(document, run, fault, &Placement::On(on, at)).ok()?.0;
+        Some(())
+    })
+}
+
 /// Returns overlapping faults and skews of servers, which random drops seldom make.
 pub(super) fn aimed_drops(count: u64) -> impl Iterator<Item = Dropped> {
     overlapping_faults(count).chain(server_skews(count))

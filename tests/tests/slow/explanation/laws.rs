@@ -35,7 +35,7 @@ fn grade(run: &Run) -> usize {
     worst_first.iter().take_while(|has| !**has).count()
 }
 
-/// Returns all grants, holds and decisions with their times, and what became of them.
+/// Returns all leaders, grants, holds and decisions with their times, and what became of them.
 fn history(run: &Run) -> impl PartialEq + use<> {
     let facts = &run.facts;
     let expiry = |lease: &scenario::facts::Lease| lease.expiry(lease.ended.map_or(run.end(), |(at, _)| at));
@@ -43,7 +43,8 @@ fn history(run: &Run) -> impl PartialEq + use<> {
         facts.leases.iter().map(|one| (one.worker, one.granted, one.ended, expiry(one))).collect();
     let holds: Vec<_> = facts.beliefs.iter().map(|one| (one.worker, one.from, one.ended)).collect();
     let writes: Vec<_> = facts.writes.iter().map(|one| (one.worker, one.at, one.accepted)).collect();
-    (leases, holds, writes, run.verdict, run.assessment, run.focus.summary.clone())
+    let terms: Vec<_> = facts.leader_terms.iter().map(|one| (one.process, one.from)).collect();
+    (terms, leases, holds, writes, run.verdict, run.assessment, run.focus.summary.clone())
 }
 
 fn has_own_step(run: &Run, block: &Block) -> bool {

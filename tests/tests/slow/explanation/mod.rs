@@ -5,5 +5,6 @@ mod clocks;
 mod drops;
 mod intervals;
 mod laws;
+mod reasons;
 mod statements;
 mod steps;

@@ -105,6 +105,9 @@ fn events(run: &Run, clause: &str) -> Vec<(ProcessId, SimTime)> {
             .filter(|(_, one)| one.by == DeadlineBy::Renewal)
             .map(|(worker, one)| (worker, one.set))
             .collect()
+    } else if has(&["trusted its leader lease"]) {
+        let stops = facts.beliefs.iter().flat_map(|belief| &belief.stops);
+        stops.map(|stop| (ProcessId::NONE, stop.sent)).collect()
     } else if has(&["lease expire", "delivery time"]) {
         expiries(run)
     } else if has(&["acquired ", " gets ", "got the lock", "received the", "received message", "was granted"])

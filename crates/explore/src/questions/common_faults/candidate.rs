@@ -150,7 +150,11 @@ pub(super) fn at_sites(run: &Run, fault: CommonFault, sites: &[Site]) -> Vec<Can
 /// Returns forms with their targets and lengths.
 fn forms(run: &Run, fault: CommonFault, site: &Site) -> Vec<(Form, ProcessId, Span)> {
     let (scenario, target) = (&run.scenario, site.process);
-    let long = sizes::takeover(scenario);
+    let mut long = sizes::takeover(scenario);
+    // Leadership changes hands only by an election, however short the lease is.
+    if run.topology.tokens_are_terms && matches!(fault, CommonFault::Partition | CommonFault::ClockSkew) {
+        long = long.max(sizes::succession(&scenario.lock));
+    }
     let is_worker = group(run, target) == Group::Workers;
     let lengths = |form, lengths: &[Span]| lengths.iter().map(|length| (form, target, *length)).collect();
     match fault {

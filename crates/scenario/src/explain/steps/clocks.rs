@@ -62,7 +62,9 @@ impl Explainer<'_> {
                 self.reading_of_holder(fact.at)
             }
             Event::Lost(hold) if matches!(hold.lost, Some((_, LostBy::Holder(Loss::StopTime)))) => {
-                self.reading_of_holder(fact.at)
+                // A clock that is behind can delay a loss, but does not bring it about.
+                let reading = self.reading_of_holder(fact.at)?;
+                (reading.error() > 0 || self.is_late_work()).then_some(reading)
             }
             _ => None,
         }

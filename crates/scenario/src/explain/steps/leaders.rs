@@ -31,16 +31,17 @@ impl Steps<'_> {
         let is_lost = leader.fate == Some(LeaseFate::Lost);
         let is_next_grant = self.explainer.is_next_grant(leader.term);
         let has_given_up = self.all.iter().any(|step| matches!(step.fact.event, Event::Lost(_)));
-        let has_next_written = self
-            .all
-            .iter()
-            .any(|step| step.rank == Rank::Cause && matches!(step.fact.event, Event::Wrote(_)));
+        let has_next_written = self.all.iter().any(|step| {
+            step.rank == Rank::Cause && matches!(step.fact.event, Event::Wrote(_) | Event::Claimed(_))
+        });
         let mut joined = Vec::new();
         for step in &mut self.all {
             let is_implied = match step.fact.event {
                 Event::LeaseEnded(Ending::Forgotten) => is_lost && step.fact.at == leader.term.from,
                 Event::LeaseEnded(Ending::Expired) => is_next_grant && has_given_up,
-                Event::Replaced { .. } => is_next_grant && has_next_written && step.rank == Rank::Cause,
+                Event::Replaced { .. } | Event::Succeeded { .. } => {
+                    is_next_grant && has_next_written && step.rank == Rank::Cause
+                }
                 _ => false,
             };
             if is_implied {

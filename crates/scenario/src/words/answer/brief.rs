@@ -42,9 +42,11 @@ pub(crate) fn of_fault(run: &Assessor<'_>, test: &FaultTest, is_in_cause: bool) 
         Evidence::LongerWith(_) | Evidence::LongerWithout(_) => true,
     };
     let is_idle = test.role == FaultRole::None;
-    let sentence = if is_in_cause && !is_idle {
+    let sentence = if let Some(succession) = mechanism::of_failover(run, test, is_in_cause) {
+        Some(succession)
+    } else if is_in_cause && !is_idle {
         None
-    } else if let Some(reason) = mechanism::of_failover(run, test).or_else(|| mechanism::of_skew(run, test)) {
+    } else if let Some(reason) = mechanism::of_skew(run, test) {
         Some(reason)
     } else {
         let ending = ending(run, test, has_other_result);

@@ -1,14 +1,14 @@
 //! Gives the reason for the events that a skew or a failover changes.
 
 use document::text::{possessive, rounded_length};
-use kernel::FaultId;
 
 use super::with_events;
 use crate::explain::clock_use::{ClockUse, LeaseClock};
 use crate::explain::course::What;
+use crate::explain::leaders::commits_by_majority;
 use crate::explain::roles::{FaultRole, FaultTest};
 use crate::judge::assessment::Assessor;
-use crate::judge::facts::{LeaseFate, Succession, failovers};
+use crate::judge::facts::{Ending, Failover, LeaseFate, Succession, failovers};
 use crate::judge::verdict::Activity;
 use crate::words::sentence::Phrase;
 
@@ -17,15 +17,23 @@ pub(super) fn of_skew(run: &Assessor<'_>, test: &FaultTest) -> Option<String> {
     let (process, clock_use) = ClockUse::of(run, test)?;
     let timed = match clock_use {
         ClockUse::Leases => "decides when a lease is over",
-        ClockUse::Elections => "times its heartbeats and elections",
+        ClockUse::Elections => "times its heartbeats and timeouts",
         ClockUse::StopTime => "tells it when to give up",
         ClockUse::Renewals => "times its work and its renewals",
         ClockUse::Attempts => "times its attempts to get the lock",
         ClockUse::Work => "times its work like a sleep",
     };
     let lead = format!("{} wrong clock {timed}, so ", possessive(run.name(process)));
-    let told = |ending: &str| with_events(run, &lead, &test.comparison.deciding, ending);
-    if matches!(clock_use, ClockUse::Work | ClockUse::Attempts)
+    let mut events = test.comparison.deciding.clone();
+    let is_side_effect = matches!(clock_use, ClockUse::Work | ClockUse::Attempts);
+    if is_side_effect {
+        // A later grant or loss can come from another timer of the same host.
+        let first = test.comparison.first?;
+        events.retain(|later| *later != first && later.entry().is_write() && later.entry().is_upset());
+        events.insert(0, first);
+    }
+    let told = |ending: &str| with_events(run, &lead, &events, ending);
+    if is_side_effect
         && let Some(clock @ (LeaseClock::Server(_) | LeaseClock::Waiter)) = LeaseClock::of(run, test.fault)
         && let Some(sentence) = told(&format!("; {}.", lease_clock(run, clock)))
     {
@@ -36,29 +44,46 @@ pub(super) fn of_skew(run: &Assessor<'_>, test: &FaultTest) -> Option<String> {
 
 pub(super) fn lease_clock(run: &Assessor<'_>, clock: LeaseClock) -> Phrase {
     Phrase::words(match clock {
-        LeaseClock::Server(server) => return Phrase::of(run.name(server), "clock times the lease"),
+        LeaseClock::Server(server) => {
+            return Phrase::words(format!("leases expire by {} clock", possessive(run.name(server))));
+        }
         LeaseClock::None => "there is no lease that a clock could end",
-        LeaseClock::Majority => "a lease ends by the clocks of a majority of the servers",
-        LeaseClock::Waiter => "a waiter's clock times the lease",
+        LeaseClock::Majority => "leases expire by the clocks of a majority of the servers",
+        LeaseClock::Waiter => "leases expire by a waiter's clock",
         LeaseClock::Unused => "that clock counts, but no lease is running then",
         LeaseClock::InTime => "that clock counts, but no lease runs out meanwhile",
     })
 }
 
-/// Says what a failover does to the lock, and the events that differ.
-pub(super) fn of_failover(run: &Assessor<'_>, test: &FaultTest) -> Option<String> {
-    let lead = succession(run, test.fault)?;
+/// Says what a failover does to the lock, and the events that differ. Returns `None` for a promotion that loses a lock
+/// and `is_in_cause`, because the run's cause says that.
+pub(super) fn of_failover(run: &Assessor<'_>, test: &FaultTest, is_in_cause: bool) -> Option<String> {
+    let Activity { facts, topology, .. } = run.activity;
+    let failover = failovers(facts, topology).into_iter().find(|failover| failover.fault == test.fault)?;
+    let fate = failover.leases.last().map(|(_, fate)| *fate);
+    if is_in_cause && failover.how == Succession::Promotion && fate == Some(LeaseFate::Lost) {
+        return None;
+    }
+    let lead = succession(run, &failover)
+        .unwrap_or_else(|| format!("No server replaces {} before the run ends", run.name(failover.server)));
     if test.role == FaultRole::None {
-        return Some(format!("{lead}; no grant and no write changes."));
+        let is_inherited = failover.how == Succession::Election
+            && matches!(fate, Some(LeaseFate::Kept | LeaseFate::Restarted));
+        let reason =
+            if is_inherited && commits_by_majority(run) { ", which a majority had stored" } else { "" };
+        return Some(format!("{lead}{reason}; no grant and no write changes."));
     }
     let mut events = test.comparison.deciding.clone();
-    events.retain(|contrast| !matches!(contrast.entry().what, What::Led { .. }));
-    Some(with_events(run, &format!("{lead}; "), &events, ".").unwrap_or(lead + "."))
+    events.retain(|contrast| match contrast.entry().what {
+        What::Led { .. } | What::LeaseEnded(Ending::Forgotten) => false,
+        What::LeaseEnded(Ending::Expired) => fate != Some(LeaseFate::Expired),
+        _ => true,
+    });
+    Some(with_events(run, &format!("{lead}; "), &events, ".").unwrap_or_else(|| lead + "."))
 }
 
-fn succession(run: &Assessor<'_>, fault: FaultId) -> Option<String> {
+fn succession(run: &Assessor<'_>, failover: &Failover) -> Option<String> {
     let Activity { facts, topology, .. } = run.activity;
-    let failover = failovers(facts, topology).into_iter().find(|failover| failover.fault == fault)?;
     let (next, since) = failover.successor?;
     let (missing, verb) = match failover.how {
         Succession::Election => ("leader", "is elected"),

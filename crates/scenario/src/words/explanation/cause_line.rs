@@ -42,6 +42,7 @@ impl<'a> Narrator<'a> {
             steps,
             faults: Vec::new(),
             causes: Vec::new(),
+            has_mechanism: false,
         };
         let is_clock = |cause: &Candidate| matches!(cause.what, Cause::Offset { .. } | Cause::Drift { .. });
         let mut parts: Vec<Phrase> = line.cause(is_clock).into_iter().collect();
@@ -71,6 +72,10 @@ impl<'a> Narrator<'a> {
         if !self.run.finding.is_of_availability() && self.run.finding != Finding::Nothing {
             line.faults.extend(self.run.blocks_of(&attribution.needed));
         }
+        // The name of a skew alone does not tell its part.
+        if !line.has_mechanism {
+            line.faults.retain(|block| !self.run.topology.fault(block.fault).is_skew());
+        }
         CauseLine {
             text: sentences.join(" "),
             sentence: joined.as_ref().map(Phrase::sentence).unwrap_or_default(),
@@ -90,6 +95,8 @@ struct Line<'a> {
     faults: Vec<&'a Block>,
     /// Indices of the causes that it has described.
     causes: Vec<usize>,
+    /// True if it says how a clock or a new leader brought about the loss.
+    has_mechanism: bool,
 }
 
 impl<'a> Line<'a> {
@@ -153,10 +160,14 @@ impl<'a> Line<'a> {
                 self.loss(),
                 self.never_granted().or_else(|| self.said(|event| matches!(event, Event::LateGrant))),
             ],
-            (_, Some(write)) if write.stale => match (self.loss(), self.misled_check(write)) {
-                (Some(loss), Some(check)) => [Some(loss.join(", but ", &check)), None],
-                (loss, _) => [loss, Some(self.decision(write))],
-            },
+            (_, Some(write)) if write.stale => {
+                let loss = self.loss();
+                let whole = |loss| self.reissued(loss, write).or_else(|| self.misled_check(loss, write));
+                match loss.as_ref().and_then(whole) {
+                    Some(whole) => [Some(whole), None],
+                    None => [loss, Some(self.decision(write))],
+                }
+            }
             (_, Some(_)) => {
                 let is_subject = |event: &Event<'_>| {
                     matches!(
@@ -231,6 +242,7 @@ impl<'a> Line<'a> {
         if let Some(text) =
             self.loss_by_leader(at, by, &faults).or_else(|| self.loss_by_clock(at, by, &faults))
         {
+            self.has_mechanism = true;
             return Some(text);
         }
         let has_renewed_since = faults.iter().any(|block| block.from < run.subject.renewed());
@@ -404,9 +416,7 @@ impl<'a> Line<'a> {
             && let Some(next) = later.find(|next| next.token.is_some_and(|newer| newer <= own))
             && matches!(check, Check::Token | Check::Nothing)
         {
-            return self
-                .reissued(next, own)
-                .unwrap_or_else(|| self.no_higher_token(next.worker, next.token == Some(own)));
+            return self.no_higher_token(next.worker, next.token == Some(own));
         }
         if check == Check::Nothing && write.token.is_some() {
             return Phrase::by(store, "does not check fencing tokens");

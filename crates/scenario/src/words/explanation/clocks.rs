@@ -31,6 +31,21 @@ impl Narrator<'_> {
         self.fact(fact).then(&more)
     }
 
+    /// States a check that passed, and the write that it let out at once.
+    pub(super) fn checked_write(
+        self,
+        check: &Fact<'_>,
+        write: &Fact<'_>,
+        reading: Option<Reading>,
+    ) -> Phrase {
+        let name = self.run.name(check.process);
+        let passed = match reading {
+            Some(own) => format!("own clock read {}, so its check passed", phrases::reading(own.micros)),
+            None => "check still passed".to_owned(),
+        };
+        Phrase::of(name, passed).join(", and ", &self.fact(write).with_pronoun(name))
+    }
+
     /// Returns the reading to which a single wall clock jumped.
     fn after_jump(self, fact: &Fact<'_>) -> Option<Reading> {
         let Event::Faults(equal) = &fact.event else { return None };

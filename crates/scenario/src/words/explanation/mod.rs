@@ -46,9 +46,7 @@ impl<'a> Narrator<'a> {
         let is_fault = matches!(step.fact.event, Event::Faults(_) | Event::WrongClock(_));
         let separator = if is_fault { "; " } else { ", and " };
         let first = match &step.check {
-            Some(check) => self
-                .fact_with_clock(check, step.reading)
-                .join("; ", &self.fact(&step.fact).with_pronoun(self.run.name(check.process))),
+            Some(check) => self.checked_write(check, &step.fact, step.reading),
             None => self.fact_with_clock(&step.fact, step.reading),
         };
         let joined = step.joined.iter().fold(first, |all, next| all.join(separator, &self.fact(next)));

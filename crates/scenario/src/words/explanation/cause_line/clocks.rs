@@ -71,13 +71,13 @@ impl Line<'_> {
         Some(text.then(&self.during(&others, at, None)))
     }
 
-    /// Says why the check before a stale write passed in a run with a wrong clock, if it was the only protection.
-    pub(super) fn misled_check(&self, write: &Write) -> Option<Phrase> {
+    /// Adds to a `loss` why the check before a stale write passed in a run with a wrong clock, if it was the only protection.
+    pub(super) fn misled_check(&self, loss: &Phrase, write: &Write) -> Option<Phrase> {
         let has_reading = self.steps.iter().any(|step| step.check.is_some() && step.reading.is_some());
         let is_only_protection =
             write.accepted && Check::of(write.store, self.run.topology) == Check::Nothing;
-        (has_reading && is_only_protection)
-            .then(|| Phrase::of(self.run.name(write.worker), "check passed by its own clock"))
+        let check = Phrase::of(self.run.name(write.worker), "check passed by its own clock");
+        (has_reading && is_only_protection).then(|| loss.clone().join(", but ", &check))
     }
 
     /// Says why the only fault of a calm run changes nothing, if it hits a clock that ends no lease.

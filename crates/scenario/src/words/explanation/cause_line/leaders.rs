@@ -5,10 +5,11 @@ use document::text::possessive;
 use kernel::SimTime;
 
 use super::Line;
+use crate::explain::leaders::commits_by_majority;
 use crate::explain::outcome::Outcome;
 use crate::explain::steps::new_leader_in;
 use crate::judge::assessment::Finding;
-use crate::judge::facts::{Block, Ending, Lease, LeaseFate, Loss};
+use crate::judge::facts::{Block, Ending, LeaseFate, Loss, Write};
 use crate::judge::verdict::LostBy;
 use crate::words::phrases::leader_role;
 use crate::words::sentence::Phrase;
@@ -20,8 +21,11 @@ impl Line<'_> {
         let name = run.name(leader.term.process);
         if matches!(by, LostBy::Service(Ending::Forgotten)) && leader.fate == Some(LeaseFate::Lost) {
             let holder = possessive(run.name(run.subject.worker?));
-            let (role, when) = (leader_role(run.topology), self.during(faults, at, Some(name)));
-            return Some(Phrase::by(name, format!("became {role}{when} with no copy of {holder} lock")));
+            // The new leader implies a failover.
+            let mut others = faults.to_vec();
+            others.retain(|block| run.kind(block) != FaultKind::Failover);
+            let text = format!("became {} with no copy of {holder} lock", leader_role(run.topology));
+            return Some(Phrase::by(name, text).then(&self.during(&others, at, Some(name))));
         }
         let (node, _) = run.own_node()?;
         let is_replaced = matches!(by, LostBy::Service(Ending::Replaced) | LostBy::SecondGrant(_));
@@ -45,14 +49,12 @@ impl Line<'_> {
         )
     }
 
-    /// Says that a new leader without the subject's lock gave its `token` to the `next` holder.
-    pub(super) fn reissued(&self, next: &Lease, token: u64) -> Option<Phrase> {
-        let leader = new_leader_in(self.steps)?;
-        let issuer = next.deadlines.first()?.server;
-        let is_reissued = leader.fate == Some(LeaseFate::Lost)
-            && issuer == leader.term.process
-            && next.token == Some(token);
-        is_reissued.then(|| Phrase::by(self.run.name(issuer), format!("issued token {token} again")))
+    /// Says that the server that a `loss` is about gave the token of an accepted stale write to the next holder, too.
+    pub(super) fn reissued(&self, loss: &Phrase, write: &Write) -> Option<Phrase> {
+        let (next, token) = (self.run.successor()?, write.token?);
+        let issuer = self.run.name(next.deadlines.first()?.server);
+        let is_reissued = write.accepted && next.token == Some(token) && loss.is_by(issuer);
+        is_reissued.then(|| loss.clone().then(&format!(", so it issued token {token} again")))
     }
 
     /// Says why the subject of a calm run kept its lock under a new leader.
@@ -65,7 +67,7 @@ impl Line<'_> {
             return None;
         }
         let (name, holder) = (run.name(leader.term.process), possessive(run.name(lease.worker)));
-        Some(if run.commits_by_majority() {
+        Some(if commits_by_majority(run.assessor) {
             Phrase::words(format!("a majority had stored {holder} lock, so the new leader {name} kept it"))
         } else {
             Phrase::by(
