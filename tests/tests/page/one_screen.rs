@@ -95,7 +95,7 @@ async fn a_skew_that_changes_nothing_says_why_and_offers_a_change(page: &Page) {
     page.click("#all-faults summary").await;
     page.choose("#add-whom", "A").await;
     page.click("[data-kind='clock-jump']").await;
-    page.element("#skew-offer").await;
+    page.element("#verdict #skew-offer").await;
     let note = page.text(".verdict-because").await;
     assert!(note.contains("A measures leases on the monotonic clock"), "{note}");
     assert_eq!(findings(page).await, [""; 0]);
@@ -103,7 +103,7 @@ async fn a_skew_that_changes_nothing_says_why_and_offers_a_change(page: &Page) {
     let before = events().await;
     page.click("#skew-offer").await;
     page.wait_for("another run", &true, async || events().await != before).await;
-    assert_eq!(page.text("#skew-note").await, "");
+    assert_eq!(page.texts("#skew-offer").await, [""; 0]);
 }
 
 /// A new user with one way of input, who counts actions.

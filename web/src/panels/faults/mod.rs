@@ -1,9 +1,11 @@
 //! Adds, edits and removes faults.
 
 mod list;
+mod offer;
 mod palette;
 mod selected;
 
 pub(super) use list::FaultList;
+pub(super) use offer::Offer;
 pub(crate) use palette::{FigurePalette, Palette};
 pub(crate) use selected::SelectedFault;

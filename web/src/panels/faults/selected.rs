@@ -2,24 +2,18 @@
 
 use document::model::{At, Fault};
 use document::text::drift;
-use explore::{FaultOffer, fault_offer};
 use leptos::prelude::*;
 use scenario::facts::{Succession, failovers};
 use scenario::system::deciding_instant;
 
 use super::list::{fault_of, title_of};
+use super::offer::Offer;
 use crate::panels::field::ValueInput;
 use crate::state::fault_info::FaultInfo;
-use crate::state::search::INPUTS_MAX;
 use crate::state::session::Session;
 use crate::state::tab::{OpenTab, Tab};
 use crate::timeline::TimelineContext;
 use crate::ui::format::normalize_duration;
-use crate::ui::signal::SetIfChanged as _;
-use crate::ui::timer::Debounce;
-
-/// Time without a change after which the page examines whether another fault would matter more.
-const IDLE_MS: u32 = 250;
 
 /// The row below the timeline. Without a selected fault, it has a hint.
 #[component]
@@ -31,7 +25,7 @@ pub(crate) fn SelectedFault() -> impl IntoView {
     view! {
         <div id="selected">
             <Show when=move || is_selected.get() fallback=|| view! { <Hint /> }><Numbers id fault /></Show>
-            <p class="selected-links"><Offer /><FailoverLink /></p>
+            <p class="selected-links"><span id="skew-note" role="status"><Offer is_in_banner=false /></span><FailoverLink /></p>
         </div>
     }
 }
@@ -124,32 +118,6 @@ fn Number(id: Memo<String>, fault: Memo<Option<Fault>>, key: &'static str, label
 fn percent_by_default(text: &str) -> String {
     let text = text.trim();
     if text.ends_with(|c: char| c.is_ascii_digit()) { format!("{text} %") } else { text.to_owned() }
-}
-
-/// Offers a change after which the selected fault matters more.
-#[component]
-fn Offer() -> impl IntoView {
-    let session = Session::from_context();
-    let offer: RwSignal<Option<FaultOffer>> = RwSignal::new(None);
-    let waiting = Debounce::new(IDLE_MS);
-    Effect::new(move || {
-        let (checked, run, id) = (session.document.get(), session.run.get(), session.selected_fault.get());
-        offer.set_if_changed(None);
-        let is_at_rest = !session.is_dragging.get() && session.progress.get().is_none();
-        match id.filter(|_| is_at_rest && run.inputs_taken <= INPUTS_MAX) {
-            Some(id) => waiting.call(move || offer.set_if_changed(fault_offer(&checked.document, &run, &id))),
-            None => waiting.cancel(),
-        }
-    });
-    let ctx = TimelineContext::from_context();
-    let button = move |FaultOffer { label, document, fault }| {
-        let apply = move |_| {
-            session.replace(&document, Some(fault.clone()));
-            ctx.focus_fault(&fault);
-        };
-        view! { <button id="skew-offer" type="button" class="link" on:click=apply>{label}</button> }
-    };
-    view! { <span id="skew-note" role="status">{move || offer.get().map(button)}</span> }
 }
 
 /// Leads to the instant that decided the selected failover.
