@@ -74,6 +74,7 @@ impl Explainer<'_> {
             Sign::Unaware => {
                 (self.is_late_work() || subject.original.is_some())
                     && deadline.map_or(subject.lease.is_none(), |last| last.until <= self.acted())
+                    && !self.was_renewed_when_replaced()
                     && self.noticed().is_none()
                     && !self.was_stopped()
             }
@@ -99,6 +100,13 @@ impl Explainer<'_> {
             Sign::ValidRejected => valid_rejections(self.facts, self.topology).next().is_some(),
             _ => false,
         }
+    }
+
+    /// Returns true if a deposed leader has still confirmed the subject's leadership, which then had time left.
+    fn was_renewed_when_replaced(&self) -> bool {
+        let Some((ended, Ending::Replaced)) = self.subject.ended() else { return false };
+        let last = self.subject.hold.and_then(|hold| hold.belief.last_renewal());
+        self.topology.tokens_are_terms && last.is_some_and(|last| last.sent > ended && last.at > self.acted())
     }
 
     /// Returns the instant of the action that the explanation is about.
