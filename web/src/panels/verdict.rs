@@ -4,6 +4,7 @@ use leptos::prelude::*;
 use scenario::{Banner, Colour, Move};
 use timeline::colour_style;
 
+use crate::panels::faults::Offer;
 use crate::panels::other_faults::OtherFaultsControl;
 use crate::state::chapters::Chapters;
 use crate::state::conclusion::Conclusion;
@@ -142,6 +143,7 @@ pub(crate) fn VerdictButtons() -> impl IntoView {
     let next_move = Chapters::from_context().next;
     let is_whole = move || session.progress.get().is_some() || session.run.read().stopped_at.is_none();
     view! {
+        <Offer is_in_banner=true />
         <Show when=move || next_move.get().is_none()><FixButton /></Show>
         <button id="open-document" type="button" class="chip" hidden=is_whole on:click=move |_| tabs.show(Tab::Editor)>"Open document"</button>
     }
