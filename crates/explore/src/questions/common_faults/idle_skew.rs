@@ -47,7 +47,9 @@ pub fn idle_skew(document: &Document, run: &Run, fault: &str) -> Option<IdleSkew
 pub(super) fn skew_offer(document: &Document, run: &Run, fault: &str) -> Option<SkewOffer> {
     let search = OfferSearch::of(document, fault, Skew::of(document, run, fault)?)?;
     let without = &search.skew.without;
-    let is_misplaced = !search.is_on_deciding_clock() && Impact::of(without, run) < Impact::Overlap;
+    let moves_stop_time = search.skew.is_jump() && stops_by_wall(run, search.member.process);
+    let is_misplaced =
+        !search.is_on_deciding_clock() && !moves_stop_time && Impact::of(without, run) < Impact::Overlap;
     if is_misplaced || Difference::of(without, run) == Difference::None { search.first() } else { None }
 }
 
