@@ -169,34 +169,51 @@ pub struct Finding {
 impl Document {
     /// Judges the settings. `scenario` is the result of reading this document.
     pub fn lint(&self, scenario: &Scenario) -> Vec<Finding> {
-        let mut findings = Linter::run(self, scenario).findings;
+        let mut findings = Linter::run(self, scenario, Self::remedy_for).findings;
         let no_effect = |problem| Finding { rule: Rule::NoEffect, problem, fix: Vec::new() };
         findings.extend(self.unused(scenario).into_iter().map(no_effect));
         findings
     }
 
+    /// Returns the findings of [`Self::lint`] that are errors, without their fixes. A program that needs only these is
+    /// linked without the remedies.
+    pub fn lint_errors(&self, scenario: &Scenario) -> Vec<Finding> {
+        let no_remedy: FindRemedy = |_, _, _, _, _| None;
+        let mut findings = Linter::run(self, scenario, no_remedy).findings;
+        findings.retain(|finding| finding.rule.level() == Level::Error);
+        findings
+    }
+
     /// Returns the remedies of each finding that has a fix.
     pub fn remedies_of_findings(&self, scenario: &Scenario) -> Vec<Vec<Remedy>> {
-        Linter::run(self, scenario).remedies
+        Linter::run(self, scenario, Self::remedy_for).remedies
     }
 }
+
+/// The type of [`Document::remedy_for`].
+type FindRemedy = fn(&Document, &Scenario, RemedyKind, Option<Span>, Option<&str>) -> Option<Remedy>;
 
 struct Linter<'a> {
     document: &'a Document,
     scenario: &'a Scenario,
+    find_remedy: FindRemedy,
     findings: Vec<Finding>,
     remedies: Vec<Vec<Remedy>>,
 }
 
 impl<'a> Linter<'a> {
-    fn run(document: &'a Document, scenario: &'a Scenario) -> Self {
-        let mut linter = Self { document, scenario, findings: Vec::new(), remedies: Vec::new() };
+    fn run(document: &'a Document, scenario: &'a Scenario, find_remedy: FindRemedy) -> Self {
+        let mut linter = Self { document, scenario, find_remedy, findings: Vec::new(), remedies: Vec::new() };
         linter.stores();
         linter.timing();
         linter.services();
         linter.claims();
         linter.clients();
         linter
+    }
+
+    fn remedy(&self, kind: RemedyKind, duration: Option<Span>, only: Option<&str>) -> Option<Remedy> {
+        (self.find_remedy)(self.document, self.scenario, kind, duration, only)
     }
 
     /// Adds a finding. Its fix applies the remedies to the worker, store or sweeper at `path`, and is left
@@ -228,7 +245,7 @@ impl<'a> Linter<'a> {
             Some(Segment::Item { name, .. }) => name.as_deref(),
             _ => None,
         };
-        let remedy = |kind: &RemedyKind| self.document.remedy_for(self.scenario, *kind, duration, only);
+        let remedy = |kind: &RemedyKind| self.remedy(*kind, duration, only);
         let remedies: Vec<Remedy> = kinds.iter().filter_map(remedy).collect();
         let apply = |document: &mut Document| remedies.iter().try_for_each(|remedy| remedy.apply(document));
         let mut fix = Vec::new();

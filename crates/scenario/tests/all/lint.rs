@@ -139,6 +139,18 @@ fn each_risky_setting_is_found() {
     }
 }
 
+#[test]
+fn errors_are_the_same_without_their_fixes() {
+    for story in stories() {
+        let document = parse(story.text);
+        let scenario = document.scenario().unwrap();
+        let mut errors = document.lint(&scenario);
+        errors.retain(|finding| finding.rule.level() == Level::Error);
+        errors.iter_mut().for_each(|error| error.fix.clear());
+        assert_eq!(document.lint_errors(&scenario), errors, "{}", story.name);
+    }
+}
+
 /// An invalid value does not hide the findings about other values.
 #[test]
 fn problems_do_not_hide_findings() {

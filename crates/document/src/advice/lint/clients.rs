@@ -92,8 +92,7 @@ impl Linter<'_> {
 
     /// Returns the remedy for work that outlasts its lease: renewals, if the product can make them.
     pub(super) fn lasting_lease(&self, client: &Client<'_>) -> RemedyKind {
-        let renew =
-            self.document.remedy_for(self.scenario, RemedyKind::Renew, None, Some(&client.worker.name));
+        let renew = self.remedy(RemedyKind::Renew, None, Some(&client.worker.name));
         renew.map_or(RemedyKind::LongerLease, |remedy| remedy.kind)
     }
 

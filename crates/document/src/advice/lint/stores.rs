@@ -83,7 +83,7 @@ impl<'a> Linter<'a> {
 
     /// Returns true if a counter can be added to the lock as its token.
     fn can_count(&self) -> bool {
-        self.document.remedy(self.scenario, RemedyKind::Counter, None).is_some()
+        self.remedy(RemedyKind::Counter, None, None).is_some()
     }
 
     /// Checks that tokens are issued, sent and obeyed.

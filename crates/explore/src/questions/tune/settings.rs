@@ -1,6 +1,6 @@
 //! The ranges of a product's settings, its rules for them, and their places in a document.
 
-use document::lint::{Finding, Level, Rule};
+use document::lint::{Finding, Rule};
 use document::model::{GiveUp, Lock, Worker};
 use document::product::{self, Role, SettingValue, Snippet, key_text};
 use document::{Document, Dur, Problems, ValueChange};
@@ -134,11 +134,11 @@ impl Settings {
 
     /// Returns the first error that `lint` finds with these values, unless it has nothing to do with them.
     pub(super) fn lint_error(&self, values: &[Span]) -> Option<Finding> {
-        let findings = |document: &Document| Some(document.lint(&document.scenario().ok()?));
+        let findings = |document: &Document| Some(document.lint_errors(&document.scenario().ok()?));
         let before = findings(&self.document)?;
         let is_new = |rule: Rule| rule == Rule::LateStop || before.iter().all(|known| known.rule != rule);
         let mut after = findings(&self.with(values).ok()?)?.into_iter();
-        after.find(|finding| finding.rule.level() == Level::Error && is_new(finding.rule))
+        after.find(|finding| is_new(finding.rule))
     }
 
     /// Returns the document with these values.
