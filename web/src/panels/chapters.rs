@@ -59,5 +59,9 @@ pub(crate) fn NextMoveButton() -> impl IntoView {
         }
         Some(NextMove::Switch) | None => {}
     };
-    view! { <button id="next-move" type="button" class="chip main" hidden=move || text().is_none() on:click=go>{text}</button> }
+    view! {
+        <Show when=move || text().is_some()>
+            <button id="next-move" type="button" class="chip main" on:click=go>{text}</button>
+        </Show>
+    }
 }
