@@ -28,6 +28,14 @@ impl Film<'_> {
         }
     }
 
+    /// Opens a link, and stays on its picture for long enough to read it.
+    async fn open(&mut self, link: &str) {
+        self.page.open(link).await;
+        self.page.resize(1366, 768).await;
+        self.page.shown("the strip", "return document.querySelector('.outcomes').checkVisibility()").await;
+        self.take(2 * HELD).await;
+    }
+
     /// Takes the way to the last step. The page's clock advances by the time of one frame for each picture.
     async fn last_step(&mut self) {
         self.page
@@ -69,20 +77,19 @@ fn a_pause_a_skew_and_a_failover_are_dragged() {
         page.says_part("no write was stale").await;
         film.take(HELD).await;
 
-        page.click("#remove-fault").await;
-        page.click("[data-add='clock-skew']").await;
-        film.take(HELD / 2).await;
+        film.open("#v=1&story=clock-skew&fault=jump").await;
         let skew = page.seen(".fault.skew").await.middle();
-        film.drag(skew, (skew.0, skew.1 - crate::one_screen::SKEW_DRAG)).await;
-        page.says_part("stale write was accepted").await;
+        film.drag(skew, (skew.0, skew.1 + 12.0)).await;
+        page.says_part("no write was stale").await;
         film.take(HELD).await;
 
-        page.more("#reset").await;
-        let (chip, pause) = (page.seen("[data-add='failover']").await, page.seen("[data-fault='gc']").await);
-        film.drag(chip.middle(), (pause.x + pause.w / 5.0, page.seen(".caption.lock").await.middle().1))
-            .await;
-        page.click("#show-vote").await;
-        film.take(2 * HELD).await;
+        film.open("#v=1&story=failover&fault=failover").await;
+        let crash = page.seen("[data-fault='failover']").await.middle();
+        film.drag(crash, (crash.0 + 110.0, crash.1)).await;
+        page.says_part("no write was stale").await;
+        film.take(HELD).await;
+
+        film.open("#v=1&story=two-leaders&variant=fenced&fault=cut").await;
 
         page.open("#v=1&story=kleppmann-gc-pause&variant=fenced&at=13s&tab=steps").await;
         page.resize(1366, 768).await;
