@@ -8,7 +8,7 @@ use crate::ui::terms::TERMS;
 type Shape = &'static [(&'static str, &'static str)];
 
 #[rustfmt::skip]
-const SHAPES: [(Shape, &str); 24] = [
+const SHAPES: [(Shape, &str); 23] = [
     (&[("ink", "M9 8a7 7 0 1 0 14 0a7 7 0 1 0-14 0"), ("on", "M14 6l2-2v8")],
         "a step of the explanation; Why has its sentence"),
     (&[("wash", "M0 2h30v12h-30z"), ("ink", "M27.5 3h4v10h-4z"), ("line", "M9 10v4M18 10v4")],
@@ -49,8 +49,6 @@ const SHAPES: [(Shape, &str); 24] = [
         "fault: drag it to move it, or an edge to resize it"),
     (&[("quiet", "M1 1.5h30v13h-30z")],
         "fault that changes no grant and no write"),
-    (&[("without", "M16 0v16")],
-        "first difference from the run without the selected fault"),
     (&[("skew", "M1 4h30v10h-30zM6 4v4M11 4v4M21 4v4")],
         "a wrong clock with its own readings; the filled one decides. Drag a skew sideways for its start, and up or down for its size"),
     (&[("leader", "M0 1h10v6h-10z"), ("gap", "M10 0h12v16h-12z"), ("leader", "M22 9h10v6h-10z")],

@@ -65,6 +65,17 @@ pub fn length(span: Span) -> String {
     offset(span.display_micros())
 }
 
+/// Rounds to hundredths of a second from one second on, and to tenths beside minutes: the rest is message delays, and
+/// does not matter in a sentence.
+pub fn rounded_micros(micros: i64) -> i64 {
+    let size = micros.unsigned_abs();
+    if size < 1_000_000 {
+        return micros;
+    }
+    let unit = if size < LONG_TIME.as_micros() { 10_000 } else { 100_000 };
+    (micros + unit / 2).div_euclid(unit) * unit
+}
+
 /// Formats a rounded duration for a sentence, in larger units if it is long: "14.9 s", "59 min",
 /// "23 h 59 min".
 pub fn rounded_length(span: Span) -> String {

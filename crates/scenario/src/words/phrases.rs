@@ -59,20 +59,9 @@ pub(crate) fn quantity(number: u64, many: &str) -> String {
     }
 }
 
-/// Rounds to hundredths of a second from one second on, and to tenths beside minutes: the rest is message delays, and
-/// does not matter in a sentence.
-fn rounded(micros: i64) -> i64 {
-    let size = micros.unsigned_abs();
-    if size < 1_000_000 {
-        return micros;
-    }
-    let unit = if size < text::LONG_TIME.as_micros() { 10_000 } else { 100_000 };
-    (micros + unit / 2).div_euclid(unit) * unit
-}
-
 /// Returns true if two instants are the same in a sentence.
 pub(super) fn is_same_instant(one: SimTime, other: SimTime) -> bool {
-    rounded(one.as_micros() as i64) == rounded(other.as_micros() as i64)
+    text::rounded_micros(one.as_micros() as i64) == text::rounded_micros(other.as_micros() as i64)
 }
 
 /// Formats a rounded instant: "28.26 s" for 28.263 s.
@@ -91,12 +80,12 @@ pub(crate) fn period(interval: FaultInterval) -> String {
 
 /// Formats a rounded clock reading, in microseconds.
 pub(crate) fn reading(micros: i64) -> String {
-    text::time(rounded(micros))
+    text::time(text::rounded_micros(micros))
 }
 
 /// Formats a rounded length of time.
 pub(crate) fn length(span: Span) -> String {
-    let micros = rounded(span.as_micros() as i64);
+    let micros = text::rounded_micros(span.as_micros() as i64);
     if span < text::LONG_TIME { text::offset(micros) } else { text::time(micros) }
 }
 

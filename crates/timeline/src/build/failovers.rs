@@ -36,7 +36,9 @@ fn shade(builder: &mut LayoutBuilder<'_>, failover: &Failover) {
         Succession::Restart => ("no service", "restarts"),
     };
     let mut texts = Vec::new();
-    if let Some((next, since)) = failover.successor.filter(|_| !builder.is_after_until(until)) {
+    if let Some((next, since)) = failover.successor
+        && !builder.is_after_until(until)
+    {
         let short = format!("{lack} for {}", rounded_length(since.since(failover.from)));
         texts = vec![format!("{short}, then {} {verb}", builder.scene.topology.name(next)), short];
     }

@@ -19,6 +19,8 @@ pub(crate) fn add(builder: &mut LayoutBuilder<'_>) {
         let MarkSubject::Lease(index, event) = mark.subject else { continue };
         let Some(lease) = builder.scene.facts.leases.get(index) else { continue };
         match event {
+            // A term ends with the next election, whatever its holder renews.
+            LeaseEvent::LastRenewal { .. } if builder.scene.topology.tokens_are_terms => {}
             LeaseEvent::LastRenewal { until } => last_renewal(builder, lease, mark.at, until),
             LeaseEvent::LockDelay { until } => {
                 let long = format!("lock-delay, {}", rounded_length(until.since(mark.at)));

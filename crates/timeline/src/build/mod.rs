@@ -36,19 +36,23 @@ pub fn layout(scene: &Scene<'_>, options: &Options) -> Layout {
 
 /// Computes the layout of a scene, with a mark where the run without the selected fault first differs.
 pub fn layout_with_selection(scene: &Scene<'_>, options: &Options, selected: Option<FaultId>) -> Layout {
-    let (layout, _) = layout_like(&Arrangement::default(), scene, options, selected);
+    let (layout, _) = build(LayoutBuilder::new(scene, options, selected, &Arrangement::default()), selected);
     layout
 }
 
-/// Computes the [layout](layout_with_selection) of an edited run with the lanes and rows of the `previous` one, so that
-/// the picture holds still. Also returns the arrangement for the next edit.
+/// Computes the layout of an edited run with the lanes and rows of the `previous` one, so that
+/// the picture holds still. The `selected` fault gets a lane. Also returns the arrangement for the next edit.
 pub fn layout_like(
     previous: &Arrangement,
     scene: &Scene<'_>,
     options: &Options,
     selected: Option<FaultId>,
 ) -> (Layout, Arrangement) {
-    let mut builder = LayoutBuilder::new(scene, options, selected, previous);
+    build(LayoutBuilder::new(scene, options, selected, previous), None)
+}
+
+/// Adds all items, and the first difference from the run without the `compared` fault.
+fn build(mut builder: LayoutBuilder<'_>, compared: Option<FaultId>) -> (Layout, Arrangement) {
     // Of labels with the same priority, the earlier part's get the better positions.
     remarks::add(&mut builder);
     skews::add(&mut builder);
@@ -60,7 +64,7 @@ pub fn layout_like(
     roles::add(&mut builder);
     replication::add(&mut builder);
     bars::add(&mut builder);
-    if options.has_handles {
+    if builder.layout.options.has_handles {
         timing_handles::add(&mut builder);
     }
     let named = stores::add(&mut builder);
@@ -71,7 +75,7 @@ pub fn layout_like(
     // The labels of writes have the fewest positions, so they come before the numbers of the steps.
     write_labels::add(&mut builder, &named);
     steps::add(&mut builder);
-    if let Some(fault) = selected {
+    if let Some(fault) = compared {
         difference::add(&mut builder, fault);
     }
     let (mut layout, arrangement) = builder.finish();

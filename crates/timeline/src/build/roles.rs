@@ -34,8 +34,8 @@ pub(crate) fn role_texts(scene: &Scene<'_>, role: Role) -> &'static [&'static st
     match role {
         Role::Leader if has_primary => &["primary"],
         Role::Leader => &["leader"],
-        Role::Deposed if has_primary => &["still acts as the primary", "old primary", "deposed"],
-        Role::Deposed => &["still thinks it leads", "old leader", "deposed"],
+        Role::Deposed if has_primary => &["still acts as the primary", "old primary", "deposed", "old"],
+        Role::Deposed => &["still thinks it leads", "old leader", "deposed", "old"],
         Role::Follower if has_primary => &["replica"],
         Role::Follower => &["follower"],
     }

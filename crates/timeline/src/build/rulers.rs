@@ -1,6 +1,7 @@
 //! Layout of the numbers on the ruler of a wrong clock. A jump skips numbers, and a drift stretches them.
 
 use document::ClockTime;
+use document::text::rounded_micros;
 use kernel::{ClockSegment, Rate, SimTime, Wall};
 use scenario::focus::MarkSubject;
 
@@ -75,7 +76,7 @@ fn deciding_readings(builder: &LayoutBuilder<'_>, line: &mut ClockLine) {
         {
             let is_on_ruler = scene.reading(host, mark.at, true) == Some(micros);
             let clock = if is_on_ruler { "" } else { "monotonic: " };
-            let (text, area) = (format!("{clock}{}", text(builder, micros)), line.ruler());
+            let (text, area) = (format!("{clock}{}", text(builder, rounded_micros(micros))), line.ruler());
             add(builder, line, Reading { micros, x, text, area, is_deciding: true });
         }
     }

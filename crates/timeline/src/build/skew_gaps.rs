@@ -103,6 +103,8 @@ fn gap(builder: &mut LayoutBuilder<'_>, lease: &Lease, stop: SimTime, deadline: 
     let above = |width: f64| [x1 - width, x1].map(|x| Point { x, y: frame.y - HALF_LINE - 1.0 }).to_vec();
     builder
         .label(lane.hue, 2)
-        .texts(LabelStyle::ByBar, &[&long, &short], &|width| inside(frame, width).into_iter().rev().collect())
+        .texts(LabelStyle::ByBar, &[&long, &short, if is_late { "expected" } else { "unused" }], &|width| {
+            inside(frame, width).into_iter().rev().collect()
+        })
         .texts(LabelStyle::ByBar, &[&long, &short], &above);
 }
