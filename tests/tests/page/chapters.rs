@@ -101,7 +101,7 @@ fn the_header_fits_at_every_width() {
     on_link("chapters-header", "", async |page| {
         for story in ["two-leaders", "restored-backup"] {
             page.enter(&format!("#v=1&story={story}")).await;
-            for width in [320, 371, 701, 1100, 1920] {
+            for width in [320, 371, 701, 801, 1160, 1920] {
                 page.resize(width, 768).await;
                 wait_two_frames(&page).await;
                 assert_eq!(page.strings(OVERLAPS, vec![]).await, [""; 0], "{story} at {width}");
