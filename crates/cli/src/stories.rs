@@ -40,7 +40,7 @@ fn names(stories: &[(&str, Document)], room: usize) -> String {
         let names = stories.iter().skip(row).step_by(rows).map(|(name, _)| format!("{name:width$}"));
         let _ = writeln!(out, "{}", names.collect::<String>().trim_end());
     }
-    out + "\n" + &paragraph("`fencepost run NAME` runs a scenario. --all shows the titles and the variants.")
+    out + &paragraph("Use `fencepost run NAME`. --all shows titles and variants.")
 }
 
 fn table(stories: &[(&str, Document)]) -> String {
