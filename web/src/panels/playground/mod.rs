@@ -48,13 +48,9 @@ pub(crate) fn GoalBar(new: NewDialog) -> impl IntoView {
     let task = move || {
         let goal = playground.goal();
         let (id, lead, text) = if is_reached.get() {
-            let text = match playground.unneeded.names(playground.place.get()) {
-                Some(cards) => format!("Not needed here: {cards}."),
-                None => goal.explanation.to_owned(),
-            };
-            (Some("playground-done"), "✓ Done. ".to_owned(), text)
+            (Some("playground-done"), "✓ Done. ".to_owned(), goal.explanation)
         } else {
-            (None, format!("Goal {}: ", playground.place.get() + 1), goal.task.to_owned())
+            (None, format!("Goal {}: ", playground.place.get() + 1), goal.task)
         };
         view! { <span id=id><b>{lead}</b>{text}</span> }
     };

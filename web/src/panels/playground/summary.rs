@@ -49,7 +49,7 @@ pub(super) fn Summary(handle: DialogHandle, new: NewDialog) -> impl IntoView {
     };
     let unneeded = Playground::from_context().unneeded;
     let of_goal = move |goal: usize| {
-        Some(format!("In goal {}, you did not need {}. ", goal + 1, unneeded.names(goal)?))
+        Some(format!("To pass goal {}, you did not need {}. ", goal + 1, unneeded.names(goal)?))
     };
     let unneeded_cards = move || (0..PlaygroundGoal::ALL.len()).filter_map(of_goal).collect::<String>();
     view! {
