@@ -42,7 +42,8 @@ impl ClockUse {
             if is_drift && matches!(first.what, What::Led { .. }) {
                 return Some(Self::Elections);
             }
-            return (is_handover && clock.owner == ClockOwner::Server).then_some(Self::Leases);
+            let ends_leases = clock.owner == ClockOwner::Server && !topology.tokens_are_terms;
+            return (is_handover && ends_leases).then_some(Self::Leases);
         }
         if member.group != Group::Workers {
             return None;
@@ -52,7 +53,10 @@ impl ClockUse {
         if is_drift && has_lapsed && renews(run, member.process) {
             return Some(Self::Renewals);
         }
-        if is_handover && clock.owner == ClockOwner::Waiter {
+        let moves_lapse = test.comparison.changes.iter().any(|change| is_lapse(change.earlier()));
+        let has_lapse =
+            moves_lapse || facts.leases.iter().any(|lease| lease.lapse().is_some_and(|at| at <= first.at));
+        if is_handover && has_lapse && clock.owner == ClockOwner::Waiter {
             return Some(Self::Leases);
         }
         if first.process != member.process {
@@ -83,6 +87,10 @@ pub(crate) enum LeaseClock {
     None,
     /// The clock of this server, on another host.
     Server(ProcessId),
+    /// The clock of the leader, which changes after the start of the skew.
+    Leader,
+    /// Leadership is the lock, and the skew is on no server.
+    Term,
     /// The clocks of a majority of independent servers.
     Majority,
     Waiter,
@@ -97,25 +105,40 @@ impl LeaseClock {
         let Activity { facts, topology, end, .. } = run.activity;
         let block = skew(run, fault)?;
         let is_hit = |process| block.affects(process, topology.host_of(process));
-        match DecidingClock::in_facts(&run.scenario.lock, facts).owner {
+        if topology.tokens_are_terms {
+            let is_on_server = topology.group(Group::LockService).any(|server| is_hit(server.process));
+            return (!is_on_server).then_some(Self::Term);
+        }
+        let clock = DecidingClock::in_facts(&run.scenario.lock, facts);
+        // A waiter compares its wall clock with that of another host, so an error counts for good.
+        let is_lasting = clock.is_wall && clock.owner == ClockOwner::Waiter;
+        let is_during =
+            |from, until| if is_lasting { block.from <= until } else { block.overlaps(from, until) };
+        match clock.owner {
             ClockOwner::Nobody => return Some(Self::None),
             ClockOwner::Server if topology.has_grant_copies => return Some(Self::Majority),
             ClockOwner::Server => {
                 let server = server_at(facts, topology, block.from)?;
-                if !is_hit(server) {
-                    return Some(Self::Server(server));
+                let mut later = facts.leader_terms.iter().filter(|term| term.from > block.from);
+                let hits_successor =
+                    later.clone().any(|term| is_hit(term.process) && is_during(term.from, end));
+                if !is_hit(server) && !hits_successor {
+                    let stays = later.all(|term| term.process == server);
+                    return Some(if stays { Self::Server(server) } else { Self::Leader });
                 }
             }
             ClockOwner::Waiter => {
                 let mut waits = facts.lock_waits.iter().filter(|wait| is_hit(wait.worker));
-                if !waits.any(|wait| block.overlaps(wait.from, wait.until.unwrap_or(end))) {
-                    return Some(Self::Waiter);
+                if !waits.any(|wait| is_during(wait.from, wait.until.unwrap_or(end))) {
+                    // A holder's wall clock can set the expiry that the waiters read.
+                    let holds = facts.leases.iter().any(|lease| is_hit(lease.worker));
+                    return if is_lasting && holds { None } else { Some(Self::Waiter) };
                 }
             }
         }
         let leases = facts.leases.iter();
         let mut open =
-            leases.filter(|lease| block.overlaps(lease.granted, lease.end(end).map_or(end, |(at, _)| at)));
+            leases.filter(|lease| is_during(lease.granted, lease.end(end).map_or(end, |(at, _)| at)));
         if open.clone().next().is_none() {
             return Some(Self::Unused);
         }

@@ -21,7 +21,7 @@ pub(crate) struct Reading {
 
 impl Reading {
     /// Returns the microseconds by which the clock is ahead.
-    pub(super) fn error(self) -> i64 {
+    pub(crate) fn error(self) -> i64 {
         self.micros - self.at.as_micros() as i64
     }
 
@@ -33,8 +33,7 @@ impl Reading {
 impl<'a> Explainer<'a> {
     pub(crate) fn reading(&self, process: ProcessId, at: SimTime, is_wall: bool) -> Option<Reading> {
         let host = self.topology.host_of(process);
-        let origin = if is_wall { 0 } else { self.clocks.micros_at(host, SimTime::ZERO, false)? };
-        Some(Reading { process, at, is_wall, micros: self.clocks.micros_at(host, at, is_wall)? - origin })
+        Some(Reading { process, at, is_wall, micros: self.clocks.micros_at(host, at, is_wall)? })
     }
 
     /// Returns the time that a process's clock still has to count from an instant until it shows `limit`.
@@ -66,9 +65,15 @@ impl<'a> Explainer<'a> {
         self.reading(process, at, clock.is_wall)
     }
 
-    /// Returns the time by which the subject's lease, which expired `at` an instant, fell short of its length.
-    pub(crate) fn expired_early(&self, at: SimTime) -> Option<Span> {
-        let mut deadlines = self.subject.lease?.deadlines.iter();
+    /// Returns the time by which a server's clock has cut the subject's lease short.
+    pub(crate) fn expired_early(&self) -> Option<Span> {
+        let lease = self.subject.lease?;
+        let (at, Ending::Expired) = lease.end(self.activity.end)? else { return None };
+        // The facts of a grant with copies lack the renewals that a jump has undone.
+        if self.topology.has_grant_copies || !self.reading_at_end()?.is_wrong() {
+            return None;
+        }
+        let mut deadlines = lease.deadlines.iter();
         let last = deadlines.rfind(|deadline| deadline.set < at)?;
         let length = self.time_until(last.server, last.set, last.on_wall, last.reading)?;
         let early = (last.set + length).since(at);

@@ -1,6 +1,6 @@
 //! The views of a run's explanation: the causes in its headline, and its focus.
 
-use kernel::{FaultId, RecordId, SimTime};
+use kernel::{FaultId, RecordId, SimTime, Span};
 
 use super::banner::Banner;
 use super::focus::{FaultDifference, FaultEffect, Focus, FocusStep};
@@ -80,6 +80,8 @@ pub(crate) struct Basis {
     pub(crate) names_safeguard: bool,
     /// The readings of clocks that decide the steps, in order of time.
     pub(crate) readings: Vec<Reading>,
+    /// The grant of a lease that a server's clock has cut short, and the time that it lost.
+    pub(crate) expired_early: Option<(RecordId, Span)>,
 }
 
 impl Basis {
@@ -145,6 +147,7 @@ impl Explanation {
             answers: answers(assessor, &attribution, &confirmed.faults),
             names_safeguard: confirmed.names_safeguard,
             readings: steps.iter().filter_map(|step| step.reading).collect(),
+            expired_early: explainer.subject.lease.map(|lease| lease.record).zip(explainer.expired_early()),
             numbers: explainer.numbers(),
             named: records(&attribution.causes),
             others: records(&attribution.others),

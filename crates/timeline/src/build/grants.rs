@@ -4,7 +4,7 @@ use document::limits::DURATION_MAX;
 use document::text::{possessive, rounded_length};
 use kernel::{SimTime, Span};
 use scenario::facts::{Deadline, DeadlineBy, Ending, GrantCopy, Lease};
-use scenario::focus::MarkSubject;
+use scenario::focus::{LeaseEvent, MarkSubject};
 use scenario::{FocusStep, Group, StepSubject};
 
 use crate::build::bars::{LEASE, server_bar};
@@ -105,7 +105,8 @@ fn name(builder: &mut LayoutBuilder<'_>, lease: &Lease, bar: Rect) {
         [] => format!("{short}, no expiry"),
         [first] if first.until.since(first.set) >= DURATION_MAX => format!("{short}, no expiry"),
         [first] => {
-            format!("{short}, {}", rounded_length(intended_end(scene, first).since(first.set)))
+            let granted = first.until.since(first.set) + expired_early(scene, lease).unwrap_or_default();
+            format!("{short}, {}", rounded_length(granted))
         }
         [.., last] if rests_on(last) => {
             format!("{short}, valid for {}", rounded_length(last.until.since(last.set)))
@@ -119,33 +120,12 @@ fn name(builder: &mut LayoutBuilder<'_>, lease: &Lease, bar: Rect) {
     builder.label(hue, 2).texts(LabelStyle::LeaderTerm, &texts, &|width| inside(bar, width));
 }
 
-/// Returns the true time of a deadline, without the error of its server's clock if that decides.
-fn intended_end(scene: &Scene<'_>, deadline: &Deadline) -> SimTime {
-    let clock_decides = scene.marks().iter().any(|mark| {
-        matches!(mark.subject, MarkSubject::ClockReading { .. }) && mark.process == deadline.server
-    });
-    match scene.reading(scene.topology.host_of(deadline.server), deadline.set, deadline.on_wall) {
-        Some(set) if clock_decides => {
-            deadline.set + Span::from_micros((deadline.reading - set).max(0) as u64)
-        }
-        Some(_) | None => deadline.until,
-    }
-}
-
-/// Returns the distance of a lease's end from the intended one: "6 s early".
-fn deviation(scene: &Scene<'_>, lease: &Lease, how: Ending) -> Option<String> {
-    // A term ends with the next election, and not at a deadline.
-    if scene.topology.tokens_are_terms {
-        return None;
-    }
-    if how != Ending::Expired {
-        return lease.taken_early().map(|early| format!("{} early", rounded_length(early)));
-    }
-    let deadline = lease.deadlines.last()?;
-    let (actual, intended) = (deadline.until, intended_end(scene, deadline));
-    let (error, way) =
-        if actual < intended { (intended.since(actual), "early") } else { (actual.since(intended), "late") };
-    (error >= Span::from_millis(1)).then(|| format!("{} {way}", rounded_length(error)))
+/// Returns the time by which a server's clock has cut a lease short.
+fn expired_early(scene: &Scene<'_>, lease: &Lease) -> Option<Span> {
+    scene.marks().iter().find_map(|mark| {
+        let MarkSubject::Lease(index, LeaseEvent::ExpiredEarly { by }) = mark.subject else { return None };
+        (scene.facts.leases[index].record == lease.record).then_some(by)
+    })
 }
 
 /// Names the end of a lease that is a step.
@@ -173,7 +153,13 @@ fn ending(builder: &mut LayoutBuilder<'_>, lease: &Lease, until: SimTime) {
         let y = lane.caption.y.min(lane.rect.y) - HALF_LINE - 1.0;
         let positions =
             |width| [beside(Rect::around(Point { x, y }, 9.0), width), level(x, y, width)].concat();
-        let long = deviation(builder.scene, lease, how).map(|deviation| format!("{text} {deviation}"));
+        // A term ends with the next election, and not at a deadline.
+        let early = if builder.scene.topology.tokens_are_terms {
+            None
+        } else {
+            lease.taken_early().or(expired_early(builder.scene, lease))
+        };
+        let long = early.map(|early| format!("{text} {} early", rounded_length(early)));
         let texts: Vec<&str> = long.iter().map(String::as_str).chain([text]).collect();
         builder.label(Hue::Plain, 2).texts(LabelStyle::Stop, &texts, &positions);
     }

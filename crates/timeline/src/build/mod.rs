@@ -61,9 +61,9 @@ fn build(mut builder: LayoutBuilder<'_>, compared: Option<FaultId>) -> (Layout, 
     grants::add(&mut builder);
     skew_gaps::add(&mut builder);
     lease_events::add(&mut builder);
+    bars::add(&mut builder);
     roles::add(&mut builder);
     replication::add(&mut builder);
-    bars::add(&mut builder);
     if builder.layout.options.has_handles {
         timing_handles::add(&mut builder);
     }

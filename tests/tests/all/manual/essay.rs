@@ -125,8 +125,8 @@ fn each_figure_shows_the_cause_that_its_text_names() {
         ("check", "1.7s", "check passes"),
         ("raise", "with-the-write", "reads: nothing yet"),
         ("raise", "before-the-read", "raises the fence"),
-        ("redis", "1.5s", "grant never arrives"),
-        ("redis", "500ms", "copy of W1's grant"),
+        ("redis", "1.5s", "no copy of W1's lock"),
+        ("redis", "500ms", "replica, copy of W1's lock"),
         ("raft", "1s", "votes for n2"),
         ("price", "30s", "Longest takeover: 29.1 s."),
     ] {

@@ -4,6 +4,7 @@ use fencepost_tests::layouts::label_defects;
 use fencepost_tests::played;
 use kernel::SimTime;
 use scenario::Run;
+use scenario::focus::{LeaseEvent, MarkSubject};
 use timeline::{BlockPart, Frame, Hit, Layout, View, tolerance};
 
 use super::focus::{WIDTHS, framed};
@@ -36,6 +37,19 @@ fn a_jump_skips_numbers_and_the_expiry_is_marked() {
     assert_eq!(numbers(&layout, true), [(40, 100)]);
     let (ruler, fault) = (layout.clocks[0].ruler(), layout.blocks[0].fault);
     assert_eq!(layout.hit(ruler.centre(), tolerance::FINE, None), Some(Hit::Fault(fault, BlockPart::Body)));
+}
+
+#[test]
+fn a_lease_ends_early_by_the_time_that_it_had_left() {
+    let lost_seconds = |run: Run| {
+        run.focus.marks.iter().find_map(|mark| {
+            let MarkSubject::Lease(_, LeaseEvent::ExpiredEarly { by }) = mark.subject else { return None };
+            Some(by.as_micros() / 1_000_000)
+        })
+    };
+    assert_eq!(lost_seconds(with_skew("kind = 'clock-jump', by = '6s'")), Some(6));
+    assert_eq!(lost_seconds(with_skew("kind = 'clock-jump', by = '1h'")), Some(8));
+    assert_eq!(lost_seconds(played("redlock", None, &[]).explained()), None, "each key has its own deadline");
 }
 
 #[test]

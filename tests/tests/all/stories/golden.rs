@@ -27,6 +27,7 @@ fn no_golden_file_is_without_its_story() {
             "banners.txt",
             "fault-effects.txt",
             "listings.txt",
+            "mechanisms.txt",
             "new-documents.txt",
             "new-systems.txt",
             "sample-notes.txt",

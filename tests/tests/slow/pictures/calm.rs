@@ -6,7 +6,7 @@ use fencepost_tests::layouts::{fault_defects, label_defects, texts};
 use fencepost_tests::{ScenarioCase, cases, played};
 use kernel::{FaultId, Rng, Span, Stream};
 use scenario::{Group, Run, simulate};
-use timeline::{Frame, Layout, Options, Point, Scene, SkewDrag, layout_with_selection, tolerance};
+use timeline::{Arrangement, Frame, Layout, Options, Point, Scene, SkewDrag, layout_like, tolerance};
 
 use crate::sampling::{sample, seeds};
 
@@ -26,7 +26,8 @@ fn picture(run: &Run, (width, height): (f64, f64), selected: Option<FaultId>) ->
         type_scale: TYPE_SCALE,
         ..Options::for_width(width)
     };
-    layout_with_selection(&Scene::framed(run, &frame), &options, selected)
+    let (layout, _) = layout_like(&Arrangement::default(), &Scene::framed(run, &frame), &options, selected);
+    layout
 }
 
 /// Returns each story with one of the common faults at a seeded place, and that fault.

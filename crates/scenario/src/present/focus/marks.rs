@@ -7,7 +7,7 @@ mod holds;
 mod replication;
 mod stores;
 
-use kernel::{ProcessId, SimTime};
+use kernel::{ProcessId, SimTime, Span};
 
 use crate::present::run::Run;
 
@@ -91,6 +91,8 @@ pub enum LeaseEvent {
     Vote { candidate: ProcessId },
     /// A leader's lease ends, and nobody takes over.
     Vacant,
+    /// The server's clock ends the lease before its full length has passed.
+    ExpiredEarly { by: Span },
 }
 
 /// Event in an election.
@@ -115,6 +117,7 @@ pub(crate) fn marks(run: &Run) -> Vec<FocusMark> {
     marks.stores();
     marks.replication();
     marks.clocks();
+    marks.early_expiry();
     marks.election();
     kernel::order::by_key(&mut marks.all, |mark| mark.at);
     marks.all

@@ -19,7 +19,11 @@ pub fn active_processes(facts: &Facts, topology: &Topology, from: SimTime, to: S
     for belief in &facts.beliefs {
         add(belief.worker, belief.from, belief.ended.map(|(at, _)| at));
     }
-    let example = facts.writes.iter().find(|write| write.stale || !write.accepted).map(|write| write.record);
+    let example = facts
+        .writes
+        .iter()
+        .find(|write| (from..=to).contains(&write.at) && (write.stale || !write.accepted))
+        .map(|write| write.record);
     for write in &facts.writes {
         add(write.worker, write.at, Some(write.at));
         // A store keeps its data. Of many stores, only the damaged ones and one example of an unusual write take part.

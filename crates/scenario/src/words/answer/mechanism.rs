@@ -34,7 +34,8 @@ pub(super) fn of_skew(run: &Assessor<'_>, test: &FaultTest) -> Option<String> {
     }
     let told = |ending: &str| with_events(run, &lead, &events, ending);
     if is_side_effect
-        && let Some(clock @ (LeaseClock::Server(_) | LeaseClock::Waiter)) = LeaseClock::of(run, test.fault)
+        && let Some(clock @ (LeaseClock::Server(_) | LeaseClock::Leader | LeaseClock::Waiter)) =
+            LeaseClock::of(run, test.fault)
         && let Some(sentence) = told(&format!("; {}.", lease_clock(run, clock)))
     {
         return Some(sentence);
@@ -47,6 +48,8 @@ pub(super) fn lease_clock(run: &Assessor<'_>, clock: LeaseClock) -> Phrase {
         LeaseClock::Server(server) => {
             return Phrase::words(format!("leases expire by {} clock", possessive(run.name(server))));
         }
+        LeaseClock::Leader => "leases expire by the clock of the server that leads at the time",
+        LeaseClock::Term => "the lock passes on by an election, which the servers' clocks time",
         LeaseClock::None => "there is no lease that a clock could end",
         LeaseClock::Majority => "leases expire by the clocks of a majority of the servers",
         LeaseClock::Waiter => "leases expire by a waiter's clock",
@@ -60,7 +63,7 @@ pub(super) fn lease_clock(run: &Assessor<'_>, clock: LeaseClock) -> Phrase {
 pub(super) fn of_failover(run: &Assessor<'_>, test: &FaultTest, is_in_cause: bool) -> Option<String> {
     let Activity { facts, topology, .. } = run.activity;
     let failover = failovers(facts, topology).into_iter().find(|failover| failover.fault == test.fault)?;
-    let fate = failover.leases.last().map(|(_, fate)| *fate);
+    let fate = worst_fate(&failover).map(|(_, fate)| *fate);
     if is_in_cause && failover.how == Succession::Promotion && fate == Some(LeaseFate::Lost) {
         return None;
     }
@@ -82,6 +85,11 @@ pub(super) fn of_failover(run: &Assessor<'_>, test: &FaultTest, is_in_cause: boo
     Some(with_events(run, &format!("{lead}; "), &events, ".").unwrap_or_else(|| lead + "."))
 }
 
+/// Returns the lease that a failover has treated worst, and the newest of several.
+fn worst_fate(failover: &Failover) -> Option<&(usize, LeaseFate)> {
+    failover.leases.iter().max_by_key(|(_, fate)| (*fate == LeaseFate::Lost, *fate == LeaseFate::Expired))
+}
+
 fn succession(run: &Assessor<'_>, failover: &Failover) -> Option<String> {
     let Activity { facts, topology, .. } = run.activity;
     let (next, since) = failover.successor?;
@@ -90,7 +98,7 @@ fn succession(run: &Assessor<'_>, failover: &Failover) -> Option<String> {
         Succession::Promotion => ("primary", "is promoted"),
         Succession::Restart => ("server", "is back"),
     };
-    let fate = failover.leases.last().map(|(index, fate)| {
+    let fate = worst_fate(failover).map(|(index, fate)| {
         let holder = possessive(run.name(facts.leases[*index].worker));
         match fate {
             LeaseFate::Restarted => format!(" and restarts {holder} lease"),

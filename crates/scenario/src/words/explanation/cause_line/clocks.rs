@@ -32,12 +32,17 @@ impl Line<'_> {
         let are_on_servers = skews.iter().all(|skew| run.affects_group(skew, Group::LockService));
         let lease = if is_queue(run.scenario) { "delivery" } else { "lease" };
         let text = match by {
-            LostBy::Service(Ending::Expired) if are_on_servers => {
-                let server = run.reading_at_end()?.process;
+            LostBy::Service(Ending::Expired) if are_on_servers && !run.topology.tokens_are_terms => {
+                let reading = run.reading_at_end()?;
+                let server = reading.process;
                 if !skews.iter().any(|skew| run.affects(skew, server)) {
                     return None;
                 }
-                let early = rounded_length(run.expired_early(at)?);
+                let early = match run.expired_early() {
+                    Some(by) => format!("{} early", rounded_length(by)),
+                    None if run.topology.has_grant_copies && reading.error() > 0 => "early".to_owned(),
+                    None => return None,
+                };
                 let are_jumps = skews.iter().all(|skew| run.kind(skew) == FaultKind::ClockJump);
                 let error = if are_jumps { "jumped ahead" } else { "ran ahead" };
                 let clock = if are_on(server) {
@@ -45,7 +50,7 @@ impl Line<'_> {
                 } else {
                     Phrase::words("the servers' clocks")
                 };
-                clock.then(&format!(" {error}, so {} {lease} ended {early} early", possessive(name)))
+                clock.then(&format!(" {error}, so {} {lease} ended {early}", possessive(name)))
             }
             LostBy::Service(Ending::Expired)
                 if are_on(holder) && others.is_empty() && run.ran_slow(holder, run.subject.renewed(), at) =>
@@ -63,7 +68,11 @@ impl Line<'_> {
                     format!("took over when {} lease was over by its own wrong clock", possessive(name));
                 Phrase::by(run.name(waiter), rest)
             }
-            LostBy::Holder(Loss::StopTime) if are_on(holder) && run.subject.lease?.end(at).is_none() => {
+            LostBy::Holder(Loss::StopTime)
+                if are_on(holder)
+                    && run.reading_of_holder(at)?.error() > 0
+                    && run.subject.lease?.end(at).is_none() =>
+            {
                 Phrase::of(name, "own wrong clock said that its time was up")
             }
             _ => return None,

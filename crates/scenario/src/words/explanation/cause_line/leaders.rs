@@ -54,7 +54,8 @@ impl Line<'_> {
         let (next, token) = (self.run.successor()?, write.token?);
         let issuer = self.run.name(next.deadlines.first()?.server);
         let is_reissued = write.accepted && next.token == Some(token) && loss.is_by(issuer);
-        is_reissued.then(|| loss.clone().then(&format!(", so it issued token {token} again")))
+        let fence = if write.fence == Some(token) { ", which defeats the fence" } else { "" };
+        is_reissued.then(|| loss.clone().then(&format!(", so it issued token {token} again{fence}")))
     }
 
     /// Says why the subject of a calm run kept its lock under a new leader.
@@ -95,6 +96,7 @@ impl Line<'_> {
             Reads::ReadIndex => Phrase::words(format!(
                 "ReadIndex asks a majority instead of a clock, and {name} reached none{when}"
             )),
+            Reads::Lease if run.ran_slow(node, cut.from, next.from) => return None,
             Reads::Lease => Phrase::of(
                 name,
                 format!(
