@@ -18,13 +18,15 @@ pub(super) fn decide(trials: &mut Trials<'_>, candidates: &mut [Candidate]) -> O
         (candidates[*index].is_cause, Reverse((candidates[*index].at, *index)))
     });
 
-    let (mut open, mut removed) = (Vec::new(), Vec::new());
+    // A fault that found no target could find one in another run, and stand in for the cause that this run lacks.
+    let missed = trials.missed.clone();
+    let (mut open, mut removed) = (Vec::new(), missed.clone());
     for index in order {
         if !matches!(candidates[index].removal, Removal::Fault(_)) {
             open.push(index);
             continue;
         }
-        let alone = &trials.without(&[index])?.result;
+        let alone = &trials.without(&[&missed[..], &[index]].concat())?.result;
         // If the worse run loses the lock too, the fault is one of several that each bring that about.
         let is_still_lost = own.finding() == Finding::Lost && trials.remains(alone);
         if own.is_worse_than(alone) {

@@ -7,7 +7,7 @@ use super::candidates::{Candidate, Removal};
 use super::comparison::RunResult;
 use super::outcome::Outcome;
 use crate::judge::assessment::Finding;
-use crate::judge::facts::Ending;
+use crate::judge::facts::{Ending, FaultTarget};
 use crate::judge::reruns::{Rerun, Reruns};
 use crate::judge::trial::{Judged, Trial};
 
@@ -28,8 +28,10 @@ pub(super) struct Trials<'a> {
     pub(super) explainer: &'a Explainer<'a>,
     /// The run that is explained.
     pub(super) own: Rc<RunResult>,
-    /// Removal of each candidate.
+    /// Removal of each candidate, and then of each fault that found no target.
     removals: Vec<Removal>,
+    /// Indices of the faults without a target in `removals`.
+    pub(super) missed: Vec<usize>,
     /// Runs by the candidates that were left out.
     known: Vec<(Vec<usize>, Rc<Tried>)>,
     /// Simulations without one fault, by its candidate, that can still be continued.
@@ -41,10 +43,14 @@ pub(super) struct Trials<'a> {
 
 impl<'a> Trials<'a> {
     pub(super) fn new(explainer: &'a Explainer<'a>, candidates: &[Candidate]) -> Self {
+        let mut removals: Vec<Removal> = candidates.iter().map(|candidate| candidate.removal).collect();
+        let missed = explainer.facts.blocks.iter().filter(|block| block.target == FaultTarget::NotFound);
+        removals.extend(missed.map(|block| Removal::Fault(usize::from(block.fault.0))));
         Self {
             explainer,
             own: Rc::new(RunResult::of(explainer.assessor)),
-            removals: candidates.iter().map(|candidate| candidate.removal).collect(),
+            missed: (candidates.len()..removals.len()).collect(),
+            removals,
             known: Vec::new(),
             unfinished: Vec::new(),
             settled: None,

@@ -74,6 +74,14 @@ fn a_fault_can_hide_the_effect_of_another() {
     assert_eq!(hiding, [vec!["f1", "f7"], vec![], vec!["f4"]]);
 }
 
+#[test]
+fn a_failover_that_finds_no_primary_does_not_replace_the_cause() {
+    let plain = fencepost_tests::case("operator", Some("stonith"));
+    let failover = "[[fault]]\nid = 'late'\nkind = 'failover'\nat = '9s'";
+    let with = fencepost_tests::run_text(&format!("{}\n{failover}", plain.document.to_toml()));
+    assert_eq!(causes(&with), causes(&plain.run()));
+}
+
 /// The added fault suspends a sweeper during the last delivery.
 #[test]
 fn a_fault_that_only_coincides_with_a_delivery_does_not_change_the_cause_of_a_dead_letter() {
