@@ -139,6 +139,21 @@ fn any_input_stops_it_and_has_its_usual_effect() {
 }
 
 #[test]
+fn a_tap_on_show_result_leaves_the_fence_off() {
+    in_browser("intro-tap", Site::of(dist()), async |page| {
+        page.visit("").await;
+        // The introduction stands still, however slow the machine is.
+        page.run("const now = performance.now(); performance.now = () => now", vec![]).await;
+        page.resize(390, 720).await;
+        page.press(Pointer::Finger, page.seen("#show-result").await.middle()).await;
+        wait_two_frames(&page).await;
+        assert!(is_playing(&page).await);
+        page.release(Pointer::Finger).await;
+        shows_the_end(&page).await;
+    });
+}
+
+#[test]
 fn a_link_and_reduced_motion_show_the_finished_picture() {
     for query in ["#v=1&story=kleppmann-gc-pause", ""] {
         in_browser("intro-none", Site::of(dist()), async move |page| {

@@ -27,12 +27,16 @@ pub(crate) fn continue_introduction(chapters: Chapters, playback: Playback) {
 
 /// Stops the introduction at any input, before that input has its usual effect.
 fn stop_at_input(playback: Playback) {
-    let stop = move || {
-        if playback.is_introduction.get_untracked() {
+    let stop = move |event: web_sys::Event| {
+        // That button ends the introduction itself. If it vanished under a finger, the click would hit the fence's switch.
+        let is_on_button = event.target().is_some_and(|target| {
+            target.dyn_ref::<web_sys::Element>().is_some_and(|element| element.id() == "show-result")
+        });
+        if playback.is_introduction.get_untracked() && !is_on_button {
             playback.show_result();
         }
     };
-    let stop = Closure::<dyn Fn()>::new(stop).into_js_value();
+    let stop = Closure::<dyn Fn(web_sys::Event)>::new(stop).into_js_value();
     for input in ["pointerdown", "click", "keydown", "wheel", "input", "paste", "drop", "popstate"] {
         let _ = window().add_event_listener_with_callback_and_bool(input, stop.unchecked_ref(), true);
     }

@@ -13,8 +13,8 @@ use crate::ui::timer::Debounce;
 /// Time without a change after which the page examines whether another fault would matter more.
 const IDLE_MS: u32 = 250;
 
-/// After an edit, the offer for a skew is in the banner, which says whose clock counts. Any other offer is beside the
-/// fault's numbers, so that an unchanged story keeps its own next move.
+/// The offer for an added skew is in the banner, which says whose clock counts. Any other offer is beside the
+/// fault's numbers, so that a chapter keeps its next move when its own skew is dragged away.
 #[component]
 pub(crate) fn Offer(is_in_banner: bool) -> impl IntoView {
     let session = Session::from_context();
@@ -26,7 +26,7 @@ pub(crate) fn Offer(is_in_banner: bool) -> impl IntoView {
         let is_at_rest = !session.is_dragging.get() && session.progress.get().is_none();
         let fault = run.scenario.fault.iter().find(|fault| id.as_deref() == Some(fault.id()));
         let is_skew = matches!(fault, Some(Fault::ClockJump(_) | Fault::ClockDrift(_)));
-        let belongs_in_banner = is_skew && session.is_edited();
+        let belongs_in_banner = is_skew && id.as_deref().is_some_and(|id| session.is_added_fault(id));
         let is_wanted = is_at_rest && belongs_in_banner == is_in_banner && run.inputs_taken <= INPUTS_MAX;
         if is_wanted && let Some(id) = id {
             waiting.call(move || offer.set_if_changed(fault_offer(&checked.document, &run, &id)));

@@ -134,6 +134,11 @@ impl Session {
         self.has_original_title() && !self.choice.read().story.is_empty() && self.is_edited()
     }
 
+    /// Returns true if the original document has no fault with this id.
+    pub(crate) fn is_added_fault(self, id: &str) -> bool {
+        self.original.read().scenario.fault.iter().all(|fault| fault.id() != id)
+    }
+
     pub(crate) fn has_original_title(self) -> bool {
         self.document.read().scenario.title == self.original.read().scenario.title
     }
