@@ -95,7 +95,7 @@ fn gap(builder: &mut LayoutBuilder<'_>, lease: &Lease, stop: SimTime, deadline: 
     }
     let (name, length) = (builder.scene.topology.name(lease.worker), rounded_length(second.since(first)));
     let (long, short) = if is_late {
-        (format!("{name} expected its lease to last {length} more"), format!("{name} expected {length} more"))
+        (format!("{name} expected to hold it {length} longer"), format!("{name} expected {length} more"))
     } else {
         (format!("{name} would stop {length} early"), format!("{length} early"))
     };

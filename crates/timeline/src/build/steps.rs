@@ -114,10 +114,10 @@ fn place(builder: &LayoutBuilder<'_>, step: &FocusStep, x: f64) -> Option<(Point
             let anchor = line.above_ruler(x);
             Some((anchor, Point { x: x + clear, ..anchor }))
         }
-        _ if let Some((_, lane)) = lanes.of(step.process)
-            && lane.group == Group::LockService =>
-        {
-            let anchor = Point { x, y: lane.body.centre().y };
+        _ if builder.scene.topology.members[step.process.index()].group == Group::LockService => {
+            // The first lane of a lock stands for the folded servers.
+            let own = lanes.of(step.process).map(|(_, lane)| lane.body);
+            let anchor = Point { x, y: own.or(lanes.locks.first().map(|lane| lane.rect))?.centre().y };
             Some((anchor, Point { x: x + clear + 4.0, ..anchor }))
         }
         _ => {

@@ -50,7 +50,7 @@ const GROUPS: [Group; 5] =
     [Group::LockService, Group::Workers, Group::Stores, Group::Sweepers, Group::Others];
 
 /// Returns the lanes, and the largest sizes with which they fit into the available height. If the store would be below
-/// that height, the servers that have no step and no fault are folded.
+/// that height, the servers without a fault are folded, first those without a step.
 pub(crate) fn lanes(
     scene: &Scene<'_>,
     options: &Options,
@@ -62,12 +62,14 @@ pub(crate) fn lanes(
     let needs = Needs { scene, selected, kept: &kept };
     let is_shown = |member: &Member| scene.shown.is_none_or(|shown| shown.contains(&member.process));
     let (mut lanes, mut sizes) = fitted(needs, options, scale, &is_shown);
-    let is_too_high = options.height.is_some_and(|height| lanes.footer.y > height);
-    if is_too_high && scene.detail == Detail::Steps && scene.focus.is_some() {
-        let is_needed = |member: &Member| {
-            member.group != Group::LockService || is_struck(scene, member) || needs.needs_lane(member)
-        };
-        (lanes, sizes) = fitted(needs, options, scale, &|member| is_shown(member) && is_needed(member));
+    let can_fold = scene.detail == Detail::Steps && scene.focus.is_some();
+    for keeps_lane in [Needs::needs_lane, Needs::cannot_fold] {
+        if can_fold && options.height.is_some_and(|height| lanes.footer.y > height) {
+            let is_needed = |member: &Member| {
+                member.group != Group::LockService || is_struck(scene, member) || keeps_lane(needs, member)
+            };
+            (lanes, sizes) = fitted(needs, options, scale, &|member| is_shown(member) && is_needed(member));
+        }
     }
     let servers = scene.topology.group(Group::LockService).filter(|server| is_shown(server));
     let (with_lane, without_lane) =

@@ -113,16 +113,23 @@ impl Needs<'_> {
         self.kept.without_lane.contains(&server.process) && !self.has_selected_fault(server)
     }
 
-    /// Returns true if a server keeps its lane, or if a step or the selected fault needs a place in it.
-    pub(super) fn needs_lane(self, server: &Member) -> bool {
+    /// Returns true if a server keeps its lane, or if it has the selected fault or one that is a step.
+    pub(super) fn cannot_fold(self, server: &Member) -> bool {
         if self.stays_without_lane(server) {
             return false;
         }
-        let has_step = self.scene.steps().iter().any(|step| match step.subject {
-            StepSubject::Fault(fault) => self.strikes(fault, server),
-            _ => step.process == server.process,
-        });
-        has_step || self.has_selected_fault(server) || self.kept.with_lane.contains(&server.process)
+        let mut steps = self.scene.steps().iter();
+        let has_fault = steps
+            .any(|step| matches!(step.subject, StepSubject::Fault(fault) if self.strikes(fault, server)));
+        has_fault || self.has_selected_fault(server) || self.kept.with_lane.contains(&server.process)
+    }
+
+    /// Returns true if a server cannot fold, or acts in a step.
+    pub(super) fn needs_lane(self, server: &Member) -> bool {
+        let mut steps = self.scene.steps().iter();
+        let acts = steps
+            .any(|step| step.process == server.process && !matches!(step.subject, StepSubject::Fault(_)));
+        self.cannot_fold(server) || (acts && !self.stays_without_lane(server))
     }
 }
 
