@@ -122,7 +122,9 @@ impl LeaseClock {
                 let mut later = facts.leader_terms.iter().filter(|term| term.from > block.from);
                 let hits_successor =
                     later.clone().any(|term| is_hit(term.process) && is_during(term.from, end));
-                if !is_hit(server) && !hits_successor {
+                let is_down = facts.in_force(server, block.from, topology).any(|fault| fault.kind.is_crash());
+                let is_replaced = is_down && later.clone().next().is_some();
+                if (!is_hit(server) || is_replaced) && !hits_successor {
                     let stays = later.all(|term| term.process == server);
                     return Some(if stays { Self::Server(server) } else { Self::Leader });
                 }

@@ -53,6 +53,18 @@ fn a_lease_ends_early_by_the_time_that_it_had_left() {
 }
 
 #[test]
+fn the_clock_of_a_crashed_primary_ends_no_lease() {
+    let plain = fencepost_tests::case("failover", None);
+    for skew in ["kind = 'clock-jump'\nby = '1m'", "kind = 'clock-drift'\nppm = 99000000"] {
+        let text =
+            format!("{}\n[[fault]]\nid = 'skew'\non = 'n1'\nat = '3s'\n{skew}", plain.document.to_toml());
+        let [with, without] = [fencepost_tests::run_text(&text), plain.run()].map(Run::explained);
+        assert_eq!(with.facts.leases[0].end(with.end()), without.facts.leases[0].end(without.end()));
+        assert_eq!(with.focus.cause, without.focus.cause);
+    }
+}
+
+#[test]
 fn a_slow_clock_stretches_the_numbers() {
     let layout = picture(&with_skew("kind = 'clock-drift', ppm = '50 % slow'"), 1_000.0);
     assert_eq!(

@@ -53,8 +53,8 @@ pub(super) fn lease_clock(run: &Assessor<'_>, clock: LeaseClock) -> Phrase {
         LeaseClock::None => "there is no lease that a clock could end",
         LeaseClock::Majority => "leases expire by the clocks of a majority of the servers",
         LeaseClock::Waiter => "leases expire by a waiter's clock",
-        LeaseClock::Unused => "that clock counts, but no lease is running then",
-        LeaseClock::InTime => "that clock counts, but no lease runs out meanwhile",
+        LeaseClock::Unused => "leases expire by that clock, but none is running then",
+        LeaseClock::InTime => "leases expire by that clock, but none runs out meanwhile",
     })
 }
 

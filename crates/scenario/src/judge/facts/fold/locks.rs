@@ -1,6 +1,6 @@
 //! Leases and beliefs.
 
-use kernel::{Mono, ProcessId, Record, RecordId, SimTime};
+use kernel::{Mono, ProcessId, Record, RecordId, SimTime, Span};
 use locks::{ClockReading, DeadlineBasis, EndReason, Freed, GrantId, Granted, HolderState, LeaseId};
 
 use super::Fold;
@@ -263,6 +263,7 @@ impl Fold<'_> {
         leases: &[(LeaseId, ClockReading, DeadlineBasis)],
     ) {
         self.leader_term(id, record, term);
+        self.undo_skews_after_crashes(record.at);
         for &(lease, deadline, from) in leases {
             let by = match from {
                 DeadlineBasis::Full => DeadlineBy::NewLeader,
@@ -274,6 +275,32 @@ impl Fold<'_> {
             self.set_deadline(lease, &deadline);
         }
         self.forgotten(id, record, leases.iter().map(|(lease, ..)| lease));
+    }
+
+    /// Corrects the deadlines of servers that are down when another one takes over. They have not read their clocks since
+    /// they crashed, so a later skew has ended no lease.
+    fn undo_skews_after_crashes(&mut self, now: SimTime) {
+        for place in self.index.open.clone() {
+            if let Some(until) =
+                self.facts.leases[place].deadlines.last().and_then(|last| self.expiry_as_of_crash(last, now))
+                && let Some(last) = self.facts.leases[place].deadlines.last_mut()
+            {
+                last.until = until;
+            }
+        }
+    }
+
+    fn expiry_as_of_crash(&self, deadline: &Deadline, now: SimTime) -> Option<SimTime> {
+        let host = self.host(deadline.server);
+        let mut faults = self.facts.blocks_at(deadline.server, host, now, now);
+        let crash = faults.find(|block| self.topology.fault(block.fault).kind.is_crash())?.from;
+        let lines = self.clocks.lines(host);
+        let is_skewed_later = lines.iter().any(|line| crash < line.from && line.from <= deadline.until);
+        if self.is_timed_by_workers || !is_skewed_later {
+            return None;
+        }
+        let left = deadline.reading - self.clocks.micros_at(host, crash, deadline.on_wall)?;
+        Some(crash + Span::from_micros(left.try_into().ok()?))
     }
 
     /// Ends all grants that the responsible server does not know. `knows` has the leases that it
