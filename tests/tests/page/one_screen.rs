@@ -15,12 +15,12 @@ use crate::page::Page;
 /// Pixels by which the skew of the first story is dragged up.
 pub(crate) const SKEW_DRAG: f64 = 64.0;
 
-/// Returns the controls that are visible. A name in a lane, and an event or a step in its list, are texts. The row of
-/// chapters and the variants are one choice each.
+/// Returns the controls that are visible. A name in a lane, and an event or a step in its list, are texts. The chapters
+/// and the variants open other runs, and do not count.
 const CONTROLS: &str =
     "return [...document.querySelectorAll('button, select, input, summary, a[href], [role=slider]')]
     .filter(e => e.checkVisibility({ visibilityProperty: true }) && !e.matches('.visually-hidden, .length, #steps button'))
-    .filter(e => !e.matches('.place:not([aria-current]), #variants [aria-pressed=false]'))
+    .filter(e => !e.matches('.place, #variants button'))
     .map(e => e.id || e.dataset.fault || e.textContent)";
 
 #[test]
