@@ -263,7 +263,6 @@ impl Fold<'_> {
         leases: &[(LeaseId, ClockReading, DeadlineBasis)],
     ) {
         self.leader_term(id, record, term);
-        self.undo_skews_after_crashes(record.at);
         for &(lease, deadline, from) in leases {
             let by = match from {
                 DeadlineBasis::Full => DeadlineBy::NewLeader,
@@ -279,10 +278,11 @@ impl Fold<'_> {
 
     /// Corrects the deadlines of servers that are down when another one takes over. They have not read their clocks since
     /// they crashed, so a later skew has ended no lease.
-    fn undo_skews_after_crashes(&mut self, now: SimTime) {
+    fn undo_skews_after_crashes(&mut self, successor: ProcessId, now: SimTime) {
         for place in self.index.open.clone() {
-            if let Some(until) =
-                self.facts.leases[place].deadlines.last().and_then(|last| self.expiry_as_of_crash(last, now))
+            if let Some(deadline) = self.facts.leases[place].deadlines.last()
+                && deadline.server != successor
+                && let Some(until) = self.expiry_as_of_crash(deadline, now)
                 && let Some(last) = self.facts.leases[place].deadlines.last_mut()
             {
                 last.until = until;
@@ -313,6 +313,9 @@ impl Fold<'_> {
     ) {
         let newest = self.facts.leader_terms.iter().max_by_key(|leader_term| leader_term.term);
         let is_deposed = newest.is_some_and(|leader_term| leader_term.process != record.process);
+        if !is_deposed {
+            self.undo_skews_after_crashes(record.process, record.at);
+        }
         let known: Vec<&LeaseId> = knows.collect();
         for place in self.index.open.clone() {
             let (lease, server) = &mut self.index.lease_records[place];
