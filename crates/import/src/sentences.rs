@@ -24,7 +24,7 @@ pub(crate) fn answer(
     settings: &Settings,
 ) -> Vec<String> {
     let mut sentences = match incident {
-        Some(incident) => of_incident(history, incident),
+        Some(incident) => of_incident(history, incident, timing),
         None if history.events.is_empty() => Vec::new(),
         None => without_incident(history),
     };
@@ -139,7 +139,7 @@ fn paused(history: &History, pause: &Event) -> String {
     format!("The JVM, the process or the host was paused for {lasted} until {}.", when(history, pause.at))
 }
 
-fn of_incident(history: &History, incident: &Incident) -> Vec<String> {
+fn of_incident(history: &History, incident: &Incident, timing: &Timing) -> Vec<String> {
     let (holder, at) = (&history.parties[incident.holder], when(history, incident.at));
     let is_session = history.family == Family::Zookeeper;
     let outage = incident.outage().chain(incident.aftermath);
@@ -197,21 +197,14 @@ fn of_incident(history: &History, incident: &Incident) -> Vec<String> {
     if incident.was_told() {
         sentences.push("The server had ended the session before.".to_owned());
     }
-    if let Some(silence) =
-        incident.failures.iter().find_map(|failure| failure.entry.duration).filter(|_| is_session)
-    {
+    if is_session && let Some(silence) = incident.silence() {
         sentences.push(format!("It had heard nothing from its server for {}.", length(silence)));
+        if incident.pause.is_none() && incident.has_noticed_late(timing.timeout) {
+            sentences.push(format!("With a session of {}, that points to a pause.", length(timing.ttl)));
+        }
     }
-    let has_led = history.of(incident.holder).any(Event::shows_holder);
-    if is_session || (incident.ending == Ending::Kept && !has_led) {
+    if is_session || incident.is_presumed {
         sentences.push("The scenario assumes that it held the lock.".to_owned());
-    }
-    let is_state =
-        |event: &&Event| event.at < incident.at && (event.kind.holds() || event.kind == Kind::Waiting);
-    if incident.ending == Ending::Lost
-        && history.of(incident.holder).rfind(is_state).is_some_and(|last| last.kind == Kind::Waiting)
-    {
-        sentences.push("No line shows that it had acquired the lock. A candidate that is stopped can write the same last line.".to_owned());
     }
     if history.of(incident.holder).any(|event| event.kind == Kind::Failsafe) {
         sentences.push(
@@ -272,9 +265,14 @@ fn of_incident(history: &History, incident: &Incident) -> Vec<String> {
 }
 
 fn without_incident(history: &History) -> Vec<String> {
-    let mut sentences = vec![
-        "The import found no lost lock and no outage of a holder, so the scenario has no fault.".to_owned(),
-    ];
+    let mut sentences = vec![match history.blocked() {
+        Some(failure) => format!(
+            "No line shows a holder, so {} is a candidate that never gets the lock in the scenario.",
+            history.parties[failure.party]
+        ),
+        None => "The import found no lost lock and no outage of a holder, so the scenario has no fault."
+            .to_owned(),
+    }];
     if let Some(first) = history.events.iter().find(|event| event.kind.holds()) {
         let verb = if first.kind == Kind::Acquired { "acquired" } else { "held" };
         sentences.push(format!(

@@ -2,11 +2,14 @@
 //! use it.
 
 use super::context::{ends_header, ends_message};
-use super::{Family, Lower, Message, Nuance, Phrases, after, find, name, word};
+use super::{Family, Lower, Message, Nuance, Nuances, Phrases, after, find, name, nuance, word};
 use crate::Kind;
 use crate::time::{self, Millis};
 
 const RELEASE_FAILS: &str = "failed to release l";
+const CREATION_FAILS: &str = "error initially creating l";
+const ATTEMPT_FAILS: &str = "failed to acquire lease";
+const PARTS_STOP: &str = "stopping and waiting for leader election runnables";
 
 const PHRASES: &Phrases = &[
     ("attempting to acquire leader lease", Some(Kind::Waiting)),
@@ -21,7 +24,7 @@ const PHRASES: &Phrases = &[
     ("failed to update lease\t", Some(Kind::RequestFailed)),
     ("failed to update lock:", Some(Kind::RequestFailed)),
     ("failed to update lock optimi", Some(Kind::RequestFailed)),
-    ("error initially creating l", Some(Kind::RequestFailed)),
+    (CREATION_FAILS, Some(Kind::RequestFailed)),
     (RELEASE_FAILS, Some(Kind::RequestFailed)),
     ("lock is held by", Some(Kind::Follows)),
     ("lease is held by", Some(Kind::Follows)),
@@ -29,7 +32,17 @@ const PHRASES: &Phrases = &[
     ("leader election lost", Some(Kind::Stopped)),
     ("requested to terminate, exiting", Some(Kind::ShutDown)),
     ("signal, shutting down controller", Some(Kind::ShutDown)),
-    ("stopping and waiting for leader election runnables", Some(Kind::ShutDown)),
+    (PARTS_STOP, Some(Kind::ShutDown)),
+    (ATTEMPT_FAILS, Some(Kind::RequestFailed)),
+];
+
+const NUANCES: &Nuances = &[
+    (RELEASE_FAILS, Nuance::Release),
+    (CREATION_FAILS, Nuance::OfCandidate),
+    (ATTEMPT_FAILS, Nuance::EndsAttempt),
+    (PARTS_STOP, Nuance::Cleanup),
+    ("failed to update lease optimi", Nuance::OfHolder),
+    ("failed to update lock optimi", Nuance::OfHolder),
 ];
 
 pub(super) fn message<'a>(line: &'a str, lower: &Lower) -> Option<Message<'a>> {
@@ -38,24 +51,20 @@ pub(super) fn message<'a>(line: &'a str, lower: &Lower) -> Option<Message<'a>> {
     }
     let mut message = find(Family::ClientGo, PHRASES, lower)?;
     message.subject = lease(lower, message.start);
-    let is_release = lower[message.start..].starts_with(RELEASE_FAILS);
+    message.nuance = nuance(NUANCES, &lower[message.start..]);
+    let is_common_phrase = matches!(message.nuance, Nuance::Release | Nuance::EndsAttempt);
     // HDFS, Vault and others write the same words about their leases.
     let has_no_election = message.subject.is_none() && !lower.has_any(&["leaderelection", "leader-election"]);
     let is_foreign = match message.kind {
         Kind::Acquired | Kind::Renewed | Kind::GaveUp => has_no_election,
         Kind::Follows => !lower.has_any(&["not yet expired"]),
         // The lease of a node is no lock.
-        Kind::RequestFailed => lower.has_any(&["kube-node-lease"]) || (is_release && has_no_election),
+        Kind::RequestFailed => lower.has_any(&["kube-node-lease"]) || (is_common_phrase && has_no_election),
         Kind::Stopped => !is_last_word(lower, message.start),
         _ => false,
     };
     if is_foreign {
         return None;
-    }
-    if is_release {
-        message.nuance = Nuance::Release;
-    } else if lower[message.start..].starts_with("stopping and waiting") {
-        message.nuance = Nuance::Cleanup;
     }
     let is_stopping = lower.has_any(&["context canceled", "after stop sequence"]);
     if matches!(message.kind, Kind::GaveUp | Kind::Stopped) && is_stopping {

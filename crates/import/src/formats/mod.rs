@@ -56,6 +56,10 @@ pub(crate) enum Nuance {
     LastWords,
     /// Only a holder sends the request that has failed.
     OfHolder,
+    /// A party that does not hold the lock has sent the request that has failed.
+    OfCandidate,
+    /// The line is no event. It says that the failed request before it was that of a candidate.
+    EndsAttempt,
     /// The request that has failed was to release the lease.
     Release,
     /// The party read that nobody holds the lock.
@@ -70,6 +74,13 @@ pub(crate) enum Nuance {
     Told,
     /// A library writes the line, which other programs also use.
     OfLibrary,
+}
+
+impl Nuance {
+    /// Returns whether the line counts only after another event of its writer.
+    pub(crate) fn needs_context(self) -> bool {
+        matches!(self, Self::OfDatabase | Self::OfLibrary | Self::EndsAttempt)
+    }
 }
 
 /// Meaning of a line.
@@ -91,6 +102,9 @@ pub(crate) struct Message<'a> {
 
 /// Phrases in lower case, each with its meaning; `None` for lines to skip. The first match counts.
 type Phrases = [(&'static str, Option<Kind>)];
+
+/// Starts of the messages that have a nuance, in lower case.
+type Nuances = [(&'static str, Nuance)];
 
 /// Returns the meaning of a line. `lower` is the line in lower case.
 pub(crate) fn message<'a>(line: &'a str, lower: &Lower) -> Option<Message<'a>> {
@@ -114,6 +128,10 @@ fn find(family: Family, phrases: &Phrases, lower: &str) -> Option<Message<'stati
         duration: None,
         nuance: Nuance::None,
     })
+}
+
+fn nuance(nuances: &Nuances, message: &str) -> Nuance {
+    nuances.iter().find(|(start, _)| message.starts_with(start)).map_or(Nuance::None, |(_, nuance)| *nuance)
 }
 
 /// Returns whether a line in lower case, which is no event, seems to report trouble with a lock, or a new holder.

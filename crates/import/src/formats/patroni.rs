@@ -1,12 +1,16 @@
 //! Messages of Patroni 1.x to 4.x.
 
-use super::{Family, Lower, Message, Nuance, Phrases, Reason, after, find, has_any, name, word};
+use super::{
+    Family, Lower, Message, Nuance, Nuances, Phrases, Reason, after, find, has_any, name, nuance, word,
+};
 use crate::Kind;
 use crate::time::{MINUTE, Millis, SECOND, rounded};
 
 const DATABASE_STOPS: &str = "received fast shutdown request";
 const UPDATE_FAILS: &str = "failed to update leader lock";
 const KAZOO_FAILS: &str = "connection dropped: ";
+/// Result of a replica's cycle. That of a leader begins with its demotion.
+const CYCLE_FAILS: &str = "dcs is not accessible";
 
 const PHRASES: &Phrases = &[
     ("updated leader lock during demot", None),
@@ -35,10 +39,11 @@ const PHRASES: &Phrases = &[
     ("request to server http", Some(Kind::RequestFailed)),
     ("failed to get list of machines from", Some(Kind::RequestFailed)),
     (KAZOO_FAILS, Some(Kind::RequestFailed)),
+    (CYCLE_FAILS, Some(Kind::RequestFailed)),
 ];
 
-/// Starts of the messages that have a nuance.
-const NUANCES: [(&str, Nuance); 6] = [
+const NUANCES: &Nuances = &[
+    (CYCLE_FAILS, Nuance::EndsAttempt),
     (DATABASE_STOPS, Nuance::OfDatabase),
     (KAZOO_FAILS, Nuance::OfLibrary),
     (UPDATE_FAILS, Nuance::OfHolder),
@@ -70,8 +75,7 @@ pub(super) fn message<'a>(line: &'a str, lower: &Lower) -> Option<Message<'a>> {
     } else if text.contains("because watchdog") {
         message.reason = Some(Reason::WATCHDOG);
     }
-    let nuance = NUANCES.iter().find(|(start, _)| text.starts_with(start));
-    message.nuance = nuance.map_or(Nuance::None, |(_, nuance)| *nuance);
+    message.nuance = nuance(NUANCES, text);
     if message.kind == Kind::Leads {
         after(lower, "; i am ")?;
         if name_after("lock owner: ") != message.name {
@@ -104,18 +108,17 @@ pub(crate) fn is_traceback(lower: &Lower) -> bool {
     ])
 }
 
-/// Returns `retry_timeout` from the timeout of a first attempt. A request to Consul gets a third of it. One to
-/// Kubernetes gets all of it if there is one address.
-pub(crate) fn retry_timeout(lower: &str, service: &str) -> Option<Millis> {
+/// Returns `retry_timeout` from the timeout of a request to Consul, which is a third of it. With other services, the
+/// share depends on the number of servers and on the time that is left.
+pub(crate) fn retry_timeout(lower: &str) -> Option<Millis> {
+    if !has_any(lower, &["url: /v1/", "port=8500"]) {
+        return None;
+    }
     let number = word(after(lower, "(read timeout=")?, |c| c.is_ascii_digit() || c == '.');
     let (whole, decimals) = number.split_once('.').unwrap_or((number, ""));
     let millis = Millis::from(format!("{whole}{decimals:0<3.3}").parse::<u32>().ok()?);
-    let total = match service {
-        "consul" => 3 * millis,
-        "kubernetes" => millis,
-        _ => return None,
-    };
-    // Later attempts and watches have any timeouts.
+    let total = 3 * millis;
+    // Watches have any timeouts.
     Some(rounded(total, SECOND))
         .filter(|whole| (whole - total).abs() < 20 && (3 * SECOND..=5 * MINUTE).contains(whole))
 }

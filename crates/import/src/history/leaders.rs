@@ -35,15 +35,17 @@ pub(super) fn with_named_leaders(
     notes: &mut Vec<String>,
 ) -> Vec<Event> {
     let mut leaders = Leaders::new(events, parties);
-    let begins_with_promotion =
-        events.iter().find(|event| has_held(event)).is_some_and(|first| first.kind == Kind::Acquired);
+    let may_have_unnamed_holder = match events.iter().find(|event| has_held(event)) {
+        Some(first) => first.kind == Kind::Acquired,
+        None => events.iter().all(|event| event.entry.leader.is_none()),
+    };
     let (mut all, mut holder, mut predecessor) = (Vec::new(), None, None);
     let mut inferred_at = Millis::MIN;
     for event in events {
         let follows_somebody = event.kind == Kind::Follows && event.entry.nuance != Nuance::Vacant;
         let named = match &event.entry.leader {
             Some(name) => leaders.party(name, event),
-            None if follows_somebody && begins_with_promotion && holder == predecessor => {
+            None if follows_somebody && may_have_unnamed_holder && holder == predecessor => {
                 Some(*predecessor.get_or_insert_with(|| leaders.add_letter("a holder that no line names")))
             }
             None => None,

@@ -7,6 +7,7 @@ mod sessions;
 
 use kernel::Map;
 
+pub(crate) use self::sessions::is_session_timeout;
 use crate::formats::{Family, Nuance};
 use crate::read::{Dated, Entries, Entry, Unread};
 use crate::settings::Settings;
@@ -29,6 +30,11 @@ impl Event {
     /// Returns whether the party holds the lock, or acts as its holder.
     pub(crate) fn shows_holder(&self) -> bool {
         self.kind.holds() || self.entry.nuance == Nuance::OfHolder
+    }
+
+    /// Returns whether the party waits for the lock.
+    pub(crate) fn shows_candidate(&self) -> bool {
+        matches!(self.kind, Kind::Waiting | Kind::Follows) || self.entry.nuance == Nuance::OfCandidate
     }
 
     /// Returns whether a request did not get through to a working lock service.
@@ -138,6 +144,14 @@ impl History {
         self.events.iter().filter(move |event| event.party == party)
     }
 
+    /// Returns the first failed request of a candidate, if no line shows a holder.
+    pub(crate) fn blocked(&self) -> Option<&Event> {
+        if self.family == Family::Zookeeper || self.events.iter().any(Event::shows_holder) {
+            return None;
+        }
+        self.events.iter().find(|event| event.is_outage())
+    }
+
     /// Returns the party that the line of a follower names as the holder.
     pub(crate) fn leader_in(&self, event: &Event) -> Option<usize> {
         let name = event.entry.leader.as_ref()?;
@@ -199,6 +213,7 @@ fn without_repetitions(events: Vec<Event>, parties: usize) -> Vec<Event> {
         /// Index of the loss or the stop, if the party has not begun again since.
         ended: Option<usize>,
         last_loss: Option<Millis>,
+        is_candidate: bool,
     }
     let mut states = vec![State::default(); parties];
     let mut kept: Vec<Option<Event>> = Vec::new();
@@ -217,6 +232,8 @@ fn without_repetitions(events: Vec<Event>, parties: usize) -> Vec<Event> {
         let ended = ended.filter(|end| end.entry.subject == event.entry.subject || !is_session);
         match (event.kind, ended) {
             (Kind::Stopped, Some(end)) if end.kind == Kind::ShutDown => continue,
+            // A candidate that is told to stop writes the last words of a holder, but no failed renewal.
+            (Kind::Stopped, None) if state.is_candidate => event.kind = Kind::ShutDown,
             (Kind::Stopped, None) => (event.kind, event.entry.nuance) = (Kind::GaveUp, Nuance::LastWords),
             // A manager works until it stops its parts.
             (Kind::ShutDown, Some(end))
@@ -241,8 +258,9 @@ fn without_repetitions(events: Vec<Event>, parties: usize) -> Vec<Event> {
             }
             _ => {}
         }
+        state.is_candidate = event.shows_candidate() || (state.is_candidate && !event.shows_holder());
         match event.kind {
-            Kind::GaveUp => *state = State { ended: Some(kept.len()), last_loss: Some(event.at) },
+            Kind::GaveUp => (state.ended, state.last_loss) = (Some(kept.len()), Some(event.at)),
             Kind::ShutDown => state.ended = Some(kept.len()),
             Kind::Waiting | Kind::Acquired | Kind::Renewed | Kind::Connected => state.ended = None,
             _ => {}

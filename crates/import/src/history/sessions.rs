@@ -4,10 +4,24 @@
 use super::Event;
 use crate::Kind;
 use crate::formats::Nuance;
-use crate::time::{Millis, SECOND};
+use crate::time::{Millis, SECOND, rounded};
 
 /// Longest session that servers grant by default.
 const USUAL_MAX: Millis = 40 * SECOND;
+/// Longest session that one silence can show: HBase's default. A pause is the likelier cause of a longer silence.
+const DERIVED_MAX: Millis = 90 * SECOND;
+/// Steps in which sessions beyond the default limit are usually set.
+const ROUND_STEPS: [Millis; 2] = [5 * SECOND, 6 * SECOND];
+
+/// Returns whether a time that was derived from a silence can be the session timeout. A client that runs notices the
+/// silence within milliseconds, so the time is then just above a round one. After a pause, it is that only by chance.
+pub(crate) fn is_session_timeout(time: Millis) -> bool {
+    let is_multiple = |step: Millis| (time + 10) % step <= 200;
+    if time <= USUAL_MAX {
+        return is_multiple(SECOND);
+    }
+    rounded(time, SECOND) <= DERIVED_MAX && ROUND_STEPS.into_iter().any(is_multiple)
+}
 
 /// Returns the events, with a loss after each such line that ended its session. `is_new` is the version as far
 /// as other lines show it.
@@ -20,16 +34,19 @@ pub(super) fn with_expiries(
     let (mut all, mut guess) = (Vec::new(), None);
     for (index, event) in events.iter().enumerate() {
         all.push(event.clone());
-        let Some(silence) = event.entry.duration.filter(|_| event.entry.nuance == Nuance::MayExpire) else {
+        // A client that never had a session writes the same line, with the ID 0.
+        let may_expire = event.entry.nuance == Nuance::MayExpire && event.entry.subject.is_some();
+        if !may_expire {
             continue;
-        };
+        }
+        let Some(silence) = event.entry.duration else { continue };
         let is_own = |other: &&Event| other.entry.subject == event.entry.subject;
         let mut later = events[index + 1..].iter().take(64).filter(is_own);
         let goes_on = later.any(|later| later.at > event.at + SECOND && later.kind != Kind::Paused);
         let timeout = timeouts.iter().take(1_000).find(is_own).and_then(|opened| opened.entry.duration);
         let has_expired =
             is_new.or(goes_on.then_some(false)).or(timeout.map(|timeout| silence * 3 >= timeout * 4 - 10));
-        let is_likely = silence * 3 / 2 > USUAL_MAX + SECOND && (silence * 3 / 4 + 10) % SECOND < 200;
+        let is_likely = silence * 3 / 2 > USUAL_MAX + SECOND && is_session_timeout(silence * 3 / 4);
         if has_expired.unwrap_or_else(|| *guess.insert(is_likely)) {
             all.pop();
             let mut event = event.clone();

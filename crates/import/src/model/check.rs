@@ -8,6 +8,7 @@ use scenario::facts::Loss;
 
 use super::draft::{Draft, Plan, restarted};
 use super::incident::{Ending, Incident};
+use super::plans::FAULT_MAX;
 use crate::formats::{Family, Nuance};
 use crate::history::Event;
 use crate::time::{MINUTE, Millis, SECOND};
@@ -78,7 +79,9 @@ impl<'a> Outcome<'a> {
             })
         });
         // The lines can end before they show if the session has outlasted a pause.
-        let has_any_end = plan.has_reported_pause() && !incident.has_reconnected;
+        let is_cut = plan.ends.is_some_and(|ends| ends - plan.begins > FAULT_MAX + TOLERANCE);
+        let is_whole_pause = plan.has_reported_pause() || (plan.fault_id == "pause" && !is_cut);
+        let has_any_end = is_whole_pause && !incident.has_reconnected;
         let has_same_end = check.is_of(&check.holds[0], incident.holder)
             && match (incident.ending, plan.stops) {
                 (_, Some(stops)) => lost.is_some_and(|lost| (lost - stops).abs() <= TOLERANCE),

@@ -9,7 +9,7 @@ use super::timing::Timing;
 use crate::history::{Event, History};
 use crate::read::Dated;
 use crate::time::{self, MINUTE, Millis, SECOND, clock, duration, rounded};
-use crate::{Assumed, Kind, sentences};
+use crate::{Assumed, Cause, Kind, sentences};
 
 /// Candidates in the document, besides the holder.
 const CANDIDATES_MAX: usize = 4;
@@ -72,6 +72,8 @@ pub(super) struct Draft<'a> {
     pub(super) history: &'a History,
     pub(super) timing: &'a Timing,
     pub(super) incident: Option<(&'a Incident<'a>, &'a Plan)>,
+    /// The first failed request, if there is no incident and no line shows a holder.
+    pub(super) blocked: Option<&'a Event>,
     pub(super) seed: u64,
     /// An event of the log that the run lacks or contradicts.
     pub(super) missing: Option<&'a Event>,
@@ -117,18 +119,19 @@ impl Text {
 
     /// Writes the assumptions so far. That of the fault gets the cause that the log names. That of the start, which no
     /// remedy changes, gets what the run lacks.
-    fn assumptions(&mut self, incident: Option<&Incident>, missing: Option<&str>) {
+    fn assumptions(&mut self, logged: Option<&str>, advice: Option<&str>, missing: Option<&str>) {
         for Assumed { key, value, from, to, why } in self.assumed.clone() {
             let missing = if key == "starts" { missing } else { None };
-            let incident = incident.filter(|_| key.starts_with("fault.") && key.ends_with(".kind"));
+            let is_fault = key.starts_with("fault.") && key.ends_with(".kind");
+            let (logged, advice) = if is_fault { (logged, advice) } else { (None, None) };
             let texts = [
                 ("key", Some(key)),
                 ("value", Some(value)),
                 ("from", from),
                 ("to", to),
                 ("why", Some(why)),
-                ("logged", incident.and_then(Incident::logged)),
-                ("advice", incident.and_then(|incident| incident.advice).map(str::to_owned)),
+                ("logged", logged.map(str::to_owned)),
+                ("advice", advice.map(str::to_owned)),
                 ("missing", missing.map(str::to_owned)),
             ];
             let keys: Vec<Key> =
@@ -153,6 +156,7 @@ impl Draft<'_> {
             return events
                 .iter()
                 .find(|event| event.kind.holds())
+                .or(self.blocked)
                 .or(events.first())
                 .map_or(0, |event| event.at);
         };
@@ -219,18 +223,49 @@ impl Draft<'_> {
         if let Some((_, plan)) = self.incident {
             let keys = [&[Key::text("id", plan.fault_id)], &plan.fault[..]].concat();
             text.section("[[fault]]", &format!("fault.{}.", plan.fault_id), &keys);
+        } else if let Some(failure) = self.blocked {
+            text.section("[[fault]]", "fault.outage.", &self.lasting_outage(failure));
         }
         if !about.is_empty() {
             if !timing.spelling.is_empty() {
                 text.section("[spelling]", "", &timing.spelling);
             }
             let missing = self.missing.map(|event| sentences::event_at(history, event));
-            text.assumptions(self.incident.map(|(incident, _)| incident), missing.as_deref());
+            let (logged, advice) = self.cause();
+            text.assumptions(logged.as_deref(), advice, missing.as_deref());
             for (at, mark) in sentences::marks(history, starts, starts + run_for) {
                 text.section("[[step]]", "", &[Key::text("at", clock(at)), Key::text("text", mark)]);
             }
         }
         (text.toml, text.assumed)
+    }
+
+    /// Returns the cause that the log names for the fault, and the advice for it.
+    fn cause(&self) -> (Option<String>, Option<&'static str>) {
+        if let Some((incident, _)) = self.incident {
+            return (incident.logged(), incident.advice);
+        }
+        let reason = self.blocked.and_then(|failure| failure.entry.reason);
+        let advice = reason.map(|reason| reason.advice).filter(|advice| !advice.is_empty());
+        (reason.map(|reason| reason.label.to_owned()), advice)
+    }
+
+    /// Returns a fault that keeps the parties of the log from the lock for the whole run.
+    fn lasting_outage(&self, failure: &Event) -> [Key; 6] {
+        let parties = &self.history.parties;
+        // The replicas of a program share their permissions and certificates.
+        let hits_all = parties.len() > 1 || self.cause().1.is_some();
+        let is_silent = failure.entry.cause() == Some(Cause::Timeout);
+        [
+            Key::text("id", "outage"),
+            Key::text("kind", "partition")
+                .assumed("A partition stands for the failed requests. No line shows when the outage ended."),
+            Key::text("from", if hits_all { "workers" } else { &parties[failure.party] })
+                .assumed("No line shows whether other parties reached the lock service."),
+            Key::text("to", "lock"),
+            Key::text("mode", if is_silent { "silent" } else { "refused" }),
+            Key::text("at", clock(failure.at)),
+        ]
     }
 
     fn starts_key(&self) -> Key {

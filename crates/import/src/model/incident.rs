@@ -11,6 +11,10 @@ use crate::{Cause, Kind};
 const FAILURE_GAP: Millis = 35 * SECOND;
 /// Longest time between two failed requests of one outage for ZooKeeper's client, which can be silent for a whole session.
 const SESSION_MAX: Millis = 30 * MINUTE;
+/// Longest time for which a request is taken to have waited, if its line gives no timeout.
+const REQUEST_MAX: Millis = 30 * SECOND;
+/// Time by which a request can fail later than its period and its timeout explain.
+const REQUEST_SLACK: Millis = 5 * SECOND;
 /// Time after a loss in which a failed request still shows its cause.
 const AFTERMATH: Millis = 5 * SECOND;
 /// Time within which a client of ZooKeeper connects again if a server can be reached.
@@ -46,6 +50,8 @@ pub(crate) struct Incident<'a> {
     pub(crate) acquired: Option<Millis>,
     /// The holder's last renewal before the failures, if renewals are logged.
     pub(crate) renewed: Option<Millis>,
+    /// The last line that shows it as the holder before its last failed request.
+    pub(super) cycle: Option<&'a Event>,
     /// The next acquisition by any party.
     pub(crate) next: Option<&'a Event>,
     /// Causes that the holder's lines name, in their order.
@@ -58,6 +64,8 @@ pub(crate) struct Incident<'a> {
     pub(crate) release: Option<&'a Event>,
     /// True if the holder's session has an answer after `event`.
     pub(crate) has_reconnected: bool,
+    /// True if requests of client-go or Patroni have failed, and no line shows that they were those of a holder.
+    pub(crate) is_presumed: bool,
 }
 
 impl<'a> Incident<'a> {
@@ -113,6 +121,10 @@ impl<'a> Incident<'a> {
             .take_while(|other| other.at - event.at < 5 * MINUTE && other.kind != Kind::Acquired)
             .find(|other| other.entry.nuance == Nuance::Release);
         let has_reconnected = after.clone().filter(is_own).any(|other| other.kind == Kind::Connected);
+        let goes_on = after.clone().find(|other| other.kind != Kind::RequestFailed);
+        let has_led = before.clone().any(Event::shows_holder)
+            || goes_on.is_some_and(|next| matches!(next.kind, Kind::Leads | Kind::Renewed));
+        let is_presumed = ending == Ending::Kept && history.family != Family::Zookeeper && !has_led;
         // Old versions of client-go log the request that was under way after the loss.
         let aftermath = after
             .take_while(|other| other.at - event.at < AFTERMATH && !other.kind.is_answer())
@@ -131,6 +143,9 @@ impl<'a> Incident<'a> {
         let pause = history.events.iter().filter(is_near).max_by_key(|pause| pause.entry.duration);
         let last = |kind| before.clone().find(|other| other.kind == kind).map(|other| other.at);
         let (acquired, renewed) = (last(Kind::Acquired), last(Kind::Renewed));
+        let last_failure = failures.iter().rfind(|failure| failure.is_outage());
+        let cycle = last_failure
+            .and_then(|last| before.clone().find(|other| other.kind.holds() && other.at < last.at));
         let since = acquired.max(renewed).unwrap_or(event.at - 10 * MINUTE);
         let next = history.events.iter().find(|next| {
             next.kind == Kind::Acquired && next.at > since && (next.party != holder || next.at >= event.at)
@@ -146,10 +161,12 @@ impl<'a> Incident<'a> {
             pause,
             release,
             has_reconnected,
+            is_presumed,
             failures,
             aftermath,
             acquired,
             renewed: renewed.filter(|at| Some(*at) >= acquired),
+            cycle,
             next,
         })
     }
@@ -157,6 +174,32 @@ impl<'a> Incident<'a> {
     /// Returns the failed requests that point to an outage.
     pub(crate) fn outage(&self) -> impl DoubleEndedIterator<Item = &'a Event> + Clone {
         self.failures.iter().copied().filter(|failure| failure.is_outage())
+    }
+
+    /// Returns the time at which the holder sent its first request after `cycle`.
+    pub(super) fn attempts_begin(&self, period: Millis) -> Option<Millis> {
+        self.cycle.map(|cycle| if cycle.kind == Kind::Leads { cycle.at } else { cycle.at + period })
+    }
+
+    /// Returns whether the holder was silent before its failed requests for longer than one request explains.
+    pub(super) fn was_silent(&self, period: Millis) -> bool {
+        let (Some(cycle), Some(sent)) = (self.cycle, self.attempts_begin(period)) else { return false };
+        let first = self.outage().find(|failure| failure.at > cycle.at);
+        first.is_some_and(|first| {
+            first.at - sent > first.entry.duration.unwrap_or(REQUEST_MAX) + REQUEST_SLACK
+        })
+    }
+
+    /// Returns the time for which a client of ZooKeeper had heard nothing from its server.
+    pub(crate) fn silence(&self) -> Option<Millis> {
+        self.failures.iter().find_map(|failure| failure.entry.duration)
+    }
+
+    /// Returns whether a client of ZooKeeper has reported its silence later than a running one with this timeout does.
+    pub(crate) fn has_noticed_late(&self, timeout: Millis) -> bool {
+        let Some(first) = self.failures.first() else { return false };
+        let usual = if first.entry.nuance == Nuance::Expired { 2 * timeout } else { timeout };
+        first.entry.duration.is_some_and(|silence| silence > usual + SECOND.max(usual / 10))
     }
 
     /// Returns whether the loss is a server's answer that the session had already expired.

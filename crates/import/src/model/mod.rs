@@ -19,23 +19,28 @@ use self::timing::Timing;
 use crate::formats::Family;
 use crate::history::{Event, History, places};
 use crate::settings::Settings;
-use crate::time::{self, MINUTE, SECOND, clock, length};
+use crate::time::{self, MINUTE, SECOND, clock, length, rounded};
 use crate::{Error, Import, listing, sentences};
 
 /// Seeds that are tried to match a takeover, which depends on random waits with client-go.
 const SEEDS: u64 = 12;
 
 pub(crate) fn import(history: &History, settings: &Settings) -> Result<Import, Error> {
-    let incident = Incident::find(history);
-    let timing = Timing::new(history, incident.as_ref(), settings);
-    let mut draft = Draft { history, timing: &timing, incident: None, seed: 1, missing: None };
+    let mut incident = Incident::find(history);
+    let mut timing = Timing::new(history, incident.as_ref(), settings);
+    if incident.take_if(|incident| is_of_candidate(history, incident, &timing)).is_some() {
+        timing = Timing::new(history, None, settings);
+    }
+    let incident = incident.as_ref();
+    let blocked = if incident.is_none() { history.blocked() } else { None };
+    let mut draft = Draft { history, timing: &timing, incident: None, blocked, seed: 1, missing: None };
     checked(&draft.write(&[]).0)?;
-    let mut about = sentences::answer(history, incident.as_ref(), &timing, settings);
-    let plans = incident.as_ref().map(|incident| Planner { history, incident, timing: &timing }.plans());
+    let mut about = sentences::answer(history, incident, &timing, settings);
+    let plans = incident.map(|incident| Planner { history, incident, timing: &timing }.plans());
     let mut best: Option<Outcome> = None;
     // Events that contradict the run.
     let mut against: Vec<&Event> = Vec::new();
-    if let Some((incident, plans)) = incident.as_ref().zip(plans.as_ref()) {
+    if let Some((incident, plans)) = incident.zip(plans.as_ref()) {
         let seeds = if history.family == Family::ClientGo && incident.next.is_some() { SEEDS } else { 1 };
         'search: for plan in plans {
             // The seeds of a long run would take seconds.
@@ -94,8 +99,24 @@ pub(crate) fn import(history: &History, settings: &Settings) -> Result<Import, E
         document,
         reproduced: (incident.is_some() || !missing.is_empty()).then_some(missing.is_empty()),
         contradiction: draft.missing.map(|event| history.observed(event)),
-        inputs: listing::inputs(history, incident.as_ref(), &timing, &missing),
+        inputs: listing::inputs(history, incident, &timing, &missing),
     })
+}
+
+/// Returns whether the lines speak against a holder that is only presumed.
+fn is_of_candidate(history: &History, incident: &Incident, timing: &Timing) -> bool {
+    if !incident.is_presumed {
+        return false;
+    }
+    let has_other_term = history.events.iter().any(Event::shows_holder);
+    let has_waited = history.of(incident.holder).any(Event::shows_candidate);
+    // No holder keeps its lock through a cause that lasts, such as a missing permission.
+    let is_lasting = |failure: &Event| failure.entry.reason.is_some_and(|reason| !reason.advice.is_empty());
+    let outlasts_holder = incident
+        .outage()
+        .next()
+        .is_some_and(|first| rounded(incident.at - timing.sent(first), SECOND) > timing.deadline);
+    has_other_term || has_waited || outlasts_holder || incident.outage().any(is_lasting)
 }
 
 /// Names the first line of some events, and counts the others.

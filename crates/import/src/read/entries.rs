@@ -53,6 +53,12 @@ impl Entry {
         (self.writer.input, self.line.number)
     }
 
+    /// Returns whether this can be the failed request that a later line attributes to a candidate.
+    fn is_attempt_for(&self, later: &Self) -> bool {
+        let is_same_lease = self.subject.is_none() || self.subject == later.subject;
+        is_same_lease && self.kind == Kind::RequestFailed && self.nuance == Nuance::None
+    }
+
     /// Returns the cause of a failed request.
     pub(crate) fn cause(&self) -> Option<Cause> {
         self.reason.filter(|_| self.kind == Kind::RequestFailed).map(|reason| reason.cause)
@@ -75,12 +81,18 @@ impl Entries {
                 let oldest = self.series.remove(0);
                 self.keep(oldest);
             }
-            if !matches!(entry.nuance, Nuance::OfDatabase | Nuance::OfLibrary) {
+            if !entry.nuance.needs_context() {
                 self.series.push(vec![entry]);
             }
             return;
         };
         let series = &mut self.series[index];
+        if entry.nuance == Nuance::EndsAttempt {
+            if let Some(last) = series.last_mut().filter(|last| last.is_attempt_for(&entry)) {
+                last.nuance = Nuance::OfCandidate;
+            }
+            return;
+        }
         let last = &series[series.len() - 1];
         let gap = entry.stamp.local - last.stamp.local;
         // PostgreSQL's log can have another zone, and it also stops for other reasons than the lock.

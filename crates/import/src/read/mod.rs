@@ -184,10 +184,11 @@ impl Found {
 
     /// Takes a message without a time as a part of the event before it, such as its exception.
     fn without_time(&mut self, line: &str, lower: &str, message: &Message<'_>) {
+        if message.nuance.needs_context() || message.kind == Kind::Paused {
+            return;
+        }
         let quote = self.quote(line, message.start);
         match &mut self.open {
-            _ if matches!(message.nuance, Nuance::OfDatabase | Nuance::OfLibrary)
-                || message.kind == Kind::Paused => {}
             Some(open) if open.kind == message.kind => {
                 if open.reason.is_none() && message.reason.is_some() {
                     open.cause_line = Some(quote);

@@ -89,7 +89,7 @@ pub(crate) struct Settings {
     pub(crate) program: Option<Library>,
     /// Kind of the lock service of Patroni, and true if only a port suggests it.
     pub(crate) service: Option<(&'static str, bool)>,
-    /// Patroni's `retry_timeout`, as the timeout of a request shows it.
+    /// Patroni's `retry_timeout`, as the timeout of a request to Consul shows it.
     pub(crate) retry_timeout: Option<Millis>,
     /// True if a flag or a key switches leader election off.
     pub(crate) is_off: bool,
@@ -155,10 +155,8 @@ impl Settings {
         if self.service.is_none_or(|(_, is_guess)| is_guess) && lower.has_any(&may_name_service) {
             self.service = signs::find(signs::SERVICES, lower).or(self.service);
         }
-        if let Some((service, _)) =
-            self.service.filter(|_| self.retry_timeout.is_none() && lower.has_any(&["read timeout="]))
-        {
-            self.retry_timeout = retry_timeout(lower, service);
+        if self.retry_timeout.is_none() && lower.has_any(&["read timeout="]) {
+            self.retry_timeout = retry_timeout(lower);
         }
         if lower.has_any(&["except it is a sessionexpiredexception"]) {
             self.ends_sessions = Some(lower.has_any(&["or sessiontimeoutexception"]));

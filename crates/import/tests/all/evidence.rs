@@ -257,9 +257,12 @@ fn requests_name_the_service_and_the_timeout_of_patroni() {
             "urllib3.exceptions.MaxRetryError: url: /v1/kv/pg: Read timed out. (read timeout=2.6666666666)",
         ),
     ]);
-    for (import, kind, holder) in [(of_kubernetes, "kubernetes", "pg1"), (of_consul, "consul", "A")] {
+    // The conflict ends the attempts on Kubernetes early, so they do not show `retry_timeout`.
+    for (import, kind, holder, after) in
+        [(of_kubernetes, "kubernetes", "pg1", "20s"), (of_consul, "consul", "A", "18s")]
+    {
         let paths = ["lock.kind", "lock.ttl", &format!("worker.{holder}.renew.give_up.after")];
-        assert_eq!(paths.map(|path| value(&import, path)), [kind, "30s", "18s"]);
+        assert_eq!(paths.map(|path| value(&import, path)), [kind, "30s", after]);
         assert!(import.observed.iter().any(|event| event.cause == Some(Cause::Timeout)));
         assert!(stops_at(&import, "09:19.3") && import.reproduced == Some(true), "{}", import.document);
     }

@@ -3,7 +3,7 @@
 use document::Document;
 use import::{Import, LineUse, Reader};
 
-use crate::{is_assumed, one, read, value};
+use crate::{holders, is_assumed, one, read, value};
 
 const LEADS: &str = "INFO: no action. I am (pg1), the leader with the lock";
 const DEMOTES: &str = "INFO: Demoting self (offline)";
@@ -25,12 +25,6 @@ fn quoted(text: &str) -> Import {
     let mut reader = Reader::quoting();
     reader.feed(text.as_bytes()).unwrap();
     reader.finish().unwrap()
-}
-
-/// Returns the names of the workers that hold the lock in the run, in their order.
-fn holders(import: &Import) -> Vec<String> {
-    let run = scenario::simulate(&Document::parse(&import.document).unwrap().scenario().unwrap());
-    run.facts.beliefs.iter().map(|belief| run.topology.name(belief.worker).to_owned()).collect()
 }
 
 #[test]

@@ -3,6 +3,7 @@
 #[path = "../common/mod.rs"]
 mod common;
 
+mod candidates;
 mod evidence;
 mod formats;
 mod incidents;
@@ -10,6 +11,7 @@ mod lines;
 mod quoted;
 mod recorded;
 mod settings;
+mod silences;
 
 use document::Document;
 use import::Import;
@@ -20,6 +22,20 @@ use crate::common::{one, read};
 fn value(import: &Import, path: &str) -> String {
     let value = Document::parse(&import.document).unwrap().get(path);
     value.unwrap_or_else(|| panic!("no {path} in {}", import.document)).trim_matches('"').to_owned()
+}
+
+/// Imports lines, each with its time in seconds after 8 o'clock.
+fn timed(lines: &[(f64, &str)]) -> Import {
+    let line = |(at, text): &(f64, &str)| {
+        format!("2026-05-06T08:{:02}:{:06.3}Z {text}\n", (at / 60.0).floor(), at % 60.0)
+    };
+    one(&lines.iter().map(line).collect::<String>())
+}
+
+/// Returns the worker of each term in the simulation.
+fn holders(import: &Import) -> Vec<String> {
+    let run = scenario::simulate(&Document::parse(&import.document).unwrap().scenario().unwrap());
+    run.facts.beliefs.iter().map(|belief| run.topology.name(belief.worker).to_owned()).collect()
 }
 
 fn is_assumed(import: &Import, key: &str) -> bool {

@@ -8,13 +8,17 @@ use document::model::Library;
 use super::draft::{Key, Plan};
 use super::incident::{Ending, Incident};
 use super::timing::Timing;
+use crate::Kind;
 use crate::formats::{Family, Nuance, Reason};
 use crate::history::{Event, History};
 use crate::time::{HOUR, MINUTE, Millis, SECOND, clock, duration};
-use crate::{Cause, Kind};
 
 /// Distance from a limit, so that a request at the limit is on the intended side.
 const STEP: Millis = 100;
+/// Longest fault whose length is assumed.
+pub(super) const FAULT_MAX: Millis = HOUR;
+/// Longest time without lines that counts as one pause. A longer one is taken for a gap in an excerpt.
+const PAUSE_MAX: Millis = 10 * MINUTE;
 
 /// A value, with the limits that the lines give it.
 #[derive(Clone, Copy)]
@@ -37,7 +41,7 @@ impl Bounded {
     /// Returns the length from a start to this end.
     fn since(self, start: Self) -> Self {
         Self {
-            value: (self.value - start.value).clamp(1, HOUR),
+            value: (self.value - start.value).clamp(1, FAULT_MAX),
             from: self.from.zip(start.to).map(|(end, start)| (end - start).max(0)),
             to: self.to.zip(start.from).map(|(end, start)| end - start),
         }
@@ -94,11 +98,19 @@ impl Planner<'_> {
                         None => !incident.failures.is_empty() && incident.acquired.is_some(),
                     }));
         let mut plans = outages;
+        if let Some(cycle) = incident.cycle
+            && cycle.kind != Kind::Acquired
+            && incident.was_silent(timing.period)
+            && (timing.ttl..PAUSE_MAX).contains(&(resumes - cycle.at))
+        {
+            let begins = Bounded::middle(cycle.at, cycle.at + timing.period);
+            plans.insert(0, self.pause(cycle.at, begins, Bounded::middle(resumes, resumes)));
+        }
         if was_paused {
             let latest = taken.unwrap_or(if is_client_go { resumes - 4 * timing.period } else { resumes });
             let (renewed, begins) = match incident
                 .renewed
-                .filter(|at| taken.is_none() && (timing.ttl..10 * MINUTE).contains(&(resumes - at)))
+                .filter(|at| taken.is_none() && (timing.ttl..PAUSE_MAX).contains(&(resumes - at)))
             {
                 Some(renewed) => (renewed, Bounded::middle(renewed, renewed + timing.period)),
                 None => self.silence_before(latest, self.held()),
@@ -149,9 +161,8 @@ impl Planner<'_> {
     fn survived(&self) -> Vec<Plan> {
         let (incident, timing) = (self.incident, self.timing);
         let first = incident.outage().next().unwrap_or(incident.event);
-        let sent = first.at - if first.entry.cause() == Some(Cause::Timeout) { timing.timeout } else { 0 };
         let renewed = incident.renewed.filter(|at| first.at - at < timing.period + timing.deadline + SECOND);
-        let renewed = renewed.unwrap_or(sent - timing.period);
+        let renewed = renewed.unwrap_or(timing.sent(first) - timing.period);
         // client-go does not log the renewals between two outages.
         let limit = match self.history.family {
             Family::ClientGo => renewed + timing.period + timing.deadline - SECOND,

@@ -3,7 +3,6 @@
 use document::model::Library;
 
 use super::{Bounded, Planner, STEP};
-use crate::formats::Nuance;
 use crate::model::check::TICK;
 use crate::model::draft::{Key, Plan};
 use crate::model::incident::{Ending, RECONNECT, endangers};
@@ -31,8 +30,7 @@ impl Planner<'_> {
             incident.was_told() && silence.is_none() && end - noticed < RECONNECT.min(timing.ttl);
         let heard = if is_unnoticed { noticed - timing.ttl - TICK } else { heard };
         let mut plans = Vec::new();
-        let has_expired = first.is_some_and(|first| first.entry.nuance == Nuance::Expired);
-        let usual = if has_expired { 2 * timing.timeout } else { timing.timeout };
+        let is_late = incident.has_noticed_late(timing.timeout);
         let reported = incident.pause.and_then(|pause| Some((pause.at, pause.entry.duration?)));
         let reported = reported.filter(|(at, length)| *at > heard && endangers(*length, timing.ttl));
         if let Some((until, length)) = reported {
@@ -45,14 +43,17 @@ impl Planner<'_> {
             ];
             let renewed = heard.max(begins - timing.period + STEP).min(begins - STEP);
             plans.push(Plan { ends: Some(until), ..self.plan("pause", renewed, begins, fault) });
-        } else if is_unnoticed || silence.is_some_and(|silence| silence > usual + SECOND.max(usual / 10)) {
+        } else if is_unnoticed || is_late {
             let begins = Bounded { value: heard + STEP, ..Bounded::middle(heard, heard + timing.timeout) };
-            let ends = if is_lost && end - noticed < RECONNECT { end } else { noticed };
-            plans.push(self.pause(
-                heard,
-                begins,
-                Bounded { value: ends, ..Bounded::middle(noticed, noticed) },
-            ));
+            let resumes = Bounded::middle(noticed, noticed);
+            let pause = self.pause(heard, begins, resumes);
+            if is_lost && end - noticed < RECONNECT {
+                plans.push(self.pause(heard, begins, Bounded { value: end, ..resumes }));
+                // The model's client connects again at once, and so learns of the loss sooner.
+                plans.push(Plan { stops: Some(noticed), ..pause });
+            } else {
+                plans.push(pause);
+            }
         }
         let begins = match is_closed && !is_unnoticed {
             true => Bounded::middle(noticed - STEP / 2, noticed),
@@ -78,9 +79,12 @@ impl Planner<'_> {
             true => vec![failed.max(end) + STEP, end - STEP, end - SECOND / 2, end - SECOND],
             false => vec![answered.map_or(failed + STEP, |answered| answered - STEP), failed + STEP],
         };
-        for value in ends.into_iter().filter(|_| reported.is_none()) {
-            let ends = Bounded { value, from: Some(failed), to: answered };
-            plans.push(self.partition(heard, [from.clone(), mode.clone()], begins, ends));
+        // A partition does not delay the client's own timer.
+        if reported.is_none() && !is_late {
+            for value in ends {
+                let ends = Bounded { value, from: Some(failed), to: answered };
+                plans.push(self.partition(heard, [from.clone(), mode.clone()], begins, ends));
+            }
         }
         let with = |plan: &Plan, keys: &[Key]| Plan { worker: keys.to_vec(), ..plan.clone() };
         if timing.client == Some(Library::CuratorLatch) && first.is_some() {

@@ -63,9 +63,10 @@ pub(super) fn timing(
     // Many programs give all their requests one round timeout, which says nothing about the lease.
     let is_of_lease = |timeout: &Millis| {
         let is_round = *timeout > time::MINUTE || [30 * SECOND, 32 * SECOND, time::MINUTE].contains(timeout);
-        !is_round
-            || failing_for >= timeout - SECOND
-            || of_openshift(*timeout).or(of_openshift(2 * timeout)).is_some()
+        let is_openshift = of_openshift(*timeout).or(of_openshift(2 * timeout)).is_some();
+        // The requests fail for too long for this timeout, but not for the default of RenewDeadline.
+        let is_outlasted = (2 * timeout + SECOND..=10 * SECOND).contains(&failing_for);
+        !is_outlasted && (!is_round || failing_for >= timeout - SECOND || is_openshift)
     };
     let of_timeout = timeout.filter(is_of_lease).map(|timeout| match timeout {
         10_000 if failing_for < SECOND => because(
@@ -92,11 +93,11 @@ pub(super) fn timing(
         loss.is_some() && has_start && is_whole && (10 * SECOND..usual - SECOND).contains(span)
     });
     // If renewals are logged, the last one was RetryPeriod and RenewDeadline before the loss. Without a failed
-    // request in that time, the holder can also have been paused.
-    let renewed = incident.and_then(|incident| incident.renewed).filter(|_| !failures.is_empty());
-    let of_renewal = loss
-        .zip(renewed)
-        .map(|(loss, renewed)| rounded(loss - renewed - known_period.unwrap_or(2 * SECOND), SECOND));
+    // request soon after it, the holder can also have been paused.
+    let interval = known_period.unwrap_or(2 * SECOND);
+    let trying = incident.filter(|incident| !failures.is_empty() && !incident.was_silent(interval));
+    let renewed = trying.and_then(|incident| incident.renewed);
+    let of_renewal = loss.zip(renewed).map(|(loss, renewed)| rounded(loss - renewed - interval, SECOND));
     let of_renewal = of_renewal.filter(|span| (span - usual).abs() > SECOND && *span <= 5 * time::MINUTE);
     let is_cert_manager = history.lock.as_ref().is_some_and(|lock| lock.contains("/cert-manager-c"));
     let deadline = deadline

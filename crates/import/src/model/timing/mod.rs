@@ -9,6 +9,7 @@ use document::model::Library;
 use self::client_go::LEASE_SETTINGS;
 use super::draft::Key;
 use super::incident::Incident;
+use crate::Cause;
 use crate::formats::Family;
 use crate::history::{Event, History};
 use crate::settings::{Origin, Setting, Settings};
@@ -74,6 +75,11 @@ impl Timing {
         };
         let stated = origins.iter().map(|(_, setting)| setting.clone()).collect();
         Self { stated, origins, spelling, ..timing }
+    }
+
+    /// Returns the time at which a request that has failed was sent.
+    pub(super) fn sent(&self, failure: &Event) -> Millis {
+        if failure.entry.cause() == Some(Cause::Timeout) { failure.at - self.timeout } else { failure.at }
     }
 }
 

@@ -4,12 +4,62 @@ use document::model::{Library, PatroniTimeouts};
 
 use super::zookeeper::tick;
 use super::{Timing, Value, because, intervals, key, most_frequent};
-use crate::history::History;
+use crate::history::{Event, History};
 use crate::model::draft::Key;
 use crate::model::incident::{Ending, Incident};
 use crate::settings::Settings;
 use crate::time::{self, Millis, SECOND, duration, rounded, span};
 use crate::{Cause, Kind};
+
+/// Default of `retry_timeout`.
+const RETRY_TIMEOUT: Millis = 10 * SECOND;
+
+/// The leader's attempts to reach the lock service in one cycle.
+#[derive(Clone, Copy)]
+struct Attempts {
+    lasted: Millis,
+    /// True if they lasted for `retry_timeout`. Otherwise they give only a lower bound.
+    have_run_out: bool,
+}
+
+fn attempts(history: &History, incident: &Incident, period: Millis) -> Option<Attempts> {
+    // In failsafe mode and in pause mode, a leader goes on from one failed cycle to the next.
+    let goes_on = history.of(incident.holder).any(|event| event.kind == Kind::Failsafe)
+        || incident.outage().any(Event::shows_candidate);
+    if goes_on || !matches!(incident.ending, Ending::Lost | Ending::Kept) || incident.was_silent(period) {
+        return None;
+    }
+    let last = incident.outage().next_back()?;
+    let lasted = rounded(last.at - incident.attempts_begin(period)?, SECOND);
+    // Patroni does not repeat a request after a conflict, or after every kind of error.
+    let was_answered = last.entry.cause() == Some(Cause::Error) || !incident.failures.last()?.is_outage();
+    let have_run_out = incident.ending == Ending::Lost && !was_answered;
+    let longest = if have_run_out { 5 * time::MINUTE } else { time::MINUTE };
+    (3 * SECOND..=longest).contains(&lasted).then_some(Attempts { lasted, have_run_out })
+}
+
+/// Returns `retry_timeout` if no input states it. `room` is the longest one that a stated `ttl` allows.
+fn retry_timeout(attempts: Option<Attempts>, of_request: Option<Millis>, room: Option<Millis>) -> Value {
+    let Attempts { lasted, have_run_out } = attempts.unwrap_or(Attempts { lasted: 0, have_run_out: false });
+    let least = if have_run_out { lasted - 2 * SECOND } else { lasted + SECOND };
+    if let Some(time) = of_request.filter(|time| *time >= least) {
+        return because(time, "The timeout of a request follows from retry_timeout.");
+    }
+    if have_run_out {
+        return because(
+            lasted,
+            "retry_timeout is the time for which the leader tried to reach the lock service.",
+        );
+    }
+    let longer = (lasted * 3 / 2).min(room.unwrap_or(Millis::MAX));
+    if lasted > RETRY_TIMEOUT && longer > lasted {
+        return because(
+            longer / SECOND * SECOND,
+            "The leader tried for longer than the default of retry_timeout allows.",
+        );
+    }
+    because(RETRY_TIMEOUT, "No input gives retry_timeout. Its default is 10 s.")
+}
 
 pub(super) fn timing(
     history: &History,
@@ -29,23 +79,10 @@ pub(super) fn timing(
         Some((period, _)) => because(period, "loop_wait is the interval between the cycles in the log."),
         None => because(10 * SECOND, "No input gives loop_wait. This is its default."),
     });
-    let tried_for = incident.filter(|incident| incident.ending == Ending::Lost).and_then(|incident| {
-        let last = incident.outage().next_back().filter(|last| last.entry.cause() != Some(Cause::Error))?.at;
-        let began = history.of(incident.holder).rfind(|event| event.kind.holds() && event.at < last)?;
-        let tried_for = last - began.at - if began.kind == Kind::Leads { 0 } else { period.0 };
-        // Patroni does not repeat a request after every kind of error.
-        Some(rounded(tried_for, SECOND)).filter(|time| (3 * SECOND..=5 * time::MINUTE).contains(time))
-    });
-    let of_request =
-        settings.retry_timeout.filter(|time| tried_for.is_none_or(|tried| tried <= time + 2 * SECOND));
-    let deadline = deadline
-        .or(of_request.map(|time| because(time, "The timeout of a request follows from retry_timeout.")));
-    let deadline = deadline.unwrap_or_else(|| match tried_for {
-        Some(time) => {
-            because(time, "retry_timeout is the time for which the leader tried to reach the lock service.")
-        }
-        None => because(10 * SECOND, "No input gives retry_timeout. Its default is 10 s."),
-    });
+    let attempts = incident.and_then(|incident| attempts(history, incident, period.0));
+    let tried_for = attempts.map(|attempts| attempts.lasted);
+    let room = ttl.as_ref().map(|(ttl, _)| (ttl - period.0) / 2);
+    let deadline = deadline.unwrap_or_else(|| retry_timeout(attempts, settings.retry_timeout, room));
     let ttl = ttl.unwrap_or_else(|| match period.0 + 2 * deadline.0 {
         ..=30_000 => because(30 * SECOND, "No input gives ttl. This is its default."),
         least => {

@@ -2,17 +2,30 @@
 
 use document::model::Library;
 
-use super::{Timing, because, key};
+use super::{Timing, Value, because, key};
 use crate::formats::Nuance;
-use crate::history::{Event, History};
+use crate::history::{Event, History, is_session_timeout};
 use crate::model::draft::Key;
 use crate::model::incident::{Ending, Incident, RECONNECT, USUAL_SESSION};
-use crate::time::{Millis, SECOND, length, rounded};
+use crate::time::{MINUTE, Millis, SECOND, length, rounded};
+
+/// Longest session that is assumed because the client has connected to it again.
+const OUTLASTING_MAX: Millis = 2 * MINUTE;
 
 /// Returns ZooKeeper's default tick, or the nearest one that allows a session timeout.
 pub(super) fn tick(ttl: Millis) -> Key {
     let tick = (2 * SECOND).min(ttl / 2).max((ttl + 19) / 20);
     key("tick", because(tick, "No input gives tickTime. A session lasts 2 to 20 ticks."))
+}
+
+/// Returns the default session timeout, or a longer one that the session needs to outlast a silence. It has done that
+/// only if the client has connected to it again.
+fn outlasting(incident: &Incident, needed: Millis) -> Millis {
+    if incident.has_reconnected && needed <= OUTLASTING_MAX {
+        needed.max(USUAL_SESSION)
+    } else {
+        USUAL_SESSION
+    }
 }
 
 /// Returns the session timeout if a reported pause explains the client's silence. The length of such a silence is not
@@ -28,11 +41,59 @@ fn after_pause(incident: &Incident, silence: Option<Millis>) -> Option<Millis> {
     let ttl = if incident.ending == Ending::Lost {
         USUAL_SESSION.min(length * 2 / 3)
     } else {
-        // The session has outlasted the pause only if the client has connected to it again.
-        let least = if incident.has_reconnected { length * 3 / 2 } else { 0 };
-        USUAL_SESSION.max(least).min(silence.map_or(Millis::MAX, |silence| silence * 3 / 2))
+        outlasting(incident, length * 3 / 2).min(silence.map_or(Millis::MAX, |silence| silence * 3 / 2))
     };
     Some(rounded(ttl, SECOND))
+}
+
+/// Returns the session timeout that an incident implies, or `None` if the default fits.
+fn implied(incident: &Incident) -> Option<Value> {
+    let whole = |ttl, why| Some(because(rounded(ttl, SECOND).max(SECOND), why));
+    if incident.event.entry.nuance == Nuance::Expired {
+        let ttl = incident.event.entry.duration? * 3 / 4;
+        if ttl > USUAL_SESSION && !is_session_timeout(ttl) {
+            return None;
+        }
+        return whole(ttl, "The client ends a session after four thirds of its timeout.");
+    }
+    let silence = incident.silence();
+    if let Some(ttl) = after_pause(incident, silence) {
+        let why = "No line gives the session timeout. This is the nearest one to Curator's default that fits the pause.";
+        return whole(ttl, why);
+    }
+    let suspended = match incident.failures.first() {
+        Some(first) if incident.ending == Ending::Lost => Some(incident.at - first.at),
+        _ => None,
+    };
+    let Some(silence) = silence else {
+        let time =
+            suspended.filter(|time| incident.was_told() && (RECONNECT..USUAL_SESSION).contains(time))?;
+        return whole(
+            time / SECOND * SECOND,
+            "The session had expired this long after the connection was lost.",
+        );
+    };
+    let if_running = silence * 3 / 2;
+    // A session that a server has ended was no longer than the time without an answer.
+    let has_expired_sooner =
+        incident.was_told() && suspended.is_some_and(|time| silence + time + SECOND < if_running);
+    // Curator reports the loss one session timeout after the client has noticed the silence.
+    let is_confirmed = suspended.is_some_and(|time| (time - if_running).abs() < SECOND);
+    if silence <= 2 * SECOND || is_confirmed || (is_session_timeout(if_running) && !has_expired_sooner) {
+        let why =
+            "A client waits for two thirds of the session timeout. If it was paused, the timeout is shorter.";
+        return whole(if_running, why);
+    }
+    let if_paused = silence * 5 / 4;
+    let longest = match suspended {
+        Some(time) => USUAL_SESSION.min((silence + time) * 2 / 3),
+        None => outlasting(incident, if_paused),
+    };
+    let ttl = if_paused.min(longest);
+    if ttl == USUAL_SESSION {
+        return None;
+    }
+    whole(ttl, "No line gives the session timeout. This one fits the length of the silence.")
 }
 
 pub(super) fn timing(history: &History, incident: Option<&Incident>, program: Option<Library>) -> Timing {
@@ -43,50 +104,14 @@ pub(super) fn timing(history: &History, incident: Option<&Incident>, program: Op
         })
     };
     let negotiated = history.timeouts.iter().max_by_key(nearness);
-    let silence =
-        incident.and_then(|incident| incident.failures.iter().find_map(|failure| failure.entry.duration));
-    let expired = incident.filter(|incident| incident.event.entry.nuance == Nuance::Expired);
-    let expired = expired.and_then(|incident| incident.event.entry.duration);
     let is_own =
         negotiated.is_some_and(|event| nearness(&event).is_none_or(|(same_session, _)| same_session));
-    let lost = incident.filter(|incident| incident.ending == Ending::Lost);
-    let until_loss = lost.and_then(|lost| Some(silence.unwrap_or(0) + lost.at - lost.failures.first()?.at));
-    // A session that a server has ended was no longer than the time without an answer.
-    let longest = until_loss.filter(|_| lost.is_some_and(Incident::was_told));
-    let is_late = |silence: Millis| longest.is_some_and(|time| time + SECOND < silence * 3 / 2);
-    let ttl = match (negotiated.and_then(|event| event.entry.duration), silence) {
-        (Some(ttl), _) if is_own => (ttl, None),
-        (Some(ttl), _) => because(ttl, "Another session in the log has this timeout."),
-        (None, _) if let Some(silence) = expired => because(
-            rounded(silence * 3 / 4, SECOND).max(SECOND),
-            "The client ends a session after four thirds of its timeout.",
-        ),
-        (None, _) if let Some(ttl) = incident.and_then(|incident| after_pause(incident, silence)) => because(
-            ttl,
-            "No line gives the session timeout. This is the nearest one to Curator's default that fits the pause.",
-        ),
-        // A client that runs notices the silence within milliseconds, and timeouts are whole seconds.
-        (None, Some(silence))
-            if silence > 2 * SECOND && ((silence * 3 / 2 + 10) % SECOND > 200 || is_late(silence)) =>
-        {
-            let ttl =
-                until_loss.map_or(Millis::MAX, |time| (time * 2 / 3).min(USUAL_SESSION)).min(silence * 5 / 4);
-            because(
-                rounded(ttl, SECOND),
-                "No line gives the session timeout. This one fits the length of the silence.",
-            )
-        }
-        (None, Some(silence)) => because(
-            rounded(silence * 3 / 2, SECOND).max(SECOND),
-            "A client waits for two thirds of the session timeout. If it was paused, the timeout is shorter.",
-        ),
-        (None, None) if let Some(time @ RECONNECT..USUAL_SESSION) = longest => because(
-            time / SECOND * SECOND,
-            "The session had expired this long after the connection was lost.",
-        ),
-        (None, None) => {
+    let ttl = match negotiated.and_then(|event| event.entry.duration) {
+        Some(ttl) if is_own => (ttl, None),
+        Some(ttl) => because(ttl, "Another session in the log has this timeout."),
+        None => incident.and_then(implied).unwrap_or_else(|| {
             because(USUAL_SESSION, "No line gives the session timeout. Curator gets this one by default.")
-        }
+        }),
     };
     let stated = ttl.1.is_none().then(|| format!("session timeout {}", length(ttl.0))).into_iter().collect();
     let (timeout, period) = (ttl.0 * 2 / 3, (ttl.0 / 3).min(10 * SECOND));
