@@ -15,6 +15,8 @@ use crate::page::{Page, Rect};
 pub(crate) const PAUSE: &str = "[data-fault='a-pause']";
 /// Time for each step of a mouse movement: about a frame.
 const STEP: Duration = Duration::from_millis(12);
+/// Time for which a finger rests after a movement. If it lifts sooner, Chromium starts a fling, and the next tap only ends that.
+const FINGER_REST: Duration = Duration::from_millis(100);
 
 /// Type of pointer.
 #[derive(Clone, Copy, Debug)]
@@ -45,6 +47,7 @@ impl Page {
                 for at in places {
                     self.fingers(Touch::Moves, &[at]).await;
                 }
+                tokio::time::sleep(FINGER_REST).await;
             }
         }
         let has_followed =
