@@ -86,7 +86,8 @@ impl Target<'_> {
                 let is_waiter = clock.owner == ClockOwner::Waiter;
                 let has_stop_time =
                     facts.beliefs.iter().any(|hold| hold.worker == process && !hold.stops.is_empty());
-                let reads_wall = stops_by_wall(facts, process) || (is_waiter && clock.is_wall);
+                let reads_wall = stops_by_wall(scenario, self.assessor.activity.topology, facts, process)
+                    || (is_waiter && clock.is_wall);
                 (is_jump && (has_stop_time || is_waiter) && !reads_wall)
                     .then_some(Circumstance::Monotonic(process))
             }

@@ -1,6 +1,7 @@
 //! The clock by which a lease is over.
 
-use document::model::{ClockKind, Lock, Takeover};
+use document::model::{Client, ClockKind, Lock, Scenario, Takeover};
+use document::product::FixedBehavior;
 use kernel::{ProcessId, SimTime};
 
 use crate::judge::facts::{Facts, is_timed_by_workers};
@@ -50,7 +51,15 @@ pub(crate) fn server_at(facts: &Facts, topology: &Topology, at: SimTime) -> Opti
 }
 
 /// See [`stops_by_wall`](crate::why::stops_by_wall).
-pub(crate) fn stops_by_wall(facts: &Facts, worker: ProcessId) -> bool {
+pub(crate) fn stops_by_wall(
+    scenario: &Scenario,
+    topology: &Topology,
+    facts: &Facts,
+    worker: ProcessId,
+) -> bool {
+    let mut settings = scenario.worker.iter().filter(|known| known.name == topology.name(worker));
     let holds = facts.beliefs.iter().filter(|belief| belief.worker == worker);
     holds.flat_map(|belief| &belief.stops).any(|stop| stop.on_wall)
+        || settings
+            .any(|known| Client::of(scenario, known).has(FixedBehavior::NeverRenewsLeaseExpiredByWallClock))
 }

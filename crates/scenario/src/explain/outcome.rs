@@ -118,7 +118,7 @@ fn first_case<'a>(assessor: &'a Assessor<'a>, finding: Finding) -> Option<(Outco
             let corrupting = writes.clone().find(|write| write.corrupting);
             anomaly(corrupting.or_else(|| writes.clone().find(|write| write.stale || write.duplicates > 0)))
         }
-        Finding::Corruption => anomaly(assessor.corruptions(assessor.availability()).next()),
+        Finding::Corruption => anomaly(assessor.corruptions().next()),
         Finding::UnlockedWrite => anomaly(accepted(|write| write.unlocked)),
         Finding::StaleAccepted => anomaly(accepted(|write| write.stale)),
         Finding::ValidRejected => anomaly(valid_rejections(facts, topology).next()),

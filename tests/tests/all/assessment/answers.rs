@@ -191,8 +191,17 @@ fn only_a_finished_search_makes_a_run_green() {
 /// These stores reject the stale write of their story, or of most pauses.
 #[test]
 fn stores_with_short_unprotected_times_are_not_green() {
-    for story in ["versioned-row", "s3-manifest", "stream", "kafka", "journal", "postgres-row"] {
+    for story in ["kafka", "postgres-row"] {
         assert!(matches!(safety(story, &[], 50_000_000), Safety::Exposed { .. }), "{story}");
+    }
+}
+
+/// A pause can make these stores accept the old holder's write in place of its successor's.
+#[test]
+fn no_pause_damages_a_compare_and_set() {
+    for story in ["versioned-row", "s3-manifest", "stream", "journal"] {
+        let found = safety(story, &[], 50_000_000);
+        assert!(matches!(found, Safety::Protected(_)), "{story}: {found:?}");
     }
 }
 

@@ -2,4 +2,5 @@
 
 mod answers;
 mod causes;
+mod compare_and_set;
 mod judgement;

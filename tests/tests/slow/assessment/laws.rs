@@ -84,8 +84,9 @@ fn a_safe_run_has_no_damage_if_it_is_ten_times_as_long() {
     assert!(safe > 20 * unknown.len() && safe > 100);
 }
 
+/// In both runs, the old holder reads the version after its work.
 #[test]
-fn stale_writes_that_a_compare_and_set_puts_in_order_do_no_damage_in_a_longer_run() {
+fn stale_writes_at_a_compare_and_set_are_judged_alike_in_a_longer_run() {
     let runs: Vec<_> = runs_of([20_817_000_441, 20_817_000_733].into_iter()).collect();
     assert_eq!(runs.len(), 2);
     for (name, document, _) in runs {
@@ -94,7 +95,7 @@ fn stale_writes_that_a_compare_and_set_puts_in_order_do_no_damage_in_a_longer_ru
         let longer =
             Trial::new(&Scenario { duration: Dur(scenario.duration.0.times(10)), ..scenario }).judge();
         assert!(settled.verdict.corrupting > 0, "{name}");
-        assert_eq!([settled.assessment.data, longer.assessment.data], [Data::Intact; 2], "{name}");
+        assert_eq!([settled.assessment.data, longer.assessment.data], [Data::Damaged; 2], "{name}");
         assert_eq!(longer.verdict.corrupting, settled.verdict.corrupting, "{name}");
     }
 }

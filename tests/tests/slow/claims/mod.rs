@@ -190,10 +190,12 @@ fn a_crash_during_the_acquisition_is_within_the_takeover_or_left_out() {
     assert_eq!(claim.conditions, [explore::Condition::GrantIsKnown]);
 }
 
-/// A stale claim does damage only if it arrives between the successor's claim and its write.
+/// A stale claim can arrive between the successor's claim and its write. The old holder then does the work instead.
 #[test]
-fn a_pause_before_a_claim_at_a_versioned_row_is_found() {
-    assert_finds_pause("stale-claim", Span::from_secs(5));
+fn a_pause_before_a_claim_at_a_versioned_row_does_no_damage() {
+    let (_, document) =
+        documents::inputs().into_iter().find(|(name, _)| name.ends_with("stale-claim")).unwrap();
+    assert_eq!(Safety::warning(&document), None);
 }
 
 /// A pause between the check and the set does damage if it ends after the next worker's renewal at 2.34 s, and

@@ -140,10 +140,8 @@ impl<'a> Steps<'a> {
 impl<'a> Explainer<'a> {
     /// Returns the writes that the same store decided before this one.
     fn earlier(&self, write: &Write) -> impl DoubleEndedIterator<Item = &'a Write> + use<'a> {
-        let (writes, store) = (&self.facts.writes, write.store);
-        writes[..writes.partition_point(|other| other.record < write.record)]
-            .iter()
-            .filter(move |other| other.store == store)
+        let store = write.store;
+        self.facts.writes_before(write).iter().filter(move |other| other.store == store)
     }
 
     /// Returns the next holder's first read of the store before a stale write.

@@ -112,7 +112,7 @@ impl<'a> Assessor<'a> {
         let is_loss_news = is_unjudged || (data == Data::Intact && self.was_first_loser_running());
         let all = [
             (Finding::Duplicates, verdict.duplicates),
-            (Finding::Corruption, self.corruptions(availability).count() as u64),
+            (Finding::Corruption, self.corruptions().count() as u64),
             (Finding::UnlockedWrite, verdict.unlocked_accepted),
             (Finding::LostWrite, facts.lost_writes),
             (

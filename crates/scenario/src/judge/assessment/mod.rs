@@ -114,7 +114,7 @@ impl<'a> Assessor<'a> {
     fn assessment_with(&self, unsettled: Option<Unsettled>) -> Assessment {
         let Verdict { duplicates, unlocked_accepted, concurrent_work, .. } = self.verdict;
         let availability = self.availability();
-        let corrupting = self.corruptions(availability).count() as u64;
+        let corrupting = self.corruptions().count() as u64;
         let data = if self.scenario.store.is_empty() {
             Data::NotModelled
         } else if [duplicates, corrupting, unlocked_accepted, self.activity.facts.lost_writes] != [0; 4] {

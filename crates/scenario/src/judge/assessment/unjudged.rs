@@ -25,8 +25,7 @@ impl Assessor<'_> {
             };
             let (newer, from) = (hold.belief.worker, hold.belief.from);
             let works_elsewhere = || {
-                let earlier =
-                    &facts.writes[..facts.writes.partition_point(|other| other.record < write.record)];
+                let earlier = facts.writes_before(write);
                 let own = || {
                     earlier.iter().rev().take_while(|own| own.at >= from).filter(|own| own.worker == newer)
                 };

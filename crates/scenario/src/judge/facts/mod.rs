@@ -110,13 +110,33 @@ impl Facts {
         is_harmful.then(|| self.expired_entries.iter().rfind(is_of_write)).flatten()
     }
 
+    /// Returns the writes that were decided before this one.
+    pub(crate) fn writes_before(&self, write: &Write) -> &[Write] {
+        &self.writes[..self.writes.partition_point(|other| other.record < write.record)]
+    }
+
+    /// Returns true if a worker has sent a write again for lack of an answer, although its store had accepted the first.
+    pub(crate) fn follows_timeout(&self, write: &Write) -> bool {
+        self.store_waits.iter().any(|wait| {
+            let is_in_wait = |sent: &Write| {
+                (sent.worker, sent.store) == (wait.worker, wait.store)
+                    && wait.from <= sent.sent
+                    && wait.until.is_none_or(|until| sent.sent < until)
+            };
+            let is_first_attempt = |first: &Write| {
+                first.accepted && (first.kind, first.part) == (write.kind, write.part) && is_in_wait(first)
+            };
+            is_in_wait(write) && self.writes_before(write).iter().any(is_first_attempt)
+        })
+    }
+
     /// Returns the write of another worker whose data a corrupting write replaced, unless it repeated effects.
     pub fn overwritten_by(&self, write: &Write) -> Option<&Write> {
         let WriteKind::Item { item, .. } = write.kind else { return None };
         if !write.corrupting || write.duplicates > 0 {
             return None;
         }
-        let earlier = &self.writes[..self.writes.partition_point(|other| other.record < write.record)];
+        let earlier = self.writes_before(write);
         let is_of_item =
             |other: &&Write| matches!(other.kind, WriteKind::Item { item: same, .. } if same == item);
         let last =

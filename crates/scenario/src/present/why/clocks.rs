@@ -29,7 +29,7 @@ impl DecidingClock {
 
 /// Returns true if a worker measures its own lease on the wall clock.
 pub fn stops_by_wall(run: &Run, worker: ProcessId) -> bool {
-    deciding_clock::stops_by_wall(&run.facts, worker)
+    deciding_clock::stops_by_wall(&run.scenario, &run.topology, &run.facts, worker)
 }
 
 /// Returns the reason for which a jump or a drift moves no lease, given that it does not. If the run shows no reason, says

@@ -163,7 +163,15 @@ impl EventWriter<'_> {
             }
         };
         let kind = if write.stale { EventKind::StaleAccepted } else { EventKind::Duplicated };
-        self.add_write(write, kind, Tone::Bad, text);
+        self.add_write(write, kind, Tone::Bad, text + &self.after_timeout(write));
+    }
+
+    /// Returns the clause for a write that its worker has sent again, with its leading semicolon; else nothing.
+    fn after_timeout(&self, write: &Write) -> String {
+        if !self.facts.follows_timeout(write) {
+            return String::new();
+        }
+        format!("; {} had sent it again after a timeout", self.name(write.worker))
     }
 
     /// Names a write: "chunk 2", "claim".
@@ -187,7 +195,7 @@ impl EventWriter<'_> {
             let before = quantity(part.first.into(), effect_words.many);
             text = format!("{text}; {before} already {}", effect_words.done);
         }
-        self.add_write(write, EventKind::WriteRejected, tone, text);
+        self.add_write(write, EventKind::WriteRejected, tone, text + &self.after_timeout(write));
     }
 
     /// Reports answers that changed nothing: results of earlier writes, and requests to retry.

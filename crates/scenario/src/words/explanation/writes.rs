@@ -105,6 +105,8 @@ impl Narrator<'_> {
             Phrase::by(name, format!("wrote at {at} without having read {} update", possessive(before)))
         } else if first.worker != second.worker {
             Phrase::by(name, format!("wrote {item} at {at}, which {before} had already written"))
+        } else if earlier == later && facts.follows_timeout(second) {
+            Phrase::by(name, format!("timed out before {item} had left, and sent it twice at {again}"))
         } else if earlier == later {
             Phrase::by(store, format!("received {} {item} twice", possessive(name)))
         } else if facts.incidents.iter().any(restarts) {

@@ -109,7 +109,7 @@ impl Assessor<'_> {
         let text = format!("{} accepted", plural(self.verdict.stale_accepted, "stale write", "stale writes"));
         Some(if self.verdict.duplicates > 0 {
             format!("{text}: {}", self.repeats())
-        } else if self.corruptions(self.availability()).next().is_some() {
+        } else if self.corruptions().next().is_some() {
             format!("{text}: {}", self.acceptance(worst))
         } else if let Some(decisions) = self.decisions_in_order(worst) {
             format!("{text}, which overwrote nothing: {decisions}")

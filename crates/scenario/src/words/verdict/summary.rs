@@ -40,7 +40,7 @@ impl Assessor<'_> {
     fn overlap_of_runs(&self, finding: Finding) -> Option<String> {
         let write = match finding {
             Finding::StaleAccepted => self.stale_writes().find(|write| write.accepted)?,
-            Finding::Corruption => self.corruptions(self.availability()).next()?,
+            Finding::Corruption => self.corruptions().next()?,
             _ => return None,
         };
         if self.activity.facts.overwritten_by(write).is_some() || self.lost_update().is_some() {
@@ -66,7 +66,7 @@ impl Assessor<'_> {
             format!("{} stale {}", possessive(self.name(write.worker)), write.kind.noun("write"))
         };
         Some(match finding {
-            Finding::Corruption => self.corruption(self.corruptions(self.availability()).next()?),
+            Finding::Corruption => self.corruption(self.corruptions().next()?),
             Finding::ConcurrentWork => self.unjudged_work(),
             // A leader has no job that it could finish.
             Finding::NoProgress
