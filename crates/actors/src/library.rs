@@ -10,6 +10,10 @@ pub struct LibraryBehavior {
     pub never_renews_expired_lease: bool,
     /// True if a worker that is asked to stop finishes its current task first.
     pub finishes_task_after_sigterm: bool,
+    /// True if a holder ends its renewals for good when its wall clock has passed the end of its lease.
+    pub never_renews_lease_expired_by_wall_clock: bool,
+    /// True if renewals do not leave a server that has stopped answering.
+    pub stays_with_silent_server: bool,
 }
 
 impl LibraryBehavior {
@@ -18,6 +22,12 @@ impl LibraryBehavior {
         let mut client = config.client(first_id);
         if self.never_renews_expired_lease {
             client.never_renew_expired_lease();
+        }
+        if self.never_renews_lease_expired_by_wall_clock {
+            client.never_renew_lease_expired_by_wall_clock();
+        }
+        if self.stays_with_silent_server {
+            client.stay_with_silent_server();
         }
         client
     }

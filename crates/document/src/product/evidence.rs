@@ -178,7 +178,7 @@ impl Client<'_> {
     }
 
     /// Returns true if a switch of the scenario is on, or if the scenario has a "fence", an "outage" of the lock
-    /// service, or "long-work" that outlasts the renewals.
+    /// service, a "paused-server" of it, or "long-work" that outlasts the renewals.
     pub fn is_on(&self, key: &str) -> bool {
         let Scenario { fault, store, .. } = self.scenario;
         match key {
@@ -189,6 +189,9 @@ impl Client<'_> {
             "worker.renew.release_on_give_up" => self.renew.release_on_give_up == Some(true),
             "fence" => store.iter().any(requires_tokens),
             "outage" => fault.iter().any(|fault| fault.enabled() && can_cut_off(self.scenario, fault)),
+            "paused-server" => fault.iter().any(|fault| {
+                fault.enabled() && fault.kind() == FaultKind::Pause && can_cut_off(self.scenario, fault)
+            }),
             "long-work" => self.outlasted_renewals().is_some(),
             _ => false,
         }

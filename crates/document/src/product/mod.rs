@@ -95,6 +95,10 @@ pub enum FixedBehavior {
     NeverRenewsExpiredLease,
     /// Finishes the current task after SIGTERM, and takes no other.
     FinishesTaskAfterSigterm,
+    /// Ends the renewals for good when the client's wall clock has passed the end of the lease.
+    NeverRenewsLeaseExpiredByWallClock,
+    /// Sends all renewals to one server, also while that does not answer.
+    StaysWithSilentServer,
 }
 
 /// Warning about a preset that describes an older version.
@@ -245,7 +249,10 @@ impl Client<'_> {
     /// Returns true if the worker has this behavior of its library. A worker with its own handling of SIGTERM keeps that.
     pub fn has(&self, behavior: FixedBehavior) -> bool {
         let applies = match behavior {
-            FixedBehavior::NeverRenewsExpiredLease => self.renews,
+            FixedBehavior::NeverRenewsExpiredLease | FixedBehavior::NeverRenewsLeaseExpiredByWallClock => {
+                self.renews
+            }
+            FixedBehavior::StaysWithSilentServer => self.renews && self.lock.nodes().len() > 1,
             FixedBehavior::FinishesTaskAfterSigterm => {
                 self.worker.shutdown.is_none() && self.worker.release_on_terminate == Some(false)
             }

@@ -305,7 +305,10 @@ impl Client {
         }
         let servers = self.config.servers.len();
         let goes_round = call.purpose == Purpose::CleanUp && call.failures > 0;
-        if self.config.servers[self.server] == call.server && !goes_round {
+        let stays = self.stays_with_silent_server
+            && call.purpose == Purpose::KeepAlive
+            && failure == Failure::Timeout;
+        if self.config.servers[self.server] == call.server && !goes_round && !stays {
             self.server = (self.server + 1) % servers;
         }
         let reconnect = if failure == Failure::Refused { self.next_reconnect(now) } else { None };

@@ -81,7 +81,13 @@ impl Client {
 
     /// Returns true if a holder must not send a renewal, because its lease has ended by its own count.
     pub(super) fn is_too_late_to_renew(&self, now: Now) -> bool {
-        !self.renews_expired_lease && self.held.is_some() && now.mono > self.lease_start(now) + self.ttl
+        let (Some(_), Some(clock), Some(from)) = (self.held, self.renewals_end_by, self.lease_start) else {
+            return false;
+        };
+        match clock {
+            ClockKind::Monotonic => now.mono > from.mono + self.ttl,
+            ClockKind::Wall => now.wall > from.wall + self.ttl,
+        }
     }
 
     /// Ends the renewals for good, and the lease if the policy says so. The worker is not told.

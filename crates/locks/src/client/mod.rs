@@ -19,7 +19,8 @@ use self::calls::{Call, QueuedResend};
 use self::hold::Held;
 use crate::kinds::{ClientKind, ClientMessage};
 use crate::{
-    ClientEvent, ClockReading, EndReason, GrantId, Key, LostClaim, Msg, Note, Policy, Request, Token, Wait,
+    ClientEvent, ClockKind, ClockReading, EndReason, GrantId, Key, LostClaim, Msg, Note, Policy, Request,
+    Token, Wait,
 };
 
 pub(crate) use self::calls::{CLIENT_CONNECTION, KEEPALIVE};
@@ -81,7 +82,8 @@ impl ClientConfig {
             refusals: 0,
             renewal_errors: 0,
             is_renewing: true,
-            renews_expired_lease: true,
+            renewals_end_by: None,
+            stays_with_silent_server: false,
             held: None,
             held_since: Mono::default(),
             first_attempt: None,
@@ -157,8 +159,10 @@ pub struct Client {
     renewal_errors: usize,
     /// False if the client has ended its renewals because the worker shuts down.
     is_renewing: bool,
-    /// False if a holder sends no renewal after its lease has ended by its own count.
-    renews_expired_lease: bool,
+    /// Clock by which a holder sends no renewal after the end of its lease. `None`: it renews however late it is.
+    renewals_end_by: Option<ClockKind>,
+    /// True if a renewal without an answer is repeated at the same server.
+    stays_with_silent_server: bool,
     held: Option<Held>,
     /// Start of the last grant: when the client sent its claim, or else when it learned of the grant.
     held_since: Mono,
@@ -184,7 +188,15 @@ pub struct Client {
 impl Client {
     /// Makes a holder end its renewals for good when its lease has ended by its own count. The worker is not told.
     pub fn never_renew_expired_lease(&mut self) {
-        self.renews_expired_lease = false;
+        self.renewals_end_by = Some(ClockKind::Monotonic);
+    }
+    /// Does the same as [`Client::never_renew_expired_lease`], by the wall clock.
+    pub fn never_renew_lease_expired_by_wall_clock(&mut self) {
+        self.renewals_end_by = Some(ClockKind::Wall);
+    }
+    /// Makes the client send its renewals to one server until that refuses them or answers with an error.
+    pub fn stay_with_silent_server(&mut self) {
+        self.stays_with_silent_server = true;
     }
     /// Removes and returns the oldest event that the worker has not seen.
     pub fn next_event(&mut self) -> Option<ClientEvent> {
@@ -324,7 +336,8 @@ impl Client {
             out.note(Note::AcquireCanceled { lock: self.config.lock.clone() });
         }
         self.forget(out);
-        *self = Self { renews_expired_lease: self.renews_expired_lease, ..self.config.client(self.next_id) };
+        let Self { renewals_end_by, stays_with_silent_server, .. } = *self;
+        *self = Self { renewals_end_by, stays_with_silent_server, ..self.config.client(self.next_id) };
     }
 
     fn drop_lock(&mut self, why: EndReason, out: &mut impl Outbox<ClientTypes>) {

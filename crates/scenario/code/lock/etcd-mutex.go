@@ -1,7 +1,8 @@
 // Lock "{{lock}}" in etcd with the Go client: a session (lease) and a mutex
 func withLock(ctx context.Context, client *clientv3.Client,
 	work func(ctx context.Context, token int64) error) error {
-	// The session renews its lease every TTL / 3.
+	// The session renews its lease every TTL / 3. Set DialKeepAliveTime and
+	// DialKeepAliveTimeout in clientv3.Config, or it stays with a member that hangs.
 	session, err := concurrency.NewSession(client, concurrency.WithTTL({{ttl_s}}))
 	if err != nil {
 		return err

@@ -6,7 +6,7 @@ func lead(ctx context.Context, config *rest.Config,
 	leases := kubernetes.NewForConfigOrDie(config).CoordinationV1().Leases("default")
 	// Unlike a plain LeaseLock, this one ends a request after half of RenewDeadline.
 	lock, err := resourcelock.NewFromKubeconfig(resourcelock.LeasesResourceLock,
-		"default", "{{lock}}", resourcelock.ResourceLockConfig{Identity: id},
+		"default", "{{lease_name}}", resourcelock.ResourceLockConfig{Identity: id},
 		config, {{renew_deadline_ms}}*time.Millisecond)
 	if err != nil {
 		log.Fatal(err)
@@ -24,7 +24,7 @@ func lead(ctx context.Context, config *rest.Config,
 		RetryPeriod:     {{retry_ms}} * time.Millisecond,
 		Callbacks: leaderelection.LeaderCallbacks{
 			OnStartedLeading: func(ctx context.Context) {
-				lease, err := leases.Get(ctx, "{{lock}}", metav1.GetOptions{})
+				lease, err := leases.Get(ctx, "{{lease_name}}", metav1.GetOptions{})
 				if err != nil || ptr.Deref(lease.Spec.HolderIdentity, "") != id {
 					log.Fatal("cannot read the token")
 				}

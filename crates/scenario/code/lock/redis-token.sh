@@ -2,7 +2,7 @@
 value="{{worker}}-$(openssl rand -hex 16)"
 # Without a time limit, a renewal could wait for an answer until the lease has expired.
 # On macOS, install coreutils for the command timeout.
-redis() { timeout {{timeout_s}} redis-cli "$@"; }
+redis() { timeout {{timeout_s}} redis-cli -c "$@"; } # -c follows a cluster's redirections
 
 # Acquire. The answer is the token. No answer: another worker holds the lock.
 # The braces put the counter into the hash slot of the lock, which cluster mode requires.

@@ -2,7 +2,7 @@
 value="{{worker}}-$(openssl rand -hex 16)"
 # Without a time limit, a renewal could wait for an answer until the lease has expired.
 # On macOS, install coreutils for the command timeout.
-redis() { timeout {{timeout_s}} redis-cli "$@"; }
+redis() { timeout {{timeout_s}} redis-cli -c "$@"; } # -c follows a cluster's redirections
 
 # Acquire. Any answer but OK: another worker holds the lock, or Redis has failed.
 [ "$(redis SET "lock:{{lock}}" "$value" NX PX {{ttl_ms}})" = OK ] || exit 1

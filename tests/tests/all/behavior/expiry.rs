@@ -1,7 +1,8 @@
 use document::Dur;
+use document::remedies::RemedyKind;
 use scenario::{Availability, Data};
 
-use super::{assert_event, document, error, first_fix, holders, run};
+use super::{assert_event, document, error, first_fix, holders, remedies, run};
 
 const MIGRATION: &str = r#"
 duration = "10m"
@@ -39,8 +40,8 @@ fn a_forced_unlock_of_a_live_holder_does_damage() {
     assert!(run.headline.because.contains("operator forced the release"), "{}", run.headline.because);
     assert_event(&run, "A deletes the lock, which B holds");
     assert_event(&run, "B acquires the lock (no token)");
-    let fix = first_fix(&document(MIGRATION, &[UNLOCK, ("fault.killed.enabled", "false")]));
-    assert_eq!(fix.name, "No forced unlock while the holder is alive");
+    let offered = remedies(&document(MIGRATION, &[UNLOCK, ("fault.killed.enabled", "false")]));
+    assert_eq!(offered, [RemedyKind::Versions, RemedyKind::UniqueKey, RemedyKind::WaitForHolder]);
 }
 
 #[test]
@@ -94,6 +95,7 @@ fn a_preset_brings_the_lease_of_its_product_unless_the_document_has_one() {
 #[test]
 fn the_remedy_of_a_forced_unlock_is_not_tried_on_a_living_holder() {
     let only_crash = r#"[{ id = "killed", kind = "crash", on = "A", at = "30s" }]"#;
-    let fix = first_fix(&document(MIGRATION, &[("fault", only_crash)]));
+    let fix =
+        fencepost_tests::remedies::listed(&document(MIGRATION, &[("fault", only_crash)])).fixes.remove(1);
     assert_eq!((fix.remedies[0].setting, fix.harm), (Some("liquibase release-locks"), 0.0));
 }

@@ -153,3 +153,65 @@ fn lint_accepts_the_renewals_of_amazons_client() {
     let findings = document.lint(&document.scenario().unwrap());
     assert!(findings.iter().all(|finding| finding.rule != document::lint::Rule::RareRenewals));
 }
+
+const LONG_JOB: &str = r#"
+duration = "400s"
+store = [{ name = "data", kind = "unfenced" }]
+
+[[worker]]
+name = "A"
+program = [{ acquire = "job" }, { read = "data" }, { items = 20, steps = [{ work = "10s" }, { write = "data" }] }, { release = "job" }]
+
+[[worker]]
+name = "B"
+extends = "A"
+start = "70s"
+"#;
+
+fn long_job(client: &str, lock: &str, fault: &str) -> scenario::Run {
+    let fault = format!("[{{ id = 'f', at = '5s', {fault} }}]");
+    let changes = [
+        ("lock", lock),
+        ("worker.A.client", client),
+        ("worker.A.renew.automatic", "true"),
+        ("fault", &fault),
+    ];
+    run(LONG_JOB, &changes)
+}
+
+#[test]
+fn curator_abandons_its_session_in_a_long_outage() {
+    let lock = "{ kind = 'zookeeper', ttl = '40s', nodes = ['n1'] }";
+    for (fault, data) in [
+        ("kind = 'crash', on = 'n1', for = '60s'", Data::Damaged),
+        ("kind = 'crash', on = 'n1', for = '17s'", Data::Intact),
+    ] {
+        assert_eq!(long_job("curator", lock, fault).assessment.data, data, "{fault}");
+    }
+}
+
+#[test]
+fn etcds_client_leaves_a_member_that_refuses_but_not_a_silent_one() {
+    let lock = "{ kind = 'etcd', ttl = '30s', leader = 'n2' }";
+    for (fault, loses_lock) in [
+        ("kind = 'pause', on = 'n1', for = '45s'", true),
+        ("kind = 'partition', from = 'A', to = 'n1', for = '45s'", true),
+        ("kind = 'crash', on = 'n1', for = '45s'", false),
+        ("kind = 'pause', on = 'n3', for = '45s'", false),
+    ] {
+        let run = long_job("etcd-mutex", lock, fault);
+        assert_eq!(holders(&run)[1] == ("B", 70), loses_lock, "{fault}");
+    }
+}
+
+#[test]
+fn shedlock_stops_renewing_when_its_wall_clock_has_passed_the_lease() {
+    for lock in
+        ["{ kind = 'postgres-row', ttl = '60s', timestamps = 'server' }", "{ kind = 'redis', ttl = '60s' }"]
+    {
+        for (by, duplicates) in [("40s", 14), ("20s", 0), ("-40s", 0)] {
+            let run = long_job("shedlock", lock, &format!("kind = 'clock-jump', on = 'A', by = '{by}'"));
+            assert_eq!(run.verdict.duplicates, duplicates, "{lock}, {by}");
+        }
+    }
+}

@@ -2,7 +2,7 @@ use document::remedies::RemedyKind;
 use scenario::Run;
 use scenario::facts::{IncidentKind, Loss};
 
-use super::{document, error, first_fix, holders, run};
+use super::{document, error, holders, remedies, run};
 
 const PAIR: &str = r#"
 duration = "150s"
@@ -167,7 +167,11 @@ fn renewals_can_end_at_the_signal_while_the_work_goes_on() {
     assert_eq!((holders(&silent)[1], silent.verdict.duplicates), (("B", 20), 1));
     let renewing = run(SHUTDOWN, &[("worker.A.renew.during_shutdown", "true")]);
     assert_eq!((holders(&renewing)[1], renewing.verdict.duplicates), (("B", 40), 0));
-    assert_eq!(first_fix(&document(SHUTDOWN, &[])).remedies[0].kind, RemedyKind::RenewInShutdown);
+    use RemedyKind::{Fence, LongerLease, RenewInShutdown, StopOnLoss, UniqueKey, Versions};
+    assert_eq!(
+        remedies(&document(SHUTDOWN, &[])),
+        [Versions, UniqueKey, Fence, LongerLease, RenewInShutdown, StopOnLoss]
+    );
 }
 
 const UNCHECKED: &str = r#"

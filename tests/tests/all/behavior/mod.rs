@@ -14,6 +14,7 @@ mod restarts;
 mod schedules;
 
 use document::Document;
+use document::remedies::RemedyKind;
 use fencepost_tests::documents::untitled as document;
 use scenario::{Run, simulate};
 
@@ -38,6 +39,12 @@ fn holders(run: &Run) -> Vec<(&str, u64)> {
 fn assert_event(run: &Run, text: &str) {
     let texts: Vec<&str> = run.events.iter().map(|event| event.text.as_str()).collect();
     assert!(texts.iter().any(|found| found.contains(text)), "{text}: {texts:#?}");
+}
+
+/// Returns the first entry of each fix that removes the failure.
+fn remedies(document: &Document) -> Vec<RemedyKind> {
+    let fixes = fencepost_tests::remedies::listed(document).fixes;
+    fixes.iter().filter(|fix| fix.removes).map(|fix| fix.remedies[0].kind).collect()
 }
 
 fn first_fix(document: &Document) -> explore::Fix {

@@ -64,7 +64,8 @@ fn a_harmless_jump_of_a_worker_rests_on_the_clock_of_the_database() {
 fn a_harmless_lost_grant_rests_on_a_short_job() {
     let failover =
         "[{ id = 'f', kind = 'failover', at = { after = 'A acquires', plus = '50ms' }, for = '40s' }]";
-    let document = new(Workload::Job, "redis-replicated", "checks nothing", &[("fault", failover)]);
+    let changes = [("fault", failover), ("lock.down_after", "30s")];
+    let document = new(Workload::Job, "redis-replicated", "checks nothing", &changes);
     let mut longer = document.clone();
     for change in assumptions(&document, &document.scenario().unwrap()).pop().unwrap().changes {
         longer.set(&change.path, &change.value).unwrap();
@@ -72,4 +73,19 @@ fn a_harmless_lost_grant_rests_on_a_short_job() {
     let job = |document: &Document| document.job(&document.scenario().unwrap(), "A");
     assert!(job(&longer) > job(&document));
     assert!(scenario::simulate(&longer.scenario().unwrap()).verdict.duplicates > 0);
+}
+
+#[test]
+fn a_run_that_needs_a_retry_rests_on_the_attempts_of_its_library() {
+    let outage = |length: &str| {
+        format!("[{{ id = 'f', kind = 'partition', from = 'A', to = 'lock', at = '9s', for = '{length}' }}]")
+    };
+    let with = |fault: &str, stated: &[(&str, &str)]| {
+        let changes = [("fault", fault), ("worker.A.program.2.steps.0.work", "90s"), ("duration", "4m")];
+        keys(&new(Workload::Job, "redisson", "checks nothing", &[&changes, stated].concat()))
+    };
+    let key = "max_failures".to_owned();
+    assert!(with(&outage("5s"), &[]).contains(&key));
+    assert!(!with(&outage("500ms"), &[]).contains(&key));
+    assert!(!with(&outage("5s"), &[("worker.A.renew.max_failures", "4")]).contains(&key));
 }

@@ -159,3 +159,40 @@ fn a_kafka_consumer_has_until_its_next_poll() {
         assert_eq!(run(&system.document().unwrap()).assessment.is_unsafe, is_unsafe, "{lease}");
     }
 }
+
+#[test]
+fn a_leader_renews_with_every_lock_that_can() {
+    let mut unrenewed = Vec::new();
+    for lock in LockChoice::all().iter().filter(|lock| lock.fits(Workload::Leader) && lock.has_lease()) {
+        let mut system = System::new(Workload::Leader);
+        system.lock = lock;
+        let scenario = system.document().unwrap().scenario().unwrap();
+        let client = document::model::Client::of(&scenario, &scenario.worker[0]);
+        if client.renews {
+            assert_eq!(scenario::Trial::new(&scenario).judge().losses, 0, "{}", lock.name);
+        } else if client.ttl > Span::ZERO {
+            unrenewed.push(lock.name.as_str());
+        }
+    }
+    assert_eq!(unrenewed, ["laravel", "shedlock:dynamodb-item", "laravel:postgres-row"]);
+}
+
+#[test]
+fn a_failover_loses_the_grant_before_the_lease_would_expire() {
+    for lock in ["redis", "redis-replicated", "redis-py:redis-replicated", "redisson:redis-replicated"] {
+        for lease in ["10s", "30s", "5m"] {
+            let mut system = system(Workload::Job, lock, "90s", "");
+            (system.incident, system.lease) = (Incident::Failover, lease.to_owned());
+            let run = run(&system.document().unwrap());
+            assert_eq!(run.verdict.lost_acks, 1, "{lock}, {lease}");
+            assert!(run.facts.leases[1].granted < run.facts.leases[0].deadlines[0].until, "{lock}, {lease}");
+        }
+    }
+}
+
+#[test]
+fn the_name_of_a_store_can_have_spaces() {
+    let mut system = System::new(Workload::Job);
+    system.store_name = " seats  db ".to_owned();
+    assert_eq!(system.document().unwrap().get("store.0.name").as_deref(), Some("seats-db"));
+}

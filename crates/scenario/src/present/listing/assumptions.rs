@@ -2,7 +2,7 @@
 //! and with a longer job.
 
 use document::limits::HORIZON_MAX;
-use document::model::{Scenario, Step, Store};
+use document::model::{Fault, Scenario, Step, Store};
 use document::text::{instant, join_words, rounded_length};
 use document::{Document, Dur, ValueChange};
 use kernel::{SimTime, Span};
@@ -41,8 +41,8 @@ impl Assumption {
     }
 }
 
-/// Returns the assumptions of a run that is not unsafe: at most one each about the client, the reads and the length of
-/// the job. All runs together take no more steps than one simulation may. `scenario` is that of the document.
+/// Returns the assumptions of a run that is not unsafe: at most one each about the client, its retries, the reads and the
+/// length of the job. All runs together take no more steps than one simulation may. `scenario` is that of the document.
 pub fn assumptions(document: &Document, scenario: &Scenario) -> Vec<Assumption> {
     let mut tester = Tester { document, reruns: Reruns::new() };
     if tester.damage(Vec::new()).is_some() {
@@ -50,7 +50,8 @@ pub fn assumptions(document: &Document, scenario: &Scenario) -> Vec<Assumption> 
     }
     let programs = programs(document, scenario);
     let of_reads = tester.reads(&programs, scenario);
-    tester.defaults(&programs).into_iter().chain(of_reads).chain(tester.short_job(scenario)).collect()
+    let all = [tester.defaults(&programs), tester.retries(scenario), of_reads, tester.short_job(scenario)];
+    all.into_iter().flatten().collect()
 }
 
 /// An unsafe run.
@@ -119,10 +120,35 @@ impl Tester<'_> {
         Some(Assumption {
             sentence: format!("This assumes that the client {}.", join_words(&texts, "or")),
             otherwise: summary,
-            instruction: format!(
-                "add {}",
-                changes.iter().map(ValueChange::option).collect::<Vec<_>>().join(" ")
-            ),
+            instruction: with_options(&changes),
+            changes,
+        })
+    }
+
+    /// Leaves a library that makes a certain number of attempts only the first one.
+    fn retries(&mut self, scenario: &Scenario) -> Option<Assumption> {
+        let worker = scenario.worker.iter().find(|worker| worker.client.is_some())?;
+        let renew = worker.renew.as_ref()?;
+        let (key, attempts, without_retry, purpose) = if let Some(attempts) = renew.max_failures {
+            ("renew.max_failures", attempts, "1", "renew its lease")
+        } else if let Some(attempts) = renew.attempts {
+            ("renew.attempts", attempts, "1", "renew its lease")
+        } else {
+            ("renew.reconnects", renew.reconnects?, "0", "connect again")
+        };
+        let has_faults = scenario.fault.iter().any(Fault::enabled);
+        if !has_faults || attempts <= 1 || self.document.states(scenario, worker, key) {
+            return None;
+        }
+        let users = scenario.worker.iter().filter(|other| other.client == worker.client);
+        let names: Vec<String> = users.map(|user| user.name.clone()).collect();
+        let paths = self.document.paths_for(&names, key).into_iter();
+        let Damage { changes, summary, .. } =
+            self.damage(paths.map(|path| ValueChange { path, value: without_retry.to_owned() }).collect())?;
+        Some(Assumption {
+            sentence: format!("This assumes that the client makes {attempts} attempts to {purpose}."),
+            otherwise: summary,
+            instruction: with_options(&changes),
             changes,
         })
     }
@@ -189,6 +215,10 @@ impl Tester<'_> {
             changes,
         })
     }
+}
+
+fn with_options(changes: &[ValueChange]) -> String {
+    format!("add {}", changes.iter().map(ValueChange::option).collect::<Vec<_>>().join(" "))
 }
 
 /// Returns the behaviours that the document does not state and that have a careless alternative, each once for all its

@@ -194,11 +194,17 @@ impl Describer<'_> {
             let detail = format!(" after {} in a row", quantity(most.into(), "failures"));
             limits.push(Behaviour { detail, ..self.fact("renew.max_failures", "stops renewing for good") });
         }
-        if self.client.has(FixedBehavior::NeverRenewsExpiredLease) {
-            limits.push(Behaviour {
-                source: Source::Preset,
-                ..self.fact("client", "never renews a lease that has expired")
-            });
+        for (fixed, text) in [
+            (FixedBehavior::NeverRenewsExpiredLease, "never renews a lease that has expired"),
+            (
+                FixedBehavior::NeverRenewsLeaseExpiredByWallClock,
+                "never renews a lease that has expired by its wall clock",
+            ),
+            (FixedBehavior::StaysWithSilentServer, "stays with a server that does not answer"),
+        ] {
+            if self.client.has(fixed) {
+                limits.push(Behaviour { source: Source::Preset, ..self.fact("client", text) });
+            }
         }
         if renew.end_at_max_duration == Some(true) && renew.max_duration.is_some() {
             limits.push(self.fact("renew.end_at_max_duration", "ends the lease when its renewals end"));

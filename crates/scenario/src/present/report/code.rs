@@ -107,6 +107,7 @@ fn filled(text: &str, scenario: &Scenario, worker: Option<&Worker>, store: &str)
         .replace("{{acquire}}", if renews { "lockAndGetToken()" } else { REDISSON_FIXED_LEASE })
         .replace("{{monitor_ms}}", &millis(ttl.saturating_sub(renew.scaled(1, 2))))
         .replace("{{lock}}", name)
+        .replace("{{lease_name}}", &lease_name(name))
         .replace("{{worker}}", worker.map_or("A", |worker| &worker.name))
         .replace("{{store}}", store)
         .replace("{{clock}}", clock)
@@ -123,6 +124,13 @@ fn filled(text: &str, scenario: &Scenario, worker: Option<&Worker>, store: &str)
         .replace("{{timeout_ms}}", &timeout_ms.to_string())
         .replace("{{timeout_s}}", &format!("{}.{:03}", timeout_ms / 1_000, timeout_ms % 1_000))
         .replace("{{lock_delay_s}}", &seconds_up(lock.delay().0))
+}
+
+/// Returns a name that Kubernetes accepts for a Lease: small letters and digits, with hyphens between them.
+fn lease_name(lock: &str) -> String {
+    let words: Vec<&str> =
+        lock.split(|c: char| !c.is_ascii_alphanumeric()).filter(|word| !word.is_empty()).collect();
+    if words.is_empty() { "lock".to_owned() } else { words.join("-").to_ascii_lowercase() }
 }
 
 /// Returns the time limit of a request: half of the lease that is left when a renewal is due. It is never 0,
@@ -193,6 +201,12 @@ mod tests {
     fn a_short_kubernetes_lease_is_not_rounded() {
         let settings = ["LeaseDuration:   2000 ", "RenewDeadline:   1333 ", "RetryPeriod:     200 "];
         check("kind = 'kubernetes', ttl = '2s', retry = '200ms'", "", &settings);
+    }
+
+    #[test]
+    fn a_lease_gets_a_name_that_kubernetes_accepts() {
+        let names = ["Nightly_Job", "job", "_a__1_", "作业"].map(lease_name);
+        assert_eq!(names, ["nightly-job", "job", "a-1", "lock"]);
     }
 
     #[test]

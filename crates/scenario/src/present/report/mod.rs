@@ -15,6 +15,7 @@ use kernel::SimTime;
 use crate::judge::facts::{Write, WriteKind};
 use crate::present::listing::Assumption;
 use crate::present::run::Run;
+use document::model::Lock;
 use document::text::seconds;
 
 pub use self::json::{assessment_json, json, json_text};
@@ -29,9 +30,19 @@ fn verdict_lines(run: &Run) -> impl Iterator<Item = String> {
     run.headline.lines().map(str::to_owned).chain(doubts(run))
 }
 
-/// Returns the assumptions of a good result, or the likely mistake behind a bad one.
+/// Returns the assumptions of a good result, or the likely mistake and the model's own choice behind a bad one.
 fn doubts(run: &Run) -> impl Iterator<Item = String> {
-    run.assumptions.iter().map(Assumption::text).chain(crate::present::why::flaw(run))
+    let assumptions = run.assumptions.iter().map(Assumption::text);
+    assumptions.chain(crate::present::why::flaw(run)).chain(choice_of_replica(run))
+}
+
+/// Names the difference from Redis Sentinel if a grant that had reached a replica was lost in a promotion.
+fn choice_of_replica(run: &Run) -> Option<String> {
+    let Lock::RedisReplicated(redis) = &run.scenario.lock else { return None };
+    let has_choice = redis.nodes.len() > 2 && run.facts.leader_terms.len() > 1;
+    let text =
+        "The model promotes the first replica in the list. Sentinel prefers the one with the most data.";
+    (has_choice && redis.wait > 0 && run.verdict.lost_acks > 0).then(|| text.to_owned())
 }
 
 /// Formats an instant for a table column, always with three decimals: "19.050".

@@ -86,6 +86,9 @@ fn library(scenario: &Scenario, worker: &model::Worker) -> LibraryBehavior {
     let (client, mut library) = (Client::of(scenario, worker), LibraryBehavior::default());
     library.never_renews_expired_lease = client.has(FixedBehavior::NeverRenewsExpiredLease);
     library.finishes_task_after_sigterm = client.has(FixedBehavior::FinishesTaskAfterSigterm);
+    library.never_renews_lease_expired_by_wall_clock =
+        client.has(FixedBehavior::NeverRenewsLeaseExpiredByWallClock);
+    library.stays_with_silent_server = client.has(FixedBehavior::StaysWithSilentServer);
     library
 }
 
