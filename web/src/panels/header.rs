@@ -27,7 +27,7 @@ pub(crate) fn Header(new: NewDialog) -> impl IntoView {
         view! {
             <div class=if is_in_menu { "if-narrow" } else { "if-wide" }>
                 <button id=id("learn") class="chip" type="button" aria-haspopup="dialog" on:click=move |_| learn.open()>"Learn"</button>
-                <button id=id("new") class="chip" type="button" aria-haspopup="dialog" on:click=move |_| new.handle.open()>"New"</button>
+                <button id=id("new") class="chip" type="button" aria-haspopup="dialog" on:click=move |_| new.open()>"New"</button>
             </div>
         }
     };

@@ -161,13 +161,19 @@ fn choose_workload(system: &mut System, value: usize) {
 /// The dialog's state.
 #[derive(Clone, Copy)]
 pub(crate) struct NewDialog {
-    pub(super) handle: DialogHandle,
+    handle: DialogHandle,
     form: RwSignal<Form>,
 }
 
 impl NewDialog {
     pub(crate) fn new() -> Self {
         Self { handle: DialogHandle::new(), form: RwSignal::new(Form::new(Workload::ScheduledJob)) }
+    }
+
+    /// Opens the dialog without any answers.
+    pub(super) fn open(self) {
+        self.form.set(Form::new(Workload::ScheduledJob));
+        self.handle.open();
     }
 
     /// Opens the dialog with the lock of this index, its usual workload, and no other answers.
@@ -194,6 +200,7 @@ pub(super) fn NewScenario(new: NewDialog) -> impl IntoView {
 #[component]
 fn Questions(new: NewDialog) -> impl IntoView {
     let session = Session::from_context();
+    let tabs = OpenTab::from_context();
     let NewDialog { handle, form } = new;
     let result = Memo::new(move |_| form.read().document());
     // A text is often invalid while it is typed, so the last valid document stays in view.
@@ -201,6 +208,7 @@ fn Questions(new: NewDialog) -> impl IntoView {
     let create = move || {
         if let Ok(new) = result.get_untracked() {
             session.open_new(new.document.text());
+            tabs.show(Tab::Why);
             handle.close();
         }
     };

@@ -33,7 +33,7 @@ pub(super) fn Summary(handle: DialogHandle, new: NewDialog) -> impl IntoView {
     let status = RwSignal::new(String::new());
     let describe = move |_| {
         handle.close();
-        new.handle.open();
+        new.open();
     };
     let share = move |_| {
         let address = window().location().href().unwrap_or_default();

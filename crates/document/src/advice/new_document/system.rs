@@ -20,6 +20,8 @@ const WORKERS_MAX: usize = 26;
 const SCALE: Span = Span::from_secs(30);
 /// Time between the starts of two workers.
 const STAGGER: Span = Span::from_secs(1);
+/// Longest failover. This is down-after-milliseconds in the tutorial of Redis Sentinel.
+const FAILOVER_MAX: Span = Span::from_secs(5);
 /// Time after the last expected event.
 const SLACK: Span = Span::from_secs(10);
 
@@ -38,6 +40,7 @@ pub struct System {
     /// What the job does: "emails sent" for one write, or "20 emails sent" for that many during the job.
     pub does: String,
     pub store: &'static Answer<StorePart>,
+    /// Name of the store. Spaces become hyphens.
     pub store_name: String,
     /// Number of workers, 1 to 26.
     pub workers: usize,
@@ -53,6 +56,8 @@ struct Times {
     every: Option<Span>,
     incident_start: Span,
     incident_length: Span,
+    /// Time until a failed server is replaced or back. One that outlasts the lease would hide a lost grant.
+    failover: Span,
     /// Start of the second worker.
     second_start: Span,
     /// Time between the starts of further workers.
@@ -126,10 +131,21 @@ impl System {
         };
         fault.write(&mut rest);
         let mut document = self.with_worker(times.duration, &rest)?;
-        if let Some(length) = self.incident_length
+        let has_one_server = settings.lock.nodes().len() == 1;
+        let downtime = self.incident_length.or(has_one_server.then_some(times.failover));
+        if let Some(downtime) = downtime
             && self.incident == Incident::Failover
         {
-            document.set("fault.incident.for", &Dur(length).to_string())?;
+            document.set("fault.incident.for", &Dur(downtime).to_string())?;
+        }
+        if matches!(settings.lock, Lock::RedisReplicated(_)) {
+            document.set("lock.down_after", &Dur(times.failover).to_string())?;
+        }
+        if self.workload == Workload::Leader
+            && self.lock.has_lease()
+            && let Some(renewals) = document.remedy(&document.scenario()?, RemedyKind::Renew, None)
+        {
+            renewals.apply(&mut document)?;
         }
         let scenario = document.scenario()?;
         if self.store.part.needs_token && has_no_token(&scenario) {
@@ -137,8 +153,9 @@ impl System {
             counter.changes.iter().try_for_each(|change| document.set(&change.path, &change.value))?;
         }
         document.set_effect(self.store.part.name, self.writes().1)?;
-        if !self.store_name.is_empty() {
-            document.rename_process(self.store.part.name, &self.store_name)?;
+        let store_name = self.store_name.split_whitespace().collect::<Vec<_>>().join("-");
+        if !store_name.is_empty() {
+            document.rename_process(self.store.part.name, &store_name)?;
         }
         document.scenario()?;
         Document::parse(&document.to_toml())
@@ -272,6 +289,7 @@ impl System {
             every,
             incident_start,
             incident_length,
+            failover: round_down(scale.scaled(1, 6)).min(FAILOVER_MAX),
             second_start,
             stagger,
             duration: duration.min(HORIZON_MAX),
