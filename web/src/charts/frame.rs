@@ -68,7 +68,7 @@ pub(super) fn Frame(
             let _ = measure("chart", || plot::draw(&chart_canvas, picture));
         });
     };
-    paint_on_change(track, paint);
+    let repaint = paint_on_change(track, paint);
     let click = move |event: leptos::ev::MouseEvent| {
         let range = picture.with_untracked(|picture| picture.as_ref().map(Picture::range));
         if let (Some(root), Some(range)) = (root.get_untracked(), range) {
@@ -82,7 +82,7 @@ pub(super) fn Frame(
     };
     view! {
         <div class="chart" id=id node_ref=root on:click=click style:height=px(plot::HEIGHT)>
-            <canvas role="img" aria-label=label aria-describedby=said></canvas>
+            <canvas role="img" aria-label=label aria-describedby=said on:contextrestored=repaint></canvas>
             <div class="chart-playhead" style:transform=at></div>
         </div>
     }

@@ -162,10 +162,10 @@ pub(super) fn Picture() -> impl IntoView {
         ctx.root.track();
         ctx.pins_store.track();
     };
-    paint_on_change(track, paint_now);
+    let repaint = paint_on_change(track, paint_now);
     view! {
-        <canvas class="picture" aria-hidden="true"></canvas>
-        <canvas class="words" aria-hidden="true"></canvas>
+        <canvas class="picture" aria-hidden="true" on:contextrestored=repaint.clone()></canvas>
+        <canvas class="words" aria-hidden="true" on:contextrestored=repaint></canvas>
     }
 }
 

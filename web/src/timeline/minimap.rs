@@ -42,7 +42,7 @@ pub(super) fn Minimap() -> impl IntoView {
         whole_layout.track();
         palette.track();
     };
-    paint_on_change(track, move || {
+    let repaint = paint_on_change(track, move || {
         if let (Some(root), Some(layout)) = (root.get_untracked(), whole_layout.get_untracked()) {
             paint_small(&root, &layout, &palette.get_untracked());
         }
@@ -103,7 +103,7 @@ pub(super) fn Minimap() -> impl IntoView {
     view! {
         <div class="minimap" node_ref=root hidden=move || view.with(Option::is_none)
             on:pointerdown=down on:pointermove=moved on:pointerup=up on:pointercancel=up>
-            <canvas aria-hidden="true"></canvas>
+            <canvas aria-hidden="true" on:contextrestored=repaint></canvas>
             <div id="in-view" class="in-view" prop:style=place role="slider" tabindex="0" aria-label="Visible range"
                 aria-valuemin="0"
                 aria-valuemax=move || session.run.with(|run| crate::ui::format::millis(run.horizon())).to_string()

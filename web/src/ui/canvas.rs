@@ -9,7 +9,7 @@ use leptos::prelude::*;
 use send_wrapper::SendWrapper;
 use wasm_bindgen::JsCast as _;
 use wasm_bindgen::closure::Closure;
-use web_sys::{CanvasRenderingContext2d, HtmlCanvasElement, HtmlDivElement, ResizeObserver};
+use web_sys::{CanvasRenderingContext2d, Event, HtmlCanvasElement, HtmlDivElement, ResizeObserver};
 
 use crate::ui::format::px;
 use crate::ui::pointer::zoom_of;
@@ -53,8 +53,12 @@ pub(crate) fn on_resize(root: NodeRef<html::Div>, run: impl Fn(&HtmlDivElement) 
     });
 }
 
-/// Calls `paint` in the next frame, and again after each change of a signal that `track` reads.
-pub(crate) fn paint_on_change(track: impl Fn() + 'static, paint: impl Fn() + 'static) {
+/// Calls `paint` in the next frame, and again after each change of a signal that `track` reads. Returns the listener for
+/// `contextrestored`, which a canvas gets when the browser has discarded its picture.
+pub(crate) fn paint_on_change(
+    track: impl Fn() + 'static,
+    paint: impl Fn() + 'static,
+) -> impl Fn(Event) + Clone + 'static {
     let due = Rc::new(Cell::new(FrameRequest::Not));
     let paint: Rc<dyn Fn()> = Rc::new(paint);
     let of_part = SendWrapper::new(Rc::clone(&due));
@@ -72,7 +76,7 @@ pub(crate) fn paint_on_change(track: impl Fn() + 'static, paint: impl Fn() + 'st
             });
         }
     };
-    let on_resize = ask.clone();
+    let (on_resize, on_restore) = (ask.clone(), ask.clone());
     Effect::new(move || {
         track();
         ask();
@@ -80,6 +84,7 @@ pub(crate) fn paint_on_change(track: impl Fn() + 'static, paint: impl Fn() + 'st
     // Zoom or another screen can change the pixel ratio and leave the element's width unchanged.
     let listener = window_event_listener(leptos::ev::resize, move |_| on_resize());
     on_cleanup(move || listener.remove());
+    move |_| on_restore()
 }
 
 /// State of the request for the next frame. `Never`: the component is gone.

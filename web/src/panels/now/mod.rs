@@ -95,7 +95,7 @@ fn Picture(system: Memo<Shared<system::SystemView>>) -> impl IntoView {
         palette.track();
         root.track();
     };
-    paint_on_change(track, move || {
+    let repaint = paint_on_change(track, move || {
         let layout = layout.read_untracked();
         let context = root
             .get_untracked()
@@ -108,7 +108,7 @@ fn Picture(system: Memo<Shared<system::SystemView>>) -> impl IntoView {
     });
     view! {
         <div class="now-picture" node_ref=root style:height=move || px(layout.read().height)>
-            <canvas role="img" aria-label="The system at the playhead" aria-describedby="now-text"></canvas>
+            <canvas role="img" aria-label="The system at the playhead" aria-describedby="now-text" on:contextrestored=repaint></canvas>
         </div>
     }
 }
