@@ -844,6 +844,8 @@ export interface LockCell {
   idle_link?: string | null;
   /** True if the only server is down, so that `idle_us` follows from the length of the fault. */
   waits_for_server?: boolean;
+  /** The fault that breaks the user's own lock, as a clause, if it is not the one that every row has in this column. */
+  other_fault?: string | null;
   claims: Claim[];
 }
 

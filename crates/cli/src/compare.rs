@@ -98,11 +98,13 @@ impl Entry {
     }
 
     fn of_data(cell: &Cell) -> Self {
-        let text = cell.data_text();
+        // A note below the table names the fault.
+        let mark = if cell.other_fault().is_some() { "*" } else { "" };
+        let text = format!("{}{mark}", cell.data_text());
         let (text, tone) = match Findings::of_cell(cell).violation {
             Finding::Present => (text.to_uppercase(), Tone::Bad),
-            Finding::Absent if cell.availability != Availability::NoProgress => (text.to_owned(), Tone::Good),
-            Finding::Absent | Finding::Unknown(_) => (text.to_owned(), Tone::Fault),
+            Finding::Absent if cell.availability != Availability::NoProgress => (text, Tone::Good),
+            Finding::Absent | Finding::Unknown(_) => (text, Tone::Fault),
         };
         Self { text, tone: Some(tone) }
     }

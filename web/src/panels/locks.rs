@@ -161,6 +161,10 @@ fn TableCell(locks: Locks, handle: DialogHandle, place: usize) -> impl IntoView 
     };
     let buttons = move |cell: Cell| {
         let (data, idle) = (cell.data_text().to_owned(), cell.idle_text());
+        // The idle time is that of the column's own fault, so it would not describe the run with another one.
+        if let Some(fault) = cell.other_fault() {
+            return vec![button(&cell.run, [data, format!("if {fault}")], cell.text())];
+        }
         match &cell.idle_run {
             None => vec![button(&cell.run, [data, idle], cell.text())],
             Some(run) => vec![

@@ -113,13 +113,19 @@ impl Survey {
         starts: u64,
     ) -> Step<Damage> {
         let mut tour = Tour::new(runner, &self.calm, &|| self.chosen(is_chosen), During::Scenario)?;
-        let mut damage = Damage::default();
+        let (mut damage, mut shortened) = (Damage::default(), Vec::new());
         for _ in 0..starts * tour.count() {
             let Some(visit) = tour.next(runner)? else { break };
-            if !visit.judged.assessment.is_unsafe {
+            let entry = tour.entry(&visit);
+            let mut hit = Hit::of(entry, visit.at, visit.judged);
+            let loses_only_grant = hit.judged.verdict.lost_acks > 0 && !hit.judged.assessment.is_unsafe;
+            if loses_only_grant && entry.is_long && !shortened.contains(&entry.fault) {
+                shortened.push(entry.fault.clone());
+                hit = self.shortest_loss(runner, entry, visit.at)?.unwrap_or(hit);
+            }
+            if !hit.judged.assessment.is_unsafe {
                 continue;
             }
-            let hit = Hit::of(tour.entry(&visit), visit.at, visit.judged);
             if self.is_repeated_write(runner, &hit)? {
                 damage.repeat = damage.repeat.or(Some(hit));
             } else {
@@ -129,6 +135,19 @@ impl Survey {
             }
         }
         Ok(damage)
+    }
+
+    /// Returns the run with the shortest length at which a fault loses a grant, if it is unsafe. A longer fault can keep
+    /// the next worker away until the holder has finished.
+    fn shortest_loss(&self, runner: &mut Runner, entry: &Entry, at: u64) -> Step<Option<Hit>> {
+        let (Form::Pause | Form::Partition(_), Some(length)) = (entry.fault.form, entry.fault.length) else {
+            return Ok(None);
+        };
+        let Some((document, id)) = entry.fault.alone_in(&self.calm, span(at)) else { return Ok(None) };
+        let path = format!("fault.{id}.for");
+        let least = runner
+            .shortest(&|| Some(document.clone()), &path, steps(length), |runs| runs.most.lost_acks > 0)?;
+        self.hit(runner, entry, at, span(least))
     }
 
     /// Returns true if the damage of a run comes only from a worker that has sent its own write again.

@@ -22,6 +22,8 @@ pub(crate) enum Violation {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Sought {
     AnyViolation,
+    /// Only unsafe runs, and no lost grant without consequences.
+    Damage,
     /// Only effects that are applied twice.
     Duplicates,
 }
@@ -30,6 +32,10 @@ impl Sought {
     pub(crate) fn violation(self, run: &Judged, facts: &Facts) -> Option<Violation> {
         match self {
             Self::AnyViolation => Violation::of(run, facts),
+            Self::Damage => match Violation::of(run, facts) {
+                Some(Violation::LostGrant) => run.assessment.is_unsafe.then_some(Violation::RepeatedWrite),
+                violation => violation,
+            },
             Self::Duplicates => Violation::of_duplicates(facts),
         }
     }

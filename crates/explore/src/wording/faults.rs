@@ -21,7 +21,8 @@ pub(crate) fn clause(fault: &NewFault, role: Role) -> String {
         (_, Role::Servers) => "all servers restart".to_owned(),
         (Form::Failover, _) => "one server fails".to_owned(),
         (Form::Pause | Form::PauseBeforeSend, _) => format!("{name} is paused"),
-        (Form::Partition(_) | Form::Refusal, _) => format!("{name} is cut off"),
+        (Form::CUT_OFF | Form::Refusal, _) => format!("{name} is cut off from the lock service"),
+        (Form::Partition(_), _) => format!("{name} is cut off from all other hosts"),
         (Form::Delay(..), _) => format!("{its} messages are delayed"),
         (Form::Crash, _) if fault.length.is_some() => format!("{name} is down"),
         (Form::Crash, _) => format!("{name} crashes"),
@@ -51,6 +52,7 @@ pub(crate) fn not_tried(scenario: &Scenario) -> Option<String> {
             Lifetime::Fence(store) => format!("the fence of {store}"),
             Lifetime::Keys(store) => format!("the idempotency keys of {store}"),
             Lifetime::Connection => "a silent connection".to_owned(),
+            Lifetime::ClockOffset => "the offset between the workers' clocks".to_owned(),
             Lifetime::Period => "a period of the schedule".to_owned(),
         };
         format!("{what} ({})", rounded_length(length))

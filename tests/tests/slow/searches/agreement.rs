@@ -1,14 +1,18 @@
-//! `compare` and `fix` call nothing safe that `search` damages with one fault, and no remedy costs a store its work.
+//! `compare`, `fix` and `tolerances` call nothing safe that `search` damages with one fault, and no remedy costs a store its work.
 //! `cargo xtask test laws` examines many more documents.
 
 use document::Document;
 use document::model::{FaultKind, Scenario};
 use document::new_document::{LockChoice, STORES, System, Workload};
-use explore::{Bounds, Cell, CounterexampleSearch, Fix, FixSearch, Fixes, LockFault, LockTable};
+use explore::{
+    Bounds, Cell, CounterexampleSearch, Effort, Failure, Figure, Fix, FixSearch, Fixes, Limit, LockFault,
+    LockTable, ToleranceSearch,
+};
 use fencepost_tests::documents::new;
 use scenario::facts::WriteKind;
 use scenario::{Data, Trial, topology};
 
+use super::designs::{Flawed, flawed_by_other_faults};
 use crate::assessment::laws::documents;
 use crate::sampling;
 use crate::worlds::draw::{Kind, draw};
@@ -79,6 +83,11 @@ fn fixes(document: &Document) -> Fixes {
     search.result()
 }
 
+fn risk_of_jump(document: &Document) -> Option<Limit> {
+    let search = ToleranceSearch::of_figures(document, &[Figure::RiskClockJump], Effort::Full).ok()?;
+    Some(search.finish().figures[0].limit)
+}
+
 /// Returns the stores that accept an item in the settled run without faults.
 fn served(document: &Document) -> Vec<String> {
     let calm = Scenario { fault: Vec::new(), ..document.scenario().unwrap() };
@@ -108,6 +117,24 @@ mod laws {
     }
 
     #[test]
+    fn no_sheet_misses_a_clock_jump_that_does_damage() {
+        let mut wrong = Vec::new();
+        for (name, document) in sample(6) {
+            let Some(found) = damaged_by(&document, &[FaultKind::ClockJump]) else { continue };
+            // A sheet has the clocks of the lock service and of the workers.
+            let scenario = found.scenario().unwrap();
+            let hits_store = scenario.fault.iter().filter(|fault| fault.enabled()).any(|fault| {
+                let on = found.get(&format!("fault.{}.on", fault.id()));
+                scenario.store.iter().any(|store| on.as_ref() == Some(&store.name))
+            });
+            if !hits_store && matches!(risk_of_jump(&document), Some(Limit::Beyond(_))) {
+                wrong.push(format!("{name}: {}", found.get("fault").unwrap_or_default()));
+            }
+        }
+        assert_eq!(wrong, [""; 0]);
+    }
+
+    #[test]
     fn no_remedy_claims_too_much_or_costs_a_store_its_work() {
         let (mut offered, mut wrong) = (0, Vec::new());
         for (name, document) in sample(4) {
@@ -132,6 +159,33 @@ mod laws {
         }
         assert!(wrong.is_empty() && offered > 0, "{wrong:#?}");
     }
+}
+
+#[test]
+fn every_answer_finds_the_clock_jump_the_restart_or_the_failover_that_damages_a_design() {
+    for Flawed { name, kind, document, .. } in flawed_by_other_faults() {
+        let found = damaged_by(&document, &[kind]).unwrap();
+        assert_eq!(own_cell(&document, column(&found)).unwrap().data, Data::Damaged, "{name}");
+        if kind == FaultKind::ClockJump {
+            assert!(matches!(risk_of_jump(&document), Some(Limit::At(_))), "{name}");
+        }
+        let remedies = fixes(&document);
+        assert_eq!(remedies.failures.first().map(|run| run.failure), Some(Failure::Damage), "{name}");
+        let mut fixed = document.clone();
+        remedies.fixes[0].apply(&mut fixed).unwrap();
+        assert!(damaged_by(&fixed, &[kind]).is_none(), "{name}: {}", remedies.fixes[0].name);
+    }
+}
+
+#[test]
+fn a_cell_of_the_own_row_names_a_fault_that_is_not_its_columns() {
+    let changes = [("lock.ttl", "5s"), ("worker.A.program.2.work", "200ms"), ("worker.B.start", "100ms")];
+    let update = new(Workload::ReadModifyWrite, "node-redlock", "checks nothing", &changes);
+    let [pause, partition] =
+        [LockFault::Pause, LockFault::Partition].map(|fault| own_cell(&update, fault).unwrap());
+    assert_eq!([pause.data, partition.data], [Data::Damaged; 2]);
+    assert_eq!([&pause, &partition].map(|cell| cell.other_fault().is_some()), [false, true]);
+    assert_eq!(partition.run.get("fault.0.to").as_deref(), Some("others"));
 }
 
 #[test]

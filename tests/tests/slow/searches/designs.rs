@@ -1,8 +1,10 @@
-//! Six textbook designs with known answers, on every lock service that can carry them, and the law that the searches agree.
+//! Textbook designs with known answers: against pauses on every lock service that can carry them, and against clock jumps,
+//! restarts and failovers. Also the law that the searches agree.
 
 use document::model::FaultKind;
 use document::{Document, Dur};
 use explore::{Bounds, CounterexampleSearch, Safety, SafetySearch, SearchAnswer};
+use fencepost_tests::documents::untitled;
 use kernel::Span;
 use scenario::{Data, simulate};
 
@@ -110,6 +112,78 @@ fn variants(design: Design) -> Vec<(String, Document)> {
     all
 }
 
+/// A design that one fault of this kind damages, and the same design with a change that makes it sound.
+pub(super) struct Flawed {
+    pub(super) name: &'static str,
+    pub(super) kind: FaultKind,
+    pub(super) document: Document,
+    pub(super) sound: Document,
+}
+
+pub(super) fn flawed_by_other_faults() -> Vec<Flawed> {
+    use FaultKind::{ClockJump, Crash};
+    const JOB: &str = r#"
+        duration = "60s"
+        store = [{ name = "db", kind = "fenced-row" }]
+        worker = [
+          { name = "A", program = [{ acquire = "job" }, { claim = "db" }, { items = 4, steps = [{ work = "2s" }, { write = "db" }] }, { release = "job" }] },
+          { name = "B", extends = "A", start = "1s" },
+        ]
+    "#;
+    const SIDECARS: [(&str, &str); 3] =
+        [("worker.A.sidecar", "A-agent"), ("worker.B.sidecar", "B-agent"), ("store.db.kind", "unfenced")];
+    const FENCE: (&str, &str) = ("store.db.kind", "fenced-row");
+    const VERSIONS: (&str, &str) = ("store.db.kind", "versioned-row");
+    const IDS: (&str, &str) =
+        ("store", "[{ name = 'db', kind = 'id-generator', keep_last_timestamp = false }]");
+    const LAST_TIMESTAMP: (&str, &str) = ("store.db.keep_last_timestamp", "true");
+    let one_id = (
+        "worker.A.program",
+        "[{ acquire = 'job' }, { work = '777ms' }, { write = 'db' }, { release = 'job' }]",
+    );
+    let flawed = |name, kind, lock: &str, changes: &[(&str, &str)], repair: (&str, &str)| {
+        let changes = [&[("lock", lock)], changes].concat();
+        Flawed {
+            name,
+            kind,
+            document: untitled(JOB, &changes),
+            sound: untitled(JOB, &[&changes[..], &[repair]].concat()),
+        }
+    };
+    let no_expiry = "{ kind = 'postgres-row', ttl = 'never' }";
+    let counter = "{ kind = 'redis', ttl = '10s', token = 'counter', persistence = 'everysec' }";
+    let long_lease = "{ kind = 'redis', ttl = '10m', token = 'counter' }";
+    let replicas = "{ kind = 'redis-replicated', ttl = '30s', token = 'counter', persistence = 'always', lag = '200ms', down_after = '2s' }";
+    vec![
+        flawed(
+            "a margin of 2 min",
+            ClockJump,
+            "{ kind = 'dynamodb-item', ttl = '10s', clock_margin = '2m' }",
+            &SIDECARS,
+            FENCE,
+        ),
+        flawed(
+            "a margin of 20 min",
+            ClockJump,
+            "{ kind = 'dynamodb-lock-client', ttl = '10s', takeover = 'timestamp', clock_margin = '20m' }",
+            &SIDECARS,
+            VERSIONS,
+        ),
+        flawed(
+            "a server's wall clock",
+            ClockJump,
+            "{ kind = 'postgres-row', ttl = '10m' }",
+            &SIDECARS,
+            FENCE,
+        ),
+        flawed("a series of IDs", ClockJump, no_expiry, &[IDS], LAST_TIMESTAMP),
+        flawed("one ID for each holder", ClockJump, no_expiry, &[IDS, one_id], LAST_TIMESTAMP),
+        flawed("a counter that is saved every second", Crash, counter, &[], ("lock.persistence", "always")),
+        flawed("a long lease in memory", Crash, long_lease, &[], VERSIONS),
+        flawed("a counter with a replica that lags", Crash, replicas, &[], VERSIONS),
+    ]
+}
+
 fn search(document: &Document, kinds: &[FaultKind], budget: u64) -> SearchAnswer {
     let bounds = Bounds { faults: 1, kinds: kinds.to_vec(), budget };
     let mut search = CounterexampleSearch::new(document, bounds).unwrap();
@@ -183,6 +257,27 @@ mod laws {
             }
         }
         assert!(wrong.is_empty() && exposed > 0, "{wrong:#?}");
+    }
+}
+
+#[test]
+fn a_search_finds_the_clock_jump_the_restart_or_the_failover_that_damages_a_design() {
+    for Flawed { name, kind, document, sound } in flawed_by_other_faults() {
+        let is_damaged = |document: &Document| {
+            let answer = search(document, &[kind], 300);
+            let run = answer.result.found.map(|found| simulate(&found.document.scenario().unwrap()));
+            answer.has_flaw && run.is_some_and(|run| run.assessment.data == Data::Damaged)
+        };
+        assert_eq!([&document, &sound].map(is_damaged), [true, false], "{name}");
+    }
+}
+
+#[test]
+fn a_pause_outlasts_the_margin_and_the_offset_that_delay_a_takeover() {
+    for (path, value) in [("lock.clock_margin", "5m"), ("host", "[{ name = 'W2', wall_offset = '-10m' }]")] {
+        let mut document = Design::NoProtection.on("dynamodb-item", LEASES[1]);
+        document.set(path, value).unwrap();
+        assert!(shows_stale_write(&search(&document, &[FaultKind::Pause], 300)), "{path}");
     }
 }
 

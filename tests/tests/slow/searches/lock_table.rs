@@ -82,7 +82,8 @@ fn links_end_with_work_that_outlasts_the_scenario() {
     let story = fencepost_tests::cases().into_iter().find(|case| case.name() == "id-generator").unwrap();
     let own = table(&story.document, &[LockTable::OWN], None);
     let intact: Vec<_> = cells(&own).map(|(_, cell)| cell).filter(|cell| !cell.is_unsafe()).collect();
-    assert_eq!(intact.len(), 5);
+    // A jump of the clock back to an earlier write repeats an id.
+    assert_eq!(intact.len(), 4);
     for cell in intact {
         let longest = idle(cell.idle_run.as_ref().unwrap_or(&cell.run));
         let is_shown = longest <= cell.idle && cell.idle <= longest.scaled(11, 10) + Span::from_millis(1);
@@ -477,9 +478,9 @@ fn a_jump_after_the_last_renewal_damages_a_job_that_writes_once() {
 }
 
 #[test]
-fn a_late_claim_takes_a_store_without_tokens_back() {
+fn a_late_claim_takes_a_store_without_tokens_back_but_does_no_damage() {
     for kind in ["versioned-row", "s3-manifest", "stream", "journal"] {
         let document = document("kind = 'postgres-row', ttl = '10s'", &STORE.replace("unfenced", kind), JOB);
-        assert_ne!(word(&document, LockTable::OWN, LockFault::Pause, None), "intact", "{kind}");
+        assert_eq!(word(&document, LockTable::OWN, LockFault::Pause, None), "intact", "{kind}");
     }
 }

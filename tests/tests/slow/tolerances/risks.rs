@@ -75,8 +75,8 @@ fn a_search_that_has_found_a_long_pause_can_be_restored() {
 #[test]
 fn a_small_drift_is_a_risk_although_a_large_one_does_no_damage() {
     let steps = r#"{ read = "db" }, { items = 4, steps = [{ work = "3s" }, { write = "db" }] }"#;
-    for kind in ["s3-manifest", "fenced-row"] {
-        let mut document = job(&format!(r#"kind = "{kind}", disk_latency = "40ms""#), steps);
+    for kind in [r#""versioned-row", check_gap = "1ms""#, r#""fenced-row""#] {
+        let mut document = job(&format!(r#"kind = {kind}, disk_latency = "40ms""#), steps);
         document.set("lock", r#"{ kind = "dynamodb-item", ttl = "4s" }"#).unwrap();
         document.set("worker.B.start", "1s").unwrap();
         let is_unsafe_with = |ppm: u32| {

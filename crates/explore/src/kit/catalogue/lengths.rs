@@ -1,7 +1,7 @@
 //! Takes the lengths of faults from the durations that a scenario states.
 
 use document::limits::HORIZON_MAX;
-use document::model::{Client, Lock, Scenario, Wait};
+use document::model::{Client, Lock, Scenario, Takeover, Timestamps, Wait, Worker};
 use kernel::Span;
 
 /// Time for which a process is down in a quick restart. One that outlasts the lease would hide a lost lock.
@@ -41,6 +41,8 @@ impl Lengths {
             takeover = lease;
         } else if let Lock::MessageQueue(queue) = &scenario.lock {
             takeover += queue.longest_check_delay(takeover);
+        } else {
+            takeover += clock_margin(&scenario.lock).unwrap_or_default();
         }
         let wait_of = |client: Client<'_>| {
             let poll = if let Wait::Poll(every) = client.wait { every.0 } else { Span::ZERO };
@@ -82,6 +84,25 @@ impl Lengths {
     }
 }
 
+/// Returns the time for which a worker waits past the expiry time of a lease; `None` if workers compare no timestamps.
+pub(crate) fn clock_margin(lock: &Lock) -> Option<Span> {
+    match lock {
+        Lock::DynamodbItem(item) => Some(item.clock_margin.0),
+        Lock::Kubernetes(lease) if lease.takeover == Takeover::Timestamp => Some(lease.clock_margin.0),
+        Lock::DynamodbLockClient(table) if table.takeover == Takeover::Timestamp => {
+            Some(table.clock_margin.0)
+        }
+        Lock::PostgresRow(row) if row.timestamps == Timestamps::Client => Some(Span::ZERO),
+        _ => None,
+    }
+}
+
+/// Returns the error of a worker's wall clock at the start, in microseconds.
+pub(super) fn wall_offset(scenario: &Scenario, worker: &Worker) -> i64 {
+    let name = worker.host.as_ref().unwrap_or(&worker.name);
+    scenario.host.iter().find(|host| host.name == *name).map_or(0, |host| host.wall_offset.0)
+}
+
 /// A duration besides the lease after which a system behaves differently.
 pub(crate) struct Stated<'a> {
     pub(crate) of: Lifetime<'a>,
@@ -96,6 +117,8 @@ pub(crate) enum Lifetime<'a> {
     Connection,
     /// One period of a schedule.
     Period,
+    /// The largest difference between the wall clocks of two workers, by which a takeover can be later.
+    ClockOffset,
 }
 
 fn stated(scenario: &Scenario) -> Vec<Stated<'_>> {
@@ -110,6 +133,11 @@ fn stated(scenario: &Scenario) -> Vec<Stated<'_>> {
     }
     let period = scenario.worker.iter().filter_map(|worker| worker.every).max();
     all.extend(period.map(|every| Stated { of: Lifetime::Period, length: every.0 }));
+    let offsets = || scenario.worker.iter().map(|worker| wall_offset(scenario, worker));
+    let spread = offsets().max().unwrap_or(0).abs_diff(offsets().min().unwrap_or(0));
+    if spread > 0 && clock_margin(&scenario.lock).is_some() {
+        all.push(Stated { of: Lifetime::ClockOffset, length: Span::from_micros(spread) });
+    }
     all
 }
 

@@ -8,11 +8,12 @@ mod starts;
 use std::sync::Arc;
 
 use document::limits::DELAY_MAX;
-use document::model::{FaultKind, Scenario};
+use document::model::{FaultKind, StoreKind};
 use kernel::Span;
+use scenario::facts::{Write, WriteKind};
 use scenario::{Group, Member, Run};
 
-pub(crate) use self::lengths::{Lengths, Lifetime, RESTART, SERVER_PAUSE_MAX, Stated, untried};
+pub(crate) use self::lengths::{Lengths, Lifetime, RESTART, SERVER_PAUSE_MAX, Stated, clock_margin, untried};
 pub(crate) use self::starts::{Starts, after_events, ends_between_actions};
 use super::new_fault::{Form, NewFault};
 
@@ -74,7 +75,7 @@ pub(crate) fn catalogue(calm: &Run, lengths: &Lengths) -> Vec<Entry> {
         };
         let starts = Arc::new(Starts::of(calm, member.process));
         let entry = |(fault, is_long)| Entry { fault, role, is_long, starts: Arc::clone(&starts) };
-        all.extend(faults_of(scenario, member, lengths).into_iter().map(entry));
+        all.extend(faults_of(calm, member, lengths).into_iter().map(entry));
     }
     let of_server = all.iter().find(|entry| entry.role == Role::Server).or(all.first());
     let Some(starts) = of_server.map(|entry| Arc::clone(&entry.starts)) else { return all };
@@ -88,8 +89,8 @@ pub(crate) fn catalogue(calm: &Run, lengths: &Lengths) -> Vec<Entry> {
 }
 
 /// Returns the faults of one process, each with [`Entry::is_long`].
-fn faults_of(scenario: &Scenario, member: &Member, lengths: &Lengths) -> Vec<(NewFault, bool)> {
-    let (servers, is_worker) = (scenario.lock.nodes(), member.group == Group::Workers);
+fn faults_of(calm: &Run, member: &Member, lengths: &Lengths) -> Vec<(NewFault, bool)> {
+    let (servers, is_worker) = (calm.scenario.lock.nodes(), member.group == Group::Workers);
     let mut all = Vec::new();
     let mut add = |form: Form, length: Option<Span>, is_long: bool| {
         let fault = NewFault::new(form, &member.name, length);
@@ -125,8 +126,32 @@ fn faults_of(scenario: &Scenario, member: &Member, lengths: &Lengths) -> Vec<(Ne
         }
         add(Form::HostFailure, None, true);
         add(Form::Crash, None, true);
+        if let Some(by) = jump_to_earlier_write(calm, member) {
+            add(Form::Jump(by), None, false);
+        }
+    } else if member.group == Group::LockService {
+        add(Form::Crash, Some(RESTART), false);
     } else if member.group == Group::Stores {
         add(Form::Pause, Some(lengths.slow_store), false);
     }
     all
+}
+
+/// Returns the jump with which a worker's write gets the timestamp of the write before it, if a store makes IDs of those.
+fn jump_to_earlier_write(calm: &Run, worker: &Member) -> Option<i64> {
+    let Run { scenario, topology, facts, .. } = calm;
+    let reading = |write: &Write| {
+        let writer = scenario.worker.iter().find(|writer| writer.name == topology.name(write.worker))?;
+        Some(write.sent.as_micros() as i64 + lengths::wall_offset(scenario, writer))
+    };
+    let mut generators = scenario.store.iter().filter(|store| store.kind == StoreKind::IdGenerator);
+    generators.find_map(|store| {
+        let makes_ids = |write: &&Write| {
+            matches!(write.kind, WriteKind::Item { .. }) && topology.name(write.store) == store.name
+        };
+        let writes = facts.writes.iter().filter(makes_ids);
+        let (earlier, own) =
+            writes.clone().zip(writes.skip(1)).find(|(_, own)| own.worker == worker.process)?;
+        Some(reading(earlier)? - reading(own)?)
+    })
 }

@@ -105,6 +105,9 @@ fn in_hold(run: &Run, worker: ProcessId, is_of_server: bool) -> (Vec<u64>, Steps
     let freed = run.facts.lease_of(hold).and_then(|lease| lease.ended).map_or(0, |(at, _)| before(at));
     let mut last = until.max(from).max(freed).max(last_write.map_or(0, |write| after(write.at)));
     if is_of_server {
+        // A server that fails just before the grant never gets its copy.
+        let granted = run.facts.lease_of(hold).map(|lease| before(lease.granted).max(1));
+        points.splice(1..1, granted);
         // The service can also fail while it passes the lock on, so that a successor that polls misses its turn.
         last = beliefs.iter().filter_map(|hold| Some(after(hold.ended?.0))).fold(last, u64::max);
         let next = beliefs.iter().find(|next| next.worker != worker);

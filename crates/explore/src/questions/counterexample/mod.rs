@@ -31,7 +31,7 @@ mod shrink;
 
 use std::sync::Arc;
 
-use document::model::FaultKind;
+use document::model::{At, Fault, FaultKind};
 use document::text::{join_words, length, rounded_length};
 use document::{Document, Problems};
 use kernel::Span;
@@ -39,13 +39,14 @@ use scenario::{Availability, Data, Trial, Unsettled, simulate, topology};
 
 use self::part::{Part, Placed, Space, Task, Tried};
 use self::plan::Plan;
+use self::probing::Flaw;
 pub use self::result::{
     Counterexample, Coverage, Disruption, SearchAnswer, SearchEnd, SearchResult, SearchScope,
 };
 use self::shrink::Shrinking;
 pub(crate) use self::shrink::{rounded_up, roundest};
 use crate::kit::catalogue::{Entry, Role};
-use crate::kit::new_fault::Form;
+use crate::kit::new_fault::{Form, NewFault};
 use crate::kit::runner::Work;
 use crate::kit::survey::Survey;
 use crate::kit::timed_fault::span;
@@ -80,6 +81,21 @@ fn is_single(entry: &Entry) -> bool {
     !is_probed && !is_endless && entry.role != Role::Servers
 }
 
+/// Findings of a search with one fault.
+pub(crate) struct SingleFault {
+    /// The document with a violation that another lock or store could prevent.
+    pub(crate) flaw: Option<Document>,
+    /// The fault of that document, and its start; `None` if it needs none.
+    pub(crate) fault: Option<(NewFault, Span)>,
+    /// True if that violation is a lost grant without damage.
+    pub(crate) loses_only_grant: bool,
+    /// True if a worker can apply its own write twice.
+    pub(crate) repeats_write: bool,
+    /// True if the budget ended before each fault was tried.
+    pub(crate) is_cut_short: bool,
+    pub(crate) work: Work,
+}
+
 /// Search for a [`Counterexample`], which can be interrupted at any time.
 #[derive(Clone, Debug)]
 pub struct CounterexampleSearch {
@@ -96,6 +112,8 @@ pub struct CounterexampleSearch {
     /// Faults to reduce in the next round, and the latest ones that have had their round.
     to_reduce: Option<Shrinking>,
     reduced: Option<Shrinking>,
+    /// The first of the latest faults, before it was reduced.
+    first_fault: Option<NewFault>,
     /// True if a run has shown damage from a repeated write.
     repeats_write: bool,
     /// Number of runs with a violation that is not sought.
@@ -156,6 +174,7 @@ impl CounterexampleSearch {
             takeover: Span::ZERO,
             to_reduce: None,
             reduced: None,
+            first_fault: None,
             repeats_write: false,
             other_violations: 0,
             does_no_work: false,
@@ -213,6 +232,29 @@ impl CounterexampleSearch {
     /// Returns the number of runs with a violation that is not sought.
     pub(crate) const fn other_violations(&self) -> u64 {
         self.other_violations
+    }
+
+    /// Returns the findings of a search with one fault.
+    pub(crate) fn single_fault(self) -> SingleFault {
+        let (result, search) = self.collected();
+        let has_flaw = search.found().is_some_and(|found| found.goal.is_flaw());
+        let flaw = if has_flaw { result.found.map(|found| found.document) } else { None };
+        let scenario = flaw.as_ref().and_then(|document| document.scenario().ok());
+        let loses_only_grant =
+            scenario.is_some_and(|scenario| !Trial::new(&scenario).settle().assessment.is_unsafe);
+        let reduced = |document: &Document| {
+            let fault = document.scenario().ok()?.fault.into_iter().find(Fault::enabled)?;
+            let At::Instant(at) = fault.at() else { return None };
+            Some((NewFault { length: fault.span().map(Span::from), ..search.first_fault.clone()? }, at.0))
+        };
+        SingleFault {
+            fault: flaw.as_ref().and_then(reduced),
+            flaw,
+            loses_only_grant,
+            repeats_write: search.repeats_write,
+            is_cut_short: !has_flaw && result.covered.untried_faults > 0,
+            work: Work { runs: search.spent.runs, steps: search.spent.steps },
+        }
     }
 
     /// Returns the intermediate or final result.
@@ -306,7 +348,8 @@ impl CounterexampleSearch {
                 Task::Single(single) => self.plan.take_back(single),
                 Task::Probe(probing) => {
                     self.repeats_write |= probing.found.repeats_write;
-                    if let Some((document, id, violation)) = probing.found.flaw {
+                    if let Some(Flaw { fault, document, id, violation }) = probing.found.flaw {
+                        self.first_fault = Some(fault);
                         self.to_reduce =
                             Some(Shrinking::new(violation, self.space.sought, document, vec![id]));
                     }
@@ -324,6 +367,8 @@ impl CounterexampleSearch {
                 if self.found().is_none_or(|known| known.goal < violation)
                     && let Ok((document, ids)) = self.space.with_faults(&run.faults)
                 {
+                    self.first_fault =
+                        run.faults.first().map(|(choice, _)| self.space.choices[*choice].fault.clone());
                     self.to_reduce = Some(Shrinking::new(violation, self.space.sought, document, ids));
                 }
             }

@@ -169,7 +169,7 @@ fn violation_in(runs: &Interval, sought: Sought) -> Option<Violation> {
     } else if runs.outcome != Outcome::Harm {
         None
     } else if !runs.is_unsafe() {
-        Some(Violation::LostGrant)
+        (sought == Sought::AnyViolation).then_some(Violation::LostGrant)
     } else if duplicates > 0 && corrupting == 0 && unlocked_accepted == 0 {
         Some(Violation::RepeatedWrite)
     } else {

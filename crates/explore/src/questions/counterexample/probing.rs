@@ -7,6 +7,7 @@ use document::model::FaultKind;
 
 use super::part::Space;
 use crate::HolderFault;
+use crate::kit::new_fault::NewFault;
 use crate::kit::probe::Depth;
 use crate::kit::runner::{Runner, Task, Work};
 use crate::kit::timed_fault::span;
@@ -15,10 +16,18 @@ use crate::kit::violation::Violation;
 /// Findings of the probes.
 #[derive(Clone, Default, Debug)]
 pub(super) struct Probing {
-    /// The document with a fault that shows a flaw, the id of that fault, and its violation.
-    pub(super) flaw: Option<(Document, String, Violation)>,
+    pub(super) flaw: Option<Flaw>,
     /// True if a slow store makes a holder apply its own write twice.
     pub(super) repeats_write: bool,
+}
+
+/// A fault that shows a flaw, and the document that has it under this id.
+#[derive(Clone, Debug)]
+pub(super) struct Flaw {
+    pub(super) fault: NewFault,
+    pub(super) document: Document,
+    pub(super) id: String,
+    pub(super) violation: Violation,
 }
 
 impl Probing {
@@ -42,7 +51,7 @@ impl Probing {
                 }
                 let violation = sought.ask(runner, &|| document.scenario().ok())?;
                 if let Some(violation) = violation.filter(|violation| violation.is_flaw()) {
-                    found.flaw = Some((document, id, violation));
+                    found.flaw = Some(Flaw { fault: probe.entry.fault.clone(), document, id, violation });
                     break;
                 }
             }

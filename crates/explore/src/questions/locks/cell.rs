@@ -109,6 +109,13 @@ impl Cell {
         faults::clause(fault, *role) + &if is_usual { String::new() } else { faults::size(fault) }
     }
 
+    /// If the user's own lock breaks by another fault than the one that every row has in this column, returns that fault as a
+    /// clause: "the holder is cut off from all other hosts for 15 s".
+    pub fn other_fault(&self) -> Option<String> {
+        let Sample { fault, role, is_other_fault, .. } = &self.found.worst;
+        is_other_fault.then(|| faults::clause(fault, *role) + &faults::size(fault))
+    }
+
     /// Returns the time in which nobody works in [`Cell::run`], rounded as `idle`.
     pub(crate) const fn shown_idle(&self) -> Span {
         self.found.worst.badness.idle.length

@@ -89,6 +89,8 @@ pub(super) struct Sample {
     pub(super) at: u64,
     /// True if a worker without an answer sends its write again.
     pub(super) repeats_writes: bool,
+    /// True if the fault is not the one that every row has in this column.
+    pub(super) is_other_fault: bool,
     /// Step at which the run has settled, or at which work that outlasts the scenario ends.
     pub(super) end: u64,
     pub(super) badness: Badness,
@@ -147,7 +149,7 @@ impl Found {
 
 impl Sample {
     fn save(&self) -> Value {
-        let Self { fault, role, at, repeats_writes, end, badness } = self;
+        let Self { fault, role, at, repeats_writes, is_other_fault, end, badness } = self;
         let size = fault.size().unwrap_or_default();
         json!({
             "form": index(&forms(size), &fault.form),
@@ -157,6 +159,7 @@ impl Sample {
             "role": index(&Role::ALL, role),
             "at": at,
             "repeats_writes": repeats_writes,
+            "is_other_fault": is_other_fault,
             "end": end,
             "harm": index(&Harm::ALL, &badness.harm),
             "data": index(&Data::ALL, &badness.data),
@@ -179,6 +182,7 @@ impl Sample {
             role: item(&Role::ALL, &saved["role"])?,
             at: number(&saved["at"])?,
             repeats_writes: saved["repeats_writes"].as_bool()?,
+            is_other_fault: saved["is_other_fault"].as_bool()?,
             end: number(&saved["end"])?,
             badness: Badness {
                 harm: item(&Harm::ALL, &saved["harm"])?,

@@ -5,7 +5,7 @@
 
 use std::sync::Arc;
 
-use document::model::Scenario;
+use document::model::{FaultKind, Scenario};
 use kernel::{SimTime, Span};
 use scenario::Data;
 use serde_json::Value;
@@ -226,7 +226,15 @@ impl Column<'_> {
 
     fn sample(&self, Hit { fault, role, at, judged }: Hit, repeats_writes: bool) -> Sample {
         let end = steps(judged.end.since(SimTime::ZERO));
-        Sample { fault, role, at, repeats_writes, end, badness: Badness::of(&judged, self.scenario) }
+        Sample {
+            fault,
+            role,
+            at,
+            repeats_writes,
+            is_other_fault: false,
+            end,
+            badness: Badness::of(&judged, self.scenario),
+        }
     }
 
     fn add(&mut self, tour: &Tour, visit: &Visit) {
@@ -248,12 +256,25 @@ impl Column<'_> {
 
     /// Adds a run with another fault than those whose idle times the cell has, if it does more harm.
     fn add_if_worse(&mut self, hit: Hit, repeats_writes: bool) {
-        let sample = self.sample(hit, repeats_writes);
+        let is_other_fault = self.row.is_own() && !self.common().iter().any(|entry| is_like(entry, &hit));
+        let sample = Sample { is_other_fault, ..self.sample(hit, repeats_writes) };
         if let Some(found) = &mut self.found
             && sample.badness.harm > found.worst.badness.harm
         {
             found.availability = found.availability.max(sample.badness.availability);
             found.worst = sample;
         }
+    }
+}
+
+/// Returns true if a run has the fault of an entry. A pause and a delay can be shorter.
+fn is_like(entry: &Entry, hit: &Hit) -> bool {
+    let has_any_size = matches!(entry.fault.form.kind(), FaultKind::Pause | FaultKind::Delay);
+    match hit.fault.size() {
+        Some(size) if has_any_size => {
+            let resized = entry.fault.resized(size);
+            (resized.form, &resized.on) == (hit.fault.form, &hit.fault.on) && Some(size) <= entry.fault.size()
+        }
+        _ => entry.fault == hit.fault,
     }
 }

@@ -1,6 +1,6 @@
 //! The part of a document that a data sheet describes: the lock, two clients and their stores.
 
-use document::model::{Client, Host, Lock, Scenario, Takeover, Wait, Worker, time_in};
+use document::model::{Client, Host, Lock, Scenario, Wait, Worker, time_in};
 use document::product::SettingValue;
 use document::text::rounded_length;
 use document::{Chance, Document, Problems, SignedDur, limits};
@@ -8,6 +8,7 @@ use kernel::Span;
 
 use super::edits::without_faults;
 use super::program::Writes;
+use crate::kit::catalogue::clock_margin;
 
 /// Longest time until a lock is free for which the runs fit into a simulation.
 const FREE_AFTER_MAX: Span = Span::from_secs(30 * 3_600);
@@ -180,14 +181,7 @@ impl Configuration {
             Lock::Chubby(cell) => free_after + cell.grace.0,
             Lock::MessageQueue(queue) => free_after + queue.longest_check_delay(free_after),
             // A candidate that compares timestamps also waits for the allowance for clock offsets.
-            Lock::DynamodbItem(item) => free_after + item.clock_margin.0,
-            Lock::Kubernetes(lease) if lease.takeover == Takeover::Timestamp => {
-                free_after + lease.clock_margin.0
-            }
-            Lock::DynamodbLockClient(client) if client.takeover == Takeover::Timestamp => {
-                free_after + client.clock_margin.0
-            }
-            _ => free_after,
+            lock => free_after + clock_margin(lock).unwrap_or_default(),
         }
     }
 

@@ -1,5 +1,5 @@
-//! Runs the [probes](crate::kit::probe) of the verdict for the risk from a pause, so that a sheet misses no pause that
-//! another answer finds.
+//! Runs the [probes](crate::kit::probe) of the verdict for the risk from a pause, and the catalogue's further sizes for the
+//! risk from a clock jump, so that a sheet misses no such fault that another answer finds.
 
 use std::sync::Arc;
 
@@ -9,9 +9,11 @@ use super::Figure;
 use super::experiment::{Experiment, Own, Probe};
 use super::steady::millis;
 use crate::kit::added_fault::without_repeats;
+use crate::kit::catalogue::Entry;
+use crate::kit::new_fault::Form;
 use crate::kit::probe::{self, Depth};
 use crate::kit::runner::{Runner, Task, Work};
-use crate::kit::survey::Survey;
+use crate::kit::survey::{Hit, Survey};
 use crate::kit::timed_fault::span;
 use crate::kit::trial::{changed, with_step};
 use crate::{HolderFault, Search};
@@ -19,6 +21,10 @@ use crate::{HolderFault, Search};
 /// Most work of one probe, and the steps of a figure after which no further probe begins.
 const PROBE: Work = Work::steps(1_000_000);
 const COST_MAX: u64 = 6_000_000;
+/// Number of starts of each jump.
+const JUMP_STARTS: u64 = 4;
+/// [`Probe::target`] with which the clock of the probe's worker jumps forward. The next one sets it back.
+const OWN_CLOCK_FORWARD: u64 = 2;
 
 impl Experiment {
     /// Returns a probe for a pause of a worker in the scenario as it is written; `None` after the last one. `known` is the
@@ -30,11 +36,41 @@ impl Experiment {
         if self.figure != Figure::RiskPause || is_near_least || self.cost > COST_MAX {
             return None;
         }
+        self.survey()?
+            .probes(&[HolderFault::Pause, HolderFault::PauseBeforeSend])
+            .into_iter()
+            .nth(nth as usize)
+    }
+
+    /// Returns the survey of the scenario as it is written, without repeated writes.
+    fn survey(&mut self) -> Option<Survey> {
         let written = &self.variants.as_ref()?.all.first()?.document;
         let patient = changed(written, &without_repeats(&written.scenario().ok()?))?;
         let (survey, work) = Survey::of(&patient, None)?;
         self.count(work);
-        survey.probes(&[HolderFault::Pause, HolderFault::PauseBeforeSend]).into_iter().nth(nth as usize)
+        Some(survey)
+    }
+
+    /// Returns a jump of a worker's clock that does damage, and whose size is not that of a takeover. `known` is the
+    /// smallest jump that has done damage so far.
+    pub(super) fn damaging_jump(&mut self, known: Option<u64>) -> Option<Probe> {
+        let survey = self.survey()?;
+        let body = move |runner: &mut Runner, found: &mut Option<Hit>| {
+            let is_chosen = |entry: &Entry| {
+                let is_smaller = known.is_none_or(|known| entry.fault.size().map(millis) < Some(known));
+                matches!(entry.fault.form, Form::Jump(_))
+                    && entry.role.is_worker()
+                    && !entry.is_long
+                    && is_smaller
+            };
+            *found = survey.damage(runner, &is_chosen, JUMP_STARTS)?.flaw;
+            Ok(())
+        };
+        let Hit { fault, at, judged, .. } = self.finish(Task::new(PROBE, None, Arc::new(body)))?;
+        let worker = self.configuration.scenario.worker.iter().position(|one| one.name == fault.on[0])?;
+        let own = Own { variant: 0, worker, at: span(at).as_micros(), until: judged.end.as_micros() };
+        let target = OWN_CLOCK_FORWARD + u64::from(matches!(fault.form, Form::Jump(..0)));
+        Some(Probe { size: millis(fault.size()?), target, own: Some(own), ..Probe::FIRST })
     }
 
     /// Returns a pause of at most `size` with which a probe does damage.
@@ -62,7 +98,10 @@ impl Experiment {
             });
             Ok(())
         };
-        let mut task = Task::new(PROBE, None, Arc::new(body));
+        self.finish(Task::new(PROBE, None, Arc::new(body)))
+    }
+
+    fn finish<S: Clone + Send>(&mut self, mut task: Task<S>) -> S {
         while !task.advance(u64::MAX) {}
         self.count(task.runner.spent);
         task.found

@@ -126,6 +126,7 @@ impl WorstCase {
             Stage::Covering => self.cover(),
             Stage::OwnRuns => match self.experiment.own_probe(self.round, self.examined_size(), self.worst) {
                 Some(probe) => self.examine(probe).map(|()| Stage::OwnRuns),
+                None if self.experiment.figure == Figure::RiskClockJump => self.probe_jump(),
                 None => self.probe_pause(),
             },
             _ => self.sample(),
@@ -171,6 +172,14 @@ impl WorstCase {
             self.try_fault(pause, false)?;
         }
         Ok(Stage::OwnRuns)
+    }
+
+    /// Tries the jumps of the catalogue, after the last of the own rounds. Returns the next stage.
+    fn probe_jump(&mut self) -> Result<Stage, Stage> {
+        if let Some(jump) = self.experiment.damaging_jump(self.worst.map(|worst| worst.size)) {
+            self.try_fault(jump, false)?;
+        }
+        Ok(Stage::Done)
     }
 
     fn examine(&mut self, probe: Probe) -> Result<(), Stage> {
@@ -386,7 +395,7 @@ impl WorstCase {
             && losing_targets >> experiment.targets() == 0
             && gaps.is_sorted_by(|one, next| one.1 < next.0)
             && worst.is_none_or(|worst| {
-                // A probe can find a longer pause than the figure samples.
+                // A probe can find a larger fault than the figure samples.
                 let is_probed = worst.own.is_some_and(|own| own.until > 0);
                 worst.size <= if is_probed { millis(HORIZON_MAX) } else { experiment.size_max() }
                     && worst.target < experiment.targets()

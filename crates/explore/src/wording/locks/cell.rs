@@ -136,6 +136,7 @@ impl Cell {
             "idle_us": self.bounds_idle().then(|| self.idle.as_micros()),
             "idle_link": self.idle_run.as_ref().map(link),
             "waits_for_server": self.waits_for_server,
+            "other_fault": self.other_fault(),
             "claims": claims::json(&self.claims()),
         })
     }

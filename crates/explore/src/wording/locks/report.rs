@@ -50,10 +50,22 @@ impl LockTable {
 }
 
 impl LockReport<'_> {
-    /// Returns a line for each fault, for each row that has needs or settings, and for each row with cells that fails
-    /// without any fault.
+    /// Returns a line for each cell with [another fault](Cell::other_fault), for each column, for each row that has needs or
+    /// settings, and for each row with cells that fails without any fault.
     pub fn notes(self) -> Vec<String> {
-        [self.setup_notes(), self.faultless_notes()].concat()
+        [self.other_fault_notes(), self.setup_notes(), self.faultless_notes()].concat()
+    }
+
+    fn other_fault_notes(self) -> Vec<String> {
+        let mut notes = Vec::new();
+        for (row, cells) in self.rows() {
+            for cell in cells.iter().flatten() {
+                let Some(fault) = cell.other_fault() else { continue };
+                let (title, column, result) = (row.title(), cell.fault.title(), cell.data_text());
+                notes.push(format!("{title}, {column}: {result} not by the column's fault, but if {fault}."));
+            }
+        }
+        notes
     }
 
     fn setup_notes(self) -> Vec<String> {
@@ -152,7 +164,9 @@ impl LockReport<'_> {
                     continue;
                 };
                 let mark = if cell.is_unsafe() { "**" } else { "" };
-                let mut text = format!("{mark}{}{mark}, {}", cell.data_text(), cell.idle_text());
+                let when =
+                    cell.other_fault().map(|fault| format!(" if {}", escaped(&fault))).unwrap_or_default();
+                let mut text = format!("{mark}{}{mark}{when}, {}", cell.data_text(), cell.idle_text());
                 if let Some(page) = page {
                     let label = format!("{}-{}", row.lock, cell.fault.name());
                     let _ = write!(links, "\n[{label}]: <{page}{}>", cell.link());
