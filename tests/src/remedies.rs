@@ -3,9 +3,9 @@
 use document::Document;
 use explore::{FixSearch, Fixes};
 
-/// Returns the fixes in their final order, without the search for their limits.
+/// Returns the fixes in their final order.
 pub fn listed(document: &Document) -> Fixes {
     let mut search = FixSearch::of(document).unwrap();
-    while !search.advance(1) && !search.has_all_fixes() {}
+    while !search.advance(u64::MAX) {}
     search.result()
 }

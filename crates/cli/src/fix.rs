@@ -113,7 +113,7 @@ fn snippets(fix: &Fix) -> String {
 }
 
 fn table(document: &Document, fixes: &Fixes) -> String {
-    let mut out = paragraph(&fixes.summary()) + "\n";
+    let mut out = paragraph(&fixes.findings()) + "\n";
     for (index, fix) in fixes.fixes.iter().enumerate() {
         out += &item(&format!("{}. ", index + 1), &format!("{} ({})", fix.name, fix.sort_text()));
         for line in [fixes.effect_of(fix), fixes.cost_of(fix), fixes.breaks_of(fix)] {
@@ -130,6 +130,9 @@ fn table(document: &Document, fixes: &Fixes) -> String {
         out += &paragraph(&format!(
             "Takeover after a crash without a change: {takeover}. Renewals per hour: {renewals}."
         ));
+    }
+    for sentence in &fixes.caveats() {
+        out += &paragraph(sentence);
     }
     out += &paragraph(&format!("{} Runs: {}.", fixes.coverage(), count(fixes.runs)));
     out + &paragraph(&fixes.evidence.text())

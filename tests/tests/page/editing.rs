@@ -206,7 +206,8 @@ async fn why_leads_to_the_timeline_and_to_alternatives(page: &Page) {
         .await;
 
     let document = billing();
-    let expected = otherwise(&document, &simulate(&document.scenario().unwrap()));
+    let mut expected = otherwise(&document, &simulate(&document.scenario().unwrap()));
+    expected.retain(|other| other.differs.as_ref().is_none_or(|numbers| !numbers.is_empty()));
     let heads: Vec<String> = expected.iter().map(|other| document::text::capitalised(&other.what)).collect();
     page.click("#open-fixes").await;
     page.wait_for("the alternatives", &heads, async || page.texts("#fixes li b").await).await;

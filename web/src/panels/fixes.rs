@@ -52,6 +52,7 @@ pub(super) fn Fixes() -> impl IntoView {
         <p id="fixes-status" class="hint status" role="status">{status}</p>
         <p id="fixes-said">{move || found.get().summary}</p>
         <ol class="otherwise">{remedies}{other_rows}</ol>
+        <p id="fixes-caveats" class="hint">{move || found.read().caveats.clone()}</p>
         <Show when=move || !found.read().details.is_empty()>
             <button type="button" id="fixes-more" class="chip" aria-expanded=move || is_open.get().to_string()
                 on:click=move |_| is_open.update(|is_open| *is_open = !*is_open)>

@@ -47,8 +47,10 @@ fn a_change_after_which_nobody_works_is_not_offered() {
 
 #[test]
 fn only_a_scenario_without_a_failure_needs_no_fix() {
-    let short = json(&good(&["fix", "lab", "--set", "fault.a-pause.for=100ms", "--json"]));
-    assert_eq!(short["nothing_to_fix"], true);
+    let short = |story| json(&good(&["fix", story, "--set", "fault.a-pause.for=100ms", "--json"]));
+    assert_eq!(short("versioned-row")["nothing_to_fix"], true);
+    // A restart of its only server sets the tokens back.
+    assert_eq!(short("lab")["nothing_to_fix"], false);
     let lost = json(&good(&["fix", "lab", "--json"]));
     assert_eq!((&lost["harm"], &lost["nothing_to_fix"]), (&Value::from(0.0), &Value::Bool(false)));
     assert_eq!(lost["fixes"][0]["repairs"], "lost");

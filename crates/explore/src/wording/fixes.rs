@@ -12,9 +12,9 @@ use super::counterexample::IDEMPOTENT;
 use super::faults;
 use super::strips::percent;
 use crate::kit::catalogue::Role;
-use crate::kit::new_fault::Form;
+use crate::kit::new_fault::{Form, NewFault};
 use crate::kit::survey::Hit;
-use crate::questions::fixes::exposure::Exposure;
+use crate::questions::counterexample::SingleFault;
 use crate::questions::fixes::goal::damage;
 use crate::{AddedFault, Basis, Claim, Cost, FailedRun, Failure, Fix, Fixes, Origin, Varied};
 
@@ -22,6 +22,11 @@ pub(super) const UNCHECKED: &str = "The store would still accept a stale write."
 
 const BUDGET_ENDED: &str = "The budget ended before all other faults were tried.";
 pub(crate) const RESTARTS: &str = "the lock service restarts";
+pub(crate) const NO_FAULT: &str = "no fault occurs";
+
+pub(crate) fn stays_down(server: &str) -> String {
+    format!("{server} is down")
+}
 
 /// Returns the name of a fault: "A's pause".
 pub(crate) fn noun(fault: &Fault) -> String {
@@ -73,14 +78,24 @@ pub(crate) fn example(Hit { fault, role, .. }: &Hit) -> String {
     }
 }
 
-/// Says what a scenario without a failure does not show. `unfound` is the search for another fault, if it found none.
-pub(crate) fn left_out(scenario: &Scenario, run: &Judged, unfound: Option<&Exposure>) -> Option<String> {
+/// Says what a scenario without a failure does not show. `search` has looked for another fault, and `lost_grant` is one
+/// that violates safety without damage.
+pub(crate) fn left_out(
+    scenario: &Scenario,
+    run: &Judged,
+    search: &SingleFault,
+    lost_grant: Option<&NewFault>,
+) -> Option<String> {
     let mut out = Vec::new();
-    if let Some(exposure) = unfound {
-        out.extend(exposure.is_cut_short.then(|| BUDGET_ENDED.to_owned()));
+    if search.flaw.is_none() {
+        if let Some(fault) = lost_grant {
+            let (clause, size) = (faults::clause(fault, Role::Other), faults::size(fault));
+            out.push(format!("If {clause}{size}, the lock service loses a grant."));
+        }
+        out.extend(search.is_cut_short.then(|| BUDGET_ENDED.to_owned()));
         out.extend(faults::not_tried(scenario));
         out.extend(
-            exposure
+            search
                 .repeats_write
                 .then(|| format!("A holder that repeats its own write is left out. {IDEMPOTENT}")),
         );
@@ -138,12 +153,16 @@ impl Fixes {
         }
     }
 
-    /// Says what goes wrong without a change, and if no remedy was found for it.
+    /// Returns [`Fixes::findings`], followed by the [caveats](Fixes::caveats).
     pub fn summary(&self) -> String {
+        std::iter::once(self.findings()).chain(self.caveats()).collect::<Vec<_>>().join(" ")
+    }
+
+    /// Says what goes wrong without a change, and if no remedy was found for it.
+    pub fn findings(&self) -> String {
         let tried = (self.is_over && self.fixes.is_empty() && !self.tried.is_empty() && !self.is_open_ended)
             .then(|| format!("Tried without success: {}.", self.tried.join("; ")));
-        let rest = tried.into_iter().chain(self.caveats());
-        self.lead(true).into_iter().chain(rest).collect::<Vec<_>>().join(" ")
+        self.lead(true).into_iter().chain(tried).collect::<Vec<_>>().join(" ")
     }
 
     /// Returns the sentences about the scenario without a change.
@@ -184,7 +203,11 @@ impl Fixes {
             }
             let is_later = run.condition.is_empty() && self.at_duration.is_none_or(|own| own > run.failure);
             let when = if is_later { " but run for longer" } else { "" };
-            let clause = self.clause(run.failure, &run.judged);
+            let mut clause = self.clause(run.failure, &run.judged);
+            // A search adds its fault beside the user's own run only after a takeover.
+            if run.failure == Failure::Lost && run.condition.is_empty() && self.has_added_fault() {
+                clause += ", and another worker takes over without damage";
+            }
             out.push(
                 match has_details || is_later || !run.condition.is_empty() || !self.assumed.is_empty() {
                     true => format!("{}{when}, {clause}.", capitalised(&self.scope(run))),

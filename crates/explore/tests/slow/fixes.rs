@@ -1,7 +1,8 @@
 //! Changes of built-in scenarios after which a pause does no harm.
 
+use document::remedies::RemedyKind;
 use document::{Document, Dur};
-use explore::{Failure, FixSearch, Fixes, Outcome};
+use explore::{Failure, Fix, FixSearch, Fixes, Outcome};
 use kernel::Span;
 
 fn story(name: &str) -> Document {
@@ -42,13 +43,15 @@ fn redis_needs_a_fence_and_tokens_and_a_longer_lease_only_moves_the_limit() {
 
     let fixes = fixes(&document, "fault.a-pause.at=0s..40s", 7);
     assert_eq!(
-        names(&fixes)[..2],
+        names(&fixes)[..4],
         [
+            "A version check at billing",
+            "A unique key for each item at billing",
+            "A fence at billing, and etcd as the lock service, which issues tokens",
             "A fence at billing, and a counter that serves as the token",
-            "A fence at billing, and etcd as the lock service, which issues tokens"
         ]
     );
-    let (counter, etcd) = (&fixes.fixes[0], &fixes.fixes[1]);
+    let (etcd, counter) = (&fixes.fixes[2], &fixes.fixes[3]);
     let lease = fixes.fixes.iter().find(|fix| fix.name == "A lease of 20 s").unwrap();
     let breaks_on_restart = |fix| fixes.breaks_of(fix).contains("the lock service restarts");
     assert!(breaks_on_restart(counter) && !breaks_on_restart(etcd));
@@ -76,7 +79,8 @@ fn the_answer_does_not_depend_on_the_order_of_the_parts() {
     let mut in_order = search.clone();
     assert!(in_order.advance(u64::MAX));
     let all = in_order.result();
-    assert_eq!(names(&all)[..2], ["A fence at storage", "A lease of 15 s"]);
+    assert_eq!(names(&all)[0], "A fence at storage");
+    assert!(names(&all).contains(&"A lease of 15 s"), "{:?}", names(&all));
 
     while let Some(last) = search.parts().pop() {
         last.advance(1);
@@ -112,7 +116,8 @@ fn an_interrupted_search_claims_only_what_it_has_found() {
     assert_eq!(search.result().runs, 0);
     while !search.has_all_fixes() {
         let fixes = search.result();
-        assert!(fixes.runs <= runs + 1 && fixes.summary().ends_with("The search has not finished."));
+        assert!(fixes.runs <= runs + 1, "{} after {runs}, at {}", fixes.runs, search.progress());
+        assert!(fixes.summary().ends_with("The search has not finished."));
         assert!(!fixes.needs_no_fix() && !fixes.summary().contains("No remedy"));
         assert!(fixes.fixes.iter().all(|fix| !fix.proven && !fixes.is_complete(fix)));
         (runs, found) = (fixes.runs, fixes.fixes.len());
@@ -126,21 +131,26 @@ fn an_interrupted_search_claims_only_what_it_has_found() {
 fn the_limit_of_a_fence_does_not_refer_to_a_fix_without_one() {
     let text = r#"
         version = 1
-        title = "A job outlasts its lease"
+        title = "A pause outlasts the lease"
         duration = "1h"
         lock = { kind = "postgres-row", ttl = "10m" }
         store = [{ name = "mail", kind = "unfenced" }]
+        fault = [{ id = "f", kind = "pause", on = "A", at = "1m", for = "13m" }]
         worker = [
-          { name = "A", client = "shedlock", program = [{ acquire = "job" }, { read = "mail" }, { items = 1, steps = [{ work = "14m" }, { write = "mail" }] }, { release = "job" }] },
+          { name = "A", client = "shedlock", program = [{ acquire = "job" }, { read = "mail" }, { items = 1, steps = [{ work = "8m" }, { write = "mail" }] }, { release = "job" }] },
           { name = "B", extends = "A", start = "12m" },
         ]
     "#;
     let mut search = FixSearch::of(&Document::parse(text).unwrap()).unwrap();
     while !search.advance(u64::MAX) {}
     let found = search.result();
-    let (lease, fence) = (&found.fixes[1], &found.fixes[2]);
+    let of_kind = |kind| found.fixes.iter().find(|fix| fix.remedies[0].kind == kind).unwrap();
+    let (lease, fence) = (of_kind(RemedyKind::LongerLease), of_kind(RemedyKind::Fence));
     assert!(lease.has_unchecked_store && !fence.has_unchecked_store);
-    let mut alone = found.clone();
-    alone.fixes = vec![fence.clone()];
-    assert_eq!(found.lines_of(fence).limit, alone.lines_of(fence).limit);
+    let limit_in = |fixes: &[&Fix]| {
+        let mut list = found.clone();
+        list.fixes = fixes.iter().copied().cloned().collect();
+        list.lines_of(fence).limit
+    };
+    assert_eq!(limit_in(&[lease, fence]), limit_in(&[fence]));
 }

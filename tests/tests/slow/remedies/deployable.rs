@@ -93,7 +93,9 @@ fn a_claim_in_two_steps_gets_the_atomic_one_without_a_new_risk() {
         let fix = &fixes.fixes[place];
         assert!(has(fix, Kind::AtomicClaim), "{at}: {}", fix.name);
         assert_eq!(fixes.failures[fix.repairs].failure, Failure::Stuck);
-        assert!(!fix.still_breaks.is_empty() && fix.still_breaks.iter().all(|run| run.origin != Origin::New));
+        let mut with_claim = fixes.fixes.iter().filter(|fix| has(fix, Kind::AtomicClaim));
+        let adds_no_risk = |fix: &Fix| fix.still_breaks.iter().all(|run| run.origin != Origin::New);
+        assert!(with_claim.all(|fix| fix.other_faults > 0 && adds_no_risk(fix)), "{at}");
     }
 }
 
@@ -125,11 +127,11 @@ fn a_longer_hold_comes_with_a_release_that_checks_the_owner() {
 }
 
 #[test]
-fn a_compare_and_set_that_takes_the_old_write_is_damage_only_if_the_job_fails() {
+fn a_compare_and_set_that_takes_the_old_write_does_no_damage_even_if_the_job_fails() {
     let pause = "[{ id = 'p', kind = 'pause', on = 'A', at = '1.5s', for = '4s' }]";
     let program = "[{ acquire = 'job' }, { read = 'data' }, { items = 3, steps = [{ work = '2s' }, { write = 'data' }] }, { release = 'job' }]";
     for store in ["version column", "If-Match"] {
-        for (reaction, data) in [("restart", Data::Intact), ("stop", Data::Damaged)] {
+        for (reaction, stalls) in [("restart", false), ("stop", true)] {
             let name = if store == "If-Match" { "bucket" } else { "data" };
             let changes = [
                 ("lock.ttl", "4s"),
@@ -145,7 +147,12 @@ fn a_compare_and_set_that_takes_the_old_write_is_damage_only_if_the_job_fails() 
                 .unwrap();
             let run = settled(&document);
             assert!(run.verdict.corrupting > 0 && run.verdict.valid_rejected > 0, "{store}: {run:?}");
-            assert_eq!(run.assessment.data, data, "{store}, {reaction}");
+            assert_eq!(run.assessment.data, Data::Intact, "{store}, {reaction}");
+            assert_eq!(
+                run.assessment.availability == Availability::NoProgress,
+                stalls,
+                "{store}, {reaction}"
+            );
         }
     }
 }

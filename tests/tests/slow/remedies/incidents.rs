@@ -1,10 +1,11 @@
-//! Compares the first three remedies of each incident that a user can repair with its real fix.
-//! `--nocapture` shows the figure.
+//! Finds the real fix among the remedies of each incident that a user can repair.
+//! `UPDATE=1 cargo test --test slow real_fix -- --ignored` rewrites the golden file with their ranks.
 
 use std::collections::BTreeMap;
 
 use document::model::Scenario;
 use document::{Document, Dur};
+use fencepost_tests::golden;
 
 use super::{changed, listed};
 
@@ -67,35 +68,35 @@ fn case(name: &str) -> Document {
     Document::parse(&text).unwrap()
 }
 
-fn real_fix_is_offered(name: &str) -> bool {
+/// Returns the place of the first remedy that changes a key as the real fix did, from 1.
+fn rank_of_real_fix(name: &str) -> Option<usize> {
     let document = case(name);
     let (before, real) = (settings(&document), settings(&document.with_variant("fixed").unwrap()));
-    listed(&document).fixes.iter().take(3).any(|fix| {
+    let place = listed(&document).fixes.iter().position(|fix| {
         settings(&changed(&document, &fix.changes)).iter().any(|(path, offered)| {
-            let agrees = before
+            before
                 .get(path)
                 .zip(real.get(path))
-                .is_some_and(|(before, real)| agree(path, before, real, offered));
-            if agrees {
-                println!("{name}: {path}, {offered} by \"{}\"", fix.name);
-            }
-            agrees
+                .is_some_and(|(before, real)| agree(path, before, real, offered))
         })
-    })
+    });
+    place.map(|place| place + 1)
 }
 
 #[test]
 #[ignore = "slow: `cargo xtask test laws` runs it"]
-fn the_real_fix_is_among_the_first_three_for_85_percent() {
+fn the_real_fix_of_each_incident_has_the_rank_of_the_golden_file() {
     let rows = include_str!("../../../cases/repairs.txt")
         .lines()
         .map(|line| line.split_whitespace().collect::<Vec<_>>());
     let all: Vec<&str> = rows.filter(|row| row.get(1) == Some(&"user")).map(|row| row[0]).collect();
     assert!(all.len() >= 30, "{all:?}");
-    let missed: Vec<&str> = all.iter().copied().filter(|name| !real_fix_is_offered(name)).collect();
-    let offered = all.len() - missed.len();
-    println!("{offered} of {}; missed: {missed:?}", all.len());
-    assert!(100 * offered >= 85 * all.len(), "{missed:?}");
+    let line = |name: &&str| {
+        let rank = rank_of_real_fix(name).map_or_else(|| "not offered".to_owned(), |rank| rank.to_string());
+        format!("{name:34}{rank}\n")
+    };
+    let ranks: String = all.iter().map(line).collect();
+    golden::check("remedy-ranks.txt", &ranks).unwrap_or_else(|difference| panic!("{difference}"));
 }
 
 #[test]

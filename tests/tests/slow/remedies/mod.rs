@@ -6,6 +6,7 @@ mod honesty;
 mod incidents;
 mod laws;
 mod lint;
+mod new_systems;
 mod printed;
 mod products;
 

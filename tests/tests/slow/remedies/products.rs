@@ -36,8 +36,8 @@ fn the_renewals_for_a_hung_worker_get_a_limit() {
 fn a_thread_that_ends_needs_no_shutdown_hook() {
     let fixes = listed(&document("thread-without-release", &[]));
     let kinds: Vec<Kind> = fixes.fixes.iter().map(|fix| fix.remedies[0].kind).collect();
-    assert_eq!(kinds, [Kind::ReleaseAfterWork, Kind::FixedLease]);
-    assert_eq!(fixes.fixes[1].snippets()[0].text, "lock.lock(30000, TimeUnit.MILLISECONDS);");
+    assert_eq!(kinds, [Kind::FixedLease, Kind::ReleaseAfterWork]);
+    assert_eq!(fixes.fixes[0].snippets()[0].text, "lock.lock(30000, TimeUnit.MILLISECONDS);");
 }
 
 #[test]
@@ -60,7 +60,10 @@ fn copies_of_a_worker_stay_alike() {
     }
     let late = document("late-extensions", &[]);
     let fixes = listed(&late).fixes;
-    assert_eq!([0, 1].map(|nth| fixes[nth].remedies[0].kind), [Kind::UniqueKey, Kind::LongerLease]);
+    assert_eq!(
+        [0, 1, 2].map(|nth| fixes[nth].remedies[0].kind),
+        [Kind::Versions, Kind::UniqueKey, Kind::LongerLease]
+    );
     for fix in &fixes {
         let workers = changed(&late, &fix.changes).scenario().unwrap().worker;
         assert_eq!(workers[0].renew, workers[1].renew, "{}", fix.name);

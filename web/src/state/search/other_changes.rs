@@ -1,5 +1,5 @@
 //! The changes that the list of fixes has besides the remedies: those for risky settings, the scenario without each fault,
-//! and with each protection switched.
+//! and with each protection switched, where that has another outcome.
 
 use document::Document;
 use document::lint::Finding;
@@ -14,6 +14,7 @@ use super::task::FixRow;
 pub(super) fn rows(document: &Document, scenario: &Scenario) -> Vec<FixRow> {
     let mut alternatives: Vec<FixRow> = otherwise(document, &simulate(scenario))
         .into_iter()
+        .filter(|other| other.differs.as_ref().is_none_or(|numbers| !numbers.is_empty()))
         .map(|other| alternative(document, other))
         .collect();
     let mut rows = Vec::new();
@@ -59,11 +60,7 @@ fn alternative(document: &Document, other: Counterfactual) -> FixRow {
     let tell = |differs: &Difference| {
         format!("{} {} → {}", differs.number.label(), differs.now.text(), differs.then.text())
     };
-    let numbers = match other.differs.as_deref() {
-        None => String::new(),
-        Some([]) => "same outcome".to_owned(),
-        Some(differs) => differs.iter().map(tell).collect::<Vec<_>>().join("; "),
-    };
+    let numbers = other.differs.iter().flatten().map(tell).collect::<Vec<_>>().join("; ");
     let effect = other.headline.sentence;
     FixRow {
         lines: [effect.clone(), numbers, String::new()],

@@ -96,10 +96,9 @@ impl Search for (FixSearch, Document) {
         self.0.progress()
     }
 
-    /// The list appears when its order is final, so that no row moves to another place.
+    /// The list appears at the end, when its order is final, so that no row moves to another place.
     fn report(&mut self, moment: Moment) -> Option<Report> {
-        let is_ready = moment == Moment::End || (self.0.has_all_fixes() && moment == Moment::First);
-        is_ready.then(|| Report::Fixes(fix_list(&self.1, &self.0.result())))
+        (moment == Moment::End).then(|| Report::Fixes(fix_list(&self.1, &self.0.result())))
     }
 }
 
@@ -202,9 +201,9 @@ fn fix_list(original: &Document, fixes: &Fixes) -> FixList {
             document: document.to_toml(),
         })
     };
-    let lead = std::iter::once(fixes.headline()).chain(fixes.caveats());
     FixList {
-        summary: if fixes.fixes.is_empty() { fixes.summary() } else { lead.collect::<Vec<_>>().join(" ") },
+        summary: if fixes.fixes.is_empty() { fixes.findings() } else { fixes.headline() },
+        caveats: fixes.caveats().join(" "),
         details: [fixes.repeated_writes(), Some(fixes.coverage()), Some(fixes.evidence.text())]
             .into_iter()
             .flatten()

@@ -33,8 +33,6 @@ pub(super) trait Search {
 /// The end of a slice, in relation to the reports.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Moment {
-    /// There has been no report yet.
-    First,
     /// The last report was a short time ago.
     Early,
     Due,
@@ -74,9 +72,8 @@ impl Slices {
         let is_over = advance(&mut *search, slice_ms);
         let report = search.report(match self.reported_ms {
             _ if is_over => Moment::End,
-            None => Moment::First,
             Some(before) if now() - before < self.interval_ms => Moment::Early,
-            Some(_) => Moment::Due,
+            Some(_) | None => Moment::Due,
         });
         if report.is_some() {
             self.reported_ms = Some(now());

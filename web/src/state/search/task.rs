@@ -149,6 +149,8 @@ impl OtherFaults {
 #[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
 pub(crate) struct FixList {
     pub(crate) summary: String,
+    /// Sentences below the list: the assumptions of an import, and what the model leaves out.
+    pub(crate) caveats: String,
     /// Paragraphs behind *More*: the varied values, the repeated writes, and the basis of the product's model.
     pub(crate) details: Vec<String>,
     pub(crate) rows: Vec<FixRow>,

@@ -51,7 +51,12 @@ pub(super) fn fit(kind: RemedyKind, edits: &mut Edits<'_>) -> Result<Fitted, Ref
     if main.is_some() {
         texts.extend(other_keys(edits));
     }
-    texts.extend(named.and_then(|named| named.text(edits.duration.unwrap_or_default())));
+    let own_text = named.and_then(|named| named.text(edits.duration.unwrap_or_default()));
+    // Settings that only accompany renewals do not turn them on.
+    if kind == RemedyKind::Renew && own_text.is_none() {
+        texts.clear();
+    }
+    texts.extend(own_text);
     let non_empty = |text: &'static str| Some(text).filter(|text| !text.is_empty());
     let of_setting = main.filter(|setting| setting.sort == Sort::Setting).map(|setting| setting.called());
     Ok(Fitted {

@@ -17,10 +17,13 @@ pub(super) fn edit(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
         let skips = |client: &Client<'_>| (client.worker.wait == Some(Wait::Skip)).then_some(client.ttl);
         let (most, _) = edits.extremes(&skips)?;
         let period = edits.extremes(&|client| Some(client.worker.every?.0));
-        let has_setting = edits.client().is_some_and(|client| client.named_remedy(kind).is_some());
-        if scenario.lock.is_plain() && (has_setting || period.is_some()) {
-            return hold_at_least(edits, period.map_or(most, |(every, _)| most.min(every.scaled(9, 10))));
+        let most = period.map_or(most, |(every, _)| most.min(every.scaled(9, 10)));
+        let client = edits.client()?;
+        let is_own_schedule = period.is_some() && client.worker.client.is_none();
+        if scenario.lock.is_plain() && (client.named_remedy(kind).is_some() || is_own_schedule) {
+            return hold_at_least(edits, most);
         }
+        // With any other library, the program can wait before it releases the lock.
         hold = edits.longer(Span::ZERO, most)?;
     }
     // A `release` step would acknowledge a message whose work is not done.

@@ -17,6 +17,9 @@ use crate::kit::trial::{changed, scenario_with};
 use crate::wording::fixes::condition;
 use crate::{Basis, Claim, Extent, HarmfulFault, Scope, Statement, Varied, Witness};
 
+/// Most work for each search for the shortest fault.
+pub(super) const EFFORT: Work = Work::runs(1_000);
+
 /// A fix with the documents that its examination needs.
 pub(super) struct Fixed {
     pub(super) fix: Fix,
@@ -27,17 +30,15 @@ pub(super) struct Fixed {
     pub(super) scenario: Scenario,
     /// Fault of that run whose length decides about the failure, if its start can vary.
     timed: Option<TimedFault>,
-    /// Most work for each search for the shortest fault.
-    pub(super) effort: Work,
 }
 
 impl Fixed {
-    pub(super) fn new(subject: &Subject, goal: &Goal, fix: &Fix, effort: Work) -> Option<Self> {
+    pub(super) fn new(subject: &Subject, goal: &Goal, fix: &Fix) -> Option<Self> {
         let (written, repaired) =
             (changed(&subject.document, &fix.changes)?, changed(&goal.document, &fix.changes)?);
         let scenario = repaired.scenario().ok()?;
         let timed = goal.fault.as_ref().and_then(|fault| TimedFault::new(&repaired, fault.id()).ok());
-        Some(Self { fix: fix.clone(), written, repaired, scenario, timed, effort })
+        Some(Self { fix: fix.clone(), written, repaired, scenario, timed })
     }
 
     /// Returns the fix with its limits.
@@ -74,8 +75,7 @@ impl Fixed {
     /// Adds the shortest length of the run's own fault with which the failure is back.
     fn try_longer_fault(&self, runner: &mut Runner, goal: &Goal, fault: &Fault, fix: &mut Fix) -> Step<()> {
         let failure = goal.run.failure;
-        let long =
-            fault.span().unwrap_or_default().0.times(3).max(catalogue::Lengths::of(&self.scenario).long);
+        let long = much_longer(fault, &self.scenario);
         let mut changes = vec![with_length(fault, long)];
         let Some(mut judged) = runner.settled(&|| scenario_with(&self.repaired, &changes))? else {
             return Ok(());
@@ -92,7 +92,7 @@ impl Fixed {
             } else if failure == Failure::Damage && judged.verdict.stale_rejected > 0 {
                 found.failing = search.sweep(runner, steps(start.0), steps(long))?;
             }
-            let most = |runner: &Runner| Work { steps: runner.share(10).steps * 9, ..self.effort };
+            let most = |runner: &Runner| Work { steps: runner.share(10).steps * 9, ..EFFORT };
             if found.failing.is_some() {
                 runner.within(most(runner), |runner| search.run(runner, 0, &mut found))?;
             }
@@ -131,8 +131,13 @@ impl Fixed {
         }
         let claim = claim.about(&goal.run.changes).shown_by([goal.run.changes.as_slice(), &changes].concat());
         if failure.occurs_in(&judged) {
-            fix.still_breaks.extend(self.failed_run(claim, judged));
+            fix.still_breaks.splice(..0, self.failed_run(claim, judged));
         }
         Ok(())
     }
+}
+
+/// Returns a length of a fault that the durations of a repaired scenario do not outlast.
+pub(super) fn much_longer(fault: &Fault, repaired: &Scenario) -> Span {
+    fault.span().unwrap_or_default().0.times(3).max(catalogue::Lengths::of(repaired).long)
 }

@@ -1,15 +1,16 @@
 //! Simulates remedies on a run that went wrong.
 
 use document::lint::{Level, Rule, requires_tokens};
-use document::model::{Fault, Items, Repeat, Scenario, Step as ProgramStep, Store};
-use document::remedies::{Aim, Remedy, RemedyKind, Role, Sort, has_no_token};
+use document::model::{Fault, Items, Repeat, Scenario, Step as ProgramStep, Store, Worker};
+use document::remedies::{Remedy, RemedyKind, Role, has_no_token};
 use document::{Document, ValueChange, limits};
 use kernel::Span;
 use scenario::{Judged, Run, Trial};
 
+use super::breaks::much_longer;
 use super::cost::{cost, measure, without_faults};
 use super::goal::{Goal, Subject, calm_run, damage, is_no_worse, is_shorter, reduces, works_as_before};
-use super::variations::harm;
+use super::variations::{harm, with_length};
 use super::{Failure, Fix, tuned};
 use crate::kit::runner::{Runner, Step, Work};
 use crate::kit::trial::{changed, scenario_with};
@@ -33,15 +34,20 @@ pub(super) struct Tried {
     pub(super) phrase: Option<String>,
     /// True if the run differs, so that a further remedy may complete this one.
     pub(super) has_effect: bool,
-    /// True if it probably helps only because it moves the events of this run, or at the price of a slow takeover.
-    pub(super) is_weak: bool,
-    /// True if it is weak, and most other starts of the fault still have the failure.
-    pub(super) is_by_chance: bool,
-    /// True if the run shows that it undoes the cause, or if it moves a setting toward its default.
-    pub(super) is_likely_cause: bool,
+    pub(super) fails: Fails,
     /// True if the varied values were examined with it.
     pub(super) is_varied: bool,
     pub(super) fix: Option<Fix>,
+}
+
+/// Other runs that a fix does not repair.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct Fails {
+    /// Number of other starts of the fault with the same failure.
+    pub(super) at_other_starts: usize,
+    pub(super) with_longer_fault: bool,
+    /// True if the run without faults has any failure.
+    pub(super) without_faults: bool,
 }
 
 impl Tried {
@@ -50,17 +56,16 @@ impl Tried {
     }
 
     /// Returns the remedy that a set is about: another lock, a check at the store, a lease, or else its first one.
-    pub(super) fn idea(&self) -> RemedyKind {
+    fn idea(&self) -> RemedyKind {
         let of_topic = |topic| self.candidate.kinds.iter().copied().find(|kind| kind.topic() == topic);
         ["service", "store", "lease"].into_iter().find_map(of_topic).unwrap_or(self.candidate.kinds[0])
     }
 
-    pub(super) fn has_keys(&self) -> bool {
-        matches!(self.idea(), RemedyKind::IdempotencyKeys | RemedyKind::UniqueKey)
-    }
-
-    pub(super) fn checks_at_store(&self) -> bool {
-        self.candidate.kinds.iter().any(|kind| kind.topic() == "store")
+    /// Returns true if both are about the same topic. Each check at a store is one of its own, because a store may allow
+    /// only that one.
+    pub(super) fn is_variation_of(&self, other: &Self) -> bool {
+        let (own, others) = (self.idea(), other.idea());
+        if own.topic() == "store" { own == others } else { own.topic() == others.topic() }
     }
 }
 
@@ -73,7 +78,9 @@ impl Candidate {
         let (mut document, mut all) = (document.clone(), Vec::new());
         let needed = self.kinds.iter().flat_map(|kind| kind.needs());
         for (index, kind) in self.kinds.iter().chain(needed).enumerate() {
-            match document.remedy(&document.scenario().ok()?, *kind, duration) {
+            let scenario = document.scenario().ok()?;
+            match document.remedy(&scenario, *kind, duration) {
+                Some(remedy) if index >= self.kinds.len() && spoils_settings(&scenario, &all, &remedy) => {}
                 Some(remedy) => {
                     remedy.apply(&mut document).ok()?;
                     all.push(remedy);
@@ -111,6 +118,13 @@ impl Candidate {
     }
 }
 
+/// Returns true if a library has settings for the remedies so far, but none for a further one that they would come with.
+fn spoils_settings(scenario: &Scenario, remedies: &[Remedy], further: &Remedy) -> bool {
+    scenario.worker.iter().any(|worker| worker.client.is_some())
+        && remedies.iter().all(|remedy| !remedy.texts.is_empty())
+        && further.texts.is_empty()
+}
+
 /// Returns the changes of the remedies, with the last value of each path.
 fn changes_of(remedies: &[Remedy]) -> Vec<ValueChange> {
     let mut changes: Vec<ValueChange> = Vec::new();
@@ -135,8 +149,7 @@ struct Helpful {
     written: Judged,
     removes: bool,
     is_luck: bool,
-    /// Number of other starts that still fail.
-    failing: usize,
+    fails: Fails,
 }
 
 /// A candidate, and the runs on which it is tried.
@@ -169,13 +182,12 @@ impl Attempt<'_> {
             has_effect |= (after.assessment, damage(&after), after.losses)
                 != (before.assessment, damage(before), before.losses);
             let Some(new) = self.helpful(runner, duration, after, best)? else { continue };
-            if best
-                .is_none_or(|best| !best.removes || (new.is_luck, new.failing) < (best.is_luck, best.failing))
-            {
+            let badness = |one: Helpful| (one.is_luck, one.fails.at_other_starts);
+            if best.is_none_or(|best| !best.removes || badness(new) < badness(best)) {
                 best = Some(new);
             }
             if new.removes && !new.is_luck {
-                end = end.min(index + 1 + if new.failing == 0 { 0 } else { FURTHER });
+                end = end.min(index + 1 + if new.fails.at_other_starts == 0 { 0 } else { FURTHER });
             }
         }
         let duration = best.map(|best| best.duration).or(last);
@@ -189,9 +201,7 @@ impl Attempt<'_> {
             candidate: candidate.clone(),
             phrase: last.map(|_| phrase(&remedies)),
             has_effect,
-            is_weak: false,
-            is_by_chance: false,
-            is_likely_cause: false,
+            fails: Fails::default(),
             is_varied: false,
             fix: None,
         };
@@ -220,18 +230,23 @@ impl Attempt<'_> {
             changes,
             remedies,
         };
-        let (first, anomalies) =
-            (&fix.remedies[0], before.verdict.lost_acks + before.verdict.token_regressions);
-        let is_by_chance = best.failing * 2 > goal.other_starts.len();
-        let is_weak = self.is_weak(&fix, is_by_chance);
+        let with_longer_fault = fix.removes && self.fails_with_longer_fault(runner, &fix)?;
         Ok(Tried {
-            is_weak,
-            is_likely_cause: candidate.kinds.len() == 1
-                && (first.is_toward_default || (first.sort == Sort::OtherLock && anomalies > 0)),
-            is_by_chance: is_weak && is_by_chance && fix.removes,
+            fails: Fails { with_longer_fault, ..best.fails },
             fix: (fix.removes || fix.lint_error.is_none()).then_some(fix),
             ..tried
         })
+    }
+
+    /// Returns true if damage is back when the run's own fault lasts longer. Any lock is lost or stuck in a long enough one.
+    fn fails_with_longer_fault(&self, runner: &mut Runner, fix: &Fix) -> Step<bool> {
+        let Goal { run, document, fault, .. } = self.goal;
+        let (Some(fault), Failure::Damage) = (fault, run.failure) else { return Ok(false) };
+        let longer = || {
+            let repaired = changed(document, &fix.changes)?;
+            scenario_with(&repaired, &[with_length(fault, much_longer(fault, &repaired.scenario().ok()?))])
+        };
+        Ok(runner.settled(&longer)?.is_some_and(|run| run.assessment.is_unsafe))
     }
 
     /// Returns the result of one duration, if it helps more than the best one so far and makes nothing worse.
@@ -267,7 +282,7 @@ impl Attempt<'_> {
         let is_as_slow = failure == Failure::Stuck && after.longest_idle > before.longest_idle.scaled(19, 20);
         // A successor can also wait for ever because the programs never release their lock.
         let is_kept =
-            after.programs_finished > 0 && !subject.releases && candidate.kinds != [RemedyKind::Etcd];
+            after.programs_finished > 0 && !subject.releases() && candidate.kinds != [RemedyKind::Etcd];
         // While a partition lasts, a lock without errors may have to wait.
         let must_wait = |fixed: Document| {
             errors(&fixed).len() < errors(&goal.document).len()
@@ -300,13 +315,7 @@ impl Attempt<'_> {
             && works_as_before(&was_calm, &calm)
             && !never_finishes
             && is_no_worse(&was_written, &written);
-        if !works
-            || (removes
-                && matches!(failure, Failure::Damage | Failure::Lost)
-                && duration.is_some()
-                && (after.losses > 0 || subject.scenario.fault.iter().any(is_endless))
-                && outlasts_job(runner, failure, &repaired)?)
-        {
+        if !works || (removes && duration.is_some() && self.needs_end_of_work(runner, &after, &repaired)?) {
             return Ok(None);
         }
         let mut failing = 0;
@@ -323,20 +332,36 @@ impl Attempt<'_> {
             && after.verdict.concurrent_work > Span::ZERO
             && candidate.kinds[0].role() != Role::Correction
             && repaired().is_some_and(|fixed| fixed.store.iter().all(Store::checks_nothing));
-        Ok(Some(Helpful { duration, after, written, removes, is_luck, failing }))
+        let without_faults = calm.losses > 0 || Failure::of(calm.assessment).is_some();
+        let fails = Fails { at_other_starts: failing, without_faults, ..Fails::default() };
+        Ok(Some(Helpful { duration, after, written, removes, is_luck, fails }))
     }
 
-    fn is_weak(&self, fix: &Fix, is_by_chance: bool) -> bool {
-        let (kind, run, goal) =
-            (self.candidate.kinds[0], &self.goal.run, self.subject.scenario.takeover_goal());
-        match kind.aim() {
-            _ if fix.is_luck || Failure::NoProgress.is_in(fix.after.assessment) => true,
-            Aim::Exclusion if fix.cost.takeover > goal.max(self.subject.cost.takeover.times(2)) => true,
-            _ if kind.role() == Role::Correction || kind.topic() == "store" => false,
-            _ if kind.topic() == "lease" => false,
-            Aim::Keep if run.failure == Failure::Damage && fix.after.losses >= run.judged.losses => true,
-            _ => is_by_chance || !fix.removes,
+    /// Returns true if a duration helps only because the programs end: with longer loops, the run fails again. A job that is
+    /// too long for it even without faults is another job, but a leader's loop stands for work without an end.
+    fn needs_end_of_work(
+        &self,
+        runner: &mut Runner,
+        after: &Judged,
+        repaired: &dyn Fn() -> Option<Scenario>,
+    ) -> Step<bool> {
+        let (scenario, failure) = (&self.subject.scenario, self.goal.run.failure);
+        let is_about_holder = matches!(failure, Failure::Damage | Failure::Lost);
+        let longer = || repaired().map(with_longer_loops);
+        let fails = |run: Option<Judged>| {
+            run.is_some_and(|run| {
+                let has_new_damage = run.assessment.is_unsafe && !after.assessment.is_unsafe;
+                has_new_damage || (is_about_holder && failure.occurs_in(&run))
+            })
+        };
+        if scenario.worker.iter().any(is_leader) {
+            return Ok(fails(runner.settle(&longer)?));
         }
+        let has_takeover_ahead = after.losses > 0 || scenario.fault.iter().any(is_endless);
+        Ok(is_about_holder
+            && has_takeover_ahead
+            && fails(runner.settle(&longer)?)
+            && !fails(runner.settle(&|| longer().map(without_faults))?))
     }
 
     /// Returns true if the work resumes after a lost lock. No number shows this if nobody waited for it.
@@ -362,20 +387,19 @@ fn is_endless(fault: &Fault) -> bool {
     fault.enabled() && fault.span().is_none() && !fault.kind().is_instant()
 }
 
-/// Returns true if a fix prevents a failure only because the job ends before the takeover: a longer job has it again, and
-/// only with the faults.
-fn outlasts_job(runner: &mut Runner, failure: Failure, fixed: &dyn Fn() -> Option<Scenario>) -> Step<bool> {
-    let longer = || {
-        let mut scenario = fixed()?;
-        for step in scenario.worker.iter_mut().flat_map(|worker| worker.program.iter_mut().flatten()) {
-            if let ProgramStep::Repeat(Repeat { repeat: times, .. })
-            | ProgramStep::Items(Items { items: times, .. }) = step
-            {
-                *times = (*times * Trial::LONGER as u32).min(limits::REPEAT_MAX);
-            }
+/// Returns true if a program ends with work that repeats under a lock that it has acquired once.
+fn is_leader(worker: &Worker) -> bool {
+    let Some([before @ .., ProgramStep::Repeat(_)]) = worker.program.as_deref() else { return false };
+    before.iter().any(|step| matches!(step, ProgramStep::Acquire(_)))
+}
+
+fn with_longer_loops(mut scenario: Scenario) -> Scenario {
+    for step in scenario.worker.iter_mut().flat_map(|worker| worker.program.iter_mut().flatten()) {
+        if let ProgramStep::Repeat(Repeat { repeat: times, .. })
+        | ProgramStep::Items(Items { items: times, .. }) = step
+        {
+            *times = (*times * Trial::LONGER as u32).min(limits::REPEAT_MAX);
         }
-        Some(scenario)
-    };
-    let fails = |run: Option<Judged>| run.is_some_and(|run| failure.occurs_in(&run));
-    Ok(fails(runner.settle(&longer)?) && !fails(runner.settle(&|| longer().map(without_faults))?))
+    }
+    scenario
 }

@@ -7,6 +7,7 @@ use super::Failure;
 use super::candidate::{Candidate, Tried};
 use super::goal::Goal;
 use super::order::FIRST;
+use super::price::loses_host;
 
 /// Durations of which the first makes room for the second.
 const DURATION_PAIRS: [[Kind; 2]; 4] = [
@@ -20,6 +21,9 @@ const DURATION_PAIRS: [[Kind; 2]; 4] = [
 fn can_repair(kind: Kind, goal: &Goal) -> bool {
     let failure = goal.run.failure;
     let keeps = failure != Failure::Stuck || goal.run.judged.losses > 0;
+    if goal.needs_protection && kind.role() != Role::Protection && kind != Kind::ClaimAtStart {
+        return false;
+    }
     match kind.aim() {
         // These would help only because the assumed fault ends when it does.
         _ if goal.is_open_ended && (kind.role() == Role::Duration || failure != Failure::Damage) => false,
@@ -54,10 +58,15 @@ pub(super) fn singles(index: usize, goal: &Goal) -> Vec<Candidate> {
         Failure::Stuck if applies(&Kind::Renew) => sets.push(vec![Kind::Renew, Kind::ShorterLease]),
         _ => {}
     }
+    // A lost host closes no connection, so its lock ends only when the server's keepalives fail.
+    if goal.run.failure != Failure::Damage && applies(&Kind::ConnectionLock) && loses_host(&scenario) {
+        sets.push(vec![Kind::ConnectionLock, Kind::Keepalives]);
+    }
     let mut all: Vec<_> =
         sets.into_iter().map(|kinds| Candidate { goal: index, kinds, of_lint: None }).collect();
     for fix in goal.document.remedies_of_findings(&scenario) {
         if (!goal.is_open_ended || goal.run.failure == Failure::Damage)
+            && !goal.needs_protection
             && all.iter().all(|known| known.of_lint.as_ref() != Some(&fix))
         {
             all.push(Candidate {

@@ -1,48 +1,49 @@
-//! Looks for a fault that does damage to a scenario whose own faults do none.
+//! Asks `search` for one fault that does damage to a scenario whose own faults do none.
 
-use document::model::Store;
+use document::ValueChange;
+use document::model::FaultKind;
 
-use super::goal::Subject;
-use super::other_faults::{STARTS, is_usual};
+use super::goal::{Subject, failures};
 use super::variations::Range;
-use crate::HolderFault;
-use crate::kit::probe::{Depth, first_damage};
-use crate::kit::runner::{Runner, Step};
-use crate::kit::survey::Survey;
-use crate::kit::timed_fault::span;
+use crate::kit::new_fault::faults_of;
+use crate::kit::violation::Sought;
+use crate::questions::counterexample::SingleFault;
+use crate::wording::fixes::NO_FAULT;
+use crate::{Bounds, CounterexampleSearch};
 
-#[derive(Clone, Default, Debug)]
-pub(crate) struct Exposure {
-    /// The starts of a fault that does damage.
-    pub(super) range: Option<Range>,
-    /// True if a worker can apply its own write twice.
-    pub(crate) repeats_write: bool,
-    /// True if the budget ended before all faults were tried.
-    pub(crate) is_cut_short: bool,
+/// Number of runs for a scenario without any failure.
+const RUNS: u64 = 2_000;
+/// Number of runs for one with a lost lock. They suffice for the probes with a pause.
+const PAUSE_RUNS: u64 = 200;
+
+/// Starts the search. After a lost lock, it tries only pauses. Returns `None` if the document allows no fault.
+pub(super) fn search(subject: &Subject, sought: Sought, steps: u64) -> Option<CounterexampleSearch> {
+    let has_lost_lock = !failures(subject, &subject.written?).is_empty();
+    let bounds = if has_lost_lock {
+        Bounds { faults: 1, kinds: vec![FaultKind::Pause], budget: PAUSE_RUNS }
+    } else {
+        Bounds { faults: 1, budget: RUNS, ..Bounds::default() }
+    };
+    Some(CounterexampleSearch::seeking(&subject.document, bounds, sought).ok()?.with_budget(steps))
 }
 
-/// Runs the probes of the verdict, and then the other faults of `search`.
-pub(super) fn exposure(runner: &mut Runner, subject: &Subject) -> Step<Exposure> {
-    let mut exposure = Exposure::default();
-    if let Some(survey) = Survey::ask(runner, &subject.document)? {
-        let probes = survey.ask_probes(runner, &HolderFault::ALL)?;
-        let mut failing = first_damage(runner, probes.iter(), Depth::QUICK)?;
-        if failing.is_none() && subject.scenario.store.iter().any(Store::checks_nothing) {
-            failing = first_damage(runner, probes.iter(), Depth::FULL)?;
-        }
-        let mut hit = None;
-        if let Some((probe, (at, size))) = failing {
-            // With the shortest fault, even a slightly longer lease would seem to help.
-            hit = survey.hit(runner, &probe.entry, at, survey.lengths.long)?;
-            if hit.is_none() {
-                hit = survey.hit(runner, &probe.entry, at, span(size))?;
-            }
-        }
-        if hit.is_none() {
-            let damage = survey.damage(runner, &is_usual, STARTS)?;
-            (hit, exposure.repeats_write) = (damage.flaw, damage.repeat.is_some());
-        }
-        exposure.range = hit.and_then(|hit| Range::of_added(subject, &hit));
+/// A run that does damage with other faults than those of the document.
+#[derive(Clone, Debug)]
+pub(super) struct Exposure {
+    pub(super) condition: String,
+    pub(super) changes: Vec<ValueChange>,
+    /// All starts of its fault; `None` if it has none.
+    pub(super) range: Option<Range>,
+}
+
+impl Exposure {
+    pub(super) fn of(subject: &Subject, found: &SingleFault) -> Option<Self> {
+        let document = found.flaw.as_ref()?;
+        let Some((fault, at)) = &found.fault else {
+            return Some(Self { condition: NO_FAULT.to_owned(), changes: faults_of(document), range: None });
+        };
+        let range = Range::of_added(subject, fault, *at)?;
+        let start = range.added_start()?;
+        Some(Self { condition: range.condition(start), changes: range.changes(start), range: Some(range) })
     }
-    Ok(Exposure { is_cut_short: runner.is_cut_short, ..exposure })
 }

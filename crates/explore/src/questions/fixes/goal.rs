@@ -1,14 +1,14 @@
 //! Chooses the runs to repair, and compares them with and without a remedy.
 
-use document::model::{Fault, Scenario};
+use document::model::{Fault, Scenario, Step as ProgramStep, visit};
 use document::{Document, ValueChange};
 use kernel::Span;
 use scenario::{Assessment, Data, Judged, Trial};
 
 use super::cost::without_faults;
-use super::variations::{Range, with_length};
-use super::{Cost, FailedRun, Failure, Origin};
-use crate::Claim;
+use super::exposure::Exposure;
+use super::variations::{Range, shares, with_length};
+use super::{Cost, FailedRun, Failure, Origin, Shares};
 use crate::kit::bisect::bisect;
 use crate::kit::outcome::stores_with_work;
 use crate::kit::runner::{Runner, Step, Work};
@@ -25,17 +25,35 @@ pub(super) struct Subject {
     pub(super) is_chosen: bool,
     /// True if the ranges are those of a fault from the catalogue, which could be any longer.
     pub(super) has_added_fault: bool,
+    /// A run with damage that the ranges do not have.
+    pub(super) exposure: Option<Exposure>,
+    /// True if a holder loses its lock as written, and another worker gets it.
+    pub(super) is_taken_over: bool,
     pub(super) at_duration: Option<Assessment>,
     pub(super) written: Option<Judged>,
     pub(super) without_faults: Option<Judged>,
     /// Number of stores that get work in that run.
     pub(super) served: usize,
     pub(super) cost: Cost,
-    /// True if a program releases a lock.
-    pub(super) releases: bool,
 }
 
 impl Subject {
+    /// Returns true if a program releases a lock.
+    pub(super) fn releases(&self) -> bool {
+        let mut releases = false;
+        for steps in
+            self.scenario.worker.iter().flat_map(|worker| [&worker.program, &worker.shutdown]).flatten()
+        {
+            visit(steps, &mut |step| releases |= matches!(step, ProgramStep::Release(_)));
+        }
+        releases
+    }
+
+    /// Returns the outcomes of the varied values without a fix.
+    pub(super) fn shares(&self) -> Option<Shares> {
+        shares(&self.ranges.iter().map(|range| range.before.clone()).collect::<Vec<_>>())
+    }
+
     /// Returns the maximum number of runs for one range.
     pub(super) const fn runs_per_range(&self, has_fix: bool) -> Work {
         Work::runs(match (self.is_chosen, has_fix) {
@@ -68,6 +86,8 @@ pub(super) struct Goal {
     pub(super) other_starts: Vec<Vec<ValueChange>>,
     /// True if the real fault can have been any longer.
     pub(super) is_open_ended: bool,
+    /// True if only a check at the store is wanted, beside the remedies for the user's own run.
+    pub(super) needs_protection: bool,
 }
 
 /// Returns the failures to repair, the most urgent one first. A lost lock next to damage is left out,
@@ -111,6 +131,23 @@ pub(super) fn endless_wait(runner: &mut Runner, subject: &Subject) -> Step<Optio
     goal_of(runner, subject, Failure::Stuck, varied)
 }
 
+/// Returns the goal for a run with other faults than the document's.
+pub(super) fn exposed(runner: &mut Runner, subject: &Subject, exposure: &Exposure) -> Step<Option<Goal>> {
+    let Exposure { condition, changes, range } = exposure.clone();
+    let Some(document) = changed(&subject.document, &changes) else { return Ok(None) };
+    let Some(judged) = runner.settle(&|| document.scenario().ok())? else { return Ok(None) };
+    let run = FailedRun::example(Failure::Damage, condition, changes, judged, Origin::Remains);
+    let has_fault = range.is_some();
+    Ok(Some(Goal {
+        run,
+        document,
+        fault: None,
+        other_starts: Vec::new(),
+        is_open_ended: has_fault,
+        needs_protection: has_fault,
+    }))
+}
+
 /// Returns the goal for one value of a range, or else for the scenario as written.
 fn goal_of(
     runner: &mut Runner,
@@ -124,10 +161,8 @@ fn goal_of(
     let Some(document) = changed(&subject.document, &changes) else { return Ok(None) };
     let judged = if written.is_some() { written } else { runner.settle(&|| document.scenario().ok())? };
     let (Some(judged), Ok(scenario)) = (judged, document.scenario()) else { return Ok(None) };
-    let claim = Claim::example(failure, changes.clone());
     let is_open_ended = subject.is_open_ended() || subject.has_added_fault;
-    let mut run =
-        FailedRun { failure, condition, changes, judged, tolerated: None, origin: Origin::Remains, claim };
+    let mut run = FailedRun::example(failure, condition, changes, judged, Origin::Remains);
     let mut decisive = None;
     for fault in scenario.fault.iter().filter(|fault| fault.enabled()) {
         if let Some(tolerated) = tolerated(runner, &document, fault, failure)? {
@@ -146,7 +181,7 @@ fn goal_of(
     let starts =
         |range: &Range| range.failing(failure, 5).into_iter().map(|step| range.changes(step)).collect();
     let other_starts = subject.ranges.iter().find(is_alike).map_or_else(Vec::new, starts);
-    Ok(Some(Goal { run, document, fault: decisive, other_starts, is_open_ended }))
+    Ok(Some(Goal { run, document, fault: decisive, other_starts, is_open_ended, needs_protection: false }))
 }
 
 /// Returns the settled run of a scenario without its faults, and the number of stores that get work in it.

@@ -1,19 +1,20 @@
 //! Remedies for damage, a lost lock, a stuck lock and a job without progress.
 //!
-//! [`FixSearch`] runs the scenario as written, and then with other starts of its faults. If nothing goes wrong, it looks
-//! for another fault that does damage. It simulates
-//! the entries of the [catalogue](document::remedies) on the runs that went wrong, alone and combined.
-//! Those that help are examined with other starts, with longer faults and with other faults.
+//! [`FixSearch`] runs the scenario as written, and then with other starts of its faults. If no data is damaged, it asks
+//! [`CounterexampleSearch`](crate::CounterexampleSearch) for one fault that does damage. It simulates the
+//! entries of the [catalogue](document::remedies) on the runs that went wrong, alone and combined.
+//! Those that help are examined with other starts, with longer faults and with other faults, and the results decide
+//! their order.
 //!
 //! ```
 //! use document::Document;
 //! use explore::FixSearch;
 //!
-//! let mut document = Document::parse(scenario::story("redis").ok_or("no such story")?.text)?;
+//! let mut document = Document::parse(scenario::story("kleppmann-gc-pause").ok_or("no such story")?.text)?;
 //! let mut search = FixSearch::of(&document)?;
 //! while !search.advance(100) {}
 //! let fix = &search.result().fixes[0];
-//! assert_eq!(fix.name, "A fence at billing, and a counter that serves as the token");
+//! assert_eq!(fix.name, "A fence at storage");
 //! fix.apply(&mut document)?;
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
@@ -22,10 +23,11 @@ mod breaks;
 mod candidate;
 mod choice;
 mod cost;
-pub(crate) mod exposure;
+mod exposure;
 pub(crate) mod goal;
 pub(crate) mod order;
 mod other_faults;
+mod outage;
 mod price;
 mod search;
 mod tuned;
@@ -49,7 +51,7 @@ pub struct Fixes {
     pub before: f64,
     /// Cost without a fix.
     pub cost: Cost,
-    /// Changes that remove the cause come first, then the general protection.
+    /// The best first: by the results of their runs, and then by the size of the change.
     pub fixes: Vec<Fix>,
     /// Number of simulations.
     pub runs: u64,
@@ -134,12 +136,12 @@ pub struct Fix {
 impl Fixes {
     /// If the document's own faults cause no failure, returns the verdict's [warning](Safety::warning) of another one.
     pub fn warning(&self, document: &Document) -> Option<Safety> {
-        let is_added = |run: &FailedRun| run.changes.iter().any(|change| change.path == "fault");
-        if self.needs_no_fix() || self.failures.iter().any(is_added) {
-            Safety::warning(document)
-        } else {
-            None
-        }
+        if self.needs_no_fix() || self.has_added_fault() { Safety::warning(document) } else { None }
+    }
+
+    /// Returns true if one of the failures needs other faults than those of the document.
+    pub(crate) fn has_added_fault(&self) -> bool {
+        self.failures.iter().flat_map(|run| &run.changes).any(|change| change.path == "fault")
     }
 
     /// Returns the claims about the failures and about each fix.
@@ -165,6 +167,7 @@ impl Fixes {
         self.is_over
             && self.before == 0.0
             && self.at_duration.is_none()
+            && self.failures.is_empty()
             && self.written.is_some_and(|run| {
                 run.assessment.unsettled.is_none() && Failure::of(run.assessment).is_none()
             })
@@ -187,17 +190,8 @@ impl Fixes {
             && fix.shares.map_or(self.shares.is_none(), |shares| shares.is_free_of(run.failure))
     }
 
-    /// Returns the worst failure that a fix adds to the repaired run, or makes clearly more frequent in the varied ones. A
-    /// lost lock does not count, because it can be the price of a safe takeover.
     pub(crate) fn new_failure(&self, fix: &Fix) -> Option<Failure> {
-        let before = &self.failures.get(fix.repairs)?.judged;
-        let grows = |failure| {
-            self.shares.zip(fix.shares).is_some_and(|(was, now)| now.of(failure) > was.of(failure) + NOISE)
-        };
-        let is_new = |failure: &Failure| {
-            grows(*failure) || (failure.occurs_in(&fix.after) && !failure.occurs_in(before))
-        };
-        Failure::ALL[..3].iter().copied().find(is_new)
+        fix.new_failure(&self.failures.get(fix.repairs)?.judged, self.shares)
     }
 }
 
@@ -210,8 +204,12 @@ impl Fix {
         self.changes.iter().try_for_each(|change| document.set(&change.path, &change.value))
     }
 
-    /// Returns every setting that the fix changes, as the product takes it.
+    /// Returns every setting that the fix changes, as the product takes it. Returns none if the settings are only a part of
+    /// the fix, because they could do harm without the rest.
     pub fn snippets(&self) -> Vec<Snippet> {
+        if self.remedies.iter().any(|remedy| remedy.texts.is_empty()) {
+            return Vec::new();
+        }
         Snippet::join(&self.remedies.iter().flat_map(|remedy| remedy.texts.clone()).collect::<Vec<_>>())
     }
 
@@ -224,6 +222,23 @@ impl Fix {
     /// does not fit runs with other faults.
     pub(crate) fn needs_operator(&self) -> bool {
         self.sort() == Sort::Operation
+    }
+
+    /// Returns true if a fault defeats the fix other than by a holder's repeated write.
+    fn is_defeated(&self) -> bool {
+        self.still_breaks.iter().any(|run| run.origin != Origin::RepeatedWrite)
+    }
+
+    /// Returns the worst failure that the fix adds to the run `before` it, or makes clearly more frequent in the varied
+    /// ones. A lost lock does not count, because it can be the price of a safe takeover.
+    fn new_failure(&self, before: &Judged, varied: Option<Shares>) -> Option<Failure> {
+        let grows = |failure| {
+            varied.zip(self.shares).is_some_and(|(was, now)| now.of(failure) > was.of(failure) + NOISE)
+        };
+        let is_new = |failure: &Failure| {
+            grows(*failure) || (failure.occurs_in(&self.after) && !failure.occurs_in(before))
+        };
+        Failure::ALL[..3].iter().copied().find(is_new)
     }
 }
 
@@ -271,8 +286,14 @@ pub enum Origin {
 }
 
 impl FailedRun {
-    fn of_damage(condition: String, changes: Vec<ValueChange>, judged: Judged, origin: Origin) -> Self {
-        let (failure, claim) = (Failure::Damage, Claim::example(Failure::Damage, changes.clone()));
+    fn example(
+        failure: Failure,
+        condition: String,
+        changes: Vec<ValueChange>,
+        judged: Judged,
+        origin: Origin,
+    ) -> Self {
+        let claim = Claim::example(failure, changes.clone());
         Self { failure, condition, changes, judged, tolerated: None, origin, claim }
     }
 
@@ -284,6 +305,8 @@ impl FailedRun {
 
 /// Difference between two shares that can be an error of the sampling.
 const NOISE: f64 = 0.05;
+/// The same for damage, as a part of its share. Damage is often much rarer than [`NOISE`].
+const DAMAGE_NOISE: f64 = 0.1;
 
 /// Outcomes of the examined values, as shares from 0 to 1.
 #[derive(Clone, Copy, PartialEq, Debug)]
@@ -308,9 +331,13 @@ impl Shares {
         self.unknown == 0.0 && Failure::ALL.into_iter().filter(counts).all(|other| self.of(other) == 0.0)
     }
 
-    /// Returns true if the worst failure whose share clearly differs has become more frequent. A wait for the lock does not
-    /// outweigh damage that is repaired.
+    /// Returns true if damage has become more frequent, or else the worst failure whose share clearly differs. A wait for
+    /// the lock does not outweigh damage that is repaired.
     fn is_worse_than(&self, before: &Self, repaired: Failure) -> bool {
+        let (damage, damage_before) = (self.of(Failure::Damage), before.of(Failure::Damage));
+        if damage > damage_before * (1.0 + DAMAGE_NOISE) {
+            return true;
+        }
         let counted = &Failure::ALL[..if repaired == Failure::Damage { 2 } else { 4 }];
         let mut growth = counted.iter().map(|failure| self.of(*failure) - before.of(*failure));
         growth.find(|growth| growth.abs() > NOISE).is_some_and(|growth| growth > 0.0)

@@ -1,145 +1,163 @@
-//! Selects the fixes to offer, and puts them in order. The rule knows the roles, aims and topics of the catalogue and the
-//! results of the runs, but no particular remedy.
+//! Puts the fixes in order, and selects those to offer. The rule knows the results of the runs and the size of a change,
+//! but no particular remedy.
 
 use std::sync::Arc;
 
 use document::Document;
-use document::model::{Fault, Scenario};
-use document::remedies::{Aim, RemedyKind, Role, Sort};
+use document::remedies::{RemedyKind, Sort};
 
 use super::candidate::Tried;
-use super::goal::Goal;
-use super::{Failure, Fix};
+use super::goal::{Goal, Subject};
+use super::{Failure, Fix, Origin, Shares};
 use crate::kit::trial::scenario_with;
 
 /// Number of fixes that a reader looks at.
 pub(crate) const FIRST: usize = 3;
-/// Number of fixes after which only corrections, and those that a failure cannot do without, are added.
-const FIXES_MAX: usize = 5;
+/// Number of fixes for the first failure. Each further failure gets its best one.
+const FIXES_MAX: usize = 6;
 
-/// Kind of a fix, the most useful one first.
+/// The sort key. Its fields count in this order, and the least key is the best fix.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
-enum Class {
-    /// A setting that undoes the likely cause, in a scenario without faults.
-    WrongSetting,
-    Correction,
-    LikelyCause,
-    /// Acts on the failure itself, as a check at the store does.
-    Direct,
-    /// Only moves the length of the fault that does damage.
-    Lease,
-    OtherLockWithCheck,
-    OtherLock,
-    /// The same as `Lease`, for another duration or a check by the holder.
-    Timer,
+struct Rank {
+    repairs_no_damage: bool,
+    /// Index of the repaired run. The scenario as written comes first.
+    run: usize,
+    is_no_cure: bool,
+    /// Lint combines changes that the catalogue also has one by one.
+    is_of_lint: bool,
+    remainder: Remainder,
+    adds_risk: bool,
+    defeat: Defeat,
+    sort: Sort,
+    /// The run without faults keeps some failure, such as a lost lock.
+    fails_without_faults: bool,
+    parts: usize,
+    restores_no_default: bool,
+    place_in_catalogue: Option<RemedyKind>,
 }
 
-fn class(one: &Tried, fix: &Fix, goal: &Goal, needs_fault: bool) -> Class {
-    let kinds = &one.candidate.kinds;
-    let is_calm = |scenario: Scenario| !scenario.fault.iter().any(Fault::enabled);
-    if one.is_likely_cause && fix.sort() == Sort::Setting && goal.document.scenario().is_ok_and(is_calm) {
-        return Class::WrongSetting;
+/// Extent to which a failure remains.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+enum Remainder {
+    None,
+    AtOtherStarts,
+    InRun,
+    /// The repaired run avoids it only by its timing.
+    Luck,
+}
+
+/// Result of trying other faults.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+enum Defeat {
+    /// A holder that repeats its own write does not count, as in the other searches.
+    None,
+    /// Another fault defeats the fix, or the budget ended before all were tried.
+    ByOtherFault,
+    /// A store would still accept a stale write.
+    UncheckedStore,
+    ByLongerFault,
+}
+
+/// The tried candidates, and the results without a fix. `shares` are those of the subject.
+pub(super) struct Order<'a> {
+    pub(super) subject: &'a Subject,
+    pub(super) goals: &'a [Arc<Goal>],
+    pub(super) tried: &'a [Tried],
+    pub(super) shares: Option<Shares>,
+}
+
+impl Order<'_> {
+    /// Sorts indices of candidates. Before the limits are known, the other results decide.
+    pub(super) fn sort(&self, indices: &mut Vec<usize>) {
+        kernel::order::by_key(indices, |index| self.rank(&self.tried[*index]));
     }
-    let is_timer = kinds.iter().any(|kind| matches!(kind.aim(), Aim::Keep | Aim::Exclusion));
-    match is_timer && needs_fault && goal.run.failure == Failure::Damage {
-        _ if kinds.iter().all(|kind| kind.role() == Role::Correction) => Class::Correction,
-        _ if one.is_likely_cause => Class::LikelyCause,
-        _ if fix.sort() == Sort::OtherLock && one.checks_at_store() => Class::OtherLockWithCheck,
-        _ if fix.sort() == Sort::OtherLock => Class::OtherLock,
-        true if one.idea().topic() == "lease" => Class::Lease,
-        true => Class::Timer,
-        false => Class::Direct,
-    }
-}
 
-/// Returns the place in the catalogue. A unique key is at its end only because released variants keep their numbers.
-fn place(kind: RemedyKind) -> (RemedyKind, bool) {
-    if kind == RemedyKind::UniqueKey { (RemedyKind::Fence, true) } else { (kind, false) }
-}
-
-/// Returns the indices of the candidates to offer, the best first. `needs_fault` is true if no holder loses its lock without one.
-pub(super) fn ranked(goals: &[Arc<Goal>], tried: &[Tried], needs_fault: bool) -> Vec<usize> {
-    let mut all: Vec<(usize, &Tried, &Fix)> =
-        (0..).zip(tried).filter_map(|(index, one)| Some((index, one, one.fix.as_ref()?))).collect();
-    // The most urgent failure first, then what removes it, whenever the fault starts, then by class and by the catalogue.
-    kernel::order::by_key(&mut all, |(_, one, fix)| {
-        let (goal, kinds) = (&goals[fix.repairs], &one.candidate.kinds);
-        let place = kinds.iter().copied().map(place).max();
-        (
-            one.candidate.of_lint.is_some(),
-            fix.repairs,
-            !fix.removes,
-            one.is_weak,
-            class(one, fix, goal, needs_fault),
-            place,
-            kinds.len(),
-        )
-    });
-    // A set that only reduces a failure is too much to ask for if one of its parts does, or if another fix removes it.
-    let fixes = all.clone();
-    all.retain(|(_, one, fix)| {
-        let (kinds, others) =
-            (&one.candidate.kinds, fixes.iter().filter(|(.., other)| other.repairs == fix.repairs));
-        let is_part = |other: &Tried| matches!(other.candidate.kinds[..], [only] if kinds.contains(&only));
-        fix.removes
-            || kinds.len() == 1
-            || !others.into_iter().any(|(_, other, its)| its.removes || is_part(other))
-    });
-    // One fix of each topic, then other ideas, then the corrections and whatever a failure still needs.
-    let mut chosen: Vec<(usize, &Tried, &Fix)> = Vec::new();
-    for pass in 0..3 {
-        for &(index, one, fix) in &all {
-            let (idea, is_of_lint) = (one.idea(), one.candidate.of_lint.is_some());
-            let mut known = chosen.iter().flat_map(|(_, known, _)| &known.candidate.kinds);
-            let mut removing = chosen.iter().map(|(.., known)| *known).filter(|known| known.removes);
-            let is_wanted = match pass {
-                0 | 1 if chosen.len() >= FIXES_MAX || is_of_lint => false,
-                0 => known.all(|known| known.topic() != idea.topic()),
-                1 => known.all(|known| *known != idea),
-                _ if !fix.removes => false,
-                _ if is_of_lint => removing.all(|known| !includes(&goals[0].document, known, fix)),
-                // Keys also stop a holder's repeated write, so they are listed beside a check of tokens or versions.
-                _ if one.checks_at_store() => chosen.iter().all(|(_, known, its)| {
-                    !(known.checks_at_store() && its.removes && known.has_keys() == one.has_keys())
-                }),
-                _ => {
-                    (one.candidate.kinds.len() == 1 && idea.role() == Role::Correction)
-                        || removing.all(|known| known.repairs != fix.repairs)
-                }
-            };
-            if is_wanted && chosen.iter().all(|(.., known)| known.changes != fix.changes) {
-                chosen.push((index, one, fix));
+    /// Returns the indices of the candidates to offer, the best first.
+    pub(super) fn chosen(&self) -> Vec<usize> {
+        let mut all: Vec<usize> = (0..self.tried.len()).collect();
+        self.sort(&mut all);
+        let mut chosen = Vec::new();
+        for index in all {
+            if self.adds_to(&chosen, &self.tried[index]) {
+                chosen.push(index);
             }
         }
+        chosen
     }
-    // What removes the failure comes before what reduces it, and what depends on timing comes last.
-    kernel::order::by_key(&mut chosen, |(_, one, fix)| {
-        let goal = &goals[fix.repairs];
-        let fits_one_fault = goal.is_open_ended && class(one, fix, goal, needs_fault) == Class::Timer;
-        (fix.is_luck, one.is_by_chance, !fix.removes, fits_one_fault)
-    });
-    // A check at the store that removes it stands above any fix that leaves damage in the varied runs, but only the best one
-    // passes a correction. That one is among the first.
-    let leaves_damage = |fix: &Fix| fix.shares.is_some_and(|shares| shares.of(Failure::Damage) > 0.0);
-    let is_check = |(_, one, fix): &(_, &Tried, &Fix)| one.checks_at_store() && fix.removes && !one.is_weak;
-    for place in 0..chosen.len() {
-        let (.., check) = chosen[place];
-        if !is_check(&chosen[place]) || leaves_damage(check) {
-            continue;
-        }
-        let is_best = !chosen[..place].iter().any(is_check);
-        let is_passed = |(_, one, fix): &(_, &Tried, &Fix)| {
-            let is_correction = class(one, fix, &goals[fix.repairs], needs_fault) <= Class::LikelyCause;
-            fix.repairs == check.repairs && leaves_damage(fix) && (is_best || !is_correction)
+
+    fn rank(&self, one: &Tried) -> Option<Rank> {
+        let fix = one.fix.as_ref()?;
+        let goal = &self.goals[fix.repairs];
+        let run = &goal.run;
+        let needs_no_fault = self.subject.without_faults.is_some_and(|calm| run.failure.occurs_in(&calm));
+        let creates_failure = fix.still_breaks.iter().any(|run| run.origin == Origin::New)
+            || fix.new_failure(&run.judged, self.shares).is_some();
+        let remainder = remainder(one, fix, goal);
+        Some(Rank {
+            repairs_no_damage: run.failure != Failure::Damage,
+            run: fix.repairs,
+            is_no_cure: remainder >= Remainder::InRun,
+            is_of_lint: one.candidate.of_lint.is_some(),
+            remainder,
+            // An operator can take a slow holder for a dead one.
+            adds_risk: creates_failure || fix.lint_error.is_some() || fix.needs_operator(),
+            // A mistake that needs no fault comes before any protection against faults.
+            defeat: if needs_no_fault { Defeat::None } else { defeat(one, fix) },
+            sort: fix.sort(),
+            fails_without_faults: one.fails.without_faults,
+            parts: one.candidate.kinds.len(),
+            restores_no_default: !fix.remedies[0].is_toward_default,
+            place_in_catalogue: one.candidate.kinds.iter().copied().max(),
+        })
+    }
+
+    /// Returns true if a candidate is worth listing after better ones.
+    fn adds_to(&self, chosen: &[usize], one: &Tried) -> bool {
+        let Some(fix) = &one.fix else { return false };
+        let better = || {
+            chosen.iter().filter_map(|index| Some((&self.tried[*index], self.tried[*index].fix.as_ref()?)))
         };
-        if let Some(passed) = chosen[..place].iter().position(is_passed) {
-            chosen[passed..=place].rotate_right(1);
+        if one.candidate.of_lint.is_some() {
+            let is_included =
+                better().any(|(_, other)| other.removes && includes(&self.goals[0].document, other, fix));
+            return fix.removes && !is_included;
         }
+        let for_same_run = better().filter(|(_, other)| other.repairs == fix.repairs).count();
+        let has_room = for_same_run < if fix.repairs == 0 { FIXES_MAX } else { 1 };
+        let is_variation =
+            better().any(|(other, its)| one.is_variation_of(other) || its.changes == fix.changes);
+        // Several changes are too much to ask for if they only reduce the failure.
+        let is_too_much = !fix.removes && one.candidate.kinds.len() > 1 && for_same_run > 0;
+        has_room && !is_variation && !is_too_much
     }
-    if let Some(place) = chosen.iter().position(is_check).filter(|place| *place >= FIRST) {
-        chosen[FIRST - 1..=place].rotate_right(1);
+}
+
+fn remainder(one: &Tried, fix: &Fix, goal: &Goal) -> Remainder {
+    let fails_at_most_starts = one.fails.at_other_starts * 2 > goal.other_starts.len();
+    // An operator repairs one run, and has to act again after each other fault.
+    let is_in_varied_runs =
+        fix.needs_operator() || fix.shares.is_some_and(|shares| shares.of(goal.run.failure) > 0.0);
+    if !fix.removes {
+        Remainder::InRun
+    } else if fix.is_luck || fails_at_most_starts {
+        Remainder::Luck
+    } else if one.fails.at_other_starts > 0 || is_in_varied_runs {
+        Remainder::AtOtherStarts
+    } else {
+        Remainder::None
     }
-    chosen.into_iter().map(|(index, ..)| index).collect()
+}
+
+fn defeat(one: &Tried, fix: &Fix) -> Defeat {
+    if one.fails.with_longer_fault {
+        Defeat::ByLongerFault
+    } else if fix.has_unchecked_store {
+        Defeat::UncheckedStore
+    } else if fix.is_defeated() || fix.other_faults == 0 {
+        Defeat::ByOtherFault
+    } else {
+        Defeat::None
+    }
 }
 
 /// Returns true if `part` changes nothing after `whole`.

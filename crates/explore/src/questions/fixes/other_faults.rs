@@ -2,10 +2,10 @@
 
 use std::sync::Arc;
 
-use document::model::{At, FaultKind, Shape};
+use document::model::{At, FaultKind};
 use kernel::Span;
 
-use super::breaks::Fixed;
+use super::breaks::{EFFORT, Fixed};
 use super::goal::{Goal, Subject};
 use super::{FailedRun, Failure, Fix, Origin};
 use crate::kit::catalogue::{Entry, Role};
@@ -22,25 +22,18 @@ use crate::{Bounds, Claim, HolderFault, Safety, Witness};
 /// Number of faults that are reported for one fix.
 const BREAKS_MAX: usize = 3;
 /// Number of starts of each fault that no probe covers.
-pub(super) const STARTS: u64 = 4;
-/// Number of starts of a server's outage. They reach the instant at which a grant is on its way to the replicas.
-const FAILOVER_STARTS: u64 = 8;
+const STARTS: u64 = 4;
 /// Time after the start of the document's first fault at which a restart joins it.
 const JOINS: Span = Span::from_millis(500);
 const PAUSES: &[HolderFault] = &[HolderFault::Pause, HolderFault::PauseBeforeSend];
 
 /// Returns true for the single faults that `search` tries by default.
-pub(super) fn is_usual(entry: &Entry) -> bool {
+fn is_usual(entry: &Entry) -> bool {
     entry.role != Role::Servers && Bounds::default().kinds.contains(&entry.fault.form.kind())
 }
 
 fn is_restart(entry: &Entry) -> bool {
     (entry.role, entry.fault.form) == (Role::Servers, Form::Crash) && !entry.fault.on.is_empty()
-}
-
-fn is_outage_of_server(entry: &Entry) -> bool {
-    entry.role == Role::Server
-        && matches!(entry.fault.form.kind(), FaultKind::Crash | FaultKind::Partition | FaultKind::Delay)
 }
 
 fn is_jump_of_servers(entry: &Entry) -> bool {
@@ -71,40 +64,23 @@ impl Fixed {
             }
         }
         if fix.still_breaks.len() < BREAKS_MAX {
-            let mut run = self.first_flaw(runner, subject, &survey, &is_restart, STARTS)?;
+            let mut run = self.first_flaw(runner, subject, &survey, &is_restart)?;
             if run.is_none() {
                 run = self.with_restart(runner, subject, &survey)?;
             }
             fix.still_breaks.extend(run);
         }
         if fix.still_breaks.len() < BREAKS_MAX {
-            fix.still_breaks.extend(self.first_flaw(
-                runner,
-                subject,
-                &survey,
-                &is_jump_of_servers,
-                STARTS,
-            )?);
+            fix.still_breaks.extend(self.first_flaw(runner, subject, &survey, &is_jump_of_servers)?);
         }
-        // A repeated write ends the search. It must not hide that a promoted replica can lack a grant or a token.
-        let has_replicas = self.scenario.lock.kind().shape == Shape::PrimaryWithReplicas;
-        if has_replicas && repeat.is_some() && fix.still_breaks.is_empty() {
-            fix.still_breaks.extend(self.first_flaw(
-                runner,
-                subject,
-                &survey,
-                &is_outage_of_server,
-                FAILOVER_STARTS,
-            )?);
+        if !fix.is_defeated() {
+            fix.still_breaks.extend(self.first_flaw(runner, subject, &survey, &is_usual)?);
         }
         if fix.still_breaks.len() < BREAKS_MAX {
             fix.still_breaks.extend(repeat.map(|hit| self.run_of(&hit, Origin::RepeatedWrite)));
         }
-        if fix.still_breaks.is_empty() {
-            fix.still_breaks.extend(self.first_flaw(runner, subject, &survey, &is_usual, STARTS)?);
-        }
         // A sample that the budget has cut short must not read as one in which nothing broke.
-        if !fix.still_breaks.is_empty() || !runner.is_cut_short {
+        if fix.is_defeated() || !runner.is_cut_short {
             fix.other_faults = runner.spent.runs - begun;
         }
         if fix.still_breaks.is_empty() && !runner.is_cut_short {
@@ -115,7 +91,7 @@ impl Fixed {
 
     fn run_of(&self, hit: &Hit, origin: Origin) -> FailedRun {
         let changes = hit.fault.changes(&self.written, span(hit.at));
-        FailedRun::of_damage(example(hit), changes, hit.judged, origin)
+        FailedRun::example(Failure::Damage, example(hit), changes, hit.judged, origin)
     }
 
     fn first_flaw(
@@ -124,14 +100,13 @@ impl Fixed {
         subject: &Subject,
         survey: &Survey,
         is_chosen: &dyn Fn(&Entry) -> bool,
-        starts: u64,
     ) -> Step<Option<FailedRun>> {
-        let Some(hit) = survey.damage(runner, is_chosen, starts)?.flaw else { return Ok(None) };
+        let Some(hit) = survey.damage(runner, is_chosen, STARTS)?.flaw else { return Ok(None) };
         let mut run = self.run_of(&hit, Origin::Remains);
         let is_same =
             |entry: &Entry| (entry.role, entry.fault.form.kind()) == (hit.role, hit.fault.form.kind());
         if let Some(unchanged) = survivor(runner, subject, &run)?
-            && unchanged.damage(runner, &is_same, starts)?.flaw.is_none()
+            && unchanged.damage(runner, &is_same, STARTS)?.flaw.is_none()
             && !runner.is_spent()
         {
             run.origin = Origin::New;
@@ -160,7 +135,13 @@ impl Fixed {
         };
         let judged = runner.settled(&|| scenario_with(&self.written, &changes()))?;
         let Some(judged) = judged.filter(|run| run.assessment.is_unsafe) else { return Ok(None) };
-        let mut run = FailedRun::of_damage(format!("{RESTARTS} as well"), changes(), judged, Origin::Remains);
+        let mut run = FailedRun::example(
+            Failure::Damage,
+            format!("{RESTARTS} as well"),
+            changes(),
+            judged,
+            Origin::Remains,
+        );
         if survivor(runner, subject, &run)?.is_some() {
             run.origin = Origin::New;
         }
@@ -183,7 +164,7 @@ impl Fixed {
         if seen.is_none() && !is_exposed {
             return Ok(None);
         }
-        let most = Work { steps: runner.share(2).steps, ..self.effort };
+        let most = Work { steps: runner.share(2).steps, ..EFFORT };
         let is_least = runner.within(most, |runner| examine(runner, &probes, &mut safety))?;
         if let (Some((probe, (at, size))), Safety::Unknown) = (seen, &safety) {
             // The longest fault is a poor example.

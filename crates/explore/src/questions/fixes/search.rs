@@ -5,22 +5,26 @@ use std::sync::Arc;
 
 use document::product::Evidence;
 use document::{Document, Problems};
-use scenario::{Assessment, Judged, Simulation, simulate, why};
+use scenario::facts::Belief;
+use scenario::{Assessment, Judged, Run, Simulation, simulate, why};
 
 use super::breaks::Fixed;
 use super::candidate::{Attempt, Candidate, Tried};
-use super::cost::cost;
-use super::exposure::{Exposure, exposure};
-use super::goal::{Goal, Subject, calm_run, endless_wait, failures, goal};
-use super::order::FIRST;
+use super::cost::{cost, measure};
+use super::exposure::{self, Exposure};
+use super::goal::{Goal, Subject, calm_run, endless_wait, exposed, failures, goal};
+use super::order::Order;
+use super::outage::blocked_run;
 use super::price::{Price, loses_host};
-use super::variations::{Range, described, harm, shares, varied};
-use super::{Cost, Failure, Fix, Fixes, choice, order};
+use super::variations::{Range, described, harm, varied};
+use super::{Cost, Failure, Fix, Fixes, choice};
 use crate::kit::catalogue::KINDS;
+use crate::kit::new_fault::NewFault;
 use crate::kit::runner::{OVERHEAD, Runner, Step, Task, Work};
 use crate::kit::trial::changed;
+use crate::kit::violation::Sought;
 use crate::wording::{assumed, fixes::left_out};
-use crate::{Search, Strip, Vary};
+use crate::{CounterexampleSearch, Search, Strip, Vary};
 
 /// Search for [`Fixes`], which can be interrupted at any time.
 ///
@@ -31,12 +35,18 @@ pub struct FixSearch {
     subject: Arc<Subject>,
     round: Round,
     parts: Vec<Task<Option<Output>>>,
+    /// Search for a fault that does damage, during its round.
+    exposure: Option<CounterexampleSearch>,
+    /// A fault with which the lock service loses a grant, without damage.
+    lost_grant: Option<NewFault>,
     /// Searches for the takeover without a fix, and then with each listed one.
     prices: Vec<Price>,
     goals: Vec<Arc<Goal>>,
     untried: Vec<Candidate>,
     tried: Vec<Tried>,
-    /// Results of the finished rounds.
+    /// Indices of the candidates to offer, in order.
+    listed: Vec<usize>,
+    /// Results of the finished rounds, without the fixes.
     found: Fixes,
     budget: u64,
     /// True if the caller has set the budget, so that it includes the prices.
@@ -61,7 +71,7 @@ enum Round {
     Shares,
     /// Searches the takeovers.
     Prices,
-    /// Looks for the limits of the fixes.
+    /// Looks for the limits of the fixes, which decide their final order.
     Limits,
     Over,
 }
@@ -71,12 +81,12 @@ type Part = dyn Fn(&mut Runner) -> Step<Output> + Send + Sync + RefUnwindSafe;
 #[derive(Clone, Debug)]
 enum Output {
     Written(Box<Written>),
-    Exposure(Box<Exposure>),
     Strip(usize, Option<Arc<Strip>>),
     Goal(Option<Arc<Goal>>),
     Tried(Box<Tried>),
+    /// With the index of the candidate.
     Varied(usize, Box<Fix>),
-    Fix(usize, Box<Fix>),
+    Examined(usize, Box<Fix>),
 }
 
 /// The first runs of the scenario.
@@ -84,6 +94,7 @@ enum Output {
 struct Written {
     at_duration: Option<Assessment>,
     settled: Option<Judged>,
+    is_taken_over: bool,
     /// The run without faults, and the number of stores that get work in it.
     calm: Option<(Judged, usize)>,
     cost: Option<Cost>,
@@ -119,7 +130,6 @@ impl FixSearch {
         let ranges = vary
             .map_or_else(|| Range::of_faults(&scenario), |vary| Range::of_choice(document, &scenario, vary));
         let (document, is_chosen) = (document.clone(), vary.is_some());
-        let releases = document.get("worker").is_some_and(|workers| workers.contains(" release = "));
         let (at_duration, written, without_faults, cost) = Default::default();
         let subject = Arc::new(Subject {
             document,
@@ -127,22 +137,26 @@ impl FixSearch {
             ranges,
             is_chosen,
             has_added_fault: false,
+            exposure: None,
+            is_taken_over: false,
             at_duration,
             written,
             without_faults,
             served: 0,
             cost,
-            releases,
         });
-        let (parts, prices, goals, untried, tried, found) = Default::default();
+        let (parts, prices, goals, untried, tried, listed, found) = Default::default();
         Ok(Self {
             subject,
             round: Round::New,
             parts,
+            exposure: None,
+            lost_grant: None,
             prices,
             goals,
             untried,
             tried,
+            listed,
             found,
             budget: Self::STEPS_MAX,
             is_budget_strict: false,
@@ -171,13 +185,15 @@ impl FixSearch {
         while self.round != Round::Over
             && self.parts.iter().all(|part| part.is_over)
             && self.prices.iter().all(Price::is_over)
+            && self.exposure.iter_mut().all(|search| search.round().is_empty())
         {
             self.collect();
             self.start_round();
         }
         let tasks = self.parts.iter_mut().filter(|part| !part.is_over).map(|part| part as &mut dyn Search);
         let prices = self.prices.iter_mut().filter(|price| !price.is_over());
-        tasks.chain(prices.map(|price| price as &mut dyn Search)).collect()
+        let faults = self.exposure.iter_mut().flat_map(CounterexampleSearch::round);
+        tasks.chain(prices.map(|price| price as &mut dyn Search)).chain(faults).collect()
     }
 
     /// Returns the finished part of the search, from 0 to 1.
@@ -187,7 +203,10 @@ impl FixSearch {
         match self.round {
             Round::New | Round::Written => 0.0,
             Round::Varied => 0.05 + done / 10.0,
-            Round::Exposure | Round::Exposed | Round::Goals => 0.2,
+            Round::Exposure => {
+                0.15 + self.exposure.as_ref().map_or(1.0, CounterexampleSearch::progress) / 10.0
+            }
+            Round::Exposed | Round::Goals => 0.25,
             Round::Remedies(size) => 0.15 + size as f64 / 10.0,
             Round::Shares => 0.5,
             Round::Prices => 0.55,
@@ -196,20 +215,22 @@ impl FixSearch {
         }
     }
 
-    /// Returns true if the fixes, their costs and their order are final, although their limits can be unknown.
+    /// Returns true if the fixes, their costs and their order are final. Their limits decide the order, so this is the end of
+    /// the search.
     pub fn has_all_fixes(&self) -> bool {
-        self.round >= Round::Limits
+        self.round == Round::Over
     }
 
     /// Returns the intermediate or final result.
     pub fn result(&self) -> Fixes {
         let mut search = self.clone();
         search.collect();
-        if !search.has_all_fixes() {
-            search.rank();
-        }
+        let mut listed =
+            if search.round < Round::Prices { search.order().chosen() } else { search.listed.clone() };
+        search.order().sort(&mut listed);
+        search.found.runs += search.prices.iter().map(|price| price.work().runs).sum::<u64>();
         let Self { subject, goals, tried, found, .. } = search;
-        let shares = shares(&subject.ranges.iter().map(|range| range.before.clone()).collect::<Vec<_>>());
+        let shares = subject.shares();
         // A fix for one failure of a run can remove its other ones, too.
         let is_repaired = |goal: &usize| {
             let run = &goals[*goal].run;
@@ -227,6 +248,7 @@ impl FixSearch {
                 && candidate.of_lint.is_none()
         };
         Fixes {
+            fixes: listed.iter().filter_map(|index| tried[*index].fix.clone()).collect(),
             at_duration: subject.at_duration.and_then(Failure::of),
             cost: subject.cost,
             duration: subject.scenario.duration.0,
@@ -254,6 +276,9 @@ impl FixSearch {
 
     /// Takes over the results of the parts.
     fn collect(&mut self) {
+        if let Some(search) = self.exposure.take() {
+            self.take_exposure(search);
+        }
         let parts = std::mem::take(&mut self.parts).into_iter();
         let results: Vec<_> = parts.map(|part| (part.runner, part.found)).collect();
         let subject = Arc::make_mut(&mut self.subject);
@@ -263,48 +288,66 @@ impl FixSearch {
             self.found.is_cut_short |= runner.is_cut_short && matches!(self.round, Round::Remedies(_));
             match output {
                 Some(Output::Written(written)) => {
-                    let Written { at_duration, settled, calm, cost, flaw } = *written;
+                    let Written { at_duration, settled, is_taken_over, calm, cost, flaw } = *written;
+                    subject.is_taken_over = is_taken_over;
                     (subject.at_duration, subject.written, self.found.flaw) = (at_duration, settled, flaw);
                     subject.without_faults = calm.map(|(run, _)| run);
                     subject.served = calm.map_or(0, |(_, served)| served);
                     subject.cost = cost.unwrap_or_default();
                 }
-                Some(Output::Exposure(exposure)) => {
-                    let unfound = exposure.range.is_none().then_some(&*exposure);
-                    self.found.flaw =
-                        subject.written.and_then(|run| left_out(&subject.scenario, &run, unfound));
-                    self.found.is_cut_short |= unfound.is_some_and(|exposure| exposure.is_cut_short);
-                    if let Some(range) = exposure.range {
-                        (subject.ranges, subject.has_added_fault) = (vec![range], true);
-                    }
-                }
                 Some(Output::Strip(index, strip)) => subject.ranges[index].before = strip,
                 Some(Output::Goal(goal)) => self.goals.extend(goal),
                 Some(Output::Tried(tried)) => self.tried.push(*tried),
                 Some(Output::Varied(index, fix)) => {
-                    let before =
-                        shares(&subject.ranges.iter().map(|range| range.before.clone()).collect::<Vec<_>>());
-                    let is_worse = fix.shares.zip(before).is_some_and(|(after, before)| {
+                    let is_worse = fix.shares.zip(subject.shares()).is_some_and(|(after, before)| {
                         after.is_worse_than(&before, self.goals[fix.repairs].run.failure)
                     });
                     (self.tried[index].fix, self.tried[index].is_varied) =
                         ((!is_worse).then_some(*fix), true);
                 }
-                Some(Output::Fix(index, fix)) => self.found.fixes[index] = *fix,
+                Some(Output::Examined(index, fix)) => self.tried[index].fix = Some(*fix),
                 None => {}
             }
         }
     }
 
-    /// Lists the fixes to offer, and returns the indices of their candidates.
-    fn rank(&mut self) -> Vec<usize> {
-        let ranked = order::ranked(
-            &self.goals,
-            &self.tried,
-            self.subject.without_faults.is_none_or(|calm| calm.losses == 0),
-        );
-        self.found.fixes = ranked.iter().filter_map(|index| self.tried[*index].fix.clone()).collect();
-        ranked
+    /// Takes over the fault that does damage. If nothing else goes wrong, its starts vary instead of the document's faults.
+    fn take_exposure(&mut self, search: CounterexampleSearch) {
+        let found = search.single_fault();
+        self.found.runs += found.work.runs;
+        self.found.steps += found.work.steps;
+        if found.loses_only_grant {
+            // That ends `search`, but another fault can still do damage.
+            self.lost_grant = found.fault.map(|(fault, _)| fault);
+            self.exposure = exposure::search(&self.subject, Sought::Damage, self.left(50));
+            return;
+        }
+        let subject = Arc::make_mut(&mut self.subject);
+        subject.exposure = Exposure::of(subject, &found);
+        if subject.written.is_some_and(|run| !failures(subject, &run).is_empty()) {
+            return;
+        }
+        self.found.flaw = subject
+            .written
+            .and_then(|run| left_out(&subject.scenario, &run, &found, self.lost_grant.as_ref()));
+        self.found.is_cut_short |= found.is_cut_short;
+        if let Some(range) = subject.exposure.as_ref().and_then(|exposure| exposure.range.clone()) {
+            (subject.ranges, subject.has_added_fault, subject.exposure) = (vec![range], true, None);
+        }
+    }
+
+    fn order(&self) -> Order<'_> {
+        Order {
+            subject: &self.subject,
+            goals: &self.goals,
+            tried: &self.tried,
+            shares: self.subject.shares(),
+        }
+    }
+
+    /// Returns the listed fixes, each with the index of its candidate.
+    fn listed_fixes(&self) -> Vec<(usize, Fix)> {
+        self.listed.iter().filter_map(|index| Some((*index, self.tried[*index].fix.clone()?))).collect()
     }
 
     /// Returns the steps of a typical run.
@@ -331,9 +374,10 @@ impl FixSearch {
         self.round = match self.round {
             Round::New => self.run_as_written(),
             Round::Written => self.vary(Round::Varied),
-            Round::Varied if self.lacks_failure() => self.look_for_exposure(),
+            Round::Varied => self.look_for_exposure(),
+            Round::Exposure if self.exposure.is_some() => Round::Exposure,
             Round::Exposure => self.vary(Round::Exposed),
-            Round::Varied | Round::Exposed => self.choose_goals(),
+            Round::Exposed => self.choose_goals(),
             Round::Goals => self.plan(1),
             Round::Remedies(size) if !self.untried.is_empty() => self.try_remedies(size),
             Round::Remedies(size @ (1 | 2)) => self.plan(size + 1),
@@ -349,12 +393,14 @@ impl FixSearch {
             let scenario = || Some(subject.scenario.clone());
             let at_duration = runner.judge(&scenario)?.map(|run| run.assessment);
             let (settled, calm) = (runner.settle(&scenario)?, calm_run(runner, &scenario)?);
+            let is_taken_over = settled.is_some_and(|run| Failure::of(run.assessment) == Some(Failure::Lost))
+                && measure(runner, &scenario, changes_of_holder)?.is_some_and(|[changes, _]| changes > 0);
             let flaw = runner.ask(&|| {
                 let run = at_duration.filter(|own| own.is_unsafe).map(|_| simulate(&subject.scenario))?;
                 Some((why::flaw(&run)?, Work::of_run(run.inputs_taken)))
             })?;
             let cost = cost(runner, &scenario)?;
-            Ok(Output::Written(Box::new(Written { at_duration, settled, calm, cost, flaw })))
+            Ok(Output::Written(Box::new(Written { at_duration, settled, is_taken_over, calm, cost, flaw })))
         };
         self.add(u64::MAX, Arc::new(part));
         Round::Written
@@ -383,19 +429,24 @@ impl FixSearch {
         round
     }
 
-    /// Returns true if all runs so far have settled without a failure, and the scenario stands for no worse incident.
-    fn lacks_failure(&self) -> bool {
-        let subject = &self.subject;
-        let is_clean = |run: Judged| run.assessment.unsettled.is_none() && failures(subject, &run).is_empty();
-        subject.written.is_some_and(is_clean)
-            && !subject.is_open_ended()
-            && subject.scenario.warning_of_import().is_none()
-    }
-
+    /// Starts the search for a fault that does damage if all runs so far have settled, with no worse failure than a lock that
+    /// another worker takes over.
     fn look_for_exposure(&mut self) -> Round {
-        let subject = self.subject.clone();
-        let part = move |runner: &mut Runner| Ok(Output::Exposure(Box::new(exposure(runner, &subject)?)));
-        self.add(self.left(50), Arc::new(part));
+        let subject = &self.subject;
+        let Some(written) = subject.written.filter(|run| run.assessment.unsettled.is_none()) else {
+            return self.choose_goals();
+        };
+        let is_wanted = match failures(subject, &written)[..] {
+            // The scenario can stand for a worse incident.
+            [] => !subject.is_open_ended() && subject.scenario.warning_of_import().is_none(),
+            [Failure::Lost] => {
+                (subject.is_taken_over || written.losses == 0) && !subject.scenario.store.is_empty()
+            }
+            _ => false,
+        };
+        if is_wanted {
+            self.exposure = exposure::search(subject, Sought::AnyViolation, self.left(50));
+        }
         Round::Exposure
     }
 
@@ -414,6 +465,13 @@ impl FixSearch {
             let subject = self.subject.clone();
             let task =
                 move |runner: &mut Runner| Ok(Output::Goal(endless_wait(runner, &subject)?.map(Arc::new)));
+            self.add(self.left(100) / 20, Arc::new(task));
+        }
+        if let Some(exposure) = self.subject.exposure.clone() {
+            let subject = self.subject.clone();
+            let task = move |runner: &mut Runner| {
+                Ok(Output::Goal(exposed(runner, &subject, &exposure)?.map(Arc::new)))
+            };
             self.add(self.left(100) / 20, Arc::new(task));
         }
         Round::Goals
@@ -453,27 +511,27 @@ impl FixSearch {
 
     /// Returns the steps for one of the listed fixes.
     fn budget_of_fix(&self) -> u64 {
-        (self.left(100) / self.found.fixes.len().max(1) as u64).min(self.budget / 8)
+        (self.left(100) / self.listed.len().max(1) as u64).min(self.budget / 8)
     }
 
-    /// Returns the steps for the limits of one of the first fixes. Each further one gets a quarter of that.
+    /// Returns the steps for the limits of one of the listed fixes.
     fn budget_of_limits(&self) -> u64 {
-        let count = self.found.fixes.len();
-        let first = if self.subject.is_chosen { count } else { count.min(FIRST) };
-        let quarters = (4 * first + (count - first)).max(1) as u64;
-        (self.left(100) / quarters * 4).min(self.budget / 5)
+        (self.left(100) / self.listed.len().max(1) as u64).min(self.budget / 5)
     }
 
     /// Varies the faults with each listed fix. One that makes those runs worse is dropped, so that another one moves up.
     fn vary_with_fixes(&mut self) -> Round {
-        let ranked = self.rank();
-        for (index, fix) in ranked.into_iter().zip(self.found.fixes.clone()) {
+        self.listed = self.order().chosen();
+        for (index, fix) in self.listed_fixes() {
             if self.tried[index].is_varied {
                 continue;
             }
             let (subject, failure) = (self.subject.clone(), self.goals[fix.repairs].run.failure);
             let part = move |runner: &mut Runner| {
-                Ok(Output::Varied(index, Box::new(varied(runner, &subject, failure, &fix)?)))
+                let blocked = blocked_run(runner, &subject, &fix)?;
+                let mut fix = varied(runner, &subject, failure, &fix)?;
+                fix.still_breaks.extend(blocked);
+                Ok(Output::Varied(index, Box::new(fix)))
             };
             self.add(self.budget_of_fix() / 2, Arc::new(part));
         }
@@ -482,10 +540,10 @@ impl FixSearch {
 
     fn start_prices(&mut self) -> Round {
         let document = &self.subject.document;
-        let share = self.left(100) / 2 / (self.found.fixes.len() as u64 + 1);
+        let share = self.left(100) / 2 / (self.listed.len() as u64 + 1);
         let budget = if self.is_budget_strict { share } else { u64::MAX };
         self.prices.push(Price::new(Some(document), budget));
-        for fix in &self.found.fixes {
+        for (_, fix) in self.listed_fixes() {
             // A data sheet leaves out the fault that stands for the operator.
             let fixed = if fix.needs_operator() { None } else { changed(document, &fix.changes) };
             self.prices.push(Price::new(fixed.as_ref(), budget));
@@ -497,10 +555,14 @@ impl FixSearch {
     fn take_prices(&mut self) {
         let subject = Arc::make_mut(&mut self.subject);
         let loses_host = loses_host(&subject.scenario);
-        let of_fixes = self.found.fixes.iter_mut().map(|fix| &mut fix.cost);
-        let costs = std::iter::once(&mut subject.cost).chain(of_fixes);
-        for (cost, price) in costs.zip(std::mem::take(&mut self.prices)) {
-            *cost = price.applied_to(*cost, loses_host);
+        let prices = std::mem::take(&mut self.prices);
+        subject.cost = prices[0].applied_to(subject.cost, loses_host);
+        for (index, price) in self.listed.iter().zip(&prices[1..]) {
+            if let Some(fix) = &mut self.tried[*index].fix {
+                fix.cost = price.applied_to(fix.cost, loses_host);
+            }
+        }
+        for price in prices {
             self.found.runs += price.work().runs;
             self.found.steps += price.work().steps;
         }
@@ -511,17 +573,26 @@ impl FixSearch {
         let without_prices = self.budget_of_limits();
         self.take_prices();
         let budget = if self.is_budget_strict { self.budget_of_limits() } else { without_prices };
-        for (place, fix) in self.found.fixes.clone().into_iter().enumerate() {
+        for (index, fix) in self.listed_fixes() {
             let (subject, goal) = (self.subject.clone(), self.goals[fix.repairs].clone());
-            let is_prominent = place < FIRST || subject.is_chosen;
-            let (effort, budget) =
-                if is_prominent { (Work::runs(1_000), budget) } else { (Work::runs(100), budget / 4) };
-            let Some(fixed) = Fixed::new(&subject, &goal, &fix, effort) else { continue };
+            let Some(fixed) = Fixed::new(&subject, &goal, &fix) else { continue };
             let part = move |runner: &mut Runner| {
-                Ok(Output::Fix(place, Box::new(fixed.examine(runner, &subject, &goal)?)))
+                Ok(Output::Examined(index, Box::new(fixed.examine(runner, &subject, &goal)?)))
             };
             self.add(budget, Arc::new(part));
         }
         Round::Limits
     }
+}
+
+/// Returns the number of times that a lock passes to another worker.
+fn changes_of_holder(run: &Run) -> [u64; 2] {
+    let holds = &run.facts.beliefs;
+    let passes_on = |(nth, hold): &(usize, &Belief)| {
+        holds[nth + 1..]
+            .iter()
+            .find(|next| next.lock == hold.lock)
+            .is_some_and(|next| next.worker != hold.worker)
+    };
+    [holds.iter().enumerate().filter(passes_on).count() as u64, 0]
 }

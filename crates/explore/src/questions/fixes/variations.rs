@@ -10,11 +10,10 @@ use kernel::Span;
 use super::goal::Subject;
 use super::{Failure, Fix, Shares};
 use crate::kit::catalogue::Role;
-use crate::kit::new_fault::faults_of;
+use crate::kit::new_fault::{NewFault, faults_of};
 use crate::kit::outcome::violates_safety;
 use crate::kit::runner::{Runner, Step, Work};
-use crate::kit::survey::Hit;
-use crate::kit::timed_fault::{TimedFault, span};
+use crate::kit::timed_fault::{TimedFault, span, steps};
 use crate::kit::trial::{change, changed};
 use crate::wording::faults;
 use crate::wording::fixes::noun;
@@ -33,8 +32,17 @@ pub(super) struct Range {
     pub(super) length: Option<Span>,
     /// Outcomes without a fix.
     pub(super) before: Option<Arc<Strip>>,
-    /// For a fault that the document lacks: a run in which it does damage, and the changes that add it.
-    added: Option<(Hit, Vec<ValueChange>)>,
+    added: Option<Added>,
+}
+
+/// A fault that the document lacks.
+#[derive(Clone, Debug)]
+struct Added {
+    fault: NewFault,
+    /// A start with which it does damage, in steps.
+    start: u64,
+    /// Changes that replace the document's faults by it.
+    changes: Vec<ValueChange>,
 }
 
 pub(super) fn with_length(fault: &Fault, length: Span) -> ValueChange {
@@ -90,16 +98,22 @@ impl Range {
     }
 
     /// Returns all starts of a fault that replaces those of the document.
-    pub(super) fn of_added(subject: &Subject, hit: &Hit) -> Option<Self> {
-        let (document, _) = hit.fault.alone_in(&subject.document, span(hit.at))?;
+    pub(super) fn of_added(subject: &Subject, fault: &NewFault, at: Span) -> Option<Self> {
+        let (document, _) = fault.alone_in(&subject.document, at)?;
         let range = Self::of_faults(&document.scenario().ok()?).pop()?;
-        Some(Self { added: Some((hit.clone(), faults_of(&document))), ..range })
+        let added = Added { fault: fault.clone(), start: steps(at), changes: faults_of(&document) };
+        Some(Self { added: Some(added), ..range })
+    }
+
+    /// Returns the start with which an added fault is known to do damage.
+    pub(super) fn added_start(&self) -> Option<u64> {
+        self.added.as_ref().map(|added| added.start)
     }
 
     /// Returns the changes that all values share.
     fn setup(&self) -> Vec<ValueChange> {
         let length = self.fault.as_ref().zip(self.length).map(|(fault, length)| with_length(fault, length));
-        self.added.iter().flat_map(|(_, changes)| changes).cloned().chain(length).collect()
+        self.added.iter().flat_map(|added| &added.changes).cloned().chain(length).collect()
     }
 
     /// Returns the search, which begins with these values.
@@ -123,7 +137,7 @@ impl Range {
     /// Describes one value: "A's pause starts at 4 s".
     pub(super) fn condition(&self, step: u64) -> String {
         let value = length(span(step));
-        if let Some((Hit { fault, .. }, _)) = &self.added {
+        if let Some(Added { fault, .. }) = &self.added {
             // The holder can be another worker at this start, so the clause has the target's name.
             return format!("{} at {value}{}", faults::clause(fault, Role::Other), faults::size(fault));
         }
@@ -148,8 +162,7 @@ impl Range {
         let intervals = self.before.iter().flat_map(|strip| strip.intervals());
         let failing = intervals.filter(|interval| interval.proven && has(interval, failure));
         let steps: Vec<u64> = failing.map(Interval::middle).collect();
-        let known =
-            if failure == Failure::Damage { self.added.as_ref().map(|(hit, _)| hit.at) } else { None };
+        let known = if failure == Failure::Damage { self.added_start() } else { None };
         let spread = steps.iter().copied().step_by(steps.len().div_ceil(count).max(1));
         known.into_iter().chain(spread).take(count).collect()
     }
