@@ -15,9 +15,11 @@ impl Document {
     pub fn add_fault(&mut self, kind: FaultKind, on: &str, at: Dur, span: Dur) -> Result<String, Problem> {
         let host = self.host_of(on);
         let mut fault = Table::default();
+        // `str::to_lowercase` would add Unicode's tables for a final sigma to the download.
+        let target: String = on.chars().flat_map(char::to_lowercase).collect();
         let id = self.unused_fault_id(&match kind {
             FaultKind::Failover => kind.name().to_owned(),
-            _ => format!("{}-{}", on.to_lowercase(), kind.name()),
+            _ => format!("{target}-{}", kind.name()),
         });
         let text = |text: &str| Value::String(text.to_owned());
         fault.insert("id", text(&id));

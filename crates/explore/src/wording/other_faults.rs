@@ -83,7 +83,7 @@ fn singles_text(Singles { judged, unsettled, untried }: Singles, kinds: &[FaultK
 
 impl BreakingRun {
     fn summary(&self) -> String {
-        let kind = |fault: &Fault| fault.kind().text().title.to_lowercase();
+        let kind = |fault: &Fault| fault.kind().text().title.to_ascii_lowercase();
         let subject = match &self.difference {
             Difference::OnlyFault(fault) => format!("A {}{}", kind(fault), size(fault)),
             Difference::Start(_, at) => format!("A start at {}", length(*at)),

@@ -143,7 +143,7 @@ pub(super) fn fault_name(topology: &Topology, facts: &Facts, id: FaultId) -> Phr
         // A role such as "the leader" is no name.
         Some(noun) if topology.process(owner).is_some() && !details.is_assumed => Phrase::of(owner, noun),
         Some(noun) => Phrase::words(details.fill(&format!("the {noun}"))),
-        None => Phrase::words(details.fill(&format!("the {}", words.title.to_lowercase()))),
+        None => Phrase::words(details.fill(&format!("the {}", words.title.to_ascii_lowercase()))),
     };
     let is_named_by_owner = name.begins_with(owner);
     let is_alike = |other: &PlannedFault| {

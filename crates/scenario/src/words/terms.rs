@@ -216,7 +216,7 @@ pub(super) fn by_service(lock: &Lock, rest: &str) -> Phrase {
     if is_name {
         Phrase::by(subject, rest)
     } else {
-        Phrase::words(format!("{} {rest}", subject.to_lowercase()))
+        Phrase::words(format!("{} {rest}", subject.to_ascii_lowercase()))
     }
 }
 

@@ -329,7 +329,11 @@ impl<'a> Line<'a> {
             nouns.push(if is_of_links || (has_namesake && speaker.is_none() && targets.len() == 1) {
                 fault_name(topology, facts, block.fault).to_string()
             } else if targets.len() > 1 {
-                format!("the {} on {}", fault.kind.text().title.to_lowercase(), join_words(&targets, "and"))
+                format!(
+                    "the {} on {}",
+                    fault.kind.text().title.to_ascii_lowercase(),
+                    join_words(&targets, "and")
+                )
             } else if speaker == Some(&targets[0]) {
                 fault.details.fill(&fault.kind.text().noun.replace("{on's}", "its"))
             } else {

@@ -37,5 +37,5 @@ fn assumed_values(scenario: &Scenario, tuner: &str) -> String {
         .as_ref()
         .map_or_else(|| "The import found no cause".to_owned(), |logged| format!("The log shows {logged}"));
     let rest = if has_settings { "and the settings are" } else { "is" };
-    format!("{logged}; the {}{least} {rest} assumed.{advice}", noun.to_lowercase())
+    format!("{logged}; the {}{least} {rest} assumed.{advice}", noun.to_ascii_lowercase())
 }

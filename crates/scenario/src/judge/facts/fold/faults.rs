@@ -65,12 +65,16 @@ impl Fold<'_> {
             return (!others.any(FaultKind::stops_processes)).then_some(IncidentKind::Woke);
         }
         if ended == FaultKind::Restore {
-            self.restored.insert(process);
+            self.restored.insert(process, ());
         }
         if others.any(FaultKind::is_crash) {
             return None;
         }
-        Some(if self.restored.remove(&process) { IncidentKind::Restored } else { IncidentKind::Restarted })
+        Some(if self.restored.remove(&process).is_some() {
+            IncidentKind::Restored
+        } else {
+            IncidentKind::Restarted
+        })
     }
 
     pub(super) fn process_crashed(&mut self, id: RecordId, at: SimTime, process: ProcessId) {
@@ -79,10 +83,10 @@ impl Fold<'_> {
         let worker = self.topology.lock_owner(process);
         if process != worker && !self.is_crashed(worker, at) {
             // The worker still believes in its locks, or waits for them.
-            self.without_sidecar.insert(worker);
+            self.without_sidecar.insert(worker, ());
             return;
         }
-        let knew_nothing = self.without_sidecar.remove(&worker);
+        let knew_nothing = self.without_sidecar.remove(&worker).is_some();
         if process == worker && self.topology.sidecar_of(worker).is_some() && !knew_nothing {
             return; // The sidecar still holds its locks.
         }
@@ -105,7 +109,7 @@ impl Fold<'_> {
             SidecarRequest::StopActing => Loss::StopTime,
             SidecarRequest::Acquire | SidecarRequest::Put(..) => return,
         };
-        if self.without_sidecar.contains(&record.process) {
+        if self.without_sidecar.contains_key(&record.process) {
             self.beliefs_end(id, record.at, record.process, loss);
         }
     }

@@ -12,8 +12,6 @@ mod store_waits;
 mod stores;
 mod work;
 
-use std::collections::BTreeSet;
-
 use ::locks::{GrantId, Key};
 use ::stores::Op;
 use document::model::Lock;
@@ -62,8 +60,8 @@ fn fold_with(trace: &Trace<SimTypes>, topology: &Topology, is_timed_by_workers: 
         lost_writes: 0,
         last_grant: LastEvent::default(),
         last_decisions: Map::new(),
-        without_sidecar: BTreeSet::new(),
-        restored: BTreeSet::new(),
+        without_sidecar: Map::new(),
+        restored: Map::new(),
         journals: Map::new(),
         entries: Map::new(),
         seen_records: Map::new(),
@@ -125,9 +123,9 @@ struct Fold<'a> {
     last_grant: LastEvent,
     last_decisions: Map<ProcessId, LastEvent>,
     /// Workers whose sidecar has crashed with their locks, until they learn of it.
-    without_sidecar: BTreeSet<ProcessId>,
+    without_sidecar: Map<ProcessId, ()>,
     /// Processes whose next start is from a backup.
-    restored: BTreeSet<ProcessId>,
+    restored: Map<ProcessId, ()>,
     /// Answers of each journal's nodes.
     journals: Map<ProcessId, self::journal::Journal>,
     /// Entries of the stores that have a lifetime.
@@ -248,7 +246,9 @@ impl Fold<'_> {
             }
             Msg::Heartbeat | Msg::Terminate => {}
             Msg::Sidecar(msg) => {
-                if matches!(**msg, SidecarMsg::Restarted) && self.without_sidecar.remove(&record.process) {
+                if matches!(**msg, SidecarMsg::Restarted)
+                    && self.without_sidecar.remove(&record.process).is_some()
+                {
                     self.beliefs_end(id, record.at, record.process, Loss::Crashed);
                 }
             }
