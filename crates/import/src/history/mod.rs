@@ -232,7 +232,7 @@ fn without_repetitions(events: Vec<Event>, parties: usize) -> Vec<Event> {
         let ended = ended.filter(|end| end.entry.subject == event.entry.subject || !is_session);
         match (event.kind, ended) {
             (Kind::Stopped, Some(end)) if end.kind == Kind::ShutDown => continue,
-            // A candidate that is told to stop writes the last words of a holder, but no failed renewal.
+            // At its shutdown, a candidate logs the same line as a holder that has lost the lock.
             (Kind::Stopped, None) if state.is_candidate => event.kind = Kind::ShutDown,
             (Kind::Stopped, None) => (event.kind, event.entry.nuance) = (Kind::GaveUp, Nuance::LastWords),
             // A manager works until it stops its parts.
