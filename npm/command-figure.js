@@ -28,7 +28,7 @@ const usage = (names) => `Print a pre-rendered figure with one control
 
 Usage: fencepost figure [OPTIONS] <NAME|FILE|->
 
-Options of the figure, each with a value (see docs/figures.md), such as --control fault.gc.for=1s..18s:
+Options of the figure, each with a value (see docs/commands/figure.md), such as --control fault.gc.for=1s..18s:
   ${names.map((name) => `--${name}`).join(", ")}
 
 Other options:

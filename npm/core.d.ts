@@ -179,7 +179,7 @@ export interface Problem {
   hint: string | null;
 }
 
-/** A setting that violates a rule. docs/lint.md describes the rules. */
+/** A setting that violates a rule. docs/commands/lint.md describes the rules. */
 export interface Finding {
   /** Name of the rule, for example `unchecked-writes`. */
   rule: LintRule;
@@ -256,7 +256,7 @@ export interface TestedAssumption {
   set: Record<string, string>;
 }
 
-/** Judgement of a run. docs/verdicts.md defines the values. */
+/** Judgement of a run. docs/formats/verdict.md defines the values. */
 export interface Judgement {
   /** `intact`, `damaged`, `open` (the run ended before it had settled) or `not-modelled` (there is no store). */
   data: DataState;

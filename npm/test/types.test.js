@@ -115,7 +115,7 @@ test("the stories match their type", async () => {
 
 test("the long unions have the names of the schema and of the manual", async () => {
   const { EventKind, Fault } = (await schema()).$defs;
-  const manual = await readFile(`${process.env.FENCEPOST_ROOT}/docs/lint.md`, "utf8");
+  const manual = await readFile(`${process.env.FENCEPOST_ROOT}/docs/commands/lint.md`, "utf8");
   const check = (union, names) => assert.deepEqual(new Set(UNIONS[union]), new Set(names), union);
   check("EventKind", EventKind.oneOf.map((kind) => kind.const));
   check("FaultKind", Fault.oneOf.map(({ properties }) => properties.kind.const));

@@ -1,4 +1,4 @@
-// Tests the recipes of docs/recipes.md for MkDocs, Sphinx, Starlight and reveal.js: builds each site, and uses
+// Tests the recipes of docs/embed/recipes.md for MkDocs, Sphinx, Starlight and reveal.js: builds each site, and uses
 // the figure in Chromium.
 //
 // Run this file in a copy of this folder, after `install.js`. FENCEPOST_PACKAGE is the folder of the built package; the

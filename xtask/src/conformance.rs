@@ -62,7 +62,7 @@ pub(crate) fn run(project: &Project, wanted: &[String]) -> Result<()> {
         })?;
     let _ = fs::remove_dir_all(&data);
     log::line(
-        "Run `UPDATE=1 cargo test -p fencepost-tests --test all conformance::` to update docs/conformance.md.",
+        "Run `UPDATE=1 cargo test -p fencepost-tests --test all conformance::` to update docs/evidence/conformance.md.",
     );
     Ok(())
 }

@@ -60,7 +60,7 @@ pub(crate) fn book(args: &BookArgs) -> Result<CommandOutcome> {
     let mut input = String::new();
     std::io::stdin().read_to_string(&mut input).context("cannot read standard input")?;
     let input: Value = serde_json::from_str(&input)
-        .context("expected a book as JSON from mdBook, which calls this command; see docs/embedding.md")?;
+        .context("expected a book as JSON from mdBook, which calls this command; see docs/embed/README.md")?;
     let Value::Array(mut input) = input else {
         return Err(anyhow!("expected a JSON array of a context and a book from mdBook"));
     };

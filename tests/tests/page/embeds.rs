@@ -570,12 +570,12 @@ fn the_book_is_live_and_whole() {
     }
     assert!(links > 100, "{links} links");
     in_browser("own-book", Site::of(book), async |page| {
-        go(&page, "locks/redis.html").await;
+        go(&page, "models/locks/redis.html").await;
         page.run("document.querySelector('fence-post').scrollIntoView()", vec![]).await;
         shows_run_of(&page, 0, "redis", None, &[]).await;
         page.screenshot("own-book").await;
         // The search covers all pages.
-        go(&page, "locks/redis.html?search=idempotency").await;
+        go(&page, "models/locks/redis.html?search=idempotency").await;
         page.wait_for("what is found", &true, async || {
             page.attrs("#mdbook-searchresults a", "href")
                 .await
@@ -588,7 +588,7 @@ fn the_book_is_live_and_whole() {
 
 /// The question of the docs, answered before its figure has loaded.
 async fn the_documented_quiz_accepts_the_right_answer(page: &Page) {
-    let docs = include_str!("../../../docs/embedding.md").split_once("### Questions").unwrap().1;
+    let docs = include_str!("../../../docs/embed/README.md").split_once("### Questions").unwrap().1;
     let quiz = docs.split_once("```html\n").unwrap().1.split_once("```").unwrap().0;
     let (markup, script) = quiz.split_once("<script type=\"module\">").unwrap();
     let answer = format!(

@@ -246,7 +246,7 @@ fn a_play_that_panics_is_told_and_lost_is_nothing() {
 
 /// The page about incidents links to each one. Opens some of them.
 async fn incidents_open_from_the_documentation(page: &Page) {
-    let text = include_str!("../../../docs/cases.md");
+    let text = include_str!("../../../docs/evidence/incidents.md");
     let links: Vec<&str> = text.lines().filter_map(|line| Some(line.split_once("]: ../")?.1)).collect();
     assert!(links.len() > 40, "{}", links.len());
     for address in links.iter().step_by(9) {

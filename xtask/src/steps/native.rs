@@ -10,7 +10,7 @@ use crate::{artifacts, crates, log, mutants, released, rules, scripts, test_repo
 /// Stops a step that hangs. No step normally takes this long.
 pub(super) const DEADLINE_SECS: u64 = 2400;
 
-/// Default shares of the work of two steps. `docs/performance.md` has their times.
+/// Default shares of the work of two steps. `docs/evidence/performance.md` has their times.
 const CLAIMS_PERCENT: u8 = 10;
 const LAWS_PERCENT: u8 = 60;
 
@@ -127,12 +127,12 @@ pub(super) fn system(context: &Context<'_>) -> Result<()> {
     ignored_test(context, "a_png_is_the_picture_in_pixels")
 }
 
-/// Computes the table in `docs/every-run.md`.
+/// Computes the table in `docs/commands/odds.md`.
 pub(super) fn odds(context: &Context<'_>) -> Result<()> {
     ignored_test(context, "every_row_of_the_odds_table_is_computed")
 }
 
-/// Computes the tables in `docs/defaults.md`.
+/// Computes the tables in `docs/evidence/defaults.md`.
 pub(super) fn defaults(context: &Context<'_>) -> Result<()> {
     ignored_test(context, "the_page_has_the_figures_of_all_presets")
 }

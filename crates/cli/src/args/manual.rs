@@ -1,4 +1,4 @@
-//! Tests the examples of the help, and generates the options in `docs/cli.md`.
+//! Tests the examples of the help, and generates the options in `docs/commands/README.md`.
 //! `UPDATE=1 cargo test -p fencepost-cli --bin fencepost manual::` rewrites the page.
 
 use std::fmt::Write as _;
@@ -62,7 +62,7 @@ fn reference(command: &Command, is_listed: impl Fn(&Arg) -> bool) -> String {
 
 #[test]
 fn the_manual_has_the_arguments_of_every_command() {
-    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs/cli.md");
+    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs/commands/README.md");
     let found = fs::read_to_string(&path).unwrap();
     let mut root = command().disable_help_subcommand(true);
     root.build();
@@ -79,7 +79,7 @@ fn the_manual_has_the_arguments_of_every_command() {
         wanted = [before, &begin, &part, END, after].concat();
     }
     if wanted != found {
-        assert!(env::var_os("UPDATE").is_some(), "docs/cli.md is outdated; UPDATE=1 rewrites it");
+        assert!(env::var_os("UPDATE").is_some(), "docs/commands/README.md is outdated; UPDATE=1 rewrites it");
         fs::write(path, wanted).unwrap();
     }
 }

@@ -20,7 +20,7 @@ fn the_published_schema_is_current() {
 
 #[test]
 fn the_examples_of_the_manual_are_one_document() {
-    let blocks = include_str!("../../../../docs/scenario.md").split("```toml").skip(1);
+    let blocks = include_str!("../../../../docs/formats/scenario.md").split("```toml").skip(1);
     let text: String = blocks.filter_map(|block| block.split("```").next()).collect();
     let ran = crate::common::with_input(&["check", "-"], &text.replace("0s..60s", "2s..3s"));
     assert_eq!(ran.code, Some(0), "{}{}", ran.stdout, ran.stderr);

@@ -60,7 +60,7 @@ fn wrong_shards_are_explained() {
 /// Returns the code block in a language from the page about shards.
 #[cfg(unix)]
 fn example(language: &str) -> String {
-    let page = fs::read_to_string(crate::common::root().join("docs/shards.md")).expect("read the page");
+    let page = fs::read_to_string(crate::common::root().join("docs/commands/odds.md")).expect("read the page");
     let (_, block) = page.split_once(&format!("```{language}\n")).expect("the page has an example");
     block.split("```").next().unwrap_or_default().to_owned()
 }

@@ -40,7 +40,7 @@ impl Level {
 
 macro_rules! rules {
     ($($(#[$doc:meta])* $Rule:ident $name:literal $level:ident,)*) => {
-        /// A rule. `docs/lint.md` has a section for each.
+        /// A rule. `docs/commands/lint.md` has a section for each.
         #[derive(Clone, Copy, PartialEq, Eq, Debug)]
         pub enum Rule {
             $($(#[$doc])* $Rule,)*

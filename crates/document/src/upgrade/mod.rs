@@ -1,4 +1,4 @@
-//! Translates the keys and values of earlier releases (docs/compatibility.md).
+//! Translates the keys and values of earlier releases (docs/formats/compatibility.md).
 //!
 //! Every text, path and value passes through this module on its way into a [`Document`], so the tree
 //! of values has only current names. The text stays as it was written until the document is edited.

@@ -1,4 +1,4 @@
-//! Parses the timestamps of logs. `docs/scenario.md` lists the forms.
+//! Parses the timestamps of logs. `docs/formats/scenario.md` lists the forms.
 //!
 //! Every form but Unix time has a time of day in its middle. The date is before it, and the zone after it.
 

@@ -56,7 +56,7 @@ fn a_wrong_argument_does_not_show_its_password() {
 
 #[test]
 fn the_manual_has_every_option() {
-    let page = fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs/cli.md")).unwrap();
+    let page = fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs/commands/README.md")).unwrap();
     let section = page.split("\n## ").find(|section| section.starts_with("`live`")).unwrap();
     let help = Command::new(env!("CARGO_BIN_EXE_fencepost-live")).arg("--help").output().unwrap();
     let options = |text: &str| -> Vec<String> {

@@ -36,7 +36,7 @@
 //! - watches that deliver puts
 //! - compaction
 //!
-//! `docs/locks/felix.md` states the behaviour that the model assumes.
+//! `docs/models/locks/felix.md` states the behaviour that the model assumes.
 
 mod broker;
 mod cache;

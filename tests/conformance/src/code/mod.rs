@@ -42,7 +42,7 @@ const MEASURES: &[Measure] = &[
     Measure::One("store/versioned-row.sql", |_| sql::versioned_row()),
 ];
 
-/// Result for a file that ran in every situation. `docs/conformance.md` explains the words.
+/// Result for a file that ran in every situation. `docs/evidence/conformance.md` explains the words.
 fn all_situations() -> Observed {
     Observed::Answer("free, held, error, silent".into())
 }

@@ -1,4 +1,4 @@
-//! Writes `docs/conformance.md`.
+//! Writes `docs/evidence/conformance.md`.
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
@@ -77,7 +77,7 @@ pub(crate) const NOT_RUN: &[(&str, &[&str])] = &[
 
 /// Compares the page with the results, or rewrites it if `UPDATE` is set.
 pub(super) fn check(recordings: &[Recording], compared: &[Compared]) {
-    let path = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("../docs/conformance.md");
+    let path = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("../docs/evidence/conformance.md");
     let page = page(recordings, compared);
     if env::var_os("UPDATE").is_some() {
         return fs::write(&path, page).expect("the page can be written");

@@ -1,5 +1,5 @@
 //! Checks the documentation. Each lock service has a page that starts with a table of the same
-//! rows. The table in docs/locks/README.md is generated from these, and the diagram in docs/exports.md
+//! rows. The table in docs/models/locks/README.md is generated from these, and the diagram in docs/formats/exports.md
 //! and the pictures of the tasks from their scenarios. `UPDATE=1 cargo test -p fencepost-tests --test all docs::`
 //! rewrites them.
 
@@ -13,7 +13,7 @@ use fencepost_tests::golden::check_generated;
 
 const ROWS: [&str; 6] = ["decided by", "clock", "token", "lost on failover", "waiting", "defaults"];
 const BEGIN: &str =
-    "<!-- locks: made from docs/locks by `UPDATE=1 cargo test -p fencepost-tests --test all docs::` -->";
+    "<!-- locks: made from docs/models/locks by `UPDATE=1 cargo test -p fencepost-tests --test all docs::` -->";
 const END: &str = "<!-- end of locks -->";
 
 fn root() -> PathBuf {
@@ -21,7 +21,7 @@ fn root() -> PathBuf {
 }
 
 fn page(kind: &str) -> String {
-    let path = root().join("docs/locks").join(format!("{kind}.md"));
+    let path = root().join("docs/models/locks").join(format!("{kind}.md"));
     fs::read_to_string(&path)
         .unwrap_or_else(|error| panic!("no page for {kind}: {}: {error}", path.display()))
 }
@@ -34,15 +34,15 @@ fn cells(kind: &str) -> Vec<String> {
     let heading = lines.first().copied().unwrap_or_default();
     assert!(
         heading.starts_with("# ") && heading.ends_with(&format!("`lock.kind = \"{kind}\"`")),
-        "docs/locks/{kind}.md: its heading is {heading:?}"
+        "docs/models/locks/{kind}.md: its heading is {heading:?}"
     );
-    assert_eq!(lines.get(1..4), Some(["", "| | |", "|---|---|"].as_slice()), "docs/locks/{kind}.md");
+    assert_eq!(lines.get(1..4), Some(["", "| | |", "|---|---|"].as_slice()), "docs/models/locks/{kind}.md");
     let table: Vec<&str> = lines[4..].iter().take_while(|line| line.starts_with('|')).copied().collect();
-    assert_eq!(table.len(), ROWS.len(), "docs/locks/{kind}.md: the rows of its table");
+    assert_eq!(table.len(), ROWS.len(), "docs/models/locks/{kind}.md: the rows of its table");
     let cell = |(line, row): (&&str, &str)| {
         let of_row = line.strip_prefix(&format!("| {row} | ")).and_then(|rest| rest.strip_suffix(" |"));
-        let cell = of_row.unwrap_or_else(|| panic!("docs/locks/{kind}.md: a row {row:?}, not {line:?}"));
-        assert!(!cell.is_empty() && !cell.contains('|'), "docs/locks/{kind}.md: {line:?}");
+        let cell = of_row.unwrap_or_else(|| panic!("docs/models/locks/{kind}.md: a row {row:?}, not {line:?}"));
+        assert!(!cell.is_empty() && !cell.contains('|'), "docs/models/locks/{kind}.md: {line:?}");
         cell.to_owned()
     };
     table.iter().zip(ROWS).map(cell).collect()
@@ -59,7 +59,7 @@ fn table() -> String {
 
 #[test]
 fn the_table_of_lock_services_is_that_of_the_pages() {
-    check_generated("docs/locks/README.md", [BEGIN, END], &table());
+    check_generated("docs/models/locks/README.md", [BEGIN, END], &table());
 }
 
 /// The page about exports shows the output of `fencepost run --format mermaid`.
@@ -70,17 +70,17 @@ fn the_diagram_in_the_docs_is_the_story_s() {
         "<!-- mermaid: made by `UPDATE=1 cargo test -p fencepost-tests --test all docs::` -->",
         "<!-- end of mermaid -->",
     ];
-    check_generated("docs/exports.md", marks, &format!("```mermaid\n{diagram}```\n"));
+    check_generated("docs/formats/exports.md", marks, &format!("```mermaid\n{diagram}```\n"));
 }
 
 #[test]
 fn every_page_is_of_a_kind() {
-    for entry in fs::read_dir(root().join("docs/locks")).expect("read docs/locks") {
+    for entry in fs::read_dir(root().join("docs/models/locks")).expect("read docs/models/locks") {
         let name =
             entry.expect("read the folder").file_name().into_string().expect("the name is valid UTF-8");
         let kind = name.strip_suffix(".md").unwrap_or(&name);
         let is_known = kind == "README" || KINDS.iter().any(|known| known.name == kind);
-        assert!(is_known, "docs/locks/{name}: no such lock service");
+        assert!(is_known, "docs/models/locks/{name}: no such lock service");
     }
 }
 
@@ -99,7 +99,7 @@ fn every_page_has_the_same_sections() {
             "Sources",
         ] {
             let heading = format!("\n## {section}\n\n");
-            assert!(text.contains(&heading), "docs/locks/{}.md has no section {section:?}", kind.name);
+            assert!(text.contains(&heading), "docs/models/locks/{}.md has no section {section:?}", kind.name);
         }
     }
 }
@@ -113,11 +113,11 @@ fn every_story_that_a_page_names_is_there() {
         let (_, stories) = text.split_once("\n## Scenarios\n\n").expect("a page names its scenarios");
         let stories = stories.split("\n\n").next().unwrap_or_default();
         let names: Vec<&str> = stories.split('`').skip(1).step_by(2).collect();
-        assert!(!names.is_empty(), "docs/locks/{}.md names no scenario", kind.name);
+        assert!(!names.is_empty(), "docs/models/locks/{}.md names no scenario", kind.name);
         for name in names {
             let is_known =
                 cases.iter().any(|case| case.story == name || case.variant.as_deref() == Some(name));
-            assert!(is_known, "docs/locks/{}.md: unknown scenario or variant `{name}`", kind.name);
+            assert!(is_known, "docs/models/locks/{}.md: unknown scenario or variant `{name}`", kind.name);
         }
     }
 }
@@ -125,7 +125,7 @@ fn every_story_that_a_page_names_is_there() {
 /// The pages about the format and the model must link to the page of each lock service.
 #[test]
 fn the_pages_are_linked() {
-    for file in ["docs/scenario.md", "docs/model.md"] {
+    for file in ["docs/formats/scenario.md", "docs/models/README.md"] {
         let text = fs::read_to_string(root().join(file)).expect("read the page");
         for kind in KINDS {
             let link = format!("(locks/{}.md)", kind.name);
@@ -195,7 +195,7 @@ fn each_figure_of_the_reference_has_a_current_picture() {
 /// Compares the order, too: errors first, then as in the code.
 #[test]
 fn every_rule_has_a_section() {
-    let page = fs::read_to_string(root().join("docs/lint.md")).expect("the page exists");
+    let page = fs::read_to_string(root().join("docs/commands/lint.md")).expect("the page exists");
     let (errors, warnings) = page.split_once("\n## Warnings\n").expect("errors, then warnings");
     for (level, part) in [(Level::Error, errors), (Level::Warning, warnings)] {
         let sections: Vec<&str> = part.lines().filter_map(|line| line.strip_prefix("### ")).collect();
@@ -214,7 +214,7 @@ fn the_tables_of_client_libraries_are_those_of_their_files() {
             "<!-- {name}: made from crates/document/products by `UPDATE=1 cargo test -p fencepost-tests --test all docs::` -->"
         );
         // The three tables are in one file, so one test rewrites them.
-        check_generated("docs/clients.md", [&begin, &format!("<!-- end of {name} -->")], &table);
+        check_generated("docs/models/clients.md", [&begin, &format!("<!-- end of {name} -->")], &table);
     }
 }
 
@@ -263,7 +263,7 @@ fn each_task_has_a_command_a_current_picture_and_a_next_step() {
 /// The scenario that a new user copies first.
 #[test]
 fn the_scenario_of_the_tour_meets_its_expectations() {
-    let page = fs::read_to_string(root().join("docs/tour.md")).expect("read the page");
+    let page = fs::read_to_string(root().join("docs/start/tour.md")).expect("read the page");
     let text = page.split("```").find_map(|block| block.strip_prefix("toml")).expect("a document");
     let scenario = Document::parse(text).expect("a document").scenario().expect("a valid scenario");
     let outcomes = scenario::expect::check_expectations(&scenario::simulate(&scenario));

@@ -310,7 +310,7 @@ fn section(name: &str, cause: Option<&str>, links: &mut String) -> String {
 
 #[test]
 fn the_page_about_incidents_is_up_to_date() {
-    let path = root().join("docs/cases.md");
+    let path = root().join("docs/evidence/incidents.md");
     let mut page = "# Incidents\n\n<!-- made from tests/cases by `UPDATE=1 cargo test -p fencepost-tests --test all cases::` -->\n\nThese are public reports about locks, leases and leader election, rebuilt as scenarios. Each names its document,\nwhose comments say which numbers are from the report. Run it with `fencepost run FILE`, or open it in the tab\n*Document* of the page. The variant `fixed` changes only what the real or proposed fix changed, so other risks\ncan remain. The number that each report is about and the stand-in locks are [model-labelled](concepts/glossary.md#model-labelled).\n\nThe links \"as reported\" open the page in the folder above this book. They work only in the site that\n`cargo xtask release` builds.\n\n".to_owned();
     let mut subjects: Vec<String> = Vec::new();
     for (name, _) in CASES {

@@ -19,7 +19,7 @@ worker = [{ name = "A", program = [{ acquire = "job" }, { write = "db" }, { rele
 
 /// A limit, with a document for any value.
 struct Limit {
-    /// Name of the constant, which `docs/limits.md` has, too.
+    /// Name of the constant, which `docs/models/limits.md` has, too.
     name: &'static str,
     /// The last valid value.
     value: i64,
@@ -144,7 +144,7 @@ fn documents_run_up_to_each_limit_and_no_further() {
 #[test]
 fn each_limit_is_tried_and_documented() {
     let _alone = crate::ALONE.lock();
-    let (limits, page) = (limits(), include_str!("../../../../docs/limits.md"));
+    let (limits, page) = (limits(), include_str!("../../../../docs/models/limits.md"));
     let source = include_str!("../../../../crates/document/src/check/limits.rs");
     for (name, _) in source.lines().filter_map(|line| line.strip_prefix("pub const ")?.split_once(':')) {
         // The tests of the command line try the size of files.
@@ -153,7 +153,7 @@ fn each_limit_is_tried_and_documented() {
     }
     for Limit { name, text, .. } in limits {
         let row = format!("| {text} | `{name}` |");
-        assert!(page.contains(&row), "docs/limits.md has no row that ends with {row}");
+        assert!(page.contains(&row), "docs/models/limits.md has no row that ends with {row}");
     }
     assert!(page.contains(&format!("budget of {} steps", count(Simulation::STEPS_MAX))));
 }

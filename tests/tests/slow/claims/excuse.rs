@@ -1,4 +1,4 @@
-//! Reasons for which a run that contradicts a claim does not refute it. `docs/claims.md` lists them.
+//! Reasons for which a run that contradicts a claim does not refute it. `docs/formats/claims.md` lists them.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -101,7 +101,7 @@ fn each_reason_has_its_own_cap() {
 
 #[test]
 fn the_manual_lists_every_reason() {
-    let page = include_str!("../../../../docs/claims.md");
+    let page = include_str!("../../../../docs/formats/claims.md");
     for excuse in Excuse::ALL {
         assert!(page.contains(&format!("| `{}` |", excuse.name())), "{excuse:?}");
     }

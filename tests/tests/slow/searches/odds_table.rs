@@ -1,4 +1,4 @@
-//! The table in `docs/every-run.md`. `UPDATE=1 cargo xtask test odds` rewrites it.
+//! The table in `docs/commands/odds.md`. `UPDATE=1 cargo xtask test odds` rewrites it.
 
 use std::fs;
 use std::sync::OnceLock;
@@ -10,13 +10,13 @@ use document::{Document, Dur};
 use explore::{OddsSearch, Outcome};
 use fencepost_tests::golden::check_generated;
 
-/// Scenarios whose rows in `docs/every-run.md` are quick to compute. All rows take minutes.
+/// Scenarios whose rows in `docs/commands/odds.md` are quick to compute. All rows take minutes.
 const QUICK: [&str; 2] = ["kleppmann-gc-pause", "lab"];
 const ODDS: [&str; 2] = ["<!-- odds: made by `UPDATE=1 cargo xtask test odds` -->", "<!-- end of odds -->"];
 const ODDS_HEADER: &str =
     "| scenario | fault | store | harmful starts | longest safe length |\n|---|---|---|---|---|\n";
 
-/// A row of the table in `docs/every-run.md`: a fault with a start and a length.
+/// A row of the table in `docs/commands/odds.md`: a fault with a start and a length.
 struct OddsRow {
     story: &'static str,
     document: Document,
@@ -42,9 +42,9 @@ impl OddsRow {
     }
 }
 
-/// Returns the rows that `docs/every-run.md` shows.
+/// Returns the rows that `docs/commands/odds.md` shows.
 fn documented_odds() -> Vec<String> {
-    let text = fs::read_to_string(concat!(env!("CARGO_MANIFEST_DIR"), "/../docs/every-run.md"))
+    let text = fs::read_to_string(concat!(env!("CARGO_MANIFEST_DIR"), "/../docs/commands/odds.md"))
         .expect("read the page");
     let table = text.lines().skip_while(|line| *line != ODDS[0]).skip(1).take_while(|line| *line != ODDS[1]);
     table.skip(ODDS_HEADER.lines().count()).map(str::to_owned).collect()
@@ -56,7 +56,7 @@ fn the_odds_table_has_a_row_for_each_timed_fault() {
     let start = |row: &String| row.split_inclusive(" | ").take(3).collect();
     let found: Vec<String> = documented_odds().iter().map(start).collect();
     let wanted: Vec<String> = OddsRow::all().iter().map(OddsRow::start).collect();
-    assert_eq!(found, wanted, "docs/every-run.md is outdated: {}", ODDS[0]);
+    assert_eq!(found, wanted, "docs/commands/odds.md is outdated: {}", ODDS[0]);
 }
 
 #[test]
@@ -68,7 +68,7 @@ fn the_quick_rows_of_the_odds_table_are_computed() {
         assert!(!wanted.is_empty(), "{story} has no fault with a length");
         let mut found = documented_odds();
         found.retain(|row| row.starts_with(&format!("| `{story}` |")));
-        assert_eq!(found, wanted, "docs/every-run.md is outdated: {}", ODDS[0]);
+        assert_eq!(found, wanted, "docs/commands/odds.md is outdated: {}", ODDS[0]);
     }
 }
 
@@ -88,7 +88,7 @@ fn every_row_of_the_odds_table_is_computed() {
     });
     let lines: String =
         rows.into_iter().map(|(_, line)| line.into_inner().expect("a computed row")).collect();
-    check_generated("docs/every-run.md", ODDS, &format!("{ODDS_HEADER}{lines}"));
+    check_generated("docs/commands/odds.md", ODDS, &format!("{ODDS_HEADER}{lines}"));
 }
 
 /// Returns the enabled faults with a length, each with the document without a fence and with one, if

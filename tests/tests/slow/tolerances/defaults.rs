@@ -1,4 +1,4 @@
-//! Generates `docs/defaults.md`.
+//! Generates `docs/evidence/defaults.md`.
 
 use std::fmt::Write as _;
 use std::fs;
@@ -7,7 +7,7 @@ use explore::{Figure, FigureGroup, Limit, Tolerances};
 
 use super::preset;
 
-const PAGE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../docs/defaults.md");
+const PAGE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../docs/evidence/defaults.md");
 const BEGIN: &str = "<!-- defaults: made by `UPDATE=1 cargo xtask test defaults` -->\n";
 const END: &str = "<!-- end of defaults -->";
 
@@ -34,13 +34,13 @@ fn row(name: &str, sheet: &Tolerances, groups: &[FigureGroup]) -> String {
 fn the_page_has_every_preset_and_the_figures_of_some() {
     let page = fs::read_to_string(PAGE).unwrap();
     for name in explore::presets() {
-        assert!(page.contains(&format!("| `{name}` |")), "docs/defaults.md lacks {name}: see its comment");
+        assert!(page.contains(&format!("| `{name}` |")), "docs/evidence/defaults.md lacks {name}: see its comment");
     }
     for name in ["controller-runtime", "redisson4", "shedlock"] {
         let sheet = Tolerances::of(&preset(name, &[])).unwrap();
         for (_, groups) in TABLES {
             let row = row(name, &sheet, groups);
-            assert!(page.contains(&row), "docs/defaults.md is outdated, see its comment. It lacks {row}");
+            assert!(page.contains(&row), "docs/evidence/defaults.md is outdated, see its comment. It lacks {row}");
         }
     }
 }
@@ -73,6 +73,6 @@ fn the_page_has_the_figures_of_all_presets() {
     if std::env::var_os("UPDATE").is_some() {
         fs::write(PAGE, format!("{before}{BEGIN}{wanted}{END}{after}")).unwrap();
     } else {
-        assert_eq!(found, wanted, "docs/defaults.md is outdated");
+        assert_eq!(found, wanted, "docs/evidence/defaults.md is outdated");
     }
 }

@@ -12,7 +12,7 @@ const READ: &str = "This code was only read against the library's source, not ru
 pub(super) struct Sample {
     pub(super) file: &'static str,
     pub(super) text: &'static str,
-    /// Sentence that says how the file was checked. docs/conformance.md lists the runs.
+    /// Sentence that says how the file was checked. docs/evidence/conformance.md lists the runs.
     pub(super) evidence: &'static str,
 }
 
