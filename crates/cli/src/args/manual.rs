@@ -5,11 +5,17 @@ use std::fmt::Write as _;
 use std::path::Path;
 use std::{env, fs};
 
+use clap::builder::Str;
 use clap::{Arg, Command};
 
 use super::command;
 
+const BEGIN: &str = "<!-- generated from the help -->\n";
 const END: &str = "<!-- end of the generated part -->\n";
+
+/// Arguments that the page lists once for all commands, in the order of their table.
+const SHARED: [&str; 9] =
+    ["NAME|FILE|-", "preset", "variant", "set", "seed", "json", "markdown", "csv", "output"];
 
 fn examples(command: &Command) -> Vec<String> {
     let help = command.get_after_help().map(ToString::to_string).unwrap_or_default();
@@ -31,8 +37,8 @@ fn each_help_has_examples_that_parse_and_fit_60_columns() {
     }
 }
 
-/// Returns the row of an argument in its table.
-fn row(arg: &Arg) -> String {
+/// Returns the two cells that describe an argument in a table.
+fn cells(arg: &Arg) -> String {
     let short = arg.get_short().map(|short| format!(", `-{short}`")).unwrap_or_default();
     let help = arg.get_help().unwrap_or_else(|| panic!("`{arg}` has no help")).to_string();
     let mut meaning = help.replace('<', "&lt;");
@@ -46,38 +52,62 @@ fn row(arg: &Arg) -> String {
             let _ = write!(meaning, ". Values: {}", names.join(", "));
         }
     }
-    let cells = [format!("`{arg}`{short}"), meaning].map(|cell| cell.replace('|', "\\|"));
-    format!("| {} |\n", cells.join(" | "))
+    [format!("`{arg}`{short}"), meaning].map(|cell| cell.replace('|', "\\|")).join(" | ")
 }
 
-/// Returns the examples of a command, and the table of its arguments.
-fn reference(command: &Command, is_listed: impl Fn(&Arg) -> bool) -> String {
-    let mut text = format!("\n```sh\n{}\n```\n\n", examples(command).join("\n"));
-    let mut args: Vec<&Arg> = command.get_arguments().filter(|arg| is_listed(arg)).collect();
+/// Returns the long name of an option, or the placeholder of a positional argument.
+fn name_of(arg: &Arg) -> &str {
+    arg.get_long().or_else(|| arg.get_value_names()?.first().map(Str::as_str)).unwrap_or_default()
+}
+
+/// Returns the table of the shared arguments. Each has the help of the first command that takes it.
+fn shared_table(root: &Command, commands: &[&Command]) -> String {
+    let mut text = String::from("\n| argument | meaning | commands |\n|---|---|---|\n");
+    for name in SHARED {
+        let uses: Vec<(&str, &Arg)> = commands
+            .iter()
+            .filter_map(|each| {
+                Some((each.get_name(), each.get_arguments().find(|arg| name_of(arg) == name)?))
+            })
+            .collect();
+        assert!(uses.len() > 1, "`{name}` is not shared");
+        let names: Vec<&str> = uses.iter().map(|(command, _)| *command).collect();
+        let _ = writeln!(text, "| {} | {} |", cells(uses[0].1), names.join(", "));
+    }
+    for arg in root.get_arguments().filter(|arg| arg.is_global_set()) {
+        let _ = writeln!(text, "| {} | all |", cells(arg));
+    }
+    text
+}
+
+/// Returns the section of a command, with the table of its own arguments.
+fn section(command: &Command) -> String {
+    let mut text = format!("\n## `{}`\n\n| argument | meaning |\n|---|---|\n", command.get_name());
+    let is_own =
+        |arg: &Arg| !arg.is_global_set() && arg.get_id() != "help" && !SHARED.contains(&name_of(arg));
+    let mut args: Vec<&Arg> = command.get_arguments().filter(|arg| is_own(arg)).collect();
     args.sort_by_key(|arg| (!arg.is_positional(), arg.get_display_order()));
-    text += "| argument | meaning |\n|---|---|\n";
-    text.extend(args.into_iter().map(row));
-    text + "\n"
+    for arg in args {
+        let _ = writeln!(text, "| {} |", cells(arg));
+    }
+    text
 }
 
 #[test]
 fn the_manual_has_the_arguments_of_every_command() {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs/commands/README.md");
     let found = fs::read_to_string(&path).unwrap();
+    let (before, rest) = found.split_once(BEGIN).expect("the page has a generated part");
+    let (_, after) = rest.split_once(END).expect("the generated part ends");
     let mut root = command().disable_help_subcommand(true);
     root.build();
-    let is_own = |arg: &Arg| !arg.is_global_set() && arg.get_id() != "help";
-    let mut parts = vec![(root.get_name(), reference(&root, |_| true))];
-    // The options of `live` belong to another program, whose own tests compare them with the page.
-    let commands = root.get_subcommands().filter(|command| command.get_name() != "live");
-    parts.extend(commands.map(|command| (command.get_name(), reference(command, is_own))));
-    let mut wanted = found.clone();
-    for (name, part) in parts {
-        let begin = format!("<!-- generated from the help of {name} -->\n");
-        let (before, rest) = wanted.split_once(&begin).unwrap_or_else(|| panic!("the page lacks {begin}"));
-        let (_, after) = rest.split_once(END).expect("the generated part ends");
-        wanted = [before, &begin, &part, END, after].concat();
+    for name in root.get_subcommands().map(Command::get_name) {
+        assert!(before.contains(&format!("\n| [`{name}`](")), "the table of commands lacks `{name}`");
     }
+    // The options of `live` belong to another program, whose own tests compare them with its page.
+    let commands: Vec<&Command> = root.get_subcommands().filter(|each| each.get_name() != "live").collect();
+    let sections: String = commands.iter().copied().map(section).collect();
+    let wanted = format!("{before}{BEGIN}{}{sections}\n{END}{after}", shared_table(&root, &commands));
     if wanted != found {
         assert!(env::var_os("UPDATE").is_some(), "docs/commands/README.md is outdated; UPDATE=1 rewrites it");
         fs::write(path, wanted).unwrap();

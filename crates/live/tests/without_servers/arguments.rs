@@ -56,14 +56,14 @@ fn a_wrong_argument_does_not_show_its_password() {
 
 #[test]
 fn the_manual_has_every_option() {
-    let page = fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs/commands/README.md")).unwrap();
-    let section = page.split("\n## ").find(|section| section.starts_with("`live`")).unwrap();
+    let page = fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs/commands/live.md"))
+        .unwrap();
     let help = Command::new(env!("CARGO_BIN_EXE_fencepost-live")).arg("--help").output().unwrap();
     let options = |text: &str| -> Vec<String> {
         let words = text.split(|letter: char| !letter.is_alphanumeric() && letter != '-');
         words.filter(|word| word.starts_with("--") && *word != "--help").map(str::to_owned).collect()
     };
-    let (wanted, found) = (options(&String::from_utf8_lossy(&help.stdout)), options(section));
+    let (wanted, found) = (options(&String::from_utf8_lossy(&help.stdout)), options(&page));
     assert!(
         !wanted.is_empty() && wanted.iter().all(|option| found.contains(option)),
         "{wanted:?}, {found:?}"
