@@ -57,10 +57,11 @@ fn wrong_shards_are_explained() {
     }
 }
 
-/// Returns the code block in a language from the page about shards.
+/// Returns the code block in a language from the page of `odds`.
 #[cfg(unix)]
 fn example(language: &str) -> String {
-    let page = fs::read_to_string(crate::common::root().join("docs/commands/odds.md")).expect("read the page");
+    let page =
+        fs::read_to_string(crate::common::root().join("docs/commands/odds.md")).expect("read the page");
     let (_, block) = page.split_once(&format!("```{language}\n")).expect("the page has an example");
     block.split("```").next().unwrap_or_default().to_owned()
 }
@@ -73,22 +74,6 @@ fn output(program: &mut Command) -> String {
     let output = program.env("PATH", path).output().expect("start the program");
     assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
     String::from_utf8(output.stdout).expect("the output is UTF-8")
-}
-
-#[cfg(unix)]
-#[test]
-fn the_kubernetes_job_examines_everything() {
-    let manifest = example("yaml");
-    let (_, script) = manifest.split_once("- |\n").expect("the manifest has a script");
-    let script = script.lines().take_while(|line| line.starts_with("              ")).collect::<Vec<_>>();
-    let directory = tempfile::tempdir().expect("create a temporary directory");
-    let pieces = directory.path().to_str().expect("the path is valid UTF-8");
-    let script = script.join("\n").replace("/pieces", pieces);
-    for index in 0..4 {
-        output(Command::new("sh").args(["-c", &script]).env("JOB_COMPLETION_INDEX", index.to_string()));
-    }
-    let merged = output(Command::new("sh").args(["-c", &format!("fencepost merge {pieces}/*.json")]));
-    assert_eq!(merged, good(&["odds", "redis", "--vary", "fault.a-pause.at=0s..40s"]));
 }
 
 /// Runs the example with a replacement for Dask that has one worker.

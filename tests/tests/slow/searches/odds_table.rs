@@ -14,7 +14,7 @@ use fencepost_tests::golden::check_generated;
 const QUICK: [&str; 2] = ["kleppmann-gc-pause", "lab"];
 const ODDS: [&str; 2] = ["<!-- odds: made by `UPDATE=1 cargo xtask test odds` -->", "<!-- end of odds -->"];
 const ODDS_HEADER: &str =
-    "| scenario | fault | store | harmful starts | longest safe length |\n|---|---|---|---|---|\n";
+    "| story | fault | store | unsafe starts | longest safe length |\n|---|---|---|---|---|\n";
 
 /// A row of the table in `docs/commands/odds.md`: a fault with a start and a length.
 struct OddsRow {
@@ -117,7 +117,7 @@ fn row_start(story: &str, document: &Document, fault: &str) -> String {
     format!("| `{story}` | {}, {} | {stores} | ", planned.noun(), length(span.0))
 }
 
-/// Returns the last cells of a row: the share of harmful starts, and the longest safe length.
+/// Returns the last cells of a row: the share of unsafe starts, and the longest safe length.
 fn odds_cells(document: &Document, fault: &str) -> String {
     let end = document.get("duration").expect("a duration");
     let vary = format!("fault.{fault}.at=0s..{end}").parse().expect("a range");
