@@ -1,4 +1,7 @@
-//! Reasons for which a run that contradicts a claim does not refute it. `docs/formats/claims.md` lists them.
+//! Reasons for which a run that contradicts a claim does not refute it.
+//!
+//! The fuzz test of claims accepts such a run only for these reasons, so users can meet these exceptions too.
+//! `docs/formats/claims.md` refers them to this list.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -9,9 +12,9 @@ pub(super) enum Excuse {
     FailsAnyway,
     /// The holder loses the same grant without the fault.
     LostAnyway,
-    /// A program ends without a release, which leaves its lock stuck whatever the faults were.
+    /// A program ends without a release, so a long run has a stuck lock without any fault.
     StuckAnyway,
-    /// A store rejects a valid write, which it does after a job of any length.
+    /// A store rejects a valid write, which ends a job of any length.
     ValidWriteRejected,
     /// Two workers start together and both get the lock, whatever the length of their job.
     GrantedTwice,
@@ -97,12 +100,4 @@ fn each_reason_has_its_own_cap() {
     excused.add(Excuse::LostAnyway, 100);
     excused.add(Excuse::FailsAnyway, 101);
     assert_eq!(excused.above_cap(2_000), [Excuse::FailsAnyway]);
-}
-
-#[test]
-fn the_manual_lists_every_reason() {
-    let page = include_str!("../../../../docs/formats/claims.md");
-    for excuse in Excuse::ALL {
-        assert!(page.contains(&format!("| `{}` |", excuse.name())), "{excuse:?}");
-    }
 }
