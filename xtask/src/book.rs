@@ -1,5 +1,6 @@
 //! Builds the project's book, and the examples of figures in other pages.
 
+use std::fs;
 use std::path::Path;
 
 use anyhow::{Context as _, Result};
@@ -13,6 +14,9 @@ use crate::setup::{ELEVENTY_VARIABLE, Toolbox};
 /// Folder of the npm package within a site.
 const PACKAGE: &str = "fencepost";
 
+/// Folder of the incidents' files in the repository.
+const INCIDENTS: &str = "tests/cases/";
+
 /// Builds the book into `target/book`, with a copy of the package. `app` replaces the address that *Explore* opens.
 pub(crate) fn build(
     project: &Project,
@@ -25,8 +29,32 @@ pub(crate) fn build(
     let watch = Stopwatch::start();
     mdbook(project, toolbox, command, &project.root, &project.book(), app)?;
     copy(package, &project.book().join(PACKAGE))?;
+    add_incidents(project)?;
     log::line(format!("      built in {}", log::duration(watch.elapsed())));
     Ok(())
+}
+
+/// Copies the files of the incidents into the book, and points the links to the copies. In the Markdown, the links lead
+/// out of `docs`, so that they work on a forge. GitHub does not follow a symbolic link to a folder.
+fn add_incidents(project: &Project) -> Result<()> {
+    copy(&project.root.join(INCIDENTS), &project.book().join("evidence/incidents"))?;
+    for (page, copies) in [("evidence/incidents.html", "incidents/"), ("print.html", "evidence/incidents/")] {
+        let path = project.book().join(page);
+        let html = fs::read_to_string(&path).with_context(|| format!("cannot read {}", path.display()))?;
+        fs::write(&path, link_to_copies(&html, copies))
+            .with_context(|| format!("cannot write {}", path.display()))?;
+    }
+    Ok(())
+}
+
+/// Replaces the folder of each link into [`INCIDENTS`] with `copies`.
+fn link_to_copies(html: &str, copies: &str) -> String {
+    const LINK: &str = "href=\"";
+    let parts = html.split(LINK).map(|part| match part.trim_start_matches("../").strip_prefix(INCIDENTS) {
+        Some(rest) => format!("{copies}{rest}"),
+        None => part.to_owned(),
+    });
+    parts.collect::<Vec<_>>().join(LINK)
 }
 
 /// Builds each example of `npm/examples` into its own folder in `target/examples`, ready to serve.
@@ -85,4 +113,17 @@ fn mdbook(
         .succeed()
         .context("cannot build the book with mdBook")?;
     Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_links_to_incidents_lead_to_the_copies() {
+        let page = |folder: &str| {
+            format!(r#"<a href="{folder}a.toml">tests/cases/a.toml</a> <a href="../lint.html">lint</a>"#)
+        };
+        assert_eq!(link_to_copies(&page("../../tests/cases/"), "incidents/"), page("incidents/"));
+    }
 }

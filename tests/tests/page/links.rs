@@ -71,7 +71,7 @@ fn a_link_that_was_cut_off_says_so() {
 journey! {
     links_are_entered_in_the_open_page:
     back_returns_to_the_previous_scenario,
-    incidents_open_from_the_documentation,
+    incidents_open_from_links,
     an_instant_after_the_end_is_the_end,
 }
 
@@ -244,15 +244,14 @@ fn a_play_that_panics_is_told_and_lost_is_nothing() {
     });
 }
 
-/// The page about incidents links to each one. Opens some of them.
-async fn incidents_open_from_the_documentation(page: &Page) {
-    let text = include_str!("../../../docs/evidence/incidents.md");
-    let links: Vec<&str> = text.lines().filter_map(|line| Some(line.split_once("]: ../")?.1)).collect();
-    assert!(links.len() > 40, "{}", links.len());
-    for address in links.iter().step_by(9) {
-        let link = Link::parse(address.trim_start_matches('#')).expect("a valid link");
+/// A link can carry the whole file of an incident. Opens some of them.
+async fn incidents_open_from_links(page: &Page) {
+    let incidents = fencepost_tests::documents::in_folder("cases");
+    assert!(incidents.len() > 40, "{}", incidents.len());
+    for (_, document) in incidents.iter().step_by(9) {
+        let link = Link::to_whole(document);
         let scenario = link.document().expect("a valid document").scenario().expect("a valid scenario");
-        page.enter(address).await;
+        page.enter(&format!("#{}", link.fragment())).await;
         page.shows_run(&scenario.title, &scenario::simulate(&scenario)).await;
         page.screenshot(&format!("incident-{}", scenario.subject)).await;
     }

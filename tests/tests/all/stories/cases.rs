@@ -7,8 +7,7 @@ use std::path::PathBuf;
 
 use document::Document;
 use document::lint::Finding;
-use scenario::link::Link;
-use scenario::{Run, VerdictNumber, simulate};
+use scenario::{VerdictNumber, simulate};
 
 /// Incidents, each with the rule of `fencepost lint` that names its cause. `None`: there is none, because
 /// no setting is to blame.
@@ -110,6 +109,35 @@ const STAND_INS: &[(&str, &str)] = &[
     ("quartz-late-retry", "the check-ins of a node"),
     ("slatedb-fence-collected", "the epoch of a writer"),
     ("solid-queue-pruned-worker", "the claim of a job"),
+];
+
+/// Products whose name is not the `subject` of their incidents, by the beginning of the file name.
+const PRODUCTS: &[(&str, &str)] = &[
+    ("bull-", "Bull"),
+    ("celery-", "Celery"),
+    ("curator-", "Curator"),
+    ("deltars-", "delta-rs"),
+    ("flink-", "Flink"),
+    ("greptimedb-", "GreptimeDB"),
+    ("horizon-", "Laravel Horizon"),
+    ("jraft-", "SOFAJRaft"),
+    ("kafka-", "Kafka"),
+    ("laravel-", "Laravel"),
+    ("liquibase-", "Liquibase"),
+    ("patroni-", "Patroni"),
+    ("pgbouncer-", "PgBouncer"),
+    ("quartz-", "Quartz.NET"),
+    ("redis-py-", "redis-py"),
+    ("redisson-", "Redisson"),
+    ("servicebus-", "Azure Service Bus"),
+    ("shedlock-", "ShedLock"),
+    ("slatedb-", "SlateDB"),
+    ("solid-queue-", "Solid Queue"),
+    ("symfony-", "Symfony"),
+    ("terraform-", "Terraform"),
+    ("tikv-", "TiKV"),
+    ("ttl-inequality-", "Patroni"),
+    ("wolverine-", "Wolverine"),
 ];
 
 fn note(list: &[(&str, &'static str)], name: &str) -> Option<&'static str> {
@@ -236,99 +264,88 @@ fn the_fix_improves_the_number_of_the_report_and_the_verdict_shows_it() {
             assert_ne!(before.headline.availability, after.headline.availability, "{name}");
         } else {
             // Rejected writes and correct reads do no damage.
-            let is_harmless =
+            let does_no_damage =
                 matches!(number, Some(VerdictNumber::StaleRejected | VerdictNumber::StaleReads));
-            assert_eq!(before.assessment.is_unsafe, !is_harmless, "{name}");
+            assert_eq!(before.assessment.is_unsafe, !does_no_damage, "{name}");
             assert_ne!(before.headline.data, after.headline.data, "{name}");
         }
     }
 }
 
-/// Returns the keys that the fix sets.
-fn changed_keys(reported: &Document) -> Vec<String> {
-    let Some(document::Value::Table(set)) = reported.at("variant.fixed.set") else { panic!("no fix") };
-    set.iter().map(|(key, value)| format!("`{key} = {value}`")).collect()
-}
-
-/// Returns the document without comments and alignment, so that its link is shorter.
-fn short_text(name: &str) -> String {
-    let text = text(name);
-    let lines = text.lines().filter(|line| !line.is_empty() && !line.starts_with('#'));
-    lines.map(|line| line.split_whitespace().collect::<Vec<_>>().join(" ") + "\n").collect()
-}
-
-/// Returns the sentences of the verdict.
-fn outcome(run: &Run) -> String {
-    let headline = &run.headline;
-    let other =
-        if headline.sentence == headline.availability { &headline.data } else { &headline.availability };
-    let sentences = [&headline.sentence, &headline.because, other].map(String::as_str);
-    sentences.into_iter().filter(|text| !text.is_empty()).collect::<Vec<_>>().join(" ").replace('|', "\\|")
-}
-
-fn section(name: &str, cause: Option<&str>, links: &mut String) -> String {
-    let [reported, fixed] = forms(name);
-    let [before, after] =
-        [&reported, &fixed].map(|form| simulate(&form.scenario().expect("a valid scenario")));
-    let scenario = &before.scenario;
-    let about = reported.variants().into_iter().find(|(variant, _)| variant == "fixed").expect("a fix").1;
-    let link = Link { text: Some(short_text(name)), ..Link::default() };
-    writeln!(links, "[{name}]: ../#{}", link.fragment()).expect("write to a string");
-    let lint = findings(&reported).into_iter().find(|finding| Some(finding.rule.name()) == cause);
-    let lint = lint.map_or("finds no risky setting".to_owned(), |finding| {
-        let rule = finding.rule.name();
-        format!("[{rule}](lint.md#{rule}): {}", finding.problem.message.replace('|', "\\|"))
-    });
-    let remark = |list, lead: &str| note(list, name).map_or_else(String::new, |why| format!("{lead}{why}"));
-    let lint = lint + &remark(FINDING_REMAINS, " The rule still applies after the fix. ");
-    let keys = changed_keys(&reported).join(", ");
-    let (quantity, [from, to]) = match self::reported(name) {
+/// Returns the product of an incident, and its row of the table. `xtask/src/book.rs` adapts the link to the book.
+fn row(name: &str) -> (String, String) {
+    let runs = forms(name).map(|form| simulate(&form.scenario().expect("a valid scenario")));
+    let scenario = &runs[0].scenario;
+    let product = PRODUCTS
+        .iter()
+        .find(|(beginning, _)| name.starts_with(*beginning))
+        .map_or(scenario.subject.as_str(), |(_, product)| *product);
+    let (quantity, [from, to]) = match reported(name) {
         Reported::Number(number) => {
-            (number.name(), [&before, &after].map(|run| number.of(&run.verdict).text()))
+            (number.name(), runs.each_ref().map(|run| number.of(&run.verdict).text()))
         }
         Reported::Availability => {
-            ("availability", [&before, &after].map(|run| format!("`{}`", run.assessment.availability.name())))
+            ("availability", runs.each_ref().map(|run| format!("`{}`", run.assessment.availability.name())))
         }
     };
-    let effect = format!(
-        "`{quantity}` | {from} as reported, {to} with the fix.{}{}",
-        remark(NUMBER_REMAINS, " "),
-        remark(DAMAGE_REMAINS, " ")
+    let remark = note(NUMBER_REMAINS, name).or_else(|| note(DAMAGE_REMAINS, name));
+    let remark = remark.map_or_else(String::new, |why| format!(". {why}"));
+    let row = format!(
+        "| {product} | [{}](../../tests/cases/{name}.toml) | [report]({}) | `{quantity}` {from} → {to}{remark} |\n",
+        scenario.title, scenario.source,
     );
-    let lock = format!("`{}`{}", scenario.lock.kind().name, remark(STAND_INS, ", as a stand-in for "));
+    (product.to_owned(), row)
+}
+
+fn introduction() -> String {
+    let (all, linted) = (CASES.len(), CASES.iter().filter(|(_, cause)| cause.is_some()).count());
     format!(
-        "### {}\n\n{} ([report]({}), `tests/cases/{name}.toml`)\n\n| | |\n|---|---|\n| lock | {lock} |\n| [as reported][{name}] | {} |\n| fixed | {} {} |\n| changed keys | {keys} |\n| {effect} |\n| lint | {lint} |\n\n{}\n\n",
-        scenario.title,
-        scenario.about,
-        scenario.source,
-        outcome(&before),
-        about,
-        outcome(&after),
-        scenario.takeaway,
+        "\
+# Incidents
+
+<!-- made from tests/cases by `UPDATE=1 cargo test -p fencepost-tests --test all cases::` -->
+
+These are {all} public reports about locks, leases and leader election, rebuilt as scenarios. For {linted} of them, a rule of
+[`fencepost lint`](../commands/lint.md) names the cause.
+
+Each title links to the scenario's file in `tests/cases`, whose comments say which numbers are from the report. The variant
+`fixed` changes only what the real or proposed fix changed, so other risks can remain. To see a file on the page, choose
+*Open file…* in the tab *Document*. On the command line:
+
+```sh
+fencepost run tests/cases/k8s-hung-renew.toml
+fencepost run tests/cases/k8s-hung-renew.toml --variant fixed
+```
+
+The last column has the number of the [verdict](../formats/verdict.md) that the report is about. The choice of that number and
+the [stand-in locks](#stand-in-locks) are [model-labelled](../concepts/glossary.md#model-labelled).
+
+| product | incident | source | as reported → with the fix |
+|---|---|---|---|
+"
     )
 }
+
+const BEFORE_STAND_INS: &str = "
+## Stand-in locks
+
+The mechanisms of these incidents have no model of their own. A lock service stands in for each:
+
+";
 
 #[test]
 fn the_page_about_incidents_is_up_to_date() {
     let path = root().join("docs/evidence/incidents.md");
-    let mut page = "# Incidents\n\n<!-- made from tests/cases by `UPDATE=1 cargo test -p fencepost-tests --test all cases::` -->\n\nThese are public reports about locks, leases and leader election, rebuilt as scenarios. Each names its document,\nwhose comments say which numbers are from the report. Run it with `fencepost run FILE`, or open it in the tab\n*Document* of the page. The variant `fixed` changes only what the real or proposed fix changed, so other risks\ncan remain. The number that each report is about and the stand-in locks are [model-labelled](concepts/glossary.md#model-labelled).\n\nThe links \"as reported\" open the page in the folder above this book. They work only in the site that\n`cargo xtask release` builds.\n\n".to_owned();
-    let mut subjects: Vec<String> = Vec::new();
-    for (name, _) in CASES {
-        let subject = forms(name)[0].scenario().expect("a valid scenario").subject;
-        if !subjects.contains(&subject) {
-            subjects.push(subject);
-        }
+    let mut rows: Vec<_> = CASES.iter().map(|(name, _)| row(name)).collect();
+    rows.sort_by_key(|(product, _)| product.to_lowercase());
+    let mut page = introduction();
+    page.extend(rows.into_iter().map(|(_, row)| row));
+    page.push_str(BEFORE_STAND_INS);
+    for (name, mechanism) in STAND_INS {
+        let scenario = forms(name)[0].scenario().expect("a valid scenario");
+        writeln!(page, "- `{name}`: `{}` for {mechanism}", scenario.lock.kind().name)
+            .expect("write to a string");
     }
-    let mut links = String::new();
-    for subject in subjects {
-        writeln!(page, "## {subject}\n").expect("write to a string");
-        for (name, cause) in CASES {
-            if forms(name)[0].scenario().expect("a valid scenario").subject == subject {
-                page.push_str(&section(name, *cause, &mut links));
-            }
-        }
-    }
-    page.push_str(&links);
     if std::env::var_os("UPDATE").is_some() {
         return fs::write(path, page).expect("write the page");
     }
