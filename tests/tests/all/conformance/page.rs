@@ -19,37 +19,26 @@ models still agree with them, or that this page names the difference.
 `cargo xtask conformance` makes the recordings: it starts real servers with real clients, and pauses, kills and
 isolates them. The model runs the same scenario many times, with the fault at different instants.
 
-BullMQ and Celery ran each case three times. Their presets run it with many phases of the timers, and a number of starts
-agrees if the preset has it, too. With its default phases, a preset must show the damage of each job that ran twice.
+BullMQ and Celery ran each job three times, and their presets run it with many phases of the timers. A job's run count
+agrees if some simulation reproduces it. With its default phases, a preset must show the damage of each job that ran twice.
+
+In the repository, `tests/conformance` has the single checks in `checks`, `scripts` and `jobs`, and the results of each real
+version in `recorded`. Its `README.md` explains how to record them again.
 ";
 
 const CODE: &str = "\
 ## Code of the page
 
-The recorder also runs the code from the tab *Code*, with the numbers of a scenario filled in. These runs do not
-count as checks above. The situations are:
+The recorder also runs the code samples of the tab *Code* on real servers. These runs do not count as checks above.
+`tests/conformance/recorded/code.toml` lists the situations in which each file ran. The code must work if the lock is
+*free*, and must not continue if the lock is *held*, after an *error*, or if the server is *silent*.
 
-- **free**: nothing is in the way, and the code works.
-- **held**: another worker holds the lock, or has taken over at the store. The code does not work or write.
-- **error**: the server answers with an error. The code does not continue.
-- **silent**: the server does not answer. The code does not continue, and code for a lock stops before
-  the lease expires. Only `node-redlock.js` stops later, up to about 3 s after that.
-
-| file | situations |
-|---|---|
-";
-
-const OTHER_CODE: &str = "
-The tests of every change run the SQL files with errors and with a silent server, and those for locks also while the
-lock is held. psql waits for a silent server without a time limit.
-
-`cargo xtask test live` runs `lock/patroni.yml` with two nodes on etcd, without the watchdog: the replica joins, and
-takes over.
+With a silent server, code for a lock stops before the lease expires. There are two exceptions: `node-redlock.js` stops up to
+about 3 s later, and psql waits without a time limit.
 
 A comment at the top of each file says if it was run or only read, and where it differs from the scenario. Settings of the
-servers are not part of the code.
-
-These do not run with a real server:
+servers are not part of the code. `lock/patroni.yml` runs with two nodes on etcd, but without the watchdog. These files do not
+run with a real server:
 
 ";
 
@@ -87,8 +76,7 @@ pub(super) fn check(recordings: &[Recording], compared: &[Compared]) {
 }
 
 fn page(recordings: &[Recording], compared: &[Compared]) -> String {
-    let (code, recordings): (Vec<_>, Vec<_>) =
-        recordings.iter().partition(|recording| recording.checks == "code");
+    let recordings: Vec<_> = recordings.iter().filter(|recording| recording.checks != "code").collect();
     let scripts: usize = recordings.iter().map(|recording| recording.answers.len()).sum();
     let differ = compared.iter().filter(|compared| compared.difference.is_some()).count();
     let total = compared.len() + scripts;
@@ -127,19 +115,8 @@ fn page(recordings: &[Recording], compared: &[Compared]) -> String {
     page +=
         "\nThe models of other systems, such as Hazelcast and Kafka, are not compared with real servers.\n";
     differences(&mut page, compared);
-    for recording in &recordings {
-        let versions: Vec<&Recording> =
-            recordings.iter().filter(|other| other.checks == recording.checks).copied().collect();
-        if std::ptr::eq(versions[0], *recording) {
-            section(&mut page, &versions, compared);
-        }
-    }
     page += "\n";
     page += CODE;
-    for (file, situations) in code.iter().flat_map(|recording| &recording.observed) {
-        let _ = writeln!(page, "| `{file}` | {situations} |");
-    }
-    page += OTHER_CODE;
     for (reason, files) in NOT_RUN {
         let files: Vec<String> = files.iter().map(|file| format!("`{file}`")).collect();
         let _ = writeln!(page, "- {} {reason}", files.join(", "));
@@ -164,46 +141,6 @@ fn differences(page: &mut String, compared: &[Compared]) {
     for (key, text) in order {
         let (real, model, reason) = &listed[&key];
         let _ = writeln!(page, "| {text} | {} | {model} | {reason} |", real.join("<br>"));
-    }
-}
-
-/// Writes the checks of one system, with a column for each version.
-fn section(page: &mut String, versions: &[&Recording], compared: &[Compared]) {
-    let mut names: Vec<&str> = versions.iter().map(|recording| recording.system.as_str()).collect();
-    names.dedup();
-    let columns: Vec<String> = versions.iter().map(|one| format!("{} {}", one.system, one.version)).collect();
-    let _ = write!(page, "\n## {}\n", names.join(" and "));
-    let mut rows: Vec<(&str, &Observed, Vec<String>)> = Vec::new();
-    for (column, recording) in versions.iter().enumerate() {
-        for Compared { check, model, real, .. } in
-            compared.iter().filter(|compared| std::ptr::eq(compared.recording, *recording))
-        {
-            let place = rows.iter().position(|(text, ..)| *text == check.text).unwrap_or_else(|| {
-                rows.push((&check.text, model, vec![String::new(); versions.len()]));
-                rows.len() - 1
-            });
-            rows[place].2[column] = real.to_string();
-        }
-    }
-    if !rows.is_empty() {
-        let _ = write!(
-            page,
-            "\n| | model | tolerance | {} |\n|---|---|---|{}\n",
-            columns.join(" | "),
-            "---|".repeat(columns.len())
-        );
-        for (text, model, real) in rows {
-            let tolerance = model.tolerance().map(|seconds| format!("{:.0} ms", seconds * 1_000.0));
-            let tolerance = tolerance.unwrap_or_default();
-            let _ = writeln!(page, "| {text} | {model} | {tolerance} | {} |", real.join(" | "));
-        }
-    }
-    let titles = versions[0].answers.keys();
-    if titles.len() > 0 {
-        *page += "\nThe model gives the same answers to these sequences of requests:\n\n";
-        titles.for_each(|title| {
-            let _ = writeln!(page, "- {title}");
-        });
     }
 }
 
