@@ -1,7 +1,6 @@
-//! Checks the documentation. Each lock service has a page that starts with a table of the same
-//! rows. The table in docs/models/locks/README.md is generated from these, and the diagram in docs/formats/exports.md
-//! and the pictures of the tasks from their scenarios. `UPDATE=1 cargo test -p fencepost-tests --test all docs::`
-//! rewrites them.
+//! Checks the documentation. The keys of each lock service are generated from the schema, the tables of client
+//! libraries from their files, and the diagram in docs/formats/exports.md and the pictures from their scenarios.
+//! `UPDATE=1 cargo test -p fencepost-tests --test all docs::` rewrites them.
 
 use std::fs;
 use std::path::PathBuf;
@@ -11,55 +10,34 @@ use document::lint::{Level, Rule};
 use document::model::KINDS;
 use fencepost_tests::golden::check_generated;
 
-const ROWS: [&str; 6] = ["decided by", "clock", "token", "lost on failover", "waiting", "defaults"];
-const BEGIN: &str =
-    "<!-- locks: made from docs/models/locks by `UPDATE=1 cargo test -p fencepost-tests --test all docs::` -->";
-const END: &str = "<!-- end of locks -->";
+/// Kinds that have a section of docs/models/locks/README.md in place of a page, with its anchor.
+const IN_THE_INDEX: [(&str, &str); 2] = [("lab", "#lock-in-one-process"), ("none", "#no-lock-service")];
 
 fn root() -> PathBuf {
     PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("..")
 }
 
-fn page(kind: &str) -> String {
-    let path = root().join("docs/models/locks").join(format!("{kind}.md"));
-    fs::read_to_string(&path)
-        .unwrap_or_else(|error| panic!("no page for {kind}: {}: {error}", path.display()))
+fn lock_page(name: &str) -> String {
+    let path = root().join("docs/models/locks").join(format!("{name}.md"));
+    fs::read_to_string(&path).unwrap_or_else(|error| panic!("{}: {error}", path.display()))
 }
 
-/// Returns the cells of a page's table in the order of [`ROWS`]. Panics if the page does not start
-/// with the table.
-fn cells(kind: &str) -> Vec<String> {
-    let text = page(kind);
-    let lines: Vec<&str> = text.lines().collect();
-    let heading = lines.first().copied().unwrap_or_default();
-    assert!(
-        heading.starts_with("# ") && heading.ends_with(&format!("`lock.kind = \"{kind}\"`")),
-        "docs/models/locks/{kind}.md: its heading is {heading:?}"
-    );
-    assert_eq!(lines.get(1..4), Some(["", "| | |", "|---|---|"].as_slice()), "docs/models/locks/{kind}.md");
-    let table: Vec<&str> = lines[4..].iter().take_while(|line| line.starts_with('|')).copied().collect();
-    assert_eq!(table.len(), ROWS.len(), "docs/models/locks/{kind}.md: the rows of its table");
-    let cell = |(line, row): (&&str, &str)| {
-        let of_row = line.strip_prefix(&format!("| {row} | ")).and_then(|rest| rest.strip_suffix(" |"));
-        let cell = of_row.unwrap_or_else(|| panic!("docs/models/locks/{kind}.md: a row {row:?}, not {line:?}"));
-        assert!(!cell.is_empty() && !cell.contains('|'), "docs/models/locks/{kind}.md: {line:?}");
-        cell.to_owned()
-    };
-    table.iter().zip(ROWS).map(cell).collect()
-}
-
-fn table() -> String {
-    let mut table = format!("| kind | {} |\n|---|{}\n", ROWS.join(" | "), "---|".repeat(ROWS.len()));
-    for kind in KINDS {
-        let name = kind.name;
-        table.push_str(&format!("| [{name}]({name}.md) | {} |\n", cells(name).join(" | ")));
-    }
-    table
+fn kinds_with_a_page() -> impl Iterator<Item = &'static str> {
+    KINDS.iter().map(|kind| kind.name).filter(|name| IN_THE_INDEX.iter().all(|(kind, _)| kind != name))
 }
 
 #[test]
-fn the_table_of_lock_services_is_that_of_the_pages() {
-    check_generated("docs/models/locks/README.md", [BEGIN, END], &table());
+fn the_keys_of_each_lock_service_are_those_of_the_schema() {
+    let schema = document::schema();
+    let marks = [
+        "<!-- keys: made by `UPDATE=1 cargo test -p fencepost-tests --test all docs::` -->",
+        "<!-- end of keys -->",
+    ];
+    // `none` has no keys.
+    for (kind, page) in kinds_with_a_page().map(|kind| (kind, kind)).chain([("lab", "README")]) {
+        let table = crate::manual::lock_keys::table(&schema, kind);
+        check_generated(&format!("docs/models/locks/{page}.md"), marks, &table);
+    }
 }
 
 /// The page about exports shows the output of `fencepost run --format mermaid`.
@@ -79,58 +57,57 @@ fn every_page_is_of_a_kind() {
         let name =
             entry.expect("read the folder").file_name().into_string().expect("the name is valid UTF-8");
         let kind = name.strip_suffix(".md").unwrap_or(&name);
-        let is_known = kind == "README" || KINDS.iter().any(|known| known.name == kind);
+        let is_known = kind == "README" || kinds_with_a_page().any(|known| known == kind);
         assert!(is_known, "docs/models/locks/{name}: no such lock service");
     }
 }
 
 #[test]
-fn every_page_has_the_same_sections() {
-    for kind in KINDS {
-        let text = page(kind.name);
-        for section in [
-            "How it works",
-            "Clock",
-            "Fencing token",
-            "Failover",
-            "Client library",
-            "Not modelled",
-            "Scenarios",
-            "Sources",
-        ] {
-            let heading = format!("\n## {section}\n\n");
-            assert!(text.contains(&heading), "docs/models/locks/{}.md has no section {section:?}", kind.name);
-        }
+fn every_page_names_its_kind_stories_omissions_and_sources() {
+    for kind in kinds_with_a_page() {
+        let (text, file) = (lock_page(kind), format!("docs/models/locks/{kind}.md"));
+        let heading = text.lines().next().unwrap_or_default();
+        assert!(
+            heading.ends_with(&format!("`lock.kind = \"{kind}\"`")),
+            "{file}: its heading is {heading:?}"
+        );
+        assert!(!stories_in(&text).is_empty(), "{file} names no story");
+        assert!(text.contains("\n## Not modelled\n"), "{file} does not say what the model leaves out");
+        // A handover is a pattern, not a product.
+        assert!(kind == "handover" || text.contains("\n## Sources\n"), "{file} names no sources");
     }
 }
 
-/// Pages must name only existing scenarios and variants.
+/// Returns the names in the paragraphs that list stories.
+fn stories_in(page: &str) -> Vec<&str> {
+    let lists =
+        page.split("\n\n").filter(|text| text.starts_with("Story: ") || text.starts_with("Stories: "));
+    lists.flat_map(|list| list.split('`').skip(1).step_by(2)).collect()
+}
+
 #[test]
 fn every_story_that_a_page_names_is_there() {
     let cases = fencepost_tests::cases();
-    for kind in KINDS {
-        let text = page(kind.name);
-        let (_, stories) = text.split_once("\n## Scenarios\n\n").expect("a page names its scenarios");
-        let stories = stories.split("\n\n").next().unwrap_or_default();
-        let names: Vec<&str> = stories.split('`').skip(1).step_by(2).collect();
-        assert!(!names.is_empty(), "docs/models/locks/{}.md names no scenario", kind.name);
-        for name in names {
-            let is_known =
-                cases.iter().any(|case| case.story == name || case.variant.as_deref() == Some(name));
-            assert!(is_known, "docs/models/locks/{}.md: unknown scenario or variant `{name}`", kind.name);
+    for path in files("docs/models", ".md") {
+        let text = fs::read_to_string(&path).expect("read the page");
+        for name in stories_in(&text) {
+            assert!(
+                cases.iter().any(|case| case.story == name),
+                "{}: unknown story `{name}`",
+                path.display()
+            );
         }
     }
 }
 
-/// The pages about the format and the model must link to the page of each lock service.
+/// The table that compares the lock services must have a row with a link for each of them.
 #[test]
 fn the_pages_are_linked() {
-    for file in ["docs/formats/scenario.md", "docs/models/README.md"] {
-        let text = fs::read_to_string(root().join(file)).expect("read the page");
-        for kind in KINDS {
-            let link = format!("(locks/{}.md)", kind.name);
-            assert!(text.contains(&link), "{file} does not link to {link}");
-        }
+    let index = lock_page("README");
+    let pages = kinds_with_a_page().map(|kind| (kind, format!("{kind}.md")));
+    for (kind, target) in pages.chain(IN_THE_INDEX.map(|(kind, anchor)| (kind, anchor.to_owned()))) {
+        let row = format!("| [{kind}]({target}) |");
+        assert!(index.contains(&row), "docs/models/locks/README.md has no row that starts with {row}");
     }
 }
 
@@ -213,7 +190,7 @@ fn the_tables_of_client_libraries_are_those_of_their_files() {
         let begin = format!(
             "<!-- {name}: made from crates/document/products by `UPDATE=1 cargo test -p fencepost-tests --test all docs::` -->"
         );
-        // The three tables are in one file, so one test rewrites them.
+        // The tables are in one file, so one test rewrites them.
         check_generated("docs/models/clients.md", [&begin, &format!("<!-- end of {name} -->")], &table);
     }
 }

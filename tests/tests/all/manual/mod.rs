@@ -2,4 +2,5 @@
 
 mod docs;
 pub(crate) mod essay;
+mod lock_keys;
 pub(crate) mod product_tables;
