@@ -88,7 +88,7 @@ pub(crate) fn behavior() -> String {
 }
 
 pub(crate) fn evidence() -> String {
-    table("versions | measured | source | not modelled", |library, file| {
+    table("versions | measured | not modelled", |library, file| {
         let measured = file.get("measured").map_or_else(
             || "no".to_owned(),
             |runs| {
@@ -99,13 +99,7 @@ pub(crate) fn evidence() -> String {
             let bold = if entry.get("can_do_damage").is_some() { "**" } else { "" };
             format!("{bold}{}{bold}{}", text(entry, "text"), services_of(entry))
         });
-        let product = library.product();
-        vec![
-            product.version.to_owned(),
-            measured,
-            product.source.to_owned(),
-            omissions.collect::<Vec<_>>().join("; "),
-        ]
+        vec![library.product().version.to_owned(), measured, omissions.collect::<Vec<_>>().join("; ")]
     })
 }
 
