@@ -88,6 +88,7 @@ pub struct Plan<M: Machine> {
     pub(crate) close_retransmission: Span,
     pub(crate) host_connections: Range<u64>,
     pub(crate) probe_relays: Vec<ProcessId>,
+    pub(crate) joined: Vec<ProcessId>,
     pub(crate) faults: Vec<Fault<M::Types>>,
     pub(crate) commands: Vec<<M::Types as MachineTypes>::Msg>,
 }
@@ -114,6 +115,7 @@ impl<M: Machine> Plan<M> {
             close_retransmission: Span::ZERO,
             host_connections: 0..0,
             probe_relays: Vec::new(),
+            joined: Vec::new(),
             faults: Vec::new(),
             commands: Vec::new(),
         }
@@ -163,6 +165,12 @@ impl<M: Machine> Plan<M> {
     /// the `relays`.
     pub fn probe_hosts(&mut self, numbers: Range<u64>, relays: Vec<ProcessId>) {
         (self.host_connections, self.probe_relays) = (numbers, relays);
+    }
+
+    /// Makes processes parts of one program. A pause, a crash or a fault of the disk that hits one of them hits
+    /// all. A plan has one such program, so the last call counts.
+    pub fn join(&mut self, processes: Vec<ProcessId>) {
+        self.joined = processes;
     }
 
     /// Adds a fault. Faults are numbered from 0 in the order of these calls.

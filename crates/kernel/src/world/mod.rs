@@ -59,6 +59,8 @@ struct Envelope<D: MachineTypes> {
 struct StaticPlan<M: Machine> {
     host_connections: Range<u64>,
     probe_relays: Vec<ProcessId>,
+    /// Processes that share their faults.
+    joined: Vec<ProcessId>,
     close_retransmission: crate::Span,
     seed: u64,
     horizon: SimTime,
@@ -173,6 +175,7 @@ impl<M: Machine> World<M> {
             close_retransmission,
             host_connections,
             probe_relays,
+            joined,
             faults,
             commands,
         } = plan;
@@ -211,6 +214,7 @@ impl<M: Machine> World<M> {
                 commands,
                 host_connections,
                 probe_relays,
+                joined,
                 rates: hosts.iter().map(|spec| spec.rate).collect(),
             }),
         };

@@ -1,5 +1,7 @@
 //! Resolves the targets of faults: finds the processes, hosts and links behind names and roles.
 
+use std::rc::Rc;
+
 use super::{Affected, RoleOf, World};
 use crate::link::pairs;
 use crate::plan::{HostId, ProcessId};
@@ -17,9 +19,11 @@ impl<M: Machine> World<M> {
         Some(match kind {
             FaultAction::Pause { target, .. }
             | FaultAction::Crash { target, .. }
-            | FaultAction::Command { target, .. }
             | FaultAction::DiskStall { target }
             | FaultAction::LostWrites { target } => {
+                Affected { processes: self.programs_of(&[*target])?, ..Affected::default() }
+            }
+            FaultAction::Command { target, .. } => {
                 Affected { processes: [self.process_of(*target)?].into(), ..Affected::default() }
             }
             FaultAction::PowerOff { target } => {
@@ -43,22 +47,29 @@ impl<M: Machine> World<M> {
                 Affected { links: pairs(&from, &to, true), ..Affected::default() }
             }
             FaultAction::Restore { targets, from, .. } => {
-                let mut processes: Vec<ProcessId> = Vec::new();
-                for process in targets.iter().filter_map(|target| self.process_of(*target)) {
-                    if !processes.contains(&process) {
-                        processes.push(process);
-                    }
-                }
+                let processes = self.programs_of(targets)?;
                 let source = match from {
                     Some(target) => Some(self.process_of(*target)?),
                     None => None,
                 };
-                if processes.is_empty() {
-                    return None;
-                }
-                Affected { processes: processes.into(), source, ..Affected::default() }
+                Affected { processes, source, ..Affected::default() }
             }
         })
+    }
+
+    /// Returns the processes of the targets, each followed by those that are joined to it. `None` if there are none.
+    fn programs_of(&self, targets: &[Target<RoleOf<M>>]) -> Option<Rc<[ProcessId]>> {
+        let joined = self.static_plan.joined.as_slice();
+        let mut processes = Vec::new();
+        for target in targets.iter().filter_map(|target| self.process_of(*target)) {
+            let others = if joined.contains(&target) { joined } else { &[] };
+            for process in [&target].into_iter().chain(others) {
+                if !processes.contains(process) {
+                    processes.push(*process);
+                }
+            }
+        }
+        (!processes.is_empty()).then(|| processes.into())
     }
 
     fn sides(&self, from: &Side<RoleOf<M>>, to: &Side<RoleOf<M>>) -> Option<(Vec<HostId>, Vec<HostId>)> {
