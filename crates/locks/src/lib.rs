@@ -12,6 +12,7 @@ pub mod chubby;
 pub mod claim;
 mod client;
 pub mod consul;
+pub mod database;
 pub mod dynamodb_item;
 pub mod dynamodb_lock_client;
 pub mod etcd;

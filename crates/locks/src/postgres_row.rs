@@ -10,7 +10,7 @@ use kernel::{Map, Mono, Now, Span, StartReason};
 
 use crate::claim::{ClaimTable, Reply, Request, next_token};
 use crate::service::{Caller, Service, ServiceOutput};
-use crate::{ClockReading, Key, Note, Token};
+use crate::{ClockReading, GrantId, Key, Note, Token, database};
 
 /// Smallest time after a deadline. `expires < clock_timestamp()` is strict, and PostgreSQL counts
 /// microseconds.
@@ -76,6 +76,11 @@ impl Service for PostgresRow {
             self.tokens.insert(lock.clone(), Token(0));
         }
         out.reply(caller, reply);
+    }
+
+    fn check_grant(&mut self, lock: &Key, digest: u32, now: Now, out: &mut ServiceOutput) -> Option<bool> {
+        self.expire(now, out);
+        Some(self.held.get(lock).is_some_and(|claim| database::digest(GrantId(claim.nonce)) == digest))
     }
 
     fn next_deadline(&self, now: Now) -> Option<Mono> {

@@ -7,8 +7,9 @@ use std::rc::Rc;
 
 use kernel::{DiskState, Input, Keepalive, MachineTypes, Mono, Now, Outbox, ProcessId, Span, StartReason};
 
+use crate::database::Transactions;
 use crate::kinds::{AnyService, Peer, Reply};
-use crate::{Key, Msg, Request, ServerNote};
+use crate::{Key, Msg, Request, ServerNote, claim};
 
 /// Message, timer, disk and note types of a server.
 #[derive(Clone, Debug)]
@@ -122,6 +123,17 @@ pub(crate) trait Service {
     fn on_peer_gone(&mut self, _peer: ProcessId) {}
     /// Handles the end of a client's connection.
     fn on_disconnect(&mut self, _client: ProcessId, _number: u64, _now: Now, _out: &mut ServiceOutput) {}
+    /// Returns whether a lock has the grant with this [digest](crate::database::digest). `None` if no store can share
+    /// the service's database.
+    fn check_grant(
+        &mut self,
+        _lock: &Key,
+        _digest: u32,
+        _now: Now,
+        _out: &mut ServiceOutput,
+    ) -> Option<bool> {
+        None
+    }
     /// Returns the term (or another number that orders leaderships) in which this server leads the
     /// service. `None` if it does not lead.
     fn leader_term(&self) -> Option<u64> {
@@ -145,13 +157,21 @@ pub struct Server {
     next_deadline: Option<Mono>,
     /// True if the state has changes that are not on disk.
     dirty: bool,
+    transactions: Transactions,
 }
 
 impl Server {
     /// Starts the server with the state that its disk kept, or with the initial state.
     pub fn start(config: Rc<ServerConfig>, disk: Option<&SavedState>, start: StartReason) -> Self {
         let service = disk.map_or_else(|| config.service.clone(), |kept| AnyService::clone(&kept.0));
-        Self { config, service, start, next_deadline: None, dirty: false }
+        Self {
+            config,
+            service,
+            start,
+            next_deadline: None,
+            dirty: false,
+            transactions: Transactions::default(),
+        }
     }
 
     /// Returns the term in which this server leads the service, if it does.
@@ -164,6 +184,9 @@ impl Server {
 
     /// Handles one input.
     pub fn on(&mut self, input: Input<'_, ServerTypes>, now: Now, out: &mut impl Outbox<ServerTypes>) {
+        if self.on_transaction(input, now, out) || self.transactions.hold_back(input) {
+            return;
+        }
         let mut output = ServiceOutput::default();
         let service = self.service.get_mut();
         match input {
@@ -184,6 +207,37 @@ impl Server {
             Input::Message { .. } | Input::Refused { .. } => return,
         }
         self.carry_out(output, now, out);
+    }
+
+    /// Handles the requests of a store that shares the server's database. Returns false for all other inputs.
+    fn on_transaction(
+        &mut self,
+        input: Input<'_, ServerTypes>,
+        now: Now,
+        out: &mut impl Outbox<ServerTypes>,
+    ) -> bool {
+        let Input::Message { from, msg: Msg::Request { id, request: Request::Claim(request) } } = input
+        else {
+            return false;
+        };
+        let store = Caller { client: from, id: *id, via: None };
+        if self.transactions.is_open(store) {
+            for waiting in self.transactions.commit(store) {
+                self.on(waiting.input(), now, out);
+            }
+            return true;
+        }
+        let claim::Request::Compare { lock, nonce: digest } = &**request else { return false };
+        let mut output = ServiceOutput::default();
+        let Some(is_held) = self.service.get_mut().check_grant(lock, *digest as u32, now, &mut output) else {
+            return false;
+        };
+        if is_held {
+            self.transactions.begin(store);
+        }
+        output.reply(store, claim::Reply::IsHeld(is_held));
+        self.carry_out(output, now, out);
+        true
     }
 
     fn carry_out(&mut self, output: ServiceOutput, now: Now, out: &mut impl Outbox<ServerTypes>) {

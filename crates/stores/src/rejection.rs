@@ -2,6 +2,7 @@
 
 use std::fmt;
 
+use crate::api::NO_TOKEN;
 use crate::s3_manifest::Etag;
 use crate::{Token, Version};
 
@@ -19,7 +20,7 @@ pub enum Rejection {
     NoToken,
     /// The lock service does not have the grant.
     NoGrant {
-        /// Token of the grant.
+        /// Token of the grant; `u64::MAX` if it has none.
         token: Token,
     },
     /// The claim on the row has changed since it was read.
@@ -92,6 +93,13 @@ pub enum Rejection {
     Aborted,
 }
 
+impl Rejection {
+    /// Returns [`Self::NoGrant`] for a write that may have no token.
+    pub fn no_grant(token: Option<Token>) -> Self {
+        Self::NoGrant { token: token.unwrap_or(Token(NO_TOKEN)) }
+    }
+}
+
 impl fmt::Display for Rejection {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match *self {
@@ -102,6 +110,9 @@ impl fmt::Display for Rejection {
                 write!(f, "token {token} is not above the fence {fence}, and this store rejects equal tokens")
             }
             Self::NoToken => f.write_str("no token was sent"),
+            Self::NoGrant { token: Token(NO_TOKEN) } => {
+                f.write_str("the lock service has no grant for the write")
+            }
             Self::NoGrant { token } => write!(f, "the lock service has no grant with token {token} any more"),
             Self::ClaimChanged => f.write_str("the claim has changed since it was read"),
             Self::NotQueued => f.write_str("the row is no longer queued: 0 rows were updated"),

@@ -21,7 +21,7 @@ impl Guard for SessionChecked {
     fn reason(&self, op: Op, _fence: Option<Token>) -> String {
         match self.describe_precondition(op) {
             Some(token) => format!("the lock service confirmed the grant with {token}"),
-            None => "the claim has not changed since it was read".into(),
+            None => "the lock service confirmed the grant".into(),
         }
     }
 }

@@ -188,6 +188,8 @@ struct Grant {
 pub struct Worker {
     config: Rc<WorkerConfig>,
     library: LibraryBehavior,
+    /// Stores in the lock's own database, each with the time between a check and its write.
+    database_stores: Rc<[(ProcessId, Span)]>,
     task: Task,
     clients: Vec<LockHandle>,
     /// Last grant of each lock. The worker still relies on the grant after its client has lost the
@@ -247,12 +249,21 @@ impl Worker {
             connection: 0,
             config,
             library,
+            database_stores: Rc::default(),
             task: Task::None,
         }
     }
 
+    /// Returns the same worker for a database that holds both the lock and these stores. Each has the time between the
+    /// statement that checks the grant and the one that writes; with zero, they are one transaction.
+    #[must_use]
+    pub fn with_database_stores(self, database_stores: Rc<[(ProcessId, Span)]>) -> Self {
+        Self { database_stores, ..self }
+    }
+
     pub(crate) fn start(&self, mut rng: Rng) -> Self {
         let mut fresh = Self::with_library(self.config.clone(), self.library);
+        fresh.database_stores = self.database_stores.clone();
         fresh.next_id = rng.below(1 << 30) as u32;
         fresh.connection = fresh.next_id;
         fresh.journals = journals(&self.config, fresh.next_id);

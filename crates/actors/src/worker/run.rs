@@ -25,7 +25,7 @@ pub(super) enum Waiting {
     /// A store's answer to `ask`. If `is_verifying` is true, the worker reads the row instead, to
     /// find out whether `ask` was carried out.
     Store { store: ProcessId, id: u32, ask: StoreOp, sent: Mono, is_verifying: bool, attempts: u32 },
-    /// The next retry of a request, because the store was not ready.
+    /// The next attempt of a request, because the store was not ready or has only checked it.
     Retry { store: ProcessId, ask: StoreOp, attempts: u32 },
     /// The next poll of a row that the worker cannot take yet, because it is not queued.
     Look,

@@ -6,6 +6,7 @@ use stores::{Answer, Guard, IdGenerator, Item, Op as StoreOp, Precondition, Row,
 
 use super::run::Waiting;
 use super::{FailureAction, Op, StopReason, TimeoutAction, Worker, WorkerNote, WorkerTimer};
+use crate::grant_checker::database::CHECKED;
 use crate::types::{SimTypes, Timer};
 
 /// Wait of the client library before the first retry. Doubles with each further retry.
@@ -24,6 +25,17 @@ impl Worker {
         self.grant_for(store).filter(|_| self.config.send_token).and_then(|grant| grant.token)
     }
 
+    /// Returns the time between a check and its write, if the store is in the lock's own database.
+    fn database_gap(&self, store: ProcessId) -> Option<Span> {
+        self.database_stores.iter().find(|(of, _)| *of == store).map(|(_, gap)| *gap)
+    }
+
+    /// Returns true if the store only checks the grant of this write, and the worker has to send it again.
+    fn is_separate_check(&self, store: ProcessId, ask: StoreOp) -> bool {
+        let has_gap = self.database_gap(store).is_some_and(|gap| gap > Span::ZERO);
+        has_gap && ask.precondition().is_some() && !is_checked(ask)
+    }
+
     /// Returns the precondition for a write at this time.
     pub(super) fn precondition(&self, store: ProcessId, now: Now) -> Precondition {
         let client = self.client(store);
@@ -33,6 +45,8 @@ impl Worker {
             Version(self.config.address)
         } else if client.is_some_and(Guard::is_bound_to_connection) {
             Version(self.connection)
+        } else if self.database_gap(store).is_some() {
+            self.grant_for(store).map_or(Version::NONE, |grant| Version(locks::database::digest(grant.id)))
         } else {
             self.versions.iter().find(|(of, _)| *of == store).map_or(Version::NONE, |(_, version)| *version)
         };
@@ -113,7 +127,9 @@ impl Worker {
         let id = self.next_id;
         self.waiting = Waiting::Store { store, id, ask, sent: now.mono, is_verifying, attempts };
         let op = if is_verifying { StoreOp::Read } else { ask };
-        out.note(WorkerNote::Requested { store, id, op, under: self.grant_for(store).map(|grant| grant.id) });
+        let noted = if self.is_separate_check(store, ask) { StoreOp::Read } else { op };
+        let under = self.grant_for(store).map(|grant| grant.id);
+        out.note(WorkerNote::Requested { store, id, op: noted, under });
         match self.journals.iter_mut().find(|(of, _)| *of == store) {
             Some((_, journal)) => {
                 let mut outgoing = Vec::new();
@@ -167,6 +183,9 @@ impl Worker {
     /// Returns the same request with the current precondition, because a timestamp may have
     /// changed.
     fn with_current_precondition(&self, store: ProcessId, ask: StoreOp, now: Now) -> StoreOp {
+        if self.database_gap(store).is_some() && is_checked(ask) {
+            return ask;
+        }
         ask.with_precondition(self.precondition(store, now))
     }
 
@@ -233,6 +252,13 @@ impl Worker {
                     self.send(store, ask, false, attempts, now, out);
                 }
             }
+            Answer::Row(_) if self.is_separate_check(store, ask) => {
+                out.note(WorkerNote::Checked { passed: true, stop: None });
+                let ask = ask.with_precondition(Precondition::new(self.token_to_send(store), CHECKED));
+                self.waiting = Waiting::Retry { store, ask, attempts };
+                let gap = self.database_gap(store).unwrap_or_default();
+                out.arm(Timer::Worker(WorkerTimer::Step), now.mono + gap);
+            }
             Answer::Row(row) => {
                 self.set_version(store, version);
                 self.set_progress(store, row.done);
@@ -288,6 +314,10 @@ impl Worker {
             StoreOp::Part(..) | StoreOp::Read | StoreOp::Scan | StoreOp::Requeue(_) => false,
         }
     }
+}
+
+fn is_checked(ask: StoreOp) -> bool {
+    ask.precondition().is_some_and(|precondition| precondition.version() == CHECKED)
 }
 
 fn send_all(outgoing: Vec<stores::journal::Outgoing>, out: &mut impl Outbox<SimTypes>) {

@@ -5,7 +5,7 @@ use kernel::{Keepalive, Map, Mono, Now, ProcessId, Span, StartReason};
 
 use super::{Pool, Reply, Request};
 use crate::service::{Caller, Service, ServiceOutput};
-use crate::{Freed, GrantId, Granted, Key, LeaseId, Note};
+use crate::{Freed, GrantId, Granted, Key, LeaseId, Note, database};
 
 /// Event that frees a lock without an unlock.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -336,6 +336,17 @@ impl Service for Postgres {
             Request::Query { ref lock } => Reply::IsHeld(self.locks.contains_key(lock)),
         };
         out.reply(caller, reply);
+    }
+
+    /// The write is a statement on the grant's connection, so that connection is not idle.
+    fn check_grant(&mut self, lock: &Key, digest: u32, now: Now, _out: &mut ServiceOutput) -> Option<bool> {
+        self.set_time(now);
+        let holds = self.locks.get(lock).map_or(&[][..], |held| &held.holds);
+        let hold = holds.iter().find(|hold| database::digest(GrantId(hold.nonce)) == digest).copied();
+        if let Some(hold) = hold {
+            self.touch(hold.client, hold.session);
+        }
+        Some(hold.is_some())
     }
 
     fn on_disconnect(&mut self, peer: ProcessId, number: u64, now: Now, out: &mut ServiceOutput) {

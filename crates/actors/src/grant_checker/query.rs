@@ -1,27 +1,19 @@
-//! Checks each write's grant with the lock service before passing the write to the store. Rejects
-//! writes without a grant, and asks for a retry when no server answers.
+//! Checks of grants by a query over the network. Rejects writes without a grant, and asks for a retry when no
+//! server answers.
 
 use std::rc::Rc;
 
 use kernel::{Input, MapOutbox, Mono, Now, Outbox, ProcessId, Rng, Span};
-use locks::{HolderQuery, HolderState};
+use locks::HolderState;
 use stores::{Admission, Rejection, RetryReason, Store, Token};
 
+use super::GrantCheckerConfig;
 use crate::clients::first_request;
 use crate::types::{Msg, SimTypes, Timer};
 
 /// Timeout for an answer of the lock service. Must be below a worker's timeout for the store
 /// (default 1 s), or the worker would resend its request first.
 const ANSWER_TIMEOUT: Span = Span::from_millis(800);
-
-/// Configuration of a [`GrantChecker`].
-#[derive(Clone, Debug)]
-pub struct GrantCheckerConfig {
-    /// Members of the lock service.
-    pub members: Rc<[ProcessId]>,
-    /// Query for the holder of the lock that protects the store.
-    pub question: HolderQuery,
-}
 
 /// A write that waits for an answer of the lock service.
 #[derive(Clone, Copy, Debug)]
@@ -38,7 +30,7 @@ struct PendingWrite {
 
 /// Checks writes with the lock service, in front of a store.
 #[derive(Clone, Debug)]
-pub struct GrantChecker {
+pub(super) struct QueryCheck {
     config: Rc<GrantCheckerConfig>,
     next_id: u64,
     /// Index of the member to ask. Changes when a member gives no usable answer.
@@ -46,23 +38,23 @@ pub struct GrantChecker {
     waiting: Vec<PendingWrite>,
 }
 
-impl GrantChecker {
-    pub fn new(config: Rc<GrantCheckerConfig>) -> Self {
+impl QueryCheck {
+    pub(super) fn new(config: Rc<GrantCheckerConfig>) -> Self {
         Self { config, next_id: 0, member: 0, waiting: Vec::new() }
     }
 
-    pub(crate) fn start(&self, mut rng: Rng) -> Self {
+    pub(super) fn start(&self, mut rng: Rng) -> Self {
         Self { next_id: first_request(0, &mut rng), ..Self::new(self.config.clone()) }
     }
 
     /// Returns the number of writes that wait for an answer of the lock service.
-    pub fn waiting(&self) -> usize {
+    pub(super) fn waiting(&self) -> usize {
         self.waiting.len()
     }
 
     /// Handles writes and the answers of the lock service. Returns all other inputs, which the
     /// store handles.
-    pub(crate) fn on<'a>(
+    pub(super) fn on<'a>(
         &mut self,
         store: &mut Store,
         input: Input<'a, SimTypes>,
@@ -192,10 +184,10 @@ mod tests {
     const A: ProcessId = ProcessId(7);
     const SERVERS: [ProcessId; 2] = [ProcessId(0), ProcessId(1)];
 
-    /// A store and its [`GrantChecker`], with a manual clock.
+    /// A store and its [`QueryCheck`], with a manual clock.
     struct Harness {
         store: Store,
-        grant_checker: GrantChecker,
+        grant_checker: QueryCheck,
         millis: u64,
     }
 
@@ -208,7 +200,7 @@ mod tests {
             .holder_query(&"job".into(), false);
             let config = GrantCheckerConfig { members: SERVERS.into(), question };
             let store = Store::new(Kind::SessionChecked(SessionChecked), Span::ZERO);
-            Self { store, grant_checker: GrantChecker::new(Rc::new(config)), millis: 0 }
+            Self { store, grant_checker: QueryCheck::new(Rc::new(config)), millis: 0 }
         }
 
         /// Handles an input. Describes the queries to the lock service and the answers to the
