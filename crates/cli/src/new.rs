@@ -70,6 +70,8 @@ enum StoreArg {
     Kafka,
     /// A table with a unique key for each item
     UniqueKey,
+    /// A table in the lock's own PostgreSQL, which checks the lock with each write
+    SameDatabase,
 }
 
 #[derive(Clone, Copy, Debug, ValueEnum)]

@@ -19,7 +19,7 @@ pub use self::workload::{Workload, WorkloadText};
 use crate::Document;
 use crate::advice::remedies::{RemedyKind, has_no_token};
 use crate::check::problem::{Problem, Problems};
-use crate::model::Library;
+use crate::model::{Library, Lock};
 use crate::syntax::value::Value;
 use crate::text::length;
 use crate::values::duration::Dur;
@@ -76,6 +76,18 @@ pub struct StorePart {
     needs_token: bool,
     /// True if a worker must claim the store before it can write.
     needs_claim: bool,
+    /// True if the store is in the database that keeps the lock.
+    needs_database: bool,
+}
+
+impl StorePart {
+    /// Refuses a store in the lock's database, if the lock is in none.
+    fn check_lock(&self, lock: &Lock) -> Result<(), Problem> {
+        if self.needs_database && !lock.is_database() {
+            return Err(Problem::of_path("store", "this store needs a lock in PostgreSQL", None));
+        }
+        Ok(())
+    }
 }
 
 /// Kind of incident.
@@ -134,6 +146,7 @@ impl Answers {
         let has_failover = Document::parse(&self.toml(job, false, false))?.scenario()?.lock.has_failover();
         let document = Document::parse(&self.toml(job, has_failover, false))?;
         let scenario = document.scenario()?;
+        self.store.part.check_lock(&scenario.lock)?;
         if !self.store.part.needs_token || !has_no_token(&scenario) {
             return Ok(document);
         }

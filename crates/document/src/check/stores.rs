@@ -3,7 +3,7 @@
 use kernel::Span;
 
 use super::super::limits::{JOURNAL_NODES_MAX, PARTITIONS_MAX};
-use super::super::model::{ClaimMethod, Store, StoreKind};
+use super::super::model::{AdvisoryScope, ClaimMethod, Lock, Pooler, Store, StoreKind, Timestamps};
 use super::Checker;
 use crate::check::nearest::list;
 use crate::syntax::location::Location;
@@ -111,12 +111,38 @@ impl Checker<'_> {
     /// Checks that the lock service can answer whether a grant still exists. Only some services
     /// can.
     fn grant_query(&mut self, location: &Location, store: &Store) {
-        if store.kind == SessionChecked && !self.raw.lock.can_query_grants() {
+        if store.is_in_database_of(&self.raw.lock) {
+            self.shared_database(location, store);
+        } else if store.kind == SessionChecked && !self.raw.lock.can_query_grants() {
             let kind = self.raw.lock.kind().name;
             let message = format!("`{kind}` cannot tell whether a grant still exists");
-            let hint = Some("use `etcd`, `zookeeper`, `consul` or `chubby`".to_owned());
+            let hint = Some("use `etcd`, `zookeeper`, `consul`, `chubby` or a lock in PostgreSQL".to_owned());
             self.report_with_hint(location.key("kind"), message, hint);
         }
+    }
+
+    /// Checks that the lock's database can tell which grant a write belongs to.
+    fn shared_database(&mut self, location: &Location, store: &Store) {
+        let lock = &self.raw.lock;
+        if store.host.as_ref().is_some_and(|host| !lock.nodes().contains(host)) {
+            self.report(location.key("host"), "the store runs on the host of its database: remove this key");
+        }
+        let (message, hint) = match lock {
+            Lock::PostgresRow(row) if row.timestamps == Timestamps::Client => (
+                "the database cannot judge a lease by a worker's clock",
+                "use `lock.timestamps = \"server\"`",
+            ),
+            Lock::PostgresAdvisory(advisory)
+                if advisory.pooler == Pooler::Transaction && advisory.scope == AdvisoryScope::Session =>
+            {
+                ("the pooler sends writes on any connection", "use `lock.scope = \"transaction\"`")
+            }
+            Lock::PostgresAdvisory(_) if self.raw.worker.iter().any(|worker| worker.sidecar.is_some()) => {
+                ("a worker cannot write on the connection of its sidecar", "remove `sidecar`")
+            }
+            _ => return,
+        };
+        self.report_with_hint(location.key("kind"), message, Some(hint.to_owned()));
     }
 
     fn protecting_lock(&mut self, location: Location, store: &Store) {

@@ -4,7 +4,7 @@ use derive::Read;
 #[cfg(feature = "schema")]
 use schemars::JsonSchema;
 
-use super::Names;
+use super::{Lock, Names};
 use crate::limits::DURATION_MAX;
 use crate::values::chance::Chance;
 use crate::values::duration::Dur;
@@ -83,7 +83,8 @@ pub struct Store {
     /// Time that the disk needs to persist a write. Default: "0s". At most "1h".
     #[serde(default)]
     pub disk_latency: Dur,
-    /// Host on which the store runs. Default: a host with the store's name.
+    /// Host on which the store runs. Default: a host with the store's name, or that of the lock's server if the store
+    /// is in its database.
     #[serde(default)]
     pub host: Option<String>,
     /// Words for the effects of a write, used in descriptions of events. Default: "effects" that
@@ -138,7 +139,8 @@ pub enum StoreKind {
     /// majority has it.
     Journal,
     /// A store without a check of its own. It asks the lock service whether the writer's grant
-    /// still exists, then writes.
+    /// still exists, then writes. With a PostgreSQL lock, it is a table in the lock's own database, and check and
+    /// write are one transaction.
     SessionChecked,
     /// A third-party API, with or without idempotency keys. Each item has its own key, and the API
     /// answers a retry with the stored result.
@@ -183,6 +185,11 @@ impl Store {
     pub fn checks_nothing(&self) -> bool {
         self.kind == StoreKind::Unfenced
             || (self.kind == StoreKind::ExternalApi && self.idempotency.is_none())
+    }
+
+    /// Returns true if the store is a table in the database that keeps the lock.
+    pub fn is_in_database_of(&self, lock: &Lock) -> bool {
+        self.kind == StoreKind::SessionChecked && lock.is_database()
     }
 
     /// Returns the further nodes of a journal. The list is empty for other kinds, and for documents

@@ -5,7 +5,8 @@ use crate::model::{Renew, Restart, Scenario, StoreKind, Worker};
 use crate::product::defaults;
 use crate::syntax::location::{Finding, Location};
 
-/// Fills in the settings that workers inherit, and the default names of a journal's nodes.
+/// Fills in the settings that workers inherit, the default names of a journal's nodes, and the host of a store in the
+/// lock's database.
 pub(crate) fn resolve(mut scenario: Scenario) -> Result<Scenario, Vec<Finding>> {
     let outcomes: Vec<Result<Worker, Finding>> =
         (0..scenario.worker.len()).map(|index| resolved(&scenario.worker, index)).collect();
@@ -25,6 +26,11 @@ pub(crate) fn resolve(mut scenario: Scenario) -> Result<Scenario, Vec<Finding>> 
     for store in scenario.store.iter_mut().filter(|store| store.kind == StoreKind::Journal) {
         let default_nodes = ['b', 'c'].map(|letter| format!("{}-{letter}", store.name));
         store.nodes.get_or_insert_with(|| default_nodes.to_vec());
+    }
+    for store in &mut scenario.store {
+        if store.is_in_database_of(&scenario.lock) && store.host.is_none() {
+            store.host = scenario.lock.nodes().first().cloned();
+        }
     }
     Ok(scenario)
 }

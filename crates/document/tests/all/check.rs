@@ -551,7 +551,7 @@ fn a_session_is_checked_with_services_that_know_grants_by_their_tokens() {
         check(
             &[("store.disk.kind", "session-checked"), ("lock.kind", kind), ("lock.nodes", nodes)],
             &format!(
-                "store.disk.kind: `{kind}` cannot tell whether a grant still exists; use `etcd`, `zookeeper`, `consul` or `chubby`"
+                "store.disk.kind: `{kind}` cannot tell whether a grant still exists; use `etcd`, `zookeeper`, `consul`, `chubby` or a lock in PostgreSQL"
             ),
         );
     }

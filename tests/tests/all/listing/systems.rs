@@ -93,7 +93,8 @@ fn without_a_fault_every_lock_does_every_usual_workload() {
 fn every_store_takes_the_writes_of_every_workload() {
     for &workload in Workload::ALL.iter().filter(|workload| **workload != Workload::QueueConsumer) {
         for store in STORES {
-            let mut system = system(workload, "etcd", "3s", "");
+            let lock = if store.title.contains("PostgreSQL") { "postgres-row" } else { "etcd" };
+            let mut system = system(workload, lock, "3s", "");
             system.store = store;
             let run = run(&system.document().unwrap());
             assert!(

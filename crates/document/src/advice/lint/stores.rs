@@ -71,7 +71,7 @@ impl<'a> Linter<'a> {
                 let text = format!("{name} accepts every write. {event}");
                 self.find(Rule::UncheckedWrites, &kind, text, fence);
             }
-            StoreKind::SessionChecked => {
+            StoreKind::SessionChecked if !self.scenario.lock.is_database() => {
                 let text = format!(
                     "{name} asks the lock service if {worker} holds the lock, and writes afterwards. If {worker} loses the lock in between, the write is accepted."
                 );

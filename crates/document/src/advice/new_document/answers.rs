@@ -15,7 +15,7 @@ impl LockPart {
 }
 
 const fn store(name: &'static str, keys: &'static str) -> StorePart {
-    StorePart { name, keys, needs_token: false, needs_claim: true }
+    StorePart { name, keys, needs_token: false, needs_claim: true, needs_database: false }
 }
 
 /// Answers to "Which lock?", from the files of the products.
@@ -40,6 +40,8 @@ pub const STORES: &[Answer<StorePart>] = answers! {
         => store("topic", "kind = \"kafka\"\nverify_transactions = true");
     "A table with a unique key for each item", "It ignores an item that it already has, whoever sends it."
         => StorePart { needs_claim: false, ..store("table", "kind        = \"external-api\"\nidempotency = { retention = \"10000h\" }") };
+    "A table in the lock's own PostgreSQL", "Each write checks the lease row in its transaction, or uses the advisory lock's connection."
+        => StorePart { needs_claim: false, needs_database: true, ..store("table", "kind = \"session-checked\"") };
 };
 
 /// Answers to "What went wrong?".

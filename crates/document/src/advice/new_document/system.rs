@@ -120,6 +120,7 @@ impl System {
     fn build(&self) -> Result<Document, Problems> {
         // The times depend on the lease, which only a whole document gives.
         let settings = self.with_worker(SCALE, "program = [{ acquire = \"job\" }]\n")?.scenario()?;
+        self.store.part.check_lock(&settings.lock)?;
         let times = self.times(&settings);
         let mut rest = self.workers(&settings, &times);
         let fault = IncidentFault {

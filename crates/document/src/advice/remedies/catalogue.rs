@@ -282,6 +282,12 @@ catalogue! {
         "a unique key for each item at {stores}", "give each item a unique key at {stores}";
     Redlock Addition Any "quorum" settings::redlock,
         "Redlock on independent servers", "switch to Redlock on independent servers";
+    CheckLeaseRow Protection Data "store" stores::edit,
+        "a check of the lease row in each write's transaction, if {stores} is in the lock's database",
+        "if {stores} is in the lock's database, check the lease row in each write's transaction";
+    WriteOnLockConnection Protection Data "store" stores::edit,
+        "writes on the lock's own connection, if {stores} is in the lock's database",
+        "if {stores} is in the lock's database, write on the lock's own connection";
 }
 
 impl RemedyKind {
@@ -289,7 +295,7 @@ impl RemedyKind {
     pub const fn needs(self) -> &'static [Self] {
         match self {
             Self::Fence => &[Self::ClaimFirst, Self::SendToken, Self::Counter],
-            Self::Versions => &[Self::ReadProgress],
+            Self::Versions | Self::CheckLeaseRow | Self::WriteOnLockConnection => &[Self::ReadProgress],
             // A late release would delete the next holder's lock, however long that lasts.
             Self::Renew | Self::LongerLease => &[Self::AtomicRelease],
             _ => &[],

@@ -54,9 +54,23 @@ pub(super) fn edit(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
                 unique_key(edits, store);
             }
         }
+        Kind::CheckLeaseRow | Kind::WriteOnLockConnection if database_check(scenario) == Some(kind) => {
+            let is_table = |store: &Store| Product::of(&store.name).is_none() && store.host.is_none();
+            edits.stores("kind", SessionChecked.name(), &|store| store.kind == Unfenced && is_table(store));
+        }
         _ => return None,
     }
     Some(())
+}
+
+/// Returns the remedy by which the lock's own database would check each write. A library keeps its lease row to itself.
+fn database_check(scenario: &Scenario) -> Option<Kind> {
+    let has_library = scenario.worker.iter().any(|worker| worker.client.is_some());
+    match scenario.lock {
+        Lock::PostgresRow(_) if !has_library => Some(Kind::CheckLeaseRow),
+        Lock::PostgresAdvisory(_) => Some(Kind::WriteOnLockConnection),
+        _ => None,
+    }
 }
 
 /// Returns true for a table in which each write adds an item. A unique key would drop a write that replaces a value.

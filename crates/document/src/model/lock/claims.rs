@@ -119,12 +119,12 @@ pub struct RedisReplicated {
     /// for `min_replicas`. Default: "10s", as in Redis.
     #[serde(default = "ten_seconds")]
     pub max_lag: Dur,
-    /// Number of replicas that must have received a claim before it is answered (the WAIT command).
+    /// Number of replicas that must have received a grant before the client gets it (the WAIT command).
     /// Default: 0.
     #[serde(default)]
     pub wait: u32,
     /// Timeout of `wait`. Must be shorter than the `renew.timeout` of the workers; otherwise they
-    /// give up first. After a timeout, the key remains until the claiming worker deletes it.
+    /// give up first. After a timeout, the key remains until the worker that set it deletes it.
     /// Default: "1s".
     #[serde(default = "a_second")]
     pub wait_timeout: Dur,
@@ -394,8 +394,8 @@ pub struct DynamodbItem {
     /// Duration of a lease. At least "1ms", or "never". Default: "10s".
     #[serde(default = "ten_seconds")]
     pub ttl: Dur,
-    /// Time between the expiry of a lease and the first claim by another client, measured with the
-    /// claiming client's wall clock. Leases overlap unless this exceeds the maximum clock offset
+    /// Time between the expiry of a lease and the first takeover by another client, measured with
+    /// that client's wall clock. Leases overlap unless this exceeds the maximum clock offset
     /// between two hosts. Default: "0s".
     #[serde(default)]
     pub clock_margin: Dur,
@@ -406,7 +406,7 @@ pub struct DynamodbItem {
     /// Way in which a worker takes the lock. Default: "atomic".
     #[serde(default)]
     pub claim: RowClaim,
-    /// Rejects claims and renewals that would move the expiry time back. Default: false.
+    /// Rejects acquire requests and renewals that would move the expiry time back. Default: false.
     #[serde(default)]
     pub keep_latest_expiry: bool,
     /// Time between the expiry of the item and its deletion by DynamoDB's TTL feature. The next

@@ -320,6 +320,10 @@ impl Lock {
     pub fn can_query_grants(&self) -> bool {
         self.section().can_query_grants()
     }
+    /// Returns true if the service is a database that can also hold a store's data.
+    pub const fn is_database(&self) -> bool {
+        matches!(self, Self::PostgresRow(_) | Self::PostgresAdvisory(_))
+    }
     /// Returns the defaults of the service's client library.
     pub fn client_defaults(&self) -> ClientDefaults {
         self.section().client_defaults()

@@ -365,6 +365,7 @@ impl Describer<'_> {
         self.written_stores().find(|store| {
             matches!(store.kind, FencedRow | Sql | Dynamodb | SessionChecked)
                 && !store.is_claimed_without_token()
+                && !store.is_in_database_of(&self.client.lock)
         })?;
         let sends = self.client.worker.send_token != Some(false);
         if !self.client.lock.issues_tokens() {
@@ -405,12 +406,26 @@ impl Describer<'_> {
         Some(Behaviour { careless, ..self.one_of(&[key], true, choices, usize::from(compares_clocks)) })
     }
 
+    /// Says how the writes are tied to a lock in PostgreSQL.
     fn connection(&self) -> Option<Behaviour> {
-        const TEXT: &str = "writes on a second connection; writes on the lock's own, which would end with it, are not simulated";
-        if !self.is_connection() || self.written_stores().next().is_none() {
-            return None;
+        let lock = &*self.client.lock;
+        let other = self.written_stores().find(|store| !store.is_in_database_of(lock));
+        let store = other.or_else(|| self.written_stores().next())?;
+        if !store.is_in_database_of(lock) {
+            let second = Behaviour {
+                source: Source::Default,
+                ..self.fact("lock.kind", "writes on a second connection")
+            };
+            return self.is_connection().then_some(second);
         }
-        Some(Behaviour { source: Source::Default, ..self.fact("lock.kind", TEXT) })
+        let text = if store.check_gap.is_some_and(|gap| gap.0 > Span::ZERO) {
+            "checks its lock in one statement, and writes in another"
+        } else if self.is_connection() {
+            "writes on the lock's own connection"
+        } else {
+            "checks the lease row in each write's transaction"
+        };
+        Some(self.fact("lock.kind", text))
     }
 
     fn after_rejection(&self) -> Option<Behaviour> {

@@ -38,7 +38,7 @@ pub fn code(scenario: &Scenario) -> Vec<Snippet> {
         snippets.push(snippet(sample, "", &differences::of_lock(lock, &Client::of(scenario, worker))));
     }
     for store in &scenario.store {
-        if let Some(sample) = samples::of_store(store)
+        if let Some(sample) = samples::of_store(store, &scenario.lock)
             && snippets.iter().all(|known| known.file != sample.file)
         {
             snippets.push(snippet(sample, &store.name, &differences::of_store(store, scenario)));

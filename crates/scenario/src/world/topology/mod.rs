@@ -185,6 +185,9 @@ pub(crate) fn plan_until(scenario: &Scenario, horizon: SimTime) -> (Topology, Pl
     if matches!(scenario.lock, Lock::Consul(_)) {
         plan.probe_hosts(locks::consul::HOST_CONNECTIONS, service.members().to_vec());
     }
+    let mut database: Vec<ProcessId> = topology.only_server().into_iter().collect();
+    database.extend(stores::in_database(scenario, &topology).iter().map(|(store, _)| store));
+    plan.join(database);
     for member in &topology.members {
         let (actor, disk_latency) = match member.group {
             Group::LockService => (service.server(member.process), scenario.lock.disk_latency().0),

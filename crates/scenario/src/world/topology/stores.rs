@@ -31,6 +31,17 @@ pub(super) fn machine(store: &Store) -> ::stores::Store {
     ::stores::Store::new(kind(store), span(store.check_gap))
 }
 
+/// Returns the stores in the lock's own database, each with the time between a check and its write.
+pub(super) fn in_database(scenario: &Scenario, topology: &Topology) -> Vec<(ProcessId, Span)> {
+    let mut found = Vec::new();
+    for (store, (process, _)) in scenario.store.iter().zip(&topology.stores) {
+        if store.is_in_database_of(&scenario.lock) {
+            found.push((*process, span(store.check_gap)));
+        }
+    }
+    found
+}
+
 /// Configures the check of grants with the lock service, for session-checked stores.
 pub(super) fn grant_checker(
     scenario: &Scenario,
@@ -39,6 +50,9 @@ pub(super) fn grant_checker(
     service: &Service<'_>,
 ) -> Option<GrantChecker> {
     let (Kind::SessionChecked(_), lock) = (topology.kind_of(me)?, topology.lock_of(me)?) else { return None };
+    if let Some((_, gap)) = in_database(scenario, topology).into_iter().find(|(store, _)| *store == me) {
+        return Some(GrantChecker::in_database(topology.only_server()?, lock.clone(), gap == Span::ZERO));
+    }
     let question = holder_query(scenario, lock, service);
     Some(GrantChecker::new(Rc::new(GrantCheckerConfig { members: service.members(), question })))
 }

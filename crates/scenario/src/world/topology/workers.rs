@@ -6,7 +6,7 @@ use kernel::{Plan, ProcessId, Span};
 use locks::{HolderQuery, Policy};
 
 use super::service::Service;
-use super::{Group, Member, Topology, named};
+use super::{Group, Member, Topology, named, stores};
 use actors::{
     Actor, FailureAction, LibraryBehavior, Op, Restart, Schedule, Sidecar, SidecarConfig, Sweeper,
     SweeperConfig, TimeoutAction, WatchedWorkers, Worker, WorkerConfig,
@@ -192,7 +192,8 @@ pub(super) fn worker(scenario: &Scenario, topology: &Topology, member: &Member) 
         shutdown,
         heartbeats: heartbeats(scenario, topology, worker),
     };
-    Actor::Worker(Worker::with_library(Rc::new(config), library(scenario, worker)))
+    let machine = Worker::with_library(Rc::new(config), library(scenario, worker));
+    Actor::Worker(machine.with_database_stores(stores::in_database(scenario, topology).into()))
 }
 
 /// Returns the number of a worker's address: the position of the first worker with this address.

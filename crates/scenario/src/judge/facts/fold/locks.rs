@@ -325,9 +325,21 @@ impl Fold<'_> {
                 }
             // A deposed server can lose only the grants that it still kept itself.
             } else if !is_deposed || *server == record.process {
-                self.end_lease(place, id, record, Ending::Forgotten);
+                let is_used_on_connection = self.is_used_on_its_connection(&self.facts.leases[place]);
+                let how = if is_used_on_connection { Ending::Disconnected } else { Ending::Forgotten };
+                self.end_lease(place, id, record, how);
             }
         }
+    }
+
+    /// Returns true if a grant lasts as long as a connection, and every store of its lock takes writes only on that
+    /// connection. A restart of the server then breaks no promise: it ends the grant and its use together.
+    fn is_used_on_its_connection(&self, lease: &Lease) -> bool {
+        let mut stores = self.topology.protects.iter().filter(|(_, lock)| *lock == lease.lock).peekable();
+        let checks_grants =
+            |store| matches!(self.topology.kind_of(store), Some(stores::Kind::SessionChecked(_)));
+        let is_of_connection = lease.deadlines.is_empty() && lease.token.is_none();
+        is_of_connection && stores.peek().is_some() && stores.all(|(store, _)| checks_grants(*store))
     }
 
     /// Ends a lease. Returns false if the lease has ended before.

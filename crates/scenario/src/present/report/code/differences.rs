@@ -188,7 +188,8 @@ pub(super) fn of_store(store: &Store, scenario: &Scenario) -> Vec<String> {
         ),
         (sample_reads && !starts().all(asks), "reads before the work"),
         (
-            store.kind == StoreKind::Unfenced && writers().flat_map(steps_of).any(asks),
+            matches!(store.kind, StoreKind::Unfenced | StoreKind::SessionChecked)
+                && writers().flat_map(steps_of).any(asks),
             "does not read what is done",
         ),
         (store.kind == ExternalApi && store.idempotency.is_none(), "needs an API with idempotency keys"),

@@ -90,7 +90,7 @@ pub(super) fn of_lock(lock: &Lock, client: Option<Library>) -> Option<LockSample
     LOCKS.iter().copied().find(|lock| is_it(lock.sample.file))
 }
 
-pub(super) fn of_store(store: &Store) -> Option<Sample> {
+pub(super) fn of_store(store: &Store, lock: &Lock) -> Option<Sample> {
     Some(match store.kind {
         StoreKind::Unfenced => sample!("store", "unfenced.sql", RUN),
         StoreKind::FencedRow => sample!("store", "fenced-row.sql", RUN),
@@ -102,6 +102,11 @@ pub(super) fn of_store(store: &Store) -> Option<Sample> {
         StoreKind::Kafka => sample!("store", "kafka.java", READ),
         StoreKind::ExternalApi => sample!("store", "external-api.sh", MOCKED),
         StoreKind::Reservation => sample!("store", "reservation.sh", MOCKED),
-        StoreKind::Journal | StoreKind::SessionChecked | StoreKind::IdGenerator => return None,
+        StoreKind::SessionChecked => match lock {
+            Lock::PostgresRow(_) => sample!("store", "lease-row.sql", RUN),
+            Lock::PostgresAdvisory(_) => sample!("store", "advisory-connection.sql", RUN),
+            _ => return None,
+        },
+        StoreKind::Journal | StoreKind::IdGenerator => return None,
     })
 }

@@ -1,0 +1,15 @@
+-- Store "{{store}}" in the lock's database: writes use the lock's own connection (psql)
+-- Run this between the acquisition and the release, on the same connection.
+-- If that connection ends, the lock is free and every further statement fails.
+\set ON_ERROR_STOP on
+CREATE TABLE IF NOT EXISTS "{{store}}" (id bigint PRIMARY KEY, state text NOT NULL);
+
+BEGIN;
+-- A pool or a driver can replace a connection silently.
+-- No row: this connection holds no advisory lock. Stop the work without a commit.
+SELECT true AS held FROM pg_locks
+WHERE locktype = 'advisory' AND granted AND pid = pg_backend_pid()
+LIMIT 1 \gset
+INSERT INTO "{{store}}" VALUES (1, 'done')
+ON CONFLICT (id) DO UPDATE SET state = excluded.state;
+COMMIT;
