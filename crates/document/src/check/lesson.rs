@@ -30,20 +30,19 @@ impl Checker<'_> {
     }
 
     fn focus(&mut self, parent: &Location, focus: Option<&Focus>) {
-        let Some(Focus { from, to, on }) = focus else { return };
+        let Some(Focus { from, to, on, follow }) = focus else { return };
         let location = parent.key("focus");
         if let Some((from, to)) = from.zip(*to).filter(|(from, to)| from >= to) {
             self.report(location.key("to"), format!("{to} is not after `from`, {from}"));
         }
-        for (index, name) in
-            on.iter().enumerate().filter(|(_, name)| self.processes.get(name).is_none()).collect::<Vec<_>>()
-        {
-            let hint = hint(name, self.processes.names());
-            self.report_with_hint(
-                location.key("on").item(index, None),
-                format!("unknown process `{name}`"),
-                hint,
-            );
+        for (key, names) in [("on", on), ("follow", follow)] {
+            for (index, name) in names.iter().enumerate() {
+                if self.processes.get(name).is_none() {
+                    let (message, hint) =
+                        (format!("unknown process `{name}`"), hint(name, self.processes.names()));
+                    self.report_with_hint(location.key(key).item(index, None), message, hint);
+                }
+            }
         }
     }
 

@@ -8,7 +8,7 @@ use crate::text::singular;
 use crate::{Document, Edit};
 
 /// Keys whose values name a process or a host, or an event of a process.
-const REFERENCES: [&str; 21] = [
+const REFERENCES: [&str; 22] = [
     "name",
     "extends",
     "host",
@@ -21,6 +21,7 @@ const REFERENCES: [&str; 21] = [
     "worker",
     "process",
     "on",
+    "follow",
     "from",
     "to",
     "backup_of",

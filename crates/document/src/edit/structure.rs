@@ -213,8 +213,11 @@ impl Document {
         {
             links.retain_mut(|link| remove_targets(link, gone));
         }
-        if let Some(Value::Array(names)) = self.root.get_mut("focus").and_then(|focus| focus.get_mut("on")) {
-            names.retain(|name| name.as_str().is_none_or(|name| !gone.contains(&name)));
+        for key in ["on", "follow"] {
+            if let Some(Value::Array(names)) = self.root.get_mut("focus").and_then(|focus| focus.get_mut(key))
+            {
+                names.retain(|name| name.as_str().is_none_or(|name| !gone.contains(&name)));
+            }
         }
         ended
     }

@@ -21,4 +21,8 @@ pub struct Focus {
     /// Processes that have a lane even if they take no part. A step of a lesson highlights the first one.
     #[serde(default)]
     pub on: Vec<String>,
+    /// Processes whose faults, last grant and its loss are steps of the explanation, even if the verdict does not
+    /// depend on them. Not in a step of a lesson.
+    #[serde(default)]
+    pub follow: Vec<String>,
 }

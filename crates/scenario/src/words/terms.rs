@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use document::model::{Lock, Scenario};
+use document::model::{self, Idempotency, Lock, Reads, Scenario, Store, StoreKind};
 use document::text::singular;
 use kernel::ProcessId;
 use stores::{ClaimMethod, Kind};
@@ -21,6 +21,10 @@ pub struct Terms {
     pub service: &'static str,
     /// True if the lock is a message of a queue.
     pub is_queue: bool,
+    /// Method by which a Raft leader confirms that it leads, such as "leader lease"; empty for other locks.
+    pub confirmation: &'static str,
+    /// True if a store compares tokens, or could.
+    tokens_matter: bool,
     /// Locks, each with the workers that use it.
     pub locks: Vec<(Rc<str>, Vec<ProcessId>)>,
     pub stores: Vec<StoreTerms>,
@@ -34,6 +38,7 @@ pub struct Terms {
 pub struct StoreTerms {
     pub process: ProcessId,
     pub check: Check,
+    pub words: CheckWords,
     /// Plural noun for the effects of writes: "invoices".
     noun: String,
     /// Past participle for them: "charged".
@@ -42,6 +47,52 @@ pub struct StoreTerms {
     nothing_yet: String,
     /// True if the document has these words.
     are_given: bool,
+}
+
+/// Words for what a store checks, as it is set up.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct CheckWords {
+    /// Caption of the store's lane: "checks versions".
+    pub caption: &'static str,
+    /// What the store does with each write: "checks the version".
+    pub action: &'static str,
+    /// Why the store turns a write away: "old version".
+    pub refusal: &'static str,
+}
+
+impl CheckWords {
+    fn of(store: &Store, check: Check, lock: &Lock) -> Self {
+        let has_unique_key = store.claim == Some(model::ClaimMethod::UniqueKey)
+            || store.idempotency.as_ref().is_some_and(Idempotency::never_expires);
+        let [caption, action, refusal] = match (check, lock) {
+            _ if has_unique_key => ["unique key", "checks the unique key", "key exists"],
+            _ if store.claim == Some(model::ClaimMethod::RowLock) => {
+                ["row lock", "lets one transaction lock the row", "no transaction"]
+            }
+            _ if store.kind == StoreKind::IdGenerator && check == Check::Nothing => ["no check", "", ""],
+            (Check::Nothing, _) => ["no fence", "", ""],
+            (Check::Token, _) => ["checks tokens", "checks the token", "no token"],
+            (Check::Version, _) => ["checks versions", "checks the version", "old version"],
+            (Check::Etag, _) => ["checks ETags", "checks the ETag", "old ETag"],
+            (Check::Offset, _) => ["checks offsets", "checks the offset", "old offset"],
+            (Check::Epoch, _) => ["checks epochs", "checks the epoch", "old epoch"],
+            (Check::IdempotencyKey, _) => {
+                ["checks idempotency keys", "checks the idempotency key", "key known"]
+            }
+            (Check::Grant, Lock::PostgresRow(_)) => {
+                ["same database", "checks the lease row", "lease is over"]
+            }
+            (Check::Grant, Lock::PostgresAdvisory(_)) => {
+                ["same database", "written on the lock's connection", "connection closed"]
+            }
+            (Check::Grant, _) => ["checks grants", "asks the lock service", "no grant"],
+            (Check::Reservation, _) => ["checks reservations", "checks the reservation", "reserved"],
+            (Check::Timestamp, _) => ["checks timestamps", "checks the timestamp", "old timestamp"],
+            (Check::Claim, _) => ["checks claims", "accepts one claim of the row", "row is taken"],
+        };
+        Self { caption, action, refusal }
+    }
 }
 
 /// Value by which a store decides whether it accepts a write.
@@ -94,7 +145,8 @@ impl Check {
             Some(Kind::ExternalApi(_)) => Self::IdempotencyKey,
             Some(Kind::SessionChecked(_)) => Self::Grant,
             Some(Kind::Reservation(_)) => Self::Reservation,
-            Some(Kind::IdGenerator(_)) => Self::Timestamp,
+            Some(Kind::IdGenerator(ids)) if ids.persists_timestamp => Self::Timestamp,
+            Some(Kind::IdGenerator(_)) => Self::Nothing,
         }
     }
 }
@@ -137,7 +189,7 @@ impl Terms {
                 .map(|(member, _)| member.process)
                 .collect()
         };
-        let store = |(process, _): &(ProcessId, Kind)| {
+        let store = |((process, _), store): (&(ProcessId, Kind), &Store)| {
             let words = effect_words(scenario, topology, *process);
             let (noun, verb) = (words.many.to_owned(), words.done.to_owned());
             let repeats = repeats(scenario, topology, facts, &[*process]);
@@ -147,15 +199,26 @@ impl Terms {
             } else {
                 "nothing written yet".to_owned()
             };
-            StoreTerms { process: *process, check, noun, verb, repeats, nothing_yet, are_given }
+            let words = CheckWords::of(store, check, &scenario.lock);
+            StoreTerms { process: *process, check, words, noun, verb, repeats, nothing_yet, are_given }
+        };
+        let uses_tokens = |store: &Store| match store.kind {
+            StoreKind::SessionChecked => !matches!(scenario.lock, Lock::PostgresAdvisory(_)),
+            _ => store.checks_nothing() || document::lint::requires_tokens(store),
         };
         let service = service(&scenario.lock);
         let locks = scenario.locks().into_iter().filter(|_| !service.is_empty());
         Self {
             service,
             is_queue: matches!(scenario.lock, Lock::MessageQueue(_)),
+            confirmation: match &scenario.lock {
+                Lock::Raft(raft) if raft.reads == Reads::Lease => "leader lease",
+                Lock::Raft(raft) if raft.reads == Reads::ReadIndex => "ReadIndex",
+                _ => "",
+            },
+            tokens_matter: scenario.store.iter().any(uses_tokens),
             locks: locks.map(|lock| (lock.into(), users(lock))).collect(),
-            stores: topology.stores.iter().map(store).collect(),
+            stores: topology.stores.iter().zip(&scenario.store).map(store).collect(),
             shared_digits: shared_digits(facts),
         }
     }
@@ -172,9 +235,7 @@ impl Terms {
 
     /// Returns true unless every store decides by something else than tokens.
     pub fn tokens_matter(&self) -> bool {
-        let uses_tokens =
-            |store: &StoreTerms| matches!(store.check, Check::Nothing | Check::Token | Check::Grant);
-        self.stores.iter().any(uses_tokens)
+        self.tokens_matter
     }
 
     /// Returns a token without the leading digits that all long tokens of the run share: "…296".

@@ -112,7 +112,8 @@ fn name(builder: &mut LayoutBuilder<'_>, lease: &Lease, bar: Rect) {
             format!("{short}, valid for {}", rounded_length(last.until.since(last.set)))
         }
         all if all.iter().any(|one| one.by == DeadlineBy::Renewal && !builder.is_after_until(one.set)) => {
-            format!("{short}, renewed")
+            let has_sidecar = scene.topology.sidecar_of(lease.worker).is_some();
+            format!("{short}, renewed{}", if has_sidecar { " by its sidecar" } else { "" })
         }
         _ => short.clone(),
     };

@@ -6,8 +6,10 @@ use scenario::facts::Lease;
 use scenario::focus::{LeaseEvent, MarkSubject};
 
 use crate::build::builder::LayoutBuilder;
-use crate::model::{Captions, Hue, LabelStyle, LeaseBar, LeaseTick, LeaseTickKind, Point, Rect, WaitLine};
-use crate::placement::{HALF_LINE, Obstacle, at_start, centred, inside};
+use crate::model::{
+    Captions, Hue, LabelStyle, LeaseBar, LeaseTick, LeaseTickKind, Point, Rect, StepBadge, WaitLine,
+};
+use crate::placement::{HALF_LINE, Obstacle, at_start, centred, inside, level};
 
 /// Half the length of the line of a renewal, across the edge of its lease.
 const NOTCH: f64 = 4.0;
@@ -33,9 +35,24 @@ pub(crate) fn add(builder: &mut LayoutBuilder<'_>) {
                 builder.scene.end,
                 &["nobody takes over", "no holder"],
             ),
+            LeaseEvent::Woke { woken, waiting } => {
+                woke(builder, lease, mark.at, &format!("{woken} of {waiting}"))
+            }
             _ => {}
         }
     }
+}
+
+/// Says how many candidates the end of a lease woke, above the lane of its lock.
+fn woke(builder: &mut LayoutBuilder<'_>, lease: &Lease, at: SimTime, share: &str) {
+    let (Some(&lock), Some(x)) = (builder.lock_lane(&lease.lock), builder.x(at)) else { return };
+    let (above, below) = (lock.rect.y - HALF_LINE - 1.0, lock.rect.bottom() + HALF_LINE + 1.0);
+    let texts = [&*format!("wakes {share} candidates"), &format!("wakes {share}")];
+    builder.label(Hue::Plain, 2).texts(LabelStyle::Stop, &texts, &|width| {
+        let mut positions = level(x, below, width);
+        positions.extend([1.5, 4.0, 7.0].map(|badges| Point { x: x + badges * StepBadge::RADIUS, y: above }));
+        positions
+    });
 }
 
 /// Adds a vertical line at the left edge of an area.
@@ -76,8 +93,19 @@ fn last_renewal(builder: &mut LayoutBuilder<'_>, lease: &Lease, at: SimTime, unt
     let texts = &texts[if until == SimTime::NEVER { 2 } else { 0 }..];
     let rest = Rect::span(x, bar.y, bar.right(), bar.bottom());
     overdue(builder, lane, lease, bar, until);
+    // Some services issue a new token with each renewal.
+    let writes = builder.scene.facts.writes.iter();
+    let last = writes.rev().find(|write| (write.worker, write.under) == (lease.worker, Some(lease.grant)));
+    let raised = last
+        .and_then(|write| write.token)
+        .filter(|token| Some(*token) > lease.token && lease.token.is_some());
+    let raised = raised.map(|token| format!("renewed: token {}", builder.scene.terms.token(token)));
+    let (texts, priority) = match &raised {
+        Some(raised) => (&[raised.as_str()][..], 2),
+        None => (texts, 3),
+    };
     builder
-        .label(hue, 3)
+        .label(hue, priority)
         .texts(LabelStyle::Stop, texts, &|width| {
             [x - 3.0, x - width / 2.0, x + 3.0 - width].map(|x| Point { x, y }).to_vec()
         })

@@ -1,8 +1,8 @@
 //! Layout of the marks of sweeps, checks and other events.
 
-use kernel::SimTime;
+use kernel::{SimTime, Span};
 use scenario::facts::{IncidentKind, Sweep, SweepKind};
-use scenario::focus::{FocusMark, IncidentRole, MarkSubject};
+use scenario::focus::{FocusMark, IncidentRole, LeaseEvent, MarkSubject};
 
 use crate::build::builder::LayoutBuilder;
 use crate::model::{
@@ -12,6 +12,9 @@ use crate::placement::{HALF_LINE, Obstacle, beside, level};
 
 /// Width of a read with its shortest name.
 const READ_ROOM: f64 = 60.0;
+
+/// Time in which all candidates hear of the end of a lease.
+const WAKE_UP: Span = Span::from_secs(1);
 
 pub(crate) fn add(builder: &mut LayoutBuilder<'_>) {
     sweeps(builder);
@@ -46,7 +49,8 @@ fn sweeps(builder: &mut LayoutBuilder<'_>) {
             _ if one.is_empty() => String::new(),
             count => format!("{count} {many}"),
         };
-        labelled(builder, &lane, mark, &text);
+        let has_step = builder.scene.steps().iter().any(|step| step.process == sweep.sweeper);
+        labelled(builder, &lane, mark, &text, has_step);
     }
 }
 
@@ -66,8 +70,16 @@ fn incidents(builder: &mut LayoutBuilder<'_>) {
             continue;
         }
         let Some((kind, tone, text)) = usual else { continue };
-        let is_notable =
-            is_harmful || incident.what.is_skip() || matches!(incident.what, IncidentKind::RolledBack { .. });
+        let is_counted = |mark: &FocusMark| {
+            matches!(mark.subject, MarkSubject::Lease(_, LeaseEvent::Woke { .. }))
+                && (mark.at..mark.at + WAKE_UP).contains(&incident.at)
+        };
+        let is_woken = matches!(incident.what, IncidentKind::Woken { .. })
+            && builder.scene.marks().iter().any(is_counted);
+        let is_notable = is_harmful
+            || is_woken
+            || incident.what.is_skip()
+            || matches!(incident.what, IncidentKind::RolledBack { .. });
         // A deciding mark at the same instant says more.
         let is_told = |mark: &FocusMark| {
             matches!(mark.subject, MarkSubject::Incident(..))
@@ -89,7 +101,15 @@ fn incidents(builder: &mut LayoutBuilder<'_>) {
         let y = y.min(lane.body.bottom() - 5.0);
         let (centre, radius) = (Point { x, y }, builder.sizes.mark * 0.8);
         let mark = Mark::new(lane_index, kind, incident.at, centre, radius, MarkSource::Moment(nth));
-        labelled(builder, &lane, Mark { tone, hue: lane.hue, ..mark }, text);
+        let is_mechanism = matches!(
+            incident.what,
+            IncidentKind::RolledBack { .. }
+                | IncidentKind::RecoveredEntry { .. }
+                | IncidentKind::AcceptedAlone { .. }
+                | IncidentKind::HeldBack { .. }
+        );
+        let explains = is_mechanism && is_shown && builder.scene.detail != Detail::All;
+        labelled(builder, &lane, Mark { tone, hue: lane.hue, ..mark }, text, explains);
     }
 }
 
@@ -168,10 +188,12 @@ fn appearance(what: &IncidentKind) -> Option<(MarkKind, MarkTone, &'static str)>
         IncidentKind::Woken { .. } => (MarkKind::Woken, MarkTone::Normal, ""),
         IncidentKind::Read { stale: true, .. } => (MarkKind::StaleRead, MarkTone::Harmful, "stale read"),
         IncidentKind::Restored => (MarkKind::Restored, MarkTone::Normal, "restored"),
-        IncidentKind::RowLocked { .. } => (MarkKind::Woken, MarkTone::Normal, "locks the row"),
-        IncidentKind::RowAwaited { .. } => (MarkKind::Skipped, MarkTone::Normal, "waits for the row"),
+        IncidentKind::RowLocked { .. } => (MarkKind::Woken, MarkTone::Normal, ""),
+        IncidentKind::RowAwaited { .. } => (MarkKind::Skipped, MarkTone::Normal, ""),
         IncidentKind::RolledBack { .. } => (MarkKind::Stopped, MarkTone::Stopped, "rolled back"),
-        IncidentKind::RecoveredEntry { .. } => (MarkKind::OrphanConfirmed, MarkTone::Normal, "recovers"),
+        IncidentKind::RecoveredEntry { .. } => {
+            (MarkKind::OrphanConfirmed, MarkTone::Normal, "recovers a write")
+        }
         IncidentKind::AcceptedAlone { .. } => (MarkKind::Skipped, MarkTone::Normal, "accepts an old epoch"),
         IncidentKind::HeldBack { .. } => (MarkKind::Skipped, MarkTone::Normal, "does not re-queue"),
         IncidentKind::Restarts { .. } => (MarkKind::Stopped, MarkTone::Normal, "restarts"),
@@ -187,14 +209,21 @@ fn appearance(what: &IncidentKind) -> Option<(MarkKind, MarkTone, &'static str)>
 }
 
 /// Adds a mark with its label. Where bars are in the way, the label is at the top of the lane's body.
-fn labelled(builder: &mut LayoutBuilder<'_>, lane: &Lane, mark: Mark, text: &str) {
+/// A label that `explains` a step comes before most others.
+fn labelled(builder: &mut LayoutBuilder<'_>, lane: &Lane, mark: Mark, text: &str, explains: bool) {
     if !builder.mark(mark) || text.is_empty() {
         return;
     }
     let style = if mark.tone == MarkTone::Harmful { LabelStyle::MarkHarmful } else { LabelStyle::Mark };
     let top = lane.body.y + builder.sizes.belief.0 / 2.0;
-    builder.label(Hue::Plain, 7).texts(style, &[text], &|width| {
+    builder.label(Hue::Plain, if explains { 2 } else { 7 }).texts(style, &[text], &|width| {
         let raised = Rect { y: mark.area().y - HALF_LINE, ..mark.area() };
-        [beside(mark.area(), width), beside(raised, width), level(mark.centre.x, top, width)].concat()
+        let with_badge = mark.area().grown(2.5 * StepBadge::RADIUS, 0.0);
+        let mut positions =
+            [beside(mark.area(), width), beside(raised, width), level(mark.centre.x, top, width)].concat();
+        if explains {
+            positions.extend(beside(with_badge, width));
+        }
+        positions
     });
 }

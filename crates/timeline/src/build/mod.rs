@@ -18,6 +18,7 @@ mod rulers;
 mod skew_gaps;
 mod skews;
 mod steps;
+mod store_events;
 pub(crate) mod stores;
 mod timing_handles;
 pub(crate) mod write_labels;
@@ -68,6 +69,7 @@ fn build(mut builder: LayoutBuilder<'_>, compared: Option<FaultId>) -> (Layout, 
         timing_handles::add(&mut builder);
     }
     let named = stores::add(&mut builder);
+    store_events::add(&mut builder);
     marks::add(&mut builder);
     builder.occupy_bars();
     left_out::add(&mut builder);

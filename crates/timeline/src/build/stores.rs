@@ -61,7 +61,9 @@ fn changes(scene: &Scene<'_>, store: &StoreLane<'_>) -> Vec<(SimTime, Option<Str
             }
         }
     } else if check != Check::Nothing {
-        changes.push((SimTime::ZERO, Some(format!("checks the {}", check.noun()))));
+        let unaware =
+            unaware_partition(scene, store).map(|number| format!("partition {number} knows no newer epoch"));
+        changes.push((SimTime::ZERO, Some(unaware.unwrap_or_else(|| store.terms.words.action.to_owned()))));
         // A new writer changes the value that the writes of the old one name.
         if matches!(check, Check::Version | Check::Etag | Check::Offset | Check::Epoch | Check::Reservation) {
             let mut writer = None;
@@ -85,6 +87,17 @@ fn changes(scene: &Scene<'_>, store: &StoreLane<'_>) -> Vec<(SimTime, Option<Str
     );
     kernel::order::by_key(&mut changes, |(at, _)| *at);
     changes
+}
+
+/// Returns the partition that accepted the stale write of a step, because each partition checks epochs by itself.
+fn unaware_partition(scene: &Scene<'_>, store: &StoreLane<'_>) -> Option<u32> {
+    scene.steps().iter().find_map(|step| {
+        let StepSubject::Write(index) = step.subject else { return None };
+        let write = &scene.facts.writes[index];
+        let is_let_through = write.store == store.lane.process && write.stale && write.accepted;
+        (is_let_through && !write.carried.is_empty() && scene.until.is_none())
+            .then(|| write.partition(scene.topology))?
+    })
 }
 
 fn wall(builder: &mut LayoutBuilder<'_>, store: &StoreLane<'_>) {
@@ -135,31 +148,43 @@ fn wall_label(builder: &mut LayoutBuilder<'_>, store: &StoreLane<'_>, text: &str
         matches!(step.subject, StepSubject::Write(_))
             && (from.x..=to).contains(&builder.layout.scale.x(step.at))
     };
-    let priority = if builder.scene.steps().iter().any(is_step) { 3 } else { 4 };
+    // Other checks than those of tokens are less known, and their arrows do not name them.
+    let is_rule = store.terms.check != Check::Token && from.x <= builder.layout.plot.x + 1.0;
+    let priority = if is_rule {
+        2
+    } else if builder.scene.steps().iter().any(is_step) {
+        3
+    } else {
+        4
+    };
     builder.label(Hue::Plain, priority).texts(LabelStyle::Stop, &[text], &positions);
 }
 
 /// Returns the result of a write, with what the store compared where possible.
 pub(crate) fn verdict(scene: &Scene<'_>, write: &Write) -> String {
     let check = scene.terms.store(write.store).map_or(Check::Nothing, |store| store.check);
+    let refusal = scene.terms.store(write.store).map_or("", |store| store.words.refusal);
     let number = |token| scene.terms.token(token);
     let is_overwrite = |mark: &FocusMark| {
         let MarkSubject::Write(index, WriteRole::Overwrite) = mark.subject else { return false };
         scene.facts.writes[index].record == write.record
     };
+    let sets_marker = |mark: &FocusMark| matches!(mark.subject, MarkSubject::Write(_, WriteRole::SetsMarker));
+    let follows_marker = scene.facts.expired_before(write).is_some() && scene.marks().iter().any(sets_marker);
     match (write.accepted, write.token, write.fence) {
         (false, Some(token), Some(fence)) if token < fence => {
             format!("{} < {}, rejected", number(token), number(fence))
         }
         (false, Some(token), Some(fence)) if token == fence => format!("{0} = {0}, rejected", number(token)),
         (false, ..)
-            if write.stale
-                && matches!(check, Check::Version | Check::Etag | Check::Offset | Check::Epoch) =>
+            if write.kind == WriteKind::Requeue || (check == Check::Token && write.token.is_some()) =>
         {
-            format!("old {}, rejected", check.noun())
+            "rejected".to_owned()
         }
-        (false, ..) if write.stale => "stale write rejected".to_owned(),
-        (false, ..) => "rejected".to_owned(),
+        (false, ..) if scene.topology.journal_of(write.store).is_some() => {
+            "old epoch: a majority rejected".to_owned()
+        }
+        (false, ..) => format!("{refusal}, rejected"),
         (true, Some(token), Some(fence)) if write.stale && token == fence => {
             format!("stale, but {0} = {0}: accepted", number(token))
         }
@@ -168,6 +193,7 @@ pub(crate) fn verdict(scene: &Scene<'_>, write: &Write) -> String {
         }
         (true, ..) if write.stale => "stale write accepted".to_owned(),
         (true, ..) if write.unlocked => "accepted without the lock".to_owned(),
+        (true, ..) if follows_marker => "marker expired: duplicate".to_owned(),
         (true, ..) if write.duplicates > 0 => "repeated write accepted".to_owned(),
         (true, ..) if scene.marks().iter().any(is_overwrite) => "overwrites an unread update".to_owned(),
         (true, ..) => "accepted".to_owned(),

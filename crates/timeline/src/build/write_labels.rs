@@ -174,6 +174,8 @@ pub(crate) fn add(builder: &mut LayoutBuilder<'_>, named: &[usize]) {
         let texts: &[&str] = match role {
             Some(WriteRole::Late) => &["late, but nobody had taken over", "late, not overtaken", "late"],
             Some(WriteRole::Last) => &["last write, in time", "last write"],
+            Some(WriteRole::StoresKey) => &["stores the key", "stored"],
+            Some(WriteRole::SetsMarker) => &["sets the in-progress marker", "sets a marker", "marker"],
             _ => &[claim_text(write, check), "claim"],
         };
         if arrow.mark.tone == MarkTone::Normal && (role.is_some() || names_claim) {
@@ -214,7 +216,7 @@ pub(crate) fn claim_text(write: &Write, check: Check) -> &'static str {
 fn token(builder: &mut LayoutBuilder<'_>, arrow: &Arrow, write: &Write, check: Check, is_told: bool) {
     let terms = builder.scene.terms;
     let (long, short) = match (check, write.token) {
-        (Check::Nothing | Check::Token | Check::Grant, Some(token)) => {
+        (Check::Nothing | Check::Token | Check::Grant, Some(token)) if terms.tokens_matter() => {
             let number = terms.token(token);
             let word = if builder.layout.options.captions == Captions::Above { "" } else { "token " };
             match write.fence {
@@ -253,7 +255,7 @@ fn outcome(builder: &mut LayoutBuilder<'_>, arrow: &Arrow) -> bool {
             &[&long, short_verdict(write)]
         }
     } else {
-        &["idempotency key known: no effect", "key known: no effect", "no effect"]
+        &["key known: no effect", "no effect"]
     };
     let near = arrow.label(builder, style, texts, &[Place::Right, Place::Left, Place::Low]);
     if near.is_none() {

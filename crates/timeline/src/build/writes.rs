@@ -70,7 +70,7 @@ pub(crate) fn add(builder: &mut LayoutBuilder<'_>, store: &StoreLane<'_>, named:
         let has_number = builder.scene.steps().iter().any(|step| step.subject == StepSubject::Write(nth));
         let is_step = has_number || role.is_some();
         // Without every detail, the bar of the data stands for the further writes of a worker.
-        if !(has_all || is_decisive || is_step || is_first_item) {
+        if !(has_all || is_decisive || is_step || is_first_item || write.kind == WriteKind::Requeue) {
             continue;
         }
         let is_first = is_step || (is_first && has_all);

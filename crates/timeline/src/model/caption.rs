@@ -4,7 +4,6 @@ use document::text::token;
 use kernel::{ProcessId, SimTime};
 use scenario::Group;
 use scenario::facts::{FaultTarget, RowState, RowStep, ServerRole};
-use scenario::terms::Check;
 
 use crate::model::{Detail, LockLane, Scene};
 use document::model::Shape;
@@ -35,6 +34,8 @@ pub fn lock_caption(scene: &Scene<'_>, lane: &LockLane) -> (String, &'static str
     let name = if terms.locks.len() > 1 { &terms.locks[lane.lock].0 } else { terms.service };
     let note = if scene.facts.lacks_tokens() && terms.tokens_matter() && lane.lock == 0 {
         "no token"
+    } else if !terms.confirmation.is_empty() {
+        terms.confirmation
     } else if scene.detail == Detail::Steps {
         "grants"
     } else {
@@ -48,18 +49,18 @@ pub fn lock_caption(scene: &Scene<'_>, lane: &LockLane) -> (String, &'static str
 pub fn role_caption(scene: &Scene<'_>, process: ProcessId) -> String {
     let owner = scene.topology.lock_owner(process);
     let is_worker = scene.topology.group(Group::Workers).any(|worker| worker.process == process);
-    match scene.terms.store(process).map(|store| store.check) {
-        None if owner != process => format!("renews for {}", scene.topology.name(owner)),
-        None if is_worker && scene.detail == Detail::Steps => {
-            let host = scene.topology.host_of(process);
-            match scene.topology.group(Group::LockService).find(|server| server.host == host) {
-                Some(server) => format!("on {}, believes", server.name),
-                None => "believes".to_owned(),
-            }
+    if let Some(store) = scene.terms.store(process) {
+        store.words.caption.to_owned()
+    } else if owner != process {
+        format!("renews for {}", scene.topology.name(owner))
+    } else if is_worker && scene.detail == Detail::Steps {
+        let host = scene.topology.host_of(process);
+        match scene.topology.group(Group::LockService).find(|server| server.host == host) {
+            Some(server) => format!("on {}, believes", server.name),
+            None => "believes".to_owned(),
         }
-        None => String::new(),
-        Some(Check::Nothing) => "no fence".to_owned(),
-        Some(check) => format!("checks {}s", check.noun()),
+    } else {
+        String::new()
     }
 }
 

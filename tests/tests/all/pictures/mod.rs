@@ -6,6 +6,7 @@ mod exports;
 mod focus;
 mod layouts;
 mod marks;
+mod mechanisms;
 mod now;
 mod page_files;
 mod roles;

@@ -4,7 +4,7 @@ use kernel::{ProcessId, SimTime, Span};
 
 use crate::explain::candidates::Cause;
 use crate::explain::leaders::NewLeader;
-use crate::judge::facts::{Block, Ending, Incident, Lease, LockDelay, Write};
+use crate::judge::facts::{Block, Candidates, Ending, ExpiredEntry, Incident, Lease, LockDelay, Write};
 use crate::judge::verdict::{Hold, Wait};
 
 /// An event of a run, with its time and the process that acts or is affected.
@@ -116,7 +116,21 @@ pub(crate) enum Event<'a> {
     },
     /// The write replaced an update of this worker, which the final value lacks.
     Overwrote(ProcessId),
-    Requeued,
+    /// The sweeper re-queued the subject's job, and this many others.
+    Requeued {
+        others: usize,
+    },
+    /// The end of the process's lease woke some of the candidates.
+    Woke(Candidates),
+    EntryExpired(&'a ExpiredEntry),
+    /// A node of a journal accepted a write of this worker, which the majority no longer accepts.
+    AcceptedAlone(ProcessId),
+    /// The worker completed a write that this one had left unfinished.
+    Recovered(ProcessId),
+    /// The worker's transaction was rolled back for this reason.
+    RolledBack(&'a str),
+    /// The sweeper did not re-queue a job for this reason.
+    HeldBack(&'a str),
 }
 
 /// Way in which a write came to be stale.

@@ -3,9 +3,11 @@
 mod clocks;
 mod event;
 mod faults;
+mod followed;
 mod groups;
 mod leaders;
 mod leases;
+mod mechanisms;
 mod protections;
 mod workers;
 mod writes;
@@ -89,6 +91,8 @@ impl<'a> Explainer<'a> {
         steps.requeue();
         steps.dead_letter();
         steps.other_workers();
+        steps.mechanisms();
+        steps.followed();
         steps.merge_new_leader();
         steps.readings();
         steps.merge_faults();

@@ -129,10 +129,13 @@ impl<'a> Steps<'a> {
         let last = wanted.map(|step| step.fact.at).max().unwrap_or_default();
         let is_own =
             |store| topology.jobs.iter().any(|job| job.store == store && Some(job.worker) == subject.worker);
-        let mut requeues =
-            facts.writes.iter().filter(|write| write.kind == WriteKind::Requeue && write.accepted);
-        if let Some(write) = requeues.find(|write| (lost..=last).contains(&write.at) && is_own(write.store)) {
-            self.add_write(Rank::Context, Event::Requeued, write);
+        let requeues = facts.writes.iter().filter(|write| {
+            write.kind == WriteKind::Requeue && write.accepted && (lost..=last).contains(&write.at)
+        });
+        if let Some(write) = requeues.clone().find(|write| is_own(write.store)) {
+            let others =
+                requeues.filter(|other| other.worker == write.worker && other.store != write.store).count();
+            self.add_write(Rank::Context, Event::Requeued { others }, write);
         }
     }
 }

@@ -4,6 +4,8 @@ use std::rc::Rc;
 
 use kernel::{ProcessId, RecordId, SimTime, Span};
 
+use super::{Facts, IncidentKind, Lease};
+
 /// A holder's belief that it holds a lock.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Belief {
@@ -89,4 +91,40 @@ pub struct LockWait {
     pub from: SimTime,
     /// End of the wait; `None` if it lasts until the end of the simulation.
     pub until: Option<SimTime>,
+}
+
+/// The workers that waited for a lock when a lease ended.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Candidates {
+    pub(crate) waiting: usize,
+    /// Number of those that the lock service woke before the next lease ended.
+    pub(crate) woken: usize,
+    /// Time at which the first one woke.
+    pub(crate) at: SimTime,
+}
+
+impl Facts {
+    /// Returns the candidates for a lease, if there were several and its end woke any.
+    pub(crate) fn candidates_after(&self, lease: &Lease) -> Option<Candidates> {
+        let (ended, _) = lease.ended?;
+        let next = self.leases.iter().find(|next| next.lock == lease.lock && next.record > lease.record);
+        let next_end = next.and_then(|next| next.ended).map_or(SimTime::NEVER, |(at, _)| at);
+        let mut found = Candidates { waiting: 0, woken: 0, at: SimTime::NEVER };
+        for wait in &self.lock_waits {
+            if wait.lock != lease.lock || !(wait.from..=wait.until.unwrap_or(SimTime::NEVER)).contains(&ended)
+            {
+                continue;
+            }
+            found.waiting += 1;
+            let woken = self.incidents.iter().find(|incident| {
+                let is_woken = matches!(&incident.what, IncidentKind::Woken { lock } if *lock == lease.lock);
+                is_woken && incident.process == wait.worker && (ended..next_end).contains(&incident.at)
+            });
+            if let Some(woken) = woken {
+                found.woken += 1;
+                found.at = found.at.min(woken.at);
+            }
+        }
+        (found.waiting > 1 && found.woken > 0).then_some(found)
+    }
 }

@@ -20,6 +20,7 @@ use locks::message_queue::MessageChange;
 use crate::world::topology::Job;
 
 pub use ::stores::RowState;
+pub(crate) use beliefs::Candidates;
 pub use beliefs::{Belief, LockWait, Loss, Stop};
 pub(crate) use clocks::is_timed_by_workers;
 pub use clocks::{Clocks, WrongClock};

@@ -1,7 +1,10 @@
 //! Writes as the stores decided them, and the state of the rows.
 
-use kernel::{ProcessId, RecordId, SimTime};
-use stores::RowState;
+use kernel::{ProcessId, RecordId, SimTime, Span};
+use stores::{Item, Kind, RowState};
+
+use super::Facts;
+use crate::world::topology::Topology;
 
 /// Request to a store.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -123,9 +126,47 @@ pub struct RowStep {
 }
 
 impl Write {
+    /// Returns the partition to which the write goes, if its store has partitions.
+    pub fn partition(&self, topology: &Topology) -> Option<u32> {
+        let WriteKind::Item { item: number, effects } = self.kind else { return None };
+        topology.kind_of(self.store)?.guard().partition(Item { number, effects, first: 0 })
+    }
+
     /// Returns true if the write did damage: it corrupted data, repeated effects, or was accepted without the lock.
     pub fn does_damage(&self) -> bool {
         self.accepted && (self.corrupting || self.unlocked || self.duplicates > 0)
+    }
+}
+
+impl Facts {
+    /// Returns the index of the last accepted write of an item before an instant.
+    pub(crate) fn write_of_item(&self, store: ProcessId, item: u32, before: SimTime) -> Option<usize> {
+        self.writes.iter().rposition(|write| {
+            let is_item = matches!(write.kind, WriteKind::Item { item: own, .. } if own == item);
+            is_item && write.store == store && write.accepted && write.at < before
+        })
+    }
+
+    /// Returns true if an entry was the marker of a call in progress, and not its result. An API whose calls take time
+    /// stores the marker just before it accepts the call.
+    pub(crate) fn is_marker(&self, entry: &ExpiredEntry, topology: &Topology) -> bool {
+        let (EntryKind::IdempotencyKey(item), Some(Kind::ExternalApi(api))) =
+            (entry.kind, topology.kind_of(entry.store))
+        else {
+            return false;
+        };
+        let call = self.write_of_item(entry.store, item, entry.replaced);
+        api.call > Span::ZERO && call.is_some_and(|call| self.writes[call].record > entry.record)
+    }
+}
+
+impl EntryKind {
+    pub(crate) const fn noun(self) -> &'static str {
+        match self {
+            Self::Fence(_) => "fence",
+            Self::IdempotencyKey(_) => "idempotency key",
+            Self::Reservation => "reservation",
+        }
     }
 }
 

@@ -4,6 +4,7 @@
 mod clocks;
 mod elections;
 mod holds;
+mod journals;
 mod replication;
 mod stores;
 
@@ -32,6 +33,10 @@ pub enum MarkSubject {
     Lease(usize, LeaseEvent),
     /// An event in the election that begins this leader term.
     Election(usize, ElectionEvent),
+    /// A further node of a journal promises this epoch to a new writer.
+    Promise(u32),
+    /// A further node of a journal rejects an entry.
+    NodeRejects,
     /// The worker's program ends, but this belief goes on.
     Unreleased(usize),
     /// A reading of the process's wrong clock decides something. A host has at most one such mark.
@@ -73,6 +78,10 @@ pub enum WriteRole {
     Last,
     /// The write replaces an update that its worker had not read.
     Overwrite,
+    /// The write leaves the key by which the store later knows its repetition.
+    StoresKey,
+    /// The write leaves a marker that says that its call is in progress.
+    SetsMarker,
 }
 
 /// Event in the life of a lease.
@@ -93,6 +102,8 @@ pub enum LeaseEvent {
     Vacant,
     /// The server's clock ends the lease before its full length has passed.
     ExpiredEarly { by: Span },
+    /// The end of the lease wakes some of the workers that wait.
+    Woke { woken: usize, waiting: usize },
 }
 
 /// Event in an election.
@@ -115,6 +126,8 @@ pub(crate) fn marks(run: &Run) -> Vec<FocusMark> {
     marks.overwrite();
     marks.holds();
     marks.stores();
+    marks.keys();
+    marks.journals();
     marks.replication();
     marks.clocks();
     marks.early_expiry();

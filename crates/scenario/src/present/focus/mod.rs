@@ -105,7 +105,9 @@ impl Focus {
         if from < to {
             (self.from, self.to) = (from, to);
         }
-        self.include(named.on.iter().filter_map(|name| topology.process(name)).collect());
+        self.include(
+            named.on.iter().chain(&named.follow).filter_map(|name| topology.process(name)).collect(),
+        );
     }
 
     /// Adds processes to those that take part.

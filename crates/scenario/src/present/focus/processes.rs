@@ -2,7 +2,7 @@
 
 use kernel::{ProcessId, SimTime};
 
-use crate::judge::facts::{Facts, SweepKind, hit_by};
+use crate::judge::facts::{Facts, IncidentKind, SweepKind, hit_by};
 use crate::world::topology::{Group, Member, Topology};
 
 const FEW_STORES: usize = 2;
@@ -31,6 +31,11 @@ pub fn active_processes(facts: &Facts, topology: &Topology, from: SimTime, to: S
             add(write.store, write.at, None);
         }
     }
+    for incident in &facts.incidents {
+        if let IncidentKind::RowLocked { .. } | IncidentKind::RowAwaited { .. } = incident.what {
+            add(incident.process, incident.at, None);
+        }
+    }
     for sweep in facts.sweeps.iter().filter(|sweep| sweep.kind != SweepKind::Skipped) {
         add(sweep.sweeper, sweep.at, Some(sweep.at));
     }
@@ -46,6 +51,10 @@ pub fn active_processes(facts: &Facts, topology: &Topology, from: SimTime, to: S
             topology.stores.first().is_some_and(|(first, _)| *first == member.process)
         }
         Group::Workers if !has_worker => true,
+        // A majority of a journal's nodes decides.
+        Group::Stores if let Some((journal, _)) = topology.journal_of(member.process) => {
+            is_active[journal.index()] || is_active[member.process.index()]
+        }
         _ => is_active[member.process.index()],
     };
     topology.members.iter().filter(is_shown).map(|member| member.process).collect()

@@ -14,7 +14,7 @@ use crate::explain::{Attribution, Explainer};
 use crate::judge::assessment::{Finding, has_only_leaders};
 use crate::judge::facts::{Block, Ending, FaultTarget, Loss, Write};
 use crate::judge::verdict::{LostBy, regressions};
-use crate::words::phrases::{fault_name, fault_target, lock_name};
+use crate::words::phrases::{fault_name, fault_target, key_noun, lock_name};
 use crate::words::sentence::Phrase;
 use crate::words::terms::Check;
 use crate::world::topology::Group;
@@ -354,7 +354,11 @@ impl<'a> Line<'a> {
                 Event::ReadFinishedWork(_) => Phrase::by(name, "read that the work was done"),
                 Event::KeyKnown(store) => Phrase::by(
                     self.run.name(store),
-                    format!("knew the idempotency key of {} write", possessive(name)),
+                    format!(
+                        "knew the {} of {} write",
+                        key_noun(self.run.scenario, self.run.name(store)),
+                        possessive(name)
+                    ),
                 ),
                 Event::RowAwaited(owner) => {
                     Phrase::by(name, format!("had to wait for {} row lock", possessive(self.run.name(owner))))

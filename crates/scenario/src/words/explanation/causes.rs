@@ -7,7 +7,7 @@ use kernel::{HostId, SimTime, Span};
 use super::Narrator;
 use crate::explain::candidates::{Cause, NetworkSetting, StoreSetting, WorkerSetting};
 use crate::explain::outcome::Outcome;
-use crate::judge::facts::{Block, EntryKind, FaultTarget, Loss};
+use crate::judge::facts::{Block, FaultTarget, Loss};
 use crate::judge::verdict::LostBy;
 use crate::words::phrases::{fault_target, instant, length, period};
 use crate::words::sentence::Phrase;
@@ -121,11 +121,7 @@ impl Narrator<'_> {
         match setting {
             StoreSetting::Risk(text) => Phrase::by(&store.name, text),
             StoreSetting::Expired(entry) => {
-                let what = match entry {
-                    EntryKind::Fence(_) => "fence",
-                    EntryKind::Reservation => "reservation",
-                    EntryKind::IdempotencyKey(_) => "idempotency key",
-                };
+                let what = entry.noun();
                 let key = if store.fence_ttl.is_some() { " (fence_ttl)" } else { "" };
                 Phrase::of(&store.name, format!("{what} expired at {}{key}", instant(at)))
             }

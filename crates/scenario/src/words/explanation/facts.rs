@@ -7,14 +7,16 @@ use super::Narrator;
 use crate::explain::Explainer;
 use crate::explain::leaders::NewLeader;
 use crate::explain::steps::{Event, Fact};
-use crate::judge::facts::{Ending, Incident, IncidentKind, Lease, LeaseFate, LockDelay};
+use crate::judge::facts::{Candidates, Ending, Incident, IncidentKind, Lease, LeaseFate, LockDelay};
 use crate::judge::verdict::Awaited;
-use crate::words::phrases::{deleter, fault_target, instant, is_queue, leader_role, lock_name, plural};
+use crate::words::phrases::{
+    deleter, fault_target, instant, is_queue, key_noun, leader_role, lock_name, plural,
+};
 use crate::words::sentence::Phrase;
 
 impl Narrator<'_> {
     pub(super) fn fact(self, fact: &Fact<'_>) -> Phrase {
-        let Explainer { scenario, topology, assessor, .. } = *self.run;
+        let Explainer { scenario, topology, assessor, facts, .. } = *self.run;
         let (name, at) = (topology.name(fact.process), instant(fact.at));
         let by = |rest: String| Phrase::by(name, rest);
         let owner = |process: ProcessId| possessive(topology.name(process));
@@ -122,11 +124,13 @@ impl Narrator<'_> {
             }
             Event::KeyKnown(store) => Phrase::by(
                 topology.name(store),
-                format!("knew the idempotency key of {} write at {at}", possessive(name)),
+                format!(
+                    "knew the {} of {} write at {at}",
+                    key_noun(scenario, topology.name(store)),
+                    possessive(name)
+                ),
             ),
-            Event::StaleReplayed => {
-                Phrase::of(name, "stale write had no effect: the store knew its idempotency key")
-            }
+            Event::StaleReplayed => Phrase::of(name, "stale write had no effect: the store knew its key"),
             Event::RowAwaited(holder) => by(format!("had to wait for {} row lock at {at}", owner(holder))),
             Event::AcknowledgedInVain => {
                 Phrase::of(name, format!("acknowledgement at {at} came too late, and the queue ignored it"))
@@ -149,7 +153,24 @@ impl Narrator<'_> {
             Event::Overwrote(loser) => {
                 by(format!("wrote at {at} without having read {} update, and so overwrote it", owner(loser)))
             }
-            Event::Requeued => by(format!("re-queued the job at {at}")),
+            Event::Requeued { others: 0 } => by(format!("re-queued the job at {at}")),
+            Event::Requeued { others } => by(format!("re-queued the job at {at}, and {others} more")),
+            Event::Woke(Candidates { waiting, woken, .. }) => Phrase::words(format!(
+                "the end of {} lease woke {woken} of {waiting} candidates at {at}",
+                possessive(name)
+            )),
+            Event::EntryExpired(entry) => {
+                let noun =
+                    if facts.is_marker(entry, topology) { "in-progress marker" } else { entry.kind.noun() };
+                Phrase::of(name, format!("{noun} expired at {at}"))
+            }
+            Event::AcceptedAlone(writer) => by(format!(
+                "stored {} entry at {at}, but a majority had promised a newer epoch",
+                owner(writer)
+            )),
+            Event::Recovered(writer) => by(format!("recovered {} unfinished write at {at}", owner(writer))),
+            Event::RolledBack(why) => Phrase::of(name, format!("transaction was rolled back at {at}: {why}")),
+            Event::HeldBack(why) => by(format!("held back at {at}: {why}")),
         }
     }
 

@@ -6,7 +6,8 @@ use kernel::SimTime;
 use super::{IncidentRole, LeaseEvent, MarkSubject, Marks, WriteRole};
 use crate::judge::assessment::has_only_leaders;
 use crate::judge::facts::{
-    Belief, Clocks, DeadlineBy, Ending, Incident, IncidentKind, Lease, LockDelay, Loss, Write, WriteKind,
+    Belief, Candidates, Clocks, DeadlineBy, Ending, Incident, IncidentKind, Lease, LockDelay, Loss, Write,
+    WriteKind,
 };
 use crate::present::focus::{FocusStep, StepSubject};
 
@@ -31,6 +32,7 @@ impl Marks<'_> {
                 self.renewals(belief, lease);
                 self.lock_delay(lease);
                 self.vacancy(lease);
+                self.candidates(lease);
                 self.after_loss(belief, &run.facts.leases[lease]);
                 self.after_stop_time(belief, &run.facts.leases[lease]);
                 self.unreleased(index, belief);
@@ -76,6 +78,17 @@ impl Marks<'_> {
         };
         if let Some(failed) = self.first_incident(belief, &is_failure) {
             self.add_incident(failed, IncidentRole::RenewalFailed);
+        }
+    }
+
+    /// Adds how many candidates the end of a lease woke, if a step says so.
+    fn candidates(&mut self, index: usize) {
+        let run = self.run;
+        let lease = &run.facts.leases[index];
+        if let Some(Candidates { waiting, woken, at }) = run.facts.candidates_after(lease)
+            && run.focus.steps.iter().any(|step| (step.at, step.subject) == (at, StepSubject::Lease(index)))
+        {
+            self.add(at, lease.worker, MarkSubject::Lease(index, LeaseEvent::Woke { woken, waiting }));
         }
     }
 

@@ -3,7 +3,7 @@
 use super::holds::is_under;
 use super::{EXAMPLES, IncidentRole, Marks, WriteRole};
 use crate::judge::assessment::{LostUpdate, first_lost_update};
-use crate::judge::facts::{IncidentKind, Write, WriteKind};
+use crate::judge::facts::{EntryKind, IncidentKind, Write, WriteKind};
 use crate::present::focus::StepSubject;
 use crate::words::terms::Check;
 
@@ -30,6 +30,44 @@ impl Marks<'_> {
         }
         if !has_damage {
             self.reads_of_finished_work();
+        }
+        self.only_claim();
+    }
+
+    /// Adds the claim that kept a second one out, at a store that takes only one.
+    fn only_claim(&mut self) {
+        let run = self.run;
+        let is_claim = |write: &Write| {
+            write.kind == WriteKind::Raise && Check::of(write.store, &run.topology) == Check::Claim
+        };
+        let Some(second) = run.facts.writes.iter().find(|write| is_claim(write) && !write.accepted) else {
+            return;
+        };
+        let is_first = |write: &Write| is_claim(write) && write.accepted && write.store == second.store;
+        if let Some(first) = run.facts.writes_before(second).iter().rposition(is_first) {
+            self.add_write(first, WriteRole::Claim);
+        }
+    }
+
+    /// Adds the write whose key or marker decided about a later one.
+    pub(super) fn keys(&mut self) {
+        let run = self.run;
+        let has_step =
+            |process, at| run.focus.steps.iter().any(|step| (step.process, step.at) == (process, at));
+        for incident in run.facts.incidents.iter().filter(|incident| has_step(incident.process, incident.at))
+        {
+            if let IncidentKind::Replayed { store, item, .. } = incident.what
+                && Check::of(store, &run.topology) == Check::IdempotencyKey
+                && let Some(first) = run.facts.write_of_item(store, item, incident.at)
+            {
+                self.add_write(first, WriteRole::StoresKey);
+            }
+        }
+        for entry in run.facts.expired_entries.iter().filter(|entry| has_step(entry.store, entry.at)) {
+            let EntryKind::IdempotencyKey(item) = entry.kind else { continue };
+            let Some(first) = run.facts.write_of_item(entry.store, item, entry.replaced) else { continue };
+            let is_marker = run.facts.is_marker(entry, &run.topology);
+            self.add_write(first, if is_marker { WriteRole::SetsMarker } else { WriteRole::StoresKey });
         }
     }
 
