@@ -37,9 +37,11 @@ macro_rules! stories {
 }
 
 stories! {
-    kleppmann_gc_pause billing restored_backup etcd_line zookeeper consul hazelcast chubby raft redis
-    redis_failover operator redlock kubernetes dynamodb_item dynamodb_lock_client postgres_row felix
-    postgres_advisory handover lab none sweeper_storm sidecar fence_options versioned_row
+    kleppmann_gc_pause billing restored_backup etcd_line herd minority zookeeper consul hazelcast chubby raft redis
+    redis_failover operator redlock kubernetes dynamodb_item dynamodb_lock_client postgres_row
+    lease_row felix
+    postgres_advisory advisory_connection
+    handover lab none sweeper_storm sidecar fence_options versioned_row
     session_checked s3_manifest external_api dynamodb stream id_generator kafka journal sql row_lock
     leader_election_lost message_processed_twice lock_never_released clock_skew failover two_leaders
     playground

@@ -10,6 +10,7 @@ mod golden;
 mod lessons;
 mod links;
 mod run;
+mod same_database;
 mod services;
 mod sidecar;
 mod stores;

@@ -4,7 +4,7 @@
 use document::model::FaultKind;
 use document::{Document, Dur};
 use explore::{Bounds, CounterexampleSearch, Safety, SafetySearch, SearchAnswer};
-use fencepost_tests::documents::untitled;
+use fencepost_tests::documents::{document, untitled};
 use kernel::Span;
 use scenario::{Data, simulate};
 
@@ -203,6 +203,20 @@ fn shows_stale_write(answer: &SearchAnswer) -> bool {
         let run = simulate(&found.document.scenario().unwrap());
         run.assessment.data == Data::Damaged && run.verdict.corrupting > 0
     })
+}
+
+/// Each design in the lock's own database, with its careless variant.
+#[test]
+fn only_the_careless_use_of_the_lock_s_database_has_a_flaw() {
+    let kinds =
+        [FaultKind::Pause, FaultKind::Crash, FaultKind::Partition, FaultKind::ClockJump, FaultKind::Failover];
+    for (story, careless) in [("lease-row", "separate"), ("advisory-connection", "second-connection")] {
+        let sound = document(story, &[]);
+        let answer = search(&sound, &kinds, sampling::sample(1_000, 10_000));
+        assert!(!answer.has_flaw, "{story}: {}", answer.sentence());
+        let answer = search(&sound.with_variant(careless).unwrap(), &kinds, 1_000);
+        assert!(answer.has_flaw && shows_stale_write(&answer), "{careless}: {}", answer.sentence());
+    }
 }
 
 mod laws {

@@ -34,13 +34,19 @@ fn row(name: &str, sheet: &Tolerances, groups: &[FigureGroup]) -> String {
 fn the_page_has_every_preset_and_the_figures_of_some() {
     let page = fs::read_to_string(PAGE).unwrap();
     for name in explore::presets() {
-        assert!(page.contains(&format!("| `{name}` |")), "docs/evidence/defaults.md lacks {name}: see its comment");
+        assert!(
+            page.contains(&format!("| `{name}` |")),
+            "docs/evidence/defaults.md lacks {name}: see its comment"
+        );
     }
     for name in ["controller-runtime", "redisson4", "shedlock"] {
         let sheet = Tolerances::of(&preset(name, &[])).unwrap();
         for (_, groups) in TABLES {
             let row = row(name, &sheet, groups);
-            assert!(page.contains(&row), "docs/evidence/defaults.md is outdated, see its comment. It lacks {row}");
+            assert!(
+                page.contains(&row),
+                "docs/evidence/defaults.md is outdated, see its comment. It lacks {row}"
+            );
         }
     }
 }
