@@ -26,6 +26,8 @@ const MEASURES: &[Measure] = &[
     Measure::One("lock/node-redlock.js", |_| libraries::node_redlock()),
     Measure::One("lock/postgres-advisory.sql", |_| sql::advisory_lock()),
     Measure::One("lock/postgres-row.sql", |_| sql::row_lock()),
+    Measure::One("store/advisory-connection.sql", |_| sql::advisory_connection()),
+    Measure::One("store/lease-row.sql", |_| sql::lease_row()),
     Measure::One("store/fenced-row.sql", |_| {
         sql::store(
             "fenced-row",
@@ -63,6 +65,14 @@ pub(crate) fn systems() -> [System; 1] {
 
 /// Returns the code for a lock service, or for a store if its file is one of a store.
 fn text(lock: &str, client: &str, store: &str) -> Result<String> {
+    let wants_store = lock == "kind = \"lab\"";
+    let mut files = texts(lock, client, store)?;
+    ensure!(files.len() == if wants_store { 1 } else { 2 }, "unexpected code for {lock} and {store}");
+    Ok(files.remove(0))
+}
+
+/// Returns the code for a lock service, and then that for a store.
+fn texts(lock: &str, client: &str, store: &str) -> Result<Vec<String>> {
     let document = format!(
         "version = 1\ntitle = \"Code\"\nduration = \"1m\"\nlock = {{ {lock} }}\n\
          store = [{{ name = \"billing\", kind = \"{store}\" }}]\n\
@@ -70,10 +80,7 @@ fn text(lock: &str, client: &str, store: &str) -> Result<String> {
     );
     let document = Document::parse(&document).map_err(|problems| anyhow::anyhow!("{problems}"))?;
     let scenario = document.scenario().map_err(|problems| anyhow::anyhow!("{problems}"))?;
-    let wants_store = lock == "kind = \"lab\"";
-    let mut files = code::code(&scenario);
-    ensure!(files.len() == if wants_store { 1 } else { 2 }, "unexpected code for {lock} and {store}");
-    Ok(files.remove(0).text)
+    Ok(code::code(&scenario).into_iter().map(|snippet| snippet.text).collect())
 }
 
 /// Returns the code for a kind of store.

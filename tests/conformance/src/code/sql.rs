@@ -3,9 +3,9 @@
 use std::fs;
 use std::process::Command;
 
-use anyhow::{Result, ensure};
+use anyhow::{Result, bail, ensure};
 
-use super::{before, text};
+use super::{before, text, texts};
 use crate::postgres;
 use crate::recording::Observed;
 
@@ -21,6 +21,28 @@ pub(super) fn advisory_lock() -> Result<Observed> {
 pub(super) fn row_lock() -> Result<Observed> {
     let text = text("kind = \"postgres-row\"", "", "unfenced")? + "\n\\echo token :token\n";
     prints(&text, &[("1", "token 1"), ("1", "token 2")], "free")
+}
+
+/// In the run with token 4, another worker takes the row before the write.
+pub(super) fn lease_row() -> Result<Observed> {
+    let lose = "UPDATE locks SET holder = 'B', token = token + 1 WHERE :run = 4 \\g /dev/null";
+    in_own_database("postgres-row", lose)
+}
+
+/// In the run with token 4, the connection is replaced before the write.
+pub(super) fn advisory_connection() -> Result<Observed> {
+    in_own_database(
+        "postgres-advisory",
+        "SELECT :run = 4 AS is_lost \\gset\n\\if :is_lost\n\\connect\n\\endif",
+    )
+}
+
+/// Runs the code of a store before the release in the code of its lock, after a line that can `lose` the lock.
+fn in_own_database(kind: &str, lose: &str) -> Result<Observed> {
+    let files = texts(&format!("kind = \"{kind}\""), "", "session-checked")?;
+    let [lock, store] = files.as_slice() else { bail!("unexpected code for {kind}") };
+    let text = before(lock, "-- Release", &format!("{lose}\n{store}"))?;
+    prints(&format!("\\set run :token\n{text}"), &[("5", "COMMIT"), ("4", REJECTED)], "free, held")
 }
 
 /// Checks the last statement of a store's code, which writes.

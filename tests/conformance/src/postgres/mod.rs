@@ -1,5 +1,7 @@
 //! PostgreSQL: a row with an expiry time, advisory locks, and PgBouncer.
 
+mod same_database;
+
 use std::fs;
 use std::path::Path;
 use std::thread;
@@ -31,6 +33,11 @@ const MEASURES: &[Measure] = &[
     Measure::One("equal-token", equal_token),
     Measure::One("fence-in-two-steps", |system| fence(system, two_steps)),
     Measure::One("fence-under-row-lock", |system| fence(system, row_lock)),
+    Measure::One("lease-row-in-transaction", same_database::check_in_transaction),
+    Measure::One("lease-row-separately", same_database::check_separately),
+    Measure::One("lease-row-slow-commit", same_database::slow_commit),
+    Measure::Several(&["own-connection", "second-connection"], same_database::after_idle_timeout),
+    Measure::One("writes-are-activity", same_database::writes_are_activity),
 ];
 
 pub(crate) fn systems() -> [System; 4] {
