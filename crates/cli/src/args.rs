@@ -63,7 +63,7 @@ pub(crate) fn parse() -> Command {
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum Command {
-    /// List the built-in scenarios
+    /// List the stories, which are built-in scenarios
     #[command(after_help = examples(&["fencepost stories", "fencepost stories --all"]))]
     Stories(StoriesArgs),
     /// Print a scenario for your own job, consumer, leader or migration
@@ -215,7 +215,7 @@ pub(crate) struct StoriesArgs {
 
 #[derive(Debug, Arguments)]
 pub(crate) struct LintArgs {
-    /// Files, directories (searched recursively for .toml and .json files) or built-in scenarios
+    /// Files, directories (searched recursively for .toml and .json files) or stories
     #[arg(required = true, value_name = "FILE|DIR|NAME")]
     pub(crate) scenarios: Vec<String>,
     /// Judge only this variant
@@ -240,7 +240,7 @@ pub(crate) struct UpgradeArgs {
 /// A scenario and changes to it.
 #[derive(Debug, Arguments)]
 pub(crate) struct ScenarioArgs {
-    /// Built-in scenario, TOML or JSON file, or `-` for standard input
+    /// Story, TOML or JSON file, or `-` for standard input
     #[arg(value_name = "NAME|FILE|-")]
     pub(crate) scenario: String,
     /// Variant of the scenario to run
@@ -386,7 +386,7 @@ pub(crate) struct SearchArgs {
 /// A scenario or a preset, and changes to it.
 #[derive(Debug, Arguments)]
 pub(crate) struct ConfigurationArgs {
-    /// Built-in scenario, TOML or JSON file, or `-` for standard input
+    /// Story, TOML or JSON file, or `-` for standard input
     #[arg(value_name = "NAME|FILE|-", required_unless_present = "preset")]
     pub(crate) scenario: Option<String>,
     /// Use the defaults of a client library or a lock service instead, for example controller-runtime
@@ -462,8 +462,9 @@ fn locks_help() -> String {
 fn fault_kind(name: &str) -> Result<FaultKind, String> {
     let kind = FaultKind::ALL.into_iter().find(|kind| kind.name() == name.trim());
     kind.ok_or_else(|| {
-        let hint = document::hint(name, FaultKind::ALL.map(FaultKind::name));
-        format!("unknown kind of fault{}", hint.map_or_else(String::new, |hint| format!("; {hint}")))
+        let names = FaultKind::ALL.map(FaultKind::name);
+        let hint = document::hint(name, names).map_or_else(String::new, |hint| format!("; {hint}"));
+        format!("unknown kind of fault{hint}\n  [possible values: {}]", names.join(", "))
     })
 }
 
@@ -490,7 +491,7 @@ fn setting(text: &str) -> Result<Setting, String> {
 
 #[derive(Debug, Arguments)]
 pub(crate) struct CheckArgs {
-    /// Files, directories (searched recursively for .toml and .json files) or built-in scenarios
+    /// Files, directories (searched recursively for .toml and .json files) or stories
     #[arg(required = true, value_name = "FILE|DIR|NAME")]
     pub(crate) scenarios: Vec<String>,
     /// Write the results to a JUnit XML file

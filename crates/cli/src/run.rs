@@ -2,6 +2,7 @@
 
 use std::fmt::Write as _;
 use std::io::{self, IsTerminal as _};
+use std::path::Path;
 
 use anyhow::{Result, bail};
 use document::Document;
@@ -42,7 +43,26 @@ pub(crate) fn run(args: &RunArgs) -> Result<CommandOutcome> {
         (RunFormat::Program, None) => print(&String::from_utf8_lossy(&report))?,
         (_, output) => write_output(&report, output.as_deref())?,
     }
+    if args.format.is_none()
+        && let Some(path) = &args.output
+        && let Some(meant) = format_of(path)
+    {
+        eprintln!("warning: {} contains a text table; did you mean --format {meant}?", path.display());
+    }
     Ok(args.fail_on.outcome(|| Findings::of_run(&run)))
+}
+
+/// Returns the value of `--format` that the extension of a file suggests.
+fn format_of(path: &Path) -> Option<&'static str> {
+    Some(match path.extension()?.to_ascii_lowercase().to_str()? {
+        "svg" => "svg",
+        "png" => "png",
+        "json" => "json",
+        "toml" => "toml",
+        "md" | "markdown" => "markdown",
+        "mmd" | "mermaid" => "mermaid",
+        _ => return None,
+    })
 }
 
 /// Colours the verdict of a report. It follows the title and an empty line, and continues on indented lines.

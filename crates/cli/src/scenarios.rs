@@ -178,6 +178,16 @@ fn from_file(path: &Path) -> Result<NamedDocument> {
 }
 
 fn parse_bytes(name: String, bytes: &[u8]) -> Result<NamedDocument> {
+    let has_log_extension = Path::new(&name).extension().is_some_and(|extension| extension == "log");
+    parse_document(name, bytes).map_err(|error| {
+        if has_log_extension || import::import(&String::from_utf8_lossy(bytes)).is_ok() {
+            return anyhow!("{error}\nIf this is a log, `fencepost import` turns it into a scenario.");
+        }
+        error
+    })
+}
+
+fn parse_document(name: String, bytes: &[u8]) -> Result<NamedDocument> {
     if bytes.len() > limits::FILE_BYTES_MAX {
         bail!("{name}: the document is larger than {} kB", limits::TEXT_BYTES_MAX / 1024);
     }
@@ -217,7 +227,7 @@ fn not_found(argument: &str) -> anyhow::Error {
     match hint(argument, known) {
         Some(hint) => anyhow!("unknown scenario or file `{argument}`; {hint}"),
         None => {
-            anyhow!("unknown scenario or file `{argument}`; `fencepost stories` lists the built-in scenarios")
+            anyhow!("unknown scenario or file `{argument}`; `fencepost stories` lists the stories")
         }
     }
 }

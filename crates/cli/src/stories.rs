@@ -30,17 +30,23 @@ pub(crate) fn stories(args: StoriesArgs) -> Result<CommandOutcome> {
     Ok(CommandOutcome::Done)
 }
 
-/// Returns the names in as many columns as fit.
+/// Returns the names in as many columns as fit, or as running text if those would not fit on a screen.
 fn names(stories: &[(&str, Document)], room: usize) -> String {
     const GAP: usize = 2;
+    const ROWS_MAX: usize = 20;
     let width = stories.iter().map(|(name, _)| name.len()).max().unwrap_or(0) + GAP;
     let rows = stories.len().div_ceil(((room + GAP) / width).max(1));
+    let usage = paragraph("Use `fencepost run NAME`. --all shows titles and variants.");
+    if rows > ROWS_MAX {
+        let names: Vec<&str> = stories.iter().map(|(name, _)| *name).collect();
+        return paragraph(&names.join(" ")) + &usage;
+    }
     let mut out = String::new();
     for row in 0..rows {
         let names = stories.iter().skip(row).step_by(rows).map(|(name, _)| format!("{name:width$}"));
         let _ = writeln!(out, "{}", names.collect::<String>().trim_end());
     }
-    out + &paragraph("Use `fencepost run NAME`. --all shows titles and variants.")
+    out + &usage
 }
 
 fn table(stories: &[(&str, Document)]) -> String {

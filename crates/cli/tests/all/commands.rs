@@ -66,3 +66,36 @@ fn book_replaces_a_block_with_a_figure() {
     let content = book["items"][0]["Chapter"]["content"].as_str().unwrap();
     assert!(content.contains("<fence-post") && !content.contains("```"), "{content}");
 }
+
+#[test]
+fn a_wrong_kind_of_fault_gets_the_list_of_all() {
+    let ran = fencepost(&["search", JOB, "--kinds", "skew"]);
+    assert_eq!(ran.code, Some(2));
+    assert!(document::model::FaultKind::ALL.iter().all(|kind| ran.stderr.contains(kind.name())), "{ran:?}");
+}
+
+#[test]
+fn a_log_in_place_of_a_scenario_is_sent_to_import() {
+    let log = "docs/tasks/controller.log";
+    let text = std::fs::read_to_string(crate::common::root().join(log)).unwrap();
+    for ran in [fencepost(&["run", log]), with_input(&["fix", "-"], &text)] {
+        assert!(ran.code == Some(2) && ran.stderr.contains("fencepost import"), "{ran:?}");
+    }
+    assert!(!with_input(&["run", "-"], "version = ").stderr.contains("import"));
+}
+
+#[test]
+fn a_table_in_a_file_of_another_format_gets_a_warning() {
+    let folder = tempfile::tempdir().unwrap();
+    for (name, options, meant) in [
+        ("out.SVG", &[][..], Some("--format svg")),
+        ("out.md", &[], Some("--format markdown")),
+        ("out.txt", &[], None),
+        ("out.svg", &["--format", "table"], None),
+    ] {
+        let path = folder.path().join(name);
+        let ran = fencepost(&[&["run", JOB, "-o", path.to_str().unwrap()], options].concat());
+        assert!(ran.code == Some(0) && path.exists(), "{ran:?}");
+        assert!(meant.map_or(ran.stderr.is_empty(), |meant| ran.stderr.contains(meant)), "{name}: {ran:?}");
+    }
+}

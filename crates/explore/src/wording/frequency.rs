@@ -14,7 +14,7 @@ impl HarmfulTime {
         let (mut notes, lengths) = (Vec::new(), &exposure.lengths);
         let by_length = self.concurrent.as_ref().unwrap_or(&self.by_length);
         let per_year = exposure.per_year(by_length);
-        let mut starts = "harmful starts";
+        let mut starts = "unsafe starts";
         if self.concurrent.is_some() {
             starts = "such starts";
             notes.push(if per_year > 0.0 {

@@ -17,7 +17,7 @@ use document::Dur;
         Exit codes: 0 no safety violation, 1 a safety violation, 2 the run is inconclusive, has failed or was interrupted."
 )]
 pub(crate) struct Args {
-    /// Built-in scenario, TOML or JSON file, or `-` for standard input
+    /// Story, TOML or JSON file, or `-` for standard input
     #[arg(value_name = "NAME|FILE|-")]
     pub(crate) scenario: String,
     /// Lock service [default: the scenario's]
