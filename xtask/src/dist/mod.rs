@@ -4,6 +4,7 @@
 mod figure;
 mod headless;
 mod package;
+mod panics;
 mod size;
 mod stories;
 mod trial;
