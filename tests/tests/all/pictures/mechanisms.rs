@@ -96,7 +96,8 @@ fn a_marker_is_told_from_a_stored_key() {
 fn pictures_have_the_numbers_that_decide() {
     assert!(has_label(&shown("kafka", None).1, "partition 1"));
     assert!(has_label(&shown("felix", None).1, "token 3"));
-    assert_eq!(count(&shown("sweeper-storm", None).1, MarkKind::Requeue), 4);
+    assert!(has_label(&shown("sweeper-storm", None).1, "4 jobs"));
+    assert_eq!(count(&shown("sweeper-storm", None).1, MarkKind::Requeue), 1, "the other stores are folded");
     assert_eq!(count(&shown("sweeper-storm", Some("brake")).1, MarkKind::Requeue), 0);
 }
 
