@@ -51,6 +51,13 @@ fn has_own_step(run: &Run, block: &Block) -> bool {
     run.focus.steps.iter().any(|step| step.subject == StepSubject::Fault(block.fault))
 }
 
+/// A document can ask for the faults of a process as steps, whatever they change.
+fn is_followed(run: &Run, block: &Block) -> bool {
+    let step = run.focus.steps.iter().find(|step| step.subject == StepSubject::Fault(block.fault));
+    let mut followed = run.scenario.focus.iter().flat_map(|focus| &focus.follow);
+    step.is_some_and(|step| followed.any(|name| name == run.name(step.process)))
+}
+
 /// Equal or joined faults, and those after the third, share a step.
 fn is_in_steps(run: &Run, block: &Block) -> bool {
     let past = run.topology.faults[usize::from(block.fault.0)].kind.text().past;
@@ -110,8 +117,9 @@ impl Violations {
             let (id, effect) = (&*run.topology.faults[index].id, &run.focus.faults[index]);
             let other = simulate(&without(&run.scenario, &[id]));
             let report = || format!("{name}, {id}:\n{}", text_of(run));
+            let is_unrequested_step = has_own_step(run, block) && !is_followed(run, block);
             let is_named =
-                has_own_step(run, block) || !matches!(effect.role, FaultRole::None | FaultRole::Untested);
+                is_unrequested_step || !matches!(effect.role, FaultRole::None | FaultRole::Untested);
             if history(run) == history(&other)
                 && is_named
                 && !is_one_of_several(run, id)

@@ -267,7 +267,8 @@ fn a_job_that_outlasts_the_takeover_goal_needs_renewals_and_a_short_lease() {
 
 #[test]
 fn a_sweeper_keeps_its_heartbeats_if_the_lease_is_too_long_to_wait_for() {
-    let fixes = listed(&document("late-heartbeat", &[]));
+    // In the lock's database, the store would have a fourth remedy, and the list has only six places.
+    let fixes = listed(&document("late-heartbeat", &[("store.db.host", "db")]));
     let kinds = fixes.fixes.iter().map(|fix| fix.remedies[0].kind);
     let of_sweeper: Vec<_> = kinds.filter(|kind| kind.topic() != "store").collect();
     assert_eq!(of_sweeper, [RemedyKind::TrustLease, RemedyKind::HeartbeatSooner, RemedyKind::SweeperRecheck]);

@@ -2,7 +2,7 @@
 
 use std::sync::LazyLock;
 
-use document::model::{Client, Fault, StoreKind};
+use document::model::{Client, Fault, Scenario, Store, StoreKind};
 use document::{Document, Dur};
 use explore::{Cell, Failure, LockFault, LockTable, Statement};
 use kernel::Span;
@@ -213,6 +213,15 @@ fn the_faults_have_one_size_and_outlast_the_lease() {
     }
 }
 
+/// Returns the stores, without the host that they get from a lock in their database.
+fn stores(scenario: &Scenario) -> Vec<Store> {
+    let mut stores = scenario.store.clone();
+    for store in stores.iter_mut().filter(|store| store.is_in_database_of(&scenario.lock)) {
+        store.host = None;
+    }
+    stores
+}
+
 fn assert_rows_are_alike(name: &str, table: &LockTable) {
     let scenarios: Vec<_> = table.rows.iter().map(|row| row.document.scenario()).collect();
     let first = scenarios.iter().flatten().next().unwrap_or_else(|| panic!("{name}: no row can run"));
@@ -222,7 +231,10 @@ fn assert_rows_are_alike(name: &str, table: &LockTable) {
             continue;
         };
         let client = Client::of(scenario, &scenario.worker[0]);
-        assert_eq!((&scenario.store, &scenario.worker[0].program), (&first.store, &first.worker[0].program));
+        assert_eq!(
+            (stores(scenario), &scenario.worker[0].program),
+            (stores(first), &first.worker[0].program)
+        );
         assert_eq!(client.work_under_lock(), table.setup.job, "{name}, {}", row.lock);
         assert!([Span::ZERO, table.setup.lease].contains(&client.ttl), "{name}, {}", row.lock);
         assert!(table.setup.fault > client.free_after, "{name}, {}", row.lock);
