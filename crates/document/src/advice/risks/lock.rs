@@ -94,7 +94,7 @@ pub(super) fn risks(scenario: &Scenario) -> Vec<Risk<Lock>> {
         .cause(Sign::Forgotten, is_asynchronous)
         .warning(Rule::LockLostOnFailover, &format!("A broker that becomes the owner does not have {}, and grants them again.", latest())));
     risk!(Felix as s if s.consistency == Consistency::Memory => consistency = Consistency::Quorum;
-        remedy(Remedy::WaitForReplicas, "quorum").cause(Sign::Forgotten, is_asynchronous));
+        remedy(Remedy::WaitForReplicas, "quorum").cause(Sign::Forgotten, "Felix keeps nothing on disk"));
 
     // Expiry
     risk!(PostgresRow as s if s.timestamps == Timestamps::Client => timestamps = Timestamps::Server;
