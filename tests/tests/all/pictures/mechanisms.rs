@@ -102,6 +102,13 @@ fn pictures_have_the_numbers_that_decide() {
 }
 
 #[test]
+fn a_holder_that_gives_up_in_a_step_says_so() {
+    for (story, variant) in [("two-leaders", Some("slow-read-index")), ("sweeper-storm", None)] {
+        assert!(has_label(&shown(story, variant).1, "gives up"), "{story}");
+    }
+}
+
+#[test]
 fn a_row_lock_is_a_bar_until_its_transaction_ends() {
     let (run, layout) = shown("row-lock", Some("died"));
     let crash = layout.scale.x(run.facts.blocks[0].from);
