@@ -16,7 +16,7 @@ const LIMIT_BYTES: usize = 1_830_000;
 
 /// Maximum compressed size of all files except the WebAssembly module. The first paint needs only
 /// them.
-const FIRST_PAINT_BYTES: usize = 60_000;
+const FIRST_PAINT_BYTES: usize = 46_000;
 
 /// Total sizes of a group of files, in bytes.
 #[derive(Clone, Copy, Default)]
