@@ -272,7 +272,7 @@ fn stop_tick(
     let above = Rect::span(x - 1.0, lane.body.y, x + 1.0, top);
     let text =
         if belief.ended.is_some_and(|(at, _)| at <= stop.at) { "gives up" } else { "should stop here" };
-    let is_step = builder.scene.steps().iter().any(|step| (step.process, step.at) == (lane.process, stop.at));
+    let is_step = builder.has_step(lane.process, stop.at);
     builder.label(lane.hue, if is_step { 2 } else { 5 }).texts(LabelStyle::Stop, &[text], &|width| {
         [above, above.grown(StepBadge::RADIUS, 0.0)].map(|place| beside(place, width)).concat()
     });

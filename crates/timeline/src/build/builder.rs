@@ -185,6 +185,11 @@ impl<'a> LayoutBuilder<'a> {
         self.scene.until.is_some_and(|until| at > until)
     }
 
+    /// Returns true if a step is about this process at this instant.
+    pub(crate) fn has_step(&self, process: ProcessId, at: SimTime) -> bool {
+        self.scene.steps().iter().any(|step| (step.process, step.at) == (process, at))
+    }
+
     /// Adds a label, to which the caller adds texts. Labels with a lower `priority` are placed first.
     pub(crate) fn label(&mut self, hue: Hue, priority: u8) -> &mut LabelRequest {
         let nth = self.requests.len();
