@@ -55,7 +55,7 @@ pub struct StoreTerms {
 pub struct CheckWords {
     /// Caption of the store's lane: "checks versions".
     pub caption: &'static str,
-    /// What the store does with each write: "checks the version".
+    /// Action of the store on each write: "checks the version".
     pub action: &'static str,
     /// Why the store turns a write away: "old version".
     pub refusal: &'static str,
