@@ -3,6 +3,7 @@
 //! `program` defines the steps of a program, `run` executes them, `starts` starts them again, `task` handles
 //! SIGTERM, and `store_requests` sends requests to stores. This module handles the inputs of the process.
 
+mod interrupted_write;
 mod lock_handle;
 mod program;
 mod run;
@@ -17,6 +18,7 @@ use locks::message_queue::Removal;
 use locks::{ClientEvent, ClockReading, EndReason, GrantId};
 use stores::{Token, Version};
 
+use self::interrupted_write::InterruptedWrite;
 pub use self::lock_handle::{LockHandle, ViaSidecar};
 pub use self::program::Op;
 use self::run::Waiting;
@@ -197,6 +199,7 @@ pub struct Worker {
     grants: Vec<Option<Grant>>,
     /// Reason for the shutdown, if the worker runs its shutdown steps instead of its program.
     shutdown: Option<StopReason>,
+    interrupted_write: Option<InterruptedWrite>,
     /// Index of the current step.
     current_step: usize,
     /// Number of completed iterations of each loop.
@@ -235,6 +238,7 @@ impl Worker {
             clients: clients.collect(),
             grants: vec![None; config.clients.len()],
             shutdown: None,
+            interrupted_write: None,
             current_step: 0,
             loop_counts: vec![0; program::loops(&config.program).max(program::loops(&config.shutdown))],
             progress: Vec::new(),

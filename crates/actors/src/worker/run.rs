@@ -389,6 +389,7 @@ impl Worker {
     pub(super) fn leave_program(&mut self, out: &mut impl Outbox<SimTypes>) {
         out.disarm(Timer::Worker(WorkerTimer::Step));
         out.disarm(Timer::Worker(WorkerTimer::StoreTimeout));
+        self.interrupted_write = None;
         self.close_connections(out);
     }
 
@@ -415,6 +416,7 @@ impl Worker {
             }
         }
         self.shutdown = Some(why);
+        self.interrupted_write = self.write_under_way();
         self.current_step = 0;
         self.effects_written = 0;
         self.run(now, out);

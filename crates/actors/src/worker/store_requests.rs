@@ -71,7 +71,7 @@ impl Worker {
         self.connection = self.connection.wrapping_add(1);
     }
 
-    fn set_version(&mut self, store: ProcessId, version: Option<Version>) {
+    pub(super) fn set_version(&mut self, store: ProcessId, version: Option<Version>) {
         let Some(version) = version else { return };
         match self.versions.iter_mut().find(|(of, _)| *of == store) {
             Some((_, last)) => *last = version,
@@ -85,7 +85,7 @@ impl Worker {
         done.max(self.first_item(store))
     }
 
-    fn set_progress(&mut self, store: ProcessId, done: u32) {
+    pub(super) fn set_progress(&mut self, store: ProcessId, done: u32) {
         match self.progress.iter_mut().find(|(of, _)| *of == store) {
             Some((_, last)) => *last = done,
             None => self.progress.push((store, done)),
@@ -100,6 +100,9 @@ impl Worker {
         now: Now,
         out: &mut impl Outbox<SimTypes>,
     ) {
+        if self.resume_write(store, now, out) {
+            return;
+        }
         let precondition = self.precondition(store, now);
         let left = effects.saturating_sub(self.effects_written);
         let fits = self.client(store).and_then(Guard::batch_limit).unwrap_or(u32::MAX);
@@ -111,6 +114,8 @@ impl Worker {
     }
 
     pub(super) fn ask(&mut self, store: ProcessId, ask: StoreOp, now: Now, out: &mut impl Outbox<SimTypes>) {
+        // The answer to this request is newer.
+        self.take_interrupted_write(store);
         self.send(store, ask, false, 0, now, out);
     }
 
@@ -213,6 +218,7 @@ impl Worker {
         now: Now,
         out: &mut impl Outbox<SimTypes>,
     ) {
+        self.interrupted_write_answered(id, version, answer);
         let Waiting::Store { store, id: asked, ask, sent, is_verifying, attempts } = self.waiting else {
             return;
         };
@@ -305,7 +311,7 @@ impl Worker {
     }
 
     /// Returns true if the row shows that this worker's request was carried out.
-    fn is_applied(&self, row: &Row, store: ProcessId, ask: StoreOp) -> bool {
+    pub(super) fn is_applied(&self, row: &Row, store: ProcessId, ask: StoreOp) -> bool {
         let is_own = row.owner == self.token_to_send(store);
         match ask {
             StoreOp::Raise(_) => is_own && row.state == RowState::Running,

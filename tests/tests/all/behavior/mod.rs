@@ -12,6 +12,7 @@ mod queues;
 mod renewals;
 mod restarts;
 mod schedules;
+mod shutdowns;
 
 use document::Document;
 use document::remedies::RemedyKind;
