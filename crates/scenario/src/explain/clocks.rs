@@ -44,7 +44,7 @@ pub(crate) fn deciding_clocks(
             let servers = topology.group(Group::LockService);
             servers.for_each(|server| add(server.process, deadline.on_wall));
         }
-        Ending::Expired => add(deadline.server, deadline.on_wall),
+        Ending::Expired => add(lease.expiring_server().unwrap_or(deadline.server), deadline.on_wall),
         // The next holder judged that the lease had expired, before it had.
         Ending::Replaced if ended < deadline.until => {
             let newer = facts.leases.iter().find(|newer| {

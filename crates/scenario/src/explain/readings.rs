@@ -58,7 +58,7 @@ impl<'a> Explainer<'a> {
                 let mut copies = self.facts.grant_copies.iter();
                 copies.find(|copy| copy.grant == lease.grant && copy.until == at)?.server
             }
-            (ClockOwner::Server, Ending::Expired) => lease.deadlines.last()?.server,
+            (ClockOwner::Server, Ending::Expired) => lease.expiring_server()?,
             (ClockOwner::Waiter, Ending::Replaced) => self.next_lease()?.worker,
             _ => return None,
         };
@@ -69,12 +69,13 @@ impl<'a> Explainer<'a> {
     pub(crate) fn expired_early(&self) -> Option<Span> {
         let lease = self.subject.lease?;
         let (at, Ending::Expired) = lease.end(self.activity.end)? else { return None };
+        let reading = self.reading_at_end()?;
         // The facts of a grant with copies lack the renewals that a jump has undone.
-        if self.topology.has_grant_copies || !self.reading_at_end()?.is_wrong() {
+        if self.topology.has_grant_copies || !reading.is_wrong() {
             return None;
         }
         let mut deadlines = lease.deadlines.iter();
-        let last = deadlines.rfind(|deadline| deadline.set < at)?;
+        let last = deadlines.rfind(|deadline| deadline.set < at && deadline.server == reading.process)?;
         let length = self.time_until(last.server, last.set, last.on_wall, last.reading)?;
         let early = (last.set + length).since(at);
         (early >= ERROR_MIN).then_some(early)

@@ -206,3 +206,23 @@ fn a_scenario_without_faults_is_not_compared_with_itself() {
     assert!(!of_longer_run.is_empty());
     assert_eq!(run.headline.outlook, of_longer_run);
 }
+
+/// n1 goes on renewing after n2's promotion, but n2 ends the lease by its own clock.
+#[test]
+fn the_clock_of_a_deposed_primary_ends_no_lease() {
+    let run =
+        story("operator", &["kind = 'clock-drift', on = 'n1', at = '2.625s', for = '27s', ppm = -500000"]);
+    assert_eq!(run.name(run.facts.leases[0].ended_by), "n2");
+    let steps = run.focus.steps.iter().filter(|step| step.subject == StepSubject::Lease(0));
+    let names_n1: Vec<bool> = steps.map(|step| step.text.contains("n1")).collect();
+    assert_eq!(names_n1, [false]);
+    assert!(!run.focus.cause.contains("early"), "{}", run.focus.cause);
+}
+
+#[test]
+fn joined_faults_of_a_followed_process_are_one_step() {
+    let followed = document("leader-election-lost", &[]).with_variant("longer-deadline").unwrap();
+    let run = with_faults(&followed, &["kind = 'failover', at = '885ms', for = '60s'"]);
+    let faults = run.focus.steps.iter().filter(|step| matches!(step.subject, StepSubject::Fault(_)));
+    assert_eq!(faults.map(|step| millis(step.at)).collect::<Vec<_>>(), [885]);
+}

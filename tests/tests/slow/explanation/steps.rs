@@ -3,7 +3,7 @@
 use fencepost_tests::explained::{numbers, runs, text_of};
 use kernel::Span;
 use scenario::facts::{Ending, Write, WriteKind};
-use scenario::{FaultRole, Run, Tone, Trial, simulate};
+use scenario::{FaultRole, Run, StepSubject, Tone, Trial, simulate};
 use timeline::{Frame, Options, Scene, layout};
 
 use super::drops::{Dropped, aimed_drops, drops};
@@ -19,7 +19,11 @@ fn event_defects(run: &Run) -> Vec<String> {
 
 /// Finds a step about an expiry that has no bar of a lease that ends there.
 fn picture_defects(run: &Run) -> Vec<String> {
-    let frame = Frame::of(&run.focus);
+    let mut frame = Frame::of(&run.focus);
+    // A document can ask for a range that ends before a step. The viewer then pans to it.
+    if run.scenario.focus.as_ref().is_some_and(|focus| focus.to.is_some()) {
+        frame.view.to = run.focus.steps.iter().map(|step| step.at).fold(frame.view.to, Ord::max);
+    }
     let layout = layout(
         &Scene::framed(run, &frame),
         &Options { view: Some(frame.view), ..Options::for_width(1_400.0) },
@@ -37,6 +41,14 @@ fn picture_defects(run: &Run) -> Vec<String> {
         }
     }
     defects
+}
+
+fn repeated_steps(run: &Run) -> Vec<String> {
+    let steps = &run.focus.steps;
+    let repeated = steps.iter().enumerate().filter(|(nth, step)| {
+        matches!(step.subject, StepSubject::Fault(_)) && steps[..*nth].iter().any(|one| one.text == step.text)
+    });
+    repeated.map(|(_, step)| format!("twice: {}", step.text)).collect()
 }
 
 fn is_late(run: &Run, write: &Write) -> bool {
@@ -163,6 +175,7 @@ fn causes_and_steps_agree_with_the_run_and_its_picture() {
         let defects = [
             event_defects,
             picture_defects,
+            repeated_steps,
             write_defects,
             cause_defects,
             expiry_defects,

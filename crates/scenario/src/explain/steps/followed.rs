@@ -6,7 +6,7 @@ use super::writes::is_item;
 use super::{Event, Fact, Rank, StepSubject, Steps};
 use crate::explain::Explainer;
 use crate::explain::candidates::Cause;
-use crate::judge::facts::{Loss, hit_by};
+use crate::judge::facts::{Block, Loss, hit_by};
 
 impl Steps<'_> {
     pub(super) fn followed(&mut self) {
@@ -22,12 +22,20 @@ impl Steps<'_> {
         self.all.iter().any(|step| step.subject == subject && step.rank != Rank::Unlisted)
     }
 
+    /// Returns true if a step has a fault, or another one with which it forms one interval.
+    fn states(&self, block: &Block) -> bool {
+        self.explainer.facts.blocks.iter().any(|told| {
+            (told.fault == block.fault || self.explainer.are_joined(told, block))
+                && self.has_step(StepSubject::Fault(told.fault))
+        })
+    }
+
     /// Adds the faults and the wrong clock of a process, unless they have steps as causes.
     fn faults_of(&mut self, process: ProcessId) {
         let Explainer { facts, topology, .. } = self.explainer;
         for block in &facts.blocks {
             let subject = StepSubject::Fault(block.fault);
-            if hit_by(block, topology).any(|member| member.process == process) && !self.has_step(subject) {
+            if hit_by(block, topology).any(|member| member.process == process) && !self.states(block) {
                 self.add(Rank::Fault, block.from, process, Event::Faults(vec![block])).subject = subject;
             }
         }

@@ -144,6 +144,15 @@ impl Lease {
         first.filter(|(at, _)| *at <= until)
     }
 
+    /// Returns the server by whose clock the lease expires. That is not the one with the last deadline if a deposed
+    /// leader has gone on renewing.
+    pub(crate) fn expiring_server(&self) -> Option<ProcessId> {
+        let last = self.deadlines.last()?;
+        let is_ended_before = matches!(self.ended, Some((at, Ending::Expired)) if at < last.until);
+        let has_own_deadline = self.deadlines.iter().any(|deadline| deadline.server == self.ended_by);
+        Some(if is_ended_before && has_own_deadline { self.ended_by } else { last.server })
+    }
+
     /// Returns the time at which the lease runs out or is taken from its holder; `None` if it was released
     /// in time.
     pub(crate) fn lapse(&self) -> Option<SimTime> {
