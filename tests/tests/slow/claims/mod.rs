@@ -40,7 +40,8 @@ use std::path::Path;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::{env, thread};
 
-use explore::{LongestSafeSearch, Safety};
+use explore::{Effort, Figure, Limit, LockFault, LockTable, LongestSafeSearch, Safety, ToleranceSearch};
+use fencepost_tests::documents::untitled;
 use kernel::Span;
 
 use self::commands::COMMANDS;
@@ -179,6 +180,37 @@ fn sheets_of_inputs_hold() {
 fn a_takeover_with_rare_polls_has_its_witness() {
     attack(&documents::generated([20_815_000_073].into_iter()), &["tolerances"], SAMPLE_DRAWS)
         .assert_holds(1);
+}
+
+/// The workers have hosts of their own, so the server of the stopped one keeps leading. Each hold ends with a loss.
+#[test]
+fn a_takeover_from_a_server_without_a_worker_has_no_bound() {
+    let (document, figure) = (generated::document(20_819_000_022), Figure::TakeoverStop);
+    let sheet = ToleranceSearch::of_figures(&document, &[figure], Effort::Full).unwrap().finish();
+    assert!(matches!(sheet.figures[0].limit, Limit::Beyond(_)), "{:?}", sheet.figures[0].limit);
+}
+
+/// B gets the lock while A has it. Nobody works for 1 s if A is cut off, but for 1.976 s if B is.
+#[test]
+fn the_idle_time_of_a_cell_covers_every_holder() {
+    let text = r#"
+        duration = "30s"
+        lock = { kind = "handover", ttl = "5s", disk_latency = "10ms", wait = "300ms" }
+        store = [{ name = "db", kind = "versioned-row", disk_latency = "10ms" }]
+        [[worker]]
+        name = "A"
+        every = "2s"
+        program = [{ acquire = "m" }, { repeat = 2, steps = [{ work = "1s" }, { write = "db" }] }, { release = "m" }]
+        [[worker]]
+        name = "B"
+        extends = "A"
+        start = "1s"
+    "#;
+    let column = LockFault::COLUMNS.iter().position(|fault| *fault == LockFault::Partition).unwrap();
+    let mut search =
+        LockTable::new(&untitled(text, &[]), &["own"], None).unwrap().column_searches().swap_remove(column);
+    while !search.advance(u64::MAX) {}
+    assert_eq!(search.result().unwrap().idle, Span::from_secs(2));
 }
 
 #[test]

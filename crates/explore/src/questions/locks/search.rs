@@ -11,6 +11,7 @@ use scenario::Data;
 use serde_json::Value;
 
 use super::cell::document_of;
+use super::fault::of_further_holders;
 use super::found::{Badness, Found, Harm, Sample};
 use super::{Cell, LockFault, LockRow};
 use crate::Search;
@@ -139,7 +140,10 @@ struct Column<'a> {
 impl Column<'_> {
     fn search(&mut self, runner: &mut Runner) -> Step<()> {
         let begun = runner.spent;
-        self.tour(runner)?;
+        self.tour(runner, Self::common)?;
+        if self.row.is_own() {
+            self.tour(runner, Self::of_further_holders)?;
+        }
         if !self.is_decided() {
             self.probe(runner)?;
         }
@@ -166,8 +170,12 @@ impl Column<'_> {
         self.fault.common(self.survey, self.scenario.lock.has_failover())
     }
 
-    fn tour(&mut self, runner: &mut Runner) -> Step<()> {
-        let mut tour = Tour::new(runner, &self.survey.calm, &|| self.common(), During::Hold)?;
+    fn of_further_holders(&self) -> Vec<Entry> {
+        self.common().iter().flat_map(|entry| of_further_holders(entry, self.survey)).collect()
+    }
+
+    fn tour(&mut self, runner: &mut Runner, faults: fn(&Self) -> Vec<Entry>) -> Step<()> {
+        let mut tour = Tour::new(runner, &self.survey.calm, &|| faults(self), During::Hold)?;
         let runs = (RUNS_PER_FAULT * tour.count()).clamp(RUNS_MIN.0, RUNS_MIN.1);
         let least = runner.spent.plus(Work { runs, steps: COST });
         while runner.spent.runs < least.runs || runner.spent.steps < least.steps {

@@ -39,10 +39,17 @@ impl Experiment {
     /// Returns the holds of a variant that a fault can hit: none if the variant fails without the fault.
     fn holds<'a>(&self, variant: &'a Variant) -> Vec<&'a Hold> {
         let fails_anyway = self.has_failure(&variant.faultless);
-        // A holder that has lost the lock does not release it.
-        let can_be_hit =
-            |hold: &&Hold| !(fails_anyway || (hold.is_lost && self.figure == Figure::TakeoverStop));
+        let can_be_hit = |hold: &&Hold| !fails_anyway && hold.acquired < self.latest_start(hold);
         variant.holds.iter().filter(can_be_hit).collect()
+    }
+
+    /// Returns the last start of a fault of a hold. A stop must be over before a loss, which leaves nothing to release.
+    fn latest_start(&self, hold: &Hold) -> u64 {
+        if self.figure != Figure::TakeoverStop || !hold.is_lost {
+            return u64::MAX;
+        }
+        let stop = self.configuration.shutdown_time() + self.configuration.round_trip();
+        hold.until.saturating_sub(stop.as_micros())
     }
 
     /// Returns the number of runs; 0 if such runs cannot tell or take too long.
@@ -141,6 +148,7 @@ impl Experiment {
     fn hit(&self, variant: usize, hold: &Hold, at: u64) -> Probe {
         // Only a worker that knows of its lock can release it.
         let at = if self.figure == Figure::TakeoverStop { at.max(hold.acquired + 1) } else { at };
+        let at = at.min(self.latest_start(hold));
         Probe { own: Some(Own { variant, worker: hold.worker, at, until: 0 }), ..Probe::FIRST }
     }
 
