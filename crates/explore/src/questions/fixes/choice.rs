@@ -77,12 +77,14 @@ pub(super) fn singles(index: usize, goal: &Goal) -> Vec<Candidate> {
         }
     }
     // Long runs leave budget for few candidates. Protection comes first, and then the lease, which is the usual cause of a
-    // long run. Other searches of a duration must not take the budget of the changes that need one run.
+    // long run. Known mistakes come before guesses. Other searches of a duration must not take the budget of the changes
+    // that need one run.
     kernel::order::by_key(&mut all, |one| match one.kinds[0] {
         kind if kind.topic() == "store" && goal.run.failure == Failure::Damage => 0,
         _ if one.kinds.contains(&Kind::ShorterLease) => 1,
-        kind if one.of_lint.is_some() || kind.role() != Role::Duration => 2,
-        _ => 3,
+        _ if one.of_lint.is_some() => 2,
+        kind if kind.role() != Role::Duration => 3,
+        _ => 4,
     });
     all
 }

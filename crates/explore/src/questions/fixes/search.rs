@@ -413,6 +413,13 @@ impl FixSearch {
         if self.subject.written.is_none_or(|run| run.steps >= Simulation::STEPS_MAX) {
             return round;
         }
+        // Each range takes at least one run, whatever its budget. A known failure needs those steps for its remedies.
+        let has_failed = self.subject.written.is_some_and(|run| Failure::of(run.assessment).is_some());
+        let is_optional = has_failed && !self.subject.has_added_fault && !self.subject.is_chosen;
+        if is_optional && count as u64 * self.run_steps() > self.left(100) / 2 {
+            self.found.is_cut_short = true;
+            return round;
+        }
         for index in 0..count {
             let subject = self.subject.clone();
             let task = move |runner: &mut Runner| {
@@ -494,7 +501,10 @@ impl FixSearch {
             self.untried.clear();
             self.found.is_cut_short = true;
         }
-        let count = (left / (60 * self.run_steps())).clamp(1, Self::PARTS_MAX).min(self.untried.len() as u64);
+        // A fix of lint runs alone. It can get a scenario to work at all, whose runs are then too long for a small share.
+        let first_of_lint = self.untried.iter().position(|candidate| candidate.of_lint.is_some());
+        let together = first_of_lint.map_or(self.untried.len(), |place| place.max(1));
+        let count = (left / (60 * self.run_steps())).clamp(1, Self::PARTS_MAX).min(together as u64);
         let rest = self.untried.split_off(count as usize);
         for candidate in std::mem::replace(&mut self.untried, rest) {
             let (subject, goal) = (self.subject.clone(), self.goals[candidate.goal].clone());
