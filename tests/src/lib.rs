@@ -19,6 +19,8 @@ pub mod markup;
 pub mod remedies;
 pub mod summary;
 
+use std::sync::LazyLock;
+
 use document::Document;
 use scenario::{Run, simulate, stories, story};
 
@@ -35,6 +37,11 @@ pub struct ScenarioCase {
 
 /// Returns all built-in scenarios and their variants.
 pub fn cases() -> Vec<ScenarioCase> {
+    static CASES: LazyLock<Vec<ScenarioCase>> = LazyLock::new(parsed_cases);
+    CASES.clone()
+}
+
+fn parsed_cases() -> Vec<ScenarioCase> {
     let mut cases = Vec::new();
     for story in stories() {
         let document = parsed(story.text);

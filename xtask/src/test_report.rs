@@ -18,12 +18,12 @@ pub(crate) fn run(tests: Program) -> Result<()> {
     Ok(())
 }
 
-/// Runs tests and returns their number. Prints their output only if one fails.
+/// Runs tests and returns their number. Prints only the output of those that fail.
 pub(crate) fn run_quietly(name: &str, tests: Program) -> Result<usize> {
     let watch = Stopwatch::start();
     let ended = tests.label(name).output(Output::Heartbeat).run().with_context(|| name.to_owned())?;
     if !ended.success() {
-        log::line(&ended.text);
+        log::line(findings(&ended.text));
     }
     ensure!(ended.status.is_some(), "{name} timed out");
     ensure!(ended.success(), "{name} failed");
@@ -31,6 +31,11 @@ pub(crate) fn run_quietly(name: &str, tests: Program) -> Result<usize> {
     TOTAL.fetch_add(count, Ordering::Relaxed);
     log::line(format!("{name}: {count} passed in {}", log::duration(watch.elapsed())));
     Ok(count)
+}
+
+/// Returns an output from the reports of its failed tests on, or all of it if there are none, as after a crash.
+fn findings(text: &str) -> &str {
+    text.find("\nfailures:\n").map_or(text, |start| &text[start..])
 }
 
 /// Returns the number of tests that have passed in [`run`] and [`run_quietly`].
@@ -49,6 +54,13 @@ pub(crate) fn passed(text: &str) -> usize {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn findings_leave_out_the_tests_that_passed() {
+        let report = "\nfailures:\n\n---- b stdout ----\nseed 7\n\nfailures:\n    b\n";
+        assert_eq!(findings(&format!("test a ... ok\ntest b ... FAILED\n{report}")), report);
+        assert_eq!(findings("error: could not compile"), "error: could not compile");
+    }
 
     #[test]
     fn tests_that_ran_are_counted() {

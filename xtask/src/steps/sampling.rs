@@ -2,7 +2,7 @@
 
 use std::time::UNIX_EPOCH;
 
-use anyhow::{Context as _, Result};
+use anyhow::{Context as _, Result, ensure};
 
 use crate::process::Program;
 use crate::{log, test_report};
@@ -31,6 +31,9 @@ impl Sampling {
         let repeat = format!("repeat with `cargo xtask test {step} --seed {seed} --share {share}`");
         log::line(format!("Seed {seed}, {share} % of the work; {repeat}"));
         let tests = tests.env("FENCEPOST_SEED", seed.to_string()).env("FENCEPOST_SHARE", share.to_string());
-        test_report::run(tests).context(repeat)
+        // A finding names its seed. Backtraces would bury it.
+        let passed = test_report::run_quietly(step, tests.env("RUST_BACKTRACE", "0")).context(repeat)?;
+        ensure!(passed > 0, "no test ran");
+        Ok(())
     }
 }

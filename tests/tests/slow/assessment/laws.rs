@@ -1,5 +1,7 @@
 //! Properties of stories, cases and generated documents. `cargo xtask test laws` examines many more runs.
 
+use std::sync::LazyLock;
+
 use document::limits::HORIZON_MAX;
 use document::model::Client;
 use document::model::{FaultKind, Scenario};
@@ -13,7 +15,7 @@ use scenario::{Data, Judged, Tone, Trial, simulate};
 use crate::sampling::{self, sample};
 use crate::worlds::draw::{Kind, draw};
 
-pub(crate) fn documents() -> Vec<(String, Document)> {
+pub(crate) static DOCUMENTS: LazyLock<Vec<(String, Document)>> = LazyLock::new(|| {
     let mut all: Vec<_> =
         fencepost_tests::cases().into_iter().map(|case| (case.name(), case.document)).collect();
     for folder in ["cases", "answers"] {
@@ -22,7 +24,7 @@ pub(crate) fn documents() -> Vec<(String, Document)> {
         );
     }
     all
-}
+});
 
 /// Returns documents with a further fault at a random time. Some end soon after their last fault begins.
 pub(super) fn runs(count: u64) -> impl Iterator<Item = (String, Document, String)> {
@@ -30,12 +32,11 @@ pub(super) fn runs(count: u64) -> impl Iterator<Item = (String, Document, String
 }
 
 pub(super) fn runs_of(seeds: impl Iterator<Item = u64>) -> impl Iterator<Item = (String, Document, String)> {
-    let documents = documents();
-    seeds.filter_map(move |seed| {
+    seeds.filter_map(|seed| {
         let mut rng = Rng::new(Stream::new(seed, 27_001, 0));
         let (name, mut document) = match rng.below(4) {
             0 => ("generated".to_owned(), Document::parse(&draw(seed, Kind::Any).text).unwrap()),
-            _ => documents[rng.below(documents.len() as u64) as usize].clone(),
+            _ => DOCUMENTS[rng.below(DOCUMENTS.len() as u64) as usize].clone(),
         };
         if rng.below(2) == 0 {
             document = SafetySearch::subject(&document);
@@ -79,9 +80,8 @@ fn a_safe_run_has_no_damage_if_it_is_ten_times_as_long() {
             }
         }
     }
-    println!("{safe} safe, {} unknown: {unknown:#?}", unknown.len());
     assert!(wrong.is_empty(), "{wrong:#?}");
-    assert!(safe > 20 * unknown.len() && safe > 100);
+    assert!(safe > 20 * unknown.len() && safe > 100, "{safe} safe, and unknown: {unknown:#?}");
 }
 
 /// In both runs, the old holder reads the version after its work.
@@ -126,7 +126,7 @@ fn banner_strip_and_report_agree() {
 #[test]
 fn no_pause_damages_a_protected_scenario() {
     let (mut protected, mut wrong) = (0, Vec::new());
-    let all = documents();
+    let all = DOCUMENTS.clone();
     let (chosen, pauses) = if sampling::is_deep() {
         let count = sample(20, all.len() as u64);
         (sampling::choose(all, count), 300)
@@ -136,7 +136,6 @@ fn no_pause_damages_a_protected_scenario() {
     for (name, document) in chosen {
         let mut search = SafetySearch::new(&document, 50_000_000).unwrap();
         while !search.advance(u64::MAX) {}
-        println!("{name}: {}", search.result().text());
         let Safety::Protected(longest) = *search.result() else { continue };
         protected += 1;
         let (subject, mut rng) = (SafetySearch::subject(&document), sampling::rng(27_002));

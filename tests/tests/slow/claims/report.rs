@@ -3,7 +3,6 @@
 use std::fs;
 use std::path::Path;
 
-use cpu_time::ThreadTime;
 use document::ValueChange;
 use explore::{Claim, Extent};
 
@@ -26,9 +25,9 @@ pub(super) struct Report {
 }
 
 impl Report {
-    /// Attacks the claims of one command about one document, and prints the result at once.
+    /// Attacks the claims of one command about one document.
     pub(super) fn of(named: &Named, command: &str, draws: u64) -> Self {
-        let (mut report, start) = (Self::default(), ThreadTime::now());
+        let mut report = Self::default();
         let claims = claims_with_documents(named, command).unwrap_or_else(|why| {
             match why {
                 NoAnswer::Refused => report.refused += 1,
@@ -38,7 +37,6 @@ impl Report {
             }
             Vec::new()
         });
-        let searched = start.elapsed();
         let claims = claims.iter().flat_map(|(about, claims)| claims.iter().map(move |claim| (about, claim)));
         for (index, ((name, document), claim)) in claims.enumerate() {
             let mut refuter = Refuter::new(claim, draws);
@@ -62,9 +60,6 @@ impl Report {
             report.runs += refuter.judged;
             report.excused.join(&refuter.excused);
         }
-        let refuted = start.elapsed() - searched;
-        println!("{}, {command} ({searched:.1?} + {refuted:.1?}): {}", named.0, report.counts());
-        report.failed_searches.iter().chain(&report.refutations).for_each(|failure| println!("{failure}"));
         report
     }
 

@@ -1,12 +1,15 @@
 //! Documents with further faults, as a user would drop them.
 
+use std::collections::BTreeMap;
+use std::sync::Mutex;
+
 use document::model::FaultKind;
 use document::{Document, Dur};
 use explore::{CommonFault, Placement, SafetySearch, add_common_fault};
 use kernel::{Rng, SimTime, Span, Stream};
 use scenario::{Group, Run, Simulation};
 
-use crate::assessment::laws::documents;
+use crate::assessment::laws::DOCUMENTS;
 use crate::sampling::seeds;
 use crate::worlds::draw::{Kind, draw};
 
@@ -47,24 +50,39 @@ pub(super) fn drops(count: u64) -> impl Iterator<Item = Dropped> {
 }
 
 pub(super) fn drops_of(seeds: impl Iterator<Item = u64>) -> impl Iterator<Item = Dropped> {
-    let documents = documents();
-    seeds.filter_map(move |seed| {
-        let mut rng = Rng::new(Stream::new(seed, 27_054, 0));
-        let (name, mut document) = match rng.below(5) {
-            0 => ("generated".to_owned(), Document::parse(&draw(seed, Kind::Any).text).unwrap()),
-            _ => pick(&mut rng, &documents).clone(),
-        };
-        if rng.below(4) == 0 {
-            document = SafetySearch::subject(&document);
-        }
-        let mut run = short_run(&document)?;
-        for _ in 0..=rng.below(3) {
-            let Some(changed) = with_fault(&mut rng, &document, &run) else { continue };
-            let Some(changed_run) = short_run(&changed) else { continue };
-            (document, run) = (changed, changed_run);
-        }
-        Some(Dropped { name: format!("seed {seed}, {name}"), document, run })
+    seeds.filter_map(|seed| {
+        let (name, document) = shared_document(seed)?;
+        Some(Dropped { run: short_run(&document)?, name, document })
     })
+}
+
+/// Choosing the faults takes several runs, so all tests share the document. A [`Run`] cannot leave its thread.
+fn shared_document(seed: u64) -> Option<(String, Document)> {
+    static KNOWN: Mutex<BTreeMap<u64, Option<(String, Document)>>> = Mutex::new(BTreeMap::new());
+    if let Some(known) = KNOWN.lock().unwrap().get(&seed) {
+        return known.clone();
+    }
+    let generated = generated_document(seed);
+    KNOWN.lock().unwrap().insert(seed, generated.clone());
+    generated
+}
+
+fn generated_document(seed: u64) -> Option<(String, Document)> {
+    let mut rng = Rng::new(Stream::new(seed, 27_054, 0));
+    let (name, mut document) = match rng.below(5) {
+        0 => ("generated".to_owned(), Document::parse(&draw(seed, Kind::Any).text).unwrap()),
+        _ => pick(&mut rng, &DOCUMENTS).clone(),
+    };
+    if rng.below(4) == 0 {
+        document = SafetySearch::subject(&document);
+    }
+    let mut run = short_run(&document)?;
+    for _ in 0..=rng.below(3) {
+        let Some(changed) = with_fault(&mut rng, &document, &run) else { continue };
+        let Some(changed_run) = short_run(&changed) else { continue };
+        (document, run) = (changed, changed_run);
+    }
+    Some((format!("seed {seed}, {name}"), document))
 }
 
 /// Returns explained runs of the stories in turn, each with the faults that `add` gives it.

@@ -167,7 +167,6 @@ fn exactly_the_faults_that_matter_are_named() {
         for effect in &run.focus.faults {
             *roles.entry(effect.role.word()).or_insert(0) += 1;
         }
-        println!("## {name}\n{}", text_of(&run));
         violations.add(&name, &run);
     }
     println!("{untested} of {all} explanations are untested; roles: {roles:?}");

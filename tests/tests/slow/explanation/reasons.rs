@@ -134,7 +134,6 @@ fn readings_votes_and_reasons_are_true() {
             [Some(Move::Opened), selected].into_iter().flatten().map(|latest| run.banner(latest).cause);
         let banners = causes.map(|text| (banner_claims(&run, &text), text));
         let steps = run.focus.steps.iter().map(|step| (step_claims(&run, step), step.text.clone()));
-        println!("{name}: {}", run.banner(selected.unwrap_or(Move::Opened)).cause);
         for (claims, text) in banners.chain(steps) {
             for (form, is_true) in claims {
                 forms.insert(form);

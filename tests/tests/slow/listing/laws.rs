@@ -8,14 +8,14 @@ use kernel::{Health, SimTime};
 use scenario::facts::Loss;
 use scenario::listing::{Line, assumptions};
 
-use crate::assessment::laws::documents;
+use crate::assessment::laws::DOCUMENTS;
 use crate::sampling::{choose, sample, seeds};
 use crate::worlds::draw::{Kind, draw};
 
 /// Returns this many stories and incidents, and as many generated documents.
 fn sampled(count: u64) -> impl Iterator<Item = (String, Document)> {
     let generate = |seed| (format!("seed {seed}"), Document::parse(&draw(seed, Kind::Any).text).unwrap());
-    choose(documents(), count).into_iter().chain(seeds(count).map(generate))
+    choose(DOCUMENTS.clone(), count).into_iter().chain(seeds(count).map(generate))
 }
 
 /// Returns true if a worker that describes its activity so can be at this line.

@@ -9,13 +9,13 @@ use kernel::Span;
 use scenario::{Availability, Data, Judged, Trial, report, simulate};
 
 use super::{changed, finished, listed, options, settled, sheet_takeover};
-use crate::assessment::laws::documents;
+use crate::assessment::laws::DOCUMENTS;
 use crate::sampling;
 use crate::worlds::draw::{Kind, draw};
 
 /// Returns a seeded sample of the documents.
 fn sample(quick: u64) -> Vec<(String, Document)> {
-    let mut all = documents();
+    let mut all = DOCUMENTS.clone();
     for seed in sampling::seeds(120) {
         let kind = if seed % 2 == 0 { Kind::Any } else { Kind::Unfenced };
         all.push((format!("seed {seed}"), Document::parse(&draw(seed, kind).text).unwrap()));
@@ -62,6 +62,16 @@ fn every_failure_gets_remedies_that_do_what_they_say() {
     }
     assert_eq!(wrong, [""; 0]);
     assert!(offered >= 5, "only {offered} fixes were checked");
+}
+
+/// The first scenario has far longer runs with etcd than without, and the second far shorter ones.
+#[test]
+fn a_cure_of_lint_is_listed_despite_long_runs() {
+    for seed in [20_819_000_024, 20_819_000_104] {
+        let document = Document::parse(&draw(seed, Kind::Any).text).unwrap();
+        let fixes = finished(FixSearch::of(&document).unwrap().with_budget(FixSearch::STEPS_MAX / 4));
+        assert!(fixes.fixes.iter().any(|fix| options(&fix.changes) == ["lock.kind=etcd"]), "{seed}");
+    }
 }
 
 #[test]

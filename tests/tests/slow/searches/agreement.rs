@@ -13,13 +13,13 @@ use scenario::facts::WriteKind;
 use scenario::{Data, Trial, topology};
 
 use super::designs::{Flawed, flawed_by_other_faults};
-use crate::assessment::laws::documents;
+use crate::assessment::laws::DOCUMENTS;
 use crate::sampling;
 use crate::worlds::draw::{Kind, draw};
 
 /// Returns a sample of the stories and cases, of the documents of `new`, and of generated ones.
 fn sample(quick: u64) -> Vec<(String, Document)> {
-    let mut all = documents();
+    let mut all = DOCUMENTS.clone();
     let mut of_new = Vec::new();
     for (workload, lock) in
         Workload::ALL.iter().flat_map(|workload| LockChoice::all().iter().map(move |lock| (workload, lock)))

@@ -3,7 +3,7 @@
 mod agreement;
 mod designs;
 mod lock_table;
-mod odds_table;
+mod odds;
 mod pause_lengths;
 mod proven;
 mod repair_cards;
