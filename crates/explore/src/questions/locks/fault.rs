@@ -1,11 +1,9 @@
 //! The columns of a table, and the faults that stand for each.
 
-use std::sync::Arc;
-
 use document::model::FaultKind;
 
 use crate::AddedFault;
-use crate::kit::catalogue::{Entry, Role, Starts};
+use crate::kit::catalogue::{Entry, Role};
 use crate::kit::new_fault::Form;
 use crate::kit::survey::Survey;
 
@@ -120,13 +118,9 @@ pub(super) fn of_further_holders(own: &Entry, survey: &Survey) -> Vec<Entry> {
         return Vec::new();
     }
     let (first, last) = own.starts.hold;
-    let mut others = survey.chosen(&|other| {
+    survey.chosen(&|other| {
         let (acquired, _) = other.starts.hold;
         let is_same_fault = (other.fault.form, other.fault.length) == (own.fault.form, own.fault.length);
         other.role == Role::Worker && is_same_fault && first < acquired && acquired <= last
-    });
-    for other in &mut others {
-        other.starts = Arc::new(Starts { hold: own.starts.hold, ..Starts::clone(&other.starts) });
-    }
-    others
+    })
 }

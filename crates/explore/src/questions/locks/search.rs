@@ -248,12 +248,18 @@ impl Column<'_> {
     fn add(&mut self, tour: &Tour, visit: &Visit) {
         let entry = tour.entry(visit);
         let sample = self.sample(Hit::of(entry, visit.at, visit.judged), false);
+        // A claim does not name its holder, so it ends where there can be two.
+        let (first, mut last) = entry.starts.hold;
+        for other in of_further_holders(entry, self.survey) {
+            let (acquired, _) = other.starts.hold;
+            last = last.min(acquired - 1);
+        }
         let one = Found {
             availability: sample.badness.availability,
             worst: sample.clone(),
             idlest: sample,
             needs_no_fault: self.survey.is_unsafe,
-            starts: entry.starts.hold,
+            starts: (first, last),
             runs: 1,
         };
         self.found = Some(match self.found.take() {
