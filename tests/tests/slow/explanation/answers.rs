@@ -4,7 +4,7 @@ use document::model::Fault;
 use document::{Document, Dur};
 use fencepost_tests::{played, run_text};
 use kernel::{SimTime, Span};
-use scenario::facts::Block;
+use scenario::facts::{Block, Write};
 use scenario::{Availability, FaultEffect, FaultRole, Run, simulate};
 
 use super::drops::{Dropped, aimed_drops, drops, short_run};
@@ -26,29 +26,36 @@ fn picture(run: &Run) -> impl PartialEq + use<> {
     });
     let writes = facts.writes.iter().map(|one| (one.worker, one.at, one.accepted, one.stale, one.duplicates));
     let terms = facts.leader_terms.iter().map(|one| (one.process, one.from, one.until));
+    let copies = facts.grant_copies.iter().map(|one| (one.server, one.worker, one.from, one.until));
     let bars = (leases.collect::<Vec<_>>(), holds.collect::<Vec<_>>(), writes.collect::<Vec<_>>());
     (
         bars,
         terms.collect::<Vec<_>>(),
         facts.lock_waits.clone(),
         facts.campaigns.clone(),
-        facts.grant_copies.clone(),
+        copies.collect::<Vec<_>>(),
         run.verdict,
     )
 }
 
-/// Returns the grants, ends of leases and decisions of a run in order of their workers, without times.
-fn decisions(run: &Run) -> impl PartialEq + use<> {
+/// Returns true if the same workers get grants, and have stale or rejected writes, at whatever times.
+fn decide_alike(one: &Run, other: &Run) -> bool {
+    let holders = |run: &Run| {
+        let mut names: Vec<_> = run.facts.leases.iter().map(|one| run.name(one.worker).to_owned()).collect();
+        names.sort();
+        names
+    };
+    holders(one) == holders(other) && has_unusual_writes_of(one, other) && has_unusual_writes_of(other, one)
+}
+
+fn has_unusual_writes_of(run: &Run, other: &Run) -> bool {
+    let is_unusual = |write: &&Write| write.stale || !write.accepted;
     // An event in the last moments of one run can be after the end of the other.
-    let is_early = |at: SimTime| at + Span::from_secs(1) < run.end();
-    let leases = run.facts.leases.iter().map(|one| run.name(one.worker).to_owned());
-    let writes = run.facts.writes.iter().filter(|one| is_early(one.at) && (one.stale || !one.accepted));
-    let mut writes: Vec<_> = writes.map(|one| (run.name(one.worker).to_owned(), one.accepted)).collect();
-    let mut leases: Vec<_> = leases.collect();
-    leases.sort();
-    writes.sort();
-    writes.dedup();
-    (leases, writes)
+    let is_early = |write: &&Write| write.at + Span::from_secs(1) < other.end();
+    other.facts.writes.iter().filter(is_unusual).filter(is_early).all(|wanted| {
+        let mut own = run.facts.writes.iter().filter(is_unusual);
+        own.any(|own| (run.name(own.worker), own.accepted) == (other.name(wanted.worker), wanted.accepted))
+    })
 }
 
 /// Returns the claims that a worker has no grant or no write, at all or after some time, which the run refutes.
@@ -115,7 +122,7 @@ fn defects(text: &str, quote: &str, run: &Run, other: &Run) -> Vec<String> {
     check(!text.contains("is the same") || run.focus.summary == other.focus.summary, "another result");
     check(!text.contains("changes nothing") || picture(run) == picture(other), "another picture");
     check(
-        !text.to_lowercase().contains("no grant and no write") || decisions(run) == decisions(other),
+        !text.to_lowercase().contains("no grant and no write") || decide_alike(run, other),
         "another course",
     );
     defects.extend(false_absences(run, events));
@@ -229,7 +236,7 @@ fn a_clock_that_is_said_not_to_matter_can_jump_by_any_amount() {
                 let has_timestamps =
                     run.topology.stores.iter().any(|(_, store)| store.guard().uses_client_clock());
                 if run.topology.scheduled.is_empty() && !has_timestamps {
-                    assert!(decisions(&simulate(&scenario)) == decisions(&run), "{name}: {}", effect.text);
+                    assert!(decide_alike(&simulate(&scenario), &run), "{name}: {}", effect.text);
                     tried += 1;
                 }
             }
