@@ -98,12 +98,18 @@ pub(crate) fn provide_state(session: Session) -> Room {
     provide_context(playground);
     provide_context(Chapters::new(session, playback, lesson, playground));
     // In the playground, the user and the attacks on a repair look for damage.
-    provide_context(Conclusion::on_demand(session, Memo::new(move |_| !playground.is_open.get())));
+    let is_search_wanted = Memo::new(move |_| !playground.is_open.get() && !is_search_off());
+    provide_context(Conclusion::on_demand(session, is_search_wanted));
     provide_context(FixFinder::new(session));
     provide_context(Breaker::new(session));
     provide_context(Tuner::new(session, tabs.goal, Session::demonstrate));
     provide_context(Importer::new(session, tabs));
     Room { probe, height }
+}
+
+/// Returns true if the page was served without the search for other faults, as for most of its tests.
+fn is_search_off() -> bool {
+    document().document_element().is_some_and(|root| root.has_attribute("data-no-search"))
 }
 
 fn connect_to_browser(session: Session) {

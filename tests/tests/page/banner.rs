@@ -71,6 +71,7 @@ impl Page {
 
     /// Waits until the banner's control has its final answer, unless the run has damage.
     pub(crate) async fn has_checked_other_faults(&self, host: Host) {
+        assert!(self.attrs("[data-no-search]", "lang").await.is_empty(), "open the page with `?search`");
         let is_over =
             "return root.querySelector('#other-faults').matches('[hidden], :not([data-state=open])')";
         self.shown("the end of the search for other faults", &host.script(is_over)).await;

@@ -20,7 +20,7 @@ const TEST_WITHIN: Duration = Duration::from_secs(900);
 /// Link to the scenario that most tests use.
 pub(crate) const BILLING: &str = "#v=1&story=billing";
 
-/// Link to the same without its fence. Its run does damage, so the page does not search for a fault that would.
+/// Link to the same without its fence.
 pub(crate) const UNFENCED_BILLING: &str = "#v=1&story=billing&=store.billing.kind=unfenced";
 
 /// Runs a test on the page in a new tab, with the scenario `billing`. Fails if the browser's console has

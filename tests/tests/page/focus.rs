@@ -23,7 +23,7 @@ async fn link_has(page: &Page, part: &str, is_there: bool) {
 }
 
 journey! {
-    the_view_follows_the_steps:
+    the_view_follows_the_steps, "?search":
     steps_are_reached_by_keyboard_and_by_their_numbers,
     the_picture_holds_still_during_and_after_a_drag,
     a_drag_at_the_edge_pans_to_the_rest_of_the_run,

@@ -92,7 +92,7 @@ const FRAMES_OF: &str = "const frames = []; let sum = 0; const parts = { play: [
 fn a_drag_over_the_heaviest_story_is_measured() {
     on_page("frames-measured", async |page| {
         let (story, fault) = heaviest();
-        page.open(&format!("?measure#v=1&story={story}")).await;
+        page.open(&format!("?measure&search#v=1&story={story}")).await;
         page.devtools("Performance.enable", json!({})).await;
         let css = format!("[data-fault='{}']", fault.id);
         let block = page.place(&css).await;
@@ -133,7 +133,7 @@ fn the_test_of_the_causes_is_measured() {
     on_page("causes-measured", async |page| {
         let mut times = Vec::new();
         for story in scenario::stories() {
-            page.open(&format!("?measure#v=1&story={}", story.name)).await;
+            page.open(&format!("?measure&search#v=1&story={}", story.name)).await;
             page.shown("the test", "return performance.getEntriesByName('causes').length > 0").await;
             times.push((
                 page.number("return performance.getEntriesByName('causes')[0].duration").await,
@@ -185,7 +185,7 @@ fn the_first_visit_is_measured() {
             page.devtools("Emulation.setCPUThrottlingRate", json!({ "rate": slower })).await;
             let (mut times, mut starts) = (Vec::new(), Vec::new());
             for _ in 0..5 {
-                page.open("?measure").await;
+                page.open("?measure&search").await;
                 starts.push(
                     page.number("return Number(document.documentElement.dataset.storyStart ?? 0)").await,
                 );
@@ -211,7 +211,7 @@ fn the_first_visit_is_measured() {
 fn play_is_measured() {
     on_page("play-measured", async |page| {
         for story in ["kleppmann-gc-pause", "billing", &heaviest().0] {
-            page.open(&format!("#v=1&story={story}")).await;
+            page.open(&format!("?search#v=1&story={story}")).await;
             page.click("#play").await;
             let watch = "window.gaps = []; let last = performance.now();
                 const look = now => {
@@ -233,7 +233,7 @@ fn play_is_measured() {
 #[test]
 #[ignore = "takes minutes: `cargo xtask test long` runs it"]
 fn the_memory_of_ten_thousand_edits_is_measured() {
-    on_link("memory-measured", &format!("?measure{BILLING}"), async |page| {
+    on_link("memory-measured", &format!("?measure&search{BILLING}"), async |page| {
         page.devtools("Performance.enable", json!({})).await;
         let memory = "return Number(document.documentElement.dataset.memory)";
         let edit = "const fault = document.querySelector(arguments[0]);
@@ -267,7 +267,7 @@ fn the_memory_of_ten_thousand_edits_is_measured() {
 #[test]
 #[ignore = "a measure: cargo xtask bench"]
 fn eighty_thousand_writes_are_measured() {
-    on_link("writes-measured", &format!("?measure{BILLING}"), async |page| {
+    on_link("writes-measured", &format!("?measure&search{BILLING}"), async |page| {
         let text = Some(benchmarks::writers(80_000).to_toml());
         let link = Link { text, ..Link::default() }.fragment();
         let open = "performance.clearMeasures(); window.began = performance.now(); window.longest = 0; window.painted = 0;

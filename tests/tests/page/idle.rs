@@ -1,7 +1,7 @@
 //! The page does no work while nobody uses it.
 
 use crate::banner::Host;
-use crate::driver::on_page;
+use crate::driver::{BILLING, on_link};
 use crate::input::Pointer;
 use crate::page::Page;
 
@@ -47,7 +47,7 @@ impl Page {
 
 #[test]
 fn the_searches_after_a_drag_end_and_nothing_else_is_scheduled() {
-    on_page("idle", async |page| {
+    on_link("idle", &format!("?search{BILLING}"), async |page| {
         page.watch_work().await;
         let (block, second) = page.pause_block().await;
         let (from, to) = (block.middle(), (block.middle().0 + second, block.middle().1));

@@ -34,7 +34,7 @@ async fn thread_seconds(page: &Page) -> f64 {
 }
 
 async fn millis_per_move(page: &Page, link: &str) -> f64 {
-    page.visit(link).await;
+    page.visit(&format!("?search{link}")).await;
     page.devtools("Performance.enable", json!({ "timeDomain": "threadTicks" })).await;
     let left = page.place("[data-fault]").await.middle();
     let right = (left.0 + PIXELS_PER_MOVE * f64::from(MOVES), left.1);

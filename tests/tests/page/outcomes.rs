@@ -44,7 +44,7 @@ async fn focus(page: &Page) {
 }
 
 journey! {
-    other_start_times_and_durations_are_examined:
+    other_start_times_and_durations_are_examined, "?search":
     the_colour_is_about_this_run_and_the_control_about_others,
     a_fault_shows_the_outcome_of_every_start_time,
     a_lucky_run_is_called_so,

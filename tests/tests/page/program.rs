@@ -23,7 +23,7 @@ fn job() -> Document {
 
 async fn open(page: &Page, document: &Document) {
     let link = Link { text: Some(document.to_toml()), ..Link::default() };
-    page.open(&format!("#{}", link.fragment())).await;
+    page.open(&format!("?search#{}", link.fragment())).await;
     shows(page, document).await;
 }
 

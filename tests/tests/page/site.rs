@@ -7,6 +7,8 @@ use std::sync::Mutex;
 use tokio::io::{AsyncBufReadExt as _, AsyncWriteExt as _, BufReader};
 use tokio::net::{TcpListener, TcpStream};
 
+use crate::driver::dist;
+
 /// The files to serve.
 #[derive(Clone)]
 pub(crate) struct Site {
@@ -57,8 +59,11 @@ async fn answer(mut stream: TcpStream, site: &Site) -> std::io::Result<()> {
     let mut lines = BufReader::new(&mut stream).lines();
     let asked = lines.next_line().await?.unwrap_or_default();
     while lines.next_line().await?.is_some_and(|line| !line.is_empty()) {}
-    let path = asked.split(' ').nth(1).and_then(|path| path.split('?').next()).unwrap_or("/");
+    let target = asked.split(' ').nth(1).unwrap_or("/");
+    let (path, query) = target.split_once('?').unwrap_or((target, ""));
+    let is_page = site.root == dist() && path == "/";
     let (status, kind, body) = match file(site, path).await {
+        Some((kind, body)) if is_page && !wants_search(query) => ("200 OK", kind, without_search(&body)),
         Some((kind, body)) => ("200 OK", kind, body),
         None => ("404 Not Found", "text/plain", Vec::new()),
     };
@@ -73,6 +78,16 @@ async fn answer(mut stream: TcpStream, site: &Site) -> std::io::Result<()> {
     stream.write_all(head.as_bytes()).await?;
     stream.write_all(&body).await?;
     stream.shutdown().await
+}
+
+/// The search for other faults takes seconds after each edit, so a test gets it only with `?search`. Pictures of the
+/// documentation show it too.
+fn wants_search(query: &str) -> bool {
+    query.split('&').any(|part| part == "search") || std::env::var_os("UPDATE").is_some()
+}
+
+fn without_search(html: &[u8]) -> Vec<u8> {
+    String::from_utf8_lossy(html).replacen("<html ", "<html data-no-search ", 1).into_bytes()
 }
 
 async fn file(site: &Site, path: &str) -> Option<(&'static str, Vec<u8>)> {

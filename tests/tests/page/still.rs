@@ -163,7 +163,7 @@ const FIRST_FAULT: &str = "[data-fault]:not([style*='none'])";
 
 #[test]
 fn drops_and_moves_on_the_page_change_nothing_else() {
-    on_link("still", UNFENCED_BILLING, async |page| {
+    on_link("still", &format!("?search{UNFENCED_BILLING}"), async |page| {
         page.resize(1366, 768).await;
         let mut places = Places(0.0);
         let stories = [
