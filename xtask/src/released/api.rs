@@ -25,8 +25,11 @@ pub(crate) fn compare(project: &Project, toolbox: &Toolbox) -> Result<()> {
     // Both versions are built in one place, so that cargo checks only the changed crates twice.
     let home = project.target().join("api");
     let (sources, target) = (home.join("work"), home.join("target"));
-    let released = home.join(format!("{LATEST}-{}", rustdoc_version(project)?));
+    // `.ci/cache` keeps this folder.
+    let releases = home.join("released");
+    let released = releases.join(format!("{LATEST}-{}", rustdoc_version(project)?));
     if !released.exists() {
+        folder::empty(&releases)?;
         folder::empty(&sources)?;
         unpack(project, LATEST, &["."], &sources)?;
         fs::rename(describe(&sources, &target)?, &released)?;
@@ -84,6 +87,11 @@ fn describe(sources: &Path, target: &Path) -> Result<PathBuf> {
         .deadline_secs(1800)
         .output(Output::Heartbeat)
         .succeed()?;
+    // Without the paths of this clone, an unchanged library has the description that another clone has cached.
+    for library in described_libraries(&descriptions)? {
+        let file = descriptions.join(format!("{library}.json"));
+        fs::write(&file, fs::read_to_string(&file)?.replace(&*target.to_string_lossy(), "target"))?;
+    }
     Ok(descriptions)
 }
 

@@ -13,7 +13,7 @@ use crate::process::Program;
 use crate::project::Project;
 
 /// Commit of the latest release.
-pub(crate) const LATEST: &str = "7034d8b4a4c73b20386035dd4c414e34eb41fd66";
+pub(crate) const LATEST: &str = "f4262545d7a0aacc4ea5f33208fa0056fef069c5";
 
 /// Returns false in a shallow clone or an archive of the sources.
 pub(crate) fn is_in_history(project: &Project, commit: &str) -> bool {
