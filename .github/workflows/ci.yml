@@ -29,9 +29,9 @@ jobs:
         with:
           micromamba-version: 2.9.0-0
           init-shell: none
-      # Tools and servers.
+      # Tools, servers and compiled dependencies.
       - uses: actions/cache@v5
         with:
           path: ~/.cache/fencepost
-          key: tools-${{ hashFiles('xtask/src/setup/**', 'xtask/src/servers.rs') }}
+          key: tools-${{ hashFiles('xtask/src/setup/**', 'xtask/src/servers.rs', 'xtask/src/released/**', 'Cargo.*', '.cargo/config.toml', 'rust-toolchain.toml') }}
       - run: .ci/run standard

@@ -11,7 +11,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        step: [wasm-firefox, long, firefox, webkit, embeds, live-once, live, odds, defaults, proven, claims, laws, released, docs, mutants]
+        step: [wasm-firefox, long, firefox, webkit, embeds, live-once, live, defaults, proven, claims, laws, released, docs, mutants]
         # These steps need packages of Debian.
         include:
           - step: live

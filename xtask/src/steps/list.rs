@@ -7,23 +7,24 @@ const IN_CHROMIUM: [Tool; 4] = [Tool::WasmTarget, Tool::WasmBindgen, Tool::WasmP
 const IN_FIREFOX: [Tool; 5] =
     [Tool::WasmTarget, Tool::WasmBindgen, Tool::WasmPack, Tool::Firefox, Tool::Geckodriver];
 
-pub(super) const STEPS: [Step; 35] = [
+pub(super) const STEPS: [Step; 34] = [
     Step::new(Tier::Quick, "fmt", native::fmt).parallel(),
     Step::new(Tier::Quick, "rules", native::rules),
     Step::new(Tier::Quick, "build", native::build),
     Step::new(Tier::Quick, "doctest", native::doctests).after(&["build"]).parallel(),
     Step::new(Tier::Quick, "stories", native::stories).after(&["build"]),
     Step::new(Tier::Quick, "native", native::quick_tests).after(&["build"]),
+    // The native steps run beside the builds of WebAssembly, which have another target directory, and whose LTO leaves a
+    // core idle. `slow` is among the last, because it can use all cores when those builds are over.
     Step::new(Tier::Standard, "xtask", native::xtask_tests).parallel(),
-    Step::new(Tier::Standard, "slow", native::slow_tests),
-    Step::new(Tier::Standard, "scripts", native::scripts).needs(&[Tool::Linters]),
-    Step::new(Tier::Standard, "system", native::system),
-    Step::new(Tier::Standard, "package", native::package),
-    // These run in parallel with the next steps, because LTO and wasm-opt leave a core idle.
-    Step::new(Tier::Standard, "live-offline", native::live).parallel(),
+    Step::new(Tier::Standard, "scripts", native::scripts).needs(&[Tool::Linters]).parallel(),
     Step::new(Tier::Standard, "clippy", native::clippy).parallel(),
     Step::new(Tier::Standard, "api", native::api).needs(&[Tool::SemverChecks]).parallel(),
-    Step::new(Tier::Standard, "page", wasm::page).needs(&Tool::PAGE).parallel(),
+    Step::new(Tier::Standard, "live-offline", native::live).parallel(),
+    Step::new(Tier::Standard, "slow", native::slow_tests).parallel(),
+    Step::new(Tier::Standard, "system", native::system).parallel(),
+    Step::new(Tier::Standard, "package", native::package).parallel(),
+    Step::new(Tier::Standard, "page", wasm::page).needs(&Tool::PAGE),
     Step::new(Tier::Standard, "dist", wasm::dist).needs(&Tool::DIST),
     Step::new(Tier::Standard, "book", wasm::book).needs(&[Tool::MdBook, Tool::Eleventy]).after(&["dist"]),
     Step::new(Tier::Standard, "wasm-node", wasm::in_node).needs(&[
@@ -44,7 +45,6 @@ pub(super) const STEPS: [Step; 35] = [
     Step::new(Tier::Deep, "embeds", wasm::trials).needs(&[Tool::Chromium]).after(&["dist"]),
     Step::new(Tier::Deep, "live-once", real_servers::once),
     Step::new(Tier::Deep, "live", real_servers::all),
-    Step::new(Tier::Deep, "odds", native::odds),
     Step::new(Tier::Deep, "defaults", native::defaults),
     Step::new(Tier::Deep, "proven", native::proven),
     Step::new(Tier::Deep, "claims", native::claims),

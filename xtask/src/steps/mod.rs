@@ -10,6 +10,7 @@ mod test_programs;
 mod wasm;
 
 use std::fmt;
+use std::sync::mpsc;
 use std::thread::{self, ScopedJoinHandle};
 use std::time::Duration;
 
@@ -52,8 +53,8 @@ struct Step {
     needs: &'static [Tool],
     /// Steps that must pass first.
     after: &'static [&'static str],
-    /// True if the step runs in parallel with the following ones. Steps with a browser wait for its
-    /// end, because they need the machine for themselves.
+    /// True if the step runs beside those without this mark. Marked steps run one after the other, because they would
+    /// wait for Cargo's lock. Steps with a browser wait for their end, because they need the machine for themselves.
     parallel: bool,
     run: fn(&Context<'_>) -> Result<()>,
 }
@@ -128,6 +129,8 @@ pub(crate) fn run(project: &Project, selection: &Selection) -> Result<bool> {
     let mut rows: Vec<Row> = Vec::new();
     thread::scope(|scope| {
         let mut parallel: Vec<ParallelStep<'_>> = Vec::new();
+        // Nothing is sent: the channel closes when the previous parallel step ends, even by a panic.
+        let (_, mut previous_end) = mpsc::channel::<()>();
         for step in &steps {
             if step.needs_browser() {
                 rows.extend(join_parallel(&mut parallel));
@@ -135,10 +138,15 @@ pub(crate) fn run(project: &Project, selection: &Selection) -> Result<bool> {
             if let Some(outcome) = stopped(step, &rows) {
                 rows.push(Row { step: step.name, outcome, took: Duration::ZERO });
             } else if step.parallel {
-                log::line(format!("\n=== {}, in parallel with the next steps ===", step.name));
-                let run_and_report = scope.spawn(|| {
+                let (running, end) = mpsc::channel();
+                let turn = std::mem::replace(&mut previous_end, end);
+                let context = &context;
+                let run_and_report = scope.spawn(move || {
+                    let _running = running;
+                    let _ = turn.recv();
+                    log::line(format!("\n=== {}, in parallel with other steps ===", step.name));
                     log::set_prefix(step.name);
-                    step.run_and_report(&context)
+                    step.run_and_report(context)
                 });
                 parallel.push((step.name, run_and_report));
             } else {

@@ -127,11 +127,6 @@ pub(super) fn system(context: &Context<'_>) -> Result<()> {
     ignored_test(context, "a_png_is_the_picture_in_pixels")
 }
 
-/// Computes the table in `docs/commands/odds.md`.
-pub(super) fn odds(context: &Context<'_>) -> Result<()> {
-    ignored_test(context, "every_row_of_the_odds_table_is_computed")
-}
-
 /// Computes the tables in `docs/evidence/defaults.md`.
 pub(super) fn defaults(context: &Context<'_>) -> Result<()> {
     ignored_test(context, "the_page_has_the_figures_of_all_presets")

@@ -10,31 +10,34 @@ use crate::{artifacts, book, dist, download_size, log, page, test_report, trials
 const GECKODRIVER: &str = "geckodriver";
 
 /// Options with which wasm-pack reuses the libraries of the step `page`, and so tests the code that ships. Without
-/// `web`, dependencies would have other features.
-const AS_THE_PAGE: [&str; 4] =
-    ["--profile=web", "--package=fencepost-tests", "--package=fencepost-web", "--lib"];
+/// `web`, dependencies would have other features. Without the default features, the tests are linked only once.
+const AS_THE_PAGE: [&str; 6] = [
+    "--profile=web",
+    "--package=fencepost-tests",
+    "--package=fencepost-web",
+    "--no-default-features",
+    "--lib",
+    "--test=wasm",
+];
 
 pub(super) fn in_node(context: &Context<'_>) -> Result<()> {
     which::which("node").context("node not found; install Node.js")?;
-    wasm_pack(context, &[&["--node", "tests", "--test=wasm"][..], &AS_THE_PAGE].concat())
+    test_report::run(wasm_pack(context, &["--node", "tests"]).args(AS_THE_PAGE))
 }
 
-/// Also runs the tests of `web`, which need a browser.
+/// Runs the programs of [`in_node`] again, and the tests of `web`, which need a browser.
 pub(super) fn in_chrome(context: &Context<'_>) -> Result<()> {
-    wasm_pack(
-        context,
-        &[&["--headless", "--chrome", "tests", "--test=wasm_browser"][..], &AS_THE_PAGE].concat(),
-    )
+    let tests = wasm_pack(context, &["--headless", "--chrome", "tests"]).args(AS_THE_PAGE);
+    test_report::run(tests.env("WASM_BINDGEN_USE_BROWSER", "1"))
 }
 
 /// Runs the command of the README as it stands, with a build of its own.
 pub(super) fn in_firefox(context: &Context<'_>) -> Result<()> {
-    wasm_pack(context, &["--headless", "--firefox", "tests"])
+    test_report::run(wasm_pack(context, &["--headless", "--firefox", "tests"]))
 }
 
-fn wasm_pack(context: &Context<'_>, args: &[&str]) -> Result<()> {
-    let wasm_pack = context.toolbox.program(context.project, "wasm-pack");
-    test_report::run(wasm_pack.arg("test").args(args).deadline_secs(1800))
+fn wasm_pack(context: &Context<'_>, args: &[&str]) -> Program {
+    context.toolbox.program(context.project, "wasm-pack").arg("test").args(args).deadline_secs(1800)
 }
 
 /// Builds the npm package, and tests it as installed.
