@@ -206,11 +206,21 @@ fn the_idle_time_of_a_cell_covers_every_holder() {
         extends = "A"
         start = "1s"
     "#;
-    let column = LockFault::COLUMNS.iter().position(|fault| *fault == LockFault::Partition).unwrap();
-    let mut search =
-        LockTable::new(&untitled(text, &[]), &["own"], None).unwrap().column_searches().swap_remove(column);
+    assert_eq!(idle_time(&untitled(text, &[]), "own", LockFault::Partition), Span::from_secs(2));
+}
+
+/// A releases its lock 40 µs after its last write. If only the release is delayed, B waits for 9.65 s.
+#[test]
+fn the_idle_time_of_a_cell_covers_a_lost_release() {
+    let story = fencepost_tests::case("redis", None).document;
+    assert_eq!(idle_time(&story, "postgres-row", LockFault::DelayedWrite), Span::from_millis(9_700));
+}
+
+fn idle_time(document: &document::Document, lock: &str, fault: LockFault) -> Span {
+    let column = LockFault::COLUMNS.iter().position(|column| *column == fault).unwrap();
+    let mut search = LockTable::new(document, &[lock], None).unwrap().column_searches().swap_remove(column);
     while !search.advance(u64::MAX) {}
-    assert_eq!(search.result().unwrap().idle, Span::from_secs(2));
+    search.result().unwrap().idle
 }
 
 #[test]

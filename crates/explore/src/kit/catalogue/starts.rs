@@ -1,8 +1,8 @@
 //! Takes the starts and the ends of faults from what the workers do in a run. Only the order of events matters, so one
 //! instant between each two actions stands for all.
 
-use kernel::{ProcessId, STEP_MICROS, SimTime};
-use scenario::facts::{Facts, IncidentKind, SentWrite, WriteKind};
+use kernel::{ProcessId, STEP_MICROS, SimTime, Span};
+use scenario::facts::{Facts, IncidentKind, Loss, SentWrite, WriteKind};
 use scenario::{Group, Run};
 
 use super::RESTART;
@@ -25,6 +25,8 @@ pub(crate) struct Starts {
     pub(crate) events: Vec<u64>,
     /// The one between the check and the write of the worker's first claim, if these are separate requests.
     pub(crate) within_claim: Option<u64>,
+    /// The instant before the release, if no step lies between that and the last write.
+    pub(crate) before_release: Option<SimTime>,
     /// First and last start within the hold; for a server, within all holds.
     pub(crate) hold: Steps,
 }
@@ -63,6 +65,7 @@ impl Starts {
             actions: near_actions(run, process),
             events: after_events(run, process),
             within_claim,
+            before_release: before_release(run, process),
             hold,
         }
     }
@@ -71,6 +74,15 @@ impl Starts {
     pub(crate) fn all(&self) -> impl Iterator<Item = u64> {
         self.points.iter().chain(self.actions.iter().rev()).chain(&self.events).copied()
     }
+}
+
+/// See [`Starts::before_release`].
+fn before_release(run: &Run, worker: ProcessId) -> Option<SimTime> {
+    let hold = run.facts.beliefs.iter().find(|hold| hold.worker == worker)?;
+    let (released, Loss::Released) = hold.ended? else { return None };
+    let mut writes = run.facts.writes.iter();
+    let last_write = writes.rfind(|write| write.worker == worker && write.at < released)?;
+    (after(last_write.at) > before(released)).then(|| released.saturating_sub(Span::from_micros(1)))
 }
 
 /// Returns the steps just after the events of a process, in order of time.

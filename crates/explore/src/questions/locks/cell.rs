@@ -47,7 +47,8 @@ pub struct Cell {
 pub(super) fn document_of(row: &LockRow, sample: &Sample) -> Option<Document> {
     let calm = if sample.repeats_writes { row.document.clone() } else { row.without_repeats()? };
     let duration = change("duration", span(sample.end).max(calm.scenario().ok()?.duration.0));
-    let mut document = changed(&sample.fault.alone_in(&calm, span(sample.at))?.0, &[duration])?;
+    let start = span(sample.at) + sample.offset;
+    let mut document = changed(&sample.fault.alone_in(&calm, start)?.0, &[duration])?;
     document
         .set("title", &format!("{}: {}", row.title(), faults::clause(&sample.fault, sample.role)))
         .ok()?;

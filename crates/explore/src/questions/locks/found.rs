@@ -87,6 +87,8 @@ pub(super) struct Sample {
     pub(super) role: Role,
     /// Start of the fault, in steps.
     pub(super) at: u64,
+    /// Time from that step to the start, if it lies between two.
+    pub(super) offset: Span,
     /// True if a worker without an answer sends its write again.
     pub(super) repeats_writes: bool,
     /// True if the fault is not the one that every row has in this column.
@@ -149,7 +151,7 @@ impl Found {
 
 impl Sample {
     fn save(&self) -> Value {
-        let Self { fault, role, at, repeats_writes, is_other_fault, end, badness } = self;
+        let Self { fault, role, at, offset, repeats_writes, is_other_fault, end, badness } = self;
         let size = fault.size().unwrap_or_default();
         json!({
             "form": index(&forms(size), &fault.form),
@@ -158,6 +160,7 @@ impl Sample {
             "length_us": fault.length.map(Span::as_micros),
             "role": index(&Role::ALL, role),
             "at": at,
+            "offset_us": offset.as_micros(),
             "repeats_writes": repeats_writes,
             "is_other_fault": is_other_fault,
             "end": end,
@@ -181,6 +184,7 @@ impl Sample {
             },
             role: item(&Role::ALL, &saved["role"])?,
             at: number(&saved["at"])?,
+            offset: time("offset_us").unwrap_or_default(),
             repeats_writes: saved["repeats_writes"].as_bool()?,
             is_other_fault: saved["is_other_fault"].as_bool()?,
             end: number(&saved["end"])?,

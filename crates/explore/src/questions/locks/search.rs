@@ -16,6 +16,7 @@ use super::found::{Badness, Found, Harm, Sample};
 use super::{Cell, LockFault, LockRow};
 use crate::Search;
 use crate::kit::catalogue::{Entry, Lengths, Role};
+use crate::kit::cover::Steps;
 use crate::kit::new_fault::Form;
 use crate::kit::probe::{Depth, first_damage};
 use crate::kit::runner::{Runner, Step, Task, Work};
@@ -141,6 +142,7 @@ impl Column<'_> {
     fn search(&mut self, runner: &mut Runner) -> Step<()> {
         let begun = runner.spent;
         self.tour(runner, Self::common)?;
+        self.hold_back_release(runner)?;
         if self.row.is_own() {
             self.tour(runner, Self::of_further_holders)?;
         }
@@ -195,6 +197,19 @@ impl Column<'_> {
         Ok(())
     }
 
+    /// A lock whose work is done stays taken if only its release is lost. On a fast network, no start of a tour does that.
+    fn hold_back_release(&mut self, runner: &mut Runner) -> Step<()> {
+        for entry in self.common().iter().filter(|entry| entry.role == Role::Holder) {
+            let Some(instant) = entry.starts.before_release else { continue };
+            let start = instant.since(SimTime::ZERO);
+            let scenario = || entry.fault.alone_in(&self.survey.calm, start)?.0.scenario().ok();
+            let Some(judged) = runner.settle(&scenario)? else { continue };
+            let sample = self.sample(Hit::of(entry, steps(start), judged), false);
+            self.add_sample(entry, Sample { offset: start.saturating_sub(span(sample.at)), ..sample });
+        }
+        Ok(())
+    }
+
     fn probe(&mut self, runner: &mut Runner) -> Step<()> {
         let is_probed = |entry: &Entry| {
             let has_lengths = matches!(
@@ -238,6 +253,7 @@ impl Column<'_> {
             fault,
             role,
             at,
+            offset: Span::ZERO,
             repeats_writes,
             is_other_fault: false,
             end,
@@ -247,25 +263,32 @@ impl Column<'_> {
 
     fn add(&mut self, tour: &Tour, visit: &Visit) {
         let entry = tour.entry(visit);
-        let sample = self.sample(Hit::of(entry, visit.at, visit.judged), false);
-        // A claim does not name its holder, so it ends where there can be two.
-        let (first, mut last) = entry.starts.hold;
-        for other in of_further_holders(entry, self.survey) {
-            let (acquired, _) = other.starts.hold;
-            last = last.min(acquired - 1);
-        }
+        self.add_sample(entry, self.sample(Hit::of(entry, visit.at, visit.judged), false));
+    }
+
+    fn add_sample(&mut self, entry: &Entry, sample: Sample) {
         let one = Found {
             availability: sample.badness.availability,
             worst: sample.clone(),
             idlest: sample,
             needs_no_fault: self.survey.is_unsafe,
-            starts: (first, last),
+            starts: self.found.as_ref().map_or_else(|| self.claimed_starts(entry), |found| found.starts),
             runs: 1,
         };
         self.found = Some(match self.found.take() {
             Some(found) => found.join(one),
             None => one,
         });
+    }
+
+    /// A claim does not name its holder, so its starts end where there can be two.
+    fn claimed_starts(&self, entry: &Entry) -> Steps {
+        let (first, mut last) = entry.starts.hold;
+        for other in of_further_holders(entry, self.survey) {
+            let (acquired, _) = other.starts.hold;
+            last = last.min(acquired - 1);
+        }
+        (first, last)
     }
 
     /// Adds a run with another fault than those whose idle times the cell has, if it does more harm.
