@@ -149,8 +149,7 @@ impl Lease {
     pub(crate) fn expiring_server(&self) -> Option<ProcessId> {
         let last = self.deadlines.last()?;
         let is_ended_before = matches!(self.ended, Some((at, Ending::Expired)) if at < last.until);
-        let has_own_deadline = self.deadlines.iter().any(|deadline| deadline.server == self.ended_by);
-        Some(if is_ended_before && has_own_deadline { self.ended_by } else { last.server })
+        Some(if is_ended_before { self.ended_by } else { last.server })
     }
 
     /// Returns the time at which the lease runs out or is taken from its holder; `None` if it was released
