@@ -13,7 +13,7 @@ use crate::embeds::{go, html};
 use crate::page::Page;
 use crate::site::Site;
 
-const RELEASES: [&str; 6] = ["b2d82aa", "f2a0024", "a67416d", "0bcccf22", "f6b1ee8b", "7034d8b4"];
+const RELEASES: [&str; 7] = ["b2d82aa", "f2a0024", "a67416d", "0bcccf22", "f6b1ee8b", "7034d8b4", "f4262545"];
 /// Number of the first releases, which stored one document instead of a list.
 const WITHOUT_LIST: usize = 4;
 /// Beginning of the key of a scenario in the list.
@@ -235,6 +235,26 @@ fn the_five_goals_keep_their_progress_and_their_links() {
             page.open_tab("words").await;
             let shown = async || Document::parse(&page.value("#document").await).ok();
             page.wait_for(goal, &Some(document), shown).await;
+        }
+    });
+}
+
+/// The state and the links are those of one visit that opened each variant, and moved a fault in each story.
+#[test]
+fn the_chapters_and_the_postgresql_designs_keep_their_edits_and_their_links() {
+    in_browser("released-chapters", Site::of(dist()), async |page| {
+        let saved = state("f4262545", "local-storage.json");
+        let entries = entries(&saved);
+        load(&page, &saved).await;
+        shows_entry(&page, &entries[&saved["fencepost-start"]]).await;
+        for (id, entry) in &entries {
+            opens_whole(&page, id, entry).await;
+        }
+        for line in read("f4262545", "links.txt").lines() {
+            let (fragment, _) = line.split_once('\t').expect("the numbers follow the link");
+            let document = Link::parse(fragment).and_then(|link| link.document()).expect(fragment);
+            page.enter(&format!("#{fragment}")).await;
+            page.shows_run(fragment, &simulate(&document.scenario().expect(fragment))).await;
         }
     });
 }

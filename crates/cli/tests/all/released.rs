@@ -154,6 +154,16 @@ fn assumptions_focus_and_comparison_are_kept() {
 }
 
 #[test]
+fn a_followed_process_is_kept() {
+    for file in ["follow.toml", "follow.json"] {
+        let text = read(&root().join("tests/released/f4262545/documents"), file);
+        let run = simulate(&Document::parse(&text).unwrap().scenario().unwrap()).explained();
+        assert_eq!(run.scenario.focus.as_ref().unwrap().follow, ["n1"], "{file}");
+        assert!(run.focus.steps.iter().any(|step| run.name(step.process) == "n1"), "{file}");
+    }
+}
+
+#[test]
 fn an_event_that_an_import_lacks_is_kept() {
     let text = read(&root().join("tests/released/f6b1ee8b"), "documents/imported.toml");
     let warning = Document::parse(&text).unwrap().scenario().unwrap().warning_of_import().unwrap();
@@ -248,6 +258,7 @@ programs! {
     listing_of_f6b1ee8b "f6b1ee8b/programs/listing.rs",
     playground_of_f6b1ee8b "f6b1ee8b/programs/playground.rs",
     cards_of_7034d8b4 "7034d8b4/programs/cards.rs",
+    chapters_of_f4262545 "f4262545/programs/chapters.rs",
 }
 
 #[test]
