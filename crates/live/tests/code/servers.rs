@@ -1,6 +1,8 @@
-//! Servers for one test. Clients reach each through a socket file in a folder of its own.
+//! Servers for one test. PostgreSQL has a socket file in its own folder. Redis has a reserved port, because
+//! `redis-cli -c` refuses a socket file.
 
 use std::fs::{self, Permissions};
+use std::net::SocketAddr;
 use std::os::unix::fs::PermissionsExt as _;
 use std::path::Path;
 use std::process::Command;
@@ -12,11 +14,16 @@ use tempfile::TempDir;
 use crate::scripts::{Ran, bash, prints};
 use crate::{path, postgres_programs, program};
 
-fn shell_with_redis(folder: &Path, script: &str) -> Ran {
+fn write_redis_client(folder: &Path, address: SocketAddr) {
     // A program and not a function, because `timeout` starts it.
     let client = folder.join("redis-cli");
-    fs::write(&client, format!("#!/bin/sh\nexec '{}' -s socket \"$@\"\n", program("redis-cli"))).unwrap();
+    let (host, port) = (address.ip(), address.port());
+    fs::write(&client, format!("#!/bin/sh\nexec '{}' -h {host} -p {port} \"$@\"\n", program("redis-cli")))
+        .unwrap();
     fs::set_permissions(&client, Permissions::from_mode(0o700)).unwrap();
+}
+
+fn shell_with_redis(folder: &Path, script: &str) -> Ran {
     Ran::of(bash(folder, &format!("PATH=$PWD:$PATH\n{script}")).env("PATH", path()))
 }
 
@@ -52,10 +59,11 @@ impl Server {
     }
 
     fn redis_with(options: &[&str]) -> Self {
-        let (folder, no_port) = (private_folder(), ([127, 0, 0, 1], 0).into());
+        let (folder, address) = (private_folder(), servers::reserve_address().unwrap());
+        write_redis_client(folder.path(), address);
         let server =
-            servers::redis::server("Redis", program("redis-server").as_ref(), no_port, folder.path());
-        let mut server = server.args(["--unixsocket", "socket", "--save", ""]).args(options);
+            servers::redis::server("Redis", program("redis-server").as_ref(), address, folder.path());
+        let mut server = server.args(["--save", ""]).args(options);
         server.start().unwrap();
         Self { _program: server, folder, client: shell_with_redis }.wait_for("redis-cli PING")
     }
