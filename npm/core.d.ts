@@ -275,10 +275,19 @@ export interface Focus {
   to_us: number;
   /** At most six steps, in order of time. */
   steps: FocusStep[];
+  /** Consecutive parts of the time without work that `summary` names. Empty for any other summary. */
+  wait?: WaitPart[];
   /** The part that each enabled fault plays. */
   faults?: FaultEffect[];
   /** False if the causes are only estimated: for a recording, or a very long run. */
   tested?: boolean;
+}
+
+/** An interval in which one thing kept the next worker out. */
+export interface WaitPart {
+  from_us: number;
+  until_us: number;
+  text: string;
 }
 
 /** Result of comparing a run with the same run without one fault. */

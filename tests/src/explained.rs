@@ -25,6 +25,9 @@ pub fn text_of(run: &Run) -> String {
     let focus = &run.focus;
     let lines = [&focus.summary, &focus.cause].into_iter().chain(&focus.availability);
     let mut text: String = lines.filter(|line| !line.is_empty()).map(|line| line.clone() + "\n").collect();
+    for (length, reason) in focus.wait_totals() {
+        writeln!(text, "  {}: {reason}", document::text::rounded_length(length)).unwrap();
+    }
     for (step, number) in focus.steps.iter().zip(1..) {
         writeln!(text, "  {number}. {}", step.text).unwrap();
     }

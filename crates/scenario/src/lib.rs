@@ -39,7 +39,7 @@ pub use judge::verdict::Verdict;
 pub use judge::verdict::verdict_number::{Amount, VerdictNumber, numbers};
 pub use judge::{cancel, facts, verdict};
 pub use present::banner::{Banner, Move};
-pub use present::focus::{FaultDifference, FaultEffect, FaultRole, Focus, FocusStep, StepSubject};
+pub use present::focus::{FaultDifference, FaultEffect, FaultRole, Focus, FocusStep, StepSubject, WaitPart};
 pub use present::report::{code, compare};
 pub use present::run::{Run, Simulation, View, simulate};
 pub use present::view::ProcessView;

@@ -36,7 +36,10 @@ fn json_has_its_fields_in_their_order() {
             "otherwise"
         ]
     );
-    assert_eq!(keys(&run["focus"]), ["summary", "cause", "from_us", "to_us", "steps", "faults", "tested"]);
+    assert_eq!(
+        keys(&run["focus"]),
+        ["summary", "cause", "from_us", "to_us", "steps", "faults", "tested", "wait"]
+    );
     assert_eq!(keys(&run["focus"]["steps"][0]), ["at_us", "process", "text"]);
     assert_eq!(keys(&run["why"][0]), ["numbers", "more_cases", "chain", "lines", "others"]);
     assert_eq!(keys(&run["why"][0]["chain"][0]), ["n", "at_us", "process", "text", "observable", "known"]);

@@ -23,6 +23,11 @@ pub(crate) enum Circumstance {
     DoesNotLead(ProcessId),
     DoesNotHold(ProcessId),
     KeepsLock(ProcessId),
+    IsDown(ProcessId),
+    IsPaused(ProcessId),
+    IsCutOff(ProcessId),
+    /// The fault is on the way of this worker to the stores.
+    SendsNoWrite(ProcessId),
     GetsNoWrite(ProcessId),
 }
 
@@ -46,7 +51,7 @@ impl Circumstance {
         let target = Target { assessor, member, block, until };
         let of_clock =
             if planned.is_skew() { target.of_clock(planned.kind == FaultKind::ClockJump) } else { None };
-        of_clock.or_else(|| target.of_state(planned.is_skew()))
+        target.of_other_fault().or(of_clock).or_else(|| target.of_state(planned.is_skew()))
     }
 }
 
@@ -60,6 +65,30 @@ struct Target<'a> {
 }
 
 impl Target<'_> {
+    /// Looks for another fault that already stops the target or cuts its links for the whole time.
+    fn of_other_fault(&self) -> Option<Circumstance> {
+        let Activity { facts, topology, .. } = self.assessor.activity;
+        let Self { block, member, until, .. } = *self;
+        let earlier = facts
+            .blocks_at(member.process, member.host, block.from, block.from)
+            .filter(|other| other.from < block.from);
+        let mut around = earlier.filter(|other| other.until.is_none_or(|end| until < end));
+        around.find_map(|other| match (topology.fault(other.fault).kind, &other.target, &block.target) {
+            (kind, ..)
+                if kind.is_crash() && facts.interval(other, topology).until.is_none_or(|end| until < end) =>
+            {
+                Some(Circumstance::IsDown(member.process))
+            }
+            (FaultKind::Pause, ..) if topology.fault(block.fault).kind == FaultKind::Pause => {
+                Some(Circumstance::IsPaused(member.process))
+            }
+            (FaultKind::Partition, FaultTarget::Links(cut), FaultTarget::Links(own)) => {
+                own.iter().all(|link| cut.contains(link)).then_some(Circumstance::IsCutOff(member.process))
+            }
+            _ => None,
+        })
+    }
+
     fn of_clock(&self, is_jump: bool) -> Option<Circumstance> {
         let (scenario, facts, process) =
             (self.assessor.scenario, self.assessor.activity.facts, self.member.process);
@@ -100,7 +129,19 @@ impl Target<'_> {
         let (process, from) = (self.member.process, self.block.from);
         let overlaps =
             |start: SimTime, end: Option<SimTime>| start <= self.until && end.is_none_or(|end| end >= from);
+        let affects =
+            |group| topology.group(group).any(|other| self.block.affects(other.process, other.host));
+        let is_on_way_to_store = matches!(self.block.target, FaultTarget::Links(_))
+            && affects(Group::Stores)
+            && !affects(Group::LockService);
         match self.member.group {
+            Group::Workers if is_on_way_to_store => {
+                let sends = facts
+                    .sent_writes
+                    .iter()
+                    .any(|sent| sent.worker == process && (from..self.until).contains(&sent.at));
+                (!sends).then_some(Circumstance::SendsNoWrite(process))
+            }
             Group::Workers if topology.group(Group::LockService).next().is_some() => {
                 let is_own = |lease: &&Lease| {
                     lease.worker == process

@@ -85,10 +85,10 @@ fn skew<'a>(run: &'a Assessor<'_>, fault: FaultId) -> Option<&'a Block> {
 pub(crate) enum LeaseClock {
     /// The lock has no lease.
     None,
-    /// The clock of this server, on another host.
-    Server(ProcessId),
-    /// The clock of the leader, which changes after the start of the skew.
-    Leader,
+    /// The clock of the leader or of the only server, on another host.
+    Server,
+    /// The skewed clock, but only after the skew, when this server leads.
+    Later(ProcessId),
     /// Leadership is the lock, and the skew is on no server.
     Term,
     /// The clocks of a majority of independent servers.
@@ -125,8 +125,8 @@ impl LeaseClock {
                 let is_down = facts.in_force(server, block.from, topology).any(|fault| fault.kind.is_crash());
                 let is_replaced = is_down && later.clone().next().is_some();
                 if (!is_hit(server) || is_replaced) && !hits_successor {
-                    let stays = later.all(|term| term.process == server);
-                    return Some(if stays { Self::Server(server) } else { Self::Leader });
+                    let own_term = later.find(|term| is_hit(term.process));
+                    return Some(own_term.map_or(Self::Server, |term| Self::Later(term.process)));
                 }
             }
             ClockOwner::Waiter => {

@@ -8,7 +8,7 @@ use kernel::{ProcessId, SimTime, Span};
 use super::course::{Change, Course, Decision, Entry, HoldEnd, What};
 use super::outcome;
 use super::quotation::{Figures, are_alike};
-use crate::judge::assessment::{Assessor, Finding, Findings, Unsettled};
+use crate::judge::assessment::{Assessor, Finding, Findings, Rating, Unsettled};
 use crate::judge::facts::WriteKind;
 use crate::judge::verdict::{Activity, Verdict};
 use crate::world::topology::{Group, Topology};
@@ -19,6 +19,7 @@ pub(crate) struct RunResult {
     pub(crate) verdict: Verdict,
     pub(crate) course: Course,
     gist: Gist,
+    rating: Rating,
     /// True if nobody works under a wanted lock at the end.
     pub(super) ends_idle: bool,
     pub(super) longest_idle: Span,
@@ -46,6 +47,8 @@ struct Gist {
     effects: u64,
     /// Worker, kind and duplicates of each stale or harmful write.
     unusual_writes: Vec<(Rc<str>, WriteKind, u64)>,
+    /// True if the write of the finding has replaced the data of another worker.
+    overwrites: bool,
     /// Time for which the runs of a schedule overlap.
     overlap: Span,
 }
@@ -84,6 +87,8 @@ impl Gist {
             lost_at: (finding == Finding::Lost).then_some(subject.at),
             effects,
             unusual_writes: unusual.map(|write| (name(write.worker), write.kind, write.duplicates)).collect(),
+            overwrites: finding == Finding::Corruption
+                && subject.write.is_some_and(|write| facts.overwritten_by(write).is_some()),
             overlap: if topology.scheduled.is_empty() {
                 Span::ZERO
             } else {
@@ -114,6 +119,7 @@ impl RunResult {
         let findings = assessor.findings(assessment);
         Self {
             gist: Gist::of(assessor, &findings, assessment.unsettled),
+            rating: Rating::of(assessor, assessment, &findings),
             findings,
             verdict: assessor.verdict,
             course: Course::of(assessor),
@@ -174,14 +180,19 @@ impl RunResult {
         if let Some(absence) = self.absence_in(other) {
             return absence;
         }
-        let has_other_overlap = !are_alike(self.verdict.concurrent_work, other.verdict.concurrent_work);
+        let [is_headline, is_their_headline] = [self, other].map(|run| run.rating == Rating::ConcurrentWork);
+        let has_other_overlap = is_headline != is_their_headline
+            || (is_headline && !are_alike(self.verdict.concurrent_work, other.verdict.concurrent_work));
+        let has_similar_overlap =
+            is_headline && self.verdict.concurrent_work != other.verdict.concurrent_work;
         if other.findings.outage().is_some_and(|outage| !self.shares(other, outage)) {
             ResultDifference::Outage
         } else if !is_same {
             ResultDifference::Shared
-        } else if has_other_overlap && !self.finding().is_unsafe() {
-            // After damage, less concurrent work would sound like less damage.
+        } else if has_other_overlap {
             ResultDifference::ConcurrentWork
+        } else if has_similar_overlap {
+            ResultDifference::Shared
         } else {
             ResultDifference::None
         }
@@ -251,6 +262,22 @@ impl Contrast {
             | Self::Moves { entry, .. }
             | Self::Lacks { entry, .. } => entry,
         }
+    }
+
+    /// Turns a stale or late write into a moved one if the other run has the same decision for another item of its worker.
+    fn or_moved(self, changes: impl Iterator<Item = Change>) -> Self {
+        let Self::Happens(entry) = self else { return self };
+        let likeness = |entry: Entry| match entry.what {
+            What::Wrote { store, kind: WriteKind::Item { .. }, decision } => {
+                Some((entry.process, store, decision))
+            }
+            _ => None,
+        };
+        if !is_too_late(entry) || likeness(entry).is_none() {
+            return self;
+        }
+        let twin = changes.filter_map(Change::without).find(|other| likeness(*other) == likeness(entry));
+        twin.map_or(self, |twin| Self::Moves { entry, otherwise: twin.at })
     }
 
     /// Returns `None` for the crash of a holder, which is a fault and not its effect, and for an absence that would tell little.
@@ -344,7 +371,10 @@ impl Comparison {
         Self {
             result: run.difference_from(other, has_changes),
             has_changes,
-            deciding: deciding(told(), &run.course),
+            deciding: deciding(told(), &run.course)
+                .into_iter()
+                .map(|contrast| contrast.or_moved(told()))
+                .collect(),
             first: changes.first().and_then(|change| Contrast::of(*change, &run.course)),
             parting,
             is_same_picture: run.course == other.course && run.verdict == other.verdict,

@@ -34,6 +34,8 @@ pub(crate) enum What {
         restarted: Option<ProcessId>,
     },
     Granted,
+    /// A grant of which the worker never learned.
+    GrantedUnnoticed,
     /// The worker learned of its grant.
     HoldBegan,
     LeaseEnded(Ending),
@@ -82,6 +84,7 @@ pub(crate) enum Decision {
 enum Topic {
     Leader,
     Grant,
+    UnnoticedGrant,
     LeaseEnd,
     HoldStart,
     Check,
@@ -102,6 +105,7 @@ impl Entry {
             What::CheckFailed => Topic::Check,
             What::Replayed { .. } => Topic::Replay,
             What::Granted => Topic::Grant,
+            What::GrantedUnnoticed => Topic::UnnoticedGrant,
             What::RowLocked => Topic::RowLock,
             What::RolledBack => Topic::Rollback,
             What::HoldBegan => Topic::HoldStart,
@@ -125,7 +129,11 @@ impl Entry {
     /// Returns true for what does not happen in a calm run.
     pub(crate) fn is_upset(self) -> bool {
         match self.what {
-            What::Granted | What::HoldBegan | What::LeaseSuperseded | What::RowLocked => false,
+            What::Granted
+            | What::GrantedUnnoticed
+            | What::HoldBegan
+            | What::LeaseSuperseded
+            | What::RowLocked => false,
             What::CheckFailed | What::RolledBack | What::Replayed { .. } => true,
             What::Led { restarted } => restarted.is_some(),
             What::LeaseEnded(ending) => ending != Ending::Released,
@@ -197,7 +205,8 @@ impl Course {
         for (index, lease) in facts.leases.iter().enumerate() {
             let successor =
                 || Some(facts.leases[index + 1..].iter().find(|next| next.lock == lease.lock)?.worker);
-            add(lease.granted, lease.worker, What::Granted);
+            let grant = if lease.is_known_to_holder() { What::Granted } else { What::GrantedUnnoticed };
+            add(lease.granted, lease.worker, grant);
             match lease.end(end) {
                 Some((at, Ending::Replaced)) if successor() == Some(lease.worker) => {
                     add(at, lease.worker, What::LeaseSuperseded)
@@ -297,7 +306,7 @@ impl Course {
     /// Returns true if a worker has had more grants than ends of leases by an instant.
     pub(crate) fn has_lease(&self, worker: ProcessId, at: SimTime) -> bool {
         let count = |topic| self.of_topic(worker, topic).partition_point(|entry| entry.at <= at);
-        count(Topic::Grant) > count(Topic::LeaseEnd)
+        count(Topic::Grant) + count(Topic::UnnoticedGrant) > count(Topic::LeaseEnd)
     }
 
     /// Returns true if the same happens in this run, at about the same time.
@@ -318,8 +327,9 @@ impl Course {
         let mut changes = Vec::new();
         while let Some(key) = ours.peek().into_iter().chain(theirs.peek()).map(Entry::key).min() {
             // The other run can have such an entry just after its end. A grant counts anyway: the picture shows it.
-            let counts =
-                |entry: Entry, run: &Self| entry.at + tolerance < run.end || entry.what == What::Granted;
+            let counts = |entry: Entry, run: &Self| {
+                entry.at + tolerance < run.end || matches!(entry.what, What::Granted | What::GrantedUnnoticed)
+            };
             // An entry that both runs have waits for its twin, and is not paired with an earlier one.
             let waits = |entry: &Entry, rival: Option<Entry>, other: &Self| {
                 rival.is_some_and(|rival| rival.key() == key && rival.at + tolerance < entry.at)

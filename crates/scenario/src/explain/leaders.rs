@@ -36,6 +36,12 @@ impl<'a> Explainer<'a> {
         let mut terms = facts.leader_terms.iter().filter(|term| fault.from < term.from);
         let is_decisive = |term: &&LeaderTerm| self.forgets_lease(term) || self.is_next_grant(term);
         let term = terms.clone().find(is_decisive).or_else(|| terms.find(|term| term.from <= subject.at))?;
+        Some(self.leader_of(term, fault))
+    }
+
+    /// Describes a term that began after a fault.
+    pub(super) fn leader_of(&self, term: &'a LeaderTerm, fault: &Block) -> NewLeader<'a> {
+        let Self { facts, subject, .. } = *self;
         let leader_at = |at: SimTime| {
             let mut earlier = facts.leader_terms.iter().filter(|old| old.from < term.from);
             earlier.rfind(|old| old.until.is_none_or(|until| until > at)).map(|old| old.process)
@@ -45,13 +51,13 @@ impl<'a> Explainer<'a> {
             .is_some_and(|(at, how)| how == Ending::Expired && (fault.from..=term.from).contains(&at));
         let has_campaigned =
             facts.campaigns.iter().any(|won| won.process == term.process && won.until == Some(term.from));
-        Some(NewLeader {
+        NewLeader {
             term,
             is_elected: has_campaigned && self.topology.only_server().is_none(),
             deposed: leader_at(term.from),
             fate: self.fate_under(term),
             vacancy: (has_expired && leader_at(fault.from).is_none()).then(|| term.from.since(fault.from)),
-        })
+        }
     }
 
     fn forgets_lease(&self, term: &LeaderTerm) -> bool {

@@ -4,9 +4,11 @@
 //! 2. `candidates` lists the faults, wrong clocks and settings that may be its causes. The trace gives an estimate.
 //! 3. Runs without them decide: `reduce` finds the causes, and `roles` gives each fault its role.
 //! 4. `steps` collects the events from the causes and protections to the finding.
+//! 5. `wait` cuts a time without work into its parts, and `account` holds all of this.
 //!
 //! `comparison` compares any two runs. It explains a fault as well as an edit.
 
+pub(crate) mod account;
 pub(crate) mod candidates;
 pub(crate) mod circumstance;
 pub(crate) mod clock_use;
@@ -24,9 +26,11 @@ mod reduce;
 pub(crate) mod roles;
 pub(crate) mod steps;
 mod trials;
+pub(crate) mod wait;
 
+use actors::types::SimTypes;
 use document::model::{Scenario, Shape};
-use kernel::ProcessId;
+use kernel::{ProcessId, Trace};
 
 use self::candidates::Candidate;
 use self::outcome::{Outcome, Subject};
@@ -44,13 +48,15 @@ pub(crate) struct Attribution {
     pub(crate) causes: Vec<Candidate>,
     pub(crate) others: Vec<Candidate>,
     /// Those of the others that the steps need, such as a fault without which the run is worse.
-    influences: Vec<Candidate>,
+    pub(crate) influences: Vec<Candidate>,
     /// Those of the causes and influences through which the subject lost its lock.
     pub(crate) behind_loss: Vec<Candidate>,
     /// The faults among the causes without which the run does not have its finding at all.
     pub(crate) needed: Vec<Candidate>,
     /// Results of the runs without a fault.
     pub(crate) faults: Vec<FaultTest>,
+    /// True if the run ends better with a fence at the store that has accepted the stale write.
+    pub(crate) lacks_fence: bool,
     pub(crate) is_tested: bool,
     /// Result of the run after it has settled, if a test has needed it.
     pub(crate) settled: Option<Judged>,
@@ -72,6 +78,7 @@ pub(crate) struct Explainer<'a> {
     pub(crate) facts: &'a Facts,
     /// Empty if the trace is not at hand. Then no step has a reading.
     clocks: &'a Clocks<'a>,
+    trace: Option<&'a Trace<SimTypes>>,
     pub(crate) topology: &'a Topology,
     pub(crate) scenario: &'a Scenario,
     pub(crate) assessment: Assessment,
@@ -84,6 +91,7 @@ pub(crate) struct Explainer<'a> {
 impl<'a> Explainer<'a> {
     pub(crate) fn new(
         assessor: &'a Assessor<'a>,
+        trace: Option<&'a Trace<SimTypes>>,
         clocks: &'a Clocks<'a>,
         assessment: Assessment,
         findings: &'a Findings,
@@ -96,6 +104,7 @@ impl<'a> Explainer<'a> {
             activity,
             facts,
             clocks,
+            trace,
             topology,
             scenario,
             assessment,
@@ -119,6 +128,7 @@ impl<'a> Explainer<'a> {
         let mut attribution = Attribution::of(&candidates);
         if is_tested {
             roles::assign(&mut trials, &candidates, &mut attribution);
+            attribution.lacks_fence = trials.is_better_with_fence();
         }
         Attribution { is_tested, settled: trials.settled, ..attribution }
     }

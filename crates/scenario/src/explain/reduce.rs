@@ -3,6 +3,7 @@
 use std::cmp::Reverse;
 
 use super::candidates::{Candidate, Removal};
+use super::outcome::Outcome;
 use super::trials::Trials;
 use crate::judge::assessment::Finding;
 
@@ -53,10 +54,14 @@ pub(super) fn decide(trials: &mut Trials<'_>, candidates: &mut [Candidate]) -> O
         let is_unsuspected_setting = !candidate.is_cause && !candidate.is_fault();
         let only_blocks =
             own.finding().is_unsafe() && is_unsuspected_setting && without.ends_idle && !own.ends_idle;
+        // A setting that accounts for a small part of a wait is a side effect.
+        let is_side_effect = trials.explainer.outcome == Outcome::Stuck
+            && !candidate.is_fault()
+            && without.longest_idle > own.longest_idle.scaled(3, 4);
         if trials.remains(without) {
             optional.push(index);
         } else {
-            candidate.is_cause = !only_blocks && !trials.is_idle_as_long(without);
+            candidate.is_cause = !only_blocks && !is_side_effect && !trials.is_idle_as_long(without);
         }
     }
     // If a setting suffices, a fault that leaves the outcome as it is does not take its place.

@@ -13,6 +13,7 @@ use super::{Attribution, Explainer};
 use crate::judge::assessment::Finding;
 use crate::judge::facts::{Block, Ending, IncidentKind};
 use crate::judge::verdict::LostBy;
+use crate::world::topology::Group;
 
 /// Role of a fault: the first of these that fits.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -94,6 +95,8 @@ pub(super) fn assign(trials: &mut Trials<'_>, candidates: &[Candidate], attribut
             let is_skew = explainer.topology.fault(block.fault).is_skew();
             let explains_expiry =
                 (is_skew || comparison.changes_leader()) && explainer.moves_expiry(&comparison.changes);
+            let explains_takeover = explainer.affects_group(block, Group::LockService)
+                && explainer.moves_takeover(&comparison.changes);
             let runs = Runs {
                 explainer,
                 block,
@@ -104,7 +107,7 @@ pub(super) fn assign(trials: &mut Trials<'_>, candidates: &[Candidate], attribut
                 longer_without,
                 comparison,
             };
-            is_step = runs.is_step() || explains_expiry;
+            is_step = runs.is_step() || explains_expiry || explains_takeover;
             attribution.faults.push(runs.test());
         }
         // Only a fault makes a service forget a grant. So that fault is a step, even if the damage does not need it.
@@ -149,7 +152,9 @@ impl Runs<'_> {
     }
 
     fn role(&self) -> FaultRole {
-        if self.is_cause && self.own.finding() != Finding::Nothing {
+        // The test of the causes leaves out faults without a target, but such a fault can find one in the other run.
+        let is_cause = self.is_cause || self.own.is_worse_than(&self.without.result);
+        if is_cause && self.own.finding() != Finding::Nothing {
             FaultRole::Causes
         } else if self.prevents() {
             FaultRole::Prevents
@@ -267,6 +272,13 @@ impl Explainer<'_> {
         };
         let expiry = Entry { at, process: lease.worker, what: What::LeaseEnded(ending) };
         changes.iter().any(|change| change.with() == Some(expiry))
+    }
+
+    /// Returns true if the steps end with the grant after the subject's loss, and these changes move it.
+    fn moves_takeover(&self, changes: &[Change]) -> bool {
+        let (Some(next), Finding::Lost) = (self.next_lease(), self.finding) else { return false };
+        let grant = Entry { at: next.granted, process: next.worker, what: What::Granted };
+        changes.iter().any(|change| change.with() == Some(grant))
     }
 
     /// Returns true if the changes bring about the event in which the subject lost its lock, or hasten it.

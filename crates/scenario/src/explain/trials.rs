@@ -2,6 +2,8 @@
 
 use std::rc::Rc;
 
+use document::model::StoreKind;
+
 use super::Explainer;
 use super::candidates::{Candidate, Removal};
 use super::comparison::RunResult;
@@ -87,6 +89,24 @@ impl<'a> Trials<'a> {
             self.settled = Some(judged);
         }
         Some(settled)
+    }
+
+    /// Returns true if a store that checks nothing has accepted the subject's stale write, and a fence there would help.
+    pub(super) fn is_better_with_fence(&mut self) -> bool {
+        let Explainer { subject, scenario, topology, finding, .. } = *self.explainer;
+        let Some(write) = subject.write else { return false };
+        if !write.stale || !write.accepted || write.token.is_none() || !topology.checks_nothing(write.store) {
+            return false;
+        }
+        let mut scenario = scenario.clone();
+        for store in scenario.store.iter_mut().filter(|store| store.name == topology.name(write.store)) {
+            store.kind = StoreKind::FencedRow;
+        }
+        let Some(fenced) = Tried::of(&self.reruns.run(&scenario)) else { return false };
+        let fenced = &fenced.result;
+        let has_less =
+            fenced.finding() == finding && fenced.findings.size(finding) < self.own.findings.size(finding);
+        self.own.is_worse_than(fenced) || has_less
     }
 
     fn run(&mut self, candidates: &[usize]) -> Trial {

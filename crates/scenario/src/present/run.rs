@@ -4,7 +4,7 @@ use kernel::{Mono, ProcessId, SimTime, Trace, Wall, World};
 use sha2::{Digest, Sha256};
 
 use crate::judge::assessment::{Assessment, Assessor, Data};
-use crate::judge::facts::{Clocks, Facts, facts_of};
+use crate::judge::facts::{Facts, facts_of};
 use crate::judge::trial::{self, step};
 use crate::judge::verdict::{Activity, Verdict, orphans};
 use crate::present::explanation::{Basis, Explanation};
@@ -208,8 +208,8 @@ impl Run {
 
     /// Takes the estimated causes out of the focus, which then says only what happened. Simulates nothing.
     pub fn withhold_estimate(&mut self) {
-        if let Some(cause) = self.basis.line_without_causes.take() {
-            self.focus.cause = cause;
+        if !self.focus.is_tested {
+            self.focus.cause.clone_from(&self.focus.confirmed_cause);
             self.focus.settings.clear();
         }
     }
@@ -245,13 +245,13 @@ impl Run {
         let Explanation { headline, focus, basis } = match stopped_at {
             Some(at) => {
                 let Headline { data, availability, .. } =
-                    headline(&assessor, assessment, &assessor.findings(assessment));
+                    headline(&assessor, assessment, &assessor.findings(assessment), None);
                 let headline =
                     Headline { data, availability, ..events::stopped_headline(&trace, &topology, at) };
                 let focus = Focus::without_steps(&headline, &topology, SimTime::ZERO + scenario.duration.0);
                 Explanation { headline, focus, basis: Basis::default() }
             }
-            None => Explanation::estimated(&assessor, &Clocks::new(&trace)),
+            None => Explanation::estimated(&assessor, &trace),
         };
         let mut run = Self {
             focus,

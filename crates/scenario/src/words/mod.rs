@@ -12,3 +12,4 @@ pub(crate) mod phrases;
 mod sentence;
 pub mod terms;
 pub(crate) mod verdict;
+pub(crate) mod wait;

@@ -4,7 +4,7 @@ use kernel::{FaultId, ProcessId, SimTime, Span};
 
 use super::sentence::Phrase;
 use crate::judge::facts::{Block, Facts, FaultInterval, FaultTarget};
-use crate::world::topology::{PlannedFault, Topology};
+use crate::world::topology::{PlannedFault, Topology, promote_extend};
 use document::model::{Lock, Scenario, Shape};
 use document::text::{self, count, join_words, singular};
 
@@ -162,4 +162,15 @@ pub(crate) fn key_noun(scenario: &Scenario, store: &str) -> &'static str {
     let store = scenario.store.iter().find(|known| known.name == store);
     let keys = store.and_then(|store| store.idempotency.as_ref());
     if keys.is_some_and(|keys| keys.never_expires()) { "unique key" } else { "idempotency key" }
+}
+
+/// Names, after a space, the time that a new leader adds to each lease that it restarts. Empty if it adds none.
+pub(super) fn restart_extra(scenario: &Scenario) -> String {
+    let Lock::Etcd(etcd) = &scenario.lock else { return String::new() };
+    let extra = promote_extend(etcd);
+    if extra == Span::ZERO {
+        String::new()
+    } else {
+        format!(" (etcd adds {} after an election)", length(extra))
+    }
 }

@@ -281,6 +281,12 @@ pub(super) fn by_service(lock: &Lock, rest: &str) -> Phrase {
     }
 }
 
+/// Returns the name of the lock service within a sentence.
+pub(super) fn service_name(lock: &Lock) -> String {
+    let subject = as_subject(service(lock));
+    if subject == service(lock) { subject.to_owned() } else { subject.to_ascii_lowercase() }
+}
+
 pub(super) fn service(lock: &Lock) -> &'static str {
     match lock.kind().name {
         "none" => "",

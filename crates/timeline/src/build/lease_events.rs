@@ -26,7 +26,14 @@ pub(crate) fn add(builder: &mut LayoutBuilder<'_>) {
             LeaseEvent::LastRenewal { until } => last_renewal(builder, lease, mark.at, until),
             LeaseEvent::LockDelay { until } => {
                 let long = format!("lock-delay, {}", rounded_length(until.since(mark.at)));
-                without_holder(builder, lease, mark.at, until, &[&long, "lock-delay"]);
+                let is_restarted = builder.scene.marks().iter().any(|other| {
+                    matches!(other.subject, MarkSubject::Lease(of, LeaseEvent::LockDelayRestarted { .. }) if of == index)
+                });
+                let texts: &[&str] = if is_restarted { &["lock-delay"] } else { &[&long, "lock-delay"] };
+                without_holder(builder, lease, mark.at, until, texts);
+            }
+            LeaseEvent::LockDelayRestarted { until } => {
+                without_holder(builder, lease, mark.at, until, &["lock-delay restarted", "restarted"]);
             }
             LeaseEvent::Vacant => without_holder(
                 builder,

@@ -52,7 +52,15 @@ fn servers(builder: &mut LayoutBuilder<'_>, has_switch: bool) {
     if switch.is_some() || !items.roles.is_empty() {
         let (text, rect) = switch.unwrap_or_default();
         let (folded, shared) = (folded(builder, true), builder.lanes.shared.clone());
-        builder.layout.folds.push(Fold { is_of_servers: true, folded, text, rect, shared, items });
+        builder.layout.folds.push(Fold {
+            is_of_servers: true,
+            folded,
+            text,
+            rect,
+            shared,
+            items,
+            ..Fold::default()
+        });
     }
 }
 
@@ -86,8 +94,12 @@ fn others(builder: &mut LayoutBuilder<'_>) {
     };
     let names: Vec<&str> = folded.iter().map(|process| builder.scene.topology.name(*process)).collect();
     let long = format!("not shown: {}", join_words(&names, "and"));
-    let text =
-        if x + width(builder, &long) + 12.0 <= right { long } else { format!("{} more", folded.len()) };
+    let shares_footer = builder.lanes.wait.is_none() && !builder.scene.wait().is_empty();
+    let text = if x + width(builder, &long) + 12.0 <= right && !shares_footer {
+        long
+    } else {
+        format!("{} more", folded.len())
+    };
     let rect = Rect { x, w: width(builder, &text) + 12.0, ..footer };
     builder.layout.folds.push(Fold { is_of_servers: false, folded, text, rect, ..Fold::default() });
 }

@@ -21,6 +21,7 @@ mod steps;
 mod store_events;
 pub(crate) mod stores;
 mod timing_handles;
+mod wait;
 pub(crate) mod write_labels;
 mod writes;
 
@@ -73,6 +74,7 @@ fn build(mut builder: LayoutBuilder<'_>, compared: Option<FaultId>) -> (Layout, 
     marks::add(&mut builder);
     builder.occupy_bars();
     left_out::add(&mut builder);
+    wait::add(&mut builder);
     builder.place_first_labels();
     // The labels of writes have the fewest positions, so they come before the numbers of the steps.
     write_labels::add(&mut builder, &named);

@@ -16,6 +16,8 @@ pub struct Arrangement {
     /// Servers of the scene that share a lane, or for which there is no room.
     pub(super) without_lane: Vec<ProcessId>,
     pub(super) rows: Vec<Row>,
+    /// A wait that an edit brings about gets no row, and is drawn in the footer.
+    pub(super) has_wait_row: Option<bool>,
     /// Ids of the run's faults.
     pub(super) faults: Vec<String>,
 }
@@ -27,6 +29,7 @@ impl Arrangement {
         let mut kept = self.clone();
         kept.faults = scene.topology.faults.iter().map(|fault| fault.id.to_string()).collect();
         kept.rows.retain(|row| row.fault.as_ref().is_none_or(|id| kept.faults.contains(id)));
+        kept.has_wait_row.get_or_insert(!scene.wait().is_empty());
         let is_server =
             |process: &ProcessId| scene.topology.members[process.index()].group == Group::LockService;
         let mut new = kept.faults.iter().zip((0..).map(FaultId)).filter(|(id, _)| !self.faults.contains(id));

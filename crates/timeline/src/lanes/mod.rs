@@ -29,6 +29,8 @@ pub(crate) struct Lanes {
     /// Processes that have no lane, although they would have one with every detail.
     pub(crate) folded: Vec<ProcessId>,
     pub(crate) shared: Vec<SharedLane>,
+    /// Row for the parts of a wait.
+    pub(crate) wait: Option<Rect>,
     /// Row below the lanes, which tells what is left out. It has no height without a focus.
     pub(crate) footer: Rect,
     pub(crate) outcomes: Option<Rect>,
@@ -41,10 +43,11 @@ pub(crate) struct Lanes {
     pub(crate) height: f64,
 }
 
-/// Heights of a caption with two lines, of the footer, and of the row for outcomes.
+/// Heights of a caption with two lines, of the footer, and of the rows for outcomes and for a wait.
 const TWO_LINES: f64 = 40.0;
 const FOOTER: f64 = 24.0;
 const OUTCOMES: f64 = 18.0;
+const WAIT: f64 = 26.0;
 
 const GROUPS: [Group; 5] =
     [Group::LockService, Group::Workers, Group::Stores, Group::Sweepers, Group::Others];
@@ -74,8 +77,7 @@ pub(crate) fn lanes(
     let servers = scene.topology.group(Group::LockService).filter(|server| is_shown(server));
     let (with_lane, without_lane) =
         servers.map(|server| server.process).partition(|server| lanes.of(*server).is_some());
-    let arrangement =
-        Arrangement { with_lane, without_lane, rows: lanes.rows.all.clone(), faults: kept.faults };
+    let arrangement = Arrangement { with_lane, without_lane, rows: lanes.rows.all.clone(), ..kept };
     (lanes, sizes, arrangement)
 }
 
@@ -117,6 +119,7 @@ fn fitted(
         shared,
         hues,
         folded,
+        wait: (needs.kept.has_wait_row == Some(true)).then(Rect::default),
         footer: Rect::default(),
         outcomes: None,
         headings: Vec::new(),
@@ -278,6 +281,10 @@ impl Lanes {
             let (rect, body) = (across(top, bottom), across(body_top, bottom));
             self.lanes.push(Lane { process, host, group, hue, rect, body, caption });
             y = bottom + sizes.gap;
+        }
+        if let Some(row) = &mut self.wait {
+            *row = across(y + sizes.caption, y + sizes.caption + WAIT);
+            y = row.bottom();
         }
         self.footer = across(y, if scene.focus.is_some() && !is_compact { y + FOOTER } else { y });
         y = self.footer.bottom();

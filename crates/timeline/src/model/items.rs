@@ -3,6 +3,7 @@
 use kernel::{FaultId, ProcessId, SimTime};
 
 use crate::model::servers::ServerItems;
+use crate::model::wait::WaitRow;
 use crate::model::{Hue, Point, Rect};
 
 /// Lane with the leases of a lock.
@@ -130,6 +131,7 @@ pub struct Fold {
     pub rect: Rect,
     pub(crate) shared: Vec<SharedLane>,
     pub(crate) items: ServerItems,
+    pub(crate) wait: WaitRow,
 }
 
 impl Fold {

@@ -19,6 +19,7 @@ pub(crate) mod sorted;
 mod text;
 mod tone_style;
 mod view;
+pub(crate) mod wait;
 
 pub use self::caption::{caption, lock_caption, role_caption};
 pub use self::cone::{CausalCone, MessageArrow, cone, in_flight, messages};
@@ -43,3 +44,4 @@ pub use self::servers::{Role, RoleBar};
 pub use self::text::describe;
 pub use self::tone_style::{ToneStyle, colour_style, subjects, tone_style};
 pub use self::view::View;
+pub use self::wait::WaitBar;

@@ -5,7 +5,7 @@ use kernel::{ClockSegment, FaultId, HostId, ProcessId, SimTime, Span};
 use scenario::facts::{Facts, Write};
 use scenario::focus::FocusMark;
 use scenario::terms::Terms;
-use scenario::{FaultEffect, FaultRole, Focus, FocusStep, Run, Tone, Topology};
+use scenario::{FaultEffect, FaultRole, Focus, FocusStep, Run, Tone, Topology, WaitPart};
 
 use crate::model::{Detail, Frame, View};
 
@@ -88,6 +88,14 @@ impl<'a> Scene<'a> {
 
     pub(crate) fn steps(&self) -> &'a [FocusStep] {
         self.focus.map_or(&[], |focus| &focus.steps)
+    }
+
+    /// Returns the parts of the wait. A compact picture has no room for them.
+    pub(crate) fn wait(&self) -> &'a [WaitPart] {
+        match self.focus {
+            Some(focus) if self.detail != Detail::Compact => &focus.wait,
+            Some(_) | None => &[],
+        }
     }
 
     pub(crate) fn marks(&self) -> &'a [FocusMark] {

@@ -14,6 +14,7 @@ mod skews;
 mod steps;
 mod stores;
 mod tint;
+mod wait;
 mod words;
 
 use kernel::{FaultId, SimTime};
@@ -120,6 +121,7 @@ fn history(pen: &mut dyn Pen, layout: &Layout, accent: &Accent<'_>) {
     bars::leases(pen, layout);
     bars::beliefs(pen, layout);
     bars::waits(pen, layout);
+    wait::paint(pen, layout);
     stores::data(pen, layout);
     stores::walls(pen, layout);
     skews::rulers(pen, layout);

@@ -14,7 +14,8 @@ pub(crate) enum Inscription<'a> {
 
 impl<'a> Inscription<'a> {
     pub(crate) fn all(layout: &'a Layout) -> impl Iterator<Item = Self> {
-        layout.steps.iter().map(Self::Number).chain(layout.labels.iter().map(Self::Label))
+        let labels = layout.labels.iter().chain(layout.wait_labels());
+        layout.steps.iter().map(Self::Number).chain(labels.map(Self::Label))
     }
 
     /// Returns the X coordinate that the curtain must have reached: the end of a label, or the event of a number.

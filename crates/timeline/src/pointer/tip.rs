@@ -35,6 +35,9 @@ pub fn tip(scene: &Scene<'_>, mark: &Mark) -> String {
 
 /// Returns the tooltip of the bar at a point, with the bar's area; `None` if there is no bar, or if it has a label, as damage does.
 pub fn bar_tip(scene: &Scene<'_>, layout: &Layout, point: Point) -> Option<(String, Rect)> {
+    if let Some(bar) = layout.wait_bars().find(|bar| bar.rect.contains(point)) {
+        return Some((bar.text.clone(), bar.rect));
+    }
     let has_label = |bar: Rect| layout.labels.iter().any(|label| bar.contains(label.at));
     if let Some(bar) = layout.roles().find(|bar| bar.rect.contains(point) && !has_label(bar.rect)) {
         let server = layout.lane_name(scene.topology, layout.lanes[bar.lane].process);

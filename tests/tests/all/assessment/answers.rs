@@ -35,12 +35,16 @@ fn a_lost_or_stuck_lock_comes_first_if_there_is_no_damage() {
         ("k8s-api-restart", Availability::Lost, "A gave up leadership at 32 s"),
         ("patroni-consul", Availability::Lost, "A gave up the lock at 30 s"),
         ("headline-silent-on-outage", Availability::Stuck, "Nobody worked for 50 s"),
-        ("laravel-24h", Availability::Stuck, "23 h 59 min of the run: the lock of the crashed A lasts 24 h."),
+        (
+            "laravel-24h",
+            Availability::Stuck,
+            "23 h 59 min of the run: A had crashed, but its lease of 24 h still ran.",
+        ),
         ("kafka-advice-livelock", Availability::NoProgress, "20 times in a row, and no item was written."),
         (
             "terraform-orphan",
             Availability::NoProgress,
-            "2 h of the run: the lock of the crashed A lasts 168 h.",
+            "2 h of the run: A had crashed, but its lease of 168 h still ran.",
         ),
     ] {
         let Run { assessment, headline, .. } = run(name, &[]);
@@ -260,5 +264,5 @@ fn a_lock_that_is_renewed_only_after_the_pause_is_not_said_to_be_renewed() {
     let changes =
         [("fault.a-pause.for", "45s"), ("lock.ttl", "90s"), ("duration", "100s"), ("takeover_goal", "10s")];
     let text = run("lab", &changes).headline.availability;
-    assert!(text.contains("the lock of the paused A lasts 90 s"), "{text}");
+    assert!(text.contains("A was paused, but its lease still ran."), "{text}");
 }

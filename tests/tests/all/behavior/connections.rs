@@ -33,7 +33,10 @@ fn a_node_whose_creation_was_repeated_blocks_everybody_while_its_session_lives()
     let stuck = run(LATCH, &orphan);
     assert_eq!((holders(&stuck).len(), stuck.assessment.availability), (0, Availability::Stuck));
     assert!(
-        stuck.headline.availability.contains("of which A never learned, is still renewed"),
+        stuck
+            .headline
+            .availability
+            .contains("A had not learned of its grant, but its lease was still renewed"),
         "{}",
         stuck.headline.availability
     );

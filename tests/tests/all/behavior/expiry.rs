@@ -23,7 +23,7 @@ const UNLOCK: (&str, &str) = ("fault.unlock.enabled", "true");
 fn the_lock_of_a_dead_holder_stays_until_an_operator_deletes_it() {
     let stuck = run(MIGRATION, &[]);
     assert_eq!(stuck.assessment.availability, Availability::Stuck);
-    assert!(stuck.headline.availability.contains("the lock of the crashed A has no expiry"));
+    assert!(stuck.headline.availability.contains("A had crashed, and its lock has no expiry"));
     let unlocked = run(MIGRATION, &[UNLOCK]);
     assert_eq!(holders(&unlocked), [("A", 0), ("B", 61)]);
     assert_eq!(

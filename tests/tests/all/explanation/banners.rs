@@ -41,7 +41,7 @@ fn a_store_that_stops_a_repeated_write_is_green() {
 }
 
 #[test]
-fn only_the_one_sentence_depends_on_the_test_of_the_causes_and_on_the_move() {
+fn the_test_of_the_causes_changes_only_the_sentence_and_a_move_only_the_details() {
     let mut texts = String::new();
     for case in cases().into_iter().filter(|case| case.variant.is_none()) {
         let run = case.run();
@@ -52,6 +52,7 @@ fn only_the_one_sentence_depends_on_the_test_of_the_causes_and_on_the_move() {
         for (what, latest) in std::iter::once((&*case.name(), Move::Opened)).chain(selections) {
             let banner = run.banner(latest);
             assert_eq!((banner.colour, &banner.headline), (first.colour, &first.headline), "{what}");
+            assert_eq!(banner.cause, run.banner(Move::Opened).cause, "{what}");
             assert!(!banner.cause.contains(". "), "{}", banner.cause);
             texts += &line(what, banner);
         }
@@ -86,10 +87,11 @@ fn the_result_before_an_edit_is_a_detail_and_only_if_it_differs() {
 }
 
 #[test]
-fn the_move_of_a_fault_gets_the_sentence_of_that_fault() {
+fn the_move_of_a_fault_leaves_the_banner_its_reason() {
     let (before, moved) = (run("billing", &[]), run("billing", &[("fault.n1-dies.at", "45s")]));
-    let [opened, selected, edited] = [Move::Opened, Move::Selected("n1-dies"), Move::Edited(&before)]
-        .map(|latest| moved.banner(latest).cause);
-    assert_eq!(edited, selected);
-    assert_ne!(edited, opened);
+    let [selected, edited] =
+        [Move::Selected("n1-dies"), Move::Edited(&before)].map(|latest| moved.banner(latest));
+    assert_eq!([&selected.cause, &edited.cause], [&before.banner(Move::Opened).cause; 2]);
+    assert_eq!(selected.details, [moved.answer_about("n1-dies").unwrap()]);
+    assert_eq!(edited.details, [moved.answer_since(&before).unwrap()]);
 }

@@ -218,5 +218,5 @@ fn another_result_is_told_by_what_differs() {
 fn a_restart_that_repeats_a_token_is_in_the_cause() {
     let run = explained(RESET_COUNTER);
     assert_eq!(run.verdict.token_regressions, 1);
-    assert!(run.focus.cause.contains(&run.topology.faults.last().unwrap().noun()), "{}", text_of(&run));
+    assert!(run.focus.cause.contains("restarted n1"), "{}", text_of(&run));
 }

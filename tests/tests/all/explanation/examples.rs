@@ -135,7 +135,8 @@ fn a_silent_connection_has_the_time_after_which_it_is_closed() {
     assert_eq!(longer.verdict.longest_takeover.as_micros() / 60_000_000, 2 * 60 + 11);
     assert_eq!(numbers(&file(INPUTS, "silent-connection", &[]).focus.cause), [2, 11]);
     let crashed = played("postgres-advisory", Some("silent"), &[]).explained();
-    assert!(numbers(&crashed.focus.cause).ends_with(&[41, 15, 41, 15]), "{}", crashed.focus.cause);
+    assert_eq!(numbers(&crashed.focus.cause), [41, 15]);
+    assert_eq!(crashed.focus.wait[0].until.as_micros() / 1_000_000, 41 * 60 + 15);
     assert_eq!(numbers(&file(INPUTS, "silent-connection", &[("lock.idle_timeout", "1h")]).focus.cause), [1]);
 }
 

@@ -12,7 +12,8 @@ const CHAPTERS: [&str; 3] = ["clock-skew", "failover", "two-leaders"];
 fn text(what: &str, run: &Run, latest: Move<'_>) -> String {
     let banner = run.banner(latest);
     let steps: String = run.focus.steps.iter().map(|step| format!("- {}\n", step.text)).collect();
-    format!("# {what}\n{}\n{}\n{steps}", banner.headline, banner.cause)
+    let details: String = banner.details.iter().map(|detail| format!("({detail})\n")).collect();
+    format!("# {what}\n{}\n{}\n{details}{steps}", banner.headline, banner.cause)
 }
 
 /// Drops a fault on the first process of a group.

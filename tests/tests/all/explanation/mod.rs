@@ -6,3 +6,4 @@ mod examples;
 mod mechanisms;
 mod sentences;
 mod truth;
+mod waits;

@@ -75,7 +75,10 @@ fn a_wait_that_always_ends_before_the_lag_is_not_blamed_on_one_lease() {
     let run = job(&lock, "kind = \"unfenced\"", "1s", "");
     let attempts = run.facts.leases.iter().filter(|lease| lease.ended.is_some()).count();
     assert!(run.facts.beliefs.is_empty() && attempts > 100, "{attempts}");
-    assert!(run.headline.sentence.contains(&format!(": {attempts} attempts ")), "{}", run.headline.sentence);
+    let longest = run.focus.wait.iter().max_by_key(|part| part.length()).expect("nobody works");
+    let within =
+        run.facts.leases.iter().filter(|lease| (longest.from..longest.until).contains(&lease.granted));
+    assert_eq!((within.count(), &run.focus.cause), (attempts, &longest.text));
 }
 
 /// The empty state of a restarted former primary does not count as lost: the new primary has the

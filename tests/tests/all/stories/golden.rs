@@ -35,6 +35,7 @@ fn no_golden_file_is_without_its_story() {
             "remedy-ranks.txt",
             "sentences.txt",
             "truth.txt",
+            "waits.txt",
         ]
         .map(str::to_owned),
     );

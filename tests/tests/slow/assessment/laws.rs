@@ -10,7 +10,7 @@ use document::{Document, Dur};
 use explore::{Outcome, Safety, SafetySearch, Strip, Vary, examined};
 use fencepost_tests::documents::{document, in_folder};
 use kernel::{Rng, Span, Stream};
-use scenario::{Data, Judged, Tone, Trial, simulate};
+use scenario::{Colour, Data, Judged, Move, Tone, Trial, simulate};
 
 use crate::sampling::{self, sample};
 use crate::worlds::draw::{Kind, draw};
@@ -102,6 +102,7 @@ fn stale_writes_at_a_compare_and_set_are_judged_alike_in_a_longer_run() {
 
 #[test]
 fn banner_strip_and_report_agree() {
+    let mut different = Vec::new();
     for (name, document, fault) in runs(sample(150, 2_000)) {
         let run = simulate(&document.scenario().unwrap());
         assert_eq!(Trial::new(&run.scenario).judge().assessment, run.assessment, "{name}");
@@ -111,15 +112,28 @@ fn banner_strip_and_report_agree() {
         let path = format!("fault.{fault}.at");
         let Dur(at) = document.get(&path).unwrap().parse().unwrap();
         let strip = Strip::of(&document, &Vary { path, from: at, to: at }).unwrap();
-        let banner = examined(&run);
-        assert_ne!(banner.tone, Tone::Good, "{name}");
-        if run.stopped_at.is_none() {
-            assert_eq!(banner.tone == Tone::Bad, run.assessment.is_unsafe, "{name}");
-            let is_announced =
-                banner.outlook.ends_with("does damage.") || banner.outlook.ends_with("at once.");
-            assert_eq!(strip.intervals()[0].is_unsafe(), banner.tone == Tone::Bad || is_announced, "{name}");
+        let banner = run.banner(Move::Opened);
+        let is_red = banner.colour == Colour::Red;
+        assert_eq!(is_red, run.assessment.is_unsafe, "{name}");
+        let full = examined(&run);
+        assert_ne!(full.tone, Tone::Good, "{name}");
+        if run.stopped_at.is_some() {
+            continue;
+        }
+        assert_eq!(full.tone == Tone::Bad, is_red, "{name}");
+        let is_announced = full.outlook.ends_with("does damage.") || full.outlook.ends_with("at once.");
+        assert_eq!(strip.intervals()[0].is_unsafe(), is_red || is_announced, "{name}");
+        let tone = match banner.colour {
+            Colour::Red => Tone::Bad,
+            Colour::Amber => Tone::Fault,
+            Colour::Green => Tone::Good,
+            _ => Tone::Plain,
+        };
+        if (run.focus.tone, &run.focus.summary) != (tone, &banner.headline) {
+            different.push(format!("{name}: {banner:?}, but {:?}: {}", run.focus.tone, run.focus.summary));
         }
     }
+    assert!(different.is_empty(), "{different:#?}");
 }
 
 /// The search samples. Other pauses of the same workers must not contradict it.

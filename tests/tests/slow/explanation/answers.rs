@@ -5,7 +5,7 @@ use document::{Document, Dur};
 use fencepost_tests::{played, run_text};
 use kernel::{SimTime, Span};
 use scenario::facts::{Block, Write};
-use scenario::{Availability, FaultEffect, FaultRole, Run, simulate};
+use scenario::{Availability, FaultEffect, FaultRole, Move, Run, simulate};
 
 use super::drops::{Dropped, aimed_drops, drops, short_run};
 use super::laws::without;
@@ -63,7 +63,13 @@ fn false_absences(run: &Run, text: &str) -> Vec<String> {
     let mut refuted = Vec::new();
     for member in &run.topology.members {
         let (worker, name) = (member.process, &member.name);
-        let grant = run.facts.leases.iter().filter(|one| one.worker == worker).map(|one| one.granted).max();
+        let grant = run
+            .facts
+            .leases
+            .iter()
+            .filter(|one| one.worker == worker && !one.beliefs.is_empty())
+            .map(|one| one.granted)
+            .max();
         let write = run.facts.writes.iter().filter(|one| one.worker == worker).map(|one| one.at).max();
         for (claim, last) in
             [(format!(" {name} does not get "), grant), (format!("no write of {name} takes "), write)]
@@ -108,7 +114,8 @@ fn defects(text: &str, quote: &str, run: &Run, other: &Run) -> Vec<String> {
     check(quoted.is_none_or(|quoted| quoted == other.focus.summary || besides.contains(quoted)), "misquoted");
     check(quoted.is_none_or(|quoted| !is_true_of(run, quoted)), "also true of this run");
     check(
-        !text.contains(", no write was stale") || other.facts.writes.iter().all(|write| !write.stale),
+        !(text.contains(", no write was stale") || text.contains("none was stale"))
+            || other.facts.writes.iter().all(|write| !write.stale),
         "has a stale write",
     );
     check(
@@ -201,7 +208,11 @@ fn the_answer_to_an_edit_is_short_and_true() {
     let (mut found, mut stated) = (Vec::new(), 0);
     for Dropped { name, document, run: before } in drops(sample(80, 2_000)) {
         for run in moves(&document, &before).iter().filter_map(short_run) {
-            let text = run.answer_since(&before).unwrap();
+            let [opened, edited] = [Move::Opened, Move::Edited(&before)].map(|latest| run.banner(latest));
+            if edited.cause != opened.cause {
+                found.push(format!("{name}: the banner has lost its reason: {}", edited.cause));
+            }
+            let text = edited.details[opened.details.len()..].join(" ");
             found.extend(
                 defects(&text, "Before: ", &run, &before)
                     .into_iter()
@@ -221,7 +232,9 @@ fn a_clock_that_is_said_not_to_matter_can_jump_by_any_amount() {
     for Dropped { name, run, .. } in drops(sample(200, 5_000)) {
         let run = run.explained();
         let is_reason = |text: &str| {
-            ["monotonic clock", "reads no clock", "clock decides"].iter().any(|part| text.contains(part))
+            ["monotonic clock", "reads no clock", "waiting worker's clock decides"]
+                .iter()
+                .any(|part| text.contains(part))
         };
         for effect in run.focus.faults.iter().filter(|effect| is_reason(&effect.text)) {
             for by in [-86_400_000_000, 86_400_000_000] {

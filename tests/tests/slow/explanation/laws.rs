@@ -116,7 +116,14 @@ impl Violations {
             let index = usize::from(block.fault.0);
             let (id, effect) = (&*run.topology.faults[index].id, &run.focus.faults[index]);
             let other = simulate(&without(&run.scenario, &[id]));
-            let report = || format!("{name}, {id}:\n{}", text_of(run));
+            let report = || {
+                format!(
+                    "{name}, {id} ({}):\n{}Without it: {}",
+                    effect.role.word(),
+                    text_of(run),
+                    other.focus.summary
+                )
+            };
             let is_unrequested_step = has_own_step(run, block) && !is_followed(run, block);
             let is_named =
                 is_unrequested_step || !matches!(effect.role, FaultRole::None | FaultRole::Untested);
@@ -147,7 +154,16 @@ impl Violations {
 /// The budget suffices to continue this run, but not each run without one of its faults.
 #[test]
 fn a_longer_run_is_not_compared_with_a_short_one() {
-    let Dropped { name, run, .. } = drops_of([20_816_003_357].into_iter()).next().unwrap();
+    check_seed(20_816_003_357);
+}
+
+#[test]
+fn a_fault_that_keeps_another_from_its_target_can_be_a_cause() {
+    check_seed(20_822_000_692);
+}
+
+fn check_seed(seed: u64) {
+    let Dropped { name, run, .. } = drops_of([seed].into_iter()).next().unwrap();
     let mut violations = Violations::default();
     violations.add(&name, &run.explained());
     assert_eq!([violations.innocent, violations.missing, violations.refuted].concat(), [""; 0]);

@@ -8,3 +8,4 @@ mod laws;
 mod reasons;
 mod statements;
 mod steps;
+mod waits;

@@ -1,7 +1,7 @@
 //! Checks the readings of clocks, the votes and the reasons in banners and steps against the trace and other runs.
 
 use actors::types::Note;
-use document::model::{Lock, Reads};
+use document::model::{Lock, Reads, StoreKind};
 use fencepost_tests::cases;
 use kernel::{ProcessId, RecordKind, SimTime, Span};
 use scenario::facts::{DeadlineBy, Ending, Lease};
@@ -95,6 +95,13 @@ fn banner_claims(run: &Run, text: &str) -> Vec<(&'static str, bool)> {
         let token = rest.split(' ').next().and_then(|token| token.parse().ok());
         claims.push(("token", run.facts.leases.iter().filter(|lease| lease.token == token).count() > 1));
     }
+    if let Some((store, _)) = named(run, text, " {} does not check fencing tokens") {
+        let mut scenario = run.scenario.clone();
+        scenario.store.iter_mut().find(|one| one.name == run.name(store)).unwrap().kind =
+            StoreKind::FencedRow;
+        let harm = |run: &Run| (run.verdict.duplicates, run.verdict.corrupting, run.verdict.stale_accepted);
+        claims.push(("missing fence", harm(&simulate(&scenario)) < harm(run)));
+    }
     if text.contains("slow clock kept its leader lease") {
         let drifts =
             run.scenario.fault.iter().filter(|fault| fault.kind() == document::model::FaultKind::ClockDrift);
@@ -129,9 +136,12 @@ fn readings_votes_and_reasons_are_true() {
     let mut refuted = Vec::new();
     let mut forms = std::collections::BTreeSet::new();
     for (name, run) in runs {
-        let selected = run.scenario.fault.last().map(|fault| Move::Selected(fault.id()));
-        let causes =
-            [Some(Move::Opened), selected].into_iter().flatten().map(|latest| run.banner(latest).cause);
+        let answer = run.scenario.fault.last().and_then(|fault| run.answer_about(fault.id()));
+        // Its second sentence is about another run.
+        let events = answer
+            .and_then(|text| text.split(". ").next())
+            .filter(|text| !text.starts_with("Without") && !text.contains("in a longer run"));
+        let causes = std::iter::once(run.banner(Move::Opened).cause).chain(events.map(str::to_owned));
         let banners = causes.map(|text| (banner_claims(&run, &text), text));
         let steps = run.focus.steps.iter().map(|step| (step_claims(&run, step), step.text.clone()));
         for (claims, text) in banners.chain(steps) {

@@ -110,8 +110,10 @@ fn events(run: &Run, clause: &str) -> Vec<(ProcessId, SimTime)> {
         stops.map(|stop| (ProcessId::NONE, stop.sent)).collect()
     } else if has(&["lease expire", "delivery time"]) {
         expiries(run)
-    } else if has(&["acquired ", " gets ", "got the lock", "received the", "received message", "was granted"])
-    {
+    } else if has(&["acquired ", " gets ", "got the lock"]) {
+        let learned = facts.leases.iter().filter(|lease| !lease.beliefs.is_empty());
+        learned.map(|lease| (lease.worker, lease.granted)).collect()
+    } else if has(&["received the", "received message", "was granted", "is granted"]) {
         grants.collect()
     } else if has(&["became ", "becomes ", "restarts "]) {
         facts.leader_terms.iter().map(|term| (term.process, term.from)).collect()

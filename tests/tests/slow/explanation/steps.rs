@@ -157,12 +157,13 @@ fn renewal_defects(run: &Run) -> Vec<String> {
     refuted.map(|_| format!("{name} renewed at {renewed}")).collect()
 }
 
+/// Two workers at once never leave a run neutral, and only a headline says for how long.
 fn concurrency_defects(run: &Run) -> Vec<String> {
-    let said = format!("{} {}", run.focus.summary, run.focus.availability.clone().unwrap_or_default());
-    let is_shown =
-        (said.contains("Two workers worked") || said.contains("overlapped")) && run.focus.tone != Tone::Plain;
-    let is_hidden = run.verdict.concurrent_work > Span::ZERO && !is_shown;
-    is_hidden.then(|| "two workers at once are not mentioned".to_owned()).into_iter().collect()
+    let is_hidden = run.verdict.concurrent_work > Span::ZERO && run.focus.tone == Tone::Plain;
+    let is_aside = run.focus.availability.as_ref().is_some_and(|text| text.contains("Two workers worked"));
+    Vec::from_iter(
+        (is_hidden || is_aside).then(|| "two workers at once are hidden, or told aside".to_owned()),
+    )
 }
 
 #[test]

@@ -56,6 +56,10 @@ pub(crate) enum Event<'a> {
     ReleasedEarly {
         write: Option<SimTime>,
     },
+    /// The worker's release did not end its lease. `was_down` is true if the only server was down then.
+    ReleaseFailed {
+        was_down: bool,
+    },
     /// The holder's renewals kept its lease from expiring.
     Renewed,
     /// The service renewed the lease until this time, after its holder had given up.
@@ -78,6 +82,8 @@ pub(crate) enum Event<'a> {
     },
     /// The holder stopped for this reason before it wrote again.
     StoppedInTime(&'a str),
+    /// No store decided the last write of a holder that had lost its lock.
+    WriteUndecided(ProcessId),
     CheckFailed,
     /// The check before a late write. `was_lost` is true if the lock was lost by then.
     Checked {

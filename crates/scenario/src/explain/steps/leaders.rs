@@ -2,7 +2,7 @@
 
 use super::{Event, Rank, Step, Steps};
 use crate::explain::leaders::NewLeader;
-use crate::judge::facts::{Block, Ending, LeaseFate};
+use crate::judge::facts::{Block, Ending, LeaderTerm, LeaseFate};
 
 /// Returns the change of the leader among some steps.
 pub(crate) fn new_leader_in<'a>(steps: &[Step<'a>]) -> Option<NewLeader<'a>> {
@@ -20,6 +20,24 @@ impl Steps<'_> {
         let ends_lease = leader.fate == Some(LeaseFate::Lost) || explainer.is_next_grant(term);
         let rank = if ends_lease { Rank::Cause } else { Rank::Context };
         self.add(rank, term.from, term.process, Event::NewLeader(leader));
+        let mut between = explainer
+            .facts
+            .leader_terms
+            .iter()
+            .filter(|other| fault.from < other.from && other.from < term.from);
+        let is_ended_by_step = |other: &&LeaderTerm| {
+            self.all
+                .iter()
+                .any(|step| step.fact.process == other.process && Some(step.fact.at) == other.until)
+        };
+        if let Some(crashed) = between.find(is_ended_by_step) {
+            self.add(
+                Rank::Context,
+                crashed.from,
+                crashed.process,
+                Event::NewLeader(explainer.leader_of(crashed, fault)),
+            );
+        }
         if let (Some(at), Some((node, _))) = (explainer.leased_during(term), explainer.own_node()) {
             self.add(Rank::Cause, at, node, Event::LeaderLeaseValid);
         }

@@ -6,7 +6,8 @@ use kernel::{ProcessId, SimTime};
 use super::{Event, Fact, Rank, Steps};
 use crate::explain::Explainer;
 use crate::explain::outcome::{Outcome, Subject};
-use crate::judge::facts::{Ending, Loss, Write};
+use crate::explain::wait::Stop;
+use crate::judge::facts::{Ending, Lease, Loss, Write};
 use crate::judge::verdict::LostBy;
 
 /// Two events are one step if the time between them is at most this part of the whole case.
@@ -47,6 +48,10 @@ impl<'a> Steps<'a> {
         let Some(lease) = own.subject.lease else {
             if let Some(ending) = self.ending(own) {
                 self.add_fact(Rank::Cause, ending);
+                if let Some(next) = own.subject.write.and_then(|write| own.assessor.newest_lease_at(write)) {
+                    let fact = Fact { at: next.granted, process: next.worker, event: Event::Acquired(next) };
+                    self.add_lease(Rank::Context, fact, next);
+                }
             }
             return;
         };
@@ -54,8 +59,10 @@ impl<'a> Steps<'a> {
         let mut at = own.subject.at;
         if let Some(next) = next {
             if own.outcome == Outcome::LateWrite {
-                let fact = Fact { at: next.granted, process: next.worker, event: Event::LateGrant };
-                self.add_lease(Rank::Context, fact, next);
+                if let Some(held) = own.next_known_lease() {
+                    let fact = Fact { at: held.granted, process: held.worker, event: Event::LateGrant };
+                    self.add_lease(Rank::Context, fact, held);
+                }
             } else if own.subject.write.is_none() {
                 // Without a write, the takeover belongs to the outcome even if it is later.
                 at = at.max(next.granted);
@@ -74,7 +81,14 @@ impl<'a> Steps<'a> {
             let joined = takeover.take_if(|takeover| takeover.at.since(ending.at) <= near);
             self.add_lease(Rank::Cause, ending, lease).joined.extend(joined);
         }
-        if let (Some(takeover), Some(next)) = (takeover, next) {
+        let (Some(takeover), Some(next)) = (takeover, next) else { return };
+        if own.subject.write.is_none()
+            && !next.is_known_to_holder()
+            && let Some(held) = own.next_known_lease()
+        {
+            let fact = Fact { at: held.granted, process: held.worker, event: Event::Acquired(held) };
+            self.add_lease(Rank::Cause, fact, held);
+        } else {
             self.add_lease(Rank::Cause, takeover, next);
         }
     }
@@ -143,7 +157,12 @@ impl<'a> Steps<'a> {
             (_, None) if matches!(subject.ended(), Some((_, Ending::Forgotten))) => ending,
             (_, None) => None,
         };
-        self.add_link(link);
+        match link {
+            Some(fact @ Fact { event: Event::ReleaseFailed { .. }, .. }) => {
+                self.add_fact(Rank::Cause, fact).is_link = true
+            }
+            link => self.add_link(link),
+        }
     }
 
     /// Returns the end of the grant of a subject, unless the step of a fault says it.
@@ -173,6 +192,15 @@ impl<'a> Steps<'a> {
 }
 
 impl<'a> Explainer<'a> {
+    /// Returns the first grant after the subject's of which its worker learned.
+    fn next_known_lease(&self) -> Option<&'a Lease> {
+        let own = self.subject.lease?;
+        self.facts
+            .leases
+            .iter()
+            .find(|next| next.lock == own.lock && next.record > own.record && next.is_known_to_holder())
+    }
+
     /// Returns the next grant, unless it is the event that ended the subject's.
     fn takeover(&self) -> Option<Fact<'a>> {
         let (before, next) = (self.subject.lease?, self.successor()?);
@@ -194,7 +222,16 @@ impl<'a> Explainer<'a> {
         let own =
             beliefs.rfind(|own| own.worker == first.worker && own.lock == *lock && own.from <= first.sent)?;
         let (at, _) = own.ended.filter(|(at, why)| *why == Loss::Released && *at <= write.at)?;
-        let event = Event::ReleasedEarly { write: (at < first.sent).then_some(first.sent) };
+        let has_failed = self.facts.lease_of(own).is_some_and(|lease| {
+            lease.ended.is_some_and(|(_, ending)| ending != Ending::Released)
+                && self.facts.acknowledged_late(lock).is_none()
+        });
+        let event = if has_failed && first.sent <= at {
+            let is_down = |server| Stop::of(self.assessor, server, at) == Some(Stop::Down);
+            Event::ReleaseFailed { was_down: self.topology.only_server().is_some_and(is_down) }
+        } else {
+            Event::ReleasedEarly { write: (at < first.sent).then_some(first.sent) }
+        };
         Some(Fact { at, process: first.worker, event })
     }
 

@@ -9,6 +9,7 @@ mod leaders;
 mod leases;
 mod mechanisms;
 mod protections;
+mod takeover;
 mod workers;
 mod writes;
 
@@ -18,7 +19,9 @@ pub(crate) use self::event::{Event, Fact, Sending};
 pub(crate) use self::groups::{GroupKind, WriteGroup};
 pub(crate) use self::leaders::new_leader_in;
 use super::readings::Reading;
+use super::wait::Reason;
 use super::{Attribution, Explainer};
+use crate::judge::assessment::Idle;
 use crate::judge::facts::{Block, Lease, Write};
 
 /// See [`Focus::STEPS_MAX`](crate::Focus::STEPS_MAX).
@@ -63,6 +66,8 @@ pub(crate) struct Step<'a> {
     pub(crate) check: Option<Fact<'a>>,
     /// The reading that decided the check, or else the fact.
     pub(crate) reading: Option<Reading>,
+    /// The time between the end of the previous lease and the step's grant, with the reason for most of it.
+    pub(crate) delay: Option<(Idle<'a>, Reason<'a>)>,
     pub(crate) subject: StepSubject,
     /// The counted writes for which the step stands.
     pub(crate) group: Option<WriteGroup>,
@@ -94,6 +99,10 @@ impl<'a> Explainer<'a> {
         steps.mechanisms();
         steps.followed();
         steps.merge_new_leader();
+        steps.separate_takeover();
+        if attribution.is_tested {
+            steps.delay_of_takeover();
+        }
         steps.readings();
         steps.merge_faults();
         steps.all
@@ -101,8 +110,8 @@ impl<'a> Explainer<'a> {
 }
 
 /// Returns the most important steps in order of time.
-pub(crate) fn listed(steps: Vec<Step<'_>>) -> Vec<Step<'_>> {
-    let mut all: Vec<_> = steps.into_iter().filter(|step| step.rank != Rank::Unlisted).enumerate().collect();
+pub(crate) fn listed<'s, 'a>(steps: &'s [Step<'a>]) -> Vec<&'s Step<'a>> {
+    let mut all: Vec<_> = steps.iter().filter(|step| step.rank != Rank::Unlisted).enumerate().collect();
     kernel::order::by_key(&mut all, |(place, step)| (step.rank, *place));
     let wanted = all.iter().filter(|(_, step)| step.rank != Rank::Filler).count();
     // Faults that share a step each have a block, so they leave the picture no more room for fillers.
@@ -128,6 +137,7 @@ impl<'a> Steps<'a> {
             joined: Vec::new(),
             check: None,
             reading: None,
+            delay: None,
             subject,
             group: None,
             is_link: false,

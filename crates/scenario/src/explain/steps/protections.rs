@@ -6,12 +6,15 @@ use super::writes::is_item;
 use super::{Event, Fact, Rank, Steps};
 use crate::explain::Explainer;
 use crate::explain::outcome::Outcome;
-use crate::judge::facts::{DeadlineBy, IncidentKind, Lease, SentWrite, Write};
+use crate::judge::facts::{DeadlineBy, Incident, IncidentKind, Lease, SentWrite, Write};
 use crate::judge::verdict::Hold;
 
 impl<'a> Steps<'a> {
     pub(super) fn protections(&mut self) {
         let Explainer { outcome, subject, .. } = self.explainer;
+        if outcome == Outcome::Stuck && subject.lease.is_none() {
+            self.store_protection();
+        }
         if outcome != Outcome::Uneventful {
             return;
         }
@@ -76,7 +79,15 @@ impl<'a> Steps<'a> {
         let last_sent = facts.sent_writes.iter().rfind(|sent| sent.worker == worker && sent.at <= stop.at);
         let is_decided =
             |sent: &SentWrite| facts.writes.iter().any(|write| write.worker == worker && write.at >= sent.at);
-        if !last_sent.is_none_or(is_decided) {
+        if let Some(sent) = last_sent.filter(|sent| !is_decided(sent)) {
+            let is_answered = |answer: &Incident| {
+                answer.process == worker
+                    && answer.at >= sent.at
+                    && matches!(answer.what, IncidentKind::Replayed { .. } | IncidentKind::PutOff { .. })
+            };
+            if !facts.incidents.iter().any(is_answered) {
+                self.add(Rank::Cause, sent.at, worker, Event::WriteUndecided(sent.store));
+            }
             return;
         }
         match &stop.what {

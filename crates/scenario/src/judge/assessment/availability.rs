@@ -3,12 +3,12 @@
 use document::model::{Availability, FaultKind, Scenario, Step};
 use kernel::{Map, ProcessId, SimTime, Span};
 
-use super::Assessor;
-use crate::judge::facts::{Incident, IncidentKind, Lease, Loss, RowState};
+use super::demands::demands;
+use super::{Assessor, Finding};
+use crate::judge::facts::{Incident, IncidentKind, Loss};
 use crate::judge::verdict::{
     Activity, Hold, LostBy, Period, covered, instant_work, periods_of, waits, without, without_waits,
 };
-use crate::world::topology::Group;
 
 /// Period in which nobody works under a lock that a worker wants.
 #[derive(Clone, Copy)]
@@ -37,7 +37,9 @@ pub(crate) fn idle<'a>(activity: &Activity<'_>, scenario: &'a Scenario) -> Vec<I
     let late: Vec<SimTime> = finishes.map(|end| end.at).filter(|at| *at >= duration).collect();
     let mut idle = Vec::new();
     for lock in scenario.locks() {
-        let periods = without(&covered(&wanted(activity, scenario, lock), 1), &unblocked(activity, lock));
+        let wanted: Vec<Period> =
+            demands(activity, scenario, lock).iter().map(|demand| demand.period).collect();
+        let periods = without(&covered(&wanted, 1), &unblocked(activity, lock));
         let periods = without(&periods, &instant_work(activity.facts, lock));
         let counted =
             periods.into_iter().filter(|(from, until)| *until < activity.end || !late.contains(from));
@@ -99,66 +101,6 @@ fn behind_row_locks<'a>(activity: &Activity<'_>) -> Vec<Idle<'a>> {
     covered(&periods, 1).into_iter().map(|(from, until)| Idle { lock: "", from, until }).collect()
 }
 
-/// Returns the periods in which workers wait for a lock, for the row that it protects or for their restart, or
-/// have skipped their turn because of its current grant.
-fn wanted(activity: &Activity<'_>, scenario: &Scenario, lock: &str) -> Vec<Period> {
-    let Activity { facts, topology, absences, end, .. } = activity;
-    let present = |worker: ProcessId, period: Period| {
-        without(&[period], absences.get(&worker).map_or(&[][..], |absences| &absences.gone))
-    };
-    let mut wanted = Vec::new();
-    let waits = || facts.lock_waits.iter().filter(|wait| *wait.lock == *lock);
-    for wait in waits() {
-        wanted.extend(present(wait.worker, (wait.from, wait.until.unwrap_or(*end))));
-    }
-    let mut ends: Vec<_> = waits().filter_map(|wait| Some((wait.until?, wait.worker))).collect();
-    kernel::order::by_key(&mut ends, |end| *end);
-    for skip in facts.incidents.iter().filter(|incident| incident.what.is_skip()) {
-        if ends.binary_search(&(skip.at, skip.process)).is_ok()
-            && let Some(lease) = facts.newest_lease(lock, skip.at).map(|newest| &facts.leases[newest])
-        {
-            // Some services record an expiry only when the next worker asks.
-            let expiry = lease.deadlines.last().map_or(*end, |deadline| deadline.until);
-            let from = minimum_hold(activity, scenario, lease).map_or(skip.at, |until| until.max(skip.at));
-            wanted.push((from, lease.ended.map_or(*end, |(at, _)| at).min(expiry)));
-        }
-    }
-    for (member, worker) in topology.group(Group::Workers).zip(&scenario.worker) {
-        if worker.restart.is_some() && worker.locks().contains(&lock) {
-            let restarts = facts.incidents.iter().filter(|restart| {
-                restart.process == member.process && matches!(restart.what, IncidentKind::Restarts { .. })
-            });
-            for restart in restarts {
-                let asks = waits().find(|wait| wait.worker == member.process && wait.from >= restart.at);
-                wanted.extend(present(member.process, (restart.at, asks.map_or(*end, |wait| wait.from))));
-            }
-        }
-        let taken = topology
-            .protects
-            .iter()
-            .filter(|(store, of)| **of == *lock && worker.takes(topology.name(*store)));
-        for (store, _) in taken {
-            let first_read = facts.incidents.iter().find(|read| {
-                read.process == member.process
-                    && matches!(read.what, IncidentKind::Read { from, .. } if from == *store)
-            });
-            let asks = waits().find(|wait| wait.worker == member.process).map_or(*end, |wait| wait.from);
-            let done = facts.rows.iter().find(|row| row.store == *store && row.state == RowState::Done);
-            let until = done.map_or(asks, |done| done.at.min(asks));
-            wanted.extend(first_read.into_iter().flat_map(|read| present(member.process, (read.at, until))));
-        }
-    }
-    wanted
-}
-
-/// Returns the time until which a holder that has finished keeps its lock on purpose.
-fn minimum_hold(activity: &Activity<'_>, scenario: &Scenario, lease: &Lease) -> Option<SimTime> {
-    let holder = scenario.worker.iter().find(|worker| worker.name == activity.topology.name(lease.worker))?;
-    let (released, how) = activity.facts.beliefs[*lease.beliefs.last()?].ended?;
-    let deadline = lease.deadlines.last().filter(|last| how == Loss::Released && last.set >= released)?;
-    holder.hold_at_least.map(|_| lease.ended.map_or(deadline.until, |(at, _)| at))
-}
-
 impl<'a> Assessor<'a> {
     pub(crate) fn availability(&self) -> Availability {
         if self.verdict.unfinished > 0
@@ -187,7 +129,32 @@ impl<'a> Assessor<'a> {
         self.idle.iter().rev().max_by_key(|idle| idle.length())
     }
 
-    /// Returns its lock, its start and its end.
+    /// Returns the time after the last holder has failed, if nobody follows it, and no time without work is longer.
+    pub(crate) fn vacancy(&self) -> Option<Idle<'a>> {
+        let Activity { facts, holds, working, end, .. } = &self.activity;
+        let last = holds.last()?;
+        let has_failed = last.lost.is_some() || matches!(last.belief.ended, Some((_, Loss::Crashed)));
+        let lock = &*last.belief.lock;
+        let from = working.get(&lock)?.iter().map(|(_, until)| *until).max()?;
+        let is_done = facts.incidents.iter().any(|end| end.what == IncidentKind::Finished && end.at >= from);
+        let idle = Idle { lock, from, until: *end };
+        (has_failed && !is_done && idle.length() > self.longest_idle()).then_some(idle)
+    }
+
+    /// Returns the time without work by which a finding is reported, if it is reported by one.
+    pub(crate) fn wait_of(&self, finding: Finding) -> Option<Idle<'a>> {
+        if matches!(finding, Finding::Stuck | Finding::Takeover) {
+            return self.longest().copied();
+        }
+        // A leader has no job that it could finish.
+        let lacks_leader = finding == Finding::NoProgress
+            && has_only_leaders(self.scenario)
+            && self.verdict.valid_rejected == 0
+            && self.failed_attempts().is_none();
+        if lacks_leader { self.vacancy() } else { None }
+    }
+
+    /// Returns the lock of the longest such time, its start and its end.
     pub(crate) fn longest_idle_period(&self) -> Option<(&str, SimTime, SimTime)> {
         self.longest().map(|idle| (idle.lock, idle.from, idle.until))
     }

@@ -1,4 +1,4 @@
-//! Rates a run by itself: its colour, and the tones that reports and figures have.
+//! Rates a run by itself. The tones of reports and figures follow from its colour.
 
 use document::model::Data;
 use kernel::Span;
@@ -21,72 +21,76 @@ pub enum Colour {
     Red,
 }
 
-/// The facts of a run that decide its colour and its tones.
-#[derive(Clone, Copy)]
-pub(crate) struct Rating {
-    assessment: Assessment,
-    /// A write or a grant has gone wrong, even if the data has survived.
-    has_anomaly: bool,
-    has_late_write: bool,
-    has_concurrent_work: bool,
-    /// The first finding is a stale write without effect.
-    stops_stale_write: bool,
-    stops_repeated_write: bool,
-    has_unchecked_store: bool,
+impl Colour {
+    /// Returns the tone with this colour.
+    pub const fn tone(self) -> Tone {
+        match self {
+            Self::Neutral => Tone::Plain,
+            Self::Green => Tone::Good,
+            Self::Amber => Tone::Fault,
+            Self::Red => Tone::Bad,
+        }
+    }
+}
+
+/// The reason for a run's colour: the first of these that applies.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Rating {
+    Unsafe,
+    /// The work has suffered, or a write or a grant has gone wrong.
+    Trouble,
+    StaleWriteStopped,
+    LateWrite,
+    /// The run has not settled.
+    Open,
+    ConcurrentWork,
+    RepeatedWriteStopped,
+    Calm,
 }
 
 impl Rating {
     pub(crate) fn of(assessor: &Assessor<'_>, assessment: Assessment, findings: &Findings) -> Self {
+        let stops_stale_write = matches!(findings.first(), Finding::StaleRejected | Finding::StaleReplayed);
         let mut incidents = assessor.activity.facts.incidents.iter();
-        Self {
-            assessment,
-            has_anomaly: findings.iter().any(Finding::is_anomaly),
-            has_late_write: findings.size(Finding::LateWrite) > 0,
-            has_concurrent_work: assessor.verdict.concurrent_work > Span::ZERO,
-            stops_stale_write: matches!(findings.first(), Finding::StaleRejected | Finding::StaleReplayed),
-            stops_repeated_write: incidents
-                .any(|incident| matches!(incident.what, IncidentKind::Replayed { .. })),
-            has_unchecked_store: assessor.unchecked_store().is_some(),
+        if assessment.is_unsafe {
+            Self::Unsafe
+        } else if assessment.tone() == Tone::Fault || findings.iter().any(Finding::is_anomaly) {
+            Self::Trouble
+        } else if stops_stale_write && assessment.data == Data::Intact {
+            Self::StaleWriteStopped
+        } else if findings.size(Finding::LateWrite) > 0 {
+            Self::LateWrite
+        } else if assessment.unsettled.is_some() {
+            Self::Open
+        } else if assessor.verdict.concurrent_work > Span::ZERO {
+            Self::ConcurrentWork
+        } else if incidents.any(|incident| matches!(incident.what, IncidentKind::Replayed { .. })) {
+            Self::RepeatedWriteStopped
+        } else {
+            Self::Calm
         }
     }
 
-    pub(crate) fn colour(self) -> Colour {
-        match self.tone() {
-            Tone::Bad => Colour::Red,
-            Tone::Fault => Colour::Amber,
-            Tone::Good => Colour::Green,
-            Tone::Plain if self.assessment.unsettled.is_some() => Colour::Amber,
-            Tone::Plain if self.stops_repeated_write => Colour::Green,
-            Tone::Plain => Colour::Neutral,
+    pub(crate) const fn colour(self) -> Colour {
+        match self {
+            Self::Unsafe => Colour::Red,
+            Self::Trouble | Self::LateWrite | Self::Open | Self::ConcurrentWork => Colour::Amber,
+            Self::StaleWriteStopped | Self::RepeatedWriteStopped => Colour::Green,
+            Self::Calm => Colour::Neutral,
         }
     }
 
-    /// Returns true if the run's only trouble is that two workers have worked at once.
-    pub(crate) fn has_only_concurrent_work(self) -> bool {
-        self.colour() != Self { has_concurrent_work: false, ..self }.colour()
-    }
-
-    /// See [`Focus::tone`](crate::Focus::tone).
-    pub(crate) fn tone(self) -> Tone {
-        if self.assessment.tone() != Tone::Plain {
-            self.assessment.tone()
-        } else if self.has_anomaly || (self.has_late_write && !self.stops_stale_write) {
-            Tone::Fault
-        } else if self.stops_stale_write && self.assessment.data == Data::Intact {
-            Tone::Good
-        } else if self.has_concurrent_work {
+    /// Returns [`Headline::tone`](crate::Headline::tone), which rates the design. It also warns of risks, and only a search
+    /// makes it good.
+    pub(crate) fn tone_before_search(self, assessor: &Assessor<'_>) -> Tone {
+        let has_unstopped_work =
+            assessor.verdict.concurrent_work > Span::ZERO && self != Self::StaleWriteStopped;
+        if self == Self::Unsafe {
+            Tone::Bad
+        } else if self == Self::Trouble || has_unstopped_work || assessor.unchecked_store().is_some() {
             Tone::Fault
         } else {
             Tone::Plain
-        }
-    }
-
-    /// Returns [`Headline::tone`](crate::Headline::tone), which also warns of risks. Only a search makes it good.
-    pub(crate) fn tone_before_search(self) -> Tone {
-        let has_unstopped_work = self.has_concurrent_work && self.tone() != Tone::Good;
-        match self.assessment.tone() {
-            Tone::Plain if self.has_anomaly || self.has_unchecked_store || has_unstopped_work => Tone::Fault,
-            tone => tone,
         }
     }
 }

@@ -6,6 +6,7 @@ mod blocked;
 mod cases;
 mod colour;
 mod compare_and_set;
+mod demands;
 mod finding;
 mod messages;
 mod settled;
@@ -19,9 +20,9 @@ pub use document::model::{Availability, Data};
 use kernel::{ProcessId, Span};
 
 pub(crate) use self::availability::{Idle, has_only_leaders, unblocked};
-pub(crate) use self::blocked::Blocked;
 pub use self::colour::Colour;
 pub(crate) use self::colour::Rating;
+pub(crate) use self::demands::{DemandKind, demands};
 pub(crate) use self::finding::{Finding, Findings, NOTABLE_IDLE};
 pub(crate) use self::settled::Subject as UnsettledSubject;
 pub use self::settled::Unsettled;

@@ -70,8 +70,11 @@ impl<'a> Clocks<'a> {
         Some(if is_wall { line.wall_at(at).as_micros() } else { line.mono_at(at).as_micros() as i64 })
     }
 
-    /// Returns the instant at which a host has measured `length` since `from`.
+    /// Returns the instant at which a host has measured `length` since `from`. Unknown clocks count as correct.
     pub(crate) fn after(&self, host: HostId, from: SimTime, length: Span) -> SimTime {
+        if self.lines(host).is_empty() {
+            return from + length;
+        }
         self.when(host, from, ClockReading::Mono(self.mono_at(host, from) + length))
     }
 

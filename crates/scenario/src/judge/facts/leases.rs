@@ -129,6 +129,11 @@ impl Lease {
         if self.deadlines.is_empty() { "lock" } else { "lease" }
     }
 
+    /// Returns true if the worker learned of its grant.
+    pub(crate) fn is_known_to_holder(&self) -> bool {
+        !self.beliefs.is_empty()
+    }
+
     /// Returns the instant of an expiry that was recorded at `recorded`. Some services record it only when the next
     /// worker asks.
     pub fn expiry(&self, recorded: SimTime) -> SimTime {

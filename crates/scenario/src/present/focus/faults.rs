@@ -2,7 +2,10 @@
 
 use kernel::{FaultId, ProcessId, SimTime};
 
+use crate::explain::account::Account;
 use crate::explain::roles::FaultRole;
+use crate::judge::facts::FaultTarget;
+use crate::words::answer;
 use crate::world::topology::Topology;
 
 /// Result of comparing a run with the same run without one fault.
@@ -19,6 +22,29 @@ pub struct FaultEffect {
 }
 
 impl FaultEffect {
+    pub(crate) fn all(Account { run, attribution, .. }: &Account<'_>) -> Vec<Self> {
+        let mut effects = Self::all_untested(run.topology);
+        for effect in &mut effects {
+            let has_target = run
+                .facts
+                .blocks
+                .iter()
+                .any(|block| block.fault == effect.fault && block.target != FaultTarget::NotFound);
+            if let Some(test) = attribution.faults.iter().find(|test| test.fault == effect.fault) {
+                effect.role = test.role;
+                effect.text = answer::of_fault(run.assessor, test);
+                effect.difference = test.comparison.parting.map(|parting| {
+                    let [text, short_text] = answer::parting_labels(run.assessor, test.fault, parting);
+                    FaultDifference { at: parting.entry.at, process: parting.entry.process, text, short_text }
+                });
+            } else if attribution.is_tested && !has_target {
+                effect.role = FaultRole::None;
+                effect.text = answer::of_idle_fault(run.assessor, effect.fault, true);
+            }
+        }
+        effects
+    }
+
     pub(crate) fn all_untested(topology: &Topology) -> Vec<Self> {
         let faults = topology.faults.iter().zip(0..).map(|(fault, index)| Self {
             fault: FaultId(index),

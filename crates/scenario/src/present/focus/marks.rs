@@ -104,6 +104,8 @@ pub enum LeaseEvent {
     ExpiredEarly { by: Span },
     /// The end of the lease wakes some of the workers that wait.
     Woke { woken: usize, waiting: usize },
+    /// A new leader begins the lock-delay again.
+    LockDelayRestarted { until: SimTime },
 }
 
 /// Event in an election.

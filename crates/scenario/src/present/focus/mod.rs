@@ -1,10 +1,11 @@
 //! The point of a run: the verdict in two lines, the few steps that led to it, and the part of the timeline
-//! that shows them. It is a view of the run's explanation.
+//! that shows them. It is a view of the run's account.
 
 mod faults;
 mod marks;
 mod processes;
 mod range;
+mod wait;
 
 use document::model::{self, Scenario};
 use kernel::{ProcessId, SimTime};
@@ -13,6 +14,7 @@ pub use self::faults::{FaultDifference, FaultEffect};
 pub(crate) use self::marks::marks;
 pub use self::marks::{ElectionEvent, FocusMark, IncidentRole, LeaseEvent, MarkSubject, WriteRole};
 pub use self::processes::active_processes;
+pub use self::wait::WaitPart;
 pub use crate::explain::roles::FaultRole;
 use crate::explain::steps;
 pub use crate::explain::steps::StepSubject;
@@ -29,7 +31,9 @@ pub struct Focus {
     pub summary: String,
     /// Events behind the outcome, in one line; may be empty.
     pub cause: String,
-    /// What `summary` leaves out: a failure of availability, and two workers that worked at once.
+    /// The same in one sentence, without causes that are only estimated.
+    pub(crate) confirmed_cause: String,
+    /// Further findings that `summary` leaves out, such as a failure of availability.
     pub availability: Option<String>,
     /// Fault and settings that no log states, in one line for the page; may be empty.
     pub assumed: String,
@@ -39,6 +43,8 @@ pub struct Focus {
     pub to: SimTime,
     /// At most [`Focus::STEPS_MAX`] steps, in order of time.
     pub steps: Vec<FocusStep>,
+    /// Consecutive parts of the time without work that `summary` names. Empty for any other summary.
+    pub wait: Vec<WaitPart>,
     /// Risky settings that take effect in the run, each with the group of processes that it belongs to.
     pub settings: Vec<(Group, String)>,
     /// Processes that take part.
@@ -51,7 +57,7 @@ pub struct Focus {
     pub marks: Vec<FocusMark>,
     /// True if runs without them have confirmed the causes; false if they are estimated from the trace.
     pub is_tested: bool,
-    /// Tone of this run alone, whatever other faults would do.
+    /// Tone of this run alone, whatever other faults would do: that of the banner's [colour](crate::Colour).
     pub tone: Tone,
     /// Sentence about a store that would accept a stale write, if this run sent none; may be empty.
     pub risk: String,
@@ -94,7 +100,17 @@ impl Focus {
         let (summary, cause) = (headline.sentence.clone(), headline.because.clone());
         let processes = topology.members.iter().map(|member| member.process).collect();
         let faults = FaultEffect::all_untested(topology);
-        Self { summary, cause, to: end, processes, faults, tone: headline.tone, ..Self::default() }
+        let confirmed_cause = cause.clone();
+        Self {
+            summary,
+            cause,
+            confirmed_cause,
+            to: end,
+            processes,
+            faults,
+            tone: headline.tone,
+            ..Self::default()
+        }
     }
 
     /// Takes the range and the processes that a document names. Leaves out what this run lacks.

@@ -15,6 +15,9 @@ pub(super) fn of(focus: &Focus, facts: &Facts, end: SimTime) -> (SimTime, SimTim
     };
     let whole = end.since(SimTime::ZERO);
     let (mut from, mut to) = (first.at, last.at.max(focus.decisive.map_or(last.at, |(_, to)| to)));
+    for part in &focus.wait {
+        (from, to) = (from.min(part.from), to.max(part.until));
+    }
     let span = to.since(from);
     let span = if span < MOMENT { span.max(whole.scaled(1, 20)) } else { span };
     if let Some(next) = end_of_vacancy(facts, last.at).filter(|next| *next <= to + span.scaled(3, 1)) {

@@ -5,7 +5,7 @@ use serde_json::{Map, Value, json};
 
 use super::writes;
 use crate::judge::verdict::verdict_number::{Amount, VerdictNumber, numbers};
-use crate::present::focus::{FaultEffect, Focus, FocusStep};
+use crate::present::focus::{FaultEffect, Focus, FocusStep, WaitPart};
 use crate::present::listing::{Assumption, Behaviour, Program};
 use crate::present::run::Run;
 use crate::present::why::{Counterfactual, Link, Why, why};
@@ -71,7 +71,7 @@ pub fn assessment_json(run: &Run) -> Value {
 }
 
 fn focus(run: &Run) -> Value {
-    let Focus { summary, cause, from, to, steps, faults, is_tested, .. } = &run.focus;
+    let Focus { summary, cause, from, to, steps, wait, faults, is_tested, .. } = &run.focus;
     let step = |step: &FocusStep| json!({ "at_us": step.at.as_micros(), "process": run.name(step.process), "text": step.text });
     let steps: Value = steps.iter().map(step).collect();
     let fault = |effect: &FaultEffect| {
@@ -79,6 +79,8 @@ fn focus(run: &Run) -> Value {
         json!({ "id": id, "role": effect.role.word(), "text": effect.text })
     };
     let faults: Value = faults.iter().map(fault).collect();
+    let part = |part: &WaitPart| json!({ "from_us": part.from.as_micros(), "until_us": part.until.as_micros(), "text": part.text });
+    let wait: Value = wait.iter().map(part).collect();
     json!({
         "summary": summary,
         "cause": cause,
@@ -87,6 +89,7 @@ fn focus(run: &Run) -> Value {
         "steps": steps,
         "faults": faults,
         "tested": is_tested,
+        "wait": wait,
     })
 }
 

@@ -1,6 +1,6 @@
 //! Reports the point of a run on one screen of a terminal.
 
-use document::text::words;
+use document::text::{rounded_length, words};
 use unicode_width::{UnicodeWidthChar as _, UnicodeWidthStr as _};
 
 use super::table::title;
@@ -17,7 +17,7 @@ const WIDTH_MIN: usize = 50;
 /// Lines of one sentence, step or table.
 type Paragraph = Vec<String>;
 
-/// Returns the verdict, the steps of the focus, the numbers that are not 0 and `last_line`, in at most 25 lines of 100
+/// Returns the verdict, the parts of a wait, the steps, the numbers that are not 0 and `last_line`, in at most 25 lines of 100
 /// columns. If that is too little, the longest sentences lose their ends.
 pub fn summary(run: &Run, last_line: &str) -> String {
     let ([narrow, wide], verdict) = (WIDTHS, verdict(run));
@@ -66,6 +66,7 @@ fn sections_of(run: &Run, verdict: &[String], last_line: &str, width: usize) -> 
     let mut sections = vec![
         vec![wrapped("", &title(run), width)],
         verdict.collect(),
+        wait_rows(run, width),
         steps.collect(),
         // One paragraph for each row, so that none is cut.
         number_rows(run, width).into_iter().map(|row| vec![row]).collect(),
@@ -73,6 +74,16 @@ fn sections_of(run: &Run, verdict: &[String], last_line: &str, width: usize) -> 
     ];
     sections.retain(|section| !section.is_empty());
     sections
+}
+
+/// Returns the reasons for a wait with their lengths.
+fn wait_rows(run: &Run, width: usize) -> Vec<Paragraph> {
+    let totals = run.focus.wait_totals();
+    let column = totals.iter().map(|(length, _)| rounded_length(*length).width()).max().unwrap_or(0);
+    totals
+        .iter()
+        .map(|(length, text)| wrapped(&format!("  {:>column$}  ", rounded_length(*length)), text, width))
+        .collect()
 }
 
 /// Returns the number of lines, with an empty one between sections.

@@ -26,7 +26,9 @@ impl<'a> Contrasts<'a> {
         let name = self.run.name(entry.process);
         let mut leases = self.run.activity.facts.leases.iter();
         let is_again = entry.what == What::Granted
-            && leases.any(|lease| lease.worker == entry.process && lease.granted < entry.at);
+            && leases.any(|lease| {
+                lease.worker == entry.process && lease.is_known_to_holder() && lease.granted < entry.at
+            });
         let timed =
             self.event(entry).then(if is_again { " again at " } else { " at " }).then(&instant(entry.at));
         match contrast {
@@ -80,7 +82,11 @@ impl<'a> Contrasts<'a> {
                 leader_role(self.run.activity.topology),
                 possessive(self.run.name(worker))
             )),
-            What::Granted | What::LeaseSuperseded => Phrase::by(name, format!("gets {}", self.lock())),
+            What::Granted => Phrase::by(name, format!("gets {}", self.lock())),
+            What::GrantedUnnoticed => {
+                Phrase::by(name, format!("is granted {} without learning of it", self.lock()))
+            }
+            What::LeaseSuperseded => Phrase::by(name, format!("is granted {} anew", self.lock())),
             What::HoldBegan => Phrase::by(name, format!("learns that it holds {}", self.lock())),
             What::HoldEnded(HoldEnd::Jeopardy) => Phrase::by(name, "suspends its work"),
             What::HoldEnded(HoldEnd::Crashed) => Phrase::by(name, "crashes"),

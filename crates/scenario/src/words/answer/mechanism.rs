@@ -2,18 +2,21 @@
 
 use document::text::{possessive, rounded_length};
 
-use super::with_events;
+use super::{WORDS_MAX, with_events, word_count};
 use crate::explain::clock_use::{ClockUse, LeaseClock};
+use crate::explain::comparison::Contrast;
 use crate::explain::course::What;
 use crate::explain::leaders::commits_by_majority;
 use crate::explain::roles::{FaultRole, FaultTest};
 use crate::judge::assessment::Assessor;
 use crate::judge::facts::{Ending, Failover, LeaseFate, Succession, failovers};
 use crate::judge::verdict::Activity;
+use crate::words::phrases::leader_role;
 use crate::words::sentence::Phrase;
+use crate::words::terms::service_name;
 
 /// Says what the clock of a skew times, and the events that differ.
-pub(super) fn of_skew(run: &Assessor<'_>, test: &FaultTest) -> Option<String> {
+pub(super) fn of_skew(run: &Assessor<'_>, test: &FaultTest, ending: &str) -> Option<String> {
     let (process, clock_use) = ClockUse::of(run, test)?;
     let timed = match clock_use {
         ClockUse::Leases => "decides when a lease is over",
@@ -21,7 +24,7 @@ pub(super) fn of_skew(run: &Assessor<'_>, test: &FaultTest) -> Option<String> {
         ClockUse::StopTime => "tells it when to give up",
         ClockUse::Renewals => "times its work and its renewals",
         ClockUse::Attempts => "times its attempts to get the lock",
-        ClockUse::Work => "times its work like a sleep",
+        ClockUse::Work => "changes how long its work takes",
     };
     let lead = format!("{} wrong clock {timed}, so ", possessive(run.name(process)));
     let mut events = test.comparison.deciding.clone();
@@ -34,21 +37,26 @@ pub(super) fn of_skew(run: &Assessor<'_>, test: &FaultTest) -> Option<String> {
     }
     let told = |ending: &str| with_events(run, &lead, &events, ending);
     if is_side_effect
-        && let Some(clock @ (LeaseClock::Server(_) | LeaseClock::Leader | LeaseClock::Waiter)) =
-            LeaseClock::of(run, test.fault)
-        && let Some(sentence) = told(&format!("; {}.", lease_clock(run, clock)))
+        && let Some(clock @ (LeaseClock::Server | LeaseClock::Waiter)) = LeaseClock::of(run, test.fault)
+        && let Some(sentence) = told(&format!("; {}{ending}", lease_clock(run, clock)))
     {
         return Some(sentence);
     }
-    told(".")
+    told(ending)
 }
 
 pub(super) fn lease_clock(run: &Assessor<'_>, clock: LeaseClock) -> Phrase {
     Phrase::words(match clock {
-        LeaseClock::Server(server) => {
-            return Phrase::words(format!("leases expire by {} clock", possessive(run.name(server))));
+        // The picture may have no lane with the name of that server.
+        LeaseClock::Server => {
+            let topology = run.activity.topology;
+            let role = if topology.only_server().is_some() { "server" } else { leader_role(topology) };
+            let service = possessive(&service_name(&run.scenario.lock));
+            return Phrase::words(format!("leases expire by the clock of {service} {role}"));
         }
-        LeaseClock::Leader => "leases expire by the clock of the server that leads at the time",
+        LeaseClock::Later(server) => {
+            return Phrase::words(format!("it comes before {} leads and times any lease", run.name(server)));
+        }
         LeaseClock::Term => "the lock passes on by an election, which the servers' clocks time",
         LeaseClock::None => "there is no lease that a clock could end",
         LeaseClock::Majority => "leases expire by the clocks of a majority of the servers",
@@ -58,15 +66,11 @@ pub(super) fn lease_clock(run: &Assessor<'_>, clock: LeaseClock) -> Phrase {
     })
 }
 
-/// Says what a failover does to the lock, and the events that differ. Returns `None` for a promotion that loses a lock
-/// and `is_in_cause`, because the run's cause says that.
-pub(super) fn of_failover(run: &Assessor<'_>, test: &FaultTest, is_in_cause: bool) -> Option<String> {
+/// Says what a failover does to the lock, and the events that differ.
+pub(super) fn of_failover(run: &Assessor<'_>, test: &FaultTest, ending: &str) -> Option<String> {
     let Activity { facts, topology, .. } = run.activity;
     let failover = failovers(facts, topology).into_iter().find(|failover| failover.fault == test.fault)?;
     let fate = worst_fate(&failover).map(|(_, fate)| *fate);
-    if is_in_cause && failover.how == Succession::Promotion && fate == Some(LeaseFate::Lost) {
-        return None;
-    }
     let lead = succession(run, &failover)
         .unwrap_or_else(|| format!("No server replaces {} before the run ends", run.name(failover.server)));
     if test.role == FaultRole::None {
@@ -82,7 +86,16 @@ pub(super) fn of_failover(run: &Assessor<'_>, test: &FaultTest, is_in_cause: boo
         What::LeaseEnded(Ending::Expired) => fate != Some(LeaseFate::Expired),
         _ => true,
     });
-    Some(with_events(run, &format!("{lead}; "), &events, ".").unwrap_or_else(|| lead + "."))
+    // Such an event comes from the outage, and not from the successor.
+    let is_earlier = |event: &Contrast| matches!(event, Contrast::Happens(entry) | Contrast::Moves { entry, .. } if failover.successor.is_some_and(|(_, since)| entry.at < since));
+    if events.iter().any(is_earlier) {
+        return None;
+    }
+    // If there is no room for both, a delay says more than the election that led to it.
+    let has_delay = events.iter().any(|event| matches!(event, Contrast::Moves { .. }));
+    let without_events = format!("{lead}{ending}");
+    let suffices = !has_delay && word_count(&without_events) <= WORDS_MAX;
+    with_events(run, &format!("{lead}; "), &events, ending).or(suffices.then_some(without_events))
 }
 
 /// Returns the lease that a failover has treated worst, and the newest of several.
@@ -96,6 +109,7 @@ fn succession(run: &Assessor<'_>, failover: &Failover) -> Option<String> {
     let (missing, verb) = match failover.how {
         Succession::Election => ("leader", "is elected"),
         Succession::Promotion => ("primary", "is promoted"),
+        Succession::Restart if topology.only_server().is_none() => ("primary", "is primary again"),
         Succession::Restart => ("server", "is back"),
     };
     let fate = worst_fate(failover).map(|(index, fate)| {

@@ -1,6 +1,5 @@
 //! Answers a move in one or two sentences: what differs from one other run, and the result of that run.
 
-pub(crate) mod brief;
 mod contrast;
 mod mechanism;
 
@@ -13,6 +12,7 @@ use super::sentence::Phrase;
 use super::terms::by_service;
 use super::verdict::Summary;
 use crate::explain::circumstance::Circumstance;
+use crate::explain::clock_use::LeaseClock;
 use crate::explain::comparison::{Comparison, Contrast, Parting, ResultDifference};
 use crate::explain::course::{Entry, What};
 use crate::explain::roles::{Evidence, FaultRole, FaultTest, Tried};
@@ -45,14 +45,21 @@ pub(crate) fn of_fault(run: &Assessor<'_>, test: &FaultTest) -> String {
     let is_idle = *role == FaultRole::None;
     let is_shared =
         comparison.result == ResultDifference::Shared && matches!(test.evidence, Evidence::Without(_));
-    let result = if is_idle {
-        NO_CHANGE.to_owned()
-    } else if is_shared {
-        String::new()
-    } else {
-        evidence(test, "it")
+    let ending = |name: &str| {
+        if is_idle {
+            format!(". {NO_CHANGE}")
+        } else if is_shared {
+            ".".to_owned()
+        } else {
+            format!(". {}", evidence(test, name))
+        }
     };
-    match with_events(run, &format!("With {name}, "), &comparison.deciding, format!(". {result}").trim_end())
+    // A mechanism does not name its fault, so the result has to.
+    let named = ending(&name.to_string());
+    let by_mechanism =
+        mechanism::of_failover(run, test, &named).or_else(|| mechanism::of_skew(run, test, &named));
+    match by_mechanism
+        .or_else(|| with_events(run, &format!("With {name}, "), &comparison.deciding, &ending("it")))
     {
         Some(answer) => answer,
         None if is_idle => of_idle_fault(run, *fault, comparison.is_same_picture),
@@ -80,13 +87,22 @@ fn evidence(FaultTest { role, comparison, evidence, .. }: &FaultTest, name: &str
     }
 }
 
-/// Says that a fault plays no part, with a circumstance if the run has one.
 pub(crate) fn of_idle_fault(run: &Assessor<'_>, fault: FaultId, is_same_picture: bool) -> String {
-    let lead = idleness(run, fault, is_same_picture).sentence();
-    match Circumstance::of(run, fault) {
-        Some(circumstance) => format!("{lead} {}", circumstance_text(run, circumstance)),
-        None => lead,
-    }
+    idle_phrase(run, fault, is_same_picture).sentence()
+}
+
+/// Says that a fault plays no part, and why. For a skew, names the clock that counts.
+pub(super) fn idle_phrase(run: &Assessor<'_>, fault: FaultId, is_same_picture: bool) -> Phrase {
+    use Circumstance::{DoesNotLead, IsDown, Monotonic, NoTarget, WaiterDecides};
+    let lead = idleness(run, fault, is_same_picture);
+    let reason = match (Circumstance::of(run, fault), LeaseClock::of(run, fault)) {
+        (Some(own @ (NoTarget | IsDown(_) | Monotonic(_) | WaiterDecides(_) | DoesNotLead(_))), _)
+        | (Some(own), None) => circumstance_phrase(run, own),
+        (_, Some(clock)) => mechanism::lease_clock(run, clock),
+        (None, None) => return lead,
+    };
+    let whole = lead.clone().join(": ", &reason);
+    if word_count(&whole.to_string()) <= WORDS_MAX { whole } else { lead }
 }
 
 fn idleness(run: &Assessor<'_>, fault: FaultId, is_same_picture: bool) -> Phrase {
@@ -117,7 +133,7 @@ fn circumstance_phrase(run: &Assessor<'_>, circumstance: Circumstance) -> Phrase
     let about = |process, rest: &str| Phrase::by(topology.name(process), rest);
     match circumstance {
         Circumstance::NotBegun => Phrase::words("it does not begin in this run"),
-        Circumstance::NoTarget => Phrase::words("no process has that role then"),
+        Circumstance::NoTarget => Phrase::words("it finds no target"),
         Circumstance::Monotonic(process) => {
             let is_server = topology.members[process.index()].group == Group::LockService;
             let rest = "measures leases on the monotonic clock, which a jump does not move";
@@ -131,6 +147,10 @@ fn circumstance_phrase(run: &Assessor<'_>, circumstance: Circumstance) -> Phrase
         Circumstance::DoesNotLead(server) => about(server, "does not lead then"),
         Circumstance::DoesNotHold(worker) => about(worker, "does not hold the lock then"),
         Circumstance::KeepsLock(worker) => about(worker, "does not lose the lock meanwhile"),
+        Circumstance::IsDown(process) => about(process, "is already down"),
+        Circumstance::IsPaused(process) => about(process, "is already paused"),
+        Circumstance::IsCutOff(process) => about(process, "is already cut off"),
+        Circumstance::SendsNoWrite(worker) => about(worker, "sends no write meanwhile"),
         Circumstance::GetsNoWrite(store) => {
             Phrase::words(format!("no write reaches {} then", topology.name(store)))
         }
@@ -147,6 +167,9 @@ fn other_result(difference: ResultDifference, other: &Assessor<'_>) -> Option<St
         }
         ResultDifference::ConcurrentWork => Summary::of(other).at_once?,
         ResultDifference::Loss => return Some(", no holder lost its lock.".to_owned()),
+        ResultDifference::StaleWrite if other.late_writes().next().is_some() => {
+            return Some(", a write was late, but none was stale.".to_owned());
+        }
         ResultDifference::StaleWrite => return Some(", no write was stale.".to_owned()),
         ResultDifference::Wait => {
             return Some(format!(

@@ -7,7 +7,7 @@ use crate::judge::facts::{
     Belief, Deadline, DeadlineBy, Ending, Incident, IncidentKind, LeaderTerm, Lease, Loss, Stop,
 };
 use crate::judge::verdict::regressions;
-use crate::words::phrases::{deleter, instant, is_queue, length, reading};
+use crate::words::phrases::{deleter, instant, is_queue, length, reading, restart_extra};
 use document::model::{Anchor, Client, EventKind, Kind, Lock, Worker};
 use document::text::{possessive, token};
 
@@ -231,7 +231,11 @@ impl EventWriter<'_> {
                 }
                 told = Some(place);
                 let lease = possessive(self.name(lease.worker));
-                let text = format!("{lease} lease {how}, until {}", instant(deadline.until));
+                let text = format!(
+                    "{lease} lease {how}, until {}{}",
+                    instant(deadline.until),
+                    restart_extra(self.scenario)
+                );
                 restarts.entry(place).or_default().push(text);
             }
         }

@@ -2,21 +2,25 @@
 
 mod clocks;
 mod leaders;
+mod stores;
 
+use document::model::FaultKind;
 use document::text::{join_words, possessive};
-use kernel::{FaultId, ProcessId, SimTime};
+use kernel::{ProcessId, SimTime};
 
 use super::Narrator;
+use crate::explain::account::Account;
 use crate::explain::candidates::{Candidate, Cause};
 use crate::explain::outcome::Outcome;
 use crate::explain::steps::{Event, Fact, Step};
+use crate::explain::wait::{Reason, Stop, Wait};
 use crate::explain::{Attribution, Explainer};
 use crate::judge::assessment::{Finding, has_only_leaders};
-use crate::judge::facts::{Block, Ending, FaultTarget, Loss, Write};
+use crate::judge::facts::{Block, Ending, FaultTarget, Lease, Loss};
 use crate::judge::verdict::{LostBy, regressions};
 use crate::words::phrases::{fault_name, fault_target, key_noun, lock_name};
 use crate::words::sentence::Phrase;
-use crate::words::terms::Check;
+use crate::words::wait::WaitWords;
 use crate::world::topology::Group;
 
 /// Length in bytes up to which a line gets further settings.
@@ -27,36 +31,25 @@ pub(crate) struct CauseLine {
     pub(crate) text: String,
     /// The same in one sentence, without the further settings.
     pub(crate) sentence: String,
-    /// Faults whose part in the outcome that sentence tells.
-    pub(crate) faults: Vec<FaultId>,
-    /// True if the sentence says why a skew, a failover or a leader without a majority did no harm.
-    pub(crate) names_safeguard: bool,
 }
 
 impl<'a> Narrator<'a> {
-    pub(crate) fn cause_line(self, attribution: &'a Attribution, steps: &'a [Step<'a>]) -> CauseLine {
-        let mut line = Line {
-            narrator: self,
-            run: self.run,
-            attribution,
-            steps,
-            faults: Vec::new(),
-            causes: Vec::new(),
-            has_mechanism: false,
+    /// Explains the headline of an account, and blames only the causes of the `attribution`.
+    pub(crate) fn cause_line(self, account: &'a Account<'a>, attribution: &'a Attribution) -> CauseLine {
+        let (run, steps) = (self.run, &account.steps);
+        let mut line =
+            Line { narrator: self, run, attribution, steps, faults: Vec::new(), causes: Vec::new() };
+        let is_abandoned = matches!(run.outcome, Outcome::Abandoned(_)) && line.missing_lock().is_none();
+        let until_end =
+            account.wait.as_ref().filter(|wait| is_abandoned && wait.idle.until == run.activity.end);
+        let clauses = match (account.wait_of_headline(), until_end) {
+            (Some(wait), _) => Vec::from_iter(line.wait(wait)),
+            (None, Some(wait)) => Vec::from_iter(
+                line.wait(wait)
+                    .map(|why| Phrase::words("nobody took over before the run ended").join(": ", &why)),
+            ),
+            (None, None) => line.events(),
         };
-        let is_clock = |cause: &Candidate| matches!(cause.what, Cause::Offset { .. } | Cause::Drift { .. });
-        let mut parts: Vec<Phrase> = line.cause(is_clock).into_iter().collect();
-        let safeguard =
-            line.unconfirmed_leader().or_else(|| line.inherited_lock()).or_else(|| line.unread_clock());
-        let names_safeguard = safeguard.is_some();
-        match safeguard {
-            Some(safeguard) => parts.push(safeguard),
-            None => parts.extend(line.course().into_iter().flatten()),
-        }
-        if parts.is_empty() {
-            parts.extend(line.cause(|_| true));
-        }
-        let clauses: Vec<Phrase> = Phrase::list(&parts).into_iter().chain(line.needed_faults()).collect();
         let mut sentences: Vec<String> = clauses.iter().map(Phrase::sentence).collect();
         let joined = clauses.into_iter().reduce(|all, next| all.join("; ", &next));
         let room = LINE_MAX.saturating_sub(sentences.join(" ").len());
@@ -68,19 +61,9 @@ impl<'a> Narrator<'a> {
             }
         }
         sentences.extend(Phrase::list(&settings).map(|all| all.sentence()));
-        // The line says why a store decided as it did, but seldom how a further fault has kept the workers out.
-        if !self.run.finding.is_of_availability() && self.run.finding != Finding::Nothing {
-            line.faults.extend(self.run.blocks_of(&attribution.needed));
-        }
-        // The name of a skew alone does not tell its part.
-        if !line.has_mechanism {
-            line.faults.retain(|block| !self.run.topology.fault(block.fault).is_skew());
-        }
         CauseLine {
             text: sentences.join(" "),
             sentence: joined.as_ref().map(Phrase::sentence).unwrap_or_default(),
-            faults: line.faults.iter().map(|block| block.fault).collect(),
-            names_safeguard,
         }
     }
 }
@@ -95,11 +78,43 @@ struct Line<'a> {
     faults: Vec<&'a Block>,
     /// Indices of the causes that it has described.
     causes: Vec<usize>,
-    /// True if it says how a clock or a new leader brought about the loss.
-    has_mechanism: bool,
 }
 
 impl<'a> Line<'a> {
+    fn wait(&mut self, wait: &Wait<'_>) -> Option<Phrase> {
+        // If no worker is left, the end of the last one says why.
+        let is_vacant = wait.parts.iter().all(|part| part.reason == Reason::NoWaiter);
+        let end = if is_vacant { self.end_of_work() } else { None };
+        let reasons = WaitWords { run: self.run.assessor, idle: wait.idle }.main_reasons(&wait.parts);
+        end.into_iter().chain(reasons).reduce(|end, reasons| end.join("; then ", &reasons))
+    }
+
+    /// Returns the clauses of a run whose headline is not about a wait.
+    fn events(&mut self) -> Vec<Phrase> {
+        let is_clock = |cause: &Candidate| matches!(cause.what, Cause::Offset { .. } | Cause::Drift { .. });
+        let mut parts: Vec<Phrase> = self.cause(is_clock).into_iter().collect();
+        let of_leader =
+            self.unconfirmed_leader().or_else(|| self.inherited_lock()).or_else(|| self.saved_by_restart());
+        match of_leader.or_else(|| self.unread_clock()) {
+            Some(safeguard) => parts.push(safeguard),
+            None => parts.extend(self.course().into_iter().flatten()),
+        }
+        if parts.is_empty() {
+            parts.extend(self.cause(|_| true));
+        }
+        Phrase::list(&parts).into_iter().chain(self.retries().or_else(|| self.needed_faults())).collect()
+    }
+
+    fn missing_lock(&self) -> Option<Phrase> {
+        self.said(|event| matches!(event, Event::NoLock | Event::NoToken))
+    }
+
+    /// Says how the subject came to leave its work.
+    fn end_of_work(&mut self) -> Option<Phrase> {
+        let end = self.loss().or_else(|| self.said(|event| matches!(event, Event::ProgramEnded { .. })));
+        end.or_else(|| self.cause(Candidate::is_fault))
+    }
+
     /// Describes the first cause of some kind that the line does not have yet.
     fn cause(&mut self, is_wanted: impl Fn(&Candidate) -> bool) -> Option<Phrase> {
         let mut causes = self.attribution.causes.iter().enumerate();
@@ -134,21 +149,14 @@ impl<'a> Line<'a> {
     /// Returns what happened to the lock, and what followed from that.
     fn course(&mut self) -> [Option<Phrase>; 2] {
         let Explainer { finding, outcome, subject, .. } = *self.run;
-        if let Some(reason) = self.said(|event| matches!(event, Event::NoLock | Event::NoToken)) {
+        if let Some(reason) = self.missing_lock() {
             return [Some(reason), None];
-        }
-        if matches!(outcome, Outcome::Stuck | Outcome::Abandoned(_))
-            && let Some(obstacle) = self.obstacle()
-        {
-            return [Some(obstacle), None];
         }
         match (outcome, subject.write) {
             (Outcome::Abandoned(_), _) => {
                 let is_vacant = has_only_leaders(self.run.scenario) && self.run.next_lease().is_none();
-                let end =
-                    self.loss().or_else(|| self.said(|event| matches!(event, Event::ProgramEnded { .. })));
                 [
-                    end.or_else(|| self.cause(Candidate::is_fault)),
+                    self.end_of_work(),
                     Some(Phrase::words(if is_vacant {
                         "nobody took over"
                     } else {
@@ -175,7 +183,7 @@ impl<'a> Line<'a> {
                         Event::Repeated { .. } | Event::Overwrote(_) | Event::Unlocked | Event::Rejected(_)
                     )
                 };
-                [self.said(is_subject), None]
+                [self.said(|event| matches!(event, Event::ReleaseFailed { .. })), self.said(is_subject)]
             }
             (Outcome::Uneventful, None) => {
                 let protection = self.protection().or_else(|| self.never_granted());
@@ -188,36 +196,13 @@ impl<'a> Line<'a> {
                 let regression = regressions(self.run.facts, self.run.topology).next();
                 [
                     regression.map(|(higher, lower)| {
-                        self.no_higher_token(lower.worker, lower.token == higher.token)
+                        self.no_higher_token(higher.granted, lower, lower.token == higher.token)
                     }),
                     None,
                 ]
             }
             (_, None) => [self.loss().or_else(|| self.cause(Candidate::is_fault)), self.handover()],
         }
-    }
-
-    /// Says what kept the workers out during the longest time without work.
-    fn obstacle(&mut self) -> Option<Phrase> {
-        let (run, holder) = (self.run, self.run.subject.worker);
-        let obstacle =
-            match self.fact(|event| matches!(event, Event::LockDelay(..) | Event::ConnectionClosedLate)) {
-                Some(end) => self
-                    .narrator
-                    .fact(end)
-                    .then(&run.assessor.silence_limit(end.process, end.at).unwrap_or_default()),
-                None => {
-                    let obstacle = run.assessor.longest_obstacle()?;
-                    // These words say if the holder was paused or had crashed.
-                    let stops_holder = |block: &&Block| {
-                        run.kind(block).stops_processes()
-                            && holder.is_some_and(|holder| run.affects(block, holder))
-                    };
-                    self.faults.extend(run.facts.blocks.iter().filter(stops_holder));
-                    obstacle
-                }
-            };
-        Some(obstacle)
     }
 
     /// Says how the subject lost its lock, and during or after which faults.
@@ -237,14 +222,14 @@ impl<'a> Line<'a> {
                 .then(|| Phrase::by(name, "held the lock without a grant"));
         }
         let (at, by) = run.loss()?;
-        let faults = self.faults_behind(at, by);
+        let faults = self.faults_of_loss(worker, at, by);
         self.faults.extend(&faults);
         if let Some(text) =
             self.loss_by_leader(at, by, &faults).or_else(|| self.loss_by_clock(at, by, &faults))
         {
-            self.has_mechanism = true;
             return Some(text);
         }
+        let faults = self.nearest(&faults, at);
         let has_renewed_since = faults.iter().any(|block| block.from < run.subject.renewed());
         let text = match by {
             LostBy::Holder(Loss::WriteRefused) => Phrase::of(name, "write was rejected"),
@@ -254,7 +239,10 @@ impl<'a> Line<'a> {
             }
             LostBy::Holder(Loss::Disconnected) => Phrase::of(name, "connection was closed"),
             LostBy::Holder(_) => Phrase::by(name, "stopped"),
-            LostBy::SecondGrant(next) => Phrase::by(run.name(next.worker), "got the lock too"),
+            LostBy::SecondGrant(next) => {
+                let verb = if next.is_known_to_holder() { "got" } else { "was granted" };
+                Phrase::by(run.name(next.worker), format!("{verb} the lock too"))
+            }
             LostBy::Service(ending) => self.narrator.ending(worker, ending),
         };
         // After the name of another process, "its" would seem to mean that one.
@@ -262,23 +250,49 @@ impl<'a> Line<'a> {
         Some(text.then(&self.during(&faults, at, is_only_name.then_some(name))))
     }
 
-    /// Says during or after which faults an instant came. Begins with a space, unless there are none.
+    /// Says during which faults an instant came, or else after which. Begins with a space, unless there are none.
     fn during(&self, faults: &[&Block], at: SimTime, speaker: Option<&str>) -> String {
-        let (during, after): (Vec<&Block>, Vec<&Block>) =
-            faults.iter().partition(|block| self.lasts_at(block, at));
-        let mut parts = Vec::new();
-        for (word, faults) in [("during", during), ("after", after)] {
-            if !faults.is_empty() {
-                parts.push(format!(" {word} {}", self.nouns(&faults, speaker)));
-            }
-        }
-        parts.join(" and")
+        let named = self.nearest(faults, at);
+        let Some(first) = named.first() else { return String::new() };
+        format!(
+            " {} {}",
+            if self.lasts_at(first, at) { "during" } else { "after" },
+            self.nouns(&named, speaker)
+        )
     }
 
-    /// Returns the faults that had a direct part in the loss of the subject's lock at an instant.
-    fn faults_behind(&self, at: SimTime, by: LostBy<'_>) -> Vec<&'a Block> {
+    /// Returns the faults that last at an instant, or all if none does.
+    fn nearest<'b>(&self, faults: &[&'b Block], at: SimTime) -> Vec<&'b Block> {
+        let lasting: Vec<&Block> = faults.iter().copied().filter(|block| self.lasts_at(block, at)).collect();
+        if lasting.is_empty() { faults.to_vec() } else { lasting }
+    }
+
+    /// Returns the faults that the sentence about a loss names.
+    fn faults_of_loss(&self, holder: ProcessId, at: SimTime, by: LostBy<'_>) -> Vec<&'a Block> {
+        let Attribution { causes, influences, behind_loss, is_tested, .. } = self.attribution;
         let run = self.run;
-        let mut faults = run.blocks_of(&self.attribution.behind_loss);
+        let mut faults = self.faults_behind(behind_loss, at, by);
+        if run.blocks_of(behind_loss).is_empty() && *is_tested {
+            // No single fault brings the loss about, so these are only its circumstances.
+            faults = [causes, influences].map(|all| self.faults_behind(all, at, by)).concat();
+            faults.retain(|block| {
+                let is_on_way = matches!(block.target, FaultTarget::Links(_))
+                    && run.affects_group(block, Group::LockService);
+                run.affects(block, holder) && (is_on_way || run.kind(block).stops_processes())
+            });
+        }
+        // A fault that has only hastened the loss gives way to one that the outcome needs.
+        let causes = run.blocks_of(causes);
+        if faults.iter().any(|block| causes.contains(block)) {
+            faults.retain(|block| causes.contains(block));
+        }
+        faults
+    }
+
+    /// Returns the faults among some candidates that can have had a direct part in the subject's loss at an instant.
+    fn faults_behind(&self, candidates: &[Candidate], at: SimTime, by: LostBy<'_>) -> Vec<&'a Block> {
+        let run = self.run;
+        let mut faults = run.blocks_of(candidates);
         faults.retain(|block| block.from <= at);
         match by {
             // Only a fault of a server makes the service forget a grant.
@@ -305,7 +319,11 @@ impl<'a> Line<'a> {
 
     fn lasts_at(&self, block: &Block, at: SimTime) -> bool {
         let kind = self.run.kind(block);
+        // A crash ends a pause.
+        let is_down = |process: &_| Stop::of(self.run.assessor, *process, at) == Some(Stop::Down);
+        let has_crashed = matches!(&block.target, FaultTarget::Processes(all) if all.iter().all(is_down));
         !kind.is_crash()
+            && !has_crashed
             && !kind.is_instant()
             && self.run.interval(block).until.is_none_or(|until| at <= until)
     }
@@ -323,9 +341,9 @@ impl<'a> Line<'a> {
                 continue;
             }
             let targets: Vec<String> = equal.iter().map(|other| fault_target(topology, other)).collect();
-            let mut named = self.faults.iter().filter(|named| !faults.contains(named));
+            let mut others = facts.blocks.iter().filter(|other| !faults.contains(other));
             let has_namesake =
-                named.any(|named| named.target == block.target && self.run.kind(named) == fault.kind);
+                others.any(|other| other.target == block.target && self.run.kind(other) == fault.kind);
             nouns.push(if is_of_links || (has_namesake && speaker.is_none() && targets.len() == 1) {
                 fault_name(topology, facts, block.fault).to_string()
             } else if targets.len() > 1 {
@@ -349,6 +367,10 @@ impl<'a> Line<'a> {
             let name = self.run.name(fact.process);
             Some(match fact.event {
                 Event::WroteInTime(_) => Phrase::by(name, "still had the lock when it wrote"),
+                Event::WriteUndecided(store) => Phrase::by(
+                    self.run.name(store),
+                    format!("did not process {} last write", possessive(name)),
+                ),
                 Event::CheckFailed => Phrase::of(name, "check stopped the next write"),
                 Event::StoppedInTime(_) => Phrase::by(name, "stopped before its next write"),
                 Event::ReadFinishedWork(_) => Phrase::by(name, "read that the work was done"),
@@ -381,7 +403,7 @@ impl<'a> Line<'a> {
 
     fn handover(&self) -> Option<Phrase> {
         let (own, next) = (self.run.subject.lease?, self.run.next_lease()?);
-        if own.worker == next.worker {
+        if own.worker == next.worker || !next.is_known_to_holder() {
             return None;
         }
         let name = self.run.name(next.worker);
@@ -395,48 +417,23 @@ impl<'a> Line<'a> {
         }
     }
 
-    fn no_higher_token(&self, worker: ProcessId, is_same: bool) -> Phrase {
-        Phrase::by(self.run.name(worker), if is_same { "got the same token" } else { "got a lower token" })
-    }
-
-    /// Says why the store of a stale write accepted or rejected it.
-    fn decision(&mut self, write: &Write) -> Phrase {
-        let (run, store) = (self.run, self.run.name(write.store));
-        let is_of_store = |cause: &Candidate| matches!(cause.what, Cause::Store(index, _) if run.scenario.store[index].name == store);
-        if let Some(setting) = self.cause(is_of_store) {
-            return setting;
-        }
-        let check = Check::of(write.store, run.topology);
-        if !write.accepted {
-            let is_below_fence = write.token.zip(write.fence).is_some_and(|(own, fence)| own < fence);
-            return if is_below_fence {
-                let token = if run.topology.tokens_are_terms { "term" } else { "token" };
-                Phrase::by(store, format!("had already seen a higher {token}"))
-            } else if matches!(check, Check::Etag | Check::Version) {
-                Phrase::words(format!("the {} had changed", check.noun()))
-            } else {
-                Phrase::words(&write.reason)
-            };
-        }
-        // No fence could have told such tokens apart.
-        let mut later = run.successor().into_iter().chain(run.assessor.newest_lease_at(write));
-        if let Some(own) = write.token.or(run.subject.lease.and_then(|lease| lease.token))
-            && let Some(next) = later.find(|next| next.token.is_some_and(|newer| newer <= own))
-            && matches!(check, Check::Token | Check::Nothing)
-        {
-            return self.no_higher_token(next.worker, next.token == Some(own));
-        }
-        if check == Check::Nothing && write.token.is_some() {
-            return Phrase::by(store, "does not check fencing tokens");
-        }
-        match run.acceptance(write) {
-            Some(Fact { event: Event::TokenUnseen(_), .. }) if let Some(next) = run.successor() => {
-                let did =
-                    if run.read_before(write).is_some() { "had only read" } else { "had not written yet" };
-                Phrase::by(run.name(next.worker), format!("{did}, so the fence had not seen its token"))
-            }
-            Some(reason) => self.narrator.fact(&reason),
-            None => Phrase::by(store, format!("accepted the write: {}", write.reason)),
-        }
+    /// Says that the grant `next` has no higher token than that of an `earlier` time, and names a restart of its server in between.
+    fn no_higher_token(&mut self, earlier: SimTime, next: &Lease, is_same: bool) -> Phrase {
+        let run = self.run;
+        let text = Phrase::by(
+            run.name(next.worker),
+            if is_same { "got the same token" } else { "got a lower token" },
+        );
+        let Some(server) = next.deadlines.first().map(|deadline| deadline.server) else { return text };
+        let restart = run.blocks_of(&self.attribution.causes).into_iter().find(|block| {
+            let is_between = block.until.is_some_and(|until| (earlier..=next.granted).contains(&until));
+            is_between
+                && run.kind(block).is_crash()
+                && run.kind(block) != FaultKind::Restore
+                && run.affects(block, server)
+        });
+        let Some(restart) = restart else { return text };
+        self.faults.push(restart);
+        text.then(&format!(" from the restarted {}", run.name(server)))
     }
 }

@@ -10,9 +10,10 @@ use crate::explain::steps::{Event, Fact};
 use crate::judge::facts::{Candidates, Ending, Incident, IncidentKind, Lease, LeaseFate, LockDelay};
 use crate::judge::verdict::Awaited;
 use crate::words::phrases::{
-    deleter, fault_target, instant, is_queue, key_noun, leader_role, lock_name, plural,
+    deleter, fault_target, instant, is_queue, key_noun, leader_role, lock_name, plural, restart_extra,
 };
 use crate::words::sentence::Phrase;
+use crate::words::terms::service_name;
 
 impl Narrator<'_> {
     pub(super) fn fact(self, fact: &Fact<'_>) -> Phrase {
@@ -72,6 +73,15 @@ impl Narrator<'_> {
                 let early = write.map(|sent| format!(", before its write at {}", instant(sent)));
                 by(format!("released the lock at {at}{}", early.unwrap_or_default()))
             }
+            Event::ReleaseFailed { was_down } => {
+                let release = if is_queue(scenario) { "acknowledgement" } else { "release" };
+                let why = if was_down {
+                    format!(" while {} was down", service_name(&scenario.lock))
+                } else {
+                    String::new()
+                };
+                Phrase::of(name, format!("{release} at {at} failed{why}"))
+            }
             Event::Renewed => by("renewed its lease in time".to_owned()),
             Event::RenewedLate(until) => Phrase::of(
                 name,
@@ -104,6 +114,10 @@ impl Narrator<'_> {
                 by(format!("saw at {at} that its time was up, and stopped before its next write"))
             }
             Event::StoppedInTime(why) => by(format!("stopped at {at}, before its next write: {why}")),
+            Event::WriteUndecided(store) => by(format!(
+                "sent a write at {at}, which {} did not process in this run",
+                topology.name(store)
+            )),
             Event::CheckFailed => {
                 by(format!("found at {at} that its stop time had passed, and did not write"))
             }
@@ -183,7 +197,9 @@ impl Narrator<'_> {
         }
         let holder = possessive(self.run.subject.worker.map_or("", |worker| self.run.name(worker)));
         text += &match (fate, vacancy) {
-            (Some(LeaseFate::Restarted), _) => format!(", and restarted {holder} lease"),
+            (Some(LeaseFate::Restarted), _) => {
+                format!(", and restarted {holder} lease{}", restart_extra(self.run.scenario))
+            }
             (Some(LeaseFate::Kept), _) => format!(", and kept {holder} lock"),
             (Some(LeaseFate::Lost), _) => format!(" without {holder} lock"),
             (_, Some(gap)) => format!(", after {} without one", rounded_length(gap)),
@@ -198,7 +214,7 @@ impl Narrator<'_> {
     fn acquired(self, lease: &Lease) -> String {
         let verb = if is_queue(self.run.scenario) {
             "received"
-        } else if lease.beliefs.is_empty() {
+        } else if !lease.is_known_to_holder() {
             "was granted"
         } else {
             "acquired"

@@ -9,7 +9,9 @@ mod writes;
 use super::events::Headline;
 use super::sentence::Phrase;
 use super::verdict::headline;
+use super::wait::WaitWords;
 use crate::explain::Explainer;
+use crate::explain::account::Account;
 use crate::explain::candidates::Candidate;
 use crate::explain::steps::{Event, Step};
 use crate::judge::assessment::{Assessor, Finding};
@@ -26,9 +28,8 @@ pub(crate) fn estimated_headline(assessor: &Assessor<'_>) -> Headline {
     let assessment = assessor.assessment();
     let findings = assessor.findings(assessment);
     let clocks = Clocks::default();
-    let explainer = Explainer::new(assessor, &clocks, assessment, &findings);
-    let attribution = explainer.estimate();
-    Narrator::new(&explainer).headline(&attribution.causes, &explainer.steps(&attribution))
+    let explainer = Explainer::new(assessor, None, &clocks, assessment, &findings);
+    Narrator::new(&explainer).headline(&Account::new(&explainer, explainer.estimate()))
 }
 
 impl<'a> Narrator<'a> {
@@ -36,9 +37,10 @@ impl<'a> Narrator<'a> {
         Self { run }
     }
 
-    pub(crate) fn headline(self, causes: &[Candidate], steps: &[Step<'_>]) -> Headline {
+    pub(crate) fn headline(self, account: &Account<'_>) -> Headline {
         let Explainer { assessor, assessment, findings, .. } = *self.run;
-        Headline { because: self.because(causes, steps), ..headline(assessor, assessment, findings) }
+        let because = self.because(&account.attribution.causes, &account.steps);
+        Headline { because, ..headline(assessor, assessment, findings, account.wait.as_ref()) }
     }
 
     /// See [`FocusStep::text`](crate::FocusStep::text).
@@ -50,6 +52,13 @@ impl<'a> Narrator<'a> {
             None => self.fact_with_clock(&step.fact, step.reading),
         };
         let joined = step.joined.iter().fold(first, |all, next| all.join(separator, &self.fact(next)));
+        if let Some((idle, reason)) = step.delay {
+            return format!(
+                "{} Before that, {}.",
+                joined.sentence(),
+                WaitWords { run: self.run.assessor, idle }.text(reason)
+            );
+        }
         match step.group.as_ref().and_then(writes::total) {
             Some(total) => format!("{} {total}", joined.sentence()),
             None => joined.sentence(),

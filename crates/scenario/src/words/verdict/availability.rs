@@ -5,24 +5,31 @@ use document::text::{capitalised, count, rounded_length, singular};
 use kernel::{ProcessId, SimTime, Span};
 
 use super::assumed_text;
-use crate::judge::assessment::{Assessment, Assessor, Finding, Idle, NOTABLE_IDLE, unblocked};
-use crate::judge::facts::{Block, Ending, IncidentKind, Loss};
+use crate::explain::wait::Wait;
+use crate::judge::assessment::{Assessment, Assessor, Finding, Idle, NOTABLE_IDLE, Rating, unblocked};
+use crate::judge::facts::{Block, Ending, Loss};
 use crate::judge::verdict::{Activity, Hold, LostBy, UnfinishedJob, unfinished_jobs};
 use crate::words::phrases::{effect_words, instant, lock_name, plural};
 use crate::words::sentence::Phrase;
+use crate::words::wait::WaitWords;
 
 impl<'a> Assessor<'a> {
-    pub(super) fn availability_text(&self, Assessment { data, availability, .. }: Assessment) -> String {
+    pub(super) fn availability_text(
+        &self,
+        Assessment { data, availability, .. }: Assessment,
+        rating: Rating,
+        wait: Option<&Wait<'_>>,
+    ) -> String {
         let longest = self.longest();
         let has_service = !self.scenario.lock.nodes().is_empty() && !self.scenario.locks().is_empty();
         let is_long = self.longest_idle() > NOTABLE_IDLE.min(self.scenario.takeover_goal());
-        let idle = longest.filter(|_| is_long).map(|idle| self.idle_text(idle));
+        let idle = longest.filter(|_| is_long).map(|idle| self.idle_text(idle, wait));
         let no_progress = || {
             let (lead, rest) = self.no_progress();
             Some(format!("{lead}{rest}."))
         };
         let is_stuck = self.longest_idle() > self.scenario.takeover_goal();
-        let vacancy = || Some(self.vacancy()? + ".");
+        let vacancy = || Some(self.idle_lead(&self.vacancy()?) + ".");
         let sentences = match availability {
             Availability::NoProgress if self.is_dead_lettered() => [no_progress(), None],
             Availability::NoProgress if is_stuck => [no_progress(), idle],
@@ -36,14 +43,14 @@ impl<'a> Assessor<'a> {
                 None => [Some("No running holder lost its lock.".to_owned()), vacancy().or(idle)],
             },
         };
-        // Without a store that judges it, the sentence about the data has this.
-        let at_once = self.verdict.concurrent_work > Span::ZERO && data != Data::NotModelled;
-        sentences
-            .into_iter()
-            .flatten()
-            .chain(at_once.then(|| self.concurrent_work() + "."))
-            .collect::<Vec<_>>()
-            .join(" ")
+        let at_once = if rating == Rating::ConcurrentWork {
+            Some(self.concurrent_work() + ".")
+        } else {
+            // Without a store that judges it, the sentence about the data has this.
+            let is_untold = self.verdict.concurrent_work > Span::ZERO && data != Data::NotModelled;
+            is_untold.then(|| "Two workers worked at once.".to_owned())
+        };
+        sentences.into_iter().flatten().chain(at_once).collect::<Vec<_>>().join(" ")
     }
 
     /// Returns the first part of a sentence about work without progress, and its continuation.
@@ -212,27 +219,13 @@ impl<'a> Assessor<'a> {
         ))
     }
 
-    pub(super) fn crash_of(&self, worker: ProcessId, from: SimTime, until: SimTime) -> Option<&Block> {
+    fn crash_of(&self, worker: ProcessId, from: SimTime, until: SimTime) -> Option<&Block> {
         let Activity { facts, topology, .. } = &self.activity;
         facts.blocks.iter().find(|block| {
             topology.fault(block.fault).kind.is_crash()
                 && block.affects(worker, topology.host_of(worker))
                 && (from..=until).contains(&block.from)
         })
-    }
-
-    /// Says that the last holder failed and that nobody followed it, if that is the longest time without work.
-    pub(super) fn vacancy(&self) -> Option<String> {
-        let Activity { facts, holds, working, end, .. } = &self.activity;
-        let last = holds
-            .last()
-            .filter(|last| last.lost.is_some() || matches!(last.belief.ended, Some((_, Loss::Crashed))))?;
-        let worked = working.get(&&*last.belief.lock)?.iter().map(|(_, until)| *until).max()?;
-        let is_done =
-            facts.incidents.iter().any(|end| end.what == IncidentKind::Finished && end.at >= worked);
-        let rest = end.since(worked);
-        (!is_done && rest > self.longest_idle())
-            .then(|| self.nobody_worked(&format!("the last {} of the run", rounded_length(rest))))
     }
 
     pub(super) fn idle_lead(&self, idle: &Idle<'_>) -> String {
@@ -258,10 +251,6 @@ impl<'a> Assessor<'a> {
         if is_much_later && !resumes && has_schedule {
             length = format!("at least {length}");
         }
-        self.nobody_worked(&length)
-    }
-
-    fn nobody_worked(&self, length: &str) -> String {
         let subject = if assumed_text(self.scenario, "").is_empty() {
             "Nobody"
         } else {
@@ -270,8 +259,9 @@ impl<'a> Assessor<'a> {
         format!("{subject} worked for {length}")
     }
 
-    fn idle_text(&self, idle: &Idle<'a>) -> String {
-        let why = self.reason(idle);
+    fn idle_text(&self, idle: &Idle<'a>, wait: Option<&Wait<'_>>) -> String {
+        let own = wait.filter(|wait| wait.idle.from == idle.from);
+        let why = own.and_then(|wait| WaitWords { run: self, idle: wait.idle }.main_reasons(&wait.parts));
         format!("{}{}.", self.idle_lead(idle), why.map_or_else(String::new, |why| format!(": {why}")))
     }
 }

@@ -3,61 +3,70 @@
 mod assumed;
 mod availability;
 mod data;
-mod obstacle;
 mod summary;
 mod workloads;
 
 pub(crate) use self::assumed::assumed_text;
 use super::events::Headline;
+use crate::explain::wait::Wait;
 use crate::judge::assessment::{Assessment, Assessor, Finding, Findings, Rating};
 
 /// Returns the judgement in words, without its causes.
-pub(crate) fn headline(assessor: &Assessor<'_>, assessment: Assessment, findings: &Findings) -> Headline {
+pub(crate) fn headline(
+    assessor: &Assessor<'_>,
+    assessment: Assessment,
+    findings: &Findings,
+    wait: Option<&Wait<'_>>,
+) -> Headline {
+    let rating = Rating::of(assessor, assessment, findings);
     let (data, availability) =
-        (assessor.data_text(assessment, findings), assessor.availability_text(assessment));
+        (assessor.data_text(assessment, findings), assessor.availability_text(assessment, rating, wait));
     let is_takeover = findings.first() == Finding::Takeover && assessment.unsettled.is_none();
     let sentence =
         if is_takeover || findings.first().is_of_availability() { &availability } else { &data }.clone();
-    let tone = Rating::of(assessor, assessment, findings).tone_before_search();
+    let tone = rating.tone_before_search(assessor);
     let assumed = assumed_text(assessor.scenario, "with `fencepost tune --survive`");
     Headline { tone, sentence, data, availability, assumed, ..Headline::default() }
 }
 
 /// The judgement in short sentences.
 pub(crate) struct Summary {
-    /// See [`Focus::summary`](crate::Focus::summary).
+    /// The first finding.
     pub(crate) lead: String,
     pub(super) outage: Option<String>,
+    /// Two workers that worked at once, if that gives the run its colour.
     pub(super) at_once: Option<String>,
 }
 
 impl Summary {
     pub(crate) fn of(assessor: &Assessor<'_>) -> Self {
         let assessment = assessor.assessment();
-        Self::with(assessor, assessment, &assessor.findings(assessment))
+        let findings = assessor.findings(assessment);
+        Self::with(assessor, assessment, &findings, Rating::of(assessor, assessment, &findings))
     }
 
-    pub(crate) fn with(assessor: &Assessor<'_>, assessment: Assessment, findings: &Findings) -> Self {
+    pub(crate) fn with(
+        assessor: &Assessor<'_>,
+        assessment: Assessment,
+        findings: &Findings,
+        rating: Rating,
+    ) -> Self {
         Self {
             lead: assessor.summary(findings.first(), assessment),
             outage: assessor.outage(findings),
-            at_once: assessor.at_once(findings.first()),
+            at_once: (rating == Rating::ConcurrentWork).then(|| assessor.concurrent_work() + "."),
         }
     }
 
-    /// Returns the sentence that accounts for the run's colour, and the other sentences.
-    pub(crate) fn headline_and_details(&self, rating: Rating) -> (String, Vec<String>) {
-        match &self.at_once {
-            Some(at_once) if rating.has_only_concurrent_work() => {
-                (at_once.clone(), std::iter::once(&self.lead).chain(&self.outage).cloned().collect())
-            }
-            Some(_) | None => (self.lead.clone(), Vec::from_iter(self.besides())),
-        }
+    /// Returns the sentence that accounts for the run's colour.
+    pub(crate) fn headline(&self) -> &str {
+        self.at_once.as_ref().unwrap_or(&self.lead)
     }
 
-    /// See [`Focus::availability`](crate::Focus::availability).
+    /// Returns the other sentences.
     pub(crate) fn besides(&self) -> Option<String> {
-        self.outage.iter().chain(&self.at_once).cloned().reduce(|first, second| format!("{first} {second}"))
+        let all = self.at_once.iter().chain([&self.lead]).chain(&self.outage);
+        all.skip(1).cloned().reduce(|first, second| format!("{first} {second}"))
     }
 }
 

@@ -2,7 +2,6 @@
 
 use document::model::{Availability, Data};
 use document::text::{capitalised, join_words, possessive, rounded_length};
-use kernel::Span;
 
 use crate::judge::assessment::{Assessment, Assessor, Finding, Findings, has_only_leaders};
 use crate::judge::facts::{Write, WriteKind};
@@ -28,12 +27,6 @@ impl Assessor<'_> {
     pub(super) fn outage(&self, findings: &Findings) -> Option<String> {
         let outage = findings.outage().and_then(|outage| self.lead(outage));
         Some(outage.or_else(|| self.change_of_leader(findings))? + ".")
-    }
-
-    /// Returns the sentence about two workers at once, unless the summary of this finding has that.
-    pub(super) fn at_once(&self, finding: Finding) -> Option<String> {
-        let is_in_summary = finding == Finding::ConcurrentWork || self.overlap_of_runs(finding).is_some();
-        (self.verdict.concurrent_work > Span::ZERO && !is_in_summary).then(|| self.concurrent_work() + ".")
     }
 
     /// Describes the overlap of a schedule's runs, if that is the finding's name.
@@ -68,16 +61,10 @@ impl Assessor<'_> {
         Some(match finding {
             Finding::Corruption => self.corruption(self.corruptions().next()?),
             Finding::ConcurrentWork => self.unjudged_work(),
-            // A leader has no job that it could finish.
-            Finding::NoProgress
-                if has_only_leaders(self.scenario)
-                    && self.verdict.valid_rejected == 0
-                    && self.failed_attempts().is_none()
-                    && let Some(vacancy) = self.vacancy() =>
-            {
-                vacancy
-            }
-            Finding::NoProgress => self.no_progress().0,
+            Finding::NoProgress => match self.wait_of(finding) {
+                Some(vacancy) => self.idle_lead(&vacancy),
+                None => self.no_progress().0,
+            },
             Finding::Stuck | Finding::Takeover => {
                 let idle = self.longest()?;
                 let deadlock = if self.blocked(idle).is_deadlock() { ": a deadlock" } else { "" };

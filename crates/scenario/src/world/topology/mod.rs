@@ -10,6 +10,7 @@ use std::rc::Rc;
 use kernel::{FaultId, HostId, HostSpec, LinkSpec, Plan, ProcessId, ProcessSpec, Rate, SimTime, Span, Wall};
 
 pub use self::faults::PlannedFault;
+pub(crate) use self::service::etcd::promote_extend;
 use actors::Actor;
 use document::anchor::Verb;
 use document::model::{Lock, Network, Scenario, Shape, Step, StoreKind};

@@ -4,10 +4,10 @@ use document::model::Availability;
 use kernel::SimTime;
 
 use super::{IncidentRole, LeaseEvent, MarkSubject, Marks, WriteRole};
+use crate::explain::wait::{Part, Reason, lock_delays};
 use crate::judge::assessment::has_only_leaders;
 use crate::judge::facts::{
-    Belief, Candidates, Clocks, DeadlineBy, Ending, Incident, IncidentKind, Lease, LockDelay, Loss, Write,
-    WriteKind,
+    Belief, Candidates, Clocks, DeadlineBy, Ending, Incident, IncidentKind, Lease, Loss, Write, WriteKind,
 };
 use crate::present::focus::{FocusStep, StepSubject};
 
@@ -95,22 +95,16 @@ impl Marks<'_> {
     fn lock_delay(&mut self, index: usize) {
         let run = self.run;
         let lease = &run.facts.leases[index];
-        let Some(LockDelay { from, next_grant, requested, .. }) =
-            run.facts.lock_delay(lease, &run.scenario, &run.topology)
-        else {
+        if run.facts.lock_delay(lease, &run.scenario, &run.topology).is_none() {
             return;
-        };
-        // Each server measures the delay on its own clock, and the leader's counts.
-        let clocks = Clocks::new(&run.trace);
-        let end_on = |server| clocks.after(run.topology.host_of(server), from, requested);
-        let mut until = end_on(lease.ended_by);
-        for term in &run.facts.leader_terms {
-            if (from..until).contains(&term.from) {
-                until = end_on(term.process).max(term.from);
-            }
         }
-        let event = LeaseEvent::LockDelay { until: until.min(next_grant) };
-        self.add(from, lease.worker, MarkSubject::Lease(index, event));
+        for Part { from, until, reason } in lock_delays(&run.assessor(), lease, &Clocks::new(&run.trace)) {
+            let event = match reason {
+                Reason::LockDelayRestarted(_) => LeaseEvent::LockDelayRestarted { until },
+                _ => LeaseEvent::LockDelay { until },
+            };
+            self.add(from, lease.worker, MarkSubject::Lease(index, event));
+        }
     }
 
     /// Adds the end of the last leader's lease, if no worker is left to take over.

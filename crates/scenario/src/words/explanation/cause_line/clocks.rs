@@ -11,7 +11,7 @@ use crate::explain::roles::FaultRole;
 use crate::judge::assessment::Finding;
 use crate::judge::facts::{Block, Ending, Loss, Write};
 use crate::judge::verdict::LostBy;
-use crate::words::answer::brief::idle_phrase;
+use crate::words::answer::idle_phrase;
 use crate::words::phrases::is_queue;
 use crate::words::sentence::Phrase;
 use crate::words::terms::Check;

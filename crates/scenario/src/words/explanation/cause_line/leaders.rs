@@ -7,9 +7,10 @@ use kernel::SimTime;
 use super::Line;
 use crate::explain::leaders::commits_by_majority;
 use crate::explain::outcome::Outcome;
+use crate::explain::roles::FaultRole;
 use crate::explain::steps::new_leader_in;
 use crate::judge::assessment::Finding;
-use crate::judge::facts::{Block, Ending, LeaseFate, Loss, Write};
+use crate::judge::facts::{Block, DeadlineBy, Ending, LeaseFate, Loss, Write};
 use crate::judge::verdict::LostBy;
 use crate::words::phrases::leader_role;
 use crate::words::sentence::Phrase;
@@ -64,7 +65,9 @@ impl Line<'_> {
         let lease = run.subject.lease?;
         let is_calm = run.finding == Finding::Nothing && run.loss().is_none();
         let is_kept = matches!(leader.fate, Some(LeaseFate::Kept | LeaseFate::Restarted));
-        if !is_calm || !is_kept || lease.deadlines.first()?.server == leader.term.process {
+        // If the run is worse without a fault, the copy of the lock is not what has saved it.
+        let has_helped = self.attribution.faults.iter().any(|test| test.role == FaultRole::Prevents);
+        if !is_calm || !is_kept || has_helped || lease.deadlines.first()?.server == leader.term.process {
             return None;
         }
         let (name, holder) = (run.name(leader.term.process), possessive(run.name(lease.worker)));
@@ -78,6 +81,27 @@ impl Line<'_> {
         })
     }
 
+    /// Says that the subject's last write was in time only because a new leader had restarted its lease.
+    pub(super) fn saved_by_restart(&self) -> Option<Phrase> {
+        let (run, lease) = (self.run, self.run.subject.lease?);
+        let mut writes = run.facts.writes.iter();
+        let write = writes.rfind(|write| (write.worker, write.under) == (lease.worker, Some(lease.grant)))?;
+        let place =
+            lease.deadlines.iter().rposition(|one| one.by == DeadlineBy::NewLeader && one.set <= write.at)?;
+        let [.., before, restart] = &lease.deadlines[..=place] else { return None };
+        let is_in_time = write.accepted && lease.end(write.at).is_none();
+        let is_saved = is_in_time
+            && run.finding == Finding::Nothing
+            && (before.until..restart.until).contains(&write.at);
+        let (leader, holder) = (run.name(restart.server), run.name(lease.worker));
+        is_saved.then(|| {
+            Phrase::words(format!(
+                "the new leader {leader} restarted {} lease, so {holder} still had the lock when it wrote",
+                possessive(holder)
+            ))
+        })
+    }
+
     /// Says why a leader without a majority stopped its worker before another one was elected.
     pub(super) fn unconfirmed_leader(&mut self) -> Option<Phrase> {
         let run = self.run;
@@ -85,7 +109,7 @@ impl Line<'_> {
         let (at, by @ LostBy::Holder(Loss::StopTime | Loss::RenewalFailed)) = run.loss()? else {
             return None;
         };
-        let [cut] = self.faults_behind(at, by)[..] else { return None };
+        let [cut] = self.faults_behind(&self.attribution.behind_loss, at, by)[..] else { return None };
         let next = new_leader_in(self.steps)?.term;
         let is_cut_off = run.cuts_off_majority(cut, node) && self.lasts_at(cut, at);
         if run.outcome != Outcome::Lost || !is_cut_off || next.from <= at {

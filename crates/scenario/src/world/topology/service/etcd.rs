@@ -22,6 +22,11 @@ mod defaults {
     pub(super) const SECOND: Span = Span::from_secs(1);
 }
 
+/// Returns the time that a new leader adds to each lease.
+pub(crate) fn promote_extend(etcd: &Etcd) -> kernel::Span {
+    etcd.promote_extend.or(etcd.election_timeout).map_or(defaults::ELECTION_TIMEOUT, |span| span.0)
+}
+
 impl ServiceSetup for Etcd {
     fn server(&self, members: &Rc<[ProcessId]>, me: ProcessId) -> Actor {
         let election_timeout = self.election_timeout.map_or(defaults::ELECTION_TIMEOUT, |span| span.0);
@@ -37,7 +42,7 @@ impl ServiceSetup for Etcd {
         let leases = etcd::LeaseTimes {
             clock: super::super::workers::clock(self.clock),
             expiry_every: self.expiry_check.map_or(defaults::EXPIRY_CHECK, |span| span.0),
-            promote_extend: self.promote_extend.map_or(election_timeout, |span| span.0),
+            promote_extend: promote_extend(self),
             min_ttl: self.effective_min_ttl().0,
             checkpoints: self.checkpoint.as_ref().map(|checkpoint| etcd::Checkpoints {
                 every: checkpoint.every.0,

@@ -1,6 +1,6 @@
 //! Configuration of the lock service's servers and clients.
 
-mod etcd;
+pub(super) mod etcd;
 mod replicated;
 mod single;
 

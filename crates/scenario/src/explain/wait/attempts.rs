@@ -1,0 +1,170 @@
+//! Reads from a waiter's messages what it waits for while nothing else keeps it out.
+
+use actors::types::{Msg, SimTypes};
+use document::model::Lock;
+use kernel::{InputKind, ProcessId, Record, RecordKind, SimTime, Trace};
+use locks::RequestPurpose;
+
+use super::lock::deadline_at;
+use super::{MOMENT, Part, Reason, obstacles_in};
+use crate::judge::assessment::Assessor;
+use crate::judge::facts::is_timed_by_workers;
+use crate::judge::verdict::Period;
+
+/// An event between a client and the lock service.
+#[derive(Clone, Copy, PartialEq)]
+enum Contact {
+    Request,
+    Answer,
+    Refusal,
+}
+
+/// State of a client between two contacts.
+#[derive(Clone, Copy, PartialEq)]
+enum State {
+    /// A request is open.
+    Asks,
+    /// The client will ask again, after an answer.
+    Sleeps,
+    /// The same after a refusal.
+    BacksOff,
+    /// The service will speak next, or nobody does before the end of the run.
+    Listens,
+}
+
+struct Interval {
+    from: SimTime,
+    until: SimTime,
+    state: State,
+}
+
+impl Interval {
+    fn is_long(&self) -> bool {
+        self.until.since(self.from) >= MOMENT
+    }
+}
+
+pub(super) struct Attempts<'a> {
+    run: &'a Assessor<'a>,
+    lock: &'a str,
+    worker: ProcessId,
+    intervals: Vec<Interval>,
+}
+
+impl<'a> Attempts<'a> {
+    pub(super) fn of(
+        run: &'a Assessor<'a>,
+        trace: Option<&Trace<SimTypes>>,
+        lock: &'a str,
+        worker: ProcessId,
+    ) -> Self {
+        let client = run.activity.topology.sidecar_of(worker).unwrap_or(worker);
+        let mut contacts = trace.map(|trace| contacts(trace, client)).unwrap_or_default();
+        contacts.push((run.activity.end, Contact::Answer));
+        let mut intervals = Vec::new();
+        for (&(from, last), &(until, next)) in contacts.iter().zip(&contacts[1..]) {
+            let state = match (last, next) {
+                (Contact::Request, _) => State::Asks,
+                (Contact::Refusal, _) => State::BacksOff,
+                (Contact::Answer, Contact::Request) => State::Sleeps,
+                (Contact::Answer, Contact::Answer | Contact::Refusal) => State::Listens,
+            };
+            if from < until {
+                intervals.push(Interval { from, until, state });
+            }
+        }
+        Self { run, lock, worker, intervals }
+    }
+
+    pub(super) fn parts(&self, (from, until): Period) -> Vec<Part<'a>> {
+        let (facts, worker) = (self.run.activity.facts, self.worker);
+        let later = &self.intervals[self.intervals.partition_point(|interval| interval.until <= from)..];
+        let intervals = &later[..later.partition_point(|interval| interval.from < until)];
+        // Only the last pause is a reason. The attempts after earlier ones have failed for another.
+        let last_pause =
+            intervals.iter().rfind(|interval| matches!(interval.state, State::Sleeps | State::BacksOff));
+        let mut edges: Vec<SimTime> = intervals.iter().map(|interval| interval.from).collect();
+        edges.extend(
+            facts.newest_lease(self.lock, from).and_then(|lease| facts.leases[lease].ended).map(|(at, _)| at),
+        );
+        let reason_at = |at: SimTime| {
+            let Some(now) = intervals[..intervals.partition_point(|interval| interval.from <= at)].last()
+            else {
+                return self.refusal(at);
+            };
+            match (now.state, last_pause) {
+                (State::Asks, _) if now.is_long() => Some(Reason::Answer(worker)),
+                (State::Listens, _) if now.is_long() => {
+                    let is_answered = now.until < self.run.activity.end;
+                    self.refusal(at).or(is_answered.then_some(Reason::Answer(worker)))
+                }
+                (State::Sleeps, _) if matches!(self.run.scenario.lock, Lock::Handover(_)) => self.refusal(at),
+                (State::BacksOff, _) => Some(Reason::Reconnect(worker)),
+                (_, Some(pause)) if at < pause.from => self.refusal(at),
+                // Nothing shows that the attempt after this pause would have succeeded.
+                (_, Some(pause)) if from < pause.from && until < pause.until => {
+                    self.refusal(at).or(Some(self.pause(pause)))
+                }
+                (_, Some(pause)) => Some(self.pause(pause)),
+                (_, None) => Some(Reason::Answer(worker)),
+            }
+        };
+        obstacles_in((from, until), edges, &|at| Some(reason_at(at).unwrap_or(Reason::Unknown))).concat()
+    }
+
+    fn pause(&self, pause: &Interval) -> Reason<'a> {
+        if pause.state == State::BacksOff {
+            Reason::Reconnect(self.worker)
+        } else {
+            Reason::Poll(self.worker)
+        }
+    }
+
+    /// Returns why an attempt fails, although no lease runs.
+    fn refusal(&self, at: SimTime) -> Option<Reason<'a>> {
+        let Self { run, worker, .. } = *self;
+        let facts = run.activity.facts;
+        if matches!(run.scenario.lock, Lock::Redlock(_)) {
+            let earlier = &facts.grant_copies[..facts.grant_copies.partition_point(|copy| copy.from <= at)];
+            let has_key = earlier.iter().rev().any(|copy| at < copy.until);
+            return has_key.then_some(Reason::KeysLeft(worker));
+        }
+        let lease = &facts.leases[facts.newest_lease(self.lock, at)?];
+        // The next writer replaces the flag first, and then waits.
+        if matches!(run.scenario.lock, Lock::Handover(_)) {
+            return Some(Reason::WaitsOut { worker, holder: lease.worker });
+        }
+        let is_overdue = deadline_at(lease, at)?.until <= at && lease.ended.is_none_or(|(end, _)| at < end);
+        if !is_overdue {
+            None
+        } else if is_timed_by_workers(&run.scenario.lock) {
+            Some(Reason::WaitsOut { worker, holder: lease.worker })
+        } else {
+            Some(Reason::Overdue(lease.worker))
+        }
+    }
+}
+
+/// Returns the contacts of a client in order, without the renewals of its session.
+fn contacts(trace: &Trace<SimTypes>, client: ProcessId) -> Vec<(SimTime, Contact)> {
+    let mut contacts = Vec::new();
+    let mut renewal = None;
+    for record in trace.records().iter().filter(|record| record.process == client) {
+        let (contact, sent) = match record.what {
+            RecordKind::Sent { .. } => (Contact::Request, Some(record)),
+            RecordKind::Input(InputKind::Message) => (Contact::Answer, trace.get(record.cause)),
+            RecordKind::Input(InputKind::Refused | InputKind::Closed) => {
+                contacts.push((record.at, Contact::Refusal));
+                continue;
+            }
+            _ => continue,
+        };
+        let Some(Record { what: RecordKind::Sent { msg: Msg::Lock(msg), .. }, .. }) = sent else { continue };
+        if msg.purpose() == Some(RequestPurpose::Renewal) {
+            renewal = msg.request_id();
+        } else if msg.request_id() != renewal {
+            contacts.push((record.at, contact));
+        }
+    }
+    contacts
+}

@@ -1,0 +1,126 @@
+//! The things that can keep the next worker out.
+
+use kernel::{ProcessId, SimTime, Span};
+
+use crate::judge::assessment::Assessor;
+use crate::judge::verdict::Awaited;
+
+#[derive(Clone, Copy, PartialEq)]
+pub(crate) enum Reason<'a> {
+    /// This worker has the lock, and does not work.
+    Held(ProcessId, Holder, Term),
+    /// This new leader has given the holder's lease more time.
+    Restarted {
+        holder: ProcessId,
+        leader: ProcessId,
+    },
+    /// This holder waits for another lock or for a store.
+    Blocked(ProcessId, Awaited<'a>),
+    /// The transaction of this worker has the row lock.
+    RowLocked(ProcessId),
+    /// The lock-delay after the lease of this worker.
+    LockDelay(ProcessId),
+    /// A lock-delay that a slow clock makes longer than this length.
+    LockDelayStretched(Span),
+    /// This new leader has begun the lock-delay again.
+    LockDelayRestarted(ProcessId),
+    /// A worker has a grant that it will take for a failure, and release.
+    Unconfirmed,
+    /// Leadership is the lock, and only this worker, which does not take it, uses the leading server.
+    IdleLeader(Option<ProcessId>, Option<Stop>),
+
+    NoLeader,
+    NoMajority,
+    /// The leader, or the only server.
+    ServerStopped(ProcessId, Stop),
+    DiskStalled(ProcessId),
+
+    /// A waiter, or its sidecar.
+    WaiterStopped(ProcessId, Stop),
+    CutOff(ProcessId),
+    /// Each answer takes longer than this timeout of the waiter.
+    AnswersTooSlow(ProcessId, Span),
+    Restarts(ProcessId),
+    AwaitsJob {
+        worker: ProcessId,
+        store: ProcessId,
+    },
+    /// No worker wants the lock.
+    NoWaiter,
+
+    /// The lease of this worker is past its deadline, and still on record.
+    Overdue(ProcessId),
+    /// The waiter times the lease of the holder itself, and has not reached its end.
+    WaitsOut {
+        worker: ProcessId,
+        holder: ProcessId,
+    },
+    /// Keys of other workers or of earlier attempts leave this waiter no majority of independent servers.
+    KeysLeft(ProcessId),
+    /// From this waiter's last answer until its next attempt has a result.
+    Poll(ProcessId),
+    /// The same after a refused or closed connection.
+    Reconnect(ProcessId),
+    Answer(ProcessId),
+    Unknown,
+}
+
+impl Reason<'_> {
+    /// Returns the worker whose running lease this is about.
+    pub(crate) const fn holder(self) -> Option<ProcessId> {
+        match self {
+            Self::Held(holder, ..) | Self::Restarted { holder, .. } => Some(holder),
+            _ => None,
+        }
+    }
+}
+
+/// State of a worker that has a lease and does not work.
+#[derive(Clone, Copy, PartialEq)]
+pub(crate) enum Holder {
+    Paused,
+    Crashed,
+    /// It has not learned of its grant.
+    Unaware,
+    /// It has suspended its work until the service confirms its session.
+    InJeopardy,
+    GaveUp,
+    /// It has asked for a release, which has not ended the lease.
+    Released,
+    /// Its program has ended without a release.
+    Ended,
+}
+
+/// Reason for which a lease goes on.
+#[derive(Clone, Copy, PartialEq)]
+pub(crate) enum Term {
+    Runs,
+    /// The same until after the end of the run, for a lease of this length.
+    OutlastsRun(Span),
+    /// The server's clock is slow, or has jumped back.
+    Stretched,
+    /// Its last renewal arrived after its holder had given up.
+    RenewedLate,
+    /// It was renewed after its holder had stopped working.
+    Renewed,
+    NoExpiry,
+    /// It lasts as long as a connection.
+    Connection,
+    /// The same, and the holder's host does not answer on it.
+    SilentConnection,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Stop {
+    Paused,
+    Down,
+}
+
+impl Stop {
+    /// Returns how a fault stops a process just after an instant.
+    pub(crate) fn of(run: &Assessor<'_>, process: ProcessId, at: SimTime) -> Option<Self> {
+        let faults = run.activity.facts.in_force(process, at, run.activity.topology);
+        let stops = faults.filter(|fault| fault.kind.stops_processes());
+        stops.map(|fault| if fault.kind.is_crash() { Self::Down } else { Self::Paused }).max()
+    }
+}
