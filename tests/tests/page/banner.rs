@@ -45,13 +45,6 @@ impl Page {
 
     /// Waits for the banner of an explained run, after any move.
     pub(crate) async fn shows_banner_of(&self, host: Host, what: &str, run: &Run) {
-        let moves = run.scenario.fault.iter().map(|fault| Move::Selected(fault.id()));
-        let answers: Vec<String> = moves.map(|latest| run.banner(latest).cause).collect();
-        // The answer to an edit depends on the run before it. `explanation.rs` tests that.
-        let is_answer = |sentence: &String| {
-            answers.contains(sentence)
-                || ["Now ", "This edit "].iter().any(|start| sentence.starts_with(start))
-        };
         let opened = run.banner(Move::Opened);
         // The playground has its own colours and sentences.
         if run.scenario.title == case(PLAYGROUND, None).document.scenario().unwrap().title
@@ -59,14 +52,7 @@ impl Page {
         {
             return self.says(&opened.headline).await;
         }
-        self.wait_for(what, &texts(opened.clone()), async || {
-            let mut seen = self.banner(host).await;
-            if let Some(sentence) = seen.last_mut().filter(|sentence| is_answer(sentence)) {
-                sentence.clone_from(&opened.cause);
-            }
-            seen
-        })
-        .await;
+        self.shows_banner(host, what, opened).await;
     }
 
     /// Waits until the banner's control has its final answer, unless the run has damage.

@@ -10,7 +10,12 @@ use crate::input::Pointer;
 use crate::page::Page;
 
 async fn shows_answer(page: &Page, run: &Run, latest: Move<'_>) {
-    let banner = run.clone().explained().banner(latest);
+    let mut banner = run.clone().explained().banner(latest);
+    if let Move::Selected(_) = latest {
+        let answer = banner.details.pop().unwrap();
+        page.wait_for("what the fault did", &answer, async || page.text("#selected #fault-answer").await)
+            .await;
+    }
     page.wait_for("the details", &banner.details.join(" "), async || page.text("#run-details").await).await;
     page.shows_banner(Host::Page, "the answer", banner).await;
 }
@@ -20,6 +25,20 @@ journey! {
     each_selected_fault_has_its_sentence,
     a_drag_gets_its_answer_when_the_pointer_rests_and_the_view_stays,
     an_edit_and_its_undo_are_compared_with_the_run_before,
+    a_wait_is_listed_part_by_part,
+}
+
+async fn a_wait_is_listed_part_by_part(page: &Page) {
+    assert_eq!(page.texts("#wait").await, [""; 0]);
+    page.enter("#v=1&story=chubby").await;
+    let parts: Vec<String> = played("chubby", None, &[])
+        .focus
+        .wait_totals()
+        .into_iter()
+        .map(|(_, text)| text.to_owned())
+        .collect();
+    page.wait_for("the reasons", &parts, async || page.texts("#wait dd").await).await;
+    assert_eq!(page.texts("#wait dt").await[..2], ["12 s", "60 s"]);
 }
 
 async fn each_selected_fault_has_its_sentence(page: &Page) {

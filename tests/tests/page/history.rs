@@ -35,6 +35,8 @@ async fn tries_are_kept_beside_one_another(page: &Page) {
         rows,
     )
     .await;
+    page.element("[data-revision='0'].good").await;
+    page.element("[data-revision='1'].bad").await;
     page.click("[data-revision='1'] .row-button").await;
     page.wait_for(
         "the open revision",

@@ -95,8 +95,8 @@ async fn a_skew_that_changes_nothing_says_why_and_offers_a_change(page: &Page) {
     page.click("#all-faults summary").await;
     page.choose("#add-whom", "A").await;
     page.click("[data-kind='clock-jump']").await;
-    page.element("#verdict #skew-offer").await;
-    let note = page.text(".verdict-because").await;
+    page.element("#selected #skew-offer").await;
+    let note = page.text("#fault-answer").await;
     assert!(note.contains("A measures leases on the monotonic clock"), "{note}");
     assert_eq!(findings(page).await, [""; 0]);
     let events = async || page.with_events(async || page.texts("#events tbody tr").await).await;

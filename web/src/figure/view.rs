@@ -7,7 +7,7 @@ use web_sys::HtmlElement;
 use super::host_events::HostEvents;
 use crate::browser::keys;
 use crate::panels::events::Events;
-use crate::panels::faults::FigurePalette;
+use crate::panels::faults::{FaultAnswer, FigurePalette};
 use crate::panels::fence::FenceSwitch;
 use crate::panels::legend::Legend;
 use crate::panels::now::Now;
@@ -107,6 +107,7 @@ pub(super) fn figure(
                     <section id="now" aria-label="Now"><Now shows_details=RwSignal::new(false) /></section>
                 </Show>
             </div>
+            <Show when=move || shows_palette.get()><p class="figure-answer"><FaultAnswer /></p></Show>
             <div class="controls">
                 <PlaybackButtons />
                 <ViewButtons />
@@ -119,7 +120,11 @@ pub(super) fn figure(
             </div>
             <Show when=move || is_tune.get()><section id="tune" aria-label="Tune"><Tune is_open=is_tune /></section></Show>
             <div class="figure-folds">
-                <details class="figure-more"><summary>"Steps"</summary><Steps /></details>
+                <details class="figure-more">
+                    <summary>"Steps"</summary>
+                    <Steps />
+                    <Show when=move || !shows_palette.get()><p><FaultAnswer /></p></Show>
+                </details>
                 <details id="all-events" class="figure-more">
                     <summary>"All events"</summary>
                     <p class="hint">{move || (!session.is_edited()).then(|| session.about())}</p>

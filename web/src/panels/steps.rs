@@ -1,7 +1,9 @@
 //! The steps of the focus as a list, and what the banner has no room for. Pointing at a step highlights its number in the
 //! picture, and the reverse.
 
+use document::text::rounded_length;
 use leptos::prelude::*;
+use scenario::Move;
 
 use crate::state::playback::Playback;
 use crate::state::session::Session;
@@ -18,13 +20,35 @@ pub(crate) fn Steps() -> impl IntoView {
     });
     let is_playing = Playback::from_context().is_running;
     let details = Memo::new(move |_| {
-        if session.hides_result() { String::new() } else { session.banner.read().details.join(" ") }
+        if session.hides_result() {
+            return String::new();
+        }
+        let before = session.before_edit.get();
+        session.run.read().banner(before.as_deref().map_or(Move::Opened, Move::Edited)).details.join(" ")
     });
     view! {
+        <WaitList />
         <ol id="steps" class="steps" aria-label="What happened">
             <For each=move || 0..count.get() key=|index| *index let:index><Step index /></For>
         </ol>
         <p id="run-details" class:ahead=is_playing hidden=move || details.read().is_empty()>{move || unbroken(&details.read())}</p>
+    }
+}
+
+/// The reasons for the wait that the headline is about.
+#[component]
+fn WaitList() -> impl IntoView {
+    let session = Session::from_context();
+    let is_playing = Playback::from_context().is_running;
+    move || {
+        if session.hides_result() {
+            return None;
+        }
+        let run = session.run.get();
+        let title = run.focus.wait_title()?;
+        let row = |(length, text)| view! { <dt>{rounded_length(length)}</dt><dd>{unbroken(text)}</dd> };
+        let rows = run.focus.wait_totals().into_iter().map(row).collect_view();
+        Some(view! { <div id="wait" class:ahead=is_playing><b>{title}</b><dl>{rows}</dl></div> })
     }
 }
 

@@ -4,7 +4,6 @@ use leptos::prelude::*;
 use scenario::{Banner, Colour, Move};
 use timeline::colour_style;
 
-use crate::panels::faults::Offer;
 use crate::panels::other_faults::OtherFaultsControl;
 use crate::state::chapters::Chapters;
 use crate::state::conclusion::Conclusion;
@@ -38,9 +37,7 @@ pub(crate) struct Lines {
 impl Lines {
     fn of_run(session: Session) -> Self {
         let run = session.live_run.get();
-        // A move gets its answer when the pointer rests.
-        let Banner { colour, headline, cause, .. } =
-            if run == session.run.get() { session.banner.get() } else { run.banner(Move::Opened) };
+        let Banner { colour, headline, cause, .. } = run.banner(Move::Opened);
         let is_undamaged = colour != Colour::Red;
         Self {
             colour,
@@ -143,7 +140,6 @@ pub(crate) fn VerdictButtons() -> impl IntoView {
     let next_move = Chapters::from_context().next;
     let is_whole = move || session.progress.get().is_some() || session.run.read().stopped_at.is_none();
     view! {
-        <Offer is_in_banner=true />
         <Show when=move || next_move.get().is_none()><FixButton /></Show>
         <button id="open-document" type="button" class="chip" hidden=is_whole on:click=move |_| tabs.show(Tab::Editor)>"Open document"</button>
     }

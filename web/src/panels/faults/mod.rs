@@ -6,6 +6,5 @@ mod palette;
 mod selected;
 
 pub(super) use list::FaultList;
-pub(super) use offer::Offer;
 pub(crate) use palette::{FigurePalette, Palette};
-pub(crate) use selected::SelectedFault;
+pub(crate) use selected::{FaultAnswer, SelectedFault};

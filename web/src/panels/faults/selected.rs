@@ -1,4 +1,4 @@
-//! The numbers of the selected fault, and links to what else it could do or show.
+//! The numbers of the selected fault, what it did, and links to what else it could do or show.
 
 use document::model::{At, Fault};
 use document::text::drift;
@@ -10,10 +10,12 @@ use super::list::{fault_of, title_of};
 use super::offer::Offer;
 use crate::panels::field::ValueInput;
 use crate::state::fault_info::FaultInfo;
+use crate::state::playback::Playback;
 use crate::state::session::Session;
 use crate::state::tab::{OpenTab, Tab};
 use crate::timeline::TimelineContext;
 use crate::ui::format::normalize_duration;
+use crate::ui::unbroken::unbroken;
 
 /// The row below the timeline. Without a selected fault, it has a hint.
 #[component]
@@ -25,9 +27,23 @@ pub(crate) fn SelectedFault() -> impl IntoView {
     view! {
         <div id="selected">
             <Show when=move || is_selected.get() fallback=|| view! { <Hint /> }><Numbers id fault /></Show>
-            <p class="selected-links"><span id="skew-note" role="status"><Offer is_in_banner=false /></span><FailoverLink /></p>
+            <p class="selected-links"><FaultAnswer />" "<span id="skew-note" role="status"><Offer /></span><FailoverLink /></p>
         </div>
     }
+}
+
+/// Says what the selected fault did, once the run is at rest and its result is shown.
+#[component]
+pub(crate) fn FaultAnswer() -> impl IntoView {
+    let session = Session::from_context();
+    let is_playing = Playback::from_context().is_running;
+    let text = Memo::new(move |_| {
+        if session.hides_result() || is_playing.get() {
+            return None;
+        }
+        session.live_run.read().answer_about(&session.selected_fault.get()?).map(str::to_owned)
+    });
+    view! { <span id="fault-answer" role="status">{move || text.get().map(|text| unbroken(&text))}</span> }
 }
 
 #[component]

@@ -3,7 +3,7 @@
 
 mod stored;
 
-use scenario::{Headline, Tone};
+use scenario::{Move, Run, Tone};
 
 pub(crate) use stored::STORED_REVISIONS;
 
@@ -38,8 +38,9 @@ pub(crate) struct RevisionSummary {
 }
 
 impl RevisionSummary {
-    pub(crate) fn new(change: String, headline: &Headline) -> Self {
-        Self { change, sentence: headline.sentence.clone(), tone: headline.tone }
+    pub(crate) fn new(change: String, run: &Run) -> Self {
+        let banner = run.banner(Move::Opened);
+        Self { change, sentence: banner.headline, tone: banner.colour.tone() }
     }
 }
 

@@ -13,8 +13,8 @@ mod variants;
 use document::Problem;
 use kernel::{ProcessId, RecordId, SimTime};
 use leptos::prelude::*;
+use scenario::Run;
 use scenario::link::Comparison;
-use scenario::{Banner, Run};
 use timeline::View;
 
 use drag::Preview;
@@ -96,8 +96,6 @@ pub(crate) struct Session {
     pub(crate) live_run: Memo<Shared<Run>>,
     /// The run before the latest edit. `None` if the latest move was to open a document, or to add or select a fault.
     pub(crate) before_edit: RwSignal<Option<Shared<Run>>>,
-    /// The banner of `run`, with the answer to the latest move.
-    pub(crate) banner: Memo<Banner>,
     /// Progress of a long simulation in percent. Until its end, `run` is the previous run.
     pub(crate) progress: RwSignal<Option<u32>>,
     /// The record that was selected last, with its run and the playhead at that time.
@@ -132,11 +130,6 @@ impl Session {
     /// Returns true if the document has edits, and still the title of its built-in story.
     pub(crate) fn is_edited_story(self) -> bool {
         self.has_original_title() && !self.choice.read().story.is_empty() && self.is_edited()
-    }
-
-    /// Returns true if the original document has no fault with this id.
-    pub(crate) fn is_added_fault(self, id: &str) -> bool {
-        self.original.read().scenario.fault.iter().all(|fault| fault.id() != id)
     }
 
     pub(crate) fn has_original_title(self) -> bool {

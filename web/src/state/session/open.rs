@@ -5,7 +5,7 @@ use document::{Document, model::Scenario};
 use kernel::SimTime;
 use leptos::prelude::*;
 use scenario::link::{Comparison, Link};
-use scenario::{Move, Run, Tone};
+use scenario::{Run, Tone};
 use timeline::View;
 
 use super::simulate::simulate;
@@ -156,12 +156,6 @@ impl Session {
             let (past, future) = run.with(|run| (run.trace.past(of), run.trace.future(of)));
             Some(Shared::new(CausalReach { of, past, future }))
         });
-        let selected_fault = RwSignal::new(opened.fault);
-        let before_edit = RwSignal::new(None::<Shared<Run>>);
-        let banner = Memo::new(move |_| match before_edit.get() {
-            Some(before) => run.get().banner(Move::Edited(&before)),
-            None => run.get().banner(selected_fault.read().as_deref().map_or(Move::Opened, Move::Selected)),
-        });
         let choice = RwSignal::new(opened.choice);
         Self {
             choice,
@@ -186,10 +180,9 @@ impl Session {
             lesson_subject: RwSignal::new(None),
             openings: RwSignal::new(0),
             hidden_after: RwSignal::new(None),
-            selected_fault,
+            selected_fault: RwSignal::new(opened.fault),
             shows_playhead: RwSignal::new(false),
-            before_edit,
-            banner,
+            before_edit: RwSignal::new(None),
             run,
             preview,
             live_run,

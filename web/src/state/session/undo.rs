@@ -30,7 +30,7 @@ impl Session {
             || ORIGINAL.to_string(),
             |previous| self.document.with_untracked(|now| describe_changes(&previous, &now.document)),
         );
-        self.run.with_untracked(|run| RevisionSummary::new(change, &run.headline))
+        self.run.with_untracked(|run| RevisionSummary::new(change, run))
     }
 
     /// Changes the history and notifies its readers.
@@ -118,7 +118,7 @@ impl History {
 }
 
 fn summarize(checked: &ValidDocument, change: &str) -> RevisionSummary {
-    RevisionSummary::new(change.into(), &scenario::simulate(&checked.scenario).headline)
+    RevisionSummary::new(change.into(), &scenario::simulate(&checked.scenario))
 }
 
 /// Describes the changes between two documents: the first one, and the number of others.
