@@ -92,6 +92,14 @@ fn a_failover_that_delays_the_next_leader_is_a_step() {
 }
 
 #[test]
+fn a_holder_whose_write_is_rejected_has_not_stopped_before_it() {
+    let run = with_fault("advisory-connection", "kind = 'crash', on = 'B', at = '10.5s', for = '12.8s'");
+    let rejected = run.facts.writes.iter().position(|write| !write.accepted).unwrap();
+    let at_that_time = run.focus.steps.iter().filter(|step| tenths(step.at) == 170);
+    assert_eq!(at_that_time.map(|step| step.subject).collect::<Vec<_>>(), [StepSubject::Write(rejected)]);
+}
+
+#[test]
 fn the_picture_has_the_parts_and_an_edit_that_brings_them_moves_no_lane() {
     let run = restarted_lease();
     let frame = Frame::of(&run.focus);

@@ -127,7 +127,7 @@ fn events(run: &Run, clause: &str) -> Vec<(ProcessId, SimTime)> {
         " accepts ",
         " accepted",
         " writes",
-        "write took effect",
+        "took effect",
         "repeats",
         "raised the",
         "claimed",

@@ -113,7 +113,7 @@ pub(crate) enum Event<'a> {
         write: &'a Write,
         sending: Sending,
     },
-    Late,
+    Late(&'a Write),
     Unlocked,
     Rejected(&'a Write),
     Repeated {

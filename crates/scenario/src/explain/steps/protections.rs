@@ -74,6 +74,12 @@ impl<'a> Steps<'a> {
             }
             return;
         }
+        if let Some(write) =
+            facts.writes.iter().filter(is_own).find(|write| !write.accepted && write.at >= lost)
+        {
+            self.add_write(Rank::Outcome, Event::Rejected(write), write);
+            return;
+        }
         let Some(stop) = facts.stop_of(hold.belief, lost).map(|stop| &facts.incidents[stop]) else { return };
         // A write can be on its way, or wait in a paused store.
         let last_sent = facts.sent_writes.iter().rfind(|sent| sent.worker == worker && sent.at <= stop.at);

@@ -56,7 +56,7 @@ impl<'a> Steps<'a> {
         } else if write.duplicates > 0 {
             self.explainer.repetition(write)
         } else {
-            Event::Late
+            Event::Late(write)
         }
     }
 

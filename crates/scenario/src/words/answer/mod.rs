@@ -82,7 +82,8 @@ fn evidence(FaultTest { role, comparison, evidence, .. }: &FaultTest, name: &str
                 let reason = if *role == FaultRole::Causes { " for another reason" } else { "" };
                 format!(", the main result is the same{reason}.")
             });
-            format!("Without {name}{result}")
+            let is_further = comparison.result == ResultDifference::Outage;
+            format!("Without {name}{}{result}", if is_further { ", in addition" } else { "" })
         }
     }
 }

@@ -12,6 +12,7 @@ use super::Narrator;
 use crate::explain::account::Account;
 use crate::explain::candidates::{Candidate, Cause};
 use crate::explain::outcome::Outcome;
+use crate::explain::overlaps::first_concurrent_work;
 use crate::explain::steps::{Event, Fact, Step};
 use crate::explain::wait::{Reason, Stop, Wait};
 use crate::explain::{Attribution, Explainer};
@@ -186,7 +187,8 @@ impl<'a> Line<'a> {
                 [self.said(|event| matches!(event, Event::ReleaseFailed { .. })), self.said(is_subject)]
             }
             (Outcome::Uneventful, None) => {
-                let protection = self.protection().or_else(|| self.never_granted());
+                let protection =
+                    self.concurrent_work().or_else(|| self.protection()).or_else(|| self.never_granted());
                 match self.said(|event| matches!(event, Event::Renewed)).or_else(|| self.loss()) {
                     Some(lock) => [Some(lock), protection.or_else(|| self.handover())],
                     None => [self.handover(), protection],
@@ -194,11 +196,12 @@ impl<'a> Line<'a> {
             }
             (_, None) if finding == Finding::TokenRegression => {
                 let regression = regressions(self.run.facts, self.run.topology).next();
+                let is_forgotten = matches!(subject.ended(), Some((_, Ending::Forgotten)));
                 [
+                    if is_forgotten { self.loss() } else { None },
                     regression.map(|(higher, lower)| {
                         self.no_higher_token(higher.granted, lower, lower.token == higher.token)
                     }),
-                    None,
                 ]
             }
             (_, None) => [self.loss().or_else(|| self.cause(Candidate::is_fault)), self.handover()],
@@ -286,6 +289,12 @@ impl<'a> Line<'a> {
         if faults.iter().any(|block| causes.contains(block)) {
             faults.retain(|block| causes.contains(block));
         }
+        // A crash takes the place of the pause that it ends.
+        let is_down = |block: &&Block| {
+            run.kind(block).is_crash() && run.affects(block, holder) && block.overlaps(at, at)
+        };
+        let crash = run.blocks_of(influences).into_iter().find(is_down);
+        faults.extend(crash.filter(|crash| !faults.contains(crash)));
         faults
     }
 
@@ -362,10 +371,27 @@ impl<'a> Line<'a> {
         join_words(&nouns, "and")
     }
 
+    /// Says that the subject of a run without another finding has worked beside its successor.
+    fn concurrent_work(&self) -> Option<Phrase> {
+        let run = self.run;
+        let (first, second, _) = first_concurrent_work(run.activity)?;
+        let [former, next] = [first, second].map(|hold| run.activity.holds[hold].belief.worker);
+        let is_headline = run.assessment.unsettled.is_none() && run.subject.worker == Some(former);
+        is_headline
+            .then(|| Phrase::by(run.name(former), format!("had not stopped when {} began", run.name(next))))
+    }
+
     fn protection(&self) -> Option<Phrase> {
         self.steps.iter().find_map(|Step { fact, .. }| {
             let name = self.run.name(fact.process);
             Some(match fact.event {
+                Event::Rejected(write) => Phrase::by(
+                    self.run.name(write.store),
+                    format!("rejected {} next write", possessive(name)),
+                ),
+                Event::WroteInTime(write) if self.run.loss().is_some_and(|(lost, _)| write.at < lost) => {
+                    Phrase::by(name, "had written its data before that")
+                }
                 Event::WroteInTime(_) => Phrase::by(name, "still had the lock when it wrote"),
                 Event::WriteUndecided(store) => Phrase::by(
                     self.run.name(store),

@@ -7,6 +7,7 @@ use super::Narrator;
 use crate::explain::Explainer;
 use crate::explain::leaders::NewLeader;
 use crate::explain::steps::{Event, Fact};
+use crate::judge::assessment::NOTABLE_IDLE;
 use crate::judge::facts::{Candidates, Ending, Incident, IncidentKind, Lease, LeaseFate, LockDelay};
 use crate::judge::verdict::Awaited;
 use crate::words::phrases::{
@@ -156,8 +157,14 @@ impl Narrator<'_> {
             Event::ChecksNothing => by("accepts every write".to_owned()),
             Event::TokenUnseen(token) => by(format!("had not seen token {token} yet")),
             Event::Stale { write, sending } => self.stale(write, sending),
-            Event::Late => {
-                Phrase::of(name, format!("write took effect at {at}: late, but nobody had taken over"))
+            Event::Late(write) => {
+                let delay = write.at.since(write.sent);
+                let write = if delay > NOTABLE_IDLE {
+                    format!("write, sent {} earlier,", rounded_length(delay))
+                } else {
+                    "write".to_owned()
+                };
+                Phrase::of(name, format!("{write} took effect at {at}: late, but nobody had taken over"))
             }
             Event::Unlocked => by(format!("wrote at {at} without the lock, while another worker held it")),
             Event::Rejected(write) => {
