@@ -161,7 +161,9 @@ impl Target<'_> {
             Group::LockService if topology.shape.has_leader() && topology.only_server().is_none() => {
                 let mut terms = facts.leader_terms.iter().filter(|term| term.process == process);
                 let leads = terms.any(|term| overlaps(term.from, term.until));
-                (!leads).then_some(Circumstance::DoesNotLead(process))
+                // No server talks to a store, whether it leads or not.
+                let is_only_of_stores = affects(Group::Stores) && !affects(Group::Workers);
+                (!leads && !is_only_of_stores).then_some(Circumstance::DoesNotLead(process))
             }
             Group::Stores if !is_skew && topology.journal_of(process).is_none() => {
                 let mut writes = facts.writes.iter().filter(|write| write.store == process);

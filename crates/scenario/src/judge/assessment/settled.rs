@@ -206,7 +206,7 @@ impl Assessor<'_> {
     /// Returns true if a worker will do nothing more, or only polls for work that is done.
     fn is_over(&self, process: ProcessId, worker: &Worker) -> bool {
         let Activity { facts, topology, .. } = &self.activity;
-        let polls_in_vain = || {
+        let has_read_that_work_is_done = || {
             let Step::Take(step) = worker.program.as_ref()?.first()? else { return None };
             let store = topology.process(&step.take)?;
             let row = facts.rows.iter().rfind(|row| row.store == store)?;
@@ -217,7 +217,7 @@ impl Assessor<'_> {
                 || facts.sent_writes.iter().any(|write| write.worker == process);
             Some(row.state == RowState::Done && !has_begun && last.at > row.at)
         };
-        self.activity.is_final(process) || polls_in_vain() == Some(true)
+        self.activity.is_final(process) || has_read_that_work_is_done() == Some(true)
     }
 
     /// Returns false if the stores have decided as many different writes of the worker's current pass

@@ -86,7 +86,7 @@ impl<'a> Contrasts<'a> {
             What::GrantedUnnoticed => {
                 Phrase::by(name, format!("is granted {} without learning of it", self.lock()))
             }
-            What::LeaseSuperseded => Phrase::by(name, format!("is granted {} anew", self.lock())),
+            What::LeaseSuperseded => Phrase::by(name, format!("is granted {} again", self.lock())),
             What::HoldBegan => Phrase::by(name, format!("learns that it holds {}", self.lock())),
             What::HoldEnded(HoldEnd::Jeopardy) => Phrase::by(name, "suspends its work"),
             What::HoldEnded(HoldEnd::Crashed) => Phrase::by(name, "crashes"),

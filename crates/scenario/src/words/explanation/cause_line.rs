@@ -137,13 +137,14 @@ impl<'a> Line<'a> {
     /// Names the faults without which the run does not have its finding, unless the line has them.
     fn needed_faults(&self) -> Option<Phrase> {
         let mut needed = self.run.blocks_of(&self.attribution.needed);
-        needed.retain(|block| {
-            !self.faults.iter().any(|named| named == block || self.run.are_joined(named, block))
-        });
+        let is_named = |block: &&Block| {
+            self.faults.iter().any(|named| named == block || self.run.are_joined(named, block))
+        };
+        let too = if needed.iter().any(is_named) { ", too" } else { "" };
+        needed.retain(|block| !is_named(block));
         if needed.is_empty() || self.run.finding == Finding::Nothing {
             return None;
         }
-        let too = if self.faults.is_empty() { "" } else { ", too" };
         Some(Phrase::words(format!("this needed {}{too}", self.nouns(&needed, None))))
     }
 
@@ -306,7 +307,12 @@ impl<'a> Line<'a> {
         match by {
             // Only a fault of a server makes the service forget a grant.
             LostBy::Service(Ending::Forgotten) => {
-                faults.retain(|block| run.affects_group(block, Group::LockService))
+                faults.retain(|block| run.affects_group(block, Group::LockService));
+                // Beside an outage, a wrong clock has only changed the times.
+                let is_skew = |block: &&Block| run.topology.fault(block.fault).is_skew();
+                if !faults.iter().all(is_skew) {
+                    faults.retain(|block| !is_skew(block));
+                }
             }
             // A fault of another worker, or one that was over before the last renewal, did not prevent the next one.
             LostBy::Service(Ending::Expired)

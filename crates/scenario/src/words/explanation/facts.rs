@@ -1,7 +1,7 @@
 //! States the event of a step.
 
 use document::text::{join_words, possessive, rounded_length};
-use kernel::ProcessId;
+use kernel::{ProcessId, SimTime};
 
 use super::Narrator;
 use crate::explain::Explainer;
@@ -15,6 +15,7 @@ use crate::words::phrases::{
 };
 use crate::words::sentence::Phrase;
 use crate::words::terms::service_name;
+use crate::world::topology::Group;
 
 impl Narrator<'_> {
     pub(super) fn fact(self, fact: &Fact<'_>) -> Phrase {
@@ -55,6 +56,9 @@ impl Narrator<'_> {
                 let result = if still_waits { "was still waiting at the end" } else { "never got it" };
                 by(format!("asked for {} at {at}, and {result}", lock_name(scenario, lock)))
             }
+            Event::LeaseEnded(Ending::Disconnected) if self.restarts_server(fact.at) => Phrase::words(
+                format!("the server restarted at {at}, without {} connection", possessive(name)),
+            ),
             Event::LeaseEnded(ending) => self.ending(fact.process, ending).then(&format!(" at {at}")),
             Event::Replaced { by, was_valid } => {
                 let early = if was_valid {
@@ -227,6 +231,13 @@ impl Narrator<'_> {
             "acquired"
         };
         format!("{verb} {}", lock_name(self.run.scenario, &lease.lock))
+    }
+
+    /// Returns true if a server of the lock service comes back from a crash at an instant.
+    fn restarts_server(self, at: SimTime) -> bool {
+        let mut ending = self.run.facts.blocks.iter().filter(|block| block.until == Some(at));
+        ending
+            .any(|block| self.run.kind(block).is_crash() && self.run.affects_group(block, Group::LockService))
     }
 
     /// Says how the lease of a worker ended, without the time.

@@ -152,7 +152,14 @@ impl Assessor<'_> {
             .next()
             .filter(|_| self.verdict.token_regressions == 1)
         else {
-            return format!("{} tokens issued out of order", count(self.verdict.token_regressions));
+            let (facts, topology) = (self.activity.facts, self.activity.topology);
+            let is_repeated = |lease: &Lease| {
+                let mut earlier = facts.leases.iter().filter(|other| other.record < lease.record);
+                earlier.any(|other| other.lock == lease.lock && other.token == lease.token)
+            };
+            let are_repeated = regressions(facts, topology).all(|(_, lower)| is_repeated(lower));
+            let how = if are_repeated { "again" } else { "out of order" };
+            return format!("{} tokens issued {how}", count(self.verdict.token_regressions));
         };
         match (higher.token, lower.token) {
             (Some(higher), Some(lower)) if higher != lower => format!("token {lower} issued after {higher}"),
