@@ -1,28 +1,58 @@
 //! Failover: promotes a replica and demotes an outdated primary.
 
-use kernel::{Mono, Now, Span};
+use kernel::{Mono, Now};
 
 use super::RedisReplicated;
 use super::backlog::Backlog;
-use super::replication::{PING_EVERY, PeerStatus};
+use super::replication::{PING_EVERY, Peer, PeerStatus};
+use super::votes::VOTE;
 use crate::Note;
 use crate::service::ServiceOutput;
 
-/// Time that the Sentinels need to agree and to promote a replica.
-const VOTE: Span = Span::from_millis(300);
-
 impl RedisReplicated {
-    /// Returns how long the primary may be silent before this replica promotes itself. A Sentinel
-    /// counts `down_after` from the first ping that was not answered. Replicas further back in the list
-    /// wait longer, so that earlier ones go first.
-    pub(super) fn failover_timeout(&self) -> Span {
-        let behind = self.index(self.config.me).unwrap_or(0).saturating_sub(1) as u64;
-        PING_EVERY + self.config.down_after + VOTE + PING_EVERY.times(2 * behind)
+    /// Returns false for two servers, of which a replica could never have a majority.
+    fn needs_votes(&self) -> bool {
+        self.config.servers.len() > 2
     }
 
-    /// Returns when the primary was last heard from.
-    pub(super) fn last_heard_of_primary(&self) -> Mono {
-        self.peers.iter().filter_map(|other| other.last_heard).max().unwrap_or_default()
+    /// Returns the time from which this replica finds the primary silent. A Sentinel counts `down_after` from the first
+    /// ping that was not answered.
+    fn silent_from(&self) -> Mono {
+        let last_heard = self.peers.iter().filter_map(|other| other.last_heard).max().unwrap_or_default();
+        last_heard + (PING_EVERY + self.config.down_after)
+    }
+
+    pub(super) fn first_vote_due(&self) -> Option<Mono> {
+        (self.needs_votes() && !self.votes.has_own()).then(|| self.silent_from())
+    }
+
+    /// Returns the time at which this replica takes over. Replicas further back in the list wait longer, so that earlier
+    /// ones go first.
+    pub(super) fn promotion_due(&self) -> Option<Mono> {
+        let agreed = if self.needs_votes() {
+            self.votes.agreed_at(self.config.servers.len())?
+        } else {
+            self.silent_from() + VOTE
+        };
+        let behind = self.index(self.config.me).unwrap_or(0).saturating_sub(1) as u64;
+        Some(agreed + PING_EVERY.times(2 * behind))
+    }
+
+    pub(super) fn on_deadline_of_replica(&mut self, now: Now, out: &mut ServiceOutput) {
+        let is_due = |at: Mono| now.mono >= at;
+        self.votes.expire(now.mono);
+        if self.promotion_due().is_some_and(is_due) {
+            return self.promote(now, out);
+        }
+        let pings = is_due(self.next_ping);
+        if pings {
+            self.next_ping = now.mono + PING_EVERY;
+            self.send_to_peers(&Peer::Ack { epoch: self.epoch, offset: self.offset }, out);
+        }
+        if self.first_vote_due().is_some_and(is_due) || (pings && self.votes.has_own()) {
+            self.votes.add_own(now.mono);
+            self.send_vote(out);
+        }
     }
 
     /// Makes this server the primary, with the data that it has.

@@ -8,16 +8,16 @@
 //! write, but does not undo anything: if there are too few, the client deletes its key (Redisson's
 //! `NoSyncedSlavesException` ends in an unlock).
 //!
-//! Not modelled: Sentinels as separate processes, and partial resynchronisation. Instead of a
-//! Sentinel vote, the first replica that has not heard from its primary for
-//! `down-after-milliseconds` promotes itself; the result is the same unless other servers are
-//! partitioned too.
+//! Not modelled: Sentinels as separate processes, and partial resynchronisation. Instead, each replica
+//! votes when it has not heard from its primary for `down-after-milliseconds`, and the first one with the votes of a
+//! majority of the servers takes over. Of two servers, the replica takes over without a vote.
 //!
 //! Sources: `src/{replication,sentinel}.c` of Redis 7.
 
 mod backlog;
 mod failover;
 mod replication;
+mod votes;
 mod wait;
 
 use std::cmp::Reverse;
@@ -28,6 +28,7 @@ use kernel::{Mono, Now, ProcessId, Span, StartReason};
 use self::backlog::Backlog;
 use self::replication::{PING_EVERY, PeerStatus};
 pub use self::replication::{Peer, State};
+use self::votes::Votes;
 use self::wait::DeferredReply;
 use crate::claim::{Reply, Request};
 use crate::redis::Redis;
@@ -77,6 +78,7 @@ pub struct RedisReplicated {
     deferred: Vec<DeferredReply>,
     next_ping: Mono,
     backlog: Backlog,
+    votes: Votes,
     /// First and last time at which this primary has heard from a newer one.
     newer_primary_seen: Option<(Mono, Mono)>,
 }
@@ -96,6 +98,7 @@ impl RedisReplicated {
             deferred: Vec::new(),
             next_ping: Mono::default(),
             backlog: Backlog::default(),
+            votes: Votes::default(),
             newer_primary_seen: None,
         }
     }
@@ -135,6 +138,7 @@ impl Service for RedisReplicated {
             other.last_heard = Some(now.mono); // Restart the silence timers.
         }
         self.deferred.clear();
+        self.votes = Votes::default();
         self.newer_primary_seen = None;
         self.next_ping = now.mono + PING_EVERY;
         if self.is_primary {
@@ -170,21 +174,14 @@ impl Service for RedisReplicated {
                 self.deferred.iter().map(|deferred| deferred.until).min(),
             ]
         } else {
-            [Some(self.last_heard_of_primary() + self.failover_timeout()), None, None]
+            [self.first_vote_due(), self.promotion_due(), None]
         };
         own.into_iter().flatten().chain([self.next_ping]).min()
     }
 
     fn on_deadline(&mut self, now: Now, out: &mut ServiceOutput) {
         if !self.is_primary {
-            if now.mono >= self.last_heard_of_primary() + self.failover_timeout() {
-                return self.promote(now, out);
-            }
-            if now.mono >= self.next_ping {
-                self.next_ping = now.mono + PING_EVERY;
-                self.send_to_peers(&Peer::Ack { epoch: self.epoch, offset: self.offset }, out);
-            }
-            return;
+            return self.on_deadline_of_replica(now, out);
         }
         let before = out.replies.len();
         self.redis.on_deadline(now, out);
@@ -202,6 +199,7 @@ impl Service for RedisReplicated {
         }
         let Some(index) = self.index(from) else { return };
         match peer {
+            Peer::State(state) if state.is_vote() => self.votes.add(index, now.mono),
             Peer::State(state)
                 if self.is_primary && state.epoch > self.epoch && !self.should_demote(now.mono) => {}
             Peer::State(state) if (state.epoch, Reverse(index)) >= (self.epoch, Reverse(self.primary)) => {

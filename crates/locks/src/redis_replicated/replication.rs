@@ -3,9 +3,10 @@
 use std::cmp::Reverse;
 use std::rc::Rc;
 
-use kernel::{Mono, ProcessId, Span};
+use kernel::{Mono, ProcessId, Span, TraceText};
 
 use super::RedisReplicated;
+use super::votes::Votes;
 use crate::redis::Redis;
 use crate::service::ServiceOutput;
 use crate::{Note, kinds};
@@ -16,7 +17,7 @@ pub(super) const PING_EVERY: Span = Span::from_secs(1);
 /// Message between servers.
 #[derive(Clone, Debug, kernel::TraceText)]
 pub enum Peer {
-    /// Sent by a primary: its complete state.
+    /// Sent by a primary: its complete state. A replica sends one as its [vote](State::is_vote).
     State(Rc<State>),
     /// Sent by a replica: acknowledges the changes up to `offset`.
     Ack {
@@ -30,7 +31,7 @@ pub enum Peer {
 }
 
 /// State of a primary.
-#[derive(Clone, Debug, kernel::TraceText)]
+#[derive(Clone, Debug)]
 pub struct State {
     /// Number of the failover that promoted the primary.
     pub(super) epoch: u64,
@@ -39,9 +40,25 @@ pub struct State {
     /// Number of changes that the state contains.
     offset: u64,
     redis: Redis,
+    is_vote: bool,
+}
+
+impl TraceText for State {
+    fn write_text(&self, line: &mut String) {
+        if self.is_vote {
+            kernel::write_fields(line, &[&self.epoch, &"primary-silent"]);
+        } else {
+            kernel::write_fields(line, &[&self.epoch, &self.started_at, &self.offset, &self.redis]);
+        }
+    }
 }
 
 impl State {
+    /// Returns true if the sender is a replica that finds the primary silent. Nobody copies such a state.
+    pub fn is_vote(&self) -> bool {
+        self.is_vote
+    }
+
     /// Returns true if both states are of the same primary and contain the same changes.
     pub fn repeats(&self, other: &Self) -> bool {
         (self.epoch, self.started_at, self.offset) == (other.epoch, other.started_at, other.offset)
@@ -72,7 +89,12 @@ impl RedisReplicated {
     pub(super) fn state(&self) -> Rc<State> {
         let (epoch, started_at, offset, redis) =
             (self.epoch, self.started_at, self.offset, self.redis.clone());
-        Rc::new(State { epoch, started_at, offset, redis })
+        Rc::new(State { epoch, started_at, offset, redis, is_vote: false })
+    }
+
+    pub(super) fn send_vote(&self, out: &mut ServiceOutput) {
+        let vote = State { is_vote: true, ..Rc::unwrap_or_clone(self.state()) };
+        self.send_to_peers(&Peer::State(Rc::new(vote)), out);
     }
 
     /// Sends the complete state to all other servers, without the changes that the lag still holds back.
@@ -112,7 +134,8 @@ impl RedisReplicated {
         out: &mut ServiceOutput,
     ) {
         self.peers[index].last_heard = Some(now);
-        let State { epoch, started_at, offset, ref redis } = *state;
+        self.votes = Votes::default();
+        let State { epoch, started_at, offset, ref redis, .. } = *state;
         let version = (epoch, Reverse(index), started_at, offset);
         if version < self.version() {
             return; // The message was delayed; a newer state is already here.

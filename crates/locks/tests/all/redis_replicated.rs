@@ -407,3 +407,30 @@ fn two_hold_when_a_failover_forgets_the_first() {
     let [(at, 15)] = run.holds(second)[..] else { panic!("{:?}", run.holds(second)) };
     assert!((6_000..9_000).contains(&at), "{at}: the first worker's stop time is 9.5 s");
 }
+
+fn primaries(run: &Run) -> Vec<ProcessId> {
+    MEMBERS.into_iter().filter(|server| redis(run, *server).is_primary()).collect()
+}
+
+#[test]
+fn a_replica_does_not_take_over_after_a_fault_of_its_own() {
+    for faults in [vec![pause(N2)], vec![pause(N3)], vec![pause(N2), pause(N3)], vec![isolate(&[N2])]] {
+        let mut harness = STORY.harness();
+        for fault in faults {
+            harness.fault(1_500, Some(20_000), fault);
+        }
+        assert_eq!(primaries(&harness.run(30_000)), [N1]);
+    }
+}
+
+#[test]
+fn a_takeover_waits_for_a_majority() {
+    let mut harness = STORY.harness();
+    harness.fault(1_500, None, isolate(&[N1]));
+    harness.fault(1_500, Some(20_000), isolate(&[N3]));
+    let mut run = harness.begin();
+    run.until(19_000);
+    assert_eq!(primaries(&run), [N1]);
+    run.until(30_000);
+    assert_eq!(primaries(&run), [N1, N2]);
+}

@@ -50,7 +50,7 @@ pub(super) fn is_heartbeat(run: &Run, record: &Record<SimTypes>) -> bool {
     let RecordKind::Sent { msg, to, .. } = &record.what else { return false };
     match (msg, redis_message(record)) {
         // A Redis primary sends its state at intervals, also if nothing has changed.
-        (_, Some(redis_replicated::Peer::State(state))) => {
+        (_, Some(redis_replicated::Peer::State(state))) if !state.is_vote() => {
             let earlier =
                 std::iter::successors(run.trace.get(record.previous), |last| run.trace.get(last.previous));
             let mut states =
@@ -162,6 +162,9 @@ fn of_lock(run: &Run, record: &Record<SimTypes>, msg: &locks::Msg) -> Phrase {
             MemberMsg::ForwardReply { client, msg } => back(*client, &of_lock(run, record, msg).name),
         },
         locks::Msg::Peer(_) => match (redis_message(record), is_heartbeat(run, record)) {
+            (Some(redis_replicated::Peer::State(state)), _) if state.is_vote() => {
+                Phrase::new("primary silent", format!("{from} tells"), " that the primary is silent")
+            }
             (Some(redis_replicated::Peer::State(_)), false) => {
                 Phrase::new("replicate", format!("{from} replicates its data to"), "")
             }

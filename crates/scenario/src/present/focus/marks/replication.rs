@@ -44,7 +44,7 @@ fn confirmed(record: &Record<SimTypes>, leader: ProcessId) -> Option<u64> {
 
 fn sends_state(record: &Record<SimTypes>) -> bool {
     let RecordKind::Sent { msg: Msg::Lock(locks::Msg::Peer(peer)), .. } = &record.what else { return false };
-    matches!(**peer, Peer::Redis(redis_replicated::Peer::State(_)))
+    matches!(&**peer, Peer::Redis(redis_replicated::Peer::State(state)) if !state.is_vote())
 }
 
 impl<'a> Marks<'a> {
