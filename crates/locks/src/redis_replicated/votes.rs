@@ -7,7 +7,7 @@ use super::replication::PING_EVERY;
 /// Time that the Sentinels need to agree and to promote a replica.
 pub(super) const VOTE: Span = Span::from_millis(300);
 /// A replica repeats its vote with every ping. The vote counts until this many are missing.
-const PINGS_VALID: u64 = 2;
+const PINGS_VALID: u64 = 5;
 
 /// The votes that a replica has seen since it last heard from a primary.
 #[derive(Clone, Debug, Default)]

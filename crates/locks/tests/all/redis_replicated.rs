@@ -233,7 +233,8 @@ fn a_failover_within_the_lag_forgets_the_lock_and_its_number() {
 fn the_next_in_the_list_waits_for_those_before_it() {
     let mut harness = STORY.harness();
     harness.fault(1_500, None, crash(N1));
-    harness.fault(1_500, None, crash(N2));
+    // After its vote, and before its promotion.
+    harness.fault(7_100, None, crash(N2));
     let mut run = harness.begin();
     run.until(9_200);
     assert!(!redis(&run, N3).is_primary());
@@ -350,7 +351,8 @@ fn a_state_that_was_overtaken_is_no_news() {
 fn of_two_that_were_promoted_apart_the_first_in_the_list_stays() {
     let mut harness = STORY.harness();
     harness.fault(1_500, None, crash(N1));
-    harness.fault(1_500, Some(12_000), partition(&[N2], &[N3]));
+    // Both have voted by then.
+    harness.fault(7_100, Some(12_000), partition(&[N2], &[N3]));
     let mut run = harness.begin();
     run.until(11_000);
     assert_eq!([N2, N3].map(|server| redis(&run, server).is_primary()), [true, true]);

@@ -300,7 +300,7 @@ fn a_remedy_that_no_run_defeats_still_names_a_store_that_checks_nothing() {
 
 #[test]
 fn a_repeated_write_does_not_hide_that_a_failover_repeats_a_token() {
-    let lock = r#"{ kind = "redis-replicated", nodes = ["n1", "n2", "n3"], ttl = "30s", wait = 1, down_after = "3s", persistence = "always", token = "counter" }"#;
+    let lock = r#"{ kind = "redis-replicated", nodes = ["n1", "n2", "n3"], ttl = "30s", lag = "1s", down_after = "3s", persistence = "always", token = "counter" }"#;
     let fixes = examined(&ledger(&[("lock", lock), ("fault", PAUSE), ("fault.f.for", "40s")]));
     let adds_only_fence = |fix: &&Fix| {
         fix.changes.iter().any(|change| change.value.contains("fenced-row")) && fix.remedies.len() == 1
