@@ -107,7 +107,9 @@ pub(super) fn assign(trials: &mut Trials<'_>, candidates: &[Candidate], attribut
                 longer_without,
                 comparison,
             };
-            is_step = runs.is_step() || explains_expiry || explains_takeover;
+            let fails_health_check =
+                is_behind_loss && matches!(explainer.subject.ended(), Some((_, Ending::HostFailed)));
+            is_step = runs.is_step() || explains_expiry || explains_takeover || fails_health_check;
             attribution.faults.push(runs.test());
         }
         // Only a fault makes a service forget a grant. So that fault is a step, even if the damage does not need it.

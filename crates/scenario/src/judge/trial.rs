@@ -155,6 +155,12 @@ impl Trial {
         (judged, facts_of(&self.trace, &self.topology, &self.scenario.lock))
     }
 
+    /// Gives the scenario a longer duration, up to which the trial can then run.
+    pub fn lengthen(&mut self, duration: Span) {
+        self.horizon = self.horizon.max(SimTime::ZERO + duration);
+        Rc::make_mut(&mut self.scenario).duration.0 = self.horizon.since(SimTime::ZERO);
+    }
+
     /// Returns the facts of the run so far; `None` if the budget is spent.
     pub(crate) fn result(&self) -> Option<Rerun> {
         if self.is_spent() {

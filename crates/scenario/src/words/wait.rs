@@ -30,8 +30,13 @@ impl WaitWords<'_> {
         }
         let mut reasons = totals(parts.iter().map(|part| (part.length(), part.reason)));
         loop {
-            let (shortest, (length, _)) =
-                reasons.iter().enumerate().min_by_key(|(_, (length, _))| *length)?;
+            // A restarted or extended lease is a reason only together with the absence of its holder.
+            let needs_first = matches!(reasons[..], [(_, first @ Reason::Held(..)), (_, second), ..] if self.sequel(first, second).is_some());
+            let (shortest, (length, _)) = reasons
+                .iter()
+                .enumerate()
+                .skip(usize::from(needs_first))
+                .min_by_key(|(_, (length, _))| *length)?;
             if reasons.len() == 1 || *length >= self.minor() {
                 let sentence = self.enumeration(&reasons)?;
                 if reasons.len() == 1 || sentence.to_string().len() <= SENTENCE_MAX {
@@ -114,15 +119,18 @@ impl WaitWords<'_> {
                 rounded_length(length)
             )),
             Reason::IdleLeader(Some(worker), stop) => {
-                let state = stop
-                    .map_or_else(|| "did not take over".to_owned(), |stop| format!("was {}", stopped(stop)));
-                by(worker, &format!("{state}, and no other worker could lead while its server did"))
+                let state =
+                    stop.map_or_else(|| "did not work".to_owned(), |stop| format!("was {}", stopped(stop)));
+                by(worker, &format!("{state}, and only the worker on the leading server may work"))
             }
             Reason::IdleLeader(None, _) => Phrase::words("a server without a worker led"),
             Reason::Unconfirmed => {
                 Phrase::words("attempts took the lock, got no confirmation in time, and released it")
             }
             Reason::NoLeader => by_service(&run.scenario.lock, &format!("had no {role}")),
+            Reason::NoMajority if run.activity.topology.shape.has_leader() => {
+                by_service(&run.scenario.lock, &format!("lacked a {role} with a majority of its servers"))
+            }
             Reason::NoMajority => by_service(&run.scenario.lock, "lacked a majority of its servers"),
             Reason::ServerStopped(server, stop) if is_queue(run.scenario) => {
                 by(server, &format!("was {}", stopped(stop)))
@@ -137,7 +145,7 @@ impl WaitWords<'_> {
             Reason::WaiterStopped(process, stop) => {
                 by(process, &format!("was {} while it waited for {lock}", stopped(stop)))
             }
-            Reason::CutOff(worker) => by(worker, &format!("was cut off from {service}")),
+            Reason::CutOff(worker) => by(worker, &format!("could not reach {service}")),
             Reason::AnswersTooSlow(worker, timeout) => Phrase::words(format!(
                 "each answer from {service} took longer than {} timeout of {}",
                 owner(worker),
@@ -149,7 +157,7 @@ impl WaitWords<'_> {
             Reason::AwaitsJob { worker, store } => {
                 by(worker, &format!("waited for the job in {} to be queued", run.name(store)))
             }
-            Reason::NoWaiter => Phrase::words(format!("no worker asked for {lock}")),
+            Reason::NoWaiter => Phrase::words(format!("no worker was waiting for {lock}")),
             Reason::Overdue(worker) => {
                 Phrase::of(run.name(worker), format!("{lease} had run out, but {service} had not removed it"))
             }
@@ -197,14 +205,16 @@ impl WaitWords<'_> {
             Reason::RowLocked(worker) => (by(worker, "has the row lock"), "row lock"),
             Reason::LockDelay(_) => ("lock-delay".to_owned(), "delay"),
             Reason::LockDelayRestarted(leader) => (by(leader, "has restarted the lock-delay"), "restarted"),
-            Reason::IdleLeader(..) => ("the leader's worker is absent".to_owned(), "idle leader"),
+            Reason::IdleLeader(..) => ("only the leader's worker may work".to_owned(), "idle leader"),
             Reason::NoLeader => (format!("no {}", leader_role(run.activity.topology)), "failover"),
             Reason::NoMajority => ("no majority of servers".to_owned(), "no majority"),
             Reason::ServerStopped(process, stop) | Reason::WaiterStopped(process, stop) => {
                 (by(process, &format!("is {}", stopped(stop))), stopped(stop))
             }
             Reason::DiskStalled(server) => (of(server, "disk stalls"), "disk"),
-            Reason::CutOff(worker) => (by(worker, "is cut off"), "cut off"),
+            Reason::CutOff(worker) => {
+                (by(worker, &format!("cannot reach {}", service_name(&run.scenario.lock))), "cut off")
+            }
             Reason::AnswersTooSlow(worker, _) => (of(worker, "requests time out"), "timeouts"),
             Reason::Restarts(worker) => (by(worker, "restarts"), "restart"),
             Reason::AwaitsJob { worker, .. } => (by(worker, "waits for the job"), "no job"),

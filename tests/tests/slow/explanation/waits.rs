@@ -171,7 +171,7 @@ impl Moment<'_> {
             });
         }
         check("a majority of", &|_| topology.shape != Shape::SingleRecord && self.grants_nothing());
-        for form in ["while its server did", "without a worker led"] {
+        for form in ["on the leading server may work", "without a worker led"] {
             check(form, &|_| {
                 topology.tokens_are_terms
                     && facts.leader_terms.iter().any(|term| self.is_in(term.from, term.until))
@@ -183,7 +183,7 @@ impl Moment<'_> {
                 |kind| matches!(kind, FaultKind::ClockDrift | FaultKind::ClockJump | FaultKind::Suspend);
             !facts.wrong_clocks.is_empty() || topology.faults.iter().any(|fault| is_clock(fault.kind))
         });
-        check(" {} was cut off", &|who| {
+        check(" {} could not reach", &|who| {
             self.asks(who) && self.has_fault(self.client(who), |kind| kind == FaultKind::Partition)
         });
         check("longer than {}'", &|who| {
@@ -195,7 +195,7 @@ impl Moment<'_> {
         check(" {} waited for …to be queued", &|who| {
             !self.asks(who) && self.had(who, |what| matches!(what, IncidentKind::Read { .. }))
         });
-        check("No worker asked", &|_| {
+        check("No worker was waiting", &|_| {
             let is_out = |who| !self.asks(who) || self.has_fault(who, FaultKind::is_crash);
             scenario.locks().len() > 1 || topology.group(Group::Workers).all(|worker| is_out(worker.process))
         });

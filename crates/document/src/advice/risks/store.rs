@@ -69,7 +69,7 @@ pub(super) fn risks(store: &Store) -> Vec<Risk<Store>> {
     if store.kind == StoreKind::Kafka && store.verify_transactions != Some(true) {
         all.push_mut(Risk::new("verify_transactions", |store| store.verify_transactions = Some(true)))
             .remedy(Remedy::VerifyTransactions, "true")
-            .cause(Sign::StaleAccepted, "does not verify transactions")
+            .cause(Sign::StaleAccepted, "does not verify the epoch of a transaction with its coordinator")
             .warning(Rule::UnverifiedTransactions, &format!(
                 "{name} accepts a request that arrives after its transaction was aborted, and adds it to the next one. Kafka rejects it by default since version 3.6."
             ));

@@ -17,7 +17,7 @@ use crate::explain::steps::{Event, Fact, Step};
 use crate::explain::wait::{Reason, Stop, Wait};
 use crate::explain::{Attribution, Explainer};
 use crate::judge::assessment::{Finding, has_only_leaders};
-use crate::judge::facts::{Block, Ending, FaultTarget, Lease, Loss};
+use crate::judge::facts::{Block, Ending, FaultTarget, Lease, Loss, hit_by};
 use crate::judge::verdict::{LostBy, regressions};
 use crate::words::phrases::{fault_name, fault_target, key_noun, lock_name};
 use crate::words::sentence::Phrase;
@@ -92,6 +92,9 @@ impl<'a> Line<'a> {
 
     /// Returns the clauses of a run whose headline is not about a wait.
     fn events(&mut self) -> Vec<Phrase> {
+        if let Some(retry) = self.retries() {
+            return [retry].into_iter().chain(self.needed_faults()).collect();
+        }
         let is_clock = |cause: &Candidate| matches!(cause.what, Cause::Offset { .. } | Cause::Drift { .. });
         let mut parts: Vec<Phrase> = self.cause(is_clock).into_iter().collect();
         let of_leader =
@@ -103,7 +106,7 @@ impl<'a> Line<'a> {
         if parts.is_empty() {
             parts.extend(self.cause(|_| true));
         }
-        Phrase::list(&parts).into_iter().chain(self.retries().or_else(|| self.needed_faults())).collect()
+        Phrase::list(&parts).into_iter().chain(self.needed_faults()).collect()
     }
 
     fn missing_lock(&self) -> Option<Phrase> {
@@ -140,12 +143,17 @@ impl<'a> Line<'a> {
         let is_named = |block: &&Block| {
             self.faults.iter().any(|named| named == block || self.run.are_joined(named, block))
         };
-        let too = if needed.iter().any(is_named) { ", too" } else { "" };
+        let has_named_one = needed.iter().any(is_named);
         needed.retain(|block| !is_named(block));
         if needed.is_empty() || self.run.finding == Finding::Nothing {
             return None;
         }
-        Some(Phrase::words(format!("this needed {}{too}", self.nouns(&needed, None))))
+        let nouns = self.nouns(&needed, None);
+        Some(Phrase::words(if has_named_one {
+            format!("this needed {nouns}, too")
+        } else {
+            format!("the result came from {nouns}")
+        }))
     }
 
     /// Returns what happened to the lock, and what followed from that.
@@ -178,6 +186,7 @@ impl<'a> Line<'a> {
                     None => [loss, Some(self.decision(write))],
                 }
             }
+            (_, Some(_)) if let Some(repeated) = self.partial_item() => [None, Some(repeated)],
             (_, Some(_)) => {
                 let is_subject = |event: &Event<'_>| {
                     matches!(
@@ -217,7 +226,14 @@ impl<'a> Line<'a> {
             && let Some(setting) =
                 self.cause(|cause| cause.group().is_some_and(|group| group != Group::Stores))
         {
-            return Some(setting);
+            let described = self.causes.last().map(|index| &self.attribution.causes[*index]);
+            let is_of_service = described.is_some_and(|cause| cause.group() == Some(Group::LockService));
+            return Some(match (run.subject.hold, run.subject.lease) {
+                (Some(hold), None) if run.has_lock() && is_of_service => {
+                    setting.then(&format!(", so {} worked without a grant", run.name(hold.belief.worker)))
+                }
+                _ => setting,
+            });
         }
         let worker = run.subject.worker?;
         let name = run.name(worker);
@@ -314,7 +330,7 @@ impl<'a> Line<'a> {
                     faults.retain(|block| !is_skew(block));
                 }
             }
-            // A fault of another worker, or one that was over before the last renewal, did not prevent the next one.
+            // A fault of another worker or a store, or one that was over before the last renewal, did not prevent the next one.
             LostBy::Service(Ending::Expired)
             | LostBy::Holder(Loss::StopTime | Loss::Expired | Loss::RenewalFailed) => {
                 faults.retain(|block| {
@@ -324,9 +340,14 @@ impl<'a> Line<'a> {
                         && run.affects_group(block, Group::Workers)
                         && !run.affects_group(block, Group::LockService)
                         && run.subject.worker.is_some_and(|holder| !run.affects(block, holder));
-                    !is_of_rival && (has_lasting_effect || block.overlaps(run.subject.renewed(), at))
+                    let is_of_store = hit_by(block, run.topology).all(|member| member.group == Group::Stores);
+                    !is_of_rival
+                        && !is_of_store
+                        && (has_lasting_effect || block.overlaps(run.subject.renewed(), at))
                 })
             }
+            // The host of a paused process still answers.
+            LostBy::Service(Ending::HostFailed) => faults.retain(|block| run.kind(block) != FaultKind::Pause),
             LostBy::Service(_) | LostBy::Holder(_) | LostBy::SecondGrant(_) => {}
         }
         faults

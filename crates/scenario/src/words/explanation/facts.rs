@@ -226,7 +226,7 @@ impl Narrator<'_> {
         let verb = if is_queue(self.run.scenario) {
             "received"
         } else if !lease.is_known_to_holder() {
-            "was granted"
+            "never learned that it was granted"
         } else {
             "acquired"
         };

@@ -3,10 +3,12 @@
 mod assumed;
 mod availability;
 mod data;
+mod label;
 mod summary;
 mod workloads;
 
 pub(crate) use self::assumed::assumed_text;
+pub(crate) use self::label::label;
 use super::events::Headline;
 use crate::explain::wait::Wait;
 use crate::judge::assessment::{Assessment, Assessor, Finding, Findings, Rating};

@@ -111,7 +111,9 @@ impl Assessor<'_> {
 
     fn corruption(&self, write: &Write) -> String {
         let (name, store) = (self.name(write.worker), self.name(write.store));
-        if let Some(lost) = self.activity.facts.overwritten_by(write) {
+        if let Some(lost) = self.activity.facts.overwritten_by(write)
+            && !self.activity.topology.only_appends(write.store)
+        {
             return format!(
                 "{name} overwrote {} data with a stale write",
                 possessive(self.name(lost.worker))

@@ -49,6 +49,24 @@ impl PlannedFault {
     }
 }
 
+/// Returns the words for a fault. A process on a server's host cannot be cut off from that server, only together with it.
+fn details(fault: &model::Fault, scenario: &Scenario, topology: &Topology) -> FaultDetails {
+    let details = FaultDetails::with_lock(fault, &scenario.lock);
+    if let model::Fault::Partition(cut) = fault
+        && cut.both_ways
+        && fault.messages().is_none()
+        && let Some(guest) = topology.process(&details.from)
+        && let Some(server) =
+            topology.group(super::Group::LockService).find(|server| server.host == topology.host_of(guest))
+        && server.process != guest
+    {
+        let from = format!("{} with {}", server.name, details.from);
+        let to = if cut.to.iter().eq(["lock"]) { "the other servers" } else { &details.to }.to_owned();
+        return FaultDetails { links: format!("between {from} and {to}"), from, to, ..details };
+    }
+    details
+}
+
 /// Adds the enabled faults to the plan, and returns them.
 pub(super) fn plan_faults(
     scenario: &Scenario,
@@ -70,7 +88,7 @@ pub(super) fn plan_faults(
             },
             after: anchor_text(fault.at()),
             span,
-            details: FaultDetails::with_lock(fault, &scenario.lock),
+            details: details(fault, scenario, topology),
         });
         let messages = fault.messages().map(model::MessageKind::name);
         plan.fault(Fault::<SimTypes> { at, span, kind: action, messages });

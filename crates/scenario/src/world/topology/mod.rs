@@ -121,6 +121,12 @@ impl Topology {
     pub fn kind_of(&self, store: ProcessId) -> Option<&::stores::Kind> {
         self.stores.iter().find(|(of, _)| *of == store).map(|(_, kind)| kind)
     }
+
+    /// Returns true if a write to a store cannot replace an earlier one.
+    pub fn only_appends(&self, store: ProcessId) -> bool {
+        use ::stores::Kind;
+        matches!(self.kind_of(store), Some(Kind::IdGenerator(_) | Kind::Kafka(_) | Kind::Stream(_)))
+    }
     /// Returns true if a store accepts every write.
     pub fn checks_nothing(&self, store: ProcessId) -> bool {
         match self.kind_of(store) {

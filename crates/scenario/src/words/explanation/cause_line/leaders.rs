@@ -16,7 +16,7 @@ use crate::words::phrases::leader_role;
 use crate::words::sentence::Phrase;
 
 impl Line<'_> {
-    /// Describes a loss to a new leader that lacked the lock, or of which the old one did not know.
+    /// Describes a loss to a new leader that lacked the lock or its renewals, or of which the old one did not know.
     pub(super) fn loss_by_leader(&self, at: SimTime, by: LostBy<'_>, faults: &[&Block]) -> Option<Phrase> {
         let (run, leader) = (self.run, new_leader_in(self.steps)?);
         let name = run.name(leader.term.process);
@@ -27,6 +27,14 @@ impl Line<'_> {
             others.retain(|block| run.kind(block) != FaultKind::Failover);
             let text = format!("became {} with no copy of {holder} lock", leader_role(run.topology));
             return Some(Phrase::by(name, text).then(&self.during(&others, at, Some(name))));
+        }
+        if matches!(by, LostBy::Service(Ending::Expired))
+            && let Some(lease) = run.subject.lease
+            && lease.expiring_server() == Some(leader.term.process)
+            && lease.deadlines.last().is_some_and(|last| Some(last.server) == leader.deposed)
+        {
+            let text = format!("renewals did not reach the new {}", leader_role(run.topology));
+            return Some(Phrase::of(run.name(lease.worker), text).then(&self.during(faults, at, None)));
         }
         let (node, _) = run.own_node()?;
         let is_replaced = matches!(by, LostBy::Service(Ending::Replaced) | LostBy::SecondGrant(_));

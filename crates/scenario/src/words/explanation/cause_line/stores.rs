@@ -12,7 +12,7 @@ use crate::words::sentence::Phrase;
 use crate::words::terms::Check;
 
 impl Line<'_> {
-    /// Names the retries if they account for most duplicates, although a stale write is the subject.
+    /// Describes the first retry if retries account for most duplicates, although a stale write is the subject.
     pub(super) fn retries(&self) -> Option<Phrase> {
         let run = self.run;
         let subject = run.subject.write?;
@@ -21,16 +21,20 @@ impl Line<'_> {
         }
         let repeated =
             run.facts.writes.iter().filter(|write| write.store == subject.store && write.duplicates > 0);
-        let retries = repeated.filter(|write| run.facts.follows_timeout(write));
-        let duplicates: u64 = retries.map(|write| write.duplicates).sum();
+        let mut retries = repeated.filter(|write| run.facts.follows_timeout(write));
+        let duplicates: u64 = retries.clone().map(|write| write.duplicates).sum();
         if 2 * duplicates <= run.assessor.verdict.duplicates {
             return None;
         }
-        Some(Phrase::words("most repeats were retries of an unanswered write"))
+        let second = retries.next()?;
+        let request = |write: &Write| (write.worker, write.store, write.kind, write.part);
+        let mut earlier = run.facts.writes_before(second).iter();
+        let first = earlier.rfind(|first| first.accepted && request(first) == request(second))?;
+        Some(self.narrator.repetition(Some(first), second))
     }
 
     /// Says that an item was repeated because it is written in parts, if the first repeated part was in time both times.
-    fn partial_item(&self) -> Option<Phrase> {
+    pub(super) fn partial_item(&self) -> Option<Phrase> {
         let run = self.run;
         let second = run.facts.writes.iter().find(|write| write.accepted && write.duplicates > 0)?;
         let first = Subject::of_write(run.activity, second).original?;

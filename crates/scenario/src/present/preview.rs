@@ -1,0 +1,45 @@
+//! The colour and the headline of a banner, at the cost of a [`Trial`].
+
+use kernel::SimTime;
+
+use crate::judge::assessment::{Colour, Rating};
+use crate::judge::facts::FaultTarget;
+use crate::judge::trial::Trial;
+use crate::words::verdict::{Summary, label};
+
+/// The result that the [`Banner`](crate::Banner) of a scenario would show.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Preview {
+    pub colour: Colour,
+    pub headline: String,
+    /// The result in a few words, such as "charged twice".
+    pub label: String,
+    /// True if the run ends before its result, and a longer one may have that.
+    pub ends_early: bool,
+    /// True if a store has applied an effect more than once.
+    pub has_duplicates: bool,
+    /// Ids of the faults that have found no target.
+    pub missed_faults: Vec<String>,
+}
+
+impl Trial {
+    /// Runs to the scenario's duration. Returns `None` if the budget is spent before.
+    pub fn preview(&mut self) -> Option<Preview> {
+        self.run_until(SimTime::NEVER);
+        let run = self.result()?;
+        let assessor = run.assessor();
+        let assessment = assessor.assessment();
+        let findings = assessor.findings(assessment);
+        let rating = Rating::of(&assessor, assessment, &findings);
+        let missed = run.facts.blocks.iter().filter(|block| block.target == FaultTarget::NotFound);
+        Some(Preview {
+            colour: rating.colour(),
+            headline: Summary::with(&assessor, assessment, &findings, rating).headline().to_owned(),
+            label: label(&assessor, rating, findings.first()),
+            ends_early: !assessment.is_unsafe && assessment.unsettled.is_some_and(|why| !why.is_lasting()),
+            has_duplicates: assessor.verdict.duplicates > 0,
+            missed_faults: missed.map(|block| run.topology.fault(block.fault).id.to_string()).collect(),
+        })
+    }
+}
