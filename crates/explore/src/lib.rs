@@ -35,9 +35,10 @@ pub use kit::outcome::{Failure, Outcome};
 pub use kit::search::{STEPS_MAX, Search};
 pub use kit::strip::{Interval, Strip, StripSearch};
 pub use kit::vary::Vary;
+pub use questions::bands::{BandSearch, starts_after_checks};
 pub use questions::common_faults::{
-    CommonFault, FaultOffer, IdleSkew, Placement, SkewOffer, add_common_fault, fault_offer, idle_skew,
-    pause_at_line,
+    CommonFault, Dropped, FaultDrop, FaultOffer, IdleSkew, PickedFault, Placement, SkewOffer,
+    add_common_fault, fault_offer, idle_skew, pause_at_line,
 };
 pub use questions::conclusion::{LongerRun, brief_outlook, conclude, examined, final_headline, with_safety};
 pub use questions::counterexample::{
@@ -53,7 +54,8 @@ pub use questions::longest_safe::{ExaminedLength, HarmfulFault, LongestSafe, Lon
 pub use questions::odds::{Odds, OddsSearch};
 pub use questions::other_faults::{BreakingRun, OtherFaultSearch};
 pub use questions::playground::{
-    Attempt, AttemptOutcome, PLAYGROUND, PlaygroundGoal, RepairCard, RepairSearch, UnneededCardSearch,
+    AttackRows, Attempt, AttemptOutcome, PLAYGROUND, PlaygroundGoal, RepairCard, RepairSearch,
+    UnneededCardSearch,
 };
 pub use questions::promise::check_expectations;
 pub use questions::safety::{Safety, SafetySearch};
@@ -65,6 +67,7 @@ pub use questions::tolerances::{
 pub use questions::tune::{
     Goals, Proposal, Setting, Settings, Snippet, TradeOff, TradeOffSearch, TuneSearch, Tuning, settings_for,
 };
+pub use wording::bands::describe_band;
 pub use wording::remedy_lines::RemedyLines;
 pub use wording::report;
 

@@ -153,6 +153,7 @@ pub(super) fn laws(context: &Context<'_>) -> Result<()> {
         "any_world_is_sane",
         "values_in_proven_intervals",
         "repair_cards::",
+        "bands::",
     ];
     // The laws of `import` are among its quick tests.
     let tests = integration_tests(context, &[&SLOW[..], &["--test=all"]].concat());

@@ -1,5 +1,6 @@
 //! One module for each question. Its answer consists of values and [claims](crate::Claim).
 
+pub(crate) mod bands;
 pub(crate) mod common_faults;
 pub(crate) mod conclusion;
 pub(crate) mod counterexample;

@@ -1,6 +1,7 @@
 //! Answers as sentences and as JSON. Nothing here runs a simulation, and no code reads a sentence.
 
 pub(crate) mod assumed;
+pub(crate) mod bands;
 pub(crate) mod claims;
 mod counterexample;
 pub(crate) mod faults;

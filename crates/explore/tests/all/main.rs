@@ -4,6 +4,7 @@
 #[path = "../common/mod.rs"]
 mod common;
 
+mod bands;
 mod common_faults;
 mod idle_skews;
 mod incidents;

@@ -1,6 +1,7 @@
 //! The searches against known answers, plain runs and each other.
 
 mod agreement;
+mod bands;
 mod designs;
 mod lock_table;
 mod odds;

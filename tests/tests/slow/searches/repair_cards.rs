@@ -4,7 +4,7 @@ use document::model::FaultKind;
 use document::{Document, Dur};
 use explore::RepairCard::{Check, Etcd, Fence, IdempotencyKey, LongerLease, RaiseFirst, Renewals};
 use explore::{
-    Attempt, AttemptOutcome, CommonFault, Placement, PlaygroundGoal, RepairCard, RepairSearch,
+    AttackRows, Attempt, AttemptOutcome, CommonFault, Placement, PlaygroundGoal, RepairCard, RepairSearch,
     UnneededCardSearch, add_common_fault,
 };
 use kernel::{SimTime, Span};
@@ -40,6 +40,22 @@ fn combinations(goal: PlaygroundGoal) -> Vec<Vec<RepairCard>> {
     all
 }
 
+/// Checks that the rows have red as expected, and that a red part leads to a second charge.
+fn has_red_rows(goal: PlaygroundGoal, cards: &[RepairCard], expected: bool) {
+    let mut rows = AttackRows::new(&with_cards(goal, cards), &goal).unwrap();
+    let first_red = |rows: &AttackRows| {
+        rows.bands().iter().enumerate().find_map(|(row, band)| {
+            Some((row, band.parts.iter().find(|part| part.colour == Some(Colour::Red))?.first))
+        })
+    };
+    // Further samples never remove a red one.
+    while first_red(&rows).is_none() && !rows.advance(10) {}
+    assert_eq!(first_red(&rows).is_some(), expected, "{cards:?}");
+    if let Some((row, start)) = first_red(&rows) {
+        assert!(run(&rows.attack_at(row, start).unwrap()).verdict.duplicates > 0, "{cards:?}");
+    }
+}
+
 /// Judges every combination that must fail, and the smallest and the largest repair. Each repair takes a whole search,
 /// so those between them are judged only by `cargo xtask test laws`.
 fn judges_combinations(goal: PlaygroundGoal, count: usize, needed: &[RepairCard]) {
@@ -56,6 +72,7 @@ fn judges_combinations(goal: PlaygroundGoal, count: usize, needed: &[RepairCard]
         let attempt = search.result();
         let expected = if is_repair { AttemptOutcome::Repaired } else { AttemptOutcome::ChargedTwice };
         assert_eq!(attempt.outcome, expected, "{cards:?}");
+        has_red_rows(goal, &cards, !is_repair);
         let attack = run(&attempt.document);
         assert_eq!(attack.verdict.duplicates == 0, is_repair, "{cards:?}");
         assert_eq!(Attempt::why_defeated(&attack).is_none(), is_repair, "{cards:?}");

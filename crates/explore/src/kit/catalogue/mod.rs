@@ -14,7 +14,9 @@ use scenario::facts::{Write, WriteKind};
 use scenario::{Group, Member, Run};
 
 pub(crate) use self::lengths::{Lengths, Lifetime, RESTART, SERVER_PAUSE_MAX, Stated, clock_margin, untried};
-pub(crate) use self::starts::{Starts, after_events, ends_between_actions};
+pub(crate) use self::starts::{
+    Starts, after_events, around_grants, before, before_writes, ends_between_actions,
+};
 use super::new_fault::{Form, NewFault};
 
 /// Kinds of the faults that `fix` and `compare` try.

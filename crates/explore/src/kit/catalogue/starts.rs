@@ -31,7 +31,7 @@ pub(crate) struct Starts {
     pub(crate) hold: Steps,
 }
 
-fn before(at: SimTime) -> u64 {
+pub(crate) fn before(at: SimTime) -> u64 {
     at.as_micros().saturating_sub(1) / STEP_MICROS
 }
 
@@ -90,6 +90,24 @@ pub(crate) fn after_events(run: &Run, process: ProcessId) -> Vec<u64> {
     let events = run.events.iter().filter(|event| event.process == process);
     let mut steps: Vec<u64> = events.map(|event| after(event.at)).collect();
     steps.dedup();
+    steps
+}
+
+/// Returns the steps just before the first writes of a worker. A pause that begins there can hold back the write itself.
+pub(crate) fn before_writes(run: &Run, worker: ProcessId) -> Vec<u64> {
+    const WRITES_MAX: usize = 100;
+    let writes = run.facts.sent_writes.iter().filter(|write| write.worker == worker);
+    writes.take(WRITES_MAX).map(|write| before(write.at)).collect()
+}
+
+/// Returns the steps just before and after the first grants, and after the ends of their leases.
+pub(crate) fn around_grants(run: &Run) -> Vec<u64> {
+    const GRANTS_MAX: usize = 10;
+    let mut steps = Vec::new();
+    for lease in run.facts.leases.iter().take(GRANTS_MAX) {
+        steps.extend([before(lease.granted), after(lease.granted)]);
+        steps.extend(lease.ended.map(|(at, _)| after(at)));
+    }
     steps
 }
 

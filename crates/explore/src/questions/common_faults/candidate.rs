@@ -148,11 +148,11 @@ pub(super) fn at_sites(run: &Run, fault: CommonFault, sites: &[Site]) -> Vec<Can
 }
 
 /// Returns forms with their targets and lengths.
-fn forms(run: &Run, fault: CommonFault, site: &Site) -> Vec<(Form, ProcessId, Span)> {
+pub(super) fn forms(run: &Run, fault: CommonFault, site: &Site) -> Vec<(Form, ProcessId, Span)> {
     let (scenario, target) = (&run.scenario, site.process);
     let mut long = sizes::takeover(scenario);
     // Leadership changes hands only by an election, however short the lease is.
-    if run.topology.tokens_are_terms && matches!(fault, CommonFault::Partition | CommonFault::ClockSkew) {
+    if run.topology.tokens_are_terms && fault != CommonFault::Failover {
         long = long.max(sizes::succession(&scenario.lock));
     }
     let is_worker = group(run, target) == Group::Workers;

@@ -3,6 +3,7 @@
 mod at_line;
 mod candidate;
 mod difference;
+mod drop;
 mod idle_skew;
 mod offer;
 mod sizes;
@@ -17,6 +18,7 @@ use scenario::{Run, simulate};
 pub use self::at_line::pause_at_line;
 use self::candidate::{Candidate, Site};
 use self::difference::Difference;
+pub use self::drop::{Dropped, FaultDrop, PickedFault};
 pub use self::idle_skew::{IdleSkew, SkewOffer, idle_skew};
 pub use self::offer::{FaultOffer, fault_offer};
 use crate::kit::new_fault::Form;
@@ -25,6 +27,8 @@ use crate::kit::new_fault::Form;
 const RUNS_MAX: usize = 12;
 /// Number of inputs above which a run is too slow to repeat while someone waits.
 const INPUTS_MAX: u64 = 20_000;
+
+const NO_LEADER: &str = "This fault would hit nobody: no server leads at that time.";
 
 /// A fault that [`add_common_fault`] can size.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -126,7 +130,7 @@ pub fn add_common_fault(
         };
         let changed = (run.inputs_taken <= INPUTS_MAX).then(|| simulate(&scenario));
         if changed.as_ref().is_some_and(|changed| !hits(changed, &added.1)) {
-            refusal = "This fault would hit nobody: no server leads at that time.".to_owned();
+            refusal = NO_LEADER.to_owned();
             continue;
         }
         let difference = changed.map_or(Difference::None, |changed| Difference::of(run, &changed));

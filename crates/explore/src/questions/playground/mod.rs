@@ -4,6 +4,7 @@ mod cards;
 mod defeat;
 mod goals;
 mod repair;
+mod rows;
 mod stopped_attack;
 mod unneeded;
 
@@ -14,6 +15,7 @@ use scenario::{Run, Trial};
 pub use self::cards::RepairCard;
 pub(crate) use self::defeat::Defeat;
 pub use self::repair::{Attempt, AttemptOutcome, RepairSearch};
+pub use self::rows::AttackRows;
 pub use self::unneeded::UnneededCardSearch;
 
 /// Name of the playground's story.

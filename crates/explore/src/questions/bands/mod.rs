@@ -1,0 +1,192 @@
+//! Samples the banner's colour for every start of a fault, or for every value of a duration.
+
+mod pause_point;
+mod samples;
+
+use document::{Document, Dur, Problems};
+use kernel::{ProcessId, SimTime, Span};
+use scenario::{Band, Colour, Move, Preview, Run, Trial, simulate};
+
+pub use self::pause_point::starts_after_checks;
+use self::samples::{Samples, Shown};
+use crate::kit::catalogue::{Starts, around_grants, before_writes};
+use crate::kit::new_fault::Form;
+use crate::kit::timed_fault::{span, steps};
+use crate::kit::trial::with_step;
+use crate::{FaultDrop, Vary};
+
+/// The edges for a new fault are located to this part of the range, which is about a pixel.
+const PIXELS: u64 = 1_000;
+/// Maximum number of the catalogue's starts for one process.
+const STARTS_MAX: usize = 40;
+
+/// The documents of a band.
+#[derive(Clone, Debug)]
+enum Subject {
+    /// Each of these faults applies from its start to that of the next.
+    Drops(Vec<(Span, FaultDrop)>),
+    /// A document with the path of its varied duration, and with the [`starts_after_checks`] if that is a pause's start.
+    Values { document: Document, path: String, after_checks: Vec<Span> },
+}
+
+/// The results that a band shows.
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum Shows {
+    All,
+    OtherThan(Colour),
+    /// As in the playground's banner, only a second charge is red.
+    Attacks,
+}
+
+/// One band of a search.
+#[derive(Clone, Debug)]
+pub(crate) struct Row {
+    name: String,
+    subject: Subject,
+    samples: Samples,
+}
+
+impl Row {
+    /// `run` is the run without the new fault.
+    pub(crate) fn of_drops(
+        name: &str,
+        run: &Run,
+        drops: Vec<(Span, FaultDrop)>,
+        from: Span,
+        to: Span,
+    ) -> Self {
+        let instants = instants(run, &mut drops.iter().map(|(_, sized)| sized.process()));
+        let samples =
+            Samples::new((steps(from), steps(to)), &instants, steps(to.saturating_sub(from)) / PIXELS);
+        Self { name: name.to_owned(), subject: Subject::Drops(drops), samples }
+    }
+
+    pub(crate) fn of_values(
+        name: &str,
+        document: &Document,
+        vary: &Vary,
+        after_checks: Vec<Span>,
+    ) -> Result<Self, Problems> {
+        let mut tried = Vec::new();
+        if let Some(id) = fault_of(&vary.path) {
+            let mut without = document.clone();
+            without.remove_fault(id)?;
+            let run = simulate(&without.scenario()?);
+            let target = ["on", "from"].iter().find_map(|key| document.get(&format!("fault.{id}.{key}")));
+            let target = target.and_then(|name| run.topology.process(&name));
+            let holder = run.facts.beliefs.first().map(|hold| hold.worker);
+            let target = target.or_else(|| FaultDrop::leader(&run, SimTime::ZERO));
+            tried = instants(&run, &mut target.into_iter().chain(holder));
+        }
+        if let Some(Ok(Dur(own))) = document.get(&vary.path).map(|own| own.parse()) {
+            tried.push(steps(own));
+        }
+        let samples = Samples::new((steps(vary.from), steps(vary.to)), &tried, 1);
+        Ok(Self {
+            name: name.to_owned(),
+            subject: Subject::Values { document: document.clone(), path: vary.path.clone(), after_checks },
+            samples,
+        })
+    }
+
+    /// Returns the document for a value, and its result if that is known already.
+    pub(crate) fn document_at(&self, value: Span) -> Option<(Document, Option<Preview>)> {
+        match &self.subject {
+            Subject::Drops(drops) => {
+                let (_, sized) = drops.iter().rfind(|(from, _)| *from <= value).or(drops.first())?;
+                let dropped = sized.at(value).ok()?;
+                Some((dropped.document, dropped.preview))
+            }
+            Subject::Values { document, path, after_checks } => {
+                let mut document = with_step(document, path, steps(value)).ok()?;
+                if after_checks.contains(&value) {
+                    Form::PauseBeforeSend.set(&mut document, fault_of(path)?).ok()?;
+                }
+                Some((document, None))
+            }
+        }
+    }
+
+    fn shown_at(&self, value: Span, shows: Shows) -> Option<Shown> {
+        let (document, known) = self.document_at(value)?;
+        let preview = known.or_else(|| Trial::new(&document.scenario().ok()?).preview())?;
+        let colour = match (shows, preview.colour) {
+            (Shows::OtherThan(now), colour) if colour == now => return None,
+            (Shows::Attacks, Colour::Red) if !preview.has_duplicates => Colour::Amber,
+            (_, colour) => colour,
+        };
+        Some(Shown { colour: Some(colour), label: preview.label })
+    }
+}
+
+/// Returns the id in the path of a fault's start.
+fn fault_of(path: &str) -> Option<&str> {
+    path.strip_prefix("fault.")?.strip_suffix(".at")
+}
+
+/// Returns the catalogue's starts for some processes. The neighbours of a start before a write keep its part thin.
+fn instants(run: &Run, processes: &mut dyn Iterator<Item = ProcessId>) -> Vec<u64> {
+    let mut all = around_grants(run);
+    for process in processes {
+        for step in before_writes(run, process) {
+            all.extend([step, step.saturating_sub(1), step + 1]);
+        }
+        all.extend(Starts::of(run, process).all().take(STARTS_MAX));
+    }
+    all
+}
+
+/// Computes [`Band`]s, all of them coarsely at first. They prove nothing; a [`Strip`](crate::Strip) does.
+#[derive(Clone, Debug)]
+pub struct BandSearch {
+    pub(crate) rows: Vec<Row>,
+    pub(crate) shows: Shows,
+}
+
+impl BandSearch {
+    /// Starts a band for each of these faults, with the name of its process. `run` is the run without them. Starts that
+    /// leave its colour as it is remain empty.
+    pub fn of_drops(run: &Run, drops: Vec<FaultDrop>, from: Span, to: Span) -> Self {
+        let row =
+            |sized: FaultDrop| Row::of_drops(run.name(sized.process()), run, vec![(from, sized)], from, to);
+        Self {
+            rows: drops.into_iter().map(row).collect(),
+            shows: Shows::OtherThan(run.banner(Move::Opened).colour),
+        }
+    }
+
+    /// Starts one band with every value of a duration, such as the start of a fault. Its name is the duration's path.
+    /// A pause gets `point = "before-send"` at the [starts](starts_after_checks) `after_checks`.
+    ///
+    /// # Errors
+    /// If the document lacks that fault, or is invalid without it.
+    pub fn of_values(document: &Document, vary: &Vary, after_checks: Vec<Span>) -> Result<Self, Problems> {
+        Ok(Self { rows: vec![Row::of_values(&vary.path, document, vary, after_checks)?], shows: Shows::All })
+    }
+
+    /// Tries at most `runs` values. Returns true if the search is over.
+    pub fn advance(&mut self, runs: u64) -> bool {
+        for _ in 0..runs {
+            let open = self.rows.iter_mut().filter_map(|row| Some((row.samples.next()?, row)));
+            let Some((step, row)) = open.min_by_key(|(_, row)| row.samples.count()) else { return true };
+            let shown = row.shown_at(span(step), self.shows);
+            row.samples.add(step, shown.unwrap_or_default());
+        }
+        false
+    }
+
+    /// Returns an estimate of the progress, from 0 to 1.
+    pub fn progress(&self) -> f64 {
+        /// Usual number of values that the edges of a band take.
+        const FOR_EDGES: usize = 20;
+        let done: usize = self.rows.iter().map(|row| row.samples.count()).sum();
+        let open = self.rows.iter().filter(|row| row.samples.next().is_some());
+        let remaining: usize = open.map(|row| row.samples.remaining() + FOR_EDGES).sum();
+        done as f64 / (done + remaining).max(1) as f64
+    }
+
+    /// Returns the bands so far.
+    pub fn bands(&self) -> Vec<Band> {
+        self.rows.iter().map(|row| Band::new(row.name.clone(), row.samples.parts())).collect()
+    }
+}

@@ -1,0 +1,182 @@
+//! A fault of one size that can be dropped anywhere on one lane. Bands and drops both come from here, so they agree.
+
+use document::limits::HORIZON_MAX;
+use document::model::{FaultKind, Scenario};
+use document::{Document, Dur, Problems};
+use kernel::{ProcessId, SimTime, Span};
+use scenario::{Group, Preview, Run, Trial};
+
+use super::candidate::{Site, forms};
+use super::{CommonFault, INPUTS_MAX, NO_LEADER, no_failover, sizes};
+use crate::kit::catalogue::before_writes;
+use crate::kit::new_fault::{Form, NewFault};
+use crate::kit::timed_fault::{span, steps};
+
+/// A run that ends before its result is continued to these percentages of its duration.
+const LONGER_PERCENT: [u64; 3] = [125, 175, 300];
+
+/// A fault that has no target, start or size yet.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub enum PickedFault {
+    /// Gets a size that follows from the lease.
+    Common(CommonFault),
+    /// Lasts a tenth of the run.
+    Kind(FaultKind),
+}
+
+impl PickedFault {
+    /// Returns the name on buttons.
+    pub fn title(self) -> &'static str {
+        match self {
+            Self::Common(fault) => fault.title(),
+            Self::Kind(kind) => kind.text().title,
+        }
+    }
+
+    /// Returns true if the fault hits the leader, wherever it is dropped.
+    pub const fn is_failover(self) -> bool {
+        matches!(self, Self::Common(CommonFault::Failover) | Self::Kind(FaultKind::Failover))
+    }
+}
+
+/// A fault with its target and its size.
+#[derive(Clone, Debug)]
+pub struct FaultDrop {
+    document: Document,
+    fault: NewFault,
+    process: ProcessId,
+    /// Steps at which a pause holds back the worker's write.
+    before_writes: Vec<u64>,
+    is_quick: bool,
+}
+
+/// The result of a drop.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Dropped {
+    pub document: Document,
+    /// Id of the new fault.
+    pub id: String,
+    /// `None` if the run is too long to simulate while someone waits.
+    pub preview: Option<Preview>,
+}
+
+impl FaultDrop {
+    /// Sizes a fault for a process. `run` is the run of the document. Simulates nothing.
+    ///
+    /// # Errors
+    /// A sentence that says why the process cannot have such a fault.
+    pub fn new(document: &Document, run: &Run, picked: PickedFault, on: &str) -> Result<Self, String> {
+        let process = run.topology.process(on).ok_or_else(|| format!("No process is called {on}."))?;
+        if picked.is_failover() && !run.scenario.lock.has_failover() {
+            return Err(no_failover(run));
+        }
+        let (form, length) = match picked {
+            PickedFault::Common(fault) => common_size(run, fault, process),
+            PickedFault::Kind(FaultKind::Failover) => common_size(run, CommonFault::Failover, process),
+            PickedFault::Kind(kind) => {
+                (Form::Other(kind), sizes::rounded_up(run.scenario.duration.0.scaled(1, 10)))
+            }
+        };
+        let is_pause = form.kind() == FaultKind::Pause;
+        let sized = Self {
+            document: document.clone(),
+            fault: NewFault::new(form, on, Some(length)),
+            process,
+            before_writes: if is_pause { before_writes(run, process) } else { Vec::new() },
+            is_quick: run.inputs_taken <= INPUTS_MAX,
+        };
+        sized.added(Span::ZERO)?;
+        Ok(sized)
+    }
+
+    /// Returns the server that stands for the lock service at an instant: the one that has led last, or else the first.
+    pub fn leader(run: &Run, at: SimTime) -> Option<ProcessId> {
+        let terms = &run.facts.leader_terms;
+        let term = terms.iter().rfind(|term| term.from <= at).or(terms.first());
+        term.map(|term| term.process).or_else(|| Some(run.topology.group(Group::LockService).next()?.process))
+    }
+
+    pub const fn process(&self) -> ProcessId {
+        self.process
+    }
+
+    pub const fn kind(&self) -> FaultKind {
+        self.fault.form.kind()
+    }
+
+    /// Returns zero for a fault that happens at an instant.
+    pub fn length(&self) -> Span {
+        self.fault.length.unwrap_or_default()
+    }
+
+    /// Returns true if the fault is a pause that, with this start, comes after the worker's last check and before its write.
+    pub fn holds_back_write(&self, start: Span) -> bool {
+        self.before_writes.contains(&steps(start))
+    }
+
+    /// Adds the fault, and lengthens a run that would end before the fault or its result.
+    ///
+    /// # Errors
+    /// A sentence that says why the fault cannot start there.
+    pub fn at(&self, start: Span) -> Result<Dropped, String> {
+        let start = span(steps(start));
+        let (mut dropped, scenario) = self.added(start)?;
+        let (own, end) = (scenario.duration.0, start + self.length());
+        let mut duration =
+            if end < own { own } else { sizes::rounded_up(end.scaled(11, 10)).min(HORIZON_MAX) };
+        if self.is_quick {
+            (duration, dropped.preview) = until_result(&scenario, duration);
+        }
+        if dropped.preview.as_ref().is_some_and(|preview| preview.missed_faults.contains(&dropped.id)) {
+            return Err(NO_LEADER.to_owned());
+        }
+        if duration != own {
+            dropped
+                .document
+                .set("duration", &Dur(duration).to_string())
+                .map_err(|problem| problem.message)?;
+        }
+        Ok(dropped)
+    }
+
+    fn added(&self, start: Span) -> Result<(Dropped, Scenario), String> {
+        let refusal = |problems: Problems| {
+            let why = problems.0.first().map_or("", |problem| &problem.message);
+            format!("This fault cannot be added: {why}.")
+        };
+        let (mut document, mut fault) = (self.document.clone(), self.fault.clone());
+        if self.holds_back_write(start) {
+            fault.form = Form::PauseBeforeSend;
+        }
+        let id = fault.add_to(&mut document, start).map_err(|problem| refusal(problem.into()))?;
+        let scenario = document.scenario().map_err(refusal)?;
+        Ok((Dropped { document, id, preview: None }, scenario))
+    }
+}
+
+fn common_size(run: &Run, fault: CommonFault, process: ProcessId) -> (Form, Span) {
+    let (form, _, length) = forms(run, fault, &Site::on(process, SimTime::ZERO))[0];
+    let least = if form == Form::Failover { sizes::succession(&run.scenario.lock) } else { Span::ZERO };
+    let wide_enough_to_grab = sizes::rounded_up(run.scenario.duration.0.scaled(1, 25));
+    (form, length.max(least).max(wide_enough_to_grab))
+}
+
+/// Returns the first duration from `least` on at which the run has its result, and that result. A run that does not get
+/// one keeps `least`.
+fn until_result(scenario: &Scenario, least: Span) -> (Span, Option<Preview>) {
+    let mut trial = Trial::new(scenario);
+    trial.lengthen(least);
+    let first = trial.preview();
+    if first.as_ref().is_some_and(|first| first.ends_early) {
+        for percent in LONGER_PERCENT {
+            let duration = sizes::rounded_up(least.scaled(percent, 100)).min(HORIZON_MAX);
+            trial.lengthen(duration);
+            if let Some(result) = trial.preview().filter(|preview| !preview.ends_early) {
+                return (duration, Some(result));
+            }
+        }
+    }
+    (least, first)
+}
