@@ -124,6 +124,9 @@ impl<'a> LayoutBuilder<'a> {
         {
             space.occupy(Obstacle::Solid, caption);
         }
+        for band in &lanes.bands {
+            space.occupy(Obstacle::Solid, *band);
+        }
         Self {
             scene,
             sizes,

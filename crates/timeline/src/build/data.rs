@@ -157,8 +157,10 @@ fn corruption(builder: &mut LayoutBuilder<'_>, store: &StoreLane<'_>, writes: &[
         .filter_map(|write| Some((write, builder.x(write.at)?)));
     let Some((write, x)) = in_view.next() else { return };
     let text = match builder.scene.facts.overwritten_by(write) {
-        Some(lost) => format!("{} data is overwritten", possessive(builder.scene.topology.name(lost.worker))),
-        None => "the data is damaged".to_owned(),
+        Some(lost) if !builder.scene.topology.only_appends(write.store) => {
+            format!("{} data is overwritten", possessive(builder.scene.topology.name(lost.worker)))
+        }
+        Some(_) | None => "the data is damaged".to_owned(),
     };
     damage_label(builder, store, &text, x);
 }

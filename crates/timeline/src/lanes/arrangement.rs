@@ -5,7 +5,8 @@ use kernel::{FaultId, ProcessId};
 use scenario::facts::FaultTarget;
 use scenario::{Group, Member};
 
-use super::rows::{Row, main_lane, smaller_side};
+use super::room::Room;
+use super::rows::{Row, main_lane, skewed_host, smaller_side};
 use crate::model::Scene;
 
 /// The choices of a layout that depend on its run: which servers have a lane of their own, and which rows each lane has.
@@ -20,20 +21,27 @@ pub struct Arrangement {
     pub(super) has_wait_row: Option<bool>,
     /// Ids of the run's faults.
     pub(super) faults: Vec<String>,
+    pub(super) has_bands: bool,
+    pub(super) room: Vec<Room>,
+    pub(super) faults_at_pick_up: usize,
 }
 
 impl Arrangement {
     /// Returns the choices that still hold for an edited run. A removed fault loses its rows, and a new fault of a
-    /// server can divide a shared lane.
+    /// server can divide a shared lane, unless its room is there already.
     pub(super) fn for_scene(&self, scene: &Scene<'_>) -> Self {
         let mut kept = self.clone();
         kept.faults = scene.topology.faults.iter().map(|fault| fault.id.to_string()).collect();
         kept.rows.retain(|row| row.fault.as_ref().is_none_or(|id| kept.faults.contains(id)));
         kept.has_wait_row.get_or_insert(!scene.wait().is_empty());
+        let has_lost_fault = self.faults.iter().any(|id| !kept.faults.contains(id));
+        if has_lost_fault || kept.faults.len() > self.faults_at_pick_up + 1 {
+            kept.room.clear();
+        }
         let is_server =
             |process: &ProcessId| scene.topology.members[process.index()].group == Group::LockService;
         let mut new = kept.faults.iter().zip((0..).map(FaultId)).filter(|(id, _)| !self.faults.contains(id));
-        if new.any(|(_, fault)| lanes_of_fault(scene, fault).iter().any(is_server)) {
+        if kept.room.is_empty() && new.any(|(_, fault)| lanes_of_fault(scene, fault).iter().any(is_server)) {
             kept.without_lane.clear();
         }
         kept
@@ -47,6 +55,9 @@ pub fn lanes_of_fault(scene: &Scene<'_>, fault: FaultId) -> Vec<ProcessId> {
     if let FaultTarget::Links(links) = &block.target {
         let lane = smaller_side(links).into_iter().find_map(|host| main_lane(&members, host));
         return Vec::from_iter(lane.map(|lane| members[lane].process));
+    }
+    if let Some(host) = skewed_host(scene, block) {
+        return Vec::from_iter(main_lane(&members, host).map(|lane| members[lane].process));
     }
     let is_failover = scene.topology.faults[usize::from(fault.0)].kind == FaultKind::Failover;
     members.retain(|member| {

@@ -1,6 +1,7 @@
 //! Positions of the lanes, their headings and the host brackets.
 
 mod arrangement;
+mod room;
 pub(crate) mod rows;
 mod shared_lanes;
 
@@ -12,6 +13,7 @@ use scenario::{Group, Member};
 pub use self::arrangement::{Arrangement, lanes_of_fault};
 use self::shared_lanes::Needs;
 use crate::lanes::rows::Rows;
+use crate::model::band::BAND_ROW;
 use crate::model::items::SharedLane;
 use crate::model::options::Sizes;
 use crate::model::{
@@ -38,6 +40,8 @@ pub(crate) struct Lanes {
     pub(crate) rows: Rows,
     /// Lanes that show a clock, with the area of its row.
     pub(crate) clock_rows: Vec<(usize, Rect)>,
+    /// Places for the bands of the faults.
+    pub(crate) bands: Vec<Rect>,
     /// Index of each process's lane, by process id.
     of_process: Vec<usize>,
     pub(crate) height: f64,
@@ -63,8 +67,15 @@ pub(crate) fn lanes(
 ) -> (Lanes, Sizes, Arrangement) {
     let kept = previous.for_scene(scene);
     let needs = Needs { scene, selected, kept: &kept };
-    let is_shown = |member: &Member| scene.shown.is_none_or(|shown| shown.contains(&member.process));
+    let is_shown = |member: &Member| {
+        scene.shown.is_none_or(|shown| shown.contains(&member.process))
+            || kept.room_of(member.process).is_some()
+    };
     let (mut lanes, mut sizes) = fitted(needs, options, scale, &is_shown);
+    // The lanes matter more than the words of a band, which can be a thin line instead.
+    if kept.has_bands && kept.room.is_empty() && options.height.is_some_and(|height| lanes.height > height) {
+        return self::lanes(scene, options, scale, selected, &Arrangement { has_bands: false, ..kept });
+    }
     let can_fold = scene.detail == Detail::Steps && scene.focus.is_some();
     for keeps_lane in [Needs::needs_lane, Needs::cannot_fold] {
         if can_fold && options.height.is_some_and(|height| lanes.footer.y > height) {
@@ -126,6 +137,7 @@ fn fitted(
         hosts: Vec::new(),
         rows: Rows::of(scene, &members, &needs.kept.rows),
         clock_rows: Vec::new(),
+        bands: Vec::new(),
         of_process: vec![0; scene.topology.members.len()],
         height: 0.0,
     };
@@ -136,13 +148,13 @@ fn fitted(
         let (mut fits, mut too_large) = Sizes::STRETCH;
         for _ in 0..8 {
             let middle = (fits + too_large) / 2.0;
-            lanes.stack(scene, &members, options, &sizes(middle), scale);
+            lanes.stack(needs, &members, options, &sizes(middle), scale);
             if lanes.height <= height { fits = middle } else { too_large = middle }
         }
         stretch = fits;
     }
     let sizes = sizes(stretch);
-    lanes.stack(scene, &members, options, &sizes, scale);
+    lanes.stack(needs, &members, options, &sizes, scale);
     // Rounded sizes leave a few pixels, by which the picture would change its height from run to run.
     lanes.height = options
         .height
@@ -205,7 +217,7 @@ impl Lanes {
     /// Puts the lanes and their headings one below the other.
     fn stack(
         &mut self,
-        scene: &Scene<'_>,
+        Needs { scene, kept, .. }: Needs<'_>,
         members: &[&Member],
         options: &Options,
         sizes: &Sizes,
@@ -214,6 +226,7 @@ impl Lanes {
         self.lanes.clear();
         self.headings.clear();
         self.clock_rows.clear();
+        self.bands.clear();
         let across = |top: f64, bottom: f64| Rect::span(scale.left(), top, scale.right(), bottom);
         let mut y = sizes.axis;
         let caption = |y: f64, top: f64, bottom: f64| match options.captions {
@@ -252,16 +265,21 @@ impl Lanes {
             }
             before = Some(group);
             let top = y + sizes.caption;
-            let mut body_top = top + self.rows.fault_rows(index) as f64 * sizes.fault;
+            let room = kept.room_of(process);
+            let fault_rows = self.rows.fault_rows(index).max(room.map_or(0, |room| room.fault_rows));
+            let mut body_top = top + fault_rows as f64 * sizes.fault;
             let has_ruler = self.rows.clocks.contains(&index);
             if has_ruler {
                 self.clock_rows.push((index, across(top, top + sizes.clock)));
+            }
+            let has_clock_row = has_ruler || room.is_some_and(|room| room.has_clock_row);
+            if has_clock_row {
                 body_top += sizes.clock;
             }
             let bottom = body_top
                 + match group {
                     // Such a server has no bars.
-                    Group::LockService if has_ruler && scene.topology.shape == Shape::SingleRecord => {
+                    Group::LockService if has_clock_row && scene.topology.shape == Shape::SingleRecord => {
                         sizes.gap
                     }
                     Group::LockService => sizes.server,
@@ -279,8 +297,18 @@ impl Lanes {
                 *of_process = index;
             }
             let (rect, body) = (across(top, bottom), across(body_top, bottom));
-            self.lanes.push(Lane { process, host, group, hue, rect, body, caption });
+            let lane = Lane { process, host, group, hue, rect, body, caption };
+            self.lanes.push(lane);
             y = bottom + sizes.gap;
+            let has_band_of_fault = kept.has_band_row(process) && self.rows.has_fault(process);
+            if has_band_of_fault {
+                self.bands.push(lane.band());
+            }
+            let lies_in_next_lane = options.captions != Captions::Above
+                && members.get(index + 1).is_some_and(|next| kept.shares_row(process, next.process));
+            if (has_band_of_fault || room.is_some_and(|room| room.has_band)) && !lies_in_next_lane {
+                y += BAND_ROW;
+            }
         }
         if let Some(row) = &mut self.wait {
             *row = across(y + sizes.caption, y + sizes.caption + WAIT);

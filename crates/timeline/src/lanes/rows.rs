@@ -8,15 +8,15 @@ use scenario::{Group, Member};
 use crate::model::Scene;
 
 /// Maximum number of rows for faults in a lane. Further faults share them.
-const FAULT_ROWS: usize = 3;
+pub(super) const FAULT_ROWS: usize = 3;
 
 /// A row that a lane has for a fault, or for a clock that is wrong from the start.
 #[derive(Clone, PartialEq, Debug)]
 pub(super) struct Row {
-    process: ProcessId,
+    pub(super) process: ProcessId,
     /// Id of the fault.
     pub(super) fault: Option<String>,
-    is_of_clock: bool,
+    pub(super) is_of_clock: bool,
 }
 
 /// Rows of all lanes.
@@ -84,6 +84,11 @@ impl Rows {
             }
         }
         rows
+    }
+
+    /// Returns true if the lane of a process has a row for a fault.
+    pub(super) fn has_fault(&self, process: ProcessId) -> bool {
+        self.all.iter().any(|row| row.process == process && row.fault.is_some())
     }
 
     /// Returns the number of rows for faults in a lane.

@@ -1,6 +1,7 @@
 //! The layout as data, its input, and what can be read from both.
 
 pub(crate) mod axis;
+pub(crate) mod band;
 mod caption;
 mod cone;
 mod fault_family;
@@ -21,6 +22,7 @@ mod tone_style;
 mod view;
 pub(crate) mod wait;
 
+pub use self::band::BandLayout;
 pub use self::caption::{caption, lock_caption, role_caption};
 pub use self::cone::{CausalCone, MessageArrow, cone, in_flight, messages};
 pub use self::fault_family::FaultFamily;

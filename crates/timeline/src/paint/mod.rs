@@ -3,6 +3,7 @@
 //! all pictures look alike.
 
 mod background;
+mod band;
 mod bars;
 mod blocks;
 mod cone;
@@ -22,6 +23,7 @@ use kernel::{FaultId, SimTime};
 use crate::model::{CausalCone, Layout, MessageArrow, Rect};
 
 pub(crate) use background::curtain;
+pub use band::band;
 pub use flight::flight;
 pub(crate) use flight::{flight_line, flying_write};
 pub use pen::{Align, Pen, Text};

@@ -9,6 +9,8 @@ use super::colours::rules_by_token;
 use super::image::{TYPE_SCALE_BOLD, draw};
 use super::pen::SvgPen;
 use super::text::{escaped, number};
+use crate::build::layout_like;
+use crate::lanes::Arrangement;
 use crate::model::{Captions, Frame, Layout, Options, Scene, colour_style};
 use crate::schedule::Schedule;
 
@@ -103,7 +105,8 @@ pub fn preview_layout(run: &Run, width: f64) -> Layout {
     let frame = Frame::of(&run.focus);
     let options =
         Options { height, view: Some(frame.view), type_scale: TYPE_SCALE_BOLD, ..Options::for_width(width) };
-    crate::build::layout(&Scene::framed(run, &frame), &options)
+    let (layout, _) = layout_like(&Arrangement::with_bands(), &Scene::framed(run, &frame), &options, None);
+    layout
 }
 
 fn timeline(run: &Run, width: f64, schedule: Option<&Schedule>) -> String {
