@@ -13,7 +13,7 @@ use crate::panels::header::Header;
 use crate::panels::lesson::LessonPanel;
 use crate::panels::new_scenario::NewDialog;
 use crate::panels::now::NowInPlaceOfTimeline;
-use crate::panels::playground::{self, AttackButtons, CardsBelowVerdict, GoalBar};
+use crate::panels::playground::{self, AttackBands, AttackButtons, CardsBelowVerdict, GoalBar};
 use crate::panels::program::ProgramButton;
 use crate::panels::rejection::Rejection;
 use crate::panels::saving::SaveFailure;
@@ -33,7 +33,7 @@ use crate::state::session::Session;
 use crate::state::tab::{OpenTab, Tab};
 use crate::state::tune::Tuner;
 use crate::state::zoom::Zoom;
-use crate::timeline::{MINIMAP_HEIGHT, Timeline, TimelineContext, TimelineSource};
+use crate::timeline::{DropLine, MINIMAP_HEIGHT, Timeline, TimelineContext, TimelineSource};
 use crate::ui::canvas::height_of;
 use crate::ui::format::px;
 use crate::ui::screen::Screen;
@@ -163,8 +163,9 @@ fn Page(room: Room) -> impl IntoView {
                 <Timeline main=true />
                 <NowInPlaceOfTimeline />
             </div>
+            <Show when=move || playground.is_judged.get() && !compare.is_open()><AttackBands /></Show>
             <Show when=move || compare.is_open()><Compared height=room.height /></Show>
-            <div class="selected"><SelectedFault /><ProgramButton /><ViewButtons /></div>
+            <div class="selected"><SelectedFault /><ProgramButton /><ViewButtons /><DropLine /></div>
             <SidePanel differs=compare.differs(|divergence| &divergence.one) />
         </main>
         <Definition />

@@ -1,6 +1,7 @@
-//! The three drags and the rejected write of the README's animation. With `UPDATE=1`, writes `docs/images/drag.png`.
+//! The pick-up, the drop and the fence of the README's animation. With `UPDATE=1`, writes `docs/images/drag.png`.
 
 use crate::appearance::wait_two_frames;
+use crate::bands::COMPLETE;
 use crate::driver::{on_link, workspace};
 use crate::input::Pointer;
 use crate::page::Page;
@@ -9,9 +10,6 @@ use crate::page::Page;
 const FRAMES: u32 = 5;
 /// Number of frames for which the result of a drag stays.
 const HELD: usize = 6;
-
-/// Number of frames in which the last write is announced, sent and rejected.
-const STEP_FRAMES: usize = 15;
 
 /// The frames so far.
 struct Film<'a> {
@@ -28,72 +26,47 @@ impl Film<'_> {
         }
     }
 
-    /// Opens a link, and stays on its picture for long enough to read it.
-    async fn open(&mut self, link: &str) {
-        self.page.open(link).await;
-        self.page.resize(1366, 768).await;
-        self.page.shown("the strip", "return document.querySelector('.outcomes').checkVisibility()").await;
+    /// Waits for a banner and its band, and stays on them for long enough to read them.
+    async fn shows_result(&mut self, colour: &str) {
+        self.page.element(&format!("#verdict.{colour}")).await;
+        self.page.element(".of-selection[data-state='complete']").await;
         self.take(2 * HELD).await;
     }
 
-    /// Takes the way to the last step. The page's clock advances by the time of one frame for each picture.
-    async fn last_step(&mut self) {
-        self.page
-            .run("window.filmed = performance.now(); performance.now = () => window.filmed", vec![])
-            .await;
-        self.page.click("#step-on").await;
-        for _ in 0..STEP_FRAMES {
-            self.take(1).await;
-            self.page.run("window.filmed += 250", vec![]).await;
-        }
-        self.page.says_part("rejected").await;
-        self.take(HELD).await;
-    }
-
-    async fn drag(&mut self, from: (f64, f64), to: (f64, f64)) {
+    async fn pull(&mut self, from: (f64, f64), to: (f64, f64)) {
         let at = |step: u32| {
             let part = f64::from(step) / f64::from(FRAMES);
             (from.0 + (to.0 - from.0) * part, from.1 + (to.1 - from.1) * part)
         };
-        self.page.press(Pointer::Mouse, from).await;
         for step in 0..FRAMES {
             self.page.move_pointer(Pointer::Mouse, at(step), at(step + 1), 2).await;
             self.take(1).await;
         }
-        self.page.release(Pointer::Mouse).await;
     }
 }
 
 #[test]
-fn a_pause_a_skew_and_a_failover_are_dragged() {
-    on_link("animation", "#v=1&story=kleppmann-gc-pause&fault=gc", async |page| {
+fn a_pause_is_dropped_on_red_and_the_fence_turns_it_green() {
+    on_link("animation", "#v=1&story=kleppmann-gc-pause&=fault=[]&view=0s..20s", async |page| {
         page.resize(1366, 768).await;
         let mut film = Film { page: &page, frames: Vec::new() };
+        page.element("#verdict.plain").await;
+        film.take(HELD).await;
+        let from = page.pick_up(Pointer::Mouse, page.seen("[data-add='pause']").await.middle()).await;
+        page.element(COMPLETE).await;
+        film.take(HELD).await;
+        let lane = page.seen(".caption:nth-last-child(3)").await;
+        let [late, early] = [300.0, 55.0].map(|pixels| (lane.x + lane.w + pixels, lane.middle().1));
+        film.pull(from, late).await;
+        film.pull(late, early).await;
+        page.element("#drop-result.bad").await;
+        film.take(HELD).await;
+        page.release(Pointer::Mouse).await;
+        film.shows_result("bad").await;
         // A viewer that does not animate shows only the first frame, so that one is a finished picture.
-        page.shown("the strip", "return document.querySelector('.outcomes').checkVisibility()").await;
-        film.take(HELD).await;
-        let pause = page.seen("[data-fault='gc']").await;
-        film.drag(pause.middle(), (pause.middle().0 + 70.0, pause.middle().1)).await;
-        page.says_part("no write was stale").await;
-        film.take(HELD).await;
-
-        film.open("#v=1&story=clock-skew&fault=jump").await;
-        let skew = page.seen(".fault.skew").await.middle();
-        film.drag(skew, (skew.0, skew.1 + 12.0)).await;
-        page.says_part("no write was stale").await;
-        film.take(HELD).await;
-
-        film.open("#v=1&story=failover&fault=failover").await;
-        let crash = page.seen("[data-fault='failover']").await.middle();
-        film.drag(crash, (crash.0 + 110.0, crash.1)).await;
-        page.says_part("no write was stale").await;
-        film.take(HELD).await;
-
-        film.open("#v=1&story=two-leaders&variant=fenced&fault=cut").await;
-
-        page.open("#v=1&story=kleppmann-gc-pause&variant=fenced&at=13s&tab=steps").await;
-        page.resize(1366, 768).await;
-        film.last_step().await;
+        film.frames.splice(..0, film.frames.last().cloned());
+        page.click("#fence-switch").await;
+        film.shows_result("good").await;
         if page.renews_pictures() {
             write_animation(&workspace().join("docs/images/drag.png"), &film.frames);
         }

@@ -89,11 +89,11 @@ async fn faults_are_added_doubled_and_taken_out(page: &Page) {
     let (_, second) = page.pause_block().await;
     // The palette and the timeline must both be in view.
     let chip = page.place("[data-kind='crash']").await;
+    let from = page.pick_up(Pointer::Mouse, chip.middle()).await;
     let pause = page.seen(PAUSE).await;
     // In A's lane, 20 s after the start of its pause. Rounding may move the drop by a little.
     let target = (pause.x + 20.0 * second, pause.middle().1);
-    page.press(Pointer::Mouse, chip.middle()).await;
-    page.move_pointer(Pointer::Mouse, chip.middle(), target, 12).await;
+    page.move_pointer(Pointer::Mouse, from, target, 12).await;
     page.wait_for("the drop target", &"A".to_owned(), async || {
         page.text(".aim").await.split(',').next().unwrap_or_default().to_owned()
     })

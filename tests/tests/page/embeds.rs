@@ -176,8 +176,8 @@ async fn two_figures_of_a_page_share_a_program_and_nothing_else(page: &Page) {
     // With a selected fault, a figure shows the outcomes of its start times.
     let unfenced = "v=1&story=billing&variant=unfenced&fault=a-pause";
     page.run("document.querySelectorAll('fence-post')[1].link = arguments[0]", vec![unfenced.into()]).await;
-    page.wait_for("the strip", &true, async || {
-        text_in(page, 1, "#outcomes-text").await.starts_with("Invoices are charged more than once for")
+    page.wait_for("the band", &true, async || {
+        text_in(page, 1, "#outcomes-text").await.contains("charged twice from")
     })
     .await;
     page.screenshot("embeds-strip").await;

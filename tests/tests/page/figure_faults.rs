@@ -79,6 +79,8 @@ fn faults_are_added_and_removed_by_mouse_touch_and_keyboard() {
 
         page.run(&format!("{FIGURE}.shadowRoot.querySelector('[data-add=pause]').focus()"), vec![]).await;
         press_key(&page, Key::Enter).await;
+        page.wait_for("the bands", &false, async || text_in(&page, 0, "#drop-bands").await.is_empty()).await;
+        press_key(&page, Key::Enter).await;
         has_faults(&page, &[FaultKind::Pause]).await;
         press_key(&page, Key::Delete).await;
         has_faults(&page, &[]).await;

@@ -28,9 +28,8 @@ fn remedies_are_listed_and_the_first_is_safe_for_every_start_time() {
 
         page.click("#fixes .good .chip.main").await;
         page.select("a-pause").await;
-        let is_safe =
-            "return document.querySelector('#outcomes-text').textContent.startsWith('No damage, whatever')";
-        page.shown("a safe strip", is_safe).await;
+        let is_safe = "return document.querySelector('#outcomes-text').textContent.match(/^(?!.*twice).*no damage/) !== null";
+        page.shown("a band without damage", is_safe).await;
         page.click("#undo").await;
         page.shows_run_of("billing", None, &[("store.billing.kind", "unfenced")]).await;
     });

@@ -28,6 +28,7 @@ mod site;
 mod accessibility;
 mod animation;
 mod appearance;
+mod bands;
 mod blocks;
 mod calm;
 mod chapters;

@@ -127,6 +127,11 @@ impl User {
                 self.page.release(pointer).await;
             }
             None if css.starts_with("[data-fault") => self.page.keys(css, &Key::Shift).await,
+            None if css.starts_with("[data-add") => {
+                // One press picks the fault up, and another adds it.
+                self.actions.update(|actions| actions + 1);
+                self.page.keys(css, &Key::Enter.repeat(2)).await;
+            }
             None => self.page.keys(css, &Key::Enter).await,
         }
     }

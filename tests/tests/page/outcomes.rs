@@ -1,7 +1,8 @@
-//! The outcome of every start time of a fault: the strip on the timeline, and the search for
+//! The outcome of every start time of a fault: its band on the timeline, and the search for
 //! other faults.
 
-use explore::{Interval, Outcome, Strip};
+use document::Document;
+use explore::{BandSearch, Interval, Outcome, Strip, describe_band};
 use fantoccini::key::Key;
 use fencepost_tests::{case, played};
 
@@ -17,13 +18,22 @@ const TEXT: &str = "#outcomes-text";
 const HIDDEN: &str = "return !document.querySelector('.outcomes').checkVisibility()";
 const UNFENCED: (&str, &str) = ("store.billing.kind", "unfenced");
 
-/// Returns the strip of A's pause without a fence, and its description.
-fn strip() -> (Strip, String) {
+const STARTS: &str = "fault.a-pause.at=0s..60s";
+
+fn unfenced() -> Document {
     let mut document = case("billing", None).document;
     document.set(UNFENCED.0, UNFENCED.1).unwrap();
-    let strip = Strip::of(&document, &"fault.a-pause.at=0s..60s".parse().unwrap()).unwrap();
-    let sentence = strip.caption(&document.scenario().unwrap());
-    (strip, sentence)
+    document
+}
+
+/// Waits until the page describes the band of a native search.
+async fn describes_band(page: &Page, vary: &str) {
+    let (mut document, vary) = (unfenced(), vary.parse::<explore::Vary>().unwrap());
+    document.set(&vary.path, "0s").unwrap();
+    let mut search = BandSearch::of_values(&document, &vary, Vec::new()).unwrap();
+    while !search.advance(100) {}
+    let results = describe_band(&search.bands()[0]).unwrap();
+    page.wait_for(&results, &true, async || page.text(TEXT).await.contains(&results)).await;
 }
 
 fn millis(interval: &Interval) -> (u64, u64) {
@@ -53,18 +63,18 @@ journey! {
     a_pause_that_is_too_short_gets_an_offer_that_does_damage,
 }
 
-/// The page finds the same outcomes as a native search. A drag that ends beside a harmful start
+/// The band has the edges of the proven strip. A drag that ends beside a harmful start
 /// time snaps to it; with Alt it does not. N moves the start to the next change of the outcome.
 async fn a_fault_shows_the_outcome_of_every_start_time(page: &Page) {
-    let (strip, sentence) = strip();
-    assert!(sentence.starts_with("Invoices are charged more than once for "), "{sentence}");
+    let strip = Strip::of(&unfenced(), &STARTS.parse().unwrap()).unwrap();
     let harmful = strip.intervals().iter().filter(|interval| interval.outcome == Outcome::Harm);
     let (from, to) = harmful.map(millis).find(|(from, _)| *from > 5_000).expect("a range after 5 s");
-    page.shown("no strip", HIDDEN).await;
+    page.shown("no band", HIDDEN).await;
     page.click("#fence-switch").await;
     page.shows_run_of("billing", None, &[UNFENCED]).await;
     focus(page).await;
-    page.wait_for("the outcomes", &sentence, async || page.text(TEXT).await).await;
+    describes_band(page, STARTS).await;
+    let sentence = page.text(TEXT).await;
     assert_eq!(page.attr(PAUSE, "aria-describedby").await, TEXT[1..]);
 
     let (block, second) = page.pause_block().await;
@@ -84,7 +94,7 @@ async fn a_fault_shows_the_outcome_of_every_start_time(page: &Page) {
     page.keys(PAUSE, &format!("{}n", Key::Shift)).await;
     page.wait_for("the previous change", &from, async || starts_at(page).await).await;
     page.keys(PAUSE, &Key::Escape.to_string()).await;
-    page.shown("no strip", HIDDEN).await;
+    page.shown("no band", HIDDEN).await;
 
     page.more("#reset").await;
     page.shows_run_of("billing", None, &[]).await;
@@ -156,18 +166,12 @@ async fn a_run_that_ends_too_early_offers_a_longer_one(page: &Page) {
     page.shown("damage", "return document.querySelector('#verdict.bad') !== null").await;
 }
 
-/// The focused duration of a lease has a strip too. A run divides the lease, so that its strip is
-/// sampled, and the description says so.
+/// The focused duration of a lease has a band too.
 async fn a_lease_shows_the_outcome_of_its_durations(page: &Page) {
-    let mut document = case("billing", None).document;
-    document.set(UNFENCED.0, UNFENCED.1).unwrap();
-    let strip = Strip::of(&document, &"lock.ttl=0s..60s".parse().unwrap()).unwrap();
-    let sentence = strip.caption(&document.scenario().unwrap());
-    assert!(sentence.contains("lease durations tried"), "{sentence}");
     page.click("#fence-switch").await;
     page.keys(LEASE, &Key::Right.to_string()).await;
-    page.wait_for("the outcomes", &sentence, async || page.text(TEXT).await).await;
-    page.shown("the strip", "return document.querySelector('.outcomes').checkVisibility()").await;
+    describes_band(page, "lock.ttl=0s..60s").await;
+    page.shown("the band", "return document.querySelector('.outcomes').checkVisibility()").await;
     page.screenshot("look-lease-outcomes").await;
 }
 

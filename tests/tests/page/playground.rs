@@ -19,9 +19,9 @@ async fn drop_fault(page: &Page, pointer: Pointer, fault: &str, lane: &str) {
     page.seek_start().await;
     page.keys("#playhead", &format!("{}{}", Key::Shift, Key::Right)).await;
     wait_two_frames(page).await;
-    let (y, x) = (page.place(lane).await.middle().1, page.seen(".playhead").await.x);
-    page.press(pointer, chip).await;
-    page.move_pointer(pointer, chip, (x, y), 6).await;
+    let from = page.pick_up(pointer, chip).await;
+    let (lane, x) = (page.seen(lane).await, page.seen(".playhead").await.x);
+    page.move_pointer(pointer, from, (x, lane.y + lane.h - 1.0), 6).await;
     page.release(pointer).await;
 }
 
@@ -33,7 +33,7 @@ fn all_five_goals_are_reached_by_mouse_and_by_touch() {
             page.resize(width, height).await;
             page.open_place(5).await;
             for (goal, fault, lane) in [
-                ("pause", "pause", ".caption:not(.lock)"),
+                ("pause", "pause", ".caption:nth-last-child(3)"),
                 ("clock", "clock-skew", ".caption.lock"),
                 ("failover", "failover", ".caption.lock"),
             ] {

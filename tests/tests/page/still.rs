@@ -6,7 +6,7 @@ use std::time::Duration;
 use document::Document;
 use fencepost_tests::played;
 use scenario::link::Link;
-use scenario::{Group, Move, Run, simulate};
+use scenario::{Move, simulate};
 use serde_json::Value;
 
 use crate::appearance::wait_two_frames;
@@ -26,7 +26,6 @@ const WATCH: &str = "
         banner: box(root.querySelector('#verdict')),
         control: box(root.querySelector('#other-faults')),
         lanes: all('.caption:not(.lock)').map(e => box(e)[1]),
-        names: all('.caption:not(.lock) b').flatMap(e => e.textContent.trim().split(/, | and /)),
         faults: Object.fromEntries(all('[data-fault]').map(e => [e.dataset.fault, { times: e.ariaValueText, box: box(e) }])),
     });
     const seen = window.seen = [];
@@ -56,7 +55,6 @@ struct Seen {
     before: Value,
     at_release: Value,
     after: Value,
-    run: Run,
     fault: String,
 }
 
@@ -77,11 +75,10 @@ async fn document(page: &Page, host: Host) -> Document {
     link(page, host).await.document().unwrap()
 }
 
-/// Makes a gesture, and checks what holds for drops and moves alike.
+/// Completes the gesture of a pressed mouse, and checks what holds for drops and moves alike.
 async fn gesture(page: &Page, host: Host, from: (f64, f64), to: (f64, f64), awaits_search: bool) -> Seen {
     let original = document(page, host).await;
     let before = page.run(&host.script(WATCH), vec![]).await;
-    page.press(Pointer::Mouse, from).await;
     page.pull_at(from, to, 3, Duration::from_millis(12)).await;
     wait_two_frames(page).await;
     let at_release = page.run("return look()", vec![]).await;
@@ -125,29 +122,25 @@ async fn gesture(page: &Page, host: Host, from: (f64, f64), to: (f64, f64), awai
             assert_eq!((is.x, is.w), (was.x, was.w), "the axis under {id}");
         }
     }
-    Seen { before, at_release, after, run, fault }
+    Seen { before, at_release, after, fault }
 }
 
 async fn drop_fault(page: &Page, kind: &str, places: &mut Places) {
+    let from = page.pick_up(Pointer::Mouse, page.seen(&format!("[data-add='{kind}']")).await.middle()).await;
     let stage = page.seen(".stage").await;
     let lanes = page.texts(".caption").await.len() as f64;
     let lane = page.seen(&format!(".caption:nth-of-type({})", places.between(1.0, lanes).floor())).await;
     let to = (stage.x + stage.w * places.between(0.25, 0.85), lane.middle().1);
-    let chip = page.seen(&format!("[data-add='{kind}']")).await;
-    let Seen { before, after, run, fault, .. } = gesture(page, Host::Page, chip.middle(), to, false).await;
+    let Seen { before, after, fault, .. } = gesture(page, Host::Page, from, to, false).await;
 
     let block = place_of(&after, &fault);
     assert!((block.x - to.0).abs() < SNAP, "{block:?}, dropped at {to:?}");
-    let without_servers = |look: &Value| {
-        let mut names = look["names"].as_array().unwrap().clone();
-        names.retain(|name| run.topology.group(Group::LockService).all(|server| *name != *server.name));
-        names
-    };
-    assert_eq!(without_servers(&after), without_servers(&before));
+    assert_eq!(after["lanes"], before["lanes"]);
 }
 
 async fn move_fault(page: &Page, host: Host, block: Rect, by: f64, awaits_search: bool) {
     let from = block.middle();
+    page.press(Pointer::Mouse, from).await;
     let Seen { before, at_release, after, fault, .. } =
         gesture(page, host, from, (from.0 + by, from.1), awaits_search).await;
     let moved = place_of(&after, &fault);

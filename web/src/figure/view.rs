@@ -23,7 +23,7 @@ use crate::state::playback::Playback;
 use crate::state::session::{OpenRequest, Session};
 use crate::state::tune::Tuner;
 use crate::state::zoom::Zoom;
-use crate::timeline::{MINIMAP_HEIGHT, Timeline, TimelineContext, TimelineSource};
+use crate::timeline::{DropLine, MINIMAP_HEIGHT, Timeline, TimelineContext, TimelineSource};
 use crate::ui::buttons::Toggle;
 use crate::ui::canvas::width_of;
 use crate::ui::format::px;
@@ -107,7 +107,7 @@ pub(super) fn figure(
                     <section id="now" aria-label="Now"><Now shows_details=RwSignal::new(false) /></section>
                 </Show>
             </div>
-            <Show when=move || shows_palette.get()><p class="figure-answer"><FaultAnswer /></p></Show>
+            <Show when=move || shows_palette.get()><div class="figure-answer"><FaultAnswer /><DropLine /></div></Show>
             <div class="controls">
                 <PlaybackButtons />
                 <ViewButtons />

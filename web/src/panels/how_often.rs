@@ -7,7 +7,7 @@ use leptos::prelude::*;
 use wasm_bindgen::JsValue;
 
 use crate::state::fault_info::FaultInfo;
-use crate::state::outcomes::starts_of;
+use crate::state::outcomes::has_free_start;
 use crate::state::search::{Parts, UserSearch};
 use crate::state::session::{Session, ValidDocument};
 use crate::ui::shared::Shared;
@@ -82,7 +82,13 @@ pub(super) fn HowOften() -> impl IntoView {
         }
         let of = session.document.get_untracked();
         let selected = session.selected_fault.get_untracked();
-        let mut all: Vec<String> = starts_of(&of).into_iter().map(|(fault, _)| fault).collect();
+        let mut all: Vec<String> = of
+            .scenario
+            .fault
+            .iter()
+            .filter(|fault| has_free_start(fault))
+            .map(|fault| fault.id().to_owned())
+            .collect();
         kernel::order::by_key(&mut all, |fault| Some(fault) != selected.as_ref());
         let started = all.first().ok_or_else(|| "Add a fault first.".to_owned()).and_then(|fault| {
             let lengths = exposure()?.lengths;

@@ -1,5 +1,6 @@
 //! State of the page: the document, its run, and the searches over other runs. No elements.
 
+pub(crate) mod bands;
 pub(crate) mod break_it;
 pub(crate) mod catalog;
 pub(crate) mod chapters;
@@ -13,7 +14,6 @@ pub(crate) mod importer;
 pub(crate) mod lesson;
 pub(crate) mod library;
 pub(crate) mod locks;
-pub(crate) mod outcome_kind;
 pub(crate) mod outcomes;
 pub(crate) mod playback;
 pub(crate) mod run_log;

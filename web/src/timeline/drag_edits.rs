@@ -6,8 +6,7 @@ use kernel::{SimTime, Span};
 use leptos::ev::PointerEvent;
 use timeline::{BlockPart, Edit, FaultDrag, Point, Scale, SkewDrag, TimingDrag};
 
-use crate::state::outcome_kind::OutcomeKind;
-use crate::state::outcomes::{Outcomes, nearest_start};
+use crate::state::outcomes::Outcomes;
 
 #[derive(Clone)]
 pub(super) struct Drag {
@@ -94,7 +93,8 @@ impl DragTarget {
                     ),
                     SnapsTo::Nothing => None,
                 };
-                snapped.unwrap_or_else(|| fault_drag.moved(micros, scale.drag_step()))
+                let edits = snapped.unwrap_or_else(|| fault_drag.moved(micros, scale.drag_step()));
+                outcomes.with_point(&fault_drag.fault, edits)
             }
             Self::Lease(timing_drag) => timing_drag.moved(micros, scale.drag_step()),
             Self::Offset => Vec::new(),
@@ -121,8 +121,7 @@ impl SnapsTo {
     }
 }
 
-/// Moves a fault to the nearest start time with damage, or else a rejection. `None` if the drag changes more than
-/// the start, if no such time is within `near`, or if the rounded start time has that outcome too.
+/// Moves a fault into a narrow part of its band. `None` if the drag changes more than the start, or if there is none `near`.
 fn snapped_to_outcome(
     fault_drag: &FaultDrag,
     micros: i64,
@@ -135,16 +134,15 @@ fn snapped_to_outcome(
         BlockPart::Start => fault_drag.until.is_none(),
         BlockPart::End => false,
     };
-    let strip = outcomes.strip_of(&fault_drag.fault).filter(|_| moves_only_start)?;
+    let band = outcomes.band_of(&fault_drag.fault).filter(|_| moves_only_start)?;
     let at = SimTime::from_micros(fault_drag.from.as_micros().saturating_add_signed(micros));
-    let mut sought = OutcomeKind::ALL.into_iter().filter(|kind| kind.is_sought());
-    let (kind, start) = sought.find_map(|kind| Some((kind, nearest_start(&strip, kind, at, near)?)))?;
-    let is_found = nearest_start(&strip, kind, Scale::rounded(at, drag_step), Span::ZERO).is_some();
-    (!is_found).then(|| fault_drag.moved_to(start))
+    let rounded = Scale::rounded(at, drag_step).since(SimTime::ZERO);
+    let start = band.snapped(rounded, near);
+    (start != rounded).then(|| fault_drag.moved_to(SimTime::ZERO + start))
 }
 
 /// Distance in pixels within which a drag with Shift snaps to an event.
 const SNAP: f64 = 10.0;
 
 /// Distance in pixels within which a drag snaps to start times with damage or a rejection.
-const SNAP_OUTCOME: f64 = 5.0;
+pub(super) const SNAP_OUTCOME: f64 = 5.0;

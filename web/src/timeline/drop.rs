@@ -1,103 +1,134 @@
-//! Drop target for new faults.
+//! Shows what the drop of a fault would do: its bands, its block, and its result in words.
 
-use document::Document;
-use document::model::FaultKind;
-use kernel::{ProcessId, SimTime, Span};
-use leptos::ev::PointerEvent;
+use document::text::length;
+use explore::describe_band;
+use kernel::SimTime;
 use leptos::prelude::*;
-use scenario::{Group, Run};
-use timeline::Rect;
+use scenario::{Band, Colour, Move};
+use timeline::{BandLayout, Rect, colour_style};
 
-use super::{DropPoint, TimelineContext};
+use super::pick_up::Aim;
+use super::{BandPicture, TimelineContext, band_canvas};
+use crate::state::session::Session;
 use crate::ui::format::{fixed_seconds, rect_style};
-use crate::ui::pointer::position;
 
-/// Distance in pixels above and below a lane within which a drop hits it.
-const REACH: f64 = 20.0;
-
-/// The block that a drop would add.
-#[derive(Clone, PartialEq)]
-pub(crate) struct DropPreview {
-    /// Name of the process that the fault hits.
-    on: String,
-    at: SimTime,
-    /// `None` if the fault cannot be added.
-    length: Option<Span>,
-    /// True if the length is that for another instant.
-    is_estimated: bool,
-}
-
-impl DropPreview {
-    /// `added` is the document after the drop, and the id of the new fault.
-    pub(crate) fn new(run: &Run, (mut on, at): DropPoint, added: Option<(Document, String)>) -> Self {
-        let fault = added.and_then(|(document, id)| {
-            document.scenario().ok()?.fault.into_iter().find(|fault| fault.id() == id)
-        });
-        if fault.as_ref().is_some_and(|fault| fault.kind() == FaultKind::Failover)
-            && let Some(leader) = leader(run, at)
-        {
-            run.name(leader).clone_into(&mut on);
-        }
-        let length = fault.map(|fault| fault.span().map_or(Span::ZERO, Span::from));
-        Self { on, at, length, is_estimated: false }
-    }
-
-    pub(crate) fn moved_to(self, at: SimTime) -> Self {
-        Self { at, is_estimated: true, ..self }
-    }
-}
-
-impl TimelineContext {
-    /// Returns the lane and the instant under the pointer.
-    pub(crate) fn drop_point(self, event: &PointerEvent) -> Option<DropPoint> {
-        let root = self.root.get_untracked()?;
-        let at = position(event, &root);
-        self.layout.with_untracked(|layout| {
-            let (run, instant) = (self.run.read_untracked(), layout.scale.rounded_at(at.x));
-            let lanes = layout.lanes.iter().map(|lane| (lane.rect, Some(lane.process)));
-            let lanes = lanes.chain(layout.lock_lanes.iter().map(|lane| (lane.rect, None)));
-            let distance = |rect: &Rect| (rect.y - at.y).max(at.y - rect.bottom()).max(0.0) as u32;
-            let near = lanes.filter(|(rect, _)| rect.grown(0.0, REACH).contains(at));
-            let (_, process) = near.min_by_key(|(rect, _)| distance(rect))?;
-            let process = process.or_else(|| leader(&run, instant))?;
-            Some((run.name(process).to_string(), instant))
-        })
-    }
-}
-
-/// Returns the server that gets a fault dropped on the lane of a lock: the one that leads, or else the first.
-fn leader(run: &Run, at: SimTime) -> Option<ProcessId> {
-    let servers = || run.topology.group(Group::LockService).map(|server| server.process);
-    let leads =
-        |server: &ProcessId| run.facts.role_at(&run.topology, *server, at).is_some_and(|role| role.leads());
-    servers().find(leads).or_else(|| servers().next())
-}
-
-/// Shows the block of the dragged fault where it would be added.
+/// The bands, and the block of the fault where it would be added.
 #[component]
 pub(super) fn DropTarget() -> impl IntoView {
     let ctx = TimelineContext::from_context();
+    let picture = Memo::new(move |_| {
+        if ctx.picked.read().is_none() {
+            return BandPicture::default();
+        }
+        let (layout, run, found) = (ctx.layout.get(), ctx.run.get(), ctx.drop_bands.read());
+        let placed = |band: &Band| {
+            let row = layout.lanes[layout.lane_of(run.topology.process(&band.name)?)?].band();
+            Some(BandLayout::new(
+                band,
+                row,
+                &|start| layout.scale.x(SimTime::ZERO + start),
+                layout.options.type_scale,
+            ))
+        };
+        BandPicture {
+            size: (layout.options.width, layout.height),
+            bands: found.all.iter().filter_map(placed).collect(),
+        }
+    });
     let style = move || {
-        let Some(DropPreview { on, at, length, .. }) = ctx.drop_target.get() else { return String::new() };
-        ctx.layout.with(|layout| {
-            let member = ctx.run.read().topology.members.iter().find(|member| *member.name == on).cloned();
-            let Some(lane) = member.and_then(|member| layout.area_of(&member)) else { return String::new() };
-            let [left, right] = [at, at + length.unwrap_or_default()].map(|at| layout.scale.x_within(at));
-            rect_style(Rect { x: left, w: right - left, ..lane })
-        })
+        let (Aim { process, start }, layout) = (ctx.aim.get()?, ctx.layout.get());
+        let end = start + ctx.picked.get()?.on(process)?.length();
+        let [left, right] = [start, end].map(|at| layout.scale.x_within(SimTime::ZERO + at));
+        let lane = layout.lanes[layout.lane_of(process)?];
+        Some(rect_style(Rect { x: left, w: right - left, ..lane.body }))
     };
     let said = move || {
-        let DropPreview { on, at, length, .. } = ctx.drop_target.get()?;
-        Some(if length.is_some() {
-            format!("{on}, {}", fixed_seconds(at))
+        let Aim { process, start } = ctx.aim.get()?;
+        Some(format!("{}, {}", ctx.run.read().name(process), fixed_seconds(SimTime::ZERO + start)))
+    };
+    view! {
+        {band_canvas("bands of-drops", ctx.drop_bands, picture)}
+        <div class="aim" aria-hidden="true" hidden=move || style().is_none() prop:style=move || style().unwrap_or_default()>
+            <span>{said}</span>
+        </div>
+    }
+}
+
+/// The words for the place at which the user aims.
+#[derive(Clone, Default, PartialEq)]
+struct Line {
+    place: String,
+    result: String,
+    /// CSS class for the result's colour.
+    class: String,
+}
+
+impl Line {
+    fn of(ctx: TimelineContext, session: Session) -> Option<Self> {
+        let (picked, aim, run) = (ctx.picked.get()?, ctx.aim.get()?, ctx.run.get());
+        let holds_back_write = picked.on(aim.process).is_some_and(|sized| sized.holds_back_write(aim.start));
+        let when = if holds_back_write { ", just before it sends its write" } else { "" };
+        let place =
+            format!("{} of {} at {}{when}", picked.fault.title(), run.name(aim.process), length(aim.start));
+        let (result, class) = match picked.dropped(&run, aim).map(|dropped| dropped.preview) {
+            Ok(Some(preview)) if !session.hides_result() => {
+                (preview.headline, colour_style(preview.colour).class)
+            }
+            Ok(_) => return Some(Self { place: place + ".", ..Self::default() }),
+            Err(why) => (why, ""),
+        };
+        Some(Self { place: place + ": ", result, class: class.to_owned() })
+    }
+}
+
+const fn name_of(colour: Colour) -> &'static str {
+    match colour {
+        Colour::Red => "red",
+        Colour::Amber => "amber",
+        Colour::Green => "green",
+        _ => "grey",
+    }
+}
+
+/// The line below the timeline while a fault is picked up. Screen readers also get the bands, as one sentence.
+#[component]
+pub(crate) fn DropLine() -> impl IntoView {
+    let (ctx, session) = (TimelineContext::from_context(), Session::from_context());
+    let line = Memo::new(move |_| Line::of(ctx, session).unwrap_or_default());
+    let part = move |of: fn(Line) -> String| move || of(line.get());
+    let hint = move || {
+        let (picked, bands) = (ctx.picked.get()?, ctx.drop_bands.read());
+        let how = if picked.is_by_key {
+            "Arrow keys aim, Enter adds it, Escape cancels."
         } else {
-            "Not possible here".to_owned()
+            "Release it on a lane."
+        };
+        Some(match bands.progress {
+            Some(percent) => format!("{how} Trying the places… {percent} %"),
+            None if bands.all.is_empty() => how.to_owned(),
+            None => format!(
+                "{how} At the empty places tried, the banner stays {}.",
+                name_of(ctx.run.read().banner(Move::Opened).colour)
+            ),
         })
     };
-    let is_estimated = move || ctx.drop_target.get().is_some_and(|preview| preview.is_estimated);
+    let sentence = move || {
+        let bands = ctx.drop_bands.read();
+        if bands.progress.is_some() || bands.all.is_empty() {
+            return None;
+        }
+        let of_lane =
+            |band: &Band| format!("on {}, {}", band.name, describe_band(band).as_deref().unwrap_or("as now"));
+        let lanes: Vec<String> = bands.all.iter().map(of_lane).collect();
+        Some(format!("At the places tried: {}.", lanes.join("; ")))
+    };
     view! {
-        <div class="aim" class:estimated=is_estimated aria-hidden="true" hidden=move || ctx.drop_target.with(Option::is_none) prop:style=style>
-            <span>{said}</span>
+        <div id="drop-line" class:visually-hidden=move || ctx.picked.read().is_none()>
+            <p role="status">
+                <b>{part(|line| line.place)}</b><b id="drop-result" class=part(|line| line.class)>{part(|line| line.result)}</b>
+            </p>
+            <p class="hint">{hint}</p>
+            <p id="drop-bands" class="visually-hidden" role="status">{sentence}</p>
         </div>
     }
 }

@@ -7,9 +7,9 @@ use leptos::prelude::*;
 use timeline::{BlockPart, FaultDrag, SkewDrag};
 
 use super::TimelineContext;
-use super::outcome_strip::DESCRIPTION;
+use super::outcomes::DESCRIPTION;
 use crate::state::fault_info::FaultInfo;
-use crate::state::outcomes::{Outcomes, next_change, start_of};
+use crate::state::outcomes::{Outcomes, start_of};
 use crate::state::session::Session;
 use crate::ui::format::{millis, rect_style};
 
@@ -44,16 +44,16 @@ fn FaultSlider(name: String, main: bool) -> impl IntoView {
         block.map_or_else(|| "display:none".to_owned(), |rect| rect_style(rect.at_least(MIN_SIZE)))
     };
     let described_by = move || {
-        let is_shown =
-            outcomes.shown().is_some_and(|shown| shown.strip.vary.path == start_of(&name.read_value()));
+        let is_shown = outcomes.found.read().current(&start_of(&name.read_value())).is_some();
         (main && is_shown).then_some(DESCRIPTION)
     };
     let fault_drag = move |part: BlockPart| FaultDrag::of(&ctx.run.read(), id()?, part);
     let skew_drag = move || SkewDrag::of(&ctx.run.read(), id()?);
     let edits = move |event: &KeyboardEvent, is_plain: bool| match (event.key().as_str(), skew_drag()) {
         ("n" | "N", _) if is_plain => {
-            let (fault_drag, strip) = (fault_drag(BlockPart::Body)?, outcomes.strip_of(&name.read_value())?);
-            Some(fault_drag.moved_to(next_change(&strip, fault_drag.from, !event.shift_key())?))
+            let (fault_drag, band) = (fault_drag(BlockPart::Body)?, outcomes.band_of(&name.read_value())?);
+            let next = band.next_change(fault_drag.from.since(SimTime::ZERO), !event.shift_key())?;
+            Some(fault_drag.moved_to(SimTime::ZERO + next))
         }
         (key @ ("ArrowUp" | "ArrowDown"), Some(skew)) if is_plain => {
             let steps = if event.shift_key() { 10 } else { 1 };
@@ -73,7 +73,7 @@ fn FaultSlider(name: String, main: bool) -> impl IntoView {
             }
             "d" | "D" if is_plain => session.duplicate_fault(&name.get_value()),
             _ => match untrack(|| edits(&event, is_plain)) {
-                Some(edits) => session.commit(&edits),
+                Some(edits) => session.commit(&outcomes.with_point(&name.get_value(), edits)),
                 None => return,
             },
         }

@@ -1,5 +1,6 @@
 //! The timeline: a canvas, and HTML elements over it for text and controls.
 
+mod band_canvas;
 mod canvas;
 mod captions;
 mod clock_readout;
@@ -14,7 +15,8 @@ mod lesson_subject;
 mod log_marks;
 mod minimap;
 mod offsets;
-mod outcome_strip;
+mod outcomes;
+mod pick_up;
 mod pinned_store;
 mod playhead;
 mod thumbnail;
@@ -22,8 +24,9 @@ mod timing_controls;
 mod tip;
 mod touches;
 
+pub(crate) use band_canvas::{BandPicture, band_canvas};
 pub(crate) use canvas::fault_named;
-pub(crate) use drop::DropPreview;
+pub(crate) use drop::DropLine;
 pub(crate) use log_marks::log_marks;
 pub(crate) use thumbnail::Thumbnail;
 pub(crate) use timing_controls::lease_durations;
@@ -37,6 +40,8 @@ use timeline::{CausalCone, FlightPath, Hue, Layout, Point};
 use web_sys::{MouseEvent, PointerEvent, WheelEvent};
 
 use self::layouts::Layouts;
+use self::pick_up::{Aim, Picked};
+use crate::state::bands::{Bands, searched};
 use crate::state::compare::Compare;
 use crate::state::playback::Playback;
 use crate::state::session::Session;
@@ -70,8 +75,11 @@ pub(crate) struct TimelineContext {
     hover: RwSignal<Hover>,
     /// The focused duration of a lease.
     focused_timing: RwSignal<Option<timing_controls::FocusedTiming>>,
-    /// Drop target of the dragged fault.
-    drop_target: RwSignal<Option<DropPreview>>,
+    layouts: Layouts,
+    /// The new fault that is picked up, its bands, and the place of its drop.
+    picked: RwSignal<Option<Shared<Picked>>>,
+    drop_bands: RwSignal<Bands>,
+    aim: RwSignal<Option<Aim>>,
     /// True while the store's lane is off the screen.
     pins_store: RwSignal<bool>,
     /// Times at the line of a program that is pointed at.
@@ -96,9 +104,6 @@ impl TimelineSource {
     }
 }
 
-/// A drop target: the process of a lane, and an instant.
-pub(crate) type DropPoint = (String, SimTime);
-
 impl TimelineContext {
     pub(crate) fn new(source: TimelineSource, session: Session, zoom: Zoom) -> Self {
         let TimelineSource { run, focused_event, differs, height } = source;
@@ -108,7 +113,8 @@ impl TimelineContext {
             Memo::new(move |_| focused_timing.read().as_ref().is_some_and(|timing| timing.is_detail()));
         let playback = Playback::from_context();
         let is_main = run == session.run;
-        let layouts = Layouts::new(session, zoom, is_main, width_of(root), height, needs_handles);
+        let picked = RwSignal::new(None::<Shared<Picked>>);
+        let layouts = Layouts::new(session, zoom, is_main, width_of(root), height, needs_handles, picked);
         let layout = Memo::new(move |_| layouts.of(&run.get(), playback.shown_until.get()));
         let live_run = if is_main { session.live_run } else { run };
         let live_layout = Memo::new(move |_| {
@@ -128,8 +134,8 @@ impl TimelineContext {
             let record = focused_event.get()?;
             layout.with(|layout| run.with(|run| timeline::cone(run, layout, record).map(Shared::new)))
         });
-        let (hover, drop_target) = (RwSignal::new(Hover::default()), RwSignal::new(None));
-        Self {
+        let band_task = Memo::new(move |_| picked.get()?.band_task(session, layout.read().scale));
+        let ctx = Self {
             root,
             run,
             layout,
@@ -139,12 +145,21 @@ impl TimelineContext {
             flight_path,
             cone,
             differs,
-            hover,
+            hover: RwSignal::default(),
             focused_timing,
-            drop_target,
+            layouts,
+            picked,
+            drop_bands: searched(session, band_task),
+            aim: RwSignal::new(None),
             pins_store: RwSignal::new(false),
             highlighted: RwSignal::default(),
-        }
+        };
+        Effect::new(move || {
+            if picked.get().is_some_and(|picked| picked.base != session.document.get()) {
+                ctx.put_down();
+            }
+        });
+        ctx
     }
 
     pub(crate) fn from_context() -> Self {
@@ -166,9 +181,10 @@ impl TimelineContext {
         self.layout.with(|layout| layout.hues.get(process.index()).copied().unwrap_or(Hue::Plain))
     }
 
-    /// Marks a drop target.
-    pub(crate) fn drop_target(self, preview: Option<DropPreview>) {
-        self.drop_target.set_if_changed(preview);
+    /// Returns the width of the picture, and the left and the right end of its lanes.
+    pub(crate) fn columns(self) -> [f64; 3] {
+        let layout = self.layout.read();
+        [layout.options.width, layout.scale.left(), layout.scale.right()]
     }
 
     /// Moves the focus to the slider of a fault, as soon as it exists.
@@ -230,6 +246,7 @@ pub(crate) fn Timeline(main: bool) -> impl IntoView {
             <div
                 class="stage"
                 class:moving=is_moving
+                class:picking=move || ctx.picked.read().is_some()
                 node_ref=root
                 style:height=height
                 style:cursor=cursor
@@ -248,13 +265,13 @@ pub(crate) fn Timeline(main: bool) -> impl IntoView {
                 <captions::Captions />
                 <faults::Faults main />
                 {main.then(|| view! { <offsets::Offsets /> })}
-                {main.then(|| view! { <outcome_strip::OutcomeStrip /> })}
+                {main.then(|| view! { <outcomes::OutcomeBand /> })}
                 {main.then(|| view! { <timing_controls::TimingControls /> })}
                 {main.then(|| view! { <log_marks::LogMarks /> })}
                 {main.then(|| view! { <lesson_subject::LessonSubject /> })}
                 <playhead::Playhead main />
                 <left_out::LeftOut main />
-                <drop::DropTarget />
+                {main.then(|| view! { <drop::DropTarget /> })}
                 <highlight::Highlight />
                 {is_on_page.then(|| view! { <pinned_store::PinnedStore /> })}
                 {use_context::<Compare>().map(|compare| first_difference(ctx, compare))}

@@ -69,8 +69,7 @@ pub(super) fn PinnedStore() -> impl IntoView {
     };
     let name = of(|lane, _, run| run.name(lane.process).to_owned());
     // A fault can be dropped on the lanes that the copy covers.
-    let is_hidden =
-        move || !ctx.pins_store.get() || name.read().is_empty() || ctx.drop_target.read().is_some();
+    let is_hidden = move || !ctx.pins_store.get() || name.read().is_empty() || ctx.picked.read().is_some();
     let scroll = move |_| end.get_untracked().iter().for_each(|end| end.scroll_into_view_with_bool(false));
     view! {
         <div class="pinned-track" aria-hidden="true" style:height=of(|_, area, _| px(area.bottom()))>

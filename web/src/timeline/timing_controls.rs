@@ -11,7 +11,7 @@ use web_sys::{HtmlElement, PointerEvent};
 
 use super::TimelineContext;
 use super::faults::arrow;
-use super::outcome_strip::DESCRIPTION;
+use super::outcomes::DESCRIPTION;
 use crate::state::session::Session;
 use crate::state::tab::OpenTab;
 use crate::ui::focus::focus_in;

@@ -8,9 +8,8 @@ use scenario::series::Point;
 use scenario::{Amount, Availability, Data, Tone, VerdictNumber};
 use timeline::{Edit, Hue, duration};
 
+use super::harm::{middle_of_harm, nearest_harm};
 use crate::charts::picture::{Cell, Ink, LineStyle, Picture, Shade, Unit};
-use crate::state::outcome_kind::OutcomeKind;
-use crate::state::outcomes::{middle_of_harm, nearest_start};
 use crate::state::session::ValidDocument;
 use crate::ui::shared::Shared;
 
@@ -130,7 +129,7 @@ impl Found {
         let (every, column) = (self.every.as_ref()?, self.column_at(at)?);
         let value = SimTime::from_micros(value.unsigned_abs());
         let near = Span::from_micros((every.to.as_micros() - every.from.as_micros()) / 100);
-        let value = nearest_start(column.strip, OutcomeKind::Damage, value, near).unwrap_or(value);
+        let value = nearest_harm(column.strip, value, near).unwrap_or(value);
         let edit = |path: &str, micros: u64| (path.to_owned(), duration(micros));
         Some(vec![edit(&self.vary.path, column.at.as_micros()), edit(&every.path, value.as_micros())])
     }

@@ -2,6 +2,7 @@
 //! another duration.
 
 mod found;
+mod harm;
 
 use std::rc::Rc;
 

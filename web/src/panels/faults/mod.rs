@@ -1,5 +1,6 @@
 //! Adds, edits and removes faults.
 
+mod chip;
 mod list;
 mod offer;
 mod palette;

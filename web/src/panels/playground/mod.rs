@@ -1,6 +1,7 @@
 //! The playground: the bar with its goal, its repairs, its answers in the verdict, and its summary.
 
 mod answers;
+mod attack_bands;
 mod cards;
 mod summary;
 
@@ -8,6 +9,7 @@ use explore::PlaygroundGoal;
 use leptos::prelude::*;
 
 pub(crate) use self::answers::{AttackButtons, revise};
+pub(crate) use self::attack_bands::AttackBands;
 pub(crate) use self::cards::{CardsBelowVerdict, RepairTab};
 use self::summary::Summary;
 use crate::panels::new_scenario::NewDialog;

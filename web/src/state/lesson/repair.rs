@@ -23,7 +23,7 @@ pub(crate) struct Repair {
     session: Session,
     pub(crate) search: UserSearch,
     /// The document without its attack.
-    pub(super) subject: Memo<Document>,
+    pub(crate) subject: Memo<Document>,
     /// True if the open run charges a customer twice.
     pub(crate) is_defeated: Memo<bool>,
     latest: RwSignal<Option<Judgement>>,

@@ -1,6 +1,7 @@
 //! Searches over many runs. They run in Web Workers, or in slices of a few milliseconds on the page's thread
 //! where there are none.
 
+mod bands;
 mod message;
 mod other_changes;
 mod page_searches;
@@ -20,8 +21,9 @@ use crate::state::session::{Session, ValidDocument};
 use crate::ui::shared::Shared;
 use crate::ui::signal::SetIfChanged as _;
 use crate::ui::timer::now;
+pub(crate) use bands::{BandQuestion, BandTask, number_of};
 pub(crate) use page_searches::cell_search;
-pub(crate) use pool::{Ticket, submit, use_workers};
+pub(crate) use pool::{Ticket, has_workers, submit, use_workers};
 pub(crate) use running::enable_page_searches;
 pub(crate) use task::{AssumptionRow, AttemptReport, FixList, FixRow, OtherFaults, Report, Status, Task};
 pub(crate) use tuning::{Advice, CurvePoint, Goal, Offer, Sheet, SheetRow, reason};

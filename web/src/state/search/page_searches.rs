@@ -4,12 +4,13 @@ use ::figure::{Drawing, Figure, Files, Options};
 use document::text::count;
 use document::{Document, Problems};
 use explore::{
-    AttemptOutcome, Bounds, CellSearch, CounterexampleSearch, Fix, FixSearch, Fixes, LockFault, LockTable,
-    PlaygroundGoal, RemedyLines, RepairSearch, SearchAnswer, UnneededCardSearch,
+    AttackRows, AttemptOutcome, Bounds, CellSearch, CounterexampleSearch, Fix, FixSearch, Fixes, LockFault,
+    LockTable, PlaygroundGoal, RemedyLines, RepairSearch, SearchAnswer, StripSearch, UnneededCardSearch,
 };
 use scenario::link::Link;
 use scenario::listing::{Assumption, assumptions, changed_lines};
 
+use super::bands::{BandQuestion, BandTask};
 use super::other_changes;
 use super::running::{Moment, Search};
 use super::task::{AssumptionRow, AttemptReport, FixList, FixRow, Report, Task};
@@ -23,6 +24,12 @@ pub(super) fn begin(task: &Task) -> Result<Box<dyn Search>, String> {
     let text = |problems: Problems| problems.to_string();
     let parse = |document| Document::parse(document).map_err(text);
     Ok(match task {
+        Task::Strip { document, vary, budget } => {
+            Box::new(StripSearch::new(&parse(document)?, &vary.parse()?).map_err(text)?.with_budget(*budget))
+        }
+        Task::Bands(BandTask { document, question: BandQuestion::Attacks { goal } }) => {
+            Box::new(AttackRows::new(&parse(document)?, &PlaygroundGoal::ALL[*goal]).map_err(text)?)
+        }
         Task::Fixes { document } => {
             let document = parse(document)?;
             let search = FixSearch::of(&document);
@@ -113,6 +120,16 @@ impl Search for (CounterexampleSearch, Document) {
 
     fn report(&mut self, moment: Moment) -> Option<Report> {
         (moment == Moment::End).then(|| counterexample(&self.1, &self.0.answer()))
+    }
+}
+
+impl Search for StripSearch {
+    fn step(&mut self, _: f64) -> bool {
+        self.advance(1)
+    }
+
+    fn report(&mut self, moment: Moment) -> Option<Report> {
+        (moment == Moment::End).then(|| Report::Strip(self.save_result()))
     }
 }
 

@@ -79,6 +79,11 @@ pub(crate) fn use_workers(scripts: Scripts) {
     POOL.with_borrow_mut(|pool| pool.start_worker = Some(Box::new(start)));
 }
 
+/// Returns false if tasks run on the page's thread.
+pub(crate) fn has_workers() -> bool {
+    POOL.with_borrow(|pool| pool.start_worker.is_some())
+}
+
 /// Runs a task, and calls `on_status` after each of its slices.
 pub(crate) fn submit(task: Task, on_status: impl Fn(Status) + 'static) -> Ticket {
     POOL.with_borrow_mut(|pool| {

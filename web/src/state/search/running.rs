@@ -3,9 +3,10 @@
 use std::cell::Cell;
 
 use document::{Document, Problems};
-use explore::{BreakingRun, OtherFaultSearch, StripSearch, ToleranceSearch, TradeOffSearch, TuneSearch};
+use explore::{BreakingRun, OtherFaultSearch, ToleranceSearch, TradeOffSearch, TuneSearch};
 use serde_json::Value;
 
+use super::bands::{self, BandQuestion, BandTask};
 use super::page_searches;
 use super::task::{OtherFaults, Report, Status, Task};
 use super::tuning::{Advice, CurvePoint, Sheet, reason};
@@ -91,10 +92,14 @@ fn begin(task: &Task) -> Result<Box<dyn Search>, String> {
     let reason = |problems: Problems| reason(&problems);
     let parse = |document| Document::parse(document).map_err(text);
     Ok(match task {
-        Task::Strip { document, vary, budget, is_part } => {
-            let search = StripSearch::new(&parse(document)?, &vary.parse()?).map_err(text)?;
-            Box::new(Strip { search: search.with_budget(*budget), is_part: *is_part })
-        }
+        Task::Bands(BandTask {
+            document,
+            question: BandQuestion::Values { path, to_us, after_checks_us },
+        }) => Box::new(bands::of_values(&parse(document)?, path, *to_us, after_checks_us)?),
+        Task::Bands(BandTask {
+            document,
+            question: BandQuestion::Drops { fault, lanes, from_us, to_us },
+        }) => Box::new(bands::of_drops(&parse(document)?, *fault, lanes, [*from_us, *to_us])?),
         Task::OtherFaults { document, saved } => {
             let search = OtherFaultSearch::new(&parse(document)?).map_err(text)?.resuming(saved);
             Box::new(OtherFaultStages { reported: search.save(), search })
@@ -104,7 +109,9 @@ fn begin(task: &Task) -> Result<Box<dyn Search>, String> {
             Box::new(TuneSearch::new(&parse(document)?, &goal.goals()?).map_err(reason)?)
         }
         Task::TradeOff { document } => Box::new(TradeOffSearch::new(&parse(document)?).map_err(reason)?),
-        Task::Fixes { .. }
+        Task::Strip { .. }
+        | Task::Bands(BandTask { question: BandQuestion::Attacks { .. }, .. })
+        | Task::Fixes { .. }
         | Task::OtherChanges { .. }
         | Task::Assumptions { .. }
         | Task::Counterexample { .. }
@@ -129,23 +136,6 @@ fn advance(search: &mut dyn Search, slice_ms: f64) -> bool {
             return is_over;
         }
         before = after;
-    }
-}
-
-struct Strip {
-    search: StripSearch,
-    /// A part of a larger search has no intermediate reports.
-    is_part: bool,
-}
-
-impl Search for Strip {
-    fn step(&mut self, _: f64) -> bool {
-        self.search.advance(1)
-    }
-
-    fn report(&mut self, moment: Moment) -> Option<Report> {
-        let is_due = moment == Moment::End || (moment != Moment::Early && !self.is_part);
-        is_due.then(|| Report::Strip(self.search.save_result()))
     }
 }
 

@@ -4,14 +4,20 @@ use explore::StripSearch;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
+use super::bands::{BandTask, SentBand};
 use super::message::json;
 use super::tuning::{Advice, CurvePoint, Goal, Sheet};
 
 /// A question. Documents are in TOML, and ranges such as `fault.gc.at=0s..20s`.
 #[derive(Clone, Serialize, Deserialize)]
 pub(crate) enum Task {
-    /// The outcome for every value of a duration. A part of a larger search has no intermediate reports.
-    Strip { document: String, vary: String, budget: u64, is_part: bool },
+    /// The outcome for every value of a duration, as a part of a larger search.
+    Strip {
+        document: String,
+        vary: String,
+        budget: u64,
+    },
+    Bands(BandTask),
     /// Another fault that does damage. An earlier search may have `saved` some of the work.
     OtherFaults {
         document: String,
@@ -19,46 +25,66 @@ pub(crate) enum Task {
         saved: Value,
     },
     /// Changes that repair the run.
-    Fixes { document: String },
+    Fixes {
+        document: String,
+    },
     /// Changes for risky settings, and the scenario without each fault or protection.
-    OtherChanges { document: String },
+    OtherChanges {
+        document: String,
+    },
     /// The assumptions of a good result.
-    Assumptions { document: String },
+    Assumptions {
+        document: String,
+    },
     /// Up to this many faults that do damage.
-    Counterexample { document: String, faults: usize },
+    Counterexample {
+        document: String,
+        faults: usize,
+    },
     /// The judgement of an attempt to repair the playground.
-    Repair { document: String },
+    Repair {
+        document: String,
+    },
     /// The cards that a repair does not need, of the goal with this index.
-    UnneededCards { document: String, goal: usize },
+    UnneededCards {
+        document: String,
+        goal: usize,
+    },
     /// The tolerances of the lock's settings.
-    Tolerances { document: String },
+    Tolerances {
+        document: String,
+    },
     /// Settings that meet a goal.
-    Tune { document: String, goal: Goal },
+    Tune {
+        document: String,
+        goal: Goal,
+    },
     /// The takeover for each outage that can be survived.
-    TradeOff { document: String },
+    TradeOff {
+        document: String,
+    },
     /// The HTML of a figure with one control.
-    Figure { link: String, control: String, app: Option<String> },
+    Figure {
+        link: String,
+        control: String,
+        app: Option<String>,
+    },
     /// One cell of the table of locks against faults, counted row by row.
-    LockCell { document: String, fence: Option<bool>, place: usize },
+    LockCell {
+        document: String,
+        fence: Option<bool>,
+        place: usize,
+    },
 }
 
 impl Task {
-    /// Returns the question of a search, with intermediate reports.
-    pub(crate) fn strip(search: &StripSearch) -> Self {
-        Self::of_strip(search, false)
-    }
-
     pub(super) fn part(search: &StripSearch) -> Self {
-        Self::of_strip(search, true)
-    }
-
-    fn of_strip(search: &StripSearch, is_part: bool) -> Self {
         let (document, vary) = (search.document().to_toml(), search.vary().to_string());
-        Self::Strip { document, vary, budget: search.budget(), is_part }
+        Self::Strip { document, vary, budget: search.budget() }
     }
 
     pub(super) const fn is_part(&self) -> bool {
-        matches!(self, Self::Strip { is_part: true, .. } | Self::LockCell { .. })
+        matches!(self, Self::Strip { .. } | Self::LockCell { .. })
     }
 }
 
@@ -89,6 +115,10 @@ pub(crate) enum Report {
         safety: Value,
         #[serde(with = "json")]
         saved: Value,
+    },
+    Bands {
+        bands: Vec<SentBand>,
+        further_attack: Option<String>,
     },
     Fixes(FixList),
     Assumptions(Vec<AssumptionRow>),

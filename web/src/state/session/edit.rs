@@ -2,7 +2,7 @@
 
 use document::model::FaultKind;
 use document::{Document, Dur, Problem, Problems};
-use explore::{CommonFault, Placement, add_common_fault};
+use explore::{CommonFault, FaultDrop, PickedFault, Placement, add_common_fault};
 use kernel::{SimTime, Span};
 use leptos::prelude::*;
 use timeline::Edit;
@@ -92,20 +92,17 @@ impl Session {
 
     /// Returns the document with a fault on a process.
     pub(crate) fn with_fault(self, kind: FaultKind, on: &str, at: SimTime) -> WithFault {
-        let horizon = self.run.with_untracked(|run| run.horizon());
+        let (checked, run) = (self.document.get_untracked(), self.run.get_untracked());
+        let sized = FaultDrop::new(&checked.document, &run, PickedFault::Kind(kind), on)?;
         // A fault after the end would have no effect.
-        let at = at.min(horizon);
-        if kind == FaultKind::Failover {
-            return self.with_common_fault(CommonFault::Failover, &Placement::On(on.to_owned(), at));
-        }
-        let (at, span) = (Dur(at.since(SimTime::ZERO)), Dur(default_duration(horizon)));
-        self.with_new_fault(&|document| document.add_fault(kind, on, at, span))
+        let dropped = sized.at(at.min(run.horizon()).since(SimTime::ZERO))?;
+        Ok((dropped.document, dropped.id))
     }
 
     /// Returns the document with a fault of a size at which something happens.
-    pub(crate) fn with_common_fault(self, fault: CommonFault, placement: &Placement) -> WithFault {
+    pub(crate) fn with_common_fault(self, fault: CommonFault, near: SimTime) -> WithFault {
         let (checked, run) = (self.document.get_untracked(), self.run.get_untracked());
-        add_common_fault(&checked.document, &run, fault, placement)
+        add_common_fault(&checked.document, &run, fault, &Placement::Near(near))
     }
 
     /// Adds a fault and selects it, or shows why it cannot be added.
@@ -145,14 +142,10 @@ impl Session {
 
     /// Duplicates a fault, a little later, and selects the copy.
     pub(crate) fn duplicate_fault(self, id: &str) {
-        let later = Dur(default_duration(self.run.with_untracked(|run| run.horizon())));
-        self.add_fault(self.with_new_fault(&|document| document.duplicate_fault(id, later)));
-    }
-
-    fn with_new_fault(self, add: &dyn Fn(&mut Document) -> Result<String, Problem>) -> WithFault {
+        let later = Dur(delay_of_copy(self.run.with_untracked(|run| run.horizon())));
         let mut document = self.document.read_untracked().document.clone();
-        let id = add(&mut document).map_err(|problem| problem.to_string())?;
-        Ok((document, id))
+        let copy = document.duplicate_fault(id, later).map_err(|problem| problem.to_string());
+        self.add_fault(copy.map(|id| (document, id)));
     }
 
     pub(crate) fn remove_fault(self, id: &str) {
@@ -200,9 +193,9 @@ pub(super) fn set_all(document: &mut Document, edits: &[Edit]) -> Result<(), Pro
     edits.iter().try_for_each(|(path, value)| document.set(path, value))
 }
 
-/// Returns the duration of a new fault: a tenth of the run, in whole seconds if that is at least
+/// Returns the time from a fault to its copy: a tenth of the run, in whole seconds if that is at least
 /// one.
-fn default_duration(horizon: SimTime) -> Span {
+fn delay_of_copy(horizon: SimTime) -> Span {
     let tenth = horizon.as_micros() / 10;
     Span::from_micros(if tenth >= 1_000_000 { tenth / 1_000_000 * 1_000_000 } else { tenth.max(1) })
 }

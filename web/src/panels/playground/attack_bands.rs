@@ -1,0 +1,121 @@
+//! The rows below the timeline that show where each attack gets past the repair.
+
+use document::Document;
+use document::text::length;
+use explore::{AttackRows, RepairCard, describe_band};
+use kernel::{SimTime, Span};
+use leptos::ev::MouseEvent;
+use leptos::html;
+use leptos::prelude::*;
+use scenario::{Band, BandPart, Colour};
+use timeline::{BandLayout, Rect, Scale};
+
+use crate::state::bands::{Bands, searched};
+use crate::state::lesson::Playground;
+use crate::state::search::{BandQuestion, BandTask};
+use crate::state::session::Session;
+use crate::timeline::{BandPicture, TimelineContext, band_canvas};
+use crate::ui::palette::type_scale;
+use crate::ui::pointer::position;
+
+/// Height of a band, and of its canvas.
+const BAND: f64 = 16.0;
+const CANVAS: f64 = 22.0;
+/// Distance in pixels within which a click or a tap hits a thin line.
+const REACH: f64 = 12.0;
+
+#[component]
+pub(crate) fn AttackBands() -> impl IntoView {
+    let (session, playground, ctx) =
+        (Session::from_context(), Playground::from_context(), TimelineContext::from_context());
+    let task = Memo::new(move |_| {
+        let question = BandQuestion::Attacks { goal: playground.place.get() };
+        Some(BandTask { document: playground.repair.subject.read().to_toml(), question })
+    });
+    let (found, root) = (searched(session, task), NodeRef::<html::Div>::new());
+    let scale = move || {
+        let [_, left, right] = ctx.columns();
+        Scale::new(SimTime::ZERO, SimTime::ZERO + last_start(&found.read()), left, right - left)
+    };
+    let row = move |nth: usize| {
+        let picture = Memo::new(move |_| {
+            let ([width, ..], scale) = (ctx.columns(), scale());
+            let row =
+                Rect { x: scale.left(), y: (CANVAS - BAND) / 2.0, w: scale.right() - scale.left(), h: BAND };
+            let placed =
+                |band| BandLayout::new(band, row, &|start| scale.x(SimTime::ZERO + start), type_scale());
+            BandPicture {
+                size: (width, CANVAS),
+                bands: Vec::from_iter(found.read().all.get(nth).map(placed)),
+            }
+        });
+        let click = move |event: MouseEvent| {
+            let is_by_key = event.detail() == 0;
+            let x = root.get_untracked().filter(|_| !is_by_key).map(|root| position(&event, &root).x);
+            if let Some(attack) = untrack(|| attack(playground, &found.read(), nth, scale(), x)) {
+                session.replace(&attack, attack.get("fault.0.id"));
+                session.fit();
+            }
+        };
+        let text = move |of: fn(&Band) -> String| move || found.read().all.get(nth).map(of);
+        let name = text(|band| band.name.clone());
+        let results = text(|band| format!(": {}", describe_band(band).as_deref().unwrap_or("not possible")));
+        view! {
+            <button type="button" on:click=click>
+                <span>{name}</span><span class="visually-hidden">{results}</span>{band_canvas("bands", found, picture)}
+            </button>
+        }
+    };
+    let count = Memo::new(move |_| found.read().all.len());
+    let note = move || note(&found.read(), RepairCard::Check.is_on(&session.document.read().scenario));
+    view! {
+        <section id="attack-bands" aria-label="Attacks on the repair">
+            <p class="hint">{note}</p>
+            <div node_ref=root>{move || (0..count.get()).map(row).collect_view()}</div>
+        </section>
+    }
+}
+
+fn last_start(found: &Bands) -> Span {
+    found.all.last().and_then(|band| band.parts.last()).map_or(Span::ZERO, |part| part.last)
+}
+
+fn is_red(part: &BandPart) -> bool {
+    part.colour == Some(Colour::Red)
+}
+
+fn note(found: &Bands, has_check: bool) -> String {
+    if let Some(percent) = found.progress {
+        return format!("Trying the attacks… {percent} %");
+    }
+    let is_line = |part: &BandPart| is_red(part) && part.first == part.last;
+    let advice = if has_check && found.all.first().is_some_and(|pauses| pauses.parts.iter().any(is_line)) {
+        "A thin line is a pause between the check and the write."
+    } else {
+        "Choose a place to see its run."
+    };
+    format!("Sampled starts from 0 s to {}. {advice}", length(last_start(found)))
+}
+
+/// Returns the attack at a position in a row. Without a position, it is in the first part with damage, or else with a stopped write.
+fn attack(
+    playground: Playground,
+    found: &Bands,
+    row: usize,
+    scale: Scale,
+    x: Option<f64>,
+) -> Option<Document> {
+    let band = found.all.get(row).filter(|_| !found.is_outdated)?;
+    let start = match x.filter(|x| *x >= scale.left()) {
+        Some(x) => {
+            let reach = Span::from_micros(scale.micros_of(REACH).unsigned_abs());
+            band.snapped(scale.rounded_at(x).since(SimTime::ZERO), reach)
+        }
+        None => band.parts.iter().min_by_key(|part| (!is_red(part), !part.is_sought()))?.first,
+    };
+    let mut rows = AttackRows::new(&playground.repair.subject.read(), &playground.goal()).ok()?;
+    if let Some(further) = &found.further_attack {
+        rows.add_row(Document::parse(further).ok()?)?;
+    }
+    rows.attack_at(row, start)
+}

@@ -1,0 +1,143 @@
+//! The searches for bands, with their questions and answers.
+
+use document::Document;
+use document::model::FaultKind;
+use explore::{AttackRows, BandSearch, CommonFault, FaultDrop, PickedFault, Vary};
+use kernel::Span;
+use scenario::{Band, BandPart, Colour, simulate};
+use serde::{Deserialize, Serialize};
+
+use super::running::{Moment, Search};
+use super::task::Report;
+
+#[derive(Clone, PartialEq, Serialize, Deserialize)]
+pub(crate) struct BandTask {
+    pub(crate) document: String,
+    pub(crate) question: BandQuestion,
+}
+
+#[derive(Clone, PartialEq, Serialize, Deserialize)]
+pub(crate) enum BandQuestion {
+    /// Every value of a duration: see [`BandSearch::of_values`].
+    Values { path: String, to_us: u64, after_checks_us: Vec<u64> },
+    /// Every start of a new fault, which has this [number](number_of), on the processes with these names.
+    Drops { fault: usize, lanes: Vec<String>, from_us: u64, to_us: u64 },
+    /// The attacks on the repair of the playground's goal with this index.
+    Attacks { goal: usize },
+}
+
+fn all_faults() -> impl Iterator<Item = PickedFault> {
+    CommonFault::ALL
+        .into_iter()
+        .map(PickedFault::Common)
+        .chain(FaultKind::ALL.into_iter().map(PickedFault::Kind))
+}
+
+/// Returns the number that stands for a fault in a message.
+pub(crate) fn number_of(fault: PickedFault) -> Option<usize> {
+    all_faults().position(|other| other == fault)
+}
+
+pub(super) fn of_values(
+    document: &Document,
+    path: &str,
+    to_us: u64,
+    after_checks_us: &[u64],
+) -> Result<BandSearch, String> {
+    let vary = Vary { path: path.to_owned(), from: Span::ZERO, to: Span::from_micros(to_us) };
+    BandSearch::of_values(document, &vary, after_checks_us.iter().copied().map(Span::from_micros).collect())
+        .map_err(|problems| problems.to_string())
+}
+
+pub(super) fn of_drops(
+    document: &Document,
+    fault: usize,
+    lanes: &[String],
+    range_us: [u64; 2],
+) -> Result<BandSearch, String> {
+    let run = simulate(&document.scenario().map_err(|problems| problems.to_string())?);
+    let fault = all_faults().nth(fault).ok_or("There is no such fault.")?;
+    let mut drops = Vec::new();
+    for lane in lanes {
+        drops.push(FaultDrop::new(document, &run, fault, lane)?);
+    }
+    let [from, to] = range_us.map(Span::from_micros);
+    Ok(BandSearch::of_drops(&run, drops, from, to))
+}
+
+/// A [`Band`] in a message.
+#[derive(Serialize, Deserialize)]
+pub(crate) struct SentBand {
+    name: String,
+    parts: Vec<SentPart>,
+}
+
+#[derive(Serialize, Deserialize)]
+struct SentPart {
+    first_us: u64,
+    last_us: u64,
+    /// Index in [`COLOURS`].
+    colour: Option<usize>,
+    label: String,
+}
+
+const COLOURS: [Colour; 4] = [Colour::Neutral, Colour::Green, Colour::Amber, Colour::Red];
+
+impl From<Band> for SentBand {
+    fn from(band: Band) -> Self {
+        let sent = |part: &BandPart| SentPart {
+            first_us: part.first.as_micros(),
+            last_us: part.last.as_micros(),
+            colour: COLOURS.iter().position(|colour| Some(*colour) == part.colour),
+            label: part.label.clone(),
+        };
+        Self { parts: band.parts.iter().map(sent).collect(), name: band.name }
+    }
+}
+
+impl From<SentBand> for Band {
+    fn from(band: SentBand) -> Self {
+        let part = |sent: &SentPart| {
+            let colour = sent.colour.map(|index| COLOURS[index]);
+            BandPart::new(
+                Span::from_micros(sent.first_us),
+                Span::from_micros(sent.last_us),
+                colour,
+                sent.label.clone(),
+            )
+        };
+        Self::new(band.name, band.parts.iter().map(part).collect())
+    }
+}
+
+fn report(bands: Vec<Band>, further_attack: Option<String>) -> Report {
+    Report::Bands { bands: bands.into_iter().map(SentBand::from).collect(), further_attack }
+}
+
+impl Search for BandSearch {
+    fn step(&mut self, _: f64) -> bool {
+        self.advance(1)
+    }
+
+    fn share_done(&self) -> f64 {
+        self.progress()
+    }
+
+    fn report(&mut self, moment: Moment) -> Option<Report> {
+        (moment != Moment::Early).then(|| report(self.bands(), None))
+    }
+}
+
+impl Search for AttackRows {
+    fn step(&mut self, _: f64) -> bool {
+        self.advance(1)
+    }
+
+    fn share_done(&self) -> f64 {
+        self.progress()
+    }
+
+    fn report(&mut self, moment: Moment) -> Option<Report> {
+        (moment != Moment::Early).then(|| report(self.bands(), self.further_attack().map(Document::to_toml)))
+    }
+}
