@@ -49,6 +49,8 @@ impl Film<'_> {
 fn a_pause_is_dropped_on_red_and_the_fence_turns_it_green() {
     on_link("animation", "#v=1&story=kleppmann-gc-pause&=fault=[]&view=0s..20s", async |page| {
         page.resize(1366, 768).await;
+        // Otherwise the last frame could catch the rejected write on its way.
+        page.prefer_less_motion().await;
         let mut film = Film { page: &page, frames: Vec::new() };
         page.element("#verdict.plain").await;
         film.take(HELD).await;
