@@ -103,12 +103,14 @@ async fn the_verdict_follows_the_fence() {
 }
 
 #[wasm_bindgen_test]
-async fn a_click_adds_a_failover_and_the_row_leads_to_its_vote() {
+async fn two_presses_add_a_failover_and_the_row_leads_to_its_vote() {
     let page = Mounted::new(
         "v=1&story=billing",
         || view! { <Palette /><SelectedFault /><Now shows_details=RwSignal::new(false) /> },
     )
     .await;
+    // A click without a pointer is that of a key: the first picks the fault up.
+    page.click("[data-add=failover]").await;
     page.click("[data-add=failover]").await;
     page.click("#show-vote").await;
     assert!(page.text("#now-sentence").contains("vote"), "{}", page.text("#now-sentence"));
