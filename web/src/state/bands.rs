@@ -20,9 +20,9 @@ pub(crate) struct Bands {
 }
 
 impl Bands {
-    /// Returns the band with this name, unless it is outdated.
-    pub(crate) fn current(&self, name: &str) -> Option<&Band> {
-        self.all.iter().find(|band| band.name == name && !self.is_outdated)
+    /// Returns the band with this name, once it is complete. Before that, a single sample would look like a thin line.
+    pub(crate) fn complete(&self, name: &str) -> Option<&Band> {
+        self.all.iter().find(|band| band.name == name && self.progress.is_none())
     }
 
     /// Returns the value of `data-state`, by which the style sheet makes unfinished bands pale.

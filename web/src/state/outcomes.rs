@@ -63,9 +63,9 @@ impl Outcomes {
         edits
     }
 
-    /// Returns the band of a fault's starts, unless another one is shown or it is outdated.
+    /// Returns the band of a fault's starts, unless another one is shown or it is not complete.
     pub(crate) fn band_of(self, fault: &str) -> Option<Band> {
-        self.found.read_untracked().current(&start_of(fault)).cloned()
+        self.found.read_untracked().complete(&start_of(fault)).cloned()
     }
 }
 

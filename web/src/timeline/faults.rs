@@ -44,7 +44,7 @@ fn FaultSlider(name: String, main: bool) -> impl IntoView {
         block.map_or_else(|| "display:none".to_owned(), |rect| rect_style(rect.at_least(MIN_SIZE)))
     };
     let described_by = move || {
-        let is_shown = outcomes.found.read().current(&start_of(&name.read_value())).is_some();
+        let is_shown = outcomes.found.read().complete(&start_of(&name.read_value())).is_some();
         (main && is_shown).then_some(DESCRIPTION)
     };
     let fault_drag = move |part: BlockPart| FaultDrag::of(&ctx.run.read(), id()?, part);

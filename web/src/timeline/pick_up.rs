@@ -194,7 +194,7 @@ impl TimelineContext {
 
     fn band_for(self, picked: &Picked, process: ProcessId) -> Option<Band> {
         let lane = if picked.fault.is_failover() { picked.lanes[0].process() } else { process };
-        self.drop_bands.read_untracked().current(self.run.get_untracked().name(lane)).cloned()
+        self.drop_bands.read_untracked().complete(self.run.get_untracked().name(lane)).cloned()
     }
 }
 
