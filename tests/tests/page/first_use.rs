@@ -149,6 +149,8 @@ fn an_sre_gets_flags_from_a_log() {
         page.run("navigator.clipboard.writeText = async text => { window.taken = text }", vec![]).await;
         visitor.acts();
         paste(page, "body", LOG).await;
+        page.shown("the answer", "return document.querySelector('#import-tune')?.checkVisibility() === true")
+            .await;
         visitor.click("#import-tune").await;
         visitor.acts();
         page.fill("#goal-survive", "30").await;
