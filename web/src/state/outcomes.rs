@@ -1,11 +1,11 @@
 //! The band of the selected fault's starts, or of the values of the focused duration of a lease.
 
-use document::Dur;
-use document::model::{At, Fault};
+use document::model::{At, Fault, PausePoint};
+use document::{Document, Dur};
 use explore::starts_after_checks;
 use kernel::Span;
 use leptos::prelude::*;
-use scenario::Band;
+use scenario::{Band, simulate};
 use timeline::Edit;
 
 use crate::state::bands::{Bands, searched};
@@ -37,7 +37,8 @@ pub(crate) struct Outcomes {
 impl Outcomes {
     /// `timing` is the path of the focused duration of a lease.
     pub(crate) fn new(session: Session, timing: Memo<Option<String>>) -> Self {
-        let task = Memo::new(move |_| task(session, timing.get()));
+        let known = StoredValue::new_local(None);
+        let task = Memo::new(move |_| task(session, timing.get(), &mut known.write_value()));
         Self { found: searched(session, task), session, task }
     }
 
@@ -69,7 +70,37 @@ impl Outcomes {
     }
 }
 
-fn task(session: Session, timing: Option<String>) -> Option<BandTask> {
+/// The [`starts_after_checks`] of the selected pause. They take a run, so a drag of that pause reuses them.
+struct AfterChecks {
+    without_pause: Document,
+    worker: String,
+    starts: Vec<Span>,
+}
+
+/// Returns the starts at which a moved fault gets `point = "before-send"`. There are none for other faults than pauses, and
+/// for a pause that has that point at another start.
+fn after_checks<'a>(
+    document: &Document,
+    fault: &Fault,
+    known: &'a mut Option<AfterChecks>,
+) -> Option<&'a [Span]> {
+    let Fault::Pause(pause) = fault else { return None };
+    let At::Instant(Dur(own)) = pause.at else { return None };
+    let mut without_pause = document.clone();
+    without_pause.remove_fault(fault.id()).ok()?;
+    let is_known =
+        known.as_ref().is_some_and(|known| known.worker == pause.on && known.without_pause == without_pause);
+    if !is_known {
+        let run = simulate(&without_pause.scenario().ok()?);
+        let starts = starts_after_checks(&run, run.topology.process(&pause.on)?);
+        *known = Some(AfterChecks { without_pause, worker: pause.on.clone(), starts });
+    }
+    let starts = &known.as_ref()?.starts;
+    let keeps_point = pause.point == PausePoint::BeforeSend && !starts.contains(&own);
+    (!starts.is_empty() && !keeps_point).then_some(starts)
+}
+
+fn task(session: Session, timing: Option<String>, known: &mut Option<AfterChecks>) -> Option<BandTask> {
     if session.run.read().inputs_taken > INPUTS_MAX || session.current_run().is_none() {
         return None;
     }
@@ -82,9 +113,10 @@ fn task(session: Session, timing: Option<String>) -> Option<BandTask> {
         Some(path) => (path, duration),
         None => {
             let id = session.selected_fault.get()?;
-            checked.scenario.fault.iter().find(|fault| fault.id() == id && has_free_start(fault))?;
-            if let Some(starts) = starts_after_checks(&document, &id) {
-                after_checks_us.extend(starts.into_iter().map(Span::as_micros));
+            let fault =
+                checked.scenario.fault.iter().find(|fault| fault.id() == id && has_free_start(fault))?;
+            if let Some(starts) = after_checks(&document, fault, known) {
+                after_checks_us.extend(starts.iter().map(|start| start.as_micros()));
                 document.set(&point_of(&id), "before-input").ok()?;
             }
             (start_of(&id), duration)
