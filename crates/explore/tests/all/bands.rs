@@ -2,7 +2,9 @@
 
 use document::Document;
 use explore::RepairCard::{Check, Fence, LongerLease, RaiseFirst, Renewals};
-use explore::{AttackRows, BandSearch, CommonFault, FaultDrop, PickedFault, PlaygroundGoal, RepairCard};
+use explore::{
+    AttackRows, BandSearch, CommonFault, FaultDrop, PickedFault, PlaygroundGoal, RepairCard, Vary,
+};
 use kernel::Span;
 use scenario::{Band, Colour, simulate};
 
@@ -99,4 +101,20 @@ fn a_retry_is_told_from_a_second_holder() {
 #[test]
 fn a_pause_of_a_leader_outlasts_an_election() {
     assert!(sized(&story("two-leaders"), CommonFault::Pause, "n1").length() >= Span::from_millis(500));
+}
+
+#[test]
+fn a_run_that_spends_its_budget_is_no_empty_place() {
+    let text = r#"
+        version = 1
+        title = "Too many heartbeats"
+        duration = "1h"
+        network = { delay = "20us" }
+        lock = { kind = "etcd", heartbeat = "1ms", election_timeout = "10ms" }
+        worker = [{ name = "A", program = [{ acquire = "job" }] }]
+    "#;
+    let vary = Vary { path: "lock.ttl".to_owned(), from: Span::from_secs(5), to: Span::from_secs(10) };
+    let mut search = BandSearch::of_values(&Document::parse(text).unwrap(), &vary, Vec::new()).unwrap();
+    search.advance(1);
+    assert_eq!(colour_at(&search.bands()[0], 5), Some(Colour::Amber));
 }

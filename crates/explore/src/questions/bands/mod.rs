@@ -109,7 +109,14 @@ impl Row {
 
     fn shown_at(&self, value: Span, shows: Shows) -> Option<Shown> {
         let (document, known) = self.document_at(value)?;
-        let preview = known.or_else(|| Trial::new(&document.scenario().ok()?).preview())?;
+        let preview = match known {
+            Some(preview) => Some(preview),
+            None => Trial::new(&document.scenario().ok()?).preview(),
+        };
+        let Some(preview) = preview else {
+            // An empty place would say that nothing changes.
+            return Some(Shown { colour: Some(Colour::Amber), label: "too long to judge".to_owned() });
+        };
         let colour = match (shows, preview.colour) {
             (Shows::OtherThan(now), colour) if colour == now => return None,
             (Shows::Attacks, Colour::Red) if !preview.has_duplicates => Colour::Amber,
