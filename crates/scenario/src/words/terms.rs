@@ -272,13 +272,9 @@ pub(super) fn as_subject(service: &'static str) -> &'static str {
 
 /// Returns a phrase with the lock service as its subject.
 pub(super) fn by_service(lock: &Lock, rest: &str) -> Phrase {
-    let subject = as_subject(service(lock));
-    let is_name = subject == service(lock);
-    if is_name {
-        Phrase::by(subject, rest)
-    } else {
-        Phrase::words(format!("{} {rest}", subject.to_ascii_lowercase()))
-    }
+    let subject = service_name(lock);
+    let is_name = as_subject(service(lock)) == service(lock);
+    if is_name { Phrase::by(&subject, rest) } else { Phrase::words(format!("{subject} {rest}")) }
 }
 
 /// Returns the name of the lock service within a sentence.

@@ -39,7 +39,8 @@ impl WaitWords<'_> {
                 .min_by_key(|(_, (length, _))| *length)?;
             if reasons.len() == 1 || *length >= self.minor() {
                 let sentence = self.enumeration(&reasons)?;
-                if reasons.len() == 1 || sentence.to_string().len() <= SENTENCE_MAX {
+                let fewest = if needs_first { 2 } else { 1 };
+                if reasons.len() == fewest || sentence.to_string().len() <= SENTENCE_MAX {
                     return Some(sentence);
                 }
             }
