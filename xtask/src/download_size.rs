@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::fs;
 use std::io::Write as _;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, Result, bail};
 use flate2::Compression;
@@ -41,9 +41,9 @@ const LINKED: [&str; 2] = ["recorded", "chapters"];
 
 /// Prints the sizes by file type, and fails if the page exceeds a limit.
 pub(crate) fn report(dist: &Path) -> Result<()> {
-    let kinds = table(dist)?;
-    let total = total(&kinds);
-    let first = kinds.iter().filter(|(kind, _)| *kind != "wasm").map(|(_, size)| size.brotli).sum();
+    let files = table(dist)?;
+    let total = total(&files);
+    let first = files.iter().filter(|(file, _)| kind_of(file) != "wasm").map(|(_, size)| size.brotli).sum();
     log::line(format!("Before the first paint: {}", log::bytes(first)));
     if first > FIRST_PAINT_BYTES {
         let most = log::bytes(FIRST_PAINT_BYTES);
@@ -56,19 +56,27 @@ pub(crate) fn report(dist: &Path) -> Result<()> {
     Ok(())
 }
 
-/// Prints and returns the sizes by file type.
-pub(crate) fn table(folder: &Path) -> Result<BTreeMap<String, Size>> {
+/// Prints the sizes by file type, and returns those of each file.
+pub(crate) fn table(folder: &Path) -> Result<BTreeMap<PathBuf, Size>> {
+    let mut files = BTreeMap::new();
+    measure(folder, &mut files)?;
     let mut kinds: BTreeMap<String, Size> = BTreeMap::new();
-    measure(folder, &mut kinds)?;
+    for (file, size) in &files {
+        kinds.entry(kind_of(file)).or_default().add(*size);
+    }
     log::line(format!("{:<8}{:>6}{:>14}{:>14}{:>14}", "kind", "files", "raw", "gzip", "brotli"));
     kinds.iter().for_each(|(kind, size)| row(kind, *size));
-    row("total", total(&kinds));
-    Ok(kinds)
+    row("total", total(&files));
+    Ok(files)
 }
 
-fn total(kinds: &BTreeMap<String, Size>) -> Size {
+fn kind_of(file: &Path) -> String {
+    file.extension().unwrap_or_default().to_string_lossy().into_owned()
+}
+
+fn total(files: &BTreeMap<PathBuf, Size>) -> Size {
     let mut total = Size::default();
-    kinds.values().for_each(|size| total.add(*size));
+    files.values().for_each(|size| total.add(*size));
     total
 }
 
@@ -82,26 +90,20 @@ fn row(kind: &str, size: Size) {
     ));
 }
 
-fn measure(dir: &Path, kinds: &mut BTreeMap<String, Size>) -> Result<()> {
+fn measure(dir: &Path, files: &mut BTreeMap<PathBuf, Size>) -> Result<()> {
     let entries = fs::read_dir(dir).with_context(|| format!("cannot read {}", dir.display()))?;
     for entry in entries {
         let path = entry?.path();
         if path.is_dir() {
             if !LINKED.iter().any(|folder| path.ends_with(folder)) {
-                measure(&path, kinds)?;
+                measure(&path, files)?;
             }
             continue;
         }
-        let kind = path.extension().unwrap_or_default().to_string_lossy().into_owned();
-        kinds.entry(kind).or_default().add(sizes(&fs::read(&path)?)?);
+        let size = sizes(&fs::read(&path)?)?;
+        files.insert(path, size);
     }
     Ok(())
-}
-
-/// Returns the size of a file compressed with Brotli.
-pub(crate) fn compressed(file: &Path) -> Result<usize> {
-    let bytes = fs::read(file).with_context(|| format!("cannot read {}", file.display()))?;
-    Ok(sizes(&bytes)?.brotli)
 }
 
 fn sizes(bytes: &[u8]) -> Result<Size> {

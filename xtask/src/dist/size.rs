@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use anyhow::{Result, bail};
+use anyhow::{Context as _, Result, bail};
 
 use crate::{download_size, log};
 
@@ -18,16 +18,17 @@ const LIMITS: [Limit; 3] = [
     Limit { file: "headless_bg.wasm", limit: 1_130_000 },
     // The only file that a page loads while its figure is outside the visible area.
     Limit { file: "fence-post.js", limit: 7_000 },
-    // Contains most of the page's code, the built-in scenarios with their lessons, and the search for strips.
+    // Contains most of the page's code, the built-in scenarios with their lessons, and the search for bands.
     // Loaded when a figure becomes visible.
     Limit { file: "figure_bg.wasm", limit: 1_260_000 },
 ];
 
 /// Prints the sizes by file type, and fails if a file exceeds its limit.
 pub(super) fn report(folder: &Path) -> Result<()> {
-    download_size::table(folder)?;
+    let files = download_size::table(folder)?;
     for Limit { file, limit } in LIMITS {
-        let found = download_size::compressed(&folder.join(file))?;
+        let found =
+            files.get(&folder.join(file)).with_context(|| format!("the package lacks {file}"))?.brotli;
         let [size, most] = [found, limit].map(log::bytes);
         if found > limit {
             bail!("{file} is {size} compressed; the limit is {most}");
