@@ -134,7 +134,10 @@ fn snapped_to_outcome(
         BlockPart::Start => fault_drag.until.is_none(),
         BlockPart::End => false,
     };
-    let band = outcomes.band_of(&fault_drag.fault).filter(|_| moves_only_start)?;
+    if !moves_only_start {
+        return None;
+    }
+    let band = outcomes.band_of(&fault_drag.fault)?;
     let at = SimTime::from_micros(fault_drag.from.as_micros().saturating_add_signed(micros));
     let rounded = Scale::rounded(at, drag_step).since(SimTime::ZERO);
     let start = band.snapped(rounded, near);

@@ -178,7 +178,7 @@ impl TimelineContext {
     /// `lane` is `None` for the lane of a lock. `snap` is a distance in pixels.
     fn aim_at(self, lane: Option<ProcessId>, at: SimTime, snap: f64) {
         let Some(picked) = self.picked.get_untracked() else { return };
-        let own = lane.filter(|_| !picked.fault.is_failover());
+        let own = if picked.fault.is_failover() { None } else { lane };
         let scale = self.layout.read_untracked().scale;
         let at = at.clamp(scale.from(), scale.to());
         let reach = Span::from_micros(scale.micros_of(snap).unsigned_abs());

@@ -51,7 +51,7 @@ pub(crate) fn AttackBands() -> impl IntoView {
         });
         let click = move |event: MouseEvent| {
             let is_by_key = event.detail() == 0;
-            let x = root.get_untracked().filter(|_| !is_by_key).map(|root| position(&event, &root).x);
+            let x = if is_by_key { None } else { root.get_untracked().map(|root| position(&event, &root).x) };
             if let Some(attack) = untrack(|| attack(playground, &found.read(), nth, scale(), x)) {
                 session.replace(&attack, attack.get("fault.0.id"));
                 session.fit();
@@ -105,7 +105,10 @@ fn attack(
     scale: Scale,
     x: Option<f64>,
 ) -> Option<Document> {
-    let band = found.all.get(row).filter(|_| !found.is_outdated)?;
+    if found.is_outdated {
+        return None;
+    }
+    let band = found.all.get(row)?;
     let start = match x.filter(|x| *x >= scale.left()) {
         Some(x) => {
             let reach = Span::from_micros(scale.micros_of(REACH).unsigned_abs());

@@ -127,12 +127,11 @@ pub(super) fn at_sites(run: &Run, fault: CommonFault, sites: &[Site]) -> Vec<Can
     let (mut candidates, mut longer) = (Vec::new(), Vec::new());
     for site in sites {
         for (form, process, length) in forms(run, fault, site) {
-            let least = if form == Form::Failover { sizes::succession(&scenario.lock) } else { Span::ZERO };
             let candidate = |length: Span| Candidate {
                 form,
                 on: run.name(process).to_owned(),
                 at: site.at,
-                length: length.max(least),
+                length: length.max(least_length(run, form)),
             };
             let fitted = candidate(sizes::fitted(scenario, site.at, length));
             if fitted.length < length && !form.kind().is_instant() {
@@ -145,6 +144,11 @@ pub(super) fn at_sites(run: &Run, fault: CommonFault, sites: &[Site]) -> Vec<Can
     }
     candidates.append(&mut longer);
     candidates
+}
+
+/// A failover lasts until another server can lead.
+pub(super) fn least_length(run: &Run, form: Form) -> Span {
+    if form == Form::Failover { sizes::succession(&run.scenario.lock) } else { Span::ZERO }
 }
 
 /// Returns forms with their targets and lengths.

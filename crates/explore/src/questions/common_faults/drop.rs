@@ -6,7 +6,7 @@ use document::{Document, Dur, Problems};
 use kernel::{ProcessId, SimTime, Span};
 use scenario::{Group, Preview, Run, Trial};
 
-use super::candidate::{Site, forms};
+use super::candidate::{Site, forms, least_length};
 use super::{CommonFault, INPUTS_MAX, NO_LEADER, no_failover, sizes};
 use crate::kit::catalogue::before_writes;
 use crate::kit::new_fault::{Form, NewFault};
@@ -158,9 +158,8 @@ impl FaultDrop {
 
 fn common_size(run: &Run, fault: CommonFault, process: ProcessId) -> (Form, Span) {
     let (form, _, length) = forms(run, fault, &Site::on(process, SimTime::ZERO))[0];
-    let least = if form == Form::Failover { sizes::succession(&run.scenario.lock) } else { Span::ZERO };
     let wide_enough_to_grab = sizes::rounded_up(run.scenario.duration.0.scaled(1, 25));
-    (form, length.max(least).max(wide_enough_to_grab))
+    (form, length.max(least_length(run, form)).max(wide_enough_to_grab))
 }
 
 /// Returns the first duration from `least` on at which the run has its result, and that result. A run that does not get

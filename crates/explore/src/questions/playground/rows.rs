@@ -29,7 +29,8 @@ impl AttackRows {
         let from_start = |process: Option<_>| Vec::from_iter(process.map(|process| (SimTime::ZERO, process)));
         let holders: Vec<_> = run.facts.leases.iter().map(|lease| (lease.granted, lease.worker)).collect();
         let leader = from_start(FaultDrop::leader(&run, SimTime::ZERO));
-        let provider = run.topology.group(Group::Stores).next().filter(|_| goal.fixed_store().is_some());
+        let provider =
+            if goal.fixed_store().is_some() { run.topology.group(Group::Stores).next() } else { None };
         let mut rows = Vec::new();
         for (name, fault, targets) in [
             ("Worker pause", CommonFault::Pause, &holders),
