@@ -36,5 +36,5 @@ fn of_duplicates(assessor: &Assessor<'_>) -> String {
     // No lock can prevent a retry, so it must not look like a broken lock.
     let is_retry = assessor.activity.facts.follows_timeout(first);
     let verb = effect_words(assessor.scenario, assessor.activity.topology, first.store).done;
-    format!("{verb} {}", if is_retry { "twice (retry)" } else { "twice" })
+    format!("{verb} {}", if is_retry { "again (retry)" } else { "twice" })
 }
