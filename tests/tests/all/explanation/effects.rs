@@ -220,3 +220,17 @@ fn a_restart_that_repeats_a_token_is_in_the_cause() {
     assert_eq!(run.verdict.token_regressions, 1);
     assert!(run.focus.cause.contains("restarted n1"), "{}", text_of(&run));
 }
+
+#[test]
+fn the_steps_skip_an_unnoticed_grant_for_the_one_under_which_the_work_went_on() {
+    let second_jump = ("hazelcast", "kind = 'clock-jump', on = 'n1', at = '5.682s', by = '10s'");
+    let lost_answer = (
+        "advisory-connection",
+        "kind = 'partition', from = 'orders', to = 'others', at = '7.56s', for = '12s'",
+    );
+    for run in [explained(second_jump), explained_with(lost_answer, &[("fault.pause.enabled", "false")])] {
+        let [_, unnoticed, held, ..] = &run.facts.leases[..] else { panic!("{}", text_of(&run)) };
+        assert!(unnoticed.beliefs.is_empty());
+        assert!(run.focus.steps.iter().any(|step| step.at == held.granted), "{}", text_of(&run));
+    }
+}

@@ -75,21 +75,23 @@ impl<'a> Steps<'a> {
             Outcome::LateWrite => own.lock_delay(),
             _ => None,
         };
-        let mut takeover = explainer.takeover();
-        if let Some(ending) = late_end.or_else(|| self.ending(explainer)) {
-            let near = at.since(lease.granted).scaled(1, NEAR_PARTS);
-            let joined = takeover.take_if(|takeover| takeover.at.since(ending.at) <= near);
-            self.add_lease(Rank::Cause, ending, lease).joined.extend(joined);
-        }
-        let (Some(takeover), Some(next)) = (takeover, next) else { return };
-        if own.subject.write.is_none()
+        let mut takeover = explainer.takeover().zip(next);
+        // A grant of which its worker never learned does not say who worked next.
+        if let Some((_, next)) = takeover
             && !next.is_known_to_holder()
             && let Some(held) = own.next_known_lease()
+            && (own.subject.write.is_none() || held.granted <= at)
         {
-            let fact = Fact { at: held.granted, process: held.worker, event: Event::Acquired(held) };
-            self.add_lease(Rank::Cause, fact, held);
-        } else {
-            self.add_lease(Rank::Cause, takeover, next);
+            let event = Event::Succeeded { before: lease, next: held };
+            takeover = Some((Fact { at: held.granted, process: held.worker, event }, held));
+        }
+        if let Some(ending) = late_end.or_else(|| self.ending(explainer)) {
+            let near = at.since(lease.granted).scaled(1, NEAR_PARTS);
+            let joined = takeover.take_if(|(fact, _)| fact.at.since(ending.at) <= near);
+            self.add_lease(Rank::Cause, ending, lease).joined.extend(joined.map(|(fact, _)| fact));
+        }
+        if let Some((fact, next)) = takeover {
+            self.add_lease(Rank::Cause, fact, next);
         }
     }
 
