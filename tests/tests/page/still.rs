@@ -107,7 +107,7 @@ async fn gesture(page: &Page, host: Host, from: (f64, f64), to: (f64, f64), awai
         page.has_checked_other_faults(host).await;
     }
 
-    let seen = page.run("const all = [...seen, look()]; seen = null; return all", vec![]).await;
+    let seen = page.run("const all = [...seen, look()]; window.seen = null; return all", vec![]).await;
     let seen = seen.as_array().unwrap();
     let changes = |part: &str| seen.windows(2).filter(|pair| pair[0][part] != pair[1][part]).count();
     for part in ["result", "banner", "control", "lanes", "faults"] {
