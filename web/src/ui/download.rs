@@ -12,7 +12,8 @@ const NAME_MAX: usize = 70;
 
 /// Returns a file name with the words of a title.
 pub(crate) fn file_name(title: &str, extension: &str) -> String {
-    let title: String = title.to_lowercase().replace(['\'', '’'], "").chars().take(NAME_MAX).collect();
+    let title: String =
+        title.replace(['\'', '’'], "").chars().flat_map(char::to_lowercase).take(NAME_MAX).collect();
     let words: Vec<&str> =
         title.split(|letter: char| !letter.is_alphanumeric()).filter(|word| !word.is_empty()).collect();
     format!("{}.{extension}", if words.is_empty() { "scenario".to_owned() } else { words.join("-") })

@@ -6,6 +6,11 @@ use document::{Dur, SignedDur};
 use kernel::{SimTime, Span};
 use timeline::Rect;
 
+/// Returns a text in lower case. The browser has the tables that `str::to_lowercase` would add to the download.
+pub(crate) fn lower_case(text: &str) -> String {
+    js_sys::JsString::from(text).to_lower_case().into()
+}
+
 /// Formats an instant with at least two decimals, so that the text does not jump while it changes:
 /// "19.05 s", "4.00 s". A long time has minutes and hours instead: "12 min 3.5 s".
 pub(crate) fn fixed_seconds(at: SimTime) -> String {

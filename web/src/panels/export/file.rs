@@ -169,16 +169,27 @@ async fn offline_page(session: Session) -> Option<String> {
     JsFuture::from(page.dyn_into::<Promise>().ok()?).await.ok()?.as_string()
 }
 
+/// Makes a run once more. The code that clones one would be a noticeable part of the download.
+fn repeated(run: &scenario::Run) -> scenario::Run {
+    if run.is_recorded()
+        && let Some(recording) = &run.scenario.recording
+        && let Ok(recorded) = scenario::Run::recorded(&run.scenario, recording)
+    {
+        return recorded;
+    }
+    scenario::simulate(&run.scenario)
+}
+
 /// Returns the run with the verdict that the command line gives it.
 fn concluded(session: Session) -> scenario::Run {
-    let mut run = scenario::Run::clone(&session.run.get_untracked());
+    let mut run = repeated(&session.run.get_untracked());
     session.document.with_untracked(|checked| explore::conclude(&checked.document, &mut run));
     run
 }
 
 /// Returns the name of the compared run, and the run with the verdict that the command line gives it.
 fn concluded_other(session: Session, compare: Compare) -> Option<(String, scenario::Run)> {
-    let mut run = scenario::Run::clone(&*compare.other_run()?);
+    let mut run = repeated(&*compare.other_run()?);
     if let Some(comparison) = session.comparison.get() {
         explore::conclude(&comparison.other(&session.document.read().document).ok()?, &mut run);
     }

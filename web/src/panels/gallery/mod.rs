@@ -14,6 +14,7 @@ use crate::state::lesson::Lesson;
 use crate::state::session::Session;
 use crate::ui::dialog::{Dialog, DialogHandle};
 use crate::ui::focus::focus;
+use crate::ui::format::lower_case;
 use cards::Card;
 use own::{OwnScenarios, own_scenarios};
 use previews::Previews;
@@ -43,7 +44,7 @@ impl GalleryContext {
 
     /// Returns true if a text contains all words of the search.
     fn matches(self, text: &str) -> bool {
-        let text = text.to_lowercase();
+        let text = lower_case(text);
         self.words.read().split_whitespace().all(|word| text.contains(word))
     }
 
@@ -96,7 +97,7 @@ pub(super) fn Gallery(new: NewDialog) -> impl IntoView {
     let head = view! {
         <input id="gallery-filter" type="search" aria-label="Search scenarios and products" autocomplete="off"
             placeholder="k8s, shedlock, cron …" prop:value=move || dialog.openings.with(|_| "")
-            on:input=move |event| ctx.words.set(event_target_value(&event).to_lowercase()) />
+            on:input=move |event| ctx.words.set(lower_case(&event_target_value(&event))) />
     };
     view! {
         <Places>

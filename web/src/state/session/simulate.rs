@@ -150,7 +150,7 @@ impl Simulator {
         if self.with(|runs| runs.last != Some((checked.clone(), run.clone()))) {
             return;
         }
-        let mut tested = Run::clone(run);
+        let mut tested = scenario::simulate(&checked.scenario);
         test(&checked, &mut tested);
         self.with(|runs| runs.last = Some((checked, Shared::new(tested))));
         self.finished.update(|finished| *finished = finished.wrapping_add(1));
