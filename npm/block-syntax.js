@@ -31,6 +31,7 @@ export const ATTRIBUTES = [
   "loading",
   "now",
   "number",
+  "src",
   "theme",
   "tune",
   "value",
@@ -70,6 +71,10 @@ export function parseBlock(text) {
     }
   }
   block.source = isDocument ? lines.join("\n") : readReference(block, lines);
+  const src = block.options.get("src");
+  if (src && (block.source.trim() !== "" || block.options.has("file"))) {
+    block.mistakes.push({ line: src.line, message: "a block with `src` cannot have another scenario" });
+  }
   return block;
 }
 
@@ -108,7 +113,7 @@ function readReference({ options, mistakes }, lines) {
     .filter(({ text }) => text !== "");
   // A link can also start with `#`, so such a line is a comment only if the scenario is named elsewhere.
   const plain = filled.filter(({ text }) => !text.startsWith("#"));
-  const isNamedElsewhere = plain.length > 0 || options.has("file");
+  const isNamedElsewhere = plain.length > 0 || options.has("file") || options.has("src");
   const references = isNamedElsewhere ? plain : filled.slice(-1);
   if (references.length > 1) {
     const [first, second] = references;

@@ -82,7 +82,7 @@ function setContent(figure, { options, keys, source, isDocument, mistakes: unrea
   for (const name of ATTRIBUTES) {
     if (options.has(name)) figure.setAttribute(name, options.get(name).value);
   }
-  figure.setAttribute("document", source);
+  if (!options.has("src")) figure.setAttribute("document", source);
   const found = [...unreadable];
   // The simulation judges the keys of a document.
   if (!isDocument) found.push(...keys.map(({ name, line }) => ({ line, message: `unknown option \`${name}\`` })));

@@ -46,6 +46,8 @@ export interface FencePostAttributes {
   link?: string;
   /** Scenario document, name of a built-in scenario, or link. */
   document?: string;
+  /** URL of a file with a scenario document. `story`, `link` and `document` take precedence. */
+  src?: string;
   /** Default: light or dark like the page behind the figure. */
   theme?: "light" | "dark";
   /** `eager` loads the figure before it comes into view. Default: `lazy`. */

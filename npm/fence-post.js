@@ -44,6 +44,7 @@ export function setModule(load) {
 }
 
 async function compile() {
+  if (!globalThis.WebAssembly) throw new Error("WebAssembly is turned off in this browser");
   const response = await fetchModule();
   return response.headers.get("content-type")?.startsWith("application/wasm")
     ? WebAssembly.compileStreaming(response)
@@ -103,7 +104,7 @@ const BASE_STYLE = `
 export class FencePost extends (globalThis.HTMLElement ?? Object) {
   static observedAttributes = [
     ...LINK_PARTS, ...CONTROL_OPTIONS, "link", "document", "theme", "height", "hide-after", "now", "tune",
-    "add-faults",
+    "add-faults", "src",
   ];
 
   #figure;
@@ -127,6 +128,8 @@ export class FencePost extends (globalThis.HTMLElement ?? Object) {
   #listeners;
   /** Method calls that wait for the figure to load or to update. */
   #calls = [];
+  /** The last file that was downloaded: its `address`, and its `text` or an `error`. */
+  #file;
 
   constructor() {
     super();
@@ -187,7 +190,8 @@ export class FencePost extends (globalThis.HTMLElement ?? Object) {
     this.#calls = [];
     if (this.#updateIsQueued || !(this.#figure || this.#hasFailed)) return;
     this.#updateIsQueued = true;
-    queueMicrotask(() => {
+    queueMicrotask(async () => {
+      while (this.#figure && this.#lacksFile()) await this.#fetchFile();
       this.#updateIsQueued = false;
       if (this.#figure && this.#hasControl() !== this.#figure instanceof Controlled) this.#free();
       if (this.#figure) this.#show();
@@ -317,10 +321,33 @@ export class FencePost extends (globalThis.HTMLElement ?? Object) {
   #source() {
     if (mistakes.has(this)) throw new Error(mistakes.get(this));
     const hasLink = this.hasAttribute("link") || this.hasAttribute("story");
-    const text = hasLink ? undefined : (this.getAttribute("document") ?? this.#text());
+    const isFile = this.#fileAddress() !== undefined;
+    if (isFile && this.#file.error) throw this.#file.error;
+    const text = hasLink ? undefined : (this.getAttribute("document") ?? (isFile ? this.#file.text : this.#text()));
     if (text === undefined) return [this.#link(), false];
     const parts = this.#attributes(LINK_PARTS);
     return parts.length === 0 ? [text, true] : [loaded.program.link_of(text, parts), false];
+  }
+
+  /** Returns the attribute `src`, unless another attribute has the document. */
+  #fileAddress() {
+    if (["link", "story", "document"].some((name) => this.hasAttribute(name))) return undefined;
+    return this.getAttribute("src") ?? undefined;
+  }
+
+  /** This can be true again after a download, because the attribute can change meanwhile. */
+  #lacksFile() {
+    return ![undefined, this.#file?.address].includes(this.#fileAddress());
+  }
+
+  async #fetchFile() {
+    const address = this.#fileAddress();
+    try {
+      const { fetchScenario } = await import("./scenario-file.js");
+      this.#file = { address, text: await fetchScenario(address, loaded.program.document_bytes_max()) };
+    } catch (error) {
+      this.#file = { address, error };
+    }
   }
 
   /** Returns the name and the value of each of these attributes that the element has. */
@@ -379,6 +406,7 @@ export class FencePost extends (globalThis.HTMLElement ?? Object) {
   async #loadFigure() {
     try {
       const { program, frames, sheet } = await load();
+      while (this.#lacksFile()) await this.#fetchFile();
       if (!this.isConnected) return;
       this.shadowRoot.adoptedStyleSheets = [baseSheet, sheet];
       const container = document.createElement("div");
@@ -406,7 +434,7 @@ export class FencePost extends (globalThis.HTMLElement ?? Object) {
     } catch (error) {
       this.#free();
       this.#hasFailed = true;
-      this.#showError("This figure cannot be shown", error);
+      this.#showError("This figure cannot be shown", error, loaded && this.#fileAddress());
     }
   }
 
@@ -426,12 +454,12 @@ export class FencePost extends (globalThis.HTMLElement ?? Object) {
       this.#runCalls();
     } catch (error) {
       // After a crash the element already shows an error.
-      if (this.#figure) this.#showError("Not applied", error);
+      if (this.#figure) this.#showError("Not applied", error, this.#fileAddress());
     }
   }
 
-  #showError(title, error) {
-    const message = error instanceof Error ? error.message : String(error);
+  #showError(title, error, file) {
+    const message = (file ? `${file}: ` : "") + (error instanceof Error ? error.message : String(error));
     this.#note.textContent = `${title}: ${message}`;
     this.#note.hidden = false;
     this.#showContent();

@@ -61,7 +61,8 @@ export class Page {
     const block = parseBlock(code.text);
     const mistakes = mistakesIn(block).map(({ line, message }) => `${placeInPage(this.#files, code, line)}: ${message}`);
     if (mistakes.length > 0) throw new Error(mistakes.join("\n"));
-    if (!block.options.has("control")) return undefined;
+    // `src` is an address on the site, which only the browser can resolve.
+    if (!block.options.has("control") || block.options.has("src")) return undefined;
     try {
       const { output, warnings } = this.#drawn(block);
       for (const warning of warnings) console.warn(`warning: ${placeInPage(this.#files, code, 0)}: ${warning}`);

@@ -155,7 +155,7 @@ fn fence(line: &str) -> Option<(&str, &str)> {
 
 /// Returns the HTML of a block.
 fn figure(mut block: Block, chapter: &mut Chapter) -> Result<String, String> {
-    let Some(file) = block.option("file") else { return html(&block, chapter) };
+    let Some(file) = block.option("file").or(block.option("src")) else { return html(&block, chapter) };
     let path = chapter.folder.join(file);
     block.source =
         std::fs::read_to_string(&path).map_err(|error| format!("cannot read {}: {error}", path.display()))?;
@@ -182,7 +182,7 @@ fn html(block: &Block, chapter: &mut Chapter) -> Result<String, String> {
     );
     let height = layout.height + CONTROLS_HEIGHT;
     let mut attributes = String::new();
-    for (name, value) in block.options.iter().filter(|(name, _)| name != "file") {
+    for (name, value) in block.options.iter().filter(|(name, _)| name != "file" && name != "src") {
         let _ = write!(attributes, "{name}=\"{}\" ", attribute(value));
     }
     // A picture would give away what `hide-after` hides.

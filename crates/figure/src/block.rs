@@ -5,7 +5,7 @@ use scenario::link::Link;
 use crate::{Drawing, Drawn, Figure, Files, Options};
 
 /// Options of a block besides those of [`Options`].
-const OTHER_OPTIONS: [&str; 11] = [
+const OTHER_OPTIONS: [&str; 12] = [
     "variant",
     "at",
     "fault",
@@ -17,6 +17,7 @@ const OTHER_OPTIONS: [&str; 11] = [
     "height",
     "loading",
     "file",
+    "src",
 ];
 
 /// The text of a code block, in its parts.

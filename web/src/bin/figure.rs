@@ -124,6 +124,12 @@ pub fn link_of(source: &str, options: Vec<String>) -> Result<String, JsError> {
     to_js(block_of(source, options).link().map(|link| link.fragment()))
 }
 
+/// Returns the maximum size of a document in bytes.
+#[wasm_bindgen]
+pub fn document_bytes_max() -> usize {
+    document::limits::TEXT_BYTES_MAX
+}
+
 fn block_of(source: &str, options: Vec<String>) -> Block {
     let (mut block, mut options) = (Block::default(), options.into_iter());
     source.clone_into(&mut block.source);

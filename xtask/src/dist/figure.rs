@@ -43,8 +43,15 @@ const STYLES: [&str; 13] = [
     "../crates/figure/assets/fencepost-figure.css",
 ];
 /// Files of `npm/` that a page with figures requests.
-const SCRIPTS: [&str; 6] =
-    ["fence-post.js", "blocks.js", "block-syntax.js", "frame.html", "frame.css", "frame.js"];
+const SCRIPTS: [&str; 7] = [
+    "fence-post.js",
+    "scenario-file.js",
+    "blocks.js",
+    "block-syntax.js",
+    "frame.html",
+    "frame.css",
+    "frame.js",
+];
 
 /// Builds the figure into a folder, with all files that a page requests.
 pub(super) fn build(project: &Project, toolbox: &Toolbox, into: &Path) -> Result<()> {
