@@ -49,6 +49,7 @@ pub use present::{focus, listing, report, series, system, why};
 pub use stories::chapters::{CHAPTERS, Chapter, ChapterMove};
 pub use stories::check::{expect, lint};
 pub use stories::course::{CourseLesson, LESSONS};
+pub use stories::variant::{MovedDocument, Variant};
 pub use stories::{COURSE, FIRST_STORY, Story as BuiltInScenario, check, lesson, link, stories, story};
 pub use words::events::{Event, Headline, Tone};
 pub use words::{events, terms};

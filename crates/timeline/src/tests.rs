@@ -76,7 +76,7 @@ fn a_belief_that_outlives_its_record_is_said_in_words() {
         layout.beliefs.iter().filter(|piece| piece.state == BeliefState::Stale).collect();
     assert_eq!(stale_beliefs.len(), 1, "A's, from 13.0 s to 19.06 s");
     assert_eq!(layout.scale.at(stale_beliefs[0].rect.x), ms(13_000));
-    assert!(layout.labels.iter().any(|label| label.text == "unaware"));
+    assert!(layout.labels.iter().any(|label| label.text == "thinks it holds"));
 }
 
 #[test]

@@ -7,6 +7,7 @@ use crate::text::{drift, join_words, length, offset, possessive};
 ///
 /// - `{on}`, `{on's}`: the target, and its possessive form
 /// - `{from}`, `{to}`: the two ends of a partition
+/// - `{sides}`: both of them, such as "between A and B"
 /// - `{links}`: the links of another network fault, such as "between A and all others"
 /// - `{detail}`: the size of the fault, such as "−3 s" or "1/2"; for a failover, what it means for the service
 /// - `{for}`: " for 15 s", or nothing if the fault lasts until the end
@@ -134,10 +135,10 @@ impl FaultKind {
                 plural: "partitions",
                 about: "links deliver no messages",
                 label: "partition",
-                noun: "the partition between {from} and {to}",
+                noun: "the partition {sides}",
                 begins: "a network partition separates {from} from {to}{for}",
                 event: EventKind::FaultStarted,
-                ends: Some("the network partition between {from} and {to} ends"),
+                ends: Some("the network partition {sides} ends"),
                 past: "a network partition separated {from} from {to}",
                 state: None,
             },
@@ -380,7 +381,11 @@ impl FaultDetails {
                 .replace("partition", "assumed outage"),
             true => &format!("{text} (assumed)"),
         };
-        text.replace("{on}", on)
+        // "Between n1 and n2 and n3" would not say where the partition is.
+        let has_list = self.from.contains(" and ") || self.to.contains(" and ");
+        let sides = if has_list { "that separates {from} from {to}" } else { "between {from} and {to}" };
+        text.replace("{sides}", sides)
+            .replace("{on}", on)
             .replace("{on's}", &possessive(on))
             .replace("{from}", &self.from)
             .replace("{to}", &self.to)

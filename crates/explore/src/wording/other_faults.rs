@@ -27,10 +27,6 @@ impl OtherFaultSearch {
             "None found"
         } else if self.is_over() {
             "Could not be decided"
-        } else if self.singles.is_some() {
-            "No single fault found; checking…"
-        } else if matches!(self.safety(), Safety::Protected(_)) {
-            "No pause or partition; checking…"
         } else {
             Self::CHECKING
         };

@@ -49,14 +49,16 @@ impl Tolerance {
     /// Returns what limits the figure, in a few words: "the servers keep running".
     pub fn caveat(&self) -> Option<String> {
         let claim = self.claim.as_ref()?;
-        let role = if self.assumes.is_some() { "decided by the assumed" } else { "assumed" };
         let words = |part: &LeftOut| {
             Some(match part {
                 LeftOut::Restart { loses_lock: false } => "the servers keep running".to_owned(),
                 LeftOut::Restart { .. } => "the servers keep running: a restart loses the lock".to_owned(),
                 LeftOut::TcpBackoff => "TCP's back-off can lower it".to_owned(),
                 LeftOut::LostHost(time) => format!("up to {} if the host is lost", rounded_length(*time)),
-                LeftOut::Assumed(key) => format!("{role} `{key}`"),
+                LeftOut::Assumed(key) if self.assumes.is_some() => {
+                    format!("depends on `{key}`, which is not set")
+                }
+                LeftOut::Assumed(key) => format!("assumed `{key}`"),
                 LeftOut::Part(path) => format!("without `{path}`"),
                 LeftOut::RepeatedWrites if self.figure == Figure::Pause => "no write is repeated".to_owned(),
                 LeftOut::RepeatedWrites => format!(
@@ -68,7 +70,8 @@ impl Tolerance {
             })
         };
         let alone = if self.figure == Figure::RiskDrift { "nobody is cut off; " } else { "" };
-        let duration = claim.scope.duration.map(|time| format!("{alone}in runs of {}", rounded_length(time)));
+        let duration =
+            claim.scope.duration.map(|time| format!("{alone}simulated for {}", rounded_length(time)));
         let conditions = claim.conditions.iter().map(|condition| condition.text().to_owned());
         conditions
             .chain(claim.left_out.iter().filter_map(words))

@@ -166,6 +166,7 @@ fn focus(account: &Account<'_>, listed: &[&Step<'_>]) -> Focus {
         steps: listed.iter().map(shown).collect(),
         wait: WaitPart::all(account),
         settings,
+        is_caused_by_fault: attribution.causes.iter().any(|cause| cause.is_fault()),
         processes: run.deciding_servers(),
         decisive: run.decisive(),
         faults: FaultEffect::all(account),

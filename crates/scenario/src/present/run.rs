@@ -142,7 +142,7 @@ impl Simulation {
     pub fn finish(self) -> Run {
         let Self { scenario, topology, world, trace, snapshots, stopped_at, .. } = self;
         let run = Run::of(scenario, topology, trace, stopped_at);
-        Run { inputs_taken: world.inputs_taken(), snapshots: Some(snapshots), ..run }
+        Run { inputs_taken: world.inputs_taken(), snapshots: Some(snapshots), ..run }.with_marks()
     }
 }
 
@@ -155,7 +155,7 @@ impl Run {
     pub fn recorded(scenario: &Scenario, recording: &Recording) -> Result<Self, String> {
         let (topology, _) = plan(scenario);
         let trace = Reader::new(&topology).read(&recording.events)?;
-        let mut run = Self::of(scenario.clone(), topology, trace, None);
+        let mut run = Self::of(scenario.clone(), topology, trace, None).with_marks();
         if !recording.inconclusive.is_empty() {
             run.assessment = Assessment { data: Data::Open, is_unsafe: false, ..run.assessment };
             run.headline = Headline::inconclusive(&recording.inconclusive);
@@ -253,7 +253,7 @@ impl Run {
             }
             None => Explanation::estimated(&assessor, &trace),
         };
-        let mut run = Self {
+        Self {
             focus,
             basis,
             terms: Terms::of(&scenario, &topology, &facts),
@@ -270,9 +270,12 @@ impl Run {
             programs: Vec::new(),
             assumptions: Vec::new(),
             snapshots: None,
-        };
-        run.focus.marks = crate::present::focus::marks(&run);
-        run
+        }
+    }
+
+    fn with_marks(mut self) -> Self {
+        self.focus.marks = crate::present::focus::marks(&self);
+        self
     }
 }
 

@@ -5,6 +5,7 @@ pub mod check;
 pub(crate) mod course;
 pub mod lesson;
 pub mod link;
+pub(crate) mod variant;
 
 /// A built-in scenario document.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

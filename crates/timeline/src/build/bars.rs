@@ -140,9 +140,9 @@ fn belief(builder: &mut LayoutBuilder<'_>, belief: &Belief, until: SimTime) {
         });
         if state == BeliefState::Stale && is_named {
             let texts = if builder.scene.terms.is_queue {
-                ["still thinks it has the message", "timed out, unaware", "unaware", "late"]
+                ["still thinks it has the message", "thinks it has it", "unaware"]
             } else {
-                ["still thinks it holds the lock", "lock lost, unaware", "unaware", "lost"]
+                ["still thinks it holds the lock", "thinks it holds", "unaware"]
             };
             builder.label(Hue::Plain, 2).texts(LabelStyle::OnBar, &texts, &|width| centred(rect, width));
             lease_end(builder, belief, from, top);

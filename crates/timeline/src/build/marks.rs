@@ -133,9 +133,9 @@ fn deciding(
         IncidentRole::Read => (MarkKind::Woken, &["reads"]),
         IncidentRole::ReadNothing => (MarkKind::Woken, &["reads: nothing yet", "reads"]),
         IncidentRole::ReadDone => (MarkKind::Woken, &["reads: already done", "reads: done", "reads"]),
-        IncidentRole::CheckPassed => (MarkKind::CheckPassed, &["check passes", "check"]),
+        IncidentRole::CheckPassed => (MarkKind::CheckPassed, &["check passes", "passes"]),
         IncidentRole::CheckFailed => {
-            (MarkKind::CheckFailed, &["check fails: no write", "check fails", "check"])
+            (MarkKind::CheckFailed, &["check fails: no write", "check fails", "fails"])
         }
         IncidentRole::RenewalFailed => (MarkKind::RenewalFailed, &["renewal fails"]),
         IncidentRole::LossNoticed => {

@@ -1,8 +1,8 @@
 //! Layout of the messages that decide a change of the leader: the copies of a grant, the missing heartbeat, and the
-//! deciding vote.
+//! deciding vote. The leader lease that ends meanwhile is here, too.
 
 use document::text::possessive;
-use kernel::ProcessId;
+use kernel::{ProcessId, SimTime};
 use scenario::Group;
 use scenario::facts::{LeaderTerm, Lease};
 use scenario::focus::{ElectionEvent, FocusMark, LeaseEvent, MarkSubject};
@@ -10,7 +10,7 @@ use scenario::focus::{ElectionEvent, FocusMark, LeaseEvent, MarkSubject};
 use crate::build::bars::server_bar;
 use crate::build::builder::LayoutBuilder;
 use crate::build::roles::role_texts;
-use crate::model::{FaultFamily, LabelStyle, MessageArrow, Point, Rect, Role};
+use crate::model::{FaultFamily, Hue, LabelStyle, MessageArrow, Point, Rect, Role};
 use crate::placement::{Obstacle, at_start, inside};
 
 /// Width of an arrow up to which it leaves room for a label in the bar that it enters.
@@ -31,6 +31,9 @@ pub(crate) fn add(builder: &mut LayoutBuilder<'_>) {
             MarkSubject::Election(_, ElectionEvent::LastHeartbeat) => timeout(builder, mark),
             MarkSubject::Election(term, ElectionEvent::DecidingVote) => {
                 vote(builder, &facts.leader_terms[term], mark);
+            }
+            MarkSubject::Election(_, ElectionEvent::LeaderLease { until }) => {
+                leader_lease(builder, mark, until)
             }
             _ => {}
         }
@@ -86,6 +89,17 @@ fn timeout(builder: &mut LayoutBuilder<'_>, last_heartbeat: &FocusMark) {
     builder
         .label(FaultFamily::Crash.hue(), 2)
         .texts(LabelStyle::LeaderTerm, &texts, &|width| inside(waiting, width));
+}
+
+fn leader_lease(builder: &mut LayoutBuilder<'_>, start: &FocusMark, until: SimTime) {
+    let (Some((_, lane)), Some((x0, x1))) = (builder.lane(start.process), builder.x_range(start.at, until))
+    else {
+        return;
+    };
+    let bar = server_bar(&lane, x0, x1);
+    builder.servers.leader_leases.push(bar);
+    let texts = ["last leader lease", "leader lease", "lease"];
+    builder.label(Hue::Plain, 1).texts(LabelStyle::OnBar, &texts, &|width| inside(bar, width));
 }
 
 fn vote(builder: &mut LayoutBuilder<'_>, term: &LeaderTerm, mark: &FocusMark) {

@@ -23,8 +23,12 @@ pub(crate) fn add(builder: &mut LayoutBuilder<'_>) {
         builder.space.occupy(Obstacle::Solid, badge.area().grown(2.0, 0.0));
         builder.layout.steps.push(badge);
     }
-    // In a lesson, they could give away an answer.
-    if let Some(focus) = builder.scene.focus.filter(|_| builder.scene.until.is_none()) {
+    // In a lesson, the settings could give away an answer.
+    let shows_settings = builder.scene.until.is_none();
+    if let Some(focus) = builder.scene.focus
+        && shows_settings
+        && !focus.is_caused_by_fault
+    {
         focus.settings.iter().for_each(|(group, text)| setting(builder, *group, text));
     }
 }

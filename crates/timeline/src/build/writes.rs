@@ -10,7 +10,7 @@ use scenario::{Group, StepSubject};
 use crate::build::builder::LayoutBuilder;
 use crate::build::stores::StoreLane;
 use crate::build::write_labels::role_of;
-use crate::model::{Captions, Detail, LabelStyle, Mark, MarkKind, MarkSource, MarkTone, Point};
+use crate::model::{Captions, Detail, LabelStyle, Mark, MarkKind, MarkSource, MarkTone, Point, Scene};
 use crate::placement::{HALF_LINE, Obstacle};
 
 /// Distance below which an ordinary write joins the mark of the one before it.
@@ -164,7 +164,7 @@ fn replays(builder: &mut LayoutBuilder<'_>, store: &StoreLane<'_>, named: &mut V
 
 fn mark(builder: &LayoutBuilder<'_>, store: &StoreLane<'_>, nth: usize, write: &Write, x: f64) -> Mark {
     let is_overwrite = role_of(builder.scene, nth) == Some(WriteRole::Overwrite);
-    let tone = if is_overwrite { MarkTone::Harmful } else { tone(write) };
+    let tone = if is_overwrite { MarkTone::Harmful } else { tone(builder.scene, write) };
     let kind = match write.kind {
         WriteKind::Raise => MarkKind::Raise,
         WriteKind::Item { .. } => MarkKind::Item,
@@ -184,13 +184,15 @@ fn mark(builder: &LayoutBuilder<'_>, store: &StoreLane<'_>, nth: usize, write: &
     }
 }
 
-fn tone(write: &Write) -> MarkTone {
-    match (write.accepted, write.stale) {
-        (true, true) => MarkTone::Harmful,
-        (false, false) if write.kind != WriteKind::Requeue => MarkTone::Harmful,
-        (false, _) => MarkTone::Stopped,
-        (true, false) if write.does_damage() => MarkTone::Harmful,
-        (true, false) => MarkTone::Normal,
+fn tone(scene: &Scene<'_>, write: &Write) -> MarkTone {
+    if write.is_wrongly_rejected(scene.facts, scene.topology) {
+        MarkTone::Harmful
+    } else if !write.accepted {
+        MarkTone::Stopped
+    } else if write.stale || write.does_damage() {
+        MarkTone::Harmful
+    } else {
+        MarkTone::Normal
     }
 }
 

@@ -31,6 +31,8 @@ pub(crate) struct ServerItems {
     pub(crate) votes: Vec<MessageArrow>,
     /// Parts of followers' bars in which they wait in vain for their leader.
     pub(crate) timeouts: Vec<Rect>,
+    /// Parts of leaders' bars from the last heartbeat that a majority acknowledges to the end of the leader lease.
+    pub(crate) leader_leases: Vec<Rect>,
 }
 
 impl Layout {

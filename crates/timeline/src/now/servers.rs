@@ -20,13 +20,13 @@ pub(super) fn add(sheet: &mut Sheet, view: &SystemView) {
         let (fill, outline, ink) = match (server.node.health, server.role) {
             (Health::Down, _) => (Tint::Lane, Some(Tint::FaultWash), Tint::InkSoft),
             (Health::Paused, _) => (Tint::FaultWash, Some(Tint::Fault), Tint::Ink),
-            (_, Some(role)) if role.leads() => (Tint::Accent, None, Tint::OnHue),
-            (_, Some(ServerRole::Candidate) | None) => (Tint::AccentWash, Some(Tint::Accent), Tint::Ink),
+            (_, Some(role)) if role.leads() => (Tint::SERVER, None, Tint::OnHue),
+            (_, Some(ServerRole::Candidate) | None) => (Tint::Line, Some(Tint::SERVER), Tint::Ink),
             (_, Some(_)) => (Tint::Paper, Some(Tint::FaultWash), Tint::Ink),
         };
         circle.draw(sheet, fill, outline, ink);
         if let Some(share) = server.election_timer {
-            circle.ring(sheet, share, Tint::Accent);
+            circle.ring(sheet, share, Tint::SERVER);
         }
         let has_status = status(sheet, server, &circle);
         record(sheet, view, server, &circle, has_status);
@@ -51,7 +51,7 @@ fn status(sheet: &mut Sheet, server: &ServerView, circle: &Circle<'_>) -> bool {
     let long = trouble.zip(role).map_or(short.to_owned(), |(trouble, role)| format!("{role}, {trouble}"));
     let font = match server.role {
         _ if server.node.health == Health::Down => Font::bold(Tint::Bad),
-        Some(role) if role.leads() => Font::bold(Tint::Accent),
+        Some(role) if role.leads() => Font::bold(Tint::Ink),
         _ => Font::plain(Tint::Ink),
     };
     sheet.text(circle.line(0), Align::Middle, font, &[&long, short]);

@@ -7,8 +7,6 @@ use crate::model::{FailoverShade, FaultFamily, Layout, MessageArrow, Point, Role
 
 /// Colour of the events of a failover and an election.
 const ELECTION: Tint = Tint::of(FaultFamily::Crash.hue());
-/// Colour of a leader. No worker has it.
-const LEADER: Tint = Tint::InkSoft;
 /// Half the width of the cross at the end of a lost message.
 const CROSS: f64 = 4.0;
 
@@ -20,10 +18,14 @@ pub(super) fn paint(pen: &mut dyn Pen, layout: &Layout) {
     }
     for bar in layout.roles() {
         match bar.role {
-            Role::Leader => pen.fill_round(&bar.rect, 3.0, LEADER),
+            Role::Leader => pen.fill_round(&bar.rect, 3.0, Tint::SERVER),
             Role::Deposed => harmful(pen, &bar.rect),
             Role::Follower => pen.fill_round(&bar.rect, 3.0, Tint::Line),
         }
+    }
+    for rect in layout.server_items().flat_map(|items| &items.leader_leases) {
+        pen.stroke_round(rect, 3.0, 2.0, Tint::Paper);
+        pen.stroke_round(&rect.grown(1.5, 1.5), 4.0, 2.0, Tint::Ink);
     }
     // The ramp rises as the election timer runs out.
     for rect in layout.server_items().flat_map(|items| &items.timeouts) {
@@ -32,7 +34,7 @@ pub(super) fn paint(pen: &mut dyn Pen, layout: &Layout) {
     }
     for bar in &layout.candidates {
         pen.fill_round(&bar.rect, 2.0, Tint::Lane);
-        pen.stroke_round(&bar.rect, 2.0, 1.0, LEADER);
+        pen.stroke_round(&bar.rect, 2.0, 1.0, Tint::SERVER);
     }
 }
 

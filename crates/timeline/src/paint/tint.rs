@@ -18,7 +18,7 @@ pub enum Tint {
     Ink,
     /// Secondary text.
     InkSoft,
-    /// Lock service, and selected items.
+    /// Checks of a store, and selected items.
     Accent,
     /// Pale variant of `Accent`.
     AccentWash,
@@ -41,6 +41,9 @@ pub enum Tint {
 }
 
 impl Tint {
+    /// Colour of a lock server that leads. No worker has it.
+    pub(crate) const SERVER: Self = Self::InkSoft;
+
     /// Returns the strong colour of an owner.
     pub const fn of(hue: Hue) -> Self {
         match hue {

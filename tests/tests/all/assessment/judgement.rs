@@ -91,7 +91,9 @@ fn a_lost_lock_has_the_same_causes_with_and_without_a_store() {
     assert_eq!(with.headline.sentence, with.headline.availability);
     assert!(with.headline.because.contains("after 1 failure"), "{:?}", with.headline);
     assert_eq!(with.headline.because, without.headline.because);
-    assert_eq!(with.focus.summary, without.focus.summary);
+    // Only a store can show that the stop was in time. Without one, the loss is the trouble.
+    assert_eq!(with.focus.cause, without.focus.cause);
+    assert_eq!([with.focus.tone, without.focus.tone], [scenario::Tone::Plain, scenario::Tone::Fault]);
 }
 
 #[test]

@@ -5,17 +5,28 @@ use std::path::{Path, PathBuf};
 
 use document::Document;
 use fencepost_tests::{golden, played, run_text};
-use scenario::CHAPTERS;
 use scenario::link::Link;
+use scenario::{CHAPTERS, Chapter};
 use timeline::svg::{PREVIEW_WIDTHS, introduction, preview};
 
 fn assets() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../assets")
 }
 
+/// Returns the bar of a chapter with its question, as `web/src/panels/chapter_bar.rs` has it.
+fn bar(chapter: &Chapter) -> String {
+    format!(
+        "<div class=\"goal-bar preview\"><div class=\"moves\" style=\"--all:{};--seen:1\"></div>\
+         <p class=\"bar-text\"><b>{}</b></p><button class=\"chip\" disabled>Show result</button></div>\n",
+        chapter.moves.len() + 1,
+        timeline::svg::escaped(chapter.question)
+    )
+}
+
 #[test]
 fn the_preview_shows_the_first_story() {
-    let html = introduction(&run_text(scenario::FIRST_STORY.text).explained(), &PREVIEW_WIDTHS);
+    let html =
+        bar(&CHAPTERS[0]) + &introduction(&run_text(scenario::FIRST_STORY.text).explained(), &PREVIEW_WIDTHS);
     golden::check_file(&assets().join("generated/preview.html"), &html).unwrap();
 }
 
@@ -23,7 +34,7 @@ fn the_preview_shows_the_first_story() {
 fn each_later_chapter_has_a_preview() {
     let folder = assets().join("generated/chapters");
     for chapter in &CHAPTERS[1..] {
-        let html = preview(&played(chapter.story, None, &[]).explained(), &PREVIEW_WIDTHS);
+        let html = bar(chapter) + &preview(&played(chapter.story, None, &[]).explained(), &PREVIEW_WIDTHS);
         golden::check_file(&folder.join(chapter.story).with_extension("html"), &html).unwrap();
     }
     assert_eq!(fs::read_dir(folder).unwrap().count(), CHAPTERS.len() - 1, "a preview has no chapter");

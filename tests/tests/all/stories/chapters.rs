@@ -1,7 +1,8 @@
 //! Tests that each chapter and each of its moves has the result that its texts promise, for the reason that they give.
 
 use fencepost_tests::{case, played};
-use scenario::{CHAPTERS, Run};
+use scenario::focus::{ElectionEvent, MarkSubject};
+use scenario::{CHAPTERS, Colour, Move, Run, Variant};
 
 #[derive(Debug, PartialEq)]
 enum StaleWrite {
@@ -102,4 +103,79 @@ fn the_failover_hits_the_leader_of_both_services() {
         let (successor, _) = failover.successor.unwrap();
         assert_eq!([run.name(failover.server), run.name(successor)], ["n1", "n2"]);
     }
+}
+
+#[test]
+fn every_move_keeps_the_edits_and_replaces_the_previous_move() {
+    let pause =
+        r#"+ fault = { id = "own", kind = "pause", on = "W2", at = "1s", for = "1s" }"#.parse().unwrap();
+    for chapter in CHAPTERS {
+        let variants = Variant::all(&case(chapter.story, None).document);
+        let edited = |variant: &Variant| {
+            let mut document = case(chapter.story, variant.name.as_deref()).document;
+            document.apply(&pause).unwrap();
+            document.set("lock.ttl", "7s").unwrap();
+            document
+        };
+        for from in &variants {
+            assert_eq!(Variant::nearest(&variants, &edited(from)).unwrap().name, from.name);
+            assert!(from.is(&from.without_edits(&edited(from))) && !from.is(&edited(from)));
+            for to in &variants {
+                let moved = from.move_to(to, &edited(from));
+                let (got, wanted) = (moved.document.scenario().unwrap(), edited(to).scenario().unwrap());
+                assert_eq!(moved.replaced, [""; 0]);
+                assert_eq!(
+                    (got.lock, got.store, got.worker, got.fault),
+                    (wanted.lock, wanted.store, wanted.worker, wanted.fault),
+                    "{} from {:?} to {:?}",
+                    chapter.story,
+                    from.name,
+                    to.name
+                );
+            }
+        }
+    }
+}
+
+#[test]
+fn a_move_names_the_edits_that_it_cannot_keep() {
+    let mut document = case("failover", None).document;
+    let [redis, etcd] = &Variant::all(&document)[..] else { panic!("the story has one variant") };
+    for (path, value) in [("lock.lag", "1s"), ("lock.min_replicas", "1"), ("fault.failover.at", "3s")] {
+        document.set(path, value).unwrap();
+    }
+    let moved = redis.move_to(etcd, &document);
+    assert_eq!(moved.replaced, ["lock.lag", "lock.min_replicas"]);
+    assert_eq!(moved.document.get("lock.kind").unwrap(), "etcd");
+    assert_eq!(moved.document.get("fault.failover.at").unwrap(), "3s");
+}
+
+#[test]
+fn no_answer_is_confirmed_without_the_fault() {
+    for chapter in CHAPTERS {
+        for variant in Variant::all(&case(chapter.story, None).document) {
+            let name = variant.name.as_deref();
+            assert!(variant.is_confirmed_by(&played(chapter.story, name, &[])));
+            let calm = played(chapter.story, name, &[("fault.0.enabled", "false")]);
+            assert!(!variant.is_confirmed_by(&calm), "{} {name:?}", chapter.story);
+        }
+    }
+}
+
+/// The last heartbeat before the partition leaves at 1.1 s, and the lease lasts 900 ms on the leader's clock.
+#[test]
+fn the_leader_lease_is_marked_from_the_last_acknowledged_heartbeat() {
+    let lease_in_millis = |variant| {
+        played("two-leaders", Some(variant), &[]).focus.marks.iter().find_map(|mark| match mark.subject {
+            MarkSubject::Election(_, ElectionEvent::LeaderLease { until }) => {
+                Some([mark.at, until].map(|at| at.as_micros() / 1_000))
+            }
+            _ => None,
+        })
+    };
+    assert_eq!(lease_in_millis("lease"), Some([1_100, 2_000]));
+    // At half speed from 1 s on, the next heartbeat is too late.
+    assert_eq!(lease_in_millis("slow-lease"), Some([1_000, 2_800]));
+    assert_eq!(lease_in_millis("slow-read-index"), None);
+    assert_eq!(played("two-leaders", Some("lease"), &[]).banner(Move::Opened).colour, Colour::Neutral);
 }

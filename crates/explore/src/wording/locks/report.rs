@@ -13,7 +13,7 @@ const NO_RESULT: &str = "The lock is not granted even without a fault, or the se
 impl LockTable {
     /// Explains the words in the cells.
     pub const LEGEND: &str = "A cell has the worst result over sampled starts of the fault: what happens to the data, \
-                              and the longest time in which nobody works after its full size. Unsafe: the lock fails to keep a second \
+                              and the longest time in which nobody works. Unsafe: the lock fails to keep a second \
                               worker out, but no effect is applied twice.";
 
     fn short_report<'a>(&'a self, cells: &'a [Option<Cell>]) -> LockReport<'a> {

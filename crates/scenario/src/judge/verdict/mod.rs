@@ -130,8 +130,14 @@ pub(crate) fn valid_rejections<'a>(
     facts: &'a Facts,
     topology: &'a Topology,
 ) -> impl Iterator<Item = &'a Write> {
-    let refused = facts.writes.iter().filter(|write| !write.stale && !write.accepted);
-    refused.filter(|write| is_newest_holders(facts, topology, write))
+    facts.writes.iter().filter(|write| write.is_wrongly_rejected(facts, topology))
+}
+
+impl Write {
+    /// Returns true if the store rejected this write of the lock's rightful holder. [`Verdict::valid_rejected`] counts these.
+    pub fn is_wrongly_rejected(&self, facts: &Facts, topology: &Topology) -> bool {
+        !self.stale && !self.accepted && is_newest_holders(facts, topology, self)
+    }
 }
 
 /// Returns true if the newest holder made this write while the lock service still had its grant.

@@ -116,6 +116,8 @@ pub enum ElectionEvent {
     LastHeartbeat,
     /// A server sends the vote that completes the majority.
     DecidingVote,
+    /// The previous leader sends the last heartbeat that a majority acknowledges, and has a leader lease from then on.
+    LeaderLease { until: SimTime },
 }
 
 /// Maximum number of marks of a kind that no step leads to. More would repeat the point.

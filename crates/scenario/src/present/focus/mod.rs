@@ -47,6 +47,8 @@ pub struct Focus {
     pub wait: Vec<WaitPart>,
     /// Risky settings that take effect in the run, each with the group of processes that it belongs to.
     pub settings: Vec<(Group, String)>,
+    /// True if a fault is among the causes. A picture then leaves out the `settings`.
+    pub is_caused_by_fault: bool,
     /// Processes that take part.
     pub processes: Vec<ProcessId>,
     /// Interval in which a former holder went on, or nobody worked. A picture magnifies it if it is short.

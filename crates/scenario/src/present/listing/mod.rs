@@ -88,9 +88,11 @@ impl Program {
     /// Returns "Their client (Redisson)".
     pub fn client_heading(&self) -> String {
         let whose = if self.workers.len() == 1 { "Its" } else { "Their" };
-        let library =
-            if self.libraries.is_empty() { "no library".to_owned() } else { self.libraries.join(", ") };
-        format!("{whose} client ({library})")
+        if self.libraries.is_empty() {
+            format!("{whose} lock client")
+        } else {
+            format!("{whose} client ({})", self.libraries.join(", "))
+        }
     }
 
     /// Returns "A: " for a behaviour that only some of the workers have, and otherwise nothing.

@@ -23,7 +23,7 @@ pub(super) fn of_skew(run: &Assessor<'_>, test: &FaultTest, ending: &str) -> Opt
         ClockUse::Elections => "times its heartbeats and timeouts",
         ClockUse::StopTime => "tells it when to give up",
         ClockUse::Renewals => "times its work and its renewals",
-        ClockUse::Attempts => "times its attempts to get the lock",
+        ClockUse::Attempts => "changes when it asks for the lock",
         ClockUse::Work => "changes how long its work takes",
     };
     let lead = format!("{} wrong clock {timed}, so ", possessive(run.name(process)));

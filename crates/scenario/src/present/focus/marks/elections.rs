@@ -1,9 +1,12 @@
-//! Marks for the messages that begin and decide an election.
+//! Marks for the messages that begin and decide an election, and for the leader lease that should end before it.
 
-use kernel::{InputKind, RecordKind, SimTime};
+use actors::Actor;
+use document::model::{Lock, Reads};
+use kernel::{InputKind, Mono, RecordKind, SimTime};
+use locks::{ClockReading, Server};
 
 use super::{ElectionEvent, MarkSubject, Marks};
-use crate::judge::facts::LeaderTerm;
+use crate::judge::facts::{Clocks, LeaderTerm};
 use crate::present::system::vote_behind;
 
 impl Marks<'_> {
@@ -24,6 +27,33 @@ impl Marks<'_> {
         if let Some(at) = self.last_heartbeat(index, term) {
             self.add(at, term.process, MarkSubject::Election(index, ElectionEvent::LastHeartbeat));
         }
+        if let Some(previous) = run.facts.leader_terms[..index].last()
+            && let Some((from, until)) = self.last_leader_lease(previous, term.from)
+        {
+            self.add(
+                from,
+                previous.process,
+                MarkSubject::Election(index, ElectionEvent::LeaderLease { until }),
+            );
+        }
+    }
+
+    /// Returns the start and the end of a leader's last lease before an election, if leadership is the lock.
+    fn last_leader_lease(&self, leader: &LeaderTerm, election: SimTime) -> Option<(SimTime, SimTime)> {
+        let run = self.run;
+        if !matches!(&run.scenario.lock, Lock::Raft(raft) if raft.reads == Reads::Lease) {
+            return None;
+        }
+        let end_of_term = leader.until.unwrap_or(run.end());
+        let still_leads = SimTime::from_micros(end_of_term.min(election).as_micros().checked_sub(1)?);
+        let world = run.world_at(still_leads)?;
+        let Actor::Lock(Server::Member(member), _) = world.machine(leader.process) else { return None };
+        let raft::Reads::Lease { span } = member.raft().config().reads else { return None };
+        let end = member.raft().lease_until()?;
+        let start = Mono::from_micros(end.as_micros().checked_sub(span.as_micros())?);
+        let (clocks, host) = (Clocks::new(&run.trace), run.topology.host_of(leader.process));
+        let when = |reading| clocks.when(host, leader.from, ClockReading::Mono(reading)).min(end_of_term);
+        Some((when(start), when(end)))
     }
 
     /// Returns the last time before its campaign at which the winner of a term heard from the previous leader.

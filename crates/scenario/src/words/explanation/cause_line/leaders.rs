@@ -1,8 +1,8 @@
 //! Says how a change of the leader cost the subject its lock, or why it did no harm.
 
-use document::model::{FaultKind, Reads};
-use document::text::possessive;
-use kernel::SimTime;
+use document::model::{FaultKind, Lock, Reads};
+use document::text::{possessive, rounded_length};
+use kernel::{SimTime, Span};
 
 use super::Line;
 use crate::explain::leaders::commits_by_majority;
@@ -25,7 +25,11 @@ impl Line<'_> {
             // The new leader implies a failover.
             let mut others = faults.to_vec();
             others.retain(|block| run.kind(block) != FaultKind::Failover);
-            let text = format!("became {} with no copy of {holder} lock", leader_role(run.topology));
+            let lag = self
+                .deciding_lag()
+                .map(|lag| format!("lagged by {} and ", rounded_length(lag)))
+                .unwrap_or_default();
+            let text = format!("{lag}became {} with no copy of {holder} lock", leader_role(run.topology));
             return Some(Phrase::by(name, text).then(&self.during(&others, at, Some(name))));
         }
         if matches!(by, LostBy::Service(Ending::Expired))
@@ -56,6 +60,16 @@ impl Line<'_> {
         Some(
             belief.then(&format!(" when {name} was elected{}", self.during(&faults, leader.term.from, None))),
         )
+    }
+
+    /// Returns the lag of the replicas, if the primary went down before it was due to send them the subject's grant.
+    fn deciding_lag(&self) -> Option<Span> {
+        let Lock::RedisReplicated(redis) = &self.run.scenario.lock else { return None };
+        let (lease, lag) = (self.run.subject.lease?, redis.lag.0);
+        let server = lease.deadlines.first()?.server;
+        let mut terms = self.run.facts.leader_terms.iter();
+        let term = terms.rfind(|term| term.process == server && term.from <= lease.granted)?;
+        (term.until? < lease.granted + lag).then_some(lag)
     }
 
     /// Says that the server that a `loss` is about gave the token of an accepted stale write to the next holder, too.
