@@ -5,7 +5,7 @@ use leptos::{ev, html};
 use timeline::schedule::Schedule;
 
 use crate::browser::{address, keys, start, storage, transfer};
-use crate::panels::chapters::NextMoveButton;
+use crate::panels::chapter_bar::ChapterBar;
 use crate::panels::compare::Compared;
 use crate::panels::faults::{Palette, SelectedFault};
 use crate::panels::fence::FenceSwitch;
@@ -21,7 +21,7 @@ use crate::panels::side_panel::SidePanel;
 use crate::panels::transport::{EditButtons, PlaybackButtons, ViewButtons};
 use crate::panels::verdict::{Verdict, VerdictButtons};
 use crate::state::break_it::Breaker;
-use crate::state::chapters::{Chapters, NextMove};
+use crate::state::chapters::Chapters;
 use crate::state::compare::Compare;
 use crate::state::conclusion::Conclusion;
 use crate::state::fixes::FixFinder;
@@ -96,9 +96,13 @@ pub(crate) fn provide_state(session: Session) -> Room {
     provide_context(lesson);
     let playground = Playground::new(session, lesson);
     provide_context(playground);
-    provide_context(Chapters::new(session, playback, lesson, playground));
-    // In the playground, the user and the attacks on a repair look for damage.
-    let is_search_wanted = Memo::new(move |_| !playground.is_open.get() && !is_search_off());
+    let chapters = Chapters::new(session, playback, lesson, playground);
+    provide_context(chapters);
+    // In the chapters and the playground, the user looks for damage.
+    let is_search_wanted = Memo::new(move |_| {
+        let is_shown = !chapters.is_guiding.get() || tabs.tab.get() == Tab::OtherFaults;
+        is_shown && !playground.is_open.get() && !is_search_off()
+    });
     provide_context(Conclusion::on_demand(session, is_search_wanted));
     provide_context(FixFinder::new(session));
     provide_context(Breaker::new(session));
@@ -131,8 +135,7 @@ fn Page(room: Room) -> impl IntoView {
     let (tabs, lesson, compare) = (OpenTab::from_context(), Lesson::from_context(), Compare::from_context());
     let is_wide = move || matches!(tabs.tab.get(), Tab::Code | Tab::Editor | Tab::Charts);
     let (playback, playground) = (Playback::from_context(), Playground::from_context());
-    let next_move = Chapters::from_context().next;
-    let invites = Signal::derive(move || next_move.get() == Some(NextMove::Switch));
+    let is_guided = Chapters::from_context().is_guiding;
     let revise = Callback::new(move |lines| playground::revise(session, playground, lines));
     let new = NewDialog::new();
     let dock = NodeRef::new();
@@ -142,16 +145,16 @@ fn Page(room: Room) -> impl IntoView {
         <Rejection />
         <SaveFailure />
         <main class="page" class:teaching=move || lesson.is_open.get() && !lesson.is_brief() class:asking=move || session.hides_result() class:wide=is_wide
-            class:playing=playback.is_running class:intro=playback.is_introduction class:inviting=invites
+            class:playing=playback.is_running class:intro=playback.is_introduction
             prop:style=move || format!("--dock-height:{}", px(dock_height.get().unwrap_or_default()))
             class:comparing=move || compare.is_open() class:own=move || session.choice.read().story.is_empty()>
+            <Show when=move || is_guided.get()><ChapterBar /></Show>
             <GoalBar new />
             <LessonPanel />
-            <Verdict revise open_other_faults=move || tabs.show(Tab::OtherFaults)>
+            <Verdict revise is_guided open_other_faults=move || tabs.show(Tab::OtherFaults)>
                 <VerdictButtons />
-                <NextMoveButton />
                 <AttackButtons />
-                <Show when=move || !playground.is_open.get()><FenceSwitch invites /></Show>
+                <Show when=move || !playground.is_open.get()><FenceSwitch /></Show>
             </Verdict>
             <CardsBelowVerdict />
             <div class="dock" node_ref=dock>

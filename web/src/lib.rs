@@ -34,5 +34,8 @@ pub fn open_page() {
     let place = document().get_element_by_id("app").and_then(|element| element.dyn_into().ok());
     let Some(place): Option<web_sys::HtmlElement> = place else { return };
     place.set_inner_html("");
+    if figure::frame::is_requested() {
+        return figure::frame::mount(place);
+    }
     mount_to(place, app::App).forget();
 }

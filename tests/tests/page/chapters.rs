@@ -1,4 +1,4 @@
-//! The chapters: their row in the header, the next move in the banner, and their variants in Why.
+//! The chapters: their row in the header, their bar, and their variants in Why.
 
 use fencepost_tests::{case, played};
 use scenario::CHAPTERS;
@@ -8,12 +8,14 @@ use crate::appearance::wait_two_frames;
 use crate::driver::{dist, in_browser, on_link};
 use crate::input::Pointer;
 use crate::page::Page;
+use crate::playground::{ATTACKS, drop_fault, is_at_goal};
 use crate::site::Site;
 
-/// The banner's buttons, and its switch while that is the next move.
+/// The buttons of the bar and of the banner.
 const OFFERS: &str =
-    "return [...document.querySelectorAll('.verdict-buttons .chip, .inviting #fence-switch')]
+    "return [...document.querySelectorAll('#chapter .chip, .verdict-buttons .chip, #other-faults')]
     .filter(e => e.checkVisibility()).map(e => e.id)";
+const SAVED: &str = "return Object.keys(localStorage).filter(key => key.startsWith('fencepost-scenario.'))";
 
 async fn offers_only(page: &Page, id: &str) {
     page.wait_for("the offer", &vec![id.to_owned()], async || page.strings(OFFERS, vec![]).await).await;
@@ -27,37 +29,61 @@ async fn shows(page: &Page, story: &str, variant: Option<&str>) {
     assert_eq!(Some(page.text(".takeaway").await), case(story, None).document.get(&path));
 }
 
-/// The actions include one for each playback, to skip it.
+async fn tap(page: &Page, pointer: Pointer, css: &str) {
+    page.press(pointer, page.seen(css).await.middle()).await;
+    page.release(pointer).await;
+}
+
+/// The actions include one for each playback, to skip it. The two repairs take another 7.
 #[test]
-fn the_banner_leads_through_all_chapters_in_15_actions() {
+fn the_bar_leads_through_all_chapters_and_their_goals_in_22_actions() {
     for (pointer, (width, height)) in [(Pointer::Mouse, (1366, 768)), (Pointer::Finger, (390, 720))] {
         in_browser("chapters", Site::of(dist()), async move |page| {
             page.open("").await;
             page.resize(width, height).await;
             wait_two_frames(&page).await;
-            let banner_height = page.seen("#verdict").await.h;
-            let mut actions = 0;
-            let mut take = async |id: &str| {
+            let places = async || {
+                page.run("scrollTo(0, 0)", vec![]).await;
+                (page.seen(".timelines").await.y, page.seen("#fence-switch").await.middle())
+            };
+            let first_places = places().await;
+            // `open` has skipped the first playback.
+            let mut actions = 1;
+            let take = async |id: &str| {
                 offers_only(&page, id).await;
-                assert_eq!(page.seen("#verdict").await.h, banner_height, "after {actions} actions");
-                page.press(pointer, page.seen(&format!("#{id}")).await.middle()).await;
-                page.release(pointer).await;
-                actions += 1;
+                assert_eq!(places().await, first_places, "{}", page.text("#chapter").await);
+                tap(&page, pointer, &format!("#{id}")).await;
             };
             for (place, chapter) in CHAPTERS.iter().enumerate() {
                 if place > 0 {
                     take("show-result").await;
+                    actions += 1;
                 }
-                shows(&page, chapter.story, None).await;
-                for next in chapter.moves {
-                    take(if next.is_fence() { "fence-switch" } else { "next-move" }).await;
-                    shows(&page, chapter.story, Some(next.variant)).await;
+                let saved = page.strings(SAVED, vec![]).await;
+                for variant in [None].into_iter().chain(chapter.moves.iter().map(|each| Some(each.variant))) {
+                    shows(&page, chapter.story, variant).await;
+                    assert_eq!(page.text("#chapter-answer").await, chapter.answer_of(variant));
+                    assert_eq!(page.strings(SAVED, vec![]).await, saved);
+                    if variant.is_none() {
+                        assert_eq!(findings(&page).await, [""; 0]);
+                    }
+                    take("next-move").await;
+                    actions += 1;
                 }
-                assert_eq!(findings(&page).await, [""; 0]);
-                take("next-move").await;
+                if let Some((goal, fault, lane)) = ATTACKS.get(place) {
+                    is_at_goal(&page, goal).await;
+                    drop_fault(&page, pointer, fault, lane).await;
+                    page.element("#playground-done").await;
+                    actions += 1;
+                    assert!(place > 0 || actions <= 4, "the first damage takes {actions} actions");
+                    page.click("#playground-on").await;
+                    actions += 1;
+                }
             }
-            page.element("#playground").await;
-            assert!(actions <= 15, "{actions}");
+            is_at_goal(&page, "repair").await;
+            assert!(actions <= 22, "{actions}");
+            page.visit("").await;
+            assert_eq!(page.attrs(".places > .done", "value").await, ["1", "2", "3", "4"]);
         });
     }
 }
@@ -73,21 +99,31 @@ fn a_chapter_plays_once_and_not_with_reduced_motion() {
         page.prefer_less_motion().await;
         page.open_place(2).await;
         wait_two_frames(&page).await;
-        assert_eq!(page.strings(OFFERS, vec![]).await, ["fence-switch"]);
+        assert_eq!(page.strings(OFFERS, vec![]).await, ["next-move"]);
     });
 }
 
 #[test]
-fn the_next_move_shows_its_result_after_an_edit_and_keeps_the_edit() {
+fn a_move_keeps_an_edit_and_can_be_undone() {
     on_link("chapters-edit", "#v=1&story=clock-skew", async |page| {
+        let edits = [("fault.jump.at", "9s")];
         page.select("jump").await;
         page.fill("#selected [data-field='jump.at']", "9s").await;
-        offers_only(&page, "next-move").await;
+        page.element("#chapter-return:not([hidden])").await;
         assert_eq!(page.text(".takeaway").await, "");
-        page.click("#next-move").await;
+        assert_eq!(findings(&page).await, [""; 0]);
+        for variant in ["fenced", "etcd"] {
+            page.click("#next-move").await;
+            page.shows_run_of("clock-skew", Some(variant), &edits).await;
+        }
+        page.click("#undo").await;
+        page.shows_run_of("clock-skew", Some("fenced"), &edits).await;
+        let saved = page.strings(SAVED, vec![]).await;
+        page.click("#chapter-return").await;
         shows(&page, "clock-skew", Some("fenced")).await;
-        page.client.back().await.expect("the browser goes back");
-        page.shows_run_of("clock-skew", None, &[("fault.jump.at", "9s")]).await;
+        assert_eq!((saved.len(), page.strings(SAVED, vec![]).await), (1, saved));
+        page.click("#undo").await;
+        page.shows_run_of("clock-skew", Some("fenced"), &edits).await;
     });
 }
 

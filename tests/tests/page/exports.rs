@@ -354,12 +354,16 @@ async fn share_offers_a_figure_an_animation_and_a_picture(page: &Page) {
     let frame = page.value("#frame-html").await;
     copies("#copy-frame", json!(frame)).await;
     let parse = "return [...new DOMParser().parseFromString(arguments[0], 'text/html').body.children]
-        .flatMap(frame => [frame.title, ...frame.getAttribute('src').split('#')])";
+        .flatMap(frame => [frame.title, ...frame.getAttribute('src').split('?figure#')])";
     let [frame_title, file, fragment] = &page.strings(parse, vec![frame.into()]).await[..] else {
         panic!("the HTML is not one frame with a link");
     };
     assert_eq!(frame_title, title);
     assert_eq!(Link::parse(fragment).unwrap().document().unwrap(), document);
+    let element = page.value("#element-html").await;
+    copies("#copy-element", json!(element)).await;
+    let parse = "return new DOMParser().parseFromString(arguments[0], 'text/html').body.firstElementChild.getAttribute('link')";
+    assert_eq!(page.run(parse, vec![element.into()]).await, json!(fragment));
     page.click("#save-page").await;
     page.wait_for(file, &false, async || downloads.read(file).is_empty()).await;
     page.click("#share-embed-close").await;

@@ -22,7 +22,7 @@ async fn is_playing(page: &Page) -> bool {
 async fn shows_the_end(page: &Page) {
     page.says(&played("kleppmann-gc-pause", None, &[]).focus.summary).await;
     assert_eq!(page.attr("#playhead", "aria-valuenow").await, "16000");
-    assert_eq!(page.text("#fence-switch").await, "Turn the fence on");
+    assert_eq!(page.text("#next-move").await, "Turn the fence on");
     assert!(!is_playing(page).await);
 }
 
@@ -57,7 +57,7 @@ fn a_first_visit_plays_the_story_once() {
         for ((said, at), (caption, range)) in seen.iter().zip(captions.iter().zip(ranges).skip(first)) {
             assert!(range.contains(at) && said == caption, "{seen:?}");
         }
-        page.element(".inviting").await;
+        page.element("#next-move").await;
         assert_eq!(findings(&page).await, [""; 0]);
         assert_eq!(page.run("return location.hash", vec![]).await, "");
 

@@ -263,7 +263,7 @@ fn a_program_that_does_not_start_is_told() {
         page.shown(
             "the reason",
             "const told = document.querySelector('#not-started');
-                return !told.hidden && told.textContent.includes('Fencepost could not start.')",
+                return !told.hidden && told.textContent.includes('Fencepost could not start. WebAssembly')",
         )
         .await;
         page.screenshot("look-no-start").await;

@@ -9,12 +9,19 @@ use crate::input::Pointer;
 use crate::page::Page;
 use crate::site::Site;
 
-async fn is_at_goal(page: &Page, name: &str) {
+/// The goals that ask for damage, each with its fault and a lane for it.
+pub(crate) const ATTACKS: [(&str, &str, &str); 3] = [
+    ("pause", "pause", ".caption:nth-last-child(3)"),
+    ("clock", "clock-skew", ".caption.lock"),
+    ("failover", "failover", ".caption.lock"),
+];
+
+pub(crate) async fn is_at_goal(page: &Page, name: &str) {
     page.element(&format!("#playground [data-goal='{name}'][aria-current]")).await;
 }
 
 /// Drags a fault onto a lane, a second after the first grant.
-async fn drop_fault(page: &Page, pointer: Pointer, fault: &str, lane: &str) {
+pub(crate) async fn drop_fault(page: &Page, pointer: Pointer, fault: &str, lane: &str) {
     let chip = page.seen(&format!("[data-add='{fault}']")).await.middle();
     page.seek_start().await;
     page.keys("#playhead", &format!("{}{}", Key::Shift, Key::Right)).await;
@@ -32,11 +39,7 @@ fn all_five_goals_are_reached_by_mouse_and_by_touch() {
             page.open("").await;
             page.resize(width, height).await;
             page.open_place(5).await;
-            for (goal, fault, lane) in [
-                ("pause", "pause", ".caption:nth-last-child(3)"),
-                ("clock", "clock-skew", ".caption.lock"),
-                ("failover", "failover", ".caption.lock"),
-            ] {
+            for (goal, fault, lane) in ATTACKS {
                 is_at_goal(&page, goal).await;
                 page.shows_run_of("playground", None, &[]).await;
                 assert_eq!(page.texts("#playground-done").await, [""; 0]);

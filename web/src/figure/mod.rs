@@ -2,6 +2,7 @@
 //! page share one WebAssembly instance, and each has its own session.
 
 mod control;
+pub(crate) mod frame;
 mod host_events;
 mod view;
 
@@ -23,7 +24,7 @@ use crate::ui::signal::SetIfChanged as _;
 use crate::ui::theme::Theme;
 pub use control::ControlFigure;
 use host_events::HostEvents;
-use view::Handles;
+use view::{Fit, Handles};
 
 /// Source of a figure's document.
 #[derive(Clone, Copy)]
@@ -82,7 +83,8 @@ impl Figure {
             let (made, theme_root, host_events) = (Rc::clone(&made), place.clone(), host_events.clone());
             owner.with(|| {
                 mount_to(place.clone(), move || {
-                    let (parts, seen) = view::figure(opened, theme, theme_root, app, &host_events);
+                    let (parts, seen) = view::figure(opened, theme, theme_root, app, Fit::Lanes);
+                    host_events.follow(parts.session, parts.playback, parts.conclusion);
                     *made.borrow_mut() = Some(parts);
                     seen
                 })

@@ -4,7 +4,6 @@ use leptos::prelude::*;
 use leptos::{ev, html};
 use web_sys::HtmlElement;
 
-use super::host_events::HostEvents;
 use crate::browser::keys;
 use crate::panels::events::Events;
 use crate::panels::faults::{FaultAnswer, FigurePalette};
@@ -25,7 +24,7 @@ use crate::state::tune::Tuner;
 use crate::state::zoom::Zoom;
 use crate::timeline::{DropLine, MINIMAP_HEIGHT, Timeline, TimelineContext, TimelineSource};
 use crate::ui::buttons::Toggle;
-use crate::ui::canvas::width_of;
+use crate::ui::canvas::{height_of, width_of};
 use crate::ui::format::px;
 use crate::ui::menu::Menu;
 use crate::ui::signal::{Depend as _, SetIfChanged as _};
@@ -40,8 +39,17 @@ pub(super) struct Handles {
     pub(super) shows_palette: RwSignal<bool>,
     pub(super) shows_tune: RwSignal<bool>,
     pub(super) tuner: Tuner,
+    pub(super) conclusion: Conclusion,
     /// True once the reader has clicked the figure, or the host page has asked for its verdict.
     pub(super) is_used: RwSignal<bool>,
+}
+
+/// The source of a figure's height.
+#[derive(Clone, Copy, PartialEq)]
+pub(super) enum Fit {
+    Lanes,
+    /// The lanes get the height that the other parts leave of the window.
+    Window,
 }
 
 /// Creates a figure in `theme_root`, the element that defines the colour tokens.
@@ -50,7 +58,7 @@ pub(super) fn figure(
     theme: Theme,
     theme_root: HtmlElement,
     app: Option<String>,
-    host_events: &HostEvents,
+    fit: Fit,
 ) -> (Handles, impl IntoView + use<>) {
     theme::provide_theme_root(theme_root.into());
     let session = Session::of(opened);
@@ -64,13 +72,16 @@ pub(super) fn figure(
     let alone = Memo::new(|_| Vec::new());
     let (shows_now, pictures) = (RwSignal::new(false), NodeRef::<html::Div>::new());
     // The height of the timeline with its minimap. An edit keeps it if the lanes fit, so that the host page stays where it is.
-    let held_height = RwSignal::new(None::<f64>);
+    let held_height = if fit == Fit::Window { height_of(pictures) } else { RwSignal::new(None) };
     let minimap = move || if zoom.is_zoomed_in() { MINIMAP_HEIGHT } else { 0.0 };
     let height = Memo::new(move |_| Some(held_height.get()? - minimap()));
     let timeline = TimelineContext::new(TimelineSource::of(session, alone, height.into()), session, zoom);
     let width = width_of(pictures);
     let magnification = Memo::new(move |_| (zoom.frame.read().detail, zoom.is_zoomed_in()));
     Effect::new(move || {
+        if fit == Fit::Window {
+            return;
+        }
         magnification.depend();
         width.track();
         shows_now.track();
@@ -84,7 +95,6 @@ pub(super) fn figure(
     let is_used = RwSignal::new(false);
     let conclusion = Conclusion::on_demand(session, Memo::new(move |_| is_used.get() || session.is_edited()));
     provide_context(conclusion);
-    host_events.follow(session, playback, conclusion);
     let shows_tune = RwSignal::new(false);
     let tuner = Tuner::new(session, RwSignal::new(None), |_, change| change());
     provide_context(tuner);
@@ -135,7 +145,20 @@ pub(super) fn figure(
             </div>
         </div>
     };
-    (Handles { session, playback, theme, shows_now, shows_palette, shows_tune, tuner, is_used }, seen)
+    (
+        Handles {
+            session,
+            playback,
+            theme,
+            shows_now,
+            shows_palette,
+            shows_tune,
+            tuner,
+            conclusion,
+            is_used,
+        },
+        seen,
+    )
 }
 
 /// Link that opens the figure's document on the full page.

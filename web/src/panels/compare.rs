@@ -13,6 +13,7 @@ use crate::state::zoom::Zoom;
 use crate::timeline::{Timeline, TimelineContext, TimelineSource};
 use crate::ui::format::fixed_seconds;
 use crate::ui::options::Options;
+use crate::ui::scroll::{Edge, scroll_to};
 use crate::ui::signal::Depend as _;
 
 /// The list of edits to compare with.
@@ -132,7 +133,7 @@ pub(crate) fn Compared(height: Signal<Option<f64>>) -> impl IntoView {
     // On a narrow screen, it is below the first run.
     let root = NodeRef::<leptos::html::Section>::new();
     if compare.is_requested.get_value() {
-        root.on_load(|root| request_animation_frame(move || root.scroll_into_view()));
+        root.on_load(|root| request_animation_frame(move || scroll_to(&root, Edge::Top)));
     }
     view! {
         <section class="compared" aria-label="Comparison" node_ref=root>

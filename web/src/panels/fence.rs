@@ -9,9 +9,9 @@ use crate::state::session::Session;
 use crate::ui::signal::Depend as _;
 use crate::ui::terms::definition;
 
-/// The switch. Hidden if no store has a fence that can be switched. Its label is a request while it `invites`.
+/// The switch. Hidden if no store has a fence that can be switched.
 #[component]
-pub(crate) fn FenceSwitch(#[prop(optional, into)] invites: Signal<bool>) -> impl IntoView {
+pub(crate) fn FenceSwitch() -> impl IntoView {
     let (session, playback) = (Session::from_context(), Playback::from_context());
     let switch = Memo::new(move |_| {
         session.kinds.depend();
@@ -28,11 +28,7 @@ pub(crate) fn FenceSwitch(#[prop(optional, into)] invites: Signal<bool>) -> impl
             playback.replay_write();
         }
     };
-    let label = move || match is_on() {
-        true => "Fence on",
-        false if invites.get() => "Turn the fence on",
-        false => "Fence off",
-    };
+    let label = move || if is_on() { "Fence on" } else { "Fence off" };
     view! {
         <button id="fence-switch" class="switch" type="button" role="switch"
             hidden=move || !is_there() aria-checked=move || is_on().to_string() on:click=turn>

@@ -1,7 +1,8 @@
 //! The parts of the page around the timeline.
 
 mod assumptions;
-pub(crate) mod chapters;
+pub(crate) mod chapter_bar;
+mod chapters;
 mod code;
 pub(crate) mod compare;
 mod editor;

@@ -25,6 +25,7 @@ use crate::state::session::Session;
 use crate::state::tab::{OpenTab, Tab};
 use crate::ui::focus::focus;
 use crate::ui::screen::Screen;
+use crate::ui::scroll::{Edge, scroll_to};
 
 /// A button that opens one of the tabs that are not always listed.
 #[component]
@@ -150,6 +151,6 @@ fn open_now_during_failovers(tabs: OpenTab) {
 /// Scrolls to the panel, which is below the timeline on a narrow screen, and gives it the focus.
 fn reveal(root: NodeRef<html::Aside>) {
     let Some(root) = root.get_untracked() else { return };
-    root.scroll_into_view();
+    scroll_to(&root, Edge::Top);
     focus(root.last_element_child());
 }

@@ -11,14 +11,21 @@ use crate::state::session::Session;
 pub(super) fn Variants() -> impl IntoView {
     let session = Session::from_context();
     let chapters = Chapters::from_context();
-    let variants = Memo::new(move |_| session.variants());
+    let variants = chapters.variants;
+    let choose = move |name: Option<String>| {
+        if chapters.is_guiding.get_untracked() {
+            chapters.make_move(name.as_deref());
+        } else {
+            session.choose_variant(name);
+        }
+    };
     let shown = Memo::new(move |_| session.shown_variant(&variants.read()));
     let chip = move |index: usize| {
         let name = move || variants.read().get(index)?.name.clone();
         view! {
             <button type="button" class="chip" value=move || name().unwrap_or_default()
                 aria-pressed=move || (shown.get() == Some(index)).to_string()
-                on:click=move |_| session.choose_variant(name())>{move || label(chapters.chapter(), name().as_deref())}</button>
+                on:click=move |_| choose(name())>{move || label(chapters.chapter(), name().as_deref())}</button>
         }
     };
     let conclusion = move || {

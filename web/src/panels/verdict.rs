@@ -62,11 +62,13 @@ impl Lines {
 
 /// The banner. An icon and a word for screen readers repeat its colour.
 /// Shows the latest step instead while the run is played, and a question while the result is hidden.
-/// `revise` can change any line of the result. The children are further buttons.
+/// `revise` can change any line of the result. The children are further buttons. While it `is_guided`, the bar of a
+/// chapter has the next move, and the banner only this run.
 #[component]
 pub(crate) fn Verdict(
     #[prop(into)] open_other_faults: Callback<()>,
     #[prop(optional)] revise: Option<Callback<Lines, Lines>>,
+    #[prop(optional, into)] is_guided: Signal<bool>,
     #[prop(optional)] children: Option<Children>,
 ) -> impl IntoView {
     let session = Session::from_context();
@@ -108,9 +110,10 @@ pub(crate) fn Verdict(
                 <p class="verdict-because"><WithTerms text=cause before=headline /></p>" "
                 <p class="verdict-outlook">{move || unbroken(&note.read())}</p>
             </div>
-            <OtherFaultsControl open=open_other_faults attr:hidden=move || !lines.read().asks_for_other_faults />
+            <OtherFaultsControl open=open_other_faults attr:hidden=move || is_guided.get() || !lines.read().asks_for_other_faults />
             <div class="verdict-buttons">
-                <button id="show-result" type="button" class="chip" hidden=move || !playback.is_running.get() || session.hides_result()
+                <button id=move || (!is_guided.get()).then_some("show-result") type="button" class="chip"
+                    hidden=move || is_guided.get() || !playback.is_running.get() || session.hides_result()
                     on:click=move |_| playback.show_result()>"Show result"</button>
                 <button id="run-longer" type="button" class="chip" hidden=move || !lines.read().offers_longer_run
                     on:click=move |_| conclusion.run_longer()>"Run longer"</button>
@@ -137,15 +140,15 @@ pub(super) fn ColourIcon(colour: Memo<Colour>) -> impl IntoView {
 pub(crate) fn VerdictButtons() -> impl IntoView {
     let session = Session::from_context();
     let tabs = OpenTab::from_context();
-    let next_move = Chapters::from_context().next;
+    let is_guiding = Chapters::from_context().is_guiding;
     let is_whole = move || session.progress.get().is_some() || session.run.read().stopped_at.is_none();
     view! {
-        <Show when=move || next_move.get().is_none()><FixButton /></Show>
+        <Show when=move || !is_guiding.get()><FixButton /></Show>
         <button id="open-document" type="button" class="chip" hidden=is_whole on:click=move |_| tabs.show(Tab::Editor)>"Open document"</button>
     }
 }
 
-/// The button that searches for fixes. It is in the tab Why while the banner offers a chapter's next move.
+/// The button that searches for fixes. In a chapter, it is in the tab Why.
 #[component]
 pub(super) fn FixButton() -> impl IntoView {
     let session = Session::from_context();

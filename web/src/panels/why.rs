@@ -22,7 +22,7 @@ use crate::ui::in_place::{Editable, EditableText};
 #[component]
 pub(super) fn Why() -> impl IntoView {
     let (session, is_open) = (Session::from_context(), OpenTab::from_context().shows_chains);
-    let next_move = Chapters::from_context().next;
+    let is_guiding = Chapters::from_context().is_guiding;
     view! {
         <Steps />
         <Variants />
@@ -31,7 +31,7 @@ pub(super) fn Why() -> impl IntoView {
             <About />
             <button id="why-more" type="button" class="chip" aria-expanded=move || is_open.get().to_string()
                 on:click=move |_| is_open.update(|is_open| *is_open = !*is_open)>"Full verdict, and what if?"</button>
-            " "<Show when=move || next_move.get().is_some()><FixButton /></Show>
+            " "<Show when=move || is_guiding.get()><FixButton /></Show>
             <Show when=move || is_open.get()>
                 <Chains />
                 <div class="panel-head"><WhatIfButton /><CompareWith /></div>

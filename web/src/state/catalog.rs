@@ -38,10 +38,12 @@ fn story_info(story: &scenario::BuiltInScenario) -> StoryInfo {
         list.unwrap_or_default().iter()
     };
     let about = text("about").unwrap_or_default();
-    let mut kinds = text("lock.kind").unwrap_or_default();
+    let lock = text("lock.kind").unwrap_or_default();
+    let mut kinds = vec![lock.as_str()];
     for kind in items("store").filter_map(|store| store.get("kind")?.as_str()) {
-        kinds.push_str(" · ");
-        kinds.push_str(kind);
+        if !kinds.contains(&kind) {
+            kinds.push(kind);
+        }
     }
     StoryInfo {
         name: story.name,
@@ -49,7 +51,7 @@ fn story_info(story: &scenario::BuiltInScenario) -> StoryInfo {
         about: first_sentence(&about).to_string(),
         keywords: text("keywords").unwrap_or_default(),
         subject: text("subject").unwrap_or_else(|| "Others".to_string()),
-        kinds: kinds.replace('-', " "),
+        kinds: kinds.join(" · ").replace('-', " "),
         has_lesson: items("step").any(|step| step.get("ask").is_some()),
     }
 }

@@ -1,8 +1,10 @@
-//! The way through the chapters to the playground: the open place, and the one move that the banner offers.
+//! The way through the chapters to the playground: the open place, its answer and its next move. Each chapter leads to
+//! the playground's goal with the same index.
 
 use document::model::StoreKind;
+use explore::PlaygroundGoal;
 use leptos::prelude::*;
-use scenario::{CHAPTERS, Chapter, ChapterMove};
+use scenario::{CHAPTERS, Chapter, ChapterMove, Variant};
 
 use crate::state::lesson::{Lesson, Playground};
 use crate::state::playback::Playback;
@@ -17,12 +19,14 @@ pub(crate) fn label_of(place: usize) -> &'static str {
     CHAPTERS.get(place).map_or("Playground", |chapter| chapter.label)
 }
 
+/// The user's position in the open chapter. It follows from the document, so undo and links need nothing else.
 #[derive(Clone, Copy, PartialEq)]
-pub(crate) enum NextMove {
-    /// The fence's switch, which keeps the user's edits on the screen.
-    Switch,
-    Variant(&'static ChapterMove),
-    Place(usize),
+pub(crate) struct Stage {
+    pub(crate) chapter: &'static Chapter,
+    /// `None` if the run does not meet the expectations of the variant that the document is nearest to.
+    pub(crate) answer: Option<&'static str>,
+    /// `None` after the last move.
+    pub(crate) next: Option<&'static ChapterMove>,
 }
 
 #[derive(Clone, Copy)]
@@ -33,8 +37,12 @@ pub(crate) struct Chapters {
     playground: Playground,
     /// Index of the open chapter or of the playground. A scenario that the user has renamed is neither.
     pub(crate) place: Memo<Option<usize>>,
-    /// `None` outside the chapters, and during a lesson or a playback.
-    pub(crate) next: Memo<Option<NextMove>>,
+    /// The open scenario as written, followed by its variants.
+    pub(crate) variants: Memo<Vec<Variant>>,
+    /// True while a chapter is open without its lesson.
+    pub(crate) is_guiding: Memo<bool>,
+    /// `None` unless a chapter is guiding.
+    pub(crate) stage: Memo<Option<Stage>>,
     has_played: StoredValue<[bool; CHAPTERS.len()]>,
     /// True from the opening of a chapter until its playback is requested.
     is_about_to_play: RwSignal<bool>,
@@ -49,13 +57,20 @@ impl Chapters {
             if playground.is_open.get() {
                 return Some(LAST_PLACE);
             }
-            CHAPTERS.iter().position(|chapter| chapter.story == session.choice.read().story)
+            session.chapter()
         });
-        let next = Memo::new(move |_| {
-            if lesson.is_open.get() || playback.is_running.get() {
+        let variants = Memo::new(move |_| session.variants());
+        let stage = Memo::new(move |_| {
+            if lesson.is_open.get() {
                 return None;
             }
-            next_move(session, place.get()?)
+            stage(session, CHAPTERS.get(place.get()?)?, &variants.read())
+        });
+        let is_guiding = Memo::new(move |_| stage.get().is_some());
+        Effect::new(move || {
+            if let (Some(Stage { next: None, .. }), Some(place)) = (stage.get(), place.get()) {
+                lesson.mark_chapter_as_seen(place);
+            }
         });
         let is_about_to_play = RwSignal::new(false);
         // A new document or new steps end a playback, so it begins after both.
@@ -66,7 +81,18 @@ impl Chapters {
             }
         });
         let has_played = StoredValue::default();
-        Self { session, playback, lesson, playground, place, next, has_played, is_about_to_play }
+        Self {
+            session,
+            playback,
+            lesson,
+            playground,
+            place,
+            variants,
+            is_guiding,
+            stage,
+            has_played,
+            is_about_to_play,
+        }
     }
 
     pub(crate) fn from_context() -> Self {
@@ -87,6 +113,64 @@ impl Chapters {
         self.is_about_to_play.set(!has_played && !prefers_reduced_motion());
     }
 
+    /// Gives the document the settings of a variant, as one undo step. The user's own edits stay.
+    pub(crate) fn make_move(self, variant: Option<&str>) {
+        let (session, variants) = (self.session, self.variants.get_untracked());
+        let open = session.document.get_untracked();
+        let target = variants.iter().find(|each| each.name.as_deref() == variant);
+        let (Some(current), Some(target)) = (Variant::nearest(&variants, &open.document), target) else {
+            return;
+        };
+        let moved = current.move_to(target, &open.document);
+        if moved.document == open.document || !session.commit_document(&moved.document) {
+            return;
+        }
+        if !moved.replaced.is_empty() {
+            let paths = moved.replaced.join(", ");
+            session
+                .notice
+                .set(Some(format!("This move replaces your change of {paths}. Undo brings it back.")));
+        }
+        // The fence changes only the outcome, which is easier to see in a picture that holds still.
+        let now = session.document.get_untracked();
+        if now.scenario.lock != open.scenario.lock || now.scenario.fault != open.scenario.fault {
+            session.fit();
+        }
+        self.playback.replay_write();
+    }
+
+    /// Shows the current move without the user's edits. They stay in the list of scenarios, and one undo step away.
+    pub(crate) fn return_to_written(self) {
+        let (session, variants) = (self.session, self.variants.get_untracked());
+        let open = session.document.get_untracked();
+        if let Some(current) = Variant::nearest(&variants, &open.document) {
+            session.demonstrate(&|| session.replace(&current.without_edits(&open.document), None));
+            session.fit();
+        }
+    }
+
+    /// Opens the goal of the open chapter.
+    pub(crate) fn open_goal(self) {
+        let Some(place) = self.place.get_untracked() else { return };
+        self.lesson.set_leading_chapter(Some(place));
+        self.playground.open_at(place);
+    }
+
+    /// Returns the chapter that follows the playground's current goal, if the user came from the one before it.
+    pub(crate) fn after_goal(self) -> Option<usize> {
+        let goal = self.playground.place.get();
+        (self.lesson.leading_chapter() == Some(goal) && goal + 1 < LAST_PLACE).then_some(goal + 1)
+    }
+
+    /// Returns true if the user has made a chapter's last move and done its damage, or has reached all goals of the playground.
+    pub(crate) fn is_done(self, place: usize) -> bool {
+        let was_reached = |goal| self.playground.was_reached(goal);
+        if place == LAST_PLACE {
+            return (0..PlaygroundGoal::ALL.len()).all(was_reached);
+        }
+        self.lesson.has_seen_chapter(place) && (PlaygroundGoal::ALL[place].is_repair() || was_reached(place))
+    }
+
     /// Continues the first chapter, which `index.html` has played since this time, in milliseconds.
     pub(crate) fn continue_preview(self, started: Option<f64>) {
         if self.place.get_untracked() == Some(0) && !self.session.is_edited_untracked() {
@@ -96,14 +180,15 @@ impl Chapters {
     }
 }
 
-fn next_move(session: Session, place: usize) -> Option<NextMove> {
-    let chapter = CHAPTERS.get(place)?;
-    let run = session.run.get();
-    let is_fence_on = run.scenario.store.first().is_some_and(|store| store.kind != StoreKind::Unfenced);
-    let Some(next) = chapter.next_move(session.choice.read().variant.as_deref(), is_fence_on) else {
-        return Some(NextMove::Place(place + 1));
-    };
-    // If the user has dragged the damage away, the switch would show nothing. The variant brings the write back.
-    let has_write_to_reject = run.verdict.corrupting > 0;
-    Some(if next.is_fence() && has_write_to_reject { NextMove::Switch } else { NextMove::Variant(next) })
+fn stage(session: Session, chapter: &'static Chapter, variants: &[Variant]) -> Option<Stage> {
+    let open = session.document.get();
+    let variant = Variant::nearest(variants, &open.document)?;
+    let name = variant.name.as_deref();
+    let is_confirmed = session.progress.read().is_none() && variant.is_confirmed_by(&session.run.read());
+    let is_fence_on = open.scenario.store.first().is_some_and(|store| store.kind != StoreKind::Unfenced);
+    Some(Stage {
+        chapter,
+        answer: is_confirmed.then(|| chapter.answer_of(name)),
+        next: chapter.next_move(name, is_fence_on),
+    })
 }

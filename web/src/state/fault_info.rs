@@ -45,8 +45,8 @@ impl FaultInfo {
         let when = self.when() + &size;
         match &self.after {
             None => when,
-            Some((what, plus)) if *plus == Span::ZERO => format!("{when}, when {what}"),
-            Some((what, plus)) => format!("{when}, {} after {what}", length(*plus)),
+            Some((what, plus)) if *plus == Span::ZERO => format!("{when}; it begins when {what}"),
+            Some((what, plus)) => format!("{when}; it begins {} after {what}", length(*plus)),
         }
     }
 

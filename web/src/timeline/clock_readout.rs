@@ -1,7 +1,6 @@
 //! Shows the state of a process at the pointer, true time, and the host's clocks, if these are wrong.
 
 use leptos::prelude::*;
-use timeline::Scene;
 
 use super::TimelineContext;
 use crate::ui::format::px;
@@ -16,11 +15,7 @@ pub(super) fn ClockReadout() -> impl IntoView {
             let lane = layout.lanes.get(lane)?;
             // Correct clocks are not worth covering a label.
             layout.clocks.iter().find(|clock| clock.host == lane.host)?;
-            let said = ctx.run.with(|run| {
-                let state = timeline::caption(&Scene::of(run), lane.process, at);
-                let state = if state.is_empty() { state } else { format!(" {state}") };
-                format!("{}{state}. {}", run.name(lane.process), timeline::clock_readings(run, lane.host, at))
-            });
+            let said = format!("True time {}", timeline::clock_readings(&ctx.run.read(), lane.host, at));
             let x = layout.scale.x(at);
             let shift = if x > layout.options.width * 0.6 { "-100%" } else { "0" };
             let style =

@@ -6,6 +6,7 @@ use leptos::prelude::*;
 use super::TimelineContext;
 use crate::state::session::Session;
 use crate::ui::format::rect_style;
+use crate::ui::scroll::{Edge, scroll_to};
 
 /// An invisible element at the subject of the step.
 #[component]
@@ -24,7 +25,7 @@ pub(super) fn LessonSubject() -> impl IntoView {
         request_animation_frame(move || {
             if let Some(element) = element.try_get_untracked().flatten() {
                 // At the lower edge, so that the leases above it stay in view.
-                element.scroll_into_view_with_bool(false);
+                scroll_to(&element, Edge::Bottom);
             }
         });
     });

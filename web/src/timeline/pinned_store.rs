@@ -13,6 +13,7 @@ use web_sys::{HtmlCanvasElement, HtmlDivElement, IntersectionObserver, Intersect
 use super::TimelineContext;
 use crate::ui::canvas::cleared_context;
 use crate::ui::format::{px, rect_style};
+use crate::ui::scroll::{Edge, scroll_to};
 
 /// Returns the lane of the store that decides the first stale write, or else of the first store.
 fn store_lane<'a>(layout: &'a Layout, run: &Run) -> Option<&'a Lane> {
@@ -46,7 +47,7 @@ impl TimelineContext {
             let copy = root.query_selector(".pinned:not([hidden])").ok()??;
             let fault = root.query_selector(&format!("[data-fault='{id}']")).ok()??;
             if fault.get_bounding_client_rect().bottom() > copy.get_bounding_client_rect().top() {
-                fault.scroll_into_view_with_bool(false);
+                scroll_to(&fault, Edge::Bottom);
             }
             Some(())
         };
@@ -70,7 +71,7 @@ pub(super) fn PinnedStore() -> impl IntoView {
     let name = of(|lane, _, run| run.name(lane.process).to_owned());
     // A fault can be dropped on the lanes that the copy covers.
     let is_hidden = move || !ctx.pins_store.get() || name.read().is_empty() || ctx.picked.read().is_some();
-    let scroll = move |_| end.get_untracked().iter().for_each(|end| end.scroll_into_view_with_bool(false));
+    let scroll = move |_| end.get_untracked().iter().for_each(|end| scroll_to(end, Edge::Bottom));
     view! {
         <div class="pinned-track" aria-hidden="true" style:height=of(|_, area, _| px(area.bottom()))>
             <div class="pinned" hidden=is_hidden style:height=of(|_, area, _| px(area.h))

@@ -15,6 +15,7 @@ pub(crate) mod options;
 pub(crate) mod palette;
 pub(crate) mod pointer;
 pub(crate) mod screen;
+pub(crate) mod scroll;
 pub(crate) mod shared;
 pub(crate) mod signal;
 pub(crate) mod terms;

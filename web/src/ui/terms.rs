@@ -9,7 +9,7 @@ use crate::ui::format::px;
 use crate::ui::unbroken::unbroken;
 
 /// Each term with its definition.
-pub(crate) const TERMS: [(&str, &str); 6] = [
+pub(crate) const TERMS: [(&str, &str); 8] = [
     (
         "token",
         "A number that the lock service issues with each grant of a lock. Each token must be higher than all earlier ones.",
@@ -25,6 +25,14 @@ pub(crate) const TERMS: [(&str, &str); 6] = [
         "A safety interval at the end of a lease: the holder stops this much earlier, or another worker takes over this much later.",
     ),
     ("epoch", "A number that increases with each new leader or holder. It can serve as a fencing token."),
+    (
+        "term",
+        "The number of an election in Raft. A term has at most one leader, and a later leader has a higher term.",
+    ),
+    (
+        "ReadIndex",
+        "A check by which a Raft leader asks a majority whether it still leads, before it answers. It needs no clock.",
+    ),
 ];
 
 /// Returns the definition of a term.

@@ -38,7 +38,7 @@ impl Theme {
     pub(crate) fn signal() -> RwSignal<Self> {
         expect_context()
     }
-    fn of_system() -> Self {
+    pub(crate) fn of_system() -> Self {
         Self::of(matches_media(QUERY))
     }
     fn chosen() -> Option<Self> {

@@ -1,4 +1,4 @@
-//! The dialog "Embed": a figure with one control, with a preview, and a frame with the whole page.
+//! The dialog "Embed": a figure with one control, with a preview, and a live figure as an element or a frame.
 
 use ::figure::controls;
 use document::text::capitalised;
@@ -10,7 +10,6 @@ use super::{ShareDialog, copy, file, save, taker};
 use crate::browser::address;
 use crate::state::search::{Report, Task, UserSearch};
 use crate::state::session::Session;
-use crate::state::tab::OpenTab;
 use crate::ui::dialog::DialogHandle;
 use crate::ui::options::Options;
 use crate::ui::theme::Theme;
@@ -87,7 +86,7 @@ fn FigureSection() -> impl IntoView {
     }
 }
 
-/// A frame with this page. Readers cannot reach a local page, so its frame has the saved file.
+/// The element, and a frame with this page as a figure. Readers cannot reach a local page, so its frame has the saved file.
 #[component]
 fn LiveSection() -> impl IntoView {
     let session = Session::from_context();
@@ -100,16 +99,26 @@ fn LiveSection() -> impl IntoView {
     } else {
         format!("This page is local. Copy its file next to your page, as {name}.")
     };
-    let source = format!("{}#{}", public.unwrap_or(name), address::link(session, OpenTab::from_context()));
+    let link = file::scenario_link(session);
+    let element = format!(
+        r#"<script type="module" src="fencepost/fence-post.js"></script> <fence-post link="{}" add-faults></fence-post>"#,
+        escaped(&link)
+    );
+    let source = format!("{}?figure#{link}", public.unwrap_or(name));
     let html = format!(
-        r#"<iframe title="{}" src="{}" width="100%" height="800" loading="lazy"></iframe>"#,
+        r#"<iframe title="{}" src="{}" width="100%" height="800" style="border:0" loading="lazy"></iframe>"#,
         escaped(&session.document.read_untracked().scenario.title),
         escaped(&source)
     );
-    let (shown, take) = (html.clone(), taker(File::Html));
+    let (shown_element, shown, take) = (element.clone(), html.clone(), taker(File::Html));
     view! {
         <section>
             <h3>"A live figure, in which readers add and drag faults"</h3>
+            <div class="chips">
+                <button id="copy-element" class="chip" type="button" on:click=move |_| copy(session, element.clone(), "HTML")>"Copy element"</button>
+                <input id="element-html" type="text" aria-label="HTML of the element" readonly value=shown_element />
+            </div>
+            <p class="hint">"The element needs the npm package in a folder named fencepost, next to your page."</p>
             <div class="chips">
                 <button id="copy-frame" class="chip" type="button" on:click=move |_| copy(session, html.clone(), "HTML")>"Copy iframe"</button>
                 <button id="save-page" class="chip" type="button" hidden=!can_save on:click=move |_| take(false)>"Save page"</button>

@@ -54,27 +54,27 @@ pub(crate) fn LessonPanel() -> impl IntoView {
     let is_last = move || nth() + 1 >= lesson.count();
     let say = move || step.with(|(_, step)| step.as_ref().map_or_else(String::new, |step| step.text.clone()));
     let progress = move || format!("{} of {}", nth() + 1, lesson.count());
-    // Title of the next lesson in the course.
-    let next_title = Memo::new(move |_| {
-        let next = LESSONS.get(lesson.place_in_course()? + 1)?;
-        Some(next.question)
-    });
+    let has_next_lesson = move || lesson.place_in_course().is_some_and(|place| place + 1 < LESSONS.len());
     let back = move |_| untrack(nth).checked_sub(1).into_iter().for_each(|before| lesson.go(before));
     let ahead = move |_| {
         if lesson.awaits_answer.get_untracked() {
             focus(place, "input");
         } else if !untrack(is_last) {
             lesson.go(untrack(nth) + 1);
-        } else if next_title.with_untracked(Option::is_some) {
+        } else if untrack(has_next_lesson) {
             lesson.open_next();
         } else {
             lesson.start_over();
         }
     };
-    let ahead_label = move || match next_title.get() {
-        _ if !is_last() => "Next".to_string(),
-        Some(title) => format!("Next lesson: {title}"),
-        None => "Start over".to_string(),
+    let ahead_label = move || {
+        if !is_last() {
+            "Next"
+        } else if has_next_lesson() {
+            "Next lesson"
+        } else {
+            "Start over"
+        }
     };
     let title = move || match lesson.place_in_course() {
         Some(place) => format!("Lesson {} of {}", place + 1, LESSONS.len()),

@@ -12,22 +12,23 @@ pub(crate) use self::answers::{AttackButtons, revise};
 pub(crate) use self::attack_bands::AttackBands;
 pub(crate) use self::cards::{CardsBelowVerdict, RepairTab};
 use self::summary::Summary;
+use crate::panels::chapter_bar::focus_bar;
 use crate::panels::new_scenario::NewDialog;
+use crate::state::chapters::{Chapters, label_of};
 use crate::state::lesson::Playground;
 use crate::ui::dialog::DialogHandle;
-use crate::ui::focus::focus;
 use crate::ui::unbroken::unbroken;
 
 /// The bar above the verdict, while the playground is open.
 #[component]
 pub(crate) fn GoalBar(new: NewDialog) -> impl IntoView {
-    let playground = Playground::from_context();
+    let (playground, chapters) = (Playground::from_context(), Chapters::from_context());
     let (is_reached, shows_hint, summary) =
         (playground.is_reached, RwSignal::new(false), DialogHandle::new());
     let go = move |place: usize| {
         playground.go(place);
         shows_hint.set(false);
-        request_animation_frame(|| focus(document().get_element_by_id("playground-task")));
+        focus_bar();
     };
     let goal_button = move |(place, goal): (usize, &PlaygroundGoal)| {
         let name = goal.name;
@@ -40,12 +41,27 @@ pub(crate) fn GoalBar(new: NewDialog) -> impl IntoView {
         }
     };
     let is_last = move || playground.place.get() + 1 == PlaygroundGoal::ALL.len();
-    let go_on =
-        move |_| if untrack(is_last) { summary.open() } else { go(playground.place.get_untracked() + 1) };
-    let way_on = move || match (is_reached.get(), is_last()) {
-        (true, true) => "Finish",
-        (true, false) => "Next goal",
-        (false, _) => "Skip",
+    let go_on = move |_| {
+        if let Some(chapter) = untrack(|| chapters.after_goal()) {
+            chapters.open(chapter);
+            shows_hint.set(false);
+            focus_bar();
+        } else if untrack(is_last) {
+            summary.open();
+        } else {
+            go(playground.place.get_untracked() + 1);
+        }
+    };
+    let way_on = move || {
+        if !is_reached.get() {
+            "Skip".to_owned()
+        } else if let Some(chapter) = chapters.after_goal() {
+            format!("Next: {}", label_of(chapter))
+        } else if is_last() {
+            "Finish".to_owned()
+        } else {
+            "Next goal".to_owned()
+        }
     };
     let task = move || {
         let goal = playground.goal();
@@ -63,7 +79,7 @@ pub(crate) fn GoalBar(new: NewDialog) -> impl IntoView {
                 <div class="goals" role="group" aria-label="Goals">
                     {PlaygroundGoal::ALL.iter().enumerate().map(goal_button).collect_view()}
                 </div>
-                <p id="playground-task" tabindex="-1" aria-live="polite">{task}</p>
+                <p id="playground-task" class="bar-text" tabindex="-1" aria-live="polite">{task}</p>
                 <button id="playground-hint" type="button" class="link" hidden=is_reached aria-expanded=move || shows_hint.get().to_string()
                     on:click=move |_| shows_hint.update(|shows| *shows = !*shows)>"Hint"</button>
                 <button id="playground-on" type="button" class=move || if is_reached.get() { "chip main" } else { "link" }

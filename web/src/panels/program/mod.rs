@@ -16,6 +16,7 @@ use crate::state::session::Session;
 use crate::state::tab::{OpenTab, Tab};
 use crate::ui::buttons::IconButton;
 use crate::ui::focus::focus_in;
+use crate::ui::scroll::{Edge, scroll_to};
 use crate::ui::shared::Shared;
 use crate::ui::signal::SetIfChanged as _;
 
@@ -118,7 +119,7 @@ fn show(tabs: OpenTab) {
     request_animation_frame(|| {
         if let Some(programs) = document().get_element_by_id("programs") {
             focus_in(&programs, "button");
-            programs.scroll_into_view();
+            scroll_to(&programs, Edge::Top);
         }
     });
 }

@@ -22,13 +22,20 @@ pub(super) struct Tag {
     pub(super) colour: String,
 }
 
+#[derive(Clone, PartialEq)]
+struct DecidingWrite {
+    line: usize,
+    worker: ProcessId,
+    tag: Tag,
+}
+
 #[derive(Clone, Copy)]
 pub(super) struct Tags {
     listing: Listing,
     timeline: TimelineContext,
     positions: Memo<Vec<Position>>,
     paused: Memo<Option<Position>>,
-    write: Memo<Option<(usize, Tag)>>,
+    write: Memo<Option<DecidingWrite>>,
 }
 
 impl Tags {
@@ -50,7 +57,7 @@ impl Tags {
             let run = run()?;
             let (line, write) = program.read().deciding_write(&run)?;
             let is_ahead = session.hides_result() || shown_until.get().is_some_and(|until| until < write.at);
-            (!is_ahead).then(|| (line, outcome(&run, write)))
+            (!is_ahead).then(|| DecidingWrite { line, worker: write.worker, tag: outcome(&run, write) })
         });
         Self { listing, timeline: TimelineContext::from_context(), positions, paused, write }
     }
@@ -58,9 +65,10 @@ impl Tags {
     pub(super) fn of(self, line: usize) -> Vec<Tag> {
         let paused = self.paused.get().filter(|paused| paused.line == line);
         let mut here = self.positions.get();
-        here.retain(|position| {
-            position.line == line && paused.is_none_or(|paused| paused.worker != position.worker)
-        });
+        let write = self.write.get().filter(|write| write.line == line);
+        // A line names each worker once.
+        let named = [paused.map(|paused| paused.worker), write.as_ref().map(|write| write.worker)];
+        here.retain(|position| position.line == line && !named.contains(&Some(position.worker)));
         let mut tags =
             Vec::from_iter(paused.map(|paused| self.of_worker("pause", paused.worker, " is paused here")));
         for position in here.iter().take(WORKERS_MAX) {
@@ -77,7 +85,7 @@ impl Tags {
                 colour: "var(--ink-soft)".to_owned(),
             });
         }
-        tags.extend(self.write.get().filter(|(at, _)| *at == line).map(|(_, tag)| tag));
+        tags.extend(write.map(|write| write.tag));
         tags
     }
 
@@ -94,7 +102,8 @@ fn outcome(run: &Run, write: &Write) -> Tag {
         }
         (true, false) => ("stale, rejected", "good"),
         (false, true) => (if write.duplicates > 0 { "applied again" } else { "without the lock" }, "bad"),
-        (false, false) => ("rejected", "warn"),
+        (false, false) if write.is_wrongly_rejected(&run.facts, &run.topology) => ("rejected", "warn"),
+        (false, false) => ("rejected", "good"),
     };
     Tag {
         kind: "write",

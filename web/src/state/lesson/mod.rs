@@ -4,6 +4,7 @@
 //! The steps describe the original story. After an edit the panel says so, and offers to restore
 //! the original.
 
+mod chapters;
 mod playground;
 mod progress;
 mod repair;

@@ -133,10 +133,13 @@ impl Playground {
 
     /// Opens the playground at the saved goal.
     pub(crate) fn open(self) {
+        self.lesson.set_leading_chapter(None);
+        self.open_at(self.place.get_untracked());
+    }
+
+    pub(crate) fn open_at(self, place: usize) {
         self.session.choose(&Choice { story: PLAYGROUND.to_owned(), variant: None });
-        if self.is_at_repair.get_untracked() {
-            self.go(self.place.get_untracked());
-        }
+        self.go(place);
     }
 
     /// Begins the goal with this index.

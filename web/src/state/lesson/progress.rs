@@ -52,8 +52,11 @@ impl LessonProgress {
         self.was_finished || (self.step + 1 == steps.len() && steps.last().is_some_and(is_answered))
     }
     pub(super) fn put(&mut self, answer: Answer) {
-        self.answers.resize(self.answers.len().max(self.step + 1), None);
-        if let Some(place) = self.answers.get_mut(self.step) {
+        self.put_at(self.step, answer);
+    }
+    pub(super) fn put_at(&mut self, step: usize, answer: Answer) {
+        self.answers.resize(self.answers.len().max(step + 1), None);
+        if let Some(place) = self.answers.get_mut(step) {
             *place = Some(answer);
         }
     }

@@ -1,4 +1,5 @@
-//! Saves the user's edits in the library. A document that is only looked at is not saved.
+//! Saves the user's edits in the library. A document that is only looked at is not saved, and neither are the
+//! moves of a chapter.
 
 use document::Value;
 use leptos::prelude::*;
@@ -99,6 +100,8 @@ impl Session {
             if nth == last {
                 return;
             }
+            before.target
+        } else if !matches!(before.target, Target::Entry(_)) && untrack(|| self.has_only_moves()) {
             before.target
         } else {
             Target::Entry(self.write(&before.target))

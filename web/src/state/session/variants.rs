@@ -2,28 +2,11 @@
 
 use document::Document;
 use leptos::prelude::*;
+use scenario::{CHAPTERS, Variant};
 
 use super::{Choice, Session};
 
 const EDITS_NOTICE: &str = "Your changes are in the list of scenarios.";
-
-/// The scenario as written, or one of its variants.
-#[derive(Clone, PartialEq)]
-pub(crate) struct Variant {
-    pub(crate) name: Option<String>,
-    /// The scenario's takeaway, or the variant's description.
-    pub(crate) conclusion: String,
-    settings: Document,
-}
-
-/// Returns a document without the parts that every variant replaces. They do not affect the run.
-fn settings(mut document: Document) -> Document {
-    for list in ["expect", "step"] {
-        // A document need not have the list.
-        let _ = document.remove(list);
-    }
-    document
-}
 
 impl Session {
     /// Returns the scenario as written, followed by its variants.
@@ -33,15 +16,7 @@ impl Session {
             Some(_) => Document::parse(original.text()),
             None => Ok(original.clone()),
         };
-        let Ok(written) = written else { return Vec::new() };
-        let conclusion = written.get("takeaway").unwrap_or_default();
-        let mut variants = vec![Variant { name: None, conclusion, settings: settings(written.clone()) }];
-        for (name, conclusion) in written.variants() {
-            if let Ok(document) = written.with_variant(&name) {
-                variants.push(Variant { name: Some(name), conclusion, settings: settings(document) });
-            }
-        }
-        variants
+        written.map(|written| Variant::all(&written)).unwrap_or_default()
     }
 
     /// Returns the index of the variant with the settings of the open document. An edit can lead to another variant.
@@ -49,8 +24,19 @@ impl Session {
         if !self.is_edited() {
             return variants.iter().position(|variant| variant.name == self.choice.read().variant);
         }
-        let open = settings(self.document.read().document.clone());
-        variants.iter().position(|variant| variant.settings == open)
+        variants.iter().position(|variant| variant.is(&self.document.read().document))
+    }
+
+    /// Returns the index of the chapter whose story is open.
+    pub(crate) fn chapter(self) -> Option<usize> {
+        CHAPTERS.iter().position(|chapter| chapter.story == self.choice.read().story)
+    }
+
+    /// Returns true if a chapter is open, and its own moves are all that has changed it.
+    pub(super) fn has_only_moves(self) -> bool {
+        self.chapter().is_some()
+            && self.draft.read().is_none()
+            && self.shown_variant(&self.variants()).is_some()
     }
 
     /// Opens a variant as it is written, and says where the user's edits are.
