@@ -27,7 +27,7 @@ mod kit;
 mod questions;
 mod wording;
 
-pub use kit::added_fault::HolderFault;
+pub use kit::added_fault::{HarmfulFault, HolderFault};
 pub use kit::claim::{
     AddedFault, Basis, Claim, Condition, Extent, LeftOut, Scope, Statement, Varied, Witness,
 };
@@ -50,7 +50,7 @@ pub use questions::incidents::{
     Certainty, Exposure, FaultLengths, HarmfulTime, HarmfulTimeSearch, Incidents,
 };
 pub use questions::locks::{Cell, CellSearch, LockFault, LockReport, LockRow, LockSetup, LockTable};
-pub use questions::longest_safe::{ExaminedLength, HarmfulFault, LongestSafe, LongestSafeSearch, OtherPoint};
+pub use questions::longest_safe::{ExaminedLength, LongestSafe, LongestSafeSearch, OtherPoint};
 pub use questions::odds::{Odds, OddsSearch};
 pub use questions::other_faults::{BreakingRun, OtherFaultSearch};
 pub use questions::playground::{

@@ -8,12 +8,13 @@ use super::Violation;
 use super::sources::{self, Source};
 
 /// Folders, each with its modules from the lowest layer to the highest.
-const FOLDERS: [(&str, &[&str]); 4] = [
+const FOLDERS: [(&str, &[&str]); 5] = [
     ("web/src", &["ui", "state", "browser", "timeline", "charts", "panels", "app", "figure"]),
     (
         "crates/live/src",
         &["machine", "connection", "recording", "backend", "faults", "worker", "run", "command"],
     ),
+    ("crates/explore/src", &["kit", "questions", "wording"]),
     ("crates/scenario/src", &["world", "judge", "explain", "words", "present", "stories"]),
     (
         "crates/timeline/src",

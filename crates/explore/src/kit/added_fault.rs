@@ -3,11 +3,13 @@
 use document::limits::DURATION_MAX;
 use document::model::Scenario;
 use document::{Document, ValueChange};
-use kernel::SimTime;
+use kernel::{SimTime, Span};
 
+use super::least_length::Placed;
 use super::new_fault::{Form, NewFault};
+use super::timed_fault::span;
 use super::trial::change;
-use crate::{AddedFault, HarmfulFault};
+use crate::kit::claim::AddedFault;
 
 /// Fault that a [`SafetySearch`](crate::SafetySearch) tries.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -50,4 +52,23 @@ impl HolderFault {
 pub(crate) fn without_repeats(scenario: &Scenario) -> Vec<ValueChange> {
     let writers = scenario.worker.iter().filter(|worker| !worker.jobs().is_empty());
     writers.map(|worker| change(&format!("worker.{}.store_timeout", worker.name), DURATION_MAX)).collect()
+}
+
+/// Start and length of a fault that does harm.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct HarmfulFault {
+    pub at: SimTime,
+    pub length: Span,
+}
+
+impl HarmfulFault {
+    pub(crate) fn of((start, length): Placed) -> Self {
+        Self { at: SimTime::ZERO + span(start), length: span(length) }
+    }
+
+    /// Returns the changes that give these values to the fault with an id.
+    pub(crate) fn changes(self, id: &str) -> Vec<ValueChange> {
+        let keys = [("at", self.at.since(SimTime::ZERO)), ("for", self.length)];
+        keys.map(|(key, time)| change(&format!("fault.{id}.{key}"), time)).into()
+    }
 }

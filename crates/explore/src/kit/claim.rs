@@ -7,7 +7,7 @@ use document::{Document, ValueChange};
 use kernel::Span;
 
 use super::timed_fault::span;
-use crate::{Failure, Outcome};
+use crate::kit::outcome::{Failure, Outcome};
 
 /// A statement about a set of runs, and how it is known.
 #[derive(Clone, PartialEq, Debug)]

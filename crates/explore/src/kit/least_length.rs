@@ -15,7 +15,8 @@ use super::catalogue::ends_between_actions;
 use super::runner::{Runner, Sought, Step, Work};
 use super::timed_fault::{TimedFault, span, steps};
 use super::trial::with_step;
-use crate::{Strip, StripSearch, Vary};
+use crate::kit::strip::{Strip, StripSearch};
+use crate::kit::vary::Vary;
 
 /// Start and length of a fault, in steps.
 pub(crate) type Placed = (u64, u64);

@@ -5,6 +5,7 @@ pub(crate) mod bisect;
 pub(crate) mod catalogue;
 pub(crate) mod claim;
 pub(crate) mod cover;
+pub(crate) mod labels;
 pub(crate) mod least_length;
 pub(crate) mod new_fault;
 pub(crate) mod outcome;

@@ -6,7 +6,7 @@ use scenario::facts::{Facts, WriteKind};
 use scenario::{Assessment, Availability, Judged, Verdict, VerdictNumber};
 
 use super::runner::Sought;
-use crate::Interval;
+use crate::kit::strip::Interval;
 
 /// Outcome of a run, in one word.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]

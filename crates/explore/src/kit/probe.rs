@@ -9,7 +9,8 @@ use super::catalogue::Entry;
 use super::least_length::{LengthSearch, Placed};
 use super::runner::{Runner, Step, Work};
 use super::timed_fault::TimedFault;
-use crate::{HolderFault, Interval};
+use crate::kit::added_fault::HolderFault;
+use crate::kit::strip::Interval;
 
 /// Number of starts of each fault at which its length varies, besides the first one with a stale write.
 const SWEEPS: usize = 2;

@@ -16,7 +16,8 @@ use scenario::{Judged, Simulation, Trial};
 use super::bisect::bisect;
 use super::snapshots;
 use super::trial::sample;
-use crate::{Interval, Search, Strip, StripSearch};
+use crate::kit::search::Search;
+use crate::kit::strip::{Interval, Strip, StripSearch};
 
 /// Signal that a task must be called again.
 pub(crate) struct Paused;

@@ -7,9 +7,10 @@ use document::Document;
 use kernel::{FaultId, SimTime, observe};
 use scenario::Trial;
 
+use crate::kit::strip::Interval;
 use crate::kit::timed_fault::span;
 use crate::kit::trial::{observed, sample, with_step};
-use crate::{Interval, Vary};
+use crate::kit::vary::Vary;
 
 thread_local! {
     /// Snapshots of the latest search. They are not a part of it, because a search can continue on

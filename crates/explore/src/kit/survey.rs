@@ -17,7 +17,7 @@ use super::timed_fault::{TimedFault, span, steps};
 use super::tour::{During, Tour};
 use super::trial::changed;
 use super::violation::{Sought, Violation};
-use crate::{HolderFault, SafetySearch};
+use crate::kit::added_fault::HolderFault;
 
 /// A document without faults, and its catalogue.
 #[derive(Clone, Debug)]
@@ -60,7 +60,7 @@ pub(crate) struct Damage {
 impl Survey {
     /// Takes one simulation. Without `lengths`, the faults have those of the scenario.
     pub(crate) fn of(document: &Document, lengths: Option<Lengths>) -> Option<(Self, Work)> {
-        let calm = SafetySearch::subject(document);
+        let calm = calm(document);
         let run = simulate(&calm.scenario().ok()?);
         let lengths = lengths.unwrap_or_else(|| Lengths::of(&run.scenario));
         let loses_lock = run.facts.beliefs.iter().any(|belief| {
@@ -192,4 +192,14 @@ impl Survey {
         let fault = TimedFault { duration: timed.duration.min(last), key, length: steps(length), ..timed };
         Some(Probe { fault, entry, varies_delay: self.loses_lock })
     }
+}
+
+/// Returns a document without its faults, and without the parts that refer to them.
+pub(crate) fn calm(document: &Document) -> Document {
+    let mut subject = document.clone();
+    for key in ["fault", "expect", "step", "variant", "recording"] {
+        // The document need not have the key.
+        let _ = subject.remove(key);
+    }
+    subject
 }

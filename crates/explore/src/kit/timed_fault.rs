@@ -5,8 +5,8 @@ use document::{Document, Problems, Value};
 use kernel::{STEP_MICROS, Span};
 use scenario::{Judged, Trial};
 
-use crate::Vary;
 use crate::kit::trial::with_step;
+use crate::kit::vary::Vary;
 
 /// A fault with a start and a length, and the document in which it is enabled.
 #[derive(Clone, Debug)]

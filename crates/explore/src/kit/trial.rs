@@ -7,7 +7,8 @@ use scenario::{Judged, Trial};
 
 use super::cover::{Steps, within};
 use super::timed_fault::span;
-use crate::{Interval, Outcome};
+use crate::kit::outcome::Outcome;
+use crate::kit::strip::Interval;
 
 pub(crate) fn change(path: &str, value: Span) -> ValueChange {
     ValueChange { path: path.to_owned(), value: Dur(value).to_string() }

@@ -7,8 +7,8 @@ use document::text::rounded_length;
 use kernel::{SimTime, Span};
 use scenario::{Availability, Data, Headline, Judged, Run, Tone, why};
 
-use crate::Safety;
-use crate::wording::faults::limits;
+use crate::kit::labels::faults::limits;
+use crate::questions::safety::Safety;
 
 /// Gives a run its final headline and focus, as reports show them: with tested causes, with the outcome of a longer
 /// run, and with a [warning](Safety::warning) of a fault that would do damage.

@@ -15,19 +15,19 @@ use std::sync::Arc;
 use document::limits::DURATION_MAX;
 use document::model::FaultKind;
 use document::{Document, Problems, ValueChange};
-use kernel::{SimTime, Span};
+use kernel::Span;
 use scenario::{Data, Unsettled};
 use serde_json::json;
 
-use crate::kit::added_fault::without_repeats;
+use crate::kit::added_fault::{HarmfulFault, without_repeats};
+use crate::kit::claim::{Basis, Claim, Extent, LeftOut, Scope, Statement, Varied};
 use crate::kit::least_length::{LengthSearch, Lengths, Placed};
-use crate::kit::outcome::violates_safety;
+use crate::kit::outcome::{Failure, Outcome, violates_safety};
 use crate::kit::runner::{Runner, Step, Task, Work};
+use crate::kit::search::{STEPS_MAX, Search};
+use crate::kit::strip::Interval;
 use crate::kit::timed_fault::{TimedFault, span, steps};
 use crate::kit::trial::{change, changed, with_step};
-use crate::{
-    Basis, Claim, Extent, Failure, Interval, LeftOut, Outcome, STEPS_MAX, Scope, Search, Statement, Varied,
-};
 
 /// Longest length of a fault for which no start does harm.
 #[derive(Clone, PartialEq, Debug)]
@@ -76,25 +76,6 @@ pub struct ExaminedLength {
     /// Share of starts for which this is proven, from 0 to 1. For lengths below the longest safe
     /// one, the search stops early.
     pub proven: f64,
-}
-
-/// Start and length of a fault that does harm.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct HarmfulFault {
-    pub at: SimTime,
-    pub length: Span,
-}
-
-impl HarmfulFault {
-    pub(crate) fn of((start, length): Placed) -> Self {
-        Self { at: SimTime::ZERO + span(start), length: span(length) }
-    }
-
-    /// Returns the changes that give these values to the fault with an id.
-    pub(crate) fn changes(self, id: &str) -> Vec<ValueChange> {
-        let keys = [("at", self.at.since(SimTime::ZERO)), ("for", self.length)];
-        keys.map(|(key, time)| change(&format!("fault.{id}.{key}"), time)).into()
-    }
 }
 
 impl LongestSafe {

@@ -14,5 +14,6 @@ pub(crate) mod playground;
 pub(crate) mod promise;
 pub(crate) mod safety;
 pub(crate) mod safety_example;
+mod searches;
 pub(crate) mod tolerances;
 pub(crate) mod tune;

@@ -4,10 +4,14 @@ use document::{Document, Problems};
 use kernel::{STEP_MICROS, Span};
 use serde_json::Value;
 
+use crate::kit::claim::Claim;
+use crate::kit::outcome::Outcome;
+use crate::kit::search::{STEPS_MAX, Search};
+use crate::kit::strip::{Strip, StripSearch};
 use crate::kit::timed_fault::span;
-use crate::kit::trial::change;
-use crate::kit::trial::with_step;
-use crate::{Claim, LongestSafe, LongestSafeSearch, Outcome, STEPS_MAX, Search, Strip, StripSearch, Vary};
+use crate::kit::trial::{change, with_step};
+use crate::kit::vary::Vary;
+use crate::questions::longest_safe::{LongestSafe, LongestSafeSearch};
 
 /// Number of searches into which a single range is divided. It does not depend on the machine, so
 /// that the result does not either.

@@ -9,10 +9,11 @@ use scenario::expect::{Outcome as Checked, check_assessment, check_verdict};
 use scenario::{Assessment, Availability, Data, Judged, Trial, Verdict};
 
 use crate::kit::snapshots;
+use crate::kit::strip::{Interval, StripSearch};
 use crate::kit::timed_fault::span;
 use crate::kit::trial::with_step;
+use crate::kit::vary::Vary;
 use crate::questions::tolerances::check_tolerances;
-use crate::{Interval, StripSearch, Vary};
 
 /// Returns the result of every expectation of a document: those for its own run, then those for a
 /// range of values, then its tolerances. A range is sampled where its values cannot be proven.

@@ -12,15 +12,15 @@ use kernel::{SimTime, Span};
 use scenario::{Data, Trial};
 use serde_json::{Value, json};
 
+use crate::kit::added_fault::{HarmfulFault, HolderFault};
+use crate::kit::claim::{Basis, Claim, Extent, LeftOut, Scope, Statement, Varied};
 use crate::kit::least_length::{Lengths, Placed};
-use crate::kit::outcome::gets_work_done;
+use crate::kit::outcome::{Failure, gets_work_done};
 use crate::kit::probe::{Depth, Probe, first_damage};
 use crate::kit::runner::{Runner, Step, Task, Work};
+use crate::kit::search::Search;
 use crate::kit::survey::Survey;
 use crate::kit::timed_fault::{span, steps};
-use crate::{
-    Basis, Claim, Extent, Failure, HarmfulFault, HolderFault, LeftOut, Scope, Search, Statement, Varied,
-};
 
 /// Result of a [`SafetySearch`].
 #[derive(Clone, PartialEq, Debug)]
@@ -125,12 +125,7 @@ pub struct SafetySearch(Task<(Safety, bool)>);
 impl SafetySearch {
     /// Returns the part of a document on which the result depends.
     pub fn subject(document: &Document) -> Document {
-        let mut subject = document.clone();
-        for key in ["fault", "expect", "step", "variant", "recording"] {
-            // The document need not have the key.
-            let _ = subject.remove(key);
-        }
-        subject
+        crate::kit::survey::calm(document)
     }
 
     /// Starts a search whose runs may take `budget` simulation steps together.

@@ -5,8 +5,8 @@ use document::{Document, Dur, ValueChange};
 use kernel::{SimTime, Span};
 use scenario::{Headline, Trial};
 
-use crate::Safety;
 use crate::kit::trial::changed;
+use crate::questions::safety::Safety;
 
 /// Changes of a document after which its plain run does damage.
 #[derive(Clone, PartialEq, Debug)]

@@ -5,7 +5,9 @@ use scenario::link::Link;
 use serde_json::{Value, json};
 
 use super::report::set;
-use crate::{AddedFault, Basis, Claim, Condition, Extent, LeftOut, Scope, Statement, Varied, Witness};
+use crate::kit::claim::{
+    AddedFault, Basis, Claim, Condition, Extent, LeftOut, Scope, Statement, Varied, Witness,
+};
 
 impl AddedFault {
     /// Returns the name in reports.

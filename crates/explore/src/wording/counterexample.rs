@@ -7,9 +7,10 @@ use document::text::{count, join_words, rounded_length};
 use scenario::Availability;
 
 use crate::kit::catalogue::SERVER_PAUSE_MAX;
-use crate::{Coverage, Disruption, SearchAnswer, SearchEnd, SearchResult, SearchScope};
-
-pub(super) const IDEMPOTENT: &str = "No lock prevents that; an idempotent write does.";
+use crate::kit::labels::faults::IDEMPOTENT;
+use crate::questions::counterexample::{
+    Coverage, Disruption, SearchAnswer, SearchEnd, SearchResult, SearchScope,
+};
 
 impl SearchAnswer {
     /// Returns the answer in a sentence or two. The [instruction](Self::instruction) follows it.

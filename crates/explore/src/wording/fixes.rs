@@ -1,122 +1,19 @@
 //! Fixes in words, with all details.
 
 use document::ValueChange;
-use document::fault_text::FaultDetails;
-use document::model::{Fault, Scenario, Step, Worker};
 use document::remedies::{Remedy, RemedyKind};
 use document::text::{capitalised, count, join_words, length, rounded_length};
 use kernel::{SimTime, Span};
 use scenario::{Data, Judged};
 
-use super::counterexample::IDEMPOTENT;
-use super::faults;
 use super::strips::percent;
-use crate::kit::catalogue::Role;
-use crate::kit::new_fault::{Form, NewFault};
-use crate::kit::survey::Hit;
-use crate::questions::counterexample::SingleFault;
+use crate::kit::claim::Claim;
+use crate::kit::outcome::Failure;
 use crate::questions::fixes::goal::damage;
-use crate::{AddedFault, Basis, Claim, Cost, FailedRun, Failure, Fix, Fixes, Origin, Varied};
+use crate::questions::fixes::labels::{BUDGET_ENDED, idle};
+use crate::questions::fixes::{Cost, FailedRun, Fix, Fixes, Origin};
 
 pub(super) const UNCHECKED: &str = "The store would still accept a stale write.";
-
-const BUDGET_ENDED: &str = "The budget ended before all other faults were tried.";
-pub(crate) const RESTARTS: &str = "the lock service restarts";
-pub(crate) const NO_FAULT: &str = "no fault occurs";
-
-pub(crate) fn stays_down(server: &str) -> String {
-    format!("{server} is down")
-}
-
-/// Returns the name of a fault: "A's pause".
-pub(crate) fn noun(fault: &Fault) -> String {
-    FaultDetails::of(fault).fill(fault.kind().text().noun)
-}
-
-/// Joins one text of each remedy: "a fence, and a counter".
-pub(super) fn joined(remedies: &[Remedy], text: fn(&Remedy) -> &str) -> String {
-    match remedies.iter().map(text).collect::<Vec<_>>().as_slice() {
-        [others @ .., last] if !others.is_empty() => format!("{}, and {last}", others.join(", ")),
-        one => one.concat(),
-    }
-}
-
-pub(crate) fn phrase(remedies: &[Remedy]) -> String {
-    joined(remedies, |remedy| &remedy.phrase)
-}
-
-pub(crate) fn name(remedies: &[Remedy]) -> String {
-    if remedies[0].kind == RemedyKind::Etcd { phrase(remedies) } else { capitalised(&phrase(remedies)) }
-}
-
-/// Returns the fault in the witness of a claim as a clause. Only a size that was searched for reads as a limit.
-pub(crate) fn condition(claim: &Claim, scenario: &Scenario) -> String {
-    let size = claim.witness_size().unwrap_or_default();
-    let (text, example) = (length(size), if claim.basis == Basis::Example { ", for example" } else { "" });
-    match &claim.scope.varied {
-        Varied::OwnFault { id, .. } => {
-            let Some(fault) = scenario.fault.iter().find(|fault| fault.id() == id) else {
-                return String::new();
-            };
-            let start =
-                if fault.span().is_some_and(|own| size <= own.0) { " from another start" } else { "" };
-            format!("{} lasts {text}{start}{example}", noun(fault))
-        }
-        Varied::Added(AddedFault::Partition) => {
-            format!("the holder cannot reach the lock{example} for {text}")
-        }
-        _ => format!("the holder is paused{example} for {text}"),
-    }
-}
-
-/// Returns a fault of the catalogue as a clause.
-pub(crate) fn example(Hit { fault, role, .. }: &Hit) -> String {
-    match (role, faults::size(fault)) {
-        (Role::Servers, _) if fault.form == Form::Crash => RESTARTS.to_owned(),
-        (_, size) if size.is_empty() => faults::clause(fault, *role),
-        (_, size) => format!("{}, for example{size}", faults::clause(fault, *role)),
-    }
-}
-
-/// Says what a scenario without a failure does not show. `search` has looked for another fault, and `lost_grant` is one
-/// that violates safety without damage.
-pub(crate) fn left_out(
-    scenario: &Scenario,
-    run: &Judged,
-    search: &SingleFault,
-    lost_grant: Option<&NewFault>,
-) -> Option<String> {
-    let mut out = Vec::new();
-    if search.flaw.is_none() {
-        if let Some(fault) = lost_grant {
-            let (clause, size) = (faults::clause(fault, Role::Other), faults::size(fault));
-            out.push(format!("If {clause}{size}, the lock service loses a grant."));
-        }
-        out.extend(search.is_cut_short.then(|| BUDGET_ENDED.to_owned()));
-        out.extend(faults::not_tried(scenario));
-        out.extend(
-            search
-                .repeats_write
-                .then(|| format!("A holder that repeats its own write is left out. {IDEMPOTENT}")),
-        );
-    }
-    if run.longest_idle > Span::from_secs(1) && scenario.fault.iter().any(Fault::enabled) {
-        out.push(format!(
-            "As written, nobody works for {}. For remedies against that, set `takeover_goal` below it.",
-            idle(run)
-        ));
-    }
-    let is_job = |worker: &Worker| {
-        let steps = worker.program.as_deref().unwrap_or_default();
-        worker.every.is_none() && steps.iter().any(|step| matches!(step, Step::Release(_)))
-    };
-    if run.programs_finished == 0 && scenario.worker.len() > 1 && scenario.worker.iter().all(is_job) {
-        out.push(
-            "The job outlasts the run, so the other workers wait. If it hangs, `renew.max_duration` ends its renewals.".to_owned(),
-        );
-    }
-    (!out.is_empty()).then(|| out.join(" "))
-}
 
 impl Fixes {
     fn has_store(&self) -> bool {
@@ -506,10 +403,6 @@ fn compared(noun: &str, before: u64, after: u64) -> String {
     } else {
         format!("{noun}: {} instead of {}", count(after), count(before))
     }
-}
-
-pub(super) fn idle(run: &Judged) -> String {
-    format!("{}{}", if run.ends_idle { "at least " } else { "" }, rounded_length(run.longest_idle))
 }
 
 pub(super) fn share(share: f64) -> String {

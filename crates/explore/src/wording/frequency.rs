@@ -2,8 +2,7 @@
 
 use document::text::{count, join_words, length};
 
-use crate::questions::incidents::frequency;
-use crate::{Exposure, HarmfulTime};
+use crate::questions::incidents::{Exposure, HarmfulTime, frequency};
 
 impl HarmfulTime {
     /// Returns sentences that say how the [frequency](HarmfulTime::incidents) was calculated.

@@ -5,7 +5,9 @@ use std::fmt;
 use document::model::FaultKind;
 use document::text::{instant, length, rounded_length};
 
-use crate::{HarmfulFault, HolderFault, LongestSafe, Safety};
+use crate::kit::added_fault::{HarmfulFault, HolderFault};
+use crate::questions::longest_safe::LongestSafe;
+use crate::questions::safety::Safety;
 
 /// Answers in a sentence.
 impl fmt::Display for LongestSafe {

@@ -6,9 +6,11 @@ use document::text::{count, join_words, length, rounded_length};
 use kernel::Span;
 
 use super::counterexample::runs;
-use super::faults::limits;
-use crate::questions::other_faults::{Difference, HOLDER_FAULTS, SKEWS_AND_FAILOVERS, Singles};
-use crate::{BreakingRun, OtherFaultSearch, Safety};
+use crate::kit::labels::faults::limits;
+use crate::questions::other_faults::{
+    BreakingRun, Difference, HOLDER_FAULTS, OtherFaultSearch, SKEWS_AND_FAILOVERS, Singles,
+};
+use crate::questions::safety::Safety;
 
 const NOT_TRIED: &str = "This is a sample, not a proof. Not covered: skews of other sizes, crashes, other faults of servers and \
                          stores, delayed or lost messages, a holder that repeats its own write, and a new fault together \

@@ -5,8 +5,7 @@ use kernel::Span;
 use scenario::Run;
 
 use super::counterexample::runs;
-use crate::questions::playground::Defeat;
-use crate::{Attempt, AttemptOutcome, RepairCard, UnneededCardSearch};
+use crate::questions::playground::{Attempt, AttemptOutcome, Defeat, RepairCard, UnneededCardSearch};
 
 impl RepairCard {
     /// Returns the name of the repair, as an instruction.

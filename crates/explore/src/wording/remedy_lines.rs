@@ -2,9 +2,11 @@
 
 use document::text::capitalised;
 
-use super::fixes::{UNCHECKED, idle, joined, share};
+use super::fixes::{UNCHECKED, share};
+use crate::kit::outcome::Failure;
+use crate::questions::fixes::labels::{idle, joined};
 use crate::questions::fixes::order::FIRST;
-use crate::{FailedRun, Failure, Fix, Fixes, Origin};
+use crate::questions::fixes::{FailedRun, Fix, Fixes, Origin};
 
 /// A fix in four short lines.
 #[derive(Clone, PartialEq, Eq, Debug)]

@@ -12,10 +12,13 @@ use scenario::{Amount, VerdictNumber};
 use serde_json::{Map, Value, json};
 
 use super::claims;
-use crate::{
-    Cost, Coverage, FailedRun, Fix, Fixes, Interval, LongestSafe, Odds, Origin, Outcome, Safety,
-    SearchAnswer, SearchResult, Strip,
-};
+use crate::kit::outcome::Outcome;
+use crate::kit::strip::{Interval, Strip};
+use crate::questions::counterexample::{Coverage, SearchAnswer, SearchResult};
+use crate::questions::fixes::{Cost, FailedRun, Fix, Fixes, Origin};
+use crate::questions::longest_safe::LongestSafe;
+use crate::questions::odds::Odds;
+use crate::questions::safety::Safety;
 
 /// Returns an object with the fields `runs`, `proven`, `harm`, `longest_safe_us` and `intervals`. If
 /// two durations vary, `rows` replaces the last two: each row has the `value_us` of the second
@@ -209,7 +212,7 @@ fn cost(cost: &Cost) -> Value {
 /// Without a counterexample, `faults` is empty, and `verdict` and `link` are null.
 pub fn search_json(result: &SearchResult, link: Option<&str>) -> Value {
     let found = result.found.as_ref();
-    let faults = |found: &crate::Counterexample| -> Vec<Value> {
+    let faults = |found: &crate::questions::counterexample::Counterexample| -> Vec<Value> {
         found.faults.iter().filter_map(|id| found.document.at(&format!("fault.{id}")).map(plain)).collect()
     };
     let runs_with = |availability| {

@@ -8,7 +8,8 @@ use scenario::link::Link;
 use serde_json::{Value, json};
 
 use super::claims;
-use crate::{Extent, Figure, FigureGroup, LeftOut, Limit, Margin, Requests, Tolerance, Tolerances};
+use crate::kit::claim::{Extent, LeftOut};
+use crate::questions::tolerances::{Figure, FigureGroup, Limit, Margin, Requests, Tolerance, Tolerances};
 
 impl fmt::Display for Extent {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

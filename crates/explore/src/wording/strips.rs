@@ -4,7 +4,8 @@ use document::model::Scenario;
 use document::text::{capitalised, count, singular};
 use scenario::{Availability, Tone, Verdict};
 
-use crate::{Interval, Outcome, Strip};
+use crate::kit::outcome::Outcome;
+use crate::kit::strip::{Interval, Strip};
 
 /// Reads a number of a verdict.
 type Number = fn(&Verdict) -> u64;
@@ -224,7 +225,7 @@ mod tests {
     fn an_unfinished_search_speaks_of_what_it_tried() {
         let document = Document::parse(scenario::story("billing").unwrap().text).unwrap();
         let vary = "fault.a-pause.at=0s..60s".parse().unwrap();
-        let mut search = crate::StripSearch::new(&document, &vary).unwrap();
+        let mut search = crate::kit::strip::StripSearch::new(&document, &vary).unwrap();
         let scenario = document.scenario().unwrap();
         assert_eq!(search.strip().sentence(&scenario), "");
         search.advance(2);

@@ -8,7 +8,9 @@ use kernel::{STEP_MICROS, Span};
 use scenario::{Amount, Assessment, Availability, Data, Tone, Unsettled, Verdict, VerdictNumber};
 
 pub use self::search::StripSearch;
-use crate::{Basis, Claim, Extent, Outcome, Scope, Statement, Varied, Vary};
+use crate::kit::claim::{Basis, Claim, Extent, Scope, Statement, Varied};
+use crate::kit::outcome::Outcome;
+use crate::kit::vary::Vary;
 
 /// Range of values with the same outcome, the same assessment and the same counts in the verdict.
 #[derive(Clone, Copy, PartialEq, Debug)]

@@ -8,9 +8,11 @@ use serde_json::{Value, json};
 use super::state::{self, IntervalState};
 use super::{Interval, Strip, joined};
 use crate::kit::cover::{Cover, Steps};
+use crate::kit::outcome::Outcome;
+use crate::kit::search::STEPS_MAX;
 use crate::kit::snapshots::{self, sample_from_snapshot};
 use crate::kit::trial::{sample, with_step};
-use crate::{Outcome, STEPS_MAX, Vary};
+use crate::kit::vary::Vary;
 
 /// Search for a [`Strip`], which can be interrupted at any time.
 #[derive(Clone, Debug)]

@@ -3,7 +3,7 @@
 use scenario::{Assessment, Availability, Data, Unsettled, Verdict};
 
 use super::Interval;
-use crate::Outcome;
+use crate::kit::outcome::Outcome;
 
 /// Steps, outcome, `proven`, the lowest and highest numbers of the verdict, and the assessment.
 pub(super) type IntervalState = ((u64, u64), String, bool, Vec<u64>, Vec<u64>, Option<AssessmentState>);

@@ -13,7 +13,8 @@ use crate::kit::catalogue::{Starts, around_grants, before_writes};
 use crate::kit::new_fault::Form;
 use crate::kit::timed_fault::{span, steps};
 use crate::kit::trial::with_step;
-use crate::{FaultDrop, Vary};
+use crate::kit::vary::Vary;
+use crate::questions::common_faults::FaultDrop;
 
 /// The edges for a new fault are located to this part of the range, which is about a pixel.
 const PIXELS: u64 = 1_000;

@@ -46,14 +46,15 @@ pub use self::result::{
 use self::shrink::Shrinking;
 pub(crate) use self::shrink::{rounded_up, roundest};
 use crate::kit::catalogue::{Entry, Role};
+use crate::kit::labels::faults::limits;
+use crate::kit::labels::instruction::instruction;
 use crate::kit::new_fault::{Form, NewFault};
+use crate::kit::outcome::Outcome;
 use crate::kit::runner::Work;
+use crate::kit::search::{STEPS_MAX, Search};
 use crate::kit::survey::Survey;
 use crate::kit::timed_fault::span;
 use crate::kit::violation::{Sought, Violation};
-use crate::wording::faults::limits;
-use crate::wording::instruction::instruction;
-use crate::{Outcome, STEPS_MAX, Search};
 
 /// Limits of a search for counterexamples.
 #[derive(Clone, PartialEq, Debug)]

@@ -8,13 +8,14 @@ use scenario::{Assessment, Simulation, Trial, Verdict};
 use super::probing::Probing;
 use super::shrink::Shrinking;
 use crate::kit::catalogue::{Entry, after_events};
-use crate::kit::outcome::gets_work_done;
+use crate::kit::outcome::{Outcome, gets_work_done};
 use crate::kit::runner::{self, Work};
+use crate::kit::search::Search;
 use crate::kit::snapshots;
+use crate::kit::strip::{Interval, StripSearch};
 use crate::kit::survey::Survey;
 use crate::kit::timed_fault::span;
 use crate::kit::violation::{Sought, Violation};
-use crate::{Interval, Outcome, Search, StripSearch};
 
 /// Index of a choice, and its start in steps.
 pub(super) type Placed = (usize, u64);

@@ -9,9 +9,11 @@ use scenario::Verdict;
 use super::part::{Placed, Single, Space, Task};
 use super::probing::Probing;
 use crate::kit::catalogue::Entry;
+use crate::kit::outcome::Outcome;
 use crate::kit::probe::Depth;
+use crate::kit::strip::StripSearch;
 use crate::kit::timed_fault::steps;
-use crate::{Outcome, StripSearch, Vary};
+use crate::kit::vary::Vary;
 
 /// Faults that remain to be tried.
 #[derive(Clone, Debug)]

@@ -6,7 +6,7 @@ use document::Document;
 use document::model::FaultKind;
 
 use super::part::Space;
-use crate::HolderFault;
+use crate::kit::added_fault::HolderFault;
 use crate::kit::new_fault::NewFault;
 use crate::kit::probe::Depth;
 use crate::kit::runner::{Runner, Task, Work};

@@ -5,7 +5,8 @@ use document::{Document, ValueChange};
 use kernel::Span;
 use scenario::{Availability, Unsettled, Verdict};
 
-use crate::{Basis, Claim, Failure, Outcome, Scope, Statement, Varied};
+use crate::kit::claim::{Basis, Claim, Scope, Statement, Varied};
+use crate::kit::outcome::{Failure, Outcome};
 
 /// A [`SearchResult`] with its meaning for the workers' program.
 #[derive(Clone, Debug)]

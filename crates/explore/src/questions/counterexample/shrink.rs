@@ -7,7 +7,6 @@ use document::{Document, Dur};
 use kernel::{HORIZON_MAX, STEP_MICROS};
 use scenario::{Judged, Trial, Verdict};
 
-use crate::Counterexample;
 use crate::kit::bisect::bisect;
 use crate::kit::catalogue::RESTART;
 use crate::kit::cover::Steps;
@@ -16,6 +15,7 @@ use crate::kit::runner::{Runner, Step, Task, Work};
 use crate::kit::timed_fault::steps;
 use crate::kit::trial::{observed, with_step};
 use crate::kit::violation::{Sought, Violation};
+use crate::questions::counterexample::Counterexample;
 
 /// Removes and shortens faults as long as the document has its violation, or a greater one. Starts and lengths become
 /// round numbers where possible.

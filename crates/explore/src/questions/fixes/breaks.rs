@@ -7,15 +7,16 @@ use kernel::Span;
 use scenario::Judged;
 
 use super::goal::{Goal, Subject};
+use super::labels::condition;
 use super::variations::with_length;
 use super::{FailedRun, Failure, Fix, Origin};
+use crate::kit::added_fault::HarmfulFault;
 use crate::kit::catalogue;
+use crate::kit::claim::{Basis, Claim, Extent, Scope, Statement, Varied, Witness};
 use crate::kit::least_length::{LengthSearch, Lengths};
 use crate::kit::runner::{Runner, Step, Work};
 use crate::kit::timed_fault::{TimedFault, span, steps};
 use crate::kit::trial::{changed, scenario_with};
-use crate::wording::fixes::condition;
-use crate::{Basis, Claim, Extent, HarmfulFault, Scope, Statement, Varied, Witness};
 
 /// Most work for each search for the shortest fault.
 pub(super) const EFFORT: Work = Work::runs(1_000);

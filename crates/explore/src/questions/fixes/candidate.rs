@@ -10,11 +10,11 @@ use scenario::{Judged, Run, Trial};
 use super::breaks::much_longer;
 use super::cost::{cost, measure, without_faults};
 use super::goal::{Goal, Subject, calm_run, damage, is_no_worse, is_shorter, reduces, works_as_before};
+use super::labels::{name, phrase};
 use super::variations::{harm, with_length};
 use super::{Failure, Fix, tuned};
 use crate::kit::runner::{Runner, Step, Work};
 use crate::kit::trial::{changed, scenario_with};
-use crate::wording::fixes::{name, phrase};
 
 /// Remedies to try together.
 #[derive(Clone, Debug)]

@@ -4,12 +4,11 @@ use document::ValueChange;
 use document::model::FaultKind;
 
 use super::goal::{Subject, failures};
+use super::labels::NO_FAULT;
 use super::variations::Range;
 use crate::kit::new_fault::faults_of;
 use crate::kit::violation::Sought;
-use crate::questions::counterexample::SingleFault;
-use crate::wording::fixes::NO_FAULT;
-use crate::{Bounds, CounterexampleSearch};
+use crate::questions::counterexample::{Bounds, CounterexampleSearch, SingleFault};
 
 /// Number of runs for a scenario without any failure.
 const RUNS: u64 = 2_000;

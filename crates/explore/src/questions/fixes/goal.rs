@@ -10,10 +10,10 @@ use super::exposure::Exposure;
 use super::variations::{Range, shares, with_length};
 use super::{Cost, FailedRun, Failure, Origin, Shares};
 use crate::kit::bisect::bisect;
+use crate::kit::labels::faults::noun;
 use crate::kit::outcome::stores_with_work;
 use crate::kit::runner::{Runner, Step, Work};
 use crate::kit::trial::{changed, scenario_with};
-use crate::wording::fixes::noun;
 
 /// The scenario without a fix.
 #[derive(Clone, Debug)]

@@ -25,6 +25,7 @@ mod choice;
 mod cost;
 mod exposure;
 pub(crate) mod goal;
+pub(crate) mod labels;
 pub(crate) mod order;
 mod other_faults;
 mod outage;
@@ -41,7 +42,9 @@ use kernel::Span;
 use scenario::Judged;
 
 pub use self::search::FixSearch;
-use crate::{Basis, Claim, Failure, Safety, Scope, Statement, Varied};
+use crate::kit::claim::{Basis, Claim, Scope, Statement, Varied};
+use crate::kit::outcome::Failure;
+use crate::questions::safety::Safety;
 
 /// Failures of a scenario, and the changes that repair them.
 #[derive(Clone, PartialEq, Debug, Default)]

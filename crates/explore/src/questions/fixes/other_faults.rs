@@ -7,17 +7,19 @@ use kernel::Span;
 
 use super::breaks::{EFFORT, Fixed};
 use super::goal::{Goal, Subject};
+use super::labels::{RESTARTS, example};
 use super::{FailedRun, Failure, Fix, Origin};
+use crate::kit::added_fault::HolderFault;
 use crate::kit::catalogue::{Entry, Role};
+use crate::kit::claim::{Claim, Witness};
 use crate::kit::new_fault::{Form, faults_of};
 use crate::kit::probe::{Depth, first_damage};
 use crate::kit::runner::{Runner, Step, Work};
 use crate::kit::survey::{Hit, Survey};
 use crate::kit::timed_fault::{span, steps};
 use crate::kit::trial::scenario_with;
-use crate::questions::safety::{examine, exposed, safe_up_to};
-use crate::wording::fixes::{RESTARTS, example};
-use crate::{Bounds, Claim, HolderFault, Safety, Witness};
+use crate::questions::counterexample::Bounds;
+use crate::questions::safety::{Safety, examine, exposed, safe_up_to};
 
 /// Number of faults that are reported for one fix.
 const BREAKS_MAX: usize = 3;

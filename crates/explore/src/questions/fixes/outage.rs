@@ -5,11 +5,11 @@ use kernel::Span;
 use scenario::Judged;
 
 use super::goal::Subject;
+use super::labels::stays_down;
 use super::{FailedRun, Failure, Fix, Origin};
 use crate::kit::new_fault::{Form, NewFault};
 use crate::kit::runner::{Runner, Step};
 use crate::kit::trial::{changed, scenario_with};
-use crate::wording::fixes::stays_down;
 
 /// Returns a run in which nobody works while one server is down, although the work goes on without the fix.
 pub(super) fn blocked_run(runner: &mut Runner, subject: &Subject, fix: &Fix) -> Step<Option<FailedRun>> {

@@ -4,8 +4,10 @@ use document::Document;
 use document::model::{Crash, FailureMode, Fault, Scenario};
 
 use super::Cost;
+use crate::kit::claim::{Extent, LeftOut};
 use crate::kit::runner::Work;
-use crate::{Effort, Extent, Figure, LeftOut, Limit, Search, Tolerance, ToleranceSearch};
+use crate::kit::search::Search;
+use crate::questions::tolerances::{Effort, Figure, Limit, Tolerance, ToleranceSearch};
 
 /// Search for the longest takeover after a crash.
 #[derive(Clone, Debug)]

@@ -13,18 +13,22 @@ use super::candidate::{Attempt, Candidate, Tried};
 use super::cost::{cost, measure};
 use super::exposure::{self, Exposure};
 use super::goal::{Goal, Subject, calm_run, endless_wait, exposed, failures, goal};
+use super::labels::left_out;
 use super::order::Order;
 use super::outage::blocked_run;
 use super::price::{Price, loses_host};
 use super::variations::{Range, described, harm, varied};
 use super::{Cost, Failure, Fix, Fixes, choice};
 use crate::kit::catalogue::KINDS;
+use crate::kit::labels::assumed;
 use crate::kit::new_fault::NewFault;
 use crate::kit::runner::{OVERHEAD, Runner, Step, Task, Work};
+use crate::kit::search::Search;
+use crate::kit::strip::Strip;
 use crate::kit::trial::changed;
+use crate::kit::vary::Vary;
 use crate::kit::violation::Sought;
-use crate::wording::{assumed, fixes::left_out};
-use crate::{CounterexampleSearch, Search, Strip, Vary};
+use crate::questions::counterexample::CounterexampleSearch;
 
 /// Search for [`Fixes`], which can be interrupted at any time.
 ///

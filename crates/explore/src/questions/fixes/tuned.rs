@@ -6,10 +6,11 @@ use kernel::Span;
 
 use super::candidate::Candidate;
 use super::goal::Goal;
+use crate::kit::outcome::Failure;
 use crate::kit::runner::{Runner, Step, Work};
 use crate::kit::trial::changed;
-use crate::questions::tune::settings_with_runs;
-use crate::{Failure, Figure, Goals, Settings};
+use crate::questions::tolerances::Figure;
+use crate::questions::tune::{Goals, Settings, settings_with_runs};
 
 /// Returns the durations to try for a candidate. If it is meant to survive a fault, they begin with the
 /// shortest one that does so in every phase.

@@ -10,14 +10,16 @@ use kernel::Span;
 use super::goal::Subject;
 use super::{Failure, Fix, Shares};
 use crate::kit::catalogue::Role;
+use crate::kit::claim::{Basis, Claim, Extent, Scope, Statement, Varied};
+use crate::kit::labels::faults;
+use crate::kit::labels::faults::noun;
 use crate::kit::new_fault::{NewFault, faults_of};
 use crate::kit::outcome::violates_safety;
 use crate::kit::runner::{Runner, Step, Work};
+use crate::kit::strip::{Interval, Strip, StripSearch};
 use crate::kit::timed_fault::{TimedFault, span, steps};
 use crate::kit::trial::{change, changed};
-use crate::wording::faults;
-use crate::wording::fixes::noun;
-use crate::{Basis, Claim, Extent, Interval, Scope, Statement, Strip, StripSearch, Varied, Vary};
+use crate::kit::vary::Vary;
 
 /// Number of faults whose starts vary if the user has chosen none.
 const FAULTS_MAX: usize = 4;

@@ -4,9 +4,13 @@ use document::{Document, Dur, Problems};
 use kernel::{STEP_MICROS, Span};
 
 use super::HarmfulTime;
-use crate::kit::outcome::violates_safety;
+use crate::kit::outcome::{Outcome, violates_safety};
+use crate::kit::search::{STEPS_MAX, Search};
+use crate::kit::strip::{Interval, StripSearch};
 use crate::kit::timed_fault::{TimedFault, span};
-use crate::{FaultLengths, Interval, LongestSafeSearch, Outcome, STEPS_MAX, Search, StripSearch, Vary};
+use crate::kit::vary::Vary;
+use crate::questions::incidents::FaultLengths;
+use crate::questions::longest_safe::LongestSafeSearch;
 
 /// Search for the [`HarmfulTime`] of a fault, which can be interrupted at any time.
 #[derive(Clone, Debug)]

@@ -8,10 +8,11 @@ use scenario::{Availability, Data};
 use super::found::{Found, Harm, Sample};
 use super::{LockFault, LockRow, Token};
 use crate::kit::catalogue::RESTART;
+use crate::kit::claim::{AddedFault, Basis, Claim, Extent, LeftOut, Scope, Statement, Varied, Witness};
+use crate::kit::labels::faults;
+use crate::kit::outcome::Failure;
 use crate::kit::timed_fault::span;
 use crate::kit::trial::{change, changed};
-use crate::wording::faults;
-use crate::{AddedFault, Basis, Claim, Extent, Failure, LeftOut, Scope, Statement, Varied, Witness};
 
 /// The worst results of one lock over the starts of one fault.
 #[derive(Clone, PartialEq, Debug)]

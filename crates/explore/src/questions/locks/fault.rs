@@ -2,8 +2,8 @@
 
 use document::model::FaultKind;
 
-use crate::AddedFault;
 use crate::kit::catalogue::{Entry, Role};
+use crate::kit::claim::AddedFault;
 use crate::kit::new_fault::Form;
 use crate::kit::survey::Survey;
 

@@ -82,9 +82,14 @@ impl LockTable {
                 return Err(refusal(format!("`{name}` occurs twice"), None));
             }
             if *name != Self::OWN {
-                let hint = || document::hint(name, crate::presets().into_iter().chain([Self::OWN]));
-                let preset =
-                    crate::preset(name).map_err(|_| refusal(format!("unknown lock `{name}`"), hint()))?;
+                let hint = || {
+                    document::hint(
+                        name,
+                        crate::questions::tolerances::presets().into_iter().chain([Self::OWN]),
+                    )
+                };
+                let preset = crate::questions::tolerances::preset(name)
+                    .map_err(|_| refusal(format!("unknown lock `{name}`"), hint()))?;
                 presets.push((*name, preset.scenario()?, preset));
             }
         }

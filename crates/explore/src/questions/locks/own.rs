@@ -7,9 +7,9 @@ use document::{Document, Dur, Problems};
 
 use super::setup::holder;
 use super::{LockRow, LockSetup, LockTable};
-use crate::SafetySearch;
 use crate::kit::catalogue::Lengths;
 use crate::kit::new_fault::{table, text};
+use crate::questions::safety::SafetySearch;
 
 /// Returns the row. `fence` switches the fence of its stores.
 pub(super) fn row(document: &Document, setup: &LockSetup, fence: Option<bool>) -> Result<LockRow, Problems> {

@@ -5,10 +5,13 @@ use document::{Document, ValueChange};
 use kernel::Span;
 use scenario::Trial;
 
+use crate::kit::added_fault::HarmfulFault;
+use crate::kit::strip::Interval;
 use crate::kit::timed_fault::{span, steps};
 use crate::kit::trial::{change, changed};
-use crate::questions::counterexample::{rounded_up, roundest};
-use crate::{Counterexample, HarmfulFault, Interval, Safety, SafetyExample};
+use crate::questions::counterexample::{Counterexample, rounded_up, roundest};
+use crate::questions::safety::Safety;
+use crate::questions::safety_example::SafetyExample;
 
 /// A changed document whose plain run violates safety.
 #[derive(Clone, Debug)]

@@ -12,7 +12,10 @@ use serde_json::{Value, json};
 pub use self::breaking_run::BreakingRun;
 pub(crate) use self::breaking_run::Difference;
 use crate::kit::snapshots;
-use crate::{Bounds, CounterexampleSearch, Safety, SafetySearch, StripSearch, Vary};
+use crate::kit::strip::StripSearch;
+use crate::kit::vary::Vary;
+use crate::questions::counterexample::{Bounds, CounterexampleSearch};
+use crate::questions::safety::{Safety, SafetySearch};
 
 /// Simulation steps of each stage.
 const STAGE_STEPS: u64 = 50_000_000;

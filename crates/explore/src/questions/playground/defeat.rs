@@ -4,8 +4,8 @@ use kernel::{ProcessId, Span};
 use scenario::Run;
 use scenario::facts::{Ending, EntryKind, IncidentKind, Lease, Write};
 
+use crate::kit::labels::instruction::holds_write_back;
 use crate::kit::violation::is_repeat;
-use crate::wording::instruction::holds_write_back;
 
 /// The reason for a second charge.
 #[derive(Clone, Copy, PartialEq, Debug)]

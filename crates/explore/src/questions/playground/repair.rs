@@ -8,9 +8,10 @@ use scenario::facts::{Facts, WriteKind};
 
 use crate::kit::catalogue::{Entry, Role};
 use crate::kit::new_fault::Form;
+use crate::kit::search::STEPS_MAX;
 use crate::kit::timed_fault::span;
 use crate::kit::violation::Sought;
-use crate::{Bounds, CounterexampleSearch, STEPS_MAX, SearchAnswer, SearchEnd};
+use crate::questions::counterexample::{Bounds, CounterexampleSearch, SearchAnswer, SearchEnd};
 
 /// Maximum number of simulations of the search for a second charge.
 const RUNS_MAX: u64 = 2_000;

@@ -6,8 +6,9 @@ use kernel::{SimTime, Span};
 use scenario::{Band, Colour, Group, simulate};
 
 use super::{AttemptOutcome, PlaygroundGoal, RepairSearch};
-use crate::questions::bands::{Row, Shows};
-use crate::{BandSearch, CommonFault, FaultDrop, PickedFault, Vary};
+use crate::kit::vary::Vary;
+use crate::questions::bands::{BandSearch, Row, Shows};
+use crate::questions::common_faults::{CommonFault, FaultDrop, PickedFault};
 
 /// Computes the rows. Those of a complete search have red if a [`RepairSearch`] gets a customer charged twice.
 #[derive(Clone, Debug)]

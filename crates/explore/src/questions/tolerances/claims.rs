@@ -6,9 +6,10 @@ use kernel::Span;
 use super::experiment::Experiment;
 use super::worst_case::{Stage, WorstCase};
 use super::{Figure, FigureGroup, Limit, Tolerance};
-use crate::{
-    AddedFault, Basis, Claim, Condition, Extent, Failure, LeftOut, Scope, Statement, Varied, Witness,
+use crate::kit::claim::{
+    AddedFault, Basis, Claim, Condition, Extent, LeftOut, Scope, Statement, Varied, Witness,
 };
+use crate::kit::outcome::Failure;
 
 impl Experiment {
     /// Returns true if the takeover follows the close of the crashed holder's connection, and waits for no lease.

@@ -15,6 +15,7 @@ mod edits;
 mod expectations;
 mod experiment;
 mod figure;
+mod notes;
 mod own_runs;
 mod phases;
 mod presets;
@@ -39,7 +40,7 @@ pub use self::figure::{Figure, FigureGroup};
 pub use self::presets::{preset, presets};
 pub use self::search::{Effort, ToleranceSearch};
 pub(crate) use self::steady::Steady;
-use crate::{Claim, Extent};
+use crate::kit::claim::{Claim, Extent};
 
 /// The data sheet of a configuration.
 #[derive(Clone, Debug, PartialEq)]

@@ -8,15 +8,15 @@ use kernel::SimTime;
 use super::Figure;
 use super::experiment::{Experiment, Own, Probe};
 use super::steady::millis;
-use crate::kit::added_fault::without_repeats;
+use crate::kit::added_fault::{HolderFault, without_repeats};
 use crate::kit::catalogue::Entry;
 use crate::kit::new_fault::Form;
 use crate::kit::probe::{self, Depth};
 use crate::kit::runner::{Runner, Task, Work};
+use crate::kit::search::Search;
 use crate::kit::survey::{Hit, Survey};
 use crate::kit::timed_fault::span;
 use crate::kit::trial::{changed, with_step};
-use crate::{HolderFault, Search};
 
 /// Most work of one probe, and the steps of a figure after which no further probe begins.
 const PROBE: Work = Work::steps(1_000_000);

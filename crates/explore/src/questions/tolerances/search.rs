@@ -9,13 +9,13 @@ use serde_json::Value;
 use super::argued::is_argued;
 use super::configuration::Configuration;
 use super::experiment::Experiment;
+use super::notes::notes;
 use super::steady::Steady;
 use super::variants::Variants;
 use super::worst_case::{Stage, WorstCase};
 use super::{Figure, Margin, Tolerances};
-use crate::Search;
 use crate::kit::runner::Work;
-use crate::wording::sheet_notes::notes;
+use crate::kit::search::Search;
 
 /// Thoroughness of a search.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

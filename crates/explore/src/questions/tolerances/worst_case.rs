@@ -14,9 +14,9 @@ use super::phases::{self, first_rounds, starts};
 use super::steady::millis;
 use super::times::Measured;
 use super::{Extent, Figure, FigureGroup, Limit, bounds};
-use crate::Search;
 use crate::kit::bisect::bisect;
 use crate::kit::cover::{Cover, within};
+use crate::kit::search::Search;
 use crate::kit::timed_fault::span;
 
 /// Simulation steps after which the sampling of a figure ends, if it has had `ROUNDS_MIN` rounds.

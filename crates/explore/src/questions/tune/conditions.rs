@@ -3,7 +3,7 @@
 use document::lint::Finding;
 use kernel::Span;
 
-use crate::Margin;
+use crate::questions::tolerances::Margin;
 
 /// A rule that keeps the settings from being shorter.
 pub(crate) enum Floor {

@@ -6,10 +6,10 @@ use super::conditions::Floor;
 use super::evaluations::Missing;
 use super::family::{Family, round_down};
 use super::goals::meets;
+use super::reasons::Reasons;
 use super::search::Tuner;
 use super::{Goals, Proposal};
-use crate::wording::tuning::Reasons;
-use crate::{Effort, Figure, Limit, Tolerance, Tolerances};
+use crate::questions::tolerances::{Effort, Figure, Limit, Tolerance, Tolerances};
 
 /// The reason in words, and settings for the nearest goals.
 type Conflict = Result<(String, Vec<Proposal>), Missing>;

@@ -8,7 +8,7 @@ use kernel::Span;
 use serde_json::Value;
 
 use super::Settings;
-use crate::{Effort, Figure, ToleranceSearch, Tolerances};
+use crate::questions::tolerances::{Effort, Figure, ToleranceSearch, Tolerances};
 
 /// A sheet that is not known yet.
 #[derive(Clone, Debug, PartialEq)]

@@ -4,7 +4,8 @@ use document::text::rounded_length;
 use document::{Dur, hint};
 use kernel::Span;
 
-use crate::{Extent, Figure, FigureGroup, Tolerances};
+use crate::kit::claim::Extent;
+use crate::questions::tolerances::{Figure, FigureGroup, Tolerances};
 
 /// Longest fault or takeover in a goal.
 const GOAL_MAX: Span = Span::from_secs(12 * 3_600);

@@ -9,6 +9,7 @@ mod conflict;
 mod evaluations;
 mod family;
 mod goals;
+mod reasons;
 mod search;
 mod settings;
 mod trade_off;
@@ -22,7 +23,8 @@ pub(crate) use self::search::settings_with_runs;
 pub use self::search::{TuneSearch, settings_for};
 pub use self::settings::{Setting, Settings};
 pub use self::trade_off::{TradeOff, TradeOffSearch};
-use crate::{Claim, Tolerances};
+use crate::kit::claim::Claim;
+use crate::questions::tolerances::Tolerances;
 
 /// Result of a [`TuneSearch`].
 #[derive(Clone, Debug, PartialEq)]

@@ -11,7 +11,8 @@ use super::family::Family;
 use super::goals::meets;
 use super::{Goals, Proposal, Settings, Tuning};
 use crate::kit::bisect::bisect;
-use crate::{Effort, Figure, Limit, Search, ToleranceSearch};
+use crate::kit::search::Search;
+use crate::questions::tolerances::{Effort, Figure, Limit, ToleranceSearch};
 
 /// Factor by which the varied setting can exceed the longest goal.
 const REACH: u64 = 8;

@@ -7,7 +7,7 @@ use serde_json::Value;
 use super::Settings;
 use super::evaluations::{Evaluations, Missing};
 use super::family::Family;
-use crate::{Effort, Figure};
+use crate::questions::tolerances::{Effort, Figure};
 
 /// Values of the varied setting, in quarters of the current one.
 const QUARTERS: [u64; 11] = [1, 2, 3, 4, 6, 8, 10, 12, 16, 24, 32];

@@ -7,8 +7,7 @@ use scenario::link::Link;
 use scenario::{Availability, Data, Tone};
 use serde_json::{Value, json};
 
-use crate::Cell;
-use crate::questions::locks::Harm;
+use crate::questions::locks::{Cell, Harm};
 use crate::wording::claims;
 
 impl Cell {

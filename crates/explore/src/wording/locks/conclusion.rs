@@ -7,9 +7,8 @@ use document::text::{capitalised, join_words};
 use kernel::Span;
 
 use crate::kit::catalogue::KINDS;
-use crate::questions::locks::{Adjustment, Standing};
-use crate::wording::faults::not_tried;
-use crate::{LockFault, LockReport, LockRow, LockTable};
+use crate::kit::labels::faults::not_tried;
+use crate::questions::locks::{Adjustment, LockFault, LockReport, LockRow, LockTable, Standing};
 
 /// Lifetime of idempotency keys in the advice.
 const DAY: Span = Span::from_secs(86_400);
@@ -170,5 +169,9 @@ fn either(faults: &[LockFault]) -> String {
 /// Capitalises a sentence, unless it begins with the name of a product, such as etcd.
 fn sentence_case(text: &str) -> String {
     let first_word = text.split([' ', ',']).next().unwrap_or_default();
-    if crate::presets().contains(&first_word) { text.to_owned() } else { capitalised(text) }
+    if crate::questions::tolerances::presets().contains(&first_word) {
+        text.to_owned()
+    } else {
+        capitalised(text)
+    }
 }

@@ -3,7 +3,7 @@
 use document::text::rounded_length;
 
 use crate::kit::catalogue::RESTART;
-use crate::{LockFault, LockSetup};
+use crate::questions::locks::{LockFault, LockSetup};
 
 impl LockFault {
     /// Returns the heading of the column.

@@ -5,7 +5,7 @@ use std::fmt::Write as _;
 use serde_json::{Map, Value, json};
 
 use super::cell::link;
-use crate::{Cell, LockFault, LockReport, LockRow, LockTable};
+use crate::questions::locks::{Cell, LockFault, LockReport, LockRow, LockTable};
 
 const NO_RESULT: &str = "The lock is not granted even without a fault, or the search was interrupted.";
 

@@ -4,8 +4,7 @@ use document::model::{Lock, Wait};
 use document::text::{join_words, rounded_length};
 use kernel::Span;
 
-use crate::questions::locks::{Adjustment, DOWN_AFTER, LAG, Token};
-use crate::{LockRow, LockSetup, LockTable};
+use crate::questions::locks::{Adjustment, DOWN_AFTER, LAG, LockRow, LockSetup, LockTable, Token};
 
 const REPEATS: &str = "No worker repeats a write after a timeout, which no lock would prevent.";
 

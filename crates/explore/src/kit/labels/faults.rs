@@ -1,11 +1,19 @@
 //! The faults of the catalogue in words.
 
-use document::model::{FaultKind, Scenario};
+use document::fault_text::FaultDetails;
+use document::model::{Fault, FaultKind, Scenario};
 use document::product::Evidence;
 use document::text::{join_words, possessive, rounded_length};
 
 use crate::kit::catalogue::{Lifetime, Role, Stated, untried};
 use crate::kit::new_fault::{Form, NewFault};
+
+pub(crate) const IDEMPOTENT: &str = "No lock prevents that; an idempotent write does.";
+
+/// Returns the name of a fault: "A's pause".
+pub(crate) fn noun(fault: &Fault) -> String {
+    FaultDetails::of(fault).fill(fault.kind().text().noun)
+}
 
 /// Returns a fault as a clause, without its size: "the holder is paused".
 pub(crate) fn clause(fault: &NewFault, role: Role) -> String {

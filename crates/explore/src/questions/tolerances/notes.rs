@@ -3,8 +3,8 @@
 use document::model::{Client, Host, Lock, PatroniTimeouts, Wait};
 use document::text::{drift, join_words, length, offset, rounded_length};
 
-use crate::questions::tolerances::{Configuration, FAILOVER, Steady};
-use crate::{Figure, LeftOut, Limit, Tolerance};
+use crate::kit::claim::LeftOut;
+use crate::questions::tolerances::{Configuration, FAILOVER, Figure, Limit, Steady, Tolerance};
 
 const PACKET_LOSS: &str = "Packet loss is left out. With it, every value can be worse, and the holder can lose the lock \
     without a fault.";

@@ -4,7 +4,7 @@ use document::Dur;
 use document::model::{Assumption, Client, Fault, FaultKind, Scenario};
 use document::text::{join_words, rounded_length};
 
-use super::fixes::noun;
+use super::faults::noun;
 
 fn assumed_lengths(scenario: &Scenario) -> impl Iterator<Item = (&Fault, &Assumption)> {
     let faults = scenario.fault.iter().filter(|fault| fault.enabled());

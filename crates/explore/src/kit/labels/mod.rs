@@ -1,0 +1,5 @@
+//! Words for faults and scenarios. Several released results have fields of text, which their questions fill with these.
+
+pub(crate) mod assumed;
+pub(crate) mod faults;
+pub(crate) mod instruction;
