@@ -8,6 +8,7 @@ BEGIN;
 -- A worker that is paused here would keep the row locked, and delay the takeover.
 SET LOCAL idle_in_transaction_session_timeout = {{timeout_ms}};
 -- FOR UPDATE makes the next holder wait until this transaction ends.
+-- The holder's own renewal waits too, so keep it much shorter than the lease.
 -- No row: the lock is lost. Stop the work without a commit.
 SELECT token FROM locks
 WHERE name = '{{lock}}' AND holder = '{{worker}}' AND token = :'token'

@@ -33,7 +33,7 @@ pub(super) fn lease_row() -> Result<Observed> {
 pub(super) fn advisory_connection() -> Result<Observed> {
     in_own_database(
         "postgres-advisory",
-        "SELECT :run = 4 AS is_lost \\gset\n\\if :is_lost\n\\connect\n\\endif",
+        "SELECT :run = 4 AS is_lost \\gset\n\\if :is_lost\n\\connect\nSELECT pg_advisory_lock(hashtextextended('other', 0)) \\g /dev/null\n\\endif",
     )
 }
 
