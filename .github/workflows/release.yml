@@ -25,6 +25,8 @@ jobs:
         if: matrix.container
         with:
           node-version: 20
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+        if: matrix.container
       - run: cargo xtask release --tag "$GITHUB_REF_NAME" ${{ matrix.options }}
         shell: bash
       - uses: actions/upload-artifact@v7
