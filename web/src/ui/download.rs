@@ -7,13 +7,14 @@ use wasm_bindgen::{JsCast as _, JsValue};
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{Blob, BlobPropertyBag, HtmlAnchorElement, Url};
 
+use crate::ui::format::lower_case;
+
 /// Maximum number of characters of a file's name.
 const NAME_MAX: usize = 70;
 
 /// Returns a file name with the words of a title.
 pub(crate) fn file_name(title: &str, extension: &str) -> String {
-    let title: String =
-        title.replace(['\'', '’'], "").chars().flat_map(char::to_lowercase).take(NAME_MAX).collect();
+    let title: String = lower_case(title).replace(['\'', '’'], "").chars().take(NAME_MAX).collect();
     let words: Vec<&str> =
         title.split(|letter: char| !letter.is_alphanumeric()).filter(|word| !word.is_empty()).collect();
     format!("{}.{extension}", if words.is_empty() { "scenario".to_owned() } else { words.join("-") })

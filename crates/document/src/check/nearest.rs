@@ -111,7 +111,7 @@ pub(crate) fn list(words: &[&str], join: &str) -> String {
 
 /// Removes differences of case, dashes and underscores, which should not count as errors.
 fn plain(word: &str) -> String {
-    word.chars().take(64).filter(|c| !matches!(c, '-' | '_' | ' ')).flat_map(char::to_lowercase).collect()
+    word.chars().take(64).filter(|c| !matches!(c, '-' | '_' | ' ')).map(|c| c.to_ascii_lowercase()).collect()
 }
 
 fn is_opposite(word: &str, other: &str) -> bool {

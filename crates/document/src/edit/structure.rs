@@ -15,8 +15,8 @@ impl Document {
     pub fn add_fault(&mut self, kind: FaultKind, on: &str, at: Dur, span: Dur) -> Result<String, Problem> {
         let host = self.host_of(on);
         let mut fault = Table::default();
-        // `str::to_lowercase` would add Unicode's tables for a final sigma to the download.
-        let target: String = on.chars().flat_map(char::to_lowercase).collect();
+        // `to_lowercase` would add Unicode's tables to the download.
+        let target = on.to_ascii_lowercase();
         let id = self.unused_fault_id(&match kind {
             FaultKind::Failover => kind.name().to_owned(),
             _ => format!("{target}-{}", kind.name()),
