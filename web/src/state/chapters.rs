@@ -125,6 +125,8 @@ impl Chapters {
         if moved.document == open.document || !session.commit_document(&moved.document) {
             return;
         }
+        // The bar says what the move has changed.
+        session.before_edit.set(None);
         if !moved.replaced.is_empty() {
             let paths = moved.replaced.join(", ");
             session

@@ -106,7 +106,7 @@ fn LiveSection() -> impl IntoView {
     );
     let source = format!("{}?figure#{link}", public.unwrap_or(name));
     let html = format!(
-        r#"<iframe title="{}" src="{}" width="100%" height="800" style="border:0" loading="lazy"></iframe>"#,
+        r#"<iframe title="{}" src="{}" width="100%" height="720" style="border:0" loading="lazy"></iframe>"#,
         escaped(&session.document.read_untracked().scenario.title),
         escaped(&source)
     );
