@@ -34,7 +34,7 @@ async fn tap(page: &Page, pointer: Pointer, css: &str) {
     page.release(pointer).await;
 }
 
-/// The actions include one for each playback, to skip it. The two repairs take another 7.
+/// The actions include one for each playback, to skip it.
 #[test]
 fn the_bar_leads_through_all_chapters_and_their_goals_in_22_actions() {
     for (pointer, (width, height)) in [(Pointer::Mouse, (1366, 768)), (Pointer::Finger, (390, 720))] {

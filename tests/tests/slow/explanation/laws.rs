@@ -243,7 +243,7 @@ fn a_hint_is_true_when_it_is_followed() {
     let is_damaged = |document: &Document| simulate(&document.scenario().unwrap()).assessment.is_unsafe;
     let mut followed = 0;
     for Dropped { name, document, .. } in
-        drops(sample(60, 1_000)).filter(|one| one.run.assessment.data == Data::Intact)
+        drops(sample(100, 1_000)).filter(|one| one.run.assessment.data == Data::Intact)
     {
         let mut search = SafetySearch::new(&document, 500_000).unwrap();
         while !search.advance(u64::MAX) {}

@@ -1,7 +1,7 @@
 //! States the first finding in one short sentence.
 
 use document::model::{Availability, Data};
-use document::text::{capitalised, join_words, possessive, rounded_length};
+use document::text::{capitalised, instant, join_words, possessive, rounded_length};
 use kernel::Span;
 
 use crate::judge::assessment::{Assessment, Assessor, Finding, Findings, Tone, has_only_leaders};
@@ -42,8 +42,13 @@ impl Assessor<'_> {
         let has_given_up = matches!(hold.lost, Some((_, LostBy::Holder(_))));
         let is_in_time = next.worker != belief.worker && stop <= next.granted;
         let is_harmless = self.verdict.concurrent_work == Span::ZERO && self.stale_writes().next().is_none();
-        (has_given_up && is_in_time && is_harmless)
-            .then(|| format!("{} stopped in time, and no write was stale", self.name(belief.worker)))
+        (has_given_up && is_in_time && is_harmless).then(|| {
+            format!(
+                "{} stopped in time, at {}, and no write was stale",
+                self.name(belief.worker),
+                instant(stop)
+            )
+        })
     }
 
     /// Returns the sentence about a failure of availability that is not the first finding.
