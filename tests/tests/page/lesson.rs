@@ -145,7 +145,7 @@ fn a_lesson_asks_before_it_shows_and_goes_back_as_it_goes_on() {
         assert!(page.text("#lesson-ask").await.starts_with(&task.goal));
         page.click("[data-do='solve']").await;
         page.wait_for("the task", &"Done.".to_owned(), async || page.text(".lesson-outcome b").await).await;
-        assert!(page.text("#lesson-on").await.starts_with("Next lesson: "));
+        assert_eq!(page.text("#lesson-on").await, "Next lesson");
         page.click("#lesson-on").await;
         at_step(&page, LESSONS[2].story, 0).await;
     });
