@@ -6,7 +6,7 @@ CREATE TABLE IF NOT EXISTS "{{store}}" (id bigint PRIMARY KEY, state text NOT NU
 
 BEGIN;
 -- idle_session_timeout does not end a worker that is paused inside a transaction.
-SET LOCAL idle_in_transaction_session_timeout = {{timeout_ms}};
+SET LOCAL idle_in_transaction_session_timeout = '10s';
 -- A pool or a driver can replace a connection silently.
 -- No row: this connection does not hold the lock. Stop the work without a commit.
 SELECT true AS held FROM pg_locks
