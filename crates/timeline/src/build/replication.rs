@@ -32,9 +32,7 @@ pub(crate) fn add(builder: &mut LayoutBuilder<'_>) {
             MarkSubject::Election(term, ElectionEvent::DecidingVote) => {
                 vote(builder, &facts.leader_terms[term], mark);
             }
-            MarkSubject::Election(_, ElectionEvent::LeaderLease { until }) => {
-                leader_lease(builder, mark, until)
-            }
+            MarkSubject::LeaderLease { until } => leader_lease(builder, mark, until),
             _ => {}
         }
     }

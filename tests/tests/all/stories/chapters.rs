@@ -1,7 +1,7 @@
 //! Tests that each chapter and each of its moves has the result that its texts promise, for the reason that they give.
 
 use fencepost_tests::{case, played};
-use scenario::focus::{ElectionEvent, MarkSubject};
+use scenario::focus::MarkSubject;
 use scenario::{CHAPTERS, Colour, Move, Run, Variant};
 
 #[derive(Debug, PartialEq)]
@@ -167,9 +167,7 @@ fn no_answer_is_confirmed_without_the_fault() {
 fn the_leader_lease_is_marked_from_the_last_acknowledged_heartbeat() {
     let lease_in_millis = |variant| {
         played("two-leaders", Some(variant), &[]).focus.marks.iter().find_map(|mark| match mark.subject {
-            MarkSubject::Election(_, ElectionEvent::LeaderLease { until }) => {
-                Some([mark.at, until].map(|at| at.as_micros() / 1_000))
-            }
+            MarkSubject::LeaderLease { until } => Some([mark.at, until].map(|at| at.as_micros() / 1_000)),
             _ => None,
         })
     };

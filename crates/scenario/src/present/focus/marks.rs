@@ -44,6 +44,10 @@ pub enum MarkSubject {
         /// False for the monotonic clock, whose reading is the time that it has counted since the start of the run.
         is_wall: bool,
     },
+    /// A leader sends the last heartbeat that a majority acknowledges, and has a leader lease from then on.
+    LeaderLease {
+        until: SimTime,
+    },
 }
 
 /// Reason for which an incident matters.
@@ -116,8 +120,6 @@ pub enum ElectionEvent {
     LastHeartbeat,
     /// A server sends the vote that completes the majority.
     DecidingVote,
-    /// The previous leader sends the last heartbeat that a majority acknowledges, and has a leader lease from then on.
-    LeaderLease { until: SimTime },
 }
 
 /// Maximum number of marks of a kind that no step leads to. More would repeat the point.

@@ -30,11 +30,7 @@ impl Marks<'_> {
         if let Some(previous) = run.facts.leader_terms[..index].last()
             && let Some((from, until)) = self.last_leader_lease(previous, term.from)
         {
-            self.add(
-                from,
-                previous.process,
-                MarkSubject::Election(index, ElectionEvent::LeaderLease { until }),
-            );
+            self.add(from, previous.process, MarkSubject::LeaderLease { until });
         }
     }
 
