@@ -598,6 +598,10 @@ export interface Fix {
   action?: string;
   /** Rule of `lint` that finds an error with this fix, and none without it. */
   lint_error?: LintRule | null;
+  /** `prevent` stops the failure from happening, and `protect` makes it harmless. The two take turns in `fixes`. */
+  purpose?: "prevent" | "protect";
+  /** Sentences about what the change needs in a real system; may be empty. */
+  precondition?: string;
 }
 
 /** Cost of a configuration. */

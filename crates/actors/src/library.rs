@@ -14,6 +14,8 @@ pub struct LibraryBehavior {
     pub never_renews_lease_expired_by_wall_clock: bool,
     /// True if renewals do not leave a server that has stopped answering.
     pub stays_with_silent_server: bool,
+    /// True if a worker skips its run when no server answers its request for the lock.
+    pub skips_after_failure: bool,
 }
 
 impl LibraryBehavior {
@@ -28,6 +30,9 @@ impl LibraryBehavior {
         }
         if self.stays_with_silent_server {
             client.stay_with_silent_server();
+        }
+        if self.skips_after_failure {
+            client.skip_after_failure();
         }
         client
     }

@@ -6,7 +6,8 @@ use anyhow::Result;
 use document::product::Snippet;
 use document::text::count;
 use document::{Document, ValueChange};
-use explore::{Fix, FixSearch, Fixes, RemedyLines, report};
+use explore::{Fix, FixSearch, Fixes, Purpose, RemedyLines, report};
+use scenario::code::code_of_remedies;
 use scenario::listing;
 
 use crate::CommandOutcome;
@@ -69,33 +70,39 @@ fn changed_lines(document: &Document, fix: &Fix) -> String {
     out
 }
 
-/// Returns the first remedies in four lines each, and then their settings and options.
+/// Returns the best remedy for each purpose with its code, and the names of the others.
 fn summary(document: &Document, fixes: &Fixes) -> String {
-    let first = &fixes.fixes[..fixes.fixes.len().min(Fixes::FIRST)];
-    if first.is_empty() {
+    if fixes.fixes.is_empty() {
         let last = "--all shows what was tried.".to_owned();
         let lines = [fixes.headline()].into_iter().chain(fixes.caveats()).chain([last]);
         return lines.map(|line| paragraph(&line)).collect();
     }
     let mut out = paragraph(&fixes.headline()) + "\n";
-    for (nth, fix) in (1..).zip(first) {
-        let RemedyLines { heading, effect, price, limit, .. } = fixes.lines_of(fix);
-        out += &item(&format!("{nth}. "), &heading);
+    for purpose in Purpose::ALL {
+        let mut all = fixes.with_purpose(*purpose);
+        let Some(best) = all.next() else { continue };
+        let RemedyLines { heading, effect, price, limit, .. } = fixes.lines_of(best);
+        let _ = write!(out, "{}\n{}", purpose.heading(), item(" * ", &heading));
         out.extend([effect, price, limit].map(|line| item("   ", &line)));
+        out += &instructions(document, fixes, best);
+        out.extend(all.map(|other| item(" * Or: ", &fixes.lines_of(other).heading)));
         out.push('\n');
     }
-    out.push_str("Options for `fencepost run`:\n");
-    for (nth, fix) in (1..).zip(first) {
-        let _ = write!(out, "{nth}. {}\n{}{}", options(fix), changed_lines(document, fix), snippets(fix));
-    }
-    out.push('\n');
     for sentence in &fixes.caveats() {
         out += &paragraph(sentence);
     }
-    out + &match fixes.fixes.len() - first.len() {
-        0 => "--all shows the details.\n".to_owned(),
-        more => format!("--all shows the details, and {more} more.\n"),
+    out + "The options are for `fencepost run`. --all shows the details of each remedy.\n"
+}
+
+/// Returns the lines that say how to make a change: in a real system, and in the scenario.
+fn instructions(document: &Document, fixes: &Fixes, fix: &Fix) -> String {
+    let precondition = fixes.lines_of(fix).precondition;
+    let mut out = if precondition.is_empty() { precondition } else { item("   ", &precondition) };
+    out += &(changed_lines(document, fix) + &snippets(fix));
+    for sample in code_of_remedies(document, &fix.remedies) {
+        let _ = writeln!(out, "   Sample: {}, on the page under Share, More, Code", sample.file);
     }
+    out + &format!("   {}\n", options(fix))
 }
 
 fn options(fix: &Fix) -> String {
@@ -119,7 +126,12 @@ fn table(document: &Document, fixes: &Fixes) -> String {
         for line in [fixes.effect_of(fix), fixes.cost_of(fix), fixes.breaks_of(fix)] {
             out += &item("   ", &line);
         }
-        let _ = writeln!(out, "{}{}   {}\n", changed_lines(document, fix), snippets(fix), options(fix));
+        let _ = writeln!(
+            out,
+            "   Purpose: {}.\n{}",
+            fix.purpose(fixes).heading(),
+            instructions(document, fixes, fix)
+        );
     }
     if let Some(note) = fixes.repeated_writes() {
         out += &paragraph(&note);

@@ -45,7 +45,7 @@ pub use questions::counterexample::{
     Bounds, Counterexample, CounterexampleSearch, Coverage, Disruption, SearchAnswer, SearchEnd,
     SearchResult, SearchScope,
 };
-pub use questions::fixes::{Cost, FailedRun, Fix, FixSearch, Fixes, Origin, Shares};
+pub use questions::fixes::{Cost, FailedRun, Fix, FixSearch, Fixes, Origin, Purpose, Shares};
 pub use questions::incidents::{
     Certainty, Exposure, FaultLengths, HarmfulTime, HarmfulTimeSearch, Incidents,
 };

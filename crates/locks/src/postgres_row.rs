@@ -6,7 +6,7 @@
 //!
 //! Sources: PostgreSQL's documentation of `INSERT`, and of `clock_timestamp()` and `now()`.
 
-use kernel::{Map, Mono, Now, Span, StartReason};
+use kernel::{Map, Mono, Now, ProcessId, Span, StartReason};
 
 use crate::claim::{ClaimTable, Reply, Request, next_token};
 use crate::service::{Caller, Service, ServiceOutput};
@@ -32,12 +32,14 @@ pub struct PostgresRow {
     tokens: Map<Key, Token>,
     first: Token,
     release: Release,
+    /// The holder and the token of each grant, by its digest. Empty unless a deleted row lets tokens repeat.
+    granted: Map<u32, (ProcessId, Option<Token>)>,
 }
 
 impl PostgresRow {
     /// Creates rows that are not held. Their last token is `first`; 0 means that there is no row.
     pub fn new(first: Token, release: Release) -> Self {
-        Self { held: ClaimTable::default(), tokens: Map::new(), first, release }
+        Self { held: ClaimTable::default(), tokens: Map::new(), first, release, granted: Map::new() }
     }
 
     /// Returns the rows that are held.
@@ -75,12 +77,20 @@ impl Service for PostgresRow {
         if (reply, self.release) == (Reply::Released(true), Release::DeletesRow) {
             self.tokens.insert(lock.clone(), Token(0));
         }
+        if self.release == Release::DeletesRow
+            && let Some(claim) = self.held.get(lock)
+        {
+            self.granted.insert(database::digest(GrantId(claim.nonce)), (claim.holder, claim.token));
+        }
         out.reply(caller, reply);
     }
 
     fn check_grant(&mut self, lock: &Key, digest: u32, now: Now, out: &mut ServiceOutput) -> Option<bool> {
         self.expire(now, out);
-        Some(self.held.get(lock).is_some_and(|claim| database::digest(GrantId(claim.nonce)) == digest))
+        let Some(claim) = self.held.get(lock) else { return Some(false) };
+        // The statement compares the holder and the token, so it cannot tell two such grants apart.
+        let looks_alike = self.granted.get(&digest) == Some(&(claim.holder, claim.token));
+        Some(looks_alike || database::digest(GrantId(claim.nonce)) == digest)
     }
 
     fn next_deadline(&self, now: Now) -> Option<Mono> {

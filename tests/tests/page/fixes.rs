@@ -16,17 +16,22 @@ fn remedies_are_listed_and_the_first_is_safe_for_every_start_time() {
         page.element("#fixes-more").await;
         page.shown("the end", "return document.querySelector('#fixes-status').textContent === ''").await;
         let all = page.texts("#fixes li").await.len();
-        assert!(all > explore::Fixes::FIRST, "{all} remedies");
+        assert!(all > 2, "{all} remedies");
         assert_eq!(
-            [visible("#fixes li").await, visible("#fixes-evidence").await],
-            [explore::Fixes::FIRST, 0]
+            page.texts("#fixes li h3").await,
+            explore::Purpose::ALL.iter().map(|purpose| purpose.heading()).collect::<Vec<_>>()
+        );
+        assert_eq!(
+            [visible("#fixes li").await, visible("#fixes .effect").await, visible("#fixes-evidence").await],
+            [all, 2, 0]
         );
         page.click("#fixes-more").await;
-        assert_eq!([visible("#fixes li").await, visible("#fixes-evidence").await], [all, 1]);
+        assert_eq!([visible("#fixes .effect").await, visible("#fixes-evidence").await], [all, 1]);
         assert_eq!(findings(&page).await, [""; 0]);
         page.screenshot("look-fixes").await;
 
         page.click("#fixes .good .chip.main").await;
+        page.wait_for("an empty list", &0, async || visible("#fixes li").await).await;
         page.select("a-pause").await;
         let is_safe = "return document.querySelector('#outcomes-text').textContent.match(/^(?!.*twice).*no damage/) !== null";
         page.shown("a band without damage", is_safe).await;

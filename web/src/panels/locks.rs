@@ -60,13 +60,8 @@ fn Content(locks: Locks, handle: DialogHandle) -> impl IntoView {
     let progress = text(locks, |Filled { cells, pending, .. }| {
         format!("{} of {} cells", cells.len() - pending.len(), cells.len())
     });
-    let conclusion =
-        text(
-            locks,
-            |Filled { table, cells, pending, .. }| {
-                if pending.is_empty() { table.report(cells).conclusion() } else { String::new() }
-            },
-        );
+    let (headline, details) =
+        (text(locks, |filled| conclusion(filled).0), text(locks, |filled| conclusion(filled).1));
     let status = move || {
         let state = if is_finished() {
             "Choose a cell to see its run."
@@ -110,11 +105,7 @@ fn Content(locks: Locks, handle: DialogHandle) -> impl IntoView {
     };
     let has_no_table = move || locks.filled.read().is_none();
     view! {
-        <p id="locks-conclusion" hidden=has_no_table>{conclusion}</p>
-        <p id="locks-setup">
-            "Based on “"{title}"”. "{text(locks, |filled| filled.table.setup.text())}" "
-            <button id="locks-back" type="button" class="link" hidden=move || locks.open_cell().is_none() on:click=go_back>"Back to that scenario"</button>
-        </p>
+        <p id="locks-conclusion" hidden=has_no_table>{headline}</p>
         <div class="locks-controls">
             <button id="locks-fence" class="switch" type="button" role="switch" hidden=has_no_table
                 aria-checked=move || locks.is_fenced().to_string() on:click=move |_| locks.switch_fence()>
@@ -137,6 +128,11 @@ fn Content(locks: Locks, handle: DialogHandle) -> impl IntoView {
             </tr></thead>
             <tbody>{(0..LockTable::ROWS.len()).map(row).collect_view()}</tbody>
         </table>
+        <p id="locks-details">{details}</p>
+        <p id="locks-setup">
+            "Based on “"{title}"”. "{text(locks, |filled| filled.table.setup.text())}" "
+            <button id="locks-back" type="button" class="link" hidden=move || locks.open_cell().is_none() on:click=go_back>"Back to that scenario"</button>
+        </p>
         <ul class="hint">{move || notes.get().into_iter().map(|note| view! { <li>{note}</li> }).collect_view()}</ul>
     }
 }
@@ -184,4 +180,9 @@ fn TableCell(locks: Locks, handle: DialogHandle, place: usize) -> impl IntoView 
         None => view! { <span class="visually-hidden">"not finished"</span> }.into_any(),
     };
     view! { <td class=tone aria-current=move || (locks.open_cell() == Some(place)).then_some("true")>{content}</td> }
+}
+
+/// Returns the headline and the details of a finished table.
+fn conclusion(Filled { table, cells, pending, .. }: &Filled) -> (String, String) {
+    if pending.is_empty() { table.report(cells).headline_and_details() } else { Default::default() }
 }

@@ -46,14 +46,20 @@ impl FixFinder {
         });
     }
 
+    pub(crate) fn forget(self) {
+        self.search.cancel();
+        self.found.set(None);
+    }
+
     /// Applies a fix. What still breaks it stays in view until the next edit.
     pub(crate) fn apply(self, fix: &FixRow, compare: Compare) {
         let Ok(fixed) = Document::parse(&fix.document) else { return };
         let original = self.session.document.get_untracked();
         self.session.commit_document(&fixed);
         compare.applied(fix.name.clone(), &original.document);
+        let [effect, _, limit] = &fix.lines;
         let applied =
-            FixList { summary: format!("Applied: {}. {}", fix.name, fix.lines[2]), ..FixList::default() };
+            FixList { summary: format!("Applied: {}. {effect} {limit}", fix.name), ..FixList::default() };
         self.found.set(Some((self.session.document.get_untracked(), applied)));
     }
 

@@ -315,7 +315,8 @@ impl Worker {
         let is_own = row.owner == self.token_to_send(store);
         match ask {
             StoreOp::Raise(_) => is_own && row.state == RowState::Running,
-            StoreOp::Write(_, item) => is_own && row.done == item.number + 1,
+            // A row has no owner if the programs only read it.
+            StoreOp::Write(_, item) => (is_own || row.owner.is_none()) && row.done == item.number + 1,
             StoreOp::Finish(_) => is_own && row.state == RowState::Done,
             StoreOp::Part(..) | StoreOp::Read | StoreOp::Scan | StoreOp::Requeue(_) => false,
         }

@@ -78,6 +78,8 @@ pub struct StorePart {
     needs_claim: bool,
     /// True if the store is in the database that keeps the lock.
     needs_database: bool,
+    /// True if the store's usual clients send a write again when they get no answer. The driver of a database does not.
+    has_retries: bool,
 }
 
 impl StorePart {

@@ -4,7 +4,9 @@ use serde_json::{Value, json};
 
 use super::{Product, includes};
 use crate::lint::requires_tokens;
-use crate::model::{Client, Crash, Fault, FaultKind, Library, Lock, Pause, PowerOff, Scenario};
+use crate::model::{
+    AdvisoryScope, Client, Crash, Fault, FaultKind, Library, Lock, Pause, Pooler, PowerOff, Scenario,
+};
 use crate::text::capitalised;
 
 /// Real runs with which the tests compare the model.
@@ -178,11 +180,17 @@ impl Client<'_> {
     }
 
     /// Returns true if a switch of the scenario is on, or if the scenario has a "fence", an "outage" of the lock
-    /// service, a "paused-server" of it, or "long-work" that outlasts the renewals.
+    /// service, a "paused-server" of it, a "transaction-lock", or "long-work" that outlasts the renewals.
     pub fn is_on(&self, key: &str) -> bool {
         let Scenario { fault, store, .. } = self.scenario;
         match key {
             "lock.health_check" => matches!(&*self.lock, Lock::Consul(session) if session.health_check),
+            "lock.pooler" => {
+                matches!(&*self.lock, Lock::PostgresAdvisory(lock) if lock.pooler != Pooler::None)
+            }
+            "transaction-lock" => {
+                matches!(&*self.lock, Lock::PostgresAdvisory(lock) if lock.scope == AdvisoryScope::Transaction)
+            }
             "worker.every" => self.worker.every.is_some(),
             "worker.sidecar" => self.worker.sidecar.is_some(),
             "worker.renew.automatic" => self.renews,

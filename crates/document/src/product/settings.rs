@@ -38,6 +38,8 @@ pub struct Setting {
     pub(super) most_of_lease: Option<(u64, u64)>,
     pub(super) conversion: Conversion,
     pub(super) only: Option<Renewal>,
+    /// Condition of [`Client::is_on`] under which the setting exists, or empty.
+    pub(super) with: &'static str,
     /// Kinds of lock service with which the setting exists; empty for all.
     pub(super) on: &'static [&'static str],
     /// True for a setting of the service's usual client, which a preset replaces.
@@ -108,6 +110,7 @@ impl Setting {
         most_of_lease: None,
         conversion: Conversion::Same,
         only: None,
+        with: "",
         on: &[],
         of_client: false,
         write: &[],
@@ -155,6 +158,7 @@ impl Client<'_> {
             for setting in product.setting {
                 let applies = !(setting.of_client && self.worker.client.is_some())
                     && setting.only.is_none_or(|only| only == renewal)
+                    && (setting.with.is_empty() || self.is_on(setting.with))
                     && includes(setting.on, &self.lock)
                     && values.iter().all(|known| known.setting.key != setting.key);
                 values.extend(self.value_of(setting).filter(|_| applies).map(|value| setting.with(value)));

@@ -10,6 +10,7 @@ pub(crate) mod least_length;
 pub(crate) mod new_fault;
 pub(crate) mod outcome;
 pub(crate) mod probe;
+pub(crate) mod protection;
 pub(crate) mod runner;
 pub(crate) mod search;
 pub(crate) mod snapshots;

@@ -183,9 +183,12 @@ impl Survey {
         let is_delay = matches!(entry.fault.form, Form::Delay(..));
         let length = if is_delay { longest.min(DELAY_MAX) } else { longest };
         let (mut added, id) = entry.fault.resized(length).alone_in(&self.calm, Span::ZERO)?;
-        if is_delay || entry.fault.form == Form::PauseBeforeSend {
+        let scenario = added.scenario().ok()?;
+        let cuts_off_store = entry.fault.form == Form::CUT_OFF
+            && scenario.store.iter().any(|store| store.is_in_database_of(&scenario.lock));
+        if is_delay || cuts_off_store || entry.fault.form == Form::PauseBeforeSend {
             // The worker would repeat its own write for lack of an answer, which no lock prevents.
-            added = changed(&added, &without_repeats(&added.scenario().ok()?))?;
+            added = changed(&added, &without_repeats(&scenario))?;
         }
         let timed = TimedFault::new(&added, &id).ok()?;
         let key = if is_delay { "extra" } else { timed.key };

@@ -100,11 +100,7 @@ impl Fixes {
             }
             let is_later = run.condition.is_empty() && self.at_duration.is_none_or(|own| own > run.failure);
             let when = if is_later { " but run for longer" } else { "" };
-            let mut clause = self.clause(run.failure, &run.judged);
-            // A search adds its fault beside the user's own run only after a takeover.
-            if run.failure == Failure::Lost && run.condition.is_empty() && self.has_added_fault() {
-                clause += ", and another worker takes over without damage";
-            }
+            let clause = self.clause(run.failure, &run.judged);
             out.push(
                 match has_details || is_later || !run.condition.is_empty() || !self.assumed.is_empty() {
                     true => format!("{}{when}, {clause}.", capitalised(&self.scope(run))),

@@ -6,7 +6,7 @@ use document::text::{count, join_words, length, rounded_length};
 use kernel::Span;
 
 use super::counterexample::runs;
-use crate::kit::labels::faults::limits;
+use crate::kit::labels::faults::{IDEMPOTENT, limits};
 use crate::questions::other_faults::{
     BreakingRun, Difference, HOLDER_FAULTS, OtherFaultSearch, SKEWS_AND_FAILOVERS, Singles,
 };
@@ -23,7 +23,7 @@ impl OtherFaultSearch {
     /// Returns the result so far in a few words, such as "A pause of 11 s breaks it".
     pub fn summary(&self) -> String {
         if let Some(found) = self.found() {
-            return found.summary();
+            return if self.is_repeated_write { "A retry writes twice".to_owned() } else { found.summary() };
         }
         let summary = if self.has_found_none() {
             "None found"
@@ -38,7 +38,12 @@ impl OtherFaultSearch {
     /// Returns sentences about what the search has found, or else about what it has tried and what it has not.
     pub fn details(&self) -> Vec<String> {
         if let Some(found) = self.found() {
-            return vec![found.sentence()];
+            let repeat = self.is_repeated_write.then(|| {
+                format!(
+                    "The holder repeats its own write, assuming that its client sends it again after `store_timeout`. {IDEMPOTENT}"
+                )
+            });
+            return [found.sentence()].into_iter().chain(repeat).collect();
         }
         let mut details = match self.safety() {
             Safety::Protected(longest) => vec![format!(

@@ -6,9 +6,9 @@ use super::fixes::{UNCHECKED, share};
 use crate::kit::outcome::Failure;
 use crate::questions::fixes::labels::{idle, joined};
 use crate::questions::fixes::order::FIRST;
-use crate::questions::fixes::{FailedRun, Fix, Fixes, Origin};
+use crate::questions::fixes::{FailedRun, Fix, Fixes, Origin, Purpose};
 
-/// A fix in four short lines.
+/// A fix in a few short lines.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub struct RemedyLines {
@@ -18,10 +18,29 @@ pub struct RemedyLines {
     pub price: String,
     /// The most important risk that the fix adds or leaves.
     pub limit: String,
+    /// Sentences about what the change needs in a real system; may be empty.
+    pub precondition: String,
+}
+
+impl Purpose {
+    /// Returns the name in reports.
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Prevent => "prevent",
+            Self::Protect => "protect",
+        }
+    }
+
+    pub const fn heading(self) -> &'static str {
+        match self {
+            Self::Prevent => "Stop this from happening",
+            Self::Protect => "Make it harmless",
+        }
+    }
 }
 
 impl Fixes {
-    /// Number of fixes that a short answer shows.
+    /// Number of fixes that a reader is likely to look at.
     pub const FIRST: usize = FIRST;
 
     /// Says in a sentence or two what goes wrong. [`Fixes::summary`] has all details.
@@ -44,7 +63,10 @@ impl Fixes {
         let settings: Vec<&str> = fix.remedies.iter().filter_map(|remedy| remedy.setting).collect();
         let names = if settings.is_empty() { String::new() } else { format!(" ({})", settings.join("; ")) };
         let run = self.failures.get(fix.repairs);
+        let preconditions: Vec<&str> =
+            fix.remedies.iter().filter_map(|remedy| remedy.kind.precondition()).collect();
         RemedyLines {
+            precondition: preconditions.join(" "),
             heading: capitalised(&joined(&fix.remedies, |remedy| &remedy.action)) + &names,
             effect: run.map(|run| self.short_effect(run.failure, fix)).unwrap_or_default(),
             price: self.price(fix).unwrap_or_else(|| "Same takeover, same renewals.".to_owned()),
@@ -65,7 +87,7 @@ impl Fixes {
                 format!("No {noun} in {} run", if shares.proven { "any varied" } else { "any sampled" })
             }
             Some(shares) if shares.of(failure) > 0.0 => {
-                format!("No {noun} here, but in {} of varied runs", share(shares.of(failure)))
+                format!("No {noun} here, but {} of the varied runs still have it", share(shares.of(failure)))
             }
             _ => format!("No {noun} in this run"),
         };
@@ -96,17 +118,7 @@ impl Fixes {
             // No run has shown the risk, for example because the other worker tries only once.
             (None, None) if fix.has_unchecked_store && error.is_empty() => return UNCHECKED.to_owned(),
             (None, None) if !fix.still_breaks.is_empty() => {
-                let shows_repeats = |other: &Fix| {
-                    !other.still_breaks.is_empty()
-                        && other.still_breaks.iter().all(|run| run.origin == Origin::RepeatedWrite)
-                        && !other.has_unchecked_store
-                        && self.new_failure(other).is_none()
-                };
-                let mut earlier = self.fixes.iter().take_while(|other| other.changes != fix.changes);
-                match earlier.position(shows_repeats) {
-                    Some(place) => format!("Same limit as {}", place + 1),
-                    None => "Still breaks if the holder repeats its own write".to_owned(),
-                }
+                "Still breaks if the holder repeats its own write".to_owned()
             }
             (None, None) if error.is_empty() => return self.without_breaks(fix),
             (None, None) => "It has an error".to_owned(),

@@ -139,6 +139,8 @@ pub fn fixes_json(fixes: &Fixes) -> Value {
             "as": by_format(&snippets, |snippet| &snippet.text),
             "places": by_format(&snippets, |snippet| snippet.place),
             "repairs": fixes.failures.get(fix.repairs).map(|run| run.failure.name()),
+            "purpose": fix.purpose(fixes).name(),
+            "precondition": fixes.lines_of(fix).precondition,
             "removes": fix.removes,
             "text": fixes.effect_of(fix),
             "still_breaks": fix.still_breaks.iter().map(failed_run).collect::<Vec<_>>(),

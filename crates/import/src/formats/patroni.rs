@@ -9,6 +9,10 @@ use crate::time::{MINUTE, Millis, SECOND, rounded};
 const DATABASE_STOPS: &str = "received fast shutdown request";
 const UPDATE_FAILS: &str = "failed to update leader lock";
 const KAZOO_FAILS: &str = "connection dropped: ";
+/// urllib3 writes this for any server, also for another member's REST API.
+const HTTP_RETRIES: &str = "after connection broken by";
+/// Paths of the APIs of etcd and Consul.
+const DCS_PATHS: &[&str] = &["/v2/", "/v3/", "/v1/kv/", "/v1/session/"];
 /// Result of a replica's cycle. That of a leader begins with its demotion.
 const CYCLE_FAILS: &str = "dcs is not accessible";
 
@@ -39,6 +43,7 @@ const PHRASES: &Phrases = &[
     ("request to server http", Some(Kind::RequestFailed)),
     ("failed to get list of machines from", Some(Kind::RequestFailed)),
     (KAZOO_FAILS, Some(Kind::RequestFailed)),
+    (HTTP_RETRIES, Some(Kind::RequestFailed)),
     (CYCLE_FAILS, Some(Kind::RequestFailed)),
 ];
 
@@ -46,6 +51,7 @@ const NUANCES: &Nuances = &[
     (CYCLE_FAILS, Nuance::EndsAttempt),
     (DATABASE_STOPS, Nuance::OfDatabase),
     (KAZOO_FAILS, Nuance::OfLibrary),
+    (HTTP_RETRIES, Nuance::OfLibrary),
     (UPDATE_FAILS, Nuance::OfHolder),
     ("demoted", Nuance::Late),
     // Patroni writes this line as the result of the cycle in which it has demoted itself.
@@ -54,13 +60,26 @@ const NUANCES: &Nuances = &[
 ];
 
 pub(super) fn message<'a>(line: &'a str, lower: &Lower) -> Option<Message<'a>> {
-    if !lower.has_any(&["lock", "leader", "self", "dcs", "request", "cluster", "machines", KAZOO_FAILS]) {
+    if !lower.has_any(&[
+        "lock",
+        "leader",
+        "self",
+        "dcs",
+        "request",
+        "cluster",
+        "machines",
+        KAZOO_FAILS,
+        HTTP_RETRIES,
+    ]) {
         return None;
     }
     let mut message = find(Family::Patroni, PHRASES, lower)?;
     let name_after = |phrase| name(&line[line.len() - after(lower, phrase)?.len()..]);
     message.name = name_after("i am (").or_else(|| name_after("; i am "));
     let text = &lower[message.start..];
+    if text.starts_with(HTTP_RETRIES) && !has_any(text, DCS_PATHS) {
+        return None;
+    }
     // A leader also demotes itself for reasons that have nothing to do with its lock.
     if has_any(
         text,

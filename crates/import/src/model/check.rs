@@ -197,6 +197,8 @@ impl Check<'_> {
                 let silence = event.entry.duration.filter(|_| history.family == Family::Zookeeper);
                 let was_answered =
                     silence.is_some_and(|silence| plan.begins > late - silence + timing.period);
+                // A line that states its wait says exactly when the fault must still have lasted.
+                let waited = silence.unwrap_or(waited);
                 !is_hit || was_answered || late < plan.begins || ends < early - waited
             }
             _ => false,

@@ -205,8 +205,11 @@ impl Settings {
         }
         for key in if has_key { keys(line, lower) } else { Vec::new() } {
             let (head, rest) = (&lower[..key.start], &lower[key.end..]);
-            if key.is_argument && rest.trim_matches([' ', '"', '\'', ',', '\\']).is_empty() {
-                self.block.open = Some(key);
+            let is_bare_flag = key.is_argument && rest.trim_matches([' ', '"', '\'', ',', '\\']).is_empty();
+            // OpenShift writes each flag as a list with its value.
+            let opens_list = rest == ":" && text.starts_with("leader-elect-");
+            if is_bare_flag || opens_list {
+                self.block.open = Some(Key { is_argument: true, ..key });
             } else {
                 self.add(key, head, rest, number);
             }

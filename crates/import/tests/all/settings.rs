@@ -221,3 +221,11 @@ fn a_part_of_patroni_yml_names_the_lock_service() {
         assert!(!is_assumed(&import, "lock.kind"));
     }
 }
+
+#[test]
+fn flags_can_be_lists_in_yaml() {
+    let import = crate::one(
+        "extendedArguments:\n  leader-elect-lease-duration:\n  - 50s\n  leader-elect-renew-deadline:\n  - \"35s\"\n",
+    );
+    assert_eq!(["lock.ttl", "lock.renew_deadline"].map(|key| crate::value(&import, key)), ["50s", "35s"]);
+}

@@ -156,3 +156,28 @@ fn requests_of_client_go_can_outlast_twice_their_timeout() {
     let import = timed(&[(0.0, acquired), (60.0, failed), (62.0, failed), (64.0, failed), (66.0, failed)]);
     assert_eq!((&*value(&import, "lock.renew_deadline"), import.reproduced), ("10s", Some(true)));
 }
+
+#[test]
+fn a_pause_does_not_explain_the_timeouts_after_it() {
+    let line = |at: &str, millis: u32| {
+        format!(
+            "2026-03-02 {at},000 WARN ClientCnxn - Client session timed out, have not heard from server in {millis}ms for session id 0x2b\n"
+        )
+    };
+    let first = line("10:00:00", 34_000);
+    assert_eq!(one(&first).reproduced, Some(true));
+    assert_eq!(one(&(first + &line("10:00:21", 20_000) + &line("10:00:42", 20_000))).reproduced, Some(false));
+}
+
+#[test]
+fn a_retry_of_a_request_to_etcd_shows_that_patroni_was_running() {
+    let failures = |path: &str| {
+        let import = one(&format!(
+            "2026-03-02 10:00:00,000 INFO: {LEADS}\n\
+             2026-03-02 10:00:13,400 WARNING: Retrying (Retry(total=0)) after connection broken by 'ReadTimeoutError(Read timed out.)': {path}\n\
+             2026-03-02 10:00:31,000 INFO: demoting self because I do not have the lock and I was a leader\n"
+        ));
+        import.observed.iter().filter(|line| line.kind == Kind::RequestFailed).count()
+    };
+    assert_eq!(["/v3/kv/range", "/patroni"].map(failures), [1, 0]);
+}

@@ -141,7 +141,7 @@ impl Client {
             return self.keep_delivery(msg, now); // The client does not wait for this answer.
         };
         let purpose = call.purpose;
-        (self.reconnect, self.refusals) = (None, 0);
+        (self.reconnect, self.refusals, self.unanswered_tries) = (None, 0, 0);
         let step = if matches!(msg, Msg::Reply { reply: Reply::NoLeader, .. }) {
             Step::Failed("no leader")
         } else {
@@ -312,7 +312,15 @@ impl Client {
             self.server = (self.server + 1) % servers;
         }
         let reconnect = if failure == Failure::Refused { self.next_reconnect(now) } else { None };
+        let is_unanswered_try =
+            matches!((call.purpose, failure), (Purpose::Try(_), Failure::Refused | Failure::Timeout));
+        self.unanswered_tries += usize::from(is_unanswered_try);
         match call.purpose {
+            Purpose::Try(_) if self.skips_after_failure && self.unanswered_tries >= servers => {
+                self.unanswered_tries = 0;
+                self.state = ClientState::BackingOff;
+                return self.events.push_back(ClientEvent::Taken);
+            }
             // Any server may have the claim, so each is asked once.
             Purpose::CleanUp if call.failures + 1 < servers => return self.clean_up_at_next(call, now, out),
             Purpose::CleanUp => {

@@ -84,6 +84,8 @@ impl ClientConfig {
             is_renewing: true,
             renewals_end_by: None,
             stays_with_silent_server: false,
+            skips_after_failure: false,
+            unanswered_tries: 0,
             held: None,
             held_since: Mono::default(),
             first_attempt: None,
@@ -163,6 +165,9 @@ pub struct Client {
     renewals_end_by: Option<ClockKind>,
     /// True if a renewal without an answer is repeated at the same server.
     stays_with_silent_server: bool,
+    skips_after_failure: bool,
+    /// Number of requests for the lock that have failed since the last answer.
+    unanswered_tries: usize,
     held: Option<Held>,
     /// Start of the last grant: when the client sent its claim, or else when it learned of the grant.
     held_since: Mono,
@@ -197,6 +202,10 @@ impl Client {
     /// Makes the client send its renewals to one server until that refuses them or answers with an error.
     pub fn stay_with_silent_server(&mut self) {
         self.stays_with_silent_server = true;
+    }
+    /// Makes the client report [`ClientEvent::Taken`] once each server has failed to answer its request for the lock.
+    pub fn skip_after_failure(&mut self) {
+        self.skips_after_failure = true;
     }
     /// Removes and returns the oldest event that the worker has not seen.
     pub fn next_event(&mut self) -> Option<ClientEvent> {
@@ -336,8 +345,13 @@ impl Client {
             out.note(Note::AcquireCanceled { lock: self.config.lock.clone() });
         }
         self.forget(out);
-        let Self { renewals_end_by, stays_with_silent_server, .. } = *self;
-        *self = Self { renewals_end_by, stays_with_silent_server, ..self.config.client(self.next_id) };
+        let Self { renewals_end_by, stays_with_silent_server, skips_after_failure, .. } = *self;
+        *self = Self {
+            renewals_end_by,
+            stays_with_silent_server,
+            skips_after_failure,
+            ..self.config.client(self.next_id)
+        };
     }
 
     fn drop_lock(&mut self, why: EndReason, out: &mut impl Outbox<ClientTypes>) {

@@ -5,6 +5,7 @@ mod connections;
 mod expiry;
 mod fixed;
 mod health_check;
+mod lease_rows;
 mod libraries;
 mod omissions;
 mod presets;

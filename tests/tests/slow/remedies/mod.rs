@@ -9,6 +9,7 @@ mod lint;
 mod new_systems;
 mod printed;
 mod products;
+mod purposes;
 
 use document::{Document, ValueChange};
 use explore::{Effort, Figure, FixSearch, Fixes, ToleranceSearch};

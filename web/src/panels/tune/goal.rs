@@ -25,6 +25,13 @@ fn faults() -> Vec<(String, String)> {
 pub(super) fn GoalForm(adviser: Adviser) -> impl IntoView {
     let tuner = Tuner::from_context();
     let typed = RwSignal::new(Goal::default());
+    let usual = Memo::new(move |_| tuner.usual_goal());
+    Effect::new(move || {
+        let usual = usual.get();
+        if tuner.goal.read_untracked().is_none() {
+            typed.set(usual);
+        }
+    });
     Effect::new(move || {
         if let Some(goal) = tuner.goal.get() {
             typed.set(goal);

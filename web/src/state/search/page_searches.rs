@@ -5,8 +5,10 @@ use document::text::count;
 use document::{Document, Problems};
 use explore::{
     AttackRows, AttemptOutcome, Bounds, CellSearch, CounterexampleSearch, Fix, FixSearch, Fixes, LockFault,
-    LockTable, PlaygroundGoal, RemedyLines, RepairSearch, SearchAnswer, StripSearch, UnneededCardSearch,
+    LockTable, PlaygroundGoal, Purpose, RemedyLines, RepairSearch, SearchAnswer, StripSearch,
+    UnneededCardSearch,
 };
+use scenario::code::code_of_remedies;
 use scenario::link::Link;
 use scenario::listing::{Assumption, assumptions, changed_lines};
 
@@ -198,13 +200,19 @@ fn assumption_row(Assumption { sentence, otherwise, changes, .. }: Assumption) -
 }
 
 fn fix_list(original: &Document, fixes: &Fixes) -> FixList {
-    let row = |fix: &Fix| {
+    let row = |(place, fix): (usize, &Fix)| {
         let mut document = original.clone();
         fix.apply(&mut document).ok()?;
-        let RemedyLines { heading, effect, price, limit, .. } = fixes.lines_of(fix);
+        let RemedyLines { heading, effect, price, limit, precondition, .. } = fixes.lines_of(fix);
         Some(FixRow {
             name: fix.name.clone(),
             heading,
+            purpose: if place == 0 { fix.purpose(fixes).heading().to_owned() } else { String::new() },
+            precondition,
+            samples: code_of_remedies(original, &fix.remedies)
+                .into_iter()
+                .map(|sample| (sample.file.to_owned(), sample.text))
+                .collect(),
             lines: [effect, price, limit],
             details: [fixes.effect_of(fix), fixes.breaks_of(fix)],
             snippets: fix
@@ -225,7 +233,11 @@ fn fix_list(original: &Document, fixes: &Fixes) -> FixList {
             .into_iter()
             .flatten()
             .collect(),
-        rows: fixes.fixes.iter().filter_map(row).collect(),
+        rows: Purpose::ALL
+            .iter()
+            .flat_map(|purpose| fixes.with_purpose(*purpose).enumerate())
+            .filter_map(row)
+            .collect(),
     }
 }
 

@@ -192,6 +192,11 @@ pub(crate) struct FixRow {
     pub(crate) name: String,
     /// Imperative.
     pub(crate) heading: String,
+    /// Heading of the remedy's purpose, if it is the best one for that purpose; otherwise empty.
+    pub(crate) purpose: String,
+    pub(crate) precondition: String,
+    /// Code that the change needs, each after the name of its file.
+    pub(crate) samples: Vec<(String, String)>,
     /// Effect, price, and the most important risk.
     pub(crate) lines: [String; 3],
     /// The effect and the risks with all details.

@@ -46,6 +46,20 @@ struct ShownRun {
 }
 
 impl Tuner {
+    /// Returns the goal with which the form begins. An outage does not affect a holder that never renews its lease.
+    pub(crate) fn usual_goal(self) -> Goal {
+        let scenario = &self.subject.get().scenario;
+        let holder = scenario.worker.iter().find(|worker| !worker.locks().is_empty());
+        match holder.map(|holder| document::model::Client::of(scenario, holder)) {
+            Some(client) if !client.renews => Goal {
+                fault: explore::Figure::Job.name().to_owned(),
+                survive: document::Dur(client.work_under_lock()).to_string(),
+                takeover: String::new(),
+            },
+            Some(_) | None => Goal::default(),
+        }
+    }
+
     pub(crate) fn new(session: Session, goal: RwSignal<Option<Goal>>, demonstrate: Demonstrate) -> Self {
         let shown: RwSignal<Option<ShownRun>> = RwSignal::new(None);
         let subject = Memo::new(move |_| {

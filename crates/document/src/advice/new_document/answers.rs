@@ -15,7 +15,12 @@ impl LockPart {
 }
 
 const fn store(name: &'static str, keys: &'static str) -> StorePart {
-    StorePart { name, keys, needs_token: false, needs_claim: true, needs_database: false }
+    StorePart { name, keys, needs_token: false, needs_claim: true, needs_database: false, has_retries: false }
+}
+
+/// A service whose SDK repeats a request that has timed out.
+const fn service(name: &'static str, keys: &'static str) -> StorePart {
+    StorePart { has_retries: true, ..store(name, keys) }
 }
 
 /// Answers to "Which lock?", from the files of the products.
@@ -31,13 +36,13 @@ pub const STORES: &[Answer<StorePart>] = answers! {
     "A table with a version column", "It rejects a write if the row has changed since the worker read it."
         => store("data", "kind = \"versioned-row\"");
     "An API without idempotency keys", "For example a payment provider. It executes every request."
-        => StorePart { needs_claim: false, ..store("api", "kind = \"external-api\"") };
+        => StorePart { needs_claim: false, ..service("api", "kind = \"external-api\"") };
     "An API with idempotency keys", "It answers a repeated request with the stored result."
-        => StorePart { needs_claim: false, ..store("api", "kind        = \"external-api\"\nidempotency = { retention = \"24h\" }") };
+        => StorePart { needs_claim: false, ..service("api", "kind        = \"external-api\"\nidempotency = { retention = \"24h\" }") };
     "S3 objects, written with If-Match", "S3 answers 412 if the object has changed."
-        => store("bucket", "kind = \"s3-manifest\"");
+        => service("bucket", "kind = \"s3-manifest\"");
     "A Kafka topic, written in transactions", "Kafka gives each new producer an epoch, and rejects producers with an older one."
-        => store("topic", "kind = \"kafka\"\nverify_transactions = true");
+        => service("topic", "kind = \"kafka\"\nverify_transactions = true");
     "A table with a unique key for each item", "It ignores an item that it already has, whoever sends it."
         => StorePart { needs_claim: false, ..store("table", "kind        = \"external-api\"\nidempotency = { retention = \"10000h\" }") };
     "A table in the lock's own PostgreSQL", "Each write checks the lease row in its transaction, or uses the advisory lock's connection."

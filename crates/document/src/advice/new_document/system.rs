@@ -9,7 +9,7 @@ use super::{Answer, Incident, LockChoice, STORES, StorePart, Workload};
 use super::{IncidentFault, PERIOD, begins, check_job, no_token};
 use crate::advice::remedies::{RemedyKind, has_no_token};
 use crate::check::problem::{Problem, Problems};
-use crate::limits::{HORIZON_MAX, REPEAT_MAX};
+use crate::limits::{DURATION_MAX, HORIZON_MAX, REPEAT_MAX};
 use crate::model::{Client, Library, Lock, Scenario, StoreKind, Timestamps, Wait};
 use crate::syntax::value::Value;
 use crate::{Document, Dur};
@@ -269,7 +269,13 @@ impl System {
         let stagger = if every.is_some() { STAGGER } else { STAGGER.min(job.scaled(1, 2)) };
         let second_start = if is_next_attempt { incident_start + takeover } else { stagger };
         let turns = if self.workload == Workload::ReadModifyWrite { self.workers.max(2) as u64 } else { 2 };
-        let outage = if has_fault { incident_start + incident_length.max(takeover) } else { takeover };
+        // A jump takes no time, however large it is.
+        let lasting = if self.incident == Incident::ClockJump {
+            usual_length.rounded_up_to(SLACK)
+        } else {
+            incident_length
+        };
+        let outage = if has_fault { incident_start + lasting.max(takeover) } else { takeover };
         let mut duration =
             (outage + job.times(turns) + SLACK.max(stagger.times(self.workers as u64))).rounded_up_to(SLACK);
         if is_leader {
@@ -300,6 +306,10 @@ impl System {
     /// Returns the first worker's schedule and program, and the other workers.
     fn workers(&self, settings: &Scenario, times: &Times) -> String {
         let mut out = String::new();
+        if !self.store.part.has_retries {
+            let hours = DURATION_MAX.div_floor(Span::from_secs(3_600));
+            let _ = writeln!(out, "store_timeout = \"{hours}h\" # The client never sends a write again.");
+        }
         if let Some(every) = times.every {
             let _ = writeln!(out, "every = \"{}\"", Dur(every));
             if settings.worker[0].wait != Some(Wait::Skip) {

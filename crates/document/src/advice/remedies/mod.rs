@@ -22,6 +22,7 @@ mod catalogue;
 mod durations;
 mod edits;
 mod operations;
+mod preconditions;
 mod product;
 mod programs;
 mod settings;

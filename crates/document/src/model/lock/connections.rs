@@ -45,7 +45,8 @@ pub struct PostgresAdvisory {
     #[serde(default)]
     pub round_robin: bool,
     /// PostgreSQL's idle_session_timeout, or MySQL's wait_timeout: time without a statement after which the server
-    /// closes a connection. Not behind a pooler in transaction mode. Default: no limit; MySQL's is "8h".
+    /// closes a connection. For a transaction's lock, it is idle_in_transaction_session_timeout.
+    /// Not behind a pooler in transaction mode. Default: no limit; MySQL's is "8h".
     #[serde(default)]
     pub idle_timeout: Option<Dur>,
     /// The setting tcp_keepalives_idle: idle time after which the server sends a TCP keepalive probe.

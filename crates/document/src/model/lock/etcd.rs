@@ -56,7 +56,7 @@ pub struct Etcd {
     /// Method by which the leader answers linearizable reads. Default: "read-index", as in etcd.
     #[serde(default)]
     pub reads: Reads,
-    /// Clock by which leases expire. Default: "monotonic", as in etcd since 3.0.
+    /// Clock by which leases expire. Default: "monotonic", as in etcd since 3.1.
     #[serde(default = "monotonic")]
     pub clock: ClockKind,
     /// Interval at which the leader looks for expired leases. "0s" revokes a lease at the instant

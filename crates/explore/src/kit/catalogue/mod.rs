@@ -29,6 +29,9 @@ pub(crate) const KINDS: [FaultKind; 6] = [
     FaultKind::ClockJump,
 ];
 
+/// Clocks at half and at twice their speed, and at a tenth and ten times.
+const DRIFTS_PPM: [i32; 4] = [-500_000, 1_000_000, -900_000, 9_000_000];
+
 /// Part that the target of a fault plays in the run without faults.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Role {
@@ -111,7 +114,13 @@ fn faults_of(calm: &Run, member: &Member, lengths: &Lengths) -> Vec<(NewFault, b
                 FaultKind::Crash => add(Form::Crash, length, is_long),
                 // A failover finds its own target, so only the first server stands for it.
                 FaultKind::Failover if servers.first().is_none_or(|first| **first != *member.name) => {}
-                FaultKind::Failover => add(Form::Failover, length, is_long),
+                FaultKind::Failover => {
+                    add(Form::Failover, length, is_long);
+                    add(Form::Failover, Some(RESTART), false);
+                }
+                FaultKind::ClockDrift => {
+                    DRIFTS_PPM.into_iter().for_each(|ppm| add(Form::Drift(ppm), Some(lengths.longest), true))
+                }
                 FaultKind::ClockJump if size < lengths.long => {}
                 FaultKind::ClockJump => {
                     add(Form::Jump(size.display_micros()), None, is_long);

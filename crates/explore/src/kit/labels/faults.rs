@@ -1,6 +1,7 @@
 //! The faults of the catalogue in words.
 
 use document::fault_text::FaultDetails;
+use document::limits::DURATION_MAX;
 use document::model::{Fault, FaultKind, Scenario};
 use document::product::Evidence;
 use document::text::{join_words, possessive, rounded_length};
@@ -53,8 +54,16 @@ pub(crate) fn limits(scenario: &Scenario, tried: &[FaultKind]) -> Option<String>
     (!sentences.is_empty()).then(|| sentences.join(" "))
 }
 
-/// Returns a sentence about the durations of a scenario that no fault outlasts.
+/// Returns sentences about the damage that no fault of a search can show in this scenario.
 pub(crate) fn not_tried(scenario: &Scenario) -> Option<String> {
+    let never_retries = scenario.worker.iter().any(|worker| worker.store_timeout() >= DURATION_MAX);
+    let retries = never_retries
+        .then(|| "This assumes that no client sends a write again (`store_timeout`).".to_owned());
+    not_outlasted(scenario).into_iter().chain(retries).reduce(|one, other| format!("{one} {other}"))
+}
+
+/// Returns a sentence about the durations of a scenario that no fault outlasts.
+fn not_outlasted(scenario: &Scenario) -> Option<String> {
     let text = |Stated { of, length }: Stated<'_>| {
         let what = match of {
             Lifetime::Fence(store) => format!("the fence of {store}"),

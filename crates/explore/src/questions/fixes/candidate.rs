@@ -2,7 +2,7 @@
 
 use document::lint::{Level, Rule, requires_tokens};
 use document::model::{Fault, Items, Repeat, Scenario, Step as ProgramStep, Store, Worker};
-use document::remedies::{Remedy, RemedyKind, Role, has_no_token};
+use document::remedies::{Aim, Remedy, RemedyKind, Role, has_no_token};
 use document::{Document, ValueChange, limits};
 use kernel::Span;
 use scenario::{Judged, Run, Trial};
@@ -11,8 +11,10 @@ use super::breaks::much_longer;
 use super::cost::{cost, measure, without_faults};
 use super::goal::{Goal, Subject, calm_run, damage, is_no_worse, is_shorter, reduces, works_as_before};
 use super::labels::{name, phrase};
+use super::purpose::removes_cause;
 use super::variations::{harm, with_length};
 use super::{Failure, Fix, tuned};
+use crate::kit::protection::KEY_RETENTION;
 use crate::kit::runner::{Runner, Step, Work};
 use crate::kit::trial::{changed, scenario_with};
 
@@ -30,7 +32,7 @@ pub(super) struct Candidate {
 #[derive(Clone, Debug)]
 pub(super) struct Tried {
     pub(super) candidate: Candidate,
-    /// Phrase of the edit, or of the last one that was simulated.
+    /// Phrase of the edit, or of the last one that was simulated. `None` if the runs do not show whether it helps.
     pub(super) phrase: Option<String>,
     /// True if the run differs, so that a further remedy may complete this one.
     pub(super) has_effect: bool,
@@ -108,6 +110,9 @@ impl Candidate {
         let mut remedies = self.remedies(&goal.document, None).into_iter().flatten();
         let searched = remedies.find(|remedy| remedy.kind.role() == Role::Duration);
         let Some(Remedy { kind, durations, .. }) = searched else { return Vec::new() };
+        if kind == RemedyKind::LongerRetention && goal.is_open_ended {
+            return vec![Some(KEY_RETENTION)];
+        }
         let mut skipped = 0;
         if kind == RemedyKind::ShorterLease && goal.run.failure == Failure::Stuck {
             // Leases far above the goal would take the longest runs, and leave the lock stuck.
@@ -175,19 +180,22 @@ impl Attempt<'_> {
             if index >= end {
                 break;
             }
-            let runs = runner.spent.runs;
             let after = runner.settled(&|| self.fixed(&goal.document, duration)?.scenario().ok())?;
-            last = if runner.spent.runs > runs { Some(duration) } else { last };
             let Some(after) = after else { continue };
+            last = Some(duration);
             has_effect |= (after.assessment, damage(&after), after.losses)
                 != (before.assessment, damage(before), before.losses);
             let Some(new) = self.helpful(runner, duration, after, best)? else { continue };
-            let badness = |one: Helpful| (one.is_luck, one.fails.at_other_starts);
+            let should_keep_lock = candidate.kinds[0].aim() == Aim::Keep;
+            let misses_aim =
+                |one: Helpful| should_keep_lock && removes_cause(&goal.run, &one.after) == Some(false);
+            let badness = |one: Helpful| (one.is_luck, misses_aim(one), one.fails.at_other_starts);
             if best.is_none_or(|best| !best.removes || badness(new) < badness(best)) {
                 best = Some(new);
             }
             if new.removes && !new.is_luck {
-                end = end.min(index + 1 + if new.fails.at_other_starts == 0 { 0 } else { FURTHER });
+                let suffices = new.fails.at_other_starts == 0 && !misses_aim(new);
+                end = end.min(index + 1 + if suffices { 0 } else { FURTHER });
             }
         }
         let duration = best.map(|best| best.duration).or(last);

@@ -21,12 +21,19 @@ const DURATION_PAIRS: [[Kind; 2]; 4] = [
 fn can_repair(kind: Kind, goal: &Goal) -> bool {
     let failure = goal.run.failure;
     let keeps = failure != Failure::Stuck || goal.run.judged.losses > 0;
-    if goal.needs_protection && kind.role() != Role::Protection && kind != Kind::ClaimAtStart {
+    let is_of_store =
+        kind.role() == Role::Protection || ["check", "keys", "progress"].contains(&kind.topic());
+    if goal.needs_protection && !is_of_store {
         return false;
     }
+    let fits_fault = match kind {
+        Kind::LongerRetention => false,
+        Kind::LongerLease => !goal.outlasts_lease,
+        _ => kind.role() == Role::Duration,
+    };
     match kind.aim() {
         // These would help only because the assumed fault ends when it does.
-        _ if goal.is_open_ended && (kind.role() == Role::Duration || failure != Failure::Damage) => false,
+        _ if goal.is_open_ended && (fits_fault || failure != Failure::Damage) => false,
         Aim::Keep => keeps,
         Aim::KeepOnly => keeps && failure != Failure::Damage,
         Aim::Takeover => matches!(failure, Failure::Stuck | Failure::NoProgress),

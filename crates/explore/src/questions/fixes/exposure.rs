@@ -12,13 +12,13 @@ use crate::questions::counterexample::{Bounds, CounterexampleSearch, SingleFault
 
 /// Number of runs for a scenario without any failure.
 const RUNS: u64 = 2_000;
-/// Number of runs for one with a lost lock. They suffice for the probes with a pause.
+/// Number of runs for one with a failure. They suffice for the probes with a pause.
 const PAUSE_RUNS: u64 = 200;
 
-/// Starts the search. After a lost lock, it tries only pauses. Returns `None` if the document allows no fault.
+/// Starts the search. Beside a failure, it tries only pauses. Returns `None` if the document allows no fault.
 pub(super) fn search(subject: &Subject, sought: Sought, steps: u64) -> Option<CounterexampleSearch> {
-    let has_lost_lock = !failures(subject, &subject.written?).is_empty();
-    let bounds = if has_lost_lock {
+    let has_failure = !failures(subject, &subject.written?).is_empty();
+    let bounds = if has_failure {
         Bounds { faults: 1, kinds: vec![FaultKind::Pause], budget: PAUSE_RUNS }
     } else {
         Bounds { faults: 1, budget: RUNS, ..Bounds::default() }

@@ -1,6 +1,7 @@
 //! Chooses the runs to repair, and compares them with and without a remedy.
 
-use document::model::{Fault, Scenario, Step as ProgramStep, visit};
+use document::model::{Client, Fault, Scenario, Step as ProgramStep, visit};
+use document::remedies::RemedyKind;
 use document::{Document, ValueChange};
 use kernel::Span;
 use scenario::{Assessment, Data, Judged, Trial};
@@ -10,6 +11,7 @@ use super::exposure::Exposure;
 use super::variations::{Range, shares, with_length};
 use super::{Cost, FailedRun, Failure, Origin, Shares};
 use crate::kit::bisect::bisect;
+use crate::kit::catalogue::Lengths;
 use crate::kit::labels::faults::noun;
 use crate::kit::outcome::stores_with_work;
 use crate::kit::runner::{Runner, Step, Work};
@@ -27,8 +29,10 @@ pub(super) struct Subject {
     pub(super) has_added_fault: bool,
     /// A run with damage that the ranges do not have.
     pub(super) exposure: Option<Exposure>,
-    /// True if a holder loses its lock as written, and another worker gets it.
-    pub(super) is_taken_over: bool,
+    /// True if the scenario's own faults only cause a takeover that works, and another fault does damage.
+    pub(super) is_by_design: bool,
+    /// The check that the stores should get first.
+    pub(super) protection: Option<RemedyKind>,
     pub(super) at_duration: Option<Assessment>,
     pub(super) written: Option<Judged>,
     pub(super) without_faults: Option<Judged>,
@@ -47,6 +51,28 @@ impl Subject {
             visit(steps, &mut |step| releases |= matches!(step, ProgramStep::Release(_)));
         }
         releases
+    }
+
+    /// Returns true if another worker takes over from a crashed holder as written, and no other start of the crash costs more
+    /// than the lease. A stated `takeover_goal` says that this is too much.
+    pub(super) fn has_only_takeovers(&self) -> bool {
+        let Some(written) = &self.written else { return false };
+        let has_crash = self
+            .scenario
+            .fault
+            .iter()
+            .any(|fault| fault.enabled() && matches!(fault, Fault::Crash(_) | Fault::PowerOff(_)));
+        let is_taken_over = has_crash && written.longest_idle > Span::ZERO && !written.ends_idle;
+        let strips = self.ranges.iter().filter_map(|range| range.before.as_ref());
+        let slowest = strips.flat_map(|strip| strip.intervals()).map(|runs| runs.most.longest_takeover).max();
+        let is_within_lease =
+            slowest <= Some(Lengths::outlasting(Lengths::of(&self.scenario).takeover, Span::ZERO));
+        is_taken_over
+            && is_within_lease
+            && Failure::of(written.assessment).is_none()
+            && matches!(failures(self, written)[..], [] | [Failure::Stuck])
+            && self.scenario.takeover_goal.is_none()
+            && !self.is_chosen
     }
 
     /// Returns the outcomes of the varied values without a fix.
@@ -86,6 +112,8 @@ pub(super) struct Goal {
     pub(super) other_starts: Vec<Vec<ValueChange>>,
     /// True if the real fault can have been any longer.
     pub(super) is_open_ended: bool,
+    /// True if a job takes longer than a lease that nobody renews. The job then decides how long the lease must be.
+    pub(super) outlasts_lease: bool,
     /// True if only a check at the store is wanted, beside the remedies for the user's own run.
     pub(super) needs_protection: bool,
 }
@@ -144,6 +172,7 @@ pub(super) fn exposed(runner: &mut Runner, subject: &Subject, exposure: &Exposur
         fault: None,
         other_starts: Vec::new(),
         is_open_ended: has_fault,
+        outlasts_lease: outlasts_lease(&subject.scenario),
         needs_protection: has_fault,
     }))
 }
@@ -181,7 +210,20 @@ fn goal_of(
     let starts =
         |range: &Range| range.failing(failure, 5).into_iter().map(|step| range.changes(step)).collect();
     let other_starts = subject.ranges.iter().find(is_alike).map_or_else(Vec::new, starts);
-    Ok(Some(Goal { run, document, fault: decisive, other_starts, is_open_ended, needs_protection: false }))
+    Ok(Some(Goal {
+        run,
+        document,
+        fault: decisive,
+        other_starts,
+        is_open_ended,
+        outlasts_lease: outlasts_lease(&scenario),
+        needs_protection: false,
+    }))
+}
+
+fn outlasts_lease(scenario: &Scenario) -> bool {
+    let mut clients = scenario.worker.iter().map(|worker| Client::of(scenario, worker));
+    clients.any(|client| !client.renews && client.work_under_lock() > client.ttl)
 }
 
 /// Returns the settled run of a scenario without its faults, and the number of stores that get work in it.

@@ -6,6 +6,7 @@ use document::text::{capitalised, length, rounded_length};
 use kernel::Span;
 use scenario::Judged;
 
+use super::goal::Subject;
 use crate::kit::catalogue::Role;
 use crate::kit::claim::{AddedFault, Basis, Claim, Varied};
 use crate::kit::labels::faults::{self, IDEMPOTENT, noun};
@@ -68,13 +69,16 @@ pub(crate) fn example(Hit { fault, role, .. }: &Hit) -> String {
 
 /// Says what a scenario without a failure does not show. `search` has looked for another fault, and `lost_grant` is one
 /// that violates safety without damage.
-pub(crate) fn left_out(
-    scenario: &Scenario,
+pub(super) fn left_out(
+    subject: &Subject,
     run: &Judged,
     search: &SingleFault,
     lost_grant: Option<&NewFault>,
 ) -> Option<String> {
-    let mut out = Vec::new();
+    let (scenario, mut out) = (&subject.scenario, Vec::new());
+    if subject.is_by_design {
+        out.push("After the scenario's own crash, the takeover works as designed.".to_owned());
+    }
     if search.flaw.is_none() {
         if let Some(fault) = lost_grant {
             let (clause, size) = (faults::clause(fault, Role::Other), faults::size(fault));

@@ -4,16 +4,17 @@
 //! [`CounterexampleSearch`](crate::CounterexampleSearch) for one fault that does damage. It simulates the
 //! entries of the [catalogue](document::remedies) on the runs that went wrong, alone and combined.
 //! Those that help are examined with other starts, with longer faults and with other faults, and the results decide
-//! their order.
+//! their [`Purpose`] and their order.
 //!
 //! ```
 //! use document::Document;
-//! use explore::FixSearch;
+//! use explore::{FixSearch, Purpose};
 //!
 //! let mut document = Document::parse(scenario::story("kleppmann-gc-pause").ok_or("no such story")?.text)?;
 //! let mut search = FixSearch::of(&document)?;
 //! while !search.advance(100) {}
-//! let fix = &search.result().fixes[0];
+//! let fixes = search.result();
+//! let fix = fixes.with_purpose(Purpose::Protect).next().ok_or("no protection")?;
 //! assert_eq!(fix.name, "A fence at storage");
 //! fix.apply(&mut document)?;
 //! # Ok::<(), Box<dyn std::error::Error>>(())
@@ -30,6 +31,7 @@ pub(crate) mod order;
 mod other_faults;
 mod outage;
 mod price;
+mod purpose;
 mod search;
 mod tuned;
 mod variations;
@@ -41,6 +43,7 @@ use document::{Document, Problem, ValueChange};
 use kernel::Span;
 use scenario::Judged;
 
+pub use self::purpose::Purpose;
 pub use self::search::FixSearch;
 use crate::kit::claim::{Basis, Claim, Scope, Statement, Varied};
 use crate::kit::outcome::Failure;
@@ -54,7 +57,7 @@ pub struct Fixes {
     pub before: f64,
     /// Cost without a fix.
     pub cost: Cost,
-    /// The best first: by the results of their runs, and then by the size of the change.
+    /// The purposes take turns. Each has its best fix first: by the results of the runs, and then by the size of the change.
     pub fixes: Vec<Fix>,
     /// Number of simulations.
     pub runs: u64,
@@ -70,7 +73,7 @@ pub struct Fixes {
     pub shares: Option<Shares>,
     /// Indices of the failures that no remedy removes.
     pub unrepaired: Vec<usize>,
-    /// Single remedies that were simulated and did not help.
+    /// Single remedies that were simulated to the end and did not help.
     pub tried: Vec<String>,
     /// False while the search runs.
     pub is_over: bool,

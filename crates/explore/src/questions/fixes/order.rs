@@ -1,25 +1,25 @@
-//! Puts the fixes in order, and selects those to offer. The rule knows the results of the runs and the size of a change,
-//! but no particular remedy.
+//! Puts the fixes in order, and selects those to offer. Each purpose has its own order, by the results of the runs and the
+//! size of a change.
 
 use std::sync::Arc;
 
 use document::Document;
-use document::remedies::{RemedyKind, Sort};
+use document::remedies::{RemedyKind, Role, Sort};
 
 use super::candidate::Tried;
 use super::goal::{Goal, Subject};
-use super::{Failure, Fix, Origin, Shares};
+use super::{Failure, Fix, Origin, Purpose, Shares};
 use crate::kit::trial::scenario_with;
 
 /// Number of fixes that a reader looks at.
 pub(crate) const FIRST: usize = 3;
-/// Number of fixes for the first failure. Each further failure gets its best one.
-const FIXES_MAX: usize = 6;
+/// Numbers of fixes for the first failure, by their purpose. Each further failure gets its best one of each purpose.
+const PREVENTIONS_MAX: usize = 4;
+const PROTECTIONS_MAX: usize = 3;
 
 /// The sort key. Its fields count in this order, and the least key is the best fix.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 struct Rank {
-    repairs_no_damage: bool,
     /// Index of the repaired run. The scenario as written comes first.
     run: usize,
     is_no_cure: bool,
@@ -28,6 +28,7 @@ struct Rank {
     remainder: Remainder,
     adds_risk: bool,
     defeat: Defeat,
+    lacks_usual_protection: bool,
     sort: Sort,
     /// The run without faults keeps some failure, such as a lost lock.
     fails_without_faults: bool,
@@ -67,9 +68,20 @@ pub(super) struct Order<'a> {
 }
 
 impl Order<'_> {
-    /// Sorts indices of candidates. Before the limits are known, the other results decide.
+    /// Sorts indices of candidates. The purposes take turns. Before the limits are known, the other results decide.
     pub(super) fn sort(&self, indices: &mut Vec<usize>) {
         kernel::order::by_key(indices, |index| self.rank(&self.tried[*index]));
+        let ranked = indices.clone();
+        let purpose = |index: &usize| self.tried[*index].fix.as_ref().map(|fix| self.purpose(fix));
+        kernel::order::by_key(indices, |index| {
+            let better = ranked.iter().take_while(|other| *other != index);
+            let place = better.filter(|other| purpose(other) == purpose(index)).count();
+            (place, purpose(index) != Some(Purpose::Prevent))
+        });
+    }
+
+    fn purpose(&self, fix: &Fix) -> Purpose {
+        fix.purpose_in(&self.goals[fix.repairs].run)
     }
 
     /// Returns the indices of the candidates to offer, the best first.
@@ -89,20 +101,26 @@ impl Order<'_> {
         let fix = one.fix.as_ref()?;
         let goal = &self.goals[fix.repairs];
         let run = &goal.run;
-        let needs_no_fault = self.subject.without_faults.is_some_and(|calm| run.failure.occurs_in(&calm));
+        let purpose = self.purpose(fix);
+        // A duration helps only against faults up to some size, also if that size is no length, as for a clock's jump.
+        let needs_fault = self.subject.without_faults.is_some_and(|calm| !run.failure.occurs_in(&calm));
+        let outlasts_fault = (purpose, run.failure) == (Purpose::Prevent, Failure::Damage)
+            && needs_fault
+            && one.candidate.kinds[0].role() == Role::Duration;
+        let has_usual_protection =
+            self.subject.protection.is_some_and(|kind| one.candidate.kinds.contains(&kind));
         let creates_failure = fix.still_breaks.iter().any(|run| run.origin == Origin::New)
             || fix.new_failure(&run.judged, self.shares).is_some();
         let remainder = remainder(one, fix, goal);
         Some(Rank {
-            repairs_no_damage: run.failure != Failure::Damage,
             run: fix.repairs,
             is_no_cure: remainder >= Remainder::InRun,
             is_of_lint: one.candidate.of_lint.is_some(),
             remainder,
             // An operator can take a slow holder for a dead one.
             adds_risk: creates_failure || fix.lint_error.is_some() || fix.needs_operator(),
-            // A mistake that needs no fault comes before any protection against faults.
-            defeat: if needs_no_fault { Defeat::None } else { defeat(one, fix) },
+            defeat: if outlasts_fault { Defeat::ByLongerFault } else { defeat(one, fix, purpose) },
+            lacks_usual_protection: purpose == Purpose::Protect && !has_usual_protection,
             sort: fix.sort(),
             fails_without_faults: one.fails.without_faults,
             parts: one.candidate.kinds.len(),
@@ -117,17 +135,26 @@ impl Order<'_> {
         let better = || {
             chosen.iter().filter_map(|index| Some((&self.tried[*index], self.tried[*index].fix.as_ref()?)))
         };
+        let purpose = self.purpose(fix);
+        if self.subject.is_by_design && purpose == Purpose::Prevent {
+            return false;
+        }
         if one.candidate.of_lint.is_some() {
             let is_included =
                 better().any(|(_, other)| other.removes && includes(&self.goals[0].document, other, fix));
             return fix.removes && !is_included;
         }
-        let for_same_run = better().filter(|(_, other)| other.repairs == fix.repairs).count();
-        let has_room = for_same_run < if fix.repairs == 0 { FIXES_MAX } else { 1 };
+        let for_same_run = better()
+            .filter(|(_, other)| other.repairs == fix.repairs && self.purpose(other) == purpose)
+            .count();
+        let most = if purpose == Purpose::Prevent { PREVENTIONS_MAX } else { PROTECTIONS_MAX };
+        let has_room = for_same_run < if fix.repairs == 0 { most } else { 1 };
         let is_variation =
             better().any(|(other, its)| one.is_variation_of(other) || its.changes == fix.changes);
         // Several changes are too much to ask for if they only reduce the failure.
-        let is_too_much = !fix.removes && one.candidate.kinds.len() > 1 && for_same_run > 0;
+        let is_too_much = !fix.removes
+            && one.candidate.kinds.len() > 1
+            && better().any(|(_, other)| other.repairs == fix.repairs);
         has_room && !is_variation && !is_too_much
     }
 }
@@ -148,9 +175,12 @@ fn remainder(one: &Tried, fix: &Fix, goal: &Goal) -> Remainder {
     }
 }
 
-fn defeat(one: &Tried, fix: &Fix) -> Defeat {
+fn defeat(one: &Tried, fix: &Fix, purpose: Purpose) -> Defeat {
     if one.fails.with_longer_fault {
         Defeat::ByLongerFault
+    } else if purpose == Purpose::Prevent {
+        // Other faults are a matter for the protection.
+        Defeat::None
     } else if fix.has_unchecked_store {
         Defeat::UncheckedStore
     } else if fix.is_defeated() || fix.other_faults == 0 {

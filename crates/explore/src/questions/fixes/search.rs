@@ -5,12 +5,11 @@ use std::sync::Arc;
 
 use document::product::Evidence;
 use document::{Document, Problems};
-use scenario::facts::Belief;
-use scenario::{Assessment, Judged, Run, Simulation, simulate, why};
+use scenario::{Assessment, Judged, Simulation, simulate, why};
 
 use super::breaks::Fixed;
 use super::candidate::{Attempt, Candidate, Tried};
-use super::cost::{cost, measure};
+use super::cost::cost;
 use super::exposure::{self, Exposure};
 use super::goal::{Goal, Subject, calm_run, endless_wait, exposed, failures, goal};
 use super::labels::left_out;
@@ -22,6 +21,7 @@ use super::{Cost, Failure, Fix, Fixes, choice};
 use crate::kit::catalogue::KINDS;
 use crate::kit::labels::assumed;
 use crate::kit::new_fault::NewFault;
+use crate::kit::protection::protection;
 use crate::kit::runner::{OVERHEAD, Runner, Step, Task, Work};
 use crate::kit::search::Search;
 use crate::kit::strip::Strip;
@@ -98,7 +98,6 @@ enum Output {
 struct Written {
     at_duration: Option<Assessment>,
     settled: Option<Judged>,
-    is_taken_over: bool,
     /// The run without faults, and the number of stores that get work in it.
     calm: Option<(Judged, usize)>,
     cost: Option<Cost>,
@@ -133,6 +132,7 @@ impl FixSearch {
         let scenario = document.scenario()?;
         let ranges = vary
             .map_or_else(|| Range::of_faults(&scenario), |vary| Range::of_choice(document, &scenario, vary));
+        let protection = protection(document).map(|remedy| remedy.kind);
         let (document, is_chosen) = (document.clone(), vary.is_some());
         let (at_duration, written, without_faults, cost) = Default::default();
         let subject = Arc::new(Subject {
@@ -142,7 +142,8 @@ impl FixSearch {
             is_chosen,
             has_added_fault: false,
             exposure: None,
-            is_taken_over: false,
+            is_by_design: false,
+            protection,
             at_duration,
             written,
             without_faults,
@@ -292,8 +293,7 @@ impl FixSearch {
             self.found.is_cut_short |= runner.is_cut_short && matches!(self.round, Round::Remedies(_));
             match output {
                 Some(Output::Written(written)) => {
-                    let Written { at_duration, settled, is_taken_over, calm, cost, flaw } = *written;
-                    subject.is_taken_over = is_taken_over;
+                    let Written { at_duration, settled, calm, cost, flaw } = *written;
                     (subject.at_duration, subject.written, self.found.flaw) = (at_duration, settled, flaw);
                     subject.without_faults = calm.map(|(run, _)| run);
                     subject.served = calm.map_or(0, |(_, served)| served);
@@ -301,7 +301,12 @@ impl FixSearch {
                 }
                 Some(Output::Strip(index, strip)) => subject.ranges[index].before = strip,
                 Some(Output::Goal(goal)) => self.goals.extend(goal),
-                Some(Output::Tried(tried)) => self.tried.push(*tried),
+                Some(Output::Tried(mut tried)) => {
+                    if runner.is_cut_short {
+                        tried.phrase = None;
+                    }
+                    self.tried.push(*tried);
+                }
                 Some(Output::Varied(index, fix)) => {
                     let is_worse = fix.shares.zip(subject.shares()).is_some_and(|(after, before)| {
                         after.is_worse_than(&before, self.goals[fix.repairs].run.failure)
@@ -328,12 +333,14 @@ impl FixSearch {
         }
         let subject = Arc::make_mut(&mut self.subject);
         subject.exposure = Exposure::of(subject, &found);
-        if subject.written.is_some_and(|run| !failures(subject, &run).is_empty()) {
+        let has_harmful_fault = subject.exposure.as_ref().is_some_and(|exposure| exposure.range.is_some());
+        subject.is_by_design =
+            has_harmful_fault && !subject.scenario.store.is_empty() && subject.has_only_takeovers();
+        if !subject.is_by_design && subject.written.is_some_and(|run| !failures(subject, &run).is_empty()) {
             return;
         }
-        self.found.flaw = subject
-            .written
-            .and_then(|run| left_out(&subject.scenario, &run, &found, self.lost_grant.as_ref()));
+        self.found.flaw =
+            subject.written.and_then(|run| left_out(subject, &run, &found, self.lost_grant.as_ref()));
         self.found.is_cut_short |= found.is_cut_short;
         if let Some(range) = subject.exposure.as_ref().and_then(|exposure| exposure.range.clone()) {
             (subject.ranges, subject.has_added_fault, subject.exposure) = (vec![range], true, None);
@@ -397,14 +404,12 @@ impl FixSearch {
             let scenario = || Some(subject.scenario.clone());
             let at_duration = runner.judge(&scenario)?.map(|run| run.assessment);
             let (settled, calm) = (runner.settle(&scenario)?, calm_run(runner, &scenario)?);
-            let is_taken_over = settled.is_some_and(|run| Failure::of(run.assessment) == Some(Failure::Lost))
-                && measure(runner, &scenario, changes_of_holder)?.is_some_and(|[changes, _]| changes > 0);
             let flaw = runner.ask(&|| {
                 let run = at_duration.filter(|own| own.is_unsafe).map(|_| simulate(&subject.scenario))?;
                 Some((why::flaw(&run)?, Work::of_run(run.inputs_taken)))
             })?;
             let cost = cost(runner, &scenario)?;
-            Ok(Output::Written(Box::new(Written { at_duration, settled, is_taken_over, calm, cost, flaw })))
+            Ok(Output::Written(Box::new(Written { at_duration, settled, calm, cost, flaw })))
         };
         self.add(u64::MAX, Arc::new(part));
         Round::Written
@@ -440,8 +445,7 @@ impl FixSearch {
         round
     }
 
-    /// Starts the search for a fault that does damage if all runs so far have settled, with no worse failure than a lock that
-    /// another worker takes over.
+    /// Starts the search for a fault that does damage if all runs so far have settled without damage.
     fn look_for_exposure(&mut self) -> Round {
         let subject = &self.subject;
         let Some(written) = subject.written.filter(|run| run.assessment.unsettled.is_none()) else {
@@ -450,13 +454,12 @@ impl FixSearch {
         let is_wanted = match failures(subject, &written)[..] {
             // The scenario can stand for a worse incident.
             [] => !subject.is_open_ended() && subject.scenario.warning_of_import().is_none(),
-            [Failure::Lost] => {
-                (subject.is_taken_over || written.losses == 0) && !subject.scenario.store.is_empty()
-            }
-            _ => false,
+            ref own => !own.contains(&Failure::Damage) && !subject.scenario.store.is_empty(),
         };
         if is_wanted {
-            self.exposure = exposure::search(subject, Sought::AnyViolation, self.left(50));
+            // The scenario's own failure needs most of the budget.
+            let percent = if Failure::of(written.assessment).is_some() { 25 } else { 50 };
+            self.exposure = exposure::search(subject, Sought::AnyViolation, self.left(percent));
         }
         Round::Exposure
     }
@@ -597,16 +600,4 @@ impl FixSearch {
         }
         Round::Limits
     }
-}
-
-/// Returns the number of times that a lock passes to another worker.
-fn changes_of_holder(run: &Run) -> [u64; 2] {
-    let holds = &run.facts.beliefs;
-    let passes_on = |(nth, hold): &(usize, &Belief)| {
-        holds[nth + 1..]
-            .iter()
-            .find(|next| next.lock == hold.lock)
-            .is_some_and(|next| next.worker != hold.worker)
-    };
-    [holds.iter().enumerate().filter(passes_on).count() as u64, 0]
 }

@@ -8,7 +8,7 @@ use document::{Document, ValueChange};
 use kernel::Span;
 
 use super::goal::Subject;
-use super::{Failure, Fix, Shares};
+use super::{FailedRun, Failure, Fix, Origin, Shares};
 use crate::kit::catalogue::Role;
 use crate::kit::claim::{Basis, Claim, Extent, Scope, Statement, Varied};
 use crate::kit::labels::faults;
@@ -18,8 +18,9 @@ use crate::kit::outcome::violates_safety;
 use crate::kit::runner::{Runner, Step, Work};
 use crate::kit::strip::{Interval, Strip, StripSearch};
 use crate::kit::timed_fault::{TimedFault, span, steps};
-use crate::kit::trial::{change, changed};
+use crate::kit::trial::{change, changed, scenario_with};
 use crate::kit::vary::Vary;
+use crate::kit::violation::{Sought, Violation};
 
 /// Number of faults whose starts vary if the user has chosen none.
 const FAULTS_MAX: usize = 4;
@@ -51,15 +52,16 @@ pub(super) fn with_length(fault: &Fault, length: Span) -> ValueChange {
     change(&format!("fault.{}.for", fault.id()), length)
 }
 
+/// Returns the path of a fault's start, or of its delay after the event that it waits for.
 fn start_of(fault: &Fault) -> String {
-    format!("fault.{}.at", fault.id())
+    let key = if matches!(fault.at(), At::After(_)) { "at.plus" } else { "at" };
+    format!("fault.{}.{key}", fault.id())
 }
 
 impl Range {
     /// Returns all starts of the first faults.
     pub(super) fn of_faults(scenario: &Scenario) -> Vec<Self> {
-        let faults =
-            scenario.fault.iter().filter(|fault| fault.enabled() && matches!(fault.at(), At::Instant(_)));
+        let faults = scenario.fault.iter().filter(|fault| fault.enabled());
         let range = |fault: &Fault| {
             let vary = Vary { path: start_of(fault), from: Span::ZERO, to: scenario.duration.0 };
             Self { vary, fault: Some(fault.clone()), length: None, before: None, added: None }
@@ -143,13 +145,13 @@ impl Range {
             // The holder can be another worker at this start, so the clause has the target's name.
             return format!("{} at {value}{}", faults::clause(fault, Role::Other), faults::size(fault));
         }
-        match (&self.fault, self.length) {
-            (Some(fault), Some(span)) => {
-                format!("{} starts at {value} and lasts {}", noun(fault), length(span))
-            }
-            (Some(fault), None) => format!("{} starts at {value}", noun(fault)),
-            (None, _) => format!("{} is {value}", self.vary.path),
-        }
+        let Some(fault) = &self.fault else { return format!("{} is {value}", self.vary.path) };
+        let start = match fault.at() {
+            At::Instant(_) => format!("at {value}"),
+            At::After(event) => format!("{value} after {}", event.after),
+        };
+        let lasting = self.length.map(|span| format!(" and lasts {}", length(span))).unwrap_or_default();
+        format!("{} starts {start}{lasting}", noun(fault))
     }
 
     /// Returns the value with which workers wait longest for a takeover.
@@ -234,5 +236,43 @@ pub(super) fn varied(runner: &mut Runner, subject: &Subject, failure: Failure, f
     let examined = subject.ranges.iter().zip(&strips).filter(|_| shares.is_free_of(failure));
     let claims = examined.filter_map(|(range, strip)| Some(range.claim(strip.as_ref()?, failure))).collect();
     let harm = if shares.harm > 0.0 { shares.harm } else { fix.harm };
-    Ok(Fix { shares: Some(shares), proven: shares.proven, harm, claims, ..fix.clone() })
+    let mut fix = Fix { shares: Some(shares), proven: shares.proven, harm, claims, ..fix.clone() };
+    if fix.removes && failure == Failure::Damage {
+        let limit = harmful_start(runner, subject, &fix, &strips)?;
+        fix.still_breaks.extend(limit);
+    }
+    Ok(fix)
+}
+
+/// Returns a varied run that still does damage with a fix, other than by a holder's repeated write.
+fn harmful_start(
+    runner: &mut Runner,
+    subject: &Subject,
+    fix: &Fix,
+    strips: &[Option<Arc<Strip>>],
+) -> Step<Option<FailedRun>> {
+    // A start that was found is not dropped for lack of the run that confirms it.
+    runner.limit = Work::steps(u64::MAX);
+    for (range, strip) in subject.ranges.iter().zip(strips) {
+        let mut intervals = strip.iter().flat_map(|strip| strip.intervals());
+        let Some(harmful) = intervals.find(|runs| runs.proven && has(runs, Failure::Damage)) else {
+            continue;
+        };
+        let (condition, changes) = (range.condition(harmful.middle()), range.changes(harmful.middle()));
+        let run = runner.ask(&|| {
+            let run =
+                Sought::Damage.settle(&scenario_with(&changed(&subject.document, &fix.changes)?, &changes)?);
+            Some((run, Work::of_run(run.0.steps)))
+        })?;
+        if let Some((judged, Some(Violation::Unsafe))) = run {
+            return Ok(Some(FailedRun::example(
+                Failure::Damage,
+                condition,
+                changes,
+                judged,
+                Origin::Remains,
+            )));
+        }
+    }
+    Ok(None)
 }

@@ -21,10 +21,19 @@ pub(crate) struct Standing<'a> {
     pub(crate) best: Vec<&'a LockRow>,
     /// Rows that are not, each with those faults.
     pub(crate) weaker: Vec<(&'a LockRow, Vec<LockFault>)>,
+    /// Rows whose runs do not settle under some faults, each with those faults.
+    pub(crate) unjudged: Vec<(&'a LockRow, Vec<LockFault>)>,
     /// Rows that are unsafe even without a fault.
     pub(crate) broken: Vec<&'a LockRow>,
     /// Rows that cannot do the job, or that lack a result.
     pub(crate) unfit: Vec<&'a LockRow>,
+}
+
+impl Standing<'_> {
+    /// Returns true if no row is known to be safe, and none to be unsafe.
+    pub(crate) const fn is_open(&self) -> bool {
+        self.common.is_empty() && self.best.is_empty() && self.weaker.is_empty() && self.broken.is_empty()
+    }
 }
 
 impl<'a> LockReport<'a> {
@@ -52,14 +61,20 @@ impl<'a> LockReport<'a> {
             }
         }
         for (row, cells) in fit {
-            let failed = cells.iter().filter(|cell| !cell.is_intact()).map(|cell| cell.fault);
+            let has_failed = |cell: &Cell| cell.is_unsafe() || cell.is_at_risk;
+            let failed = cells.iter().filter(|cell| has_failed(cell)).map(|cell| cell.fault);
+            let open = cells.iter().filter(|cell| !cell.is_intact() && !has_failed(cell));
+            let open: Vec<_> = open.map(|cell| cell.fault).collect();
             let further: Vec<_> = failed.filter(|fault| !standing.common.contains(fault)).collect();
             if cells.iter().all(|cell| cell.needs_no_fault) {
                 standing.broken.push(row);
-            } else if further.is_empty() {
-                standing.best.push(row);
-            } else {
+            } else if !further.is_empty() {
                 standing.weaker.push((row, further));
+            } else if open.is_empty() {
+                standing.best.push(row);
+            }
+            if !open.is_empty() {
+                standing.unjudged.push((row, open));
             }
         }
         standing

@@ -59,6 +59,8 @@ pub struct OtherFaultSearch {
     safety: Option<Safety>,
     pub(crate) singles: Option<Singles>,
     found: Option<BreakingRun>,
+    /// True if that run shows no flaw of the lock, but only a holder that repeats its own write.
+    pub(crate) is_repeated_write: bool,
 }
 
 impl OtherFaultSearch {
@@ -75,6 +77,7 @@ impl OtherFaultSearch {
             safety: None,
             singles: None,
             found: None,
+            is_repeated_write: false,
         })
     }
 
@@ -103,6 +106,7 @@ impl OtherFaultSearch {
             if let Some(next) = self.step() {
                 self.stage = next;
             }
+            self.is_repeated_write = self.found.as_ref().is_some_and(BreakingRun::only_repeats_write);
         }
         if self.is_over() {
             snapshots::forget();

@@ -2,29 +2,37 @@
 
 use document::model::Client;
 use document::product::Evidence;
-use document::remedies::{RemedyKind, has_no_token};
 use document::text::{capitalised, join_words};
-use kernel::Span;
 
 use crate::kit::catalogue::KINDS;
 use crate::kit::labels::faults::not_tried;
+use crate::kit::protection::protection;
 use crate::questions::locks::{Adjustment, LockFault, LockReport, LockRow, LockTable, Standing};
-
-/// Lifetime of idempotency keys in the advice.
-const DAY: Span = Span::from_secs(86_400);
 
 impl LockReport<'_> {
     /// Returns what holds for all locks, how they differ, what was not tried, and advice.
     pub fn conclusion(self) -> String {
+        self.sentences().join(" ")
+    }
+
+    /// Divides the [conclusion](Self::conclusion) into its result with the advice, and the sentences between them.
+    pub fn headline_and_details(self) -> (String, String) {
+        match self.sentences().as_slice() {
+            [result, details @ .., advice] => (format!("{result} {advice}"), details.join(" ")),
+            only => (only.concat(), String::new()),
+        }
+    }
+
+    fn sentences(self) -> Vec<String> {
         let standing = self.standing();
-        let Standing { common, best, weaker, broken, unfit, .. } = &standing;
-        if best.is_empty() && weaker.is_empty() && broken.is_empty() {
-            return if unfit.is_empty() {
+        let Standing { common, best, weaker, broken, unfit, unjudged, .. } = &standing;
+        if best.is_empty() && weaker.is_empty() && broken.is_empty() && unjudged.is_empty() {
+            let only = if unfit.is_empty() {
                 "Without a lock, nothing keeps a second worker out. Only the store can protect the data."
             } else {
                 "None of these locks has a result for this job. The notes say why."
-            }
-            .to_owned();
+            };
+            return vec![only.to_owned()];
         }
         let (first, mut clauses) = (standing.first_sentence(self.table.setup.has_presets), Vec::new());
         if self.table.setup.has_presets && (1..self.faults.len()).contains(&common.len()) && !best.is_empty()
@@ -32,6 +40,9 @@ impl LockReport<'_> {
             clauses.push(format!("{} safe under the other faults", subject(best, "stays", "stay")));
         }
         clauses.extend(standing.weaker_clauses());
+        for (row, faults) in unjudged {
+            clauses.push(format!("{} could not be judged under {}", name(row), either(faults)));
+        }
         if !broken.is_empty() {
             clauses.push(format!("{} unsafe even without a fault", subject(broken, "is", "are")));
         }
@@ -44,7 +55,7 @@ impl LockReport<'_> {
         let condition = self.table.rows.iter().find(|row| row.is_own()).and_then(LockRow::condition);
         let sentences =
             [Some(first + "."), second, untried, condition, self.differences(), Some(self.advice(&standing))];
-        sentences.into_iter().flatten().collect::<Vec<_>>().join(" ")
+        sentences.into_iter().flatten().collect()
     }
 
     /// Says what the rows of presets do that the user's workers do not.
@@ -70,7 +81,11 @@ impl LockReport<'_> {
         (!all.is_empty()).then(|| format!("{which} {}; your workers do not.", join_words(&all, "and")))
     }
 
-    fn advice(self, Standing { common, best, .. }: &Standing<'_>) -> String {
+    fn advice(self, standing: &Standing<'_>) -> String {
+        let Standing { common, best, .. } = standing;
+        if standing.is_open() {
+            return "Those runs do not settle, so open them to see what is still under way.".to_owned();
+        }
         let has_presets = self.table.setup.has_presets;
         if common.is_empty() && !best.is_empty() {
             return match (best.len(), best.iter().any(|row| row.is_own())) {
@@ -87,23 +102,9 @@ impl LockReport<'_> {
 
     /// Returns the first check that the stores lack, as an imperative. The user's own row decides if it has a store.
     fn remedy(self) -> Option<String> {
-        use RemedyKind::{
-            AtomicWrite, ClaimFirst, Counter, Fence, IdempotencyKeys, KeepFence, LongerRetention, UniqueKey,
-            Versions,
-        };
         let rows = &self.table.rows;
         let own = rows.iter().find(|row| row.is_own() && !row.preset.store.is_empty());
-        let document = &own.or(rows.first())?.document;
-        let scenario = document.scenario().ok()?;
-        let remedy = |kind: &RemedyKind| document.remedy(&scenario, *kind, Some(DAY));
-        let kinds: &[RemedyKind] = if self.table.setup.is_fenced {
-            &[ClaimFirst, KeepFence, AtomicWrite, UniqueKey]
-        } else if has_no_token(&scenario) && remedy(&Counter).is_none() {
-            &[IdempotencyKeys, LongerRetention, AtomicWrite, UniqueKey, Versions]
-        } else {
-            &[IdempotencyKeys, LongerRetention, AtomicWrite, Fence, Versions]
-        };
-        Some(kinds.iter().find_map(remedy)?.action)
+        Some(protection(&own.or(rows.first())?.document)?.action)
     }
 }
 
@@ -124,6 +125,10 @@ impl Standing<'_> {
                 (true, false) => "every lock that can do this job",
             };
             format!("{} {result} with {locks}", capitalised(&either(&self.common)))
+        } else if self.is_open() {
+            "No run did damage, but some have no result".to_owned()
+        } else if self.best.is_empty() && !self.unjudged.is_empty() {
+            "None of these locks was shown to be safe under all faults".to_owned()
         } else if self.best.is_empty() {
             "None of these locks stays safe under all faults".to_owned()
         } else {

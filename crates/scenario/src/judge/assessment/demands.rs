@@ -3,7 +3,7 @@
 use document::model::Scenario;
 use kernel::{ProcessId, SimTime};
 
-use crate::judge::facts::{IncidentKind, Lease, Loss, RowState};
+use crate::judge::facts::{Incident, IncidentKind, Lease, Loss, RowState};
 use crate::judge::verdict::{Activity, Period, without};
 use crate::world::topology::Group;
 
@@ -45,7 +45,10 @@ pub(crate) fn demands(activity: &Activity<'_>, scenario: &Scenario, lock: &str) 
             let expiry = lease.deadlines.last().map_or(*end, |deadline| deadline.until);
             let from = minimum_hold(activity, scenario, lease).map_or(skip.at, |until| until.max(skip.at));
             let period = (from, lease.ended.map_or(*end, |(at, _)| at).min(expiry));
-            wanted.push(Demand { worker: skip.process, kind: DemandKind::Skipped, period });
+            let free_at = lease.ended.map_or(expiry, |(at, _)| at.min(expiry));
+            if misses_run(activity, scenario, lock, skip, free_at) {
+                wanted.push(Demand { worker: skip.process, kind: DemandKind::Skipped, period });
+            }
         }
     }
     for (member, worker) in topology.group(Group::Workers).zip(&scenario.worker) {
@@ -77,6 +80,21 @@ pub(crate) fn demands(activity: &Activity<'_>, scenario: &Scenario, lock: &str) 
         }
     }
     wanted
+}
+
+/// Returns false if a scheduled job skips a run that another worker is doing, and the lock is free before its next one.
+fn misses_run(
+    activity: &Activity<'_>,
+    scenario: &Scenario,
+    lock: &str,
+    skip: &Incident,
+    free_at: SimTime,
+) -> bool {
+    let worker = scenario.worker.iter().find(|worker| worker.name == activity.topology.name(skip.process));
+    let Some(every) = worker.and_then(|worker| worker.every) else { return true };
+    let mut work = activity.working.get(&lock).into_iter().flatten();
+    let is_under_way = work.any(|(from, until)| (*from..=*until).contains(&skip.at));
+    !is_under_way || skip.at + every.0 <= free_at
 }
 
 /// Returns the time until which a holder that has finished keeps its lock on purpose.

@@ -166,6 +166,8 @@ impl IncidentKind {
     pub(crate) const STOP_TIME: &str = "stop time reached";
     /// Reason of a worker that stops because it does not wait for a held lock.
     pub(crate) const SKIPPED: &str = "another worker holds the lock";
+    /// Reason of a scheduled job that leaves out its run because the lock service does not answer.
+    pub(crate) const UNANSWERED: &str = "its request for the lock failed, so it skips this run";
     /// Reason of a consumer that stops because its message has had all of its deliveries.
     pub(crate) const DEAD_LETTERED: &str = "the message is in the dead-letter queue";
     /// Reason of a consumer that starts again because it has prefetched its own message.

@@ -45,7 +45,8 @@ pub(crate) fn unfinished_jobs<'a>(activity: &'a Activity<'a>) -> impl Iterator<I
         }
         let items = jobs().map(|job| job.items).max()?;
         let is_done = done >= items && (state == RowState::Done || jobs().all(|job| !job.finishes));
-        (is_abandoned || !is_done || (fails_again && done == 0)).then_some(UnfinishedJob {
+        // Without a number of items, only the claim shows that work is left.
+        ((is_abandoned && items == 0) || !is_done || (fails_again && done == 0)).then_some(UnfinishedJob {
             store,
             done,
             items,

@@ -8,6 +8,7 @@ mod differences;
 mod samples;
 
 use document::model::{Client, Lock, Scenario, Timestamps, Worker};
+use document::remedies::{Remedy, RemedyKind};
 use kernel::Span;
 
 use self::samples::{LockSample, Sample};
@@ -21,6 +22,25 @@ pub struct Snippet {
     /// Name of the file, such as "redis.sh".
     pub file: &'static str,
     pub text: String,
+}
+
+/// Returns the samples that a document has only with some remedies. The model of a unique key is an API, so its sample
+/// would mislead.
+pub fn code_of_remedies(document: &document::Document, remedies: &[Remedy]) -> Vec<Snippet> {
+    let mut fixed = document.clone();
+    for remedy in remedies.iter().filter(|remedy| remedy.kind != RemedyKind::UniqueKey) {
+        if remedy.apply(&mut fixed).is_err() {
+            return Vec::new();
+        }
+    }
+    let samples = |document: &document::Document| {
+        document.scenario().map(|scenario| code(&scenario)).unwrap_or_default()
+    };
+    let (before, mut after) = (samples(document), samples(&fixed));
+    let has_settings = remedies.iter().all(|remedy| !remedy.texts.is_empty());
+    // The settings of a remedy say more than the whole sample with another number.
+    after.retain(|new| !has_settings && !before.contains(new));
+    after
 }
 
 /// Returns the code for the lock service, then for each kind of store. Services that cannot be installed have

@@ -83,7 +83,7 @@ fn describe(actor: &Actor, world: &World<Actor>, process: ProcessId, topology: &
         }
         Actor::Store(store, grant_checker) => {
             let row = store.row();
-            lines.add("row", format!("{:?}", row.state).to_uppercase());
+            lines.add("row", format!("{:?}", row.state).to_ascii_uppercase());
             if let Some(fence) = row.fence {
                 lines.add("fence", fence.to_string());
             }

@@ -1,6 +1,6 @@
 //! Actions of workers and sweepers.
 
-use kernel::{Record, RecordId};
+use kernel::{InputKind, Record, RecordId, RecordKind};
 use locks::EndReason;
 use locks::message_queue::Removal;
 use stores::Op;
@@ -35,7 +35,9 @@ impl Fold<'_> {
             }
             WorkerNote::Stopped { why } => {
                 self.lock_wait_ends(process, at);
-                self.incident(id, at, process, IncidentKind::Stopped { why: stop_reason(why) });
+                let is_unanswered = *why == StopReason::Taken && self.follows_no_answer(record);
+                let why = if is_unanswered { IncidentKind::UNANSWERED.into() } else { stop_reason(why) };
+                self.incident(id, at, process, IncidentKind::Stopped { why });
             }
             WorkerNote::Restarts { why } => {
                 self.incident(id, at, process, IncidentKind::Restarts { why: stop_reason(why) });
@@ -45,6 +47,14 @@ impl Fold<'_> {
             }
             WorkerNote::Finished => self.incident(id, at, process, IncidentKind::Finished),
         }
+    }
+
+    /// Returns true for the note of a scheduled job that a timeout or a refused connection has caused.
+    fn follows_no_answer(&self, note: &Record<SimTypes>) -> bool {
+        let Some(RecordKind::Input(input)) = self.trace.get(note.cause).map(|cause| &cause.what) else {
+            return false;
+        };
+        self.topology.scheduled.contains(&note.process) && !matches!(input, InputKind::Message)
     }
 
     pub(super) fn sweep(&mut self, id: RecordId, record: &Record<SimTypes>, note: SweeperNote) {

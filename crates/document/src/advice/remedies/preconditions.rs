@@ -1,0 +1,36 @@
+//! The conditions of remedies that no run can check, because a scenario does not state them.
+
+use super::RemedyKind;
+
+impl RemedyKind {
+    /// Returns sentences about what a real system needs for this remedy; `None` if it needs only the change itself.
+    pub const fn precondition(self) -> Option<&'static str> {
+        Some(match self {
+            Self::Fence => "The store must compare the token and write in one step.",
+            Self::Versions => "The store must offer a conditional write, and every writer must use it.",
+            Self::UniqueKey => {
+                "All workers must give an item the same id, as in INSERT … ON CONFLICT (id) DO NOTHING. This protects only \
+                 what that transaction writes."
+            }
+            Self::IdempotencyKeys => {
+                "The provider must support such keys. If it does not, record each item under a unique key before the call: \
+                 a crash then loses that call instead of repeating it."
+            }
+            Self::LongerRetention => "The provider must let you choose how long it keeps its keys.",
+            Self::KeepFence => "No write may be more than a day late.",
+            Self::TransactionScope => "All the work must be in that transaction.",
+            Self::SessionPooler => "The database must allow one connection for each client.",
+            Self::WaitForReplica | Self::WaitForReplicas => {
+                "A grant then fails while too few replicas answer."
+            }
+            Self::StopOnLoss | Self::StopAtOnce => "The work must be safe to interrupt.",
+            Self::CountFromRequest | Self::CheckBeforeWrite => {
+                "If the library does not tell when the lease ends, your program must keep that time itself."
+            }
+            Self::ShorterLease | Self::Expiry => {
+                "A shorter pause or outage than before then costs a holder its lock."
+            }
+            _ => return None,
+        })
+    }
+}

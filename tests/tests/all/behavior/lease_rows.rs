@@ -1,0 +1,71 @@
+//! Jobs under a lease row in PostgreSQL: repeated tokens, lost answers, and runs of a schedule that are left out.
+
+use scenario::Availability;
+
+use super::{holders, run};
+
+const JOB: &str = r#"
+duration = "60s"
+lock = { kind = "postgres-row", ttl = "8s" }
+store = [{ name = "db", kind = "session-checked" }]
+[[worker]]
+name = "A"
+program = [{ acquire = "job" }, { read = "db" }, { items = 1, steps = [{ work = "2s" }, { write = "db" }] }, { work = "9s" }, { release = "job" }]
+[[worker]]
+name = "B"
+start = "1s"
+program = [{ acquire = "job" }, { read = "db" }, { items = 1, steps = [{ work = "2s" }, { write = "db" }] }, { release = "job" }]
+"#;
+
+const SCHEDULE: &str = r#"
+duration = "1100s"
+lock = { kind = "postgres-row", ttl = "5m" }
+store = [{ name = "db", kind = "unfenced" }]
+worker = [
+  { name = "A", client = "shedlock", every = "10m", program = [{ acquire = "job" }, { work = "10s" }, { write = "db" }, { release = "job" }] },
+  { name = "B", extends = "A", start = "1s" },
+]"#;
+
+#[test]
+fn a_late_write_passes_if_its_holder_gets_the_same_token_again() {
+    let faults = r#"[{ id = "d", kind = "delay", from = "A", to = "db", messages = "writes", at = "1s", for = "2s", extra = "25s" },
+        { id = "c", kind = "crash", on = "A", at = "2.5s", for = "17s" }]"#;
+    assert_eq!(run(JOB, &[("fault", faults)]).verdict.duplicates, 0);
+    assert_eq!(run(JOB, &[("fault", faults), ("lock.release", "delete")]).verdict.duplicates, 1);
+}
+
+#[test]
+fn a_read_before_a_retry_needs_no_claim() {
+    let loss = r#"[{ id = "p", kind = "partition", from = "db", to = "A", both_ways = false, at = "2s", for = "100ms" }]"#;
+    let duplicates =
+        |retry| run(JOB, &[("fault", loss), ("worker.A.on_store_timeout", retry)]).verdict.duplicates;
+    assert_eq!(["resend", "read-first"].map(duplicates), [1, 0]);
+}
+
+#[test]
+fn an_abandoned_claim_of_a_finished_job_leaves_nothing_unfinished() {
+    let claims = r#"[{ acquire = "job" }, { claim = "db" }, { work = "20s" }, { items = 1, steps = [{ write = "db" }] }]"#;
+    let crash = r#"[{ id = "c", kind = "crash", on = "B", at = "20s" }]"#;
+    let changes = [("store.db.kind", "fenced-row"), ("worker.B.program", claims), ("fault", crash)];
+    assert_eq!(run(JOB, &changes).verdict.unfinished, 0);
+}
+
+#[test]
+fn a_scheduled_job_skips_its_run_when_its_request_fails() {
+    for mode in ["refused", "silent"] {
+        let fault = format!(
+            "[{{ id = 'p', kind = 'partition', from = 'A', to = 'lock', at = '0s', for = '400s', mode = '{mode}' }}]"
+        );
+        let run = run(SCHEDULE, &[("fault", &fault)]);
+        assert_eq!(holders(&run), [("B", 1), ("A", 600)], "{mode}");
+        let found_lock_taken = run.facts.incidents.iter().filter(|incident| incident.what.is_skip());
+        assert_eq!(found_lock_taken.map(|skip| run.name(skip.process)).collect::<Vec<_>>(), ["B"], "{mode}");
+    }
+}
+
+#[test]
+fn a_scheduled_job_is_stuck_only_if_it_misses_a_run() {
+    let crash = ("fault", r#"[{ id = "c", kind = "power-off", on = "A", at = "5s" }]"#);
+    let availability = |ttl| run(SCHEDULE, &[crash, ("lock.ttl", ttl)]).assessment.availability;
+    assert_eq!(["5m", "15m"].map(availability), [Availability::Ok, Availability::Stuck]);
+}

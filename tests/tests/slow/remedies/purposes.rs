@@ -1,0 +1,98 @@
+//! The best remedy for each purpose, and answers that tell "not tried" from a result.
+
+use document::Document;
+use document::model::FaultKind;
+use document::remedies::RemedyKind as Kind;
+use explore::{Bounds, CounterexampleSearch, FixSearch, Fixes, LockTable, OtherFaultSearch, Purpose};
+use fencepost_tests::documents::untitled;
+
+use super::{changed, finished, settled};
+
+const JOB: &str = r#"
+duration = "60s"
+lock = { kind = "redis", ttl = "10s" }
+store = [{ name = "db", kind = "unfenced" }]
+[[worker]]
+name = "A"
+program = [{ acquire = "job" }, { read = "db" }, { items = 3, steps = [{ work = "2s" }, { write = "db" }] }, { release = "job" }]
+[[worker]]
+name = "B"
+extends = "A"
+start = "1s"
+"#;
+const PAUSE: (&str, &str) = ("fault", r#"[{ id = "f", kind = "pause", on = "A", at = "3s", for = "14s" }]"#);
+
+fn fixes(document: &Document) -> Fixes {
+    finished(FixSearch::of(document).unwrap())
+}
+
+fn kinds(fixes: &Fixes, purpose: Purpose) -> Vec<Kind> {
+    fixes.with_purpose(purpose).map(|fix| fix.remedies[0].kind).collect()
+}
+
+#[test]
+fn the_purposes_take_turns_and_compare_ends_with_the_same_protection() {
+    for (lock, store, protection) in [
+        ("redis", "unfenced", Kind::Versions),
+        ("postgres-row", "unfenced", Kind::Fence),
+        ("redis", "external-api", Kind::IdempotencyKeys),
+    ] {
+        let document = untitled(JOB, &[PAUSE, ("lock.kind", lock), ("store.db.kind", store)]);
+        let found = fixes(&document);
+        let [first, second, ..] = &found.fixes[..] else { panic!("{found:?}") };
+        assert_eq!([first.purpose(&found), second.purpose(&found)], [Purpose::Prevent, Purpose::Protect]);
+        assert_eq!([first, second].map(|fix| settled(&changed(&document, &fix.changes)).losses), [0, 1]);
+        assert!(kinds(&found, Purpose::Prevent).contains(&Kind::LongerLease), "{lock}");
+        assert_eq!(second.remedies[0].kind, protection, "{lock}");
+        let table = LockTable::new(&document, &["own"], None).unwrap();
+        let conclusion = table.report(&table.column_cells()).conclusion();
+        assert!(conclusion.ends_with(&format!("{}.", second.remedies[0].action)), "{conclusion}");
+    }
+}
+
+#[test]
+fn a_takeover_that_works_gets_only_a_protection() {
+    let crash = ("fault", r#"[{ id = "f", kind = "power-off", on = "A", at = "5s" }]"#);
+    let found = fixes(&untitled(JOB, &[crash, ("lock.ttl", "62s"), ("duration", "150s")]));
+    assert_eq!(kinds(&found, Purpose::Prevent), []);
+    assert_eq!(kinds(&found, Purpose::Protect)[0], Kind::Versions);
+}
+
+#[test]
+fn a_fault_that_waits_for_an_event_is_varied() {
+    let found = fixes(&untitled(JOB, &[PAUSE, ("fault.f.at", "{ after = 'A acquires', plus = '3s' }")]));
+    let harm = found.shares.unwrap().harm;
+    assert!(0.0 < harm && harm < 0.5, "{harm}");
+}
+
+#[test]
+fn a_remedy_that_works_is_never_tried_without_success() {
+    let document = untitled(JOB, &[PAUSE]);
+    for budget in [1_000, 3_000, 10_000, 30_000, 100_000] {
+        let tried = finished(FixSearch::of(&document).unwrap().with_budget(budget)).tried;
+        assert!(tried.iter().all(|phrase| !phrase.contains("version check")), "{budget}: {tried:?}");
+    }
+}
+
+#[test]
+fn a_search_for_one_kind_finds_a_drift_and_a_quick_failover() {
+    let replicated = "{ kind = 'redis-replicated', ttl = '60s', down_after = '30s' }";
+    for (kind, lock) in
+        [(FaultKind::ClockDrift, "{ kind = 'redis', ttl = '10s' }"), (FaultKind::Failover, replicated)]
+    {
+        let bounds = Bounds { faults: 1, kinds: vec![kind], budget: 500 };
+        let mut search = CounterexampleSearch::new(&untitled(JOB, &[("lock", lock)]), bounds).unwrap();
+        while !search.advance(u64::MAX) {}
+        assert!(settled(&search.result().found.unwrap().document).assessment.is_unsafe, "{kind:?}");
+    }
+}
+
+#[test]
+fn a_retry_does_not_break_a_lock_whose_database_checks_each_write() {
+    let document =
+        untitled(JOB, &[("lock", "{ kind = 'postgres-advisory' }"), ("store.db.kind", "session-checked")]);
+    let mut search = OtherFaultSearch::new(&document).unwrap();
+    while !search.advance(u64::MAX) {}
+    assert!(!matches!(search.safety(), explore::Safety::Exposed { .. }));
+    assert!(!search.summary().contains("breaks"), "{}", search.summary());
+}
