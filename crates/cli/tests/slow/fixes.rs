@@ -9,12 +9,13 @@ fn json(text: &str) -> Value {
 }
 
 #[test]
-fn the_first_fix_prevents_the_harm() {
+fn the_first_protection_prevents_the_harm() {
     let vary = ["--vary", "fault.a-pause.at=0s..6s"];
     let args = [["fix", "billing", "--variant", "unfenced"].as_slice(), &vary].concat();
     let fixes = json(&good(&[args.as_slice(), &["--json"]].concat()));
     assert!(fixes["harm"].as_f64().expect("a number") > 0.0);
-    let first = &fixes["fixes"][0];
+    let first = &fixes["fixes"][1];
+    assert_eq!([&fixes["fixes"][0]["purpose"], &first["purpose"]], ["prevent", "protect"]);
     assert_eq!((&first["harm"], &first["limit"]), (&Value::from(0.0), &Value::Null));
     let table = good(&args);
     assert!(table.contains(first["name"].as_str().expect("a name")), "{table}");
@@ -101,13 +102,19 @@ fn wrong_bounds_are_explained() {
 }
 
 #[test]
-fn the_summary_has_three_remedies_in_150_words_and_the_table_has_all() {
+fn the_summary_has_the_best_remedy_of_each_purpose_in_150_words_and_the_table_has_all() {
     for story in ["redis", "message-processed-twice", "leader-election-lost"] {
         let summary = good(&["fix", story, "--format", "summary"]);
-        let (answer, options) = summary.split_once("\nOptions").expect("the options");
-        let count = json(&good(&["fix", story, "--json"]))["fixes"].as_array().expect("a list").len();
-        assert!(answer.split_whitespace().count() <= 150, "{summary}");
-        assert_eq!(options.matches(". --set ").count(), count.min(3), "{summary}");
+        let report = json(&good(&["fix", story, "--json"]));
+        let all = report["fixes"].as_array().expect("a list");
+        let purposes =
+            ["prevent", "protect"].iter().filter(|purpose| all.iter().any(|fix| fix["purpose"] == **purpose));
+        assert_eq!(summary.matches("\n   --set ").count(), purposes.count(), "{summary}");
+        assert_eq!(summary.matches("\n * ").count(), all.len(), "{summary}");
+        // The precondition, the code and the options follow the four lines of a remedy.
+        let answer =
+            summary.split("\n * ").flat_map(|part| part.split("\n\n").next().unwrap().lines().take(4));
+        assert!(answer.flat_map(str::split_whitespace).count() <= 150, "{summary}");
     }
     let table = good(&["fix", "leader-election-lost"]);
     assert_eq!(good(&["fix", "leader-election-lost", "--format", "summary", "--all"]), table);

@@ -113,6 +113,11 @@ pub struct Worker {
 }
 
 impl Worker {
+    /// Returns false if `store_timeout` never passes, so that the worker sends each request once.
+    pub fn repeats_writes(&self) -> bool {
+        self.store_timeout() < crate::limits::DURATION_MAX
+    }
+
     /// Returns `store_timeout` or its default.
     pub fn store_timeout(&self) -> kernel::Span {
         self.store_timeout.map_or(kernel::Span::from_secs(1), |timeout| timeout.0)

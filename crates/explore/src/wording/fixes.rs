@@ -10,7 +10,7 @@ use super::strips::percent;
 use crate::kit::claim::Claim;
 use crate::kit::outcome::Failure;
 use crate::questions::fixes::goal::damage;
-use crate::questions::fixes::labels::{BUDGET_ENDED, idle};
+use crate::questions::fixes::labels::{BUDGET_ENDED, idle, phrase};
 use crate::questions::fixes::{Cost, FailedRun, Fix, Fixes, Origin};
 
 pub(super) const UNCHECKED: &str = "The store would still accept a stale write.";
@@ -334,14 +334,13 @@ impl Fixes {
     pub fn repeated_writes(&self) -> Option<String> {
         let repeats =
             |fix: &Fix| fix.still_breaks.iter().find(|run| run.origin == Origin::RepeatedWrite).cloned();
-        let numbers: Vec<String> =
-            (1..).zip(&self.fixes).filter_map(|(nth, fix)| repeats(fix).map(|_| count(nth))).collect();
+        let affected = self.fixes.iter().filter(|fix| repeats(fix).is_some());
+        let names: Vec<String> = affected.map(|fix| phrase(&fix.remedies)).collect();
         Some(format!(
-            "If {}, the holder gets no answer and sends its own write again. No lock or fence prevents that duplicate \
-             ({} {}); an idempotency key or a unique key does.",
+            "If {}, the holder gets no answer and sends its own write again. No lock or fence prevents that duplicate; \
+             an idempotency key or a unique key does. It remains with {}.",
             self.fixes.iter().find_map(repeats)?.condition,
-            if numbers.len() == 1 { "remedy" } else { "remedies" },
-            join_words(&numbers, "and")
+            names.join("; with ")
         ))
     }
 }

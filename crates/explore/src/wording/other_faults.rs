@@ -38,11 +38,8 @@ impl OtherFaultSearch {
     /// Returns sentences about what the search has found, or else about what it has tried and what it has not.
     pub fn details(&self) -> Vec<String> {
         if let Some(found) = self.found() {
-            let repeat = self.is_repeated_write.then(|| {
-                format!(
-                    "The holder repeats its own write, assuming that its client sends it again after `store_timeout`. {IDEMPOTENT}"
-                )
-            });
+            let repeat =
+                self.is_repeated_write.then(|| format!("The holder repeats its own write. {IDEMPOTENT}"));
             return [found.sentence()].into_iter().chain(repeat).collect();
         }
         let mut details = match self.safety() {
@@ -68,13 +65,21 @@ impl OtherFaultSearch {
     }
 }
 
-fn singles_text(Singles { judged, unsettled, untried }: Singles, kinds: &[FaultKind]) -> String {
+fn singles_text(
+    Singles { judged, unsettled, untried, repeats_write }: Singles,
+    kinds: &[FaultKind],
+) -> String {
     if judged == 0 {
         return "No run could be judged: the runs do not settle, or the program gets no work done."
             .to_owned();
     }
     let kinds: Vec<&str> = kinds.iter().map(|kind| kind.text().plural).collect();
-    let mut text = format!("Single {} did no damage in {}.", join_words(&kinds, "and"), runs(judged));
+    let mut text = format!("Single {} did no damage in {}", join_words(&kinds, "and"), runs(judged));
+    if repeats_write {
+        text += &format!(", except where a holder repeated its own write. {IDEMPOTENT}");
+    } else {
+        text.push('.');
+    }
     if unsettled > 0 {
         text += &format!(" Another {} did not settle.", count(unsettled));
     }

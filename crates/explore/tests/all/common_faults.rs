@@ -171,13 +171,13 @@ fn independent_servers_have_no_failover() {
 }
 
 #[test]
-fn a_search_tries_one_failover_of_each_length() {
+fn a_search_tries_one_failover_of_each_length_and_a_quick_one() {
     let bounds = Bounds { faults: 1, kinds: vec![FaultKind::Failover], budget: 100 };
     let fenced = story("kleppmann-gc-pause", &[]).with_variant("fenced").unwrap();
     let mut search = CounterexampleSearch::new(&fenced, bounds).unwrap();
     while !search.advance(100) {}
     let result = search.result();
-    assert_eq!((result.covered.single_faults, result.scope.lengths.len()), (2, 2));
+    assert_eq!((result.covered.single_faults, result.scope.lengths.len()), (3, 2));
 }
 
 /// At 46 s the old primary is down, and no replica has been promoted yet.

@@ -2,7 +2,7 @@
 
 use document::remedies::RemedyKind;
 use document::{Document, Dur};
-use explore::{Failure, Fix, FixSearch, Fixes, Outcome};
+use explore::{Failure, Fix, FixSearch, Fixes, Outcome, Purpose};
 use kernel::Span;
 
 fn story(name: &str) -> Document {
@@ -42,8 +42,9 @@ fn redis_needs_a_fence_and_tokens_and_a_longer_lease_only_moves_the_limit() {
     assert!(harmful_pauses(&document, "a-pause", &lengths) > 5);
 
     let fixes = fixes(&document, "fault.a-pause.at=0s..40s", 7);
+    let protections: Vec<&Fix> = fixes.with_purpose(Purpose::Protect).collect();
     assert_eq!(
-        names(&fixes)[..4],
+        [0, 1, 2, 3].map(|place| protections[place].name.as_str()),
         [
             "A version check at billing",
             "A unique key for each item at billing",
@@ -51,7 +52,7 @@ fn redis_needs_a_fence_and_tokens_and_a_longer_lease_only_moves_the_limit() {
             "A fence at billing, and a counter that serves as the token",
         ]
     );
-    let (etcd, counter) = (&fixes.fixes[2], &fixes.fixes[3]);
+    let (etcd, counter) = (protections[2], protections[3]);
     let lease = fixes.fixes.iter().find(|fix| fix.name == "A lease of 20 s").unwrap();
     let breaks_on_restart = |fix| fixes.breaks_of(fix).contains("the lock service restarts");
     assert!(breaks_on_restart(counter) && !breaks_on_restart(etcd));
@@ -79,8 +80,7 @@ fn the_answer_does_not_depend_on_the_order_of_the_parts() {
     let mut in_order = search.clone();
     assert!(in_order.advance(u64::MAX));
     let all = in_order.result();
-    assert_eq!(names(&all)[0], "A fence at storage");
-    assert!(names(&all).contains(&"A lease of 15 s"), "{:?}", names(&all));
+    assert_eq!(names(&all)[..2], ["A lease of 20 s", "A fence at storage"]);
 
     while let Some(last) = search.parts().pop() {
         last.advance(1);
@@ -92,7 +92,7 @@ fn the_answer_does_not_depend_on_the_order_of_the_parts() {
 #[test]
 fn protections_that_prevent_most_of_the_harm_say_how_much_remains() {
     let fixes = fixes(&story("external-api"), "fault.a-pause.at=0s..10s", 100);
-    let keys = &fixes.fixes[0];
+    let keys = fixes.with_purpose(Purpose::Protect).next().unwrap();
     assert_eq!(keys.name, "Idempotency keys at billing");
     assert_eq!(keys.harm, 0.0);
     let check = fixes.fixes.iter().find(|fix| fix.name == "A check of the lease before each write").unwrap();

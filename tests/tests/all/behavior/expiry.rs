@@ -41,7 +41,7 @@ fn a_forced_unlock_of_a_live_holder_does_damage() {
     assert_event(&run, "A deletes the lock, which B holds");
     assert_event(&run, "B acquires the lock (no token)");
     let offered = remedies(&document(MIGRATION, &[UNLOCK, ("fault.killed.enabled", "false")]));
-    assert_eq!(offered, [RemedyKind::Versions, RemedyKind::UniqueKey, RemedyKind::WaitForHolder]);
+    assert_eq!(offered, [RemedyKind::WaitForHolder, RemedyKind::Versions, RemedyKind::UniqueKey]);
 }
 
 #[test]

@@ -167,10 +167,12 @@ fn renewals_can_end_at_the_signal_while_the_work_goes_on() {
     assert_eq!((holders(&silent)[1], silent.verdict.duplicates), (("B", 20), 1));
     let renewing = run(SHUTDOWN, &[("worker.A.renew.during_shutdown", "true")]);
     assert_eq!((holders(&renewing)[1], renewing.verdict.duplicates), (("B", 40), 0));
-    use RemedyKind::{Fence, LongerLease, RenewInShutdown, StopOnLoss, UniqueKey, Versions};
+    use RemedyKind::{
+        Fence, LongerLease, RenewInShutdown, SkipShutdownWrites, StopOnLoss, UniqueKey, Versions,
+    };
     assert_eq!(
         remedies(&document(SHUTDOWN, &[])),
-        [Versions, UniqueKey, Fence, LongerLease, RenewInShutdown, StopOnLoss]
+        [RenewInShutdown, Versions, StopOnLoss, UniqueKey, LongerLease, Fence, SkipShutdownWrites]
     );
 }
 

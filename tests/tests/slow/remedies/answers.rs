@@ -219,7 +219,8 @@ fn a_change_that_leaves_two_workers_at_work_is_no_first_choice() {
     let fixes = listed(&document("fast-clock", &[]));
     assert!(fixes.fixes.iter().take(3).all(|fix| !fix.is_luck), "{fixes:#?}");
     assert!(fixes.fixes.is_sorted_by_key(|fix| fix.is_luck), "{fixes:#?}");
-    let first: Vec<_> = fixes.fixes.iter().take(3).flat_map(|fix| options(&fix.changes)).collect();
+    let first: Vec<_> =
+        fixes.with_purpose(explore::Purpose::Prevent).take(3).flat_map(|fix| options(&fix.changes)).collect();
     // With an allowance of 20 s, B still takes the valid lease, and no write happens to collide.
     assert_eq!(first, ["host.B.wall_offset=0s", "lock.ttl=90s", "lock.clock_margin=30s"]);
 }
@@ -267,11 +268,13 @@ fn a_job_that_outlasts_the_takeover_goal_needs_renewals_and_a_short_lease() {
 
 #[test]
 fn a_sweeper_keeps_its_heartbeats_if_the_lease_is_too_long_to_wait_for() {
-    // In the lock's database, the store would have a fourth remedy, and the list has only six places.
     let fixes = listed(&document("late-heartbeat", &[("store.db.host", "db")]));
     let kinds = fixes.fixes.iter().map(|fix| fix.remedies[0].kind);
-    let of_sweeper: Vec<_> = kinds.filter(|kind| kind.topic() != "store").collect();
-    assert_eq!(of_sweeper, [RemedyKind::TrustLease, RemedyKind::HeartbeatSooner, RemedyKind::SweeperRecheck]);
+    let outside_store: Vec<_> = kinds.filter(|kind| kind.topic() != "store").collect();
+    assert_eq!(
+        outside_store,
+        [RemedyKind::TrustLease, RemedyKind::HeartbeatSooner, RemedyKind::SweeperRecheck, RemedyKind::Renew]
+    );
 }
 
 #[test]
@@ -289,5 +292,5 @@ fn only_a_check_at_the_store_is_a_complete_fix_for_damage() {
     let is_complete = |kind| fixes.is_complete(of_kind(&fixes, kind));
     assert_eq!([RemedyKind::Fence, RemedyKind::CheckBeforeWrite].map(is_complete), [true, false]);
     let lease = fixes.breaks_of(of_kind(&fixes, RemedyKind::LongerLease));
-    assert_eq!(lease, "Still breaks if W1's pause lasts 15.001 s (damage).");
+    assert_eq!(lease, "Still breaks if W1's pause lasts 20.001 s (damage).");
 }

@@ -6,6 +6,7 @@ use document::new_document::Workload;
 use document::remedies::RemedyKind as Kind;
 use explore::{Failure, Fix, FixSearch, Origin};
 use fencepost_tests::documents::new;
+use fencepost_tests::remedies::best_protection;
 use scenario::{Availability, Data, simulate};
 
 use super::{changed, finished, listed, settled};
@@ -35,7 +36,8 @@ fn checkout(kind_of_orders: &str) -> Document {
 #[test]
 fn a_queue_gets_a_unique_key_and_no_fence() {
     let fixes = listed(&checkout("unfenced")).fixes;
-    assert!(fixes.iter().take(3).any(|fix| has(fix, Kind::UniqueKey)));
+    let kinds: Vec<_> = fixes.iter().map(|fix| fix.remedies.last().unwrap().kind).collect();
+    assert_eq!(kinds, [Kind::LongerLease, Kind::ReadProgress, Kind::Renew, Kind::UniqueKey]);
     assert!(fixes.iter().all(|fix| !has(fix, Kind::Fence)));
 }
 
@@ -79,8 +81,8 @@ fn a_scenario_without_a_failure_gets_the_fault_that_would_do_damage() {
     assert!(!fixes.needs_no_fix());
     let exposed = changed(&document, &fixes.failures[0].changes);
     assert_eq!(settled(&exposed).assessment.data, Data::Damaged);
-    assert!(has(&fixes.fixes[0], Kind::Fence));
-    assert_eq!(settled(&changed(&exposed, &fixes.fixes[0].changes)).assessment.data, Data::Intact);
+    assert!(has(best_protection(&fixes), Kind::Fence));
+    assert_eq!(settled(&changed(&exposed, &best_protection(&fixes).changes)).assessment.data, Data::Intact);
 }
 
 #[test]
@@ -90,7 +92,7 @@ fn a_claim_in_two_steps_gets_the_atomic_one_without_a_new_risk() {
         let changes =
             [("lock.ttl", "90s"), ("lock.claim", "set-then-expire"), ("duration", "140s"), ("fault", &fault)];
         let fixes = finished(FixSearch::of(&new(Workload::Job, "redis", PLAIN, &changes)).unwrap());
-        let fix = &fixes.fixes[place];
+        let fix = fixes.with_purpose(explore::Purpose::Prevent).nth(place).unwrap();
         assert!(has(fix, Kind::AtomicClaim), "{at}: {}", fix.name);
         assert_eq!(fixes.failures[fix.repairs].failure, Failure::Stuck);
         let mut with_claim = fixes.fixes.iter().filter(|fix| has(fix, Kind::AtomicClaim));

@@ -4,7 +4,9 @@ use document::lint::Rule;
 use document::model::Lock;
 use document::remedies::RemedyKind as Kind;
 use document::{Document, Dur};
+use explore::Purpose::{Prevent, Protect};
 use explore::{Basis, FailedRun, Fix, FixSearch, Fixes, LongestSafe, Origin, Safety, SafetySearch, Varied};
+use fencepost_tests::remedies::kinds_for;
 use kernel::Span;
 
 use super::{changed, document, finished, listed, settled};
@@ -132,7 +134,8 @@ fn no_remedy_works_by_blocking_the_successor() {
         ("worker.A.renew", r#"{ timeout = "2s", max_failures = 1, give_up = "never" }"#),
         ("fault", r#"[{ id = "f", kind = "crash", on = "p", at = "5s", mode = "silent" }]"#),
     ]));
-    assert_eq!(first_kinds(&fixes)[..3], [Kind::UniqueKey, Kind::Versions, Kind::KeepRenewing]);
+    assert_eq!(kinds_for(Prevent, &fixes)[0], Kind::KeepRenewing);
+    assert_eq!(kinds_for(Protect, &fixes)[..2], [Kind::UniqueKey, Kind::Versions]);
     assert!(!first_kinds(&fixes).contains(&Kind::WaitForReplicas));
 }
 
@@ -165,9 +168,9 @@ fn a_remedy_with_wait_outlasts_the_lag_and_the_request_outlasts_the_wait() {
 
 #[test]
 fn no_lease_is_offered_against_a_partition_without_an_end() {
-    assert_eq!(first_kinds(&listed(&ledger(&[("fault", CUT)]))), []);
+    assert_eq!(kinds_for(Prevent, &listed(&ledger(&[("fault", CUT)]))), []);
     let kinds = first_kinds(&listed(&ledger(&[("fault", CUT), ("worker.A.renew.give_up", "never")])));
-    assert_eq!(kinds[..4], [Kind::Versions, Kind::UniqueKey, Kind::Fence, Kind::StopOnLoss]);
+    assert_eq!(kinds[..4], [Kind::StopOnLoss, Kind::Versions, Kind::UniqueKey, Kind::Fence]);
     assert!(!kinds.contains(&Kind::LongerLease), "{kinds:?}");
 }
 
@@ -205,7 +208,7 @@ fn a_setting_that_causes_the_failure_is_changed() {
         place(&shutdown, Kind::SkipShutdownWrites),
         place(&fence, Kind::KeepFence),
     ];
-    assert_eq!(places, [Some(1), Some(2), Some(0)]);
+    assert_eq!(places, [Some(1), Some(0), Some(1)]);
 }
 
 #[test]
@@ -275,8 +278,8 @@ fn no_lease_is_offered_to_a_holder_that_has_stopped_renewing() {
         ("fault", r#"[{ id = "f", kind = "partition", from = "A", to = "lock", at = "10s", for = "25s" }]"#),
     ]));
     let kinds = |fix: &Fix| fix.remedies.iter().map(|remedy| remedy.kind).collect::<Vec<_>>();
-    assert_eq!(kinds(&fixes.fixes[0]), [Kind::Versions, Kind::ReadProgress]);
-    assert_eq!(kinds(&fixes.fixes[3]), [Kind::StopOnLoss, Kind::ReadProgress]);
+    assert_eq!(kinds(&fixes.fixes[1]), [Kind::Fence, Kind::ReadProgress, Kind::ClaimFirst]);
+    assert_eq!(kinds(&fixes.fixes[0]), [Kind::StopOnLoss, Kind::ReadProgress]);
     assert!(fixes.fixes.iter().all(|fix| !kinds(fix).contains(&Kind::LongerLease)));
 }
 

@@ -77,13 +77,13 @@ fn a_setting_that_needs_a_change_of_the_code_is_not_printed() {
 }
 
 #[test]
-fn a_takeover_that_worked_gets_a_check_at_the_store_before_a_longer_lease() {
+fn a_lock_that_a_partition_takes_gets_a_longer_lease_and_a_check_at_the_store() {
     let mut document = system(Workload::Leader, "postgres-row", "10s", "", Incident::Partition);
     document.set("worker.A.renew", "{ give_up = 'stop-time' }").unwrap();
     let found = listed(&document);
     let repaired: Vec<_> =
         found.fixes[..2].iter().map(|fix| (kinds(fix)[0], found.failures[fix.repairs].failure)).collect();
-    assert_eq!(repaired, [(Kind::Fence, Failure::Damage), (Kind::LongerLease, Failure::Lost)]);
+    assert_eq!(repaired, [(Kind::LongerLease, Failure::Lost), (Kind::Fence, Failure::Damage)]);
 }
 
 #[test]

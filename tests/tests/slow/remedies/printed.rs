@@ -28,7 +28,8 @@ fn documents() -> Vec<(String, Document)> {
             let mut renewing = document.clone();
             let renew = renewing.remedy(&document.scenario().unwrap(), RemedyKind::Renew, None);
             all.push((format!("{} on {kind}", library.name()), document));
-            if let Some(renew) = renew.filter(|renew| renew.sort == Sort::Setting) {
+            if let Some(renew) = renew.filter(|renew| renew.sort == Sort::Setting || !renew.texts.is_empty())
+            {
                 renew.apply(&mut renewing).unwrap();
                 all.push((format!("{} on {kind}, renewing", library.name()), renewing));
             }

@@ -62,7 +62,7 @@ fn copies_of_a_worker_stay_alike() {
     let fixes = listed(&late).fixes;
     assert_eq!(
         [0, 1, 2].map(|nth| fixes[nth].remedies[0].kind),
-        [Kind::Versions, Kind::UniqueKey, Kind::LongerLease]
+        [Kind::LongerLease, Kind::Versions, Kind::UniqueKey]
     );
     for fix in &fixes {
         let workers = changed(&late, &fix.changes).scenario().unwrap().worker;

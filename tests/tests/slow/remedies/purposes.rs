@@ -5,6 +5,7 @@ use document::model::FaultKind;
 use document::remedies::RemedyKind as Kind;
 use explore::{Bounds, CounterexampleSearch, FixSearch, Fixes, LockTable, OtherFaultSearch, Purpose};
 use fencepost_tests::documents::untitled;
+use fencepost_tests::remedies::kinds_for;
 
 use super::{changed, finished, settled};
 
@@ -26,10 +27,6 @@ fn fixes(document: &Document) -> Fixes {
     finished(FixSearch::of(document).unwrap())
 }
 
-fn kinds(fixes: &Fixes, purpose: Purpose) -> Vec<Kind> {
-    fixes.with_purpose(purpose).map(|fix| fix.remedies[0].kind).collect()
-}
-
 #[test]
 fn the_purposes_take_turns_and_compare_ends_with_the_same_protection() {
     for (lock, store, protection) in [
@@ -42,7 +39,7 @@ fn the_purposes_take_turns_and_compare_ends_with_the_same_protection() {
         let [first, second, ..] = &found.fixes[..] else { panic!("{found:?}") };
         assert_eq!([first.purpose(&found), second.purpose(&found)], [Purpose::Prevent, Purpose::Protect]);
         assert_eq!([first, second].map(|fix| settled(&changed(&document, &fix.changes)).losses), [0, 1]);
-        assert!(kinds(&found, Purpose::Prevent).contains(&Kind::LongerLease), "{lock}");
+        assert!(kinds_for(Purpose::Prevent, &found).contains(&Kind::LongerLease), "{lock}");
         assert_eq!(second.remedies[0].kind, protection, "{lock}");
         let table = LockTable::new(&document, &["own"], None).unwrap();
         let conclusion = table.report(&table.column_cells()).conclusion();
@@ -54,8 +51,8 @@ fn the_purposes_take_turns_and_compare_ends_with_the_same_protection() {
 fn a_takeover_that_works_gets_only_a_protection() {
     let crash = ("fault", r#"[{ id = "f", kind = "power-off", on = "A", at = "5s" }]"#);
     let found = fixes(&untitled(JOB, &[crash, ("lock.ttl", "62s"), ("duration", "150s")]));
-    assert_eq!(kinds(&found, Purpose::Prevent), []);
-    assert_eq!(kinds(&found, Purpose::Protect)[0], Kind::Versions);
+    assert_eq!(kinds_for(Purpose::Prevent, &found), []);
+    assert_eq!(kinds_for(Purpose::Protect, &found)[0], Kind::Versions);
 }
 
 #[test]
@@ -95,4 +92,25 @@ fn a_retry_does_not_break_a_lock_whose_database_checks_each_write() {
     while !search.advance(u64::MAX) {}
     assert!(!matches!(search.safety(), explore::Safety::Exposed { .. }));
     assert!(!search.summary().contains("breaks"), "{}", search.summary());
+}
+
+#[test]
+fn a_clock_that_takes_a_valid_lease_gets_one_clock_and_no_frequent_renewals() {
+    let jump = ("fault", r#"[{ id = "f", kind = "clock-jump", on = "B", at = "2.2s", by = "40s" }]"#);
+    let lock = ("lock", "{ kind = 'postgres-row', ttl = '12s', timestamps = 'client' }");
+    let found = fixes(&untitled(JOB, &[jump, lock]));
+    assert!(kinds_for(Purpose::Prevent, &found).contains(&Kind::OneClock));
+    assert!(found.fixes.iter().flat_map(|fix| &fix.remedies).all(|remedy| remedy.kind != Kind::RenewSooner));
+}
+
+#[test]
+fn a_job_that_outlasts_the_lease_of_shedlock_first_gets_a_longer_one() {
+    let lock = ("lock", "{ kind = 'postgres-row', ttl = '30s' }");
+    let program = (
+        "worker.A.program",
+        "[{ acquire = 'job' }, { read = 'db' }, { work = '45s' }, { write = 'db' }, { release = 'job' }]",
+    );
+    let changes =
+        [lock, program, ("worker.A.client", "shedlock"), ("worker.B.start", "35s"), ("duration", "100s")];
+    assert_eq!(fixes(&untitled(JOB, &changes)).fixes[0].remedies[0].kind, Kind::LongerLease);
 }

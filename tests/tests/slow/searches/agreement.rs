@@ -172,14 +172,20 @@ fn every_answer_finds_the_clock_jump_the_restart_or_the_failover_that_damages_a_
         let remedies = fixes(&document);
         assert_eq!(remedies.failures.first().map(|run| run.failure), Some(Failure::Damage), "{name}");
         let mut fixed = document.clone();
-        remedies.fixes[0].apply(&mut fixed).unwrap();
-        assert!(damaged_by(&fixed, &[kind]).is_none(), "{name}: {}", remedies.fixes[0].name);
+        let strongest = remedies.with_purpose(explore::Purpose::Protect).next().unwrap_or(&remedies.fixes[0]);
+        strongest.apply(&mut fixed).unwrap();
+        assert!(damaged_by(&fixed, &[kind]).is_none(), "{name}: {}", strongest.name);
     }
 }
 
 #[test]
 fn a_cell_of_the_own_row_names_a_fault_that_is_not_its_columns() {
-    let changes = [("lock.ttl", "5s"), ("worker.A.program.2.work", "200ms"), ("worker.B.start", "100ms")];
+    let changes = [
+        ("lock.ttl", "5s"),
+        ("worker.A.program.2.work", "200ms"),
+        ("worker.B.start", "100ms"),
+        ("worker.A.store_timeout", "1s"),
+    ];
     let update = new(Workload::ReadModifyWrite, "node-redlock", "checks nothing", &changes);
     let [pause, partition] =
         [LockFault::Pause, LockFault::Partition].map(|fault| own_cell(&update, fault).unwrap());
@@ -248,5 +254,6 @@ fn every_answer_names_a_lifetime_that_no_fault_outlasts() {
 fn a_harmless_run_gets_protection_before_any_check_of_the_lease() {
     let found = fixes(&System::new(Workload::Job).document().unwrap());
     let checks_at_store = |fix: &Fix| fix.changes.iter().any(|change| change.path.starts_with("store."));
-    assert!(found.fixes[..3].iter().all(checks_at_store), "{}", found.summary());
+    let protections: Vec<_> = found.with_purpose(explore::Purpose::Protect).map(checks_at_store).collect();
+    assert_eq!(protections[..3], [true; 3], "{}", found.summary());
 }

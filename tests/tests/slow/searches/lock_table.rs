@@ -449,8 +449,8 @@ fn the_conclusion_follows_from_the_cells() {
     assert_eq!(
         conclusion(&UNFENCED),
         "A pause or a delayed write damages the data with every lock here. etcd, ZooKeeper and Kubernetes stay safe \
-         under the other faults; Redis + replica, Redlock and PostgreSQL row do not. No lock is enough by itself: add a \
-         fence at data."
+         under the other faults; Redis + replica, Redlock and PostgreSQL row do not. No lock is enough by itself: check \
+         versions at data."
     );
     assert_eq!(
         conclusion(&FENCED),

@@ -21,13 +21,17 @@ impl RemedyKind {
             Self::TransactionScope => "All the work must be in that transaction.",
             Self::SessionPooler => "The database must allow one connection for each client.",
             Self::WaitForReplica | Self::WaitForReplicas => {
-                "A grant then fails while too few replicas answer."
+                "Send WAIT after SET, on the same connection, and start the work only if it counts enough replicas."
             }
             Self::StopOnLoss | Self::StopAtOnce => "The work must be safe to interrupt.",
             Self::CountFromRequest | Self::CheckBeforeWrite => {
                 "If the library does not tell when the lease ends, your program must keep that time itself."
             }
-            Self::ShorterLease | Self::Expiry => {
+            Self::FixedLease | Self::LimitRenewals => "A job that takes longer then loses its lock.",
+            Self::ShorterLockDelay | Self::SmallerMargin => {
+                "A shorter pause than before then makes a write late."
+            }
+            Self::ShorterLease | Self::Expiry | Self::Keepalives | Self::IdleTimeout => {
                 "A shorter pause or outage than before then costs a holder its lock."
             }
             _ => return None,

@@ -1,7 +1,6 @@
 //! The faults of the catalogue in words.
 
 use document::fault_text::FaultDetails;
-use document::limits::DURATION_MAX;
 use document::model::{Fault, FaultKind, Scenario};
 use document::product::Evidence;
 use document::text::{join_words, possessive, rounded_length};
@@ -9,7 +8,8 @@ use document::text::{join_words, possessive, rounded_length};
 use crate::kit::catalogue::{Lifetime, Role, Stated, untried};
 use crate::kit::new_fault::{Form, NewFault};
 
-pub(crate) const IDEMPOTENT: &str = "No lock prevents that; an idempotent write does.";
+pub(crate) const IDEMPOTENT: &str =
+    "This assumes a retry after `store_timeout`. No lock prevents it; an idempotent write does.";
 
 /// Returns the name of a fault: "A's pause".
 pub(crate) fn noun(fault: &Fault) -> String {
@@ -56,7 +56,7 @@ pub(crate) fn limits(scenario: &Scenario, tried: &[FaultKind]) -> Option<String>
 
 /// Returns sentences about the damage that no fault of a search can show in this scenario.
 pub(crate) fn not_tried(scenario: &Scenario) -> Option<String> {
-    let never_retries = scenario.worker.iter().any(|worker| worker.store_timeout() >= DURATION_MAX);
+    let never_retries = scenario.worker.iter().any(|worker| !worker.repeats_writes());
     let retries = never_retries
         .then(|| "This assumes that no client sends a write again (`store_timeout`).".to_owned());
     not_outlasted(scenario).into_iter().chain(retries).reduce(|one, other| format!("{one} {other}"))

@@ -58,7 +58,7 @@ impl Tried {
     }
 
     /// Returns the remedy that a set is about: another lock, a check at the store, a lease, or else its first one.
-    fn idea(&self) -> RemedyKind {
+    pub(super) fn idea(&self) -> RemedyKind {
         let of_topic = |topic| self.candidate.kinds.iter().copied().find(|kind| kind.topic() == topic);
         ["service", "store", "lease"].into_iter().find_map(of_topic).unwrap_or(self.candidate.kinds[0])
     }
@@ -304,12 +304,19 @@ impl Attempt<'_> {
             && !before.ends_idle
             && !is_kept
             && !self.fixed(&goal.document, duration).is_some_and(must_wait);
-        if !helps || is_as_slow || blocks || !is_no_worse(before, &after) {
+        // If the lock is lost all the same, frequent renewals help only when one falls between the loss and a write.
+        let misses_write = failure == Failure::Damage
+            && candidate.kinds.contains(&RemedyKind::RenewSooner)
+            && after.losses > 0;
+        if !helps || misses_write || is_as_slow || blocks || !is_no_worse(before, &after) {
             return Ok(None);
         }
         let as_written = || self.fixed(&subject.document, duration)?.scenario().ok();
+        // A remedy that helps is not dropped for lack of the two runs that confirm it.
+        let limit = std::mem::replace(&mut runner.limit, Work::steps(u64::MAX));
         let written = if goal.run.changes.is_empty() { Some(after) } else { runner.settled(&as_written)? };
         let calm = calm_run(runner, &as_written)?;
+        runner.limit = limit;
         let (Some((written, was_written)), Some(((calm, served), was_calm))) =
             (written.zip(subject.written), calm.zip(subject.without_faults))
         else {

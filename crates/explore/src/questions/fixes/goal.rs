@@ -31,8 +31,8 @@ pub(super) struct Subject {
     pub(super) exposure: Option<Exposure>,
     /// True if the scenario's own faults only cause a takeover that works, and another fault does damage.
     pub(super) is_by_design: bool,
-    /// The check that the stores should get first.
-    pub(super) protection: Option<RemedyKind>,
+    /// The checks that the stores could get, the most usual one first.
+    pub(super) protections: Vec<RemedyKind>,
     pub(super) at_duration: Option<Assessment>,
     pub(super) written: Option<Judged>,
     pub(super) without_faults: Option<Judged>,

@@ -13,9 +13,8 @@ use crate::kit::trial::scenario_with;
 
 /// Number of fixes that a reader looks at.
 pub(crate) const FIRST: usize = 3;
-/// Numbers of fixes for the first failure, by their purpose. Each further failure gets its best one of each purpose.
-const PREVENTIONS_MAX: usize = 4;
-const PROTECTIONS_MAX: usize = 3;
+/// Number of fixes of each purpose for the first failure. Each further failure gets its best one of each purpose.
+const PER_PURPOSE_MAX: usize = 4;
 
 /// The sort key. Its fields count in this order, and the least key is the best fix.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
@@ -28,7 +27,7 @@ struct Rank {
     remainder: Remainder,
     adds_risk: bool,
     defeat: Defeat,
-    lacks_usual_protection: bool,
+    place_among_protections: usize,
     sort: Sort,
     /// The run without faults keeps some failure, such as a lost lock.
     fails_without_faults: bool,
@@ -52,7 +51,6 @@ enum Remainder {
 enum Defeat {
     /// A holder that repeats its own write does not count, as in the other searches.
     None,
-    /// Another fault defeats the fix, or the budget ended before all were tried.
     ByOtherFault,
     /// A store would still accept a stale write.
     UncheckedStore,
@@ -78,6 +76,24 @@ impl Order<'_> {
             let place = better.filter(|other| purpose(other) == purpose(index)).count();
             (place, purpose(index) != Some(Purpose::Prevent))
         });
+    }
+
+    /// Leaves only the protections if each prevention would replace the damage by damage from another fault.
+    pub(super) fn drop_harmful_preventions(&self, indices: &mut Vec<usize>) {
+        let fix_of = |index: &usize| self.tried[*index].fix.as_ref();
+        let protects = |fix: &Fix| self.purpose(fix) == Purpose::Protect;
+        let replaces_damage = |fix: &Fix| {
+            self.goals[fix.repairs].run.failure == Failure::Damage
+                && fix.remedies[0].kind.role() != Role::Correction
+                && fix
+                    .still_breaks
+                    .iter()
+                    .any(|run| (run.origin, run.failure) == (Origin::New, Failure::Damage))
+        };
+        let fixes = || indices.iter().filter_map(fix_of);
+        if fixes().any(protects) && fixes().all(|fix| protects(fix) || replaces_damage(fix)) {
+            indices.retain(|index| fix_of(index).is_some_and(protects));
+        }
     }
 
     fn purpose(&self, fix: &Fix) -> Purpose {
@@ -106,9 +122,9 @@ impl Order<'_> {
         let needs_fault = self.subject.without_faults.is_some_and(|calm| !run.failure.occurs_in(&calm));
         let outlasts_fault = (purpose, run.failure) == (Purpose::Prevent, Failure::Damage)
             && needs_fault
+            && !goal.outlasts_lease
             && one.candidate.kinds[0].role() == Role::Duration;
-        let has_usual_protection =
-            self.subject.protection.is_some_and(|kind| one.candidate.kinds.contains(&kind));
+        let more_usual = self.subject.protections.iter().take_while(|kind| **kind != one.idea());
         let creates_failure = fix.still_breaks.iter().any(|run| run.origin == Origin::New)
             || fix.new_failure(&run.judged, self.shares).is_some();
         let remainder = remainder(one, fix, goal);
@@ -120,7 +136,7 @@ impl Order<'_> {
             // An operator can take a slow holder for a dead one.
             adds_risk: creates_failure || fix.lint_error.is_some() || fix.needs_operator(),
             defeat: if outlasts_fault { Defeat::ByLongerFault } else { defeat(one, fix, purpose) },
-            lacks_usual_protection: purpose == Purpose::Protect && !has_usual_protection,
+            place_among_protections: if purpose == Purpose::Protect { more_usual.count() } else { 0 },
             sort: fix.sort(),
             fails_without_faults: one.fails.without_faults,
             parts: one.candidate.kinds.len(),
@@ -147,8 +163,7 @@ impl Order<'_> {
         let for_same_run = better()
             .filter(|(_, other)| other.repairs == fix.repairs && self.purpose(other) == purpose)
             .count();
-        let most = if purpose == Purpose::Prevent { PREVENTIONS_MAX } else { PROTECTIONS_MAX };
-        let has_room = for_same_run < if fix.repairs == 0 { most } else { 1 };
+        let has_room = for_same_run < if fix.repairs == 0 { PER_PURPOSE_MAX } else { 1 };
         let is_variation =
             better().any(|(other, its)| one.is_variation_of(other) || its.changes == fix.changes);
         // Several changes are too much to ask for if they only reduce the failure.
@@ -183,7 +198,7 @@ fn defeat(one: &Tried, fix: &Fix, purpose: Purpose) -> Defeat {
         Defeat::None
     } else if fix.has_unchecked_store {
         Defeat::UncheckedStore
-    } else if fix.is_defeated() || fix.other_faults == 0 {
+    } else if fix.is_defeated() {
         Defeat::ByOtherFault
     } else {
         Defeat::None

@@ -21,7 +21,7 @@ use super::{Cost, Failure, Fix, Fixes, choice};
 use crate::kit::catalogue::KINDS;
 use crate::kit::labels::assumed;
 use crate::kit::new_fault::NewFault;
-use crate::kit::protection::protection;
+use crate::kit::protection::protections;
 use crate::kit::runner::{OVERHEAD, Runner, Step, Task, Work};
 use crate::kit::search::Search;
 use crate::kit::strip::Strip;
@@ -109,6 +109,8 @@ impl FixSearch {
     pub const STEPS_MAX: u64 = 16_000_000;
     /// Maximum number of candidates in one round.
     const PARTS_MAX: u64 = 32;
+    /// Number of runs that the search for a harmful fault takes whatever its budget.
+    const EXPOSURE_RUNS_MIN: u64 = 10;
 
     /// Starts a search with the scenario as written, and with samples of other starts of its faults.
     ///
@@ -132,7 +134,7 @@ impl FixSearch {
         let scenario = document.scenario()?;
         let ranges = vary
             .map_or_else(|| Range::of_faults(&scenario), |vary| Range::of_choice(document, &scenario, vary));
-        let protection = protection(document).map(|remedy| remedy.kind);
+        let protections = protections(document).iter().map(|remedy| remedy.kind).collect();
         let (document, is_chosen) = (document.clone(), vary.is_some());
         let (at_duration, written, without_faults, cost) = Default::default();
         let subject = Arc::new(Subject {
@@ -143,7 +145,7 @@ impl FixSearch {
             has_added_fault: false,
             exposure: None,
             is_by_design: false,
-            protection,
+            protections,
             at_duration,
             written,
             without_faults,
@@ -232,6 +234,7 @@ impl FixSearch {
         search.collect();
         let mut listed =
             if search.round < Round::Prices { search.order().chosen() } else { search.listed.clone() };
+        search.order().drop_harmful_preventions(&mut listed);
         search.order().sort(&mut listed);
         search.found.runs += search.prices.iter().map(|price| price.work().runs).sum::<u64>();
         let Self { subject, goals, tried, found, .. } = search;
@@ -456,9 +459,13 @@ impl FixSearch {
             [] => !subject.is_open_ended() && subject.scenario.warning_of_import().is_none(),
             ref own => !own.contains(&Failure::Damage) && !subject.scenario.store.is_empty(),
         };
-        if is_wanted {
-            // The scenario's own failure needs most of the budget.
-            let percent = if Failure::of(written.assessment).is_some() { 25 } else { 50 };
+        // The scenario's own failure needs most of the budget.
+        let has_failed = Failure::of(written.assessment).is_some();
+        let percent = if has_failed { 25 } else { 50 };
+        let is_too_long = has_failed && Self::EXPOSURE_RUNS_MIN * self.run_steps() > self.left(percent);
+        if is_wanted && is_too_long {
+            self.found.is_cut_short = true;
+        } else if is_wanted {
             self.exposure = exposure::search(subject, Sought::AnyViolation, self.left(percent));
         }
         Round::Exposure

@@ -1,6 +1,9 @@
 //! A table with its cells, and how its locks stand against each other.
 
+use document::remedies::Remedy;
+
 use super::{Cell, Harm, LockFault, LockRow, LockTable, Token};
+use crate::kit::protection::{defeats, protections};
 
 /// A table with the results of its searches.
 #[derive(Clone, Copy, Debug)]
@@ -40,6 +43,16 @@ impl<'a> LockReport<'a> {
     /// Returns each row with its cells.
     pub fn rows(self) -> impl Iterator<Item = (&'a LockRow, &'a [Option<Cell>])> {
         self.table.rows.iter().zip(self.cells.chunks(self.faults.len()))
+    }
+
+    /// Returns the check that the fewest unsafe runs of one row defeat. The user's own row decides if it has a store.
+    pub(crate) fn protection(self) -> Option<Remedy> {
+        let own = self.rows().find(|(row, _)| row.is_own() && !row.preset.store.is_empty());
+        let (row, cells) = own.or_else(|| self.rows().next())?;
+        let unsafe_cells = || cells.iter().flatten().filter(|cell| cell.is_unsafe());
+        let defeating_runs =
+            |check: &Remedy| unsafe_cells().filter(|cell| defeats(&cell.run, check.kind)).count();
+        protections(&row.document).into_iter().min_by_key(defeating_runs)
     }
 
     pub(crate) fn standing(self) -> Standing<'a> {

@@ -9,7 +9,6 @@ use crate::kit::added_fault::HarmfulFault;
 use crate::kit::strip::Interval;
 use crate::kit::timed_fault::{span, steps};
 use crate::kit::trial::{change, changed};
-use crate::kit::violation::{Sought, Violation};
 use crate::questions::counterexample::{Counterexample, rounded_up, roundest};
 use crate::questions::safety::Safety;
 use crate::questions::safety_example::SafetyExample;
@@ -41,13 +40,6 @@ impl BreakingRun {
             Difference::OnlyFault(fault) | Difference::Start(fault, _) => Some(fault.id()),
             Difference::NoFault | Difference::Duration => None,
         }
-    }
-
-    /// Returns true if all damage comes from a holder that sends its own write again. Takes one simulation.
-    pub(crate) fn only_repeats_write(&self) -> bool {
-        self.document
-            .scenario()
-            .is_ok_and(|scenario| Sought::AnyViolation.settle(&scenario).1 == Some(Violation::RepeatedWrite))
     }
 
     /// The fault gets a round length if that does damage, too, as in the search for counterexamples.

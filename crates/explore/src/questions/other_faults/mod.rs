@@ -14,6 +14,7 @@ pub(crate) use self::breaking_run::Difference;
 use crate::kit::snapshots;
 use crate::kit::strip::StripSearch;
 use crate::kit::vary::Vary;
+use crate::kit::violation::{Sought, Violation};
 use crate::questions::counterexample::{Bounds, CounterexampleSearch};
 use crate::questions::safety::{Safety, SafetySearch};
 
@@ -48,6 +49,8 @@ pub(crate) struct Singles {
     pub(crate) unsettled: u64,
     /// Number of faults for which the budget did not suffice.
     pub(crate) untried: u64,
+    /// True if a fault makes a holder apply its own write twice, which is no flaw of the lock.
+    pub(crate) repeats_write: bool,
 }
 
 /// Search for a [`BreakingRun`], which can be interrupted at any time.
@@ -83,7 +86,9 @@ impl OtherFaultSearch {
 
     /// Returns the results that do not depend on the document's faults, as JSON.
     pub fn save(&self) -> Value {
-        let singles = self.singles.map(|Singles { judged, unsettled, untried }| [judged, unsettled, untried]);
+        let singles = self.singles.map(|Singles { judged, unsettled, untried, repeats_write }| {
+            [judged, unsettled, untried, u64::from(repeats_write)]
+        });
         json!([self.safety.as_ref().map(Safety::save), singles])
     }
 
@@ -92,7 +97,12 @@ impl OtherFaultSearch {
     pub fn resuming(self, saved: &Value) -> Self {
         let singles = || {
             let number = |index: usize| saved[1][index].as_u64();
-            Some(Singles { judged: number(0)?, unsettled: number(1)?, untried: number(2)? })
+            Some(Singles {
+                judged: number(0)?,
+                unsettled: number(1)?,
+                untried: number(2)?,
+                repeats_write: number(3) == Some(1),
+            })
         };
         Self { safety: Safety::restore(&saved[0]), singles: singles(), ..self }
     }
@@ -106,7 +116,8 @@ impl OtherFaultSearch {
             if let Some(next) = self.step() {
                 self.stage = next;
             }
-            self.is_repeated_write = self.found.as_ref().is_some_and(BreakingRun::only_repeats_write);
+            self.is_repeated_write =
+                self.found.as_ref().is_some_and(|found| only_repeats_write(&found.document));
         }
         if self.is_over() {
             snapshots::forget();
@@ -173,7 +184,11 @@ impl OtherFaultSearch {
                     return None;
                 }
                 let result = search.result();
-                if let Some(found) = result.found {
+                let repeats_write =
+                    result.found.as_ref().is_some_and(|found| only_repeats_write(&found.document));
+                if let Some(found) = result.found
+                    && !repeats_write
+                {
                     self.found = BreakingRun::of_counterexample(found);
                 } else {
                     let unsettled = result.unjudged.iter().map(|(_, runs)| runs).sum();
@@ -181,6 +196,7 @@ impl OtherFaultSearch {
                         judged: result.judged,
                         unsettled,
                         untried: result.covered.untried_faults as u64,
+                        repeats_write,
                     });
                 }
                 Some(self.starts_stage())
@@ -228,4 +244,10 @@ impl OtherFaultSearch {
         };
         Stage::Starts(self.movable_faults().rev().filter_map(with_search).collect())
     }
+}
+
+/// Returns true if all damage comes from a holder that sends its own write again. Takes one simulation.
+fn only_repeats_write(run: &Document) -> bool {
+    run.scenario()
+        .is_ok_and(|scenario| Sought::AnyViolation.settle(&scenario).1 == Some(Violation::RepeatedWrite))
 }

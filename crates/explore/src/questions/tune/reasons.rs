@@ -70,12 +70,13 @@ impl Reasons<'_> {
             (&self.settings.configuration, self.named(values), self.goals.survival_text());
         let takes = takeover
             .map_or("was not found to end".to_owned(), |time| format!("takes up to {}", length(time)));
-        let first = match self.goals.survive.is_empty() {
-            true => format!("Even with {named}, a takeover {takes}."),
-            false => format!(
+        let first = if self.goals.survive.is_empty() {
+            format!("Even with {named}, a takeover {takes}.")
+        } else {
+            format!(
                 "The shortest settings that were found to survive {faults} are {named}. A candidate cannot tell a \
                  crashed holder from one that waits, so a takeover then {takes}."
-            ),
+            )
         };
         let every = configuration.schedule().map(|runs| rounded_length(runs.every));
         let runs = every.map(|every| format!("{} runs only every {every}.", configuration.candidate.name));

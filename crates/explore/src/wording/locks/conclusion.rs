@@ -6,7 +6,6 @@ use document::text::{capitalised, join_words};
 
 use crate::kit::catalogue::KINDS;
 use crate::kit::labels::faults::not_tried;
-use crate::kit::protection::protection;
 use crate::questions::locks::{Adjustment, LockFault, LockReport, LockRow, LockTable, Standing};
 
 impl LockReport<'_> {
@@ -95,16 +94,11 @@ impl LockReport<'_> {
             };
         }
         let subject = if has_presets { "No lock is" } else { "Your lock is not" };
-        let remedy =
-            self.remedy().unwrap_or_else(|| "the store has to reject stale and repeated writes".to_owned());
-        format!("{subject} enough by itself: {remedy}.")
-    }
-
-    /// Returns the first check that the stores lack, as an imperative. The user's own row decides if it has a store.
-    fn remedy(self) -> Option<String> {
-        let rows = &self.table.rows;
-        let own = rows.iter().find(|row| row.is_own() && !row.preset.store.is_empty());
-        Some(protection(&own.or(rows.first())?.document)?.action)
+        let protection = self.protection();
+        let action = protection
+            .as_ref()
+            .map_or("the store has to reject stale and repeated writes", |check| &check.action);
+        format!("{subject} enough by itself: {action}.")
     }
 }
 

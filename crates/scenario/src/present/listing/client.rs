@@ -1,5 +1,6 @@
 //! Describes a worker's effective settings as behaviours.
 
+use document::limits::DURATION_MAX;
 use document::model::{
     Anchor, Client, DisconnectAction, FailureAction, GiveUp, LateAck, Lock, LossAction, RedisRelease, Store,
     StoreKind, Takeover, TimeoutAction, Timestamps, Wait, WaitSupport,
@@ -442,15 +443,26 @@ impl Describer<'_> {
 
     fn repeated_write(&self) -> Option<Behaviour> {
         const KEY: &str = "on_store_timeout";
+        const TIMEOUT: &str = "store_timeout";
         self.written_stores().next()?;
         let worker = self.client.worker;
-        let choices = vec![
+        let mut choices = vec![
             choice("repeats an unanswered write", &[(KEY, "resend")]),
             choice("reads before it repeats a write", &[(KEY, "read-first")]),
         ];
+        let never = choice("never repeats a write", &[(TIMEOUT, &Dur(DURATION_MAX).to_string())]);
+        if !worker.repeats_writes() {
+            for repeating in &mut choices {
+                repeating.keys.push((TIMEOUT, "1s".to_owned()));
+            }
+            let chosen = choices.len();
+            choices.push(never);
+            return Some(self.one_of(&[KEY, TIMEOUT], false, choices, chosen));
+        }
+        choices.push(never);
         let chosen = usize::from(worker.on_store_timeout == Some(TimeoutAction::ReadFirst));
         let repeats = self.one_of(&[KEY], worker.on_store_timeout.is_some(), choices, chosen);
-        Some(with_duration(repeats, " after", "store_timeout", Some(worker.store_timeout())))
+        Some(with_duration(repeats, " after", TIMEOUT, Some(worker.store_timeout())))
     }
 
     fn schedule(&self) -> Option<Behaviour> {
