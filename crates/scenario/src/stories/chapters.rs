@@ -72,7 +72,7 @@ pub const CHAPTERS: &[Chapter] = &[
         label: "Failover",
         original_label: "Redis",
         question: "Does a lock survive a failover?",
-        answer: "Not always: Redis does not wait for its replica, so one that lags issues the token again.",
+        answer: "Not always: Redis does not wait for its replica, so a lagging replica repeats the token.",
         moves: &[etcd("In etcd it does: a majority stores each grant, so the new leader knows it.")],
     },
     Chapter {
@@ -87,7 +87,7 @@ pub const CHAPTERS: &[Chapter] = &[
                 variant: "lease",
                 label: "Leader lease",
                 button: "Try a leader lease",
-                answer: "Yes, but the old one's lease ends first: only a heartbeat that a majority acknowledges renews it.",
+                answer: "Yes, but the old one's lease ends first: a majority must acknowledge a heartbeat to renew it.",
             },
             ChapterMove {
                 variant: "slow-lease",

@@ -71,7 +71,10 @@ impl<'a> Story<'a> {
             add(Shown::WrongClock(clock.offset, clock.drift_ppm), SimTime::ZERO, None);
         }
         for mark in scene.marks().iter().filter(|mark| mark.process == process) {
-            if matches!(mark.subject, MarkSubject::Lease(..) | MarkSubject::Election(..)) {
+            if matches!(
+                mark.subject,
+                MarkSubject::Lease(..) | MarkSubject::Election(..) | MarkSubject::LeaderLease { .. }
+            ) {
                 add(Shown::Mark(mark.subject), mark.at, Some(mark.at));
             }
         }

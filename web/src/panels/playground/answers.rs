@@ -57,7 +57,7 @@ fn withstood(session: Session, playground: Playground, lines: Lines) -> Lines {
         let others = if repair.search.is_running() {
             "The search is trying other attacks…"
         } else {
-            "If no row below has red, press Attack again."
+            "Press Attack again to try other faults."
         };
         let colour = if is_unsafe { Colour::Amber } else { Colour::Neutral };
         return Lines { colour, note: others.to_owned(), ..lines };

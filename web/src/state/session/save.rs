@@ -9,7 +9,7 @@ use crate::state::library::{Entry, Key};
 use crate::state::run_log::has_crashed;
 use crate::ui::shared::Shared;
 
-pub(super) const HISTORY_NOTICE: &str = "Your earlier changes are under History, in the menu.";
+const HISTORY_NOTICE: &str = "Your earlier changes are under History, in the menu.";
 const CONFLICT_NOTICE: &str = "Another tab changed this scenario too. Both versions are in your scenarios.";
 
 /// Destination of a document's next edit.
@@ -123,6 +123,13 @@ impl Session {
         }
     }
 
+    /// Says where the earlier edits of the open story are. In the playground, each goal is meant to start afresh.
+    pub(super) fn point_to_history(self) {
+        if self.choice.read_untracked().story != explore::PLAYGROUND {
+            self.notice.set(Some(HISTORY_NOTICE.to_owned()));
+        }
+    }
+
     fn write(self, target: &Target) -> Key {
         let (library, entry) = (self.library, self.entry());
         match target {
@@ -135,7 +142,7 @@ impl Session {
                 });
                 let replaced = replaced.map(|(key, _)| key);
                 if replaced.is_some() {
-                    self.notice.set(Some(HISTORY_NOTICE.to_owned()));
+                    self.point_to_history();
                 }
                 let replaces = replaced.as_ref().map(|key| key.id.clone());
                 library.add(Entry { is_shared, replaces, ..entry }, replaced.as_ref())

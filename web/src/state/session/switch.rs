@@ -6,7 +6,7 @@ use scenario::FIRST_STORY;
 use scenario::link::Link;
 
 use super::open::checked;
-use super::save::{HISTORY_NOTICE, Target};
+use super::save::Target;
 use super::{Choice, Draft, OpenRequest, Session};
 use crate::state::history::History;
 use crate::state::library::{Entry, Key, Library, Start};
@@ -165,10 +165,10 @@ impl Session {
 
     fn enter(self, Opening { request, history, draft, target }: Opening) {
         self.left.write_value().get_or_insert_with(|| self.bookmark());
-        if matches!(target, Target::Story(Some(_))) {
-            self.notice.set(Some(HISTORY_NOTICE.to_owned()));
-        }
         self.show(request, history, draft);
+        if matches!(target, Target::Story(Some(_))) {
+            self.point_to_history();
+        }
         self.baselines.set(vec![self.baseline(target)]);
     }
 
