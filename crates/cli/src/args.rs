@@ -53,7 +53,7 @@ pub(crate) fn command() -> clap::Command {
         .value_parser(EnumValueParser::<ColorChoice>::new().map(use_color))
         .display_order(100)
         .global(true);
-    Args::command().mut_subcommands(formats::with_flags).arg(color)
+    help::with_groups(Args::command()).mut_subcommands(formats::with_flags).arg(color)
 }
 
 /// Reads the arguments of the process. Exits after the help, the version or an error.

@@ -178,13 +178,24 @@ fn from_file(path: &Path) -> Result<NamedDocument> {
 }
 
 fn parse_bytes(name: String, bytes: &[u8]) -> Result<NamedDocument> {
-    let has_log_extension = Path::new(&name).extension().is_some_and(|extension| extension == "log");
-    parse_document(name, bytes).map_err(|error| {
-        if has_log_extension || import::import(&String::from_utf8_lossy(bytes)).is_ok() {
-            return anyhow!("{error}\nIf this is a log, `fencepost import` turns it into a scenario.");
+    parse_document(name.clone(), bytes).map_err(|error| {
+        if is_input_of_import(&name, bytes) {
+            return anyhow!(
+                "{name} looks like a log or like settings. `fencepost import` turns those into a scenario."
+            );
         }
         error
     })
+}
+
+/// `import` also finds settings in a scenario with a syntax error, whose author needs that error instead.
+fn is_input_of_import(name: &str, bytes: &[u8]) -> bool {
+    const SIGNS_OF_SCENARIO: [&str; 4] = ["[[worker]]", "[lock]", "acquire =", "\"acquire\":"];
+    let has_extension =
+        |wanted: &str| Path::new(name).extension().is_some_and(|own| own.eq_ignore_ascii_case(wanted));
+    let text = String::from_utf8_lossy(bytes);
+    let is_scenario = has_extension("toml") || SIGNS_OF_SCENARIO.iter().any(|sign| text.contains(sign));
+    has_extension("log") || (!is_scenario && import::import(&text).is_ok())
 }
 
 fn parse_document(name: String, bytes: &[u8]) -> Result<NamedDocument> {

@@ -37,6 +37,14 @@ fn each_help_has_examples_that_parse_and_fit_60_columns() {
     }
 }
 
+#[test]
+fn the_main_help_lists_each_command_once() {
+    let help = command().render_help().to_string();
+    for name in command().get_subcommands().map(Command::get_name) {
+        assert_eq!(help.matches(&format!("\n  {name} ")).count(), 1, "{name} in {help}");
+    }
+}
+
 /// Returns the two cells that describe an argument in a table.
 fn cells(arg: &Arg) -> String {
     let short = arg.get_short().map(|short| format!(", `-{short}`")).unwrap_or_default();

@@ -80,7 +80,10 @@ fn a_log_in_place_of_a_scenario_is_sent_to_import() {
     let text = std::fs::read_to_string(crate::common::root().join(log)).unwrap();
     for ran in [fencepost(&["run", log]), with_input(&["fix", "-"], &text)] {
         assert!(ran.code == Some(2) && ran.stderr.contains("fencepost import"), "{ran:?}");
+        assert_eq!(ran.stderr.lines().count(), 1, "{ran:?}");
     }
+    let with_quoted_log = format!("# {}\n[[worker]]\nname =", text.replace('\n', "\n# "));
+    assert!(with_input(&["run", "-"], &with_quoted_log).stderr.contains("invalid TOML"));
     assert!(!with_input(&["run", "-"], "version = ").stderr.contains("import"));
 }
 
