@@ -11,6 +11,7 @@ mod folder;
 mod log;
 mod mutants;
 mod page;
+mod page_comments;
 mod process;
 mod project;
 mod release;

@@ -1,19 +1,19 @@
 //! Builds the page with Trunk.
 
-use std::thread;
 use std::time::Duration;
+use std::{fs, thread};
 
 use anyhow::{Context as _, Result};
 
 use crate::log::{self, Stopwatch};
 use crate::process::{Output, Program};
 use crate::project::Project;
-use crate::serve;
 use crate::setup::{self, Tool, Toolbox};
+use crate::{page_comments, serve};
 
 /// Builds the page into `dist/` with optimizations.
 pub(crate) fn build(project: &Project, toolbox: &Toolbox) -> Result<()> {
-    log::line("Building the page (on two cores: about five minutes the first time, two after an edit)");
+    log::line("Building the page (on two cores: about ten minutes)");
     let watch = Stopwatch::start();
     // Trunk runs wasm-opt only in release mode. Without wasm-opt, the same cargo profile is built
     // in its debug mode.
@@ -28,6 +28,8 @@ pub(crate) fn build(project: &Project, toolbox: &Toolbox) -> Result<()> {
         .output(Output::Heartbeat)
         .succeed()
         .context("cannot build the page")?;
+    let index = project.dist().join("index.html");
+    fs::write(&index, page_comments::removed(&fs::read_to_string(&index)?))?;
     log::line(format!("      built in {}", log::duration(watch.elapsed())));
     Ok(())
 }
@@ -47,7 +49,7 @@ pub(crate) fn watch(project: &Project, port: u16) -> Result<()> {
 
 /// Does the first build of `trunk serve`, which would continue after a failure, without a page.
 fn compile_for_development(project: &Project, toolbox: &Toolbox) -> Result<()> {
-    log::line("Building the page (on two cores: about 5 minutes the first time)");
+    log::line("Building the page (on two cores: 5 to 11 minutes the first time)");
     let watch = Stopwatch::start();
     compile(project, toolbox, "web-dev", "--bin=fencepost-web")
         .deadline_secs(3600)

@@ -6,6 +6,8 @@ use std::path::{Path, PathBuf};
 
 use percent_encoding::percent_decode_str;
 
+pub(super) const HTML: &str = "text/html; charset=utf-8";
+
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum Answer {
     File { bytes: Vec<u8>, mime: &'static str },
@@ -46,7 +48,7 @@ fn resolve(root: &Path, url: &str) -> Option<PathBuf> {
 /// with `application/wasm`.
 fn mime(path: &Path) -> &'static str {
     match path.extension().and_then(|extension| extension.to_str()).unwrap_or_default() {
-        "html" => "text/html; charset=utf-8",
+        "html" => HTML,
         "js" | "mjs" => "text/javascript; charset=utf-8",
         "css" => "text/css; charset=utf-8",
         "wasm" => "application/wasm",

@@ -1,6 +1,7 @@
 //! Local web server for the built page, with the book in its folder `docs`, as on the website.
 
 mod files;
+mod plain_book;
 mod site;
 
 use std::io::{self, Read as _, Write as _};

@@ -106,7 +106,7 @@ pub(super) fn doctests(context: &Context<'_>) -> Result<()> {
 /// Checks the expectations of all built-in scenarios and incidents, and of their variants.
 pub(super) fn stories(context: &Context<'_>) -> Result<()> {
     let checked = Program::new(artifacts::command_line_in(build_quick_tests(context)?)?)
-        .args(["check", "crates/scenario/stories", "tests/cases", "--junit"])
+        .args(["check", "crates/scenario/stories", "tests/cases", "tests/scenarios", "--junit"])
         .arg(context.project.target().join("junit.xml"))
         .dir(&context.project.root)
         .deadline_secs(DEADLINE_SECS)
