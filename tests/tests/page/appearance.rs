@@ -50,6 +50,26 @@ pub(crate) async fn wait_two_frames(page: &Page) {
     page.client.execute_async(script, vec![]).await.expect("the browser draws frames");
 }
 
+/// With `UPDATE=1`, writes the pictures of the tour.
+#[test]
+fn the_first_chapter_fits_in_light_and_dark() {
+    on_link("tour", "", async |page| {
+        page.resize(1400, 820).await;
+        for scheme in ["light", "dark"] {
+            page.prefer(scheme).await;
+            page.wait_for("the theme", &scheme.into(), async || page.attr("html", "data-theme").await).await;
+            page.becomes_idle().await;
+            let name = format!("page-{scheme}");
+            fits(&page, &name).await;
+            if page.renews_pictures() {
+                let image = workspace().join(format!("docs/images/{name}.png"));
+                std::fs::copy(page.save_screenshot(&name).await, image)
+                    .expect("the screenshot can be copied");
+            }
+        }
+    });
+}
+
 journey! {
     the_layout_holds_in_every_window_and_theme:
     long_words_wrap,
@@ -69,11 +89,6 @@ async fn it_fits_every_window_in_light_and_dark(page: &Page) {
             page.shown("the size", &format!("return innerWidth === {width}")).await;
             let name = format!("{scheme}-{width}x{height}");
             fits(page, &name).await;
-            if width == 1400 && page.renews_pictures() {
-                let image = workspace().join(format!("docs/images/page-{scheme}.png"));
-                std::fs::copy(page.save_screenshot(&name).await, image)
-                    .expect("the screenshot can be copied");
-            }
             page.click("#export summary").await;
             fits(page, &format!("{scheme}-export-{width}x{height}")).await;
             page.click("#export summary").await;

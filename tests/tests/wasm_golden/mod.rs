@@ -1,6 +1,8 @@
 //! Compares runs in WebAssembly with the golden files of native runs.
 
+mod expectations;
 mod faults;
+mod scenarios;
 mod stories;
 
 use fencepost_tests::{case, digests, summary::summary};

@@ -1,22 +1,11 @@
 //! A test for each story: the expectations of the story, of its variants and of its lesson hold.
 
-use document::Document;
 use wasm_bindgen_test::wasm_bindgen_test;
 
+use super::expectations;
+
 fn check(name: &str) {
-    let document = Document::parse(scenario::story(name).expect(name).text).unwrap();
-    let (mut checked, mut failed) = (0, Vec::new());
-    for case in scenario::check::cases(&document).unwrap() {
-        let variant = case.variant.as_deref().unwrap_or("as written");
-        for outcome in explore::check_expectations(&case) {
-            checked += 1;
-            if !outcome.ok {
-                failed.push(format!("{variant}: expected {}, but got {}", outcome.what, outcome.got));
-            }
-        }
-    }
-    assert!(failed.is_empty(), "{}", failed.join("\n"));
-    assert!(checked > 0, "the story has no expectations");
+    expectations::check(name, scenario::story(name).expect(name).text.as_bytes());
 }
 
 macro_rules! stories {

@@ -1,5 +1,5 @@
 //! Checks the documentation. The keys of each lock service are generated from the schema, the tables of client
-//! libraries from their files, and the diagram in docs/formats/exports.md and the pictures from their scenarios.
+//! libraries from their files, and the table of stories, the diagram and the pictures from their scenarios.
 //! `UPDATE=1 cargo test -p fencepost-tests --test all docs::` rewrites them.
 
 use std::fs;
@@ -40,15 +40,43 @@ fn the_keys_of_each_lock_service_are_those_of_the_schema() {
     }
 }
 
-/// The page about exports shows the output of `fencepost run --format mermaid`.
 #[test]
-fn the_diagram_in_the_docs_is_the_story_s() {
+fn the_diagram_of_the_first_story_is_the_golden_one() {
     let diagram = scenario::report::mermaid(&fencepost_tests::played("kleppmann-gc-pause", None, &[]));
+    fencepost_tests::golden::check_file(&root().join("docs/formats/diagram.mmd"), &diagram).unwrap();
+}
+
+#[test]
+fn the_table_of_stories_has_each_with_its_title_and_link() {
+    let row = |story: &scenario::BuiltInScenario| {
+        let title = Document::parse(story.text).unwrap().get("title").unwrap();
+        format!("[`{0}`](http://127.0.0.1:8080/#v=1&story={0}) | {title}\n", story.name)
+    };
+    let rows: String = scenario::stories().iter().map(row).collect();
     let marks = [
-        "<!-- mermaid: made by `UPDATE=1 cargo test -p fencepost-tests --test all docs::` -->",
-        "<!-- end of mermaid -->",
+        "<!-- stories: made by `UPDATE=1 cargo test -p fencepost-tests --test all docs::` -->",
+        "<!-- end of stories -->",
     ];
-    check_generated("docs/formats/exports.md", marks, &format!("```mermaid\n{diagram}```\n"));
+    check_generated("docs/page/stories.md", marks, &format!("\nstory | what it shows\n---|---\n{rows}\n"));
+}
+
+#[test]
+fn the_readme_is_short_and_has_the_scenario_of_its_picture() {
+    let readme = fs::read_to_string(root().join("README.md")).unwrap();
+    assert!(readme.contains(include_str!("../../../scenarios/late-write.toml")));
+    assert!(readme.lines().count() <= 130);
+}
+
+#[test]
+fn the_best_known_incident_needs_its_pause() {
+    let mut document = Document::parse(include_str!("../../../cases/kleppmann-gc-pause.toml")).unwrap();
+    for has_pause in [true, false] {
+        document.set("fault.gc.enabled", &has_pause.to_string()).unwrap();
+        assert_eq!(
+            scenario::Trial::new(&document.scenario().unwrap()).settle().assessment.is_unsafe,
+            has_pause
+        );
+    }
 }
 
 #[test]

@@ -1,0 +1,20 @@
+//! Checks the expectations of a document, of its variants and of its lesson.
+
+use document::{Document, decode};
+
+pub(super) fn check(name: &str, bytes: &[u8]) {
+    let text = decode(bytes).unwrap_or_else(|problem| panic!("{name}, {problem}"));
+    let cases = Document::parse(&text).and_then(|document| scenario::check::cases(&document));
+    let (mut checked, mut failed) = (0, Vec::new());
+    for case in cases.unwrap_or_else(|problems| panic!("{name}, {problems}")) {
+        let variant = case.variant.as_deref().unwrap_or("as written");
+        for outcome in explore::check_expectations(&case) {
+            checked += 1;
+            if !outcome.ok {
+                failed.push(format!("{name}, {variant}: expected {}, but got {}", outcome.what, outcome.got));
+            }
+        }
+    }
+    assert!(failed.is_empty(), "{}", failed.join("\n"));
+    assert!(checked > 0, "{name} has no [[expect]], so nothing was checked");
+}
