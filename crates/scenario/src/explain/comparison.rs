@@ -173,7 +173,10 @@ impl RunResult {
     fn difference_from(&self, other: &Self, has_changes: bool) -> ResultDifference {
         // A summary about availability has further details, so it is not certain to be the same.
         let is_of_availability = self.finding().is_of_availability() || self.finding() == Finding::Takeover;
-        let is_same = self.has_same_finding(other) && !(is_of_availability && has_changes);
+        let has_other_repeats =
+            self.finding() == Finding::Duplicates && self.figures.repeats() != other.figures.repeats();
+        let has_other_details = has_other_repeats || (is_of_availability && has_changes);
+        let is_same = self.has_same_finding(other) && !has_other_details;
         if !is_same && !self.shares_summary(other) {
             return ResultDifference::Summary;
         }

@@ -22,6 +22,11 @@ pub(super) struct Figures {
 }
 
 impl Figures {
+    /// Returns the number of effects that were applied more than once, and the least and most times.
+    pub(super) const fn repeats(&self) -> [u64; 3] {
+        [self.tally.repeated, self.tally.times_min, self.tally.times_max]
+    }
+
     pub(super) fn of(assessor: &Assessor<'_>) -> Self {
         let Activity { facts, topology, .. } = assessor.activity;
         let scenario = assessor.scenario;
@@ -76,9 +81,7 @@ impl RunResult {
         match finding {
             Finding::Duplicates if theirs.lost_updates > 0 => own.lost_updates == theirs.lost_updates,
             Finding::Duplicates => {
-                let repeats = |tally: &Tally| (tally.repeated, tally.times_min, tally.times_max);
-                size == their_size
-                    || (theirs.tally.repeated > 0 && repeats(&own.tally) == repeats(&theirs.tally))
+                size == their_size || (theirs.tally.repeated > 0 && own.repeats() == theirs.repeats())
             }
             Finding::UnlockedWrite
             | Finding::LostWrite

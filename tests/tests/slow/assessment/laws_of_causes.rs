@@ -52,8 +52,9 @@ fn times_in(text: &str) -> impl Iterator<Item = f64> {
 /// Such a fault is a cause or a protection because of the added one, whatever that does in the run itself.
 fn faults_that_hide(scenario: &Scenario, added: &str) -> Vec<String> {
     let assessed = |scenario: &Scenario| {
-        let assessment = Trial::new(scenario).judge().assessment;
-        (assessment.data, assessment.availability)
+        let scenario::Judged { assessment, verdict, .. } = Trial::new(scenario).judge();
+        let is_saved_by_store = !assessment.is_unsafe && verdict.stale_rejected > 0;
+        (assessment.data, assessment.availability, is_saved_by_store)
     };
     let own = assessed(scenario);
     let hides = |id: &&str| {
@@ -72,6 +73,13 @@ fn a_fault_can_hide_the_effect_of_another() {
         .map(|(_, document, added)| faults_that_hide(&document.scenario().unwrap(), &added))
         .collect();
     assert_eq!(hiding, [vec!["f1", "f7"], vec![], vec!["f4"]]);
+}
+
+/// The added fault pauses a server that is down. Without that crash, the pause would keep the lease alive.
+#[test]
+fn a_crash_can_hide_a_pause_that_would_prevent_a_stale_write() {
+    let (_, document, added) = runs_of([20_820_000_706].into_iter()).next().unwrap();
+    assert_eq!(faults_that_hide(&document.scenario().unwrap(), &added), ["n1-dies"]);
 }
 
 #[test]

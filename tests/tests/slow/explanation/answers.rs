@@ -7,7 +7,7 @@ use kernel::{SimTime, Span};
 use scenario::facts::{Block, Write};
 use scenario::{Availability, FaultEffect, FaultRole, Move, Run, simulate};
 
-use super::drops::{Dropped, aimed_drops, drops, short_run};
+use super::drops::{Dropped, aimed_drops, drops, drops_of, short_run};
 use super::laws::without;
 use super::statements::{Said, false_statements, is_in, statements};
 use crate::sampling::sample;
@@ -158,6 +158,15 @@ fn fault_defects(run: &Run, block: &Block, effect: &FaultEffect) -> Vec<String> 
         found.extend((mark.at < block.from).then(|| format!("a mark before the fault: {label}")));
     }
     found
+}
+
+/// An ID generator has as many duplicates without each pause, but of other items.
+#[test]
+fn the_same_number_of_other_duplicates_is_not_the_same_result() {
+    let run = drops_of([20_820_001_790].into_iter()).next().unwrap().run.explained();
+    for block in &run.facts.blocks {
+        assert_eq!(fault_defects(&run, block, &run.focus.faults[usize::from(block.fault.0)]), [""; 0]);
+    }
 }
 
 #[test]

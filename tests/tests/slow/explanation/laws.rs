@@ -44,7 +44,10 @@ fn history(run: &Run) -> impl PartialEq + use<> {
     let holds: Vec<_> = facts.beliefs.iter().map(|one| (one.worker, one.from, one.ended)).collect();
     let writes: Vec<_> = facts.writes.iter().map(|one| (one.worker, one.at, one.accepted)).collect();
     let terms: Vec<_> = facts.leader_terms.iter().map(|one| (one.process, one.from)).collect();
-    (terms, leases, holds, writes, run.verdict, run.assessment, run.focus.summary.clone())
+    let is_replay =
+        |one: &&scenario::facts::Incident| matches!(one.what, scenario::facts::IncidentKind::Replayed { .. });
+    let replays: Vec<_> = facts.incidents.iter().filter(is_replay).map(|one| (one.process, one.at)).collect();
+    (terms, leases, holds, writes, replays, run.verdict, run.assessment, run.focus.summary.clone())
 }
 
 fn has_own_step(run: &Run, block: &Block) -> bool {
@@ -160,6 +163,11 @@ fn a_longer_run_is_not_compared_with_a_short_one() {
 #[test]
 fn a_fault_that_keeps_another_from_its_target_can_be_a_cause() {
     check_seed(20_822_000_692);
+}
+
+#[test]
+fn a_duplicate_that_an_idempotency_key_absorbs_can_be_named() {
+    check_seed(20_820_001_549);
 }
 
 fn check_seed(seed: u64) {
