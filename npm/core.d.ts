@@ -599,7 +599,7 @@ export interface Fix {
   /** Rule of `lint` that finds an error with this fix, and none without it. */
   lint_error?: LintRule | null;
   /** `prevent` stops the failure from happening, and `protect` makes it harmless. The two take turns in `fixes`. */
-  purpose?: "prevent" | "protect";
+  purpose?: Purpose;
   /** Sentences about what the change needs in a real system; may be empty. */
   precondition?: string;
 }
@@ -1149,6 +1149,9 @@ export type LintRule =
   | "work-outlasts-lease"
   | "older-version"
   | (string & {});
+
+/** The question that a fix answers. */
+export type Purpose = "prevent" | "protect" | (string & {});
 
 /** Severity of a finding. */
 export type LintLevel = "error" | "warning" | (string & {});

@@ -4,9 +4,13 @@ use document::{Document, decode};
 
 pub(super) fn check(name: &str, bytes: &[u8]) {
     let text = decode(bytes).unwrap_or_else(|problem| panic!("{name}, {problem}"));
-    let cases = Document::parse(&text).and_then(|document| scenario::check::cases(&document));
+    let document = Document::parse(&text).unwrap_or_else(|problems| panic!("{name}, {problems}"));
+    let cases = scenario::check::cases(&document).unwrap_or_else(|invalid| {
+        let (variant, problems) = &invalid[0];
+        panic!("{name}, {}: {problems}", variant.as_deref().unwrap_or("as written"))
+    });
     let (mut checked, mut failed) = (0, Vec::new());
-    for case in cases.unwrap_or_else(|problems| panic!("{name}, {problems}")) {
+    for case in cases {
         let variant = case.variant.as_deref().unwrap_or("as written");
         for outcome in explore::check_expectations(&case) {
             checked += 1;

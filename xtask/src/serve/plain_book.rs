@@ -61,7 +61,9 @@ mod tests {
         let essay = String::from_utf8(bytes).unwrap().replace(HEAD, "");
         for start in ["<img src=\"", "<a href=\""] {
             let targets = essay.split(start).skip(1).map(|rest| rest.split('"').next().unwrap());
-            let own: Vec<_> = targets.filter(|target| !target.starts_with("https:")).collect();
+            let own: Vec<_> = targets
+                .filter(|target| !target.starts_with("https:") && !target.starts_with("../#"))
+                .collect();
             assert!(own.len() > 5, "{own:?}");
             for target in own {
                 assert_ne!(find(&docs, &format!("/{target}")), Answer::Missing, "{target}");

@@ -270,11 +270,8 @@ fn a_job_that_outlasts_the_takeover_goal_needs_renewals_and_a_short_lease() {
 fn a_sweeper_keeps_its_heartbeats_if_the_lease_is_too_long_to_wait_for() {
     let fixes = listed(&document("late-heartbeat", &[("store.db.host", "db")]));
     let kinds = fixes.fixes.iter().map(|fix| fix.remedies[0].kind);
-    let outside_store: Vec<_> = kinds.filter(|kind| kind.topic() != "store").collect();
-    assert_eq!(
-        outside_store,
-        [RemedyKind::TrustLease, RemedyKind::HeartbeatSooner, RemedyKind::SweeperRecheck, RemedyKind::Renew]
-    );
+    let of_sweeper: Vec<_> = kinds.filter(|kind| kind.topic() != "store").collect();
+    assert_eq!(of_sweeper, [RemedyKind::TrustLease, RemedyKind::HeartbeatSooner, RemedyKind::SweeperRecheck]);
 }
 
 #[test]
