@@ -58,7 +58,7 @@ fn the_first_chapter_fits_in_light_and_dark() {
         for scheme in ["light", "dark"] {
             page.prefer(scheme).await;
             page.wait_for("the theme", &scheme.into(), async || page.attr("html", "data-theme").await).await;
-            page.becomes_idle().await;
+            wait_two_frames(&page).await;
             let name = format!("page-{scheme}");
             fits(&page, &name).await;
             if page.renews_pictures() {
