@@ -231,6 +231,9 @@ async fn a_risky_setting_is_fixed(page: &Page) {
     page.shown("a risk", "return document.querySelectorAll('.risk').length === 1").await;
     page.screenshot("risks").await;
     page.click("#fixes li:has(.risk) button").await;
+    page.shown("only what was applied", "return document.querySelector('#fixes li') === null").await;
+    page.open_tab("setup").await;
+    page.click("#open-fixes").await;
     page.shown(
         "no risks",
         "return document.querySelector('#fixes li') !== null && document.querySelector('.risk') === null",

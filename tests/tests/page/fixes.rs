@@ -3,6 +3,9 @@
 use crate::accessibility::findings;
 use crate::driver::{UNFENCED_BILLING, on_link};
 
+/// The button that applies the remedy below the second heading.
+pub(crate) const APPLY_PROTECTION: &str = "#fixes li:has(h3):not(:first-child) .main";
+
 #[test]
 fn remedies_are_listed_and_the_first_is_safe_for_every_start_time() {
     on_link("fixes", UNFENCED_BILLING, async |page| {

@@ -45,8 +45,8 @@ fn the_table_is_one_action_away_and_is_copied_as_markdown() {
             let css = format!("#locks tbody tr:nth-child({}) button:first-child b", row + 1);
             page.wait_for(&css, &data, async || page.texts(&css).await).await;
         }
-        let conclusion = async || page.text("#locks-conclusion").await;
-        page.wait_for("the conclusion", &table.report(&cells).conclusion(), conclusion).await;
+        let conclusion = async || (page.text("#locks-conclusion").await, page.text("#locks-details").await);
+        page.wait_for("the conclusion", &table.report(&cells).headline_and_details(), conclusion).await;
         page.click(ACTION).await;
         let taken = async || page.run("return window.taken", vec![]).await;
         page.wait_for("the Markdown", &table.report(&cells).markdown(None).into(), taken).await;

@@ -199,7 +199,7 @@ fn redis_breaks_and_is_fixed() {
         user.press(".story-card[data-story='redis'] [data-do='open']").await;
         user.page.element("#verdict.bad").await;
         user.press("#find-fixes").await;
-        user.press("#fixes .chip.main").await;
+        user.press(crate::fixes::APPLY_PROTECTION).await;
         user.page.element("#verdict.good").await;
     });
 }
