@@ -14,7 +14,7 @@
 //!     worker = [{ name = "A", client = "shedlock", program = [{ acquire = "job" }] }]
 //! "#)?;
 //! let renew = document.remedy(&document.scenario()?, RemedyKind::Renew, None).ok_or("it renews")?;
-//! assert_eq!((renew.sort, renew.setting), (Sort::Setting, Some("KeepAliveLockProvider")));
+//! assert_eq!((renew.sort, renew.setting), (Sort::CodeChange, Some("KeepAliveLockProvider")));
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 
