@@ -15,7 +15,7 @@ fn a_figure_loads_a_file_or_names_it_in_its_error() {
         go(&page, "index.html").await;
         let text_of = |story| scenario::story(story).unwrap().text;
         let block = "document.body.innerHTML = `<pre class=fencepost>src = '${arguments[0]}'</pre>`;
-            return import('./fencepost/blocks.js').then(() => true)";
+            document.head.append(Object.assign(document.createElement('script'), { type: 'module', src: 'fencepost/blocks.js' }))";
         page.run(block, vec![file("first.toml", text_of("clock-skew")).into()]).await;
         shows_run_of(&page, 0, "clock-skew", None, &[]).await;
 
