@@ -41,7 +41,10 @@ fn agrees_with_lines(import: &Import, document: &Document) {
     let (end, lease) = (seconds(run.horizon()), seconds(SimTime::ZERO + run.scenario.longest_lease()));
     for line in &import.observed {
         let at = (of_day(&line.at) - start).rem_euclid(DAY);
-        let Some(process) = run.topology.process(&line.party).filter(|_| at <= end) else { continue };
+        if at > end {
+            continue;
+        }
+        let Some(process) = run.topology.process(&line.party) else { continue };
         let faults =
             || run.facts.blocks.iter().filter(|block| block.affects(process, run.topology.host_of(process)));
         let is_paused = faults().any(|block| {
