@@ -16,6 +16,8 @@ pub struct LibraryBehavior {
     pub stays_with_silent_server: bool,
     /// True if a worker skips its run when no server answers its request for the lock.
     pub skips_after_failure: bool,
+    /// True if a holder does not repeat a failed renewal when its lease has ended by its own count.
+    pub never_retries_expired_lease: bool,
 }
 
 impl LibraryBehavior {
@@ -27,6 +29,9 @@ impl LibraryBehavior {
         }
         if self.never_renews_lease_expired_by_wall_clock {
             client.never_renew_lease_expired_by_wall_clock();
+        }
+        if self.never_retries_expired_lease {
+            client.never_retry_expired_lease();
         }
         if self.stays_with_silent_server {
             client.stay_with_silent_server();

@@ -113,6 +113,9 @@ pub struct Worker {
 }
 
 impl Worker {
+    /// Default of `store_timeout`.
+    pub const STORE_TIMEOUT: kernel::Span = kernel::Span::from_secs(1);
+
     /// Returns false if `store_timeout` never passes, so that the worker sends each request once.
     pub fn repeats_writes(&self) -> bool {
         self.store_timeout() < crate::limits::DURATION_MAX
@@ -120,7 +123,7 @@ impl Worker {
 
     /// Returns `store_timeout` or its default.
     pub fn store_timeout(&self) -> kernel::Span {
-        self.store_timeout.map_or(kernel::Span::from_secs(1), |timeout| timeout.0)
+        self.store_timeout.map_or(Self::STORE_TIMEOUT, |timeout| timeout.0)
     }
 
     /// Returns true if the worker sends no token because its client library gives it none.

@@ -99,6 +99,8 @@ pub enum FixedBehavior {
     NeverRenewsLeaseExpiredByWallClock,
     /// Sends all renewals to one server, also while that does not answer.
     StaysWithSilentServer,
+    /// Sends a renewal however late it is, but does not repeat a failed one when the lease has expired by its own clock.
+    NeverRetriesExpiredLease,
 }
 
 /// Warning about a preset that describes an older version.
@@ -249,9 +251,9 @@ impl Client<'_> {
     /// Returns true if the worker has this behavior of its library. A worker with its own handling of SIGTERM keeps that.
     pub fn has(&self, behavior: FixedBehavior) -> bool {
         let applies = match behavior {
-            FixedBehavior::NeverRenewsExpiredLease | FixedBehavior::NeverRenewsLeaseExpiredByWallClock => {
-                self.renews
-            }
+            FixedBehavior::NeverRenewsExpiredLease
+            | FixedBehavior::NeverRetriesExpiredLease
+            | FixedBehavior::NeverRenewsLeaseExpiredByWallClock => self.renews,
             FixedBehavior::StaysWithSilentServer => self.renews && self.lock.nodes().len() > 1,
             FixedBehavior::FinishesTaskAfterSigterm => {
                 self.worker.shutdown.is_none() && self.worker.release_on_terminate == Some(false)

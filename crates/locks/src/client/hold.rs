@@ -21,6 +21,16 @@ pub(super) struct Held {
     pub(super) in_jeopardy: bool,
 }
 
+/// Time from which on a holder sends no renewal.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(super) enum RenewalsEnd {
+    /// It renews however late it is.
+    Never,
+    WithLease(ClockKind),
+    /// The first attempt can be late, as after a pause.
+    WithLeaseAfterFailure,
+}
+
 impl Client {
     /// Returns the time from which the client counts a lease that was requested at `sent` and
     /// granted at `answered`.
@@ -81,12 +91,15 @@ impl Client {
 
     /// Returns true if a holder must not send a renewal, because its lease has ended by its own count.
     pub(super) fn is_too_late_to_renew(&self, now: Now) -> bool {
-        let (Some(_), Some(clock), Some(from)) = (self.held, self.renewals_end_by, self.lease_start) else {
-            return false;
-        };
-        match clock {
+        let (Some(_), Some(from)) = (self.held, self.lease_start) else { return false };
+        let has_lease_ended = |clock| match clock {
             ClockKind::Monotonic => now.mono > from.mono + self.ttl,
             ClockKind::Wall => now.wall > from.wall + self.ttl,
+        };
+        match self.renewals_end {
+            RenewalsEnd::Never => false,
+            RenewalsEnd::WithLease(clock) => has_lease_ended(clock),
+            RenewalsEnd::WithLeaseAfterFailure => self.failures > 0 && has_lease_ended(ClockKind::Monotonic),
         }
     }
 

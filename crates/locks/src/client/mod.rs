@@ -16,7 +16,7 @@ use std::rc::Rc;
 use kernel::{Input, MachineTypes, Mono, Now, Outbox, ProcessId, Span, Wall};
 
 use self::calls::{Call, QueuedResend};
-use self::hold::Held;
+use self::hold::{Held, RenewalsEnd};
 use crate::kinds::{ClientKind, ClientMessage};
 use crate::{
     ClientEvent, ClockKind, ClockReading, EndReason, GrantId, Key, LostClaim, Msg, Note, Policy, Request,
@@ -82,7 +82,7 @@ impl ClientConfig {
             refusals: 0,
             renewal_errors: 0,
             is_renewing: true,
-            renewals_end_by: None,
+            renewals_end: RenewalsEnd::Never,
             stays_with_silent_server: false,
             skips_after_failure: false,
             unanswered_tries: 0,
@@ -161,8 +161,7 @@ pub struct Client {
     renewal_errors: usize,
     /// False if the client has ended its renewals because the worker shuts down.
     is_renewing: bool,
-    /// Clock by which a holder sends no renewal after the end of its lease. `None`: it renews however late it is.
-    renewals_end_by: Option<ClockKind>,
+    renewals_end: RenewalsEnd,
     /// True if a renewal without an answer is repeated at the same server.
     stays_with_silent_server: bool,
     skips_after_failure: bool,
@@ -193,11 +192,15 @@ pub struct Client {
 impl Client {
     /// Makes a holder end its renewals for good when its lease has ended by its own count. The worker is not told.
     pub fn never_renew_expired_lease(&mut self) {
-        self.renewals_end_by = Some(ClockKind::Monotonic);
+        self.renewals_end = RenewalsEnd::WithLease(ClockKind::Monotonic);
     }
     /// Does the same as [`Client::never_renew_expired_lease`], by the wall clock.
     pub fn never_renew_lease_expired_by_wall_clock(&mut self) {
-        self.renewals_end_by = Some(ClockKind::Wall);
+        self.renewals_end = RenewalsEnd::WithLease(ClockKind::Wall);
+    }
+    /// Does the same as [`Client::never_renew_expired_lease`], but only once a renewal has failed.
+    pub fn never_retry_expired_lease(&mut self) {
+        self.renewals_end = RenewalsEnd::WithLeaseAfterFailure;
     }
     /// Makes the client send its renewals to one server until that refuses them or answers with an error.
     pub fn stay_with_silent_server(&mut self) {
@@ -345,9 +348,9 @@ impl Client {
             out.note(Note::AcquireCanceled { lock: self.config.lock.clone() });
         }
         self.forget(out);
-        let Self { renewals_end_by, stays_with_silent_server, skips_after_failure, .. } = *self;
+        let Self { renewals_end, stays_with_silent_server, skips_after_failure, .. } = *self;
         *self = Self {
-            renewals_end_by,
+            renewals_end,
             stays_with_silent_server,
             skips_after_failure,
             ..self.config.client(self.next_id)

@@ -48,6 +48,26 @@ fn consul_lock_gives_up_after_three_refused_attempts_to_reconnect() {
     assert_eq!(with(three, &refused("15s", "2900ms")), None);
 }
 
+/// The real command kept its lock through pauses of 12 s and 20 s, but not through one of 26 s or an outage of 20 s.
+#[test]
+fn consul_lock_renews_after_a_pause_but_not_after_an_outage_of_the_same_length() {
+    let keeps_lock = |fault: &str| {
+        let changes = [
+            ("lock", r#"{ kind = "consul" }"#),
+            ("worker.A.client", "consul-lock"),
+            ("worker.A.renew.reconnects", "60"),
+            ("fault", fault),
+        ];
+        holders(&run(PAIR, &changes)) == [("A", 0)]
+    };
+    for (length, is_kept) in [("12s", true), ("20s", true), ("26s", false)] {
+        let pause = format!(r#"[{{ id = "f", kind = "pause", on = "A", at = "14s", for = "{length}" }}]"#);
+        assert_eq!(keeps_lock(&pause), is_kept, "{length}");
+    }
+    assert!(keeps_lock(&refused("14s", "5s")));
+    assert!(!keeps_lock(&refused("14s", "20s")));
+}
+
 #[test]
 fn a_latch_stops_leading_at_the_first_refused_ping() {
     let lock = ("lock", r#"{ kind = "zookeeper", ttl = "30s" }"#);

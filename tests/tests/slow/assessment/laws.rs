@@ -189,8 +189,11 @@ fn a_preset_and_its_keys_get_the_same_assessment() {
             keys.worker.iter_mut().for_each(|worker| worker.client = None);
             assert_eq!(simulate(&preset).assessment, simulate(&keys).assessment, "{library:?}");
             let (of_preset, mut of_keys) = (Trial::new(&preset).settle(), Trial::new(&keys).settle());
-            // No key describes this behavior. Here, it only saves renewals that would fail.
-            if Client::of(&preset, &preset.worker[0]).has(FixedBehavior::NeverRenewsExpiredLease) {
+            // No key describes these behaviors. Here, they only save renewals that would fail.
+            let client = Client::of(&preset, &preset.worker[0]);
+            if client.has(FixedBehavior::NeverRenewsExpiredLease)
+                || client.has(FixedBehavior::NeverRetriesExpiredLease)
+            {
                 assert!(of_preset.steps <= of_keys.steps, "{library:?}");
                 of_keys.steps = of_preset.steps;
             }

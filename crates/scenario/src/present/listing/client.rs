@@ -201,6 +201,7 @@ impl Describer<'_> {
                 FixedBehavior::NeverRenewsLeaseExpiredByWallClock,
                 "never renews a lease that has expired by its wall clock",
             ),
+            (FixedBehavior::NeverRetriesExpiredLease, "retries a renewal only until the lease has expired"),
             (FixedBehavior::StaysWithSilentServer, "stays with a server that does not answer"),
         ] {
             if self.client.has(fixed) {
@@ -453,7 +454,7 @@ impl Describer<'_> {
         let never = choice("never repeats a write", &[(TIMEOUT, &Dur(DURATION_MAX).to_string())]);
         if !worker.repeats_writes() {
             for repeating in &mut choices {
-                repeating.keys.push((TIMEOUT, "1s".to_owned()));
+                repeating.keys.push((TIMEOUT, Dur(document::model::Worker::STORE_TIMEOUT).to_string()));
             }
             let chosen = choices.len();
             choices.push(never);

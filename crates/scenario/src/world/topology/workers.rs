@@ -85,6 +85,7 @@ fn policy(scenario: &Scenario, worker: &model::Worker) -> Policy {
 fn library(scenario: &Scenario, worker: &model::Worker) -> LibraryBehavior {
     let (client, mut library) = (Client::of(scenario, worker), LibraryBehavior::default());
     library.never_renews_expired_lease = client.has(FixedBehavior::NeverRenewsExpiredLease);
+    library.never_retries_expired_lease = client.has(FixedBehavior::NeverRetriesExpiredLease);
     library.finishes_task_after_sigterm = client.has(FixedBehavior::FinishesTaskAfterSigterm);
     library.never_renews_lease_expired_by_wall_clock =
         client.has(FixedBehavior::NeverRenewsLeaseExpiredByWallClock);
