@@ -76,6 +76,10 @@ fn without_a_fault_every_lock_does_every_usual_workload() {
             system.lock = lock;
             let run =
                 run(&system.document().unwrap_or_else(|why| panic!("{workload:?}, {}: {why}", lock.name)));
+            if lock.name == "postgres-advisory:pooled" {
+                assert!(run.verdict.overlap > Span::ZERO, "{workload:?}: the workers share a session");
+                continue;
+            }
             let worker = document::model::Client::of(&run.scenario, &run.scenario.worker[0]);
             let outlasts_lease = workload == Workload::Leader && !worker.renews;
             let is_good = !run.assessment.is_unsafe && run.assessment.availability == Availability::Ok;
@@ -145,7 +149,7 @@ fn an_update_without_a_lock_is_lost() {
 
 #[test]
 fn a_clock_jump_hits_the_clock_that_decides() {
-    for lock in ["redis", "postgres-row", "dynamodb-item"] {
+    for lock in ["redis", "postgres-row", "postgres-row:client-clocks", "dynamodb-item"] {
         let mut system = system(Workload::Job, lock, "5s", "");
         system.incident = Incident::ClockJump;
         assert!(run(&system.document().unwrap()).assessment.is_unsafe, "{lock}");

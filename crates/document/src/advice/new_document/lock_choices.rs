@@ -25,6 +25,29 @@ const WITHOUT_LIBRARY: [(&str, &str); 8] = [
     (QUEUE, "Another queue: a message"),
 ];
 
+/// A lock without a library that differs from the usual one of its kind by one key.
+struct Variant {
+    kind: &'static str,
+    name: &'static str,
+    title: &'static str,
+    key: &'static str,
+}
+
+const VARIANTS: [Variant; 2] = [
+    Variant {
+        kind: "postgres-advisory",
+        name: "pooled",
+        title: "PostgreSQL: advisory lock, with PgBouncer in transaction mode",
+        key: "pooler = \"transaction\"",
+    },
+    Variant {
+        kind: "postgres-row",
+        name: "client-clocks",
+        title: "PostgreSQL: a row that expires by the workers' clocks",
+        key: "timestamps = \"client\"",
+    },
+];
+
 /// A lock service with its client.
 #[derive(Debug, PartialEq, Eq)]
 #[non_exhaustive]
@@ -149,6 +172,14 @@ fn choices() -> Vec<LockChoice> {
             lock.name = format!("{}:{}", library.name(), lock.kind);
         }
         library.name().clone_into(&mut all[usual].name);
+    }
+    for Variant { kind, name, title, key } in VARIANTS {
+        let usual = LockChoice::of_kind(kind, title);
+        all.push(LockChoice {
+            name: format!("{kind}:{name}"),
+            keys: format!("{}\n{key}", usual.keys),
+            ..usual
+        });
     }
     all
 }
