@@ -12,9 +12,10 @@ use crate::site::{Site, serve};
 /// Names the folder of another version's page, to compare with.
 const OTHER_PAGE: &str = "FENCEPOST_OTHER_DIST";
 
-const STORIES: [(&str, &str); 3] = [
+const STORIES: [(&str, &str); 4] = [
     ("kleppmann-gc-pause", ""),
     ("billing", ""),
+    ("chubby", ""),
     ("playground", "&+fault={id=%22gc%22,kind=%22pause%22,on=%22A%22,at=%221s%22,for=%227s%22}"),
 ];
 /// A round goes this number of moves to the right, and back again.
