@@ -60,8 +60,10 @@ fn Content(locks: Locks, handle: DialogHandle) -> impl IntoView {
     let progress = text(locks, |Filled { cells, pending, .. }| {
         format!("{} of {} cells", cells.len() - pending.len(), cells.len())
     });
-    let (headline, details) =
-        (text(locks, |filled| conclusion(filled).0), text(locks, |filled| conclusion(filled).1));
+    // The conclusion takes simulations, so it is computed once for both texts.
+    let texts = Memo::new(move |_| locks.filled.read().as_ref().map(conclusion).unwrap_or_default());
+    let headline = move || texts.with(|(headline, _)| headline.clone());
+    let details = move || texts.with(|(_, details)| details.clone());
     let status = move || {
         let state = if is_finished() {
             "Choose a cell to see its run."

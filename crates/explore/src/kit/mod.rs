@@ -11,6 +11,7 @@ pub(crate) mod new_fault;
 pub(crate) mod outcome;
 pub(crate) mod probe;
 pub(crate) mod protection;
+pub(crate) mod remedy_set;
 pub(crate) mod runner;
 pub(crate) mod search;
 pub(crate) mod snapshots;

@@ -6,6 +6,8 @@ use document::model::Lock;
 use document::remedies::{Remedy, RemedyKind, has_no_token};
 use kernel::Span;
 
+use super::remedy_set::{changes_of, remedy_set};
+use super::trial::scenario_with;
 use super::violation::{Sought, Violation};
 
 /// Lifetime of idempotency keys that protect against a fault of unknown length.
@@ -31,25 +33,42 @@ const ORDER: [RemedyKind; 15] = [
 ];
 
 /// Returns the checks that apply to a document, the most usual one first.
-pub(crate) fn protections(document: &Document) -> Vec<Remedy> {
+pub(crate) fn protections(document: &Document) -> Vec<RemedyKind> {
     let Ok(scenario) = document.scenario() else { return Vec::new() };
     // A restart or a failover can set a counter in Redis back.
     let is_redis = matches!(scenario.lock, Lock::Redis(_) | Lock::RedisReplicated(_) | Lock::Redlock(_));
     let has_rising_tokens = !has_no_token(&scenario) && !is_redis;
     let kinds = ORDER.into_iter().filter(|kind| *kind != RemedyKind::Fence || has_rising_tokens);
-    kinds.filter_map(|kind| document.remedy(&scenario, kind, Some(KEY_RETENTION))).collect()
+    kinds.filter(|kind| document.remedy(&scenario, *kind, Some(KEY_RETENTION)).is_some()).collect()
 }
 
-/// Returns true if a run is unsafe also with a check and the changes that it needs. Takes one simulation.
-pub(crate) fn defeats(run: &Document, check: RemedyKind) -> bool {
-    let protected = || {
-        let mut run = run.clone();
-        for kind in [check].iter().chain(check.needs()) {
-            if let Some(remedy) = run.remedy(&run.scenario().ok()?, *kind, Some(KEY_RETENTION)) {
-                remedy.apply(&mut run).ok()?;
-            }
+/// A check with the changes that it needs.
+pub(crate) struct Protection {
+    pub(crate) remedies: Vec<Remedy>,
+    /// Number of runs that it does not repair.
+    pub(crate) defeats: usize,
+}
+
+/// Returns the first protection of a document that the fewest of its unsafe runs defeat; `None` if none helps in any.
+pub(crate) fn best_against(document: &Document, runs: &[&Document]) -> Option<Protection> {
+    let mut best: Option<Protection> = None;
+    for check in protections(document) {
+        let fewest = best.as_ref().map_or(runs.len(), |best| best.defeats);
+        if fewest == 0 {
+            break;
         }
-        run.scenario().ok()
-    };
-    protected().is_none_or(|scenario| Sought::Damage.settle(&scenario).1 == Some(Violation::Unsafe))
+        let Some(remedies) = remedy_set(document, &[check], Some(KEY_RETENTION)) else { continue };
+        let defeats = runs.iter().filter(|run| stays_unsafe(run, check)).take(fewest).count();
+        if defeats < fewest {
+            best = Some(Protection { remedies, defeats });
+        }
+    }
+    best
+}
+
+/// Takes one simulation.
+fn stays_unsafe(run: &Document, check: RemedyKind) -> bool {
+    let remedies = remedy_set(run, &[check], Some(KEY_RETENTION));
+    let protected = remedies.and_then(|remedies| scenario_with(run, &changes_of(&remedies)));
+    protected.is_none_or(|scenario| Sought::Damage.settle(&scenario).1 == Some(Violation::Unsafe))
 }

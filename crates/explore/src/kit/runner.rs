@@ -129,6 +129,11 @@ impl Runner {
         Work::steps(self.limit.steps.saturating_sub(self.spent.steps) / shares)
     }
 
+    /// Lets the task go on whatever its budget. Returns the limit that it had.
+    pub(crate) const fn lift_limit(&mut self) -> Work {
+        std::mem::replace(&mut self.limit, Work::steps(u64::MAX))
+    }
+
     /// Runs a part of a task with at most this much of the budget.
     pub(crate) fn within<T>(&mut self, most: Work, part: impl FnOnce(&mut Self) -> Step<T>) -> Step<T> {
         let (limit, is_cut_short, end) = (self.limit, self.is_cut_short, self.spent.plus(most));

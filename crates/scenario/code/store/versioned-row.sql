@@ -6,7 +6,8 @@ CREATE TABLE IF NOT EXISTS "{{store}}" (
 );
 INSERT INTO "{{store}}" (id, state) VALUES (1, 'new') ON CONFLICT DO NOTHING;
 
--- Read the version before the work.
+-- Read the version before the work. To claim the row, which shuts out the last holder at
+-- once, use UPDATE ... SET version = version + 1 ... RETURNING state, version instead.
 SELECT state, version FROM "{{store}}" WHERE id = 1 \gset
 
 -- Write. No row: rejected, the row has changed since then. Stop the work, and read

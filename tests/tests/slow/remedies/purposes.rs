@@ -2,8 +2,9 @@
 
 use document::Document;
 use document::model::FaultKind;
+use document::new_document::{LockChoice, System, Workload};
 use document::remedies::RemedyKind as Kind;
-use explore::{Bounds, CounterexampleSearch, FixSearch, Fixes, LockTable, OtherFaultSearch, Purpose};
+use explore::{Bounds, CounterexampleSearch, Fix, FixSearch, Fixes, LockTable, OtherFaultSearch, Purpose};
 use fencepost_tests::documents::untitled;
 use fencepost_tests::remedies::kinds_for;
 
@@ -43,8 +44,28 @@ fn the_purposes_take_turns_and_compare_ends_with_the_same_protection() {
         assert_eq!(second.remedies[0].kind, protection, "{lock}");
         let table = LockTable::new(&document, &["own"], None).unwrap();
         let conclusion = table.report(&table.column_cells()).conclusion();
-        assert!(conclusion.ends_with(&format!("{}.", second.remedies[0].action)), "{conclusion}");
+        assert!(conclusion.ends_with(&advice(second)), "{conclusion}");
     }
+}
+
+/// Returns the end of the conclusion of `compare` that names a fix.
+fn advice(fix: &Fix) -> String {
+    let actions: Vec<&str> = fix.remedies.iter().map(|remedy| remedy.action.as_str()).collect();
+    format!(": {}.", actions.join(", and "))
+}
+
+#[test]
+fn a_leader_without_tokens_gets_a_version_check_with_a_claim() {
+    let mut system = System::new(Workload::Leader);
+    system.lock = LockChoice::named("redis-py").unwrap();
+    let document = system.document().unwrap();
+    let found = fixes(&document);
+    let best = found.with_purpose(Purpose::Protect).next().unwrap();
+    let kinds: Vec<Kind> = best.remedies.iter().map(|remedy| remedy.kind).collect();
+    assert_eq!(kinds, [Kind::Versions, Kind::ClaimFirst]);
+    let table = LockTable::new(&document, &["own"], None).unwrap();
+    let conclusion = table.report(&table.column_cells()).conclusion();
+    assert!(conclusion.ends_with(&advice(best)), "{conclusion}");
 }
 
 #[test]

@@ -147,7 +147,7 @@ catalogue! {
     VerifyTransactions Correction Any "check" settings::risks,
         "verified transactions at {stores}", "verify transactions at {stores}";
     ClaimFirst Correction Any "progress" programs::edit,
-        "workers that raise the fence before they read", "raise the fence before reading";
+        "workers that claim the store before they read", "claim the store before reading";
     ClaimAtStart Correction Any "progress" programs::edit,
         "workers that claim the store before they work", "claim the store before working";
     ReadProgress Correction Any "progress" programs::edit,

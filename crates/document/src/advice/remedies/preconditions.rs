@@ -8,6 +8,9 @@ impl RemedyKind {
         Some(match self {
             Self::Fence => "The store must compare the token and write in one step.",
             Self::Versions => "The store must offer a conditional write, and every writer must use it.",
+            Self::ClaimFirst | Self::ClaimAtStart => {
+                "The claim must be a write that raises the token or the version."
+            }
             Self::UniqueKey => {
                 "All workers must give an item the same id, as in INSERT … ON CONFLICT (id) DO NOTHING. This protects only \
                  what that transaction writes."

@@ -56,10 +56,23 @@ pub(crate) fn limits(scenario: &Scenario, tried: &[FaultKind]) -> Option<String>
 
 /// Returns sentences about the damage that no fault of a search can show in this scenario.
 pub(crate) fn not_tried(scenario: &Scenario) -> Option<String> {
-    let never_retries = scenario.worker.iter().any(|worker| !worker.repeats_writes());
-    let retries = never_retries
-        .then(|| "This assumes that no client sends a write again (`store_timeout`).".to_owned());
-    not_outlasted(scenario).into_iter().chain(retries).reduce(|one, other| format!("{one} {other}"))
+    not_outlasted(scenario)
+        .into_iter()
+        .chain(not_repeated(scenario))
+        .reduce(|one, other| format!("{one} {other}"))
+}
+
+/// Returns a sentence about the workers that never repeat a write.
+fn not_repeated(scenario: &Scenario) -> Option<String> {
+    let workers = scenario.worker.iter().filter(|worker| !worker.repeats_writes());
+    let names: Vec<String> = workers.map(|worker| worker.name.clone()).collect();
+    let clause = match names.as_slice() {
+        [] => return None,
+        all if all.len() == scenario.worker.len() => "no client sends".to_owned(),
+        [one] => format!("{one} never sends"),
+        some => format!("{} never send", join_words(some, "and")),
+    };
+    Some(format!("This assumes that {clause} a write again (`store_timeout`)."))
 }
 
 /// Returns a sentence about the durations of a scenario that no fault outlasts.

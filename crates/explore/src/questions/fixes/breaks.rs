@@ -112,7 +112,7 @@ impl Fixed {
             }
             let least = found.failing.map(HarmfulFault::of).filter(|least| least.length > span(1));
             // A fault that was found is not dropped for lack of the run that confirms it.
-            runner.limit = Work::steps(u64::MAX);
+            runner.lift_limit();
             if let Some(least) = least
                 && let Some(run) =
                     runner.settled(&|| scenario_with(&self.repaired, &least.changes(fault.id())))?

@@ -1,9 +1,9 @@
 //! Simulates remedies on a run that went wrong.
 
-use document::lint::{Level, Rule, requires_tokens};
-use document::model::{Fault, Items, Repeat, Scenario, Step as ProgramStep, Store, Worker};
-use document::remedies::{Aim, Remedy, RemedyKind, Role, has_no_token};
-use document::{Document, ValueChange, limits};
+use document::lint::{Level, Rule};
+use document::model::{Fault, Items, Repeat, Scenario, Step as ProgramStep, Store};
+use document::remedies::{Aim, Remedy, RemedyKind, Role};
+use document::{Document, limits};
 use kernel::Span;
 use scenario::{Judged, Run, Trial};
 
@@ -15,7 +15,8 @@ use super::purpose::removes_cause;
 use super::variations::{harm, with_length};
 use super::{Failure, Fix, tuned};
 use crate::kit::protection::KEY_RETENTION;
-use crate::kit::runner::{Runner, Step, Work};
+use crate::kit::remedy_set::{changes_of, is_leader, remedy_set};
+use crate::kit::runner::{Runner, Step};
 use crate::kit::trial::{changed, scenario_with};
 
 /// Remedies to try together.
@@ -72,34 +73,12 @@ impl Tried {
 }
 
 impl Candidate {
-    /// Returns the edits, and those that they need. A second duration is half of the first one.
-    pub(super) fn remedies(&self, document: &Document, mut duration: Option<Span>) -> Option<Vec<Remedy>> {
+    /// Returns the edits, and those that they need.
+    pub(super) fn remedies(&self, document: &Document, duration: Option<Span>) -> Option<Vec<Remedy>> {
         if self.of_lint.is_some() {
             return self.of_lint.clone();
         }
-        let (mut document, mut all) = (document.clone(), Vec::new());
-        let needed = self.kinds.iter().flat_map(|kind| kind.needs());
-        for (index, kind) in self.kinds.iter().chain(needed).enumerate() {
-            let scenario = document.scenario().ok()?;
-            match document.remedy(&scenario, *kind, duration) {
-                Some(remedy) if index >= self.kinds.len() && spoils_settings(&scenario, &all, &remedy) => {}
-                Some(remedy) => {
-                    remedy.apply(&mut document).ok()?;
-                    all.push(remedy);
-                }
-                None if index < self.kinds.len() => return None,
-                None => {}
-            }
-            if kind.role() == Role::Duration {
-                duration = duration.map(|duration| duration.scaled(1, 2));
-            }
-        }
-        // A fence without tokens rejects every write.
-        let lacks_token =
-            |scenario: &Scenario| has_no_token(scenario) && scenario.store.iter().any(requires_tokens);
-        let is_unsupported =
-            self.kinds.contains(&RemedyKind::Fence) && lacks_token(&document.scenario().ok()?);
-        (!is_unsupported).then_some(all)
+        remedy_set(document, &self.kinds, duration)
     }
 
     /// Returns the durations to try; a single `None` if there is nothing to search.
@@ -121,23 +100,6 @@ impl Candidate {
         }
         durations.into_iter().skip(skipped).map(Some).collect()
     }
-}
-
-/// Returns true if a library has settings for the remedies so far, but none for a further one that they would come with.
-fn spoils_settings(scenario: &Scenario, remedies: &[Remedy], further: &Remedy) -> bool {
-    scenario.worker.iter().any(|worker| worker.client.is_some())
-        && remedies.iter().all(|remedy| !remedy.texts.is_empty())
-        && further.texts.is_empty()
-}
-
-/// Returns the changes of the remedies, with the last value of each path.
-fn changes_of(remedies: &[Remedy]) -> Vec<ValueChange> {
-    let mut changes: Vec<ValueChange> = Vec::new();
-    for change in remedies.iter().flat_map(|remedy| &remedy.changes) {
-        changes.retain(|earlier| earlier.path != change.path);
-        changes.push(change.clone());
-    }
-    changes
 }
 
 /// Returns the rules of lint that find an error in a document.
@@ -200,7 +162,7 @@ impl Attempt<'_> {
         }
         let duration = best.map(|best| best.duration).or(last);
         // A remedy that was found is not dropped for lack of its cost.
-        runner.limit = Work::steps(u64::MAX);
+        runner.lift_limit();
         let fixed = || self.fixed(&subject.document, best?.duration)?.scenario().ok();
         let cost = if best.is_some() { cost(runner, &fixed)? } else { None };
         let remedies =
@@ -313,7 +275,7 @@ impl Attempt<'_> {
         }
         let as_written = || self.fixed(&subject.document, duration)?.scenario().ok();
         // A remedy that helps is not dropped for lack of the two runs that confirm it.
-        let limit = std::mem::replace(&mut runner.limit, Work::steps(u64::MAX));
+        let limit = runner.lift_limit();
         let written = if goal.run.changes.is_empty() { Some(after) } else { runner.settled(&as_written)? };
         let calm = calm_run(runner, &as_written)?;
         runner.limit = limit;
@@ -400,12 +362,6 @@ impl Attempt<'_> {
 
 fn is_endless(fault: &Fault) -> bool {
     fault.enabled() && fault.span().is_none() && !fault.kind().is_instant()
-}
-
-/// Returns true if a program ends with work that repeats under a lock that it has acquired once.
-fn is_leader(worker: &Worker) -> bool {
-    let Some([before @ .., ProgramStep::Repeat(_)]) = worker.program.as_deref() else { return false };
-    before.iter().any(|step| matches!(step, ProgramStep::Acquire(_)))
 }
 
 fn with_longer_loops(mut scenario: Scenario) -> Scenario {

@@ -51,6 +51,7 @@ enum Remainder {
 enum Defeat {
     /// A holder that repeats its own write does not count, as in the other searches.
     None,
+    NotTried,
     ByOtherFault,
     /// A store would still accept a stale write.
     UncheckedStore,
@@ -66,16 +67,19 @@ pub(super) struct Order<'a> {
 }
 
 impl Order<'_> {
-    /// Sorts indices of candidates. The purposes take turns. Before the limits are known, the other results decide.
+    /// Sorts indices of candidates. The purposes take turns, and candidates without a fix are removed. Before the limits are
+    /// known, the other results decide.
     pub(super) fn sort(&self, indices: &mut Vec<usize>) {
+        indices.retain(|index| self.tried[*index].fix.is_some());
         kernel::order::by_key(indices, |index| self.rank(&self.tried[*index]));
-        let ranked = indices.clone();
-        let purpose = |index: &usize| self.tried[*index].fix.as_ref().map(|fix| self.purpose(fix));
-        kernel::order::by_key(indices, |index| {
-            let better = ranked.iter().take_while(|other| *other != index);
-            let place = better.filter(|other| purpose(other) == purpose(index)).count();
-            (place, purpose(index) != Some(Purpose::Prevent))
-        });
+        let prevents = |index: &usize| {
+            self.tried[*index].fix.as_ref().is_some_and(|fix| self.purpose(fix) == Purpose::Prevent)
+        };
+        let (preventions, protections): (Vec<usize>, Vec<usize>) = indices.drain(..).partition(prevents);
+        for place in 0..preventions.len().max(protections.len()) {
+            indices.extend(preventions.get(place));
+            indices.extend(protections.get(place));
+        }
     }
 
     /// Leaves only the protections if each prevention would replace the damage by damage from another fault.
@@ -200,6 +204,8 @@ fn defeat(one: &Tried, fix: &Fix, purpose: Purpose) -> Defeat {
         Defeat::UncheckedStore
     } else if fix.is_defeated() {
         Defeat::ByOtherFault
+    } else if fix.other_faults == 0 {
+        Defeat::NotTried
     } else {
         Defeat::None
     }

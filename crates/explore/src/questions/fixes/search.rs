@@ -134,7 +134,7 @@ impl FixSearch {
         let scenario = document.scenario()?;
         let ranges = vary
             .map_or_else(|| Range::of_faults(&scenario), |vary| Range::of_choice(document, &scenario, vary));
-        let protections = protections(document).iter().map(|remedy| remedy.kind).collect();
+        let protections = protections(document);
         let (document, is_chosen) = (document.clone(), vary.is_some());
         let (at_duration, written, without_faults, cost) = Default::default();
         let subject = Arc::new(Subject {

@@ -252,7 +252,7 @@ fn harmful_start(
     strips: &[Option<Arc<Strip>>],
 ) -> Step<Option<FailedRun>> {
     // A start that was found is not dropped for lack of the run that confirms it.
-    runner.limit = Work::steps(u64::MAX);
+    runner.lift_limit();
     for (range, strip) in subject.ranges.iter().zip(strips) {
         let mut intervals = strip.iter().flat_map(|strip| strip.intervals());
         let Some(harmful) = intervals.find(|runs| runs.proven && has(runs, Failure::Damage)) else {

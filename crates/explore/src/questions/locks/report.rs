@@ -1,9 +1,7 @@
 //! A table with its cells, and how its locks stand against each other.
 
-use document::remedies::Remedy;
-
 use super::{Cell, Harm, LockFault, LockRow, LockTable, Token};
-use crate::kit::protection::{defeats, protections};
+use crate::kit::protection::{Protection, best_against};
 
 /// A table with the results of its searches.
 #[derive(Clone, Copy, Debug)]
@@ -46,13 +44,11 @@ impl<'a> LockReport<'a> {
     }
 
     /// Returns the check that the fewest unsafe runs of one row defeat. The user's own row decides if it has a store.
-    pub(crate) fn protection(self) -> Option<Remedy> {
+    pub(crate) fn protection(self) -> Option<Protection> {
         let own = self.rows().find(|(row, _)| row.is_own() && !row.preset.store.is_empty());
         let (row, cells) = own.or_else(|| self.rows().next())?;
-        let unsafe_cells = || cells.iter().flatten().filter(|cell| cell.is_unsafe());
-        let defeating_runs =
-            |check: &Remedy| unsafe_cells().filter(|cell| defeats(&cell.run, check.kind)).count();
-        protections(&row.document).into_iter().min_by_key(defeating_runs)
+        let unsafe_cells = cells.iter().flatten().filter(|cell| cell.is_unsafe());
+        best_against(&row.document, &unsafe_cells.map(|cell| &cell.run).collect::<Vec<_>>())
     }
 
     pub(crate) fn standing(self) -> Standing<'a> {

@@ -80,7 +80,7 @@ impl Experiment {
             let probed = probe.run(runner, size, Depth::QUICK)?;
             let Some((start, size)) = probed.and_then(|probed| probed.failing) else { return Ok(()) };
             // The damage can come long after the pause.
-            runner.limit = Work::steps(u64::MAX);
+            runner.lift_limit();
             let scenario = || {
                 with_step(&probe.fault.with_start(start).ok()?, &probe.fault.span(), size)
                     .ok()?

@@ -6,6 +6,7 @@ use document::text::{capitalised, join_words};
 
 use crate::kit::catalogue::KINDS;
 use crate::kit::labels::faults::not_tried;
+use crate::questions::fixes::labels::joined;
 use crate::questions::locks::{Adjustment, LockFault, LockReport, LockRow, LockTable, Standing};
 
 impl LockReport<'_> {
@@ -94,11 +95,12 @@ impl LockReport<'_> {
             };
         }
         let subject = if has_presets { "No lock is" } else { "Your lock is not" };
-        let protection = self.protection();
-        let action = protection
-            .as_ref()
-            .map_or("the store has to reject stale and repeated writes", |check| &check.action);
-        format!("{subject} enough by itself: {action}.")
+        let Some(protection) = self.protection() else {
+            return format!("{subject} enough by itself: the store has to reject stale and repeated writes.");
+        };
+        let action = joined(&protection.remedies, |remedy| &remedy.action);
+        let rest = if protection.defeats > 0 { " That does not repair every run." } else { "" };
+        format!("{subject} enough by itself: {action}.{rest}")
     }
 }
 

@@ -27,6 +27,10 @@ pub struct Snippet {
 /// Returns the samples that a document has only with some remedies. The model of a unique key is an API, so its sample
 /// would mislead.
 pub fn code_of_remedies(document: &document::Document, remedies: &[Remedy]) -> Vec<Snippet> {
+    // The settings of a remedy say more than the whole sample with another number.
+    if remedies.iter().all(|remedy| !remedy.texts.is_empty()) {
+        return Vec::new();
+    }
     let mut fixed = document.clone();
     for remedy in remedies.iter().filter(|remedy| remedy.kind != RemedyKind::UniqueKey) {
         if remedy.apply(&mut fixed).is_err() {
@@ -37,9 +41,7 @@ pub fn code_of_remedies(document: &document::Document, remedies: &[Remedy]) -> V
         document.scenario().map(|scenario| code(&scenario)).unwrap_or_default()
     };
     let (before, mut after) = (samples(document), samples(&fixed));
-    let has_settings = remedies.iter().all(|remedy| !remedy.texts.is_empty());
-    // The settings of a remedy say more than the whole sample with another number.
-    after.retain(|new| !has_settings && !before.contains(new));
+    after.retain(|new| !before.contains(new));
     after
 }
 
