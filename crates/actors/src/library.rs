@@ -16,7 +16,7 @@ pub struct LibraryBehavior {
     pub stays_with_silent_server: bool,
     /// True if a worker skips its run when no server answers its request for the lock.
     pub skips_after_failure: bool,
-    /// True if a holder does not repeat a failed renewal when its lease has ended by its own count.
+    /// True if a holder stops retrying a renewal when its lease has ended by its own count.
     pub never_retries_expired_lease: bool,
 }
 

@@ -99,7 +99,7 @@ pub enum FixedBehavior {
     NeverRenewsLeaseExpiredByWallClock,
     /// Sends all renewals to one server, also while that does not answer.
     StaysWithSilentServer,
-    /// Sends a renewal however late it is, but does not repeat a failed one when the lease has expired by its own clock.
+    /// Sends a renewal however late it is, but stops retrying it when the lease has expired by its own clock.
     NeverRetriesExpiredLease,
 }
 

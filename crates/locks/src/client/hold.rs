@@ -27,7 +27,7 @@ pub(super) enum RenewalsEnd {
     /// It renews however late it is.
     Never,
     WithLease(ClockKind),
-    /// The first attempt can be late, as after a pause.
+    /// A renewal can be late, as after a pause. So can its first retry, because the pause itself can use up a timeout.
     WithLeaseAfterFailure,
 }
 
@@ -96,10 +96,11 @@ impl Client {
             ClockKind::Monotonic => now.mono > from.mono + self.ttl,
             ClockKind::Wall => now.wall > from.wall + self.ttl,
         };
+        let has_retry_failed = self.failures > 1;
         match self.renewals_end {
             RenewalsEnd::Never => false,
             RenewalsEnd::WithLease(clock) => has_lease_ended(clock),
-            RenewalsEnd::WithLeaseAfterFailure => self.failures > 0 && has_lease_ended(ClockKind::Monotonic),
+            RenewalsEnd::WithLeaseAfterFailure => has_retry_failed && has_lease_ended(ClockKind::Monotonic),
         }
     }
 

@@ -198,7 +198,7 @@ impl Client {
     pub fn never_renew_lease_expired_by_wall_clock(&mut self) {
         self.renewals_end = RenewalsEnd::WithLease(ClockKind::Wall);
     }
-    /// Does the same as [`Client::never_renew_expired_lease`], but only once a renewal has failed.
+    /// Does the same as [`Client::never_renew_expired_lease`], but only once a renewal and its retry have failed.
     pub fn never_retry_expired_lease(&mut self) {
         self.renewals_end = RenewalsEnd::WithLeaseAfterFailure;
     }

@@ -64,6 +64,9 @@ fn consul_lock_renews_after_a_pause_but_not_after_an_outage_of_the_same_length()
         let pause = format!(r#"[{{ id = "f", kind = "pause", on = "A", at = "14s", for = "{length}" }}]"#);
         assert_eq!(keeps_lock(&pause), is_kept, "{length}");
     }
+    let before_send =
+        r#"[{ id = "f", kind = "pause", on = "A", at = "14s", for = "12s", point = "before-send" }]"#;
+    assert!(keeps_lock(before_send));
     assert!(keeps_lock(&refused("14s", "5s")));
     assert!(!keeps_lock(&refused("14s", "20s")));
 }
