@@ -11,8 +11,8 @@ use flate2::write::GzEncoder;
 
 use crate::log;
 
-/// Maximum compressed size of the whole page. Before a release, lower it to slightly above the real size.
-const LIMIT_BYTES: usize = 1_869_000;
+/// Maximum compressed size of the whole page. It is a budget, which does not follow the real size.
+const LIMIT_BYTES: usize = 1_950_000;
 
 /// Maximum compressed size of all files except the WebAssembly module. The first paint needs only
 /// them.

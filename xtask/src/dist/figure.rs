@@ -22,7 +22,6 @@ const PROGRAM: Wasm = Wasm {
     name: "figure",
     // `fence-post.js` passes the path of the module.
     bindgen: &["--omit-default-module-path"],
-    has_panic_hook: true,
     opt: &["-Os"],
 };
 

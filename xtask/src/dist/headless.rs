@@ -8,6 +8,5 @@ pub(super) const HEADLESS: Wasm = Wasm {
     built: "fencepost_headless.wasm",
     name: "headless",
     bindgen: &["--omit-default-module-path"],
-    has_panic_hook: false,
     opt: &["-Os"],
 };

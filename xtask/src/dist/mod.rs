@@ -4,7 +4,6 @@
 mod figure;
 mod headless;
 mod package;
-mod panics;
 mod size;
 mod stories;
 mod trial;

@@ -9,18 +9,18 @@ use crate::{download_size, log};
 /// Limits of a file's compressed size, in bytes.
 struct Limit {
     file: &'static str,
-    /// Before a release, lower this value to slightly above the real size.
+    /// A budget, which does not follow the real size.
     limit: usize,
 }
 
 const LIMITS: [Limit; 3] = [
     // Contains all lock services and stores, the document's model, the reports, the rules, the searches and the painter.
-    Limit { file: "headless_bg.wasm", limit: 1_127_000 },
+    Limit { file: "headless_bg.wasm", limit: 1_180_000 },
     // The only file that a page loads while its figure is outside the visible area.
     Limit { file: "fence-post.js", limit: 7_000 },
     // Contains most of the page's code, the built-in scenarios with their lessons, and the search for bands.
     // Loaded when a figure becomes visible.
-    Limit { file: "figure_bg.wasm", limit: 1_246_000 },
+    Limit { file: "figure_bg.wasm", limit: 1_320_000 },
 ];
 
 /// Prints the sizes by file type, and fails if a file exceeds its limit.

@@ -1,11 +1,9 @@
 //! Builds a WebAssembly module with cargo, wasm-bindgen and wasm-opt.
 
-use std::fs;
 use std::path::Path;
 
 use anyhow::{Context as _, Result};
 
-use super::panics;
 use crate::log;
 use crate::process::{Output, Program};
 use crate::project::Project;
@@ -57,8 +55,6 @@ pub(crate) struct Wasm {
     pub(crate) name: &'static str,
     /// Arguments for wasm-bindgen.
     pub(crate) bindgen: &'static [&'static str],
-    /// True if the module tells its user the message of a panic.
-    pub(crate) has_panic_hook: bool,
     /// Arguments for wasm-opt.
     pub(crate) opt: &'static [&'static str],
 }
@@ -87,9 +83,6 @@ impl Wasm {
             return Ok(());
         }
         let wasm = folder.join(format!("{}_bg.wasm", self.name));
-        if !self.has_panic_hook {
-            fs::write(&wasm, panics::as_traps(&fs::read(&wasm)?)?)?;
-        }
         let opt = toolbox.program(project, "wasm-opt").args(FEATURES).args(self.opt).args(SMALL);
         run(opt.arg(&wasm).arg("-o").arg(&wasm))
     }
