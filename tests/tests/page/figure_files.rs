@@ -4,7 +4,7 @@ use crate::driver::in_browser;
 use crate::embeds::{go, html, shows_run_of, text_in};
 
 /// Adds a file to the built example, and returns its address.
-fn file(name: &str, text: &str) -> String {
+pub(crate) fn file(name: &str, text: &str) -> String {
     std::fs::write(html().root.join(name), text).unwrap();
     name.to_owned()
 }

@@ -8,12 +8,16 @@ use scenario::link::Link;
 use scenario::simulate;
 use serde_json::{Value, json};
 
+use crate::banner::Host;
 use crate::driver::{dist, in_browser, workspace};
 use crate::embeds::{go, html};
+use crate::figure_files::file;
 use crate::page::Page;
+use crate::playground::is_at_goal;
 use crate::site::Site;
 
-const RELEASES: [&str; 7] = ["b2d82aa", "f2a0024", "a67416d", "0bcccf22", "f6b1ee8b", "7034d8b4", "f4262545"];
+const RELEASES: [&str; 8] =
+    ["b2d82aa", "f2a0024", "a67416d", "0bcccf22", "f6b1ee8b", "7034d8b4", "f4262545", "0562c3a0"];
 /// Number of the first releases, which stored one document instead of a list.
 const WITHOUT_LIST: usize = 4;
 /// Beginning of the key of a scenario in the list.
@@ -256,6 +260,48 @@ fn the_chapters_and_the_postgresql_designs_keep_their_edits_and_their_links() {
             page.enter(&format!("#{fragment}")).await;
             page.shows_run(fragment, &simulate(&document.scenario().expect(fragment))).await;
         }
+    });
+}
+
+/// The state is that of one visit that went through two chapters, and reached the goal of each.
+#[test]
+fn the_way_through_the_chapters_continues() {
+    in_browser("released-progress", Site::of(dist()), async |page| {
+        let saved = state("0562c3a0", "local-storage.json");
+        load(&page, &saved).await;
+        is_at_goal(&page, "clock").await;
+        assert_eq!(page.attrs(".places > .done", "value").await, ["1", "2"]);
+        keeps_progress(&page, &saved).await;
+        page.open_tab("words").await;
+        editor_has(&page, "the saved goal", &text(&entries(&saved)[&saved["fencepost-start"]]["text"])).await;
+        page.click("#playground-on").await;
+        page.element(".places > [value='3'][aria-current]").await;
+    });
+}
+
+#[test]
+fn the_address_of_a_frame_shows_only_its_figure() {
+    in_browser("released-figure-link", Site::of(dist()), async |page| {
+        let address = read("0562c3a0", "figure-link.txt");
+        let (_, fragment) = address.trim().split_once('#').expect("the address has a link");
+        let document = Link::parse(fragment).and_then(|link| link.document()).expect(fragment);
+        page.visit(address.trim()).await;
+        let run = simulate(&document.scenario().expect(fragment)).explained();
+        page.shows_banner_of(Host::Page, "the figure", &run).await;
+        page.element("[data-add=pause]").await;
+        assert_eq!(page.texts(".header, .side").await, [""; 0]);
+    });
+}
+
+#[test]
+fn an_element_loads_its_file() {
+    in_browser("released-src", html(), async |page| {
+        let document = read("0562c3a0", "documents/late-write.toml");
+        file("late-write.toml", &document);
+        go(&page, "").await;
+        let element = read("0562c3a0", "programs/element.html");
+        page.run("document.body.innerHTML = arguments[0]", vec![element.into()]).await;
+        page.shows_banner_of(Host::Figure(0), "the file", &run_text(&document).explained()).await;
     });
 }
 

@@ -259,6 +259,7 @@ programs! {
     playground_of_f6b1ee8b "f6b1ee8b/programs/playground.rs",
     cards_of_7034d8b4 "7034d8b4/programs/cards.rs",
     chapters_of_f4262545 "f4262545/programs/chapters.rs",
+    bands_of_0562c3a0 "0562c3a0/programs/bands.rs",
 }
 
 #[test]
