@@ -129,8 +129,15 @@ fn banner_strip_and_report_agree() {
             Colour::Green => Tone::Good,
             _ => Tone::Plain,
         };
-        if (run.focus.tone, &run.focus.summary) != (tone, &banner.headline) {
-            different.push(format!("{name}: {banner:?}, but {:?}: {}", run.focus.tone, run.focus.summary));
+        assert_eq!(run.focus.tone, tone, "{name}");
+        // A preview and an explained run each compute the headline again.
+        let preview = Trial::new(&run.scenario).preview().unwrap();
+        let report = scenario::report::json(&run.explained(), &[], false);
+        let reported = &report["focus"]["summary"];
+        if (preview.colour, &preview.headline) != (banner.colour, &banner.headline)
+            || *reported != banner.headline
+        {
+            different.push(format!("{name}: {banner:?}, but {preview:?} and {reported}"));
         }
     }
     assert!(different.is_empty(), "{different:#?}");

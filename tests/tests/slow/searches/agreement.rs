@@ -4,9 +4,10 @@
 use document::Document;
 use document::model::{FaultKind, Scenario};
 use document::new_document::{LockChoice, STORES, System, Workload};
+use document::remedies::RemedyKind;
 use explore::{
-    Bounds, Cell, CounterexampleSearch, Effort, Failure, Figure, Fix, FixSearch, Fixes, Limit, LockFault,
-    LockTable, ToleranceSearch,
+    Bounds, Cell, CounterexampleSearch, Effort, FailedRun, Failure, Figure, Fix, FixSearch, Fixes, Limit,
+    LockFault, LockTable, Origin, Purpose, ToleranceSearch,
 };
 use fencepost_tests::documents::new;
 use scenario::facts::WriteKind;
@@ -163,6 +164,7 @@ mod laws {
 
 #[test]
 fn every_answer_finds_the_clock_jump_the_restart_or_the_failover_that_damages_a_design() {
+    let mut still_damaged = Vec::new();
     for Flawed { name, kind, document, .. } in flawed_by_other_faults() {
         let found = damaged_by(&document, &[kind]).unwrap();
         assert_eq!(own_cell(&document, column(&found)).unwrap().data, Data::Damaged, "{name}");
@@ -171,11 +173,21 @@ fn every_answer_finds_the_clock_jump_the_restart_or_the_failover_that_damages_a_
         }
         let remedies = fixes(&document);
         assert_eq!(remedies.failures.first().map(|run| run.failure), Some(Failure::Damage), "{name}");
-        let mut fixed = document.clone();
-        let strongest = remedies.with_purpose(explore::Purpose::Protect).next().unwrap_or(&remedies.fixes[0]);
-        strongest.apply(&mut fixed).unwrap();
-        assert!(damaged_by(&fixed, &[kind]).is_none(), "{name}: {}", strongest.name);
+        // An answer shows the first remedy of each purpose.
+        assert!(!remedies.fixes.is_empty(), "{name}");
+        for shown in Purpose::ALL.iter().filter_map(|purpose| remedies.with_purpose(*purpose).next()) {
+            let mut fixed = document.clone();
+            shown.apply(&mut fixed).unwrap();
+            if damaged_by(&fixed, &[kind]).is_some() {
+                still_damaged.push((name, shown.purpose(&remedies)));
+                let admits_damage =
+                    |run: &FailedRun| (run.origin, run.failure) == (Origin::Remains, Failure::Damage);
+                assert!(shown.still_breaks.iter().any(admits_damage), "{name}: {}", shown.name);
+            }
+        }
     }
+    // A known weakness of `fix`: another clock jump defeats the remedy that it shows first for this design.
+    assert_eq!(still_damaged, [("a margin of 2 min", Purpose::Prevent)]);
 }
 
 #[test]
@@ -254,6 +266,10 @@ fn every_answer_names_a_lifetime_that_no_fault_outlasts() {
 fn a_harmless_run_gets_protection_before_any_check_of_the_lease() {
     let found = fixes(&System::new(Workload::Job).document().unwrap());
     let checks_at_store = |fix: &Fix| fix.changes.iter().any(|change| change.path.starts_with("store."));
-    let protections: Vec<_> = found.with_purpose(explore::Purpose::Protect).map(checks_at_store).collect();
-    assert_eq!(protections[..3], [true; 3], "{}", found.summary());
+    let checks_lease =
+        |fix: &Fix| fix.remedies.iter().any(|remedy| remedy.kind == RemedyKind::CheckBeforeWrite);
+    let before_any_check = found.fixes.iter().take_while(|fix| !checks_lease(fix));
+    let count_before = before_any_check.filter(|fix| checks_at_store(fix)).count();
+    let count = found.fixes.iter().filter(|fix| checks_at_store(fix)).count();
+    assert_eq!([count_before, count], [3, 3], "{}", found.summary());
 }
