@@ -131,8 +131,14 @@ impl Page {
         }
     }
 
+    /// Waits until the accessibility tree has this text. Browsers can complete the tree after the load.
+    pub(crate) async fn reads_out(&self, text: &str) {
+        let tree_without_text = async || Some(self.read_out().await).filter(|tree| !tree.contains(text));
+        self.wait_for(&format!("an accessibility tree without `{text}`"), &None, tree_without_text).await;
+    }
+
     /// Returns the page's accessibility tree as text.
-    pub(crate) async fn read_out(&self) -> String {
+    async fn read_out(&self) -> String {
         match self.browser {
             Browser::Chromium => self.asked("Accessibility.getFullAXTree", json!({})).await.to_string(),
             Browser::Firefox => {

@@ -302,10 +302,10 @@ fn without_script_the_static_figure_stands() {
     in_browser("no-script", html(), async |page| {
         page.scripts(false).await;
         go(&page, "").await;
-        let tree = page.read_out().await;
-        assert!(tree.contains("rejected A's stale chunk at 19.05 s"), "{tree}");
-        assert!(tree.contains("The billing job's timeline"), "the picture has a text alternative: {tree}");
-        assert!(tree.contains("variant=unfenced"), "the code block shows its source: {tree}");
+        page.reads_out("rejected A's stale chunk at 19.05 s").await;
+        // The text alternative of the picture, and the source of the code block.
+        page.reads_out("The billing job's timeline").await;
+        page.reads_out("variant=unfenced").await;
         page.screenshot("embeds-no-script").await;
     });
 }
@@ -518,9 +518,8 @@ fn a_book_and_a_site_have_live_figures() {
     in_browser("book-example", example("mdbook"), async |page| {
         page.scripts(false).await;
         go(&page, "check.html").await;
-        let tree = page.read_out().await;
         let said = played("billing", None, &[]).focus.summary;
-        assert!(tree.contains(&said), "the verdict is there without JavaScript");
+        page.reads_out(&said).await;
         page.screenshot("book-no-script").await;
         page.scripts(true).await;
         go(&page, "check.html").await;

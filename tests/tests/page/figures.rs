@@ -139,8 +139,9 @@ fn a_figure_works_by_keyboard_in_both_themes_on_a_phone_in_print_and_without_scr
             .await;
         page.scripts(false).await;
         go(&page, "").await;
-        let (tree, first) = (page.read_out().await, figure.picture(figure.start()).unwrap());
-        assert!(tree.contains(&first.summary) && tree.contains(&first.description), "{tree}");
+        let first = figure.picture(figure.start()).unwrap();
+        page.reads_out(&first.summary).await;
+        page.reads_out(&first.description).await;
     });
 }
 
