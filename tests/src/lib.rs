@@ -18,6 +18,8 @@ pub mod markup;
 #[cfg(not(target_arch = "wasm32"))]
 pub mod remedies;
 pub mod summary;
+#[cfg(not(target_arch = "wasm32"))]
+pub mod sweeps;
 
 use std::sync::LazyLock;
 

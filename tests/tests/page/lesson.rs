@@ -3,6 +3,7 @@
 
 use document::model::LessonStep;
 use fantoccini::key::Key;
+use fencepost_tests::sweeps;
 use fencepost_tests::{case, played};
 use scenario::LESSONS;
 use scenario::lesson::instant;
@@ -241,7 +242,7 @@ fn an_edit_does_not_break_a_lesson() {
 fn every_task_has_its_field_in_the_lesson() {
     on_link("lesson-fields", "", async |page| {
         page.resize(1366, 768).await;
-        for story in LESSONS.iter().map(|lesson| lesson.story) {
+        for story in sweeps::part_of(LESSONS.iter().map(|lesson| lesson.story)) {
             let all = steps(story);
             let progress = format!(
                 "localStorage['fencepost-lessons'] = 'open\\n{story} {} {}'",

@@ -4,6 +4,7 @@ use std::cell::Cell;
 
 use fantoccini::key::Key;
 use fencepost_tests::cases;
+use fencepost_tests::sweeps;
 use scenario::link::Link;
 
 use crate::accessibility::findings;
@@ -30,7 +31,7 @@ fn every_story_and_variant_has_its_native_result_and_fits_one_screen() {
         wait_two_frames(&page).await;
         let controls = page.strings(CONTROLS, vec![]).await;
         assert!(controls.len() <= 30, "{} controls: {controls:?}", controls.len());
-        for case in cases() {
+        for case in sweeps::part_of(cases()) {
             let link =
                 Link { story: Some(case.story.to_owned()), variant: case.variant.clone(), ..Link::default() };
             page.enter(&format!("#{}", link.fragment())).await;

@@ -1,10 +1,11 @@
-//! Forty drops and moves at arbitrary places, on the page and in a figure. Each gets the banner of a native run at once,
+//! Up to forty drops and moves at arbitrary places, on the page and in a figure. Each gets the banner of a native run at once,
 //! and moves nothing that it has not touched.
 
 use std::time::Duration;
 
 use document::Document;
 use fencepost_tests::played;
+use fencepost_tests::sweeps;
 use scenario::link::Link;
 use scenario::{Move, simulate};
 use serde_json::Value;
@@ -169,7 +170,7 @@ fn drops_and_moves_on_the_page_change_nothing_else() {
             "kubernetes",
             "dynamodb-item",
         ];
-        for story in stories {
+        for story in sweeps::part_of(stories) {
             let run = played(story, None, &[]).explained();
             let open = async || {
                 page.enter(&format!("#v=1&story={story}")).await;
@@ -191,9 +192,12 @@ fn moves_in_a_figure_change_nothing_else() {
     in_browser("figure-still", html(), async |page| {
         go(&page, "").await;
         let mut places = Places(0.0);
-        for (story, width) in
-            [("billing", 700), ("billing", 360), ("consul", 700), ("kleppmann-gc-pause", 360)]
-        {
+        for (story, width) in sweeps::part_of([
+            ("billing", 700),
+            ("billing", 360),
+            ("consul", 700),
+            ("kleppmann-gc-pause", 360),
+        ]) {
             let add = "document.body.innerHTML = `<fence-post story=${arguments[0]}></fence-post>`;
                 document.body.firstChild.style.width = arguments[1] + 'px'";
             page.run(add, vec![story.into(), width.into()]).await;

@@ -2,6 +2,7 @@
 
 use fantoccini::key::Key;
 use fantoccini::wd::WindowHandle;
+use fencepost_tests::sweeps;
 use kernel::{Rng, Stream};
 
 use crate::driver::{BILLING, on_link};
@@ -83,7 +84,7 @@ fn random_actions_leave_every_scenario_in_its_last_state() {
         let mut titles = vec!["Mine".to_owned()];
         page.create(&titles[0]).await;
         let mut other = open_tab(&page, "").await;
-        let mut actions = ROUND.repeat(3);
+        let mut actions = ROUND.repeat(sweeps::count_of(3) as usize);
         while !actions.is_empty() {
             let action = actions.swap_remove(rng.below(actions.len() as u64) as usize);
             let (shown, new) = (page.text("#story b").await, format!("Edit {}", actions.len()));

@@ -22,6 +22,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::thread;
 use std::time::Duration;
 
+use fencepost_tests::sweeps;
 use stats_alloc::{INSTRUMENTED_SYSTEM, StatsAlloc};
 
 use crate::edits::MutatedDocument;
@@ -47,7 +48,7 @@ static PANICKED_AT: Mutex<String> = Mutex::new(String::new());
 fn broken_documents_do_no_harm() {
     let _alone = ALONE.lock();
     let (first, cases) = (number("SEED"), number("CASES"));
-    let cases = cases.unwrap_or(if first.is_some() { 1 } else { CASES });
+    let cases = cases.unwrap_or(if first.is_some() { 1 } else { sweeps::count_of(CASES) });
     let first = first.unwrap_or(0);
     watch_memory();
     panic::set_hook(Box::new(|panic| {
@@ -81,7 +82,10 @@ fn broken_documents_do_no_harm() {
     let told: Vec<String> = panics.into_values().collect();
     assert!(told.is_empty(), "{} different panics:\n{}", told.len(), told.join("\n"));
     println!("{played} runs of {cases} documents");
-    assert!(cases < CASES || played > cases / 4, "only {played} runs of {cases} documents: most are invalid");
+    assert!(
+        cases < sweeps::count_of(CASES) || played > cases / 4,
+        "only {played} runs of {cases} documents: most are invalid"
+    );
 }
 
 /// Writes the document to a file. Returns its path.

@@ -3,6 +3,7 @@
 use document::Document;
 use fencepost_tests::golden;
 use fencepost_tests::markup::{attribute, smallest_font};
+use fencepost_tests::sweeps;
 use figure::{Block, Drawing, Figure, Files, Options, Picture, Value};
 use scenario::Tone;
 use scenario::link::Link;
@@ -76,7 +77,7 @@ fn a_clock_has_frames_on_both_sides_of_its_change() {
 /// The control that the page offers for each fault of each story. Some values can make a scenario invalid.
 #[test]
 fn all_pictures_of_a_figure_have_one_axis_and_links_to_their_runs() {
-    for story in scenario::stories() {
+    for story in sweeps::part_of(scenario::stories()) {
         let scenario = Document::parse(story.text).unwrap().scenario().unwrap();
         let Some(fault) = scenario::simulate(&scenario).topology.faults.first().map(|fault| fault.id.clone())
         else {

@@ -6,6 +6,7 @@ use std::collections::BTreeMap;
 use document::model::Scenario;
 use document::{Document, Dur};
 use fencepost_tests::golden;
+use fencepost_tests::sweeps;
 
 use super::{changed, listed};
 
@@ -101,7 +102,7 @@ fn the_real_fix_of_each_incident_has_the_rank_of_the_golden_file() {
 
 #[test]
 fn fix_names_the_real_remedy_of_reports_about_clients_queues_and_schedules() {
-    for (name, setting) in [
+    for (name, setting) in sweeps::part_of([
         ("flink-suspended", "connectionStateErrorPolicy"),
         ("k8s-api-restart", "RenewDeadline, with LeaseDuration"),
         ("k8s-slow-api", "RenewDeadline, with LeaseDuration"),
@@ -112,7 +113,7 @@ fn fix_names_the_real_remedy_of_reports_about_clients_queues_and_schedules() {
         ("servicebus-renewal-limit", "MaxAutoLockRenewalDuration"),
         ("symfony-default-ttl", "the ttl passed to createLock"),
         ("terraform-killed-run", "terraform force-unlock"),
-    ] {
+    ]) {
         let fixes = listed(&case(name)).fixes;
         let is_real =
             |fix: &&explore::Fix| matches!(&fix.remedies[..], [only] if only.setting == Some(setting));

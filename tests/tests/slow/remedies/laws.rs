@@ -5,6 +5,7 @@ use document::model::Scenario;
 use document::text::rounded_length;
 use document::{Document, Dur};
 use explore::{Failure, Fix, FixSearch, Fixes};
+use fencepost_tests::sweeps;
 use kernel::Span;
 use scenario::{Availability, Data, Judged, Trial, report, simulate};
 
@@ -44,7 +45,7 @@ fn without_faults(document: &Document) -> Scenario {
 #[test]
 fn every_failure_gets_remedies_that_do_what_they_say() {
     let (mut offered, mut wrong) = (0, Vec::new());
-    for (name, document) in sample(10) {
+    for (name, document) in sample(sweeps::count_of(10)) {
         let fixes = finished(FixSearch::of(&document).unwrap().with_budget(FixSearch::STEPS_MAX / 4));
         offered += fixes.fixes.len();
         let check = || {
@@ -185,7 +186,7 @@ fn each_remedy_costs_the_takeover_of_its_sheet() {
 
 #[test]
 fn the_cost_is_the_takeover_after_a_crash_with_every_lease() {
-    for kind in [
+    for kind in sweeps::part_of([
         "etcd",
         "zookeeper",
         "consul",
@@ -199,7 +200,7 @@ fn the_cost_is_the_takeover_after_a_crash_with_every_lease() {
         "postgres-row",
         "felix",
         "lab",
-    ] {
+    ]) {
         let crash = r#"[{ id = "f", kind = "crash", on = "holder", at = { after = "anyone acquires", plus = "1ms" } }]"#;
         let document = super::document("fix-takeover-time", &[("lock.kind", kind), ("fault", crash)]);
         let cost =

@@ -4,6 +4,7 @@ use document::Document;
 use document::new_document::{INCIDENTS, Incident, LockChoice, System, Workload};
 use document::remedies::RemedyKind as Kind;
 use explore::{Failure, Fix, Origin};
+use fencepost_tests::sweeps;
 use scenario::Availability;
 
 use super::{changed, listed, settled};
@@ -44,7 +45,7 @@ mod laws {
             }
         }
         let (mut printed, mut wrong) = (0, Vec::new());
-        for system in sampling::choose(systems, sampling::sample(8, 200)) {
+        for system in sampling::choose(systems, sampling::sample(sweeps::count_of(8), 200)) {
             let Ok(document) = system.document() else { continue };
             let is_unsafe = |document: Document| settled(&without_faults(document)).assessment.is_unsafe;
             for fix in listed(&document).fixes.iter().filter(|fix| !fix.snippets().is_empty()) {
@@ -136,7 +137,7 @@ fn a_lock_that_a_lost_host_keeps_can_become_one_that_ends_with_its_connection() 
 
 #[test]
 fn a_short_task_can_keep_its_lock_with_any_library() {
-    for lock in ["symfony-lock", "laravel", "redis-py", "shedlock", "redis"] {
+    for lock in sweeps::part_of(["symfony-lock", "laravel", "redis-py", "shedlock", "redis"]) {
         let document = system(Workload::ScheduledJob, lock, "2m", "300ms", Incident::Nothing);
         let fixes = listed(&document).fixes;
         assert!(fixes.iter().any(|fix| fix.removes && kinds(fix) == [Kind::HoldLonger]), "{lock}");

@@ -9,6 +9,7 @@ use std::env;
 use document::model::{At, FaultKind};
 use document::{Document, Dur, Value};
 use explore::{Interval, Outcome, StripSearch, Vary};
+use fencepost_tests::sweeps;
 use fencepost_tests::{ScenarioCase, cases};
 use kernel::{Rng, Span, Stream};
 use scenario::topology::plan;
@@ -16,7 +17,7 @@ use scenario::{Trial, VerdictNumber};
 
 use crate::sampling::sample;
 
-/// Number of faults in CI, and for all the work of `cargo xtask test laws`.
+/// Number of faults in the fixed sweep, and for all the work of `cargo xtask test laws`.
 const CASES: u64 = 200;
 const CASES_DEEP: u64 = 1_000;
 /// Number of simulations of a search. They prove a part of the range.
@@ -28,7 +29,8 @@ const VALUES: u64 = 24;
 fn values_in_proven_intervals_have_the_proven_outcome() {
     let number = |variable| env::var(variable).ok().map(|text| text.parse::<u64>().unwrap());
     let (first, all) = (number("SEED").unwrap_or(0), number("CASES"));
-    let all = all.unwrap_or(if env::var("SEED").is_ok() { 1 } else { sample(CASES, CASES_DEEP) });
+    let all =
+        all.unwrap_or(if env::var("SEED").is_ok() { 1 } else { sample(sweeps::count_of(CASES), CASES_DEEP) });
     let scenarios = cases();
     let (mut compared, mut wrong) = (0, Vec::new());
     for seed in first..first + all {
@@ -41,7 +43,7 @@ fn values_in_proven_intervals_have_the_proven_outcome() {
     }
     assert!(wrong.is_empty(), "{} of {all} faults:\n{}", wrong.len(), wrong.join("\n"));
     println!("{compared} values");
-    assert!(all < CASES || compared > 10 * all, "only {compared} values");
+    assert!(all < sweeps::count_of(CASES) || compared > 10 * all, "only {compared} values");
 }
 
 /// These faults strike no process. The outcome is the same at both ends of a range and another one

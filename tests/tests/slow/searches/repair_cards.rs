@@ -1,5 +1,7 @@
 //! The playground's cards: the judgement of each combination, and what the summary says of each repair.
 
+use std::cmp::Reverse;
+
 use document::model::FaultKind;
 use document::{Document, Dur};
 use explore::RepairCard::{Check, Etcd, Fence, IdempotencyKey, LongerLease, RaiseFirst, Renewals};
@@ -7,6 +9,7 @@ use explore::{
     AttackRows, Attempt, AttemptOutcome, CommonFault, Placement, PlaygroundGoal, RepairCard, RepairSearch,
     UnneededCardSearch, add_common_fault,
 };
+use fencepost_tests::sweeps;
 use kernel::{SimTime, Span};
 use scenario::facts::IncidentKind;
 use scenario::{Colour, Move, Run, simulate};
@@ -56,13 +59,17 @@ fn has_red_rows(goal: PlaygroundGoal, cards: &[RepairCard], expected: bool) {
     }
 }
 
-/// Judges every combination that must fail, and the smallest and the largest repair. Each repair takes a whole search,
+/// Judges the combinations that must fail, and the smallest and the largest repair. Each repair takes a whole search,
 /// so those between them are judged only by `cargo xtask test laws`.
 fn judges_combinations(goal: PlaygroundGoal, count: usize, needed: &[RepairCard]) {
     assert_eq!(combinations(goal).len(), count);
     let most = combinations(goal).iter().map(Vec::len).max().unwrap();
-    for cards in combinations(goal) {
-        let is_repair = needed.iter().all(|card| cards.contains(card));
+    let repairs_goal = |cards: &Vec<RepairCard>| needed.iter().all(|card| cards.contains(card));
+    let (repairs, mut failures): (Vec<_>, Vec<_>) = combinations(goal).into_iter().partition(repairs_goal);
+    // In the order of `combinations`, a regular part would never have the first cards.
+    failures.sort_by_key(|cards| Reverse(cards.len()));
+    for cards in sweeps::part_of(failures).chain(repairs) {
+        let is_repair = repairs_goal(&cards);
         let is_between = needed.len() < cards.len() && cards.len() < most;
         if is_repair && is_between && !is_deep() {
             continue;

@@ -2,6 +2,7 @@
 
 use document::{Document, Dur};
 use explore::{Effort, Extent, Figure, FigureGroup, Limit, Tolerance, ToleranceSearch};
+use fencepost_tests::sweeps;
 use kernel::{Rng, Span, Stream};
 use scenario::{Judged, Trial};
 
@@ -113,7 +114,11 @@ fn random_runs_are_not_worse_than_proven_figures() {
         ("redis", &[]),
         ("postgres-row", &[]),
     ] {
-        assert_eq!(check(name, &preset(name, sets), &PROVABLE, 300), PROVABLE.len(), "{name} {sets:?}");
+        assert_eq!(
+            check(name, &preset(name, sets), &PROVABLE, sweeps::count_of(300)),
+            PROVABLE.len(),
+            "{name} {sets:?}"
+        );
     }
 }
 

@@ -2,6 +2,7 @@
 
 use document::Document;
 use explore::{Effort, Extent, Figure, LeftOut, Limit, ToleranceSearch};
+use fencepost_tests::sweeps;
 use kernel::Span;
 use scenario::check::cases;
 
@@ -9,7 +10,7 @@ use super::{preset, seconds, sheet};
 
 #[test]
 fn every_preset_has_first_figures() {
-    for name in explore::presets() {
+    for name in sweeps::part_of(explore::presets()) {
         let figures = [Figure::OutageRefused, Figure::Job, Figure::TakeoverCrash, Figure::RiskPause];
         let sheet =
             ToleranceSearch::of_figures(&preset(name, &[]), &figures, Effort::Quick).unwrap().finish();

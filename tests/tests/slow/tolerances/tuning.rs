@@ -3,6 +3,7 @@
 use document::Document;
 use document::model::Library;
 use explore::{Figure, Goals, Settings, TradeOffSearch, TuneSearch, Tuning};
+use fencepost_tests::sweeps;
 use kernel::Span;
 
 use super::{preset, seconds, sheet};
@@ -158,14 +159,14 @@ fn a_conflict_names_the_shorter_lease_that_survives() {
 
 #[test]
 fn the_shortest_lease_is_that_of_the_product() {
-    for (name, least) in [
+    for (name, least) in sweeps::part_of([
         ("consul", 10),
         ("patroni", 20),
         ("kafka-consumer", 6),
         ("service-bus-processor", 5),
         ("laravel", 60),
         ("redisson4", 1),
-    ] {
+    ]) {
         let goals = Goals { takeover: Some(Span::from_millis(100)), ..Goals::default() };
         assert_eq!(tune(&preset(name, &[]), &goals).nearest[0].values[0], Span::from_secs(least), "{name}");
     }
