@@ -11,7 +11,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        step: [wasm-firefox, long, firefox, webkit, embeds, live-once, live, defaults, proven, claims, laws, released, docs, mutants]
+        step: [wasm-firefox, page-sweeps, long, firefox, webkit, embeds, live-once, live, sweeps, defaults, proven, claims, laws, released, docs, mutants]
         # These steps need packages of Debian.
         include:
           - step: live
@@ -25,7 +25,7 @@ jobs:
       # Killed servers would stay as zombies without an init process. As root, PostgreSQL starts with `unshare`,
       # which Docker allows only with this capability.
       options: --init --shm-size=1g --cap-add=SYS_ADMIN
-    timeout-minutes: 60
+    timeout-minutes: 120
     steps:
       - uses: actions/checkout@v6
         with:

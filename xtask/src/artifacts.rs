@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use anyhow::{Context as _, Result, ensure};
 use serde::Deserialize;
 
-use crate::process::{Output, Program};
+use crate::process::{Output, Priority, Program};
 use crate::project::Project;
 
 /// A program or test program that cargo has built.
@@ -44,9 +44,9 @@ impl Artifact {
     }
 
     /// Returns the command that runs the program in its package's folder, as cargo does.
-    pub(crate) fn command(&self) -> Result<Program> {
+    pub(crate) fn command(&self, priority: Priority) -> Result<Program> {
         let folder = self.manifest_path.parent().context("the package has no folder")?;
-        Ok(Program::new(&self.executable).dir(folder))
+        Ok(Program::with_priority(&self.executable, priority).dir(folder))
     }
 }
 

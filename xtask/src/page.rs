@@ -8,12 +8,12 @@ use anyhow::{Context as _, Result};
 use crate::log::{self, Stopwatch};
 use crate::process::{Output, Program};
 use crate::project::Project;
-use crate::setup::{self, Tool, Toolbox};
+use crate::setup::{Installer, Tool, Toolbox};
 use crate::{page_comments, serve};
 
 /// Builds the page into `dist/` with optimizations.
 pub(crate) fn build(project: &Project, toolbox: &Toolbox) -> Result<()> {
-    log::line("Building the page (on two cores: about ten minutes)");
+    log::line("Building the page (on two cores: about seven minutes the first time)");
     let watch = Stopwatch::start();
     // Trunk runs wasm-opt only in release mode. Without wasm-opt, the same cargo profile is built
     // in its debug mode.
@@ -37,12 +37,10 @@ pub(crate) fn build(project: &Project, toolbox: &Toolbox) -> Result<()> {
 /// Serves the page until the program is interrupted. Trunk builds it again after each edit, and reloads it in
 /// the browser. Leaves out the work that only shortens the download: LTO and wasm-opt.
 pub(crate) fn watch(project: &Project, port: u16) -> Result<()> {
-    let compiler = setup::ensure(project, &[Tool::WasmTarget])?;
-    let toolbox = thread::scope(|scope| {
-        // Only the compiled program needs these tools.
-        let tools = scope.spawn(|| setup::ensure(project, &[Tool::WasmBindgen, Tool::Trunk]));
-        compile_for_development(project, &compiler)?;
-        tools.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic))
+    let needs = [Tool::WasmTarget, Tool::WasmBindgen, Tool::Trunk];
+    let toolbox = Installer::beside(project, &needs, |installer| {
+        compile_for_development(project, &installer.wait_for(&[Tool::WasmTarget])?)?;
+        installer.wait_for(&needs)
     })?;
     serve::with_book(&serve::Site::of(project), |book| trunk_serve(project, &toolbox, port, book))
 }
@@ -51,7 +49,10 @@ pub(crate) fn watch(project: &Project, port: u16) -> Result<()> {
 fn compile_for_development(project: &Project, toolbox: &Toolbox) -> Result<()> {
     log::line("Building the page (on two cores: 5 to 11 minutes the first time)");
     let watch = Stopwatch::start();
-    compile(project, toolbox, "web-dev", "--bin=fencepost-web")
+    toolbox
+        .program(project, "cargo")
+        .args(["build", "--target=wasm32-unknown-unknown", "--profile=web-dev"])
+        .args(["--package=fencepost-web", "--bin=fencepost-web"])
         .deadline_secs(3600)
         .output(Output::Heartbeat)
         .succeed()
@@ -77,12 +78,6 @@ fn trunk_serve(project: &Project, toolbox: &Toolbox, port: u16, book: &str) -> R
         }
         server.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic)).map(drop)
     })
-}
-
-/// Returns the command that compiles programs of `web`, as Trunk would.
-pub(crate) fn compile(project: &Project, toolbox: &Toolbox, profile: &str, programs: &str) -> Program {
-    let cargo = toolbox.program(project, "cargo").args(["build", "--target=wasm32-unknown-unknown"]);
-    cargo.args(["--package=fencepost-web", "--profile", profile, programs])
 }
 
 fn trunk(project: &Project, toolbox: &Toolbox, command: &str) -> Program {

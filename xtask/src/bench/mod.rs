@@ -58,7 +58,7 @@ fn native(project: &Project) -> Result<Values> {
 /// with opt-level 3, because generic code is compiled there.
 fn wasm(project: &Project) -> Result<Values> {
     log::line("WebAssembly benchmarks in Node: 2 to 5 minutes after the build");
-    let toolbox = setup::ensure(project, &[Tool::WasmTarget, Tool::WasmBindgen])?;
+    let toolbox = setup::ensure(project, &[Tool::WasmTarget, Tool::WasmTestRunner])?;
     let text = toolbox
         .program(project, "cargo")
         .args(["bench", "--package", "fencepost-tests", "--bench", "wasm"])

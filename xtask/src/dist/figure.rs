@@ -11,19 +11,11 @@ use flate2::Compression;
 use flate2::write::GzEncoder;
 
 use super::stories::js_string;
-use super::wasm::Wasm;
+use super::wasm::{self, Wasm};
 use crate::project::Project;
 use crate::setup::Toolbox;
 
-const PROGRAM: Wasm = Wasm {
-    of: &["--package", "fencepost-web", "--bin", "fencepost-figure"],
-    profile: "web",
-    built: "fencepost-figure.wasm",
-    name: "figure",
-    // `fence-post.js` passes the path of the module.
-    bindgen: &["--omit-default-module-path"],
-    opt: &["-Os"],
-};
+pub(super) const PROGRAM: Wasm = Wasm { program: "fencepost-figure", name: "figure" };
 
 /// Parts of the style sheet, in order.
 const STYLES: [&str; 13] = [
@@ -55,7 +47,8 @@ const SCRIPTS: [&str; 7] = [
 /// Builds the figure into a folder, with all files that a page requests.
 pub(super) fn build(project: &Project, toolbox: &Toolbox, into: &Path) -> Result<()> {
     fs::create_dir_all(into).with_context(|| format!("cannot create {}", into.display()))?;
-    PROGRAM.build(project, toolbox, into)?;
+    wasm::compile(project, toolbox, &[PROGRAM.program])?;
+    PROGRAM.finish(project, toolbox, into)?;
     let style: Result<Vec<String>> =
         STYLES.iter().map(|name| read(&project.root.join("assets").join(name))).collect();
     let script = into.join("figure.js");

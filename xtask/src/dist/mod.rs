@@ -2,7 +2,6 @@
 //! WebAssembly with types. `npm/` contains the handwritten files; the rest is generated here.
 
 mod figure;
-mod headless;
 mod package;
 mod size;
 mod stories;
@@ -16,13 +15,22 @@ use anyhow::Result;
 use crate::log::{self, Stopwatch};
 use crate::project::Project;
 use crate::setup::Toolbox;
+use wasm::Wasm;
+
+const HEADLESS: Wasm = Wasm { program: "fencepost-headless", name: "headless" };
+
+/// Compiles the programs of the package and the page, so that Cargo links them at the same time.
+pub(crate) fn compile_with_page(project: &Project, toolbox: &Toolbox) -> Result<()> {
+    wasm::compile(project, toolbox, &["fencepost-web", figure::PROGRAM.program, HEADLESS.program])
+}
 
 /// Builds the package in `target/npm/fencepost/` and its archive in `target/npm/`.
 pub(crate) fn build(project: &Project, toolbox: &Toolbox) -> Result<()> {
     let folder = package::empty(project)?;
-    log::line("Building the headless module (about two minutes the first time)");
+    log::line("Building the npm package (about seven minutes the first time)");
     let watch = Stopwatch::start();
-    headless::HEADLESS.build(project, toolbox, &folder)?;
+    wasm::compile(project, toolbox, &[HEADLESS.program, figure::PROGRAM.program])?;
+    HEADLESS.finish(project, toolbox, &folder)?;
     log::line(format!("      built in {}", log::duration(watch.elapsed())));
     figure(project, toolbox, &folder)?;
     figure::inline(&folder)?;
@@ -45,7 +53,7 @@ pub(crate) fn packed(project: &Project) -> PathBuf {
 
 /// Builds the files that a page with figures requests into a folder.
 pub(crate) fn figure(project: &Project, toolbox: &Toolbox, into: &Path) -> Result<()> {
-    log::line("Building the embeddable figure (about two minutes the first time)");
+    log::line("Building the embeddable figure");
     let watch = Stopwatch::start();
     figure::build(project, toolbox, into)?;
     log::line(format!("      built in {}", log::duration(watch.elapsed())));

@@ -10,6 +10,7 @@ use crate::project::Project;
 use crate::setup::{Tool, Toolbox};
 
 const TRIPLE: &str = "wasm32-unknown-unknown";
+const PROFILE: &str = "web";
 
 /// WebAssembly features that the compiler uses. The page has the same list (`index.html`).
 const FEATURES: [&str; 7] = [
@@ -45,36 +46,21 @@ const SMALL: [&str; 14] = [
 
 /// A WebAssembly module of the npm package.
 pub(crate) struct Wasm {
-    /// Arguments for cargo that select the crate and its target.
-    pub(crate) of: &'static [&'static str],
-    /// Name of the cargo profile and of its folder.
-    pub(crate) profile: &'static str,
-    /// File name that cargo gives the module.
-    pub(crate) built: &'static str,
+    /// Name of the program in its manifest.
+    pub(crate) program: &'static str,
     /// Name of the files: `NAME.js` and `NAME_bg.wasm`.
     pub(crate) name: &'static str,
-    /// Arguments for wasm-bindgen.
-    pub(crate) bindgen: &'static [&'static str],
-    /// Arguments for wasm-opt.
-    pub(crate) opt: &'static [&'static str],
 }
 
 impl Wasm {
-    /// Builds the module into a folder.
-    pub(crate) fn build(&self, project: &Project, toolbox: &Toolbox, folder: &Path) -> Result<()> {
-        toolbox
-            .program(project, "cargo")
-            .args(["build", "--target", TRIPLE, "--profile", self.profile])
-            .args(self.of)
-            .deadline_secs(3600)
-            .output(Output::Heartbeat)
-            .succeed()
-            .with_context(|| format!("cannot build {}", self.built))?;
-        let built = project.wasm_target().join(TRIPLE).join(self.profile).join(self.built);
+    /// Writes the compiled module into a folder, optimized and with its script.
+    pub(crate) fn finish(&self, project: &Project, toolbox: &Toolbox, folder: &Path) -> Result<()> {
+        let built = project.wasm_target().join(TRIPLE).join(PROFILE).join(format!("{}.wasm", self.program));
         run(toolbox
             .program(project, "wasm-bindgen")
             .args(["--target", "web", "--no-typescript", "--out-name", self.name])
-            .args(self.bindgen)
+            // The scripts of the package pass the path of the module.
+            .arg("--omit-default-module-path")
             .arg("--out-dir")
             .arg(folder)
             .arg(built))?;
@@ -83,9 +69,23 @@ impl Wasm {
             return Ok(());
         }
         let wasm = folder.join(format!("{}_bg.wasm", self.name));
-        let opt = toolbox.program(project, "wasm-opt").args(FEATURES).args(self.opt).args(SMALL);
+        let opt = toolbox.program(project, "wasm-opt").args(FEATURES).arg("-Os").args(SMALL);
         run(opt.arg(&wasm).arg("-o").arg(&wasm))
     }
+}
+
+/// Compiles shipped programs. If one of them belongs to `web`, they share the libraries of Trunk's build.
+pub(crate) fn compile(project: &Project, toolbox: &Toolbox, programs: &[&str]) -> Result<()> {
+    toolbox
+        .program(project, "cargo")
+        .args(["build", "--target", TRIPLE, "--profile", PROFILE])
+        .args(["--package=fencepost-web", "--package=fencepost-headless"])
+        .args(programs.iter().map(|program| format!("--bin={program}")))
+        .deadline_secs(3600)
+        .output(Output::Heartbeat)
+        .succeed()
+        .context("cannot compile the WebAssembly")?;
+    Ok(())
 }
 
 fn run(program: Program) -> Result<()> {

@@ -12,7 +12,7 @@ use super::combined_build::{self, CombinedBuild};
 use super::list::{Arguments, Mutant, Test};
 use crate::artifacts::{self, Artifact};
 use crate::log;
-use crate::process::{Program, ProgramResult};
+use crate::process::{Priority, Program, ProgramResult};
 use crate::test_report;
 
 /// Limits the time of a test, because a mutant can cause an endless loop.
@@ -146,7 +146,7 @@ fn verdict(programs: &Programs, test: &Arguments, number: usize) -> Result<Verdi
 fn commands(programs: &Programs, test: &Arguments) -> Result<Vec<Program>> {
     let Test { package, target, filters } = test.parse()?;
     let command = |artifact: &Artifact| {
-        let program = artifact.command()?.args(&filters);
+        let program = artifact.command(Priority::Normal)?.args(&filters);
         // Backtraces take longer than most of these tests.
         Ok(program.env("RUST_BACKTRACE", "0").deadline_secs(TEST_DEADLINE_SECS))
     };

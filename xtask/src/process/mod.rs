@@ -28,6 +28,14 @@ pub(crate) enum Output {
     Captured,
 }
 
+/// Share of the cores that a program gets while others need them too.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Priority {
+    Normal,
+    /// Has an effect only on Unix.
+    Low,
+}
+
 /// A program with its arguments and settings.
 pub(crate) struct Program {
     command: Command,
@@ -58,6 +66,10 @@ impl Program {
         let label = base_name(name.as_ref());
         Self { command, label, deadline: Duration::from_secs(60), output: Output::Captured }
             .envs(inherited::environment_changes())
+    }
+
+    pub(crate) fn with_priority(name: impl AsRef<OsStr>, priority: Priority) -> Self {
+        if priority == Priority::Low && cfg!(unix) { Self::new("nice").arg(name) } else { Self::new(name) }
     }
 
     pub(crate) fn label(mut self, label: &str) -> Self {

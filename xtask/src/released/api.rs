@@ -4,6 +4,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, Result, ensure};
+use sha2::{Digest as _, Sha256};
 
 use super::public_items::PublicItems;
 use super::{LATEST, unpack};
@@ -25,9 +26,10 @@ pub(crate) fn compare(project: &Project, toolbox: &Toolbox) -> Result<()> {
     // Both versions are built in one place, so that cargo checks only the changed crates twice.
     let home = project.target().join("api");
     let (sources, target) = (home.join("work"), home.join("target"));
-    // `.ci/cache` keeps this folder.
+    // `.ci/cache` keeps this folder. A description depends on rustdoc, and on how this file calls it.
+    let method = format!("{:x}", Sha256::digest(include_str!("api.rs")));
     let releases = home.join("released");
-    let released = releases.join(format!("{LATEST}-{}", rustdoc_version(project)?));
+    let released = releases.join(format!("{LATEST}-{}-{method:.8}", rustdoc_version(project)?));
     if !released.exists() {
         folder::empty(&releases)?;
         folder::empty(&sources)?;

@@ -1,6 +1,6 @@
 //! Installs packages with apt. Requires `--install-system-packages` and root; never asks for a password.
 
-use std::sync::OnceLock;
+use std::sync::{Mutex, OnceLock};
 
 use anyhow::{Result, bail};
 
@@ -19,6 +19,8 @@ pub(super) fn install(project: &Project, step: &Step, packages: &[&str]) -> Resu
             "system packages are missing; pass --install-system-packages as root, or run this command:\n    sudo apt-get update && sudo apt-get install --no-install-recommends {names}"
         );
     }
+    static ONE_AT_A_TIME: Mutex<()> = Mutex::new(());
+    let _turn = ONE_AT_A_TIME.lock();
     update()?;
     step.log(&format!("installing with apt: {names}"));
     apt(&["install", "--yes", "--no-install-recommends"])

@@ -15,7 +15,7 @@ use crate::project::Project;
 pub(super) struct CargoTool {
     pub(super) package: &'static str,
     pub(super) version: &'static str,
-    /// Installed programs. The first one must support `--version`.
+    /// Installed programs. The first one names their folder, and must support `--version`.
     pub(super) programs: &'static [&'static str],
     pub(super) archives: Option<Archives>,
     /// SHA-256 checksum of conda-forge's package for Linux on x86-64.
@@ -113,6 +113,6 @@ impl CargoTool {
     }
 
     fn home(&self, project: &Project) -> PathBuf {
-        project.tools().join(format!("{}-{}", self.package, self.version))
+        project.tools().join(format!("{}-{}", self.programs[0], self.version))
     }
 }

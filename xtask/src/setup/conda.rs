@@ -1,6 +1,7 @@
 //! Packages of conda-forge, which need no administrator.
 
 use std::path::Path;
+use std::sync::Mutex;
 
 use anyhow::{Result, bail};
 
@@ -12,6 +13,9 @@ pub(crate) fn install(folder: &Path, packages: &[&str]) -> Result<()> {
     let Some(conda) = programs.into_iter().find_map(|name| which::which(name).ok()) else {
         bail!("micromamba not found; install it from https://mamba.readthedocs.io");
     };
+    // All installations share the cache of packages.
+    static ONE_AT_A_TIME: Mutex<()> = Mutex::new(());
+    let _turn = ONE_AT_A_TIME.lock();
     Program::new(conda)
         .args(["create", "--yes", "--quiet", "--channel", "conda-forge", "--prefix"])
         .arg(folder)

@@ -19,6 +19,7 @@ pub(crate) enum Tool {
     WebKit,
     WasmBindgen,
     Trunk,
+    WasmTestRunner,
     WasmPack,
     MdBook,
     Geckodriver,
@@ -36,7 +37,7 @@ impl Tool {
     pub(crate) const SITE: [Self; 5] =
         [Self::WasmTarget, Self::WasmOpt, Self::WasmBindgen, Self::Trunk, Self::MdBook];
     /// All tools.
-    pub(crate) const ALL: [Self; 14] = [
+    pub(crate) const ALL: [Self; 15] = [
         Self::WasmTarget,
         Self::WasmOpt,
         Self::Axe,
@@ -47,6 +48,7 @@ impl Tool {
         Self::WebKit,
         Self::WasmBindgen,
         Self::Trunk,
+        Self::WasmTestRunner,
         Self::WasmPack,
         Self::MdBook,
         Self::Geckodriver,
@@ -63,6 +65,7 @@ impl Tool {
             Self::WebKit => "WebKitGTK and its driver",
             Self::WasmBindgen => "wasm-bindgen",
             Self::Trunk => "Trunk",
+            Self::WasmTestRunner => "wasm-bindgen-test-runner",
             Self::WasmPack => "wasm-pack",
             Self::MdBook => "mdBook",
             Self::Geckodriver => "geckodriver",
@@ -100,7 +103,7 @@ impl Tool {
             Self::WasmOpt | Self::Axe => 5,
             Self::Chromium | Self::Linters => 40,
             Self::Firefox | Self::WebKit => 75,
-            Self::WasmBindgen => 120,
+            Self::WasmBindgen | Self::WasmTestRunner => 120,
             Self::Trunk | Self::SemverChecks => 200,
             Self::WasmPack => 60,
             Self::MdBook | Self::Geckodriver => 100,
@@ -119,6 +122,7 @@ impl Tool {
             Self::WebKit => webkit::find(),
             Self::WasmBindgen => rust_tools::WASM_BINDGEN.find(project),
             Self::Trunk => rust_tools::TRUNK.find(project),
+            Self::WasmTestRunner => rust_tools::WASM_TEST_RUNNER.find(project),
             Self::WasmPack => rust_tools::WASM_PACK.find(project),
             Self::MdBook => rust_tools::MDBOOK.find(project),
             Self::Geckodriver => rust_tools::GECKODRIVER.find(project),
@@ -138,6 +142,7 @@ impl Tool {
             Self::WebKit => webkit::install(project, step),
             Self::WasmBindgen => rust_tools::WASM_BINDGEN.install(project, step),
             Self::Trunk => rust_tools::TRUNK.install(project, step),
+            Self::WasmTestRunner => rust_tools::WASM_TEST_RUNNER.install(project, step),
             Self::WasmPack => rust_tools::WASM_PACK.install(project, step),
             Self::MdBook => rust_tools::MDBOOK.install(project, step),
             Self::Geckodriver => rust_tools::GECKODRIVER.install(project, step),

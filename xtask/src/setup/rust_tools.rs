@@ -8,7 +8,7 @@ use super::prebuilt::Archives;
 pub(super) const WASM_BINDGEN: CargoTool = CargoTool {
     package: "wasm-bindgen-cli",
     version: "0.2.130",
-    programs: &["wasm-bindgen", "wasm-bindgen-test-runner"],
+    programs: &["wasm-bindgen"],
     archives: Some(Archives {
         url: "https://github.com/wasm-bindgen/wasm-bindgen/releases/download/{version}/wasm-bindgen-{version}-{target}.tar.gz",
         checksums: &[
@@ -32,6 +32,10 @@ pub(super) const WASM_BINDGEN: CargoTool = CargoTool {
         "--config=profile.release.package.walrus.codegen-units=1",
     ],
 };
+
+/// Only tests need it. wasm-pack expects both programs in one folder.
+pub(super) const WASM_TEST_RUNNER: CargoTool =
+    CargoTool { programs: &["wasm-bindgen-test-runner", "wasm-bindgen"], ..WASM_BINDGEN };
 
 /// Version 0.22 needs a newer compiler than this project.
 pub(super) const TRUNK: CargoTool = CargoTool {
@@ -102,7 +106,14 @@ pub(super) const GECKODRIVER: CargoTool = CargoTool {
     package: "geckodriver",
     version: "0.37.1",
     programs: &["geckodriver"],
-    archives: None,
+    // The names of its archives contain no target triple.
+    archives: Some(Archives {
+        url: "https://github.com/mozilla/geckodriver/releases/download/v{version}/geckodriver-v{version}-linux64.tar.gz",
+        checksums: &[(
+            "x86_64-unknown-linux-musl",
+            "e815130ea95983e162ae91843b48d3a3ce991735635fce83a647afde21e09f7e",
+        )],
+    }),
     conda_checksum: Some("60cf809fd1aedcfe98ca558f032f756a03f0ab176e7960543c2f064645e8025a"),
     options: &["--locked"],
 };
@@ -112,7 +123,15 @@ pub(super) const SEMVER_CHECKS: CargoTool = CargoTool {
     package: "cargo-semver-checks",
     version: "0.51.0",
     programs: &["cargo-semver-checks"],
-    archives: None,
+    archives: Some(Archives {
+        url: "https://github.com/obi1kenobi/cargo-semver-checks/releases/download/v{version}/cargo-semver-checks-{target}.tar.gz",
+        checksums: &[
+            ("x86_64-unknown-linux-gnu", "cacadafaa5cd27ae6d05a74a103266917ebab4c5e43c898360e177d4fbf06a65"),
+            ("aarch64-unknown-linux-gnu", "58531fa492d237c71b97d113a6d2a36209d96105956569cd0406aa66226ac928"),
+            ("x86_64-apple-darwin", "542f9518fd5360f46c1027a6ac2c9e9ee7431518c42495346df84922a050ce5b"),
+            ("aarch64-apple-darwin", "3cec5da41eee9a3336d75ad43d1f30a5c9680818f4ba209024786f452cabab5b"),
+        ],
+    }),
     conda_checksum: None,
     options: &["--locked"],
 };

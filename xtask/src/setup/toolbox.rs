@@ -10,6 +10,7 @@ use crate::process::Program;
 use crate::project::Project;
 
 /// An installed tool.
+#[derive(Clone)]
 pub(crate) struct Installation {
     /// Source of the tool, for the user.
     pub(super) source: String,
@@ -35,7 +36,6 @@ impl Installation {
 }
 
 /// Installed tools with the environment for builds and tests of the page.
-#[derive(Default)]
 pub(crate) struct Toolbox {
     found: BTreeMap<Tool, Installation>,
     vars: Vec<(OsString, Option<OsString>)>,
@@ -43,7 +43,8 @@ pub(crate) struct Toolbox {
 
 impl Toolbox {
     pub(super) fn new(project: &Project, found: BTreeMap<Tool, Installation>) -> Self {
-        let dirs = found.values().filter_map(|tool| tool.path.clone());
+        // Later tools come first: wasm-pack takes the test runner from the folder of the first wasm-bindgen.
+        let dirs = found.values().rev().filter_map(|tool| tool.path.clone());
         let old = env::var_os("PATH").unwrap_or_default();
         let path = env::join_paths(dirs.chain(env::split_paths(&old))).unwrap_or(old);
         let mut vars = vec![

@@ -1,5 +1,6 @@
 //! `cargo xtask test`: all checks as named steps. A failed step does not stop the others.
 
+mod hook;
 mod list;
 mod native;
 mod real_servers;
@@ -18,7 +19,7 @@ use anyhow::Result;
 
 use crate::log::{self, Stopwatch};
 use crate::project::Project;
-use crate::setup::{self, Setup, Tool, Toolbox};
+use crate::setup::{Installer, Tool, Toolbox};
 use sampling::Sampling;
 pub(crate) use selection::Selection;
 use summary::{Outcome, Row};
@@ -77,10 +78,13 @@ impl Step {
         [Tool::Chromium, Tool::Firefox, Tool::WebKit].iter().any(|browser| self.needs.contains(browser))
     }
 
-    /// Runs the step and prints its error.
-    fn run_and_report(&self, context: &Context<'_>) -> Row {
+    /// Waits for the step's tools, runs it, and prints its error.
+    fn run_and_report(&self, project: &Project, installer: &Installer<'_>, sampling: &Sampling) -> Row {
+        let toolbox = installer.wait_for(self.needs);
         let watch = Stopwatch::start();
-        let outcome = match (self.run)(context) {
+        let result =
+            toolbox.and_then(|toolbox| (self.run)(&Context { project, toolbox: &toolbox, sampling }));
+        let outcome = match result {
             Ok(()) => Outcome::Passed,
             Err(error) if error.is::<CannotRun>() => Outcome::Skipped(error.to_string()),
             Err(error) => {
@@ -88,7 +92,9 @@ impl Step {
                 Outcome::Failed(format!("{error:#}"))
             }
         };
-        Row { step: self.name, outcome, took: watch.elapsed() }
+        let took = watch.elapsed();
+        hook::after_step(project, took);
+        Row { step: self.name, outcome, took }
     }
 }
 
@@ -105,23 +111,24 @@ struct Context<'a> {
 /// If a name is unknown.
 pub(crate) fn run(project: &Project, selection: &Selection) -> Result<bool> {
     let steps = selection.steps()?;
-    let skipped = |step: &Step| selection.skips(step);
-
     let whole = Stopwatch::start();
     let needs: Vec<Tool> =
-        steps.iter().filter(|step| !skipped(step)).flat_map(|step| step.needs).copied().collect();
-    let Setup { toolbox, failed } = setup::prepare(project, &needs);
-    let context = Context { project, toolbox: &toolbox, sampling: &selection.sampling };
-    let setup = whole.elapsed();
+        steps.iter().filter(|step| !selection.skips(step)).flat_map(|step| step.needs).copied().collect();
+    let rows = Installer::beside(project, &needs, |installer| {
+        run_all(&steps, selection, &|step| step.run_and_report(project, installer, &selection.sampling))
+    });
+    summary::print(&rows, &selection.skip, whole.elapsed());
+    Ok(!rows.iter().any(|row| matches!(row.outcome, Outcome::Failed(_))))
+}
 
+/// Runs each step when it is its turn, and returns the results in the order of the steps.
+fn run_all(steps: &[&Step], selection: &Selection, run: &(dyn Fn(&Step) -> Row + Sync)) -> Vec<Row> {
     let stopped = |step: &Step, rows: &[Row]| {
-        if skipped(step) {
+        if selection.skips(step) {
             return Some(Outcome::Skipped("--skip".into()));
         }
-        let missing = step.needs.iter().find_map(|need| Some((need, failed.get(need)?)));
-        let missing = missing.map(|(need, why)| format!("cannot install {}: {why}", need.name()));
-        let before = step.after.iter().find(|name| summary::failed(rows, name));
-        let why = missing.or_else(|| before.map(|before| format!("needs step `{before}`, which failed")))?;
+        let before = step.after.iter().find(|name| summary::failed(rows, name))?;
+        let why = format!("needs step `{before}`, which failed");
         log::line(format!("--- {} FAILED: {why}", step.name));
         Some(Outcome::Failed(why))
     };
@@ -131,7 +138,7 @@ pub(crate) fn run(project: &Project, selection: &Selection) -> Result<bool> {
         let mut parallel: Vec<ParallelStep<'_>> = Vec::new();
         // Nothing is sent: the channel closes when the previous parallel step ends, even by a panic.
         let (_, mut previous_end) = mpsc::channel::<()>();
-        for step in &steps {
+        for step in steps {
             if step.needs_browser() {
                 rows.extend(join_parallel(&mut parallel));
             }
@@ -140,25 +147,23 @@ pub(crate) fn run(project: &Project, selection: &Selection) -> Result<bool> {
             } else if step.parallel {
                 let (running, end) = mpsc::channel();
                 let turn = std::mem::replace(&mut previous_end, end);
-                let context = &context;
                 let run_and_report = scope.spawn(move || {
                     let _running = running;
                     let _ = turn.recv();
                     log::line(format!("\n=== {}, in parallel with other steps ===", step.name));
                     log::set_prefix(step.name);
-                    step.run_and_report(context)
+                    run(step)
                 });
                 parallel.push((step.name, run_and_report));
             } else {
                 log::line(format!("\n=== {} ===", step.name));
-                rows.push(step.run_and_report(&context));
+                rows.push(run(step));
             }
         }
         rows.extend(join_parallel(&mut parallel));
     });
     rows.sort_by_key(|row| steps.iter().position(|step| step.name == row.step));
-    summary::print(&rows, &selection.skip, setup, whole.elapsed());
-    Ok(!rows.iter().any(|row| matches!(row.outcome, Outcome::Failed(_))))
+    rows
 }
 
 /// A step that runs in parallel with others.
@@ -177,10 +182,11 @@ mod tests {
     #[test]
     fn a_step_that_cannot_run_is_skipped() {
         let project = Project::here(false).unwrap();
-        let context =
-            Context { project: &project, toolbox: &Toolbox::default(), sampling: &Sampling::default() };
         let step = Step::new(Tier::Deep, "old", |_| Err(CannotRun("no history".into()).into()));
-        assert!(matches!(step.run_and_report(&context).outcome, Outcome::Skipped(_)));
+        let row = Installer::beside(&project, &[], |installer| {
+            step.run_and_report(&project, installer, &Sampling::default())
+        });
+        assert!(matches!(row.outcome, Outcome::Skipped(_)));
     }
 
     #[test]

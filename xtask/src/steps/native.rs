@@ -2,13 +2,16 @@
 
 use anyhow::{Result, bail, ensure};
 
+use super::sampling::WHOLE_SWEEPS;
 use super::{CannotRun, Context, test_programs};
 use crate::artifacts::Artifact;
-use crate::process::{Output, Program};
+use crate::process::{Output, Priority, Program};
 use crate::{artifacts, crates, log, mutants, released, rules, scripts, test_report};
 
 /// Stops a step that hangs. No step normally takes this long.
 pub(super) const DEADLINE_SECS: u64 = 2400;
+/// The same for `claims` and `laws`. With all of their work, they take hours on a busy machine.
+const SAMPLING_DEADLINE_SECS: u64 = 4 * 60 * 60;
 
 /// Default shares of the work of two steps. `docs/evidence/performance.md` has their times.
 const CLAIMS_PERCENT: u8 = 10;
@@ -64,12 +67,14 @@ pub(super) fn build(context: &Context<'_>) -> Result<()> {
 }
 
 pub(super) fn quick_tests(context: &Context<'_>) -> Result<()> {
-    test_programs::run(context.project, build_quick_tests(context)?)
+    test_programs::run(context.project, build_quick_tests(context)?, Priority::Normal)
 }
 
 pub(super) fn slow_tests(context: &Context<'_>) -> Result<()> {
     // The unit tests of the command line run again, now with those of the renderer for PNG.
-    test_programs::run(context.project, build_tests(context, &[&SLOW[..], &["--bin=fencepost"]].concat())?)
+    let built = build_tests(context, &[&SLOW[..], &["--bin=fencepost"]].concat())?;
+    // Their many threads would hold up the builds of WebAssembly, which then end last, on a single core.
+    test_programs::run(context.project, built, Priority::Low)
 }
 
 /// Runs the tests of this program, with the dependencies that it was built with.
@@ -77,6 +82,7 @@ pub(super) fn xtask_tests(context: &Context<'_>) -> Result<()> {
     test_programs::run(
         context.project,
         build_tests(context, &["--package=fencepost-xtask", "--profile=xtask"])?,
+        Priority::Normal,
     )
 }
 
@@ -85,7 +91,7 @@ pub(super) fn live(context: &Context<'_>) -> Result<()> {
     let mut built =
         build_tests(context, &[&["--lib", "--test=without_servers"][..], &WITH_NETWORK].concat())?;
     built.retain(|program| program.is_of("fencepost-live") || program.is_of("fencepost-servers"));
-    test_programs::run(context.project, built)
+    test_programs::run(context.project, built, Priority::Normal)
 }
 
 fn build_quick_tests(context: &Context<'_>) -> Result<Vec<Artifact>> {
@@ -127,6 +133,11 @@ pub(super) fn system(context: &Context<'_>) -> Result<()> {
     ignored_test(context, "a_png_is_the_picture_in_pixels")
 }
 
+/// Runs the slow tests with the whole of each sweep.
+pub(super) fn sweeps(context: &Context<'_>) -> Result<()> {
+    test_report::run(integration_tests(context, &SLOW).env(WHOLE_SWEEPS, "1"))
+}
+
 /// Computes the tables in `docs/evidence/defaults.md`.
 pub(super) fn defaults(context: &Context<'_>) -> Result<()> {
     ignored_test(context, "the_page_has_the_figures_of_all_presets")
@@ -139,7 +150,7 @@ pub(super) fn proven(context: &Context<'_>) -> Result<()> {
 
 /// Attacks claims with plain runs; `slow` attacks a small, fixed sample. Each test uses all cores.
 pub(super) fn claims(context: &Context<'_>) -> Result<()> {
-    let tests = integration_tests(context, &SLOW).deadline_secs(4 * DEADLINE_SECS);
+    let tests = integration_tests(context, &SLOW).deadline_secs(SAMPLING_DEADLINE_SECS);
     context.sampling.run("claims", tests.args(["--ignored", "--test-threads=1", "claims::"]), CLAIMS_PERCENT)
 }
 
@@ -156,7 +167,8 @@ pub(super) fn laws(context: &Context<'_>) -> Result<()> {
         "bands::",
     ];
     // The laws of `import` are among its quick tests.
-    let tests = integration_tests(context, &[&SLOW[..], &["--test=all"]].concat());
+    let tests = integration_tests(context, &[&SLOW[..], &["--test=all"]].concat())
+        .deadline_secs(SAMPLING_DEADLINE_SECS);
     context.sampling.run("laws", tests.args(filters), LAWS_PERCENT)
 }
 

@@ -7,6 +7,9 @@ use anyhow::{Context as _, Result, ensure};
 use crate::process::Program;
 use crate::{log, test_report};
 
+/// Variable without which a long sweep runs only the part for CI (`tests/src/sweeps.rs`).
+pub(super) const WHOLE_SWEEPS: &str = "FENCEPOST_WHOLE_SWEEPS";
+
 const SECS_PER_DAY: u64 = 24 * 60 * 60;
 
 /// Options of `cargo xtask test`.
@@ -30,7 +33,10 @@ impl Sampling {
         let share = self.share.unwrap_or(default_percent);
         let repeat = format!("repeat with `cargo xtask test {step} --seed {seed} --share {share}`");
         log::line(format!("Seed {seed}, {share} % of the work; {repeat}"));
-        let tests = tests.env("FENCEPOST_SEED", seed.to_string()).env("FENCEPOST_SHARE", share.to_string());
+        let tests = tests
+            .env("FENCEPOST_SEED", seed.to_string())
+            .env("FENCEPOST_SHARE", share.to_string())
+            .env(WHOLE_SWEEPS, "1");
         // A finding names its seed. Backtraces would bury it.
         let passed = test_report::run_quietly(step, tests.env("RUST_BACKTRACE", "0")).context(repeat)?;
         ensure!(passed > 0, "no test ran");

@@ -106,7 +106,7 @@ mod tests {
         let of_ci = [chosen(""), chosen("standard")].concat();
         let (shared, own): (Vec<_>, Vec<_>) =
             chosen("deep").into_iter().partition(|step| of_ci.contains(step));
-        assert_eq!(shared, ["page", "dist", "book"]);
+        assert_eq!(shared, ["wasm-build", "page", "dist", "book"]);
         assert_eq!([of_ci, own].concat(), chosen("--all"));
     }
 
@@ -120,7 +120,7 @@ mod tests {
 
     #[test]
     fn a_step_brings_those_before_it() {
-        assert_eq!(chosen("e2e"), ["page", "dist", "book", "e2e"]);
+        assert_eq!(chosen("e2e"), ["wasm-build", "page", "dist", "book", "e2e"]);
         assert_eq!(chosen("--all rules fmt"), ["fmt", "rules"]);
         assert!(parse("no-such-step").steps().is_err());
         assert!(parse("--skip no-such-step").steps().is_err());
@@ -128,7 +128,7 @@ mod tests {
 
     #[test]
     fn a_step_is_skipped_with_those_that_need_it() {
-        assert_eq!(chosen("e2e --skip dist"), ["page"]);
+        assert_eq!(chosen("e2e --skip dist"), ["wasm-build", "page"]);
         assert_eq!(chosen("--skip native"), ["fmt", "rules", "build", "doctest", "stories"]);
     }
 
@@ -136,6 +136,9 @@ mod tests {
     fn browser_means_every_step_that_needs_one() {
         let others = chosen("--skip browser");
         let of_browser: Vec<_> = chosen("--all").into_iter().filter(|step| !others.contains(step)).collect();
-        assert_eq!(of_browser, ["wasm-chrome", "e2e", "wasm-firefox", "long", "firefox", "webkit", "embeds"]);
+        assert_eq!(
+            of_browser,
+            ["wasm-chrome", "e2e", "wasm-firefox", "page-sweeps", "long", "firefox", "webkit", "embeds"]
+        );
     }
 }

@@ -22,12 +22,11 @@ pub(super) fn failed(rows: &[Row], name: &str) -> bool {
     rows.iter().any(|row| row.step == name && !matches!(row.outcome, Outcome::Passed))
 }
 
-pub(super) fn print(rows: &[Row], skip: &[String], setup: Duration, whole: Duration) {
+pub(super) fn print(rows: &[Row], skip: &[String], whole: Duration) {
     let print = |name: &str, word: &str, took: Duration, note: &str| {
         log::line(format!("{name:<12} {word:<8} {:>12}  {note}", log::duration(took)).trim_end());
     };
     log::line("");
-    print("(tools)", "", setup, "");
     for row in rows {
         let (word, note) = match &row.outcome {
             Outcome::Passed => ("passed", ""),

@@ -12,7 +12,7 @@ use anyhow::{Result, ensure};
 
 use super::native::DEADLINE_SECS;
 use crate::artifacts::Artifact;
-use crate::process::Program;
+use crate::process::{Priority, Program};
 use crate::project::Project;
 use crate::test_report;
 
@@ -29,7 +29,7 @@ const LIBRARY_PATH: &str = if cfg!(windows) {
 };
 
 /// Runs the test programs among these. Fails if a test fails, or if none runs.
-pub(super) fn run(project: &Project, mut programs: Vec<Artifact>) -> Result<()> {
+pub(super) fn run(project: &Project, mut programs: Vec<Artifact>, priority: Priority) -> Result<()> {
     let libraries = library_path(project)?;
     programs.retain(Artifact::is_test);
     // The largest programs take the longest, so they start first.
@@ -40,7 +40,8 @@ pub(super) fn run(project: &Project, mut programs: Vec<Artifact>) -> Result<()> 
         for _ in 0..AT_ONCE {
             scope.spawn(|| {
                 while let Some((program, number)) = next() {
-                    let result = run_one(program, &format!("{number}/{}", programs.len()), &libraries);
+                    let result =
+                        run_one(program, &format!("{number}/{}", programs.len()), &libraries, priority);
                     results.lock().expect("no thread panics with the lock").push(result);
                 }
             });
@@ -68,7 +69,7 @@ fn library_path(project: &Project) -> Result<OsString> {
 }
 
 /// Returns the number of passed tests. `place` is the program's number among all, such as `3/20`.
-fn run_one(program: &Artifact, place: &str, libraries: &OsStr) -> Result<usize> {
-    let tests = program.command()?.env(LIBRARY_PATH, libraries).deadline_secs(DEADLINE_SECS);
+fn run_one(program: &Artifact, place: &str, libraries: &OsStr, priority: Priority) -> Result<usize> {
+    let tests = program.command(priority)?.env(LIBRARY_PATH, libraries).deadline_secs(DEADLINE_SECS);
     test_report::run_quietly(&format!("[{place}] {}", program.name()), tests)
 }

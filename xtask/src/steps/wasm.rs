@@ -2,14 +2,15 @@
 
 use anyhow::{Context as _, Result, bail};
 
+use super::sampling::WHOLE_SWEEPS;
 use super::{CannotRun, Context, native};
-use crate::process::{Output, Program};
+use crate::process::Program;
 use crate::setup::{AXE_VARIABLE, CHROMEDRIVER_VARIABLE, CHROMIUM_VARIABLE, FIREFOX_VARIABLE, Tool};
 use crate::{artifacts, book, dist, download_size, log, page, test_report, trials};
 
 const GECKODRIVER: &str = "geckodriver";
 
-/// Options with which wasm-pack reuses the libraries of the step `page`, and so tests the code that ships. Without
+/// Options with which wasm-pack reuses the libraries of the step `wasm-build`, and so tests the code that ships. Without
 /// `web`, dependencies would have other features. Without the default features, the tests are linked only once.
 const AS_THE_PAGE: [&str; 6] = [
     "--profile=web",
@@ -40,6 +41,11 @@ fn wasm_pack(context: &Context<'_>, args: &[&str]) -> Program {
     context.toolbox.program(context.project, "wasm-pack").arg("test").args(args).deadline_secs(1800)
 }
 
+/// Compiles the page, the figure and the headless module. Their own steps then only optimize and pack them.
+pub(super) fn build(context: &Context<'_>) -> Result<()> {
+    dist::compile_with_page(context.project, context.toolbox)
+}
+
 /// Builds the npm package, and tests it as installed.
 pub(super) fn dist(context: &Context<'_>) -> Result<()> {
     dist::build(context.project, context.toolbox)?;
@@ -47,9 +53,6 @@ pub(super) fn dist(context: &Context<'_>) -> Result<()> {
 }
 
 pub(super) fn page(context: &Context<'_>) -> Result<()> {
-    // With the figure of the step `dist`, so that the two programs are linked at the same time.
-    let both = page::compile(context.project, context.toolbox, "web", "--bins");
-    both.deadline_secs(3600).output(Output::Heartbeat).succeed()?;
     page::build(context.project, context.toolbox)?;
     download_size::report(&context.project.dist())
 }
@@ -70,6 +73,14 @@ pub(super) fn trials(context: &Context<'_>) -> Result<()> {
 /// Tests the built page and the figures in Chromium.
 pub(super) fn e2e(context: &Context<'_>) -> Result<()> {
     test_report::run(chromium_tests(context)?)
+}
+
+/// Tests of the page of which `e2e` runs only a part.
+const PAGE_SWEEPS: [&str; 4] =
+    ["still::", "one_screen::every_story", "lesson::every_task", "two_tabs::random"];
+
+pub(super) fn page_sweeps(context: &Context<'_>) -> Result<()> {
+    test_report::run(chromium_tests(context)?.args(PAGE_SWEEPS).env(WHOLE_SWEEPS, "1"))
 }
 
 /// Checks that the page's memory stays bounded during 10,000 edits.
@@ -97,6 +108,7 @@ pub(super) fn e2e_firefox(context: &Context<'_>) -> Result<()> {
     let skip = NOT_IN_FIREFOX.iter().flat_map(|tests| ["--skip", tests]);
     let tests = page_tests(context)?
         .args(skip)
+        .env(WHOLE_SWEEPS, "1")
         .env("FENCEPOST_BROWSER", "firefox")
         .env("FENCEPOST_GECKODRIVER", driver)
         .env(FIREFOX_VARIABLE, browser);
