@@ -34,4 +34,5 @@ jobs:
         with:
           path: ~/.cache/fencepost
           key: tools-${{ hashFiles('xtask/src/setup/**', 'xtask/src/servers.rs', 'xtask/src/released/**', 'Cargo.*', '.cargo/config.toml', 'rust-toolchain.toml') }}
+          restore-keys: tools-
       - run: .ci/run standard
