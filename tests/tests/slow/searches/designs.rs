@@ -5,7 +5,6 @@ use document::model::FaultKind;
 use document::{Document, Dur};
 use explore::{Bounds, CounterexampleSearch, Safety, SafetySearch, SearchAnswer};
 use fencepost_tests::documents::{document, untitled};
-use fencepost_tests::sweeps;
 use kernel::Span;
 use scenario::{Data, simulate};
 
@@ -226,7 +225,7 @@ mod laws {
     #[test]
     fn every_search_finds_the_flaw_of_a_design() {
         let mut wrong = Vec::new();
-        for (name, document) in sweeps::part_of(FLAWED.into_iter().flat_map(variants)) {
+        for (name, document) in FLAWED.into_iter().flat_map(variants) {
             let answer = search(&document, &Bounds::default().kinds, Bounds::default().budget);
             if !(answer.has_flaw && shows_stale_write(&answer) && answer.result.runs <= 200) {
                 wrong.push(format!("{name}: {} {:?}", answer.sentence(), answer.instruction));
