@@ -94,7 +94,7 @@ export class FencePost extends HTMLElement {
   readonly at_us: number | undefined;
   /** True if the figure is loaded and interactive. */
   readonly isLive: boolean;
-  /** Loads the figure even if it is not in view. Resolves when it is live or has failed. */
+  /** Loads the figure even if it is not in view, and retries a `src` that has failed. Resolves when it is live or has failed. */
   load(): Promise<void>;
   /** Moves the playhead to `at_us` microseconds. Throws a `TypeError` if that is not a number >= 0. */
   seek(at_us: number): void;

@@ -114,6 +114,8 @@ export class FencePost extends (globalThis.HTMLElement ?? Object) {
   /** True after a figure failed to load. Then a change of the attributes loads it again. */
   #hasFailed = false;
   #updateIsQueued = false;
+  /** Promise of the latest update. */
+  #updated;
   #isVerdictWanted = false;
   /** Contains the figure. */
   #container;
@@ -190,7 +192,7 @@ export class FencePost extends (globalThis.HTMLElement ?? Object) {
     this.#calls = [];
     if (this.#updateIsQueued || !(this.#figure || this.#hasFailed)) return;
     this.#updateIsQueued = true;
-    queueMicrotask(async () => {
+    this.#updated = Promise.resolve().then(async () => {
       while (this.#figure && this.#lacksFile()) await this.#fetchFile();
       this.#updateIsQueued = false;
       if (this.#figure && this.#hasControl() !== this.#figure instanceof Controlled) this.#free();
@@ -256,7 +258,12 @@ export class FencePost extends (globalThis.HTMLElement ?? Object) {
 
   /** Loads the figure even if it is not in view. Resolves when it is live or has failed. */
   async load() {
-    await this.#start();
+    if (this.#figure && this.#lacksFile()) {
+      if (!this.#updateIsQueued) this.#update();
+      await this.#updated;
+    } else {
+      await this.#start();
+    }
   }
 
   /** Moves the playhead to `at_us` microseconds. Throws a `TypeError` if that is not a number >= 0. */
@@ -459,6 +466,8 @@ export class FencePost extends (globalThis.HTMLElement ?? Object) {
   }
 
   #showError(title, error, file) {
+    // The next attempt downloads the file again.
+    if (file) this.#file = undefined;
     const message = (file ? `${file}: ` : "") + (error instanceof Error ? error.message : String(error));
     this.#note.textContent = `${title}: ${message}`;
     this.#note.hidden = false;

@@ -44,3 +44,24 @@ fn a_figure_loads_a_file_or_names_it_in_its_error() {
         page.console_errors().await;
     });
 }
+
+/// The first file fails before the figure is live, and the second afterwards.
+#[test]
+fn a_file_that_has_failed_is_loaded_again() {
+    in_browser("figure-files-again", html(), async |page| {
+        go(&page, "index.html").await;
+        page.run("window.figure = document.createElement('fence-post')", vec![]).await;
+        for (story, broken) in [("clock-skew", ""), ("failover", "duration = ")] {
+            let address = file(&format!("mended-{story}.toml"), broken);
+            let embed = "figure.setAttribute('src', arguments[0]); document.body.replaceChildren(figure)";
+            page.run(embed, vec![address.as_str().into()]).await;
+            page.wait_for(&address, &true, async || text_in(&page, 0, ".note").await.contains(&address))
+                .await;
+
+            file(&address, scenario::story(story).unwrap().text);
+            let load = "return figure.load().then(() => figure.shadowRoot.querySelector('.note').hidden)";
+            assert_eq!(page.run(load, vec![]).await, true, "{story}");
+            shows_run_of(&page, 0, story, None, &[]).await;
+        }
+    });
+}
