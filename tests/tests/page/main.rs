@@ -42,6 +42,7 @@ mod explanation;
 mod exports;
 mod faults;
 mod fence;
+mod figure_controls;
 mod figure_faults;
 mod figure_files;
 mod figures;

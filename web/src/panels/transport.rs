@@ -87,6 +87,6 @@ pub(crate) fn Reset() -> impl IntoView {
     let session = Session::from_context();
     view! {
         <button id="reset" class="chip" type="button" title="Restore the original document"
-            disabled=move || !session.is_edited() on:click=move |_| session.reset()>"Reset"</button>
+            disabled=move || !session.can_reset() on:click=move |_| session.reset()>"Reset"</button>
     }
 }

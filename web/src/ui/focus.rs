@@ -1,9 +1,10 @@
-//! Moves the keyboard's focus.
+//! Finds and moves the keyboard's focus.
 
 use js_sys::{Object, Reflect};
+use leptos::prelude::document;
 use wasm_bindgen::JsCast as _;
 use wasm_bindgen::prelude::wasm_bindgen;
-use web_sys::Element;
+use web_sys::{Element, ShadowRoot};
 
 use crate::ui::scroll::is_in_frame;
 
@@ -13,6 +14,16 @@ extern "C" {
     type Focusable;
     #[wasm_bindgen(method)]
     fn focus(this: &Focusable, options: &Object);
+}
+
+/// Returns true if an element, or one inside it, is the active element.
+pub(crate) fn has_focus(element: &Element) -> bool {
+    // For the document, the active element in a figure is the whole `<fence-post>`.
+    let active = match element.get_root_node().dyn_ref::<ShadowRoot>() {
+        Some(root) => root.active_element(),
+        None => document().active_element(),
+    };
+    element.contains(active.as_deref())
 }
 
 /// Gives the focus to an element, if there is one. In a frame, that does not scroll the page around it.

@@ -6,7 +6,7 @@ use leptos::prelude::*;
 use wasm_bindgen::JsCast as _;
 use web_sys::{Element, EventTarget, Node};
 
-use crate::ui::focus::focus;
+use crate::ui::focus::{focus, has_focus};
 
 /// The menu. Escape closes it, and so does a click on one of its buttons or outside it. Its content exists
 /// only while it is open.
@@ -27,9 +27,9 @@ pub(crate) fn Menu(
     };
     let close = move || {
         let Some(menu) = menu.get_untracked() else { return };
-        let has_focus = contains(document().active_element().map(Into::into));
+        let had_focus = has_focus(&menu);
         menu.set_open(false);
-        focus(menu.first_element_child().filter(|_| has_focus));
+        focus(menu.first_element_child().filter(|_| had_focus));
     };
     let leave = move |event: FocusEvent| {
         if let Some(menu) = menu.get_untracked()
@@ -50,7 +50,9 @@ pub(crate) fn Menu(
         }
     };
     let outside = window_event_listener(ev::pointerdown, move |event| {
-        if is_open.get_untracked() && !contains(event.target()) {
+        // At the window, the target of an event in a figure is the whole `<fence-post>`.
+        let pressed = event.composed_path().get(0).dyn_into::<EventTarget>().ok();
+        if is_open.get_untracked() && !contains(pressed) {
             close();
         }
     });

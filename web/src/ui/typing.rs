@@ -5,6 +5,8 @@ use leptos::ev::FocusEvent;
 use leptos::prelude::*;
 use web_sys::Element;
 
+use crate::ui::focus::has_focus;
+
 /// The text that the user has typed and that is not applied yet, with its field.
 #[derive(Clone, Copy, Default)]
 pub(crate) struct Typing(RwSignal<Option<(TypedField, String)>>);
@@ -95,7 +97,7 @@ impl TypedField {
     /// Finishes if the user has left the field, and returns true then.
     pub(crate) fn blur(self, event: &FocusEvent) -> bool {
         // A switch to another tab or window also sends `blur`, but the element stays the active one.
-        let is_still_active = document().active_element() == Some(event_target::<Element>(event));
+        let is_still_active = has_focus(&event_target::<Element>(event));
         let is_left = !is_still_active && !self.shown.is_disposed();
         if is_left {
             self.finish();

@@ -178,11 +178,19 @@ impl Session {
         is_changed
     }
 
-    /// Restores the original document.
+    fn before_own_edits(self) -> Shared<ValidDocument> {
+        self.embedded.get().unwrap_or_else(|| self.original.get())
+    }
+
+    pub(crate) fn can_reset(self) -> bool {
+        self.document.read().document != self.before_own_edits().document
+    }
+
+    /// Restores the original document, or the embedded one of a figure.
     pub(crate) fn reset(self) {
-        if self.is_edited() {
+        if self.can_reset() {
             self.save_undo_step();
-            self.document.set(self.original.get_untracked());
+            self.document.set(untrack(|| self.before_own_edits()));
             self.fit();
         }
         self.rejection.set_if_changed(None);

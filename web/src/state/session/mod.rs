@@ -48,6 +48,8 @@ pub(crate) struct Session {
     pub(crate) is_dragging: RwSignal<bool>,
     /// The original document, before edits.
     original: RwSignal<Shared<ValidDocument>>,
+    /// In a figure, the original with the changes of its author.
+    embedded: RwSignal<Option<Shared<ValidDocument>>>,
     /// Edit history; `document` is its open revision. It changes in place and `history_version` changes with
     /// it, to notify readers.
     history: StoredValue<History, LocalStorage>,

@@ -73,12 +73,6 @@ pub(crate) struct OpenRequest {
 }
 
 impl OpenRequest {
-    fn new_history(&self) -> History {
-        let mut history = History::new();
-        history.open_document(&self.original, &self.document);
-        history
-    }
-
     pub(super) fn story(choice: &Choice) -> Result<Self, String> {
         let story = scenario::story(&choice.story).ok_or("unknown scenario")?;
         Self::text(story.text, choice)
@@ -130,10 +124,11 @@ impl OpenRequest {
 }
 
 impl Session {
-    /// Creates a session that saves nothing.
+    /// Creates the session of a figure, which saves nothing. Its history starts at the embedded document.
     pub(crate) fn of(opened: OpenRequest) -> Self {
-        let history = opened.new_history();
-        Self::with(opened, history)
+        let session = Self::with(opened, History::new());
+        session.embedded.set(Some(session.document.get_untracked()));
+        session
     }
 
     pub(super) fn with(opened: OpenRequest, history: History) -> Self {
@@ -163,6 +158,7 @@ impl Session {
             is_dragging,
             document,
             original: RwSignal::new(opened.original),
+            embedded: RwSignal::new(None),
             history: StoredValue::new_local(history),
             library: Library::default(),
             baselines: RwSignal::default(),
@@ -195,10 +191,10 @@ impl Session {
         }
     }
 
-    /// Opens another document in a session that saves nothing.
+    /// Opens another document in the session of a figure.
     pub(crate) fn load(self, opened: OpenRequest) {
-        let history = opened.new_history();
-        self.show(opened, history, None);
+        self.embedded.set(Some(opened.document.clone()));
+        self.show(opened, History::new(), None);
     }
 
     pub(super) fn show(self, opened: OpenRequest, history: History, draft: Option<Draft>) {

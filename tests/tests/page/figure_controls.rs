@@ -1,0 +1,105 @@
+//! The controls of `<fence-post>` with a real mouse and a finger. Outside its shadow root, their events have another target.
+
+use document::Document;
+use scenario::link::Link;
+
+use crate::appearance::wait_two_frames;
+use crate::banner::Host;
+use crate::driver::in_browser;
+use crate::embeds::{go, html, place_in, shows_run_of};
+use crate::input::Pointer;
+use crate::page::Page;
+
+const STORY: &str = "kleppmann-gc-pause";
+const AUTHORS_EDIT: (&str, &str) = ("fault.gc.for", "17s");
+const FENCE: (&str, &str) = ("store.storage.kind", "fenced-row");
+
+/// A reader of the page's only figure.
+struct Reader<'a> {
+    page: &'a Page,
+    pointer: Pointer,
+}
+
+impl Reader<'_> {
+    async fn taps(&self, css: &str) {
+        self.sees(css).await;
+        wait_two_frames(self.page).await;
+        self.page.press(self.pointer, place_in(self.page, 0, css).await.middle()).await;
+        self.page.release(self.pointer).await;
+    }
+
+    async fn sees(&self, css: &str) {
+        let exists = Host::Figure(0).script(&format!("return root.querySelector('{css}') !== null"));
+        self.page.shown(css, &exists).await;
+    }
+
+    /// Waits for the run of the story with these edits. The figure's document and its link must have them too.
+    async fn sees_edits(&self, edits: &[(&str, &str)]) {
+        shows_run_of(self.page, 0, STORY, None, edits).await;
+        let script = Host::Figure(0).script("return [root.host.document, root.host.link]");
+        let [text, link] = <[String; 2]>::try_from(self.page.strings(&script, vec![]).await).unwrap();
+        for document in [Document::parse(&text).unwrap(), Link::parse(&link).unwrap().document().unwrap()] {
+            for (path, value) in edits {
+                assert_eq!(document.get(path).as_deref(), Some(*value));
+            }
+        }
+    }
+}
+
+async fn the_history_starts_at_the_embedded_scenario(reader: &Reader<'_>) {
+    reader.sees_edits(&[AUTHORS_EDIT]).await;
+    reader.sees("#undo.idle").await;
+    reader.taps("#fence-switch").await;
+    reader.sees_edits(&[AUTHORS_EDIT, FENCE]).await;
+    reader.taps("#undo").await;
+    reader.sees_edits(&[AUTHORS_EDIT]).await;
+    reader.sees("#undo.idle").await;
+    reader.taps("#redo").await;
+    reader.sees_edits(&[AUTHORS_EDIT, FENCE]).await;
+    reader.taps("#more summary").await;
+    reader.taps("#reset").await;
+    reader.sees_edits(&[AUTHORS_EDIT]).await;
+}
+
+async fn the_menu_takes_a_press_and_closes_after_one_outside(reader: &Reader<'_>) {
+    reader.taps("#more summary").await;
+    reader.sees("#reset:disabled").await;
+    reader.taps("#messages").await;
+    reader.sees("#more:not([open]) summary:focus").await;
+    reader.taps("#more summary").await;
+    reader.sees("#messages[aria-pressed=true]").await;
+    reader.taps(".verdict-sentence").await;
+    reader.sees("#more:not([open])").await;
+}
+
+async fn the_view_the_playback_and_the_folds_respond(reader: &Reader<'_>) {
+    reader.taps("#closer").await;
+    reader.sees("#follow").await;
+    reader.taps("#whole").await;
+    reader.sees(".zoomed.idle").await;
+    reader.taps("#play[aria-label=Play]").await;
+    reader.taps("#play[aria-label=Pause]").await;
+    reader.sees("#play[aria-label=Play]").await;
+    for fold in ["#legend", "#all-events"] {
+        reader.taps(&format!("{fold} summary")).await;
+        reader.sees(&format!("{fold}[open]")).await;
+    }
+}
+
+#[test]
+fn the_controls_work_by_mouse_and_by_touch() {
+    in_browser("figure-controls", html(), async |page| {
+        go(&page, "").await;
+        let (path, value) = AUTHORS_EDIT;
+        let embed = format!(
+            "document.body.innerHTML = '<fence-post link=\"v=1&story={STORY}&={path}={value}\"></fence-post>'"
+        );
+        for pointer in [Pointer::Mouse, Pointer::Finger] {
+            page.run(&embed, vec![]).await;
+            let reader = Reader { page: &page, pointer };
+            the_history_starts_at_the_embedded_scenario(&reader).await;
+            the_menu_takes_a_press_and_closes_after_one_outside(&reader).await;
+            the_view_the_playback_and_the_folds_respond(&reader).await;
+        }
+    });
+}
