@@ -47,7 +47,7 @@ pub(crate) fn watch(project: &Project, port: u16) -> Result<()> {
 
 /// Does the first build of `trunk serve`, which would continue after a failure, without a page.
 fn compile_for_development(project: &Project, toolbox: &Toolbox) -> Result<()> {
-    log::line("Building the page (on two cores: 5 to 11 minutes the first time)");
+    log::line("Building the page (on two cores: 5 to 7 minutes the first time)");
     let watch = Stopwatch::start();
     toolbox
         .program(project, "cargo")
