@@ -37,8 +37,8 @@ pub use kit::strip::{Interval, Strip, StripSearch};
 pub use kit::vary::Vary;
 pub use questions::bands::{BandSearch, starts_after_checks};
 pub use questions::common_faults::{
-    CommonFault, Dropped, FaultDrop, FaultOffer, IdleSkew, PickedFault, Placement, SkewOffer,
-    add_common_fault, fault_offer, idle_skew, pause_at_line,
+    CommonFault, Continued, DropLane, Dropped, FaultDrop, FaultOffer, IdleSkew, PickedFault, Placement,
+    SkewOffer, add_common_fault, fault_offer, idle_skew, pause_at_line,
 };
 pub use questions::conclusion::{LongerRun, brief_outlook, conclude, examined, final_headline, with_safety};
 pub use questions::counterexample::{

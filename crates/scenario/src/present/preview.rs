@@ -2,7 +2,7 @@
 
 use kernel::SimTime;
 
-use crate::judge::assessment::{Colour, Rating};
+use crate::judge::assessment::{Assessment, Colour, Rating};
 use crate::judge::facts::FaultTarget;
 use crate::judge::trial::Trial;
 use crate::words::verdict::{Summary, label};
@@ -23,6 +23,13 @@ pub struct Preview {
     pub missed_faults: Vec<String>,
 }
 
+impl Assessment {
+    /// See [`Preview::ends_early`].
+    pub fn ends_early(&self) -> bool {
+        !self.is_unsafe && self.unsettled.is_some_and(|why| !why.is_lasting())
+    }
+}
+
 impl Trial {
     /// Runs to the scenario's duration. Returns `None` if the budget is spent before.
     pub fn preview(&mut self) -> Option<Preview> {
@@ -37,7 +44,7 @@ impl Trial {
             colour: rating.colour(),
             headline: Summary::with(&assessor, assessment, &findings, rating).headline().to_owned(),
             label: label(&assessor, rating, findings.first()),
-            ends_early: !assessment.is_unsafe && assessment.unsettled.is_some_and(|why| !why.is_lasting()),
+            ends_early: assessment.ends_early(),
             has_duplicates: assessor.verdict.duplicates > 0,
             missed_faults: missed.map(|block| run.topology.fault(block.fault).id.to_string()).collect(),
         })

@@ -157,9 +157,8 @@ impl Link {
     pub fn document(&self) -> Result<Document, String> {
         let is_variant_of_text = self.story.is_none() && self.variant.is_some();
         let original = match self.text.as_ref().filter(|_| !is_variant_of_text) {
-            Some(text) => Document::parse(text).map_err(|problems: Problems| {
-                format!("the link's document is incomplete or invalid: {problems}")
-            })?,
+            Some(text) => Document::parse(text)
+                .map_err(|problems: Problems| format!("the document is incomplete or invalid: {problems}"))?,
             None => {
                 self.original()?.ok_or("the link names neither a story nor a document: it is incomplete")?
             }

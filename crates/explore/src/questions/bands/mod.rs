@@ -14,7 +14,7 @@ use crate::kit::new_fault::Form;
 use crate::kit::timed_fault::{span, steps};
 use crate::kit::trial::with_step;
 use crate::kit::vary::Vary;
-use crate::questions::common_faults::FaultDrop;
+use crate::questions::common_faults::{Continued, DropLane, FaultDrop};
 
 /// The edges for a new fault are located to this part of the range, which is about a pixel.
 const PIXELS: u64 = 1_000;
@@ -24,16 +24,21 @@ const STARTS_MAX: usize = 40;
 /// The documents of a band.
 #[derive(Clone, Debug)]
 enum Subject {
-    /// Each of these faults applies from its start to that of the next.
-    Drops(Vec<(Span, FaultDrop)>),
+    Drops(DropLane),
     /// A document with the path of its varied duration, and with the [`starts_after_checks`] if that is a pause's start.
-    Values { document: Document, path: String, after_checks: Vec<Span> },
+    Values {
+        document: Document,
+        path: String,
+        after_checks: Vec<Span>,
+    },
 }
 
 /// The results that a band shows.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum Shows {
     All,
+    /// No run is [continued](Continued).
+    AllWithinDuration,
     OtherThan(Colour),
     /// As in the playground's banner, only a second charge is red.
     Attacks,
@@ -49,17 +54,11 @@ pub(crate) struct Row {
 
 impl Row {
     /// `run` is the run without the new fault.
-    pub(crate) fn of_drops(
-        name: &str,
-        run: &Run,
-        drops: Vec<(Span, FaultDrop)>,
-        from: Span,
-        to: Span,
-    ) -> Self {
-        let instants = instants(run, &mut drops.iter().map(|(_, sized)| sized.process()));
+    pub(crate) fn of_drops(name: &str, run: &Run, lane: DropLane, from: Span, to: Span) -> Self {
+        let instants = instants(run, &mut lane.targets());
         let samples =
             Samples::new((steps(from), steps(to)), &instants, steps(to.saturating_sub(from)) / PIXELS);
-        Self { name: name.to_owned(), subject: Subject::Drops(drops), samples }
+        Self { name: name.to_owned(), subject: Subject::Drops(lane), samples }
     }
 
     pub(crate) fn of_values(
@@ -91,11 +90,10 @@ impl Row {
     }
 
     /// Returns the document for a value, and its result if that is known already.
-    pub(crate) fn document_at(&self, value: Span) -> Option<(Document, Option<Preview>)> {
+    pub(crate) fn document_at(&self, value: Span, shows: Shows) -> Option<(Document, Option<Preview>)> {
         match &self.subject {
-            Subject::Drops(drops) => {
-                let (_, sized) = drops.iter().rfind(|(from, _)| *from <= value).or(drops.first())?;
-                let dropped = sized.at(value).ok()?;
+            Subject::Drops(lane) => {
+                let dropped = lane.fault_at(value).at(value).ok()?;
                 Some((dropped.document, dropped.preview))
             }
             Subject::Values { document, path, after_checks } => {
@@ -103,13 +101,18 @@ impl Row {
                 if after_checks.contains(&value) {
                     Form::PauseBeforeSend.set(&mut document, fault_of(path)?).ok()?;
                 }
-                Some((document, None))
+                if matches!(shows, Shows::AllWithinDuration) {
+                    return Some((document, None));
+                }
+                let continued = Continued::to_result(&document.scenario().ok()?);
+                continued.apply_to(&mut document).ok()?;
+                Some((document, continued.preview))
             }
         }
     }
 
     fn shown_at(&self, value: Span, shows: Shows) -> Option<Shown> {
-        let (document, known) = self.document_at(value)?;
+        let (document, known) = self.document_at(value, shows)?;
         let preview = match known {
             Some(preview) => Some(preview),
             None => Trial::new(&document.scenario().ok()?).preview(),
@@ -155,8 +158,7 @@ impl BandSearch {
     /// Starts a band for each of these faults, with the name of its process. `run` is the run without them. Starts that
     /// leave its colour as it is remain empty.
     pub fn of_drops(run: &Run, drops: Vec<FaultDrop>, from: Span, to: Span) -> Self {
-        let row =
-            |sized: FaultDrop| Row::of_drops(run.name(sized.process()), run, vec![(from, sized)], from, to);
+        let row = |sized: FaultDrop| Row::of_drops(run.name(sized.process()), run, sized.into(), from, to);
         Self {
             rows: drops.into_iter().map(row).collect(),
             shows: Shows::OtherThan(run.banner(Move::Opened).colour),
@@ -169,7 +171,25 @@ impl BandSearch {
     /// # Errors
     /// If the document lacks that fault, or is invalid without it.
     pub fn of_values(document: &Document, vary: &Vary, after_checks: Vec<Span>) -> Result<Self, Problems> {
-        Ok(Self { rows: vec![Row::of_values(&vary.path, document, vary, after_checks)?], shows: Shows::All })
+        Ok(Self {
+            rows: vec![Row::of_values(&vary.path, document, vary, after_checks)?],
+            shows: Shows::AllWithinDuration,
+        })
+    }
+
+    /// Starts a band with every result for each of these lanes, in their order. `run` is the run without their fault.
+    pub fn of_lanes(run: &Run, lanes: Vec<DropLane>, from: Span, to: Span) -> Self {
+        let row = |lane: DropLane| {
+            let name = lane.process().map_or("the lock service", |process| run.name(process));
+            Row::of_drops(name, run, lane, from, to)
+        };
+        Self { rows: lanes.into_iter().map(row).collect(), shows: Shows::All }
+    }
+
+    /// Lets a search that has not begun show every result, each from a run that is [continued](Continued) as far as it needs.
+    #[must_use]
+    pub fn continued(self) -> Self {
+        Self { shows: Shows::All, ..self }
     }
 
     /// Tries at most `runs` values. Returns true if the search is over.

@@ -1,6 +1,6 @@
 //! The faults to try, in order.
 
-use document::model::Client;
+use document::model::{Client, Lock, Reads};
 use document::{Document, Problem};
 use kernel::{ProcessId, STEP_MICROS, SimTime, Span};
 use scenario::why::{ClockOwner, DecidingClock, stops_by_wall};
@@ -178,7 +178,7 @@ pub(super) fn forms(run: &Run, fault: CommonFault, site: &Site) -> Vec<(Form, Pr
 }
 
 /// Returns the skews for a site. The first one puts the clock ahead: by a jump of one lease if the wall clock decides
-/// something, and otherwise by a drift. A holder's clock that falls behind comes last.
+/// something, and otherwise by a drift. A holder's clock that falls behind comes last, unless it times a leader lease.
 fn skews(run: &Run, site: &Site) -> Vec<(Form, ProcessId)> {
     let (clock, target) = (DecidingClock::of(run), site.process);
     let lease = sizes::rounded_up(sizes::lease(&run.scenario)).display_micros();
@@ -192,6 +192,9 @@ fn skews(run: &Run, site: &Site) -> Vec<(Form, ProcessId)> {
     let ahead = if site.is_fixed { target } else { deciding.unwrap_or(target) };
     let host = run.topology.host_of(ahead);
     let mut skews = Vec::new();
+    if times_leader_lease(run, target) {
+        skews.extend(SLOW.map(|ppm| (Form::Drift(ppm), target)));
+    }
     if run.topology.members.iter().any(|member| member.host == host && is_wall(member.process)) {
         skews.push((Form::Jump(lease), ahead));
     } else {
@@ -206,6 +209,14 @@ fn skews(run: &Run, site: &Site) -> Vec<(Form, ProcessId)> {
         skews.extend(SLOW.map(|ppm| (Form::Drift(ppm), target)));
     }
     skews
+}
+
+/// Returns true if leadership is the lock, and the host of a process measures a leader lease while it leads. A slow
+/// clock then lets the old leader outlast an election.
+fn times_leader_lease(run: &Run, process: ProcessId) -> bool {
+    let host = run.topology.host_of(process);
+    matches!(&run.scenario.lock, Lock::Raft(servers) if servers.reads == Reads::Lease)
+        && run.topology.group(Group::LockService).any(|server| server.host == host)
 }
 
 fn group(run: &Run, process: ProcessId) -> Group {

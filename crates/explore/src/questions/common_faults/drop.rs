@@ -1,19 +1,15 @@
 //! A fault of one size that can be dropped anywhere on one lane. Bands and drops both come from here, so they agree.
 
-use document::limits::HORIZON_MAX;
 use document::model::{FaultKind, Scenario};
-use document::{Document, Dur, Problems};
+use document::{Document, Problems};
 use kernel::{ProcessId, SimTime, Span};
-use scenario::{Group, Preview, Run, Trial};
+use scenario::{Group, Preview, Run};
 
 use super::candidate::{Site, forms, least_length};
-use super::{CommonFault, INPUTS_MAX, NO_LEADER, no_failover, sizes};
+use super::{CommonFault, Continued, NO_LEADER, no_failover, sizes};
 use crate::kit::catalogue::before_writes;
 use crate::kit::new_fault::{Form, NewFault};
 use crate::kit::timed_fault::{span, steps};
-
-/// A run that ends before its result is continued to these percentages of its duration.
-const LONGER_PERCENT: [u64; 3] = [125, 175, 300];
 
 /// A fault that has no target, start or size yet.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -48,7 +44,6 @@ pub struct FaultDrop {
     process: ProcessId,
     /// Steps at which a pause holds back the worker's write.
     before_writes: Vec<u64>,
-    is_quick: bool,
 }
 
 /// The result of a drop.
@@ -85,7 +80,6 @@ impl FaultDrop {
             fault: NewFault::new(form, on, Some(length)),
             process,
             before_writes: if is_pause { before_writes(run, process) } else { Vec::new() },
-            is_quick: run.inputs_taken <= INPUTS_MAX,
         };
         sized.added(Span::ZERO)?;
         Ok(sized)
@@ -121,27 +115,21 @@ impl FaultDrop {
     /// # Errors
     /// A sentence that says why the fault cannot start there.
     pub fn at(&self, start: Span) -> Result<Dropped, String> {
-        let start = span(steps(start));
         let (mut dropped, scenario) = self.added(start)?;
-        let (own, end) = (scenario.duration.0, start + self.length());
-        let mut duration =
-            if end < own { own } else { sizes::rounded_up(end.scaled(11, 10)).min(HORIZON_MAX) };
-        if self.is_quick {
-            (duration, dropped.preview) = until_result(&scenario, duration);
-        }
-        if dropped.preview.as_ref().is_some_and(|preview| preview.missed_faults.contains(&dropped.id)) {
+        let continued = Continued::to_result(&scenario);
+        if continued.preview.as_ref().is_some_and(|preview| preview.missed_faults.contains(&dropped.id)) {
             return Err(NO_LEADER.to_owned());
         }
-        if duration != own {
-            dropped
-                .document
-                .set("duration", &Dur(duration).to_string())
-                .map_err(|problem| problem.message)?;
-        }
-        Ok(dropped)
+        continued.apply_to(&mut dropped.document).map_err(|problem| problem.message)?;
+        Ok(Dropped { preview: continued.preview, ..dropped })
     }
 
-    fn added(&self, start: Span) -> Result<(Dropped, Scenario), String> {
+    /// Adds the fault without a simulation, and keeps the duration. Also returns the new scenario.
+    ///
+    /// # Errors
+    /// A sentence that says why the document is invalid with this fault.
+    pub fn added(&self, start: Span) -> Result<(Dropped, Scenario), String> {
+        let start = span(steps(start));
         let refusal = |problems: Problems| {
             let why = problems.0.first().map_or("", |problem| &problem.message);
             format!("This fault cannot be added: {why}.")
@@ -160,22 +148,4 @@ fn common_size(run: &Run, fault: CommonFault, process: ProcessId) -> (Form, Span
     let (form, _, length) = forms(run, fault, &Site::on(process, SimTime::ZERO))[0];
     let wide_enough_to_grab = sizes::rounded_up(run.scenario.duration.0.scaled(1, 25));
     (form, length.max(least_length(run, form)).max(wide_enough_to_grab))
-}
-
-/// Returns the first duration from `least` on at which the run has its result, and that result. A run that does not get
-/// one keeps `least`.
-fn until_result(scenario: &Scenario, least: Span) -> (Span, Option<Preview>) {
-    let mut trial = Trial::new(scenario);
-    trial.lengthen(least);
-    let first = trial.preview();
-    if first.as_ref().is_some_and(|first| first.ends_early) {
-        for percent in LONGER_PERCENT {
-            let duration = sizes::rounded_up(least.scaled(percent, 100)).min(HORIZON_MAX);
-            trial.lengthen(duration);
-            if let Some(result) = trial.preview().filter(|preview| !preview.ends_early) {
-                return (duration, Some(result));
-            }
-        }
-    }
-    (least, first)
 }

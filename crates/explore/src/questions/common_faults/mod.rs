@@ -2,8 +2,10 @@
 
 mod at_line;
 mod candidate;
+mod continued;
 mod difference;
 mod drop;
+mod drop_lane;
 mod idle_skew;
 mod offer;
 mod sizes;
@@ -17,8 +19,10 @@ use scenario::{Run, simulate};
 
 pub use self::at_line::pause_at_line;
 use self::candidate::{Candidate, Site};
+pub use self::continued::Continued;
 use self::difference::Difference;
 pub use self::drop::{Dropped, FaultDrop, PickedFault};
+pub use self::drop_lane::DropLane;
 pub use self::idle_skew::{IdleSkew, SkewOffer, idle_skew};
 pub use self::offer::{FaultOffer, fault_offer};
 use crate::kit::new_fault::Form;
@@ -90,7 +94,7 @@ pub enum Placement {
 /// can lead, and extends a run that would end before that.
 ///
 /// A skew [on a process](Placement::On) always has one size: a jump ahead by one lease if that host's wall clock decides
-/// something, and otherwise a drift of 300 %.
+/// something, and otherwise a drift of 300 %. Where a leader lease is the lock, a server's clock runs 75 % slow instead.
 ///
 /// # Errors
 /// A sentence that says why the scenario cannot have such a fault.

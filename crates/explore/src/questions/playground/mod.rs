@@ -90,10 +90,24 @@ impl PlaygroundGoal {
     /// # Errors
     /// If the goal does not fit the story, which is a bug.
     pub fn first_document(&self) -> Result<Document, Problem> {
+        self.with_repairs(self.start.map_or(&[], |start| start.repairs))
+    }
+
+    /// Returns the first document with the repairs of a scenario in place of its own, as far as this goal allows them.
+    ///
+    /// # Errors
+    /// If the goal does not fit the story, which is a bug.
+    pub fn with_repairs_of(&self, scenario: &Scenario) -> Result<Document, Problem> {
+        let mut kept = self.cards.to_vec();
+        kept.retain(|card| self.allows(*card) && card.is_on(scenario));
+        self.with_repairs(&kept)
+    }
+
+    fn with_repairs(&self, repairs: &[RepairCard]) -> Result<Document, Problem> {
         let mut document = story();
         self.prepare(&mut document)?;
         if let Some(start) = self.start {
-            start.repairs.iter().try_for_each(|card| card.switch(&mut document, true))?;
+            repairs.iter().try_for_each(|card| card.switch(&mut document, true))?;
             document.set("fault", start.attack)?;
         }
         Ok(document)

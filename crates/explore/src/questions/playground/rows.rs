@@ -8,7 +8,7 @@ use scenario::{Band, Colour, Group, simulate};
 use super::{AttemptOutcome, PlaygroundGoal, RepairSearch};
 use crate::kit::vary::Vary;
 use crate::questions::bands::{BandSearch, Row, Shows};
-use crate::questions::common_faults::{CommonFault, FaultDrop, PickedFault};
+use crate::questions::common_faults::{CommonFault, DropLane, FaultDrop, PickedFault};
 
 /// Computes the rows. Those of a complete search have red if a [`RepairSearch`] gets a customer charged twice.
 #[derive(Clone, Debug)]
@@ -39,21 +39,14 @@ impl AttackRows {
             ("Failover", CommonFault::Failover, &leader),
             ("Slow provider", CommonFault::Pause, &from_start(provider.map(|store| store.process))),
         ] {
-            let mut drops = Vec::new();
-            for &(from, target) in targets {
-                if let Ok(sized) = FaultDrop::new(&repair, &run, PickedFault::Common(fault), run.name(target))
-                {
-                    drops.push((from.since(SimTime::ZERO), sized));
-                }
-            }
-            if let Some((_, first)) = drops.first() {
+            if let Ok(lane) = DropLane::with_targets(&repair, &run, PickedFault::Common(fault), targets) {
                 // The attack on the screen can have another length, and so another result.
                 let name = if fault == CommonFault::Pause {
-                    format!("{name}, {}", rounded_length(first.length()))
+                    format!("{name}, {}", rounded_length(lane.fault_at(Span::ZERO).length()))
                 } else {
                     name.to_owned()
                 };
-                rows.push(Row::of_drops(&name, &run, drops, Span::ZERO, run.scenario.duration.0));
+                rows.push(Row::of_drops(&name, &run, lane, Span::ZERO, run.scenario.duration.0));
             }
         }
         Ok(Self {
@@ -119,7 +112,7 @@ impl AttackRows {
 
     /// Returns the document with the attack at a place of the row with this index.
     pub fn attack_at(&self, row: usize, start: Span) -> Option<Document> {
-        let (document, _) = self.bands.rows.get(row)?.document_at(start)?;
+        let (document, _) = self.bands.rows.get(row)?.document_at(start, self.bands.shows)?;
         Some(document)
     }
 }

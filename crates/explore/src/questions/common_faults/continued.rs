@@ -1,0 +1,75 @@
+//! Continues a run as far as its result needs. Drops, drags and their bands all use this rule, so they agree.
+
+use document::limits::HORIZON_MAX;
+use document::model::{At, Scenario};
+use document::{Document, Dur, Problem};
+use kernel::Span;
+use scenario::{Preview, Trial};
+
+use super::sizes;
+
+/// A run that ends before its result is continued to these percentages of its duration.
+const LONGER_PERCENT: [u64; 4] = [125, 175, 300, 600];
+/// Number of steps that the search for a duration may take, about a tenth of a second in a browser.
+const STEPS_MAX: u64 = 500_000;
+
+/// The duration with which a scenario has its result.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Continued {
+    pub duration: Span,
+    /// `None` if the run was not simulated, or is too long to simulate while someone waits.
+    pub preview: Option<Preview>,
+    is_longer: bool,
+}
+
+impl Continued {
+    /// Returns a duration in which the faults end. A fault that lasts many times as long as the run and a takeover stands
+    /// for one without an end. Simulates nothing.
+    pub fn past_faults(scenario: &Scenario) -> Self {
+        let own = scenario.duration.0;
+        let mut duration = own;
+        for fault in scenario.fault.iter().filter(|fault| fault.enabled()) {
+            let At::Instant(Dur(start)) = *fault.at() else { continue };
+            let end = start + fault.span().unwrap_or_default().0;
+            if own <= end && end <= limit(scenario) {
+                duration = duration.max(sizes::rounded_up(end.scaled(11, 10)).min(HORIZON_MAX));
+            }
+        }
+        Self { duration, preview: None, is_longer: duration > own }
+    }
+
+    /// Returns the first duration [past the faults](Self::past_faults) at which the run has its result. A run that
+    /// does not get one ends just past its faults.
+    pub fn to_result(scenario: &Scenario) -> Self {
+        let least = Self::past_faults(scenario);
+        let mut trial = Trial::with_budget(scenario, STEPS_MAX);
+        trial.lengthen(least.duration);
+        let first = trial.preview();
+        if first.as_ref().is_some_and(|first| first.ends_early) {
+            for percent in LONGER_PERCENT {
+                let duration = sizes::rounded_up(least.duration.scaled(percent, 100)).min(HORIZON_MAX);
+                trial.lengthen(duration);
+                if let Some(result) = trial.preview().filter(|preview| !preview.ends_early) {
+                    return Self { duration, preview: Some(result), is_longer: true };
+                }
+            }
+        }
+        Self { preview: first, ..least }
+    }
+
+    /// Gives the scenario's document this duration.
+    ///
+    /// # Errors
+    /// If the document refuses it.
+    pub fn apply_to(&self, document: &mut Document) -> Result<(), Problem> {
+        if self.is_longer {
+            document.set("duration", &Dur(self.duration).to_string())?;
+        }
+        Ok(())
+    }
+}
+
+fn limit(scenario: &Scenario) -> Span {
+    (scenario.duration.0 + sizes::takeover(scenario) + sizes::succession(&scenario.lock)).times(Trial::LONGER)
+}
