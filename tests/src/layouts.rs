@@ -1,6 +1,20 @@
 //! Finds what covers something else in a layout.
 
-use timeline::{Layout, PieceShape, Point, Rect};
+use timeline::{Frame, Layout, Options, PieceShape, Point, Rect};
+
+/// Width and height of the timeline on a phone, in a docs page and on a laptop.
+pub const SIZES: [(f64, f64); 3] = [(372.0, 464.0), (680.0, 480.0), (956.0, 536.0)];
+/// Width of DejaVu Sans, the widest of the usual fonts.
+pub const TYPE_SCALE: f64 = 1.14;
+
+pub fn options_for(frame: &Frame, (width, height): (f64, f64)) -> Options {
+    Options {
+        view: Some(frame.view),
+        height: Some(height),
+        type_scale: TYPE_SCALE,
+        ..Options::for_width(width)
+    }
+}
 
 pub fn texts(layout: &Layout) -> Vec<&str> {
     layout.labels.iter().map(|label| label.text.as_str()).collect()

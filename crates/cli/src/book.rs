@@ -12,7 +12,7 @@ use scenario::simulate;
 use serde_json::Value;
 use timeline::Frame;
 use timeline::svg::{SvgOptions, framed_svg};
-use timeline::{Arrangement, Options, Scene, layout_like};
+use timeline::{Options, Scene};
 
 use crate::CommandOutcome;
 use crate::args::BookArgs;
@@ -174,12 +174,7 @@ fn html(block: &Block, chapter: &mut Chapter) -> Result<String, String> {
     let mut run = simulate(&scenario);
     explore::conclude(&document, &mut run);
     let frame = Frame::of(&run.focus);
-    let (layout, _) = layout_like(
-        &Arrangement::with_bands(),
-        &Scene::framed(&run, &frame),
-        &Options::for_width(WIDTH),
-        None,
-    );
+    let layout = timeline::layout(&Scene::framed(&run, &frame), &Options::for_width(WIDTH));
     let height = layout.height + CONTROLS_HEIGHT;
     let mut attributes = String::new();
     for (name, value) in block.options.iter().filter(|(name, _)| name != "file" && name != "src") {

@@ -26,9 +26,11 @@ pub mod svg;
 #[cfg(test)]
 mod tests;
 
-pub use build::{layout, layout_like, layout_with_selection};
+#[expect(deprecated, reason = "released programs use it")]
+pub use build::layout_like;
+pub use build::{layout, layout_in, layout_with_selection};
 pub use document::text::count as with_commas;
-pub use lanes::{Arrangement, lanes_of_fault};
+pub use lanes::{Arrangement, Geometry, lanes_of_fault};
 pub use model::{
     BandLayout, BeliefPiece, BeliefState, Block, BlockPiece, CandidateBar, Captions, CausalCone, ClockLine,
     DataBar, Detail, FailoverShade, FaultFamily, FenceLine, Flight, FlightPath, Fold, Frame, Heading,

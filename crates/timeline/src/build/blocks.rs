@@ -1,13 +1,15 @@
 //! Layout of faults as blocks that the user can drag, in rows above the bars.
 
 use document::model::FaultKind;
-use kernel::SimTime;
-use scenario::PlannedFault;
+use kernel::{ProcessId, SimTime};
 use scenario::facts::{self, FaultTarget};
+use scenario::{Group, PlannedFault};
 
 use crate::build::builder::LayoutBuilder;
 use crate::build::skews;
-use crate::lanes::rows::{skewed_host, smaller_side};
+use crate::lanes::lanes_of_fault;
+use crate::lanes::rows::{is_skew, skewed_host};
+use crate::model::fault_sides::smaller_side;
 use crate::model::labels::length;
 use crate::model::{Block, BlockPiece, Hue, LabelStyle, PieceShape, Rect};
 use crate::placement::{Obstacle, REQUIRED, beside, centred, inside};
@@ -22,6 +24,8 @@ pub(crate) fn add(builder: &mut LayoutBuilder<'_>) {
 const EDGE: f64 = 3.5;
 /// Half the width of an instantaneous fault's marker.
 const POINT: f64 = 6.0;
+/// Height of a block without a row. It fits above the bars of a worker.
+const OVER_LANE: f64 = 18.0;
 
 fn block(builder: &mut LayoutBuilder<'_>, nth: usize, period: &facts::Block) {
     let Some(planned) = builder.scene.topology.faults.get(usize::from(period.fault.0)) else { return };
@@ -35,6 +39,10 @@ fn block(builder: &mut LayoutBuilder<'_>, nth: usize, period: &facts::Block) {
             None
         }
     };
+    let lacks_row = builder.layout.pieces.len() == first;
+    if lacks_row && !builder.lanes.rows.folded.iter().any(|id| *id == *planned.id) {
+        over_lane(builder, period, planned, xs);
+    }
     let Some(main) = builder.layout.pieces.get(first).map(|piece| piece.rect) else { return };
     if builder.scene.plays_no_part(period.fault) {
         builder.layout.pieces[first..].iter_mut().for_each(|piece| piece.shape = PieceShape::Shade);
@@ -56,6 +64,50 @@ fn block(builder: &mut LayoutBuilder<'_>, nth: usize, period: &facts::Block) {
     });
 }
 
+/// Adds a block, or the marker of an instantaneous fault. Returns its area.
+fn add_piece(builder: &mut LayoutBuilder<'_>, is_instant: bool, rect: Rect) -> Rect {
+    let piece = if is_instant {
+        BlockPiece { rect: rect.grown(POINT, 0.0), shape: PieceShape::Point }
+    } else {
+        BlockPiece { rect, shape: PieceShape::Full }
+    };
+    builder.layout.pieces.push(piece);
+    piece.rect
+}
+
+/// Adds a fault for which the lanes have no row, over the top of its lane. The first lane of a lock stands for a folded server.
+fn over_lane(
+    builder: &mut LayoutBuilder<'_>,
+    period: &facts::Block,
+    planned: &PlannedFault,
+    (x0, x1): (f64, f64),
+) {
+    let topology = builder.scene.topology;
+    let hit = lanes_of_fault(builder.scene, period.fault)
+        .into_iter()
+        .map(|process| &topology.members[process.index()]);
+    let placed = hit.filter(|member| period.affects(member.process, member.host)).find_map(|member| {
+        match builder.lane(member.process) {
+            Some((_, lane)) => Some((member.process, lane.body)),
+            None if member.group == Group::LockService => {
+                Some((member.process, builder.lanes.locks.first()?.rect))
+            }
+            None => None,
+        }
+    });
+    let Some((process, lane)) = placed else { return };
+    // A clock stays wrong after its jump.
+    let is_jump = planned.kind == FaultKind::ClockJump;
+    let rect = Rect::span(x0, lane.y + 1.0, if is_jump { lane.right() } else { x1 }, lane.y + OVER_LANE);
+    let rect = add_piece(builder, planned.kind.is_instant() && !is_jump, rect);
+    let shade = Rect::span(x0, lane.y, x1, lane.bottom());
+    builder.layout.pieces.push(BlockPiece { rect: shade, shape: PieceShape::Shade });
+    // No label of the bars below may lie on the block.
+    label(builder, period, planned, (process, rect), REQUIRED);
+    builder.place_latest_label();
+    builder.space.occupy(Obstacle::Solid, rect);
+}
+
 /// Adds a block to each row of the fault, and the pieces that lie behind the bars.
 fn in_rows(
     builder: &mut LayoutBuilder<'_>,
@@ -70,17 +122,13 @@ fn in_rows(
     for (lane, row) in places {
         let height = builder.sizes.fault;
         let top = builder.lanes.lanes[lane].body.y - (row + 1) as f64 * height;
-        let rect = Rect::span(x0, top + 1.0, x1, top + height);
-        let (rect, shape) = match is_instant {
-            true => (rect.grown(POINT, 0.0), PieceShape::Point),
-            false => (rect, PieceShape::Full),
-        };
-        builder.layout.pieces.push(BlockPiece { rect, shape });
+        let rect = add_piece(builder, is_instant, Rect::span(x0, top + 1.0, x1, top + height));
         builder.space.occupy(Obstacle::Bar, rect);
         for x in [x0, x1] {
             builder.space.occupy(Obstacle::Solid, Rect { x, w: 0.0, ..rect }.grown(EDGE, 0.0));
         }
-        label(builder, period, planned, (lane, rect), if lane == main_lane { REQUIRED } else { 4 });
+        let process = builder.lanes.lanes[lane].process;
+        label(builder, period, planned, (process, rect), if lane == main_lane { REQUIRED } else { 4 });
     }
     if is_instant {
         return;
@@ -103,13 +151,14 @@ fn label(
     builder: &mut LayoutBuilder<'_>,
     period: &facts::Block,
     planned: &PlannedFault,
-    (lane, block): (usize, Rect),
+    (process, block): (ProcessId, Rect),
     priority: u8,
 ) {
     let is_restart = planned.kind == FaultKind::Failover && builder.scene.topology.only_server().is_some();
     let name = if is_restart { "restart".to_owned() } else { planned.label() };
     // The duration of a failover is the time without a leader, which has a label of its own.
-    let has_length = !planned.kind.is_instant() && planned.kind != FaultKind::Failover;
+    let has_length =
+        !planned.kind.is_instant() && planned.kind != FaultKind::Failover && !is_skew(planned.kind);
     let long = match period.until.filter(|_| has_length) {
         Some(until) => format!("{name} {}", length(until.since(period.from))),
         None => name.clone(),
@@ -132,9 +181,15 @@ fn label(
     };
     let shown = Rect::span(block.x, block.y, block.right().min(builder.last_x), block.bottom());
     // A block that lasts until the end is named where it begins.
-    let on_block = |width| if period.until.is_some() { centred(shown, width) } else { inside(shown, width) };
+    let on_block = |width| {
+        if period.until.is_some() && !planned.kind.is_instant() {
+            centred(shown, width)
+        } else {
+            inside(shown, width)
+        }
+    };
     // In the lane of the process that is cut off, its name goes without saying.
-    let own_name = builder.scene.topology.name(builder.lanes.lanes[lane].process);
+    let own_name = builder.scene.topology.name(process);
     let sides = [&*longest, longest.strip_prefix(&format!("{own_name} ")).unwrap_or(&longest)];
     let label = builder.label(Hue::Plain, priority).texts(LabelStyle::OnFault, &[&longest], &on_block);
     // Only the longest text names the other side.

@@ -2,17 +2,17 @@
 
 use std::collections::BTreeSet;
 
-use kernel::{FaultId, ProcessId, SimTime};
+use kernel::{ProcessId, SimTime};
 use scenario::facts::{Block, Facts};
 
 use crate::build::named_holds::NamedHolds;
-use crate::lanes::{Arrangement, Lanes, lanes};
+use crate::lanes::{Geometry, Lanes};
 use crate::model::axis::LABEL_OVERHANG;
 use crate::model::options::Sizes;
 use crate::model::servers::ServerItems;
 use crate::model::{
-    Captions, Detail, Hue, LabelStyle, Lane, Layout, LockLane, Mark, MarkKind, Options, Point, Rect, Scale,
-    Scene, View, axis, text_width,
+    Captions, Detail, Hue, LabelStyle, Lane, Layout, LockLane, Mark, MarkKind, Point, Rect, Scene, View,
+    axis, text_width,
 };
 use crate::placement::{LabelRequest, Obstacle, Space};
 
@@ -33,7 +33,6 @@ pub(crate) struct LayoutBuilder<'a> {
     pub(crate) space: Space,
     /// X coordinate at which bars end at the latest.
     pub(crate) last_x: f64,
-    arrangement: Arrangement,
     requests: Vec<LabelRequest>,
     covered: BTreeSet<((usize, u8, Hue), i32, i32)>,
 }
@@ -51,24 +50,10 @@ fn is_crowded(facts: &Facts, View { from, to }: View) -> bool {
 }
 
 impl<'a> LayoutBuilder<'a> {
-    pub(super) fn new(
-        scene: &'a Scene<'a>,
-        options: &Options,
-        selected: Option<FaultId>,
-        previous: &Arrangement,
-    ) -> Self {
-        let sizes = Sizes::of(scene.topology.members.len(), options.captions, scene.detail, 1.0);
-        let left = match options.captions {
-            Captions::Beside(width) => width,
-            Captions::Above => sizes.side_pad,
-        };
-        let View { from, to } = options.view.unwrap_or(View { from: SimTime::ZERO, to: scene.horizon });
-        let scale = Scale::new(from, to, left, options.width - left - sizes.right_pad);
-        let scale = scene.magnified.map_or(scale, |interval| scale.magnifying(interval));
-        let (lanes, sizes, arrangement) = lanes(scene, options, &scale, selected, previous);
+    pub(super) fn new(scene: &'a Scene<'a>, Geometry { options, scale, sizes, lanes }: Geometry) -> Self {
         let axis = Rect::span(scale.left(), 0.0, scale.right(), sizes.axis);
         let mut layout = Layout {
-            options: *options,
+            options,
             scale,
             height: lanes.height,
             axis,
@@ -85,7 +70,7 @@ impl<'a> LayoutBuilder<'a> {
             lease_ends: Vec::new(),
             folds: Vec::new(),
             markers: Vec::new(),
-            outcomes: lanes.outcomes,
+            outcomes: None,
             hosts: Vec::new(),
             leader_terms: Vec::with_capacity(scene.facts.leader_terms.len()),
             leases: Vec::with_capacity(scene.facts.leases.len()),
@@ -102,7 +87,7 @@ impl<'a> LayoutBuilder<'a> {
             pieces: Vec::with_capacity(scene.facts.blocks.len() * 2),
             marks: Vec::with_capacity(scene.facts.writes.len() + scene.facts.sweeps.len()),
             labels: Vec::new(),
-            is_crowded: is_crowded(scene.facts, View { from, to }),
+            is_crowded: is_crowded(scene.facts, View { from: scale.from(), to: scale.to() }),
             stopped: None,
         };
         layout.ticks = axis::ticks(&layout);
@@ -131,7 +116,6 @@ impl<'a> LayoutBuilder<'a> {
             scene,
             sizes,
             lanes,
-            arrangement,
             layout,
             named_holds: NamedHolds::of(scene),
             servers: ServerItems::default(),
@@ -237,9 +221,16 @@ impl<'a> LayoutBuilder<'a> {
         true
     }
 
+    /// Places the label that was added last at once.
+    pub(super) fn place_latest_label(&mut self) {
+        if let Some(request) = self.requests.pop() {
+            self.place_now(request);
+        }
+    }
+
     pub(super) fn place_first_labels(&mut self) {
         let first: Vec<_> = self.requests.extract_if(.., |request| request.comes_first()).collect();
-        self.layout.labels = self.space.place(&first);
+        self.layout.labels.extend(self.space.place(&first));
     }
 
     pub(super) fn occupy_bars(&mut self) {
@@ -250,13 +241,16 @@ impl<'a> LayoutBuilder<'a> {
         }
     }
 
-    pub(super) fn finish(self) -> (Layout, Arrangement) {
-        let Self { mut layout, lanes, requests, mut space, arrangement, .. } = self;
+    pub(super) fn finish(self) -> Layout {
+        let Self { mut layout, lanes, requests, mut space, scene, .. } = self;
         layout.labels.extend(space.place(&requests));
         layout.lanes = lanes.lanes;
         layout.lock_lanes = lanes.locks;
         layout.hues = lanes.hues;
         layout.hosts = lanes.hosts;
-        (layout, arrangement)
+        if layout.options.has_handles && scene.focus.is_some() {
+            layout.outcomes = layout.band_area(None);
+        }
+        layout
     }
 }

@@ -28,7 +28,7 @@ mod writes;
 use kernel::FaultId;
 
 use self::builder::LayoutBuilder;
-use crate::lanes::Arrangement;
+use crate::lanes::{Arrangement, Geometry};
 use crate::model::{Layout, Options, Scene};
 
 /// Computes the layout of a scene.
@@ -38,23 +38,32 @@ pub fn layout(scene: &Scene<'_>, options: &Options) -> Layout {
 
 /// Computes the layout of a scene, with a mark where the run without the selected fault first differs.
 pub fn layout_with_selection(scene: &Scene<'_>, options: &Options, selected: Option<FaultId>) -> Layout {
-    let (layout, _) = build(LayoutBuilder::new(scene, options, selected, &Arrangement::default()), selected);
-    layout
+    build(LayoutBuilder::new(scene, Geometry::of(scene, options, selected)), selected)
+}
+
+/// Computes the layout of a scene without moving the axis or a lane. A fault that has no row lies over its lane.
+///
+/// # Panics
+/// If the geometry was made for a scene with other processes or locks.
+pub fn layout_in(geometry: &Geometry, scene: &Scene<'_>) -> Layout {
+    build(LayoutBuilder::new(scene, geometry.for_scene(scene)), None)
 }
 
 /// Computes the layout of an edited run with the lanes and rows of the `previous` one, so that
 /// the picture holds still. The `selected` fault gets a lane. Also returns the arrangement for the next edit.
+#[deprecated(note = "use `layout_in`")]
 pub fn layout_like(
     previous: &Arrangement,
     scene: &Scene<'_>,
     options: &Options,
     selected: Option<FaultId>,
 ) -> (Layout, Arrangement) {
-    build(LayoutBuilder::new(scene, options, selected, previous), None)
+    let (geometry, arrangement) = Geometry::like(previous, scene, options, selected);
+    (build(LayoutBuilder::new(scene, geometry), None), arrangement)
 }
 
 /// Adds all items, and the first difference from the run without the `compared` fault.
-fn build(mut builder: LayoutBuilder<'_>, compared: Option<FaultId>) -> (Layout, Arrangement) {
+fn build(mut builder: LayoutBuilder<'_>, compared: Option<FaultId>) -> Layout {
     // Of labels with the same priority, the earlier part's get the better positions.
     remarks::add(&mut builder);
     skews::add(&mut builder);
@@ -82,7 +91,7 @@ fn build(mut builder: LayoutBuilder<'_>, compared: Option<FaultId>) -> (Layout, 
     if let Some(fault) = compared {
         difference::add(&mut builder, fault);
     }
-    let (mut layout, arrangement) = builder.finish();
+    let mut layout = builder.finish();
     write_labels::remove_covered_arrows(&mut layout, &named);
-    (layout, arrangement)
+    layout
 }

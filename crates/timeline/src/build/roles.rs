@@ -100,12 +100,9 @@ fn leader_label(builder: &mut LayoutBuilder<'_>, term: &LeaderTerm, bar: Rect) {
         }
         Some(_) | None => title.clone(),
     };
-    let leader_changes = scene.facts.leader_terms.len() > 1;
-    builder.label(Hue::Plain, if leader_changes { 2 } else { 3 }).texts(
-        LabelStyle::OnBar,
-        &[&long, &title, role],
-        &|width| inside(bar, width),
-    );
+    builder
+        .label(Hue::Plain, 2)
+        .texts(LabelStyle::OnBar, &[&long, &title, role], &|width| inside(bar, width));
 }
 
 fn candidates(builder: &mut LayoutBuilder<'_>) {

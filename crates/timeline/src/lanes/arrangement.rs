@@ -6,8 +6,9 @@ use scenario::facts::FaultTarget;
 use scenario::{Group, Member};
 
 use super::room::Room;
-use super::rows::{Row, main_lane, skewed_host, smaller_side};
+use super::rows::{Row, main_lane, skewed_host};
 use crate::model::Scene;
+use crate::model::fault_sides::smaller_side;
 
 /// The choices of a layout that depend on its run: which servers have a lane of their own, and which rows each lane has.
 /// The default has made no choice.

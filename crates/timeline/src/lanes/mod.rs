@@ -1,6 +1,7 @@
 //! Positions of the lanes, their headings and the host brackets.
 
 mod arrangement;
+mod geometry;
 mod room;
 pub(crate) mod rows;
 mod shared_lanes;
@@ -11,6 +12,7 @@ use scenario::facts::FaultTarget;
 use scenario::{Group, Member};
 
 pub use self::arrangement::{Arrangement, lanes_of_fault};
+pub use self::geometry::Geometry;
 use self::shared_lanes::Needs;
 use crate::lanes::rows::Rows;
 use crate::model::band::BAND_ROW;
@@ -21,6 +23,7 @@ use crate::model::{
     role_caption, text_width,
 };
 
+#[derive(Clone, PartialEq, Debug)]
 pub(crate) struct Lanes {
     pub(crate) lanes: Vec<Lane>,
     pub(crate) locks: Vec<LockLane>,
@@ -35,7 +38,6 @@ pub(crate) struct Lanes {
     pub(crate) wait: Option<Rect>,
     /// Row below the lanes, which tells what is left out. It has no height without a focus.
     pub(crate) footer: Rect,
-    pub(crate) outcomes: Option<Rect>,
     pub(crate) hosts: Vec<HostBracket>,
     pub(crate) rows: Rows,
     /// Lanes that show a clock, with the area of its row.
@@ -47,10 +49,10 @@ pub(crate) struct Lanes {
     pub(crate) height: f64,
 }
 
-/// Heights of a caption with two lines, of the footer, and of the rows for outcomes and for a wait.
+/// Heights of a caption with two lines, of the footer, and of the rows for a switch and for a wait.
 const TWO_LINES: f64 = 40.0;
 const FOOTER: f64 = 24.0;
-const OUTCOMES: f64 = 18.0;
+const SWITCH: f64 = 18.0;
 const WAIT: f64 = 26.0;
 
 const GROUPS: [Group; 5] =
@@ -58,7 +60,7 @@ const GROUPS: [Group; 5] =
 
 /// Returns the lanes, and the largest sizes with which they fit into the available height. If the store would be below
 /// that height, the servers without a fault are folded, first those without a step.
-pub(crate) fn lanes(
+fn lanes(
     scene: &Scene<'_>,
     options: &Options,
     scale: &Scale,
@@ -85,11 +87,58 @@ pub(crate) fn lanes(
             (lanes, sizes) = fitted(needs, options, scale, &|member| is_shown(member) && is_needed(member));
         }
     }
+    if can_fold && let Some(fewer) = with_store_in_view(needs, options, scale, &lanes) {
+        (lanes, sizes) = fewer;
+    }
     let servers = scene.topology.group(Group::LockService).filter(|server| is_shown(server));
     let (with_lane, without_lane) =
         servers.map(|server| server.process).partition(|server| lanes.of(*server).is_some());
     let arrangement = Arrangement { with_lane, without_lane, rows: lanes.rows.all.clone(), ..kept };
     (lanes, sizes, arrangement)
+}
+
+/// Folds further servers, and workers without a step, until the first store is within the height. Those with a fault come last.
+/// Returns `None` if that is not needed, or not enough.
+fn with_store_in_view(
+    needs: Needs<'_>,
+    options: &Options,
+    scale: &Scale,
+    all: &Lanes,
+) -> Option<(Lanes, Sizes)> {
+    let (scene, height) = (needs.scene, options.height?);
+    let hides_store = |of: &Lanes| {
+        of.lanes
+            .iter()
+            .find(|lane| lane.group == Group::Stores)
+            .is_some_and(|store| store.rect.bottom() > height)
+    };
+    // A picture without steps, such as that of a compared run, cannot tell which lanes matter.
+    if !hides_store(all) || scene.steps().is_empty() {
+        return None;
+    }
+    let members = all.lanes.iter().rev().map(|lane| &scene.topology.members[lane.process.index()]);
+    let with_selected =
+        members.clone().rfind(|member| needs.has_selected_fault(member)).map(|member| member.process);
+    let spare = members.filter(|member| match member.group {
+        // The lane of the lock can have the steps of a server.
+        Group::LockService => {
+            Some(member.process) != with_selected && !needs.kept.with_lane.contains(&member.process)
+        }
+        Group::Workers => !needs.needs_lane(member),
+        Group::Stores | Group::Sweepers | Group::Others => false,
+    });
+    let (struck, calm): (Vec<&Member>, Vec<&Member>) =
+        spare.partition(|member| is_struck(scene, member) || needs.needs_lane(member));
+    let mut folded = all.folded.clone();
+    for member in calm.into_iter().chain(struck) {
+        folded.push(member.process);
+        folded.extend(all.shared.iter().filter(|lane| lane.owner == member.process).map(|lane| lane.server));
+        let (lanes, sizes) = fitted(needs, options, scale, &|member| !folded.contains(&member.process));
+        if !hides_store(&lanes) {
+            return Some((lanes, sizes));
+        }
+    }
+    None
 }
 
 fn fitted(
@@ -132,7 +181,6 @@ fn fitted(
         folded,
         wait: (needs.kept.has_wait_row == Some(true)).then(Rect::default),
         footer: Rect::default(),
-        outcomes: None,
         headings: Vec::new(),
         hosts: Vec::new(),
         rows: Rows::of(scene, &members, &needs.kept.rows),
@@ -302,7 +350,7 @@ impl Lanes {
             y = bottom + sizes.gap;
             let has_band_of_fault = kept.has_band_row(process) && self.rows.has_fault(process);
             if has_band_of_fault {
-                self.bands.push(lane.band());
+                self.bands.push(lane.band_row());
             }
             let lies_in_next_lane = options.captions != Captions::Above
                 && members.get(index + 1).is_some_and(|next| kept.shares_row(process, next.process));
@@ -316,9 +364,11 @@ impl Lanes {
         }
         self.footer = across(y, if scene.focus.is_some() && !is_compact { y + FOOTER } else { y });
         y = self.footer.bottom();
-        let has_outcomes = options.has_handles && scene.focus.is_some();
-        self.outcomes = has_outcomes.then(|| across(y + sizes.caption, y + sizes.caption + OUTCOMES));
-        self.height = self.outcomes.map_or(y, |row| row.bottom()) + 4.0;
+        // Without a column for the captions, the switch for every detail is below the footer.
+        if options.has_handles && scene.focus.is_some() && options.captions == Captions::Above {
+            y += SWITCH;
+        }
+        self.height = y + 4.0;
     }
 
     /// Returns the lane of a process with its index; `None` if the process has no lane.

@@ -1,4 +1,5 @@
 //! The room that lanes make for a fault that is picked up, so that nothing moves when it is dropped.
+//! Only released programs use it.
 
 use document::model::FaultKind;
 use kernel::ProcessId;
@@ -24,6 +25,7 @@ pub(super) struct Room {
 impl Arrangement {
     /// Returns an arrangement without choices, in which each lane with a fault has room for [a band](crate::Lane::band),
     /// as long as the lanes fit their height.
+    #[deprecated(note = "a band needs no row: use `Layout::band_area`")]
     pub fn with_bands() -> Self {
         Self { has_bands: true, ..Self::default() }
     }
@@ -31,6 +33,7 @@ impl Arrangement {
     /// Returns this arrangement with a lane and a band for each of the `targets`, and with the rows that a new fault of
     /// any of them needs. The room lasts until a fault is removed, or a second one is added.
     #[must_use]
+    #[deprecated(note = "a new fault needs no room: use `layout_in`")]
     pub fn with_room(&self, topology: &Topology, kind: FaultKind, targets: &[ProcessId]) -> Self {
         let members: Vec<&Member> = topology.members.iter().collect();
         let mut roomy = Self { room: Vec::new(), faults_at_pick_up: self.faults.len(), ..self.clone() };
@@ -62,10 +65,11 @@ impl Arrangement {
     }
 
     /// Returns the place for the band of the fault with this id, in a layout with this arrangement.
+    #[deprecated(note = "use `Layout::band_area`")]
     pub fn band_of_fault(&self, layout: &Layout, id: &str) -> Option<Rect> {
         let process = self.rows.iter().find(|row| row.fault.as_deref() == Some(id))?.process;
         let lane = layout.lanes[layout.lane_of(process)?];
-        Some(if self.has_band_row(process) { lane.band() } else { lane.thin_band() })
+        Some(if self.has_band_row(process) { lane.band_row() } else { lane.thin_band() })
     }
 
     /// Returns true if the faults of a process have a row for their band.

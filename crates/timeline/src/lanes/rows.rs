@@ -6,6 +6,7 @@ use scenario::facts::{Block, FaultTarget};
 use scenario::{Group, Member};
 
 use crate::model::Scene;
+use crate::model::fault_sides::smaller_side;
 
 /// Maximum number of rows for faults in a lane. Further faults share them.
 pub(super) const FAULT_ROWS: usize = 3;
@@ -20,6 +21,7 @@ pub(super) struct Row {
 }
 
 /// Rows of all lanes.
+#[derive(Clone, PartialEq, Debug)]
 pub(crate) struct Rows {
     pub(super) all: Vec<Row>,
     /// Number of faults with a block, by lane.
@@ -28,6 +30,12 @@ pub(crate) struct Rows {
     pub(crate) of_block: Vec<Vec<(usize, usize)>>,
     /// Lanes that show the clock of their host.
     pub(crate) clocks: Vec<usize>,
+    /// Ids of the faults that have hit no process with a lane.
+    pub(crate) folded: Vec<String>,
+}
+
+fn id_of<'a>(scene: &Scene<'a>, block: &Block) -> Option<&'a str> {
+    scene.topology.faults.get(usize::from(block.fault.0)).map(|fault| &*fault.id)
 }
 
 /// Returns true if the fault is drawn as a part of its host's clock.
@@ -45,34 +53,33 @@ impl Rows {
     /// `members` are the processes of the lanes. The `kept` rows stay in their places, even if they are empty now.
     pub(super) fn of(scene: &Scene<'_>, members: &[&Member], kept: &[Row]) -> Self {
         let mut all = kept.to_vec();
-        // Returns the number of rows for faults above this one.
-        let mut place = |lane: usize, fault: Option<&str>, is_of_clock: bool| {
+        let mut add = |lane: usize, fault: Option<&str>, is_of_clock: bool| {
             let row = Row { process: members[lane].process, fault: fault.map(str::to_owned), is_of_clock };
             if !all.contains(&row) {
-                all.push(row.clone());
+                all.push(row);
             }
-            let earlier = all.iter().take_while(|other| **other != row);
-            earlier.filter(|other| other.process == row.process && !other.is_of_clock).count()
         };
         for lane in scene.facts.wrong_clocks.iter().filter_map(|clock| main_lane(members, clock.host)) {
-            place(lane, None, true);
+            add(lane, None, true);
         }
-        let mut of_block = Vec::new();
+        let mut folded = Vec::new();
         for block in &scene.facts.blocks {
-            let id = scene.topology.faults.get(usize::from(block.fault.0)).map(|fault| &*fault.id);
-            let mut places = Vec::new();
-            if let Some(host) = skewed_host(scene, block) {
-                if let Some(lane) = main_lane(members, host) {
-                    place(lane, id, true);
-                }
-            } else {
-                for lane in lanes_with_block(block, members) {
-                    places.push((lane, place(lane, id, false) % FAULT_ROWS));
-                }
+            let (id, skewed) = (id_of(scene, block), skewed_host(scene, block));
+            let lanes = match skewed {
+                Some(host) => Vec::from_iter(main_lane(members, host)),
+                None => lanes_with_block(block, members),
+            };
+            if lanes.is_empty() {
+                folded.extend(id.map(str::to_owned));
             }
-            of_block.push(places);
+            for lane in lanes {
+                add(lane, id, skewed.is_some());
+            }
         }
-        let mut rows = Self { all, faults: vec![0; members.len()], of_block, clocks: Vec::new() };
+        let mut rows =
+            Self { all, faults: vec![0; members.len()], of_block: Vec::new(), clocks: Vec::new(), folded };
+        rows.of_block =
+            scene.facts.blocks.iter().map(|block| rows.places_of(scene, block, members)).collect();
         for row in &rows.all {
             let Some(lane) = members.iter().position(|member| member.process == row.process) else {
                 continue;
@@ -84,6 +91,21 @@ impl Rows {
             }
         }
         rows
+    }
+
+    /// Returns the lanes that have a row for a block, each with the number of that row.
+    pub(super) fn places_of(
+        &self,
+        scene: &Scene<'_>,
+        block: &Block,
+        members: &[&Member],
+    ) -> Vec<(usize, usize)> {
+        let place = |lane: usize| {
+            let mut rows =
+                self.all.iter().filter(|row| row.process == members[lane].process && !row.is_of_clock);
+            Some((lane, rows.position(|row| row.fault.as_deref() == id_of(scene, block))? % FAULT_ROWS))
+        };
+        lanes_with_block(block, members).into_iter().filter_map(place).collect()
     }
 
     /// Returns true if the lane of a process has a row for a fault.
@@ -102,14 +124,6 @@ pub(super) fn main_lane(members: &[&Member], host: HostId) -> Option<usize> {
     let first_of = |group| members.iter().position(|member| member.host == host && member.group == group);
     let first = || members.iter().position(|member| member.host == host);
     first_of(Group::LockService).or_else(|| first_of(Group::Workers)).or_else(first)
-}
-
-/// Returns the hosts on the smaller side of a network fault. Of equal sides, it is that of the first sender.
-pub(crate) fn smaller_side(links: &[(HostId, HostId)]) -> Vec<HostId> {
-    let Some(&(sender, receiver)) = links.first() else { return Vec::new() };
-    let senders: Vec<_> = links.iter().filter(|(_, to)| *to == receiver).map(|(from, _)| *from).collect();
-    let receivers: Vec<_> = links.iter().filter(|(from, _)| *from == sender).map(|(_, to)| *to).collect();
-    if receivers.len() < senders.len() { receivers } else { senders }
 }
 
 /// Returns the lanes that have a block of a fault. A network fault has one, on its smaller side if that has a lane.

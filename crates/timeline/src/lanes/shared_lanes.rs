@@ -8,7 +8,7 @@ use scenario::focus::MarkSubject;
 use scenario::{Group, Member, StepSubject, Topology};
 
 use super::Arrangement;
-use crate::lanes::rows::smaller_side;
+use crate::model::fault_sides::{is_shown_on, smaller_side};
 use crate::model::items::SharedLane;
 use crate::model::{Detail, Layout, Scale, Scene};
 
@@ -34,7 +34,7 @@ enum Shown<'a> {
 struct Story<'a>(Vec<(Shown<'a>, f64, f64)>);
 
 impl<'a> Story<'a> {
-    fn of(scene: &Scene<'a>, scale: &Scale, &Member { process, host, .. }: &Member) -> Self {
+    fn of(scene: &Scene<'a>, scale: &Scale, server @ &Member { process, host, .. }: &Member) -> Self {
         let (facts, mut story) = (scene.facts, Vec::new());
         let mut add = |shown, from: SimTime, until: Option<SimTime>| {
             let until = until.map_or(scene.end, |until| until.min(scene.end));
@@ -52,11 +52,8 @@ impl<'a> Story<'a> {
             add(Shown::Campaign, campaign.from, campaign.until);
         }
         for block in &facts.blocks {
-            let is_struck = match &block.target {
-                FaultTarget::Links(links) => smaller_side(links).contains(&host),
-                _ => block.affects(process, host),
-            };
-            if let (true, Some(planned)) = (is_struck, scene.topology.faults.get(usize::from(block.fault.0)))
+            if is_shown_on(block, server)
+                && let Some(planned) = scene.topology.faults.get(usize::from(block.fault.0))
             {
                 // A clock stays wrong after its fault.
                 let until = if planned.kind.is_instant() { None } else { block.until };
@@ -90,6 +87,12 @@ impl<'a> Story<'a> {
     }
 }
 
+/// Returns true if one lane can stand for both servers.
+pub(super) fn look_alike(scene: &Scene<'_>, scale: &Scale, SharedLane { server, owner }: SharedLane) -> bool {
+    let story = |process: ProcessId| Story::of(scene, scale, &scene.topology.members[process.index()]);
+    story(owner).looks_like(&story(server))
+}
+
 /// Decides which servers get a lane of their own.
 #[derive(Clone, Copy)]
 pub(super) struct Needs<'a> {
@@ -107,7 +110,7 @@ impl Needs<'_> {
         })
     }
 
-    fn has_selected_fault(self, server: &Member) -> bool {
+    pub(super) fn has_selected_fault(self, server: &Member) -> bool {
         self.selected.is_some_and(|fault| self.strikes(fault, server))
     }
 

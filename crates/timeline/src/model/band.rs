@@ -1,32 +1,68 @@
-//! Places the parts of a band, and their words, in a row.
+//! Places a band as a thin track, with the names of its results above it.
 
-use kernel::Span;
+use kernel::{ProcessId, Span};
 use scenario::{Band, Colour};
 
-use crate::model::{LabelStyle, Lane, Rect, text_width};
+use crate::model::{Captions, LabelStyle, Lane, Layout, Rect, text_width};
 
-/// Height of a band with the gap above it.
+/// Height of the row that an [`Arrangement`](crate::Arrangement) gives a band, with the gap above it.
 pub(crate) const BAND_ROW: f64 = 17.0;
+/// Height of a row without words.
 const THIN: f64 = 6.0;
 const GAP: f64 = 1.0;
-/// Least width of a sought part, and the length by which such a line stands out of its row.
+/// Heights of a track and of its words.
+const TRACK: f64 = 4.0;
+const WORDS: f64 = 14.0;
+/// Height at the bottom of a lane that its bars leave free.
+const BELOW_BARS: f64 = 4.0;
+/// Least width of a sought part, and the length by which such a line stands out of its track.
 const LINE: f64 = 3.0;
-const OVERHANG: f64 = 2.0;
+const OVERHANG: f64 = 3.0;
 /// Space on each side of a label.
-const PADDING: f64 = 1.0;
+const PADDING: f64 = 2.0;
 /// Width of the arrow of a label beside its bar.
 const ARROW: f64 = 16.0;
 pub(crate) const FONT: LabelStyle = LabelStyle::Fence;
 
 impl Lane {
     /// Returns the place for a band below the lane. It is free only if the [`Arrangement`](crate::Arrangement) has made room.
+    #[deprecated(note = "a band needs no row: use `Layout::band_area`")]
     pub fn band(&self) -> Rect {
+        self.band_row()
+    }
+
+    pub(crate) fn band_row(&self) -> Rect {
         Rect { y: self.rect.bottom() + GAP, h: BAND_ROW - GAP, ..self.rect }
     }
 
     /// Returns the place for a band without a row and without words, on the lower edge of the lane.
     pub(crate) fn thin_band(&self) -> Rect {
         Rect { y: self.rect.bottom() - THIN / 2.0, h: THIN, ..self.rect }
+    }
+}
+
+impl Layout {
+    /// Returns the area of a band along the top of a process's lane. Without a process, or for a folded one, it is that
+    /// of the first lock.
+    pub fn band_area(&self, process: Option<ProcessId>) -> Option<Rect> {
+        let above = |lane: Rect, top: f64| Rect::span(lane.x, top, lane.right(), lane.y + GAP);
+        let Some(index) = process.and_then(|process| self.lane_of(process)) else {
+            let lock = self.lock_lanes.first()?;
+            let gap = if self.options.captions == Captions::Above { 0.0 } else { TRACK };
+            return Some(above(lock.rect, lock.caption.y - gap - WORDS));
+        };
+        let (lane, upper_lanes) = (self.lanes[index].rect, &self.lanes[..index]);
+        let upper = upper_lanes.last().map(|lane| lane.rect).or(self.lock_lanes.last().map(|lane| lane.rect));
+        let free_from = upper.map_or(self.plot.y, |upper| upper.bottom() - BELOW_BARS);
+        Some(above(lane, free_from.max(lane.y - TRACK - WORDS)))
+    }
+
+    /// Places a band in its [area](Self::band_area), with its words clear of the captions and the labels.
+    pub fn band(&self, band: &Band, area: Rect, x: &dyn Fn(Span) -> f64) -> BandLayout {
+        let labels =
+            self.labels.iter().map(|label| label.area(self.options.type_scale).grown(ARROW / 2.0, 0.0));
+        let texts: Vec<Rect> = self.lanes.iter().map(|lane| lane.caption).chain(labels).collect();
+        BandLayout::without_words(band, area, x).with_words(self.options.type_scale, &texts)
     }
 }
 
@@ -44,14 +80,23 @@ pub(crate) struct BandBar {
     pub(crate) rect: Rect,
     pub(crate) colour: Colour,
     pub(crate) text: String,
-    /// True for a label that is not on its bar.
-    pub(crate) is_beside: bool,
+}
+
+impl BandBar {
+    const fn is_sought(&self) -> bool {
+        matches!(self.colour, Colour::Red | Colour::Green)
+    }
 }
 
 impl BandLayout {
     /// `x` gives the position of a value. Each part reaches halfway to its neighbours.
     pub fn new(band: &Band, row: Rect, x: &dyn Fn(Span) -> f64, type_scale: f64) -> Self {
-        let mut layout = Self { row, bars: Vec::new(), labels: Vec::new() };
+        Self::without_words(band, row, x).with_words(type_scale, &[])
+    }
+
+    /// Places only the track.
+    pub fn without_words(band: &Band, row: Rect, x: &dyn Fn(Span) -> f64) -> Self {
+        let mut bars = Vec::new();
         for colour in [Colour::Neutral, Colour::Amber, Colour::Green, Colour::Red] {
             for (nth, part) in band.parts.iter().enumerate().filter(|(_, part)| part.colour == Some(colour)) {
                 let before = band.parts[..nth].last().map_or(part.first, |before| before.last);
@@ -61,7 +106,7 @@ impl BandLayout {
                 if left > right {
                     continue;
                 }
-                let mut rect = Rect { x: left, w: right - left, ..row };
+                let mut rect = Rect { x: left, w: right - left, ..Self::track_in(row) };
                 let mut neighbours = band.parts[..nth].last().into_iter().chain(band.parts.get(nth + 1));
                 let stands_alone = neighbours.all(|other| {
                     other.colour != part.colour || (x(other.last) - x(other.first)).abs() < LINE
@@ -69,18 +114,15 @@ impl BandLayout {
                 if part.is_sought() && rect.w < LINE && stands_alone {
                     rect = rect.grown((LINE - rect.w) / 2.0, OVERHANG);
                 }
-                layout.bars.push(BandBar { rect, colour, text: part.label.clone(), is_beside: false });
+                bars.push(BandBar { rect, colour, text: part.label.clone() });
             }
         }
-        if !Self::has_words(row) {
-            return layout;
-        }
-        for is_beside in [false, true] {
-            for nth in (0..layout.bars.len()).rev() {
-                layout.add_label(nth, is_beside, type_scale);
-            }
-        }
-        layout
+        Self { row, bars, labels: Vec::new() }
+    }
+
+    /// Returns the area of the track in a row.
+    pub fn track_in(row: Rect) -> Rect {
+        Rect { y: row.bottom() - TRACK, h: TRACK, ..row }
     }
 
     /// Returns true if a row is high enough for words.
@@ -88,32 +130,51 @@ impl BandLayout {
         row.h > THIN
     }
 
-    /// Labels a bar that is wide enough. A sought result without any such bar gets one label beside a narrow one.
-    fn add_label(&mut self, nth: usize, is_beside: bool, type_scale: f64) {
-        let bar = &self.bars[nth];
-        let w =
-            text_width(&bar.text, FONT) * type_scale + 2.0 * PADDING + if is_beside { ARROW } else { 0.0 };
-        let at = |x: f64| Rect { x, w, ..self.row };
-        let is_named = self.labels.iter().any(|label| label.text.contains(&bar.text));
-        let is_sought = matches!(bar.colour, Colour::Red | Colour::Green);
-        let is_free = |rect: &Rect| {
-            let mut taken = self.bars.iter().filter(|bar| bar.colour != Colour::Neutral).chain(&self.labels);
+    /// Names each result once, the worst first.
+    fn with_words(mut self, type_scale: f64, obstacles: &[Rect]) -> Self {
+        if !Self::has_words(self.row) {
+            return self;
+        }
+        let mut results: Vec<&str> = Vec::new();
+        for bar in self.bars.iter().rev() {
+            if !results.contains(&&*bar.text) {
+                results.push(&bar.text);
+            }
+        }
+        for result in results {
+            let label = self.label(result, text_width(result, FONT) * type_scale + 2.0 * PADDING, obstacles);
+            self.labels.extend(label);
+        }
+        self
+    }
+
+    /// Finds a place above a bar that is wide enough. A sought result can also stand beside a narrow one.
+    fn label(&self, result: &str, width: f64, obstacles: &[Rect]) -> Option<BandBar> {
+        let (mut above, mut beside) = (Vec::new(), Vec::new());
+        for bar in self.bars.iter().filter(|bar| bar.text == result) {
+            let label =
+                |x, w, text| BandBar { rect: Rect { x, w, h: WORDS, ..self.row }, colour: bar.colour, text };
+            if width <= bar.rect.w {
+                for x in [bar.rect.centre().x - width / 2.0, bar.rect.right() - width, bar.rect.x] {
+                    above.push(label(x, width, result.to_owned()));
+                }
+            } else if bar.is_sought() {
+                // Without its arrow, the label would seem to be about its own place.
+                let width = width + ARROW;
+                beside.push(label(bar.rect.right() + GAP, width, format!("← {result}")));
+                beside.push(label(bar.rect.x - GAP - width, width, format!("{result} →")));
+            }
+        }
+        beside.retain(|label| {
+            let column = label.rect.grown(0.0, self.row.h);
+            !self.bars.iter().any(|bar| bar.is_sought() && bar.rect.overlaps(&column))
+        });
+        above.into_iter().chain(beside).find(|BandBar { rect, .. }| {
+            let mut taken = self.labels.iter().map(|label| &label.rect).chain(obstacles);
             self.row.x <= rect.x
                 && rect.right() <= self.row.right()
-                && !taken.any(|other| other.rect.overlaps(rect))
-        };
-        let place = if is_beside {
-            // Without its arrow, the label would seem to be about its own place.
-            let after = (at(bar.rect.right() + GAP), format!("← {}", bar.text));
-            let before = (at(bar.rect.x - w - GAP), format!("{} →", bar.text));
-            [after, before].into_iter().find(|(rect, _)| is_sought && !is_named && is_free(rect))
-        } else {
-            (w <= bar.rect.w && (is_sought || !is_named))
-                .then(|| (at(bar.rect.centre().x - w / 2.0), bar.text.clone()))
-        };
-        if let Some((rect, text)) = place {
-            self.labels.push(BandBar { rect, colour: bar.colour, text, is_beside });
-        }
+                && !taken.any(|other| other.overlaps(rect))
+        })
     }
 }
 
@@ -135,7 +196,23 @@ mod tests {
         let layout = BandLayout::new(&band, row, &x, 1.0);
         let ([line], [label]) = (&layout.bars[..], &layout.labels[..]) else { panic!("{layout:?}") };
         assert_eq!((line.rect.centre().x.round(), line.rect.w.round()), (40.0, LINE));
-        assert!(label.is_beside && label.rect.x > line.rect.right());
+        assert!(label.rect.x > line.rect.right());
         assert_eq!(BandLayout::new(&band, Rect { x: 100.0, ..row }, &x, 1.0).bars, [], "out of view");
+    }
+
+    #[test]
+    fn each_result_is_named_once() {
+        let results = [(Colour::Red, "damage"), (Colour::Neutral, "none")].repeat(3);
+        let parts = results.into_iter().zip(0..).map(|((colour, label), nth)| {
+            BandPart::new(
+                Span::from_secs(10 * nth),
+                Span::from_secs(10 * nth + 9),
+                Some(colour),
+                label.to_owned(),
+            )
+        });
+        let (band, row) = (Band::new(String::new(), parts.collect()), Rect::span(0.0, 0.0, 600.0, 19.0));
+        let layout = BandLayout::new(&band, row, &|value| value.as_micros() as f64 / 1e5, 1.0);
+        assert_eq!(layout.labels.iter().map(|label| &label.text).collect::<Vec<_>>(), ["damage", "none"]);
     }
 }

@@ -1,10 +1,11 @@
 //! The part of a run that a picture shows, and its level of detail.
 
-use kernel::ProcessId;
+use kernel::{FaultId, ProcessId, SimTime};
 use scenario::focus::active_processes;
-use scenario::{Focus, Group, Run};
+use scenario::{Focus, Group, Member, Run};
 
 use crate::model::View;
+use crate::model::fault_sides::is_shown_on;
 
 /// Level of detail of a layout.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
@@ -41,6 +42,41 @@ impl Frame {
             magnified: focus.decisive.map(|(from, to)| View { from, to }),
             processes: Some(focus.processes.clone()),
             detail: Detail::Steps,
+        }
+    }
+
+    /// Returns the frame of a run after an edit. Its view is the `opened` one, widened as far as the steps, the headline
+    /// and the start of the `selected` fault need.
+    pub fn after_edit(run: &Run, opened: View, selected: Option<FaultId>) -> Self {
+        let (focus, horizon) = (&run.focus, run.horizon());
+        let mut needed: Vec<SimTime> = focus.steps.iter().map(|step| step.at).collect();
+        needed.extend(focus.wait.iter().flat_map(|part| [part.from, part.until]));
+        needed.extend(focus.decisive.map(|(_, end)| end));
+        if run.assessment.is_unsafe {
+            needed.extend(run.facts.writes.iter().filter(|write| write.does_damage()).map(|write| write.at));
+        }
+        let blocks = run.facts.blocks.iter();
+        needed.extend(blocks.filter(|block| Some(block.fault) == selected).map(|block| block.from));
+        let mut frame = Self { view: opened.within(horizon).including(horizon, &needed), ..Self::of(focus) };
+        frame.unfold_active(run);
+        frame.fold_idle_servers(run);
+        frame
+    }
+
+    /// Folds the servers that have no fault and no step, if one leader decides alone throughout the run.
+    pub fn fold_idle_servers(&mut self, run: &Run) {
+        let (Some(processes), [_]) = (&mut self.processes, &run.facts.leader_terms[..]) else { return };
+        let Focus { steps, marks, .. } = &run.focus;
+        let is_idle = |server: &&Member| {
+            let mut acting =
+                steps.iter().map(|step| step.process).chain(marks.iter().map(|mark| mark.process));
+            let mut named = run.scenario.focus.iter().flat_map(|focus| &focus.on);
+            !run.facts.blocks.iter().any(|block| is_shown_on(block, server))
+                && !acting.any(|process| process == server.process)
+                && !named.any(|name| **name == *server.name)
+        };
+        for server in run.topology.group(Group::LockService).filter(is_idle) {
+            processes.retain(|process| *process != server.process);
         }
     }
 

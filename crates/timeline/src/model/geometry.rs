@@ -19,7 +19,16 @@ pub struct Rect {
     pub h: f64,
 }
 
+/// Returns the number at a share of the way from one to another.
+pub(crate) fn between(from: f64, to: f64, share: f64) -> f64 {
+    from + (to - from) * share
+}
+
 impl Rect {
+    /// Moves the top and the bottom a share of the way to those of another rectangle, whose sides it takes.
+    pub(crate) fn towards(&self, end: &Self, share: f64) -> Self {
+        Self { y: between(self.y, end.y, share), h: between(self.h, end.h, share), ..*end }
+    }
     /// Creates a rectangle from its edges. Negative sizes become 0.
     pub fn span(left: f64, top: f64, right: f64, bottom: f64) -> Self {
         Self { x: left, y: top, w: (right - left).max(0.0), h: (bottom - top).max(0.0) }

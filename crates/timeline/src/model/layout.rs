@@ -49,7 +49,7 @@ pub struct Layout {
     pub folds: Vec<Fold>,
     /// Damage, faults and steps that the picture leaves out.
     pub markers: Vec<Marker>,
-    /// Row for the outcomes of other values, if the picture has handles and a focus.
+    /// Area for a band with the outcomes of other leases, if the picture has handles and a focus.
     pub outcomes: Option<Rect>,
     /// Hosts with more than one process.
     pub hosts: Vec<HostBracket>,

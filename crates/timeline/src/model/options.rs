@@ -1,5 +1,6 @@
 //! Options of a layout, and the sizes that follow from them.
 
+use crate::model::geometry::between;
 use crate::model::{Detail, View};
 
 /// Options of a layout.
@@ -75,6 +76,19 @@ const MANY: usize = 16;
 impl Sizes {
     /// Smallest and largest factor by which lanes are stretched to fill a height.
     pub(crate) const STRETCH: (f64, f64) = (0.7, 2.2);
+
+    /// Moves the sizes of the bars a share of the way to those of `end`, and takes its others.
+    pub(crate) fn towards(&self, end: &Self, share: f64) -> Self {
+        let bar = |(top, height), (end_top, end_height)| {
+            (between(top, end_top, share), between(height, end_height, share))
+        };
+        Self {
+            fault: between(self.fault, end.fault, share),
+            belief: bar(self.belief, end.belief),
+            data: bar(self.data, end.data),
+            ..*end
+        }
+    }
 
     /// Returns the sizes with heights multiplied by `stretch`, but not below what their texts need.
     pub(crate) fn of(lanes: usize, captions: Captions, detail: Detail, stretch: f64) -> Self {

@@ -3,6 +3,7 @@
 use kernel::{SimTime, Span};
 
 use crate::model::View;
+use crate::model::geometry::between;
 
 /// A mapping from an interval of true time to an interval of pixels. It is linear, except that one short interval
 /// can be magnified.
@@ -73,6 +74,24 @@ impl Scale {
             && self.x(to) - self.x(from) < APART_MIN
             && natural < wanted;
         Self { magnified: is_needed.then_some(Magnified { interval, extra: wanted - natural }), ..self }
+    }
+    /// Returns the scale at a share of the way to another. One magnified interval closes before the other opens.
+    pub(crate) fn towards(&self, end: &Self, share: f64) -> Self {
+        let micros = |from: u64, to: u64| between(from as f64, to as f64, share).round() as u64;
+        let magnified = if self.magnified == end.magnified {
+            end.magnified
+        } else {
+            let nearer = if share < 0.5 { self } else { end };
+            nearer
+                .magnified
+                .map(|whole| Magnified { extra: whole.extra * (2.0 * share - 1.0).abs(), ..whole })
+        };
+        Self {
+            from: SimTime::from_micros(micros(self.from.as_micros(), end.from.as_micros())),
+            span: Span::from_micros(micros(self.span.as_micros(), end.span.as_micros())),
+            magnified,
+            ..*end
+        }
     }
     /// Returns the interval that is magnified.
     pub fn magnified(&self) -> Option<View> {

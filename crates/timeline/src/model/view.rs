@@ -45,6 +45,17 @@ impl View {
         Self::of(self.from.as_micros(), self.span(), horizon)
     }
 
+    /// Widens the view to some instants. An edge that moves leaves room for their labels.
+    pub(crate) fn including(self, horizon: SimTime, instants: &[SimTime]) -> Self {
+        let (Some(&first), Some(&last)) = (instants.iter().min(), instants.iter().max()) else { return self };
+        let span = last.max(self.to).since(first.min(self.from));
+        let (margin, least_margin) = (span.scaled(1, 6), span.scaled(1, 40));
+        Self {
+            from: if first < self.from { first.saturating_sub(margin) } else { self.from },
+            to: if last + least_margin > self.to { (last + margin).min(horizon) } else { self.to },
+        }
+    }
+
     /// Multiplies the length of the view by `factor`, and keeps `around` at its position. A factor
     /// below 1 zooms in.
     pub fn zoomed(self, horizon: SimTime, around: SimTime, factor: f64) -> Self {

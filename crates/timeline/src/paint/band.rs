@@ -1,44 +1,44 @@
-//! Draws a band in the colours of the banner.
+//! Draws a band as a thin track.
 
 use scenario::Colour;
 
-use super::wait::AMBER;
 use super::{Align, Pen, Text, Tint};
-use crate::model::BandLayout;
 use crate::model::band::FONT;
+use crate::model::{BandLayout, Point};
 
-const RADIUS: f64 = 4.0;
+const RADIUS: f64 = 2.0;
 
+/// The banner's amber is a worker's colour too, so a track has grey dashes in its place.
 fn tint(colour: Colour) -> Tint {
     match colour {
         Colour::Red => Tint::Bad,
         Colour::Green => Tint::Good,
-        Colour::Amber => AMBER,
-        _ => Tint::Line,
+        Colour::Amber => Tint::Fault,
+        _ => Tint::FaultWash,
     }
 }
 
-/// Draws a band. Its empty places have only an outline.
+/// Draws a band. Its empty places are gaps in the track.
 pub fn band(pen: &mut dyn Pen, band: &BandLayout) {
-    let radius = RADIUS.min(band.row.h / 3.0);
-    pen.stroke_round(&band.row, radius, 1.0, Tint::Line);
     for bar in &band.bars {
-        pen.fill_round(&bar.rect, radius.min(bar.rect.w / 2.0), tint(bar.colour));
+        if bar.colour == Colour::Amber {
+            let ends = [bar.rect.x, bar.rect.right()].map(|x| Point { x, y: bar.rect.centre().y });
+            pen.with_dashes(3.0, 2.0, |pen| pen.line(&ends, bar.rect.h, tint(bar.colour)));
+        } else {
+            pen.fill_round(&bar.rect, RADIUS.min(bar.rect.w / 2.0), tint(bar.colour));
+        }
     }
-    let (size, bold) = FONT.font();
+    let (size, _) = FONT.font();
     for label in &band.labels {
-        let tint = match label.colour {
-            colour if label.is_beside => tint(colour),
-            Colour::Red | Colour::Green => Tint::OnHue,
-            _ => Tint::Ink,
-        };
+        let is_neutral = label.colour == Colour::Neutral;
+        pen.fill_round(&label.rect, RADIUS, Tint::Paper);
         pen.text(&Text {
             text: &label.text,
             at: label.rect.centre(),
             align: Align::Middle,
             size,
-            bold,
-            tint,
+            bold: !is_neutral,
+            tint: if is_neutral { Tint::InkSoft } else { tint(label.colour) },
             halo: None,
         });
     }

@@ -4,7 +4,7 @@ use super::{Pen, Tint};
 use crate::model::{Layout, Rect};
 
 /// The colour of the banner of a long wait.
-pub(super) const AMBER: Tint = Tint::WorkerWash(1);
+const AMBER: Tint = Tint::WorkerWash(1);
 /// Gap between two parts.
 const GAP: f64 = 2.0;
 

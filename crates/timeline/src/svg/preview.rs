@@ -9,8 +9,7 @@ use super::colours::rules_by_token;
 use super::image::{TYPE_SCALE_BOLD, draw};
 use super::pen::SvgPen;
 use super::text::{escaped, number};
-use crate::build::layout_like;
-use crate::lanes::Arrangement;
+use crate::build::layout;
 use crate::model::{Captions, Frame, Layout, Options, Scene, colour_style};
 use crate::schedule::Schedule;
 
@@ -105,8 +104,7 @@ pub fn preview_layout(run: &Run, width: f64) -> Layout {
     let frame = Frame::of(&run.focus);
     let options =
         Options { height, view: Some(frame.view), type_scale: TYPE_SCALE_BOLD, ..Options::for_width(width) };
-    let (layout, _) = layout_like(&Arrangement::with_bands(), &Scene::framed(run, &frame), &options, None);
-    layout
+    layout(&Scene::framed(run, &frame), &options)
 }
 
 fn timeline(run: &Run, width: f64, schedule: Option<&Schedule>) -> String {

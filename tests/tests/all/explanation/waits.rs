@@ -6,7 +6,7 @@ use fencepost_tests::{case, golden, played};
 use kernel::SimTime;
 use scenario::focus::{LeaseEvent, MarkSubject};
 use scenario::{Run, StepSubject, report, simulate};
-use timeline::{Arrangement, Frame, Layout, Options, Scene, layout_like};
+use timeline::{Frame, Geometry, Layout, Options, Scene, layout_in};
 
 fn explained(text: &str) -> Run {
     simulate(&Document::parse(text).unwrap().scenario().unwrap()).explained()
@@ -107,12 +107,13 @@ fn the_picture_has_the_parts_and_an_edit_that_brings_them_moves_no_lane() {
     calm.focus.wait.clear();
     for width in [360.0, 1_000.0] {
         let options = Options { view: Some(frame.view), ..Options::for_width(width) };
-        let lay_out = |previous: &Arrangement, run: &Run| {
-            layout_like(previous, &Scene::framed(run, &frame), &options, None)
+        let lay_out = |pressed: &Run, run: &Run| {
+            layout_in(
+                &Geometry::of(&Scene::framed(pressed, &frame), &options, None),
+                &Scene::framed(run, &frame),
+            )
         };
-        let (fresh, _) = lay_out(&Arrangement::default(), &run);
-        let (before, arrangement) = lay_out(&Arrangement::default(), &calm);
-        let (edited, _) = lay_out(&arrangement, &run);
+        let (fresh, before, edited) = (lay_out(&run, &run), lay_out(&calm, &calm), lay_out(&calm, &run));
         assert_eq!((&edited.lanes, edited.height), (&before.lanes, before.height));
         let starts = |layout: &Layout| layout.wait_bars().map(|bar| bar.rect.x).collect::<Vec<_>>();
         let expected: Vec<f64> = run.focus.wait.iter().map(|part| fresh.scale.x(part.from)).collect();

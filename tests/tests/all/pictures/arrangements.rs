@@ -1,5 +1,7 @@
 //! A layout that is given the previous arrangement keeps its lanes.
 
+#![expect(deprecated, reason = "released programs still use arrangements")]
+
 use fencepost_tests::{case, played};
 use kernel::{FaultId, ProcessId};
 use scenario::{Group, Run, simulate};
@@ -74,6 +76,23 @@ fn a_new_fault_has_its_row_whatever_its_start_until_it_is_removed() {
     assert_ne!(later[0], later[1]);
     assert_eq!(earlier, later);
     assert_eq!(lanes(&picture.show(&story.run())), before);
+}
+
+#[test]
+fn a_drop_into_its_room_moves_no_lane() {
+    let run = played("playground", None, &[]);
+    let mut picture = Picture { arrangement: Arrangement::with_bands(), ..Picture::of(&run) };
+    let before = lanes(&picture.show(&run));
+    let worker = run.topology.process("A").unwrap();
+    picture.arrangement =
+        picture.arrangement.with_room(&run.topology, document::model::FaultKind::Pause, &[worker]);
+    let with_room = lanes(&picture.show(&run));
+    assert_ne!(with_room, before);
+    let pause = r#"[{ id = "gc", kind = "pause", on = "A", at = "1s", for = "7s" }]"#;
+    let dropped = picture.show(&played("playground", None, &[("fault", pause)]));
+    assert_eq!(lanes(&dropped), with_room);
+    let band = dropped.lanes[dropped.lane_of(worker).unwrap()].band();
+    assert_eq!(picture.arrangement.band_of_fault(&dropped, "gc"), Some(band));
 }
 
 #[test]

@@ -2,32 +2,22 @@
 
 use document::Document;
 use explore::{CommonFault, Placement, add_common_fault};
-use fencepost_tests::layouts::{fault_defects, label_defects, texts};
+use fencepost_tests::layouts::{SIZES, TYPE_SCALE, fault_defects, label_defects, options_for, texts};
 use fencepost_tests::{ScenarioCase, cases, played};
 use kernel::{FaultId, Rng, Span, Stream};
 use scenario::{Group, Run, simulate};
-use timeline::{Arrangement, Frame, Layout, Options, Point, Scene, SkewDrag, layout_like, tolerance};
+use timeline::{Frame, Geometry, Layout, Point, Scene, SkewDrag, layout_in, tolerance};
 
 use crate::sampling::{sample, seeds};
 
-/// Width and height of the timeline on a phone, in a docs page and on a laptop.
-const SIZES: [(f64, f64); 3] = [(372.0, 464.0), (680.0, 480.0), (956.0, 536.0)];
-/// Width of DejaVu Sans, the widest of the usual fonts.
-const TYPE_SCALE: f64 = 1.14;
 const LABELS_MAX: usize = 18;
 const LABELS_USUAL: usize = 12;
 
-fn picture(run: &Run, (width, height): (f64, f64), selected: Option<FaultId>) -> Layout {
+fn picture(run: &Run, size: (f64, f64), selected: Option<FaultId>) -> Layout {
     let mut frame = Frame::of(&run.focus);
     frame.unfold_active(run);
-    let options = Options {
-        view: Some(frame.view),
-        height: Some(height),
-        type_scale: TYPE_SCALE,
-        ..Options::for_width(width)
-    };
-    let (layout, _) = layout_like(&Arrangement::default(), &Scene::framed(run, &frame), &options, selected);
-    layout
+    let scene = Scene::framed(run, &frame);
+    layout_in(&Geometry::of(&scene, &options_for(&frame, size), selected), &scene)
 }
 
 /// Returns each story with one of the common faults at a seeded place, and that fault.

@@ -2,3 +2,4 @@
 
 mod calm;
 mod figures;
+mod gestures;
