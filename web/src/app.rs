@@ -84,7 +84,7 @@ pub(crate) fn provide_state(session: Session) -> Room {
     .into();
     let source = TimelineSource::of(session, compare.differs(|divergence| &divergence.one), height);
     let timeline = TimelineContext::new(source, session, zoom);
-    let outcomes = Outcomes::new(session, timeline.timing_path());
+    let outcomes = Outcomes::new(session, zoom, timeline.timing_path());
     let lesson = Lesson::new(session, playback, tabs);
     lesson.guide(zoom);
     playback.follow_decisive_event(lesson.is_open, zoom);

@@ -47,16 +47,25 @@ impl HostEvents {
     /// Sends an event for each change of the session from now on.
     pub(super) fn follow(&self, session: Session, playback: Playback, conclusion: Conclusion) {
         let host_events = self.clone();
+        // A fault that is not dropped yet is no part of the figure's document.
+        let result = Memo::new(move |_| {
+            if session.is_trying_fault() {
+                (session.run.get(), conclusion.headline.get())
+            } else {
+                (session.live_run.get(), conclusion.live_headline())
+            }
+        });
         Effect::new(move || {
-            host_events.emit("verdict", &verdict(&session.live_run.get(), &conclusion.live_headline()))
+            let (run, headline) = result.get();
+            host_events.emit("verdict", &verdict(&run, &headline));
         });
         let (host_events, at) = (self.clone(), Memo::new(move |_| session.at()));
         Effect::new(move || host_events.emit("playhead", &[("at_us", (at.get().as_micros() as f64).into())]));
         let host_events = self.clone();
         Effect::new(move || host_events.emit("playing", &[("playing", playback.playing.get().into())]));
-        let host_events = self.clone();
+        let (host_events, edited) = (self.clone(), Memo::new(move |_| session.edited_document()));
         Effect::new(move || {
-            let is_edited = session.differs_from_original(&session.live_document());
+            let is_edited = session.differs_from_original(&edited.get());
             let link = session.link().fragment();
             host_events.emit("change", &[("link", link.into()), ("edited", is_edited.into())]);
         });

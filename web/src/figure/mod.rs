@@ -173,7 +173,7 @@ impl Figure {
 
     /// Returns the current document as TOML.
     pub fn document(&self) -> String {
-        untrack(|| self.parts.session.live_document()).document.to_toml()
+        untrack(|| self.parts.session.edited_document()).document.to_toml()
     }
 }
 

@@ -24,10 +24,10 @@ use crate::state::tune::Tuner;
 use crate::state::zoom::Zoom;
 use crate::timeline::{DropLine, MINIMAP_HEIGHT, Timeline, TimelineContext, TimelineSource};
 use crate::ui::buttons::Toggle;
-use crate::ui::canvas::{height_of, width_of};
-use crate::ui::format::px;
+use crate::ui::canvas::height_of;
 use crate::ui::menu::Menu;
-use crate::ui::signal::{Depend as _, SetIfChanged as _};
+use crate::ui::scroll::reveal_opened;
+use crate::ui::signal::SetIfChanged as _;
 use crate::ui::theme::{self, Theme};
 
 /// Handles for the figure's JavaScript API.
@@ -71,27 +71,12 @@ pub(super) fn figure(
     provide_context(theme);
     let alone = Memo::new(|_| Vec::new());
     let (shows_now, pictures) = (RwSignal::new(false), NodeRef::<html::Div>::new());
-    // The height of the timeline with its minimap. An edit keeps it if the lanes fit, so that the host page stays where it is.
-    let held_height = if fit == Fit::Window { height_of(pictures) } else { RwSignal::new(None) };
+    let room = if fit == Fit::Window { height_of(pictures) } else { RwSignal::new(None) };
     let minimap = move || if zoom.is_zoomed_in() { MINIMAP_HEIGHT } else { 0.0 };
-    let height = Memo::new(move |_| Some(held_height.get()? - minimap()));
+    let height = Memo::new(move |_| Some(room.get()? - minimap()));
     let timeline = TimelineContext::new(TimelineSource::of(session, alone, height.into()), session, zoom);
-    let width = width_of(pictures);
-    let magnification = Memo::new(move |_| (zoom.frame.read().detail, zoom.is_zoomed_in()));
-    Effect::new(move || {
-        if fit == Fit::Window {
-            return;
-        }
-        magnification.depend();
-        width.track();
-        shows_now.track();
-        session.openings.track();
-        zoom.track_folds();
-        held_height.set(None);
-        held_height.set(Some(untrack(|| timeline.height() + minimap())));
-    });
     provide_context(timeline);
-    provide_context(Outcomes::new(session, timeline.timing_path()));
+    provide_context(Outcomes::new(session, zoom, timeline.timing_path()));
     let is_used = RwSignal::new(false);
     let conclusion = Conclusion::on_demand(session, Memo::new(move |_| is_used.get() || session.is_edited()));
     provide_context(conclusion);
@@ -110,9 +95,7 @@ pub(super) fn figure(
             <Rejection />
             <Show when=move || shows_palette.get()><FigurePalette /></Show>
             <div class="figure-pictures" node_ref=pictures>
-                <div class="figure-timeline" style:min-height=move || held_height.get().map(px).unwrap_or_default()>
-                    <Timeline main=true />
-                </div>
+                <div class="figure-timeline"><Timeline main=true /></div>
                 <Show when=move || shows_now.get()>
                     <section id="now" aria-label="Now"><Now shows_details=RwSignal::new(false) /></section>
                 </Show>
@@ -129,7 +112,7 @@ pub(super) fn figure(
                 </Menu>
             </div>
             <Show when=move || is_tune.get()><section id="tune" aria-label="Tune"><Tune is_open=is_tune /></section></Show>
-            <div class="figure-folds">
+            <div class="figure-folds" on:click=reveal_opened>
                 <details class="figure-more">
                     <summary>"Steps"</summary>
                     <Steps />

@@ -10,6 +10,7 @@ use crate::panels::new_scenario::{NewDialog, NewScenario};
 use crate::panels::saving::SaveStatus;
 use crate::panels::side_panel::TabButton;
 use crate::panels::transport::{Reset, Speed};
+use crate::state::chapters::Chapters;
 use crate::state::tab::Tab;
 use crate::state::zoom::Zoom;
 use crate::ui::buttons::Toggle;
@@ -20,6 +21,7 @@ use crate::ui::theme::ThemeSwitch;
 #[component]
 pub(crate) fn Header(new: NewDialog) -> impl IntoView {
     let zoom = Zoom::from_context();
+    let place = Chapters::from_context().place;
     let learn = DialogHandle::new();
     // A narrow header has these buttons in its menu.
     let ways_in = move |is_in_menu: bool| {
@@ -48,6 +50,7 @@ pub(crate) fn Header(new: NewDialog) -> impl IntoView {
                     <TabButton tab=Tab::History />
                     <TabButton tab=Tab::Editor />
                     <TabButton tab=Tab::OtherFaults />
+                    <Show when=move || place.get().is_some()><TabButton tab=Tab::Tune /></Show>
                     <TabButton tab=Tab::Charts />
                     <TabButton tab=Tab::Legend />
                     <Toggle id="messages" label="Messages as lines" is_on=zoom.messages />

@@ -54,7 +54,7 @@ const SHAPES: [(Shape, &str); 23] = [
     (&[("leader", "M0 1h10v6h-10z"), ("gap", "M10 0h12v16h-12z"), ("leader", "M22 9h10v6h-10z")],
         "failover: the time without a leader, until the election, promotion or restart"),
     (&[("safe", "M0 8h32"), ("harm", "M9 3v10M22 3v10")],
-        "band: the banner's colour for each start of a fault that is picked up or selected. An empty place leaves the colour as it is, at the starts tried. The triangle marks the current start"),
+        "track, while you hold a fault: the result of each start that was tried. Red is damage, green a stopped write, dashes are other trouble, and grey is no damage. The knob is the current start"),
 ];
 
 #[component]

@@ -2,10 +2,9 @@
 
 use leptos::ev;
 use leptos::prelude::*;
-use wasm_bindgen::JsCast as _;
-use web_sys::Element;
 
 use crate::state::session::Session;
+use crate::ui::pointer::pressed_element;
 use crate::ui::signal::SetIfChanged as _;
 use crate::ui::timer::Debounce;
 
@@ -32,7 +31,7 @@ pub(crate) fn Rejection() -> impl IntoView {
     });
     // The message covers the header, so it goes when the user turns to something else.
     let elsewhere = window_event_listener(ev::pointerdown, move |event| {
-        let target = event.composed_path().get(0).dyn_into::<Element>().ok();
+        let target = pressed_element(&event);
         let is_on_message = target.is_some_and(|target| target.closest("#refusal").ok().flatten().is_some());
         if !is_on_message {
             session.rejection.set_if_changed(None);

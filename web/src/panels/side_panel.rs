@@ -19,13 +19,14 @@ use crate::panels::playground::RepairTab;
 use crate::panels::setup::Setup;
 use crate::panels::tune::Tune;
 use crate::panels::why::Why;
+use crate::state::chapters::Chapters;
 use crate::state::lesson::Playground;
 use crate::state::playback::Playback;
 use crate::state::session::Session;
 use crate::state::tab::{OpenTab, Tab};
 use crate::ui::focus::focus;
 use crate::ui::screen::Screen;
-use crate::ui::scroll::{Edge, scroll_to};
+use crate::ui::scroll::{Edge, reveal_opened, scroll_to};
 
 /// A button that opens one of the tabs that are not always listed.
 #[component]
@@ -74,7 +75,7 @@ pub(crate) fn SidePanel(differs: Memo<Vec<usize>>) -> impl IntoView {
         <aside class="side" node_ref=root aria-label="Details">
             <TabBar open />
             <div id=move || open.get().id() class="side-content" role="tabpanel" tabindex=tab_index
-                aria-labelledby=move || format!("tab-{}", open.get().id()) prop:scrollTop=move || open.with(|_| 0)>
+                aria-labelledby=move || format!("tab-{}", open.get().id()) prop:scrollTop=move || open.with(|_| 0) on:click=reveal_opened>
                 {content}
                 <Show when=move || was_tune.get()>
                     <div hidden=move || !is_tune.get()>
@@ -92,7 +93,16 @@ pub(crate) fn SidePanel(differs: Memo<Vec<usize>>) -> impl IntoView {
 fn TabBar(open: Memo<Tab>) -> impl IntoView {
     let chosen = OpenTab::from_context().tab;
     let is_at_repair = Playground::from_context().is_at_repair;
-    let always = move || if is_at_repair.get() { Tab::LISTED_AT_REPAIR } else { Tab::LISTED };
+    let place = Chapters::from_context().place;
+    let always = move || {
+        if is_at_repair.get() {
+            Tab::LISTED_AT_REPAIR
+        } else if place.get().is_some() {
+            Tab::LISTED_IN_CHAPTERS
+        } else {
+            Tab::LISTED
+        }
+    };
     let listed = move || {
         let mut all = always().to_vec();
         if !all.contains(&open.get()) {

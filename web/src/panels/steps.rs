@@ -16,22 +16,30 @@ pub(crate) fn Steps() -> impl IntoView {
     let session = Session::from_context();
     let count = Memo::new(move |_| {
         let end = session.hidden_after.get();
-        session.run.read().focus.steps.iter().filter(|step| end.is_none_or(|end| step.at <= end)).count()
+        session.rested_run().focus.steps.iter().filter(|step| end.is_none_or(|end| step.at <= end)).count()
     });
     let is_playing = Playback::from_context().is_running;
-    let details = Memo::new(move |_| {
+    let trouble = Memo::new(move |_| {
+        if session.hides_result() { None } else { session.rested_run().focus.availability.clone() }
+    });
+    // The picture shows the change to those who see it.
+    let change = Memo::new(move |_| {
         if session.hides_result() {
-            return String::new();
+            return None;
         }
-        let before = session.before_edit.get();
-        session.run.read().banner(before.as_deref().map_or(Move::Opened, Move::Edited)).details.join(" ")
+        let (before, run) = (session.before_edit.get()?, session.run.get());
+        run.banner(Move::Edited(&before))
+            .details
+            .pop()
+            .filter(|last| Some(last) != run.focus.availability.as_ref())
     });
     view! {
         <WaitList />
         <ol id="steps" class="steps" aria-label="What happened">
             <For each=move || 0..count.get() key=|index| *index let:index><Step index /></For>
         </ol>
-        <p id="run-details" class:ahead=is_playing hidden=move || details.read().is_empty()>{move || unbroken(&details.read())}</p>
+        <p id="run-details" class:ahead=is_playing hidden=move || trouble.read().is_none()>{move || trouble.get().map(|text| unbroken(&text))}</p>
+        <p id="run-change" class="visually-hidden">{change}</p>
     }
 }
 
@@ -44,7 +52,7 @@ fn WaitList() -> impl IntoView {
         if session.hides_result() {
             return None;
         }
-        let run = session.run.get();
+        let run = session.rested_run();
         let title = run.focus.wait_title()?;
         let row = |(length, text)| view! { <dt>{rounded_length(length)}</dt><dd>{unbroken(text)}</dd> };
         let rows = run.focus.wait_totals().into_iter().map(row).collect_view();
@@ -55,7 +63,7 @@ fn WaitList() -> impl IntoView {
 #[component]
 fn Step(index: usize) -> impl IntoView {
     let (session, zoom) = (Session::from_context(), Zoom::from_context());
-    let text = Memo::new(move |_| session.run.read().focus.steps.get(index).map(|step| step.text.clone()));
+    let text = Memo::new(move |_| session.rested_run().focus.steps.get(index).map(|step| step.text.clone()));
     let point = move |is_on: bool| session.pointed_step.set_if_changed(is_on.then_some(index));
     let go = move |_| {
         if let Some(at) = session.run.with_untracked(|run| run.focus.steps.get(index).map(|step| step.at)) {

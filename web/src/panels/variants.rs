@@ -33,10 +33,10 @@ pub(super) fn Variants() -> impl IntoView {
         Some(variants.read().get(index)?.conclusion.clone())
     };
     view! {
-        <div id="variants" role="group" aria-label="Variants" hidden=move || variants.read().len() < 2>
-            <h2>"Variants"</h2>
+        <details id="variants" class="more" open=move || chapters.place.get().is_none() hidden=move || variants.read().len() < 2>
+            <summary>"Variants"</summary>
             <div class="chips"><For each=move || 0..variants.read().len() key=|index| *index children=chip /></div>
-        </div>
+        </details>
         <p class="takeaway">{conclusion}</p>
     }
 }

@@ -20,9 +20,14 @@ pub(crate) struct Bands {
 }
 
 impl Bands {
-    /// Returns the band with this name, once it is complete. Before that, a single sample would look like a thin line.
-    pub(crate) fn complete(&self, name: &str) -> Option<&Band> {
-        self.all.iter().find(|band| band.name == name && self.progress.is_none())
+    /// Returns the bands once they are complete. Before that, a single sample would look like a thin line.
+    pub(crate) fn complete(&self) -> &[Band] {
+        if self.progress.is_none() { &self.all } else { &[] }
+    }
+
+    /// Returns the complete band with this name.
+    pub(crate) fn named(&self, name: &str) -> Option<&Band> {
+        self.complete().iter().find(|band| band.name == name)
     }
 
     /// Returns the value of `data-state`, by which the style sheet makes unfinished bands pale.

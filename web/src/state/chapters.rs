@@ -1,6 +1,7 @@
 //! The way through the chapters to the playground: the open place, its answer and its next move. Each chapter leads to
 //! the playground's goal with the same index.
 
+use document::Document;
 use document::model::StoreKind;
 use explore::PlaygroundGoal;
 use leptos::prelude::*;
@@ -122,7 +123,11 @@ impl Chapters {
             return;
         };
         let moved = current.move_to(target, &open.document);
-        if moved.document == open.document || !session.commit_document(&moved.document) {
+        let replace = |document: &mut Document| {
+            document.clone_from(&moved.document);
+            Ok(())
+        };
+        if moved.document == open.document || !session.commit_change(&replace) {
             return;
         }
         // The bar says what the move has changed.

@@ -3,6 +3,12 @@
 use document::model::FaultKind;
 use document::text::{length, time};
 use kernel::{FaultId, SimTime, Span};
+use scenario::Topology;
+
+/// Returns the enabled fault with this id.
+pub(crate) fn fault_named(topology: &Topology, id: &str) -> Option<FaultId> {
+    topology.faults.iter().position(|fault| *fault.id == *id).map(|place| FaultId(place as u16))
+}
 
 /// Description of a fault for its controls.
 #[derive(Clone, PartialEq)]
@@ -27,11 +33,10 @@ pub(crate) struct FaultInfo {
 impl FaultInfo {
     /// Finds a fault of the run by its id.
     pub(crate) fn find(run: &scenario::Run, name: &str) -> Option<Self> {
-        let place = run.topology.faults.iter().position(|fault| &*fault.id == name)?;
-        let id = FaultId(place as u16);
+        let id = fault_named(&run.topology, name)?;
         let block = run.facts.blocks.iter().find(|block| block.fault == id);
         let times = block.map(|block| (block.from, block.until));
-        let card = &run.topology.faults[place];
+        let card = &run.topology.faults[usize::from(id.0)];
         let has_duration = !card.kind.is_instant();
         let (name, text, after) = (card.id.to_string(), card.noun(), card.after.clone());
         let is_skew = matches!(card.kind, FaultKind::ClockJump | FaultKind::ClockDrift);

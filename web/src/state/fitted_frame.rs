@@ -1,107 +1,88 @@
-//! The frame that was fitted to a run. It stays while the run is edited, so that the picture holds still.
+//! The frame of the open run without the user's zoom. It has the range with which the scenario was opened, widened as far
+//! as an edited run needs.
 
-use document::model::{self, Scenario};
-use kernel::{FaultId, ProcessId};
+use document::model::Scenario;
+use leptos::prelude::*;
 use scenario::{Focus, Group, Run};
-use timeline::{Frame, Scene, View, lanes_of_fault};
+use timeline::{Frame, View};
 
-use crate::state::session::awaits_test;
+use crate::state::fault_info::fault_named;
+use crate::state::session::Session;
 
-/// Inputs of a frame. If one of them changes, the frame is fitted again.
+/// Focus of a lesson's step, and the scenario whose own focus it replaces.
+pub(super) type LessonFocus = RwSignal<Option<(Scenario, Focus)>>;
+
+/// If one of these changes, the range is chosen again.
 #[derive(Clone, PartialEq)]
-pub(super) struct Occasion {
+struct Occasion {
     /// Numbers of opened documents, and of requests to fit the frame.
-    pub(super) openings: u32,
-    pub(super) fits: u32,
+    openings: u32,
+    fits: u32,
     /// The group of each process.
-    pub(super) groups: Vec<Group>,
-    /// The range and the lanes that the document names.
-    pub(super) focus: Option<model::Focus>,
+    groups: Vec<Group>,
     /// A stopped run has no steps to fit.
-    pub(super) is_stopped: bool,
-}
-
-/// The part of the run that the user has asked for.
-#[derive(Clone, Copy, Default, PartialEq)]
-pub(super) struct Request {
-    pub(super) view: Option<View>,
-    /// Number of requests for something that the picture has left out.
-    pub(super) reveals: u32,
+    is_stopped: bool,
 }
 
 #[derive(Clone, PartialEq)]
-pub(super) struct HeldFrame {
+pub(super) struct FittedFrame {
     /// `None` if the frame is for the run of an earlier document, during a long simulation.
-    pub(super) occasion: Option<Occasion>,
-    pub(super) fitted: Frame,
-    /// The scenario of the fitted run, until its causes are tested. They can need further lanes.
-    untested: Option<Scenario>,
-    request: Request,
-    /// The latest request for which lanes were unfolded, and those lanes.
-    pub(super) unfolded_for: Request,
-    requested_lanes: Vec<ProcessId>,
-    /// The id of each fault, and the lanes that were unfolded for it.
-    lanes_of_faults: Vec<(String, Vec<ProcessId>)>,
+    occasion: Option<Occasion>,
+    /// The scenario at that occasion, and its range.
+    scenario: Scenario,
+    opened: View,
+    pub(super) frame: Frame,
 }
 
-impl HeldFrame {
-    pub(super) fn new(occasion: Option<Occasion>, run: &Run, focus: &Focus) -> Self {
-        let mut fitted = Frame::of(focus);
-        fitted.unfold_active(run);
-        Self {
-            occasion,
-            fitted,
-            untested: awaits_test(run).then(|| run.scenario.clone()),
-            request: Request::default(),
-            unfolded_for: Request::default(),
-            requested_lanes: Vec::new(),
-            lanes_of_faults: run
-                .topology
-                .faults
-                .iter()
-                .map(|fault| (fault.id.to_string(), Vec::new()))
-                .collect(),
-        }
-    }
-
-    /// Follows an edit. Only a new fault and the `selected` one get lanes, which go again with their fault.
-    pub(super) fn follow_run(&mut self, run: &Run, selected: Option<&str>) {
-        if !awaits_test(run) && self.untested.take().is_some_and(|scenario| scenario == run.scenario) {
-            self.fitted.unfold_active(run);
-        }
-        let before = std::mem::take(&mut self.lanes_of_faults);
-        for (planned, fault) in run.topology.faults.iter().zip((0..).map(FaultId)) {
-            let known = before.iter().find(|(id, _)| *id == *planned.id);
-            let mut lanes = known.map(|(_, lanes)| lanes.clone()).unwrap_or_default();
-            if known.is_none() || selected == Some(&planned.id) {
-                let mut needed = lanes_of_fault(&Scene::of(run), fault);
-                needed.retain(|lane| !lanes.contains(lane));
-                lanes.extend(needed);
+impl FittedFrame {
+    /// Returns a frame that follows the session's run, except while the user holds something.
+    pub(super) fn of(session: Session, lesson_focus: LessonFocus) -> Memo<Self> {
+        Memo::new(move |last: Option<&Self>| {
+            let run = session.run.get();
+            let occasion = Occasion {
+                openings: session.openings.get(),
+                fits: session.fits.get(),
+                groups: run.topology.members.iter().map(|member| member.group).collect(),
+                is_stopped: run.stopped_at.is_some(),
+            };
+            match last.filter(|last| last.applies_to(&occasion, &run)) {
+                Some(last) if session.is_held() => last.clone(),
+                Some(last) if last.scenario != run.scenario => {
+                    Self { frame: after_edit(session, &run, last.opened), ..last.clone() }
+                }
+                Some(_) | None => {
+                    let frame = as_opened(session, &run, lesson_focus);
+                    let occasion = session.current_run().is_some().then_some(occasion);
+                    Self { occasion, scenario: run.scenario.clone(), opened: frame.view, frame }
+                }
             }
-            self.lanes_of_faults.push((planned.id.to_string(), lanes));
-        }
+        })
     }
 
-    /// Unfolds the lanes that take part in a newly requested view, unless a drag has moved the view.
-    pub(super) fn follow_request(&mut self, run: &Run, request: Request, is_dragging: bool) {
-        let is_new = std::mem::replace(&mut self.request, request) != request;
-        if is_new && !is_dragging {
-            let mut frame = self.fitted.clone();
-            frame.view = request.view.unwrap_or(frame.view);
-            frame.unfold_active(run);
-            self.requested_lanes = frame.processes.unwrap_or_default();
-            self.unfolded_for = request;
-        }
+    fn applies_to(&self, occasion: &Occasion, run: &Run) -> bool {
+        let names_other_range = run.scenario.focus.is_some() && run.scenario.focus != self.scenario.focus;
+        self.occasion.as_ref() == Some(occasion) && !names_other_range
     }
+}
 
-    /// Returns the fitted frame with all further lanes.
-    pub(super) fn frame(&self, run: &Run) -> Frame {
-        let mut frame = self.fitted.clone();
-        if frame.view.to > run.horizon() {
-            frame.view = frame.view.within(run.horizon());
-        }
-        let of_faults = self.lanes_of_faults.iter().flat_map(|(_, lanes)| lanes);
-        frame.unfold(of_faults.chain(&self.requested_lanes).copied());
-        frame
+fn after_edit(session: Session, run: &Run, opened: View) -> Frame {
+    let selected = session.selected_fault.get().and_then(|id| fault_named(&run.topology, &id));
+    Frame::after_edit(run, opened, selected)
+}
+
+/// A lesson or an author can choose a range that leaves out steps. That choice was not made for a run that has been edited since.
+pub(super) fn as_opened(session: Session, run: &Run, lesson_focus: LessonFocus) -> Frame {
+    if let Some((scenario, focus)) = &*lesson_focus.read()
+        && *scenario == run.scenario
+    {
+        let mut frame = Frame::of(focus);
+        frame.unfold_active(run);
+        return frame;
     }
+    let mut frame = Frame::of(&run.focus);
+    if session.has_edits_since_focus() {
+        return after_edit(session, run, frame.view);
+    }
+    frame.fold_idle_servers(run);
+    frame
 }

@@ -3,7 +3,7 @@
 use document::model::{At, Fault, PausePoint};
 use document::{Document, Dur};
 use explore::starts_after_checks;
-use kernel::Span;
+use kernel::{SimTime, Span};
 use leptos::prelude::*;
 use scenario::{Band, simulate};
 use timeline::Edit;
@@ -11,6 +11,7 @@ use timeline::Edit;
 use crate::state::bands::{Bands, searched};
 use crate::state::search::{BandQuestion, BandTask, INPUTS_MAX};
 use crate::state::session::Session;
+use crate::state::zoom::Zoom;
 
 /// Returns false if a fault is disabled or begins after an event.
 pub(crate) fn has_free_start(fault: &Fault) -> bool {
@@ -36,9 +37,14 @@ pub(crate) struct Outcomes {
 
 impl Outcomes {
     /// `timing` is the path of the focused duration of a lease.
-    pub(crate) fn new(session: Session, timing: Memo<Option<String>>) -> Self {
+    pub(crate) fn new(session: Session, zoom: Zoom, timing: Memo<Option<String>>) -> Self {
         let known = StoredValue::new_local(None);
-        let task = Memo::new(move |_| task(session, timing.get(), &mut known.write_value()));
+        // The axis stays during a drag, and so does the range of the band.
+        let axis_end = Memo::new(move |last: Option<&Span>| match last {
+            Some(last) if session.is_held() => *last,
+            _ => zoom.frame.read().view.to.since(SimTime::ZERO),
+        });
+        let task = Memo::new(move |_| task(session, timing.get(), axis_end.get(), &mut known.write_value()));
         Self { found: searched(session, task), session, task }
     }
 
@@ -66,7 +72,7 @@ impl Outcomes {
 
     /// Returns the band of a fault's starts, unless another one is shown or it is not complete.
     pub(crate) fn band_of(self, fault: &str) -> Option<Band> {
-        self.found.read_untracked().complete(&start_of(fault)).cloned()
+        self.found.read_untracked().named(&start_of(fault)).cloned()
     }
 }
 
@@ -100,13 +106,20 @@ fn after_checks<'a>(
     (!starts.is_empty() && !keeps_point).then_some(starts)
 }
 
-fn task(session: Session, timing: Option<String>, known: &mut Option<AfterChecks>) -> Option<BandTask> {
+fn task(
+    session: Session,
+    timing: Option<String>,
+    axis_end: Span,
+    known: &mut Option<AfterChecks>,
+) -> Option<BandTask> {
     if session.run.read().inputs_taken > INPUTS_MAX || session.current_run().is_none() {
         return None;
     }
     let checked = session.document.get();
-    let (duration, ttl) = (checked.scenario.duration.0, checked.scenario.lock.ttl().0);
-    let (mut document, mut after_checks_us) = (checked.document.clone(), Vec::new());
+    let Dur(written) = session.written_duration().parse().ok()?;
+    let (duration, ttl) = (written.max(axis_end), checked.scenario.lock.ttl().0);
+    let (mut document, mut after_checks_us) =
+        (session.with_written_duration(checked.document.clone()), Vec::new());
     let (path, to) = match timing {
         // Margins and renewal intervals are shorter than the lease.
         Some(path) if path != "lock.ttl" && ttl > Span::ZERO => (path, ttl),

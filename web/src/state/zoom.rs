@@ -1,13 +1,12 @@
 //! The part of the run that the timeline shows: the frame that fits the focus, and the user's changes to it.
 
-use document::model::Scenario;
 use kernel::{ProcessId, SimTime};
 use leptos::prelude::*;
 use scenario::{Focus, Group, Run};
 use timeline::{Detail, Frame, Scale, View};
 
 use crate::state::fault_info::FaultInfo;
-use crate::state::held_frame::{HeldFrame, Occasion, Request};
+use crate::state::fitted_frame::{FittedFrame, LessonFocus, as_opened};
 use crate::state::session::Session;
 use crate::ui::shared::Shared;
 use crate::ui::signal::{Depend as _, SetIfChanged as _};
@@ -16,16 +15,11 @@ use crate::ui::signal::{Depend as _, SetIfChanged as _};
 const STEP: f64 = 0.5;
 const NOTCH: f64 = 0.85;
 
-/// Focus of a lesson's step, and the scenario whose own focus it replaces.
-type LessonFocus = RwSignal<Option<(Scenario, Focus)>>;
-
 #[derive(Clone, Copy)]
 pub(crate) struct Zoom {
     session: Session,
     lesson_focus: LessonFocus,
-    /// Number of requests for something that the picture leaves out.
-    reveals: RwSignal<u32>,
-    held: Memo<HeldFrame>,
+    fitted: Memo<FittedFrame>,
     /// A number that changes whenever the user asks for another view or other lanes, and not with an edit.
     pub(crate) choices: Memo<u32>,
     /// The user's choice to see the lanes of the servers, or not; `None` leaves it to the run.
@@ -43,15 +37,14 @@ pub(crate) struct Zoom {
 impl Zoom {
     /// The fitted view also has the focus of the `compared` run.
     pub(crate) fn new(session: Session, compared: Signal<Option<Shared<Run>>>) -> Self {
-        let (lesson_focus, reveals) = (RwSignal::new(None), RwSignal::new(0));
-        let held = held_frame(session, lesson_focus, reveals);
+        let lesson_focus = RwSignal::new(None);
+        let fitted = FittedFrame::of(session, lesson_focus);
         let (shows_servers, shows_others) = (RwSignal::new(None), RwSignal::new(false));
-        let asked = Memo::new(move |_| {
-            let held = held.read();
-            (held.occasion.clone(), held.unfolded_for, compared.read().is_some())
-        });
+        let is_comparing = Memo::new(move |_| compared.read().is_some());
         let choices = Memo::new(move |last: Option<&u32>| {
-            asked.depend();
+            is_comparing.depend();
+            session.openings.track();
+            session.view.track();
             session.comparison.track();
             shows_servers.track();
             shows_others.track();
@@ -59,11 +52,13 @@ impl Zoom {
         });
         let compared_view = Memo::new(move |_| {
             choices.depend();
+            session.fits.track();
             compared.get_untracked().map(|other| Frame::of(&other.focus).view)
         });
         let frame = Memo::new(move |_| {
             let run = session.run.get();
-            let mut frame = if session.shows_all.get() { Frame::all(&run) } else { held.read().frame(&run) };
+            let mut frame =
+                if session.shows_all.get() { Frame::all(&run) } else { fitted.read().frame.clone() };
             if let Some(other) = compared_view.get().filter(|_| session.view.read().is_none()) {
                 let View { from, to } = frame.view;
                 frame.view = View { from: from.min(other.from), to: to.max(other.to).min(run.horizon()) };
@@ -73,6 +68,7 @@ impl Zoom {
                     frame.detail = Detail::All;
                 }
                 frame.view = view;
+                frame.unfold_active(&run);
             }
             folded(frame, &run, shows_servers.get(), shows_others.get())
         });
@@ -80,8 +76,7 @@ impl Zoom {
         let zoom = Self {
             session,
             lesson_focus,
-            reveals,
-            held,
+            fitted,
             choices,
             shows_servers,
             shows_others,
@@ -105,6 +100,7 @@ impl Zoom {
         Effect::new(move |last: Option<u32>| {
             if let Some((begins, ends)) = selected.get().and_then(|fault| fault.times)
                 && !keeps_view(last)
+                && !session.is_held()
             {
                 zoom.show_selected_fault(begins, ends);
             }
@@ -126,7 +122,7 @@ impl Zoom {
     pub(crate) fn is_zoomed_in(self) -> bool {
         let horizon = self.session.run.with(|run| run.horizon());
         let fitted =
-            if self.session.shows_all.get() { View::whole(horizon) } else { self.held.read().fitted.view };
+            if self.session.shows_all.get() { View::whole(horizon) } else { self.fitted.read().frame.view };
         self.session.view.read().is_some() && self.frame.read().view.span() < fitted.span()
     }
 
@@ -134,12 +130,11 @@ impl Zoom {
         self.frame.read().view.is_whole(self.session.run.with(|run| run.horizon()))
     }
 
-    /// Returns true if [`Session::fit`] would change the view.
+    /// Returns true if [`Session::fit`] would end a zoom, or show the steps at least twice as large.
     pub(crate) fn can_fit(self) -> bool {
-        let wanted = Frame::of(&focus_to_fit(self.lesson_focus, &self.session.run.read()));
-        let fitted = &self.held.read().fitted;
-        let is_outdated = (fitted.view, fitted.magnified) != (wanted.view, wanted.magnified);
-        self.session.view.read().is_some() || (is_outdated && !self.session.shows_all.get())
+        let wanted = as_opened(self.session, &self.session.run.get(), self.lesson_focus).view;
+        let is_too_wide = wanted.span() * 2 <= self.fitted.read().frame.view.span();
+        self.session.view.read().is_some() || (is_too_wide && !self.session.shows_all.get())
     }
 
     /// Fits the view to the step of a lesson; `None` returns to the run's focus.
@@ -161,17 +156,8 @@ impl Zoom {
         self.shows_others.set_if_changed(false);
     }
 
-    /// Returns true if the user has unfolded the servers.
-    pub(crate) fn shows_servers(self) -> bool {
-        self.shows_servers.get() == Some(true)
-    }
-
-    /// Subscribes to the user's choice of lanes and details.
-    pub(crate) fn track_folds(self) {
-        self.reveals.track();
-        self.shows_servers.track();
-        self.shows_others.track();
-        self.session.shows_all.track();
+    pub(crate) fn has_unfolded(self, group: Group) -> bool {
+        if group == Group::LockService { self.shows_servers.get() == Some(true) } else { self.shows_others() }
     }
 
     /// Returns true if the user has unfolded the lanes that take no part.
@@ -191,10 +177,12 @@ impl Zoom {
         }
     }
 
-    /// Shows an event that the picture leaves out, and unfolds the servers if the user has folded them.
+    /// Shows an event that the picture leaves out: outside the view, or else in a folded lane.
     pub(crate) fn reveal(self, at: SimTime) {
-        self.shows_servers.update(|shows| *shows = shows.filter(|shows| *shows));
-        self.reveals.update(|reveals| *reveals += 1);
+        if self.has_in_view(at) {
+            self.shows_servers.set(Some(true));
+            self.shows_others.set(true);
+        }
         self.show(at);
     }
 
@@ -202,8 +190,8 @@ impl Zoom {
     fn show_selected_fault(self, begins: SimTime, ends: Option<SimTime>) {
         let View { from, to } = self.frame.read_untracked().view;
         let is_out_of_view = begins > to || ends.is_some_and(|ends| ends < from);
-        if is_out_of_view && !self.session.is_dragging.get_untracked() {
-            self.reveal(begins);
+        if is_out_of_view {
+            self.show(begins);
         }
     }
 
@@ -261,34 +249,4 @@ fn folded(mut frame: Frame, run: &Run, shows_servers: Option<bool>, shows_others
         frame.processes.get_or_insert_with(|| all().collect()).retain(|process| !is_server(process));
     }
     frame
-}
-
-fn focus_to_fit(lesson_focus: LessonFocus, run: &Run) -> Focus {
-    match &*lesson_focus.read() {
-        Some((scenario, focus)) if *scenario == run.scenario => focus.clone(),
-        Some(_) | None => run.focus.clone(),
-    }
-}
-
-/// Fits a frame to the focus of the run or of a lesson, and then holds it.
-fn held_frame(session: Session, lesson_focus: LessonFocus, reveals: RwSignal<u32>) -> Memo<HeldFrame> {
-    Memo::new(move |last: Option<&HeldFrame>| {
-        let run = session.run.get();
-        let occasion = Occasion {
-            openings: session.openings.get(),
-            fits: session.fits.get(),
-            groups: run.topology.members.iter().map(|member| member.group).collect(),
-            focus: run.scenario.focus.clone(),
-            is_stopped: run.stopped_at.is_some(),
-        };
-        let mut held =
-            last.filter(|last| last.occasion.as_ref() == Some(&occasion)).cloned().unwrap_or_else(|| {
-                let is_final = session.current_run().is_some();
-                HeldFrame::new(is_final.then_some(occasion), &run, &focus_to_fit(lesson_focus, &run))
-            });
-        held.follow_run(&run, session.selected_fault.read().as_deref());
-        let request = Request { view: session.view.get(), reveals: reveals.get() };
-        held.follow_request(&run, request, session.is_dragging.get_untracked());
-        held
-    })
 }

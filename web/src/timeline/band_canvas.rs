@@ -2,18 +2,35 @@
 
 use leptos::html;
 use leptos::prelude::*;
-use timeline::{BandLayout, paint};
+use timeline::paint::Pen as _;
+use timeline::{BandLayout, Rect, paint};
 
 use crate::state::bands::Bands;
 use crate::ui::canvas::{cleared_context, paint_on_change};
 use crate::ui::canvas_pen::CanvasPen;
+use crate::ui::format::px;
 use crate::ui::palette::Palette;
+
+const PALE: f64 = 0.3;
 
 /// Bands, and the size of their canvas.
 #[derive(Default, PartialEq)]
 pub(crate) struct BandPicture {
     pub(crate) size: (f64, f64),
     pub(crate) bands: Vec<BandLayout>,
+    /// Further bands, which stay in the background.
+    pub(crate) pale: Vec<BandLayout>,
+}
+
+/// Returns the knob that marks the current value on a track. `place` has the band's area, and the x of the value.
+pub(super) fn knob(place: Memo<Option<(Rect, f64)>>) -> AnyView {
+    let style = move || match place.get() {
+        Some((area, x)) if (area.x..=area.right()).contains(&x) => {
+            format!("translate:{} {}", px(x), px(BandLayout::track_in(area).centre().y))
+        }
+        _ => "display:none".to_owned(),
+    };
+    view! { <div class="knob" prop:style=style></div> }.into_any()
 }
 
 /// Returns the canvas for a picture of the `found` bands.
@@ -28,8 +45,10 @@ pub(crate) fn band_canvas(
         if let Some(context) =
             root.get_untracked().and_then(|root| cleared_context(&root, "canvas", picture.size))
         {
-            for band in &picture.bands {
-                paint::band(&mut CanvasPen::new(&context, &palette), band);
+            let mut pen = CanvasPen::new(&context, &palette);
+            for (bands, alpha) in [(&picture.pale, PALE), (&picture.bands, 1.0)] {
+                pen.set_alpha(alpha);
+                bands.iter().for_each(|band| paint::band(&mut pen, band));
             }
         }
     };

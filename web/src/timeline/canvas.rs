@@ -2,13 +2,14 @@
 
 use std::cell::Cell;
 
-use kernel::{FaultId, SimTime};
+use kernel::SimTime;
 use leptos::prelude::*;
 use scenario::Topology;
 use timeline::paint::{self, Accent, Curtain};
 use timeline::{CausalCone, Flight, FlightPath, Layout, MessageArrow, Rect};
 
 use super::{TimelineContext, pinned_store};
+use crate::state::fault_info::fault_named;
 use crate::state::playback::Playback;
 use crate::state::session::Session;
 use crate::state::zoom::Zoom;
@@ -40,11 +41,6 @@ struct Highlights {
     moved_label: Option<Rect>,
     /// The badge of a step, or the subject of a lesson.
     spot: Option<Rect>,
-}
-
-/// Returns the enabled fault with this id.
-pub(crate) fn fault_named(topology: &Topology, id: &str) -> Option<FaultId> {
-    topology.faults.iter().position(|fault| *fault.id == *id).map(|place| FaultId(place as u16))
 }
 
 impl Highlights {

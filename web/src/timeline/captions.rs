@@ -2,6 +2,7 @@
 
 use kernel::ProcessId;
 use leptos::prelude::*;
+use scenario::Group;
 use timeline::{Captions as Place, Heading, LockLane, Scene};
 
 use super::TimelineContext;
@@ -73,8 +74,11 @@ fn Caption(process: ProcessId) -> impl IntoView {
     };
     // Setup has a field for each name, for keyboards.
     let is_editable = use_context::<OpenTab>().is_some() && ctx.is_main;
+    let is_server =
+        ctx.run.read_untracked().topology.group(Group::LockService).any(|server| server.process == process);
     let shared_name = Memo::new(move |_| {
-        let layout = ctx.layout.read();
+        // A move can end the likeness of two servers.
+        let layout = if is_server { ctx.live_layout.read() } else { ctx.layout.read() };
         let is_shared = !layout.sharing_lane_of(process).is_empty();
         is_shared.then(|| layout.lane_name(&ctx.run.read().topology, process))
     });

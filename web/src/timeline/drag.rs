@@ -3,8 +3,7 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use gloo_timers::callback::Timeout;
-use kernel::{FaultId, SimTime};
+use kernel::FaultId;
 use leptos::ev::{MouseEvent, PointerEvent};
 use leptos::prelude::*;
 use timeline::{BlockPart, FaultDrag, Hit, Point, SkewDrag, tolerance};
@@ -13,11 +12,10 @@ use super::drag_edits::{Drag, DragTarget, SnapsTo};
 use super::touches::Touches;
 use super::{Hover, TimelineContext};
 use crate::state::outcomes::Outcomes;
-use crate::state::session::Session;
+use crate::state::session::{BeforeDrag, Session};
 use crate::state::zoom::Zoom;
 use crate::ui::pointer::position;
 use crate::ui::signal::SetIfChanged as _;
-use crate::ui::timer::Debounce;
 
 /// Gesture of a pressed pointer.
 #[derive(Clone)]
@@ -34,12 +32,6 @@ enum Gesture {
 
 /// Maximum movement of a tap, in pixels.
 const TAP: f64 = 8.0;
-/// Width of the edges at which a drag pans, and the longest step of that, in pixels.
-const EDGE: f64 = 8.0;
-const PAN_MAX: f64 = 24.0;
-const PAN_EVERY_MS: u32 = 30;
-/// Time without a move after which the whole page shows the dragged document.
-const REST_MS: u32 = 250;
 
 /// Handles pointer events of a timeline.
 #[derive(Clone)]
@@ -50,9 +42,6 @@ pub(super) struct PointerHandler {
     zoom: Zoom,
     gesture: Rc<RefCell<Gesture>>,
     touches: Rc<RefCell<Touches>>,
-    /// Next step of the view during a drag at an edge.
-    next_pan: Rc<RefCell<Option<Timeout>>>,
-    rest: Rc<Debounce>,
 }
 
 /// Handlers for pointer down, move, up and cancel.
@@ -62,29 +51,35 @@ pub(super) const HANDLERS: [fn(&PointerHandler, &PointerEvent); 4] =
 impl PointerHandler {
     pub(super) fn new(session: Session, ctx: TimelineContext, zoom: Zoom) -> Self {
         let gesture = Rc::new(RefCell::new(Gesture::None));
-        Self {
-            session,
-            outcomes: Outcomes::from_context(),
-            ctx,
-            zoom,
-            gesture,
-            touches: Rc::default(),
-            next_pan: Rc::default(),
-            rest: Rc::new(Debounce::new(REST_MS)),
-        }
+        Self { session, outcomes: Outcomes::from_context(), ctx, zoom, gesture, touches: Rc::default() }
     }
 
     fn gesture(&self) -> Gesture {
         self.gesture.borrow().clone()
     }
 
+    /// Begins a gesture. A drag that has not ended keeps its latest move.
     fn set_gesture(&self, gesture: Gesture) {
         let is_drag = matches!(gesture, Gesture::Drag(_));
-        self.session.is_dragging.set_if_changed(is_drag);
-        if !is_drag {
-            self.session.apply_drag();
+        self.end_gesture(|session, _| session.finish_drag());
+        self.gesture.replace(gesture);
+        if is_drag {
+            self.session.is_dragging.set(true);
         }
-        *self.gesture.borrow_mut() = gesture;
+    }
+
+    /// Ends the gesture, and takes back its moves.
+    pub(super) fn abort(&self) {
+        self.end_gesture(Session::cancel_drag);
+    }
+
+    /// `conclude` is called for a drag that has edited the open document.
+    fn end_gesture(&self, conclude: fn(Session, &BeforeDrag)) {
+        let Gesture::Drag(drag) = self.gesture.replace(Gesture::None) else { return };
+        self.session.is_dragging.set(false);
+        if let Some(before) = drag.before.filter(|before| self.session.can_continue_drag(before)) {
+            conclude(self.session, &before);
+        }
     }
 
     fn down(&self, event: &PointerEvent) {
@@ -99,6 +94,7 @@ impl PointerHandler {
         if event.button() != 0 || !event.is_primary() {
             return;
         }
+        self.ctx.put_down();
         let from = drag_point(at, event);
         let gesture = match self.hit(at, event) {
             _ if let Some(handle) = self.ctx.held(event) => self.timing_drag(handle, from),
@@ -156,7 +152,6 @@ impl PointerHandler {
         if self.touches.borrow_mut().moved(event, at.x, self.zoom) || !event.is_primary() {
             return;
         }
-        self.next_pan.take();
         match self.gesture() {
             Gesture::Drag(drag) => self.drag(drag, drag_point(at, event), SnapsTo::of(event)),
             Gesture::Scrub => self.scrub(at.x),
@@ -167,51 +162,16 @@ impl PointerHandler {
 
     fn drag(&self, mut drag: Drag, at: Point, snaps_to: SnapsTo) {
         let scale = self.ctx.layout.with_untracked(|layout| layout.scale);
-        // At an edge the view follows the pointer, so that a drag can reach the whole run.
-        let beyond = at.x - at.x.clamp(scale.left() + EDGE, scale.right() - EDGE);
-        if beyond != 0.0 && drag.has_moved.0 {
-            self.zoom.pan(scale.micros_of(beyond.clamp(-PAN_MAX, PAN_MAX)));
-            self.repeat_drag(at, snaps_to);
-        }
-        let scale = self.ctx.layout.with_untracked(|layout| layout.scale);
         let edits = drag.edits(at, &scale, snaps_to, self.outcomes);
-        let session = self.session;
-        self.rest.call(move || session.apply_drag());
         if edits == drag.latest_edits {
             return;
         }
-        match drag.history_version {
-            None => {
-                self.session.save_undo_step();
-                drag.history_version = Some(self.session.history_version());
-            }
-            // An undo or another revision replaced the dragged document: end the drag.
-            Some(version) if version != self.session.history_version() => {
-                return self.set_gesture(Gesture::None);
-            }
-            Some(_) => {}
+        let before = drag.before.get_or_insert_with(|| Rc::new(self.session.begin_drag()));
+        if !self.session.can_continue_drag(before) {
+            return self.set_gesture(Gesture::None);
         }
-        session.drag(&edits);
-        self.set_gesture(Gesture::Drag(Drag { latest_edits: edits, ..drag }));
-    }
-
-    /// Goes on with a drag while the pointer rests at an edge and the view can move.
-    fn repeat_drag(&self, at: Point, snaps_to: SnapsTo) {
-        let this = self.clone();
-        let drawn = self.ctx.layout.with_untracked(|layout| layout.scale);
-        let is_at_end = if at.x < drawn.left() + EDGE {
-            drawn.from() == SimTime::ZERO
-        } else {
-            drawn.to() >= self.ctx.run.read_untracked().horizon()
-        };
-        let repeat = move || {
-            if let (Gesture::Drag(drag), Some(())) =
-                (this.gesture(), this.ctx.layout.try_with_untracked(|_| ()))
-            {
-                this.drag(drag, at, snaps_to);
-            }
-        };
-        self.next_pan.replace((!is_at_end).then(|| Timeout::new(PAN_EVERY_MS, repeat)));
+        self.session.drag(&edits);
+        self.gesture.replace(Gesture::Drag(Drag { latest_edits: edits, ..drag }));
     }
 
     fn up(&self, event: &PointerEvent) {
@@ -228,7 +188,7 @@ impl PointerHandler {
             self.show_timing_handle(now);
         }
         // A tap on a fault.
-        if let (Gesture::Drag(Drag { what: DragTarget::Fault(..), history_version: None, .. }), true) =
+        if let (Gesture::Drag(Drag { what: DragTarget::Fault(..), before: None, .. }), true) =
             (self.gesture(), is_coarse(event))
             && let Some(now) = self.point(event)
         {
@@ -240,12 +200,7 @@ impl PointerHandler {
     /// The browser has taken the gesture over, to scroll. Its beginning was no drag.
     fn cancel(&self, event: &PointerEvent) {
         self.touches.borrow_mut().up(event);
-        if let Gesture::Drag(Drag { history_version: Some(version), .. }) = self.gesture()
-            && version == self.session.history_version()
-        {
-            self.session.undo();
-        }
-        self.set_gesture(Gesture::None);
+        self.abort();
     }
 
     /// Returns true if this timeline shows the document's run. The compared run has durations that
@@ -289,8 +244,8 @@ impl PointerHandler {
     fn take(&self, fault: FaultId, part: BlockPart, from: Point) -> Gesture {
         let fault_drag = self.ctx.run.with_untracked(|run| FaultDrag::of(run, fault, part));
         let Some(fault_drag) = fault_drag else { return Gesture::None };
-        self.session.select_fault(Some(fault_drag.fault.clone()));
         let scale = self.ctx.layout.with_untracked(|layout| layout.scale);
+        self.session.select_fault(Some(fault_drag.fault.clone()));
         let happenings = self.ctx.run.with_untracked(|run| run.events.iter().map(|event| event.at).collect());
         let skew = self.ctx.run.with_untracked(|run| SkewDrag::of(run, fault));
         Gesture::Drag(Drag { skew, ..Drag::new(DragTarget::Fault(fault_drag, happenings), from, scale) })
@@ -329,7 +284,7 @@ impl PointerHandler {
     }
 
     fn hover(&self, at: Point, event: &PointerEvent) {
-        if is_coarse(event) {
+        if is_coarse(event) || self.ctx.picked.read_untracked().is_some() {
             return;
         }
         let hover = match self.hit(at, event) {

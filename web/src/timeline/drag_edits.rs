@@ -7,23 +7,23 @@ use leptos::ev::PointerEvent;
 use timeline::{BlockPart, Edit, FaultDrag, Point, Scale, SkewDrag, TimingDrag};
 
 use crate::state::outcomes::Outcomes;
+use crate::state::session::BeforeDrag;
 
 #[derive(Clone)]
 pub(super) struct Drag {
     pub(super) what: DragTarget,
     /// Present for a clock skew, whose size changes with moves up and down.
     pub(super) skew: Option<SkewDrag>,
-    /// Start of the drag: from the left of the timeline, and from the top of the window, because the lanes can
-    /// move during the drag.
+    /// Start of the drag: from the left of the timeline, and from the top of the window, because the page can scroll.
     pub(super) from: Point,
-    /// Instant at the start of the drag, in microseconds. The view can move during the drag.
+    /// Instant at the start of the drag, in microseconds. The user can zoom during the drag.
     pub(super) held: i64,
     /// True once the pointer has begun to move sideways, and up or down.
     pub(super) has_moved: (bool, bool),
     /// True for a finger. It may be about to scroll the page.
     pub(super) is_touch: bool,
-    /// State of the edit history after the first move.
-    pub(super) history_version: Option<u32>,
+    /// Present from the first move on.
+    pub(super) before: Option<Rc<BeforeDrag>>,
     pub(super) latest_edits: Vec<Edit>,
 }
 
@@ -36,7 +36,7 @@ impl Drag {
             held: scale.micros_at(from.x),
             has_moved: (false, false),
             is_touch: false,
-            history_version: None,
+            before: None,
             latest_edits: Vec::new(),
         }
     }

@@ -39,12 +39,16 @@ fn FaultSlider(name: String, main: bool) -> impl IntoView {
     let info = Memo::new(move |_| FaultInfo::find(&ctx.run.read(), &name.read_value()));
     let of = move |read: fn(&FaultInfo) -> String| move || info.read().as_ref().map(read);
     let id = move || info.read().as_ref().map(|info| info.id);
-    let place = move || {
-        let block = id().and_then(|id| Some(ctx.layout.read().block(id)?.main));
-        block.map_or_else(|| "display:none".to_owned(), |rect| rect_style(rect.at_least(MIN_SIZE)))
-    };
+    let place = Memo::new(move |last: Option<&String>| {
+        match (id().and_then(|id| Some(ctx.layout.read().block(id)?.main)), last) {
+            (Some(block), _) => rect_style(block.at_least(MIN_SIZE)),
+            // Keys can move the fault past the end of the axis. A hidden slider would lose the focus.
+            (None, Some(last)) if session.is_held() || ctx.layouts.is_gliding.get() => last.clone(),
+            (None, _) => "display:none".to_owned(),
+        }
+    });
     let described_by = move || {
-        let is_shown = outcomes.found.read().complete(&start_of(&name.read_value())).is_some();
+        let is_shown = outcomes.found.read().named(&start_of(&name.read_value())).is_some();
         (main && is_shown).then_some(DESCRIPTION)
     };
     let fault_drag = move |part: BlockPart| FaultDrag::of(&ctx.run.read(), id()?, part);
@@ -73,7 +77,7 @@ fn FaultSlider(name: String, main: bool) -> impl IntoView {
             }
             "d" | "D" if is_plain => session.duplicate_fault(&name.get_value()),
             _ => match untrack(|| edits(&event, is_plain)) {
-                Some(edits) => session.commit(&outcomes.with_point(&name.get_value(), edits)),
+                Some(edits) => session.move_by_key(&outcomes.with_point(&name.get_value(), edits)),
                 None => return,
             },
         }

@@ -1,53 +1,83 @@
-//! Lays out the runs of one timeline. Each layout has the lanes and rows of the previous one, until the user asks for others.
+//! Lays out the runs of one timeline. While the user holds something, the axis and the lanes stay. At rest, they glide to
+//! those of the new run.
 
-use explore::FaultDrop;
-use kernel::{ProcessId, SimTime};
+use kernel::SimTime;
 use leptos::prelude::*;
-use scenario::{Focus, Run};
-use timeline::{Arrangement, Captions, Detail, Layout, Options, Rect, Scene, layout_like};
+use scenario::{Focus, Group, Run};
+use timeline::{Captions, Detail, Frame, Geometry, Layout, Options, Scene, layout_in};
 
-use super::fault_named;
-use super::pick_up::Picked;
+use super::glide::Glide;
 use crate::state::compare::Compare;
+use crate::state::fault_info::fault_named;
 use crate::state::session::Session;
 use crate::state::zoom::Zoom;
 use crate::ui::measure::measure;
 use crate::ui::palette;
 use crate::ui::shared::Shared;
+use crate::ui::timer::now;
 
 /// Width of the captions' column in a comparison, and the smallest width of a timeline that has room for it.
 const NARROW_CAPTIONS: f64 = 104.0;
 const BESIDE_MIN: f64 = 400.0;
 
-/// Inputs of an arrangement. If one of them changes, the lanes are arranged again.
-#[derive(Clone, Copy, PartialEq)]
+/// If one of these changes, the geometry changes at once, even in the user's hand.
+#[derive(Clone, PartialEq)]
 struct Occasion {
     /// See [`Zoom::choices`].
     choices: u32,
     detail: Detail,
-    /// Options without a view.
-    options: Options,
+    width: f64,
+    /// The group of each process, and the number of locks.
+    groups: Vec<Group>,
+    locks: usize,
 }
 
-#[derive(Default)]
-struct Previous {
-    occasion: Option<Occasion>,
-    arrangement: Arrangement,
-    /// The same with room for the fault that is picked up.
-    with_room: Option<Arrangement>,
-    /// Height that the lanes fill.
+#[derive(Clone, PartialEq)]
+struct Latest {
+    occasion: Occasion,
+    /// Height that the lanes should fill.
     height: Option<f64>,
+    glide: Glide,
+}
+
+/// Turns the runs of a timeline into scenes.
+#[derive(Clone, Copy)]
+struct Scenes {
+    session: Session,
+    /// False for a compared run.
+    is_main: bool,
+    frame: Memo<Frame>,
+}
+
+impl Scenes {
+    fn with<R>(self, run: &Run, read: impl FnOnce(Scene<'_>) -> R) -> R {
+        let (frame, mut no_steps) = (self.frame.get(), Focus::default());
+        no_steps.tone = run.focus.tone;
+        read(Scene {
+            focus: Some(if self.is_main { &run.focus } else { &no_steps }),
+            ..Scene::framed(run, &frame)
+        })
+    }
+
+    fn geometry_at_rest(self, run: &Run, options: Options, zoom: Zoom) -> Shared<Geometry> {
+        let options = Options { view: Some(self.frame.read().view), ..options };
+        let selected = self.session.selected_fault.get().and_then(|id| fault_named(&run.topology, &id));
+        let of = |options: &Options| self.with(run, |scene| Geometry::of(&scene, options, selected));
+        let geometry = of(&options);
+        // Lanes for which there is no room are folded. The user's wish to see them wins.
+        if run.topology.members.iter().any(|member| geometry.folds(member) && zoom.has_unfolded(member.group))
+        {
+            return Shared::new(of(&Options { height: None, ..options }));
+        }
+        Shared::new(geometry)
+    }
 }
 
 #[derive(Clone, Copy)]
 pub(super) struct Layouts {
-    session: Session,
-    zoom: Zoom,
-    /// False for a compared run.
-    is_main: bool,
-    occasion: Memo<Occasion>,
-    previous: StoredValue<Previous>,
-    picked: RwSignal<Option<Shared<Picked>>>,
+    scenes: Scenes,
+    geometry: Memo<Shared<Geometry>>,
+    pub(super) is_gliding: Memo<bool>,
 }
 
 impl Layouts {
@@ -55,90 +85,77 @@ impl Layouts {
     pub(super) fn new(
         session: Session,
         zoom: Zoom,
-        is_main: bool,
-        width: RwSignal<f64>,
-        height: Signal<Option<f64>>,
+        run: Memo<Shared<Run>>,
+        options: Memo<Options>,
         need_handles: Memo<bool>,
-        picked: RwSignal<Option<Shared<Picked>>>,
     ) -> Self {
-        let (type_scale, compare) = (palette::type_scale(), use_context::<Compare>());
-        let occasion = Memo::new(move |_| {
-            let mut options = Options { type_scale, height: height.get(), ..Options::for_width(width.get()) };
-            // Two runs side by side have no height for captions above their lanes.
-            if options.captions == Captions::Above
-                && options.width >= BESIDE_MIN
-                && options.height.is_some()
-                && compare.is_some_and(Compare::is_open)
-            {
-                options.captions = Captions::Beside(NARROW_CAPTIONS);
+        let is_main = run == session.run;
+        let frame = Memo::new(move |_| {
+            let mut frame = zoom.frame.get();
+            if need_handles.get() {
+                frame.detail = Detail::All;
             }
-            let detail = if need_handles.get() { Detail::All } else { zoom.frame.read().detail };
-            Occasion { choices: zoom.choices.get(), detail, options }
+            if is_main { frame } else { frame.for_compared(&session.run.get(), &run.get()) }
         });
-        Self { session, zoom, is_main, occasion, previous: StoredValue::default(), picked }
-    }
-
-    /// Keeps the room of the fault that is picked up for the next layouts.
-    pub(super) fn keep_room(self) {
-        let mut previous = self.previous.write_value();
-        if let Some(with_room) = previous.with_room.take() {
-            previous.arrangement = with_room;
-        }
-    }
-
-    /// Returns the place for the band of a fault in the latest layout.
-    pub(super) fn band_of_fault(self, layout: &Layout, id: &str) -> Option<Rect> {
-        self.previous.read_value().arrangement.band_of_fault(layout, id)
+        let scenes = Scenes { session, is_main, frame };
+        // The time of the latest frame of a glide.
+        let clock = RwSignal::new(0.0);
+        let latest = Memo::new(move |last: Option<&Latest>| {
+            let (run, options, shown_ms) = (run.get(), options.get(), clock.get_untracked());
+            let occasion = Occasion {
+                choices: zoom.choices.get(),
+                detail: frame.read().detail,
+                width: options.width,
+                groups: run.topology.members.iter().map(|member| member.group).collect(),
+                locks: run.terms.locks.len(),
+            };
+            let at_rest = || scenes.geometry_at_rest(&run, options, zoom);
+            let is_resized = |last: &Latest| last.height != options.height && last.glide.is_over(shown_ms);
+            let glide = match last.filter(|last| last.occasion == occasion) {
+                Some(last) if session.is_held() => Glide::still(last.glide.at(shown_ms)),
+                Some(last) if !is_resized(last) => last.glide.on_to(at_rest(), shown_ms),
+                Some(_) | None => Glide::still(at_rest()),
+            };
+            Latest { occasion, height: options.height, glide }
+        });
+        let is_gliding = Memo::new(move |_| !latest.read().glide.is_over(clock.get()));
+        Effect::new(move || {
+            clock.track();
+            if is_gliding.get() {
+                request_animation_frame(move || _ = clock.try_set(now()));
+            }
+        });
+        Self { scenes, geometry: Memo::new(move |_| latest.read().glide.at(clock.get())), is_gliding }
     }
 
     /// Returns the layout of a run without its events after `until`.
     pub(super) fn of(self, run: &Run, until: Option<SimTime>) -> Shared<Layout> {
-        let Self { session, zoom, is_main, .. } = self;
-        let (occasion, frame) = (self.occasion.get(), zoom.frame.get());
-        let frame = if is_main { frame } else { frame.for_compared(&session.run.read(), run) };
-        let mut no_steps = Focus::default();
-        no_steps.tone = run.focus.tone;
-        let scene = Scene {
-            focus: Some(if is_main { &run.focus } else { &no_steps }),
-            detail: occasion.detail,
-            until: session.hidden_after.get().into_iter().chain(until).min(),
-            ..Scene::framed(run, &frame)
-        };
-        let selected = session.selected_fault.get().and_then(|id| fault_named(&run.topology, &id));
-        let lay_out = |previous: &Arrangement, height: Option<f64>| {
-            let options = Options { view: Some(frame.view), height, ..occasion.options };
-            measure("layout", || layout_like(previous, &scene, &options, selected))
-        };
-        let mut previous = std::mem::take(&mut *self.previous.write_value());
-        let is_new = previous.occasion != Some(occasion);
-        if is_new {
-            previous.arrangement = Arrangement::with_bands();
-            previous.height = occasion.options.height;
+        let (session, geometry) = (self.scenes.session, self.geometry.get());
+        let until = session.hidden_after.get().into_iter().chain(until).min();
+        let mut layout = self
+            .scenes
+            .with(run, |scene| measure("layout", || layout_in(&geometry, &Scene { until, ..scene })));
+        // The list of the steps does not follow each move, so their numbers would point to other sentences.
+        if session.is_dragging.get() {
+            layout.steps.clear();
         }
-        let (mut layout, mut arrangement) = lay_out(&previous.arrangement, previous.height);
-        // A layout folds servers for which it has no room. The user's wish to see them wins.
-        let folds_servers = layout.folds.iter().any(|fold| fold.is_of_servers && !fold.folded.is_empty());
-        if is_new && folds_servers && zoom.shows_servers() {
-            previous.height = None;
-            (layout, arrangement) = lay_out(&previous.arrangement, None);
-        }
-        let mut with_room = None;
-        if let Some(picked) = self.picked.get().filter(|picked| picked.base.scenario == run.scenario) {
-            let targets: Vec<ProcessId> = picked.lanes.iter().map(FaultDrop::process).collect();
-            let make_room = |of: &Arrangement| {
-                lay_out(&of.with_room(&run.topology, picked.lanes[0].kind(), &targets), previous.height)
-            };
-            // A lane that was folded can bring faults of its own, whose rows are known only then.
-            let (_, unfolded) = make_room(&arrangement);
-            let (roomy_layout, roomy) = make_room(&unfolded);
-            (layout, with_room) = (roomy_layout, Some(roomy));
-        }
-        self.previous.set_value(Previous {
-            occasion: Some(occasion),
-            arrangement,
-            with_room,
-            height: previous.height,
-        });
         Shared::new(layout)
     }
+}
+
+/// Returns the options of a timeline of this size, without a view.
+pub(super) fn options(width: RwSignal<f64>, height: Signal<Option<f64>>) -> Memo<Options> {
+    let (type_scale, compare) = (palette::type_scale(), use_context::<Compare>());
+    Memo::new(move |_| {
+        let mut options = Options { type_scale, height: height.get(), ..Options::for_width(width.get()) };
+        // Two runs side by side have no height for captions above their lanes.
+        if options.captions == Captions::Above
+            && options.width >= BESIDE_MIN
+            && options.height.is_some()
+            && compare.is_some_and(Compare::is_open)
+        {
+            options.captions = Captions::Beside(NARROW_CAPTIONS);
+        }
+        options
+    })
 }

@@ -15,12 +15,12 @@ use crate::ui::signal::mirrored;
 #[component]
 pub(super) fn LeftOut(main: bool) -> impl IntoView {
     let (session, ctx) = (Session::from_context(), TimelineContext::from_context());
-    // Left of the axis, or above the outcomes if the captions have no column.
+    // Left of the axis, or below the footer if the captions have no column.
     let place = Memo::new(move |_| {
         let layout = ctx.layout.read();
-        match (layout.options.captions, layout.outcomes) {
-            (Captions::Above, Some(row)) => format!("right:8px;top:{}", px(row.y - 22.0)),
-            _ => format!("left:0;top:2px;max-width:{}", px(layout.tick_labels_from())),
+        match layout.options.captions {
+            Captions::Above => "right:8px;bottom:-6px".to_owned(),
+            Captions::Beside(_) => format!("left:0;top:2px;max-width:{}", px(layout.tick_labels_from())),
         }
     });
     let markers = mirrored(move || ctx.live_layout.read().markers.clone());
@@ -74,10 +74,12 @@ fn MarkerButton(nth: usize, markers: ReadSignal<Vec<Marker>>) -> impl IntoView {
     let marker = Memo::new(move |_| markers.read().get(nth).cloned());
     let go = move |_| {
         if let Some(marker) = marker.get_untracked() {
-            if marker.has_result {
+            if marker.has_result && !zoom.has_in_view(marker.at) {
                 session.fit();
+                zoom.show(marker.at);
+            } else {
+                zoom.reveal(marker.at);
             }
-            zoom.reveal(marker.at);
         }
     };
     view! {

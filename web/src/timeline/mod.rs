@@ -8,6 +8,7 @@ mod drag;
 mod drag_edits;
 mod drop;
 mod faults;
+mod glide;
 mod highlight;
 mod layouts;
 mod left_out;
@@ -25,18 +26,17 @@ mod tip;
 mod touches;
 
 pub(crate) use band_canvas::{BandPicture, band_canvas};
-pub(crate) use canvas::fault_named;
 pub(crate) use drop::DropLine;
 pub(crate) use log_marks::log_marks;
 pub(crate) use thumbnail::Thumbnail;
 pub(crate) use timing_controls::lease_durations;
 
 use kernel::{ProcessId, RecordId, SimTime};
-use leptos::html;
 use leptos::prelude::*;
+use leptos::{ev, html};
 use scenario::Run;
 use scenario::listing::Visit;
-use timeline::{CausalCone, FlightPath, Hue, Layout, Point};
+use timeline::{CausalCone, FlightPath, Hue, Layout, Point, Scale};
 use web_sys::{MouseEvent, PointerEvent, WheelEvent};
 
 use self::layouts::Layouts;
@@ -59,6 +59,7 @@ pub(crate) const MINIMAP_HEIGHT: f64 = minimap::HEIGHT + 4.0;
 /// State that the parts of a timeline share.
 #[derive(Clone, Copy)]
 pub(crate) struct TimelineContext {
+    session: Session,
     root: NodeRef<html::Div>,
     run: Memo<Shared<Run>>,
     layout: Memo<Shared<Layout>>,
@@ -80,6 +81,8 @@ pub(crate) struct TimelineContext {
     picked: RwSignal<Option<Shared<Picked>>>,
     drop_bands: RwSignal<Bands>,
     aim: RwSignal<Option<Aim>>,
+    /// The reason why the fault cannot be dropped there.
+    refusal: RwSignal<Option<String>>,
     /// True while the store's lane is off the screen.
     pins_store: RwSignal<bool>,
     /// Times at the line of a program that is pointed at.
@@ -114,7 +117,8 @@ impl TimelineContext {
         let playback = Playback::from_context();
         let is_main = run == session.run;
         let picked = RwSignal::new(None::<Shared<Picked>>);
-        let layouts = Layouts::new(session, zoom, is_main, width_of(root), height, needs_handles, picked);
+        let layouts =
+            Layouts::new(session, zoom, run, layouts::options(width_of(root), height), needs_handles);
         let layout = Memo::new(move |_| layouts.of(&run.get(), playback.shown_until.get()));
         let live_run = if is_main { session.live_run } else { run };
         let live_layout = Memo::new(move |_| {
@@ -136,6 +140,7 @@ impl TimelineContext {
         });
         let band_task = Memo::new(move |_| picked.get()?.band_task(session, layout.read().scale));
         let ctx = Self {
+            session,
             root,
             run,
             layout,
@@ -151,6 +156,7 @@ impl TimelineContext {
             picked,
             drop_bands: searched(session, band_task),
             aim: RwSignal::new(None),
+            refusal: RwSignal::new(None),
             pins_store: RwSignal::new(false),
             highlighted: RwSignal::default(),
         };
@@ -171,20 +177,15 @@ impl TimelineContext {
         Self { run: self.live_run, layout: self.live_layout, ..self }
     }
 
-    /// Returns the height of the picture.
-    pub(crate) fn height(self) -> f64 {
-        self.layout.read().height
-    }
-
     /// Returns the colour of a process.
     pub(crate) fn hue(self, process: ProcessId) -> Hue {
         self.layout.with(|layout| layout.hues.get(process.index()).copied().unwrap_or(Hue::Plain))
     }
 
-    /// Returns the width of the picture, and the left and the right end of its lanes.
-    pub(crate) fn columns(self) -> [f64; 3] {
+    /// Returns the width of the picture, and its axis.
+    pub(crate) fn axis(self) -> (f64, Scale) {
         let layout = self.layout.read();
-        [layout.options.width, layout.scale.left(), layout.scale.right()]
+        (layout.options.width, layout.scale)
     }
 
     /// Moves the focus to the slider of a fault, as soon as it exists.
@@ -235,17 +236,27 @@ pub(crate) fn Timeline(main: bool) -> impl IntoView {
         let pointer_handler = pointer_handler.clone();
         move |event: PointerEvent| handle(&pointer_handler, &event)
     });
+    let escaping = pointer_handler.clone();
+    let escape = window_event_listener(ev::keydown, move |event| {
+        if event.key() == "Escape" {
+            escaping.abort();
+            ctx.put_down();
+        }
+    });
+    on_cleanup(move || escape.remove());
     let keep_focus = move |event: MouseEvent| pointer_handler.keep_focus(&event);
     let wheel = move |event: WheelEvent| touches::wheel(ctx, zoom, &event);
     let is_on_page = use_context::<OpenTab>().is_some();
     let height = move || px(layout.with(|layout| layout.height));
     let cursor = move || ctx.hover.with(|hover| hover.cursor.to_string());
-    let is_moving = move || ctx.live_run.get() != ctx.run.get();
+    let is_moving = move || main && session.live_run.get() != session.rested_run();
     view! {
         <section class="timeline" aria-label=if main { "Timeline" } else { "Timeline of the comparison" }>
             <div
                 class="stage"
                 class:moving=is_moving
+                class:held=move || session.is_held()
+                class:gliding=ctx.layouts.is_gliding
                 class:picking=move || ctx.picked.read().is_some()
                 node_ref=root
                 style:height=height

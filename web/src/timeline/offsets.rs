@@ -50,7 +50,7 @@ fn OffsetSlider(host: HostId) -> impl IntoView {
             _ => return,
         };
         let drag = SkewDrag::of_offset(&ctx.run.read_untracked(), host);
-        session.commit(&drag.map(|drag| drag.stepped(steps)).unwrap_or_default());
+        session.move_by_key(&drag.map(|drag| drag.stepped(steps)).unwrap_or_default());
         event.prevent_default();
         event.stop_propagation();
     };

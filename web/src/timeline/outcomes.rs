@@ -1,15 +1,16 @@
-//! Shows the band of the selected fault below its lane, or that of a lease's duration below the timeline.
+//! Shows the band of the fault or the duration that the user holds, as a track along the top of its lane.
 
 use document::Dur;
 use explore::describe_band;
 use kernel::{SimTime, Span};
 use leptos::prelude::*;
-use timeline::{BandLayout, Captions, Rect, Scale};
+use timeline::{Rect, Scale};
 
+use super::band_canvas::knob;
 use super::{BandPicture, TimelineContext, band_canvas};
+use crate::state::fault_info::fault_named;
 use crate::state::outcomes::{Outcomes, start_of};
 use crate::state::session::Session;
-use crate::ui::format::{px, rect_style};
 
 /// Id of the description.
 pub(super) const DESCRIPTION: &str = "outcomes-text";
@@ -34,33 +35,27 @@ pub(super) fn OutcomeBand() -> impl IntoView {
         Some(Place { path, axis: ctx.axis_of_handle().or(kept)?, row: ctx.layout.get().outcomes? })
     });
     let place = Memo::new(move |_| {
+        if !session.is_held() || ctx.picked.read().is_some() {
+            return None;
+        }
         let place = of_duration.get().or_else(|| {
             let id = session.selected_fault.get()?;
-            let row = ctx.layouts.band_of_fault(&ctx.layout.get(), &id)?;
+            let row = area_of_fault(ctx, &id)?;
             Some(Place { path: start_of(&id), row, axis: Axis::STARTS })
         })?;
-        (found.read().all.first()?.name == place.path && ctx.picked.read().is_none()).then_some(place)
+        (found.read().all.first()?.name == place.path).then_some(place)
     });
     let picture = Memo::new(move |_| {
         let Some(Place { row, axis, .. }) = place.get() else { return BandPicture::default() };
-        let (layout, found) = (ctx.layout.get(), found.read());
-        let placed = |band| {
-            BandLayout::new(band, row, &|value| axis.x(value, layout.scale), layout.options.type_scale)
-        };
+        let (layout, found) = (ctx.live_layout.get(), found.read());
+        let placed = |band| layout.band(band, row, &|value| axis.x(value, layout.scale));
         BandPicture {
             size: (layout.options.width, layout.height),
             bands: found.all.iter().map(placed).collect(),
+            pale: Vec::new(),
         }
     });
-    let style = move |of: fn(TimelineContext, Session, &Place) -> Option<String>| {
-        move || {
-            place
-                .read()
-                .as_ref()
-                .and_then(|place| of(ctx, session, place))
-                .unwrap_or_else(|| "display:none".to_owned())
-        }
-    };
+    let current = Memo::new(move |_| current_value(ctx, place.read().as_ref()?));
     let sentence = move || {
         let found = found.read();
         match found.all.first().and_then(describe_band) {
@@ -75,46 +70,27 @@ pub(super) fn OutcomeBand() -> impl IntoView {
     };
     view! {
         {band_canvas("bands of-selection", found, picture)}
-        <p class="outcomes-label" aria-hidden="true" prop:style=style(label_style)>
-            {move || place.read().as_ref().map(|place| label_of(&place.path))}
-        </p>
-        <div class="outcomes" aria-hidden="true" prop:style=style(|_, _, place| Some(rect_style(place.row)))></div>
-        <div class="outcomes-current" prop:style=style(style_of_current)></div>
-        <p id=DESCRIPTION class="outcomes-text tip" hidden=move || place.read().is_none()>{sentence}</p>
+        {knob(current)}
+        <p id=DESCRIPTION hidden>{sentence}</p>
     }
 }
 
-fn label_style(ctx: TimelineContext, _: Session, &Place { row, .. }: &Place) -> Option<String> {
-    Some(rect_style(match ctx.layout.read().options.captions {
-        _ if !BandLayout::has_words(row) => return None,
-        Captions::Beside(_) => Rect { x: 0.0, w: row.x, ..row },
-        // The place above a fault's band has its lane.
-        Captions::Above if ctx.focused_duration().is_none() => return None,
-        Captions::Above => Rect { y: row.y - row.h, ..row },
-    }))
+/// Returns the area for the band of a fault: along the top of the lane with its block.
+fn area_of_fault(ctx: TimelineContext, id: &str) -> Option<Rect> {
+    let layout = ctx.layout.get();
+    let block = layout.block(fault_named(&ctx.run.read().topology, id)?)?.main;
+    layout.band_area(
+        layout.lanes.iter().find(|lane| lane.rect.contains(block.centre())).map(|lane| lane.process),
+    )
 }
 
-fn label_of(path: &str) -> &'static str {
-    match path.rsplit('.').next().unwrap_or_default() {
-        "at" => "If it starts here:",
-        "ttl" => "If it expires at…",
-        "margin" => "If it stops at…",
-        _ => "If it renews at…",
-    }
-}
-
-/// Places the mark of the document's own value. It follows every move of a drag.
-fn style_of_current(
-    ctx: TimelineContext,
-    session: Session,
-    Place { path, row, axis }: &Place,
-) -> Option<String> {
+/// Returns the place of the value that the user holds. It follows every move of a drag.
+fn current_value(ctx: TimelineContext, Place { path, row, axis }: &Place) -> Option<(Rect, f64)> {
     let value = match ctx.live().focused_duration() {
         Some(duration) => duration.length,
-        None => session.live_document().document.get(path)?.parse::<Dur>().ok()?.0,
+        None => ctx.session.live_document().document.get(path)?.parse::<Dur>().ok()?.0,
     };
-    let x = axis.x(value, ctx.layout.read().scale);
-    (row.x..=row.right()).contains(&x).then(|| format!("translate:{} {}", px(x), px(row.bottom())))
+    Some((*row, axis.x(value, ctx.layout.read().scale)))
 }
 
 /// Position of a duration's values on the timeline.

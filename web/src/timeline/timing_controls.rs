@@ -186,7 +186,7 @@ fn TimingSlider(of_lease: Length) -> impl IntoView {
     let key = move |event: ev::KeyboardEvent| {
         let Some(micros) = arrow(&event) else { return };
         if let Some(timing_drag) = timing_drag.get_untracked() {
-            session.commit(&timing_drag.by(micros, Span::from_millis(100)));
+            session.move_by_key(&timing_drag.by(micros, Span::from_millis(100)));
         }
         event.prevent_default();
         event.stop_propagation();

@@ -7,6 +7,7 @@ use wasm_bindgen::JsCast as _;
 use web_sys::{Element, EventTarget, Node};
 
 use crate::ui::focus::{focus, has_focus};
+use crate::ui::pointer::pressed_element;
 
 /// The menu. Escape closes it, and so does a click on one of its buttons or outside it. Its content exists
 /// only while it is open.
@@ -29,7 +30,9 @@ pub(crate) fn Menu(
         let Some(menu) = menu.get_untracked() else { return };
         let had_focus = has_focus(&menu);
         menu.set_open(false);
-        focus(menu.first_element_child().filter(|_| had_focus));
+        if had_focus {
+            focus(menu.first_element_child());
+        }
     };
     let leave = move |event: FocusEvent| {
         if let Some(menu) = menu.get_untracked()
@@ -50,9 +53,7 @@ pub(crate) fn Menu(
         }
     };
     let outside = window_event_listener(ev::pointerdown, move |event| {
-        // At the window, the target of an event in a figure is the whole `<fence-post>`.
-        let pressed = event.composed_path().get(0).dyn_into::<EventTarget>().ok();
-        if is_open.get_untracked() && !contains(pressed) {
+        if is_open.get_untracked() && !contains(pressed_element(&event).map(EventTarget::from)) {
             close();
         }
     });

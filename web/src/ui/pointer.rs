@@ -1,7 +1,13 @@
 //! Pointer positions inside an element.
 
 use timeline::Point;
-use web_sys::{HtmlElement, MouseEvent};
+use wasm_bindgen::JsCast as _;
+use web_sys::{Element, HtmlElement, MouseEvent};
+
+/// Returns the element under the pointer. At the window, the target of an event in a figure is the whole `<fence-post>`.
+pub(crate) fn pressed_element(event: &MouseEvent) -> Option<Element> {
+    event.composed_path().get(0).dyn_into().ok()
+}
 
 fn scale(shown: f64, layout: i32) -> f64 {
     let layout = f64::from(layout);

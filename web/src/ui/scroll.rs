@@ -1,7 +1,7 @@
 //! Scrolls an element into view. In a frame, the page around it stays where it is.
 
-use leptos::prelude::{document, window};
-use web_sys::Element;
+use leptos::prelude::{document, event_target, request_animation_frame, window};
+use web_sys::{Element, MouseEvent};
 
 /// The edge of the view at which an element comes to rest.
 #[derive(Clone, Copy, PartialEq)]
@@ -12,6 +12,27 @@ pub(crate) enum Edge {
 
 pub(super) fn is_in_frame() -> bool {
     window().parent().ok().flatten() != Some(window())
+}
+
+/// Height at the bottom of the window that a toolbar or the edge of a panel can cover.
+const BOTTOM_MARGIN: f64 = 24.0;
+
+/// Handles a click on a `summary` or on a button with `aria-expanded`: scrolls to what it has opened, if that is below the window.
+pub(crate) fn reveal_opened(event: MouseEvent) {
+    let clicked = event_target::<Element>(&event);
+    let reveal = move || {
+        let opener = clicked.closest("[open] > summary, [aria-expanded=true]").ok()??;
+        let last = opener.parent_element()?.last_element_child()?;
+        let (top, bottom) =
+            (opener.get_bounding_client_rect().top(), last.get_bounding_client_rect().bottom());
+        let height = window().inner_height().ok()?.as_f64()?;
+        if bottom > height - BOTTOM_MARGIN {
+            let is_short = bottom - top < height / 2.0;
+            if is_short { scroll_to(&last, Edge::Bottom) } else { scroll_to(&opener, Edge::Top) }
+        }
+        Some(())
+    };
+    request_animation_frame(move || _ = reveal());
 }
 
 pub(crate) fn scroll_to(element: &Element, edge: Edge) {

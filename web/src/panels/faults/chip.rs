@@ -29,7 +29,7 @@ pub(super) fn Chip(
         if playback.is_running.get_untracked() {
             playback.show_result();
         }
-        ctx.pick_up(session, fault, is_by_key);
+        ctx.pick_up(fault, is_by_key);
     };
     let pressed_at = StoredValue::new(None);
     // Browsers send a click after some drags as well.
@@ -55,7 +55,7 @@ pub(super) fn Chip(
         let was_pressed = pressed_at.write_value().take().is_some();
         if was_pressed
             && was_dragged.get_value()
-            && let Some(id) = ctx.drop_fault(session)
+            && let Some(id) = ctx.drop_fault()
         {
             ctx.uncover_fault(id);
         }
@@ -70,7 +70,7 @@ pub(super) fn Chip(
     let click = move |event: MouseEvent| {
         let is_by_key = event.detail() == 0;
         if is_by_key && untrack(is_picked) {
-            ctx.drop_fault(session).inspect(|id| ctx.focus_fault(id));
+            ctx.drop_fault().inspect(|id| ctx.focus_fault(id));
         } else if is_by_key {
             // A menu would close, and take the focus.
             event.stop_propagation();

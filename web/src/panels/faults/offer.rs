@@ -31,7 +31,7 @@ pub(super) fn Offer() -> impl IntoView {
     let ctx = TimelineContext::from_context();
     let button = move |FaultOffer { label, document, fault }| {
         let apply = move |_| {
-            session.replace(&document, Some(fault.clone()));
+            session.add_fault(Ok((document.clone(), fault.clone())));
             ctx.focus_fault(&fault);
         };
         view! { <button id="skew-offer" type="button" class="link" on:click=apply>{label}</button> }

@@ -3,13 +3,14 @@
 use document::model::{At, Fault};
 use document::text::drift;
 use leptos::prelude::*;
+use scenario::FaultRole;
 use scenario::facts::{Succession, failovers};
 use scenario::system::deciding_instant;
 
 use super::list::{fault_of, title_of};
 use super::offer::Offer;
 use crate::panels::field::ValueInput;
-use crate::state::fault_info::FaultInfo;
+use crate::state::fault_info::{FaultInfo, fault_named};
 use crate::state::playback::Playback;
 use crate::state::session::Session;
 use crate::state::tab::{OpenTab, Tab};
@@ -32,7 +33,7 @@ pub(crate) fn SelectedFault() -> impl IntoView {
     }
 }
 
-/// Says what the selected fault did, once the run is at rest and its result is shown.
+/// Says that the selected fault changed nothing or prevented damage. The banner and the steps tell what other faults did.
 #[component]
 pub(crate) fn FaultAnswer() -> impl IntoView {
     let session = Session::from_context();
@@ -41,7 +42,13 @@ pub(crate) fn FaultAnswer() -> impl IntoView {
         if session.hides_result() || is_playing.get() {
             return None;
         }
-        session.live_run.read().answer_about(&session.selected_fault.get()?).map(str::to_owned)
+        let (id, run) = (session.selected_fault.get()?, session.live_run.get());
+        let effect =
+            fault_named(&run.topology, &id).and_then(|fault| run.focus.faults.get(usize::from(fault.0)));
+        if effect.is_some_and(|effect| matches!(effect.role, FaultRole::Causes | FaultRole::Changes)) {
+            return None;
+        }
+        run.answer_about(&id).map(str::to_owned)
     });
     view! { <span id="fault-answer" role="status">{move || text.get().map(|text| unbroken(&text))}</span> }
 }

@@ -31,7 +31,7 @@ pub(crate) fn revise(session: Session, playground: Playground, lines: Lines) -> 
             note: "This goal is about the payment provider. Any card brings it back.".to_owned(),
             ..lines
         }
-    } else if !session.is_edited() {
+    } else if !session.is_edited() && !session.is_trying_fault() {
         Lines { note: String::new(), ..answered(lines, format!("{} {LEASE}", session.about())) }
     } else {
         lines

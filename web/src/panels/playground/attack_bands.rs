@@ -1,25 +1,23 @@
 //! The rows below the timeline that show where each attack gets past the repair.
 
 use document::Document;
-use document::text::length;
 use explore::{AttackRows, RepairCard, describe_band};
 use kernel::{SimTime, Span};
 use leptos::ev::MouseEvent;
 use leptos::html;
 use leptos::prelude::*;
 use scenario::{Band, BandPart, Colour};
-use timeline::{BandLayout, Rect, Scale};
+use timeline::{BandLayout, Rect, Scale, colour_style};
 
 use crate::state::bands::{Bands, searched};
 use crate::state::lesson::Playground;
 use crate::state::search::{BandQuestion, BandTask};
 use crate::state::session::Session;
 use crate::timeline::{BandPicture, TimelineContext, band_canvas};
-use crate::ui::palette::type_scale;
 use crate::ui::pointer::position;
 
-/// Height of a band, and of its canvas.
-const BAND: f64 = 16.0;
+/// Lower edge of a track in its canvas, and the height of that canvas.
+const TRACK_BOTTOM: f64 = 13.0;
 const CANVAS: f64 = 22.0;
 /// Distance in pixels within which a click or a tap hits a thin line.
 const REACH: f64 = 12.0;
@@ -33,28 +31,24 @@ pub(crate) fn AttackBands() -> impl IntoView {
         Some(BandTask { document: playground.repair.subject.read().to_toml(), question })
     });
     let (found, root) = (searched(session, task), NodeRef::<html::Div>::new());
-    let scale = move || {
-        let [_, left, right] = ctx.columns();
-        Scale::new(SimTime::ZERO, SimTime::ZERO + last_start(&found.read()), left, right - left)
-    };
+    let axis = Memo::new(move |_| ctx.axis());
     let row = move |nth: usize| {
         let picture = Memo::new(move |_| {
-            let ([width, ..], scale) = (ctx.columns(), scale());
-            let row =
-                Rect { x: scale.left(), y: (CANVAS - BAND) / 2.0, w: scale.right() - scale.left(), h: BAND };
-            let placed =
-                |band| BandLayout::new(band, row, &|start| scale.x(SimTime::ZERO + start), type_scale());
+            let (width, scale) = axis.get();
+            let row = Rect::span(scale.left(), 0.0, scale.right(), TRACK_BOTTOM);
+            let placed = |band| BandLayout::without_words(band, row, &|start| scale.x(SimTime::ZERO + start));
             BandPicture {
                 size: (width, CANVAS),
                 bands: Vec::from_iter(found.read().all.get(nth).map(placed)),
+                pale: Vec::new(),
             }
         });
         let click = move |event: MouseEvent| {
             let is_by_key = event.detail() == 0;
             let x = if is_by_key { None } else { root.get_untracked().map(|root| position(&event, &root).x) };
-            if let Some(attack) = untrack(|| attack(playground, &found.read(), nth, scale(), x)) {
+            let (_, scale) = axis.get_untracked();
+            if let Some(attack) = untrack(|| attack(playground, &found.read(), nth, scale, x)) {
                 session.replace(&attack, attack.get("fault.0.id"));
-                session.fit();
             }
         };
         let text = move |of: fn(&Band) -> String| move || found.read().all.get(nth).map(of);
@@ -70,14 +64,29 @@ pub(crate) fn AttackBands() -> impl IntoView {
     let note = move || note(&found.read(), RepairCard::Check.is_on(&session.document.read().scenario));
     view! {
         <section id="attack-bands" aria-label="Attacks on the repair">
-            <p class="hint">{note}</p>
+            <p class="hint"><span class="track-legend" aria-hidden="true">{move || legend(&found.read())}</span>{note}</p>
             <div node_ref=root>{move || (0..count.get()).map(row).collect_view()}</div>
         </section>
     }
 }
 
-fn last_start(found: &Bands) -> Span {
-    found.all.last().and_then(|band| band.parts.last()).map_or(Span::ZERO, |part| part.last)
+/// Names each colour that the rows have.
+fn legend(found: &Bands) -> impl IntoView + use<> {
+    let entry = |colour: Colour| {
+        let mut labels: Vec<&str> = Vec::new();
+        for part in found.all.iter().flat_map(|band| &band.parts) {
+            if part.colour == Some(colour) && !labels.contains(&&*part.label) {
+                labels.push(&part.label);
+            }
+        }
+        let text = if colour == Colour::Amber && labels.len() > 1 {
+            "other trouble".to_owned()
+        } else {
+            labels.join(" or ")
+        };
+        (!text.is_empty()).then(|| view! { <span class=colour_style(colour).class>{text}</span>" " })
+    };
+    [Colour::Red, Colour::Green, Colour::Amber, Colour::Neutral].map(entry)
 }
 
 fn is_red(part: &BandPart) -> bool {
@@ -89,12 +98,11 @@ fn note(found: &Bands, has_check: bool) -> String {
         return format!("Trying the attacks… {percent} %");
     }
     let is_line = |part: &BandPart| is_red(part) && part.first == part.last;
-    let advice = if has_check && found.all.first().is_some_and(|pauses| pauses.parts.iter().any(is_line)) {
-        "A thin line is a pause between the check and the write."
+    if has_check && found.all.first().is_some_and(|pauses| pauses.parts.iter().any(is_line)) {
+        "A tick is a pause between the check and the write.".to_owned()
     } else {
-        "Choose a place to see its run."
-    };
-    format!("Sampled starts from 0 s to {}. {advice}", length(last_start(found)))
+        "Choose one of the starts tried to see its run.".to_owned()
+    }
 }
 
 /// Returns the attack at a position in a row. Without a position, it is in the first part with damage, or else with a stopped write.

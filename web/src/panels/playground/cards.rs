@@ -47,12 +47,17 @@ pub(crate) fn CardsBelowVerdict() -> impl IntoView {
 #[component]
 fn Cards() -> impl IntoView {
     let (session, playground) = (Session::from_context(), Playground::from_context());
+    let tapped = RwSignal::new(None::<RepairCard>);
     let card = move |card: RepairCard, is_allowed: bool| {
         let is_on = move || card.is_on(&session.document.read().scenario);
         let note = if is_allowed { card.note() } else { "The provider cannot check tokens." };
+        let switch = move |_| {
+            tapped.set(Some(card));
+            playground.switch(card, !untrack(is_on));
+        };
         view! {
             <button type="button" class="repair-card" role="checkbox" data-card=format!("{card:?}") disabled=!is_allowed
-                aria-checked=move || is_on().to_string() on:click=move |_| playground.switch(card, !untrack(is_on))>
+                aria-checked=move || is_on().to_string() on:click=switch>
                 <span class="short">{card.short_title()}" "</span><b>{card.title()}</b>" "<small>{unbroken(note)}</small>
             </button>
         }
@@ -61,5 +66,9 @@ fn Cards() -> impl IntoView {
         let goal = playground.goal();
         goal.cards.iter().map(|each| card(*each, goal.allows(*each))).collect_view()
     };
-    view! { <div id="repair-cards" role="group" aria-label="Repairs">{cards}</div> }
+    // The cards of a phone have no room for their sentences.
+    let sentence = move || unbroken(tapped.get().map_or("Tap a repair to switch it on.", RepairCard::note));
+    view! {
+        <div id="repair-cards" role="group" aria-label="Repairs">{cards}<p id="repair-note" class="hint" aria-hidden="true">{sentence}</p></div>
+    }
 }

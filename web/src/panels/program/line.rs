@@ -44,7 +44,7 @@ pub(super) fn LineRow(listing: Listing, tags: Tags, index: usize) -> impl IntoVi
         }
     };
     let content = move || {
-        view! { <i>{index + 1}</i>" "{text}<span class="tags">{move || tags.get().into_iter().map(tag).collect_view()}</span> }
+        view! { <i>{index + 1}</i>" "{text}<span class="tags">{move || tags.get().map(tag)}</span> }
     };
     view! {
         <li data-line=index + 1 class:open=is_open on:keydown=close on:pointerenter=move |_| point() on:pointerleave=move |_| leave()>

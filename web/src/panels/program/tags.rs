@@ -1,18 +1,20 @@
 //! What the run adds to a line: the workers at the playhead, the selected pause, and the deciding write.
 
-use kernel::ProcessId;
 use leptos::prelude::*;
 use scenario::Run;
 use scenario::facts::Write;
 use scenario::listing::Position;
 
 use super::Listing;
+use crate::state::fault_info::fault_named;
 use crate::state::playback::Playback;
-use crate::timeline::{TimelineContext, fault_named};
+use crate::timeline::TimelineContext;
 use crate::ui::colours::hue_colour;
 
 /// Number of workers that a line names.
 const WORKERS_MAX: usize = 3;
+/// Colour of a tag for several workers.
+const SEVERAL: &str = "var(--ink-soft)";
 
 #[derive(Clone, PartialEq)]
 pub(super) struct Tag {
@@ -25,7 +27,6 @@ pub(super) struct Tag {
 #[derive(Clone, PartialEq)]
 struct DecidingWrite {
     line: usize,
-    worker: ProcessId,
     tag: Tag,
 }
 
@@ -57,41 +58,33 @@ impl Tags {
             let run = run()?;
             let (line, write) = program.read().deciding_write(&run)?;
             let is_ahead = session.hides_result() || shown_until.get().is_some_and(|until| until < write.at);
-            (!is_ahead).then(|| DecidingWrite { line, worker: write.worker, tag: outcome(&run, write) })
+            (!is_ahead).then(|| DecidingWrite { line, tag: outcome(&run, write) })
         });
         Self { listing, timeline: TimelineContext::from_context(), positions, paused, write }
     }
 
-    pub(super) fn of(self, line: usize) -> Vec<Tag> {
-        let paused = self.paused.get().filter(|paused| paused.line == line);
+    /// Returns the most important tag of a line.
+    pub(super) fn of(self, line: usize) -> Option<Tag> {
+        if let Some(write) = self.write.get().filter(|write| write.line == line) {
+            return Some(write.tag);
+        }
+        let run = self.listing.session.run.get();
+        let colour_of = |position: Position| hue_colour(self.timeline.hue(position.worker));
+        if let Some(paused) = self.paused.get().filter(|paused| paused.line == line) {
+            let text = format!("{} is paused here", run.name(paused.worker));
+            return Some(Tag { kind: "pause", text, colour: colour_of(paused) });
+        }
         let mut here = self.positions.get();
-        let write = self.write.get().filter(|write| write.line == line);
-        // A line names each worker once.
-        let named = [paused.map(|paused| paused.worker), write.as_ref().map(|write| write.worker)];
-        here.retain(|position| position.line == line && !named.contains(&Some(position.worker)));
-        let mut tags =
-            Vec::from_iter(paused.map(|paused| self.of_worker("pause", paused.worker, " is paused here")));
-        for position in here.iter().take(WORKERS_MAX) {
-            tags.push(self.of_worker(
-                "worker",
-                position.worker,
-                if position.is_paused { ", paused" } else { "" },
-            ));
-        }
-        if here.len() > WORKERS_MAX {
-            tags.push(Tag {
-                kind: "more",
-                text: format!("+{}", here.len() - WORKERS_MAX),
-                colour: "var(--ink-soft)".to_owned(),
-            });
-        }
-        tags.extend(write.map(|write| write.tag));
-        tags
-    }
-
-    fn of_worker(self, kind: &'static str, worker: ProcessId, words: &str) -> Tag {
-        let text = format!("{}{words}", self.listing.session.run.read().name(worker));
-        Tag { kind, text, colour: hue_colour(self.timeline.hue(worker)) }
+        here.retain(|position| position.line == line);
+        let names: Vec<&str> = here.iter().map(|position| run.name(position.worker)).collect();
+        let (text, colour) = match here[..] {
+            [] => return None,
+            [only] if only.is_paused => (format!("{}, paused", names[0]), colour_of(only)),
+            [only] => (names[0].to_owned(), colour_of(only)),
+            _ if here.len() <= WORKERS_MAX => (names.join(", "), SEVERAL.to_owned()),
+            _ => (format!("{} workers", here.len()), SEVERAL.to_owned()),
+        };
+        Some(Tag { kind: "worker", text, colour })
     }
 }
 

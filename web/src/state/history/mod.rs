@@ -8,11 +8,13 @@ use scenario::{Move, Run, Tone};
 pub(crate) use stored::STORED_REVISIONS;
 
 /// A tree of revisions. The page shows the open one, and its text is saved when another one opens.
+#[derive(Clone)]
 pub(crate) struct History {
     all: Vec<Revision>,
     open: usize,
 }
 
+#[derive(Clone)]
 struct Revision {
     /// Parent revision; `None` for the first.
     from: Option<usize>,
@@ -24,6 +26,7 @@ struct Revision {
 }
 
 /// Saved content of a revision.
+#[derive(Clone)]
 struct Snapshot {
     text: Text,
     summary: RevisionSummary,
@@ -46,6 +49,7 @@ impl RevisionSummary {
 
 /// Text of a revision: complete, or as the difference from its parent. So thousands of small edits
 /// need little memory.
+#[derive(Clone)]
 enum Text {
     Whole(Box<str>),
     Patch { head: usize, tail: usize, middle: Box<str> },

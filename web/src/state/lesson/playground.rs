@@ -142,10 +142,12 @@ impl Playground {
         self.go(place);
     }
 
-    /// Begins the goal with this index.
+    /// Begins the goal with this index. A later repair keeps the cards of an earlier one.
     pub(crate) fn go(self, place: usize) {
         let (session, goal) = (self.session, PlaygroundGoal::ALL[place]);
-        match goal.first_document() {
+        let open = session.document.get_untracked();
+        let follows_repair = self.is_at_repair.get_untracked() && self.place.get_untracked() < place;
+        match if follows_repair { goal.with_repairs_of(&open.scenario) } else { goal.first_document() } {
             Ok(first) if goal.is_repair() => session.replace(&first, first.get("fault.0.id")),
             Ok(_) => {
                 session.reset();

@@ -89,7 +89,6 @@ impl Repair {
     fn show_attack(self, report: &AttemptReport) {
         if let Some(Ok(document)) = report.document.as_deref().map(Document::parse) {
             self.session.replace(&document, report.fault.clone());
-            self.session.fit();
         }
     }
 

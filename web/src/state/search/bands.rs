@@ -2,8 +2,8 @@
 
 use document::Document;
 use document::model::FaultKind;
-use explore::{AttackRows, BandSearch, CommonFault, FaultDrop, PickedFault, Vary};
-use kernel::Span;
+use explore::{AttackRows, BandSearch, CommonFault, DropLane, PickedFault, Vary};
+use kernel::{ProcessId, Span};
 use scenario::{Band, BandPart, Colour, simulate};
 use serde::{Deserialize, Serialize};
 
@@ -20,10 +20,22 @@ pub(crate) struct BandTask {
 pub(crate) enum BandQuestion {
     /// Every value of a duration: see [`BandSearch::of_values`].
     Values { path: String, to_us: u64, after_checks_us: Vec<u64> },
-    /// Every start of a new fault, which has this [number](number_of), on the processes with these names.
-    Drops { fault: usize, lanes: Vec<String>, from_us: u64, to_us: u64 },
+    /// Every start of a new fault.
+    Drops(Drops),
     /// The attacks on the repair of the playground's goal with this index.
     Attacks { goal: usize },
+}
+
+#[derive(Clone, PartialEq, Serialize, Deserialize)]
+pub(crate) struct Drops {
+    /// The [number](number_of) of the fault.
+    pub(crate) fault: usize,
+    /// See [`DropLane::process`].
+    pub(crate) lanes: Vec<Option<u16>>,
+    /// The duration from which each run is continued.
+    pub(crate) written_duration: String,
+    pub(crate) from_us: u64,
+    pub(crate) to_us: u64,
 }
 
 fn all_faults() -> impl Iterator<Item = PickedFault> {
@@ -46,23 +58,20 @@ pub(super) fn of_values(
 ) -> Result<BandSearch, String> {
     let vary = Vary { path: path.to_owned(), from: Span::ZERO, to: Span::from_micros(to_us) };
     BandSearch::of_values(document, &vary, after_checks_us.iter().copied().map(Span::from_micros).collect())
+        .map(BandSearch::continued)
         .map_err(|problems| problems.to_string())
 }
 
-pub(super) fn of_drops(
-    document: &Document,
-    fault: usize,
-    lanes: &[String],
-    range_us: [u64; 2],
-) -> Result<BandSearch, String> {
+pub(super) fn of_drops(document: &Document, drops: &Drops) -> Result<BandSearch, String> {
     let run = simulate(&document.scenario().map_err(|problems| problems.to_string())?);
-    let fault = all_faults().nth(fault).ok_or("There is no such fault.")?;
-    let mut drops = Vec::new();
-    for lane in lanes {
-        drops.push(FaultDrop::new(document, &run, fault, lane)?);
+    let fault = all_faults().nth(drops.fault).ok_or("There is no such fault.")?;
+    let mut written = document.clone();
+    written.set("duration", &drops.written_duration).map_err(|problem| problem.message)?;
+    let mut lanes = Vec::new();
+    for lane in &drops.lanes {
+        lanes.push(DropLane::new(&written, &run, fault, lane.map(ProcessId))?);
     }
-    let [from, to] = range_us.map(Span::from_micros);
-    Ok(BandSearch::of_drops(&run, drops, from, to))
+    Ok(BandSearch::of_lanes(&run, lanes, Span::from_micros(drops.from_us), Span::from_micros(drops.to_us)))
 }
 
 /// A [`Band`] in a message.

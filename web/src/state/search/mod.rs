@@ -21,7 +21,7 @@ use crate::state::session::{Session, ValidDocument};
 use crate::ui::shared::Shared;
 use crate::ui::signal::SetIfChanged as _;
 use crate::ui::timer::now;
-pub(crate) use bands::{BandQuestion, BandTask, number_of};
+pub(crate) use bands::{BandQuestion, BandTask, Drops, number_of};
 pub(crate) use page_searches::cell_search;
 pub(crate) use pool::{Ticket, has_workers, submit, use_workers};
 pub(crate) use running::enable_page_searches;

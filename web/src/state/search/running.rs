@@ -96,10 +96,9 @@ fn begin(task: &Task) -> Result<Box<dyn Search>, String> {
             document,
             question: BandQuestion::Values { path, to_us, after_checks_us },
         }) => Box::new(bands::of_values(&parse(document)?, path, *to_us, after_checks_us)?),
-        Task::Bands(BandTask {
-            document,
-            question: BandQuestion::Drops { fault, lanes, from_us, to_us },
-        }) => Box::new(bands::of_drops(&parse(document)?, *fault, lanes, [*from_us, *to_us])?),
+        Task::Bands(BandTask { document, question: BandQuestion::Drops(drops) }) => {
+            Box::new(bands::of_drops(&parse(document)?, drops)?)
+        }
         Task::OtherFaults { document, saved } => {
             let search = OtherFaultSearch::new(&parse(document)?).map_err(text)?.resuming(saved);
             Box::new(OtherFaultStages { reported: search.save(), search })

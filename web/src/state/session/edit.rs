@@ -1,6 +1,6 @@
 //! Edits of the document. An edit applies completely or not at all.
 
-use document::model::FaultKind;
+use document::model::{FaultKind, Scenario};
 use document::{Document, Dur, Problem, Problems};
 use explore::{CommonFault, FaultDrop, PickedFault, Placement, add_common_fault};
 use kernel::{SimTime, Span};
@@ -8,7 +8,7 @@ use leptos::prelude::*;
 use timeline::Edit;
 
 use super::open::checked;
-use super::{Draft, Session, ValidDocument};
+use super::{Draft, Session, ValidDocument, differs};
 use crate::ui::shared::Shared;
 use crate::ui::signal::SetIfChanged as _;
 
@@ -16,18 +16,12 @@ use crate::ui::signal::SetIfChanged as _;
 pub(crate) type WithFault = Result<(Document, String), String>;
 
 impl Session {
-    fn change(self, change: &dyn Fn(&mut Document) -> Result<(), Problem>) -> bool {
-        let Some(checked) = self.changed(change) else { return false };
-        self.document.set(checked);
-        true
-    }
-
-    /// Returns the document after a change. If that is invalid, shows the reason.
-    pub(super) fn changed(
+    /// Returns a document after a change. If that is invalid, shows the reason.
+    pub(super) fn checked(
         self,
+        mut document: Document,
         change: &dyn Fn(&mut Document) -> Result<(), Problem>,
     ) -> Option<Shared<ValidDocument>> {
-        let mut document = self.document.with_untracked(|checked| checked.document.clone());
         match change(&mut document).map_err(Problems::from).and_then(|()| ValidDocument::new(document)) {
             Ok(checked) => {
                 self.rejection.set_if_changed(None);
@@ -55,6 +49,7 @@ impl Session {
                     checked.scenario.duration != self.document.read_untracked().scenario.duration;
                 self.document.set(Shared::new(checked));
                 if has_other_duration {
+                    self.mark_as_written(self.document.read_untracked().scenario.duration);
                     self.fit();
                 }
                 self.rejection.set_if_changed(None);
@@ -73,16 +68,24 @@ impl Session {
         self.commit_change(&|document| set_all(document, edits));
     }
 
-    /// Applies any change of the document as one undo step.
+    /// Applies any change of the document as one undo step. Unless it sets the duration, the run gets its result.
     pub(crate) fn commit_change(self, change: &dyn Fn(&mut Document) -> Result<(), Problem>) -> bool {
         self.apply_drag();
-        let (text, summary, before) = (self.text(), self.summary(), self.current_run());
-        let is_changed = self.change(change);
-        if is_changed {
-            self.before_edit.set(before);
-            self.with_history(|history| history.branch(&text, summary));
+        let open = self.document.get_untracked();
+        let Some(mut changed) = self.checked(open.document.clone(), change) else { return false };
+        if changed.scenario.duration != open.scenario.duration {
+            self.mark_as_written(changed.scenario.duration);
+        } else if !has_same_run(&changed.scenario, &open.scenario) {
+            changed = self.with_result(changed);
         }
-        is_changed
+        self.commit_valid(changed);
+        true
+    }
+
+    fn commit_valid(self, new: Shared<ValidDocument>) {
+        self.apply_drag();
+        self.save_undo_step();
+        self.document.set(new);
     }
 
     /// Sets a value, and adjusts other values so that the document stays valid.
@@ -108,17 +111,31 @@ impl Session {
     /// Adds a fault and selects it, or shows why it cannot be added.
     pub(crate) fn add_fault(self, added: WithFault) {
         match added {
-            Ok((document, id)) => self.replace(&document, Some(id)),
+            Ok((document, id)) => {
+                if self.commit_with_result(&document) {
+                    self.select_fault(Some(id));
+                }
+            }
             Err(why) => self.rejection.set(Some(why)),
         }
     }
 
     /// Replaces the document as one undo step. Returns false if the new one is invalid.
     pub(crate) fn commit_document(self, new: &Document) -> bool {
-        self.commit_change(&|document| {
-            document.clone_from(new);
-            Ok(())
-        })
+        let Some(new) = self.valid(new) else { return false };
+        self.commit_valid(new);
+        true
+    }
+
+    /// Does the same with a changed copy of the open document, and continues its run as far as the result needs.
+    pub(crate) fn commit_with_result(self, changed: &Document) -> bool {
+        let Some(changed) = self.valid(changed) else { return false };
+        self.commit_valid(self.with_result(changed));
+        true
+    }
+
+    fn valid(self, document: &Document) -> Option<Shared<ValidDocument>> {
+        self.checked(document.clone(), &|_| Ok(()))
     }
 
     /// Replaces the document as one undo step, and selects a fault of the new one.
@@ -134,10 +151,9 @@ impl Session {
 
     /// Replaces the document within the current undo step.
     pub(crate) fn overwrite(self, new: &Document) {
-        self.change(&|document| {
-            document.clone_from(new);
-            Ok(())
-        });
+        if let Some(new) = self.valid(new) {
+            self.document.set(new);
+        }
     }
 
     /// Duplicates a fault, a little later, and selects the copy.
@@ -183,7 +199,12 @@ impl Session {
     }
 
     pub(crate) fn can_reset(self) -> bool {
-        self.document.read().document != self.before_own_edits().document
+        differs(&self.document.get(), &self.before_own_edits())
+    }
+
+    /// Returns true if the document has edits, but still the `focus` that was written without them.
+    pub(crate) fn has_edits_since_focus(self) -> bool {
+        self.can_reset() && self.document.read().scenario.focus == self.before_own_edits().scenario.focus
     }
 
     /// Restores the original document, or the embedded one of a figure.
@@ -195,6 +216,17 @@ impl Session {
         }
         self.rejection.set_if_changed(None);
     }
+}
+
+/// Returns false if an edit has changed the system or its faults, and not only a text.
+fn has_same_run(one: &Scenario, other: &Scenario) -> bool {
+    one.fault == other.fault
+        && one.lock == other.lock
+        && one.worker == other.worker
+        && one.store == other.store
+        && one.network == other.network
+        && one.host == other.host
+        && one.sweeper == other.sweeper
 }
 
 pub(super) fn set_all(document: &mut Document, edits: &[Edit]) -> Result<(), Problem> {

@@ -35,7 +35,7 @@ impl Session {
         self.before_edit.set_if_changed(None);
     }
 
-    /// Fits the timeline to the steps, or to the whole run if every detail is shown. An edit alone keeps the view.
+    /// Fits the timeline to the steps, or to the whole run if every detail is shown. An edit alone only widens the view.
     pub(crate) fn fit(self) {
         self.fitted.set_value(Some(self.document.get_untracked()));
         self.request_fit();

@@ -1,6 +1,7 @@
 //! State of the page: one document, and the values that are computed from it.
 
 mod drag;
+mod duration;
 mod edit;
 mod focus;
 mod open;
@@ -17,7 +18,9 @@ use scenario::Run;
 use scenario::link::Comparison;
 use timeline::View;
 
+pub(crate) use drag::BeforeDrag;
 use drag::Preview;
+use duration::Continuation;
 pub(crate) use edit::WithFault;
 pub(crate) use focus::CausalReach;
 pub(crate) use open::{Choice, OpenRequest, ValidDocument, decisive_instant};
@@ -28,6 +31,7 @@ pub(crate) use switch::Bookmark;
 use crate::state::history::History;
 use crate::state::library::Library;
 use crate::ui::shared::Shared;
+use crate::ui::timer::Debounce;
 
 /// An invalid document that is being edited.
 #[derive(Clone, PartialEq)]
@@ -44,8 +48,13 @@ pub(crate) struct Session {
     /// The open story, the names of its processes, and the kinds of its lock service and stores. The
     /// available switches depend only on these. Most edits leave them as they are.
     pub(crate) kinds: Memo<(Choice, Vec<String>)>,
-    /// True while a pointer drags a fault or a duration.
+    /// True while a pointer drags a fault or a duration, and while a new fault is picked up.
     pub(crate) is_dragging: RwSignal<bool>,
+    is_moved_by_keys: RwSignal<bool>,
+    pointer_rest: StoredValue<Debounce, LocalStorage>,
+    key_rest: StoredValue<Debounce, LocalStorage>,
+    /// The durations to which edits have continued the open scenario. An undo can return to any of them.
+    continuations: StoredValue<Vec<Continuation>>,
     /// The original document, before edits.
     original: RwSignal<Shared<ValidDocument>>,
     /// In a figure, the original with the changes of its author.
@@ -94,6 +103,8 @@ pub(crate) struct Session {
     pub(crate) selected_fault: RwSignal<Option<String>>,
     pub(crate) run: Memo<Shared<Run>>,
     preview: RwSignal<Option<Preview>>,
+    /// The run with a new fault at the place where the pointer has last rested.
+    tried_run: RwSignal<Option<Shared<Run>>>,
     /// The run of a drag's latest move, and otherwise `run`. Each reader makes every move slower.
     pub(crate) live_run: Memo<Shared<Run>>,
     /// The run before the latest edit. `None` if the latest move was to open a document, or to add or select a fault.
@@ -110,6 +121,10 @@ pub(crate) struct Session {
 
 type Focus = (Shared<Run>, SimTime, RecordId);
 
+fn differs(one: &Shared<ValidDocument>, other: &Shared<ValidDocument>) -> bool {
+    one != other && one.document != other.document
+}
+
 impl Session {
     pub(crate) fn from_context() -> Self {
         expect_context()
@@ -121,7 +136,7 @@ impl Session {
     }
 
     pub(crate) fn differs_from_original(self, now: &Shared<ValidDocument>) -> bool {
-        self.original.with(|original| now != original && now.document != original.document)
+        differs(now, &self.original.read())
     }
 
     /// Same as [`Self::is_edited`], without tracking.

@@ -8,6 +8,7 @@ use scenario::link::{Comparison, Link};
 use scenario::{Run, Tone};
 use timeline::View;
 
+use super::drag::{KEY_REST_MS, POINTER_REST_MS};
 use super::simulate::simulate;
 use super::{CausalReach, Draft, Focus, Preview, Session};
 use crate::state::history::History;
@@ -15,6 +16,7 @@ use crate::state::library::Library;
 use crate::ui::format::millis;
 use crate::ui::shared::Shared;
 use crate::ui::signal::SetIfChanged as _;
+use crate::ui::timer::Debounce;
 
 /// A valid document and its scenario.
 pub(crate) struct ValidDocument {
@@ -156,6 +158,10 @@ impl Session {
             choice,
             kinds: Memo::new(move |_| (choice.get(), document.read().kinds())),
             is_dragging,
+            is_moved_by_keys: RwSignal::new(false),
+            pointer_rest: StoredValue::new_local(Debounce::new(POINTER_REST_MS)),
+            key_rest: StoredValue::new_local(Debounce::new(KEY_REST_MS)),
+            continuations: StoredValue::default(),
             document,
             original: RwSignal::new(opened.original),
             embedded: RwSignal::new(None),
@@ -181,6 +187,7 @@ impl Session {
             before_edit: RwSignal::new(None),
             run,
             preview,
+            tried_run: RwSignal::new(None),
             live_run,
             fits: RwSignal::new(0),
             fitted: StoredValue::new(None),
@@ -199,6 +206,8 @@ impl Session {
 
     pub(super) fn show(self, opened: OpenRequest, history: History, draft: Option<Draft>) {
         self.with_history(|now| *now = history);
+        self.continuations.write_value().clear();
+        self.is_moved_by_keys.set_if_changed(false);
         self.original.set(opened.original);
         self.document.set(opened.document);
         self.choice.set_if_changed(opened.choice);
@@ -217,7 +226,7 @@ impl Session {
 
     /// Returns a link to the open document.
     pub(crate) fn link(self) -> Link {
-        let (original, now) = (self.original.get_untracked(), untrack(|| self.live_document()));
+        let (original, now) = (self.original.get_untracked(), untrack(|| self.edited_document()));
         let choice = self.choice.get_untracked();
         let link = match (choice.story.as_str(), choice.variant) {
             ("", None) => Link { text: Some(now.document.to_toml()), ..Link::default() },

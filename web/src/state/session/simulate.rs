@@ -43,6 +43,12 @@ pub(super) fn quick_run(checked: &Shared<ValidDocument>) -> Option<Shared<Run>> 
     })
 }
 
+pub(super) fn tested_run(checked: &Shared<ValidDocument>) -> Shared<Run> {
+    let mut run = scenario::simulate(&checked.scenario);
+    test(checked, &mut run);
+    Shared::new(run)
+}
+
 fn test(checked: &Shared<ValidDocument>, run: &mut Run) {
     record_run(checked, || measure("causes", || run.explain()));
 }
@@ -150,9 +156,8 @@ impl Simulator {
         if self.with(|runs| runs.last != Some((checked.clone(), run.clone()))) {
             return;
         }
-        let mut tested = scenario::simulate(&checked.scenario);
-        test(&checked, &mut tested);
-        self.with(|runs| runs.last = Some((checked, Shared::new(tested))));
+        let tested = tested_run(&checked);
+        self.with(|runs| runs.last = Some((checked, tested)));
         self.finished.update(|finished| *finished = finished.wrapping_add(1));
     }
 
