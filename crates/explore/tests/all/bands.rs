@@ -1,12 +1,14 @@
 //! Bands of the playground, whose results are known.
 
 use document::Document;
+use document::model::Fault;
 use explore::RepairCard::{Check, Fence, LongerLease, RaiseFirst, Renewals};
 use explore::{
-    AttackRows, BandSearch, CommonFault, FaultDrop, PickedFault, PlaygroundGoal, RepairCard, Vary,
+    AttackRows, BandSearch, CommonFault, Continued, DropLane, FaultDrop, PickedFault, PlaygroundGoal,
+    RepairCard, Vary,
 };
 use kernel::Span;
-use scenario::{Band, Colour, simulate};
+use scenario::{Band, Colour, Run, simulate};
 
 fn story(name: &str) -> Document {
     Document::parse(scenario::story(name).unwrap().text).unwrap()
@@ -117,4 +119,108 @@ fn a_run_that_spends_its_budget_is_no_empty_place() {
     let mut search = BandSearch::of_values(&Document::parse(text).unwrap(), &vary, Vec::new()).unwrap();
     search.advance(1);
     assert_eq!(colour_at(&search.bands()[0], 5), Some(Colour::Amber));
+}
+
+/// Returns the run after a drop on the lane of a process, or else of the lock.
+fn after_drop(document: &Document, fault: CommonFault, on: Option<&str>, start: Span) -> Run {
+    let run = simulate(&document.scenario().unwrap());
+    let lane = DropLane::new(
+        document,
+        &run,
+        PickedFault::Common(fault),
+        on.and_then(|name| run.topology.process(name)),
+    );
+    simulate(&lane.unwrap().fault_at(start).at(start).unwrap().document.scenario().unwrap())
+}
+
+#[test]
+fn each_fault_damages_the_healthy_story_on_half_of_its_axis_and_the_fence_stops_it() {
+    let healthy = story("double-charge").with_variant("healthy").unwrap();
+    let mut fenced = healthy.clone();
+    fenced.set("store.billing.kind", "fenced-row").unwrap();
+    for (fault, on) in
+        [(CommonFault::Pause, Some("A")), (CommonFault::ClockSkew, None), (CommonFault::Failover, None)]
+    {
+        let mut starts: Vec<Span> = (0..100).map(|percent| Span::from_millis(130 + 260 * percent)).collect();
+        starts.retain(|start| after_drop(&healthy, fault, on, *start).verdict.duplicates > 0);
+        println!("{fault:?}: {} %", starts.len());
+        assert!(starts.len() >= 50, "{fault:?}: {starts:?}");
+        for start in starts {
+            let verdict = after_drop(&fenced, fault, on, start).verdict;
+            assert_eq!((verdict.duplicates, verdict.stale_rejected), (0, 1), "{fault:?} at {start:?}");
+        }
+    }
+}
+
+#[test]
+fn a_dropped_skew_slows_only_a_clock_that_times_a_leader_lease() {
+    let skewed = |document: &Document| {
+        let run = after_drop(document, CommonFault::ClockSkew, None, Span::from_secs(1));
+        let Some(Fault::ClockDrift(drift)) = run.scenario.fault.last() else { panic!("no drift") };
+        (drift.ppm < 0, run.verdict.stale_accepted)
+    };
+    assert_eq!(skewed(&story("two-leaders").with_variant("lease").unwrap()), (true, 1));
+    let mut etcd = story("kleppmann-gc-pause");
+    etcd.set("lock.reads", "lease").unwrap();
+    for document in [story("two-leaders"), etcd] {
+        let (is_slow, _) = skewed(&document);
+        assert!(!is_slow);
+    }
+}
+
+#[test]
+fn the_lane_of_the_lock_stands_for_the_leader_at_each_time() {
+    let document = story("two-leaders");
+    let run = simulate(&document.scenario().unwrap());
+    let lane = DropLane::new(&document, &run, PickedFault::Common(CommonFault::Pause), None).unwrap();
+    assert_eq!([1, 3].map(|at| run.name(lane.fault_at(Span::from_secs(at)).process())), ["n1", "n2"]);
+}
+
+#[test]
+fn a_continued_band_has_a_result_for_a_pause_that_outlasts_the_run() {
+    let search = BandSearch::of_values(
+        &story("double-charge"),
+        &"fault.pause.at=0s..26s".parse().unwrap(),
+        Vec::new(),
+    )
+    .unwrap();
+    let colours = [search.clone(), search.continued()].map(|mut search| {
+        while !search.advance(100) {}
+        colour_at(&search.bands()[0], 24)
+    });
+    assert_eq!(colours, [Some(Colour::Amber), Some(Colour::Neutral)]);
+}
+
+#[test]
+fn a_continued_run_counts_all_victims_of_a_long_pause() {
+    for (start, victims) in [("1.5s", 6), ("10.5s", 3), ("13.5s", 2)] {
+        for length in ["7s", "10.25s", "14s", "24s", "60s"] {
+            let mut document = story("double-charge");
+            document.set("fault.pause.at", start).unwrap();
+            document.set("fault.pause.for", length).unwrap();
+            Continued::to_result(&document.scenario().unwrap()).apply_to(&mut document).unwrap();
+            assert_eq!(
+                simulate(&document.scenario().unwrap()).verdict.duplicates,
+                victims,
+                "{start}, {length}"
+            );
+        }
+    }
+}
+
+#[test]
+fn the_last_goal_keeps_the_repairs_that_it_allows_and_its_attack_defeats_them() {
+    let [.., earlier, goal] = PlaygroundGoal::ALL else { unreachable!() };
+    for choice in 0..1 << earlier.cards.len() {
+        let mut repaired = earlier.first_document().unwrap();
+        for (_, card) in earlier.cards.iter().enumerate().filter(|(nth, _)| choice >> nth & 1 == 1) {
+            card.switch(&mut repaired, true).unwrap();
+        }
+        let before = repaired.scenario().unwrap();
+        let after = goal.with_repairs_of(&before).unwrap().scenario().unwrap();
+        for card in goal.cards {
+            assert_eq!(card.is_on(&after), card.is_on(&before) && goal.allows(*card), "{choice}: {card:?}");
+        }
+        assert!(simulate(&after).verdict.duplicates > 0, "{choice}");
+    }
 }

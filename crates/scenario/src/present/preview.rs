@@ -2,9 +2,10 @@
 
 use kernel::SimTime;
 
-use crate::judge::assessment::{Assessment, Colour, Rating};
+use crate::judge::assessment::{Assessment, Colour, Rating, Unsettled};
 use crate::judge::facts::FaultTarget;
 use crate::judge::trial::Trial;
+use crate::judge::verdict::Verdict;
 use crate::words::verdict::{Summary, label};
 
 /// The result that the [`Banner`](crate::Banner) of a scenario would show.
@@ -17,6 +18,8 @@ pub struct Preview {
     pub label: String,
     /// True if the run ends before its result, and a longer one may have that.
     pub ends_early: bool,
+    /// False if it ends early, or while a worker without the lock can add to its duplicates.
+    pub is_complete: bool,
     /// True if a store has applied an effect more than once.
     pub has_duplicates: bool,
     /// Ids of the faults that have found no target.
@@ -27,6 +30,12 @@ impl Assessment {
     /// See [`Preview::ends_early`].
     pub fn ends_early(&self) -> bool {
         !self.is_unsafe && self.unsettled.is_some_and(|why| !why.is_lasting())
+    }
+
+    /// See [`Preview::is_complete`].
+    pub fn is_complete(&self, verdict: &Verdict) -> bool {
+        let can_repeat_more = verdict.duplicates > 0 && self.unsettled == Some(Unsettled::StaleHolder);
+        !self.ends_early() && !can_repeat_more
     }
 }
 
@@ -45,6 +54,7 @@ impl Trial {
             headline: Summary::with(&assessor, assessment, &findings, rating).headline().to_owned(),
             label: label(&assessor, rating, findings.first()),
             ends_early: assessment.ends_early(),
+            is_complete: assessment.is_complete(&assessor.verdict),
             has_duplicates: assessor.verdict.duplicates > 0,
             missed_faults: missed.map(|block| run.topology.fault(block.fault).id.to_string()).collect(),
         })

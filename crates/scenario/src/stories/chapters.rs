@@ -1,7 +1,5 @@
 //! The chapters: four stories with one fault and one question each, and the order in which the page offers their variants.
 
-use super::FIRST_STORY;
-
 /// A story that the page's header leads to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
@@ -47,14 +45,22 @@ const fn etcd(answer: &'static str) -> ChapterMove {
 /// The chapters, in order.
 pub const CHAPTERS: &[Chapter] = &[
     Chapter {
-        story: FIRST_STORY.name,
+        story: "double-charge",
         label: "Pause",
         original_label: "No fence",
         question: "Can a worker write after it has lost its lock?",
         answer: "Yes: its lease can expire during a pause, and it does not notice.",
-        moves: &[fence(
-            "It can try, but a store with a fence rejects a token that is older than one it has seen.",
-        )],
+        moves: &[
+            fence(
+                "It can try, but the fence rejects its old token: a counter that Redis can lose, as chapter 3 shows.",
+            ),
+            ChapterMove {
+                variant: "stops",
+                label: "A stops at once",
+                button: "Let A stop instead",
+                answer: "Yes, even if it stops as soon as it hears of the loss, because it writes first.",
+            },
+        ],
     },
     Chapter {
         story: "clock-skew",

@@ -22,7 +22,7 @@ macro_rules! stories {
     };
 }
 
-/// The story with which the page opens. Programs that use only this constant do not contain the others.
+/// The story that a figure shows by default. Programs that use only this constant do not contain the others.
 pub const FIRST_STORY: Story = stories!["kleppmann-gc-pause"][0];
 
 /// Returns the built-in stories in display order, beginning with [`FIRST_STORY`].
@@ -75,6 +75,7 @@ pub const fn stories() -> &'static [Story] {
         "failover",
         "two-leaders",
         "playground",
+        "double-charge",
     ]
 }
 

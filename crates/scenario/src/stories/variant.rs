@@ -3,6 +3,8 @@
 use document::{Change, Document};
 
 use super::check::expect::check_one;
+use crate::judge::trial::Trial;
+use crate::judge::verdict::Verdict;
 use crate::present::run::Run;
 
 /// The lists that every variant replaces. They do not affect the run.
@@ -51,11 +53,33 @@ impl Variant {
         changes(&self.document, document).is_empty()
     }
 
+    pub fn has_faults(&self) -> bool {
+        self.document.at("fault.0").is_some()
+    }
+
     /// Returns true if a run meets the expectations of this variant.
     pub fn is_confirmed_by(&self, run: &Run) -> bool {
         let Ok(scenario) = self.document.scenario() else { return false };
         run.stopped_at.is_none()
             && scenario.expect.iter().all(|expect| check_one(run, expect).iter().all(|outcome| outcome.ok))
+    }
+
+    /// Returns true if a document differs from this variant only by drags of its faults and its lease, and its run has the
+    /// same kind of stale writes. Simulates the variant.
+    pub fn has_result_like(&self, dragged: &Document, run: &Run) -> bool {
+        let kind = |of: &Verdict| {
+            [of.stale_accepted, of.stale_rejected, of.corrupting, of.duplicates, of.token_regressions]
+                .map(|count| count > 0)
+        };
+        let has_stale_write = run.verdict.stale_accepted + run.verdict.stale_rejected > 0;
+        let is_other_cause = run.focus.is_tested && !run.focus.is_caused_by_fault;
+        has_stale_write
+            && !is_other_cause
+            && changes(&self.document, dragged).iter().all(is_drag)
+            && self
+                .document
+                .scenario()
+                .is_ok_and(|own| kind(&Trial::new(&own).verdict()) == kind(&run.verdict))
     }
 
     /// Gives a document exactly the settings of this variant. Its expectations and its lesson stay if they are still valid,
@@ -105,6 +129,15 @@ fn applied(document: &Document, changes: &[Change]) -> Option<Document> {
         document.apply(change).ok()?;
     }
     document.scenario().is_ok().then_some(document)
+}
+
+/// Returns true if a drag on the timeline can make a change.
+fn is_drag(change: &Change) -> bool {
+    let keys: Vec<&str> = path(change).split('.').collect();
+    matches!(
+        keys[..],
+        ["duration"] | ["lock", "ttl"] | ["fault", _, "at" | "for" | "by" | "ppm" | "point", ..]
+    )
 }
 
 fn path(change: &Change) -> &str {

@@ -47,6 +47,8 @@ pub struct StoreTerms {
     nothing_yet: String,
     /// True if the document has these words.
     are_given: bool,
+    adds_effects: bool,
+    repeats_by_item: bool,
 }
 
 /// Words for what a store checks, as it is set up.
@@ -152,6 +154,27 @@ impl Check {
 }
 
 impl StoreTerms {
+    /// Returns true if the writes of this run add effects, such as charges, and false if they replace each other.
+    pub const fn adds_effects(&self) -> bool {
+        self.adds_effects
+    }
+
+    /// Returns false if a write can repeat the effects of another item: an ID generator tells them apart by their timestamps.
+    pub const fn repeats_by_item(&self) -> bool {
+        self.repeats_by_item
+    }
+
+    /// Names the effects of the accepted writes: "customers charged".
+    pub fn effects(&self) -> String {
+        if self.are_given { format!("{} {}", self.noun, self.verb) } else { "items written".to_owned() }
+    }
+
+    /// Returns a number of duplicates in few words, and in fewer: "5,000 charged again" and "5,000 again".
+    pub fn again(&self, duplicates: u64) -> [String; 2] {
+        let number = document::text::count(duplicates);
+        [format!("{number} {} again", self.verb), format!("{number} again")]
+    }
+
     /// Returns a number of effects that were each applied twice, in words: "5,000 invoices charged twice".
     pub fn twice(&self, duplicates: u64) -> String {
         format!("{} {} twice", quantity(duplicates, &self.noun), self.verb)
@@ -200,7 +223,22 @@ impl Terms {
                 "nothing written yet".to_owned()
             };
             let words = CheckWords::of(store, check, &scenario.lock);
-            StoreTerms { process: *process, check, words, noun, verb, repeats, nothing_yet, are_given }
+            let has_effects = |write: &Write| {
+                write.store == *process && matches!(write.kind, WriteKind::Item { effects: 1.., .. })
+            };
+            let is_updated = scenario.worker.iter().any(|worker| scenario.is_update(worker, &store.name));
+            StoreTerms {
+                process: *process,
+                check,
+                words,
+                noun,
+                verb,
+                repeats,
+                nothing_yet,
+                are_given,
+                adds_effects: !is_updated && facts.writes.iter().any(has_effects),
+                repeats_by_item: store.kind != StoreKind::IdGenerator,
+            }
         };
         let uses_tokens = |store: &Store| match store.kind {
             StoreKind::SessionChecked => !matches!(scenario.lock, Lock::PostgresAdvisory(_)),

@@ -154,10 +154,17 @@ fn the_trace_alone_explains_the_stories() {
             corrected.push(case.name());
         }
     }
-    // These have the same outcome without the fault that their trace suggests.
+    // These have the same outcome without the fault that their trace suggests. For the last one, only a second run
+    // shows that it matters that the worker ignores its loss.
     assert_eq!(
         corrected,
-        ["redis-failover/no-token", "postgres-advisory/died-pooled", "handover", "stream/failover"]
+        [
+            "redis-failover/no-token",
+            "postgres-advisory/died-pooled",
+            "handover",
+            "stream/failover",
+            "double-charge"
+        ]
     );
 }
 

@@ -6,15 +6,18 @@ use scenario::{CHAPTERS, Colour, Move, Run, Variant};
 
 #[derive(Debug, PartialEq)]
 enum StaleWrite {
+    /// It has this number of victims.
+    ChargesTwice(u64),
     Overwrites,
     Rejected,
     NotSent,
 }
-use StaleWrite::{NotSent, Overwrites, Rejected};
+use StaleWrite::{ChargesTwice, NotSent, Overwrites, Rejected};
 
 fn stale_write(run: &Run) -> StaleWrite {
     let verdict = run.verdict;
     match (verdict.stale_accepted, verdict.corrupting, verdict.stale_rejected) {
+        (stale @ 1.., _, 0) if stale == verdict.duplicates => ChargesTwice(stale),
         (1, 1, 0) => Overwrites,
         (0, 0, 1) => Rejected,
         (0, 0, 0) => NotSent,
@@ -25,7 +28,7 @@ fn stale_write(run: &Run) -> StaleWrite {
 #[test]
 fn each_move_has_its_result() {
     let promised: [&[StaleWrite]; 4] = [
-        &[Overwrites, Rejected],
+        &[ChargesTwice(3), Rejected, ChargesTwice(1)],
         &[Overwrites, Rejected, NotSent],
         &[Overwrites, NotSent],
         &[Overwrites, Rejected, NotSent, Overwrites, NotSent],
@@ -41,7 +44,7 @@ fn each_move_has_its_result() {
 
 #[test]
 fn each_chapter_has_one_fault_that_can_be_dragged_away() {
-    for (chapter, harmless) in CHAPTERS.iter().zip(["3s", "9s", "4s", "1.9s"]) {
+    for (chapter, harmless) in CHAPTERS.iter().zip(["18.5s", "9s", "4s", "1.9s"]) {
         assert_eq!(played(chapter.story, None, &[]).topology.faults.len(), 1, "{}", chapter.story);
         let dragged = played(chapter.story, None, &[("fault.0.at", harmless)]);
         assert_eq!(stale_write(&dragged), NotSent, "{}", chapter.story);
@@ -107,9 +110,11 @@ fn the_failover_hits_the_leader_of_both_services() {
 
 #[test]
 fn every_move_keeps_the_edits_and_replaces_the_previous_move() {
-    let pause =
-        r#"+ fault = { id = "own", kind = "pause", on = "W2", at = "1s", for = "1s" }"#.parse().unwrap();
     for chapter in CHAPTERS {
+        let second = case(chapter.story, None).document.get("worker.1.name").unwrap();
+        let pause =
+            format!("+ fault = {{ id = 'own', kind = 'pause', on = '{second}', at = '1s', for = '1s' }}");
+        let pause = pause.parse().unwrap();
         let variants = Variant::all(&case(chapter.story, None).document);
         let edited = |variant: &Variant| {
             let mut document = case(chapter.story, variant.name.as_deref()).document;
@@ -156,8 +161,10 @@ fn no_answer_is_confirmed_without_the_fault() {
         for variant in Variant::all(&case(chapter.story, None).document) {
             let name = variant.name.as_deref();
             assert!(variant.is_confirmed_by(&played(chapter.story, name, &[])));
-            let calm = played(chapter.story, name, &[("fault.0.enabled", "false")]);
-            assert!(!variant.is_confirmed_by(&calm), "{} {name:?}", chapter.story);
+            if variant.has_faults() {
+                let calm = played(chapter.story, name, &[("fault.0.enabled", "false")]);
+                assert!(!variant.is_confirmed_by(&calm), "{} {name:?}", chapter.story);
+            }
         }
     }
 }

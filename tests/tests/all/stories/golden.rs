@@ -32,6 +32,7 @@ fn no_golden_file_is_without_its_story() {
             "new-systems.txt",
             "sample-notes.txt",
             "printed-settings.txt",
+            "receipts.txt",
             "remedy-ranks.txt",
             "sentences.txt",
             "truth.txt",

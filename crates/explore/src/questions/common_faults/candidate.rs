@@ -13,6 +13,8 @@ use crate::kit::new_fault::{Form, NewFault};
 /// Drifts in parts per million with which a clock runs 4 and 10 times too fast or too slow. A dropped skew has the first.
 const FAST: [i32; 2] = [3_000_000, 9_000_000];
 const SLOW: [i32; 2] = [-750_000, -900_000];
+/// Drift for a leader lease. A slower clock would also delay the next write of the worker on that host.
+const HALF_SPEED: i32 = -500_000;
 
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(super) struct Candidate {
@@ -193,7 +195,7 @@ fn skews(run: &Run, site: &Site) -> Vec<(Form, ProcessId)> {
     let host = run.topology.host_of(ahead);
     let mut skews = Vec::new();
     if times_leader_lease(run, target) {
-        skews.extend(SLOW.map(|ppm| (Form::Drift(ppm), target)));
+        skews.push((Form::Drift(HALF_SPEED), target));
     }
     if run.topology.members.iter().any(|member| member.host == host && is_wall(member.process)) {
         skews.push((Form::Jump(lease), ahead));

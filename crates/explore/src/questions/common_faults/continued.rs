@@ -39,23 +39,24 @@ impl Continued {
         Self { duration, preview: None, is_longer: duration > own }
     }
 
-    /// Returns the first duration [past the faults](Self::past_faults) at which the run has its result. A run that
-    /// does not get one ends just past its faults.
+    /// Returns the first duration [past the faults](Self::past_faults) at which the run has its result, with all its
+    /// duplicates unless they go on for ever. A run that does not get a result ends just past its faults.
     pub fn to_result(scenario: &Scenario) -> Self {
         let least = Self::past_faults(scenario);
         let mut trial = Trial::with_budget(scenario, STEPS_MAX);
         trial.lengthen(least.duration);
-        let first = trial.preview();
-        if first.as_ref().is_some_and(|first| first.ends_early) {
-            for percent in LONGER_PERCENT {
-                let duration = sizes::rounded_up(least.duration.scaled(percent, 100)).min(HORIZON_MAX);
-                trial.lengthen(duration);
-                if let Some(result) = trial.preview().filter(|preview| !preview.ends_early) {
-                    return Self { duration, preview: Some(result), is_longer: true };
-                }
+        let mut best = Self { preview: trial.preview(), ..least };
+        for percent in LONGER_PERCENT {
+            let Some(known) = best.preview.as_ref().filter(|known| !known.is_complete) else { break };
+            let duration = sizes::rounded_up(least.duration.scaled(percent, 100)).min(HORIZON_MAX);
+            trial.lengthen(duration);
+            let Some(longer) = trial.preview() else { break };
+            let is_first_result = known.ends_early && !longer.ends_early;
+            if is_first_result || longer.is_complete {
+                best = Self { duration, preview: Some(longer), is_longer: true };
             }
         }
-        Self { preview: first, ..least }
+        best
     }
 
     /// Gives the scenario's document this duration.

@@ -94,7 +94,7 @@ pub enum Placement {
 /// can lead, and extends a run that would end before that.
 ///
 /// A skew [on a process](Placement::On) always has one size: a jump ahead by one lease if that host's wall clock decides
-/// something, and otherwise a drift of 300 %. Where a leader lease is the lock, a server's clock runs 75 % slow instead.
+/// something, and otherwise a drift of 300 %. Where a leader lease is the lock, a server's clock runs at half speed instead.
 ///
 /// # Errors
 /// A sentence that says why the scenario cannot have such a fault.

@@ -1,6 +1,7 @@
 //! Computes the verdict from the facts.
 
 mod activity;
+mod after_loss;
 mod holds;
 mod orphans;
 mod times;
@@ -11,6 +12,7 @@ mod work;
 use kernel::{Map, ProcessId, SimTime, Span};
 
 pub(crate) use self::activity::{Absences, Period, absences, covered, without};
+pub use self::after_loss::{WorkAfterLoss, work_after_loss};
 pub(crate) use self::holds::{Hold, LostBy, periods_of};
 pub(crate) use self::orphans::orphans;
 pub(crate) use self::times::instant_work;
