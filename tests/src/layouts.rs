@@ -1,5 +1,7 @@
 //! Finds what covers something else in a layout.
 
+use scenario::Run;
+use scenario::facts::Write;
 use timeline::{Frame, Layout, Options, PieceShape, Point, Rect};
 
 /// Width and height of the timeline on a phone, in a docs page and on a laptop.
@@ -21,8 +23,11 @@ pub fn texts(layout: &Layout) -> Vec<&str> {
 }
 
 pub fn bars(layout: &Layout) -> Vec<Rect> {
+    let painted = layout.data.iter().filter(|bar| bar.is_painted()).map(|bar| bar.rect);
+    let data = painted.chain(layout.receipts().map(|receipt| receipt.rect));
     let roles = layout.roles().map(|bar| bar.rect);
-    let leases = layout.leases.iter().map(|bar| bar.rect).chain(layout.data.iter().map(|bar| bar.rect));
+    let leases =
+        layout.leases.iter().map(|bar| bar.rect).chain(data.chain(layout.work_after_loss().copied()));
     let candidates = layout.candidates.iter().map(|bar| bar.rect);
     roles.chain(leases).chain(candidates).chain(layout.beliefs.iter().map(|piece| piece.rect)).collect()
 }
@@ -67,6 +72,31 @@ pub fn fault_defects(layout: &Layout) -> Vec<String> {
             if !is_behind && bars.iter().any(|bar| bar.overlaps(&piece.rect)) {
                 defects.push(format!("{:?} covers a bar", block.kind));
             }
+        }
+    }
+    defects
+}
+
+/// Checks a layout that has all of a run's damage in view.
+pub fn receipt_defects(run: &Run, layout: &Layout) -> Vec<String> {
+    let (mut defects, all): (_, Vec<_>) = (Vec::new(), layout.receipts().collect());
+    // The verdict also counts a lost update as a duplicate. Its store keeps the bar.
+    let is_of_bar = |write: &&Write| run.terms.store(write.store).is_some_and(|store| !store.adds_effects());
+    let in_bars: u64 = run.facts.writes.iter().filter(is_of_bar).map(|write| write.duplicates).sum();
+    let repeated: u64 = all.iter().map(|receipt| receipt.repeated).sum();
+    if repeated + in_bars != run.verdict.duplicates {
+        defects.push(format!("the receipts repeat {repeated} of {} effects", run.verdict.duplicates));
+    }
+    for (nth, receipt) in all.iter().enumerate() {
+        let inner = receipt.rect.grown(-0.01, 0.0);
+        if let Some(other) = all[..nth].iter().find(|other| other.rect.overlaps(&inner)) {
+            defects.push(format!("{} covers {}", receipt.text, other.text));
+        }
+        if inner.x < 0.0
+            || inner.right() > layout.options.width
+            || inner.bottom() > layout.lanes[receipt.lane].rect.bottom()
+        {
+            defects.push(format!("{} leaves its lane", receipt.text));
         }
     }
     defects

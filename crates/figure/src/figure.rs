@@ -193,11 +193,13 @@ impl Figure {
         }));
         link.fault = self.control.fault().map(str::to_owned).or(link.fault);
         let steps = run.focus.steps.iter().map(|step| step.text.as_str());
+        let receipts = timeline::describe_receipts(&timeline::Scene::of(run));
+        let sentences: Vec<&str> = ["Timeline."].into_iter().chain(steps).chain([&*receipts]).collect();
         Picture {
             value: value.clone(),
             summary: sentence(run, self.number),
             tone: run.focus.tone,
-            description: std::iter::once("Timeline.").chain(steps).collect::<Vec<_>>().join(" "),
+            description: sentences.join(" ").trim_end().to_owned(),
             link: link.fragment(),
             elements: WIDTHS.map(|width| compact(run, &self.frame, width, self.height)),
             listing: listing::html(&listing::lines(&self.listed, document, run), self.listing_lines),

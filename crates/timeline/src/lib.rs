@@ -33,12 +33,13 @@ pub use document::text::count as with_commas;
 pub use lanes::{Arrangement, Geometry, lanes_of_fault};
 pub use model::{
     BandLayout, BeliefPiece, BeliefState, Block, BlockPiece, CandidateBar, Captions, CausalCone, ClockLine,
-    DataBar, Detail, FailoverShade, FaultFamily, FenceLine, Flight, FlightPath, Fold, Frame, Heading,
-    HostBracket, Hue, Label, LabelStyle, Lane, Layout, LeaderTermBand, LeaseBar, LeaseTick, LeaseTickKind,
-    LockLane, Mark, MarkKind, MarkSource, MarkTone, Marker, MessageArrow, Options, PieceShape, Point,
-    Reading, Rect, Role, RoleBar, Scale, Scene, SkewGap, StepBadge, Tick, Timing, TimingHandle, ToneStyle,
-    View, WaitBar, WaitLine, caption, colour_style, cone, describe, in_flight, lock_caption, messages,
-    role_caption, round_step, subjects, text_width, tone_style,
+    DataBar, Detail, FailoverShade, FaultFamily, FenceLine, FencePart, Flight, FlightPath, Fold, Frame,
+    Heading, HostBracket, Hue, Label, LabelStyle, Lane, Layout, LeaderTermBand, LeaseBar, LeaseTick,
+    LeaseTickKind, LockLane, Mark, MarkKind, MarkSource, MarkTone, Marker, MessageArrow, Options, PieceShape,
+    Point, Reading, Receipt, Rect, Role, RoleBar, Scale, Scene, SkewGap, StepBadge, Tick, Timing,
+    TimingHandle, ToneStyle, View, WaitBar, WaitLine, caption, colour_style, cone, describe,
+    describe_receipts, in_flight, lock_caption, messages, role_caption, round_step, subjects, text_width,
+    tone_style,
 };
 pub use pointer::{
     BlockPart, Edit, FaultDrag, Hit, SkewDrag, TimingDrag, bar_tip, clock_readings, duration, record, tip,

@@ -4,6 +4,7 @@ use document::model::{FaultKind, Shape};
 use kernel::SimTime;
 use scenario::facts::{Belief, DeadlineBy, Ending, Loss};
 use scenario::focus::MarkSubject;
+use scenario::verdict::{WorkAfterLoss, work_after_loss};
 
 use crate::build::builder::LayoutBuilder;
 use crate::model::{
@@ -22,7 +23,31 @@ pub(crate) fn add(builder: &mut LayoutBuilder<'_>) {
             unreleased(builder, belief, mark.at, until);
         }
     }
+    for work in work_after_loss(scene.facts, scene.topology, scene.end) {
+        after_loss(builder, work);
+    }
     waits(builder);
+}
+
+/// Adds a bar for the time in which a worker goes on although it knows that its lock is gone.
+fn after_loss(builder: &mut LayoutBuilder<'_>, work: WorkAfterLoss) {
+    let (Some((_, lane)), Some((x0, x1))) =
+        (builder.lane(work.worker), builder.x_range(work.from, work.until))
+    else {
+        return;
+    };
+    if x1 - x0 < 1.0 {
+        return;
+    }
+    let (top, bottom) = row(&lane, builder.sizes.belief);
+    let rect = Rect::span(x0, top, x1, bottom);
+    builder.contents.work_after_loss.push(rect);
+    builder.space.occupy(Obstacle::Bar, rect);
+    let long =
+        if builder.scene.terms.is_queue { "works on without the lease" } else { "works on without the lock" };
+    builder
+        .label(Hue::Plain, 2)
+        .texts(LabelStyle::OnFault, &[long, "works on"], &|width| inside(rect, width));
 }
 
 /// Keys of bars for `LayoutBuilder::is_already_drawn`, above those of marks and notches.

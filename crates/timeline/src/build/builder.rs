@@ -8,11 +8,12 @@ use scenario::facts::{Block, Facts};
 use crate::build::named_holds::NamedHolds;
 use crate::lanes::{Geometry, Lanes};
 use crate::model::axis::LABEL_OVERHANG;
+use crate::model::contents::Contents;
 use crate::model::options::Sizes;
 use crate::model::servers::ServerItems;
 use crate::model::{
-    Captions, Detail, Hue, LabelStyle, Lane, Layout, LockLane, Mark, MarkKind, Point, Rect, Scene, View,
-    axis, text_width,
+    Captions, Detail, Fold, Hue, LabelStyle, Lane, Layout, LockLane, Mark, MarkKind, Point, Rect, Scene,
+    View, axis, text_width,
 };
 use crate::placement::{LabelRequest, Obstacle, Space};
 
@@ -29,6 +30,7 @@ pub(crate) struct LayoutBuilder<'a> {
     pub(crate) layout: Layout,
     pub(crate) named_holds: NamedHolds,
     pub(crate) servers: ServerItems,
+    pub(crate) contents: Contents,
     /// Space for labels.
     pub(crate) space: Space,
     /// X coordinate at which bars end at the latest.
@@ -119,6 +121,7 @@ impl<'a> LayoutBuilder<'a> {
             layout,
             named_holds: NamedHolds::of(scene),
             servers: ServerItems::default(),
+            contents: Contents::default(),
             requests: Vec::with_capacity(64),
             space,
             last_x: hidden_from.min(scale.right()).max(scale.left()),
@@ -235,13 +238,28 @@ impl<'a> LayoutBuilder<'a> {
 
     pub(super) fn occupy_bars(&mut self) {
         let Self { layout, space, .. } = self;
-        let leases = layout.leases.iter().map(|bar| bar.rect).chain(layout.data.iter().map(|bar| bar.rect));
+        let leases = layout
+            .leases
+            .iter()
+            .map(|bar| bar.rect)
+            .chain(layout.data.iter().filter(|bar| bar.is_painted).map(|bar| bar.rect));
         for bar in leases.chain(layout.beliefs.iter().map(|piece| piece.rect)) {
             space.occupy(Obstacle::Bar, bar);
         }
     }
 
-    pub(super) fn finish(self) -> Layout {
+    /// Returns the fold that carries the items for which a layout has no field.
+    pub(super) fn first_fold(&mut self) -> &mut Fold {
+        if self.layout.folds.is_empty() {
+            self.layout.folds.push(Fold::default());
+        }
+        &mut self.layout.folds[0]
+    }
+
+    pub(super) fn finish(mut self) -> Layout {
+        if self.contents != Contents::default() {
+            self.first_fold().contents = std::mem::take(&mut self.contents);
+        }
         let Self { mut layout, lanes, requests, mut space, scene, .. } = self;
         layout.labels.extend(space.place(&requests));
         layout.lanes = lanes.lanes;

@@ -7,6 +7,7 @@ use scenario::facts::{Write, WriteKind};
 use scenario::focus::MarkSubject;
 
 use crate::build::builder::LayoutBuilder;
+use crate::build::receipts;
 use crate::build::stores::StoreLane;
 use crate::model::{DataBar, Detail, Hue, LabelStyle, Point, Rect, Scene};
 use crate::placement::{HALF_LINE, REQUIRED, inside, level};
@@ -53,7 +54,11 @@ fn bar(
         return;
     }
     let is_pale = !is_talked_about(builder.scene, store.lane.process, from, until);
-    builder.layout.data.push(DataBar { lane: store.index, rect, hue, is_damaged, is_pale });
+    let is_painted = !store.terms.adds_effects();
+    builder.layout.data.push(DataBar { lane: store.index, rect, hue, is_damaged, is_pale, is_painted });
+    if !is_painted {
+        return;
+    }
     let within = |width| inside(rect, width);
     match writer.map(|(worker, _)| builder.scene.topology.name(worker)) {
         None => {
@@ -118,7 +123,12 @@ fn duplicates(builder: &mut LayoutBuilder<'_>, store: &StoreLane<'_>, writes: &[
     } else {
         store.terms.repeats().to_owned() + if last.at > builder.layout.scale.to() { " in all" } else { "" }
     };
-    damage_label(builder, store, &text, left);
+    if store.terms.adds_effects() {
+        let [short, shortest] = store.terms.again(repeated.iter().map(|write| write.duplicates).sum());
+        receipts::damage_label(builder, store, &[&text, &short, &shortest], left);
+    } else {
+        damage_label(builder, store, &text, left);
+    }
     true
 }
 
@@ -162,7 +172,11 @@ fn corruption(builder: &mut LayoutBuilder<'_>, store: &StoreLane<'_>, writes: &[
         }
         Some(_) | None => "the data is damaged".to_owned(),
     };
-    damage_label(builder, store, &text, x);
+    if store.terms.adds_effects() {
+        receipts::damage_label(builder, store, &[&text, "damage"], x);
+    } else {
+        damage_label(builder, store, &text, x);
+    }
 }
 
 /// Names the damage in its bar, which begins at `x`, or else below the data.

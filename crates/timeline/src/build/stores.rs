@@ -8,7 +8,7 @@ use scenario::terms::{Check, StoreTerms};
 use scenario::{FocusStep, StepSubject};
 
 use crate::build::builder::LayoutBuilder;
-use crate::build::{data, writes};
+use crate::build::{data, fence, receipts, writes};
 use crate::model::{FenceLine, Hue, LabelStyle, Lane, Point, Rect, Scene};
 use crate::placement::{HALF_LINE, Obstacle};
 
@@ -26,44 +26,71 @@ pub(crate) struct StoreLane<'a> {
 
 /// Distance from the wall to the data.
 pub(crate) const WALL_ABOVE: f64 = 12.0;
+/// Share of the room above the data that a fence takes.
+const FENCE_SHARE: f64 = 0.36;
+
+impl<'a> StoreLane<'a> {
+    /// Returns `None` if the lane with this index is not that of a store that decides writes.
+    pub(super) fn of(builder: &LayoutBuilder<'a>, index: usize) -> Option<Self> {
+        let (lane, (top, height)) = (builder.lanes.lanes[index], builder.sizes.data);
+        let terms = builder.scene.terms.store(lane.process)?;
+        let data = Rect { y: lane.body.y + top, h: height, ..lane.body };
+        let above = if terms.check == Check::Token { (top * FENCE_SHARE).round() } else { WALL_ABOVE };
+        Some(Self { index, lane, terms, wall: data.y - above, data })
+    }
+
+    /// Returns the centre line of a label below the data, or below the first receipts.
+    pub(super) fn below_data(&self) -> f64 {
+        let data = if self.terms.adds_effects() { receipts::row(self, false) } else { self.data };
+        data.bottom() + HALF_LINE + 1.0
+    }
+}
+
+/// What a store checks for a time.
+enum Guard {
+    Fence(u64),
+    /// Any other check, in words.
+    Other(String),
+}
 
 /// Returns the indices of the marks whose writes get labels.
 pub(crate) fn add(builder: &mut LayoutBuilder<'_>) -> Vec<usize> {
     let mut named = Vec::new();
     for index in 0..builder.lanes.lanes.len() {
-        let lane = builder.lanes.lanes[index];
-        let Some(terms) = builder.scene.terms.store(lane.process) else { continue };
-        let (top, height) = builder.sizes.data;
-        let data = Rect { y: lane.body.y + top, h: height, ..lane.body };
-        let store = StoreLane { index, lane, terms, wall: data.y - WALL_ABOVE, data };
+        let Some(store) = StoreLane::of(builder, index) else { continue };
+        if store.terms.adds_effects() {
+            receipts::add(builder, &store);
+        }
         data::add(builder, &store);
-        writes::add(builder, &store, &mut named);
         wall(builder, &store);
+        writes::add(builder, &store, &mut named);
     }
     named
 }
 
-/// Returns the instants at which a store's check changes, each with the label of the wall from then on. The wall
-/// has a gap where there is no label.
-fn changes(scene: &Scene<'_>, store: &StoreLane<'_>) -> Vec<(SimTime, Option<String>)> {
+/// Returns the instants at which a store's check changes, each with the check from then on. The wall has a gap where
+/// there is none.
+fn changes(scene: &Scene<'_>, store: &StoreLane<'_>) -> Vec<(SimTime, Option<Guard>)> {
     let (facts, process, check) = (scene.facts, store.lane.process, store.terms.check);
     let mut changes = Vec::new();
     if check == Check::Token {
         // A row starts with the fence 0, which is also the first token of some services.
         let has_zero = |write: &&Write| write.store == process && write.accepted && write.token == Some(0);
-        changes
-            .extend(facts.writes.iter().find(has_zero).map(|write| (write.at, Some("fence 0".to_owned()))));
+        changes.extend(facts.writes.iter().find(has_zero).map(|write| (write.at, Some(Guard::Fence(0)))));
         let mut last = 0;
         for RowStep { at, fence, .. } in facts.rows.iter().filter(|row| row.store == process) {
             let fence = fence.unwrap_or_default();
             if std::mem::replace(&mut last, fence) != fence {
-                changes.push((*at, (fence > 0).then(|| format!("fence {}", scene.terms.token(fence)))));
+                changes.push((*at, (fence > 0).then_some(Guard::Fence(fence))));
             }
         }
     } else if check != Check::Nothing {
         let unaware =
             unaware_partition(scene, store).map(|number| format!("partition {number} knows no newer epoch"));
-        changes.push((SimTime::ZERO, Some(unaware.unwrap_or_else(|| store.terms.words.action.to_owned()))));
+        changes.push((
+            SimTime::ZERO,
+            Some(Guard::Other(unaware.unwrap_or_else(|| store.terms.words.action.to_owned()))),
+        ));
         // A new writer changes the value that the writes of the old one name.
         if matches!(check, Check::Version | Check::Etag | Check::Offset | Check::Epoch | Check::Reservation) {
             let mut writer = None;
@@ -71,7 +98,9 @@ fn changes(scene: &Scene<'_>, store: &StoreLane<'_>) -> Vec<(SimTime, Option<Str
             for write in accepted.filter(|write| write.kind != WriteKind::Requeue) {
                 let is_new = writer.replace(write.worker).is_some_and(|old| old != write.worker);
                 match (is_new, write.stale) {
-                    (true, false) => changes.push((write.at, Some(format!("new {}", check.noun())))),
+                    (true, false) => {
+                        changes.push((write.at, Some(Guard::Other(format!("new {}", check.noun())))))
+                    }
                     // The last change has not kept this write out.
                     (true, true) if changes.len() > 1 => changes.truncate(changes.len() - 1),
                     _ => {}
@@ -102,10 +131,17 @@ fn unaware_partition(scene: &Scene<'_>, store: &StoreLane<'_>) -> Option<u32> {
 
 fn wall(builder: &mut LayoutBuilder<'_>, store: &StoreLane<'_>) {
     let changes = changes(builder.scene, store);
+    let scale = builder.layout.scale;
+    let first = changes.partition_point(|(at, _)| *at < scale.from()).saturating_sub(1);
+    let in_view = changes[first..].iter().take_while(|(at, _)| *at <= scale.to());
+    let levels = fence::levels(in_view.filter_map(|(_, guard)| match guard {
+        Some(Guard::Fence(token)) => Some(*token),
+        _ => None,
+    }));
     let mut corners: Vec<Point> = Vec::new();
-    for (nth, (at, text)) in changes.iter().enumerate() {
+    for (nth, (at, guard)) in changes.iter().enumerate() {
         let until = changes.get(nth + 1).map_or(builder.scene.end, |(next, _)| *next);
-        let (Some(text), Some((x0, x1))) = (text, builder.x_range(*at, until)) else {
+        let (Some(guard), Some((x0, x1))) = (guard, builder.x_range(*at, until)) else {
             finish_wall(builder, store, &mut corners);
             continue;
         };
@@ -113,10 +149,19 @@ fn wall(builder: &mut LayoutBuilder<'_>, store: &StoreLane<'_>) {
         if corners.is_empty() {
             corners.push(from);
         }
+        let (text, y) = match guard {
+            Guard::Fence(token) => {
+                let top = fence::add_part(builder, store, *token, &levels, (x0, x1));
+                (format!("fence {}", builder.scene.terms.token(*token)), top)
+            }
+            Guard::Other(text) => {
+                builder.space.occupy(Obstacle::Solid, Rect::span(x0, store.wall - 2.0, x1, store.wall + 2.0));
+                (text.clone(), store.wall)
+            }
+        };
         if x1 - x0 >= 1.0 {
             corners.push(to);
-            builder.space.occupy(Obstacle::Solid, Rect::span(x0, store.wall - 2.0, x1, store.wall + 2.0));
-            wall_label(builder, store, text, from, x1);
+            wall_label(builder, store, &text, Point { y, ..from }, x1);
         }
     }
     finish_wall(builder, store, &mut corners);
@@ -139,7 +184,7 @@ fn wall_label(builder: &mut LayoutBuilder<'_>, store: &StoreLane<'_>, text: &str
         let xs = [0.0, 0.15, 0.3, 0.5, 0.75, 1.0].map(|share| from.x + 10.0 + share * room);
         let mut positions = xs.map(|x| Point { x, y: from.y - HALF_LINE - 2.0 }).to_vec();
         if is_intact && is_last && room > 0.0 {
-            positions.push(Point { x: to - width, y: store.data.bottom() + HALF_LINE + 1.0 });
+            positions.push(Point { x: to - width, y: store.below_data() });
         }
         positions
     };
@@ -150,15 +195,17 @@ fn wall_label(builder: &mut LayoutBuilder<'_>, store: &StoreLane<'_>, text: &str
     };
     // Other checks than those of tokens are less known, and their arrows do not name them.
     let is_rule = store.terms.check != Check::Token && from.x <= builder.layout.plot.x + 1.0;
-    let priority = if is_rule {
-        2
-    } else if builder.scene.steps().iter().any(is_step) {
-        3
-    } else {
-        4
+    let priority = match (store.terms.check, builder.scene.steps().iter().any(is_step)) {
+        _ if is_rule => 2,
+        (Check::Token, true) => 2,
+        (Check::Token, false) | (_, true) => 3,
+        (_, false) => 4,
     };
     builder.label(Hue::Plain, priority).texts(LabelStyle::Stop, &[text], &positions);
 }
+
+/// The result of a repeat about which there is nothing else to say.
+pub(super) const REPEATED: &str = "repeated write accepted";
 
 /// Returns the result of a write, with what the store compared where possible.
 pub(crate) fn verdict(scene: &Scene<'_>, write: &Write) -> String {
@@ -194,7 +241,7 @@ pub(crate) fn verdict(scene: &Scene<'_>, write: &Write) -> String {
         (true, ..) if write.stale => "stale write accepted".to_owned(),
         (true, ..) if write.unlocked => "accepted without the lock".to_owned(),
         (true, ..) if follows_marker => "marker expired: duplicate".to_owned(),
-        (true, ..) if write.duplicates > 0 => "repeated write accepted".to_owned(),
+        (true, ..) if write.duplicates > 0 => REPEATED.to_owned(),
         (true, ..) if scene.marks().iter().any(is_overwrite) => "overwrites an unread update".to_owned(),
         (true, ..) => "accepted".to_owned(),
     }

@@ -5,7 +5,7 @@ use scenario::WaitPart;
 
 use crate::build::builder::LayoutBuilder;
 use crate::model::wait::WaitRow;
-use crate::model::{Captions, Fold, Hue, Label, LabelStyle, Point, Rect, WaitBar, text_width};
+use crate::model::{Captions, Hue, Label, LabelStyle, Point, Rect, WaitBar, text_width};
 use crate::placement::Obstacle;
 
 const CAPTION: &str = "Nobody works";
@@ -54,10 +54,7 @@ pub(super) fn add(builder: &mut LayoutBuilder<'_>) {
     for label in &row.items.labels {
         builder.space.occupy(Obstacle::Solid, label.area(row.type_scale));
     }
-    if builder.layout.folds.is_empty() {
-        builder.layout.folds.push(Fold::default());
-    }
-    builder.layout.folds[0].wait = row.items;
+    builder.first_fold().wait = row.items;
 }
 
 fn label(text: &str, style: LabelStyle, at: Point) -> Label {

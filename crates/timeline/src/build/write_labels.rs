@@ -6,7 +6,7 @@ use scenario::focus::{MarkSubject, WriteRole};
 use scenario::terms::Check;
 
 use crate::build::builder::LayoutBuilder;
-use crate::build::stores::{WALL_ABOVE, verdict};
+use crate::build::stores::{REPEATED, StoreLane, verdict};
 use crate::model::labels::plate;
 use crate::model::{Captions, Detail, LabelStyle, Layout, Mark, MarkSource, MarkTone, Point, Rect, Scene};
 use crate::placement::{DISPLACES_ARROWS, HALF_LINE, LOWEST_PRIORITY, LabelRequest};
@@ -35,7 +35,9 @@ pub(crate) fn role_of(scene: &Scene<'_>, write: usize) -> Option<WriteRole> {
 /// Returns heights along an arrow: near its head, above the bars of the workers that it passes, and on its head.
 pub(crate) fn heights(builder: &LayoutBuilder<'_>, mark: &Mark) -> Vec<f64> {
     let top = mark.origin.map_or(f64::INFINITY, |origin| origin.y);
-    let lowest = mark.centre.y - mark.radius - HEAD - HALF_LINE;
+    // The arrow of a repeat passes the row of the first receipts.
+    let data_top = builder.lanes.lanes[mark.lane].body.y + builder.sizes.data.0;
+    let lowest = (mark.centre.y - mark.radius).min(data_top) - HEAD - HALF_LINE;
     let near_head = (0..HEIGHTS_MAX).map(|nth| lowest - f64::from(nth) * RISE);
     let workers = builder.lanes.lanes.iter().rev().filter(|lane| lane.group == Group::Workers);
     let above_bars = workers.map(|lane| lane.body.y + builder.sizes.belief.0 / 2.0);
@@ -44,12 +46,11 @@ pub(crate) fn heights(builder: &LayoutBuilder<'_>, mark: &Mark) -> Vec<f64> {
 }
 
 /// A write that gets labels, among the others that do.
-struct Arrow {
+struct Arrow<'a> {
     mark: Mark,
     others: Vec<Mark>,
     heights: Vec<f64>,
-    /// Row of the store's data.
-    data: Rect,
+    store: StoreLane<'a>,
 }
 
 /// Place of a label, relative to its arrow.
@@ -70,17 +71,16 @@ enum Place {
     Flag,
 }
 
-impl Arrow {
-    fn new(builder: &LayoutBuilder<'_>, index: usize, named: &[usize]) -> Self {
+impl<'a> Arrow<'a> {
+    fn new(builder: &LayoutBuilder<'a>, index: usize, named: &[usize]) -> Option<Self> {
         let marks = &builder.layout.marks;
         let others = named.iter().filter(|other| **other != index).map(|other| marks[*other]).collect();
-        let (body, (top, h)) = (builder.lanes.lanes[marks[index].lane].body, builder.sizes.data);
-        Self {
+        Some(Self {
             mark: marks[index],
             others,
             heights: heights(builder, &marks[index]),
-            data: Rect { y: body.y + top, h, ..body },
-        }
+            store: StoreLane::of(builder, marks[index].lane)?,
+        })
     }
 
     fn is_clear(&self, area: &Rect) -> bool {
@@ -89,7 +89,7 @@ impl Arrow {
 
     /// Returns positions along the arrow, for each offset from the arrow to the start of the text.
     fn on(&self, place: Place, style: LabelStyle, width: f64, shifts: &[f64]) -> Vec<Point> {
-        let top = if place == Place::Low { self.data.y - NEAR_STORE } else { 0.0 };
+        let top = if place == Place::Low { self.store.data.y - NEAR_STORE } else { 0.0 };
         let apart = if place == Place::Flag { 2.0 } else { CLEARANCE / 2.0 };
         let mut positions = Vec::new();
         for shift in shifts {
@@ -105,7 +105,7 @@ impl Arrow {
     }
 
     fn positions(&self, place: Place, style: LabelStyle, width: f64) -> Vec<Point> {
-        let (x, y) = (self.mark.centre.x, self.data.y - WALL_ABOVE - HALF_LINE - 1.0);
+        let (x, y) = (self.mark.arrow_x(self.store.data.y), self.store.wall - HALF_LINE - 1.0);
         let gap = self.mark.radius + 4.0;
         let reach = gap + width + CLEARANCE;
         let beside = |start: f64, kept_clear: f64| {
@@ -117,8 +117,9 @@ impl Arrow {
             Place::Right => beside(x + gap, x + 1.0),
             Place::Left => beside(x - gap - width, x - 1.0 - reach),
             Place::Below => {
-                let within = |shift: f64| (x + shift).min(self.data.right() - width).max(self.data.x);
-                let y = self.data.bottom() + HALF_LINE + 1.0;
+                let within =
+                    |shift: f64| (x + shift).min(self.store.data.right() - width).max(self.store.data.x);
+                let y = self.store.below_data();
                 [shifts[0], -width, 0.0].map(|shift| Point { x: within(shift), y }).to_vec()
             }
             Place::Low | Place::Along => self.on(place, style, width, &shifts),
@@ -162,7 +163,7 @@ impl Arrow {
 /// Places the labels of the marks with these indices: first the outcomes, which matter most.
 pub(crate) fn add(builder: &mut LayoutBuilder<'_>, named: &[usize]) {
     let scene = builder.scene;
-    let arrows: Vec<_> = named.iter().map(|index| Arrow::new(builder, *index, named)).collect();
+    let arrows: Vec<_> = named.iter().filter_map(|index| Arrow::new(builder, *index, named)).collect();
     let are_told: Vec<bool> = arrows.iter().map(|arrow| outcome(builder, arrow)).collect();
     let mut has_claim = false;
     for (arrow, is_told) in arrows.iter().zip(are_told) {
@@ -186,7 +187,9 @@ pub(crate) fn add(builder: &mut LayoutBuilder<'_>, named: &[usize]) {
                 if has_damage { &[Place::Left, Place::Right] } else { &[Place::Left, Place::Below] };
             arrow.label(builder, LabelStyle::Stop, texts, places);
         }
-        if role != Some(WriteRole::Last) {
+        // Where nobody checks it, a token only shows whose data is the newer one.
+        let replaces_data = write.kind != WriteKind::Raise && !arrow.store.terms.adds_effects();
+        if role != Some(WriteRole::Last) && (check != Check::Nothing || replaces_data) {
             token(builder, arrow, write, check, is_told);
         }
     }
@@ -213,7 +216,7 @@ pub(crate) fn claim_text(write: &Write, check: Check) -> &'static str {
 }
 
 /// Adds what a write carries. Unless its outcome `is_told` in full, a token that is too low comes with the fence.
-fn token(builder: &mut LayoutBuilder<'_>, arrow: &Arrow, write: &Write, check: Check, is_told: bool) {
+fn token(builder: &mut LayoutBuilder<'_>, arrow: &Arrow<'_>, write: &Write, check: Check, is_told: bool) {
     let terms = builder.scene.terms;
     let (long, short) = match (check, write.token) {
         (Check::Nothing | Check::Token | Check::Grant, Some(token)) if terms.tokens_matter() => {
@@ -237,7 +240,7 @@ fn token(builder: &mut LayoutBuilder<'_>, arrow: &Arrow, write: &Write, check: C
 }
 
 /// Adds the store's decision, unless it is the usual one. Returns true if its longest text fits.
-fn outcome(builder: &mut LayoutBuilder<'_>, arrow: &Arrow) -> bool {
+fn outcome(builder: &mut LayoutBuilder<'_>, arrow: &Arrow<'_>) -> bool {
     let style = match arrow.mark.tone {
         MarkTone::Normal => return false,
         MarkTone::Stopped => LabelStyle::MarkPrevented,
@@ -247,6 +250,10 @@ fn outcome(builder: &mut LayoutBuilder<'_>, arrow: &Arrow) -> bool {
     let texts: &[&str] = if let MarkSource::Write(nth) = arrow.mark.source {
         let write = &builder.scene.facts.writes[nth];
         long = verdict(builder.scene, write);
+        // The red receipt says that.
+        if long == REPEATED && arrow.store.terms.adds_effects() && builder.scene.detail != Detail::All {
+            return true;
+        }
         if write.stale && write.accepted {
             &[&long, "stale, accepted", "accepted"]
         } else if role_of(builder.scene, nth) == Some(WriteRole::Overwrite) {

@@ -10,6 +10,7 @@ use scenario::{Group, StepSubject};
 use crate::build::builder::LayoutBuilder;
 use crate::build::stores::StoreLane;
 use crate::build::write_labels::role_of;
+use crate::build::{fence, receipts};
 use crate::model::{Captions, Detail, LabelStyle, Mark, MarkKind, MarkSource, MarkTone, Point, Scene};
 use crate::placement::{HALF_LINE, Obstacle};
 
@@ -69,8 +70,15 @@ pub(crate) fn add(builder: &mut LayoutBuilder<'_>, store: &StoreLane<'_>, named:
         let role = role_of(builder.scene, nth);
         let has_number = builder.scene.steps().iter().any(|step| step.subject == StepSubject::Write(nth));
         let is_step = has_number || role.is_some();
-        // Without every detail, the bar of the data stands for the further writes of a worker.
+        let has_receipt = store.terms.adds_effects()
+            && write.accepted
+            && matches!(write.kind, WriteKind::Item { effects: 1.., .. });
+        // Without every detail, the bar of the data or the receipts stand for the further writes of a worker.
         if !(has_all || is_decisive || is_step || is_first_item || write.kind == WriteKind::Requeue) {
+            if has_receipt {
+                mark.centre.y = on_receipt(store, write, &mark);
+                receipts::add_arrow(builder, mark);
+            }
             continue;
         }
         let is_first = is_step || (is_first && has_all);
@@ -92,6 +100,12 @@ pub(crate) fn add(builder: &mut LayoutBuilder<'_>, store: &StoreLane<'_>, named:
         }
         if !write.accepted {
             mark.centre.y -= mark.radius;
+        } else if has_receipt {
+            mark.centre.y = on_receipt(store, write, &mark);
+            if !has_all && !mark.is_prominent {
+                receipts::add_arrow(builder, mark);
+                mark.origin = None;
+            }
         }
         if is_ordinary && mark.kind == MarkKind::Item {
             sender.open = Some(builder.layout.marks.len());
@@ -122,10 +136,20 @@ pub(crate) fn add(builder: &mut LayoutBuilder<'_>, store: &StoreLane<'_>, named:
             }
             Some(_) | None => {}
         }
-        if mark.count > 1 {
+        if mark.count > 1 && !store.terms.adds_effects() {
             count_label(builder, &mark);
         }
     }
+}
+
+/// Returns the height of the mark of a write with a receipt. The receipt hides it, unless nothing else shows that the write
+/// was wrong.
+fn on_receipt(store: &StoreLane<'_>, write: &Write, mark: &Mark) -> f64 {
+    let is_repeat = write.duplicates > 0;
+    let top = receipts::row(store, is_repeat).y;
+    let has_red_receipts = !store.terms.repeats().is_empty();
+    let is_needed = (mark.is_prominent || !has_red_receipts) && mark.tone != MarkTone::Normal && !is_repeat;
+    if is_needed { top - mark.radius } else { top + mark.radius }
 }
 
 /// Adds a write to the mark of earlier ones if it is near enough. Returns true if it is.
@@ -144,9 +168,8 @@ fn join(earlier: &mut Mark, next: &Mark) -> bool {
 fn replays(builder: &mut LayoutBuilder<'_>, store: &StoreLane<'_>, named: &mut Vec<usize>) {
     let mut has_label = false;
     for (nth, incident) in builder.scene.facts.incidents.iter().enumerate() {
-        let is_here =
-            matches!(incident.what, IncidentKind::Replayed { store: of, .. } if of == store.lane.process);
-        let Some(x) = builder.x(incident.at).filter(|_| is_here) else { continue };
+        let IncidentKind::Replayed { store: of, item, .. } = incident.what else { continue };
+        let (true, Some(x)) = (of == store.lane.process, builder.x(incident.at)) else { continue };
         let radius = builder.sizes.mark * if has_label { 1.0 } else { 1.45 };
         let centre = Point { x, y: store.wall - radius };
         let mark = Mark {
@@ -156,7 +179,13 @@ fn replays(builder: &mut LayoutBuilder<'_>, store: &StoreLane<'_>, named: &mut V
             is_prominent: !has_label,
             ..Mark::new(store.index, MarkKind::Item, incident.at, centre, radius, MarkSource::Moment(nth))
         };
-        if builder.mark(mark) && !std::mem::replace(&mut has_label, true) {
+        if !builder.mark(mark) {
+            continue;
+        }
+        if store.terms.adds_effects() {
+            receipts::point_to_first(builder, store, item, incident.at, centre);
+        }
+        if !std::mem::replace(&mut has_label, true) {
             named.push(builder.layout.marks.len() - 1);
         }
     }
@@ -175,7 +204,8 @@ fn mark(builder: &LayoutBuilder<'_>, store: &StoreLane<'_>, nth: usize, write: &
     let radius = builder.sizes.mark * if tone == MarkTone::Normal { small } else { 1.0 };
     // A claim changes the wall, and a rejected write ends at it.
     let ends_at_wall = !write.accepted || (kind == MarkKind::Raise && store.terms.check != Check::Nothing);
-    let centre = Point { x, y: if ends_at_wall { store.wall } else { store.data.y - 2.0 } };
+    let centre =
+        Point { x, y: if ends_at_wall { fence::top_at(builder, store, x) } else { store.data.y - 2.0 } };
     Mark {
         tone,
         hue: builder.hue(write.worker),

@@ -167,7 +167,8 @@ impl BandLayout {
         }
         beside.retain(|label| {
             let column = label.rect.grown(0.0, self.row.h);
-            !self.bars.iter().any(|bar| bar.is_sought() && bar.rect.overlaps(&column))
+            let is_covered = |bar: &BandBar| bar.colour != Colour::Neutral && bar.rect.overlaps(&label.rect);
+            !self.bars.iter().any(|bar| is_covered(bar) || (bar.is_sought() && bar.rect.overlaps(&column)))
         });
         above.into_iter().chain(beside).find(|BandBar { rect, .. }| {
             let mut taken = self.labels.iter().map(|label| &label.rect).chain(obstacles);

@@ -78,11 +78,16 @@ pub struct Flight {
 }
 
 impl Flight {
-    /// Returns the flight of the first stale or rejected write among a run's steps, at this time since it was sent; `None`
+    pub const fn has_arrived(&self) -> bool {
+        self.has_arrived
+    }
+
+    /// Returns the flight of the first stale, repeated or rejected write among a run's steps, at this time since it was sent; `None`
     /// without such a write, and once the flight is over.
     pub fn of_deciding_write(run: &Run, elapsed: Span) -> Option<Self> {
         let mut writes = run.focus.steps.iter().filter_map(|step| TravellingWrite::of(run, step));
-        Self::after(writes.find(|write| !write.is_accepted || run.facts.writes[write.index].stale)?, elapsed)
+        let decides = |write: &Write| !write.accepted || write.stale || write.duplicates > 0;
+        Self::after(writes.find(|write| decides(&run.facts.writes[write.index]))?, elapsed)
     }
 
     /// Returns the flight at this time since the write was sent; `None` once it is over.

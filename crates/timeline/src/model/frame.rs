@@ -63,9 +63,11 @@ impl Frame {
         frame
     }
 
-    /// Folds the servers that have no fault and no step, if one leader decides alone throughout the run.
+    /// Folds the servers that have no part in a fault, a step or a change of the leader. Without a leader, each of them decides.
     pub fn fold_idle_servers(&mut self, run: &Run) {
-        let (Some(processes), [_]) = (&mut self.processes, &run.facts.leader_terms[..]) else { return };
+        let (Some(processes), terms @ [_, ..]) = (&mut self.processes, &run.facts.leader_terms[..]) else {
+            return;
+        };
         let Focus { steps, marks, .. } = &run.focus;
         let is_idle = |server: &&Member| {
             let mut acting =
@@ -73,6 +75,7 @@ impl Frame {
             let mut named = run.scenario.focus.iter().flat_map(|focus| &focus.on);
             !run.facts.blocks.iter().any(|block| is_shown_on(block, server))
                 && !acting.any(|process| process == server.process)
+                && (terms.len() == 1 || terms.iter().all(|term| term.process != server.process))
                 && !named.any(|name| **name == *server.name)
         };
         for server in run.topology.group(Group::LockService).filter(is_idle) {

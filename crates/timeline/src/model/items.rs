@@ -2,6 +2,7 @@
 
 use kernel::{FaultId, ProcessId, SimTime};
 
+use crate::model::contents::Contents;
 use crate::model::servers::ServerItems;
 use crate::model::wait::WaitRow;
 use crate::model::{Hue, Point, Rect};
@@ -36,6 +37,14 @@ pub struct DataBar {
     pub is_damaged: bool,
     /// True if no step talks about a write in this interval.
     pub(crate) is_pale: bool,
+    pub(crate) is_painted: bool,
+}
+
+impl DataBar {
+    /// Returns false if the store has [receipts](crate::Layout::receipts) instead.
+    pub const fn is_painted(&self) -> bool {
+        self.is_painted
+    }
 }
 
 /// Time from the crash of a leader until it has a successor.
@@ -132,6 +141,7 @@ pub struct Fold {
     pub(crate) shared: Vec<SharedLane>,
     pub(crate) items: ServerItems,
     pub(crate) wait: WaitRow,
+    pub(crate) contents: Contents,
 }
 
 impl Fold {

@@ -1,9 +1,11 @@
 //! The layout as data, its input, and what can be read from both.
 
+mod arrival;
 pub(crate) mod axis;
 pub(crate) mod band;
 mod caption;
 mod cone;
+pub(crate) mod contents;
 mod fault_family;
 pub(crate) mod fault_sides;
 pub(crate) mod flight;
@@ -13,6 +15,7 @@ pub(crate) mod items;
 pub(crate) mod labels;
 mod layout;
 pub(crate) mod options;
+pub(crate) mod receipt;
 pub(crate) mod ruler;
 mod scale;
 mod scene;
@@ -26,6 +29,7 @@ pub(crate) mod wait;
 pub use self::band::BandLayout;
 pub use self::caption::{caption, lock_caption, role_caption};
 pub use self::cone::{CausalCone, MessageArrow, cone, in_flight, messages};
+pub use self::contents::FencePart;
 pub use self::fault_family::FaultFamily;
 pub use self::flight::{Flight, FlightPath};
 pub use self::frame::{Detail, Frame};
@@ -40,6 +44,7 @@ pub use self::layout::{
     WaitLine,
 };
 pub use self::options::{Captions, Options};
+pub use self::receipt::{Receipt, describe_receipts};
 pub use self::ruler::{ClockLine, Reading};
 pub use self::scale::{Scale, Tick, round_step};
 pub use self::scene::Scene;

@@ -98,6 +98,23 @@ fn write_all(text: &mut String, scene: &Scene<'_>, layout: &Layout) -> std::fmt:
         let damage = if bar.is_damaged { ", damaged" } else { "" };
         writeln!(text, "{} data of {:?}{damage}: {}", names[bar.lane], bar.hue, rect(&bar.rect))?;
     }
+    for part in layout.fence_parts() {
+        writeln!(text, "{} fence {}: {}", names[part.lane], part.token, rect(&part.rect))?;
+    }
+    for one in layout.receipts() {
+        writeln!(
+            text,
+            "{} receipt {} of {:?}, {} repeated: {}",
+            names[one.lane],
+            one.text,
+            one.hue,
+            one.repeated,
+            rect(&one.rect)
+        )?;
+    }
+    for bar in layout.work_after_loss() {
+        writeln!(text, "work after a loss: {}", rect(bar))?;
+    }
     for badge in &layout.steps {
         writeln!(text, "step {}: {}", badge.step + 1, point(&badge.centre))?;
     }

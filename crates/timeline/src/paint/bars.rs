@@ -32,6 +32,10 @@ fn upright(pen: &mut dyn Pen, tick: &LeaseTick, width: f64, colour: Tint) {
 }
 
 pub(super) fn beliefs(pen: &mut dyn Pen, layout: &Layout) {
+    for bar in layout.work_after_loss() {
+        pen.fill_round(bar, 3.0, Tint::BadWash);
+        pen.with_alpha(0.15, |pen| pen.fill_round(bar, 3.0, Tint::Bad));
+    }
     for piece in &layout.beliefs {
         match piece.state {
             BeliefState::Valid => {

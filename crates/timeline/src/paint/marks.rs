@@ -9,7 +9,7 @@ const PALE: f64 = 0.45;
 
 /// Draws an arrow from the sender of each write to its mark.
 pub(super) fn arrows(pen: &mut dyn Pen, layout: &Layout, accent: &Accent<'_>) {
-    for (nth, mark) in layout.marks.iter().enumerate() {
+    for (nth, mark) in layout.marks.iter().chain(layout.arrows_to_receipts()).enumerate() {
         let Some(origin) = mark.origin else { continue };
         let colour = if mark.tone == MarkTone::Normal { Tint::of(mark.hue) } else { Tint::Bad };
         let short_by = mark.radius + 1.5;
@@ -40,6 +40,9 @@ pub(super) fn marks(pen: &mut dyn Pen, layout: &Layout, accent: &Accent<'_>) {
         }
         if accent.differs.contains(&nth) {
             pen.ring(mark.centre, mark.radius + 5.0, 2.0, Tint::Accent);
+        }
+        if layout.is_on_receipt(mark) {
+            continue;
         }
         // Without a wall, a claim is a write like any other.
         let is_plain =

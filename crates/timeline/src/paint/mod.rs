@@ -10,6 +10,7 @@ mod cone;
 mod flight;
 mod marks;
 mod pen;
+mod receipts;
 mod servers;
 mod skews;
 mod steps;
@@ -114,6 +115,7 @@ pub fn thumbnail(pen: &mut dyn Pen, layout: &Layout) {
     history(pen, layout, &nothing);
     marks::arrows(pen, layout, &nothing);
     marks::marks(pen, layout, &nothing);
+    layout.receipts().for_each(|receipt| receipts::paper(pen, receipt));
 }
 
 fn history(pen: &mut dyn Pen, layout: &Layout, accent: &Accent<'_>) {
@@ -125,6 +127,8 @@ fn history(pen: &mut dyn Pen, layout: &Layout, accent: &Accent<'_>) {
     bars::waits(pen, layout);
     wait::paint(pen, layout);
     stores::data(pen, layout);
+    receipts::lines(pen, layout);
+    receipts::ranges(pen, layout);
     stores::walls(pen, layout);
     skews::rulers(pen, layout);
     blocks::paint(pen, layout, accent.fault);

@@ -1,27 +1,33 @@
 //! Draws labels.
 
 use super::skews::SKEW;
-use super::{Align, Pen, Text, Tint, steps};
+use super::{Align, Pen, Text, Tint, receipts, steps};
 use crate::model::labels::plate;
-use crate::model::{Hue, Label, LabelStyle, Layout, Point, Rect, StepBadge};
+use crate::model::{Hue, Label, LabelStyle, Layout, Point, Receipt, Rect, StepBadge};
 
-/// A label or the number of a step. A curtain never cuts one: it appears whole, or not at all.
+/// A label, a receipt or the number of a step. A curtain never cuts one: it appears whole, or not at all.
 #[derive(Clone, Copy)]
 pub(crate) enum Inscription<'a> {
     Number(&'a StepBadge),
     Label(&'a Label),
+    Receipt(&'a Receipt),
 }
 
 impl<'a> Inscription<'a> {
     pub(crate) fn all(layout: &'a Layout) -> impl Iterator<Item = Self> {
         let labels = layout.labels.iter().chain(layout.wait_labels());
-        layout.steps.iter().map(Self::Number).chain(labels.map(Self::Label))
+        layout
+            .receipts()
+            .map(Self::Receipt)
+            .chain(layout.steps.iter().map(Self::Number))
+            .chain(labels.map(Self::Label))
     }
 
-    /// Returns the X coordinate that the curtain must have reached: the end of a label, or the event of a number.
+    /// Returns the X coordinate that the curtain must have reached: the end of a label, or the event of a number or a receipt.
     pub(crate) fn revealed_at(self, layout: &Layout) -> f64 {
         match self {
             Self::Number(badge) => badge.anchor.x,
+            Self::Receipt(receipt) => layout.scale.x(receipt.items.until),
             Self::Label(label) => plate(label.area(layout.options.type_scale)).right(),
         }
     }
@@ -29,6 +35,7 @@ impl<'a> Inscription<'a> {
     pub(crate) fn draw(self, pen: &mut dyn Pen, layout: &Layout) {
         match self {
             Self::Number(badge) => steps::badge(pen, badge),
+            Self::Receipt(receipt) => receipts::receipt(pen, receipt),
             Self::Label(each) => label(pen, layout, each),
         }
     }

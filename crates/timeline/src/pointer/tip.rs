@@ -38,6 +38,10 @@ pub fn bar_tip(scene: &Scene<'_>, layout: &Layout, point: Point) -> Option<(Stri
     if let Some(bar) = layout.wait_bars().find(|bar| bar.rect.contains(point)) {
         return Some((bar.text.clone(), bar.rect));
     }
+    if let Some(receipt) = layout.receipts().find(|receipt| receipt.rect.contains(point)) {
+        let again = if receipt.repeated > 0 { ", accepted again" } else { "" };
+        return Some((format!("{}{again}", receipt.items.with_writer(scene)), receipt.rect));
+    }
     let has_label = |bar: Rect| layout.labels.iter().any(|label| bar.contains(label.at));
     if let Some(bar) = layout.roles().find(|bar| bar.rect.contains(point) && !has_label(bar.rect)) {
         let server = layout.lane_name(scene.topology, layout.lanes[bar.lane].process);
@@ -45,7 +49,8 @@ pub fn bar_tip(scene: &Scene<'_>, layout: &Layout, point: Point) -> Option<(Stri
     }
     let leases = layout.leases.iter().map(|bar| (bar.rect, bar.hue));
     let beliefs = layout.beliefs.iter().map(|piece| (piece.rect, piece.hue));
-    let data = layout.data.iter().filter(|bar| !bar.is_damaged).map(|bar| (bar.rect, bar.hue));
+    let data =
+        layout.data.iter().filter(|bar| bar.is_painted && !bar.is_damaged).map(|bar| (bar.rect, bar.hue));
     let (bar, hue) = leases.chain(beliefs).chain(data).find(|(bar, _)| bar.contains(point))?;
     let is_worker = |member: &&Member| layout.hues.get(member.process.index()) == Some(&hue);
     let worker = scene.topology.group(Group::Workers).find(is_worker)?;

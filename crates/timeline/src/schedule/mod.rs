@@ -130,11 +130,9 @@ impl Schedule {
         Self::with_stops(run, from, until, stops::with_stages(run), step_captions(run))
     }
 
-    /// Returns the schedule of a first visit. `run` is the run of the first story.
+    /// Returns the schedule of a first visit. `run` is that of the first chapter, or of the first story.
     pub fn introduction(run: &Run) -> Self {
-        let caption =
-            |(sentence, note): (&str, &str)| Caption { sentence: sentence.to_owned(), note: note.to_owned() };
-        let captions = stops::INTRODUCTION.map(caption).to_vec();
+        let captions = stops::introduction(run);
         Self::with_stops(
             run,
             run.focus.from,

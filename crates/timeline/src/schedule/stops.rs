@@ -1,21 +1,32 @@
 //! The places at which a playback stops, with their captions: the steps of the focus, and the stages of its failovers.
 
-use document::text::possessive;
+use document::text::{possessive, token};
 use kernel::SimTime;
 use scenario::facts::{Failover, Succession, WriteKind, failovers};
+use scenario::terms::StoreTerms;
 use scenario::{FocusStep, Run, StepSubject, system};
 
 use super::Caption;
 use crate::model::flight::{TravellingWrite, carried};
 
-/// The captions of the first story for somebody who has never heard of a lease: one before the first step, and one for
-/// each step but the last.
-pub(super) const INTRODUCTION: [(&str, &str); 4] = [
-    ("Fencepost shows how distributed locks fail.", "W1 holds a lease: a lock that expires."),
-    ("W1 freezes, for example in garbage collection.", ""),
-    ("The lease expires, and W2 gets the lock.", "Each holder gets a higher token."),
-    ("W2 writes its data, with token 34.", ""),
-];
+/// Returns the captions of a pause that outlasts a lease, for somebody who has never heard of one: a caption before the
+/// first step, and one for each step but the last.
+pub(super) fn introduction(run: &Run) -> Vec<Caption> {
+    let [first, second, ..] = &run.facts.leases[..] else { return Vec::new() };
+    let (paused, next) = (run.name(first.worker), run.name(second.worker));
+    let has_job = run.terms.stores.iter().any(StoreTerms::adds_effects);
+    let action = if has_job { "goes on with the job" } else { "writes its data" };
+    let caption = |sentence: String, note: &str| Caption { sentence, note: note.to_owned() };
+    vec![
+        caption(
+            "Fencepost shows how distributed locks fail.".to_owned(),
+            &format!("{paused} holds a lease: a lock that expires."),
+        ),
+        caption(format!("{paused} freezes, for example in garbage collection."), ""),
+        caption(format!("The lease expires, and {next} gets the lock."), "Each holder gets a higher token."),
+        caption(format!("{next} {action}, with {}.", token(second.token)), ""),
+    ]
+}
 
 #[derive(Clone, PartialEq, Debug)]
 pub(super) struct Stop {
@@ -47,7 +58,7 @@ pub(super) fn of_steps(run: &Run) -> Vec<Stop> {
     steps.iter().enumerate().map(stop).collect()
 }
 
-/// Returns the stops of the first story with the captions of a first visit. The verdict follows the last write.
+/// Returns the stops of the first chapter with the captions of a first visit. The verdict follows the last write.
 pub(super) fn of_introduction(run: &Run, captions: &[Caption]) -> Vec<Stop> {
     let mut stops = of_steps(run);
     for (index, stop) in stops.iter_mut().enumerate() {

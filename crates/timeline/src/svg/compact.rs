@@ -2,7 +2,7 @@
 
 use scenario::{Group, Run, Tone};
 
-use super::image::{NAME_GAP, SvgImage, TYPE_SCALE_BOLD, draw, name_width};
+use super::image::{NAME_GAP, SvgImage, TYPE_SCALE_BOLD, description, draw, name_width};
 use super::pen::SvgPen;
 use super::text::{line, number};
 use super::{SvgOptions, Theme};
@@ -101,7 +101,7 @@ pub fn compact_svg_with(run: &Run, texts: &CompactTexts, frame: &Frame, width: f
     image.words(&texts.summary, 15.0, true, tint);
     texts.listing.iter().for_each(|line| add_line(&mut image, line));
     image.height += MARGIN;
-    image.finish_as(&texts.summary, &run.headline.text(), theme)
+    image.finish_as(&texts.summary, &description(run), theme)
 }
 
 fn add_line(image: &mut SvgImage, ListingLine { text, is_marked }: &ListingLine) {

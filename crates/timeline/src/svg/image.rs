@@ -12,7 +12,8 @@ use super::text::{escaped, line, lines, number};
 use super::{SvgOptions, Theme, WIDTH_MAX, WIDTH_MIN};
 use crate::model::labels::width;
 use crate::model::{
-    Captions, Detail, Frame, Layout, Options, Point, Rect, Scene, View, lock_caption, role_caption,
+    Captions, Detail, Frame, Layout, Options, Point, Rect, Scene, View, describe_receipts, lock_caption,
+    role_caption,
 };
 use crate::paint::{self, Accent, Align, Pen as _, Text, Tint};
 use crate::schedule::Schedule;
@@ -39,6 +40,11 @@ const NAMES_LEAST: f64 = 126.0;
 const NAMES_MOST: f64 = 0.25;
 /// Distance between a name and its lane.
 pub(super) const NAME_GAP: f64 = 14.0;
+
+/// Returns the verdict and the receipts of a run, for screen readers.
+pub(super) fn description(run: &Run) -> String {
+    format!("{} {}", run.headline.text(), describe_receipts(&Scene::of(run))).trim_end().to_owned()
+}
 
 /// A picture under construction.
 pub(super) struct SvgImage {
@@ -180,7 +186,7 @@ impl SvgImage {
     }
 
     pub(super) fn finish(self, run: &Run, theme: Theme) -> String {
-        self.finish_as(&run.scenario.title, &run.headline.text(), theme)
+        self.finish_as(&run.scenario.title, &description(run), theme)
     }
 
     pub(super) fn finish_as(self, title: &str, description: &str, theme: Theme) -> String {

@@ -23,7 +23,7 @@ pub fn preview(run: &Run, widths: &[f64]) -> String {
     html(run, widths, None)
 }
 
-/// Returns the [`preview`] of the first story. It plays the introduction once if the root element has `data-visit="first"`.
+/// Returns the [`preview`] of the first chapter. It plays the introduction once if the root element has `data-visit="first"`.
 pub fn introduction(run: &Run, widths: &[f64]) -> String {
     html(run, widths, Some(&Schedule::introduction(run)))
 }

@@ -46,6 +46,14 @@ fn describes(run: &Run, label: &Label, mark: &Mark) -> bool {
         && says("rejected") != write.accepted
 }
 
+/// Returns true if the picture must say what a store did with a write. A mere repeat has its red receipt for that.
+fn needs_words(run: &Run, layout: &Layout, mark: &Mark) -> bool {
+    let is_stale = matches!(mark.source, MarkSource::Write(index) if run.facts.writes[index].stale);
+    let mut repeats = layout.receipts().filter(|receipt| receipt.repeated > 0);
+    let ends_on_repeat = repeats.any(|receipt| receipt.rect.distance(mark.centre) <= mark.radius);
+    mark.tone != MarkTone::Normal && (is_stale || !ends_on_repeat)
+}
+
 fn defects(run: &Run, layout: &Layout) -> Vec<String> {
     let mut defects = Vec::new();
     for label in &layout.labels {
@@ -64,7 +72,7 @@ fn defects(run: &Run, layout: &Layout) -> Vec<String> {
             defects.push(format!("{text:?} is not at its write"));
         }
     }
-    let is_decisive = |mark: &Mark| mark.is_prominent && mark.tone != MarkTone::Normal;
+    let is_decisive = |mark: &Mark| mark.is_prominent && needs_words(run, layout, mark);
     if layout.marks.iter().any(is_decisive) && !layout.labels.iter().any(is_outcome) {
         defects.push("no write has its outcome".to_owned());
     }

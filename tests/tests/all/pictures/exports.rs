@@ -10,8 +10,8 @@ use fencepost_tests::{case, cases, played};
 use roxmltree::{Document as Xml, Node};
 use scenario::Run;
 use scenario::report::mermaid;
-use timeline::Frame;
 use timeline::svg::{SvgOptions, Theme, compared_svg, framed_svg, svg};
+use timeline::{Frame, Scene, describe_receipts};
 
 const FROM_320_TO_4000: [f64; 4] = [320.0, 700.0, 1_000.0, 4_000.0];
 
@@ -79,7 +79,8 @@ fn every_story_is_a_picture_whose_text_is_text() {
             let headline = &run.headline;
             assert_eq!(said(&xml, "title"), [run.scenario.title.as_str()], "{name}");
             let verdict = headline.text();
-            assert_eq!(said(&xml, "desc"), [verdict.trim_end()], "{name}");
+            let description = format!("{} {}", verdict.trim_end(), describe_receipts(&Scene::of(&run)));
+            assert_eq!(said(&xml, "desc"), [description.trim_end()], "{name}");
             let texts = said(&xml, "text");
             assert!(
                 texts.join(" ").contains(format!("{} {verdict}", run.scenario.title).trim_end()),

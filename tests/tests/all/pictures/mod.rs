@@ -9,6 +9,7 @@ mod marks;
 mod mechanisms;
 mod now;
 mod page_files;
+mod receipts;
 mod roles;
 mod rulers;
 mod schedule;

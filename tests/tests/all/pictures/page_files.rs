@@ -4,7 +4,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use document::Document;
-use fencepost_tests::{golden, played, run_text};
+use fencepost_tests::{golden, played};
 use scenario::link::Link;
 use scenario::{CHAPTERS, Chapter};
 use timeline::svg::{PREVIEW_WIDTHS, introduction, preview};
@@ -24,9 +24,9 @@ fn bar(chapter: &Chapter) -> String {
 }
 
 #[test]
-fn the_preview_shows_the_first_story() {
+fn the_preview_shows_the_first_chapter() {
     let html =
-        bar(&CHAPTERS[0]) + &introduction(&run_text(scenario::FIRST_STORY.text).explained(), &PREVIEW_WIDTHS);
+        bar(&CHAPTERS[0]) + &introduction(&played(CHAPTERS[0].story, None, &[]).explained(), &PREVIEW_WIDTHS);
     golden::check_file(&assets().join("generated/preview.html"), &html).unwrap();
 }
 

@@ -2,7 +2,7 @@
 
 use document::Document;
 use explore::{CommonFault, Continued, DropLane, PLAYGROUND, PickedFault};
-use fencepost_tests::layouts::{SIZES, options_for};
+use fencepost_tests::layouts::{SIZES, options_for, receipt_defects};
 use fencepost_tests::{ScenarioCase, cases};
 use kernel::{FaultId, Rng, SimTime, Span};
 use scenario::facts::FaultTarget;
@@ -162,6 +162,7 @@ fn at_rest(gesture: &Gesture) -> Vec<String> {
             layout.lanes.len()
         ));
     }
+    defects.extend(receipt_defects(run, &layout));
     let first_frame = layout_in(&geometry.coming_from(&before.geometry, 0.0), &Scene::framed(run, &frame));
     let has_jumped = |lane: &timeline::Lane| {
         before.layout.lanes.iter().any(|old| old.process == lane.process && old != lane)

@@ -1,0 +1,56 @@
+//! What the stores contain and what guards them, and the work that puts them at risk.
+
+use crate::model::{Layout, Mark, Point, Receipt, Rect};
+
+/// A store's fence while it has one number. The higher the number, the higher the part.
+#[derive(Clone, Copy, PartialEq, Debug)]
+#[non_exhaustive]
+pub struct FencePart {
+    pub lane: usize,
+    pub rect: Rect,
+    pub token: u64,
+}
+
+/// Items for which [`Layout`] has no field.
+#[derive(Clone, PartialEq, Debug, Default)]
+pub(crate) struct Contents {
+    pub(crate) receipts: Vec<Receipt>,
+    /// Writes that lead to a receipt and explain nothing else. Only their arrows are painted.
+    pub(crate) arrows: Vec<Mark>,
+    /// Lines from the writes that a store has answered from its idempotency keys to the receipts of their items.
+    pub(crate) replays: Vec<[Point; 4]>,
+    pub(crate) fence: Vec<FencePart>,
+    pub(crate) work_after_loss: Vec<Rect>,
+}
+
+impl Layout {
+    /// Returns the receipts of the stores whose writes add effects. They are painted in place of those stores' [`data`](Self::data).
+    pub fn receipts(&self) -> impl Iterator<Item = &Receipt> {
+        self.folds.iter().flat_map(|fold| &fold.contents.receipts)
+    }
+
+    /// Returns the parts of the fences of the stores that check tokens. They are painted in place of those stores'
+    /// [`fences`](Self::fences).
+    pub fn fence_parts(&self) -> impl Iterator<Item = &FencePart> {
+        self.folds.iter().flat_map(|fold| &fold.contents.fence)
+    }
+
+    /// Returns the bars of the workers that go on after they have given up their locks.
+    pub fn work_after_loss(&self) -> impl Iterator<Item = &Rect> {
+        self.folds.iter().flat_map(|fold| &fold.contents.work_after_loss)
+    }
+
+    /// Returns the lines from idempotent replays to the receipts of their items.
+    pub fn replays(&self) -> impl Iterator<Item = &[Point; 4]> {
+        self.folds.iter().flat_map(|fold| &fold.contents.replays)
+    }
+
+    pub(crate) fn arrows_to_receipts(&self) -> impl Iterator<Item = &Mark> {
+        self.folds.iter().flat_map(|fold| &fold.contents.arrows)
+    }
+
+    /// Returns true if a receipt stands for the mark of a write.
+    pub(crate) fn is_on_receipt(&self, mark: &Mark) -> bool {
+        self.receipts().any(|receipt| receipt.rect.contains(mark.centre))
+    }
+}
