@@ -136,6 +136,9 @@ fn Page(room: Room) -> impl IntoView {
     let is_wide = move || matches!(tabs.tab.get(), Tab::Code | Tab::Editor | Tab::Charts);
     let (playback, playground) = (Playback::from_context(), Playground::from_context());
     let is_guided = Chapters::from_context().is_guiding;
+    let place = Chapters::from_context().place;
+    let has_dragged = Memo::new(move |before| before == Some(&true) || session.is_held());
+    let invites_drag = move || !has_dragged.get() && is_guided.get() && place.get() == Some(0);
     let revise = Callback::new(move |lines| playground::revise(session, playground, lines));
     let new = NewDialog::new();
     let dock = NodeRef::new();
@@ -145,7 +148,7 @@ fn Page(room: Room) -> impl IntoView {
         <Rejection />
         <SaveFailure />
         <main class="page" class:teaching=move || lesson.is_open.get() && !lesson.is_brief() class:asking=move || session.hides_result() class:wide=is_wide
-            class:playing=playback.is_running class:intro=playback.is_introduction
+            class:playing=playback.is_running class:intro=playback.is_introduction class:invites-drag=invites_drag class:trying=move || session.is_trying_fault()
             prop:style=move || format!("--dock-height:{}", px(dock_height.get().unwrap_or_default()))
             class:comparing=move || compare.is_open() class:own=move || session.choice.read().story.is_empty()>
             <Show when=move || is_guided.get()><ChapterBar /></Show>

@@ -12,8 +12,10 @@ mod plot;
 mod trade_off;
 
 use leptos::prelude::*;
+use scenario::series::{self, HostClocks};
 use timeline::Hue;
 
+use crate::state::session::Session;
 use crate::ui::colours::hue_colour;
 pub(crate) use curves::Curves;
 use picture::Picture;
@@ -22,9 +24,11 @@ pub(crate) use trade_off::TradeOffChart;
 /// Content of the Charts tab.
 #[component]
 pub(crate) fn Charts() -> impl IntoView {
+    let session = Session::from_context();
+    let has_wrong_clock = move || !series::clocks(&session.run.read()).iter().all(HostClocks::are_exact);
     view! {
-        <clocks::Clocks />
         <leases::Leases />
+        <Show when=has_wrong_clock><clocks::Clocks /></Show>
     }
 }
 

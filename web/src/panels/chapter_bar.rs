@@ -45,7 +45,7 @@ pub(crate) fn ChapterBar() -> impl IntoView {
         if is_playing.get_untracked() {
             playback.show_result();
         } else if let Some(next) = untrack(next) {
-            chapters.make_move(Some(next.variant));
+            chapters.make_next_move(next);
         } else {
             chapters.open_goal();
             focus_bar();

@@ -8,7 +8,7 @@ use crate::ui::terms::TERMS;
 type Shape = &'static [(&'static str, &'static str)];
 
 #[rustfmt::skip]
-const SHAPES: [(Shape, &str); 23] = [
+const SHAPES: [(Shape, &str); 26] = [
     (&[("ink", "M9 8a7 7 0 1 0 14 0a7 7 0 1 0-14 0"), ("on", "M14 6l2-2v8")],
         "a step of the explanation; Why has its sentence"),
     (&[("wash", "M0 2h30v12h-30z"), ("ink", "M27.5 3h4v10h-4z"), ("line", "M9 10v4M18 10v4")],
@@ -25,6 +25,8 @@ const SHAPES: [(Shape, &str); 23] = [
         "past its stop time: the worker must not write"),
     (&[("bad", "M0 2h32v12h-32z")],
         "the lease has ended, but the worker still believes that it holds the lock"),
+    (&[("lost", "M0 2h32v12h-32z")],
+        "the worker knows that the lock is gone, and works on"),
     (&[("ink", "M12 2h8l-4 6zM15.2 6h1.6v9h-1.6z")],
         "stop time: the lease minus the margin, on the worker's own clock"),
     (&[("line", "M3 8l3 3 5-6"), ("cross", "M20 4l8 8M28 4l-8 8")],
@@ -33,10 +35,14 @@ const SHAPES: [(Shape, &str); 23] = [
         "read; a failed check or the lock client stops the worker"),
     (&[("dots", "M0 8h32")],
         "waiting for the lock"),
+    (&[("leader", "M1 8h3v7H1zM8 8h3v7H8zM15 2h3v13h-3zM22 2h3v13h-3zM29 2h3v13h-3zM1 11h31v1H1z")],
+        "fence: the highest token that the store has seen. A write with a lower one ends here"),
     (&[("ink", "M0 9h32v4h-32zM12 3h3v6h-3z")],
-        "check of a store, such as its fence: the highest token that it has seen. A rejected write ends here"),
+        "another check of a store, such as that of a version"),
+    (&[("wash", "M1 1h12v13l-3-2-3 2-3-2-3 2z"), ("bad", "M18 2h12v13l-3-2-3 2-3-2-3 2z")],
+        "receipt: an item that the store has accepted, with its number, in its writer's colour. A red one repeats the one to which it is joined"),
     (&[("own", "M0 2h17v12h-17z"), ("bad", "M18 2h14v12h-14z"), ("on", "M20 13l6-10M26 13l6-10")],
-        "data of a store, in the colour of its last writer; striped if that write did damage"),
+        "data of a store whose writes replace each other, in the colour of its last writer; striped if that write did damage"),
     (&[("line", "M16 0v11"), ("own", "M9 2h14v6h-14zM12 10h8l-4 6z")],
         "a write on its way from the worker to the store, with its token"),
     (&[("own", "M6 3l5 5-5 5-5-5z"), ("own", "M12.5 8a4.5 4.5 0 1 0 9.0 0a4.5 4.5 0 1 0-9.0 0"), ("own", "M23 3.5h9v9h-9z")],

@@ -24,7 +24,7 @@ pub(crate) fn label_of(place: usize) -> &'static str {
 #[derive(Clone, Copy, PartialEq)]
 pub(crate) struct Stage {
     pub(crate) chapter: &'static Chapter,
-    /// `None` if the run does not meet the expectations of the variant that the document is nearest to.
+    /// `None` if the run has another kind of result than the variant that the document is nearest to.
     pub(crate) answer: Option<&'static str>,
     /// `None` after the last move.
     pub(crate) next: Option<&'static ChapterMove>,
@@ -114,6 +114,17 @@ impl Chapters {
         self.is_about_to_play.set(!has_played && !prefers_reduced_motion());
     }
 
+    /// Makes the move that the bar offers. That of the fence brings back no fault that the open variant lacks.
+    pub(crate) fn make_next_move(self, next: &ChapterMove) {
+        match self.session.document.get_untracked().document.fence_switch() {
+            Some(fence) if next.is_fence() => {
+                self.session.switch(&fence.path, &fence.value);
+                self.playback.replay_write();
+            }
+            _ => self.make_move(Some(next.variant)),
+        }
+    }
+
     /// Gives the document the settings of a variant, as one undo step. The user's own edits stay.
     pub(crate) fn make_move(self, variant: Option<&str>) {
         let (session, variants) = (self.session, self.variants.get_untracked());
@@ -191,11 +202,16 @@ fn stage(session: Session, chapter: &'static Chapter, variants: &[Variant]) -> O
     let open = session.document.get();
     let variant = Variant::nearest(variants, &open.document)?;
     let name = variant.name.as_deref();
-    let is_confirmed = session.progress.read().is_none() && variant.is_confirmed_by(&session.run.read());
+    let run = session.run.get();
+    let is_confirmed = session.progress.read().is_none()
+        && (variant.is_confirmed_by(&run) || variant.has_result_like(&open.document, &run));
+    // The expectations of a variant without faults say nothing about the question.
+    let answer =
+        if variant.has_faults() { chapter.answer_of(name) } else { "Drag a fault onto a lane to find out." };
     let is_fence_on = open.scenario.store.first().is_some_and(|store| store.kind != StoreKind::Unfenced);
     Some(Stage {
         chapter,
-        answer: is_confirmed.then(|| chapter.answer_of(name)),
+        answer: is_confirmed.then_some(answer),
         next: chapter.next_move(name, is_fence_on),
     })
 }

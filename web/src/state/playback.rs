@@ -7,7 +7,7 @@ use scenario::compare::divergence;
 use timeline::Flight;
 use timeline::schedule::{Caption, Moment, Schedule, shown_until};
 
-use crate::state::session::{Session, decisive_instant};
+use crate::state::session::{Session, ValidDocument, decisive_instant};
 use crate::state::zoom::Zoom;
 use crate::ui::shared::Shared;
 use crate::ui::signal::{Depend as _, SetIfChanged as _};
@@ -18,6 +18,9 @@ use crate::ui::timer::{FrameClock, now};
 pub(crate) const SPEEDS: [u32; 6] = [1, 2, 4, 8, 30, 120];
 /// Speed for a run without steps.
 const SPEED_WITHOUT_STEPS: u32 = 4;
+
+/// A write that falls over the result is faster than in a playback, so that it is gone within a second.
+const REPLAY_SPEED: u64 = 2;
 
 /// Number of frames for which the introduction follows the preview's clock, however long they take.
 const CATCH_UP_FRAMES: u8 = 2;
@@ -101,6 +104,7 @@ impl Playback {
             asked: RwSignal::new(false),
         };
         playback.follow_changes();
+        playback.replay_after_release();
         playback
     }
 
@@ -132,6 +136,25 @@ impl Playback {
         });
     }
 
+    /// Lets the deciding write fall when the user lets go of a changed run.
+    fn replay_after_release(self) {
+        let session = self.session;
+        let is_held = Memo::new(move |_| session.is_held());
+        // A key changes the document before an effect learns that it holds something.
+        Effect::new(move |at_rest: Option<(Shared<ValidDocument>, bool)>| {
+            let open = session.document.get();
+            let (before, was_held) = at_rest.unwrap_or((open.clone(), false));
+            if is_held.get() {
+                self.replay.set_if_changed(None);
+                return (before, true);
+            }
+            if was_held && before != open && !self.is_running.get_untracked() {
+                self.replay_write();
+            }
+            (open, false)
+        });
+    }
+
     fn end_steps(self) {
         if self.moment.get_untracked().is_some() {
             self.stop();
@@ -153,6 +176,12 @@ impl Playback {
                 .get()
                 .and_then(|elapsed| Flight::of_deciding_write(&self.session.run.read(), elapsed)),
         }
+    }
+
+    /// Returns the index of the write that falls over the result, until it has landed.
+    pub(crate) fn falling_write(self) -> Option<usize> {
+        let flight = self.flight()?;
+        (self.moment.read().is_none() && !flight.has_arrived()).then_some(flight.write)
     }
 
     /// Lets the deciding write travel once more, while the result stays in view.
@@ -233,7 +262,7 @@ impl Playback {
         self.set_in_motion();
     }
 
-    /// Plays the introduction of the first story. `started` is the time at which the preview began with it, in milliseconds.
+    /// Plays the introduction of the first chapter. `started` is the time at which the preview began with it, in milliseconds.
     pub(crate) fn introduce(self, started: Option<f64>) {
         self.begin(
             Schedule::introduction(&self.session.run.get_untracked()),
@@ -347,7 +376,7 @@ impl Playback {
         } else if self.playing.get_untracked() {
             self.advance_at_speed(passed)
         } else {
-            self.advance_replay(passed)
+            self.advance_replay(passed.times(REPLAY_SPEED))
         };
         if goes_on {
             self.request_frame();

@@ -42,7 +42,8 @@ const TABS: [(Tab, &str, &str); 14] = [
 
 impl Tab {
     /// The tabs that are always listed. A button opens each of the others.
-    pub(crate) const LISTED: &[Self] = &[Self::Why, Self::Now, Self::Events, Self::Tune, Self::Setup];
+    pub(crate) const LISTED: &[Self] =
+        &[Self::Why, Self::Now, Self::Events, Self::Tune, Self::Charts, Self::Setup];
     pub(crate) const LISTED_IN_CHAPTERS: &[Self] = &[Self::Why, Self::Now, Self::Events, Self::Setup];
     /// The same while the playground asks for a repair.
     pub(crate) const LISTED_AT_REPAIR: &[Self] =

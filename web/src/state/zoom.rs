@@ -95,12 +95,13 @@ impl Zoom {
             }
             session.openings.get()
         });
-        let selected =
-            Memo::new(move |_| FaultInfo::find(&session.run.read(), &session.selected_fault.get()?));
+        let selected = Memo::new(move |last: Option<&Option<FaultInfo>>| match last {
+            Some(before_hold) if session.is_held() => before_hold.clone(),
+            _ => FaultInfo::find(&session.run.read(), &session.selected_fault.get()?),
+        });
         Effect::new(move |last: Option<u32>| {
             if let Some((begins, ends)) = selected.get().and_then(|fault| fault.times)
                 && !keeps_view(last)
-                && !session.is_held()
             {
                 zoom.show_selected_fault(begins, ends);
             }

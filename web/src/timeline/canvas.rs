@@ -120,14 +120,22 @@ pub(super) fn Picture() -> impl IntoView {
         covered_ticks: handle().map(|(x, half)| ctx.layout.read().ticks_under(x, half)).unwrap_or_default(),
         moved_label: handle().and_then(|(x, half)| ctx.layout.read().magnified_label_beside(x, half)),
     });
+    let painted = Memo::new(move |_| match ctx.falling_write.get() {
+        Some(write) => Shared::new(ctx.live_layout.read().before_arrival(write)),
+        None => ctx.live_layout.get(),
+    });
     let is_upper_empty = Cell::new(false);
     let paint_now = move || {
         let Some(root) = ctx.root.get_untracked() else { return };
         let run = ctx.live_run.get_untracked();
-        let layout = ctx.live_layout.get_untracked();
+        let layout = painted.get_untracked();
         let (palette, accent) = (palette.get_untracked(), accent.get_untracked());
         let is_moving = run != ctx.run.get_untracked();
-        let accent = if is_moving { accent.for_any_run() } else { accent };
+        let mut accent = if is_moving { accent.for_any_run() } else { accent };
+        if ctx.falling_write.get_untracked().is_some() {
+            // These are indices of marks, some of which are left out now.
+            (accent.mark, accent.differs) = (None, Vec::new());
+        }
         let size = (layout.options.width, layout.height);
         let Some(picture) = cleared_context(&root, ".picture", size) else { return };
         // The browser copies each canvas that has changed. So a move paints only one, and the other stays empty.
@@ -152,7 +160,7 @@ pub(super) fn Picture() -> impl IntoView {
         });
     };
     let track = move || {
-        ctx.live_layout.track();
+        painted.track();
         palette.track();
         accent.track();
         ctx.root.track();

@@ -36,7 +36,7 @@ use leptos::prelude::*;
 use leptos::{ev, html};
 use scenario::Run;
 use scenario::listing::Visit;
-use timeline::{CausalCone, FlightPath, Hue, Layout, Point, Scale};
+use timeline::{CausalCone, FlightPath, Hue, Layout, Point, Scale, Scene, describe_receipts};
 use web_sys::{MouseEvent, PointerEvent, WheelEvent};
 
 use self::layouts::Layouts;
@@ -70,6 +70,8 @@ pub(crate) struct TimelineContext {
     is_main: bool,
     /// Arrow of the write that is on its way during a playback.
     flight_path: Memo<Option<FlightPath>>,
+    /// Index of the write whose result the picture leaves out until it has landed.
+    falling_write: Memo<Option<usize>>,
     /// Possible causes and effects of the selected event.
     cone: Memo<Option<Shared<CausalCone>>>,
     differs: Memo<Vec<usize>>,
@@ -148,6 +150,7 @@ impl TimelineContext {
             live_layout,
             is_main,
             flight_path,
+            falling_write: Memo::new(move |_| flight_path.get().and(playback.falling_write())),
             cone,
             differs,
             hover: RwSignal::default(),
@@ -249,15 +252,18 @@ pub(crate) fn Timeline(main: bool) -> impl IntoView {
     let is_on_page = use_context::<OpenTab>().is_some();
     let height = move || px(layout.with(|layout| layout.height));
     let cursor = move || ctx.hover.with(|hover| hover.cursor.to_string());
+    let receipts =
+        move || describe_receipts(&Scene { until: session.hidden_after.get(), ..Scene::of(&ctx.run.read()) });
     let is_moving = move || main && session.live_run.get() != session.rested_run();
     view! {
         <section class="timeline" aria-label=if main { "Timeline" } else { "Timeline of the comparison" }>
+            <p class="receipts visually-hidden">{receipts}</p>
             <div
                 class="stage"
                 class:moving=is_moving
                 class:held=move || session.is_held()
                 class:gliding=ctx.layouts.is_gliding
-                class:picking=move || ctx.picked.read().is_some()
+                class:falling=move || ctx.falling_write.get().is_some()
                 node_ref=root
                 style:height=height
                 style:cursor=cursor

@@ -80,6 +80,7 @@ pub(super) fn Chip(
             let added = add.run(session.playhead.get_untracked());
             if let Ok((_, id)) = &added {
                 ctx.uncover_fault(id.clone());
+                playback.replay_write();
             }
             session.add_fault(added);
         }

@@ -92,7 +92,7 @@ impl Session {
     fn show_move(self, written: &Shared<ValidDocument>, has_new_fault: bool) -> Option<Shared<Run>> {
         let mut document = self.lengthened(written, &Continued::past_faults(&written.scenario));
         let mut run = quick_run(&document)?;
-        if run.assessment.ends_early() {
+        if !run.assessment.is_complete(&run.verdict) {
             document = self.lengthened(written, &Continued::to_result(&written.scenario));
             run = quick_run(&document)?;
         }
@@ -133,11 +133,7 @@ impl Session {
     /// Ends a drag with its latest move. A run that was too long to follow the pointer is continued now.
     pub(crate) fn finish_drag(self) {
         self.apply_drag();
-        let moved = self.document.get_untracked();
-        let continued = self.with_result(moved.clone());
-        if continued.scenario.duration != moved.scenario.duration {
-            self.document.set(continued);
-        }
+        self.continue_to_result();
     }
 
     pub(crate) fn cancel_drag(self, before: &BeforeDrag) {

@@ -25,9 +25,10 @@ impl Session {
     /// Returns the duration that the author or the user has given the open document.
     pub(crate) fn written_duration(self) -> String {
         let (open, all) = (self.document.get_untracked(), self.continuations.read_value());
+        let is_authors = open.scenario.duration == untrack(|| self.before_own_edits()).scenario.duration;
         match all.iter().find(|known| known.duration == open.scenario.duration) {
-            Some(known) => known.written.clone(),
-            None => open.duration_text(),
+            Some(known) if !is_authors => known.written.clone(),
+            Some(_) | None => open.duration_text(),
         }
     }
 
@@ -58,6 +59,15 @@ impl Session {
         self.mark_as_written(duration);
         self.continuations.write_value().push(Continuation { duration, written: written.duration_text() });
         Shared::new(longer)
+    }
+
+    /// Gives the open document the duration that its result needs, within the current undo step.
+    pub(crate) fn continue_to_result(self) {
+        let open = self.document.get_untracked();
+        let continued = self.with_result(open.clone());
+        if continued.scenario.duration != open.scenario.duration {
+            self.document.set(continued);
+        }
     }
 
     /// Returns a changed copy of the open document with the duration that its result needs.

@@ -194,7 +194,7 @@ impl Session {
         is_changed
     }
 
-    fn before_own_edits(self) -> Shared<ValidDocument> {
+    pub(super) fn before_own_edits(self) -> Shared<ValidDocument> {
         self.embedded.get().unwrap_or_else(|| self.original.get())
     }
 

@@ -140,6 +140,7 @@ impl Tuner {
             session.save_undo_step();
         }
         session.overwrite(changed);
+        session.continue_to_result();
         if let Some(fault) = own_fault {
             session.select_fault(fault);
             self.seek_result();
