@@ -1,13 +1,12 @@
-//! The pick-up, the drop and the fence of the README's animation. With `UPDATE=1`, writes `docs/images/drag.png`.
+//! The drag and the fence of the README's animation. With `UPDATE=1`, writes `docs/images/drag.png`.
 
 use crate::appearance::wait_two_frames;
-use crate::bands::COMPLETE;
 use crate::driver::{on_link, workspace};
 use crate::input::Pointer;
 use crate::page::Page;
 
 /// Number of frames of each drag.
-const FRAMES: u32 = 5;
+const FRAMES: u32 = 7;
 /// Number of frames for which the result of a drag stays.
 const HELD: usize = 6;
 
@@ -26,10 +25,10 @@ impl Film<'_> {
         }
     }
 
-    /// Waits for a banner and its band, and stays on them for long enough to read them.
+    /// Waits for a banner, and stays on its picture for long enough to read it.
     async fn shows_result(&mut self, colour: &str) {
         self.page.element(&format!("#verdict.{colour}")).await;
-        self.page.element(".of-selection[data-state='complete']").await;
+        self.page.comes_to_rest().await;
         self.take(2 * HELD).await;
     }
 
@@ -46,27 +45,27 @@ impl Film<'_> {
 }
 
 #[test]
-fn a_pause_is_dropped_on_red_and_the_fence_turns_it_green() {
-    on_link("animation", "#v=1&story=kleppmann-gc-pause&=fault=[]&view=0s..20s", async |page| {
+fn the_receipts_follow_a_dragged_pause_and_the_fence_stops_the_write() {
+    on_link("animation", "#v=1&story=double-charge", async |page| {
         page.resize(1366, 768).await;
-        // Otherwise the last frame could catch the rejected write on its way.
+        // Otherwise a frame could catch a write on its way.
         page.prefer_less_motion().await;
         let mut film = Film { page: &page, frames: Vec::new() };
-        page.element("#verdict.plain").await;
-        film.take(HELD).await;
-        let from = page.pick_up(Pointer::Mouse, page.seen("[data-add='pause']").await.middle()).await;
-        page.element(COMPLETE).await;
-        film.take(HELD).await;
-        let lane = page.seen(".caption:nth-last-child(3)").await;
-        let [late, early] = [300.0, 55.0].map(|pixels| (lane.x + lane.w + pixels, lane.middle().1));
-        film.pull(from, late).await;
-        film.pull(late, early).await;
-        page.element("#drop-result.bad").await;
-        film.take(HELD).await;
-        page.release(Pointer::Mouse).await;
+        // A viewer that does not animate shows only the first frame.
         film.shows_result("bad").await;
-        // A viewer that does not animate shows only the first frame, so that one is a finished picture.
-        film.frames.splice(..0, film.frames.last().cloned());
+        let pause = page.seen("[data-fault='pause']").await;
+        let from = pause.middle();
+        let [early, late] = [-9.0, 3.0].map(|seconds| (from.0 + pause.w * seconds / 7.0, from.1));
+        page.press(Pointer::Mouse, from).await;
+        page.element(".of-selection[data-state='complete']").await;
+        for (start, end, victims) in [(from, early, "6 customers"), (early, late, "2 customers")] {
+            film.pull(start, end).await;
+            page.says_part(victims).await;
+            film.take(HELD).await;
+        }
+        page.release(Pointer::Mouse).await;
+        page.move_pointer(Pointer::Mouse, late, page.seen("#fence-switch").await.middle(), 1).await;
+        film.shows_result("bad").await;
         page.click("#fence-switch").await;
         film.shows_result("good").await;
         if page.renews_pictures() {

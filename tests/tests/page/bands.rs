@@ -15,22 +15,25 @@ const PLAYGROUND: &str = "#v=1&story=playground";
 
 journey! {
     bands_show_where_a_fault_hurts:
-    a_drop_gives_the_result_that_the_line_showed,
-    keys_aim_and_a_cancelled_pick_up_gives_its_room_back,
+    a_drop_gives_the_result_that_the_banner_showed,
+    keys_aim_and_move_no_lane,
     a_red_place_of_a_row_shows_its_attack,
     a_pause_moves_into_the_instant_after_a_check_and_out_again,
 }
 
 impl Page {
-    /// Picks up the fault whose button is at a point, and waits until the lanes have made room. Returns the pointer's position.
+    /// Picks up the fault whose button is at a point. Returns the pointer's position.
     pub(crate) async fn pick_up(&self, pointer: Pointer, chip: (f64, f64)) -> (f64, f64) {
         let beside = (chip.0 + 24.0, chip.1);
         self.press(pointer, chip).await;
         self.move_pointer(pointer, chip, beside, 2).await;
-        // A scrollbar can change the width, and so the layout once more.
-        wait_two_frames(self).await;
-        wait_two_frames(self).await;
         beside
+    }
+
+    /// Waits until the timeline has a track with a knob, or until it has none.
+    pub(crate) async fn shows_track(&self, is_shown: bool) {
+        let has_knob = "[...document.querySelectorAll('.stage .knob')].some(knob => knob.checkVisibility())";
+        self.shown("the track", &format!("return {has_knob} === {is_shown}")).await;
     }
 }
 
@@ -38,33 +41,37 @@ async fn lanes(page: &Page) -> Vec<String> {
     page.attrs(".caption", "style").await
 }
 
-async fn a_drop_gives_the_result_that_the_line_showed(page: &Page) {
+async fn a_drop_gives_the_result_that_the_banner_showed(page: &Page) {
     for (pointer, (width, height)) in [(Pointer::Mouse, (1440, 820)), (Pointer::Finger, (390, 844))] {
         page.resize(width, height).await;
         for (seconds, colour) in [(2.0, "bad"), (23.0, "plain")] {
             page.enter(PLAYGROUND).await;
             page.shows_run_of("playground", None, &[]).await;
+            let before = lanes(page).await;
             let from = page.pick_up(pointer, page.seen(PAUSE_CHIP).await.middle()).await;
             page.element(COMPLETE).await;
             let (lane, stage) = (page.seen(".caption:nth-last-child(3)").await, page.seen(".stage").await);
             let left = if matches!(pointer, Pointer::Mouse) { lane.x + lane.w } else { lane.x };
             let x = left + (stage.x + stage.w - left) * seconds / 25.0;
-            page.move_pointer(pointer, from, (x, lane.y + lane.h + 4.0), 4).await;
+            page.move_pointer(pointer, from, (x, lane.middle().1), 4).await;
             wait_two_frames(page).await;
-            page.element(&format!("#drop-result.{colour}")).await;
-            let (promised, before) = (page.text("#drop-result").await, lanes(page).await);
+            page.element(&format!("#verdict.{colour}")).await;
+            page.shows_track(true).await;
+            assert_eq!(lanes(page).await, before);
+            let promised = page.text("#drop-result").await;
+            page.says(&promised).await;
             page.release(pointer).await;
             page.element("[data-fault='a-pause']").await;
             page.says(&promised).await;
             page.element(&format!("#verdict.{colour}")).await;
-            assert_eq!(lanes(page).await, before);
+            page.shows_track(false).await;
             page.start_over().await;
             page.resize(width, height).await;
         }
     }
 }
 
-async fn keys_aim_and_a_cancelled_pick_up_gives_its_room_back(page: &Page) {
+async fn keys_aim_and_move_no_lane(page: &Page) {
     page.enter(PLAYGROUND).await;
     page.shows_run_of("playground", None, &[]).await;
     wait_two_frames(page).await;
@@ -72,16 +79,18 @@ async fn keys_aim_and_a_cancelled_pick_up_gives_its_room_back(page: &Page) {
     page.keys(PAUSE_CHIP, &Key::Enter).await;
     page.element(COMPLETE).await;
     assert_ne!(page.text("#drop-bands").await, "");
-    assert_ne!(lanes(page).await, before);
+    page.shows_track(true).await;
+    assert_eq!(lanes(page).await, before);
     assert_eq!(findings(page).await, [""; 0]);
     page.keys(PAUSE_CHIP, &Key::Escape).await;
-    page.wait_for("the lanes as before", &before, async || lanes(page).await).await;
+    page.shows_track(false).await;
+    page.shows_run_of("playground", None, &[]).await;
 
     page.keys(PAUSE_CHIP, &Key::Enter).await;
     page.element(COMPLETE).await;
-    page.element("#drop-result.bad").await;
+    page.element("#verdict.bad").await;
     page.keys(PAUSE_CHIP, "n").await;
-    page.element("#drop-result:not(.bad)").await;
+    page.element("#verdict:not(.bad)").await;
     page.keys(PAUSE_CHIP, &format!("{}{}", Key::Left, Key::Enter)).await;
     page.element("#verdict.bad").await;
     page.element("[data-fault]:focus").await;

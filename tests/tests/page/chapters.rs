@@ -36,7 +36,7 @@ async fn tap(page: &Page, pointer: Pointer, css: &str) {
 
 /// The actions include one for each playback, to skip it.
 #[test]
-fn the_bar_leads_through_all_chapters_and_their_goals_in_22_actions() {
+fn the_bar_leads_through_all_chapters_and_their_goals_in_23_actions() {
     for (pointer, (width, height)) in [(Pointer::Mouse, (1366, 768)), (Pointer::Finger, (390, 720))] {
         in_browser("chapters", Site::of(dist()), async move |page| {
             page.open("").await;
@@ -75,13 +75,13 @@ fn the_bar_leads_through_all_chapters_and_their_goals_in_22_actions() {
                     drop_fault(&page, pointer, fault, lane).await;
                     page.element("#playground-done").await;
                     actions += 1;
-                    assert!(place > 0 || actions <= 4, "the first damage takes {actions} actions");
+                    assert!(place > 0 || actions <= 5, "the first damage takes {actions} actions");
                     page.click("#playground-on").await;
                     actions += 1;
                 }
             }
             is_at_goal(&page, "repair").await;
-            assert!(actions <= 22, "{actions}");
+            assert!(actions <= 23, "{actions}");
             page.visit("").await;
             assert_eq!(page.attrs(".places > .done", "value").await, ["1", "2", "3", "4"]);
         });
@@ -124,6 +124,26 @@ fn a_move_keeps_an_edit_and_can_be_undone() {
         assert_eq!((saved.len(), page.strings(SAVED, vec![]).await), (1, saved));
         page.click("#undo").await;
         page.shows_run_of("clock-skew", Some("fenced"), &edits).await;
+    });
+}
+
+#[test]
+fn the_answer_stays_while_a_drag_keeps_the_kind_of_result() {
+    on_link("chapters-drag", "", async |page| {
+        page.element(".invites-drag").await;
+        let block = page.seen("[data-fault='pause']").await;
+        let from = block.middle();
+        let [early, late] = [-1.3, 1.2].map(|widths| (from.0 + widths * block.w, from.1));
+        let receipts = page.text(".receipts").await;
+        page.press(Pointer::Mouse, from).await;
+        page.move_pointer(Pointer::Mouse, from, early, 4).await;
+        page.says_part("6 customers").await;
+        assert_ne!(page.text(".receipts").await, receipts);
+        assert_eq!(page.text("#chapter-answer").await, CHAPTERS[0].answer);
+        page.move_pointer(Pointer::Mouse, early, late, 4).await;
+        page.release(Pointer::Mouse).await;
+        page.element("#chapter-return:not([hidden])").await;
+        assert_eq!(page.texts(".invites-drag").await, [""; 0]);
     });
 }
 

@@ -98,6 +98,9 @@ impl Page {
         if self.variant().await != variant {
             let tab = self.attr(".side-content", "id").await;
             self.open_tab("why").await;
+            if self.attrs("#variants[open]", "id").await.is_empty() {
+                self.click("#variants summary").await;
+            }
             self.click(&format!("#variants [value='{variant}']")).await;
             self.open_tab(&tab).await;
         }

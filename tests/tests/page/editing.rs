@@ -94,10 +94,8 @@ async fn faults_are_added_doubled_and_taken_out(page: &Page) {
     // In A's lane, 20 s after the start of its pause. Rounding may move the drop by a little.
     let target = (pause.x + 20.0 * second, pause.middle().1);
     page.move_pointer(Pointer::Mouse, from, target, 12).await;
-    page.wait_for("the drop target", &"A".to_owned(), async || {
-        page.text(".aim").await.split(',').next().unwrap_or_default().to_owned()
-    })
-    .await;
+    page.wait_for("the drop target", &true, async || page.text("#drop-line b").await.contains(" of A "))
+        .await;
     page.release(Pointer::Mouse).await;
     let at: Dur = page.value("[data-field='a-crash.at']").await.parse().unwrap();
     assert!(at.0.as_micros().abs_diff(24_000_000) < 500_000, "{at}");
@@ -249,8 +247,6 @@ async fn tune_changes_durations(page: &Page) {
     let now = async || page.prop(lease, "value").await;
     assert_eq!(now().await, "10s");
     page.fill(lease, "20s").await;
-    page.shown("the outcomes of the lease", "return document.querySelector('.outcomes').checkVisibility()")
-        .await;
     page.shows_run_of("billing", None, &[("lock.ttl", "20s")]).await;
     page.keys(lease, &Key::Down.to_string()).await;
     page.shows_run_of("billing", None, &[("lock.ttl", "19s")]).await;
@@ -261,6 +257,7 @@ async fn tune_changes_durations(page: &Page) {
     let track = page.seen("[data-slider='lock.ttl']").await.middle();
     page.press(Pointer::Mouse, track).await;
     page.move_pointer(Pointer::Mouse, track, (track.0 + 13.0, track.1), 5).await;
+    page.shows_track(true).await;
     page.release(Pointer::Mouse).await;
     assert_ne!(now().await, "19s");
     page.click("#undo").await;

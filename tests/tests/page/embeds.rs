@@ -64,6 +64,7 @@ pub(crate) async fn shows_run_of(
 
 /// Scrolls an element of a figure into view and returns its position.
 pub(crate) async fn place_in(page: &Page, nth: usize, css: &str) -> Rect {
+    page.has_no_stage(".gliding").await;
     let script = "const e = document.querySelectorAll('fence-post')[arguments[0]].shadowRoot.querySelector(arguments[1]);
         e.scrollIntoView({ block: 'center', behavior: 'instant' });
         const r = e.getBoundingClientRect();

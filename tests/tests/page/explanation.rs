@@ -2,7 +2,7 @@
 
 use fantoccini::key::Key;
 use fencepost_tests::played;
-use scenario::{Move, Run};
+use scenario::{FaultRole, Move, Run};
 
 use crate::banner::Host;
 use crate::driver::journey;
@@ -10,20 +10,26 @@ use crate::input::Pointer;
 use crate::page::Page;
 
 async fn shows_answer(page: &Page, run: &Run, latest: Move<'_>) {
-    let mut banner = run.clone().explained().banner(latest);
-    if let Move::Selected(_) = latest {
+    let run = run.clone().explained();
+    let mut banner = run.banner(latest);
+    if let Move::Selected(id) = latest {
         let answer = banner.details.pop().unwrap();
-        page.wait_for("what the fault did", &answer, async || page.text("#selected #fault-answer").await)
+        let index = run.topology.faults.iter().position(|fault| &*fault.id == id).unwrap();
+        let is_in_steps = matches!(run.focus.faults[index].role, FaultRole::Causes | FaultRole::Changes);
+        let shown = if is_in_steps { String::new() } else { answer };
+        page.wait_for("what the fault did", &shown, async || page.text("#selected #fault-answer").await)
             .await;
     }
-    page.wait_for("the details", &banner.details.join(" "), async || page.text("#run-details").await).await;
+    let details =
+        async || page.texts("#run-details, #run-change.visually-hidden").await.join(" ").trim().to_owned();
+    page.wait_for("the details", &banner.details.join(" "), details).await;
     page.shows_banner(Host::Page, "the answer", banner).await;
 }
 
 journey! {
     faults_are_explained:
-    each_selected_fault_has_its_sentence,
-    a_drag_gets_its_answer_when_the_pointer_rests_and_the_view_stays,
+    a_selected_fault_has_a_sentence_unless_the_steps_tell_its_effect,
+    a_drag_gets_its_answer_when_the_pointer_rests,
     an_edit_and_its_undo_are_compared_with_the_run_before,
     a_wait_is_listed_part_by_part,
 }
@@ -41,7 +47,7 @@ async fn a_wait_is_listed_part_by_part(page: &Page) {
     assert_eq!(page.texts("#wait dt").await[..2], ["12 s", "60 s"]);
 }
 
-async fn each_selected_fault_has_its_sentence(page: &Page) {
+async fn a_selected_fault_has_a_sentence_unless_the_steps_tell_its_effect(page: &Page) {
     let run = played("billing", None, &[]);
     for fault in &run.topology.faults {
         page.enter(&format!("#v=1&story=billing&fault={}", fault.id)).await;
@@ -49,19 +55,17 @@ async fn each_selected_fault_has_its_sentence(page: &Page) {
     }
 }
 
-async fn a_drag_gets_its_answer_when_the_pointer_rests_and_the_view_stays(page: &Page) {
+async fn a_drag_gets_its_answer_when_the_pointer_rests(page: &Page) {
     let (block, second) = page.pause_block().await;
     let from = block.middle();
     page.press(Pointer::Mouse, from).await;
     page.move_pointer(Pointer::Mouse, from, (from.0 + 1.5 * second, from.1), 5).await;
     let at = page.value("[data-field='a-pause.at']").await;
-    let view = page.attr("#in-view", "aria-valuetext").await;
     let run = played("billing", None, &[("fault.a-pause.at", &at)]);
     let before = played("billing", None, &[]);
     shows_answer(page, &run, Move::Edited(&before)).await;
     page.release(Pointer::Mouse).await;
     shows_answer(page, &run, Move::Edited(&before)).await;
-    assert_eq!(page.attr("#in-view", "aria-valuetext").await, view);
 
     // A click selects the fault again, and so asks what it does.
     let (block, _) = page.pause_block().await;

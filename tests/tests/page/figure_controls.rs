@@ -1,6 +1,7 @@
 //! The controls of `<fence-post>` with a real mouse and a finger. Outside its shadow root, their events have another target.
 
 use document::Document;
+use fantoccini::key::Key;
 use scenario::link::Link;
 
 use crate::appearance::wait_two_frames;
@@ -61,6 +62,23 @@ async fn the_history_starts_at_the_embedded_scenario(reader: &Reader<'_>) {
     reader.sees_edits(&[AUTHORS_EDIT]).await;
 }
 
+async fn other_faults_are_listed_and_lanes_unfold(reader: &Reader<'_>) {
+    reader.taps("#fence-switch").await;
+    reader.sees("#other-faults:not([hidden], [data-state=open])").await;
+    reader.taps("#open-other-faults").await;
+    reader.sees("#other-faults-said p").await;
+    reader.taps("#open-other-faults").await;
+    reader.taps("#undo").await;
+    reader.sees_edits(&[AUTHORS_EDIT]).await;
+    for button in ["#fold-servers", "#detail"] {
+        let lanes = Host::Figure(0).script("return root.querySelectorAll('.caption').length");
+        for comparison in ["> 4", "=== 4"] {
+            reader.taps(button).await;
+            reader.page.shown(button, &format!("{lanes} {comparison}")).await;
+        }
+    }
+}
+
 async fn the_menu_takes_a_press_and_closes_after_one_outside(reader: &Reader<'_>) {
     reader.taps("#more summary").await;
     reader.sees("#reset:disabled").await;
@@ -68,19 +86,36 @@ async fn the_menu_takes_a_press_and_closes_after_one_outside(reader: &Reader<'_>
     reader.sees("#more:not([open]) summary:focus").await;
     reader.taps("#more summary").await;
     reader.sees("#messages[aria-pressed=true]").await;
+    reader.taps("#speed").await;
+    reader.sees("#more[open] #speed:focus").await;
+    reader.page.press_key(Key::Enter).await;
     reader.taps(".verdict-sentence").await;
     reader.sees("#more:not([open])").await;
 }
 
 async fn the_view_the_playback_and_the_folds_respond(reader: &Reader<'_>) {
     reader.taps("#closer").await;
-    reader.sees("#follow").await;
+    reader.taps("#follow[aria-pressed=true]").await;
+    reader.taps("#follow[aria-pressed=false]").await;
+    let width = async || place_in(reader.page, 0, "#in-view").await.w;
+    let close = width().await;
+    reader.taps("#closer").await;
+    reader.page.wait_for("a closer view", &true, async || width().await < close - 1.0).await;
+    reader.taps("#farther").await;
+    reader.page.wait_for("the view before", &true, async || (width().await - close).abs() < 1.0).await;
     reader.taps("#whole").await;
     reader.sees(".zoomed.idle").await;
     reader.taps("#play[aria-label=Play]").await;
     reader.taps("#play[aria-label=Pause]").await;
     reader.sees("#play[aria-label=Play]").await;
-    for fold in ["#legend", "#all-events"] {
+    let playhead = Host::Figure(0).script("return +root.querySelector('#playhead').ariaValueNow");
+    for (button, is_forward) in [("#step-on", true), ("#step-on", true), ("#step-back", false)] {
+        let before = reader.page.number(&playhead).await;
+        reader.taps(button).await;
+        let comparison = if is_forward { '>' } else { '<' };
+        reader.page.shown(button, &format!("{playhead} {comparison} {before}")).await;
+    }
+    for fold in [".figure-more", "#legend", "#all-events"] {
         reader.taps(&format!("{fold} summary")).await;
         reader.sees(&format!("{fold}[open]")).await;
     }
@@ -98,6 +133,7 @@ fn the_controls_work_by_mouse_and_by_touch() {
             page.run(&embed, vec![]).await;
             let reader = Reader { page: &page, pointer };
             the_history_starts_at_the_embedded_scenario(&reader).await;
+            other_faults_are_listed_and_lanes_unfold(&reader).await;
             the_menu_takes_a_press_and_closes_after_one_outside(&reader).await;
             the_view_the_playback_and_the_folds_respond(&reader).await;
         }

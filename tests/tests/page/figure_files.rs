@@ -31,12 +31,13 @@ fn a_figure_loads_a_file_or_names_it_in_its_error() {
             ("index.html".to_owned(), "web page"),
             (file("large.toml", &" ".repeat(document::limits::TEXT_BYTES_MAX + 1)), "256 KiB"),
             (file("invalid.toml", "version = 1\nduration = \n"), "line 2"),
+            (file("empty.toml", ""), "empty"),
         ] {
             load(&address).await;
             page.wait_for(&address, &true, async || text_in(&page, 0, ".note").await.contains(&address))
                 .await;
             let note = text_in(&page, 0, ".note").await;
-            assert!(note.contains(cause), "{note}");
+            assert!(note.contains(cause) && !note.contains("link"), "{note}");
         }
         load(&file("windows.toml", &format!("\u{feff}{}", text_of("failover").replace('\n', "\r\n")))).await;
         shows_run_of(&page, 0, "failover", None, &[]).await;

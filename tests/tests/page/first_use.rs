@@ -117,7 +117,7 @@ fn an_sre_rebuilds_a_kubernetes_incident_and_links_it() {
 fn a_teacher_finds_a_question_in_the_first_lesson() {
     first_visit("first-lesson", async |visitor| {
         visitor.click("#learn-open").await;
-        visitor.click("#lesson-open").await;
+        visitor.click("#course button").await;
         visitor.click("#lesson-on").await;
         visitor.click("#lesson-on").await;
         assert_eq!(visitor.verdict().await, "What happens next?");
@@ -126,18 +126,18 @@ fn a_teacher_finds_a_question_in_the_first_lesson() {
     });
 }
 
-/// An engineer changes the lease where it is shown, and sees what every other duration does.
+/// An engineer finds Tune in the menu of a chapter, and changes the lease.
 #[test]
 fn an_engineer_tries_another_lease() {
     first_visit("first-lease", async |visitor| {
-        visitor.click("#tab-tune").await;
+        visitor.click("#more summary").await;
+        visitor.click("#open-tune").await;
         visitor.click("[data-duration='lock.ttl']").await;
-        visitor.page.shown("the outcomes", "return document.querySelector('.outcomes') !== null").await;
         visitor.acts();
         visitor.page.keys("[data-duration='lock.ttl']", &format!("{}a", Key::Control)).await;
         visitor.page.keys("[data-duration='lock.ttl']", &format!("20s{}", Key::Enter)).await;
         visitor.verdict_class("plain").await;
-        visitor.needs_at_most(3);
+        visitor.needs_at_most(4);
     });
 }
 
@@ -171,13 +171,13 @@ fn a_finger_moves_the_pause_on_a_phone() {
     first_visit("first-phone", async |visitor| {
         visitor.page.resize(390, 844).await;
         visitor.verdict_class("bad").await;
-        let pause = visitor.page.place("[data-fault='gc']").await;
+        let pause = visitor.page.place("[data-fault='pause']").await;
         visitor.acts();
         let (x, y) = pause.middle();
         visitor.page.press(Pointer::Finger, (x, y)).await;
         visitor.page.move_pointer(Pointer::Finger, (x, y), (x + pause.w / 3.0, y), 8).await;
         visitor.page.release(Pointer::Finger).await;
-        visitor.verdict_class("warn").await;
+        visitor.page.says_part("2 customers").await;
         visitor.needs_at_most(1);
     });
 }
@@ -199,9 +199,9 @@ fn the_keyboard_is_enough() {
         // The playback starts shortly before the write that the fence rejects, and tells what happens.
         visitor
             .page
-            .shown("the playback", "return document.querySelector('#playhead').ariaValueNow < 16000")
+            .shown("the playback", "return document.querySelector('#playhead').ariaValueNow < 17500")
             .await;
-        let run = fencepost_tests::played("kleppmann-gc-pause", Some("fenced"), &[]).explained();
+        let run = fencepost_tests::played("double-charge", Some("fenced"), &[]).explained();
         let last = timeline::schedule::Schedule::between(&run, run.focus.steps[3].at, kernel::SimTime::NEVER);
         visitor.page.says(&last.caption_at(kernel::Span::ZERO).expect("an announcement").sentence).await;
         visitor.needs_at_most(2);

@@ -2,7 +2,6 @@
 
 use fencepost_tests::played;
 
-use crate::banner::Host;
 use crate::driver::journey;
 use crate::input::{PAUSE, Pointer};
 use crate::page::Page;
@@ -25,11 +24,10 @@ async fn link_has(page: &Page, part: &str, is_there: bool) {
 journey! {
     the_view_follows_the_steps, "?search":
     steps_are_reached_by_keyboard_and_by_their_numbers,
-    the_picture_holds_still_during_and_after_a_drag,
-    a_drag_at_the_edge_pans_to_the_rest_of_the_run,
     a_failover_dropped_on_the_folded_service_unfolds_its_servers,
     a_marker_leads_to_a_fault_outside_the_view_and_the_link_keeps_the_view,
-    an_edit_keeps_the_axis_and_a_marker_leads_to_its_result,
+    an_edit_widens_the_axis_to_its_result,
+    an_own_zoom_stays_and_a_marker_leads_to_the_result,
     folded_lanes_and_every_detail_are_one_click_away,
 }
 
@@ -79,57 +77,28 @@ async fn a_marker_leads_to_a_fault_outside_the_view_and_the_link_keeps_the_view(
     has_lanes(page, &["A", "B", "billing"]).await;
 }
 
-async fn the_picture_holds_still_during_and_after_a_drag(page: &Page) {
-    let (block, second) = page.pause_block().await;
-    let (from, verdict) = (block.middle(), page.place("#verdict").await);
-    let end = (from.0 - 2.0 * second, from.1);
-    let is_as_before = async || {
-        let moved = page.place(PAUSE).await;
-        assert!((moved.w - block.w).abs() < 1.0 && moved.y == block.y, "{moved:?}, before {block:?}");
-        assert!((moved.x - (block.x - 2.0 * second)).abs() < 8.0, "{moved:?}, before {block:?}");
-        assert_eq!(page.place("#verdict").await.h, verdict.h);
-    };
-    page.press(MOUSE, from).await;
-    page.move_pointer(MOUSE, from, end, 6).await;
-    page.shows_pause_without_stale_write().await;
-    is_as_before().await;
-    page.release(MOUSE).await;
-    page.has_checked_other_faults(Host::Page).await;
-    is_as_before().await;
-
-    page.click("#whole").await;
-    page.wait_for("another scale", &true, async || (page.place(PAUSE).await.w - block.w).abs() > 1.0).await;
+async fn an_edit_widens_the_axis_to_its_result(page: &Page) {
+    page.select("a-pause").await;
+    let before = page.place(PAUSE).await;
+    page.fill("[data-field='a-pause.for']", "7.5s").await;
+    page.wait_for("the lane of C", &true, async || lanes(page).await.contains(&"C".to_owned())).await;
+    assert!(page.place(PAUSE).await.w < before.w / 2.0 - 1.0);
+    assert_eq!(page.texts(".marker.result").await, [""; 0]);
+    page.click("#undo").await;
+    page.wait_for("the first axis", &before.w, async || page.place(PAUSE).await.w).await;
 }
 
-async fn an_edit_keeps_the_axis_and_a_marker_leads_to_its_result(page: &Page) {
+async fn an_own_zoom_stays_and_a_marker_leads_to_the_result(page: &Page) {
+    page.enter("#v=1&story=billing&view=2s..22s").await;
     page.select("a-pause").await;
     let before = page.place(PAUSE).await;
     page.fill("[data-field='a-pause.for']", "7.5s").await;
     page.element(".marker.result").await;
-    page.click("#fence-switch").await;
-    page.shows_run_of("billing", None, &[("fault.a-pause.for", "7.5s"), ("store.billing.kind", "unfenced")])
-        .await;
     let after = page.place(PAUSE).await;
-    assert!(
-        (after.x, after.y) == (before.x, before.y) && (after.w - before.w / 2.0).abs() < 1.0,
-        "{after:?}, {before:?}"
-    );
-    assert!((page.seen(".outcomes-current").await.middle().0 - after.x).abs() < 1.0);
-    has_lanes(page, &["A", "B", "billing"]).await;
+    assert!(after.x == before.x && (after.w - before.w / 2.0).abs() < 1.0, "{after:?}, {before:?}");
 
     page.click(".marker.result").await;
     page.wait_for("the result in view", &Vec::new(), async || page.texts(".marker.result").await).await;
-    assert!(lanes(page).await.contains(&"C".to_owned()));
-}
-
-async fn a_drag_at_the_edge_pans_to_the_rest_of_the_run(page: &Page) {
-    let view_end = played("billing", None, &[]).explained().focus.to.as_micros() as f64 / 1e3;
-    let (from, edge) = (page.place(PAUSE).await.middle(), page.x_of(view_end / 1e3).await);
-    page.press(MOUSE, from).await;
-    page.move_pointer(MOUSE, from, (edge, from.1), 6).await;
-    let start = async || page.attr(PAUSE, "aria-valuenow").await.parse::<f64>().unwrap();
-    page.wait_for("a start after the first view", &true, async || start().await > view_end + 10_000.0).await;
-    page.release(MOUSE).await;
 }
 
 async fn a_failover_dropped_on_the_folded_service_unfolds_its_servers(page: &Page) {

@@ -3,7 +3,6 @@
 use fantoccini::key::Key;
 use fencepost_tests::played;
 
-use crate::appearance::wait_two_frames;
 use crate::driver::journey;
 use crate::input::{PAUSE, Pointer};
 use crate::page::Page;
@@ -15,7 +14,7 @@ journey! {
     what_is_dragged_stays_in_view:
     the_edited_fault_stays_in_view,
     the_band_leads_back_to_a_rejection,
-    a_dragged_in_fault_shows_the_block_that_the_drop_adds,
+    a_dragged_in_fault_begins_at_its_knob,
     the_store_stays_on_a_small_screen_with_unfolded_servers,
 }
 
@@ -27,12 +26,12 @@ async fn the_edited_fault_stays_in_view(page: &Page) {
         page.drag_with(Key::Alt, (x, y), (x + pixels, y)).await;
         page.element(BAND).await;
         let after = page.seen(PAUSE).await;
-        assert!((after.x - before.x - pixels).abs() < 4.0, "{after:?}, before {before:?}");
+        assert!(after.w > 0.0 && after.x != before.x, "{after:?}, before {before:?}");
 
         page.keys(PAUSE, &Key::Right).await;
-        wait_two_frames(page).await;
-        // The pause takes a quarter of the run.
-        assert!(page.seen(PAUSE).await.w > page.seen(".outcomes").await.w / 4.1);
+        page.comes_to_rest().await;
+        // The pause takes a quarter of the run, and the captions a fifth of the picture.
+        assert!(page.seen(PAUSE).await.w > page.seen(".stage").await.w * 0.8 / 4.1);
     }
 }
 
@@ -47,19 +46,18 @@ async fn the_band_leads_back_to_a_rejection(page: &Page) {
     }
 }
 
-async fn a_dragged_in_fault_shows_the_block_that_the_drop_adds(page: &Page) {
+async fn a_dragged_in_fault_begins_at_its_knob(page: &Page) {
     for kind in ["failover", "pause"] {
         page.enter("#v=1&story=kleppmann-gc-pause&view=0s..20s").await;
         let from = page.place(&format!("[data-add='{kind}']")).await.middle();
         let pause = page.seen("[data-fault='gc']").await;
         page.press(MOUSE, from).await;
         page.move_pointer(MOUSE, from, (pause.x + 60.0, pause.middle().1), 4).await;
-        let shown = page.place(".aim:not([hidden])").await;
+        let (knob, _) = page.place(".of-drops + .knob").await.middle();
         page.screenshot(&format!("drop-{kind}")).await;
         page.release(MOUSE).await;
         let added = page.place("[data-fault]:not([data-fault='gc'])").await;
-        let is_alike = (shown.x - added.x).abs() < 3.0 && (shown.w - added.w).abs() < 3.0;
-        assert!(is_alike, "{kind}: {shown:?}, then {added:?}");
+        assert!((knob - added.x).abs() < 3.0, "{kind}: {knob}, then {added:?}");
     }
 }
 

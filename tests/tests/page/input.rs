@@ -50,10 +50,7 @@ impl Page {
                 tokio::time::sleep(FINGER_REST).await;
             }
         }
-        let has_followed =
-            "const figures = [...document.querySelectorAll('fence-post')].map(e => e.shadowRoot);
-            return [document, ...figures].every(root => !root?.querySelector('.stage.moving'))";
-        self.shown("the rest of the pointer", has_followed).await;
+        self.has_no_stage(".moving").await;
     }
 
     /// Moves the mouse in `steps` steps of duration `each`.
@@ -69,6 +66,11 @@ impl Page {
             Pointer::Mouse => self.mouse([PointerAction::Up { button: MOUSE_BUTTON_LEFT }]).await,
             Pointer::Finger => self.fingers(Touch::Up, &[]).await,
         }
+    }
+
+    /// Presses a key, and leaves the focus where it is.
+    pub(crate) async fn press_key(&self, key: Key) {
+        self.perform(held(Some(key), 0)).await;
     }
 
     /// Returns the position of A's pause, and the pixels per second: the pause lasts 15 s.

@@ -20,8 +20,8 @@ async fn is_playing(page: &Page) -> bool {
 }
 
 async fn shows_the_end(page: &Page) {
-    page.says(&played("kleppmann-gc-pause", None, &[]).focus.summary).await;
-    assert_eq!(page.attr("#playhead", "aria-valuenow").await, "16000");
+    page.says(&played("double-charge", None, &[]).focus.summary).await;
+    assert_eq!(page.attr("#playhead", "aria-valuenow").await, "17500");
     assert_eq!(page.text("#next-move").await, "Turn the fence on");
     assert!(!is_playing(page).await);
 }
@@ -44,14 +44,14 @@ fn a_first_visit_plays_the_story_once() {
         wait_two_frames(&page).await;
         let seen: Vec<(String, u64)> = serde_json::from_value(page.run("return seen", vec![]).await).unwrap();
         // The preview has shown the captions that came before the program started.
-        let schedule = Schedule::introduction(&played("kleppmann-gc-pause", None, &[]).explained());
+        let schedule = Schedule::introduction(&played("double-charge", None, &[]).explained());
         let frames = (0..)
             .map(|frame| Span::from_millis(20).times(frame))
             .take_while(|elapsed| *elapsed < schedule.length());
         let mut captions: Vec<&str> =
             frames.map(|elapsed| schedule.caption_at(elapsed).unwrap().sentence.as_str()).collect();
         captions.dedup();
-        let ranges = [0..=1_000, 1_000..=10_000, 10_000..=12_000, 10_000..=12_000, 12_000..=16_000];
+        let ranges = [0..=10_500, 10_500..=13_000, 13_000..=16_100, 13_000..=17_500, 16_100..=17_500];
         assert_eq!(captions.len(), ranges.len());
         let first = (ranges.len() + 1).checked_sub(seen.len()).expect("each caption is shown once");
         for ((said, at), (caption, range)) in seen.iter().zip(captions.iter().zip(ranges).skip(first)) {
@@ -80,9 +80,9 @@ fn the_program_continues_where_the_preview_is() {
             window.fetch = (...all) => plays.then(() => { performance.now = () => now() + 4500; return get(...all) })";
         page.devtools("Page.addScriptToEvaluateOnNewDocument", serde_json::json!({ "source": slow })).await;
         page.visit("").await;
-        // The pause begins at 1 s, and the first caption lasts less than the delay.
+        // The pause begins at 10.5 s, and the first caption lasts less than the delay.
         let at: u64 = page.attr("#playhead", "aria-valuenow").await.parse().unwrap();
-        assert!(at >= 1_000, "{at}");
+        assert!(at >= 10_500, "{at}");
     });
 }
 
@@ -106,7 +106,7 @@ fn a_slow_start_of_the_program_does_not_rewind_the_preview() {
         page.devtools("Page.addScriptToEvaluateOnNewDocument", serde_json::json!({ "source": slow })).await;
         page.visit("").await;
         page.shown("three frames", "return window.shown !== undefined").await;
-        assert!(page.number("return window.shown").await >= 1_000.0);
+        assert!(page.number("return window.shown").await >= 10_500.0);
     });
 }
 
@@ -130,7 +130,7 @@ fn any_input_stops_it_and_has_its_usual_effect() {
             wait_two_frames(&page).await;
             assert!(!is_playing(&page).await, "{input}");
             if input == "switch" {
-                page.shows_run_of("kleppmann-gc-pause", None, &[("store.storage.kind", "fenced-row")]).await;
+                page.shows_run_of("double-charge", None, &[("store.billing.kind", "fenced-row")]).await;
             } else {
                 shows_the_end(&page).await;
             }
@@ -155,7 +155,7 @@ fn a_tap_on_show_result_leaves_the_fence_off() {
 
 #[test]
 fn a_link_and_reduced_motion_show_the_finished_picture() {
-    for query in ["#v=1&story=kleppmann-gc-pause", ""] {
+    for query in ["#v=1&story=double-charge", ""] {
         in_browser("intro-none", Site::of(dist()), async move |page| {
             if query.is_empty() {
                 page.prefer_less_motion().await;
@@ -197,7 +197,7 @@ fn the_first_story_fits_the_screen_of_a_phone() {
             }
             let cut = "const lines = document.querySelector('.verdict-lines'); return lines.scrollHeight - lines.clientHeight";
             assert_eq!(page.number(cut).await, 0.0, "the verdict is whole at the {step}");
-            let run = played("kleppmann-gc-pause", (step == "fence").then_some("fenced"), &[]).explained();
+            let run = played("double-charge", (step == "fence").then_some("fenced"), &[]).explained();
             let (stage, frame) = (page.seen(".stage").await, timeline::Frame::of(&run.focus));
             let layout = timeline::layout(
                 &timeline::Scene::framed(&run, &frame),

@@ -18,15 +18,15 @@ use crate::site::Site;
 fn the_page_opens_with_damage_that_the_fence_prevents() {
     in_browser("opens", Site::of(dist()), async |page| {
         page.open("").await;
-        let run = page.shows_run_of("kleppmann-gc-pause", None, &[]).await;
+        let run = page.shows_run_of("double-charge", None, &[]).await;
         assert_eq!(page.client.title().await.unwrap(), format!("{} · Fencepost", run.scenario.title));
         assert_eq!(page.text(".takeaway").await, run.scenario.takeaway);
         assert_eq!(page.attr("#verdict", "class").await, "verdict bad");
         // The playhead starts at the decisive event.
-        assert_eq!(page.attr("#playhead", "aria-valuenow").await, "16000");
+        assert_eq!(page.attr("#playhead", "aria-valuenow").await, "17500");
         page.screenshot("opens").await;
         page.click("#fence-switch").await;
-        page.shows_run_of("kleppmann-gc-pause", None, &[("store.storage.kind", "fenced-row")]).await;
+        page.shows_run_of("double-charge", None, &[("store.billing.kind", "fenced-row")]).await;
         page.wait_for("the icon", &"Write stopped:".to_owned(), async || {
             page.attr("#verdict svg", "aria-label").await
         })
@@ -121,13 +121,13 @@ fn the_preview_stands_where_the_timeline_will_be() {
     let seen = Rc::clone(&before);
     in_browser("preview", no_program, async move |page| {
         visit_again(&page).await;
-        let run = played("kleppmann-gc-pause", None, &[]).explained();
+        let run = played("double-charge", None, &[]).explained();
         assert_eq!(page.text(".preview .verdict-sentence").await, run.focus.summary);
         let loading = page
             .run("return document.querySelector('[role=status].loading').textContent.trim()", vec![])
             .await;
         assert_eq!(loading, "Loading\u{202f}…");
-        assert_eq!(page.text(".preview .verdict-because").await, run.focus.cause);
+        assert_eq!(page.text(".preview .verdict-because").await, run.banner(scenario::Move::Opened).cause);
         for (scheme, (width, height)) in
             ["light", "dark"].into_iter().flat_map(|scheme| SIZES.map(|size| (scheme, size)))
         {
@@ -212,7 +212,7 @@ fn the_preview_is_hidden_where_something_else_opens() {
         page.client.refresh().await.expect("the page loads again");
         page.wait_for("the frame", &(false.into(), true.into()), look).await;
         page.run("localStorage.clear()", vec![]).await;
-        for story in ["redis", "kleppmann-gc-pause&variant=fenced", "kleppmann-gc-pause&=fault.gc.at=4s"] {
+        for story in ["redis", "double-charge&variant=fenced", "double-charge&=fault.pause.at=4s"] {
             page.client.goto("about:blank").await.expect("about:blank loads");
             page.client
                 .goto(&format!("{}#v=1&story={story}", page.address))
@@ -237,7 +237,7 @@ fn a_first_visit_plays_before_the_program_starts() {
             vec![],
         )
         .await;
-        let schedule = Schedule::introduction(&played("kleppmann-gc-pause", None, &[]).explained());
+        let schedule = Schedule::introduction(&played("double-charge", None, &[]).explained());
         let look = "for (const animation of all) { animation.pause(); animation.currentTime = arguments[0] }
             return [...document.querySelectorAll('#captions .verdict')].filter(e => getComputedStyle(e).opacity > 0)
                 .map(e => e.querySelector('.verdict-sentence').textContent)";

@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use serde_json::json;
 
+use crate::bands::COMPLETE;
 use crate::driver::{dist, in_browser};
 use crate::input::Pointer;
 use crate::page::Page;
@@ -34,7 +35,14 @@ async fn thread_seconds(page: &Page) -> f64 {
     tasks.and_then(|metric| metric["value"].as_f64()).expect("Chromium reports the time of its tasks")
 }
 
-async fn millis_per_move(page: &Page, link: &str) -> f64 {
+/// What the pointer holds.
+#[derive(Clone, Copy)]
+enum Held {
+    FirstFault,
+    NewPause,
+}
+
+async fn millis_per_move(page: &Page, link: &str, held: Held) -> f64 {
     page.visit(&format!("?search{link}")).await;
     page.devtools("Performance.enable", json!({ "timeDomain": "threadTicks" })).await;
     let left = page.place("[data-fault]").await.middle();
@@ -43,7 +51,15 @@ async fn millis_per_move(page: &Page, link: &str) -> f64 {
         page.pull_at(left, right, MOVES, FRAME).await;
         page.pull_at(right, left, MOVES, FRAME).await;
     };
-    page.press(Pointer::Mouse, left).await;
+    match held {
+        Held::FirstFault => page.press(Pointer::Mouse, left).await,
+        Held::NewPause => {
+            let from = page.pick_up(Pointer::Mouse, page.seen("[data-add='pause']").await.middle()).await;
+            page.move_pointer(Pointer::Mouse, from, left, 2).await;
+            // The bands have a measure of their own.
+            page.element(COMPLETE).await;
+        }
+    }
     round().await;
     // A busy page gets fewer moves than were sent.
     page.run("window.moves = 0; addEventListener('pointermove', () => moves++)", vec![]).await;
@@ -62,22 +78,23 @@ async fn millis_per_move(page: &Page, link: &str) -> f64 {
 fn a_move_is_measured() {
     in_browser("move-measured", Site::of(dist()), async |page| {
         page.resize(1440, 820).await;
-        let mut pages = vec![page.clone()];
+        let mut pages = vec![(page.clone(), Held::FirstFault), (page.clone(), Held::NewPause)];
         if let Some(folder) = std::env::var_os(OTHER_PAGE) {
-            pages.push(Page { address: serve(Site::of(folder.into())).await, ..page });
+            pages.push((Page { address: serve(Site::of(folder.into())).await, ..page }, Held::FirstFault));
         }
         for (story, edits) in STORIES {
             let mut means = vec![0.0; pages.len()];
             for _ in 0..TURNS {
-                for (page, mean) in pages.iter().zip(&mut means) {
-                    *mean +=
-                        millis_per_move(page, &format!("#v=1&story={story}{edits}")).await / f64::from(TURNS);
+                for ((page, held), mean) in pages.iter().zip(&mut means) {
+                    *mean += millis_per_move(page, &format!("#v=1&story={story}{edits}"), *held).await
+                        / f64::from(TURNS);
                 }
             }
-            let own = means[0];
+            let (own, new) = (means[0], means[1]);
             let ratio =
-                means.get(1).map(|other| format!(", {:.2} of the other page's {other:.1} ms", own / other));
+                means.get(2).map(|other| format!(", {:.2} of the other page's {other:.1} ms", own / other));
             println!("measured: a move in {story}: {own:.1} ms{}", ratio.unwrap_or_default());
+            println!("measured: a move of a new pause in {story}: {new:.1} ms, {:.2} of that", new / own);
         }
     });
 }

@@ -31,6 +31,9 @@ fn every_story_and_variant_has_its_native_result_and_fits_one_screen() {
         wait_two_frames(&page).await;
         let controls = page.strings(CONTROLS, vec![]).await;
         assert!(controls.len() <= 30, "{} controls: {controls:?}", controls.len());
+        let scrolled =
+            "const box = document.querySelector('.timelines'); return box.scrollHeight - box.clientHeight";
+        assert_eq!(page.number(scrolled).await, 0.0, "the timeline needs no scrollbar");
         for case in sweeps::part_of(cases()) {
             let link =
                 Link { story: Some(case.story.to_owned()), variant: case.variant.clone(), ..Link::default() };
@@ -71,7 +74,7 @@ async fn every_tab_of_a_link_opens_its_content(page: &Page) {
         ("now", "#now-sentence"),
         ("steps", "#steps li"),
         ("tries", "#tries .tries"),
-        ("charts", "#chart-clocks"),
+        ("charts", "#chart-leases"),
         ("curves", "#curves-search"),
         ("setup", "#setup .form"),
         ("words", "#document"),

@@ -15,7 +15,6 @@ use crate::page::{Page, SENTENCE};
 const AT: &str = "[data-field='a-pause.at']";
 const LEASE: &str = "[data-length='lock.ttl']";
 const TEXT: &str = "#outcomes-text";
-const HIDDEN: &str = "return !document.querySelector('.outcomes').checkVisibility()";
 const UNFENCED: (&str, &str) = ("store.billing.kind", "unfenced");
 
 const STARTS: &str = "fault.a-pause.at=0s..60s";
@@ -58,7 +57,7 @@ journey! {
     the_colour_is_about_this_run_and_the_control_about_others,
     a_fault_shows_the_outcome_of_every_start_time,
     a_lucky_run_is_called_so,
-    a_run_that_ends_too_early_offers_a_longer_one,
+    a_typed_duration_that_ends_too_early_offers_a_longer_one,
     a_lease_shows_the_outcome_of_its_durations,
     a_pause_that_is_too_short_gets_an_offer_that_does_damage,
 }
@@ -69,7 +68,7 @@ async fn a_fault_shows_the_outcome_of_every_start_time(page: &Page) {
     let strip = Strip::of(&unfenced(), &STARTS.parse().unwrap()).unwrap();
     let harmful = strip.intervals().iter().filter(|interval| interval.outcome == Outcome::Harm);
     let (from, to) = harmful.map(millis).find(|(from, _)| *from > 5_000).expect("a range after 5 s");
-    page.shown("no band", HIDDEN).await;
+    page.shows_track(false).await;
     page.click("#fence-switch").await;
     page.shows_run_of("billing", None, &[UNFENCED]).await;
     focus(page).await;
@@ -82,6 +81,7 @@ async fn a_fault_shows_the_outcome_of_every_start_time(page: &Page) {
     let beside = (start.0 + (to as f64 / 1_000.0 - 4.0) * second + 3.0, start.1);
     page.press(Pointer::Mouse, start).await;
     page.move_pointer(Pointer::Mouse, start, beside, 8).await;
+    page.shows_track(true).await;
     page.release(Pointer::Mouse).await;
     assert_eq!(starts_at(page).await, to, "the last harmful start time");
     assert_eq!(page.text(TEXT).await, sentence, "the fault's own start changes nothing");
@@ -94,7 +94,7 @@ async fn a_fault_shows_the_outcome_of_every_start_time(page: &Page) {
     page.keys(PAUSE, &format!("{}n", Key::Shift)).await;
     page.wait_for("the previous change", &from, async || starts_at(page).await).await;
     page.keys(PAUSE, &Key::Escape.to_string()).await;
-    page.shown("no band", HIDDEN).await;
+    page.shows_track(false).await;
 
     page.more("#reset").await;
     page.shows_run_of("billing", None, &[]).await;
@@ -157,10 +157,13 @@ async fn the_colour_is_about_this_run_and_the_control_about_others(page: &Page) 
     page.element(".zoomed.idle").await;
 }
 
-async fn a_run_that_ends_too_early_offers_a_longer_one(page: &Page) {
+async fn a_typed_duration_that_ends_too_early_offers_a_longer_one(page: &Page) {
     page.select("a-pause").await;
     page.click("#fence-switch").await;
     page.fill("[data-field='a-pause.for']", "70s").await;
+    page.element("#verdict.bad").await;
+    page.open_tab("setup").await;
+    page.fill("[data-path='duration']", "65s").await;
     page.says("No damage so far, but the run ends too early.").await;
     page.click("#run-longer").await;
     page.shown("damage", "return document.querySelector('#verdict.bad') !== null").await;
@@ -171,8 +174,6 @@ async fn a_lease_shows_the_outcome_of_its_durations(page: &Page) {
     page.click("#fence-switch").await;
     page.keys(LEASE, &Key::Right.to_string()).await;
     describes_band(page, "lock.ttl=0s..60s").await;
-    page.shown("the band", "return document.querySelector('.outcomes').checkVisibility()").await;
-    page.screenshot("look-lease-outcomes").await;
 }
 
 /// The full search finds a fault that does damage and adds it to the timeline, as one undo step.

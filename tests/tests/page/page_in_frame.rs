@@ -41,6 +41,25 @@ fn a_frame_has_only_the_figure_and_scrolls_nothing() {
 }
 
 #[test]
+fn the_store_stays_in_a_frame_after_a_drop_and_undo_keeps_the_embedded_edit() {
+    in_browser("frame-drops", Site::of(dist()), async |page| {
+        page.open("?figure#v=1&story=double-charge&variant=healthy&=lock.initial_counter=70").await;
+        page.resize(700, 720).await;
+        let is_in_view = "const bottom = css => document.querySelector(css).getBoundingClientRect().bottom;
+            return bottom('.caption:last-child') <= bottom('.figure-pictures')";
+        for fault in ["pause", "clock-skew", "failover"] {
+            page.cannot_undo().await;
+            page.click(&format!("[data-add='{fault}']")).await;
+            page.element("#remove-fault").await;
+            page.comes_to_rest().await;
+            page.shown("the store", is_in_view).await;
+            page.click("#undo").await;
+        }
+        assert!(page.attr("#open-app", "href").await.contains("initial_counter=70"));
+    });
+}
+
+#[test]
 fn a_saved_page_says_that_it_needs_webassembly() {
     in_browser("saved-without-wasm", Site::of(dist()), async |page| {
         page.open("").await;

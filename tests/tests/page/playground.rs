@@ -59,7 +59,7 @@ fn all_five_goals_are_reached_by_mouse_and_by_touch() {
             page.click("#playground-on").await;
             assert_eq!(page.texts("#playground-summary li").await.len(), 5);
             let names_etcd =
-                async || page.texts("#playground-unneeded").await.concat().contains("renewals and etcd");
+                async || page.texts("#playground-unneeded").await.concat().contains("the check and etcd");
             page.wait_for("the unneeded cards", &true, names_etcd).await;
             assert_eq!(findings(&page).await, [""; 0]);
             page.click("#playground-own").await;
@@ -132,6 +132,7 @@ async fn repairs_billing(page: &Page) {
 async fn repairs_the_provider(page: &Page) {
     is_at_goal(page, "provider").await;
     assert_eq!(page.attrs("[data-card]:disabled", "data-card").await, ["Fence", "RaiseFirst"]);
+    assert_eq!(page.attrs("[data-card][aria-checked='true']", "data-card").await, ["Etcd"]);
     has_lanes_in_view(page).await;
     switch_on(page, "Check").await;
     is_defeated_by(page, "slow-provider").await;

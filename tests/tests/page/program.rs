@@ -57,8 +57,8 @@ async fn pause_after_a_new_check(page: &Page) {
     page.element("[data-line='5'] > button:focus").await;
     page.click("[data-line='5'] [data-do='pause']").await;
     page.element("#verdict.bad").await;
-    page.element("[data-line='6'] [data-tag='pause']").await;
     page.element("[data-line='6'] [data-tag='write']").await;
+    assert_eq!(page.attrs("[data-line='6'] [data-tag]", "data-tag").await, ["write"]);
     page.seek_start().await;
     page.element("[data-line='1'] [data-tag='worker']").await;
     page.click("#undo").await;

@@ -1,42 +1,23 @@
-//! Up to forty drops and moves at arbitrary places, on the page and in a figure. Each gets the banner of a native run at once,
-//! and moves nothing that it has not touched.
-
-use std::time::Duration;
+//! Each gesture, on the page and in a figure. Until its end only the run changes. Then the picture is that of its link.
+//! The laws in `slow/pictures/gestures.rs` check the layouts of many more.
 
 use document::Document;
-use fencepost_tests::played;
-use fencepost_tests::sweeps;
+use fantoccini::key::Key;
+use fencepost_tests::{played, sweeps};
 use scenario::link::Link;
 use scenario::{Move, simulate};
 use serde_json::Value;
 
 use crate::appearance::wait_two_frames;
 use crate::banner::Host;
-use crate::driver::{UNFENCED_BILLING, in_browser, on_link};
+use crate::driver::{in_browser, journey, on_page};
 use crate::embeds::{go, html, place_in};
 use crate::input::Pointer;
 use crate::page::{Page, Rect};
 
-/// Defines `look`, and collects its different results from the next release of the pointer on.
-const WATCH: &str = "
-    const all = css => [...root.querySelectorAll(css)], text = css => root.querySelector(css).textContent;
-    const box = e => { const { x, y, width, height } = e.getBoundingClientRect(); return [x, y, width, height].map(Math.round) };
-    window.look = () => ({
-        result: [root.querySelector('#verdict').className, text('.verdict-sentence')],
-        sentence: text('.verdict-because'),
-        banner: box(root.querySelector('#verdict')),
-        control: box(root.querySelector('#other-faults')),
-        lanes: all('.caption:not(.lock)').map(e => box(e)[1]),
-        faults: Object.fromEntries(all('[data-fault]').map(e => [e.dataset.fault, { times: e.ariaValueText, box: box(e) }])),
-    });
-    const seen = window.seen = [];
-    const watch = () => {
-        if (seen !== window.seen) return;
-        if (JSON.stringify(look()) !== JSON.stringify(seen.at(-1))) seen.push(look());
-        setTimeout(watch, 30);
-    };
-    addEventListener('pointerup', () => requestAnimationFrame(watch), { once: true });
-    return look()";
+const MOUSE: Pointer = Pointer::Mouse;
+const STORY: &str = "double-charge";
+const FIRST_FAULT: &str = "[data-fault]:not([style*='none'])";
 
 /// Distance in pixels by which rounding and snapping may move a fault away from the pointer.
 const SNAP: f64 = 8.0;
@@ -51,113 +32,231 @@ impl Places {
     }
 }
 
-/// Results of `look` before, during and after a gesture.
-struct Seen {
-    before: Value,
-    at_release: Value,
-    after: Value,
-    fault: String,
+/// Returns the places of the banner, the timeline and its lanes.
+async fn lanes(page: &Page, host: Host) -> Value {
+    let look = "return [...root.querySelectorAll('#verdict, .stage, .caption')]
+        .map(e => e.getBoundingClientRect()).map(box => [box.x, box.top, box.bottom].map(Math.round))";
+    page.run(&host.script(look), vec![]).await
 }
 
-fn place_of(look: &Value, fault: &str) -> Rect {
-    let [x, y, w, h] = serde_json::from_value(look["faults"][fault]["box"].clone()).unwrap();
-    Rect { x, y, w, h }
+async fn result(page: &Page, host: Host) -> Value {
+    let look = "return [root.querySelector('#verdict').className, root.querySelector('.verdict-sentence').textContent]";
+    page.run(&host.script(look), vec![]).await
 }
 
 async fn link(page: &Page, host: Host) -> Link {
     let read = match host {
-        Host::Page => "return location.hash",
+        // The address follows an edit only later.
+        Host::Page => {
+            "return new Promise(copied => {
+                navigator.clipboard.writeText = async text => copied(text);
+                document.querySelector('#export').open = true;
+                const copy = () => {
+                    const button = document.querySelector('#copy-link');
+                    if (button) button.click(); else requestAnimationFrame(copy);
+                };
+                copy();
+            }).finally(() => document.querySelector('#export').open = false).then(text => new URL(text).hash)"
+        }
         Host::Figure(_) => "return root.host.link",
     };
     Link::parse(page.run(&host.script(read), vec![]).await.as_str().unwrap()).unwrap()
 }
 
-async fn document(page: &Page, host: Host) -> Document {
-    link(page, host).await.document().unwrap()
+async fn document(page: &Page) -> Document {
+    link(page, Host::Page).await.document().unwrap()
 }
 
-/// Completes the gesture of a pressed mouse, and checks what holds for drops and moves alike.
-async fn gesture(page: &Page, host: Host, from: (f64, f64), to: (f64, f64), awaits_search: bool) -> Seen {
-    let original = document(page, host).await;
-    let before = page.run(&host.script(WATCH), vec![]).await;
-    page.pull_at(from, to, 3, Duration::from_millis(12)).await;
-    wait_two_frames(page).await;
-    let at_release = page.run("return look()", vec![]).await;
-    page.release(Pointer::Mouse).await;
-    wait_two_frames(page).await;
+async fn open(page: &Page, story: &str) {
+    page.enter(&format!("#v=1&story={story}")).await;
+    page.shows_banner(Host::Page, story, played(story, None, &[]).explained().banner(Move::Opened)).await;
+    page.comes_to_rest().await;
+}
 
-    // The address follows later.
-    let has_final_start = async || {
-        let link = link(page, host).await;
-        let (document, id) = (link.document().unwrap(), link.fault.unwrap_or_default());
-        let is_final = matches!(host, Host::Figure(_)) || {
-            let field = "return document.querySelector('#selected input').value";
-            let start =
-                document.get(&format!("fault.{id}.at.plus")).or(document.get(&format!("fault.{id}.at")));
-            page.run(field, vec![]).await.as_str() == start.as_deref()
-        };
-        document != original && is_final
-    };
-    page.wait_for("the edited document", &true, has_final_start).await;
+/// Presses the mouse and moves it, and checks that no lane follows.
+async fn hold(page: &Page, host: Host, from: (f64, f64), to: (f64, f64)) {
+    let before = lanes(page, host).await;
+    page.press(MOUSE, from).await;
+    page.move_pointer(MOUSE, from, to, 4).await;
+    wait_two_frames(page).await;
+    assert_eq!(lanes(page, host).await, before);
+}
+
+/// Releases the mouse, and checks that the result stays, and is that of a native run.
+async fn let_go(page: &Page, host: Host) -> Link {
+    let in_hand = result(page, host).await;
+    page.release(MOUSE).await;
+    page.comes_to_rest().await;
     let link = link(page, host).await;
     println!("{}", link.fragment());
     let run = simulate(&link.document().unwrap().scenario().unwrap()).explained();
-    let fault = link.fault.unwrap();
-    page.shows_banner(host, "the answer", run.banner(Move::Selected(&fault))).await;
-    if awaits_search {
-        page.has_checked_other_faults(host).await;
-    }
-
-    let seen = page.run("const all = [...seen, look()]; window.seen = null; return all", vec![]).await;
-    let seen = seen.as_array().unwrap();
-    let changes = |part: &str| seen.windows(2).filter(|pair| pair[0][part] != pair[1][part]).count();
-    for part in ["result", "banner", "control", "lanes", "faults"] {
-        assert_eq!(changes(part), 0, "{part} after the release: {seen:?}");
-    }
-    assert!(changes("sentence") <= 1, "{seen:?}");
-    let after = seen[seen.len() - 1].clone();
-    assert_eq!(after["banner"], before["banner"]);
-    for (id, known) in before["faults"].as_object().unwrap() {
-        let (was, is) = (place_of(&before, id), place_of(&after, id));
-        if was.w > 0.0 && known["times"] == after["faults"][id]["times"] {
-            assert_eq!((is.x, is.w), (was.x, was.w), "the axis under {id}");
-        }
-    }
-    Seen { before, at_release, after, fault }
+    page.shows_banner(host, "the result", run.banner(Move::Opened)).await;
+    assert_eq!(result(page, host).await, in_hand);
+    link
 }
 
-async fn drop_fault(page: &Page, kind: &str, places: &mut Places) {
-    let from = page.pick_up(Pointer::Mouse, page.seen(&format!("[data-add='{kind}']")).await.middle()).await;
-    let stage = page.seen(".stage").await;
-    let lanes = page.texts(".caption").await.len() as f64;
-    let lane = page.seen(&format!(".caption:nth-of-type({})", places.between(1.0, lanes).floor())).await;
-    let to = (stage.x + stage.w * places.between(0.25, 0.85), lane.middle().1);
-    let Seen { before, after, fault, .. } = gesture(page, Host::Page, from, to, false).await;
-
-    let block = place_of(&after, &fault);
-    assert!((block.x - to.0).abs() < SNAP, "{block:?}, dropped at {to:?}");
-    assert_eq!(after["lanes"], before["lanes"]);
+async fn has_lanes_of(page: &Page, link: &Link) {
+    let at_rest = lanes(page, Host::Page).await;
+    page.open(&format!("#{}", link.fragment())).await;
+    page.wait_for("the lanes of the link", &at_rest, async || lanes(page, Host::Page).await).await;
 }
 
-async fn move_fault(page: &Page, host: Host, block: Rect, by: f64, awaits_search: bool) {
-    let from = block.middle();
-    page.press(Pointer::Mouse, from).await;
-    let Seen { before, at_release, after, fault, .. } =
-        gesture(page, host, from, (from.0 + by, from.1), awaits_search).await;
-    let moved = place_of(&after, &fault);
+/// Checks that the axis is as before, by a block whose ends have moved by these pixels.
+fn check_block(now: Rect, before: Rect, start_by: f64, end_by: f64) {
+    let offsets = [now.x - before.x - start_by, now.x + now.w - before.x - before.w - end_by];
     assert!(
-        (moved.x - block.x - by).abs() < SNAP && (moved.y - block.y).abs() < 1.0,
-        "{moved:?}, before {block:?}"
+        offsets.iter().all(|offset| offset.abs() < SNAP) && now.y == before.y,
+        "{now:?}, before {before:?}"
     );
-    assert_eq!(after["lanes"], before["lanes"]);
-    assert_eq!(after["result"], at_release["result"]);
 }
 
-const FIRST_FAULT: &str = "[data-fault]:not([style*='none'])";
+/// Holds a new fault over the lane with this number, at a share of the timeline's width.
+async fn hold_new(page: &Page, kind: &str, lane: f64, share: f64) {
+    let (stage, other) = (page.seen(".stage").await, page.seen(FIRST_FAULT).await);
+    let lane = page.seen(&format!(".caption:nth-of-type({lane})")).await;
+    let chip = page.seen(&format!("[data-add='{kind}']")).await.middle();
+    hold(page, Host::Page, chip, (stage.x + stage.w * share, lane.middle().1)).await;
+    check_block(page.seen(FIRST_FAULT).await, other, 0.0, 0.0);
+}
+
+async fn hold_fault(page: &Page, by: f64) {
+    let block = page.seen(FIRST_FAULT).await;
+    let from = block.middle();
+    hold(page, Host::Page, from, (from.0 + by, from.1)).await;
+    let moved = page.seen(FIRST_FAULT).await;
+    assert!((moved.x - block.x - by).abs() < SNAP && moved.y == block.y, "{moved:?}, before {block:?}");
+}
+
+journey! {
+    a_gesture_ends_in_the_picture_of_its_link:
+    a_fault_is_dropped,
+    a_fault_is_moved_late_and_back,
+    a_fault_is_resized,
+    the_lease_is_resized,
+    keys_hold_a_fault_for_a_moment,
+    escape_and_a_release_outside_restore_everything,
+}
+
+async fn a_fault_is_dropped(page: &Page) {
+    open(page, STORY).await;
+    let (before, unfolded) = (result(page, Host::Page).await, "n1".to_owned());
+    hold_new(page, "failover", 1.0, 0.2).await;
+    assert_ne!(result(page, Host::Page).await, before);
+    let link = let_go(page, Host::Page).await;
+    assert!(page.texts(".caption b").await.contains(&unfolded));
+    has_lanes_of(page, &link).await;
+}
+
+async fn a_fault_is_moved_late_and_back(page: &Page) {
+    open(page, "kleppmann-gc-pause").await;
+    let (written, block) = (document(page).await.scenario().unwrap().duration, page.seen(FIRST_FAULT).await);
+    hold_fault(page, 350.0).await;
+    let late = let_go(page, Host::Page).await;
+    assert!(late.document().unwrap().scenario().unwrap().duration.0 > written.0);
+    assert!(page.texts("#verdict.warn").await.is_empty());
+
+    hold_fault(page, block.x - page.seen(FIRST_FAULT).await.x).await;
+    let back = let_go(page, Host::Page).await;
+    assert_eq!(back.document().unwrap().scenario().unwrap().duration, written);
+    has_lanes_of(page, &back).await;
+}
+
+async fn a_fault_is_resized(page: &Page) {
+    open(page, STORY).await;
+    let block = page.seen(FIRST_FAULT).await;
+    let end = (block.x + block.w - 1.0, block.middle().1);
+    hold(page, Host::Page, end, (end.0 + 200.0, end.1)).await;
+    check_block(page.seen(FIRST_FAULT).await, block, 0.0, 200.0);
+    page.says_part("3 customers").await;
+    has_lanes_of(page, &let_go(page, Host::Page).await).await;
+}
+
+async fn the_lease_is_resized(page: &Page) {
+    open(page, STORY).await;
+    // The pause lasts from 10.5 s to 17.5 s, and the lease ends at 13 s.
+    let block = page.seen(FIRST_FAULT).await;
+    let end = (block.x + block.w * 2.5 / 7.0, page.seen("[data-length='lock.ttl']").await.middle().1);
+    hold(page, Host::Page, end, (end.0 + block.w, end.1)).await;
+    check_block(page.seen(FIRST_FAULT).await, block, 0.0, 0.0);
+    page.shows_track(true).await;
+    let link = let_go(page, Host::Page).await;
+    page.shows_track(false).await;
+    page.element("#verdict.plain").await;
+    has_lanes_of(page, &link).await;
+}
+
+async fn keys_hold_a_fault_for_a_moment(page: &Page) {
+    open(page, STORY).await;
+    page.select("pause").await;
+    page.element(".of-selection[data-state='complete']").await;
+    page.shows_track(false).await;
+    let widths = "window.widths = [];
+        const block = document.querySelector('[data-fault]'), stage = document.querySelector('.stage');
+        new MutationObserver(() => stage.matches('.held') && widths.push(block.offsetWidth))
+            .observe(block, { attributeFilter: ['aria-valuenow'] })";
+    page.run(widths, vec![]).await;
+    let before = page.seen(FIRST_FAULT).await;
+    page.keys(FIRST_FAULT, &format!("{}{}", Key::Shift, Key::Left.repeat(9))).await;
+    page.comes_to_rest().await;
+    assert!((page.number("return widths[0]").await - before.w).abs() <= 1.0);
+    page.shows_track(false).await;
+    assert_eq!(document(page).await.get("fault.pause.at").unwrap(), "1.5s");
+    has_lanes_of(page, &link(page, Host::Page).await).await;
+}
+
+async fn escape_and_a_release_outside_restore_everything(page: &Page) {
+    open(page, STORY).await;
+    let all = async || (lanes(page, Host::Page).await, result(page, Host::Page).await, document(page).await);
+    let before = all().await;
+    let is_restored = async || {
+        page.release(MOUSE).await;
+        page.comes_to_rest().await;
+        page.wait_for("the page as before", &before, all).await;
+        page.cannot_undo().await;
+    };
+    hold_fault(page, -200.0).await;
+    page.press_key(Key::Escape).await;
+    is_restored().await;
+
+    hold_new(page, "clock-skew", 1.0, 0.2).await;
+    page.press_key(Key::Escape).await;
+    is_restored().await;
+
+    hold_new(page, "clock-skew", 1.0, 0.2).await;
+    page.move_pointer(MOUSE, page.seen(".stage").await.middle(), page.seen(".brand").await.middle(), 2).await;
+    is_restored().await;
+}
 
 #[test]
-fn drops_and_moves_on_the_page_change_nothing_else() {
-    on_link("still", &format!("?search{UNFENCED_BILLING}"), async |page| {
+fn the_picture_glides_and_the_write_falls_unless_motion_is_reduced() {
+    const WATCH: &str = "const stage = document.querySelector('.stage'), seen = window.motions = new Set();
+        new MutationObserver(() => ['gliding', 'falling'].forEach(name => stage.classList.contains(name) && seen.add(name)))
+            .observe(stage, { attributeFilter: ['class'] })";
+    on_page("glide", async |page| {
+        let motions = async || page.strings("return [...motions].sort()", vec![]).await.join(" ");
+        for (after_drop, after_switch) in [("falling gliding", "falling"), ("", "")] {
+            if after_drop.is_empty() {
+                page.prefer_less_motion().await;
+            }
+            open(&page, STORY).await;
+            page.run(WATCH, vec![]).await;
+            page.click("#fence-switch").await;
+            page.element("#verdict.good").await;
+            page.wait_for("the motion", &after_switch.to_owned(), motions).await;
+            page.element(".stage:not(.falling)").await;
+
+            hold_new(&page, "failover", 1.0, 0.2).await;
+            page.run(WATCH, vec![]).await;
+            let_go(&page, Host::Page).await;
+            page.wait_for("the motion", &after_drop.to_owned(), motions).await;
+            page.element(".stage:not(.falling)").await;
+        }
+    });
+}
+
+#[test]
+fn drops_and_moves_in_many_stories_change_only_the_run() {
+    on_page("still", async |page| {
         page.resize(1366, 768).await;
         let mut places = Places(0.0);
         let stories = [
@@ -171,24 +270,22 @@ fn drops_and_moves_on_the_page_change_nothing_else() {
             "dynamodb-item",
         ];
         for story in sweeps::part_of(stories) {
-            let run = played(story, None, &[]).explained();
-            let open = async || {
-                page.enter(&format!("#v=1&story={story}")).await;
-                page.shows_banner(Host::Page, story, run.banner(Move::Opened)).await;
-            };
             for kind in ["pause", "clock-skew", "failover"] {
-                open().await;
-                drop_fault(&page, kind, &mut places).await;
+                open(&page, story).await;
+                let lanes = page.texts(".caption").await.len() as f64;
+                hold_new(&page, kind, places.between(1.0, lanes).floor(), places.between(0.25, 0.85)).await;
+                assert!(let_go(&page, Host::Page).await.fault.is_some());
             }
-            open().await;
-            move_fault(&page, Host::Page, page.seen(FIRST_FAULT).await, places.between(20.0, 140.0), true)
-                .await;
+            open(&page, story).await;
+            hold_fault(&page, places.between(20.0, 140.0)).await;
+            let_go(&page, Host::Page).await;
         }
     });
 }
 
 #[test]
-fn moves_in_a_figure_change_nothing_else() {
+fn moves_in_a_figure_change_only_the_run() {
+    const HOST: Host = Host::Figure(0);
     in_browser("figure-still", html(), async |page| {
         go(&page, "").await;
         let mut places = Places(0.0);
@@ -201,19 +298,15 @@ fn moves_in_a_figure_change_nothing_else() {
             let add = "document.body.innerHTML = `<fence-post story=${arguments[0]}></fence-post>`;
                 document.body.firstChild.style.width = arguments[1] + 'px'";
             page.run(add, vec![story.into(), width.into()]).await;
-            page.shows_banner(
-                Host::Figure(0),
-                story,
-                played(story, None, &[]).explained().banner(Move::Opened),
-            )
-            .await;
+            page.shows_banner(HOST, story, played(story, None, &[]).explained().banner(Move::Opened)).await;
             wait_two_frames(&page).await;
-            let height = page.seen("fence-post").await.h;
-            for awaits_search in [false, width == 700] {
-                let by = f64::from(width) * places.between(0.03, 0.1);
-                move_fault(&page, Host::Figure(0), place_in(&page, 0, FIRST_FAULT).await, by, awaits_search)
+            for _ in 0..2 {
+                let from = place_in(&page, 0, FIRST_FAULT).await.middle();
+                let height = page.seen("fence-post").await.h;
+                hold(&page, HOST, from, (from.0 + f64::from(width) * places.between(0.03, 0.1), from.1))
                     .await;
                 assert_eq!(page.seen("fence-post").await.h, height);
+                assert!(let_go(&page, HOST).await.fault.is_some());
             }
         }
     });

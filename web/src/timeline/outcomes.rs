@@ -32,7 +32,8 @@ pub(super) fn OutcomeBand() -> impl IntoView {
     let of_duration = Memo::new(move |last: Option<&Option<Place>>| {
         let path = ctx.focused_duration()?.path;
         let kept = last.and_then(Option::as_ref).filter(|last| last.path == path).map(|last| last.axis);
-        Some(Place { path, axis: ctx.axis_of_handle().or(kept)?, row: ctx.layout.get().outcomes? })
+        let axis = ctx.axis_of_handle().or(kept).unwrap_or(Axis::FROM_ZERO);
+        Some(Place { path, axis, row: ctx.layout.get().outcomes? })
     });
     let place = Memo::new(move |_| {
         if !session.is_held() || ctx.picked.read().is_some() {
@@ -41,7 +42,7 @@ pub(super) fn OutcomeBand() -> impl IntoView {
         let place = of_duration.get().or_else(|| {
             let id = session.selected_fault.get()?;
             let row = area_of_fault(ctx, &id)?;
-            Some(Place { path: start_of(&id), row, axis: Axis::STARTS })
+            Some(Place { path: start_of(&id), row, axis: Axis::FROM_ZERO })
         })?;
         (found.read().all.first()?.name == place.path).then_some(place)
     });
@@ -103,8 +104,8 @@ struct Axis {
 }
 
 impl Axis {
-    /// The start times of a fault.
-    const STARTS: Self = Self { zero: 0.0, factor: 1.0 };
+    /// For the start times of a fault, and for a duration without a handle.
+    const FROM_ZERO: Self = Self { zero: 0.0, factor: 1.0 };
 
     fn x(self, value: Span, scale: Scale) -> f64 {
         let at = self.zero + self.factor * value.as_micros() as f64;

@@ -41,6 +41,9 @@ fn SliderRow(sliders: Sliders, nth: usize) -> impl IntoView {
     // One drag is one undo step.
     let begins = StoredValue::new(true);
     let slid = move |event: Event| {
+        if !session.is_dragging.get_untracked() {
+            session.hold_by_key();
+        }
         if event_target_value(&event).parse().is_ok_and(|value| sliders.set(nth, value, begins.get_value())) {
             begins.set_value(false);
         }
@@ -63,10 +66,11 @@ fn SliderRow(sliders: Sliders, nth: usize) -> impl IntoView {
             "ArrowDown" => value.saturating_sub(step),
             _ => return,
         };
+        session.hold_by_key();
         sliders.set(nth, value, true);
         event.prevent_default();
     };
-    // The timeline shows the outcomes of the focused duration.
+    // The timeline shows the outcomes of the focused duration while it is held.
     let focus = move |is_on: bool| timeline.focus_timing(is_on.then(|| key.get_untracked()));
     let id = format!("setting-{nth}");
     view! {

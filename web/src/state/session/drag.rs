@@ -46,9 +46,14 @@ impl Session {
 
     /// Applies the edits of a key as one undo step.
     pub(crate) fn move_by_key(self, edits: &[Edit]) {
+        self.hold_by_key();
+        self.commit(edits);
+    }
+
+    /// Holds what a key moves, until the keys have been still for a moment.
+    pub(crate) fn hold_by_key(self) {
         self.is_moved_by_keys.set_if_changed(true);
         self.key_rest.read_value().call(move || self.is_moved_by_keys.set_if_changed(false));
-        self.commit(edits);
     }
 
     /// Starts the undo step of a drag, before its first move.
