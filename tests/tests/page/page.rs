@@ -172,9 +172,26 @@ impl Page {
         self.run(script, vec![]).await.as_f64().unwrap_or_else(|| panic!("{script}: no number"))
     }
 
+    /// Waits until no timeline of the page or of its figures has one of these classes.
+    pub(crate) async fn has_no_stage(&self, classes: &str) {
+        let script = format!(
+            "const figures = [...document.querySelectorAll('fence-post')].map(e => e.shadowRoot);
+            return [document, ...figures].every(root => !root?.querySelector('.stage:is({classes})'))"
+        );
+        self.shown(&format!("the end of {classes}"), &script).await;
+    }
+
+    /// Waits until the picture has its final lanes and axis after a gesture.
+    pub(crate) async fn comes_to_rest(&self) {
+        self.has_no_stage(".held").await;
+        wait_two_frames(self).await;
+        self.has_no_stage(".gliding").await;
+    }
+
     /// Scrolls an element into view and returns its position.
     pub(crate) async fn place(&self, css: &str) -> Rect {
         self.element(css).await;
+        self.has_no_stage(".gliding").await;
         let script = "const e = document.querySelector(arguments[0]);
             e.scrollIntoView({ block: 'nearest', behavior: 'instant' });
             const r = e.getBoundingClientRect();
@@ -186,6 +203,7 @@ impl Page {
 
     /// Returns the position of an element without scrolling.
     pub(crate) async fn seen(&self, css: &str) -> Rect {
+        self.has_no_stage(".gliding").await;
         let script = "const r = document.querySelector(arguments[0]).getBoundingClientRect();
             return [r.x, r.y, r.width, r.height]";
         let answer = self.run(script, vec![css.into()]).await;
@@ -194,6 +212,7 @@ impl Page {
     }
 
     pub(crate) async fn click(&self, css: &str) {
+        self.has_no_stage(".gliding").await;
         // The bottom bar covers the end of a scrolled page. The browser keeps this space free.
         self.run(
             "document.querySelector(arguments[0])?.scrollIntoView({ block: 'nearest' })",
