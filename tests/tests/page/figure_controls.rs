@@ -70,7 +70,7 @@ async fn other_faults_are_listed_and_lanes_unfold(reader: &Reader<'_>) {
     reader.taps("#open-other-faults").await;
     reader.taps("#undo").await;
     reader.sees_edits(&[AUTHORS_EDIT]).await;
-    for button in ["#fold-servers", "#detail"] {
+    for button in ["#detail", "#fold-servers"] {
         let lanes = Host::Figure(0).script("return root.querySelectorAll('.caption').length");
         for comparison in ["> 4", "=== 4"] {
             reader.taps(button).await;

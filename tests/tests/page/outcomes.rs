@@ -29,7 +29,7 @@ fn unfenced() -> Document {
 async fn describes_band(page: &Page, vary: &str) {
     let (mut document, vary) = (unfenced(), vary.parse::<explore::Vary>().unwrap());
     document.set(&vary.path, "0s").unwrap();
-    let mut search = BandSearch::of_values(&document, &vary, Vec::new()).unwrap();
+    let mut search = BandSearch::of_values(&document, &vary, Vec::new()).unwrap().continued();
     while !search.advance(100) {}
     let results = describe_band(&search.bands()[0]).unwrap();
     page.wait_for(&results, &true, async || page.text(TEXT).await.contains(&results)).await;
