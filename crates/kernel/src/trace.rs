@@ -145,7 +145,7 @@ impl<D: MachineTypes> Trace<D> {
         Self { records: Vec::with_capacity(8192), ..Self::new(Kept::All) }
     }
     /// Creates a trace that keeps the records that `filter` selects, and all beginnings and ends of
-    /// faults.
+    /// faults. These include the input at which a pause before a send stops its process.
     pub fn filtered(filter: RecordFilter<D>) -> Self {
         Self::new(Kept::Some(filter))
     }

@@ -191,7 +191,10 @@ impl<M: Machine> World<M> {
         what: RecordKind<TypesOf<M>>,
         trace: &mut Trace<TypesOf<M>>,
     ) -> RecordId {
-        if !trace.selects(&what, cause) {
+        // Only this record tells when a pause before a send has stopped its process.
+        let begins_pause = matches!(what, RecordKind::Input(_))
+            && !self.processes[process.index()].pauses_before_send.is_empty();
+        if !begins_pause && !trace.selects(&what, cause) {
             return RecordId::NONE;
         }
         let previous = self.processes[process.index()].last;
