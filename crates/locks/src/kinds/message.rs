@@ -146,14 +146,16 @@ impl Msg {
         }
     }
 
-    /// Returns the revision that this answer acknowledges. The service must never fall back behind
+    /// Returns the revision that this message shows to a client. The service must never fall back behind
     /// an acknowledged revision.
     pub fn acked_revision(&self) -> Option<u64> {
         match self {
             Self::Etcd(etcd::Msg::Reply { reply, .. }) => match &**reply {
                 etcd::Reply::Txn(done) => Some(done.revision),
+                etcd::Reply::Got(found) => Some(found.revision),
                 _ => None,
             },
+            Self::Etcd(etcd::Msg::Deleted { revision, .. }) => Some(*revision),
             _ => None,
         }
     }
