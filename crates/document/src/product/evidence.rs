@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 use super::{Product, includes};
 use crate::lint::requires_tokens;
 use crate::model::{
-    AdvisoryScope, Client, Crash, Fault, FaultKind, Library, Lock, Pause, Pooler, PowerOff, Scenario,
+    AdvisoryScope, Client, Crash, Fault, FaultKind, Library, Lock, Pause, Pooler, PowerOff, Reads, Scenario,
 };
 use crate::text::capitalised;
 
@@ -180,7 +180,8 @@ impl Client<'_> {
     }
 
     /// Returns true if a switch of the scenario is on, or if the scenario has a "fence", an "outage" of the lock
-    /// service, a "paused-server" of it, a "transaction-lock", or "long-work" that outlasts the renewals.
+    /// service, a "paused-server" of it, a "transaction-lock", "unconfirmed-reads" of a leader, or
+    /// "long-work" that outlasts the renewals.
     pub fn is_on(&self, key: &str) -> bool {
         let Scenario { fault, store, .. } = self.scenario;
         match key {
@@ -195,6 +196,7 @@ impl Client<'_> {
             "worker.sidecar" => self.worker.sidecar.is_some(),
             "worker.renew.automatic" => self.renews,
             "worker.renew.release_on_give_up" => self.renew.release_on_give_up == Some(true),
+            "unconfirmed-reads" => matches!(&*self.lock, Lock::Raft(raft) if raft.reads != Reads::ReadIndex),
             "fence" => store.iter().any(requires_tokens),
             "outage" => fault.iter().any(|fault| fault.enabled() && can_cut_off(self.scenario, fault)),
             "paused-server" => fault.iter().any(|fault| {
