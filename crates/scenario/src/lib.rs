@@ -32,6 +32,7 @@ mod words;
 mod world;
 
 pub use deprecated::*;
+pub use explain::outlook::{Outlook, SearchResult};
 pub use judge::assessment::{Assessment, Availability, Colour, Data, Unsettled};
 pub use judge::facts::Facts;
 pub use judge::trial::{Judged, Trial};
@@ -46,7 +47,7 @@ pub use present::report::{code, compare};
 pub use present::run::{Run, Simulation, View, simulate};
 pub use present::view::ProcessView;
 pub use present::{focus, listing, report, series, system, why};
-pub use stories::chapters::{CHAPTERS, Chapter, ChapterMove};
+pub use stories::chapters::{CHAPTERS, Chapter, ChapterMove, ChapterSequel};
 pub use stories::check::{expect, lint};
 pub use stories::course::{CourseLesson, LESSONS};
 pub use stories::variant::{MovedDocument, Variant};

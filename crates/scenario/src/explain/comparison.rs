@@ -49,6 +49,9 @@ struct Gist {
     unusual_writes: Vec<(Rc<str>, WriteKind, u64)>,
     /// True if the write of the finding has replaced the data of another worker.
     overwrites: bool,
+    /// True if a compare-and-set has rejected a valid write in its place, and if that update was never made.
+    rejects_instead: bool,
+    drops_update: bool,
     /// Time for which the runs of a schedule overlap.
     overlap: Span,
 }
@@ -89,6 +92,8 @@ impl Gist {
             unusual_writes: unusual.map(|write| (name(write.worker), write.kind, write.duplicates)).collect(),
             overwrites: finding == Finding::Corruption
                 && subject.write.is_some_and(|write| facts.overwritten_by(write).is_some()),
+            rejects_instead: assessor.stale_writes().any(|write| assessor.rejected_instead(write).is_some()),
+            drops_update: assessor.dropped_update().is_some(),
             overlap: if topology.scheduled.is_empty() {
                 Span::ZERO
             } else {

@@ -19,6 +19,7 @@ pub(crate) mod deciding_clock;
 mod framing;
 pub(crate) mod leaders;
 pub(crate) mod outcome;
+pub(crate) mod outlook;
 pub(crate) mod overlaps;
 mod quotation;
 pub(crate) mod readings;
@@ -96,7 +97,10 @@ impl<'a> Explainer<'a> {
         assessment: Assessment,
         findings: &'a Findings,
     ) -> Self {
-        let (activity, scenario, finding) = (&assessor.activity, assessor.scenario, findings.first());
+        let (activity, scenario, first) = (&assessor.activity, assessor.scenario, findings.first());
+        // No sentence reports a late write in a run that ends too early.
+        let is_unreported = first == Finding::LateWrite && first.gives_way_to_open_end(assessment);
+        let finding = if is_unreported { Finding::Nothing } else { first };
         let Activity { facts, topology, .. } = *activity;
         let (outcome, subject) = outcome::of(assessor, finding);
         Self {

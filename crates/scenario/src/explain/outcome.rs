@@ -122,7 +122,10 @@ fn first_case<'a>(assessor: &'a Assessor<'a>, finding: Finding) -> Option<(Outco
         Finding::UnlockedWrite => anomaly(accepted(|write| write.unlocked)),
         Finding::StaleAccepted => anomaly(accepted(|write| write.stale)),
         Finding::ValidRejected => anomaly(valid_rejections(facts, topology).next()),
-        Finding::LostWrite | Finding::StaleRead => anomaly(None),
+        Finding::LostWrite => anomaly(None),
+        Finding::StaleRead => {
+            (Outcome::Anomaly, Subject { at: facts.stale_reads().next()?.at, ..Subject::default() })
+        }
         Finding::TokenRegression => {
             let (higher, lower) = regressions(facts, topology).next()?;
             (Outcome::Anomaly, Subject::of_lease(activity, higher, lower.granted))
@@ -243,7 +246,7 @@ impl<'a> Explainer<'a> {
     /// Returns the grant after that of the subject.
     pub(crate) fn next_lease(&self) -> Option<&'a Lease> {
         let own = self.subject.lease?;
-        self.facts.leases.iter().find(|next| next.lock == own.lock && next.record > own.record)
+        self.facts.leases.iter().find(|next| next.follows(own))
     }
 
     /// Returns when and how the subject lost its lock on the way to the outcome.

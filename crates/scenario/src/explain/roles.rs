@@ -96,7 +96,8 @@ pub(super) fn assign(trials: &mut Trials<'_>, candidates: &[Candidate], attribut
             let explains_expiry =
                 (is_skew || comparison.changes_leader()) && explainer.moves_expiry(&comparison.changes);
             let explains_takeover = explainer.affects_group(block, Group::LockService)
-                && explainer.moves_takeover(&comparison.changes);
+                && (explainer.moves_takeover(&comparison.changes)
+                    || explainer.changes_wait(block, &comparison.changes));
             let runs = Runs {
                 explainer,
                 block,
@@ -281,6 +282,16 @@ impl Explainer<'_> {
         let (Some(next), Finding::Lost) = (self.next_lease(), self.finding) else { return false };
         let grant = Entry { at: next.granted, process: next.worker, what: What::Granted };
         changes.iter().any(|change| change.with() == Some(grant))
+    }
+
+    /// Returns true if the outcome is a wait, and a fault during it changes when a lease ends or begins.
+    fn changes_wait(&self, block: &Block, changes: &[Change]) -> bool {
+        let Some(idle) = self.assessor.wait_of(self.finding) else { return false };
+        let is_in_wait = |change: &Change| {
+            let Entry { at, what, .. } = change.earlier();
+            matches!(what, What::Granted | What::LeaseEnded(_)) && (idle.from..=idle.until).contains(&at)
+        };
+        block.overlaps(idle.from, idle.until) && changes.iter().any(is_in_wait)
     }
 
     /// Returns true if the changes bring about the event in which the subject lost its lock, or hasten it.

@@ -130,7 +130,7 @@ impl Trial {
     /// [`simulate`](crate::simulate).
     pub fn verdict(mut self) -> Verdict {
         self.run_until(SimTime::NEVER);
-        verdict(&facts_of(&self.trace, &self.topology, &self.scenario.lock), &self.topology, self.now())
+        verdict(&facts_of(&self.trace, &self.topology, &self.scenario), &self.topology, self.now())
     }
 
     /// Runs to the scenario's duration. Verdict and assessment are the same as those of
@@ -152,7 +152,7 @@ impl Trial {
     /// need, such as the messages between servers.
     pub fn settle_with_facts(mut self) -> (Judged, Facts) {
         let judged = self.run_until_settled();
-        (judged, facts_of(&self.trace, &self.topology, &self.scenario.lock))
+        (judged, facts_of(&self.trace, &self.topology, &self.scenario))
     }
 
     /// Gives the scenario a longer duration, up to which the trial can then run.
@@ -170,7 +170,7 @@ impl Trial {
         Some(Rerun {
             scenario,
             topology,
-            facts: facts_of(&self.trace, &self.topology, &self.scenario.lock),
+            facts: facts_of(&self.trace, &self.topology, &self.scenario),
             end: self.now(),
         })
     }
@@ -233,7 +233,7 @@ impl Trial {
 
     /// Returns the result so far, and whether a longer run would have the same.
     fn judge_now(&self, is_cut_short: bool, is_at_limit: bool) -> (Judged, bool) {
-        let facts = facts_of(&self.trace, &self.topology, &self.scenario.lock);
+        let facts = facts_of(&self.trace, &self.topology, &self.scenario);
         let assessor =
             Assessor::new(Activity::new(&facts, &self.topology, self.now()), &self.scenario, is_cut_short);
         let rows = self

@@ -5,6 +5,7 @@ pub(crate) mod banner;
 pub(crate) mod explanation;
 pub mod focus;
 pub mod listing;
+mod outlook;
 pub(crate) mod preview;
 pub mod report;
 pub(crate) mod run;

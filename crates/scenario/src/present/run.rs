@@ -238,7 +238,7 @@ impl Run {
             fault.details.is_assumed = scenario.assumed_fault(&fault.id).is_some();
         }
         let end = stopped_at.unwrap_or(SimTime::ZERO + scenario.duration.0);
-        let facts = facts_of(&trace, &topology, &scenario.lock);
+        let facts = facts_of(&trace, &topology, &scenario);
         let assessor = Assessor::new(Activity::new(&facts, &topology, end), &scenario, stopped_at.is_some());
         let (verdict, assessment) = (assessor.verdict, assessor.assessment());
         let events = events::events(&facts, &topology, &scenario, end);

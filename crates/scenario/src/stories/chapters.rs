@@ -16,6 +16,18 @@ pub struct Chapter {
     pub answer: &'static str,
     /// Variants to try, in order.
     pub moves: &'static [ChapterMove],
+    /// The story that the chapter offers after its last move.
+    pub sequel: Option<ChapterSequel>,
+}
+
+/// A story that continues a chapter.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct ChapterSequel {
+    /// Name of the story.
+    pub story: &'static str,
+    /// Text of the link.
+    pub label: &'static str,
 }
 
 /// A variant that a chapter offers.
@@ -61,6 +73,7 @@ pub const CHAPTERS: &[Chapter] = &[
                 answer: "Yes, even if it stops as soon as it hears of the loss, because it writes first.",
             },
         ],
+        sequel: None,
     },
     Chapter {
         story: "clock-skew",
@@ -72,6 +85,7 @@ pub const CHAPTERS: &[Chapter] = &[
             fence("Yes, but the fence stops this write, because it compares tokens and needs no clock."),
             etcd("Not this one: etcd times leases by a monotonic clock, which can drift but does not jump."),
         ],
+        sequel: None,
     },
     Chapter {
         story: "failover",
@@ -80,6 +94,7 @@ pub const CHAPTERS: &[Chapter] = &[
         question: "Does a lock survive a failover?",
         answer: "Not always: Redis does not wait for its replica, so a lagging replica repeats the token.",
         moves: &[etcd("In etcd it does: a majority stores each grant, so the new leader knows it.")],
+        sequel: None,
     },
     Chapter {
         story: "two-leaders",
@@ -105,9 +120,10 @@ pub const CHAPTERS: &[Chapter] = &[
                 variant: "slow-read-index",
                 label: "ReadIndex, slow clock",
                 button: "Try ReadIndex",
-                answer: "Yes, but with ReadIndex, a leader asks a majority instead of its clock whether it still leads.",
+                answer: "Yes, but with ReadIndex, a leader asks a majority instead of trusting its clock.",
             },
         ],
+        sequel: Some(ChapterSequel { story: "stale-read", label: "See a stale read" }),
     },
 ];
 

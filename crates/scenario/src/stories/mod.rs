@@ -76,6 +76,8 @@ pub const fn stories() -> &'static [Story] {
         "two-leaders",
         "playground",
         "double-charge",
+        "stale-read",
+        "controller-epoch",
     ]
 }
 

@@ -4,10 +4,10 @@ use document::model::Lock;
 use document::text::{join_words, possessive, rounded_length};
 use kernel::{ProcessId, Span};
 
-use super::phrases::{is_queue, leader_role, lock_name};
+use super::phrases::{instant, is_queue, leader_role, lock_name};
 use super::sentence::Phrase;
 use super::terms::{by_service, service_name};
-use crate::explain::wait::{Holder, Part, Reason, Stop, Term, totals};
+use crate::explain::wait::{Holder, MOMENT, Part, Reason, Stop, Term, totals};
 use crate::judge::assessment::{Assessor, Idle};
 use crate::judge::verdict::Awaited;
 
@@ -48,6 +48,11 @@ impl WaitWords<'_> {
         }
     }
 
+    /// Returns true if a main reason tells of a fault.
+    pub(super) fn shows_fault(self, parts: &[Part<'_>]) -> bool {
+        parts.iter().any(|part| part.reason.shows_fault() && part.length() >= self.minor())
+    }
+
     fn minor(self) -> Span {
         self.idle.length().scaled(MINOR_PERCENT, 100)
     }
@@ -60,7 +65,15 @@ impl WaitWords<'_> {
             let is_nearly_all = length + self.minor() > self.idle.length();
             if is_nearly_all { text } else { text.then(&format!(" ({})", rounded_length(length))) }
         });
-        clauses.reduce(|all, next| all.join("; ", &next))
+        let all = clauses.reduce(|all, next| all.join("; ", &next))?;
+        // Lengths that stand beside the headline's have to add up to it.
+        let rest = reasons.iter().fold(self.idle.length(), |rest, (length, _)| rest.saturating_sub(*length));
+        let has_lengths = reasons.len() > 1 || rest >= self.minor();
+        Some(if has_lengths && rest >= MOMENT {
+            all.then(&format!("; other waits ({})", rounded_length(rest)))
+        } else {
+            all
+        })
     }
 
     /// Returns fewer words for a reason about the same lease as the previous one.
@@ -128,7 +141,16 @@ impl WaitWords<'_> {
             Reason::Unconfirmed => {
                 Phrase::words("attempts took the lock, got no confirmation in time, and released it")
             }
-            Reason::NoLeader => by_service(&run.scenario.lock, &format!("had no {role}")),
+            Reason::NoLeader(None) => by_service(&run.scenario.lock, &format!("had no {role}")),
+            Reason::NoLeader(Some((leader, crash))) => {
+                let vacancy =
+                    by(leader, &format!("went down at {}, and {service} had no {role}", instant(crash)));
+                let Lock::RedisReplicated(redis) = &run.scenario.lock else { return vacancy };
+                vacancy.then(&format!(
+                    ": Sentinel waits {} before a promotion",
+                    rounded_length(redis.down_after.0)
+                ))
+            }
             Reason::NoMajority if run.activity.topology.shape.has_leader() => {
                 by_service(&run.scenario.lock, &format!("lacked a {role} with a majority of its servers"))
             }
@@ -144,7 +166,7 @@ impl WaitWords<'_> {
                 Phrase::words(format!("the disk of the {role} {} stalled", run.name(server)))
             }
             Reason::WaiterStopped(process, stop) => {
-                by(process, &format!("was {} while it waited for {lock}", stopped(stop)))
+                by(process, &format!("was {} and could not take {lock}", stopped(stop)))
             }
             Reason::CutOff(worker) => by(worker, &format!("could not reach {service}")),
             Reason::AnswersTooSlow(worker, timeout) => Phrase::words(format!(
@@ -207,7 +229,7 @@ impl WaitWords<'_> {
             Reason::LockDelay(_) => ("lock-delay".to_owned(), "delay"),
             Reason::LockDelayRestarted(leader) => (by(leader, "has restarted the lock-delay"), "restarted"),
             Reason::IdleLeader(..) => ("only the leader's worker may work".to_owned(), "idle leader"),
-            Reason::NoLeader => (format!("no {}", leader_role(run.activity.topology)), "failover"),
+            Reason::NoLeader(_) => (format!("no {}", leader_role(run.activity.topology)), "failover"),
             Reason::NoMajority => ("no majority of servers".to_owned(), "no majority"),
             Reason::ServerStopped(process, stop) | Reason::WaiterStopped(process, stop) => {
                 (by(process, &format!("is {}", stopped(stop))), stopped(stop))
@@ -239,7 +261,7 @@ impl WaitWords<'_> {
             Holder::InJeopardy => "had suspended its work",
             Holder::GaveUp => "had given up",
             Holder::Released => "had asked for a release",
-            Holder::Ended => "had stopped without a release",
+            Holder::Ended => "had ended its program without a release",
         };
         let lease = self.lease();
         let lasts = match term {
@@ -247,7 +269,7 @@ impl WaitWords<'_> {
                 "but its delivery had not timed out".to_owned()
             }
             Term::Runs => "but its lease still ran".to_owned(),
-            Term::Renewed => format!("but its {lease} was still renewed"),
+            Term::Renewed => format!("but {} kept renewing its {lease}", self.renewer(worker)),
             Term::OutlastsRun(length) => format!("but its lease of {} still ran", rounded_length(length)),
             Term::RenewedLate => format!("but a late renewal had extended its {lease}"),
             Term::Stretched => format!("and the server's wrong clock stretched its {lease}"),
@@ -264,6 +286,10 @@ impl WaitWords<'_> {
             }
         };
         Phrase::by(self.run.name(worker), format!("{state}, {lasts}"))
+    }
+
+    fn renewer(self, worker: ProcessId) -> &'static str {
+        if self.run.activity.topology.sidecar_of(worker).is_some() { "its sidecar" } else { "the client" }
     }
 
     fn lease(self) -> &'static str {

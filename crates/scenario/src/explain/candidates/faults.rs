@@ -1,6 +1,6 @@
 //! Faults and wrong clocks as candidates for causes.
 
-use document::model::{Fault, FaultKind, PausePoint};
+use document::model::FaultKind;
 use kernel::{ProcessId, RecordId, SimTime, Span};
 
 use super::{Candidate, Cause, Explainer, Removal};
@@ -51,16 +51,8 @@ impl Explainer<'_> {
                 })
                 .is_some_and(|check| {
                     matches!(check.what, IncidentKind::Checked { passed: true, .. })
-                        && ((check.at..=write.sent).contains(&block.from) || self.holds_back(block, check.at))
+                        && (check.at..=write.sent).contains(&block.from)
                 })
-    }
-
-    /// Returns true for a pause that held back what its process had decided before, and let it out at this instant.
-    fn holds_back(&self, block: &Block, at: SimTime) -> bool {
-        let id = &*self.topology.fault(block.fault).id;
-        let fault = self.scenario.fault.iter().find(|fault| fault.id() == id);
-        block.until == Some(at)
-            && matches!(fault, Some(Fault::Pause(pause)) if pause.point == PausePoint::BeforeSend)
     }
 
     pub(crate) fn interval(&self, block: &Block) -> FaultInterval {

@@ -10,7 +10,7 @@ use kernel::{FaultId, HostId, RecordId, SimTime, Span};
 
 use super::Explainer;
 use crate::judge::assessment::Finding;
-use crate::judge::facts::{Block, EntryKind};
+use crate::judge::facts::{Block, ExpiredEntry};
 use crate::world::topology::{Group, Topology};
 
 /// A fault, a wrong clock or a setting that may be a cause.
@@ -90,7 +90,7 @@ pub(crate) enum WorkerSetting {
 #[derive(Clone)]
 pub(crate) enum StoreSetting {
     Risk(String),
-    Expired(EntryKind),
+    Expired(ExpiredEntry),
     FenceTtl(Span),
     Latency(Span),
 }

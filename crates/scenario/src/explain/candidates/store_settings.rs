@@ -15,7 +15,7 @@ impl Explainer<'_> {
             let name = &store.name;
             let write = self.subject.write.filter(|write| self.name(write.store) == name && write.accepted);
             let expired = write.and_then(|write| self.facts.expired_before(write));
-            let expiry = expired.map(|entry| (entry.at, StoreSetting::Expired(entry.kind)));
+            let expiry = expired.map(|entry| (entry.at, StoreSetting::Expired(entry.clone())));
             let lifetime = store.fence_ttl.map(|ttl| (self.subject.at, StoreSetting::FenceTtl(ttl.0)));
             if let Some((at, setting)) = expiry.or(lifetime) {
                 let removal = Removal::Store(index, keep_entries);

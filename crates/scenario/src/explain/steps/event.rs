@@ -4,7 +4,9 @@ use kernel::{ProcessId, SimTime, Span};
 
 use crate::explain::candidates::Cause;
 use crate::explain::leaders::NewLeader;
-use crate::judge::facts::{Block, Candidates, Ending, ExpiredEntry, Incident, Lease, LockDelay, Write};
+use crate::judge::facts::{
+    Block, Candidates, Ending, ExpiredEntry, Incident, Lease, LockDelay, StaleRead, Write,
+};
 use crate::judge::verdict::{Hold, Wait};
 
 /// An event of a run, with its time and the process that acts or is affected.
@@ -75,10 +77,10 @@ pub(crate) enum Event<'a> {
     Blocked(&'a str, Wait<'a>),
     Waited,
     SkippedRuns(u64),
-    /// The worker's program ended. `lacked_token` is true if a fence had rejected its last write for that reason.
+    /// The worker's program ended. `rejected` is its last write, if the store did not accept that.
     ProgramEnded {
         end: &'a Incident,
-        lacked_token: bool,
+        rejected: Option<&'a Write>,
     },
     /// The holder stopped for this reason before it wrote again.
     StoppedInTime(&'a str),
@@ -91,6 +93,10 @@ pub(crate) enum Event<'a> {
         was_lost: bool,
     },
     Read(ProcessId),
+    /// The process is the server that answered.
+    StaleRead(StaleRead<'a>),
+    /// The worker never asks this store what is done.
+    NeverReads(ProcessId),
     ReadFinishedWork(ProcessId),
     /// This store knew the idempotency key of the worker's write.
     KeyKnown(ProcessId),

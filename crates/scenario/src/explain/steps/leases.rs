@@ -7,6 +7,7 @@ use super::{Event, Fact, Rank, Steps};
 use crate::explain::Explainer;
 use crate::explain::outcome::{Outcome, Subject};
 use crate::explain::wait::Stop;
+use crate::judge::assessment::minimum_hold;
 use crate::judge::facts::{Ending, Lease, Loss, Write};
 use crate::judge::verdict::LostBy;
 
@@ -225,8 +226,9 @@ impl<'a> Explainer<'a> {
             beliefs.rfind(|own| own.worker == first.worker && own.lock == *lock && own.from <= first.sent)?;
         let (at, _) = own.ended.filter(|(at, why)| *why == Loss::Released && *at <= write.at)?;
         let has_failed = self.facts.lease_of(own).is_some_and(|lease| {
-            lease.ended.is_some_and(|(_, ending)| ending != Ending::Released)
+            lease.ended.is_some_and(|(ended, ending)| ending != Ending::Released && at < ended)
                 && self.facts.acknowledged_late(lock).is_none()
+                && minimum_hold(self.activity, self.scenario, lease).is_none()
         });
         let event = if has_failed && first.sent <= at {
             let is_down = |server| Stop::of(self.assessor, server, at) == Some(Stop::Down);

@@ -9,6 +9,7 @@ mod leaders;
 mod leases;
 mod mechanisms;
 mod protections;
+mod reads;
 mod takeover;
 mod workers;
 mod writes;
@@ -66,7 +67,7 @@ pub(crate) struct Step<'a> {
     pub(crate) check: Option<Fact<'a>>,
     /// The reading that decided the check, or else the fact.
     pub(crate) reading: Option<Reading>,
-    /// The time between the end of the previous lease and the step's grant, with the reason for most of it.
+    /// The time between the end of the previous lease and the step's grant, with its main reason.
     pub(crate) delay: Option<(Idle<'a>, Reason<'a>)>,
     pub(crate) subject: StepSubject,
     /// The counted writes for which the step stands.
@@ -88,6 +89,8 @@ impl<'a> Explainer<'a> {
         steps.handover();
         steps.protections();
         steps.holder();
+        steps.stale_read();
+        steps.missing_read();
         steps.writes();
         steps.counted_writes();
         steps.overwrite();

@@ -5,6 +5,7 @@ use kernel::{ProcessId, SimTime};
 use super::{Event, Fact, Rank, Steps};
 use crate::explain::Explainer;
 use crate::explain::outcome::Outcome;
+use crate::explain::wait::MOMENT;
 use crate::judge::facts::{IncidentKind, LockWait, Loss, Write};
 use crate::judge::verdict::{LostBy, valid_rejections};
 
@@ -84,7 +85,7 @@ impl<'a> Steps<'a> {
         let Explainer { facts, subject, .. } = self.explainer;
         let is_kept_out = |wait: &&LockWait| {
             let is_other = Some(wait.worker) != subject.worker && !blocked.contains(&wait.worker);
-            is_other && wait.from <= subject.at && wait.until.is_none_or(|until| until >= subject.at)
+            is_other && wait.from + MOMENT < subject.at && wait.until.is_none_or(|until| until >= subject.at)
         };
         if let Some(wait) = facts.lock_waits.iter().find(is_kept_out) {
             let is_in_vain = matches!(self.explainer.outcome, Outcome::Abandoned(_)) && wait.until.is_none();
@@ -122,13 +123,11 @@ impl<'a> Steps<'a> {
                 && facts.beliefs.iter().all(|belief| belief.worker != wait.worker)
         };
         if let Some(wait) = facts.lock_waits.iter().find(is_in_vain) {
-            let still_waits =
-                facts.lock_waits.iter().any(|last| last.worker == wait.worker && last.until.is_none());
             self.add(
                 Rank::Context,
                 wait.from,
                 wait.worker,
-                Event::NeverGranted { lock: &wait.lock, still_waits },
+                Event::NeverGranted { lock: &wait.lock, still_waits: wait.until.is_none() },
             );
         }
     }
@@ -164,9 +163,8 @@ impl<'a> Steps<'a> {
         {
             return None;
         }
-        let last = facts.writes.iter().rfind(|write| write.worker == worker && write.record < end.record);
-        let lacked_token =
-            last.is_some_and(|write| !write.accepted && write.token.is_none() && write.fence.is_some());
-        Some(Fact { at: end.at, process: worker, event: Event::ProgramEnded { end, lacked_token } })
+        let last = facts.writes.iter().rfind(|write| write.worker == worker && write.sent <= end.at);
+        let rejected = last.filter(|write| !write.accepted);
+        Some(Fact { at: end.at, process: worker, event: Event::ProgramEnded { end, rejected } })
     }
 }

@@ -6,7 +6,7 @@ use super::{Event, Fact, Rank, Sending, StepSubject, Steps};
 use crate::explain::Explainer;
 use crate::explain::outcome::{Outcome, Subject};
 use crate::judge::assessment::{LostUpdate, first_lost_update};
-use crate::judge::facts::{Block, Incident, IncidentKind, Write, WriteKind};
+use crate::judge::facts::{Block, Incident, IncidentKind, Lease, Write, WriteKind};
 
 pub(super) fn is_item(write: &&Write) -> bool {
     write.accepted && matches!(write.kind, WriteKind::Item { .. })
@@ -43,6 +43,9 @@ impl<'a> Steps<'a> {
         let step = self.add_write(Rank::Outcome, self.unusual(write), write);
         step.is_link = !write.stale;
         step.check = check;
+        if let Some(rejected) = explainer.assessor.rejected_instead(write) {
+            self.add_write(Rank::Outcome, Event::Rejected(rejected), rejected);
+        }
     }
 
     /// Returns what was unusual about a write.
@@ -122,8 +125,9 @@ impl<'a> Steps<'a> {
 
     /// Adds that a sweeper took the job from the subject.
     pub(super) fn requeue(&mut self) {
-        let Explainer { facts, topology, subject, .. } = self.explainer;
-        let Some((lost, _)) = subject.lost() else { return };
+        let Explainer { assessor, facts, topology, subject, finding, .. } = self.explainer;
+        let wait = assessor.wait_of(finding);
+        let Some(lost) = wait.map(|idle| idle.from).or(subject.lost().map(|(at, _)| at)) else { return };
         // A filler can be much later, and may not be listed.
         let wanted = self.all.iter().filter(|step| step.rank < Rank::Filler);
         let last = wanted.map(|step| step.fact.at).max().unwrap_or_default();
@@ -135,7 +139,8 @@ impl<'a> Steps<'a> {
         if let Some(write) = requeues.clone().find(|write| is_own(write.store)) {
             let others =
                 requeues.filter(|other| other.worker == write.worker && other.store != write.store).count();
-            self.add_write(Rank::Context, Event::Requeued { others }, write);
+            let rank = if wait.is_some() { Rank::Outcome } else { Rank::Context };
+            self.add_write(rank, Event::Requeued { others }, write);
         }
     }
 }
@@ -155,6 +160,11 @@ impl<'a> Explainer<'a> {
                 && (next.granted..=write.at).contains(&read.at)
                 && matches!(read.what, IncidentKind::Read { from, .. } if from == write.store)
         })
+    }
+
+    /// Returns true if a store had seen a write under a grant before it decided this one.
+    pub(crate) fn has_written_before(&self, lease: &Lease, write: &Write) -> bool {
+        self.earlier(write).any(|other| other.worker == lease.worker && other.at >= lease.granted)
     }
 
     pub(super) fn repetition(&self, second: &'a Write) -> Event<'a> {

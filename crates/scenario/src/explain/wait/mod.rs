@@ -68,10 +68,10 @@ impl<'a> Wait<'a> {
         Self { idle, parts: joined(parts) }
     }
 
-    /// Returns the known reason for more than half of the wait.
+    /// Returns the reason for the largest part of the wait, if it is known.
     pub(super) fn main_reason(&self) -> Option<Reason<'a>> {
-        let mut all = totals(self.parts.iter().map(|part| (part.length(), part.reason))).into_iter();
-        let (_, reason) = all.find(|(length, _)| *length > self.idle.length().scaled(1, 2))?;
+        let all = totals(self.parts.iter().map(|part| (part.length(), part.reason)));
+        let (_, reason) = all.into_iter().max_by_key(|(length, _)| *length)?;
         (reason != Reason::Unknown).then_some(reason)
     }
 }

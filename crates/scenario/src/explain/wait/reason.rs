@@ -29,7 +29,8 @@ pub(crate) enum Reason<'a> {
     /// Leadership is the lock, and only this worker, which does not take it, uses the leading server.
     IdleLeader(Option<ProcessId>, Option<Stop>),
 
-    NoLeader,
+    /// With the last leader and the time of its crash, unless it has stepped down.
+    NoLeader(Option<(ProcessId, SimTime)>),
     NoMajority,
     /// The leader, or the only server.
     ServerStopped(ProcessId, Stop),
@@ -72,6 +73,22 @@ impl Reason<'_> {
             Self::Held(holder, ..) | Self::Restarted { holder, .. } => Some(holder),
             _ => None,
         }
+    }
+
+    /// Returns true if the reason is a fault, or the state into which a fault has put its target.
+    pub(crate) const fn shows_fault(self) -> bool {
+        matches!(
+            self,
+            Self::Held(_, Holder::Paused | Holder::Crashed, _)
+                | Self::Held(_, _, Term::Stretched)
+                | Self::LockDelayStretched(_)
+                | Self::IdleLeader(_, Some(_))
+                | Self::NoLeader(Some(_))
+                | Self::ServerStopped(..)
+                | Self::DiskStalled(_)
+                | Self::WaiterStopped(..)
+                | Self::CutOff(_)
+        )
     }
 }
 

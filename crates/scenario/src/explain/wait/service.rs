@@ -35,7 +35,10 @@ pub(super) fn outage<'a>(run: &Assessor<'_>, at: SimTime) -> Option<Reason<'a>> 
         return Some(Reason::NoMajority);
     }
     let Some(leader) = leader(run, at) else {
-        return topology.shape.has_leader().then_some(Reason::NoLeader);
+        let last = facts.leader_terms.iter().rfind(|term| term.from <= at);
+        let crash = last.and_then(|term| Some((term.process, term.until?)));
+        let crash = crash.filter(|(server, at)| Stop::of(run, *server, *at) == Some(Stop::Down));
+        return topology.shape.has_leader().then_some(Reason::NoLeader(crash));
     };
     if let Some(stop) = Stop::of(run, leader, at) {
         return Some(Reason::ServerStopped(leader, stop));

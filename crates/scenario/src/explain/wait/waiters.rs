@@ -6,6 +6,7 @@ use kernel::{Map, ProcessId, SimTime, Span};
 use super::service::{self, are_connected, faults_of_round_trip};
 use super::{Obstacle, Reason, Stop, contains, obstacles_in};
 use crate::judge::assessment::{Assessor, DemandKind, Idle, demands};
+use crate::judge::facts::RowState;
 use crate::judge::verdict::{Period, covered};
 use crate::world::topology::Group;
 
@@ -66,6 +67,8 @@ impl<'a> Waiters<'a> {
 
     fn edges(&self) -> Vec<SimTime> {
         let mut edges = service::edges(self.run);
+        let rows = self.run.activity.facts.rows.iter();
+        edges.extend(rows.filter(|row| row.state == RowState::Queued).map(|row| row.at));
         edges.extend(
             self.all.iter().flat_map(|waiter| &waiter.periods).flat_map(|(from, until)| [*from, *until]),
         );
@@ -83,6 +86,13 @@ impl<'a> Waiters<'a> {
         }
         if let Some(reason) = self.other_leader(worker, at) {
             return Some(reason);
+        }
+        // Without a job, the worker would not ask even if it ran.
+        if let DemandKind::AwaitsJob(store) = waiter.kind
+            && let Some(row) = run.activity.facts.rows.iter().rfind(|row| row.store == store && row.at <= at)
+            && row.state != RowState::Queued
+        {
+            return Some(Reason::AwaitsJob { worker, store });
         }
         let client = run.activity.topology.sidecar_of(worker).unwrap_or(worker);
         for process in [worker, client] {

@@ -22,7 +22,7 @@ impl<'a> Assessor<'a> {
         let (facts, topology) = (self.activity.facts, self.activity.topology);
         facts.leases.iter().enumerate().flat_map(move |(index, lease)| {
             let end = lease.lapse().unwrap_or(SimTime::NEVER);
-            let next = facts.leases[index + 1..].iter().find(|next| next.lock == lease.lock);
+            let next = facts.leases[index + 1..].iter().find(|next| next.follows(lease));
             let until = next.map_or(SimTime::NEVER, |next| next.granted);
             let later = &facts.writes[facts.writes.partition_point(|write| write.at <= end)..];
             later.iter().take_while(move |write| write.at <= until).filter(move |write| {
@@ -39,6 +39,21 @@ impl<'a> Assessor<'a> {
     pub(crate) fn stale_replay(&self) -> Option<&Incident> {
         let incidents = &self.activity.facts.incidents;
         incidents.iter().find(|incident| matches!(incident.what, IncidentKind::Replayed { stale: true, .. }))
+    }
+
+    /// Returns the first read of a store by a worker whose leadership had passed to another one. No number counts it,
+    /// because the model's store has the newest data, and a real leader answers from its own copy.
+    pub(crate) fn read_of_deposed_leader(&self) -> Option<&Incident> {
+        let (facts, end) = (self.activity.facts, self.activity.end);
+        if !self.activity.topology.tokens_are_terms {
+            return None;
+        }
+        self.losses().find_map(|hold| {
+            let (worker, own) = (hold.belief.worker, facts.lease_of(hold.belief)?);
+            let next = facts.leases.iter().find(|next| next.follows(own) && next.worker != worker)?;
+            let deposed = next.granted..=hold.until.unwrap_or(end);
+            facts.incidents.iter().find(|read| read.is_read_by(worker) && deposed.contains(&read.at))
+        })
     }
 
     pub(crate) fn stale_writes(&self) -> impl Iterator<Item = &Write> {

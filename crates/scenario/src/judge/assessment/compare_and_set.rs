@@ -7,6 +7,7 @@ use document::model::{Step, Store, StoreKind};
 use kernel::{RecordId, Span};
 
 use super::Assessor;
+use super::updates::is_by_updater;
 use crate::judge::facts::{IncidentKind, Write, WriteKind};
 
 impl<'a> Assessor<'a> {
@@ -75,6 +76,17 @@ impl<'a> Assessor<'a> {
             other.record > stale.record && other.store == stale.store && other.worker != stale.worker
         };
         self.activity.facts.writes.iter().find(is_next).filter(|next| !next.accepted)
+    }
+
+    /// Returns the first such rejected write, if it was an update that its worker does not try again.
+    pub(crate) fn dropped_update(&self) -> Option<&'a Write> {
+        let (facts, topology) = (self.activity.facts, self.activity.topology);
+        let rejected = self.stale_writes().find_map(|stale| self.rejected_instead(stale))?;
+        let is_retried = facts.writes.iter().any(|later| {
+            later.record > rejected.record && (later.worker, later.store) == (rejected.worker, rejected.store)
+        });
+        let is_dropped = !is_retried && self.activity.is_final(rejected.worker);
+        (is_dropped && is_by_updater(self.scenario, topology, rejected)).then_some(rejected)
     }
 }
 

@@ -98,7 +98,7 @@ fn misses_run(
 }
 
 /// Returns the time until which a holder that has finished keeps its lock on purpose.
-fn minimum_hold(activity: &Activity<'_>, scenario: &Scenario, lease: &Lease) -> Option<SimTime> {
+pub(crate) fn minimum_hold(activity: &Activity<'_>, scenario: &Scenario, lease: &Lease) -> Option<SimTime> {
     let holder = scenario.worker.iter().find(|worker| worker.name == activity.topology.name(lease.worker))?;
     let (released, how) = activity.facts.beliefs[*lease.beliefs.last()?].ended?;
     let deadline = lease.deadlines.last().filter(|last| how == Loss::Released && last.set >= released)?;

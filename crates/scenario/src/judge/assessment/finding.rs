@@ -65,6 +65,14 @@ impl Finding {
         self.is_unsafe() || self.is_of_availability()
     }
 
+    /// Returns true if a run with this first finding is reported as ending too early.
+    pub(crate) fn gives_way_to_open_end(self, assessment: Assessment) -> bool {
+        let is_only_news = !self.is_anomaly() && assessment.availability == Availability::Ok;
+        !self.is_final()
+            && assessment.unsettled.is_some_and(|why| !why.is_lasting())
+            && (assessment.data == Data::Open || is_only_news)
+    }
+
     /// Returns true for something that a correct system does not do, even if the data survived.
     pub(crate) fn is_anomaly(self) -> bool {
         self <= Self::LostWrite || (Self::StaleAccepted..=Self::StaleRead).contains(&self)

@@ -82,7 +82,7 @@ fn read_for(facts: &Facts, write: &Write) -> Option<RecordId> {
     Some(read?.record)
 }
 
-fn is_by_updater(scenario: &Scenario, topology: &Topology, write: &Write) -> bool {
+pub(super) fn is_by_updater(scenario: &Scenario, topology: &Topology, write: &Write) -> bool {
     let worker = scenario.worker.iter().find(|worker| worker.name == topology.name(write.worker));
     worker.is_some_and(|worker| scenario.is_update(worker, topology.name(write.store)))
 }

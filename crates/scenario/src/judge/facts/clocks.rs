@@ -64,6 +64,13 @@ impl<'a> Clocks<'a> {
         line.expect("a host has clocks from the start").mono_at(at)
     }
 
+    /// Converts a reading to the wall clock, as a host's clocks stand at an instant.
+    pub(super) fn on_wall(&self, host: HostId, at: SimTime, reading: ClockReading) -> ClockReading {
+        let line = self.lines(host).iter().rfind(|line| line.from <= at);
+        let (ClockReading::Mono(mono), Some(line)) = (reading, line) else { return reading };
+        ClockReading::Wall(line.wall_at(at) + mono.since(line.mono_at(at)))
+    }
+
     /// Returns the reading of a host's wall clock or monotonic clock in microseconds, as in a deadline or a stop time.
     pub(crate) fn micros_at(&self, host: HostId, at: SimTime, is_wall: bool) -> Option<i64> {
         let line = self.lines(host).iter().rfind(|line| line.from <= at)?;

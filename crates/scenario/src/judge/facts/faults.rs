@@ -1,5 +1,6 @@
 //! Faults with their actual targets.
 
+use document::model::FaultKind;
 use kernel::{FaultId, HostId, ProcessId, RecordId, SimTime};
 
 use crate::world::topology::{Group, Member, Topology};
@@ -23,6 +24,7 @@ pub struct Block {
     /// Index in [`Topology::faults`](crate::Topology::faults).
     pub fault: FaultId,
     pub target: FaultTarget,
+    /// Start of the fault. For a pause before a send, the time of the input at which its process stopped.
     pub from: SimTime,
     /// End of the fault; `None` if it lasts until the end of the simulation. Equal to `from` for
     /// instantaneous faults.
@@ -32,6 +34,16 @@ pub struct Block {
 }
 
 impl Block {
+    /// Returns the start that the document gives the fault. Only a pause before a send takes effect later.
+    pub fn planned_start(&self, topology: &Topology) -> SimTime {
+        let fault = topology.fault(self.fault);
+        if fault.kind != FaultKind::Pause {
+            return self.from;
+        }
+        let by_end = self.until.zip(fault.span).map(|(until, span)| until.saturating_sub(span));
+        fault.at.or(by_end).map_or(self.from, |planned| planned.min(self.from))
+    }
+
     /// Returns true if the fault was in force at some time between two instants.
     pub(crate) fn overlaps(&self, from: SimTime, until: SimTime) -> bool {
         self.from <= until && self.until.is_none_or(|end| end >= from)

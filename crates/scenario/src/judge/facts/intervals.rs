@@ -95,10 +95,12 @@ impl Facts {
 
     /// Returns the interval of one fault. A restore ends a crash that has no end of its own.
     fn alone(&self, block: &Block, topology: &Topology) -> FaultInterval {
+        let planned_end =
+            |block: &Block| Some(block.planned_start(topology) + topology.fault(block.fault).span?);
         let recorded = |block: &Block| FaultInterval {
             from: block.from,
             until: block.until,
-            length: block.until.map(|until| until.since(block.from)).or(topology.fault(block.fault).span),
+            length: block.until.or_else(|| planned_end(block)).map(|until| until.since(block.from)),
             is_joined: false,
         };
         let own = recorded(block);

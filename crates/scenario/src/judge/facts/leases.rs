@@ -2,6 +2,7 @@
 
 use std::rc::Rc;
 
+use document::limits::HORIZON_MAX;
 use document::model::{FaultKind, Scenario};
 use kernel::{ProcessId, RecordId, SimTime, Span};
 use locks::message_queue::MessageChange;
@@ -132,6 +133,18 @@ impl Lease {
     /// Returns true if the worker learned of its grant.
     pub(crate) fn is_known_to_holder(&self) -> bool {
         !self.beliefs.is_empty()
+    }
+
+    /// Returns true for a later grant of the same lock, unless it went unnoticed to the worker that still held the `earlier` one.
+    pub(crate) fn follows(&self, earlier: &Self) -> bool {
+        let is_held = earlier.ended.is_none() || earlier.end_record > self.record;
+        let is_surplus = self.worker == earlier.worker && !self.is_known_to_holder() && is_held;
+        self.lock == earlier.lock && self.record > earlier.record && !is_surplus
+    }
+
+    /// Returns true if no deadline will end the lease.
+    pub(crate) fn never_expires(&self) -> bool {
+        self.deadlines.last().is_none_or(|last| last.until.since(last.set) >= HORIZON_MAX)
     }
 
     /// Returns the instant of an expiry that was recorded at `recorded`. Some services record it only when the next

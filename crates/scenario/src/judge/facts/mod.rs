@@ -11,6 +11,7 @@ mod fold;
 mod incidents;
 mod intervals;
 mod leases;
+mod reads;
 mod roles;
 mod writes;
 
@@ -33,6 +34,7 @@ pub use incidents::{Incident, IncidentKind, Sweep, SweepKind};
 pub use intervals::FaultInterval;
 pub(crate) use leases::LockDelay;
 pub use leases::{Deadline, DeadlineBy, Ending, GrantCopy, LeaderTerm, Lease, MessageStep};
+pub(crate) use reads::StaleRead;
 pub use roles::{Campaign, ServerRole};
 pub use writes::{EntryKind, ExpiredEntry, Part, RowStep, SentWrite, StoreWait, Write, WriteKind};
 

@@ -147,6 +147,15 @@ impl Facts {
         })
     }
 
+    pub(crate) fn entry_noun(&self, entry: &ExpiredEntry, topology: &Topology) -> &'static str {
+        match entry.kind {
+            EntryKind::Fence(_) => "fence",
+            EntryKind::IdempotencyKey(_) if self.is_marker(entry, topology) => "in-progress marker",
+            EntryKind::IdempotencyKey(_) => "idempotency key",
+            EntryKind::Reservation => "reservation",
+        }
+    }
+
     /// Returns true if an entry was the marker of a call in progress, and not its result. An API whose calls take time
     /// stores the marker just before it accepts the call.
     pub(crate) fn is_marker(&self, entry: &ExpiredEntry, topology: &Topology) -> bool {
@@ -157,16 +166,6 @@ impl Facts {
         };
         let call = self.write_of_item(entry.store, item, entry.replaced);
         api.call > Span::ZERO && call.is_some_and(|call| self.writes[call].record > entry.record)
-    }
-}
-
-impl EntryKind {
-    pub(crate) const fn noun(self) -> &'static str {
-        match self {
-            Self::Fence(_) => "fence",
-            Self::IdempotencyKey(_) => "idempotency key",
-            Self::Reservation => "reservation",
-        }
     }
 }
 

@@ -96,8 +96,9 @@ fn first_loss<'a>(facts: &'a Facts, belief: &Belief) -> Option<(SimTime, LostBy<
     let ended = facts.lease_of(belief).and_then(|lease| lease.ended);
     let by_service =
         ended.filter(|(_, how)| *how != Ending::Released).map(|(at, how)| (at, LostBy::Service(how)));
-    let next =
-        belief.lease.and_then(|own| facts.leases[own + 1..].iter().find(|next| next.lock == belief.lock));
+    let next = belief
+        .lease
+        .and_then(|own| facts.leases[own + 1..].iter().find(|next| next.follows(&facts.leases[own])));
     let second = next
         .filter(|next| next.worker != belief.worker)
         .map(|next| (next.granted, LostBy::SecondGrant(next)));

@@ -44,7 +44,7 @@ pub struct Verdict {
     pub valid_rejected: u64,
     /// Effects applied twice, for example invoices charged twice.
     pub duplicates: u64,
-    /// Grants whose token is not above every earlier token of the same lock. A worker may get the
+    /// Received grants whose token is not above every earlier token of the same lock. A worker may get the
     /// same token again if the token is the term of the leader that granted the lock both times.
     pub token_regressions: u64,
     /// Acknowledged grants and writes that were lost later.
@@ -154,7 +154,7 @@ fn is_newest_holders(facts: &Facts, topology: &Topology, write: &Write) -> bool 
 }
 
 /// Returns the grants whose token is not above all earlier tokens of their lock, each preceded by
-/// the last grant with the highest of these tokens.
+/// the last grant with the highest of these tokens. A token that no worker has received does not count.
 ///
 /// With Raft, the token is the leader's term. A worker that acquires the lock again in the same term
 /// gets the same token, which then still identifies the worker, so such a grant is left out.
@@ -163,7 +163,8 @@ pub(crate) fn regressions<'a>(
     topology: &'a Topology,
 ) -> impl Iterator<Item = (&'a Lease, &'a Lease)> {
     let mut highest: Map<&str, &Lease> = Map::new();
-    facts.leases.iter().filter(|lease| lease.token.is_some()).filter_map(move |lease| {
+    let received = facts.leases.iter().filter(|lease| lease.token.is_some() && lease.is_known_to_holder());
+    received.filter_map(move |lease| {
         let before = highest.get(&*lease.lock).copied();
         if before.is_none_or(|before| lease.token >= before.token) {
             highest.insert(&lease.lock, lease);

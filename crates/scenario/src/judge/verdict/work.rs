@@ -4,7 +4,7 @@ use kernel::{Map, ProcessId};
 
 use super::Activity;
 use super::activity::Absences;
-use crate::judge::facts::{Facts, IncidentKind, RowState, Write, WriteKind};
+use crate::judge::facts::{DeadlineBy, Facts, IncidentKind, Lease, RowState, Write, WriteKind};
 use crate::world::topology::Topology;
 
 /// Work at a store that no worker will finish.
@@ -58,7 +58,7 @@ fn is_final(absences: &Map<ProcessId, Absences>, process: ProcessId) -> bool {
     absences.get(&process).is_some_and(Absences::is_final)
 }
 
-/// Returns true if a worker waits for a lock whose holder does nothing more, but whose lease is
+/// Returns true if a worker waits for a lock whose holder does nothing more, but whose lease has no expiry or is
 /// still renewed: by the holder's process after the end of its program, or by a sidecar.
 fn waits_forever(
     facts: &Facts,
@@ -66,14 +66,18 @@ fn waits_forever(
     absences: &Map<ProcessId, Absences>,
     worker: ProcessId,
 ) -> bool {
-    let is_kept = |holder: ProcessId| {
-        let client = topology.sidecar_of(holder).unwrap_or(holder);
-        is_final(absences, holder) && absences.get(&client).is_none_or(|client| client.halted.is_none())
+    let is_kept = |lease: &Lease| {
+        let client = topology.sidecar_of(lease.worker).unwrap_or(lease.worker);
+        let is_believed = lease.beliefs.last().is_some_and(|last| facts.beliefs[*last].ended.is_none());
+        let is_renewed = is_believed && lease.deadlines.iter().any(|one| one.by == DeadlineBy::Renewal);
+        (is_renewed || lease.never_expires())
+            && is_final(absences, lease.worker)
+            && absences.get(&client).is_none_or(|client| client.halted.is_none())
     };
     let mut waits = facts.lock_waits.iter().filter(|wait| wait.worker == worker && wait.until.is_none());
     waits.any(|wait| {
         let mut open = facts.leases.iter().filter(|lease| lease.ended.is_none());
-        open.any(|lease| lease.lock == wait.lock && is_kept(lease.worker))
+        open.any(|lease| lease.lock == wait.lock && is_kept(lease))
     })
 }
 

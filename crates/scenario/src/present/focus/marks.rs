@@ -48,6 +48,12 @@ pub enum MarkSubject {
     LeaderLease {
         until: SimTime,
     },
+    /// A lock server answers a read with old data.
+    StaleRead {
+        incident: usize,
+        /// The write that a store has decided wrongly because of that answer.
+        misjudged: Option<usize>,
+    },
 }
 
 /// Reason for which an incident matters.
@@ -131,10 +137,13 @@ pub(crate) fn marks(run: &Run) -> Vec<FocusMark> {
     // First, because a picture shows only the first role of a write.
     marks.overwrite();
     marks.holds();
-    marks.stores();
+    // A stale read needs the room of the other reads and of the grant's copies, which then decide nothing.
+    if !marks.stale_read() {
+        marks.stores();
+        marks.replication();
+    }
     marks.keys();
     marks.journals();
-    marks.replication();
     marks.clocks();
     marks.early_expiry();
     marks.election();
@@ -157,14 +166,7 @@ impl Marks<'_> {
 
     fn add_incident(&mut self, index: usize, role: IncidentRole) {
         let incident = &self.run.facts.incidents[index];
-        // A pause before a send delays the note of a check, but not the input in which the worker has made it.
-        let trace = &self.run.trace;
-        let input = trace.get(incident.record).and_then(|note| trace.get(note.cause));
-        let at = match input {
-            Some(input) if role == IncidentRole::CheckPassed && !self.run.is_recorded() => input.at,
-            _ => incident.at,
-        };
-        self.add(at, incident.process, MarkSubject::Incident(index, role));
+        self.add(incident.at, incident.process, MarkSubject::Incident(index, role));
     }
 
     fn add_write(&mut self, index: usize, role: WriteRole) {

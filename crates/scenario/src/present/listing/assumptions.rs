@@ -1,8 +1,8 @@
 //! Finds the assumptions on which a good result rests: it runs the scenario with a careless client, without its reads,
-//! and with a longer job.
+//! with a longer job, and with failed servers that do not answer.
 
 use document::limits::HORIZON_MAX;
-use document::model::{Fault, Scenario, Step, Store};
+use document::model::{FailureMode, Fault, Scenario, Step, Store};
 use document::text::{instant, join_words, rounded_length};
 use document::{Document, Dur, ValueChange};
 use kernel::{SimTime, Span};
@@ -10,10 +10,12 @@ use serde_json::{Map, Value, json};
 
 use super::lines::store;
 use super::{Behaviour, Program, Source, programs};
+use crate::judge::facts::hit_by;
 use crate::judge::reruns::Reruns;
-use crate::words::verdict::Summary;
+use crate::words::verdict::{Summary, setback};
+use crate::world::topology::Group;
 
-/// Something without which a run would be unsafe.
+/// Something without which a run would be unsafe, or would not survive the failure of a server.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Assumption {
@@ -41,8 +43,8 @@ impl Assumption {
     }
 }
 
-/// Returns the assumptions of a run that is not unsafe: at most one each about the client, its retries, the reads and the
-/// length of the job. All runs together take no more steps than one simulation may. `scenario` is that of the document.
+/// Returns the assumptions of a run that is not unsafe: at most one each about the client, its retries, the reads, the
+/// length of the job and the failed servers. All runs together take no more steps than one simulation may. `scenario` is that of the document.
 pub fn assumptions(document: &Document, scenario: &Scenario) -> Vec<Assumption> {
     let mut tester = Tester { document, reruns: Reruns::new() };
     if tester.damage(Vec::new()).is_some() {
@@ -50,7 +52,13 @@ pub fn assumptions(document: &Document, scenario: &Scenario) -> Vec<Assumption> 
     }
     let programs = programs(document, scenario);
     let of_reads = tester.reads(&programs, scenario);
-    let all = [tester.defaults(&programs), tester.retries(scenario), of_reads, tester.short_job(scenario)];
+    let all = [
+        tester.defaults(&programs),
+        tester.retries(scenario),
+        of_reads,
+        tester.short_job(scenario),
+        tester.refusals(scenario),
+    ];
     all.into_iter().flatten().collect()
 }
 
@@ -148,6 +156,48 @@ impl Tester<'_> {
         Some(Assumption {
             sentence: format!("This assumes that the client makes {attempts} attempts to {purpose}."),
             otherwise: summary,
+            instruction: with_options(&changes),
+            changes,
+        })
+    }
+
+    /// Lets the hosts of crashed servers drop connections, where the document leaves it to the default that they refuse them.
+    fn refusals(&mut self, scenario: &Scenario) -> Option<Assumption> {
+        let refuses = |fault: &&Fault| match fault {
+            Fault::Failover(failover) => failover.mode == FailureMode::Refused,
+            Fault::Crash(crash) => crash.mode == FailureMode::Refused,
+            _ => false,
+        };
+        let crashes: Vec<&Fault> =
+            scenario.fault.iter().filter(|fault| fault.enabled()).filter(refuses).collect();
+        if crashes.is_empty() {
+            return None;
+        }
+        let run = self.reruns.run(scenario).result()?;
+        let mut changes = Vec::new();
+        for block in &run.facts.blocks {
+            let id = &*run.topology.fault(block.fault).id;
+            let path = format!("fault.{id}.mode");
+            let is_of_server = hit_by(block, &run.topology).any(|member| member.group == Group::LockService);
+            if is_of_server
+                && crashes.iter().any(|crash| crash.id() == id)
+                && self.document.at(&path).is_none()
+            {
+                changes.push(ValueChange { path, value: "silent".to_owned() });
+            }
+        }
+        if changes.is_empty() {
+            return None;
+        }
+        let edits = changes.iter().map(|change| (&change.path, &change.value));
+        let silent = self.reruns.run_edited(self.document, edits)?.result()?;
+        let (own, other) = (run.assessor(), silent.assessor());
+        let is_worse = silent.is_unsafe() || other.availability() > own.availability();
+        is_worse.then(|| Assumption {
+            sentence:
+                "This assumes that a failed server refuses connections, so that clients notice at once."
+                    .to_owned(),
+            otherwise: setback(&other),
             instruction: with_options(&changes),
             changes,
         })

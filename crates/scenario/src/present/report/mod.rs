@@ -15,7 +15,7 @@ use kernel::SimTime;
 use crate::judge::facts::{Write, WriteKind};
 use crate::present::listing::Assumption;
 use crate::present::run::Run;
-use document::model::Lock;
+use document::model::{Lock, Reads};
 use document::text::seconds;
 
 pub use self::json::{assessment_json, json, json_text};
@@ -33,7 +33,14 @@ fn verdict_lines(run: &Run) -> impl Iterator<Item = String> {
 /// Returns the assumptions of a good result, or the likely mistake and the model's own choice behind a bad one.
 fn doubts(run: &Run) -> impl Iterator<Item = String> {
     let assumptions = run.assumptions.iter().map(Assumption::text);
-    assumptions.chain(crate::present::why::flaw(run)).chain(choice_of_replica(run))
+    assumptions.chain(crate::present::why::flaw(run)).chain(choice_of_replica(run)).chain(read_index(run))
+}
+
+/// Offers ReadIndex if a deposed leader has read without it.
+fn read_index(run: &Run) -> Option<String> {
+    let asks_nobody = matches!(&run.scenario.lock, Lock::Raft(raft) if raft.reads != Reads::ReadIndex);
+    let text = "To let the leader ask a majority whether it still leads, add --set lock.reads=read-index";
+    (asks_nobody && run.assessor().read_of_deposed_leader().is_some()).then(|| text.to_owned())
 }
 
 /// Names the difference from Redis Sentinel if a grant that had reached a replica was lost in a promotion.

@@ -3,7 +3,7 @@
 use document::model::writes_in;
 use kernel::ProcessId;
 
-use crate::judge::facts::{IncidentKind, Write, WriteKind};
+use crate::judge::facts::{Write, WriteKind};
 use crate::judge::reruns::Reruns;
 use crate::present::run::Run;
 
@@ -65,9 +65,5 @@ fn starts_over(run: &Run) -> Option<(ProcessId, ProcessId)> {
     let has_several =
         topology.jobs.iter().any(|job| (job.worker, job.store) == (worker, store) && job.items > 1)
             || own().any(|write| matches!(write.kind, WriteKind::Item { item: 1.., .. }));
-    let asks = own().any(|write| write.kind == WriteKind::Raise)
-        || facts.incidents.iter().any(|read| {
-            read.process == worker && matches!(read.what, IncidentKind::Read { from, .. } if from == store)
-        });
-    (has_several && !writes_once && !asks).then_some((worker, store))
+    (has_several && !writes_once && !facts.ever_reads(worker, store)).then_some((worker, store))
 }

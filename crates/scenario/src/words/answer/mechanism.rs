@@ -55,7 +55,7 @@ pub(super) fn lease_clock(run: &Assessor<'_>, clock: LeaseClock) -> Phrase {
             return Phrase::words(format!("leases expire by the clock of {service} {role}"));
         }
         LeaseClock::Later(server) => {
-            return Phrase::words(format!("it comes before {} leads and times any lease", run.name(server)));
+            return Phrase::by(run.name(server), "is not the leader yet, so its clock times no lease");
         }
         LeaseClock::Term => "the lock passes on by an election, which the servers' clocks time",
         LeaseClock::None => "there is no lease that a clock could end",

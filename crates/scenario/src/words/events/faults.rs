@@ -7,7 +7,7 @@ use super::{EventWriter, Tone};
 use crate::judge::facts::{Block, Facts, FaultInterval, FaultTarget, Incident, IncidentKind};
 use crate::words::phrases::{fault_target, period, plural};
 use document::model::{EventKind, FaultKind, Worker};
-use document::text::{drift, length, possessive, reading};
+use document::text::{drift, length, possessive, reading, rounded_length};
 
 impl EventWriter<'_> {
     pub(super) fn faults(&mut self) {
@@ -51,6 +51,10 @@ impl EventWriter<'_> {
         if interval.is_joined {
             details.duration =
                 interval.length.map_or_else(String::new, |all| format!(" for {} in all", length(all)));
+        } else if let Some(standstill) = interval.length
+            && block.planned_start(self.topology) < block.from
+        {
+            details.duration = format!(" for {}", rounded_length(standstill));
         }
         details.fill_for(fault.kind.text().begins, &on)
     }

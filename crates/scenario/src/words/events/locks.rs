@@ -312,7 +312,11 @@ impl EventWriter<'_> {
                     let does = lease.end_revision.map_or(String::new(), |revision| {
                         format!(": {} ({revision_name} {revision})", phrases.on_release)
                     });
-                    let text = format!("{worker} releases {lock}{does}");
+                    let text = if lease.is_known_to_holder() {
+                        format!("{worker} releases {lock}{does}")
+                    } else {
+                        format!("{} client releases the unused grant{does}", possessive(worker))
+                    };
                     (EventKind::Released, Tone::Plain, text)
                 }
                 Ending::Replaced => {
@@ -340,7 +344,11 @@ impl EventWriter<'_> {
                 Ending::Forgotten => {
                     let token = lease.token.map_or(String::new(), |token| format!(" (token {token})"));
                     let text = format!("the lock service has lost {} grant{token}", possessive(worker));
-                    (EventKind::Forgotten, Tone::Bad, text)
+                    if lease.is_known_to_holder() {
+                        (EventKind::Forgotten, Tone::Bad, text)
+                    } else {
+                        (EventKind::Forgotten, Tone::Plain, format!("{text}, which {worker} never received"))
+                    }
                 }
             };
             // A release is the holder's event; any other end is an event of the server that

@@ -110,8 +110,9 @@ pub fn events(facts: &Facts, topology: &Topology, scenario: &Scenario, end: SimT
     writer.expired_entries();
     writer.sweeps();
     writer.wrong_clocks();
-    writer.faults();
+    // A check comes before the pause that begins in the same record.
     writer.incidents();
+    writer.faults();
     writer.sent_writes();
     let mut events = writer.events;
     kernel::order::by_key(&mut events, |event| (event.at, event.record));

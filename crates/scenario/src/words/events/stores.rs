@@ -331,7 +331,8 @@ impl EventWriter<'_> {
                     format!("the reservation at {store} expires: any address can write")
                 }
                 EntryKind::IdempotencyKey(item) => {
-                    format!("idempotency key {} expires at {store}: a retry is carried out again", item + 1)
+                    let noun = facts.entry_noun(entry, self.topology);
+                    format!("{noun} {} expires at {store}: a retry is carried out again", item + 1)
                 }
             };
             self.add_event(entry.at, entry.store, EventKind::EntryExpired, Tone::Bad, entry.record, text);

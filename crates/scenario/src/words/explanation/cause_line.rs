@@ -2,7 +2,9 @@
 
 mod clocks;
 mod leaders;
+mod reads;
 mod stores;
+mod waits;
 
 use document::model::FaultKind;
 use document::text::{join_words, possessive};
@@ -14,14 +16,13 @@ use crate::explain::candidates::{Candidate, Cause};
 use crate::explain::outcome::Outcome;
 use crate::explain::overlaps::first_concurrent_work;
 use crate::explain::steps::{Event, Fact, Step};
-use crate::explain::wait::{Reason, Stop, Wait};
+use crate::explain::wait::Stop;
 use crate::explain::{Attribution, Explainer};
 use crate::judge::assessment::{Finding, has_only_leaders};
 use crate::judge::facts::{Block, Ending, FaultTarget, Lease, Loss, hit_by};
 use crate::judge::verdict::{LostBy, regressions};
 use crate::words::phrases::{fault_name, fault_target, key_noun, lock_name};
 use crate::words::sentence::Phrase;
-use crate::words::wait::WaitWords;
 use crate::world::topology::Group;
 
 /// Length in bytes up to which a line gets further settings.
@@ -40,6 +41,11 @@ impl<'a> Narrator<'a> {
         let (run, steps) = (self.run, &account.steps);
         let mut line =
             Line { narrator: self, run, attribution, steps, faults: Vec::new(), causes: Vec::new() };
+        let first = run.findings.first();
+        if first.gives_way_to_open_end(run.assessment) && run.assessor.overlap_of_runs(first).is_none() {
+            let sentence = line.open_end().as_ref().map(Phrase::sentence).unwrap_or_default();
+            return CauseLine { text: sentence.clone(), sentence };
+        }
         let is_abandoned = matches!(run.outcome, Outcome::Abandoned(_)) && line.missing_lock().is_none();
         let until_end =
             account.wait.as_ref().filter(|wait| is_abandoned && wait.idle.until == run.activity.end);
@@ -82,18 +88,10 @@ struct Line<'a> {
 }
 
 impl<'a> Line<'a> {
-    fn wait(&mut self, wait: &Wait<'_>) -> Option<Phrase> {
-        // If no worker is left, the end of the last one says why.
-        let is_vacant = wait.parts.iter().all(|part| part.reason == Reason::NoWaiter);
-        let end = if is_vacant { self.end_of_work() } else { None };
-        let reasons = WaitWords { run: self.run.assessor, idle: wait.idle }.main_reasons(&wait.parts);
-        end.into_iter().chain(reasons).reduce(|end, reasons| end.join("; then ", &reasons))
-    }
-
     /// Returns the clauses of a run whose headline is not about a wait.
     fn events(&mut self) -> Vec<Phrase> {
-        if let Some(retry) = self.retries() {
-            return [retry].into_iter().chain(self.needed_faults()).collect();
+        if let Some(whole) = self.retries().or_else(|| self.stale_read()) {
+            return self.with_needed_faults(Some(whole));
         }
         let is_clock = |cause: &Candidate| matches!(cause.what, Cause::Offset { .. } | Cause::Drift { .. });
         let mut parts: Vec<Phrase> = self.cause(is_clock).into_iter().collect();
@@ -106,7 +104,7 @@ impl<'a> Line<'a> {
         if parts.is_empty() {
             parts.extend(self.cause(|_| true));
         }
-        Phrase::list(&parts).into_iter().chain(self.needed_faults()).collect()
+        self.with_needed_faults(Phrase::list(&parts))
     }
 
     fn missing_lock(&self) -> Option<Phrase> {
@@ -137,23 +135,38 @@ impl<'a> Line<'a> {
         Some(self.narrator.fact(self.fact(is_wanted)?))
     }
 
-    /// Names the faults without which the run does not have its finding, unless the line has them.
-    fn needed_faults(&self) -> Option<Phrase> {
-        let mut needed = self.run.blocks_of(&self.attribution.needed);
-        let is_named = |block: &&Block| {
-            self.faults.iter().any(|named| named == block || self.run.are_joined(named, block))
-        };
-        let has_named_one = needed.iter().any(is_named);
-        needed.retain(|block| !is_named(block));
-        if needed.is_empty() || self.run.finding == Finding::Nothing {
+    fn has_named(&self, block: &Block) -> bool {
+        self.faults.iter().any(|named| *named == block || self.run.are_joined(named, block))
+    }
+
+    /// Returns the faults without which the run does not have its finding.
+    fn needed(&self) -> Vec<&'a Block> {
+        if self.run.finding == Finding::Nothing {
+            Vec::new()
+        } else {
+            self.run.blocks_of(&self.attribution.needed)
+        }
+    }
+
+    /// States the first of these faults, if the line has named none.
+    fn first_needed_fault(&mut self) -> Option<Phrase> {
+        let needed = self.needed();
+        if needed.iter().any(|block| self.has_named(block)) {
             return None;
         }
-        let nouns = self.nouns(&needed, None);
-        Some(Phrase::words(if has_named_one {
-            format!("this needed {nouns}, too")
-        } else {
-            format!("the result came from {nouns}")
-        }))
+        let first = needed.first()?;
+        self.faults.push(first);
+        Some(self.narrator.fault(first))
+    }
+
+    /// Completes the `events` with the needed faults that they leave out.
+    fn with_needed_faults(&mut self, events: Option<Phrase>) -> Vec<Phrase> {
+        let first = self.first_needed_fault();
+        let mut others = self.needed();
+        others.retain(|block| !self.has_named(block));
+        let rest = (!others.is_empty())
+            .then(|| Phrase::words(format!("this needed {}, too", self.nouns(&others, None))));
+        [first, events, rest].into_iter().flatten().collect()
     }
 
     /// Returns what happened to the lock, and what followed from that.
@@ -176,7 +189,9 @@ impl<'a> Line<'a> {
             }
             (Outcome::LateWrite, _) => [
                 self.loss(),
-                self.never_granted().or_else(|| self.said(|event| matches!(event, Event::LateGrant))),
+                self.stopped_service()
+                    .or_else(|| self.never_granted())
+                    .or_else(|| self.said(|event| matches!(event, Event::LateGrant))),
             ],
             (_, Some(write)) if write.stale => {
                 let loss = self.loss();
@@ -194,13 +209,28 @@ impl<'a> Line<'a> {
                         Event::Repeated { .. } | Event::Overwrote(_) | Event::Unlocked | Event::Rejected(_)
                     )
                 };
-                [self.said(|event| matches!(event, Event::ReleaseFailed { .. })), self.said(is_subject)]
+                let write = self.said(is_subject);
+                let release = self.said(|event| matches!(event, Event::ReleaseFailed { .. }));
+                let Some((fact, first)) =
+                    self.fact(|event| matches!(event, Event::NeverReads(_))).zip(subject.original)
+                else {
+                    return [release, write];
+                };
+                let owner = if first.worker == fact.process {
+                    "its own".to_owned()
+                } else {
+                    possessive(self.run.name(first.worker))
+                };
+                let repeat = self.narrator.fact(fact).then(&format!(", so it repeated {owner} write"));
+                [release.or_else(|| self.loss()), Some(repeat)]
             }
             (Outcome::Uneventful, None) => {
                 let protection =
                     self.concurrent_work().or_else(|| self.protection()).or_else(|| self.never_granted());
                 match self.said(|event| matches!(event, Event::Renewed)).or_else(|| self.loss()) {
-                    Some(lock) => [Some(lock), protection.or_else(|| self.handover())],
+                    Some(lock) => {
+                        [Some(lock), protection.or_else(|| self.handover()).or_else(|| self.no_successor())]
+                    }
                     None => [self.handover(), protection],
                 }
             }
@@ -223,6 +253,7 @@ impl<'a> Line<'a> {
         let (run, behind_loss) = (self.run, &self.attribution.behind_loss);
         // Without a fault, a setting says more than the loss that it led to.
         if !behind_loss.iter().any(Candidate::is_fault)
+            && !self.is_lost_by_new_leader()
             && let Some(setting) =
                 self.cause(|cause| cause.group().is_some_and(|group| group != Group::Stores))
         {
@@ -452,6 +483,20 @@ impl<'a> Line<'a> {
                 format!("{verb} {}", lock_name(self.run.scenario, lock)),
             ))
         })
+    }
+
+    /// Says that a lost lock did not go to another worker.
+    fn no_successor(&self) -> Option<Phrase> {
+        let (run, own) = (self.run, self.run.subject.lease?);
+        run.loss()?;
+        let lock = lock_name(run.scenario, &own.lock);
+        match run.next_lease() {
+            None => Some(Phrase::words(format!("no other worker got {lock}"))),
+            Some(next) if next.worker == own.worker && next.is_known_to_holder() => {
+                Some(Phrase::by(run.name(own.worker), format!("got {lock} again")))
+            }
+            Some(_) => None,
+        }
     }
 
     fn handover(&self) -> Option<Phrase> {

@@ -121,7 +121,7 @@ impl Narrator<'_> {
         match setting {
             StoreSetting::Risk(text) => Phrase::by(&store.name, text),
             StoreSetting::Expired(entry) => {
-                let what = entry.noun();
+                let what = self.run.facts.entry_noun(entry, self.run.topology);
                 let key = if store.fence_ttl.is_some() { " (fence_ttl)" } else { "" };
                 Phrase::of(&store.name, format!("{what} expired at {}{key}", instant(at)))
             }

@@ -8,7 +8,9 @@ use crate::explain::Explainer;
 use crate::explain::leaders::NewLeader;
 use crate::explain::steps::{Event, Fact};
 use crate::judge::assessment::NOTABLE_IDLE;
-use crate::judge::facts::{Candidates, Ending, Incident, IncidentKind, Lease, LeaseFate, LockDelay};
+use crate::judge::facts::{
+    Candidates, Ending, Incident, IncidentKind, Lease, LeaseFate, LockDelay, StaleRead, Write,
+};
 use crate::judge::verdict::Awaited;
 use crate::words::phrases::{
     deleter, fault_target, instant, is_queue, key_noun, leader_role, lock_name, plural, restart_extra,
@@ -39,17 +41,17 @@ impl Narrator<'_> {
             Event::LeaderLeaseValid => by(format!("still trusted its leader lease at {at}")),
             Event::NoLock => Phrase::words("no lock keeps the workers apart"),
             Event::NoToken => Phrase::words(format!("this lock gives no token for the fence of {name}")),
-            Event::Acquired(lease) => by(format!("{} at {at}", self.acquired(lease))),
+            Event::Acquired(lease) => by(self.acquired(lease, &format!("at {at}"))),
             Event::AssumedLock => by(format!("assumed at {at} that it held the lock, without a grant")),
             Event::Succeeded { before, next } => {
-                let how = if before.worker == next.worker {
-                    " again".to_owned()
+                let when = if before.worker == next.worker {
+                    format!("again at {at}")
                 } else if before.end(next.granted).is_none() {
-                    format!(" while {} still held it", topology.name(before.worker))
+                    format!("at {at} while {} still held it", topology.name(before.worker))
                 } else {
-                    String::new()
+                    format!("at {at}")
                 };
-                by(format!("{} at {at}{how}", self.acquired(next)))
+                by(self.acquired(next, &when))
             }
             Event::LateGrant => by(format!("got the lock only at {at}")),
             Event::NeverGranted { lock, still_waits } => {
@@ -61,7 +63,9 @@ impl Narrator<'_> {
             ),
             Event::LeaseEnded(ending) => self.ending(fact.process, ending).then(&format!(" at {at}")),
             Event::Replaced { by, was_valid } => {
-                let early = if was_valid {
+                let early = if was_valid && topology.tokens_are_terms {
+                    format!(", while {name} still trusted its leadership")
+                } else if was_valid {
                     format!(", while {} lease was valid", possessive(name))
                 } else {
                     String::new()
@@ -87,6 +91,7 @@ impl Narrator<'_> {
                 };
                 Phrase::of(name, format!("{release} at {at} failed{why}"))
             }
+            Event::Renewed if topology.tokens_are_terms => by("kept its leadership".to_owned()),
             Event::Renewed => by("renewed its lease in time".to_owned()),
             Event::RenewedLate(until) => Phrase::of(
                 name,
@@ -114,7 +119,7 @@ impl Narrator<'_> {
                 let when = if count == 1 { format!("at {at}") } else { format!("from {at} on") };
                 by(format!("skipped {} {when}: the lock was taken", plural(count, "run", "runs")))
             }
-            Event::ProgramEnded { end, lacked_token } => by(program_end(end, lacked_token)),
+            Event::ProgramEnded { end, rejected } => by(self.program_end(end, rejected)),
             Event::StoppedInTime(IncidentKind::STOP_TIME) => {
                 by(format!("saw at {at} that its time was up, and stopped before its next write"))
             }
@@ -138,6 +143,10 @@ impl Narrator<'_> {
                 Phrase::of(name, format!("check at {at} passed: {state}"))
             }
             Event::Read(store) => by(format!("read {} at {at}", topology.name(store))),
+            Event::StaleRead(read) => {
+                by(format!("served a stale read at {at}: it {}", self.stale_answer(read)))
+            }
+            Event::NeverReads(store) => by(format!("never reads {}", topology.name(store))),
             Event::ReadFinishedWork(store) => {
                 by(format!("read {} at {at}, and found the work done", topology.name(store)))
             }
@@ -185,9 +194,7 @@ impl Narrator<'_> {
                 possessive(name)
             )),
             Event::EntryExpired(entry) => {
-                let noun =
-                    if facts.is_marker(entry, topology) { "in-progress marker" } else { entry.kind.noun() };
-                Phrase::of(name, format!("{noun} expired at {at}"))
+                Phrase::of(name, format!("{} expired at {at}", facts.entry_noun(entry, topology)))
             }
             Event::AcceptedAlone(writer) => by(format!(
                 "stored {} entry at {at}, but a majority had promised a newer epoch",
@@ -222,15 +229,46 @@ impl Narrator<'_> {
         text
     }
 
-    fn acquired(self, lease: &Lease) -> String {
-        let verb = if is_queue(self.run.scenario) {
-            "received"
-        } else if !lease.is_known_to_holder() {
-            "never learned that it was granted"
+    /// Returns the words for a grant after the name of its worker.
+    fn acquired(self, lease: &Lease, when: &str) -> String {
+        let lock = lock_name(self.run.scenario, &lease.lock);
+        if is_queue(self.run.scenario) {
+            format!("received {lock} {when}")
+        } else if lease.is_known_to_holder() {
+            format!("acquired {lock} {when}")
         } else {
-            "acquired"
-        };
-        format!("{verb} {}", lock_name(self.run.scenario, &lease.lock))
+            format!("was granted {lock} {when}, but never held it")
+        }
+    }
+
+    /// Returns the words for an outdated answer after the name of its server.
+    pub(super) fn stale_answer(self, read: StaleRead<'_>) -> String {
+        let reader = self.run.name(read.reader);
+        let Some(write) = read.misjudged else { return format!("gave {reader} an outdated answer") };
+        let state = if write.accepted { "still held" } else { "did not hold" };
+        format!("told {reader} that {} {state} the lock", self.run.name(write.worker))
+    }
+
+    fn program_end(self, end: &Incident, rejected: Option<&Write>) -> String {
+        let at = instant(end.at);
+        let IncidentKind::Stopped { why } = &end.what else { return format!("finished its program at {at}") };
+        if end.what.is_skip() {
+            return format!("found the lock taken at {at} and does not wait");
+        }
+        match rejected {
+            Some(write) if write.token.is_none() && write.fence.is_some() => {
+                format!("stopped at {at}: it had no token for the fence")
+            }
+            Some(write) => {
+                let what = write.kind.noun("write");
+                format!(
+                    "stopped at {at}, after sending a {what} that {} rejected",
+                    self.run.name(write.store)
+                )
+            }
+            None if why == IncidentKind::STOP_TIME => format!("stopped at {at}: its time was up"),
+            None => format!("stopped at {at}: {why}"),
+        }
     }
 
     /// Returns true if a server of the lock service comes back from a crash at an instant.
@@ -249,6 +287,9 @@ impl Narrator<'_> {
             Ending::Expired => Phrase::of(name, "lease expired"),
             Ending::Released if is_queue => Phrase::by(name, "acknowledged the message"),
             Ending::Released => Phrase::by(name, "released the lock"),
+            Ending::Replaced if self.run.topology.tokens_are_terms => {
+                Phrase::of(name, "leadership was taken over")
+            }
             Ending::Replaced => Phrase::of(name, "lease was taken over"),
             Ending::Disconnected => Phrase::of(name, "connection was closed"),
             Ending::HostFailed => Phrase::words(format!("the health check ended {owner} session")),
@@ -269,19 +310,5 @@ fn lock_delay(LockDelay { from, next_grant, is_skewed, requested }: LockDelay) -
         format!("its lock-delay of {length} was cut short")
     } else {
         format!("a lock-delay of {length} followed")
-    }
-}
-
-fn program_end(end: &Incident, lacked_token: bool) -> String {
-    let at = instant(end.at);
-    let IncidentKind::Stopped { why } = &end.what else { return format!("finished its program at {at}") };
-    if end.what.is_skip() {
-        format!("found the lock taken at {at} and does not wait")
-    } else if lacked_token {
-        format!("stopped at {at}: it had no token for the fence")
-    } else if why == IncidentKind::STOP_TIME {
-        format!("saw at {at} that its time was up, and stopped")
-    } else {
-        format!("stopped at {at}: {why}")
     }
 }

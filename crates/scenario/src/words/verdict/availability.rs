@@ -8,7 +8,7 @@ use super::assumed_text;
 use crate::explain::wait::Wait;
 use crate::judge::assessment::{Assessment, Assessor, Finding, Idle, NOTABLE_IDLE, Rating, unblocked};
 use crate::judge::facts::{Block, Ending, Loss};
-use crate::judge::verdict::{Activity, Hold, LostBy, UnfinishedJob, unfinished_jobs};
+use crate::judge::verdict::{Activity, Hold, LostBy, UnfinishedJob, periods_of, unfinished_jobs};
 use crate::words::phrases::{effect_words, instant, lock_name, plural};
 use crate::words::sentence::Phrase;
 use crate::words::wait::WaitWords;
@@ -40,7 +40,7 @@ impl<'a> Assessor<'a> {
                 Some(takeover) => [Some(takeover), vacancy()],
                 None if !has_service => [Some("The workers use no lock service.".to_owned()), idle],
                 None if self.activity.holds.is_empty() => [Some("No worker held a lock.".to_owned()), idle],
-                None => [Some("No running holder lost its lock.".to_owned()), vacancy().or(idle)],
+                None => [Some(self.unrecorded_loss()), vacancy().or(idle)],
             },
         };
         let at_once = if rating == Rating::ConcurrentWork {
@@ -93,7 +93,9 @@ impl<'a> Assessor<'a> {
             };
         }
 
-        (capitalised(&self.undone()), ": no worker is left to finish the work".to_owned())
+        let are_gone = topology.jobs.iter().all(|job| self.activity.is_final(job.worker));
+        let reason = if are_gone { ": no worker is left to finish the work" } else { "" };
+        (capitalised(&self.undone()), reason.to_owned())
     }
 
     /// Returns the first part of a sentence about a store without any item, and its continuation. Returns `None` if all
@@ -134,6 +136,19 @@ impl<'a> Assessor<'a> {
             1 => format!("only 1 of {items} was written"),
             done => format!("only {} of {items} were written", count(done)),
         }
+    }
+
+    /// Names a lease that ran out while its holder worked, although neither the holder nor the service has acted on that.
+    fn unrecorded_loss(&self) -> String {
+        let Activity { facts, holds, absences, end, .. } = &self.activity;
+        let lapse = holds.iter().find_map(|hold| {
+            let at = facts.lease_of(hold.belief)?.lapse()?;
+            let works_on = periods_of(hold, absences, *end).last().is_some_and(|(_, until)| at < *until);
+            works_on.then(|| {
+                Phrase::of(self.name(hold.belief.worker), format!("lease ran out at {}", instant(at)))
+            })
+        });
+        lapse.map_or_else(|| "No running holder lost its lock.".to_owned(), |lapse| lapse.sentence())
     }
 
     /// Describes the first loss of a lock, and counts the others.

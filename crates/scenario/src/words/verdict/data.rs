@@ -2,13 +2,14 @@
 
 use document::model::{Data, Shape};
 use document::text::{capitalised, count, possessive, rounded_length, singular, token};
-use kernel::{ProcessId, Span};
+use kernel::{FaultId, ProcessId, Span};
 
 use crate::judge::assessment::{Assessment, Assessor, Finding, Findings, Unsettled, UnsettledSubject};
 use crate::judge::facts::{Lease, Write, WriteKind};
-use crate::judge::verdict::regressions;
+use crate::judge::verdict::{Activity, regressions};
 use crate::words::effects::repeats;
-use crate::words::phrases::{EffectWords, effect_words, instant, plural};
+use crate::words::phrases::{EffectWords, effect_words, fault_name, instant, plural};
+use crate::words::sentence::Phrase;
 
 impl Assessor<'_> {
     pub(super) fn data_text(&self, assessment: Assessment, findings: &Findings) -> String {
@@ -33,20 +34,30 @@ impl Assessor<'_> {
             }
             (_, Some(store), _) => [anomalies.or_else(|| Some(self.intact(store))), None],
         };
-        sentences.into_iter().flatten().collect::<Vec<_>>().join(" ")
+        sentences.into_iter().flatten().chain(self.unjudged_reads(assessment)).collect::<Vec<_>>().join(" ")
     }
 
-    fn unsettled_text(&self) -> Option<String> {
+    pub(in crate::words) fn unsettled_text(&self) -> Option<Phrase> {
+        let Activity { facts, topology, .. } = self.activity;
         Some(match self.unsettled()? {
-            (why, UnsettledSubject::Simulation) => why.text(),
-            (why, UnsettledSubject::Worker(worker)) => why.text_about(self.name(worker)),
+            (why, UnsettledSubject::Simulation) => Phrase::words(why.text()),
+            (why, UnsettledSubject::Worker(worker)) => Phrase::by(self.name(worker), why.predicate()),
             (why, UnsettledSubject::Fault(fault)) => {
-                why.text_about(&self.activity.topology.faults[fault].noun())
+                fault_name(topology, facts, FaultId(fault as u16)).then(" ").then(why.predicate())
             }
         })
     }
 
-    fn without_store(&self, open: Option<String>) -> String {
+    /// Says that a deposed leader has read, unless the run is unsafe anyway.
+    pub(super) fn unjudged_reads(&self, assessment: Assessment) -> Option<String> {
+        let read = self.read_of_deposed_leader().filter(|_| !assessment.is_unsafe)?;
+        let name = self.name(read.process);
+        Some(format!(
+            "{name} still read as the old leader, and the run does not judge whether that was stale."
+        ))
+    }
+
+    fn without_store(&self, open: Option<Phrase>) -> String {
         let (work, overlap) = (self.verdict.concurrent_work, self.verdict.overlap);
         let text = match open {
             _ if work > Span::ZERO => self.concurrent_work(),
@@ -112,7 +123,8 @@ impl Assessor<'_> {
         } else if self.corruptions().next().is_some() {
             format!("{text}: {}", self.acceptance(worst))
         } else if let Some(decisions) = self.decisions_in_order(worst) {
-            format!("{text}, which overwrote nothing: {decisions}")
+            let dropped = if self.dropped_update().is_some() { ", which was never made again" } else { "" };
+            format!("{text}, which overwrote nothing: {decisions}{dropped}")
         } else {
             format!("{text}, which overwrote nothing: {}", self.acceptance(worst))
         })
@@ -245,7 +257,7 @@ impl Assessor<'_> {
 impl Unsettled {
     /// Returns the reason as a clause: "a fault is not over".
     pub fn text(self) -> String {
-        self.text_about(match self {
+        let subject = match self {
             Self::TooManyEvents => "the simulation",
             Self::FaultLasts | Self::FaultWaits => "a fault",
             Self::WorkerWaits
@@ -257,11 +269,12 @@ impl Unsettled {
             | Self::OnlyConsumer
             | Self::DeliveryWaits
             | Self::BetweenChecks => "a worker",
-        })
+        };
+        format!("{subject} {}", self.predicate())
     }
 
-    fn text_about(self, subject: &str) -> String {
-        let rest = match self {
+    const fn predicate(self) -> &'static str {
+        match self {
             Self::TooManyEvents => "has too many events",
             Self::FaultLasts => "is not over",
             Self::WorkerWaits => "has not started",
@@ -278,7 +291,6 @@ impl Unsettled {
             Self::BetweenChecks => {
                 "has outlasted its lease, and a check at another instant would have delivered the message again"
             }
-        };
-        format!("{subject} {rest}")
+        }
     }
 }

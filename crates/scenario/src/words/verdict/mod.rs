@@ -4,14 +4,16 @@ mod assumed;
 mod availability;
 mod data;
 mod label;
+mod longer;
 mod summary;
 mod workloads;
 
 pub(crate) use self::assumed::assumed_text;
 pub(crate) use self::label::label;
+pub(crate) use self::longer::longer_run;
 use super::events::Headline;
 use crate::explain::wait::Wait;
-use crate::judge::assessment::{Assessment, Assessor, Finding, Findings, Rating};
+use crate::judge::assessment::{Assessment, Assessor, Availability, Finding, Findings, Rating};
 
 /// Returns the judgement in words, without its causes.
 pub(crate) fn headline(
@@ -38,6 +40,7 @@ pub(crate) struct Summary {
     pub(super) outage: Option<String>,
     /// Two workers that worked at once, if that gives the run its colour.
     pub(super) at_once: Option<String>,
+    unjudged_reads: Option<String>,
 }
 
 impl Summary {
@@ -55,6 +58,7 @@ impl Summary {
     ) -> Self {
         Self {
             lead: assessor.summary(findings.first(), assessment),
+            unjudged_reads: assessor.unjudged_reads(assessment),
             outage: assessor.outage(findings),
             at_once: (rating == Rating::ConcurrentWork).then(|| assessor.concurrent_work() + "."),
         }
@@ -67,8 +71,17 @@ impl Summary {
 
     /// Returns the other sentences.
     pub(crate) fn besides(&self) -> Option<String> {
-        let all = self.at_once.iter().chain([&self.lead]).chain(&self.outage);
+        let all = self.at_once.iter().chain([&self.lead]).chain(&self.outage).chain(&self.unjudged_reads);
         all.skip(1).cloned().reduce(|first, second| format!("{first} {second}"))
+    }
+}
+
+/// States the damage of a run, or else its loss of availability, which a summary can leave out.
+pub(crate) fn setback(assessor: &Assessor<'_>) -> String {
+    let Assessment { is_unsafe, availability, .. } = assessor.assessment();
+    match assessor.lead(Finding::Lost) {
+        Some(loss) if !is_unsafe && availability == Availability::Lost => loss + ".",
+        Some(_) | None => Summary::of(assessor).lead,
     }
 }
 

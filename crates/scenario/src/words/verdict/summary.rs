@@ -1,6 +1,6 @@
 //! States the first finding in one short sentence.
 
-use document::model::{Availability, Data};
+use document::model::Data;
 use document::text::{capitalised, instant, join_words, possessive, rounded_length};
 use kernel::Span;
 
@@ -58,7 +58,7 @@ impl Assessor<'_> {
     }
 
     /// Describes the overlap of a schedule's runs, if that is the finding's name.
-    fn overlap_of_runs(&self, finding: Finding) -> Option<String> {
+    pub(in crate::words) fn overlap_of_runs(&self, finding: Finding) -> Option<String> {
         let write = match finding {
             Finding::StaleAccepted => self.stale_writes().find(|write| write.accepted)?,
             Finding::Corruption => self.corruptions().next()?,
@@ -101,7 +101,13 @@ impl Assessor<'_> {
             Finding::StaleAccepted => {
                 let write = self.stale_writes().find(|write| write.accepted)?;
                 match self.stale_writes().find_map(|write| self.decisions_in_order(write)) {
-                    Some(decisions) => format!("Nothing was lost: {decisions}"),
+                    Some(decisions) if let Some(dropped) = self.dropped_update() => {
+                        format!(
+                            "{} update was never made: {decisions}",
+                            possessive(self.name(dropped.worker))
+                        )
+                    }
+                    Some(decisions) => format!("Nothing was overwritten: {decisions}"),
                     None => format!("{} was accepted, but overwrote nothing", whose(write)),
                 }
             }
@@ -185,10 +191,10 @@ impl Assessor<'_> {
 fn open_end(finding: Finding, assessment: Assessment) -> Option<&'static str> {
     if assessment.unsettled?.is_lasting() {
         Some("No damage in this run, but the message could be delivered again")
+    } else if !finding.gives_way_to_open_end(assessment) {
+        None
     } else if assessment.data == Data::Open {
         Some("No damage so far, but the run ends too early")
-    } else if finding.is_anomaly() || assessment.availability != Availability::Ok {
-        None
     } else {
         Some("No two workers worked at once so far, but the run ends too early")
     }

@@ -1,5 +1,6 @@
 //! Leases and beliefs.
 
+use document::model::Shape;
 use kernel::{Mono, ProcessId, Record, RecordId, SimTime, Span};
 use locks::{ClockReading, DeadlineBasis, EndReason, Freed, GrantId, Granted, HolderState, LeaseId};
 
@@ -177,7 +178,12 @@ impl Fold<'_> {
         by: DeadlineBy,
     ) -> Deadline {
         let host = self.host(record.process);
-        let until = if self.is_timed_by_workers {
+        let deadline = if self.timing.follows_wall_clock {
+            self.clocks.on_wall(host, record.at, deadline)
+        } else {
+            deadline
+        };
+        let until = if self.timing.is_timed_by_workers {
             let workers = self.topology.group(Group::Workers).map(|worker| worker.host);
             self.clocks.when_for_workers(host, workers, record.at, deadline)
         } else {
@@ -218,7 +224,8 @@ impl Fold<'_> {
     ) -> Option<usize> {
         // A new leader announces the grants in its log again. A service restored from a backup can
         // reuse grant ids, but not lease ids.
-        if !self.index.announced.insert((granted.lease, granted.grant, granted.lock.clone())) {
+        let is_new = self.index.announced.insert((granted.lease, granted.grant, granted.lock.clone()));
+        if !is_new && !self.is_granted_anew(granted) {
             return None;
         }
         let place = self.facts.leases.len();
@@ -242,6 +249,16 @@ impl Fold<'_> {
             ended_by: ProcessId::NONE,
         });
         Some(place)
+    }
+
+    /// Returns true if a client has repeated its request, and the first grant for it has ended without reaching the worker.
+    fn is_granted_anew(&self, Granted { holder, lock, grant, .. }: &Granted) -> bool {
+        let worker = self.topology.lock_owner(*holder);
+        let first = self.index.lease_of(&self.facts, worker, lock, grant.0);
+        let replays_log = matches!(self.topology.shape, Shape::ReplicatedLog { .. });
+        !replays_log
+            && first.is_some_and(|first| self.facts.leases[first].ended.is_some())
+            && self.index.belief_of(&self.facts, worker, lock, grant.0).is_none()
     }
 
     /// Sets the deadline of all open grants under a lease.
@@ -296,7 +313,7 @@ impl Fold<'_> {
         let crash = faults.find(|block| self.topology.fault(block.fault).kind.is_crash())?.from;
         let lines = self.clocks.lines(host);
         let is_skewed_later = lines.iter().any(|line| crash < line.from && line.from <= deadline.until);
-        if self.is_timed_by_workers || !is_skewed_later {
+        if self.timing.is_timed_by_workers || !is_skewed_later {
             return None;
         }
         let left = deadline.reading - self.clocks.micros_at(host, crash, deadline.on_wall)?;

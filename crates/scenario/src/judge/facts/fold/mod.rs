@@ -6,6 +6,7 @@ mod grant_copies;
 mod index;
 mod journal;
 mod locks;
+mod pauses;
 mod request_map;
 mod roles;
 mod store_waits;
@@ -14,8 +15,10 @@ mod work;
 
 use ::locks::{GrantId, Key};
 use ::stores::Op;
-use document::model::Lock;
-use kernel::{HostId, InputKind, LastEvent, Map, ProcessId, Record, RecordId, RecordKind, SimTime, Trace};
+use document::model::{ClockKind, Lock, Scenario};
+use kernel::{
+    FaultId, HostId, InputKind, LastEvent, Map, ProcessId, Record, RecordId, RecordKind, SimTime, Trace,
+};
 
 use self::effects::Applied;
 use self::grant_copies::GrantCopies;
@@ -29,20 +32,36 @@ use crate::world::topology::Topology;
 use actors::SidecarMsg;
 use actors::types::{Msg, Note, SimTypes, Write};
 
-/// Derives the facts of a run from its trace. A trace does not tell whose clock ends a lease, so this reads all deadlines
-/// on the servers' clocks. The facts of a [`Run`](crate::Run) do so only if those decide.
+/// Derives the facts of a run from its trace. A trace does not tell whose clock ends a lease, or at which point a pause
+/// stops its process. So this reads all deadlines as the servers have noted them, and begins each pause with its fault.
+/// The facts of a [`Run`](crate::Run) follow its scenario in both.
 pub fn fold(trace: &Trace<SimTypes>, topology: &Topology) -> Facts {
-    fold_with(trace, topology, false)
+    fold_with(trace, topology, Timing::default())
 }
 
-/// Derives the facts of a run with this lock service.
-pub(crate) fn facts_of(trace: &Trace<SimTypes>, topology: &Topology, lock: &Lock) -> Facts {
-    fold_with(trace, topology, is_timed_by_workers(lock))
+/// Derives the facts of a run of this scenario.
+pub(crate) fn facts_of(trace: &Trace<SimTypes>, topology: &Topology, scenario: &Scenario) -> Facts {
+    let timing = Timing {
+        is_timed_by_workers: is_timed_by_workers(&scenario.lock),
+        follows_wall_clock: matches!(&scenario.lock, Lock::Etcd(etcd) if etcd.clock == ClockKind::Wall),
+        pauses_before_send: pauses::pauses_before_send(scenario),
+    };
+    fold_with(trace, topology, timing)
 }
 
-fn fold_with(trace: &Trace<SimTypes>, topology: &Topology, is_timed_by_workers: bool) -> Facts {
+/// The settings that decide the true times of some records.
+#[derive(Default)]
+struct Timing {
+    is_timed_by_workers: bool,
+    /// True if the servers note monotonic deadlines, but move them when their wall clocks are set.
+    follows_wall_clock: bool,
+    pauses_before_send: Vec<FaultId>,
+}
+
+fn fold_with(trace: &Trace<SimTypes>, topology: &Topology, timing: Timing) -> Facts {
     let mut fold = Fold {
-        is_timed_by_workers,
+        timing,
+        taken_early: Vec::new(),
         trace,
         topology,
         clocks: Clocks::new(trace),
@@ -69,7 +88,10 @@ fn fold_with(trace: &Trace<SimTypes>, topology: &Topology, is_timed_by_workers: 
     fold.wrong_clocks();
     fold.first_leader();
     for (index, record) in trace.records().iter().enumerate() {
-        fold.take(RecordId(index as u32), record);
+        let id = RecordId(index as u32);
+        if !fold.taken_early.contains(&id) {
+            fold.take(id, record);
+        }
     }
     index::link(&mut fold.facts);
     fold.facts.lost_writes = fold.lost_writes;
@@ -97,7 +119,9 @@ struct Fold<'a> {
     trace: &'a Trace<SimTypes>,
     topology: &'a Topology,
     clocks: Clocks<'a>,
-    is_timed_by_workers: bool,
+    timing: Timing,
+    /// Notes that a pause has held back, and that were taken with their input.
+    taken_early: Vec<RecordId>,
     facts: Facts,
     index: FactIndex,
     /// Copies of each grant, for Redlock and handover.
@@ -148,7 +172,12 @@ impl Fold<'_> {
             RecordKind::Noted(Note::Worker(note)) => self.work(id, record, note),
             RecordKind::Noted(Note::Sweep(note)) => self.sweep(id, record, *note),
             RecordKind::Fault(event) => self.on_fault_event(id, record, event),
-            RecordKind::Input(InputKind::Message) => self.took_message(id, record),
+            RecordKind::Input(input) => {
+                if matches!(input, InputKind::Message) {
+                    self.took_message(id, record);
+                }
+                self.stop_at_input(id, record);
+            }
             RecordKind::Persisted(Write::Store(change)) => self.stored(id, record, change),
             RecordKind::Sent { msg: Msg::Lock(msg), .. } => {
                 if let Some(id) = msg.sent_request_id() {
@@ -168,10 +197,7 @@ impl Fold<'_> {
                 );
             }
             RecordKind::Sent { msg: Msg::Store(_), .. } => self.request_is_sent(record.process),
-            RecordKind::Sent { .. }
-            | RecordKind::Input(_)
-            | RecordKind::Dropped
-            | RecordKind::Persisted(_) => {}
+            RecordKind::Sent { .. } | RecordKind::Dropped | RecordKind::Persisted(_) => {}
         }
     }
 

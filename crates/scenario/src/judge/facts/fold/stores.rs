@@ -2,7 +2,7 @@
 
 use kernel::{ProcessId, Record, RecordId, SimTime};
 use locks::ClockReading;
-use stores::{Change, Effects, Key, Op, StateEntry};
+use stores::{Change, Effects, Key, Op, Rejection, StateEntry};
 
 use super::Fold;
 use crate::judge::facts::{EntryKind, ExpiredEntry, IncidentKind, Part, RowStep, Write, WriteKind};
@@ -166,6 +166,11 @@ impl Fold<'_> {
         }
         let fence = decision.fence.map(|token| token.0);
         let reason = match (&decision.rejection, kind) {
+            (Some(Rejection::NoGrant { token }), _)
+                if !stale && let Some(server) = self.outdated_server(store) =>
+            {
+                format!("{} has no grant with token {token} yet", self.topology.name(server))
+            }
             (Some(rejection), _) => rejection.to_string(),
             (None, WriteKind::Requeue) => "the claim has not changed".into(),
             (None, _) => {
@@ -202,10 +207,26 @@ impl Fold<'_> {
         });
     }
 
-    /// Returns true if the store's lock has a newer grant than this one.
+    /// Returns true if the store's lock has a newer grant than this one. While this one lasts, a grant to the same worker
+    /// counts only if the worker has received it.
     fn is_stale(&self, store: ProcessId, grant: Option<usize>) -> bool {
         let newest = self.topology.lock_of(store).and_then(|lock| self.index.newest.get(lock));
-        grant.is_some_and(|grant| newest.is_some_and(|&newest| newest > grant))
+        let (Some(grant), Some(&newest)) = (grant, newest) else { return false };
+        let Some((own, later)) = self.facts.leases.get(grant..=newest).and_then(<[_]>::split_first) else {
+            return false;
+        };
+        later.iter().filter(|next| next.lock == own.lock).any(|next| {
+            next.worker != own.worker
+                || own.ended.is_some()
+                || self.index.belief_of(&self.facts, next.worker, &next.lock, next.grant).is_some()
+        })
+    }
+
+    /// Returns the server that has answered a store's last read of the lock service with old data.
+    fn outdated_server(&self, store: ProcessId) -> Option<ProcessId> {
+        let last = self.facts.incidents.iter().rfind(|read| read.is_read_by(store))?;
+        let IncidentKind::Read { from, stale: true } = last.what else { return None };
+        Some(from)
     }
 
     /// Returns true if the store's lock is granted, but not to this worker.

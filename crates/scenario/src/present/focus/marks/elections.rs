@@ -1,4 +1,5 @@
-//! Marks for the messages that begin and decide an election, and for the leader lease that should end before it.
+//! Marks for the messages that begin and decide an election, for the leader lease that should end before it, and for
+//! the stale read if it does not.
 
 use actors::Actor;
 use document::model::{Lock, Reads};
@@ -6,7 +7,7 @@ use kernel::{InputKind, Mono, RecordKind, SimTime};
 use locks::{ClockReading, Server};
 
 use super::{ElectionEvent, MarkSubject, Marks};
-use crate::judge::facts::{Clocks, LeaderTerm};
+use crate::judge::facts::{Clocks, LeaderTerm, StaleRead};
 use crate::present::system::vote_behind;
 
 impl Marks<'_> {
@@ -34,18 +35,43 @@ impl Marks<'_> {
         }
     }
 
-    /// Returns the start and the end of a leader's last lease before an election, if leadership is the lock.
+    /// Marks the stale read of a lock server that is a step. Returns false if there is none.
+    pub(super) fn stale_read(&mut self) -> bool {
+        let run = self.run;
+        let is_step = |read: &StaleRead<'_>| {
+            run.topology.kind_of(read.server).is_none()
+                && run.focus.steps.iter().any(|step| (step.process, step.at) == (read.server, read.at))
+        };
+        let Some(read) = run.facts.stale_reads().find(is_step) else { return false };
+        let misjudged = read.misjudged.map(|write| run.facts.writes_before(write).len());
+        self.add(read.at, read.server, MarkSubject::StaleRead { incident: read.index, misjudged });
+        true
+    }
+
+    /// Returns the start and the end of a leader's last lease before an election, if it answers reads from that.
     fn last_leader_lease(&self, leader: &LeaderTerm, election: SimTime) -> Option<(SimTime, SimTime)> {
         let run = self.run;
-        if !matches!(&run.scenario.lock, Lock::Raft(raft) if raft.reads == Reads::Lease) {
+        let reads = match &run.scenario.lock {
+            Lock::Raft(raft) => raft.reads,
+            Lock::Etcd(etcd) => etcd.reads,
+            _ => return None,
+        };
+        if reads != Reads::Lease {
             return None;
         }
         let end_of_term = leader.until.unwrap_or(run.end());
         let still_leads = SimTime::from_micros(end_of_term.min(election).as_micros().checked_sub(1)?);
         let world = run.world_at(still_leads)?;
-        let Actor::Lock(Server::Member(member), _) = world.machine(leader.process) else { return None };
-        let raft::Reads::Lease { span } = member.raft().config().reads else { return None };
-        let end = member.raft().lease_until()?;
+        let (reads, end) = match world.machine(leader.process) {
+            Actor::Lock(Server::Member(member), _) => {
+                (member.raft().config().reads, member.raft().lease_until()?)
+            }
+            Actor::Lock(Server::Etcd(member), _) => {
+                (member.raft().config().reads, member.raft().lease_until()?)
+            }
+            _ => return None,
+        };
+        let raft::Reads::Lease { span } = reads else { return None };
         let start = Mono::from_micros(end.as_micros().checked_sub(span.as_micros())?);
         let (clocks, host) = (Clocks::new(&run.trace), run.topology.host_of(leader.process));
         let when = |reading| clocks.when(host, leader.from, ClockReading::Mono(reading)).min(end_of_term);

@@ -62,6 +62,10 @@ impl Line<'_> {
         )
     }
 
+    pub(super) fn is_lost_by_new_leader(&self) -> bool {
+        new_leader_in(self.steps).is_some_and(|leader| leader.fate == Some(LeaseFate::Lost))
+    }
+
     /// Returns the lag of the replicas, if the primary went down before it was due to send them the subject's grant.
     fn deciding_lag(&self) -> Option<Span> {
         let Lock::RedisReplicated(redis) = &self.run.scenario.lock else { return None };
@@ -77,8 +81,10 @@ impl Line<'_> {
         let (next, token) = (self.run.successor()?, write.token?);
         let issuer = self.run.name(next.deadlines.first()?.server);
         let is_reissued = write.accepted && next.token == Some(token) && loss.is_by(issuer);
-        let fence = if write.fence == Some(token) { ", which defeats the fence" } else { "" };
-        is_reissued.then(|| loss.clone().then(&format!(", so it issued token {token} again{fence}")))
+        let defeats_fence = write.fence == Some(token) && self.run.has_written_before(next, write);
+        (is_reissued && defeats_fence).then(|| {
+            loss.clone().then(&format!(", so it issued token {token} again, which defeats the fence"))
+        })
     }
 
     /// Says why the subject of a calm run kept its lock under a new leader.

@@ -6,6 +6,7 @@ use super::Line;
 use crate::explain::candidates::{Candidate, Cause};
 use crate::explain::outcome::Subject;
 use crate::explain::steps::{Event, Fact};
+use crate::judge::assessment::Finding;
 use crate::judge::facts::Write;
 use crate::words::phrases::effect_words;
 use crate::words::sentence::Phrase;
@@ -89,14 +90,20 @@ impl Line<'_> {
                 Phrase::words(&write.reason)
             };
         }
+        if run.finding == Finding::StaleAccepted
+            && let Some(dropped) = run.assessor.dropped_update()
+        {
+            return Phrase::by(run.name(dropped.worker), "did not read and try again after its rejection");
+        }
         if let Some(repeated) = self.partial_item() {
             return repeated;
         }
-        // No fence could have told such tokens apart.
+        // The fence cannot tell such tokens apart.
         let mut later = run.successor().into_iter().chain(run.assessor.newest_lease_at(write));
         if let Some(own) = write.token.or(run.subject.lease.and_then(|lease| lease.token))
             && let Some(next) = later.find(|next| next.token.is_some_and(|newer| newer <= own))
-            && matches!(check, Check::Token | Check::Nothing)
+            && check == Check::Token
+            && run.has_written_before(next, write)
         {
             return self.no_higher_token(
                 run.subject.lease.map_or(write.sent, |lease| lease.granted),
@@ -114,6 +121,15 @@ impl Line<'_> {
                 Phrase::by(run.name(next.worker), format!("{did}, so the fence had not seen its token"))
             }
             Some(reason) => self.narrator.fact(&reason),
+            None if let Some(next) = run.successor()
+                && matches!(
+                    check,
+                    Check::Token | Check::Version | Check::Etag | Check::Offset | Check::Epoch
+                )
+                && !run.has_written_before(next, write) =>
+            {
+                Phrase::by(run.name(next.worker), format!("had not written to {store} yet"))
+            }
             None => Phrase::by(store, format!("accepted the write: {}", write.reason)),
         }
     }

@@ -1,0 +1,49 @@
+//! Says why nobody worked, or what a run has left open.
+
+use super::Line;
+use crate::explain::wait::{Reason, Stop, Wait};
+use crate::judge::assessment::UnsettledSubject;
+use crate::words::sentence::Phrase;
+use crate::words::wait::WaitWords;
+
+impl Line<'_> {
+    pub(super) fn wait(&mut self, wait: &Wait<'_>) -> Option<Phrase> {
+        // If no worker is left, the end of the last one says why.
+        let is_vacant = wait.parts.iter().all(|part| part.reason == Reason::NoWaiter);
+        let end = if is_vacant { self.end_of_work() } else { None };
+        let words = WaitWords { run: self.run.assessor, idle: wait.idle };
+        let hides_only_fault = self.run.facts.blocks.len() == 1 && !words.shows_fault(&wait.parts);
+        let fault = if hides_only_fault { self.first_needed_fault() } else { None };
+        let clauses = [fault, end, words.main_reasons(&wait.parts)];
+        clauses.into_iter().flatten().reduce(|all, next| all.join("; then ", &next))
+    }
+
+    /// Says what is still to come in a run that ends too early, after the loss of the lock that makes it dangerous.
+    pub(super) fn open_end(&mut self) -> Option<Phrase> {
+        let run = self.run;
+        let reason = run.assessor.unsettled_text()?;
+        let Some(worker) = run.subject.worker else { return Some(reason) };
+        let is_paused = Stop::of(run.assessor, worker, run.activity.end) == Some(Stop::Paused);
+        let has_write_to_come = !run.activity.is_final(worker) && run.assessor.has_writes_left(worker);
+        let open = match run.assessor.unsettled()? {
+            (_, UnsettledSubject::Fault(_)) if is_paused && has_write_to_come => {
+                Phrase::by(run.name(worker), "is still paused, with its writes unfinished")
+            }
+            (_, UnsettledSubject::Worker(named)) if named == worker => reason,
+            _ => return Some(reason),
+        };
+        Phrase::list(&Vec::from_iter(self.loss().into_iter().chain([open])))
+    }
+
+    /// Says that the only server was stopped from the end of the subject's lease until its late write.
+    pub(super) fn stopped_service(&mut self) -> Option<Phrase> {
+        let run = self.run;
+        let (server, (ended, _)) = (run.topology.only_server()?, run.subject.ended()?);
+        let stop = run.facts.blocks_at(server, run.topology.host_of(server), ended, ended).find(|block| {
+            run.kind(block).stops_processes()
+                && run.interval(block).until.is_none_or(|until| run.subject.at <= until)
+        })?;
+        self.faults.push(stop);
+        Some(Phrase::words("nobody could take over").join(": ", &self.narrator.fault(stop)))
+    }
+}
