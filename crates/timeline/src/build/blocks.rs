@@ -1,6 +1,7 @@
 //! Layout of faults as blocks that the user can drag, in rows above the bars.
 
 use document::model::FaultKind;
+use document::text::rounded_length;
 use kernel::{ProcessId, SimTime};
 use scenario::facts::{self, FaultTarget};
 use scenario::{Group, PlannedFault};
@@ -57,7 +58,8 @@ fn block(builder: &mut LayoutBuilder<'_>, nth: usize, period: &facts::Block) {
         is_resizable: !is_instant && builder.layout.options.has_handles,
         is_assumed: planned.details.is_assumed,
         anchor: planned.after.as_ref().map(|(_, plus)| {
-            let waited = period.from.since(SimTime::ZERO).saturating_sub(*plus);
+            let waited =
+                period.planned_start(builder.scene.topology).since(SimTime::ZERO).saturating_sub(*plus);
             scale.x_within(SimTime::ZERO + waited)
         }),
         handle,
@@ -128,7 +130,17 @@ fn in_rows(
             builder.space.occupy(Obstacle::Solid, Rect { x, w: 0.0, ..rect }.grown(EDGE, 0.0));
         }
         let process = builder.lanes.lanes[lane].process;
-        label(builder, period, planned, (process, rect), if lane == main_lane { REQUIRED } else { 4 });
+        // Nothing else tells why a worker on the host of a server stands still.
+        let stops_worker =
+            planned.kind.stops_processes() && builder.lanes.lanes[lane].group == Group::Workers;
+        let priority = if lane == main_lane {
+            REQUIRED
+        } else if stops_worker {
+            2
+        } else {
+            4
+        };
+        label(builder, period, planned, (process, rect), priority);
     }
     if is_instant {
         return;
@@ -168,9 +180,11 @@ fn label(
         FaultKind::Pause if interval.is_joined => planned.details.fill(
             &interval.length.map_or("paused".to_owned(), |all| format!("paused for {} in all", length(all))),
         ),
-        FaultKind::Pause => planned
-            .details
-            .fill(&planned.span.map_or("paused".to_owned(), |span| format!("paused for {}", length(span)))),
+        FaultKind::Pause => planned.details.fill(
+            &interval
+                .length
+                .map_or("paused".to_owned(), |span| format!("paused for {}", rounded_length(span))),
+        ),
         FaultKind::Partition if !planned.details.is_assumed => {
             planned.details.fill("{from} cut off from {to}")
         }

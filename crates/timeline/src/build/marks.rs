@@ -1,6 +1,6 @@
 //! Layout of the marks of sweeps, checks and other events.
 
-use kernel::{SimTime, Span};
+use kernel::Span;
 use scenario::facts::{IncidentKind, Sweep, SweepKind};
 use scenario::focus::{FocusMark, IncidentRole, LeaseEvent, MarkSubject};
 
@@ -57,8 +57,12 @@ fn sweeps(builder: &mut LayoutBuilder<'_>) {
 fn incidents(builder: &mut LayoutBuilder<'_>) {
     for (nth, incident) in builder.scene.facts.incidents.iter().enumerate() {
         let marked = role_of(builder.scene, nth);
-        let at = marked.map_or(incident.at, |(_, at)| at);
-        let (Some((lane_index, lane)), Some(x)) = (builder.lane(incident.process), builder.x(at)) else {
+        let has_arrow = builder.servers.stale_answers.iter().any(|answer| answer.incident == nth);
+        if has_arrow {
+            continue;
+        }
+        let (Some((lane_index, lane)), Some(x)) = (builder.lane(incident.process), builder.x(incident.at))
+        else {
             continue;
         };
         let usual = appearance(&incident.what);
@@ -113,10 +117,10 @@ fn incidents(builder: &mut LayoutBuilder<'_>) {
     }
 }
 
-/// Returns the reason for which the focus marks an incident, and the instant of that mark.
-fn role_of(scene: &Scene<'_>, incident: usize) -> Option<(IncidentRole, SimTime)> {
+/// Returns the reason for which the focus marks an incident.
+fn role_of(scene: &Scene<'_>, incident: usize) -> Option<IncidentRole> {
     scene.marks().iter().find_map(|mark| match mark.subject {
-        MarkSubject::Incident(index, role) if index == incident => Some((role, mark.at)),
+        MarkSubject::Incident(index, role) if index == incident => Some(role),
         _ => None,
     })
 }
@@ -126,9 +130,10 @@ fn deciding(
     builder: &mut LayoutBuilder<'_>,
     (index, lane): (usize, &Lane),
     nth: usize,
-    (role, at): (IncidentRole, SimTime),
+    role: IncidentRole,
     x: f64,
 ) {
+    let at = builder.scene.facts.incidents[nth].at;
     let (kind, texts): (_, &[&str]) = match role {
         IncidentRole::Read => (MarkKind::Woken, &["reads"]),
         IncidentRole::ReadNothing => (MarkKind::Woken, &["reads: nothing yet", "reads"]),

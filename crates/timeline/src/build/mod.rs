@@ -19,6 +19,7 @@ pub(crate) mod roles;
 mod rulers;
 mod skew_gaps;
 mod skews;
+mod stale_reads;
 mod steps;
 mod store_events;
 pub(crate) mod stores;
@@ -82,6 +83,7 @@ fn build(mut builder: LayoutBuilder<'_>, compared: Option<FaultId>) -> Layout {
     }
     let named = stores::add(&mut builder);
     store_events::add(&mut builder);
+    stale_reads::add(&mut builder);
     marks::add(&mut builder);
     builder.occupy_bars();
     left_out::add(&mut builder);

@@ -46,7 +46,7 @@ impl<'a> StoreLane<'a> {
     }
 }
 
-/// What a store checks for a time.
+/// The value that a store checks for a time.
 enum Guard {
     Fence(u64),
     /// Any other check, in words.
@@ -233,7 +233,7 @@ pub(crate) fn verdict(scene: &Scene<'_>, write: &Write) -> String {
         }
         (false, ..) => format!("{refusal}, rejected"),
         (true, Some(token), Some(fence)) if write.stale && token == fence => {
-            format!("stale, but {0} = {0}: accepted", number(token))
+            "stale, but not below the fence: accepted".to_owned()
         }
         (true, ..) if write.stale && check == Check::Epoch => {
             "knows no newer epoch: stale write accepted".to_owned()
@@ -267,7 +267,7 @@ mod tests {
             let equal = fixture::write(1_000, fixture::A, Some(7), Some(7), false);
             assert_eq!(verdict(scene, &equal), "7 = 7, rejected");
             let passed = Write { stale: true, accepted: true, ..equal };
-            assert_eq!(verdict(scene, &passed), "stale, but 7 = 7: accepted");
+            assert_eq!(verdict(scene, &passed), "stale, but not below the fence: accepted");
         });
     }
 }

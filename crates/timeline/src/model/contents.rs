@@ -1,4 +1,4 @@
-//! What the stores contain and what guards them, and the work that puts them at risk.
+//! The contents of the stores and their fences, and the work that puts them at risk.
 
 use crate::model::{Layout, Mark, Point, Receipt, Rect};
 

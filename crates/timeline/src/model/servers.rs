@@ -1,6 +1,6 @@
 //! The items in the lanes of replicated servers: their roles, and the messages that decide a change of the leader.
 
-use crate::model::{Hue, Layout, MessageArrow, Rect};
+use crate::model::{Hue, Layout, MessageArrow, Point, Rect};
 
 /// Role of a running server that is no candidate.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -23,8 +23,17 @@ pub struct RoleBar {
     pub role: Role,
 }
 
+/// Arrow from a server to the reader of its old data.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub(crate) struct StaleAnswer {
+    /// Index in the incidents of the facts.
+    pub(crate) incident: usize,
+    pub(crate) path: [Point; 4],
+}
+
 #[derive(Clone, PartialEq, Debug, Default)]
 pub(crate) struct ServerItems {
+    pub(crate) stale_answers: Vec<StaleAnswer>,
     pub(crate) roles: Vec<RoleBar>,
     /// Copies of a grant, with the colour of its holder.
     pub(crate) copies: Vec<(MessageArrow, Hue)>,
@@ -48,6 +57,12 @@ impl Layout {
     /// Returns the arrows of the copies of a grant that the next leader inherits or lacks.
     pub fn copies(&self) -> impl Iterator<Item = &MessageArrow> {
         self.server_items().flat_map(|items| &items.copies).map(|(arrow, _)| arrow)
+    }
+
+    /// Returns the ends of the arrows of stale reads.
+    pub fn stale_reads(&self) -> impl Iterator<Item = MessageArrow> {
+        let answers = self.server_items().flat_map(|items| &items.stale_answers);
+        answers.map(|&StaleAnswer { path: [from, .., to], .. }| MessageArrow { from, to, arrives: true })
     }
 
     /// Returns the arrows of the votes that complete a majority.

@@ -9,6 +9,8 @@ use crate::model::{FailoverShade, FaultFamily, Layout, MessageArrow, Point, Role
 const ELECTION: Tint = Tint::of(FaultFamily::Crash.hue());
 /// Half the width of the cross at the end of a lost message.
 const CROSS: f64 = 4.0;
+/// Room for the mark of a store's decision at the head of an arrow.
+const DECISION: f64 = 10.0;
 
 pub(super) fn paint(pen: &mut dyn Pen, layout: &Layout) {
     for FailoverShade { rect, .. } in &layout.failovers {
@@ -44,6 +46,11 @@ pub(super) fn arrows(pen: &mut dyn Pen, layout: &Layout) {
     }
     for vote in layout.deciding_votes() {
         arrow(pen, vote, ELECTION);
+    }
+    for answer in layout.server_items().flat_map(|items| &items.stale_answers) {
+        let [from, top, bottom, to] = answer.path;
+        pen.with_dashes(5.0, 3.0, |pen| pen.line(&[from, top, bottom], 2.0, Tint::Bad));
+        pen.arrow(bottom, to, DECISION, 2.0, Tint::Bad);
     }
 }
 

@@ -34,7 +34,14 @@ impl FaultDrag {
         let block = run.facts.blocks.iter().find(|block| block.fault == fault)?;
         let plus = planned.after.as_ref().map(|(_, plus)| *plus);
         let (fault, horizon) = (planned.id.to_string(), run.horizon());
-        Some(Self { fault, part, from: block.from, until: block.until, horizon, plus })
+        Some(Self {
+            fault,
+            part,
+            from: block.planned_start(&run.topology),
+            until: block.until,
+            horizon,
+            plus,
+        })
     }
 
     /// Returns the edits that move the part by `micros` from its original position, rounded to
