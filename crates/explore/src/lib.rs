@@ -40,7 +40,6 @@ pub use questions::common_faults::{
     CommonFault, Continued, DropLane, Dropped, FaultDrop, FaultOffer, IdleSkew, PickedFault, Placement,
     SkewOffer, add_common_fault, fault_offer, idle_skew, pause_at_line,
 };
-pub use questions::conclusion::{LongerRun, brief_outlook, conclude, examined, final_headline, with_safety};
 pub use questions::counterexample::{
     Bounds, Counterexample, CounterexampleSearch, Coverage, Disruption, SearchAnswer, SearchEnd,
     SearchResult, SearchScope,
@@ -50,6 +49,7 @@ pub use questions::incidents::{
     Certainty, Exposure, FaultLengths, HarmfulTime, HarmfulTimeSearch, Incidents,
 };
 pub use questions::locks::{Cell, CellSearch, LockFault, LockReport, LockRow, LockSetup, LockTable};
+pub use questions::longer_run::LongerRun;
 pub use questions::longest_safe::{ExaminedLength, LongestSafe, LongestSafeSearch, OtherPoint};
 pub use questions::odds::{Odds, OddsSearch};
 pub use questions::other_faults::{BreakingRun, OtherFaultSearch};
@@ -68,6 +68,7 @@ pub use questions::tune::{
     Goals, Proposal, Setting, Settings, Snippet, TradeOff, TradeOffSearch, TuneSearch, Tuning, settings_for,
 };
 pub use wording::bands::describe_band;
+pub use wording::conclusion::{brief_outlook, conclude, examined, final_headline, with_safety};
 pub use wording::remedy_lines::RemedyLines;
 pub use wording::report;
 

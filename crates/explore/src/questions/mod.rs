@@ -2,11 +2,11 @@
 
 pub(crate) mod bands;
 pub(crate) mod common_faults;
-pub(crate) mod conclusion;
 pub(crate) mod counterexample;
 pub(crate) mod fixes;
 pub(crate) mod incidents;
 pub(crate) mod locks;
+pub(crate) mod longer_run;
 pub(crate) mod longest_safe;
 pub(crate) mod odds;
 pub(crate) mod other_faults;

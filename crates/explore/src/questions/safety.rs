@@ -27,7 +27,7 @@ use crate::kit::timed_fault::{span, steps};
 pub enum Safety {
     /// The search has finished and found no damage, with faults up to this length.
     Protected(Span),
-    /// This fault of a worker does damage. It is the shortest one that the search found.
+    /// This fault of a worker makes the run unsafe. It is the shortest one that the search found.
     Exposed { kind: HolderFault, worker: String, fault: HarmfulFault },
     /// The scenario does damage without any fault.
     Damaged,
@@ -70,7 +70,11 @@ impl Safety {
                 } else {
                     Claim::of_size(scope(*kind), Failure::Damage, Some(fault.length))
                 };
-                vec![claim.shown_by(kind.as_only_fault(document, worker, *fault))]
+                let witness = match self.example(document) {
+                    Some(example) if example.needs_patient_workers => example.changes,
+                    Some(_) | None => kind.as_only_fault(document, worker, *fault),
+                };
+                vec![claim.shown_by(witness)]
             }
             Self::Damaged | Self::Unknown => Vec::new(),
         }

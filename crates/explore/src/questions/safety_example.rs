@@ -1,14 +1,14 @@
 //! The run that shows the damage which a [`SafetySearch`](crate::SafetySearch) has found.
 
-use document::text::time;
 use document::{Document, Dur, ValueChange};
 use kernel::{SimTime, Span};
-use scenario::{Headline, Trial};
+use scenario::{Data, Trial};
 
+use crate::kit::added_fault::without_repeats;
 use crate::kit::trial::changed;
 use crate::questions::safety::Safety;
 
-/// Changes of a document after which its plain run does damage.
+/// Changes of a document after which its plain run is unsafe.
 #[derive(Clone, PartialEq, Debug)]
 #[non_exhaustive]
 pub struct SafetyExample {
@@ -16,13 +16,21 @@ pub struct SafetyExample {
     pub changes: Vec<ValueChange>,
     /// Duration of that run, if the document's own ends before the damage.
     pub duration: Option<Span>,
+    /// False if the run is unsafe only because two workers work at once.
+    pub(crate) does_damage: bool,
+    /// True if the changes also keep the workers from sending a request again, as in the runs of the search.
+    pub(crate) needs_patient_workers: bool,
 }
 
 impl Safety {
-    /// Returns the run with the fault of [`Safety::Exposed`]. Takes two simulations at most.
+    /// Returns the run with the fault of [`Safety::Exposed`]. Takes a few simulations.
     pub fn example(&self, document: &Document) -> Option<SafetyExample> {
         let Self::Exposed { kind, worker, fault } = self else { return None };
-        SafetyExample::of(document, kind.as_only_fault(document, worker, *fault))
+        let mut changes = kind.as_only_fault(document, worker, *fault);
+        SafetyExample::of(document, changes.clone()).or_else(|| {
+            changes.extend(without_repeats(&document.scenario().ok()?));
+            Some(SafetyExample { needs_patient_workers: true, ..SafetyExample::of(document, changes)? })
+        })
     }
 }
 
@@ -30,19 +38,19 @@ impl SafetyExample {
     /// Returns `None` if the document does no damage with these changes, even in a longer run.
     pub(crate) fn of(document: &Document, mut changes: Vec<ValueChange>) -> Option<Self> {
         let scenario = changed(document, &changes)?.scenario().ok()?;
-        if Trial::new(&scenario).judge().assessment.is_unsafe {
-            return Some(Self { changes, duration: None });
+        let (mut judged, mut duration) = (Trial::new(&scenario).judge(), None);
+        if !judged.assessment.is_unsafe {
+            judged = Trial::new(&scenario).settle();
+            let longer = judged.end.since(SimTime::ZERO).rounded_up_to(Span::from_secs(1));
+            changes.push(ValueChange { path: "duration".to_owned(), value: Dur(longer).to_string() });
+            duration = Some(longer);
         }
-        let settled = Trial::new(&scenario).settle();
-        let duration = settled.end.since(SimTime::ZERO).rounded_up_to(Span::from_secs(1));
-        changes.push(ValueChange { path: "duration".to_owned(), value: Dur(duration).to_string() });
-        settled.assessment.is_unsafe.then_some(Self { changes, duration: Some(duration) })
-    }
-
-    /// Adds the duration that the example needs to a headline that [names its fault](crate::with_safety).
-    pub fn add_duration_to(&self, headline: &mut Headline) {
-        if let Some(duration) = self.duration {
-            headline.outlook += &format!(" A run of {} shows it.", time(duration.display_micros()));
-        }
+        let does_damage = judged.assessment.data == Data::Damaged;
+        judged.assessment.is_unsafe.then_some(Self {
+            changes,
+            duration,
+            does_damage,
+            needs_patient_workers: false,
+        })
     }
 }

@@ -4,10 +4,12 @@ use std::fmt;
 
 use document::model::FaultKind;
 use document::text::{instant, length, rounded_length};
+use scenario::Headline;
 
 use crate::kit::added_fault::{HarmfulFault, HolderFault};
 use crate::questions::longest_safe::LongestSafe;
 use crate::questions::safety::Safety;
+use crate::questions::safety_example::SafetyExample;
 
 /// Answers in a sentence.
 impl fmt::Display for LongestSafe {
@@ -50,8 +52,13 @@ impl fmt::Display for LongestSafe {
 }
 
 impl Safety {
-    /// Returns the result in a sentence; nothing if it is unknown.
+    /// Returns the result in a sentence; nothing if it is unknown. Only an [example](Self::example) can tell if an unsafe
+    /// run does damage.
     pub fn text(&self) -> String {
+        self.text_with(None)
+    }
+
+    pub(super) fn text_with(&self, example: Option<&SafetyExample>) -> String {
         match self {
             Self::Protected(longest) => format!(
                 "No stale write did damage in sampled pauses and partitions of a worker, up to {}. Other faults were not tried.",
@@ -67,7 +74,10 @@ impl Safety {
                     }
                     HolderFault::Partition => format!("A partition of {length} from the lock service"),
                 };
-                format!("{fault} would do damage ({worker}, at {at}, as the only fault).")
+                let result =
+                    if example.is_some_and(|run| run.does_damage) { "do damage" } else { "be unsafe" };
+                let conditions = example.map(SafetyExample::conditions).unwrap_or_default();
+                format!("{fault} would {result} ({worker}, at {at}, as the only fault).{conditions}")
             }
             Self::Damaged => "The scenario does damage even without faults.".to_owned(),
             Self::Unknown => String::new(),
@@ -86,9 +96,28 @@ impl Safety {
             Self::Exposed { kind, worker, fault } => {
                 let noun = if *kind == HolderFault::Partition { "partition" } else { "pause" };
                 let length = document::text::time(fault.length.display_micros());
-                format!("A {noun} of {length} would do damage if it hit {worker} at the wrong moment.")
+                format!("A {noun} of {length} would be unsafe if it hit {worker} at the wrong moment.")
             }
             Self::Damaged | Self::Unknown => self.text(),
         }
+    }
+}
+
+impl SafetyExample {
+    /// Adds what the example needs, such as a longer duration, to a headline that [names its fault](crate::with_safety).
+    pub fn add_duration_to(&self, headline: &mut Headline) {
+        headline.outlook += &self.conditions();
+    }
+
+    /// Returns sentences about the changes besides the fault, each after a space.
+    fn conditions(&self) -> String {
+        let mut text = String::new();
+        if self.needs_patient_workers {
+            text += " That needs a `store_timeout` so long that no worker sends a request again.";
+        }
+        if let Some(duration) = self.duration {
+            text += &format!(" A run of {} shows it.", document::text::time(duration.display_micros()));
+        }
+        text
     }
 }

@@ -2,6 +2,7 @@
 
 pub(crate) mod bands;
 pub(crate) mod claims;
+pub(crate) mod conclusion;
 mod counterexample;
 pub(crate) mod fixes;
 mod frequency;

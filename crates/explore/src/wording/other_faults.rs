@@ -95,7 +95,7 @@ impl BreakingRun {
         let subject = match &self.difference {
             Difference::OnlyFault(fault) => format!("A {}{}", kind(fault), size(fault)),
             Difference::Start(_, at) => format!("A start at {}", length(*at)),
-            Difference::NoFault => "A run without faults".to_owned(),
+            Difference::NoFault => return "It breaks even without a fault".to_owned(),
             Difference::Duration => "A longer run".to_owned(),
         };
         format!("{subject} {}", if self.is_unsafe { "breaks it" } else { "loses the lock" })

@@ -2,7 +2,7 @@
 
 use document::Document;
 use document::model::{Fault, FaultKind, PausePoint, Step};
-use document::text::{instant, length};
+use document::text::{instant, length, rounded_length};
 use kernel::ProcessId;
 use scenario::Run;
 use scenario::facts::{Block, SentWrite};
@@ -25,6 +25,8 @@ fn sentence(programs: &[Program], run: &Run, block: &Block) -> String {
         && let Some((program, position)) = paused
     {
         let place = place(program, position, holds_write_back(run, block, position.worker));
+        let standstill = fault.span.map(|span| (block.planned_start(&run.topology) + span).since(block.from));
+        let lasts = standstill.map_or_else(String::new, |span| format!(" for {}", rounded_length(span)));
         return format!("Pause {} {place}{lasts}.", run.name(position.worker));
     }
     let holder = run.facts.beliefs.iter().rfind(|belief| {
@@ -36,11 +38,16 @@ fn sentence(programs: &[Program], run: &Run, block: &Block) -> String {
             positions.into_iter().find(|position| Some(position.worker) == holder.map(|it| it.worker))?;
         Some(format!(", while {} is {}", run.name(position.worker), place(program, position, false)))
     });
-    format!("Add {} at {}{lasts}{}.", fault.noun(), instant(block.from), meanwhile.unwrap_or_default())
+    format!(
+        "Add {} at {}{lasts}{}.",
+        fault.noun(),
+        instant(block.planned_start(&run.topology)),
+        meanwhile.unwrap_or_default()
+    )
 }
 
 /// Returns true if a pause has stopped a worker between the decision to write and the sending of that write.
-pub(crate) fn holds_write_back(run: &Run, block: &Block, worker: ProcessId) -> bool {
+fn holds_write_back(run: &Run, block: &Block, worker: ProcessId) -> bool {
     let pause = run.scenario.fault.iter().filter(|fault| fault.enabled()).nth(usize::from(block.fault.0));
     let is_before_send = matches!(pause, Some(Fault::Pause(pause)) if pause.point == PausePoint::BeforeSend);
     let is_sent_on_resuming = |write: &SentWrite| write.worker == worker && Some(write.at) == block.until;

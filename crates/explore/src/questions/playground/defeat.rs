@@ -4,7 +4,6 @@ use kernel::{ProcessId, Span};
 use scenario::Run;
 use scenario::facts::{Ending, EntryKind, IncidentKind, Lease, Write};
 
-use crate::kit::labels::instruction::holds_write_back;
 use crate::kit::violation::is_repeat;
 
 /// The reason for a second charge.
@@ -98,11 +97,9 @@ impl Clash<'_> {
             let ends_late = block.until.is_some_and(|until| (expiry..=late.sent).contains(&until));
             is_pause && block.affects(late.worker, host) && block.from < expiry && ends_late
         })?;
-        // A pause before a send also holds back the note of the check.
-        let last_check = if holds_write_back(run, pause, late.worker) { late.sent } else { pause.from };
         let follows_check = run.facts.incidents.iter().any(|incident| {
             let has_passed = matches!(incident.what, IncidentKind::Checked { passed: true, .. });
-            has_passed && incident.process == late.worker && (old.granted..=last_check).contains(&incident.at)
+            has_passed && incident.process == late.worker && (old.granted..=pause.from).contains(&incident.at)
         });
         let checks_nothing = run.scenario.store.iter().all(|store| store.checks_nothing());
         let length = run.facts.interval(pause, &run.topology).length?;

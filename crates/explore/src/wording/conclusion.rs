@@ -1,0 +1,65 @@
+//! Gives a run the results of other runs, from which it makes its final headline.
+
+use document::Document;
+use document::model::FaultKind;
+use scenario::{Data, Headline, Outlook, Run, SearchResult};
+
+use crate::kit::labels::faults::limits;
+use crate::questions::longer_run::LongerRun;
+use crate::questions::safety::Safety;
+
+/// Gives a run its final headline and focus, as reports show them: with tested causes, with the outcome of a longer
+/// run, and with a [warning](Safety::warning) of a fault that would be unsafe.
+pub fn conclude(document: &Document, run: &mut Run) {
+    run.explain();
+    let warning = if run.assessment.data == Data::Intact { Safety::warning(document) } else { None };
+    run.headline = final_headline(document, run, &warning.unwrap_or(Safety::Unknown));
+}
+
+/// Returns the [examined] headline of a document's run [with the result of a search](with_safety). Takes a few simulations.
+pub fn final_headline(document: &Document, run: &Run, safety: &Safety) -> Headline {
+    let example = if run.assessment.data == Data::Intact { safety.example(document) } else { None };
+    let search = search_result(run, safety, safety.text_with(example.as_ref()));
+    run.headline_with(&Outlook::new(LongerRun::of(run).map(|longer| longer.judged), Some(search)))
+}
+
+/// Returns the headline of a run with its final causes, and with the outcome of a longer run if that is
+/// news. Takes a few simulations.
+pub fn examined(run: &Run) -> Headline {
+    run.headline_with(&Outlook::new(LongerRun::of(run).map(|longer| longer.judged), None))
+}
+
+/// Returns a headline with the result of a [`SafetySearch`](crate::SafetySearch). Only such a result gives it
+/// [`Tone::Good`](scenario::Tone::Good).
+pub fn with_safety(run: &Run, headline: Headline, safety: &Safety) -> Headline {
+    appended(run, headline, search_result(run, safety, safety.text()))
+}
+
+/// Returns the warnings in the outlook of [`with_safety`], with the [summary](Safety::summary) of a search that has
+/// found damage. That a search has found none is no warning, but the limits of that result are.
+pub fn brief_outlook(run: &Run, headline: Headline, safety: &Safety) -> String {
+    let warning = if matches!(safety, Safety::Protected(_)) { String::new() } else { safety.summary() };
+    appended(run, headline, search_result(run, safety, warning)).outlook
+}
+
+/// Keeps the sentences of the caller's own headline, which can come from [`examined`].
+fn appended(run: &Run, headline: Headline, search: SearchResult) -> Headline {
+    let (tone, text) = Outlook::new(None, Some(search)).tone_and_text(run, headline.tone);
+    Headline { tone, outlook: joined(&headline.outlook, &text), ..headline }
+}
+
+fn search_result(run: &Run, safety: &Safety, text: String) -> SearchResult {
+    match safety {
+        Safety::Protected(_) => {
+            let limits = limits(&run.scenario, &[FaultKind::Pause, FaultKind::Partition]);
+            SearchResult::Protected(joined(&limits.unwrap_or_default(), &text))
+        }
+        Safety::Exposed { .. } => SearchResult::Exposed(text),
+        Safety::Damaged => SearchResult::Damaged(text),
+        Safety::Unknown => SearchResult::Unknown,
+    }
+}
+
+fn joined(first: &str, second: &str) -> String {
+    format!("{first} {second}").trim().to_owned()
+}
