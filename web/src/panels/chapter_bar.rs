@@ -30,6 +30,7 @@ pub(crate) fn ChapterBar() -> impl IntoView {
     };
     // One button has all actions, and so keeps the focus.
     let next = move || stage.get()?.next;
+    let sequel = move || stage.get()?.chapter.sequel.filter(|_| next().is_none() && !is_changed());
     let label = move || {
         if is_playing.get() {
             "Show result"
@@ -59,6 +60,10 @@ pub(crate) fn ChapterBar() -> impl IntoView {
                 <span id="chapter-answer"><WithTerms text=answer before=String::new() /></span>" "
                 <button id="chapter-return" type="button" class="link" hidden=move || !is_changed()
                     on:click=go_back>"Return to the chapter as written"</button>
+                {move || sequel().map(|sequel| view! {
+                    <button id="chapter-sequel" type="button" class="link"
+                        on:click=move |_| chapters.open_sequel(sequel)>{sequel.label}</button>
+                })}
             </p>
             <button id=move || if is_playing.get() { "show-result" } else { "next-move" } type="button" class="chip"
                 class:main=move || !is_playing.get() on:click=press>{label}</button>

@@ -5,7 +5,7 @@ use document::Document;
 use document::model::StoreKind;
 use explore::PlaygroundGoal;
 use leptos::prelude::*;
-use scenario::{CHAPTERS, Chapter, ChapterMove, Variant};
+use scenario::{CHAPTERS, Chapter, ChapterMove, ChapterSequel, Variant};
 
 use crate::state::lesson::{Lesson, Playground};
 use crate::state::playback::Playback;
@@ -112,6 +112,11 @@ impl Chapters {
         self.session.choose(&Choice { story: chapter.story.to_owned(), variant: None });
         let has_played = std::mem::replace(&mut self.has_played.write_value()[place], true);
         self.is_about_to_play.set(!has_played && !prefers_reduced_motion());
+    }
+
+    pub(crate) fn open_sequel(self, sequel: ChapterSequel) {
+        self.playback.stop();
+        self.session.choose(&Choice { story: sequel.story.to_owned(), variant: None });
     }
 
     /// Makes the move that the bar offers. That of the fence brings back no fault that the open variant lacks.

@@ -35,7 +35,7 @@ impl FaultInfo {
     pub(crate) fn find(run: &scenario::Run, name: &str) -> Option<Self> {
         let id = fault_named(&run.topology, name)?;
         let block = run.facts.blocks.iter().find(|block| block.fault == id);
-        let times = block.map(|block| (block.from, block.until));
+        let times = block.map(|block| (block.planned_start(&run.topology), block.until));
         let card = &run.topology.faults[usize::from(id.0)];
         let has_duration = !card.kind.is_instant();
         let (name, text, after) = (card.id.to_string(), card.noun(), card.after.clone());

@@ -136,7 +136,7 @@ impl Playback {
         });
     }
 
-    /// Lets the deciding write fall when the user lets go of a changed run.
+    /// Replays the deciding write after a drag that has changed the run.
     fn replay_after_release(self) {
         let session = self.session;
         let is_held = Memo::new(move |_| session.is_held());

@@ -30,7 +30,7 @@ pub(super) struct Preview {
     has_new_fault: bool,
 }
 
-/// What a cancelled drag restores.
+/// The state that a cancelled drag restores.
 pub(crate) struct BeforeDrag {
     document: Shared<ValidDocument>,
     history: History,
