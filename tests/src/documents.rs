@@ -22,6 +22,12 @@ pub fn in_folder(folder: &str) -> Vec<(String, Document)> {
     paths.iter().map(|path| (path.file_stem().unwrap().display().to_string(), of_file(path))).collect()
 }
 
+/// Returns a document of `tests/all/explanation/agreement`, with changes.
+pub fn of_explanation(name: &str, changes: &[(&str, &str)]) -> Document {
+    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/all/explanation/agreement");
+    changed(of_file(&folder.join(format!("{name}.toml"))), changes)
+}
+
 pub fn of_file(path: &Path) -> Document {
     crate::parsed(&std::fs::read_to_string(path).unwrap())
 }

@@ -35,7 +35,7 @@ async fn thread_seconds(page: &Page) -> f64 {
     tasks.and_then(|metric| metric["value"].as_f64()).expect("Chromium reports the time of its tasks")
 }
 
-/// What the pointer holds.
+/// The item that the pointer holds.
 #[derive(Clone, Copy)]
 enum Held {
     FirstFault,

@@ -1,5 +1,6 @@
 //! The tested explanation of a run, and the role of each fault.
 
+mod agreement;
 mod banners;
 mod effects;
 mod examples;

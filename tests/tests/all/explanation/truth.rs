@@ -22,15 +22,15 @@ fn with_faults(document: &Document, faults: &[&str]) -> Run {
     run_text(&text).explained()
 }
 
-fn story(name: &str, faults: &[&str]) -> Run {
+pub(super) fn story(name: &str, faults: &[&str]) -> Run {
     with_faults(&document(name, &[]), faults)
 }
 
-fn millis(at: SimTime) -> u64 {
+pub(super) fn millis(at: SimTime) -> u64 {
     at.as_micros() / 1_000
 }
 
-fn times(run: &Run, kind: EventKind) -> Vec<u64> {
+pub(super) fn times(run: &Run, kind: EventKind) -> Vec<u64> {
     run.events.iter().filter(|event| event.kind == kind).map(|event| millis(event.at)).collect()
 }
 

@@ -214,8 +214,17 @@ fn moves(document: &Document, run: &Run) -> Vec<Document> {
 
 #[test]
 fn the_answer_to_an_edit_is_short_and_true() {
+    check_edits(drops(sample(80, 2_000)));
+}
+
+#[test]
+fn tmp_bookkeeper() {
+    check_edits(super::drops::drops_on("cases/bookkeeper-fence-race", 90_211_000_000..90_211_000_300));
+}
+
+fn check_edits(all: impl Iterator<Item = Dropped>) {
     let (mut found, mut stated) = (Vec::new(), 0);
-    for Dropped { name, document, run: before } in drops(sample(80, 2_000)) {
+    for Dropped { name, document, run: before } in all {
         for run in moves(&document, &before).iter().filter_map(short_run) {
             let [opened, edited] = [Move::Opened, Move::Edited(&before)].map(|latest| run.banner(latest));
             if edited.cause != opened.cause {

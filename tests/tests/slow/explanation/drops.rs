@@ -69,20 +69,24 @@ fn shared_document(seed: u64) -> Option<(String, Document)> {
 
 fn generated_document(seed: u64) -> Option<(String, Document)> {
     let mut rng = Rng::new(Stream::new(seed, 27_054, 0));
-    let (name, mut document) = match rng.below(5) {
+    let (name, document) = match rng.below(5) {
         0 => ("generated".to_owned(), Document::parse(&draw(seed, Kind::Any).text).unwrap()),
         _ => pick(&mut rng, &DOCUMENTS).clone(),
     };
+    Some((format!("seed {seed}, {name}"), with_faults(&mut rng, document)?))
+}
+
+fn with_faults(rng: &mut Rng, mut document: Document) -> Option<Document> {
     if rng.below(4) == 0 {
         document = SafetySearch::subject(&document);
     }
     let mut run = short_run(&document)?;
     for _ in 0..=rng.below(3) {
-        let Some(changed) = with_fault(&mut rng, &document, &run) else { continue };
+        let Some(changed) = with_fault(rng, &document, &run) else { continue };
         let Some(changed_run) = short_run(&changed) else { continue };
         (document, run) = (changed, changed_run);
     }
-    Some((format!("seed {seed}, {name}"), document))
+    Some(document)
 }
 
 /// Returns explained runs of the stories in turn, each with the faults that `add` gives it.
@@ -132,6 +136,18 @@ pub(super) fn overlapping_faults(count: u64) -> impl Iterator<Item = Dropped> {
     })
 }
 
+/// Returns stories with a pause before a send, which mostly hits a worker.
+pub(super) fn pauses_before_sends(count: u64) -> impl Iterator<Item = Dropped> {
+    stories_with(count, |rng, document, run| {
+        let group = *pick(rng, &[Group::Workers, Group::Workers, Group::LockService, Group::Stores]);
+        let members: Vec<_> = run.topology.group(group).collect();
+        let on = &members.get(rng.below(2) as usize).or(members.first())?.name;
+        let [at, length] = [4, 2].map(|parts| Dur(up_to(rng, run.scenario.duration.0.scaled(1, parts))));
+        let id = document.add_fault(FaultKind::Pause, on, at, length).ok()?;
+        document.set(&format!("fault.{id}.point"), "before-send").ok()
+    })
+}
+
 /// Returns stories whose last fault is a jump or a drift of the first lock server's clock.
 pub(super) fn server_skews(count: u64) -> impl Iterator<Item = Dropped> {
     stories_with(count, |rng, document, run| {
@@ -167,7 +183,19 @@ pub(super) fn skews_and_failovers(count: u64) -> impl Iterator<Item = Dropped> {
     })
 }
 
-/// Returns overlapping faults and skews of servers, which random drops seldom make.
+/// Returns overlapping faults, skews of servers and pauses before a send, which random drops seldom make.
 pub(super) fn aimed_drops(count: u64) -> impl Iterator<Item = Dropped> {
-    overlapping_faults(count).chain(server_skews(count))
+    overlapping_faults(count).chain(server_skews(count)).chain(pauses_before_sends(count))
+}
+
+/// Returns one document with the further faults of each seed.
+pub(super) fn drops_on(name: &str, seeds: impl Iterator<Item = u64>) -> impl Iterator<Item = Dropped> {
+    let (_, document) = DOCUMENTS.iter().find(|(known, _)| known == name).unwrap();
+    seeds.filter_map(move |seed| {
+        let mut rng = Rng::new(Stream::new(seed, 27_054, 0));
+        // The choice of a document takes two numbers.
+        _ = [rng.below(5), rng.below(DOCUMENTS.len() as u64)];
+        let document = with_faults(&mut rng, document.clone())?;
+        Some(Dropped { name: format!("seed {seed}, {name}"), run: short_run(&document)?, document })
+    })
 }

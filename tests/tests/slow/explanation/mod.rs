@@ -6,6 +6,8 @@ mod drops;
 mod intervals;
 mod laws;
 mod reasons;
+mod standstill;
 mod statements;
 mod steps;
 mod waits;
+mod warnings;
