@@ -210,7 +210,7 @@ impl<A: App> Raft<A> {
                 ..Progress::unknown(last)
             })
             .collect();
-        self.state = State::Leader(Box::new(Leader::new(progress, now)));
+        self.state = State::Leader(Box::new(Leader::new(progress, now, &self.config)));
         self.leader = Some(self.config.me);
         self.timeout = self.config.election.draw(&mut self.rng);
         out.note(Note::BecameLeader { term: self.term });

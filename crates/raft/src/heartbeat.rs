@@ -9,7 +9,10 @@ use crate::{App, Flow, Halt, Message, Note, Raft, RaftTypes, Reads, Timer};
 impl<A: App> Raft<A> {
     /// Handles the heartbeat timer: sends the next round.
     pub(crate) fn heartbeat_due(&mut self, now: Mono, out: &mut impl Outbox<RaftTypes<A>>) {
-        if self.is_leader() {
+        if let State::Leader(leader) = &mut self.state {
+            if let Some(postponed) = leader.tick(now, &self.config) {
+                out.arm(Timer::Election, postponed);
+            }
             out.arm(Timer::Heartbeat, now + self.config.heartbeat);
             self.send_heartbeats(now, out);
         }
@@ -99,7 +102,7 @@ impl<A: App> Raft<A> {
         if let Some(to) = leader.transferee.take() {
             out.note(Note::TransferAborted { to });
         }
-        out.arm(Timer::Election, now + self.config.election.min);
+        out.arm(Timer::Election, leader.schedule_check(now, &self.config));
     }
 
     /// Handles a message that could not be delivered (etcd: `MsgUnreachable`, `MsgSnapStatus`).

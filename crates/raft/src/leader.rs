@@ -38,6 +38,10 @@ pub(crate) struct Leader {
     pub(crate) appends: u64,
     /// Start of the period that the next quorum check covers.
     pub(crate) window_began: Mono,
+    /// Time of the next quorum check.
+    check_due: Mono,
+    /// Time of the next tick that counts towards that check.
+    tick_due: Mono,
     /// Reads that wait for the first commit of the term.
     pub(crate) early_reads: Vec<Asked>,
     /// Reads that wait until a majority answers their round of heartbeats, ordered by round.
@@ -50,18 +54,38 @@ pub(crate) struct Leader {
 }
 
 impl Leader {
-    pub(crate) fn new(progress: Vec<Progress>, now: Mono) -> Self {
+    pub(crate) fn new(progress: Vec<Progress>, now: Mono, config: &Config) -> Self {
         Self {
             progress,
             rounds: Rounds::default(),
             leased_since: None,
             appends: 0,
             window_began: now,
+            check_due: now + config.election.min,
+            tick_due: now + config.heartbeat,
             early_reads: Vec::new(),
             reads: VecDeque::new(),
             transferee: None,
             gave_lease_away: false,
         }
+    }
+
+    /// Starts to count the ticks of an election timeout, and returns the time of the quorum check.
+    pub(crate) fn schedule_check(&mut self, now: Mono, config: &Config) -> Mono {
+        self.tick_due = self.tick_due.max(now);
+        self.check_due = now + config.election.min;
+        self.check_due
+    }
+
+    /// Counts a tick. Ticks that were missed are not made up for, so they postpone the quorum check (etcd:
+    /// `tickHeartbeat`). Returns its new time in that case.
+    pub(crate) fn tick(&mut self, now: Mono, config: &Config) -> Option<Mono> {
+        let due = std::mem::replace(&mut self.tick_due, now + config.heartbeat);
+        if now < due + config.heartbeat {
+            return None;
+        }
+        self.check_due = self.check_due + now.since(due);
+        Some(self.check_due)
     }
 
     /// Reports if a majority satisfies the condition. The leader itself, at index `me`, always

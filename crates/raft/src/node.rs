@@ -134,7 +134,7 @@ impl<A: App> Raft<A> {
         raft.founded = true;
         if leader == raft.config.me {
             let progress = vec![Progress::caught_up(last.index); raft.config.peers.len()];
-            raft.state = State::Leader(Box::new(Leader::new(progress, Mono::default())));
+            raft.state = State::Leader(Box::new(Leader::new(progress, Mono::default(), &raft.config)));
         }
         raft
     }
@@ -234,8 +234,9 @@ impl<A: App> Raft<A> {
             // The server was already leader, so count all peers as just heard from.
             leader.window_began = now;
             leader.progress.iter_mut().for_each(|progress| progress.heard = Some(now));
+            let check_due = leader.schedule_check(now, &self.config);
             self.heartbeat_due(now, out);
-            out.arm(Timer::Election, now + self.config.election.min);
+            out.arm(Timer::Election, check_due);
         } else {
             out.arm(Timer::Election, now + self.timeout);
         }

@@ -29,7 +29,7 @@ impl<A: App> Raft<A> {
                 }
                 leader.transferee = Some(to);
                 out.note(Note::TransferBegan { to });
-                out.arm(Timer::Election, now + self.config.election.min);
+                out.arm(Timer::Election, leader.schedule_check(now, &self.config));
                 if leader.progress[position].matched == last {
                     self.send_timeout_now(to, out);
                 } else {
