@@ -5,6 +5,7 @@ use std::rc::Rc;
 use std::ops::Range;
 
 use crate::link::LinkSpec;
+use crate::world::Monitors;
 use crate::{Fault, Machine, MachineTypes, Mono, Rate, SimTime, Span, Wall};
 
 /// Maximum duration of a simulation: a week.
@@ -88,6 +89,7 @@ pub struct Plan<M: Machine> {
     pub(crate) close_retransmission: Span,
     pub(crate) host_connections: Range<u64>,
     pub(crate) probe_relays: Vec<ProcessId>,
+    pub(crate) monitors: Monitors,
     pub(crate) joined: Vec<ProcessId>,
     pub(crate) faults: Vec<Fault<M::Types>>,
     pub(crate) commands: Vec<<M::Types as MachineTypes>::Msg>,
@@ -115,6 +117,7 @@ impl<M: Machine> Plan<M> {
             close_retransmission: Span::ZERO,
             host_connections: 0..0,
             probe_relays: Vec::new(),
+            monitors: Monitors::default(),
             joined: Vec::new(),
             faults: Vec::new(),
             commands: Vec::new(),
@@ -165,6 +168,15 @@ impl<M: Machine> Plan<M> {
     /// the `relays`.
     pub fn probe_hosts(&mut self, numbers: Range<u64>, relays: Vec<ProcessId>) {
         (self.host_connections, self.probe_relays) = (numbers, relays);
+    }
+
+    /// Puts a monitor on the host of each of these processes. It fails only with its host, and finds one of the processes
+    /// down when that has not answered it for `down_after`. The last call counts.
+    ///
+    /// A connection with the number `first_number + n` asks the monitor beside the peer about `processes[n]`, once,
+    /// after the idle time of its keepalive. If that process is down, the connection closes. Otherwise it is forgotten.
+    pub fn monitor(&mut self, processes: &[ProcessId], first_number: u64, down_after: Span) {
+        self.monitors = Monitors::new(processes, first_number, down_after);
     }
 
     /// Makes processes parts of one program. A pause, a crash or a fault of the disk that hits one of them hits

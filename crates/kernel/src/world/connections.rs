@@ -59,7 +59,7 @@ impl<M: Machine> World<M> {
         cause: RecordId,
     ) {
         self.remove_ends(owner, |end| (end.peer, end.number) == (peer, number));
-        if self.static_plan.host_connections.contains(&number) {
+        if self.leads_to_host(peer, number) {
             return self.start_host_probes(owner, (peer, number), keepalive, cause);
         }
         self.add_end(owner, (peer, incarnation, number), keepalive, cause);
@@ -110,7 +110,7 @@ impl<M: Machine> World<M> {
     /// Closes an end and notifies the peer.
     pub(super) fn disconnect(&mut self, owner: ProcessId, peer: ProcessId, number: u64, cause: RecordId) {
         self.remove_ends(owner, |end| (end.peer, end.number) == (peer, number));
-        if self.static_plan.host_connections.contains(&number) {
+        if self.leads_to_host(peer, number) {
             return self.stop_host_probes(owner, (peer, number));
         }
         let incarnation = self.processes[owner.index()].incarnation;

@@ -122,10 +122,12 @@ impl<M: Machine> World<M> {
             }
             Payload::BeginFault(fault, cause) => {
                 self.begin_fault(fault, cause, trace);
+                self.update_monitors();
                 true
             }
             Payload::EndFault(fault, cause) => {
                 self.end_fault(fault, cause, trace);
+                self.update_monitors();
                 true
             }
             Payload::Probe(id) => {

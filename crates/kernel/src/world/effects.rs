@@ -211,6 +211,7 @@ impl<M: Machine> World<M> {
         let disk = &mut self.processes[process.index()].disk;
         if disk.stalls > 0 || suspended {
             disk.write_is_late = true;
+            self.update_monitors();
             return;
         }
         disk.write_is_late = false;

@@ -5,6 +5,8 @@
 //!
 //! Only a fault makes a host that has answered fall silent. So after an answer, no probe is queued until a fault
 //! begins. The probes then continue in their old rhythm.
+//!
+//! A question to one of the [`monitors`](super::monitors) is a single probe.
 
 use super::{Payload, World};
 use crate::linear::keep_order;
@@ -31,6 +33,10 @@ pub(super) struct HostProbe {
 }
 
 impl<M: Machine> World<M> {
+    pub(super) fn leads_to_host(&self, peer: ProcessId, number: u64) -> bool {
+        self.static_plan.host_connections.contains(&number) || self.monitors.is_question((peer, number))
+    }
+
     pub(super) fn start_host_probes(
         &mut self,
         owner: ProcessId,
@@ -38,7 +44,10 @@ impl<M: Machine> World<M> {
         keepalive: Keepalive,
         cause: RecordId,
     ) {
-        self.stop_host_probes(owner, (peer, number));
+        // A repeated question does not postpone the answer to an earlier one.
+        if !self.monitors.is_question((peer, number)) {
+            self.stop_host_probes(owner, (peer, number));
+        }
         let (id, due) = (self.next_end, self.mono_of(owner) + keepalive.idle);
         self.next_end += 1;
         self.host_probes.push(HostProbe {
@@ -114,6 +123,13 @@ impl<M: Machine> World<M> {
         self.used(peer);
         if self.mono_of(owner) < due {
             return; // The owner's host is suspended.
+        }
+        if self.monitors.is_question((peer, number)) {
+            self.host_probes.remove(place);
+            if self.monitor_confirms(owner, (peer, number)) {
+                self.report_closed(owner, (peer, number), keepalive, cause);
+            }
+            return;
         }
         if missed >= keepalive.count {
             self.host_probes.remove(place);

@@ -6,6 +6,7 @@ mod deliver;
 mod effects;
 mod faults;
 mod host_probes;
+mod monitors;
 mod targets;
 
 use std::ops::Range;
@@ -13,6 +14,7 @@ use std::rc::Rc;
 
 use slab::Slab;
 
+pub(crate) use self::monitors::Monitors;
 use crate::linear::LastEvent;
 use crate::link::Links;
 use crate::plan::{HostId, Plan, ProcessId};
@@ -145,6 +147,7 @@ pub struct World<M: Machine> {
     host_probes: Vec<host_probes::HostProbe>,
     /// Last event that woke the probes of hosts, or changed a clock by which they are timed.
     host_probes_timed: LastEvent,
+    monitors: Monitors,
     next_end: u32,
     /// Incarnation of the sender of the latest message.
     sender_incarnation: u32,
@@ -175,6 +178,7 @@ impl<M: Machine> World<M> {
             close_retransmission,
             host_connections,
             probe_relays,
+            monitors,
             joined,
             faults,
             commands,
@@ -202,6 +206,7 @@ impl<M: Machine> World<M> {
             backups: Vec::new(),
             ends: Vec::new(),
             host_probes: Vec::new(),
+            monitors,
             host_probes_timed: LastEvent::default(),
             next_end: 0,
             sender_incarnation: 0,

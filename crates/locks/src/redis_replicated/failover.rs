@@ -1,13 +1,19 @@
 //! Failover: promotes a replica and demotes an outdated primary.
 
-use kernel::{Mono, Now};
+use kernel::{Keepalive, Mono, Now, ProcessId};
 
 use super::RedisReplicated;
 use super::backlog::Backlog;
 use super::replication::{PING_EVERY, Peer, PeerStatus};
-use super::votes::VOTE;
+use super::votes::{Source, VOTE};
 use crate::Note;
 use crate::service::ServiceOutput;
+
+/// Number of the connection that asks a Sentinel about the first server, for [`kernel::Plan::monitor`].
+pub const FIRST_SENTINEL_CONNECTION: u64 = 1 << 62;
+
+/// A Sentinel answers when the votes of the replicas are due.
+const QUESTION: Keepalive = Keepalive { idle: VOTE, interval: PING_EVERY, count: 1 };
 
 impl RedisReplicated {
     /// Returns false for two servers, of which a replica could never have a majority.
@@ -52,6 +58,38 @@ impl RedisReplicated {
         if self.first_vote_due().is_some_and(is_due) || (pings && self.votes.has_own()) {
             self.votes.add_own(now.mono);
             self.send_vote(out);
+            self.ask_sentinels(out);
+        }
+    }
+
+    fn question_about_primary(&self) -> u64 {
+        FIRST_SENTINEL_CONNECTION + self.primary as u64
+    }
+
+    /// Asks for the votes that are missing. A Sentinel also votes if its server is down, or is the primary.
+    fn ask_sentinels(&self, out: &mut ServiceOutput) {
+        if !self.votes.has_enough_replicas(self.config.servers.len()) {
+            for server in self.other_servers() {
+                out.accepted_connections.push((server, self.question_about_primary(), QUESTION));
+            }
+        }
+    }
+
+    /// Counts the vote of a replica, and withdraws the questions to the Sentinels if they are no longer needed.
+    pub(super) fn on_vote_of_replica(&mut self, index: usize, now: Mono, out: &mut ServiceOutput) {
+        self.votes.add(index, Source::Replica, now);
+        if self.votes.has_enough_replicas(self.config.servers.len()) {
+            for server in self.other_servers() {
+                out.closed_connections.push((server, self.question_about_primary()));
+            }
+        }
+    }
+
+    /// Counts the vote of the Sentinel beside `server`, unless a primary was heard from since the question.
+    pub(super) fn on_vote_of_sentinel(&mut self, server: ProcessId, question: u64, now: Mono) {
+        let is_awaited = self.votes.has_own() && question == self.question_about_primary();
+        if is_awaited && let Some(index) = self.index(server) {
+            self.votes.add(index, Source::Sentinel, now);
         }
     }
 

@@ -10,7 +10,8 @@
 //!
 //! Not modelled: Sentinels as separate processes, and partial resynchronisation. Instead, each replica
 //! votes when it has not heard from its primary for `down-after-milliseconds`, and the first one with the votes of a
-//! majority of the servers takes over. Of two servers, the replica takes over without a vote.
+//! majority of the servers takes over. If too few replicas vote, it asks the Sentinels on the servers' hosts, which are
+//! the kernel's [monitors](kernel::Plan::monitor). Of two servers, the replica takes over without a vote.
 //!
 //! Sources: `src/{replication,sentinel}.c` of Redis 7.
 
@@ -26,6 +27,7 @@ use std::rc::Rc;
 use kernel::{Mono, Now, ProcessId, Span, StartReason};
 
 use self::backlog::Backlog;
+pub use self::failover::FIRST_SENTINEL_CONNECTION;
 use self::replication::{PING_EVERY, PeerStatus};
 pub use self::replication::{Peer, State};
 use self::votes::Votes;
@@ -199,7 +201,7 @@ impl Service for RedisReplicated {
         }
         let Some(index) = self.index(from) else { return };
         match peer {
-            Peer::State(state) if state.is_vote() => self.votes.add(index, now.mono),
+            Peer::State(state) if state.is_vote() => self.on_vote_of_replica(index, now.mono, out),
             Peer::State(state)
                 if self.is_primary && state.epoch > self.epoch && !self.should_demote(now.mono) => {}
             Peer::State(state) if (state.epoch, Reverse(index)) >= (self.epoch, Reverse(self.primary)) => {
@@ -221,6 +223,10 @@ impl Service for RedisReplicated {
         if let Some(index) = self.index(peer).filter(|_| self.is_primary) {
             self.peers[index].last_heard = None;
         }
+    }
+
+    fn on_disconnect(&mut self, peer: ProcessId, number: u64, now: Now, _out: &mut ServiceOutput) {
+        self.on_vote_of_sentinel(peer, number, now.mono);
     }
 
     fn leader_term(&self) -> Option<u64> {

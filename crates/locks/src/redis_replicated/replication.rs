@@ -75,7 +75,7 @@ pub(super) struct PeerStatus {
 }
 
 impl RedisReplicated {
-    fn other_servers(&self) -> impl Iterator<Item = ProcessId> {
+    pub(super) fn other_servers(&self) -> impl Iterator<Item = ProcessId> {
         let me = self.config.me;
         self.config.servers.iter().copied().filter(move |server| *server != me)
     }

@@ -192,6 +192,13 @@ pub(crate) fn plan_until(scenario: &Scenario, horizon: SimTime) -> (Topology, Pl
     if matches!(scenario.lock, Lock::Consul(_)) {
         plan.probe_hosts(locks::consul::HOST_CONNECTIONS, service.members().to_vec());
     }
+    if let Lock::RedisReplicated(redis) = &scenario.lock {
+        plan.monitor(
+            &service.members(),
+            locks::redis_replicated::FIRST_SENTINEL_CONNECTION,
+            redis.down_after.0,
+        );
+    }
     let mut database: Vec<ProcessId> = topology.only_server().into_iter().collect();
     database.extend(stores::in_database(scenario, &topology).iter().map(|(store, _)| store));
     plan.join(database);
