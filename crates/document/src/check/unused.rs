@@ -18,8 +18,10 @@ const OF_SERVICE: [&str; 3] = ["margin", "renew", "wait"];
 /// Returns whether a key of `lock` or of a worker has no effect with this lock service.
 pub(crate) fn is_unused(scenario: &Scenario, section: &str, key: &str) -> bool {
     match (&scenario.lock, section) {
-        (Lock::PostgresAdvisory(lock), "lock") if lock.pooler == Pooler::Transaction => key == "idle_timeout",
-        (Lock::PostgresAdvisory(_), "lock") => OF_POOLER.contains(&key),
+        (Lock::PostgresAdvisory(lock), "lock") if lock.shares_sessions() => key == "idle_timeout",
+        (Lock::PostgresAdvisory(lock), "lock") if lock.pooler != Pooler::Transaction => {
+            OF_POOLER.contains(&key)
+        }
         (lock, "worker") if lock.never_expires() => OF_LEASE.contains(&key),
         (Lock::PostgresAdvisory(_), "worker") => OF_LEASE.contains(&key),
         (Lock::None(_), "worker") => OF_SERVICE.contains(&key),
@@ -33,10 +35,10 @@ impl Document {
     pub fn unused(&self, scenario: &Scenario) -> Vec<Problem> {
         let mut problems = Vec::new();
         if let Lock::PostgresAdvisory(lock) = &scenario.lock {
-            if lock.pooler == Pooler::Transaction {
+            if lock.shares_sessions() {
                 let reason = "the pooler keeps the connections to the server";
                 self.unused_in("lock", &["idle_timeout"], reason, "use `server_idle_timeout`", &mut problems);
-            } else {
+            } else if lock.pooler != Pooler::Transaction {
                 let hint = "remove it, or set `lock.pooler = \"transaction\"`";
                 let reason = "only a pooler in transaction mode uses it";
                 self.unused_in("lock", &OF_POOLER, reason, hint, &mut problems);

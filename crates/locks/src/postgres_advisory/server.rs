@@ -83,14 +83,15 @@ impl Postgres {
     }
 
     /// Returns the connections that the idle timeout will close, with the times. One that waits for a lock
-    /// is not idle.
+    /// is not idle. Behind a pooler, only holders and waiters have a connection to the server.
     fn idle(&self) -> impl Iterator<Item = ((ProcessId, u64), Mono)> {
         let waiters = || self.locks.values().flat_map(|held| &held.queue);
         self.sessions.iter().filter_map(move |(&session, &last)| {
             let due = last + self.idle_timeout?;
-            waiters()
-                .all(|waiter| (waiter.hold.client, waiter.hold.session) != session)
-                .then_some((session, due))
+            let is_own = |hold: &LockHold| (hold.client, hold.session) == session;
+            let has_backend =
+                self.pool.is_none() || self.locks.values().any(|held| held.holds.iter().any(is_own));
+            (has_backend && !waiters().any(|waiter| is_own(&waiter.hold))).then_some((session, due))
         })
     }
 
@@ -166,6 +167,7 @@ impl Postgres {
                     }
                 }
                 granted(caller, lock, hold, out);
+                self.touch(hold.client, hold.session);
                 if self.pins_backend() {
                     return;
                 }

@@ -46,7 +46,7 @@ pub struct PostgresAdvisory {
     pub round_robin: bool,
     /// PostgreSQL's idle_session_timeout, or MySQL's wait_timeout: time without a statement after which the server
     /// closes a connection. For a transaction's lock, it is idle_in_transaction_session_timeout.
-    /// Not behind a pooler in transaction mode. Default: no limit; MySQL's is "8h".
+    /// It does not end a session's lock behind a pooler in transaction mode. Default: no limit; MySQL's is "8h".
     #[serde(default)]
     pub idle_timeout: Option<Dur>,
     /// The setting tcp_keepalives_idle: idle time after which the server sends a TCP keepalive probe.
@@ -82,9 +82,14 @@ impl PostgresAdvisory {
         Span::from_micros(idle.as_micros() + interval.as_micros() * self.keepalives_count)
     }
 
+    /// Returns true if a lock belongs to a session that the pooler also lends to other clients.
+    pub(crate) fn shares_sessions(&self) -> bool {
+        self.pooler == Pooler::Transaction && self.scope == AdvisoryScope::Session
+    }
+
     /// Returns `idle_timeout` if it has an effect.
     pub fn effective_idle_timeout(&self) -> Option<Span> {
-        self.idle_timeout.filter(|_| self.pooler != Pooler::Transaction).map(|timeout| timeout.0)
+        self.idle_timeout.filter(|_| !self.shares_sessions()).map(|timeout| timeout.0)
     }
 
     /// Returns the time after which the server closes the connection of a lost host, for either reason.
