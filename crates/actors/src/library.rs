@@ -18,6 +18,8 @@ pub struct LibraryBehavior {
     pub skips_after_failure: bool,
     /// True if a holder stops retrying a renewal when its lease has ended by its own count.
     pub never_retries_expired_lease: bool,
+    /// True if a client of Consul deletes the key after it has released or lost the lock, unless another one holds it.
+    pub deletes_free_key: bool,
 }
 
 impl LibraryBehavior {
@@ -35,6 +37,9 @@ impl LibraryBehavior {
         }
         if self.stays_with_silent_server {
             client.stay_with_silent_server();
+        }
+        if self.deletes_free_key {
+            client.delete_free_key();
         }
         if self.skips_after_failure {
             client.skip_after_failure();

@@ -76,7 +76,7 @@ impl Protocol {
             // the lease lasts.
             (Purpose::KeepAlive, QuorumResult::Unanswered) => Step::NotRenewed,
             (Purpose::Release, _) => Step::Released,
-            (Purpose::Watch | Purpose::CleanUp | Purpose::Put, _) => Step::Nothing,
+            (Purpose::Watch | Purpose::CleanUp | Purpose::Monitor | Purpose::Put, _) => Step::Nothing,
         }
     }
 }

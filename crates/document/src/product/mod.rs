@@ -35,7 +35,7 @@ use self::settings::{Conversion, Renewal};
 pub use self::settings::{Role, Setting, SettingValue, key_text};
 use self::syntax::Form;
 pub use self::syntax::{SettingText, Snippet};
-use crate::model::{Client, FaultKind, Library, Lock};
+use crate::model::{Client, ConsulToken, FaultKind, Library, Lock};
 use crate::remedies::{RemedyKind, Sort};
 
 #[expect(clippy::needless_update, reason = "a file can state all fields")]
@@ -99,8 +99,11 @@ pub enum FixedBehavior {
     NeverRenewsLeaseExpiredByWallClock,
     /// Sends all renewals to one server, also while that does not answer.
     StaysWithSilentServer,
-    /// Sends a renewal however late it is, but stops retrying it when the lease has expired by its own clock.
+    /// Sends a renewal however late it is, but does not retry it after an error once the lease has expired by its own clock.
     NeverRetriesExpiredLease,
+    /// Deletes the key after it has released or lost the lock, unless another worker holds it. This only affects a
+    /// LockIndex that is sent as a token.
+    DeletesFreeKey,
 }
 
 /// Warning about a preset that describes an older version.
@@ -255,6 +258,10 @@ impl Client<'_> {
             | FixedBehavior::NeverRetriesExpiredLease
             | FixedBehavior::NeverRenewsLeaseExpiredByWallClock => self.renews,
             FixedBehavior::StaysWithSilentServer => self.renews && self.lock.nodes().len() > 1,
+            FixedBehavior::DeletesFreeKey => {
+                matches!(&*self.lock, Lock::Consul(consul) if consul.token == ConsulToken::LockIndex)
+                    && self.scenario.worker.iter().any(|worker| worker.send_token != Some(false))
+            }
             FixedBehavior::FinishesTaskAfterSigterm => {
                 self.worker.shutdown.is_none() && self.worker.release_on_terminate == Some(false)
             }

@@ -339,6 +339,12 @@ impl Client {
                 {
                     return;
                 }
+                if self.is_last_failure(failure, now)
+                    && let Some(held) = &mut self.held
+                {
+                    held.only_monitors = true;
+                    return self.renew_at(now.mono + self.config.policy.retry, out);
+                }
                 // A refused connection means that the old connection is gone, and the lock with it.
                 let is_gone = failure == Failure::Refused && self.kind.protocol().connection().is_some();
                 if is_gone && !self.config.policy.ignores_loss {
@@ -355,6 +361,7 @@ impl Client {
                     return self.renew_at(now.mono + self.config.policy.renew_every, out);
                 }
             }
+            Purpose::Monitor if failure == Failure::Refused && self.count_refusals(1, out) => return,
             Purpose::Try(phase)
                 if phase.may_leave_state()
                     && failure == Failure::Timeout

@@ -2,7 +2,7 @@
 
 use kernel::{Mono, Now, Outbox, Span};
 
-use super::calls::Call;
+use super::calls::{Call, Failure};
 use super::{Client, ClientState, ClientTimer, ClientTypes, Purpose};
 use crate::{
     Acquired, Anchor, ClientEvent, ClockKind, ClockReading, EndReason, GiveUp, GrantId, Note, Token,
@@ -19,6 +19,8 @@ pub(super) struct Held {
     /// The lease has ended by the client's count, but the service may have extended it. The client
     /// waits for the answer.
     pub(super) in_jeopardy: bool,
+    /// The renewals have failed for good. The client only asks whether it still holds the lock.
+    pub(super) only_monitors: bool,
 }
 
 /// Time from which on a holder sends no renewal.
@@ -27,7 +29,7 @@ pub(super) enum RenewalsEnd {
     /// It renews however late it is.
     Never,
     WithLease(ClockKind),
-    /// A renewal can be late, as after a pause. So can its first retry, because the pause itself can use up a timeout.
+    /// A renewal can be late, as after a pause. The first error after the end of the lease is final.
     WithLeaseAfterFailure,
 }
 
@@ -96,11 +98,27 @@ impl Client {
             ClockKind::Monotonic => now.mono > from.mono + self.ttl,
             ClockKind::Wall => now.wall > from.wall + self.ttl,
         };
-        let has_retry_failed = self.failures > 1;
         match self.renewals_end {
-            RenewalsEnd::Never => false,
+            RenewalsEnd::Never | RenewalsEnd::WithLeaseAfterFailure => false,
             RenewalsEnd::WithLease(clock) => has_lease_ended(clock),
-            RenewalsEnd::WithLeaseAfterFailure => has_retry_failed && has_lease_ended(ClockKind::Monotonic),
+        }
+    }
+
+    /// Returns true if this failure of a renewal ends the renewals. A timeout never does: the library would still wait
+    /// for the answer. The requests to all servers together stand for one attempt.
+    pub(super) fn is_last_failure(&self, failure: Failure, now: Now) -> bool {
+        self.renewals_end == RenewalsEnd::WithLeaseAfterFailure
+            && failure != Failure::Timeout
+            && self.failures as usize >= self.config.servers.len()
+            && now.mono > self.lease_start(now) + self.ttl
+    }
+
+    /// Asks whether the client still holds the lock.
+    fn monitor(&mut self, now: Now, out: &mut impl Outbox<ClientTypes>) {
+        if !self.has_pending(Purpose::Monitor)
+            && let Some(request) = self.protocol(now, |protocol, cx| protocol.monitor(cx))
+        {
+            self.call(Purpose::Monitor, request, now, out);
         }
     }
 
@@ -165,7 +183,7 @@ impl Client {
             return self.abandon_try(now, out);
         }
         let stop = self.stop_reading();
-        self.held = Some(Held { grant, token, stop, in_jeopardy: false });
+        self.held = Some(Held { grant, token, stop, in_jeopardy: false, only_monitors: false });
         (self.state, self.first_attempt) = (ClientState::Holding, None);
         if self.config.policy.renews_for.is_some_and(|span| span < self.config.policy.renew_every) {
             self.renew_at(now.mono + self.config.policy.renew_every, out);
@@ -190,6 +208,9 @@ impl Client {
     pub(super) fn send_renewal(&mut self, now: Now, out: &mut impl Outbox<ClientTypes>) {
         if self.renews_until().is_some_and(|until| now.mono >= until) {
             return self.stop_renewing(now, out);
+        }
+        if self.held.is_some_and(|held| held.only_monitors) {
+            return self.monitor(now, out);
         }
         if self.kind.protocol().sends_to_all() {
             // Drop the renewals that some servers have not answered: the majority has decided
@@ -353,9 +374,20 @@ impl Client {
 
     /// Drops the lock and tells the worker why.
     pub(super) fn lose(&mut self, why: EndReason, out: &mut impl Outbox<ClientTypes>) {
+        self.leave_lock(why, out);
+        self.events.push_back(ClientEvent::Lost(why));
+    }
+
+    /// Drops the lock without a release. Nothing waits for the deletion of its key.
+    pub(super) fn leave_lock(&mut self, why: EndReason, out: &mut impl Outbox<ClientTypes>) {
         self.stop_holding(why, out);
         self.forget(out);
-        self.events.push_back(ClientEvent::Lost(why));
+        if self.deletes_free_key
+            && let Some(request) = self.kind.protocol().delete_if_free(&self.config.lock)
+        {
+            out.send(self.config.servers[self.server], request.msg(self.next_id));
+            self.next_id += 1;
+        }
     }
 
     pub(super) fn stop_holding(&mut self, why: EndReason, out: &mut impl Outbox<ClientTypes>) {

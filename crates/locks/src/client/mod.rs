@@ -85,6 +85,7 @@ impl ClientConfig {
             renewals_end: RenewalsEnd::Never,
             stays_with_silent_server: false,
             skips_after_failure: false,
+            deletes_free_key: false,
             unanswered_tries: 0,
             held: None,
             held_since: Mono::default(),
@@ -165,6 +166,7 @@ pub struct Client {
     /// True if a renewal without an answer is repeated at the same server.
     stays_with_silent_server: bool,
     skips_after_failure: bool,
+    deletes_free_key: bool,
     /// Number of requests for the lock that have failed since the last answer.
     unanswered_tries: usize,
     held: Option<Held>,
@@ -198,7 +200,8 @@ impl Client {
     pub fn never_renew_lease_expired_by_wall_clock(&mut self) {
         self.renewals_end = RenewalsEnd::WithLease(ClockKind::Wall);
     }
-    /// Does the same as [`Client::never_renew_expired_lease`], but only once a renewal and its retry have failed.
+    /// Does the same as [`Client::never_renew_expired_lease`], but only when a renewal fails with an error. A holder
+    /// of a Consul lock still learns of the end of its session.
     pub fn never_retry_expired_lease(&mut self) {
         self.renewals_end = RenewalsEnd::WithLeaseAfterFailure;
     }
@@ -209,6 +212,10 @@ impl Client {
     /// Makes the client report [`ClientEvent::Taken`] once each server has failed to answer its request for the lock.
     pub fn skip_after_failure(&mut self) {
         self.skips_after_failure = true;
+    }
+    /// Makes a client of Consul delete the key after it has released or lost the lock, unless another one holds it.
+    pub fn delete_free_key(&mut self) {
+        self.deletes_free_key = true;
     }
     /// Removes and returns the oldest event that the worker has not seen.
     pub fn next_event(&mut self) -> Option<ClientEvent> {
@@ -348,19 +355,20 @@ impl Client {
             out.note(Note::AcquireCanceled { lock: self.config.lock.clone() });
         }
         self.forget(out);
-        let Self { renewals_end, stays_with_silent_server, skips_after_failure, .. } = *self;
+        let Self { renewals_end, stays_with_silent_server, skips_after_failure, deletes_free_key, .. } =
+            *self;
         *self = Self {
             renewals_end,
             stays_with_silent_server,
             skips_after_failure,
+            deletes_free_key,
             ..self.config.client(self.next_id)
         };
     }
 
     fn drop_lock(&mut self, why: EndReason, out: &mut impl Outbox<ClientTypes>) {
         if self.held.is_some() {
-            self.stop_holding(why, out);
-            self.forget(out);
+            self.leave_lock(why, out);
         }
     }
 
@@ -402,7 +410,14 @@ impl Client {
     /// Calls the service's client state machine.
     fn protocol<T>(&mut self, now: Now, ask: impl FnOnce(&mut dyn ClientProtocol, Context<'_>) -> T) -> T {
         let ClientConfig { me, lock, policy, .. } = &*self.config;
-        let cx = Context { me: *me, lock, policy, unique: self.next_id, now };
+        let cx = Context {
+            me: *me,
+            lock,
+            policy,
+            unique: self.next_id,
+            now,
+            deletes_free_key: self.deletes_free_key,
+        };
         ask(self.kind.protocol(), cx)
     }
 
@@ -458,6 +473,7 @@ impl Client {
                 self.renewed(ttl, call.as_ref(), now, out);
             }
             Step::StillHeld => self.renew_at(now.mono + self.config.policy.renew_every, out),
+            Step::NotExpired => self.renew_at(now.mono + self.config.policy.retry, out),
             Step::NotRenewed => self.not_renewed(now, out),
             Step::LeaseGone => match call {
                 Some(call) if self.held.is_some() && self.config.policy.ignores_loss => {

@@ -56,6 +56,8 @@ pub(crate) enum Purpose {
     Watch,
     /// Renews the lease.
     KeepAlive,
+    /// Asks whether the client still holds the lock, without renewing it.
+    Monitor,
     /// Removes what a failed attempt may have left at the service. Nothing waits for the answer.
     CleanUp,
     /// Releases the lock for the worker.
@@ -100,6 +102,8 @@ pub(crate) enum Step {
     RenewedWithToken(Span, Token),
     /// The lock has no lease and is still held. Check again after the renewal interval.
     StillHeld,
+    /// The lease that is no longer renewed has not ended yet. Check again after the retry interval.
+    NotExpired,
     /// The renewal failed, and the lease may still be valid.
     NotRenewed,
     /// The service does not know the lease, or has granted the lock to another client.
@@ -131,6 +135,8 @@ pub(crate) struct Context<'a> {
     pub unique: u64,
     /// Current readings of the host's clocks.
     pub now: Now,
+    /// True if a release also deletes the key, unless another client holds it by then.
+    pub deletes_free_key: bool,
 }
 
 impl Context<'_> {
@@ -161,6 +167,14 @@ pub(crate) trait ClientProtocol {
     fn on_watch_triggered(&mut self, cx: Context<'_>) -> Step;
     /// Returns the request that renews the lease, or `None` if there is nothing to renew.
     fn keep_alive(&mut self, cx: Context<'_>) -> Option<Request>;
+    /// Returns the request with which a holder looks for the end of its lease after its renewals have failed for good.
+    fn monitor(&self, _cx: Context<'_>) -> Option<Request> {
+        None
+    }
+    /// Returns the request that deletes the key of a free lock, if the service keeps such keys.
+    fn delete_if_free(&self, _lock: &Key) -> Option<Request> {
+        None
+    }
     /// Returns the request to send when `request` is retried.
     fn resend(&mut self, _purpose: Purpose, request: Request, _cx: Context<'_>) -> Request {
         request

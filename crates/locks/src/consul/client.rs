@@ -4,9 +4,9 @@ use std::rc::Rc;
 
 use kernel::Span;
 
-use super::{Behavior, Reply, Request};
+use super::{Behavior, NO_HOLDER, Reply, Request};
 use crate::client::{AcquirePhase, Context, Purpose, Step};
-use crate::{Key, Wait};
+use crate::{Key, Wait, claim};
 
 /// Retry delay after a rejected acquire of a free key, which may be under a lock-delay
 /// (`DefaultLockRetryTime`).
@@ -28,6 +28,10 @@ pub struct Protocol {
 
 fn request(request: Request) -> crate::Request {
     crate::Request::Consul(Rc::new(request))
+}
+
+fn delete_if_free(lock: &Key) -> crate::Request {
+    claim::Request::Delete { lock: lock.clone(), holder: NO_HOLDER }.into()
 }
 
 impl Protocol {
@@ -55,6 +59,26 @@ impl Protocol {
         self.session.map_or(Step::RetryNow, |session| {
             Step::Send(AcquirePhase::Claim, request(Request::Acquire { key, session }))
         })
+    }
+
+    /// Ends a release, and destroys the session.
+    fn close_session(&mut self) -> Step {
+        match self.closing_session.take() {
+            Some(session) => {
+                Step::ReleasedThenCleanUp(request(Request::DestroySession { session, expired: false }))
+            }
+            None => Step::Released,
+        }
+    }
+
+    /// Handles the answer to a comparison of the key's session, or to a deletion of the key.
+    fn on_key_reply(&mut self, purpose: Purpose, reply: &claim::Reply) -> Step {
+        match (purpose, reply) {
+            (Purpose::Monitor, claim::Reply::IsHeld(true)) => Step::NotExpired,
+            (Purpose::Monitor, claim::Reply::IsHeld(false)) => Step::LeaseGone,
+            (Purpose::Release, _) => self.close_session(),
+            _ => Step::Nothing,
+        }
     }
 
     /// Waits after a rejected acquire: another session holds the key, or the lock-delay has not
@@ -86,7 +110,13 @@ impl crate::client::ClientProtocol for Protocol {
     }
 
     fn on_reply(&mut self, purpose: Purpose, msg: &crate::Msg, cx: Context<'_>) -> Step {
-        let crate::Msg::Reply { reply: crate::Reply::Consul(reply), .. } = msg else { return Step::Nothing };
+        let reply = match msg {
+            crate::Msg::Reply { reply: crate::Reply::Consul(reply), .. } => reply,
+            crate::Msg::Reply { reply: crate::Reply::Claim(reply), .. } => {
+                return self.on_key_reply(purpose, reply);
+            }
+            _ => return Step::Nothing,
+        };
         match (purpose, **reply) {
             (Purpose::Try(AcquirePhase::Open), Reply::Session { session, ttl }) => {
                 self.session = Some(session);
@@ -112,12 +142,12 @@ impl crate::client::ClientProtocol for Protocol {
                 self.session = None;
                 Step::LeaseGone
             }
-            (Purpose::Release, Reply::Released(_)) => match self.closing_session.take() {
-                Some(session) => {
-                    Step::ReleasedThenCleanUp(request(Request::DestroySession { session, expired: false }))
-                }
-                None => Step::Released,
-            },
+            // `Destroy` reads the key first, so a client that waits for it is usually faster.
+            (Purpose::Release, Reply::Released(_)) if cx.deletes_free_key => {
+                Step::Release(request(Request::Get { key: cx.lock.clone() }))
+            }
+            (Purpose::Release, Reply::Got(None)) => Step::Release(delete_if_free(cx.lock)),
+            (Purpose::Release, Reply::Released(_) | Reply::Got(Some(_))) => self.close_session(),
             (Purpose::Release, Reply::Destroyed | Reply::NoSession) => Step::Released,
             (
                 _,
@@ -139,6 +169,15 @@ impl crate::client::ClientProtocol for Protocol {
 
     fn keep_alive(&mut self, _cx: Context<'_>) -> Option<crate::Request> {
         self.session.map(|session| request(Request::Renew { session }))
+    }
+
+    /// Stands for the blocking query of `monitorLock`.
+    fn monitor(&self, cx: Context<'_>) -> Option<crate::Request> {
+        Some(claim::Request::Compare { lock: cx.lock.clone(), nonce: self.session? }.into())
+    }
+
+    fn delete_if_free(&self, lock: &Key) -> Option<crate::Request> {
+        Some(delete_if_free(lock))
     }
 
     /// Releases a held key first, so that no lock-delay applies, and then destroys the session.

@@ -10,6 +10,9 @@
 //! its client's host no longer answers the probes of the gossip protocol. Here the leader probes the
 //! host, and the other servers relay.
 //!
+//! Two requests are those of [`claim`](crate::claim), because [`Request`] cannot grow: `Compare` asks whether
+//! a session holds a key, and `Delete` deletes a free key.
+//!
 //! Not modelled: other health checks, and default-consistency reads from a deposed leader that has
 //! not yet noticed.
 //!
@@ -23,7 +26,7 @@ pub use client::Protocol;
 pub use replica::{Consul, Entry, Session, TokenSource};
 
 use crate::kinds::{HolderReply, HolderRequest, HolderState, RequestPurpose};
-use kernel::{Keepalive, Span};
+use kernel::{Keepalive, ProcessId, Span};
 
 use crate::{GrantId, Key, Token};
 
@@ -33,6 +36,9 @@ pub const HOST_CONNECTIONS: std::ops::Range<u64> = 1 << 62..1 << 63;
 /// Failure detection of memberlist in a LAN of up to ten agents. An agent is probed about once a second
 /// (`ProbeInterval`). One interval after a missed probe it is suspect, and after four more (`SuspicionMult`) failed.
 const GOSSIP: Keepalive = Keepalive { idle: Span::from_secs(1), interval: Span::from_secs(1), count: 1 + 4 };
+
+/// Holder in a request that deletes a key only if it is free.
+const NO_HOLDER: Option<ProcessId> = Some(ProcessId::NONE);
 
 /// Effect of a session's end on its locks.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, kernel::TraceText)]

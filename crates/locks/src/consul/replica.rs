@@ -2,10 +2,10 @@
 
 use kernel::{Map, Mono, Now, ProcessId, Span};
 
-use super::{Behavior, GOSSIP, HOST_CONNECTIONS, Reply, Request};
+use super::{Behavior, GOSSIP, HOST_CONNECTIONS, NO_HOLDER, Reply, Request};
 use crate::replicated::{self, Replica, Route};
 use crate::service::{Caller, ServiceOutput};
-use crate::{ClockReading, DeadlineBasis, Freed, GrantId, Granted, Key, LeaseId, Note, Token};
+use crate::{ClockReading, DeadlineBasis, Freed, GrantId, Granted, Key, LeaseId, Note, Token, claim};
 
 /// Interval at which the leader retries to destroy an expired session.
 const DESTROY_RETRY: Span = Span::from_secs(10);
@@ -172,6 +172,11 @@ impl Consul {
         Reply::Destroyed
     }
 
+    /// Deletes a key with its LockIndex, unless a session holds it. A lock-delay continues.
+    fn delete_if_free(&mut self, key: &Key) -> claim::Reply {
+        claim::Reply::Released(self.holder(key).is_none() && self.keys.remove(key).is_some())
+    }
+
     fn is_delayed(&mut self, key: &Key, now: Now) -> bool {
         self.lock_delays.retain(|_, until| *until > now.mono);
         self.lock_delays.contains_key(key)
@@ -184,6 +189,13 @@ fn freed(key: &Key, entry: &Entry, how: Freed, index: u64) -> Note {
 
 impl Replica for Consul {
     fn route(&self, request: &crate::Request) -> Route {
+        if let crate::Request::Claim(request) = request {
+            return match **request {
+                claim::Request::Delete { holder: NO_HOLDER, .. } => Route::Log,
+                claim::Request::Compare { .. } => Route::Leader,
+                _ => Route::Local,
+            };
+        }
         let crate::Request::Consul(request) = request else { return Route::Local };
         match **request {
             Request::CreateSession { .. }
@@ -195,6 +207,11 @@ impl Replica for Consul {
     }
 
     fn apply(&mut self, entry: replicated::Entry<'_>, now: Now, out: &mut ServiceOutput) {
+        if let crate::Request::Claim(request) = entry.request
+            && let claim::Request::Delete { lock, .. } = &**request
+        {
+            return out.reply(entry.caller, self.delete_if_free(lock));
+        }
         let crate::Request::Consul(request) = entry.request else { return };
         let index = entry.id.index;
         let reply = match **request {
@@ -228,6 +245,12 @@ impl Replica for Consul {
         now: Now,
         out: &mut ServiceOutput,
     ) -> bool {
+        if let crate::Request::Claim(request) = request
+            && let claim::Request::Compare { lock, nonce: session } = &**request
+        {
+            let is_held = self.keys.get(lock).is_some_and(|entry| entry.session == Some(*session));
+            out.reply(caller, claim::Reply::IsHeld(is_held));
+        }
         let crate::Request::Consul(request) = request else { return true };
         match **request {
             // The leader checks the lock-delay before it writes to the log.

@@ -203,6 +203,7 @@ impl Protocol {
             | Purpose::Watch
             | Purpose::KeepAlive
             | Purpose::CleanUp
+            | Purpose::Monitor
             | Purpose::Release => unreachable!("not a transaction"),
         }
     }
@@ -230,6 +231,7 @@ impl Protocol {
                 | Purpose::KeepAlive
                 | Purpose::CleanUp
                 | Purpose::Release
+                | Purpose::Monitor
                 | Purpose::Put,
                 _,
             ) => unreachable!("not a read"),

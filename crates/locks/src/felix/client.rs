@@ -63,7 +63,7 @@ impl Protocol {
                 Step::ReleasedThenCleanUp(request(Request::DeleteIf { lock: cx.lock.clone(), version }))
             }
             (Purpose::Release, None) => Step::Released,
-            (Purpose::CleanUp | Purpose::Watch | Purpose::Put, _) => Step::Nothing,
+            (Purpose::CleanUp | Purpose::Watch | Purpose::Monitor | Purpose::Put, _) => Step::Nothing,
         }
     }
 }

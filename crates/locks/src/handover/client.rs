@@ -85,7 +85,7 @@ impl Protocol {
             (Purpose::KeepAlive, _, QuorumResult::Lost) => Step::LeaseGone,
             (Purpose::KeepAlive, _, QuorumResult::Unanswered) => Step::NotRenewed,
             (Purpose::Release, ..) => Step::Released,
-            (Purpose::Watch | Purpose::CleanUp | Purpose::Put, ..) => Step::Nothing,
+            (Purpose::Watch | Purpose::CleanUp | Purpose::Monitor | Purpose::Put, ..) => Step::Nothing,
         }
     }
 }

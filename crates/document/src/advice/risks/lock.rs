@@ -5,10 +5,11 @@ use kernel::Span;
 use super::{Risk, Sign};
 use crate::lint::Rule;
 use crate::model::{
-    AdvisoryScope, Behavior, ClockKind, Consistency, ConsulToken, DurationOf, FaultKind, Lock, Persistence,
-    Pooler, Reads, RedisClaim, RedisRelease, RedisToken, RowClaim, RowRelease, Scenario, Takeover,
-    Timestamps, ZookeeperToken,
+    AdvisoryScope, Behavior, Client, ClockKind, Consistency, ConsulToken, DurationOf, FaultKind, Lock,
+    Persistence, Pooler, Reads, RedisClaim, RedisRelease, RedisToken, RowClaim, RowRelease, Scenario,
+    Takeover, Timestamps, ZookeeperToken,
 };
+use crate::product::FixedBehavior;
 use crate::remedies::RemedyKind as Remedy;
 use crate::text::{length, rounded_length};
 use crate::values::duration::Dur;
@@ -137,6 +138,12 @@ pub(super) fn risks(scenario: &Scenario) -> Vec<Risk<Lock>> {
         => token = ConsulToken::ModifyIndex;
         remedy(Remedy::LastingToken, "modify-index")
         .warning(Rule::TokenRestarts, "The LockIndex starts at 1 again after Consul has deleted the key of an expired session."));
+    let deletes_key = |worker| Client::of(scenario, worker).has(FixedBehavior::DeletesFreeKey);
+    risk!(Consul as s if s.behavior == Behavior::Release && scenario.worker.iter().any(deletes_key)
+        => token = ConsulToken::ModifyIndex;
+        remedy(Remedy::LastingToken, "modify-index")
+        .cause(Sign::TokenRegression, "the client deletes the key with its index")
+        .warning(Rule::TokenRestarts, "The client deletes the key when it ends, and the LockIndex starts at 1 again."));
     risk!(Zookeeper as s if s.delete_parent => delete_parent = false;
         remedy(Remedy::KeepParent, "false")
         .cause(Sign::TokenRegression, "the empty parent node is deleted"));
@@ -151,11 +158,11 @@ pub(super) fn risks(scenario: &Scenario) -> Vec<Risk<Lock>> {
     // Connections
     risk!(PostgresAdvisory as s if s.pooler == Pooler::Transaction => pooler = Pooler::None;
         cause(Sign::Always, "the pooler shares server connections between workers"));
-    risk!(PostgresAdvisory as s if s.pooler == Pooler::Transaction && s.scope == AdvisoryScope::Session
+    risk!(PostgresAdvisory as s if s.shares_sessions()
         => pooler = Pooler::Session;
         remedy(Remedy::SessionPooler, "session")
         .warning(Rule::PooledSessionLock, "The pooler can run the unlock on another connection than the lock. The lock then stays locked, or two workers on the same connection hold it."));
-    risk!(PostgresAdvisory as s if s.pooler == Pooler::Transaction && s.scope == AdvisoryScope::Session
+    risk!(PostgresAdvisory as s if s.shares_sessions()
         => scope = AdvisoryScope::Transaction;
         remedy(Remedy::TransactionScope, "transaction"));
     let idle = if let Lock::PostgresAdvisory(server) = lock { server.effective_idle_timeout() } else { None };

@@ -90,6 +90,7 @@ fn library(scenario: &Scenario, worker: &model::Worker) -> LibraryBehavior {
     library.never_renews_lease_expired_by_wall_clock =
         client.has(FixedBehavior::NeverRenewsLeaseExpiredByWallClock);
     library.stays_with_silent_server = client.has(FixedBehavior::StaysWithSilentServer);
+    library.deletes_free_key = client.has(FixedBehavior::DeletesFreeKey);
     library.skips_after_failure = worker.every.is_some() && client.wait == model::Wait::Skip;
     library
 }
