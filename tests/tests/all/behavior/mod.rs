@@ -2,17 +2,21 @@
 
 mod clients;
 mod connections;
+mod consul_lock;
 mod expiry;
 mod fixed;
 mod health_check;
 mod lease_rows;
 mod libraries;
 mod omissions;
+mod paused_leader;
+mod pooler;
 mod presets;
 mod queues;
 mod renewals;
 mod restarts;
 mod schedules;
+mod sentinels;
 mod shutdowns;
 
 use document::Document;
@@ -22,6 +26,13 @@ use scenario::{Run, simulate};
 
 fn run(text: &str, changes: &[(&str, &str)]) -> Run {
     simulate(&document(text, changes).scenario().unwrap_or_else(|problems| panic!("{problems}")))
+}
+
+/// Returns a list of faults, each given by its keys other than `id`.
+fn faults(keys: &[&str]) -> String {
+    let tables: Vec<_> =
+        keys.iter().enumerate().map(|(n, keys)| format!(r#"{{ id = "f{n}", {keys} }}"#)).collect();
+    format!("[{}]", tables.join(", "))
 }
 
 fn error(text: &str, changes: &[(&str, &str)]) -> String {
