@@ -1207,6 +1207,7 @@ export type ObservedKind =
   | "stopped"
   | "shut-down"
   | "paused"
+  | "demoted"
   | (string & {});
 
 /** Reason for a failed request in a log. */

@@ -47,6 +47,14 @@ pub(crate) fn inputs(
         let series = if ends_series { " (the last of a series)" } else { "" };
         let reading = format!("{}{series}", reading(history, event));
         lines.push(line(&entry.line, reading, used));
+        if let Some(stall) = event.stall.as_ref().filter(|_| event.kind == Kind::RequestFailed) {
+            let reading = format!(
+                "reports the same timeout as line {}, {} earlier",
+                entry.line.number,
+                length(stall.length)
+            );
+            lines.push(line(&stall.first_line, reading, used));
+        }
         if let Some((quote, reason)) = entry.cause_line.as_ref().zip(entry.reason) {
             let reading = format!("shows {}, as the cause for line {}", reason.label, entry.line.number);
             lines.push(line(quote, reading, LineUse::Used));
@@ -106,7 +114,9 @@ fn says_the_same(earlier: &Event, later: &Event) -> bool {
                     one.leader.as_ref().zip(other.leader.as_ref()).is_none_or(|(a, b)| a == b);
                 is_same_leader && one.nuance == other.nuance
             }
-            (Kind::RequestFailed, Kind::RequestFailed) => one.reason == other.reason,
+            (Kind::RequestFailed, Kind::RequestFailed) => {
+                one.reason == other.reason && earlier.stall.is_none() && later.stall.is_none()
+            }
             _ => false,
         }
 }

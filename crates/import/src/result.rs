@@ -155,6 +155,8 @@ pub enum Kind {
     ShutDown,
     /// A monitor reported the end of a pause of the party's process.
     Paused,
+    /// Patroni completes a demotion whose start is not in the log.
+    Demoted,
 }
 
 impl Kind {
@@ -174,6 +176,7 @@ impl Kind {
             Self::Stopped => "stopped",
             Self::ShutDown => "shut-down",
             Self::Paused => "paused",
+            Self::Demoted => "demoted",
         }
     }
 

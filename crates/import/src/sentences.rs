@@ -28,6 +28,7 @@ pub(crate) fn answer(
         None if history.events.is_empty() => Vec::new(),
         None => without_incident(history),
     };
+    sentences.extend(earlier_demotion(history));
     if incident.is_some() && timing.client == Some(Library::CuratorLatch) {
         sentences.push("A line names LeaderLatch or LeaderSelector, which by default give up as soon as the connection is lost.".to_owned());
     }
@@ -63,6 +64,23 @@ pub(crate) fn answer(
     }
     sentences.extend(history.notes.iter().cloned());
     sentences
+}
+
+/// Asks for the lines of the first demotion whose start is not in the log.
+fn earlier_demotion(history: &History) -> Option<String> {
+    let demoted = history.events.iter().find(|event| event.kind == Kind::Demoted)?;
+    let has_led =
+        |event: &&Event| event.at < demoted.at && matches!(event.kind, Kind::Acquired | Kind::Renewed);
+    let time = match history.of(demoted.party).rfind(has_led) {
+        Some(led) => format!("after {}", when(history, led.at)),
+        None => "before its log begins".to_owned(),
+    };
+    Some(format!(
+        "Line {} shows that {} was demoted {time}. To find the cause, import the earlier lines too: those before {}.",
+        demoted.entry.line.number,
+        history.parties[demoted.party],
+        when(history, demoted.at)
+    ))
 }
 
 /// Says which input each party comes from, and what was not used. The document does not get these sentences,
@@ -128,7 +146,7 @@ fn fate<'a>(failures: impl Iterator<Item = &'a Event>) -> String {
 }
 
 fn period(history: &History, first: &Event, last: &Event) -> String {
-    match (when(history, first.at), when(history, last.at)) {
+    match (when(history, first.first_reported()), when(history, last.first_reported())) {
         (from, to) if from == to => format!("at {from}"),
         (from, to) => format!("from {from} to {to}"),
     }
@@ -142,7 +160,10 @@ fn paused(history: &History, pause: &Event) -> String {
 fn of_incident(history: &History, incident: &Incident, timing: &Timing) -> Vec<String> {
     let (holder, at) = (&history.parties[incident.holder], when(history, incident.at));
     let is_session = history.family == Family::Zookeeper;
-    let outage = incident.outage().chain(incident.aftermath);
+    // After a stall, Curator's line is late as well.
+    let is_timely = |failure: &&Event| failure.kind != Kind::Suspended || !incident.has_stalled();
+    let outage = incident.outage().filter(is_timely).chain(incident.aftermath);
+    let is_at_deadline = incident.event.entry.reason.is_some_and(Reason::is_deadline);
     let failed = outage.clone().next().zip(outage.clone().next_back());
     let failed = failed
         .map(|(first, last)| format!("requests {} {}", fate(outage.clone()), period(history, first, last)));
@@ -155,6 +176,9 @@ fn of_incident(history: &History, incident: &Incident, timing: &Timing) -> Vec<S
     };
     let mut sentences = vec![match (incident.ending, failed) {
         (Ending::Lost, Some(failed)) => format!("{holder} {loss_at}; its {failed}."),
+        (Ending::Lost, None) if is_at_deadline => {
+            format!("{holder} {loss_at}; its renewal ran into its deadline.")
+        }
         (Ending::Lost, None) => {
             format!("{holder} {loss_at}; the import found no request that was refused or timed out.")
         }
@@ -191,17 +215,19 @@ fn of_incident(history: &History, incident: &Incident, timing: &Timing) -> Vec<S
             "It rejects every request then, so the cause can also be a pause or a slow lock service."
                 .to_owned(),
         );
+    } else if incident.reasons.is_empty() && is_at_deadline {
+        sentences.push(
+            "The lines do not show whether its requests failed, were slow, or were held up by a pause."
+                .to_owned(),
+        );
     } else if incident.reasons.is_empty() && matches!(incident.ending, Ending::Lost | Ending::Kept) {
         sentences.push("The import found no cause in these lines.".to_owned());
     }
     if incident.was_told() {
         sentences.push("The server had ended the session before.".to_owned());
     }
-    if is_session && let Some(silence) = incident.silence() {
-        sentences.push(format!("It had heard nothing from its server for {}.", length(silence)));
-        if incident.pause.is_none() && incident.has_noticed_late(timing.timeout) {
-            sentences.push(format!("With a session of {}, that points to a pause.", length(timing.ttl)));
-        }
+    if is_session {
+        sentences.extend(of_silence(incident, timing));
     }
     if is_session || incident.is_presumed {
         sentences.push("The scenario assumes that it held the lock.".to_owned());
@@ -264,12 +290,38 @@ fn of_incident(history: &History, incident: &Incident, timing: &Timing) -> Vec<S
     sentences
 }
 
+/// Says what follows from the time for which a client of ZooKeeper had no answer.
+fn of_silence(incident: &Incident, timing: &Timing) -> Vec<String> {
+    let Some(silence) = incident.silence() else { return Vec::new() };
+    let session = length(timing.ttl);
+    let mut sentences = vec![format!("It had heard nothing from its server for {}.", length(silence))];
+    if incident.pause.is_none() && incident.has_noticed_late(timing.timeout) {
+        sentences.push(format!("With a session of {session}, that points to a pause."));
+    }
+    sentences.extend(incident.failures.iter().find_map(|failure| {
+        let stall = failure.stall.as_ref()?;
+        Some(format!(
+            "Lines {} and {} report one timeout. The {} between them point to a stall of the client.",
+            stall.first_line.number,
+            failure.entry.line.number,
+            length(stall.length)
+        ))
+    }));
+    if incident.outlasts_session(timing.ttl) {
+        sentences.push(format!("By then, a session of {session} has expired."));
+    }
+    sentences
+}
+
 fn without_incident(history: &History) -> Vec<String> {
     let mut sentences = vec![match history.blocked() {
         Some(failure) => format!(
             "No line shows a holder, so {} is a candidate that never gets the lock in the scenario.",
             history.parties[failure.party]
         ),
+        None if history.events.iter().any(|event| event.kind == Kind::Demoted) => {
+            "The log has only the end of a demotion, so the scenario has no fault.".to_owned()
+        }
         None => "The import found no lost lock and no outage of a holder, so the scenario has no fault."
             .to_owned(),
     }];
@@ -386,6 +438,7 @@ pub(crate) fn event_at(history: &History, event: &Event) -> String {
         (Kind::GaveUp, _) if event.entry.nuance == Nuance::Late => "has demoted itself",
         (Kind::GaveUp, _) if event.entry.nuance == Nuance::LastWords => "has given up",
         (Kind::GaveUp, _) => "gives up",
+        (Kind::Demoted, _) => "completes an earlier demotion",
         (Kind::Stopped, _) => "stops",
         (Kind::ShutDown, _) => "begins an orderly stop",
         (Kind::Paused, _) => {
@@ -393,6 +446,7 @@ pub(crate) fn event_at(history: &History, event: &Event) -> String {
         }
         (Kind::RequestFailed, _) if event.entry.nuance == Nuance::Release => "fails to release the lease",
         (Kind::RequestFailed, _) if event.entry.reason == Some(Reason::REFUSED) => "is refused",
+        (Kind::RequestFailed, _) if event.stall.is_some() => "acts on its timeout after a stall",
         (Kind::RequestFailed, Some(Cause::Timeout)) => "gets no answer in time",
         (Kind::RequestFailed, Some(Cause::Closed)) => "loses its connection",
         (Kind::RequestFailed, _) => "reports a failed request",

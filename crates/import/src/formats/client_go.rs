@@ -2,7 +2,7 @@
 //! use it.
 
 use super::context::{ends_header, ends_message};
-use super::{Family, Lower, Message, Nuance, Nuances, Phrases, after, find, name, nuance, word};
+use super::{Family, Lower, Message, Nuance, Nuances, Phrases, Reason, after, find, name, nuance, word};
 use crate::Kind;
 use crate::time::{self, Millis};
 
@@ -69,6 +69,11 @@ pub(super) fn message<'a>(line: &'a str, lower: &Lower) -> Option<Message<'a>> {
     let is_stopping = lower.has_any(&["context canceled", "after stop sequence"]);
     if matches!(message.kind, Kind::GaveUp | Kind::Stopped) && is_stopping {
         message.kind = Kind::ShutDown;
+    }
+    if message.kind == Kind::GaveUp && lower.has_any(&["deadline exceeded", "timed out"]) {
+        // Old versions name the function if the deadline comes while it waits for the server.
+        let was_waiting = lower.has_any(&["failed to tryacquireorrenew"]);
+        message.reason = Some(if was_waiting { Reason::UNANSWERED } else { Reason::DEADLINE });
     }
     if message.kind == Kind::Follows {
         let keys = ["holder=", "\"holder\":", "lock is held by "];

@@ -70,6 +70,8 @@ pub(crate) enum Nuance {
     MayExpire,
     /// It is such a line, and the session has ended.
     Expired,
+    /// The line is no event. A client of ZooKeeper asks for a session with a timeout, which the server can change.
+    AsksForSession,
     /// A server has answered that the session has expired.
     Told,
     /// A library writes the line, which other programs also use.
@@ -97,6 +99,8 @@ pub(crate) struct Message<'a> {
     /// For client-go, the timeout of the request. For ZooKeeper, the time without an answer if a request
     /// failed, the length of a pause, and otherwise the session timeout.
     pub(crate) duration: Option<Millis>,
+    /// True if ZooKeeper's client closes its connection, which is its last line about a failure.
+    pub(crate) closes: bool,
     pub(crate) nuance: Nuance,
 }
 
@@ -126,6 +130,7 @@ fn find(family: Family, phrases: &Phrases, lower: &str) -> Option<Message<'stati
         leader: None,
         subject: None,
         duration: None,
+        closes: false,
         nuance: Nuance::None,
     })
 }

@@ -17,8 +17,13 @@ const DCS_PATHS: &[&str] = &["/v2/", "/v3/", "/v1/kv/", "/v1/session/"];
 const CYCLE_FAILS: &str = "dcs is not accessible";
 
 const PHRASES: &Phrases = &[
-    ("updated leader lock during demot", None),
-    ("updated leader lock during starting after demot", None),
+    ("updated leader lock during demot", Some(Kind::Demoted)),
+    ("updated leader lock during starting after demot", Some(Kind::Demoted)),
+    ("updated leader lock during manual failover: demote", Some(Kind::Demoted)),
+    ("updated leader lock during switchover: demote", Some(Kind::Demoted)),
+    ("starting after demotion in progress", Some(Kind::Demoted)),
+    ("manual failover: demote in progress", Some(Kind::Demoted)),
+    ("switchover: demote in progress", Some(Kind::Demoted)),
     ("updated leader lock during", Some(Kind::Renewed)),
     ("the leader with the lock", Some(Kind::Renewed)),
     ("the standby leader with the lock", Some(Kind::Renewed)),
@@ -34,6 +39,8 @@ const PHRASES: &Phrases = &[
     ("demoted self after trying and failing", Some(Kind::GaveUp)),
     ("demoting self (offline)", Some(Kind::GaveUp)),
     ("demoting self (immediate-nolock)", Some(Kind::GaveUp)),
+    ("demoting primary during", Some(Kind::GaveUp)),
+    ("demoting master during", Some(Kind::GaveUp)),
     ("demoting self (", Some(Kind::ShutDown)),
     (": demoting myself", Some(Kind::ShutDown)),
     (DATABASE_STOPS, Some(Kind::ShutDown)),
@@ -64,6 +71,7 @@ pub(super) fn message<'a>(line: &'a str, lower: &Lower) -> Option<Message<'a>> {
         "lock",
         "leader",
         "self",
+        "demot",
         "dcs",
         "request",
         "cluster",

@@ -69,6 +69,11 @@ impl Reason {
     pub(crate) const TOO_LATE: &Self =
         &Self::new(Cause::NotSent, "the client's rate limiter, but only at the deadline", &[]);
     pub(crate) const INACCESSIBLE: &Self = &Self::new(Cause::Error, "an inaccessible lock service", &[]);
+    /// client-go reports this at each loss, whatever has kept it from renewing.
+    pub(crate) const DEADLINE: &Self =
+        &Self::new(Cause::Timeout, "that the deadline for renewing has passed", &[]);
+    pub(crate) const UNANSWERED: &Self =
+        &Self::new(Cause::Timeout, "an attempt to renew that had no answer by the deadline", &[]);
     pub(crate) const SLOW_START: &Self =
         &Self::new(Cause::Error, "a start of PostgreSQL that took too long", &[]);
     pub(crate) const WATCHDOG: &Self =
@@ -77,6 +82,16 @@ impl Reason {
     /// Returns whether the label says no more than the [`Cause`].
     pub(crate) fn is_plain(&self) -> bool {
         [Self::TIMEOUT, Self::REFUSED, Self::CLOSED].contains(&self)
+    }
+
+    /// Returns whether a holder has given up because its time for renewing was over.
+    pub(crate) fn is_deadline(&self) -> bool {
+        [Self::DEADLINE, Self::UNANSWERED].contains(&self)
+    }
+
+    /// Returns whether any other reason says more about a loss.
+    pub(crate) fn is_vague(&self) -> bool {
+        self.is_deadline() || self == Self::INACCESSIBLE
     }
 
     const fn new(cause: Cause, label: &'static str, signs: &'static [&'static str]) -> Self {

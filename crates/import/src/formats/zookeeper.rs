@@ -5,7 +5,11 @@ use super::{Family, Lower, Message, Nuance, Phrases, Reason, after, find, has_an
 use crate::Kind;
 use crate::time::{DAY, Millis, SECOND};
 
+const OPENS: &str = "initiating client connection";
+const CLOSES: &str = "closing socket connection";
+
 const PHRASES: &Phrases = &[
+    (OPENS, Some(Kind::Waiting)),
     ("session establishment complete", Some(Kind::Connected)),
     ("state change: connected", Some(Kind::Connected)),
     ("state change: reconnected", Some(Kind::Connected)),
@@ -16,7 +20,7 @@ const PHRASES: &Phrases = &[
     ("unable to reconnect to zookeeper service", Some(Kind::GaveUp)),
     ("have not heard from server in", Some(Kind::RequestFailed)),
     ("unable to read additional data from server", Some(Kind::RequestFailed)),
-    ("closing socket connection", Some(Kind::RequestFailed)),
+    (CLOSES, Some(Kind::RequestFailed)),
     ("socket error occurred", Some(Kind::RequestFailed)),
     ("zk retcode=-112", Some(Kind::GaveUp)),
     ("zk retcode=", Some(Kind::RequestFailed)),
@@ -40,7 +44,6 @@ pub(super) fn message(lower: &Lower) -> Option<Message<'static>> {
         let id = word(after(&lower[lower.find(key)?..], "0x")?, |c| c.is_ascii_hexdigit());
         (2..=16).contains(&id.len()).then(|| id.to_owned())
     });
-    message.subject = session;
     let keys = [
         "from server in",
         "negotiated timeout",
@@ -53,6 +56,12 @@ pub(super) fn message(lower: &Lower) -> Option<Message<'static>> {
         let digits = word(after(lower, key)?.trim_start_matches([' ', '=', ':']), |c| c.is_ascii_digit());
         digits.parse::<Millis>().ok().filter(|millis| (100..=DAY).contains(millis))
     };
+    if text.starts_with(OPENS) {
+        let duration = Some(number("sessiontimeout")?);
+        return Some(Message { duration, nuance: Nuance::AsksForSession, ..message });
+    }
+    message.subject = session;
+    message.closes = lower.has_any(&[CLOSES]);
     message.duration = keys
         .into_iter()
         .find_map(number)

@@ -4,10 +4,12 @@ mod clocks;
 mod leaders;
 mod parties;
 mod sessions;
+mod stalls;
 
 use kernel::Map;
 
-pub(crate) use self::sessions::is_session_timeout;
+pub(crate) use self::sessions::{is_session_timeout, request_for};
+use self::stalls::Stall;
 use crate::formats::{Family, Nuance};
 use crate::read::{Dated, Entries, Entry, Unread};
 use crate::settings::Settings;
@@ -24,9 +26,16 @@ pub(crate) struct Event {
     pub(crate) entry: Entry,
     /// True if `entry` is a line of another party, which names this one as the holder.
     pub(crate) is_inferred: bool,
+    /// The stall that ends with this event.
+    pub(crate) stall: Option<Stall>,
 }
 
 impl Event {
+    /// Returns the time of the first line about the event.
+    pub(crate) fn first_reported(&self) -> Millis {
+        self.at - self.stall.as_ref().map_or(0, |stall| stall.length)
+    }
+
     /// Returns whether the party holds the lock, or acts as its holder.
     pub(crate) fn shows_holder(&self) -> bool {
         self.kind.holds() || self.entry.nuance == Nuance::OfHolder
@@ -69,6 +78,8 @@ pub(crate) struct History {
     pub(crate) moved: Option<(usize, Millis)>,
     /// Session timeouts that the lines give, each with its session and party.
     pub(crate) timeouts: Vec<Event>,
+    /// Lines in which a client asks for a session timeout.
+    pub(crate) requests: Vec<Event>,
     /// Sentences about lines that were not used.
     pub(crate) notes: Vec<String>,
     pub(crate) inputs: Vec<Input>,
@@ -127,17 +138,22 @@ impl History {
         let mut parties = parties::assign(&mut events, &inputs);
         let moved = clocks::align_zones(&mut events);
         kernel::order::by_key(&mut events, |event| event.at);
-        if family == Family::ClientGo {
-            parties::drop_mixed(&mut events, &parties, &mut notes);
+        let is_request = |event: &Event| event.entry.nuance == Nuance::AsksForSession;
+        let (requests, mut events): (Vec<Event>, Vec<Event>) = events.into_iter().partition(is_request);
+        match family {
+            Family::ClientGo => parties::drop_mixed(&mut events, &parties, &mut notes),
+            Family::Patroni => drop_known_demotions(&mut events, parties.len()),
+            Family::Zookeeper => events = stalls::with_stalls(events, parties.len()),
         }
         let has_timeout = |event: &&Event| {
             matches!(event.kind, Kind::Connected | Kind::GaveUp) && event.entry.duration.is_some()
         };
         let timeouts: Vec<Event> = events.iter().filter(has_timeout).cloned().collect();
-        let events = sessions::with_expiries(events, &timeouts, settings.ends_sessions, &mut notes);
+        let events =
+            sessions::with_expiries(events, &timeouts, &requests, settings.ends_sessions, &mut notes);
         let events = without_repetitions(events, parties.len());
         let events = leaders::with_named_leaders(&events, &mut parties, &mut notes);
-        Self { family, events, parties, lock, zone, dated, moved, timeouts, notes, inputs, unread }
+        Self { family, events, parties, lock, zone, dated, moved, timeouts, requests, notes, inputs, unread }
     }
 
     pub(crate) fn of(&self, party: usize) -> impl DoubleEndedIterator<Item = &Event> + Clone {
@@ -192,8 +208,9 @@ fn keep_one_lease(entries: &mut Vec<Entry>, notes: &mut Vec<String>) -> Option<S
             others.clone().find(|entry| entry.kind == Kind::GaveUp).and_then(|loss| loss.subject.as_ref());
         let loss =
             loss.map(|lease| format!(" The holder of {lease} gave up: import its lines on their own."));
-        let cause =
-            others.find_map(|entry| entry.reason).map(|reason| format!(" The others show {}.", reason.label));
+        let cause = others
+            .find_map(|entry| entry.reason.filter(|reason| !reason.is_vague()))
+            .map(|reason| format!(" The others show {}.", reason.label));
         notes.push(format!(
             "The lines name {count} leases. Only those of {chosen} were used.{}{}",
             cause.unwrap_or_default(),
@@ -204,6 +221,20 @@ fn keep_one_lease(entries: &mut Vec<Entry>, notes: &mut Vec<String>) -> Option<S
     let is_clear = |entry: &Entry| count == 1 || entry.kind != Kind::Follows;
     entries.retain(|entry| entry.subject.as_ref().map_or(is_clear(entry), |name| *name == chosen));
     Some(chosen)
+}
+
+/// Drops the lines that Patroni writes while it completes a demotion, if an earlier line shows that demotion.
+fn drop_known_demotions(events: &mut Vec<Event>, parties: usize) {
+    let mut is_demoted = vec![false; parties];
+    events.retain(|event| {
+        let was_demoted = is_demoted[event.party];
+        is_demoted[event.party] = match event.kind {
+            Kind::GaveUp | Kind::ShutDown | Kind::Demoted if event.entry.nuance != Nuance::OfDatabase => true,
+            Kind::Acquired => false,
+            _ => was_demoted,
+        };
+        event.kind != Kind::Demoted || !was_demoted
+    });
 }
 
 /// Keeps one event for each loss and each orderly stop, although libraries write several lines about them.

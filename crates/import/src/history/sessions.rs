@@ -12,6 +12,8 @@ const USUAL_MAX: Millis = 40 * SECOND;
 const DERIVED_MAX: Millis = 90 * SECOND;
 /// Steps in which sessions beyond the default limit are usually set.
 const ROUND_STEPS: [Millis; 2] = [5 * SECOND, 6 * SECOND];
+/// Requests for a session that are searched on each side of an event.
+const REQUESTS_MAX: usize = 200;
 
 /// Returns whether a time that was derived from a silence can be the session timeout. A client that runs notices the
 /// silence within milliseconds, so the time is then just above a round one. After a pause, it is that only by chance.
@@ -23,11 +25,22 @@ pub(crate) fn is_session_timeout(time: Millis) -> bool {
     rounded(time, SECOND) <= DERIVED_MAX && ROUND_STEPS.into_iter().any(is_multiple)
 }
 
+/// Returns the line in which the writer of an event has asked for its session: the last one before the event, or else the
+/// next one, because a client asks for the same timeout again.
+pub(crate) fn request_for<'a>(requests: &'a [Event], event: &Event) -> Option<&'a Event> {
+    let (before, after) = requests.split_at(requests.partition_point(|request| request.at <= event.at));
+    let near = || before.iter().rev().take(REQUESTS_MAX).chain(after.iter().take(REQUESTS_MAX));
+    // Excerpts that are pasted in another order count as several parties.
+    let of_writer = || near().find(|request| request.entry.writer == event.entry.writer);
+    near().find(|request| request.party == event.party).or_else(of_writer)
+}
+
 /// Returns the events, with a loss after each such line that ended its session. `is_new` is the version as far
 /// as other lines show it.
 pub(super) fn with_expiries(
     events: Vec<Event>,
     timeouts: &[Event],
+    requests: &[Event],
     is_new: Option<bool>,
     notes: &mut Vec<String>,
 ) -> Vec<Event> {
@@ -44,8 +57,12 @@ pub(super) fn with_expiries(
         let mut later = events[index + 1..].iter().take(64).filter(is_own);
         let goes_on = later.any(|later| later.at > event.at + SECOND && later.kind != Kind::Paused);
         let timeout = timeouts.iter().take(1_000).find(is_own).and_then(|opened| opened.entry.duration);
-        let has_expired =
-            is_new.or(goes_on.then_some(false)).or(timeout.map(|timeout| silence * 3 >= timeout * 4 - 10));
+        let ends = |timeout: Millis| silence * 3 >= timeout * 4 - 10;
+        // With any other silence, the server can have granted less.
+        let decides = |timeout: &Millis| ends(*timeout) || (silence * 3 / 2 - timeout).abs() < SECOND;
+        let requested =
+            request_for(requests, event).and_then(|request| request.entry.duration).filter(decides);
+        let has_expired = is_new.or(goes_on.then_some(false)).or(timeout.or(requested).map(ends));
         let is_likely = silence * 3 / 2 > USUAL_MAX + SECOND && is_session_timeout(silence * 3 / 4);
         if has_expired.unwrap_or_else(|| *guess.insert(is_likely)) {
             all.pop();

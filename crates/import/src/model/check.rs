@@ -195,6 +195,7 @@ impl Check<'_> {
                     _ => timing.timeout.max(timing.deadline),
                 };
                 let silence = event.entry.duration.filter(|_| history.family == Family::Zookeeper);
+                let silence = silence.map(|silence| silence + at - event.first_reported());
                 let was_answered =
                     silence.is_some_and(|silence| plan.begins > late - silence + timing.period);
                 // A line that states its wait says exactly when the fault must still have lasted.

@@ -2,8 +2,9 @@
 
 use document::text::join_words;
 
+use super::check::TICK;
 use crate::formats::{Family, Nuance, Reason};
-use crate::history::{Event, History};
+use crate::history::{Event, History, request_for};
 use crate::time::{MINUTE, Millis, SECOND, length};
 use crate::{Cause, Kind};
 
@@ -110,8 +111,6 @@ impl<'a> Incident<'a> {
         let is_last_line = history.of(holder).next_back().is_some_and(|last| std::ptr::eq(last, event));
         let loss = if ending == Ending::Lost || is_last_line { at } else { at + MINUTE };
         let mut reasons = reasons(failures.iter().copied().chain([event]), loss);
-        // Any other cause says more.
-        let vague = reasons.pop_if(|last| *last == Reason::INACCESSIBLE);
         if ending == Ending::Lost && reasons.is_empty() && read.is_some() {
             reasons.push(Reason::GONE);
         }
@@ -132,6 +131,7 @@ impl<'a> Incident<'a> {
             .find(|other| other.is_outage() && other.entry.reason.is_some())
             .filter(|_| ending == Ending::Lost && reasons.is_empty() && history.family != Family::Zookeeper);
         reasons.extend(aftermath.and_then(|failure| failure.entry.reason));
+        let vague = event.entry.reason.filter(|reason| reason.is_vague() && *reason != Reason::DEADLINE);
         reasons.extend(vague.filter(|_| reasons.is_empty()));
         let first = failures.first().map_or(at, |first| first.at);
         // A monitor reports a pause at its end, so its line can follow those of the client.
@@ -195,11 +195,28 @@ impl<'a> Incident<'a> {
         self.failures.iter().find_map(|failure| failure.entry.duration)
     }
 
+    /// Returns whether a client of ZooKeeper stalled while it reported its first failure.
+    pub(crate) fn has_stalled(&self) -> bool {
+        self.failures.first().is_some_and(|first| first.stall.is_some())
+    }
+
+    /// Returns the time of the last answer to a client of ZooKeeper, if its first failure gives that.
+    pub(crate) fn last_heard(&self) -> Option<Millis> {
+        let first = self.failures.first()?;
+        Some(first.first_reported() - first.entry.duration?)
+    }
+
     /// Returns whether a client of ZooKeeper has reported its silence later than a running one with this timeout does.
     pub(crate) fn has_noticed_late(&self, timeout: Millis) -> bool {
         let Some(first) = self.failures.first() else { return false };
         let usual = if first.entry.nuance == Nuance::Expired { 2 * timeout } else { timeout };
         first.entry.duration.is_some_and(|silence| silence > usual + SECOND.max(usual / 10))
+    }
+
+    /// Returns whether the first silence was too long for a session, and no line tells what became of that session.
+    pub(crate) fn outlasts_session(&self, ttl: Millis) -> bool {
+        let is_open = self.ending == Ending::Kept && !self.has_reconnected;
+        is_open && self.last_heard().is_some_and(|heard| self.failures[0].at - heard > ttl + TICK)
     }
 
     /// Returns whether the loss is a server's answer that the session had already expired.
@@ -233,8 +250,8 @@ pub(crate) fn advice<'a>(
     if lasting.len() > passing.len() { Some(lasting[0].advice) } else { None }
 }
 
-/// Returns the different causes that some lines name. A request that was not sent at the instant of the `loss`
-/// counts only without other causes.
+/// Returns the different causes that some lines name, except for vague ones. A request that was not sent at the
+/// instant of the `loss` counts only without other causes.
 pub(crate) fn reasons<'a>(events: impl Iterator<Item = &'a Event>, loss: Millis) -> Vec<&'static Reason> {
     let (mut reasons, mut late) = (Vec::new(), None);
     for event in events {
@@ -242,7 +259,7 @@ pub(crate) fn reasons<'a>(events: impl Iterator<Item = &'a Event>, loss: Millis)
             Some(reason) if reason.cause == Cause::NotSent && loss - event.at < SECOND => {
                 late = Some(if reason == Reason::RATE_LIMITER { Reason::TOO_LATE } else { reason });
             }
-            Some(reason) if !reasons.contains(&reason) => reasons.push(reason),
+            Some(reason) if !reason.is_vague() && !reasons.contains(&reason) => reasons.push(reason),
             _ => {}
         }
     }
@@ -321,8 +338,9 @@ fn survived(history: &History) -> Option<(usize, Ending, &Event)> {
             || event.kind == Kind::Suspended;
         let is_throttled = event.entry.reason == Some(Reason::RATE_LIMITER);
         if (event.is_outage() || is_throttled) && may_hold && has_session {
-            let first =
-                series.filter(|(_, last)| belong_together(last, event)).map_or(event.at, |(first, _)| first);
+            let first = series
+                .filter(|(_, last)| belong_together(last, event))
+                .map_or(event.first_reported(), |(first, _)| first);
             *series = Some((first, event));
             if longest.is_none_or(|(length, _)| event.at - first > length) {
                 longest = Some((event.at - first, event));
@@ -341,6 +359,7 @@ fn paused(history: &History) -> Option<(usize, Ending, &Event)> {
     let pauses = history.events.iter().filter(|event| event.kind == Kind::Paused);
     let longest = pauses.max_by_key(|pause| pause.entry.duration)?;
     let opened = history.timeouts.iter().rfind(|opened| opened.party == longest.party);
+    let opened = opened.or_else(|| request_for(&history.requests, longest));
     let session = opened.and_then(|opened| opened.entry.duration).unwrap_or(USUAL_SESSION);
     endangers(longest.entry.duration?, session).then_some((longest.party, Ending::Kept, longest))
 }

@@ -26,6 +26,8 @@ pub(super) fn missing<'a>(draft: &Draft<'a>, outcome: Option<&Outcome>) -> Vec<&
     for (event, change) in changes(draft.history) {
         let is_missing = if event.kind == Kind::Paused {
             !has_pause(draft, event)
+        } else if event.kind == Kind::Demoted {
+            true
         } else if draft.incident.is_some_and(|(incident, _)| std::ptr::eq(incident.event, event)) {
             false
         } else {
@@ -86,5 +88,6 @@ fn has_pause(draft: &Draft, line: &Event) -> bool {
     let begins = |pause: &Event| pause.at - pause.entry.duration.unwrap_or_default();
     let is_same =
         |own: &Event| own.entry.writer == line.entry.writer && begins(own) < line.at && begins(line) < own.at;
-    plan.has_reported_pause() && incident.pause.is_some_and(is_same)
+    let is_stall = plan.fault_id == "pause" && incident.has_stalled() && plan.begins < line.at;
+    (plan.has_reported_pause() || is_stall) && incident.pause.is_some_and(is_same)
 }

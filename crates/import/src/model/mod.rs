@@ -20,7 +20,7 @@ use crate::formats::Family;
 use crate::history::{Event, History, places};
 use crate::settings::Settings;
 use crate::time::{self, MINUTE, SECOND, clock, length, rounded};
-use crate::{Error, Import, listing, sentences};
+use crate::{Error, Import, Kind, listing, sentences};
 
 /// Seeds that are tried to match a takeover, which depends on random waits with client-go.
 const SEEDS: u64 = 12;
@@ -74,10 +74,13 @@ pub(crate) fn import(history: &History, settings: &Settings) -> Result<Import, E
     let mut absent = missing::missing(&draft, best.as_ref());
     let contradicting = places(&against);
     absent.retain(|event| !contradicting.contains_key(&event.entry.place()));
-    about.extend(absent.first().map(|first| {
+    // The answer already asks for the lines of a demotion.
+    let importable: Vec<&Event> =
+        absent.iter().copied().filter(|event| event.kind != Kind::Demoted).collect();
+    about.extend(importable.first().map(|first| {
         format!(
             "The scenario lacks a part of the log ({}): {}. To simulate that part, import its lines on their own.",
-            lines(&absent),
+            lines(&importable),
             sentences::event_at(history, first)
         )
     }));

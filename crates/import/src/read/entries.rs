@@ -42,6 +42,8 @@ pub(crate) struct Entry {
     pub(crate) subject: Option<String>,
     /// Duration in the line: see [`Message::duration`](crate::formats::Message::duration).
     pub(crate) duration: Option<Millis>,
+    /// See [`Message::closes`](crate::formats::Message::closes).
+    pub(crate) closes: bool,
     /// True if events of the same series were left out just before this one.
     pub(crate) continues: bool,
     pub(crate) nuance: Nuance,

@@ -217,7 +217,8 @@ impl Found {
 
     fn event(&mut self, line: &str, lower: &str, message: Message<'_>, stamp: Stamp) {
         self.close();
-        let Message { family, start, kind, reason, name, leader, subject, duration, nuance } = message;
+        let Message { family, start, kind, reason, name, leader, subject, duration, closes, nuance } =
+            message;
         let traceback = self.traceback.take();
         let lacks_cause = (family, kind, reason) == (Family::Patroni, Kind::RequestFailed, None);
         let (reason, cause_line) = if lacks_cause { traceback.unzip() } else { (reason, None) };
@@ -246,6 +247,7 @@ impl Found {
             leader: leader.map(str::to_owned),
             subject,
             duration,
+            closes,
             continues: false,
             nuance: if is_requested { Nuance::Requested } else { nuance },
         });

@@ -398,7 +398,7 @@ fn a_failed_request_just_after_the_loss_gives_the_cause() {
     ] {
         let import = of(lines);
         assert_eq!((fault(&import).logged.as_deref(), &*value(&import, "fault.outage.mode")), (logged, mode));
-        assert_eq!(says(&import, "found no request"), logged.is_none());
+        assert_eq!(says(&import, "ran into its deadline"), logged.is_none());
     }
 }
 

@@ -6,6 +6,7 @@ mod common;
 mod candidates;
 mod evidence;
 mod formats;
+mod implied;
 mod incidents;
 mod lines;
 mod quoted;

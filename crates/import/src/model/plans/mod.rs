@@ -199,9 +199,13 @@ impl Planner<'_> {
     }
 
     fn pause(&self, renewed: Millis, begins: Bounded, ends: Bounded) -> Plan {
+        let why = if self.incident.has_stalled() {
+            "One pause stands for the silence and the stall, although the client wrote a line between them. The silence can also come from the network or the server."
+        } else {
+            "The holder was silent for too long, as in a pause. No line reports one."
+        };
         let fault = vec![
-            Key::text("kind", "pause")
-                .assumed("The holder was silent for too long, as in a pause. No line reports one."),
+            Key::text("kind", "pause").assumed(why),
             Key::text("on", self.name()),
             begins.key("at", clock, "No line shows when the pause began."),
             ends.since(begins).key("for", duration, "The pause ended when the holder went on."),

@@ -23,15 +23,17 @@ impl Planner<'_> {
         let answered = answered.map(|event| event.at);
         let is_closed =
             first.is_some_and(|first| matches!(first.entry.cause(), Some(Cause::Closed | Cause::Refused)));
-        let heard =
-            noticed - silence.unwrap_or(if is_closed { timing.period - STEP / 2 } else { timing.timeout });
+        let usual_silence = if is_closed { timing.period - STEP / 2 } else { timing.timeout };
+        let heard = incident.last_heard().unwrap_or(noticed - usual_silence);
         // A server ends a session only after a whole timeout, even if the client has not noticed the silence.
         let is_unnoticed =
             incident.was_told() && silence.is_none() && end - noticed < RECONNECT.min(timing.ttl);
         let heard = if is_unnoticed { noticed - timing.ttl - TICK } else { heard };
         let mut plans = Vec::new();
         let is_late = incident.has_noticed_late(timing.timeout);
-        let reported = incident.pause.and_then(|pause| Some((pause.at, pause.entry.duration?)));
+        // A monitor's pause has only the stall, without the silence before it.
+        let reported = incident.pause.filter(|_| !incident.has_stalled());
+        let reported = reported.and_then(|pause| Some((pause.at, pause.entry.duration?)));
         let reported = reported.filter(|(at, length)| *at > heard && endangers(*length, timing.ttl));
         if let Some((until, length)) = reported {
             let begins = until - length;
@@ -43,7 +45,7 @@ impl Planner<'_> {
             ];
             let renewed = heard.max(begins - timing.period + STEP).min(begins - STEP);
             plans.push(Plan { ends: Some(until), ..self.plan("pause", renewed, begins, fault) });
-        } else if is_unnoticed || is_late {
+        } else if is_unnoticed || is_late || incident.has_stalled() {
             let begins = Bounded { value: heard + STEP, ..Bounded::middle(heard, heard + timing.timeout) };
             let resumes = Bounded::middle(noticed, noticed);
             let pause = self.pause(heard, begins, resumes);

@@ -33,7 +33,7 @@ pub(crate) struct Timing {
     pub(crate) origins: Vec<(Origin, String)>,
     /// Names of the settings that an input states, each with its spelling there.
     pub(super) spelling: Vec<Key>,
-    /// Sentence about stated settings that the product does not accept.
+    /// Sentence about stated settings that the product does not accept, or can change.
     pub(crate) adjustment: Option<String>,
 }
 
