@@ -92,7 +92,7 @@ fn drop_copies(events: &mut Vec<Event>) {
     fn key(event: &Event) -> impl Ord {
         let (entry, writer) = (&event.entry, &event.entry.writer);
         let party = (writer.input, &writer.source, writer.process, &entry.name);
-        (event.at, event.kind, entry.cause(), entry.duration, &entry.subject, party)
+        (event.at, event.kind, entry.cause(), entry.duration, entry.closes, &entry.subject, party)
     }
     let mut indices: Vec<usize> = (0..events.len()).collect();
     kernel::order::by_key(&mut indices, |index| key(&events[*index]));

@@ -3,6 +3,7 @@
 
 use super::Event;
 use crate::Kind;
+use crate::formats::Nuance;
 use crate::read::Quote;
 use crate::time::{Millis, SECOND};
 
@@ -46,7 +47,8 @@ fn is_stall(first: &Event, second: &Event) -> bool {
     let is_same_timeout = match other.duration {
         // The next timeout can have the same length, but only after that time.
         Some(again) => again == silence && (other.closes || gap + SECOND < silence),
-        None => other.closes && other.reason.is_none(),
+        // Since 3.6, the second line has the silence only in its exception, which an excerpt can lack.
+        None => one.nuance == Nuance::MayExpire && other.closes && other.reason.is_none(),
     };
     let is_next_failure = second.kind == Kind::RequestFailed && !other.continues;
     is_open && is_next_failure && is_same_client && is_same_timeout && gap >= STALL_MIN

@@ -113,11 +113,12 @@ fn the_time_between_two_lines_about_one_timeout_is_a_stall() {
 }
 
 #[test]
-fn two_timeouts_are_no_stall() {
+fn two_failures_are_no_stall() {
     for (first, second) in [
         (silent(8_003), silent(8_003)),
         (closing(8_003), closing(8_003)),
         (silent(8_003), closing(8_001)),
+        (silent(8_003), "Session 0x7f for server z, unexpected error, closing socket connection".to_owned()),
         (silent(8_003), closing(8_003).replace("0x7f", "0x80")),
     ] {
         let import = timed(&[(20.0, &first), (29.0, &second)]);
