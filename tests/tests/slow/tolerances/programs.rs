@@ -134,3 +134,34 @@ fn a_risk_holds_only_for_the_written_starts_if_others_need_no_fault() {
     };
     assert_eq!((keeps_workers(&[]), keeps_workers(&[("lock.claim", "check-then-set")])), (false, true));
 }
+
+#[test]
+fn a_stop_can_come_during_the_first_attempt_of_the_candidate() {
+    const STOP: u64 = 3_000;
+    for (kind, delay) in [("consul", 10), ("consul", 3), ("etcd", 10), ("zookeeper", 7)] {
+        let document = |seed: u64, start: u64| {
+            let text = format!(
+                r#"version = 1
+                title = "A stop"
+                duration = "5s"
+                seed = {seed}
+                lock.kind = "{kind}"
+                network.delay = "{delay}ms"
+                fault = [{{ id = "stop", kind = "terminate", on = "A", at = "{STOP}ms" }}]
+                worker = [
+                  {{ name = "A", program = [{{ acquire = "m" }}, {{ work = "4s" }}, {{ release = "m" }}] }},
+                  {{ name = "B", extends = "A", start = "{start}ms" }},
+                ]"#
+            );
+            Document::parse(&text).unwrap()
+        };
+        let limit = sheet(&document(1, 1_000), &[Figure::TakeoverStop]).time(Figure::TakeoverStop).unwrap();
+        for seed in 1..=4 {
+            for lead in 0..12 * delay {
+                let run = scenario::simulate(&document(seed, STOP - lead).scenario().unwrap());
+                let takeover = run.facts.beliefs[1].from.since(kernel::SimTime::from_millis(STOP));
+                assert!(takeover <= limit, "{kind}, seed {seed}, {lead} ms: {takeover:?} > {limit:?}");
+            }
+        }
+    }
+}

@@ -1,6 +1,6 @@
 //! Chooses the phases and the seed of each run of an experiment.
 
-use kernel::{Rng, Stream};
+use kernel::{Rng, Span, Stream};
 
 use super::experiment::{CLOCK_TARGETS, Experiment, Probe};
 use super::steady::{Steady, millis};
@@ -77,6 +77,39 @@ pub(super) fn probe(
     probe.at = probe.at.clamp(first, last);
     probe.candidate = probe.candidate.clamp(steady.first_start, probe.at);
     probe
+}
+
+/// Most round trips of a candidate's first attempt, in which it can also connect and open a session.
+const ATTEMPT_TRIPS: u64 = 8;
+/// Starts of the candidate that are tried in each of these round trips.
+const STARTS_PER_TRIP: u64 = 4;
+/// Round trips of a takeover beyond which one more attempt hardly changes it.
+const SHORT_TAKEOVER_TRIPS: u64 = 10 * ATTEMPT_TRIPS;
+
+/// Returns a run in which the fault comes during the candidate's first attempt; `None` after the last one.
+///
+/// A candidate that is refused just before the lock is free has to finish that attempt before it makes the next one.
+/// Such starts span about one round trip, so random phases of a whole period miss them. Each start is tried with the
+/// `worst` run, whose takeover is the `longest`, and with a new seed.
+pub(super) fn during_attempt(
+    experiment: &Experiment,
+    nth: u64,
+    worst: Probe,
+    longest: Span,
+) -> Option<Probe> {
+    let (steady, trip, step) = (&experiment.steady, experiment.configuration.round_trip(), nth / 2);
+    if step >= ATTEMPT_TRIPS * STARTS_PER_TRIP || longest > trip.times(SHORT_TAKEOVER_TRIPS) {
+        return None;
+    }
+    let probe = if nth.is_multiple_of(2) && worst.own.is_none() {
+        worst
+    } else {
+        let (first, last) = starts(steady);
+        Probe { seed: nth + 1, at: first.midpoint(last), size: worst.size, ..Probe::FIRST }
+    };
+    // The millisecond lets the request arrive before a release that takes as long.
+    let lead = millis(trip.times(step)) / STARTS_PER_TRIP + 1;
+    Some(Probe { candidate: probe.at.saturating_sub(lead).max(steady.first_start), ..probe })
 }
 
 /// Returns the first and the last start of a fault: all of one period.

@@ -3,7 +3,7 @@
 //! The first rounds put the fault and the candidate's start next to a renewal, where the worst runs of most
 //! locks are. For an outage or a pause, the regions of `kernel::observe` then cover every start of the fault.
 //! Unless that proves the figure, further rounds try new seeds, random phases and neighbors of the worst run. The last
-//! rounds run the user's scenario.
+//! rounds run the user's scenario and, for a short takeover, put the fault into the candidate's first attempt.
 
 use document::limits::HORIZON_MAX;
 use kernel::{Span, observe};
@@ -127,6 +127,7 @@ impl WorstCase {
             Stage::OwnRuns => match self.experiment.own_probe(self.round, self.examined_size(), self.worst) {
                 Some(probe) => self.examine(probe).map(|()| Stage::OwnRuns),
                 None if self.experiment.figure == Figure::RiskClockJump => self.probe_jump(),
+                None if self.experiment.figure.group() == FigureGroup::Takeover => self.probe_attempt(),
                 None => self.probe_pause(),
             },
             _ => self.sample(),
@@ -180,6 +181,16 @@ impl WorstCase {
             self.try_fault(jump, false)?;
         }
         Ok(Stage::Done)
+    }
+
+    /// Tries the next fault during the candidate's first attempt, after the last of the own rounds. Returns the next stage.
+    fn probe_attempt(&mut self) -> Result<Stage, Stage> {
+        let nth = self.round.saturating_sub(self.experiment.own_rounds());
+        let Some((worst, (longest, _))) = self.worst.zip(self.times) else { return Ok(Stage::Done) };
+        match phases::during_attempt(&self.experiment, nth, worst, longest.time) {
+            Some(probe) => self.examine(probe).map(|()| Stage::OwnRuns),
+            None => Ok(Stage::Done),
+        }
     }
 
     fn examine(&mut self, probe: Probe) -> Result<(), Stage> {
