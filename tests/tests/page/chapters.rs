@@ -168,7 +168,7 @@ fn the_header_fits_at_every_width() {
 
 #[test]
 fn the_last_move_of_two_leaders_links_to_the_stale_read() {
-    on_link("sequel", "v=1&story=two-leaders&variant=slow-read-index", async |page| {
+    on_link("sequel", "#v=1&story=two-leaders&variant=slow-read-index", async |page| {
         tap(&page, Pointer::Mouse, "#chapter-sequel").await;
         page.says(&played("stale-read", None, &[]).focus.summary).await;
     });
