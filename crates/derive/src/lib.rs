@@ -70,7 +70,7 @@ fn help(input: &DeriveInput) -> Result<Option<Tokens>> {
     }
     let name = &input.ident;
     Ok(Some(quote! {
-        impl crate::help::Keys for #name {
+        impl crate::read::Keys for #name {
             const KEYS: &'static [(&'static str, &'static str)] = &[#(#entries),*];
         }
     }))

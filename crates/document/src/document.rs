@@ -1,89 +1,36 @@
-//! The scenario document, which users write, edit and share.
-//!
-//! A [`Document`] contains a tree of values and the text from which the tree was parsed. All edits
-//! (`--set`, a drag on the page, a variant) change the tree by [path](Document::set).
-//! [`Document::scenario`] reads the tree into the [`model`] and checks it. It reports all problems
-//! at once, each with its path, its line and a suggested correction.
-//!
-//! ```
-//! # use document::Document;
-//! let mut document = Document::parse(r#"
-//!     version = 1
-//!     title = "One worker"
-//!     duration = "10s"
-//!     lock = { kind = "etcd", nodes = ["n1"], ttl = "5s" }
-//!     worker = [{ name = "A", program = [{ acquire = "lock" }, { release = "lock" }] }]
-//! "#)?;
-//! document.set("worker.A.margin", "2s")?;
-//! assert_eq!(document.scenario()?.worker[0].margin.unwrap().to_string(), "2s");
-//!
-//! document.set("worker.A.marjin", "2s")?;
-//! let problems = document.scenario().unwrap_err();
-//! assert_eq!(problems.to_string(), "worker.A.marjin: unknown key; did you mean `margin`?");
-//! # Ok::<(), Box<dyn std::error::Error>>(())
-//! ```
+//! A document: its tree of values, its text, and the lines of its problems.
 
-mod advice;
-pub(crate) mod check;
-mod edit;
-pub mod model;
-pub mod product;
-mod read;
-#[cfg(feature = "schema")]
-mod schema;
-mod syntax;
-pub mod text;
-mod upgrade;
-mod values;
-
-pub use self::advice::lint;
-pub use self::advice::new_document;
-pub use self::advice::offers::ValueChange;
-pub use self::advice::protections::{Protection, ProtectionEffect};
-pub use self::advice::remedies;
-pub use self::advice::risks;
-pub use self::check::limits;
-pub use self::check::nearest::{hint, nearest};
-pub use self::check::problem::{Problem, Problems};
-pub use self::edit::changes::Change;
-use self::model::{Assumption, Scenario};
-#[cfg(feature = "schema")]
-pub use self::schema::schema;
-pub use self::syntax::decode::decode;
-use self::syntax::location::{Finding, Location};
-use self::syntax::source::Source;
-pub use self::syntax::value::{Table, Value};
-pub use self::text::fault_text;
-pub use self::text::help;
-pub use self::values::anchor;
-pub use self::values::chance::Chance;
-pub use self::values::clock_time::ClockTime;
-pub use self::values::duration::{Dur, SignedDur};
-pub use self::values::expected::Expected;
-pub use self::values::varied::DurRange;
+use crate::base::{Finding, Location, Problem, Problems, Segment};
+use crate::check;
+use crate::model::{Assumption, Scenario};
+use crate::product::{defaults, inherit};
+use crate::syntax::source::Source;
+use crate::syntax::value::{Table, Value};
+use crate::syntax::{parse, patch, write};
+use crate::values::duration::Dur;
 
 /// A scenario document: its values, and the text from which they were read. Equality compares the
 /// values only.
 #[derive(Clone, Debug)]
 pub struct Document {
     /// The root, always a table.
-    root: Value,
-    source: Source,
+    pub(crate) root: Value,
+    pub(crate) source: Source,
     /// The text as it was written, if it has old names. `source` then has the current ones.
-    old_text: Option<std::sync::Arc<str>>,
+    pub(crate) old_text: Option<std::sync::Arc<str>>,
     /// Changes since the text was parsed.
-    edits: Vec<Edit>,
+    pub(crate) edits: Vec<Edit>,
     /// Set after an item was removed from a list, which can change the indices of others.
-    items_removed: bool,
+    pub(crate) items_removed: bool,
 }
 
 /// A value that differs from the text.
 #[derive(Clone, Debug)]
-struct Edit {
+pub(crate) struct Edit {
     /// Place of the value.
-    location: Location,
+    pub(crate) location: Location,
     /// Place in the text that contains the new value, for example in a variant.
-    origin: Option<Location>,
+    pub(crate) origin: Option<Location>,
 }
 
 impl PartialEq for Document {
@@ -96,20 +43,23 @@ impl Document {
     /// Parses TOML, or JSON if the first non-blank character is `{`. Checks only the syntax;
     /// [`Document::scenario`] checks everything else. Translates the names of earlier releases.
     pub fn parse(text: &str) -> Result<Self, Problems> {
-        syntax::parse::parse(text)?.upgraded()
+        let (root, source) = parse::parse(text)?;
+        Self::unedited(root, source).upgraded()
+    }
+
+    fn unedited(root: Table, source: Source) -> Self {
+        Self { root: Value::Table(root), source, old_text: None, edits: Vec::new(), items_removed: false }
     }
 
     /// Parses the TOML of a built-in scenario. A program that uses only this function and
     /// [`Self::built_in_scenario`] contains neither the JSON reader nor the checks.
     pub fn parse_built_in(text: &str) -> Option<Self> {
-        let root = Value::Table(text.parse().ok()?);
-        let source = Source { text: text.into(), is_json: false };
-        Some(Self { root, source, old_text: None, edits: Vec::new(), items_removed: false })
+        Some(Self::unedited(text.parse().ok()?, Source { text: text.into(), is_json: false }))
     }
 
     /// Reads the scenario without checks, for a built-in scenario whose faults were moved.
     pub fn built_in_scenario(&self) -> Option<Scenario> {
-        read::inherit::resolve(read::read(&self.root, None).ok()?).ok()
+        inherit::resolve(defaults::read_scenario(&self.root, None).ok()?).ok()
     }
 
     /// Reads and checks the scenario, and resolves the settings that workers inherit. Returns all
@@ -130,13 +80,13 @@ impl Document {
     }
 
     fn read_structure(&self, varied: Option<Location>) -> Result<Scenario, Problems> {
-        read::read(&self.root, varied)
-            .map_err(|findings| self.problems(check::nearest::with_better_hints(&self.root, findings)))
+        defaults::read_scenario(&self.root, varied)
+            .map_err(|findings| self.problems(check::hints::with_better_hints(&self.root, findings)))
     }
 
     fn read(&self, varied: Option<Location>) -> Result<Scenario, Problems> {
         let raw = self.read_structure(varied)?;
-        let mut scenario = read::inherit::resolve(raw.clone()).map_err(|findings| {
+        let mut scenario = inherit::resolve(raw.clone()).map_err(|findings| {
             // Problems with names come first: they can be the cause of the others.
             let unclear = check::names(&raw);
             self.problems(if unclear.is_empty() { findings } else { unclear })
@@ -160,6 +110,20 @@ impl Document {
         self.old_text.as_ref().unwrap_or(&self.source.text)
     }
 
+    /// Returns the document as TOML. Unchanged parts keep their original text and comments. If the layout does
+    /// not allow that, the comments come first.
+    pub fn to_toml(&self) -> String {
+        if self.source.is_json {
+            return write::whole(self.table(), "");
+        }
+        if !self.is_edited() {
+            return self.text().to_owned();
+        }
+        patch::patched(self.upgraded_text(), self.table())
+            .filter(|text| Self::parse(text).is_ok_and(|again| again == *self))
+            .unwrap_or_else(|| write::whole(self.table(), self.text()))
+    }
+
     /// Creates a problem at a path, with its line in the text.
     pub fn problem_at(&self, path: &str, message: impl Into<String>, hint: Option<String>) -> Problem {
         let line = self.resolve(path).ok().and_then(|location| self.line(&location));
@@ -176,13 +140,13 @@ impl Document {
         self.table().keys()
     }
 
-    fn table(&self) -> &Table {
+    pub(crate) fn table(&self) -> &Table {
         static EMPTY: Table = Table::new();
         self.root.as_table().unwrap_or(&EMPTY)
     }
 
     /// Returns the line of a place; `None` if the value does not come from the text.
-    fn line(&self, location: &Location) -> Option<u32> {
+    pub(crate) fn line(&self, location: &Location) -> Option<u32> {
         let edit = self.edits.iter().rev().find(|edit| location.is_within(&edit.location));
         match edit {
             Some(Edit { location: edited, origin }) => {
@@ -199,21 +163,20 @@ impl Document {
     /// Returns whether a place is in a section that does not exist in the text and was created by
     /// an edit.
     fn is_in_new_section(&self, location: &Location) -> bool {
-        let path = location.to_string();
-        let section = path.split('.').next().unwrap_or_default();
+        let Some(Segment::Key(section)) = location.0.first() else { return !self.edits.is_empty() };
         self.edits.iter().any(|edit| edit.location.is_within(location))
             && !Self::parse(&self.source.text).is_ok_and(|original| original.root.get(section).is_some())
     }
 
     fn problem(&self, finding: Finding) -> Problem {
-        let Finding { location, message, hint } = finding;
+        let Finding { location, message, hint, .. } = finding;
         let (path, line) = (location.to_string(), self.line(&location));
         // A missing top-level key in a document without text has neither path nor line.
         let path = if path.is_empty() && line.is_none() { "the document".to_owned() } else { path };
         Problem { path, line, message, hint }
     }
 
-    fn problems(&self, findings: Vec<Finding>) -> Problems {
+    pub(crate) fn problems(&self, findings: Vec<Finding>) -> Problems {
         let mut problems: Vec<Problem> = findings.into_iter().map(|finding| self.problem(finding)).collect();
         if problems.is_empty() {
             problems.push(Problem::of_line(1, "the document cannot be read"));

@@ -7,12 +7,24 @@ use anyhow::Result;
 use super::Violation;
 use super::sources::{self, Source};
 
-/// Folders, each with its modules from the lowest layer to the highest.
-const FOLDERS: [(&str, &[&str]); 5] = [
+/// Folders, each with its layers from the lowest to the highest. Spaces separate the modules of one layer.
+const FOLDERS: [(&str, &[&str]); 6] = [
     ("web/src", &["ui", "state", "browser", "timeline", "charts", "panels", "app", "figure"]),
     (
         "crates/live/src",
         &["machine", "connection", "recording", "backend", "faults", "worker", "run", "command"],
+    ),
+    (
+        "crates/document/src",
+        &[
+            "base",
+            "syntax",
+            "read values",
+            "model product",
+            "check",
+            "document edit upgrade",
+            "advice text schema",
+        ],
     ),
     ("crates/explore/src", &["kit", "questions", "wording"]),
     ("crates/scenario/src", &["world", "judge", "explain", "words", "present", "stories"]),
@@ -36,15 +48,18 @@ pub(super) fn check(root: &Path) -> Result<Vec<Violation>> {
 fn violations_in(source: &Source, (folder, layers): (&str, &[&str])) -> Vec<Violation> {
     let violation = |line, what| Violation { file: source.path.clone(), line, what };
     let module = first_name(&source.path[folder.len() + 1..]);
-    let Some(rank) = layers.iter().position(|layer| *layer == module) else {
+    let rank_of = |module: &str| layers.iter().position(|layer| layer.split(' ').any(|own| own == module));
+    let Some(rank) = rank_of(module) else {
         let what = "module without a layer; move it, or add it to FOLDERS in xtask/src/rules/layers.rs";
         return Vec::from_iter((!ABOVE_ALL.contains(&module)).then(|| violation(None, what.to_owned())));
     };
     let mut violations = Vec::new();
+    let depth = source.path[folder.len()..].trim_end_matches("/mod.rs").matches('/').count();
+    let relative_root = "super::".repeat(depth);
     let lines = source.text.lines().enumerate().take_while(|(_, line)| *line != "mod tests {");
     for (index, line) in lines.filter(|(_, line)| !line.trim_start().starts_with("//")) {
-        for used in line.split("crate::").skip(1).map(first_name) {
-            let what = match layers.iter().position(|layer| *layer == used) {
+        for used in line.replace(&relative_root, "crate::").split("crate::").skip(1).map(first_name) {
+            let what = match rank_of(used) {
                 // A group or a re-export would hide its layers from this check.
                 None => "import from each layer by its name, in a line of its own".to_owned(),
                 Some(higher) if higher > rank => format!("`{module}` must not use `{used}`"),
@@ -76,6 +91,13 @@ mod tests {
         assert_eq!(found("app.rs", text).len(), 0);
         assert_eq!(found("ui/menu.rs", "use crate::{app, ui};").len(), 1);
         assert_eq!(found("ui/menu.rs", "use crate::App;\n/// See [`App`](crate::App).").len(), 1);
+    }
+
+    #[test]
+    fn a_relative_path_to_the_root_hides_nothing() {
+        assert_eq!(found("ui/mod.rs", "use super::App;").len(), 1);
+        assert_eq!(found("ui/menu.rs", "use super::super::state::tab;").len(), 1);
+        assert_eq!(found("ui/menu/item.rs", "use super::super::timer;").len(), 0);
     }
 
     #[test]

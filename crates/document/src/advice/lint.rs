@@ -11,13 +11,13 @@ mod timing;
 
 use kernel::Span;
 
-use crate::Document;
-use crate::advice::offers::ValueChange;
 use crate::advice::remedies::{Remedy, RemedyKind};
 use crate::advice::risks::Risk;
-use crate::check::problem::Problem;
-use crate::model::{Scenario, Store, StoreKind, Worker};
-use crate::syntax::location::Segment;
+use crate::base::{Problem, Segment};
+use crate::document::Document;
+use crate::edit::changes::ValueChange;
+pub use crate::model::requires_tokens;
+use crate::model::{Scenario, Store, Worker};
 
 /// Severity of a finding.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -273,14 +273,5 @@ impl<'a> Linter<'a> {
         let lock = self.lock_of(store);
         let acquires = |worker: &&Worker| lock.is_some_and(|lock| worker.locks().contains(&lock));
         self.writers(store).filter(acquires).collect()
-    }
-}
-
-/// Returns whether a store requires tokens of the lock service. Kafka and journals issue their own.
-pub fn requires_tokens(store: &Store) -> bool {
-    match store.kind {
-        StoreKind::FencedRow | StoreKind::Dynamodb => true,
-        StoreKind::Sql => !store.is_claimed_without_token(),
-        _ => false,
     }
 }

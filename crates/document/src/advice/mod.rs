@@ -6,3 +6,4 @@ pub(crate) mod offers;
 pub(crate) mod protections;
 pub mod remedies;
 pub mod risks;
+pub(crate) mod unused;

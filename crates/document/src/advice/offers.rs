@@ -1,10 +1,10 @@
 //! Edits that the page offers as one click. Each results in a valid document and includes all edits
 //! that follow from it.
 
-use crate::Document;
-use crate::check::problem::{Problem, Problems};
+use crate::base::{Location, Problem, Problems, Segment};
+use crate::document::Document;
+use crate::edit::changes::ValueChange;
 use crate::model::{FaultKind, KINDS, StoreKind};
-use crate::syntax::location::{Location, Segment};
 use crate::syntax::value::Value;
 use crate::values::duration::Dur;
 
@@ -14,29 +14,6 @@ const ROUNDS_MAX: usize = 8;
 /// Required keys of the lock service and of its users. `switch` never removes them.
 const ESSENTIAL_OF_LOCK: [&str; 2] = ["kind", "nodes"];
 const ESSENTIAL_OF_MEMBER: [&str; 6] = ["name", "kind", "program", "extends", "store", "lock"];
-
-/// A new value for a path.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub struct ValueChange {
-    /// The path.
-    pub path: String,
-    /// The new value.
-    pub value: String,
-}
-
-impl ValueChange {
-    /// Returns the change as an option of the command line, in the quotes of a POSIX shell if it needs them.
-    pub fn option(&self) -> String {
-        let text = format!("{}={}", self.path, self.value);
-        let is_plain = text.chars().all(|letter| letter.is_ascii_alphanumeric() || "._-=".contains(letter));
-        if is_plain { format!("--set {text}") } else { self.quoted_option() }
-    }
-
-    /// Returns the change as an option of the command line, always in the quotes of a POSIX shell.
-    pub fn quoted_option(&self) -> String {
-        format!("--set '{}'", format!("{}={}", self.path, self.value).replace('\'', r"'\''"))
-    }
-}
 
 impl Document {
     /// Returns whether an edit results in a valid document.

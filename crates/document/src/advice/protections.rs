@@ -2,9 +2,9 @@
 
 use kernel::Span;
 
-use crate::Document;
-use crate::advice::offers::ValueChange;
 use crate::advice::remedies::{Remedy, RemedyKind, Role, has_no_token};
+use crate::document::Document;
+use crate::edit::changes::ValueChange;
 use crate::model::{Fault, Lock, Scenario, Store, StoreKind};
 use crate::text::possessive;
 

@@ -3,8 +3,8 @@
 //! They are warnings, not errors: a user who switches the lock service or a mode can switch back
 //! without losing them.
 
-use crate::Document;
-use crate::check::problem::Problem;
+use crate::base::Problem;
+use crate::document::Document;
 use crate::model::{Lock, Pooler, Scenario};
 use crate::syntax::value::{Table, Value};
 

@@ -1,8 +1,6 @@
-//! Paths to the values of a document.
+//! Places in the tree of one document, to which its paths resolve.
 
 use std::fmt;
-
-use crate::syntax::value::{Table, Value};
 
 /// Path from the document's root to a value, which need not exist yet.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
@@ -28,6 +26,15 @@ pub(crate) struct Finding {
     pub(crate) location: Location,
     pub(crate) message: String,
     pub(crate) hint: Option<String>,
+    pub(crate) defect: Defect,
+}
+
+/// The kind of a finding.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(crate) enum Defect {
+    UnknownKey,
+    WrongType,
+    Other,
 }
 
 impl Location {
@@ -58,7 +65,7 @@ impl Location {
     }
     /// Creates a problem at this place.
     pub(crate) fn finding(self, message: impl Into<String>) -> Finding {
-        Finding { location: self, message: message.into(), hint: None }
+        Finding { location: self, message: message.into(), hint: None, defect: Defect::Other }
     }
 }
 
@@ -82,13 +89,4 @@ impl fmt::Display for Location {
         }
         Ok(())
     }
-}
-
-/// Returns the name by which paths address a list's item.
-pub(crate) fn name_of(item: &Value) -> Option<&str> {
-    name_in(item.as_table()?)
-}
-
-fn name_in(item: &Table) -> Option<&str> {
-    item.get("name").or_else(|| item.get("id"))?.as_str().filter(|name| !name.is_empty())
 }

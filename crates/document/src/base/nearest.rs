@@ -1,12 +1,6 @@
 //! Suggests the nearest valid word for a misspelled one.
 
-mod findings;
-mod kinds;
-mod products;
-mod settings;
-
-pub(crate) use self::findings::{UNKNOWN_KEY, path_hint, with_better_hints};
-use crate::text::join_words;
+use crate::base::text::join_words;
 
 /// Maximum number of words that a hint lists.
 const LISTED_MAX: usize = 16;
@@ -99,18 +93,13 @@ pub(crate) fn choice_hint(word: &str, known: &[&str]) -> Option<String> {
         .or_else(|| (known.len() <= CHOICES_MAX).then(|| format!("use {}", list(known, "or"))))
 }
 
-/// Appends a note to a hint, unless the note is empty.
-fn with_note(hint: String, note: &str) -> String {
-    if note.is_empty() { hint } else { format!("{hint}: {note}") }
-}
-
 /// Formats words as a list: "`a`, `b` and `c`".
 pub(crate) fn list(words: &[&str], join: &str) -> String {
     join_words(&words.iter().map(|word| format!("`{word}`")).collect::<Vec<_>>(), join)
 }
 
 /// Removes differences of case, dashes and underscores, which should not count as errors.
-fn plain(word: &str) -> String {
+pub(crate) fn plain(word: &str) -> String {
     word.chars().take(64).filter(|c| !matches!(c, '-' | '_' | ' ')).map(|c| c.to_ascii_lowercase()).collect()
 }
 

@@ -1,13 +1,6 @@
 //! Formats numbers and times for sentences.
 
-pub(crate) mod completions;
-pub mod fault_text;
-mod hash;
-pub mod help;
-
 use kernel::{SimTime, Span};
-
-pub use self::hash::TextHash;
 
 /// Quotes that word processors and chat programs put in place of straight ones.
 pub(crate) const SMART_QUOTES: [char; 7] = ['“', '”', '„', '‘', '’', '«', '»'];

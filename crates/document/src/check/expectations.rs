@@ -1,10 +1,9 @@
 //! Checks that expectations are not empty and refer to existing processes.
 
-use super::super::anchor::ProcessKind;
-use super::super::model::{Availability, Data, Expect, ExpectAssessment};
 use super::Checker;
-use crate::check::nearest::hint;
-use crate::syntax::location::Location;
+use crate::base::{Location, hint};
+use crate::model::{Availability, Data, Expect, ExpectAssessment};
+use crate::values::anchor::ProcessKind;
 
 impl Checker<'_> {
     pub(super) fn expectations(&mut self) {

@@ -2,13 +2,12 @@
 
 use kernel::{SimTime, Span};
 
-use super::super::anchor::{self, ProcessKind};
-use super::super::limits::NTH_MAX;
-use super::super::model::{After, At, ClaimMethod, Fault, Lock, Names, Store, StoreKind};
 use super::Checker;
 use super::processes::ROLES;
-use crate::check::nearest::hint;
-use crate::syntax::location::Location;
+use crate::base::limits::NTH_MAX;
+use crate::base::{Location, hint};
+use crate::model::{After, At, ClaimMethod, Fault, Lock, Names, Store, StoreKind};
+use crate::values::anchor::{self, ProcessKind};
 
 /// Kind of target.
 #[derive(Clone, Copy, PartialEq, Eq)]

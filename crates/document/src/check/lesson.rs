@@ -1,12 +1,11 @@
 //! Checks the focus, and the lesson: its instants, its references and its questions.
 
-use super::super::anchor;
-use super::super::limits::OPTIONS_MAX;
-use super::super::model::{Ask, At, Expect, Focus, LessonStep, Task};
 use super::Checker;
 use super::processes::ROLES;
-use crate::check::nearest::hint;
-use crate::syntax::location::Location;
+use crate::base::limits::OPTIONS_MAX;
+use crate::base::{Location, hint};
+use crate::model::{Ask, At, Expect, Focus, LessonStep, Task};
+use crate::values::anchor;
 
 impl Checker<'_> {
     pub(super) fn lesson(&mut self) {

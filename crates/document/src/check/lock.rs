@@ -2,12 +2,11 @@
 
 use kernel::Span;
 
-use super::super::anchor::ProcessKind;
-use super::super::limits::{COUNTER_MAX, INTERVAL_MIN, LOCK_DELAY_MAX};
-use super::super::model::{Etcd, Lock, PLAIN_KINDS};
 use super::Checker;
-use crate::check::nearest::{hint, list};
-use crate::syntax::location::Location;
+use crate::base::limits::{COUNTER_MAX, INTERVAL_MIN, LOCK_DELAY_MAX};
+use crate::base::{Location, hint, list};
+use crate::model::{Etcd, Lock, PLAIN_KINDS};
+use crate::values::anchor::ProcessKind;
 use crate::values::duration::Dur;
 
 /// etcd's defaults (`server/embed/config.go`).
@@ -27,7 +26,7 @@ impl Checker<'_> {
             return;
         }
         self.delay(location.key("disk_latency"), Some(raw.lock.disk_latency()));
-        raw.lock.section().check(self, &location);
+        self.service(&location);
     }
 
     /// Reports a key that needs a plain key or row as the lock. Returns true if the lock is one.
@@ -40,7 +39,7 @@ impl Checker<'_> {
         lock.is_plain()
     }
 
-    pub(crate) fn servers(&mut self, location: &Location) {
+    pub(super) fn servers(&mut self, location: &Location) {
         let (kind, count) = (self.raw.lock.kind(), self.raw.lock.nodes().len());
         let (least, most) = (kind.nodes_min, kind.nodes_max);
         if count < least || count > most {
@@ -70,7 +69,7 @@ impl Checker<'_> {
         }
     }
 
-    pub(crate) fn counter(&mut self, location: Location, number: u64, least: u64) {
+    pub(super) fn counter(&mut self, location: Location, number: u64, least: u64) {
         if number < least || number >= COUNTER_MAX {
             let message =
                 format!("{number} is out of range: expected at least {least} and less than {COUNTER_MAX}");
@@ -78,14 +77,14 @@ impl Checker<'_> {
         }
     }
 
-    pub(crate) fn lock_delay(&mut self, location: &Location, delay: Dur) {
+    pub(super) fn lock_delay(&mut self, location: &Location, delay: Dur) {
         let (kind, most) = (self.raw.lock.kind().name, Dur(LOCK_DELAY_MAX));
         if delay > most {
             self.report(location.key("lock_delay"), format!("{kind} allows at most {most}, not {delay}"));
         }
     }
 
-    pub(crate) fn leader(&mut self, location: &Location, leader: Option<&str>) {
+    pub(super) fn leader(&mut self, location: &Location, leader: Option<&str>) {
         let Some(leader) = leader else { return };
         if leader != "none" && !self.raw.lock.nodes().iter().any(|node| node == leader) {
             let hint = hint(leader, self.processes.names_of(ProcessKind::Server).chain(["none"]));
@@ -93,7 +92,7 @@ impl Checker<'_> {
         }
     }
 
-    pub(crate) fn elections(&mut self, location: &Location, heartbeats: Option<Dur>, timeout: Option<Dur>) {
+    pub(super) fn elections(&mut self, location: &Location, heartbeats: Option<Dur>, timeout: Option<Dur>) {
         self.interval(location.key("heartbeat"), heartbeats);
         let heartbeat = heartbeats.unwrap_or(HEARTBEAT);
         let election = timeout.unwrap_or(ELECTION_TIMEOUT);
@@ -106,7 +105,7 @@ impl Checker<'_> {
         self.delay(location.key("election_timeout"), timeout);
     }
 
-    pub(crate) fn leases(&mut self, location: &Location, etcd: &Etcd) {
+    pub(super) fn leases(&mut self, location: &Location, etcd: &Etcd) {
         if let Some(every) = etcd.expiry_check.filter(|every| every.0 > Span::ZERO) {
             self.interval(location.key("expiry_check"), Some(every));
         }

@@ -3,27 +3,25 @@
 
 mod expectations;
 mod faults;
+pub(crate) mod hints;
 mod lesson;
-pub mod limits;
 mod lock;
 mod names;
-pub(crate) mod nearest;
 mod network;
-pub(crate) mod problem;
 mod processes;
 mod programs;
+mod services;
 mod starts;
 mod stores;
 mod texts;
-pub(crate) mod unused;
 mod workers;
 
 use kernel::Span;
 
 use self::processes::Processes;
-use super::limits::*;
-use super::model::Scenario;
-use crate::syntax::location::{Finding, Location};
+use crate::base::limits::*;
+use crate::base::{Finding, Location};
+use crate::model::Scenario;
 use crate::values::duration::Dur;
 
 /// Returns all problems of a scenario. `raw` is the scenario as written; `resolved` includes
@@ -55,7 +53,7 @@ pub(super) fn names(raw: &Scenario) -> Vec<Finding> {
 }
 
 /// State of a check.
-pub(crate) struct Checker<'a> {
+struct Checker<'a> {
     /// The scenario as written. A problem in a worker is reported once, not again for the workers
     /// that inherit from it.
     raw: &'a Scenario,
@@ -78,28 +76,23 @@ impl<'a> Checker<'a> {
 }
 
 impl Checker<'_> {
-    pub(crate) fn report(&mut self, location: Location, message: impl Into<String>) {
+    fn report(&mut self, location: Location, message: impl Into<String>) {
         self.findings.push(location.finding(message));
     }
 
-    pub(crate) fn report_with_hint(
-        &mut self,
-        location: Location,
-        message: impl Into<String>,
-        hint: Option<String>,
-    ) {
+    fn report_with_hint(&mut self, location: Location, message: impl Into<String>, hint: Option<String>) {
         self.findings.push(location.finding(message).hint(hint));
     }
 
     /// Checks the interval of a repeated action.
-    pub(crate) fn interval(&mut self, location: Location, every: Option<Dur>) {
+    fn interval(&mut self, location: Location, every: Option<Dur>) {
         if let Some(every) = every.filter(|every| every.0 < INTERVAL_MIN) {
             self.report(location, format!("{every} is too short: the minimum is {}", Dur(INTERVAL_MIN)));
         }
     }
 
     /// Checks a delay. A very long one is probably a typing error.
-    pub(crate) fn delay(&mut self, location: Location, delay: Option<Dur>) {
+    fn delay(&mut self, location: Location, delay: Option<Dur>) {
         if let Some(delay) = delay.filter(|delay| delay.0 > DELAY_MAX) {
             self.report(location, format!("{delay} is too long: the maximum is {}", Dur(DELAY_MAX)));
         }

@@ -2,11 +2,10 @@
 
 use unicode_ident::{is_xid_continue, is_xid_start};
 
-use super::super::limits::NAME_CHARS_MAX;
 use super::Checker;
 use super::processes::RESERVED;
-use crate::check::nearest::hint;
-use crate::syntax::location::{Location, Segment};
+use crate::base::limits::NAME_CHARS_MAX;
+use crate::base::{Location, Segment, hint};
 
 /// Returns the problem with a name; `None` if the name is valid.
 pub(super) fn name_error(name: &str) -> Option<String> {

@@ -1,11 +1,10 @@
 //! Checks links and clocks.
 
-use super::super::limits::{PPM_MAX, PPM_MIN};
-use super::super::model::Names;
 use super::Checker;
 use super::processes::{GROUPS, ROLES};
-use crate::check::nearest::hint;
-use crate::syntax::location::Location;
+use crate::base::limits::{PPM_MAX, PPM_MIN};
+use crate::base::{Location, hint};
+use crate::model::Names;
 
 impl Checker<'_> {
     pub(super) fn network(&mut self) {

@@ -1,8 +1,8 @@
 //! The processes of a scenario, and the names by which documents refer to them.
 
-use super::super::anchor::ProcessKind;
-use super::super::model::Scenario;
-use crate::syntax::location::Location;
+use crate::base::Location;
+use crate::model::Scenario;
+use crate::values::anchor::ProcessKind;
 
 /// Roles, which are resolved when a fault begins.
 pub(super) const ROLES: [&str; 3] = ["leader", "follower", "holder"];

@@ -1,14 +1,13 @@
 //! Checks that programs end and refer to existing stores and locks.
 
-use super::super::anchor::ProcessKind;
-use super::super::limits::{
-    EFFECTS_MAX, LOCKS_PER_WORKER_MAX, NAME_CHARS_MAX, NESTING_MAX, REPEAT_MAX, STEPS_MAX,
-};
-use super::super::model::{Lock, Step, nested_steps, visit};
 use super::Checker;
 use super::names::lock_name_error;
-use crate::check::nearest::hint;
-use crate::syntax::location::Location;
+use crate::base::limits::{
+    EFFECTS_MAX, LOCKS_PER_WORKER_MAX, NAME_CHARS_MAX, NESTING_MAX, REPEAT_MAX, STEPS_MAX,
+};
+use crate::base::{Location, hint};
+use crate::model::{Lock, Step, nested_steps, visit};
+use crate::values::anchor::ProcessKind;
 
 impl Checker<'_> {
     pub(super) fn programs(&mut self) {

@@ -3,8 +3,8 @@
 use kernel::Span;
 
 use super::Checker;
+use crate::base::Location;
 use crate::model::{Step, Worker, visit};
-use crate::syntax::location::Location;
 use crate::values::duration::Dur;
 
 /// Shortest interval of a schedule.

@@ -2,11 +2,10 @@
 
 use kernel::Span;
 
-use super::super::limits::{JOURNAL_NODES_MAX, PARTITIONS_MAX};
-use super::super::model::{AdvisoryScope, ClaimMethod, Lock, Pooler, Store, StoreKind, Timestamps};
 use super::Checker;
-use crate::check::nearest::list;
-use crate::syntax::location::Location;
+use crate::base::limits::{JOURNAL_NODES_MAX, PARTITIONS_MAX};
+use crate::base::{Location, list};
+use crate::model::{AdvisoryScope, ClaimMethod, Lock, Pooler, Store, StoreKind, Timestamps};
 use StoreKind::{
     Dynamodb, ExternalApi, FencedRow, IdGenerator, Journal, Kafka, Reservation, S3Manifest, SessionChecked,
     Sql, Unfenced, VersionedRow,

@@ -1,9 +1,8 @@
 //! Checks the length of texts.
 
-use super::super::limits::{EFFECT_CHARS_MAX, TEXT_CHARS_MAX, TITLE_CHARS_MAX, VARIANT_CHARS_MAX};
 use super::Checker;
-use super::nearest::hint;
-use crate::syntax::location::Location;
+use crate::base::limits::{EFFECT_CHARS_MAX, TEXT_CHARS_MAX, TITLE_CHARS_MAX, VARIANT_CHARS_MAX};
+use crate::base::{Location, hint};
 
 /// Settings of products that can have a spelling.
 const SPELLED: [&str; 6] =

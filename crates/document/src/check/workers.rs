@@ -2,16 +2,15 @@
 
 use kernel::Span;
 
-use super::super::anchor::ProcessKind;
-use super::super::limits::REQUEUES_MAX;
-use super::super::model::{
+use super::Checker;
+use crate::base::limits::REQUEUES_MAX;
+use crate::base::text::rounded_length;
+use crate::base::{Location, hint, list};
+use crate::model::{
     Backoff, DisconnectAction, GiveUp, Lock, Names, PLAIN_KINDS, Renew, Store, StoreKind, TimeoutAction,
     Wait, WaitSupport, Worker, visit, written_store,
 };
-use super::Checker;
-use crate::check::nearest::{hint, list};
-use crate::syntax::location::Location;
-use crate::text::rounded_length;
+use crate::values::anchor::ProcessKind;
 
 /// Lock services that store the name of a holder.
 const IDENTITY_KINDS: [&str; 7] = [

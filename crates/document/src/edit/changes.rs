@@ -3,11 +3,10 @@
 
 use std::fmt;
 
-use crate::check::problem::Problem;
+use crate::base::{Problem, Segment};
+use crate::document::{Document, Edit};
 use crate::edit::{parse_value, put};
-use crate::syntax::location::{Segment, name_of};
-use crate::syntax::value::{Table, Value, key};
-use crate::{Document, Edit};
+use crate::syntax::value::{Table, Value, key, name_of};
 
 /// A difference between two documents. Displayed as a line of TOML with the path as a single key:
 /// `"fault.a-pause.for" = "8s"`; or with a sign: `- "fault.a-pause"` and `+ fault = { kind =
@@ -33,6 +32,29 @@ pub enum Change {
         /// The new item.
         item: Value,
     },
+}
+
+/// A new value for a path.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct ValueChange {
+    /// The path.
+    pub path: String,
+    /// The new value.
+    pub value: String,
+}
+
+impl ValueChange {
+    /// Returns the change as an option of the command line, in the quotes of a POSIX shell if it needs them.
+    pub fn option(&self) -> String {
+        let text = format!("{}={}", self.path, self.value);
+        let is_plain = text.chars().all(|letter| letter.is_ascii_alphanumeric() || "._-=".contains(letter));
+        if is_plain { format!("--set {text}") } else { self.quoted_option() }
+    }
+
+    /// Returns the change as an option of the command line, always in the quotes of a POSIX shell.
+    pub fn quoted_option(&self) -> String {
+        format!("--set '{}'", format!("{}={}", self.path, self.value).replace('\'', r"'\''"))
+    }
 }
 
 impl Document {

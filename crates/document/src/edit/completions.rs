@@ -1,10 +1,10 @@
 //! Lists the keys and words that are valid at a path. The forms of the page are built from them.
 
-use crate::Document;
+use crate::base::Location;
+use crate::document::Document;
 use crate::edit::put;
 use crate::model::Scenario;
 use crate::read::{Completions, completions};
-use crate::syntax::location::Location;
 use crate::syntax::value::{Table, Value};
 
 /// A string that is not a valid word anywhere.

@@ -2,10 +2,11 @@
 
 use kernel::Span;
 
-use crate::check::problem::Problem;
+use crate::base::Problem;
+use crate::document::Document;
 use crate::model::{Scenario, longest_hold};
 use crate::syntax::value::Value;
-use crate::{Document, Dur};
+use crate::values::duration::Dur;
 
 impl Document {
     /// Returns the duration of a worker's job; `None` if it inherits its program, or does no work under a lock.

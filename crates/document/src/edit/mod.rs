@@ -6,21 +6,21 @@
 //! problem.
 
 pub(crate) mod changes;
+mod completions;
 mod job;
 pub(crate) mod rename;
 pub(crate) mod structure;
 pub(crate) mod variant;
+mod varied;
 mod workers;
 
 use kernel::Span;
 
-use super::model::KINDS;
-use crate::check::nearest::{hint, path_hint};
-use crate::check::problem::Problem;
-use crate::syntax::location::{Location, Segment, name_of};
-use crate::syntax::value::{Table, Value};
-
-use super::{Document, Edit};
+use crate::base::{Location, Problem, Segment, hint};
+use crate::check::hints::path_hint;
+use crate::document::{Document, Edit};
+use crate::model::KINDS;
+use crate::syntax::value::{Table, Value, name_of};
 
 /// Maximum number of segments in a path.
 const DEPTH_MAX: usize = 64;

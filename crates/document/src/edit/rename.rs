@@ -1,11 +1,10 @@
 //! Renames processes, faults, locks and effects, together with everything that refers to them.
 
-use crate::anchor;
-use crate::check::problem::Problem;
-use crate::syntax::location::Location;
+use crate::base::text::singular;
+use crate::base::{Location, Problem};
+use crate::document::{Document, Edit};
 use crate::syntax::value::{Table, Value};
-use crate::text::singular;
-use crate::{Document, Edit};
+use crate::values::anchor;
 
 /// Keys whose values name a process or a host, or an event of a process.
 const REFERENCES: [&str; 22] = [

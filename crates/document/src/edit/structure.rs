@@ -2,11 +2,11 @@
 
 use kernel::Span;
 
-use crate::Document;
-use crate::anchor;
-use crate::check::problem::Problem;
+use crate::base::Problem;
+use crate::document::Document;
 use crate::model::FaultKind;
 use crate::syntax::value::{Table, Value};
+use crate::values::anchor;
 use crate::values::duration::Dur;
 
 impl Document {

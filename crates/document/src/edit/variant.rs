@@ -1,10 +1,8 @@
 //! Applies the variants of a scenario.
 
-use crate::check::nearest::hint;
-use crate::check::problem::{Problem, Problems};
-use crate::syntax::location::Location;
+use crate::base::{Location, Problem, Problems, hint};
+use crate::document::{Document, Edit};
 use crate::syntax::value::{Table, Value};
-use crate::{Document, Edit};
 
 impl Document {
     /// Returns the names and descriptions of the variants, in document order.

@@ -1,7 +1,7 @@
 //! Keys of workers that inherit from each other.
 
-use crate::Document;
-use crate::check::problem::Problem;
+use crate::base::Problem;
+use crate::document::Document;
 use crate::syntax::value::Value;
 
 impl Document {

@@ -8,7 +8,7 @@ use schemars::JsonSchema;
 use super::{EventKind, Names};
 use crate::values::duration::Dur;
 use crate::values::expected::Expected;
-use crate::values::varied::DurRange;
+use crate::values::range::DurRange;
 
 /// An expected result: a table with at least one of `assessment`, `verdict`, `grant`, `write`,
 /// `event` and `tolerances`. Instants and durations are compared to the millisecond.

@@ -5,7 +5,7 @@ use derive::Read;
 use schemars::JsonSchema;
 
 use super::{Names, yes};
-use crate::help::Keys as _;
+use crate::read::Keys as _;
 use crate::values::chance::Chance;
 use crate::values::duration::{Dur, SignedDur};
 

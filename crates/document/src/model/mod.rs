@@ -221,7 +221,7 @@ pub struct Variant {
     pub about: String,
     /// New values by path, for example "store.billing.kind" or "fault.a-pause.for".
     #[cfg_attr(feature = "schema", schemars(with = "std::collections::BTreeMap<String, serde_json::Value>", extend("default" = {})))]
-    pub set: Map<String, crate::Value>,
+    pub set: Map<String, crate::syntax::value::Value>,
     /// Expected results of the variant. They replace the scenario's own.
     pub expect: Vec<Expect>,
 }

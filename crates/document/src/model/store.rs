@@ -5,7 +5,7 @@ use derive::Read;
 use schemars::JsonSchema;
 
 use super::{Lock, Names};
-use crate::limits::DURATION_MAX;
+use crate::base::limits::DURATION_MAX;
 use crate::values::chance::Chance;
 use crate::values::duration::Dur;
 
@@ -317,4 +317,13 @@ pub struct Heartbeat {
     pub every: Dur,
     /// Time without a heartbeat after which a worker counts as dead.
     pub dead_after: Dur,
+}
+
+/// Returns whether a store requires tokens of the lock service. Kafka and journals issue their own.
+pub fn requires_tokens(store: &Store) -> bool {
+    match store.kind {
+        StoreKind::FencedRow | StoreKind::Dynamodb => true,
+        StoreKind::Sql => !store.is_claimed_without_token(),
+        _ => false,
+    }
 }

@@ -118,7 +118,7 @@ impl Worker {
 
     /// Returns false if `store_timeout` never passes, so that the worker sends each request once.
     pub fn repeats_writes(&self) -> bool {
-        self.store_timeout() < crate::limits::DURATION_MAX
+        self.store_timeout() < crate::base::limits::DURATION_MAX
     }
 
     /// Returns `store_timeout` or its default.

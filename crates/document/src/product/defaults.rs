@@ -4,9 +4,10 @@ use std::sync::OnceLock;
 
 use kernel::Span;
 
-use super::DEFAULTS;
+use super::{DEFAULTS, inherit};
+use crate::base::{Finding, Location};
 use crate::model::{Library, Lock, Scenario, Worker};
-use crate::read::{inherit, read_constant};
+use crate::read::{Reading, read_constant};
 use crate::syntax::value::{Table, Value};
 use crate::values::duration::Dur;
 
@@ -103,8 +104,19 @@ impl Worker {
     }
 }
 
+/// Reads a tree as a scenario, whose lock has the defaults of its preset. Marks the duration at `varied` as varied.
+pub(crate) fn read_scenario(root: &Value, varied: Option<Location>) -> Result<Scenario, Vec<Finding>> {
+    let reading = Reading::new(root, varied);
+    let mut scenario = Scenario { utc_offset: reading.utc_offset(), ..reading.read(root, None) };
+    reading.check(root)?;
+    if let Some(lock) = root.get("lock").and_then(|stated| filled_lock(&scenario, stated.as_table()?)) {
+        scenario.lock = reading.read(&lock, Some("lock"));
+    }
+    reading.check(root).map(|()| scenario)
+}
+
 /// Returns the section `lock` with the defaults of the first worker's product; `None` if they add nothing.
-pub(crate) fn filled_lock(scenario: &Scenario, stated: &Table) -> Option<Value> {
+fn filled_lock(scenario: &Scenario, stated: &Table) -> Option<Value> {
     let parsed = scenario.worker.iter().find_map(|worker| parsed(worker.client?, &scenario.lock))?;
     let is_excluded = |key: &str| key != "ttl" && stated.get(parsed.defaults.unless).is_some();
     let mut missing =

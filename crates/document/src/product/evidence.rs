@@ -3,11 +3,11 @@
 use serde_json::{Value, json};
 
 use super::{Product, includes};
-use crate::lint::requires_tokens;
+use crate::base::text::capitalised;
 use crate::model::{
     AdvisoryScope, Client, Crash, Fault, FaultKind, Library, Lock, Pause, Pooler, PowerOff, Reads, Scenario,
+    requires_tokens,
 };
-use crate::text::capitalised;
 
 /// Real runs with which the tests compare the model.
 #[derive(Debug)]

@@ -1,9 +1,8 @@
 //! Resolves inherited settings of workers, and defaults that depend on other values.
 
-use crate::check::nearest::hint;
+use crate::base::{Finding, Location, hint};
 use crate::model::{Renew, Restart, Scenario, StoreKind, Worker};
 use crate::product::defaults;
-use crate::syntax::location::{Finding, Location};
 
 /// Fills in the settings that workers inherit, the default names of a journal's nodes, and the host of a store in the
 /// lock's database.

@@ -23,6 +23,8 @@
 
 pub(crate) mod defaults;
 mod evidence;
+pub(crate) mod inherit;
+pub(crate) mod remedy_kinds;
 mod settings;
 mod syntax;
 
@@ -31,12 +33,12 @@ use kernel::Span;
 use self::defaults::{Defaults, OfLease, Target};
 pub use self::evidence::{Evidence, EvidenceLevel};
 use self::evidence::{Measured, Omission};
+use self::remedy_kinds::{RemedyKind, Sort};
 use self::settings::{Conversion, Renewal};
 pub use self::settings::{Role, Setting, SettingValue, key_text};
 use self::syntax::Form;
 pub use self::syntax::{SettingText, Snippet};
 use crate::model::{Client, ConsulToken, FaultKind, Library, Lock};
-use crate::remedies::{RemedyKind, Sort};
 
 #[expect(clippy::needless_update, reason = "a file can state all fields")]
 mod generated {

@@ -4,10 +4,10 @@
 use kernel::Span;
 
 use super::includes;
+use super::remedy_kinds::Sort;
 use super::syntax::{Form, unit_of};
+use crate::base::text::length;
 use crate::model::{Assumption, Client, GiveUp, Lock, Wait};
-use crate::remedies::Sort;
-use crate::text::length;
 use crate::values::duration::Dur;
 
 const SECOND: Span = Span::from_secs(1);

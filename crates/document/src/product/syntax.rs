@@ -3,8 +3,8 @@
 use kernel::Span;
 
 use super::{NamedRemedy, Setting, SettingValue};
+use crate::base::text::length;
 use crate::model::Client;
-use crate::text::length;
 
 /// A place in which settings are written, such as a file or the command line.
 #[derive(Debug, PartialEq, Eq)]

@@ -1,7 +1,7 @@
 //! Chooses the variant of an enum for a value.
 
 use super::{PathRef, Read, Reader, is_compound};
-use crate::check::nearest::{choice_hint, hint, list, nearest};
+use crate::base::{choice_hint, hint, list, nearest};
 use crate::syntax::value::{Table, Value};
 
 /// Keys of steps that are not the action of a step.

@@ -3,9 +3,8 @@
 use kernel::Map;
 
 use super::{PathRef, Read, Reader};
-use crate::check::nearest;
-use crate::syntax::location::name_of;
-use crate::syntax::value::{Table, Value};
+use crate::base::{Defect, Finding, key_hint};
+use crate::syntax::value::{Table, Value, name_of};
 
 /// Fields of a struct, read from the entries of a table.
 pub(crate) struct Fields<'r> {
@@ -24,9 +23,13 @@ impl<'r> Fields<'r> {
             // Editors find the JSON Schema with this key.
             let is_schema = matches!((parent.path, key, value), (PathRef::Root, "$schema", Value::String(_)));
             if !is_schema && parent.tag_key != Some(key) && !keys.contains(&key) {
-                let hint = nearest::key_hint(key, keys);
+                let hint = key_hint(key, keys);
                 let location = PathRef::Key(&parent.path, key).location();
-                parent.diagnostics.push(location.finding(nearest::UNKNOWN_KEY).hint(hint));
+                parent.diagnostics.push(Finding {
+                    defect: Defect::UnknownKey,
+                    hint,
+                    ..location.finding("unknown key")
+                });
             }
         }
         Self { parent, table, is_incomplete: false }

@@ -7,16 +7,13 @@
 
 mod choice;
 mod fields;
-pub(crate) mod inherit;
 mod values;
 
 use std::cell::{Cell, RefCell};
 
 use self::fields::Fields;
 pub(crate) use self::values::{text, text_with};
-use super::model::{Lock, Scenario};
-use crate::product::defaults::filled_lock;
-use crate::syntax::location::{Finding, Location, Segment};
+use crate::base::{Defect, Finding, Location, Segment};
 use crate::syntax::value::Value;
 use crate::values::clock_time::Start;
 use crate::values::duration::{Dur, SignedDur};
@@ -37,28 +34,42 @@ pub(crate) trait Read {
     fn read(from: &Reader<'_>) -> Self;
 }
 
-/// Reads a tree as a scenario, or returns all problems in document order. Marks the duration at `varied`
-/// as varied.
-pub(crate) fn read(root: &Value, varied: Option<Location>) -> Result<Scenario, Vec<Finding>> {
-    let start = root.get("starts").map(|starts| match starts {
-        Value::String(text) | Value::Datetime(text) => text.parse::<Start>().ok(),
-        _ => None,
-    });
-    let (start, start_is_invalid) = (start.flatten(), matches!(start, Some(None)));
-    let diagnostics = Diagnostics { start, start_is_invalid, varied, ..Diagnostics::default() };
-    let mut read = Scenario::read(&Reader::new(Some(root), PathRef::Root, &diagnostics));
-    let stated =
-        root.get("lock").and_then(Value::as_table).filter(|_| diagnostics.findings.borrow().is_empty());
-    if let Some(lock) = stated.and_then(|stated| filled_lock(&read, stated)) {
-        read.lock = Lock::read(&Reader::new(Some(&lock), PathRef::Key(&PathRef::Root, "lock"), &diagnostics));
+/// Comments of the keys of a table.
+pub(crate) trait Keys {
+    /// Each key with its comment on one line.
+    const KEYS: &'static [(&'static str, &'static str)];
+}
+
+/// Reads the values of one document, and collects their problems.
+pub(crate) struct Reading(Diagnostics);
+
+impl Reading {
+    /// Prepares to read a tree. Marks the duration at `varied` as varied.
+    pub(crate) fn new(root: &Value, varied: Option<Location>) -> Self {
+        let start = root.get("starts").map(|starts| match starts {
+            Value::String(text) | Value::Datetime(text) => text.parse::<Start>().ok(),
+            _ => None,
+        });
+        let (start, start_is_invalid) = (start.flatten(), matches!(start, Some(None)));
+        Self(Diagnostics { start, start_is_invalid, varied, ..Diagnostics::default() })
     }
-    let mut findings = diagnostics.findings.into_inner();
-    if findings.is_empty() {
-        read.utc_offset = SignedDur(start.map_or(0, |start| start.zone));
-        return Ok(read);
+
+    /// Reads the root, or the value of one of its keys.
+    pub(crate) fn read<T: Read>(&self, value: &Value, key: Option<&str>) -> T {
+        let path = key.map_or(PathRef::Root, |key| PathRef::Key(&PathRef::Root, key));
+        T::read(&Reader::new(Some(value), path, &self.0))
     }
-    kernel::order::by_key(&mut findings, |finding| order(root, &finding.location));
-    Err(findings)
+
+    /// Returns all problems so far, in document order.
+    pub(crate) fn check(&self, root: &Value) -> Result<(), Vec<Finding>> {
+        let mut findings = self.0.findings.take();
+        kernel::order::by_key(&mut findings, |finding| order(root, &finding.location));
+        if findings.is_empty() { Ok(()) } else { Err(findings) }
+    }
+
+    pub(crate) fn utc_offset(&self) -> SignedDur {
+        SignedDur(self.0.start.map_or(0, |start| start.zone))
+    }
 }
 
 /// Reads a value that is part of the program, and that a test checks.
@@ -208,7 +219,14 @@ impl<'r> Reader<'r> {
         let is_renewal_switch = matches!(self.path, PathRef::Key(_, "renew"))
             && matches!(value, Value::Boolean(false) | Value::String(_));
         let hint = is_renewal_switch.then(|| "to turn renewal off, write `{ automatic = false }`".to_owned());
-        self.report(format!("expected {what}, found {}", values::words(value)), hint);
+        let message = format!("expected {what}, found {}", values::words(value));
+        self.invalid.set(true);
+        self.diagnostics.push(Finding {
+            location: self.path.location(),
+            message,
+            hint,
+            defect: Defect::WrongType,
+        });
     }
     /// Returns whether this is an instant, which can be a clock time.
     fn is_instant(&self) -> bool {

@@ -4,9 +4,8 @@ mod texts;
 
 use serde_json::{Map, Value, json};
 
-use super::limits::*;
-use super::model::Scenario;
-use crate::model::PLAIN_KINDS;
+use crate::base::limits::*;
+use crate::model::{PLAIN_KINDS, Scenario};
 
 /// Returns the JSON Schema of a scenario document (draft 2020-12). It is generated from the
 /// [model](super::model) and the [limits](super::limits). A schema cannot express every rule, for

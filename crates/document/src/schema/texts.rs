@@ -7,12 +7,12 @@ use std::borrow::Cow;
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde_json::{Value, json};
 
-use crate::limits::{NAME_CHARS_MAX, PPM_MAX, PPM_MIN};
+use crate::base::limits::{NAME_CHARS_MAX, PPM_MAX, PPM_MIN};
 use crate::values::chance::Chance;
 use crate::values::clock_time::ClockTime;
 use crate::values::duration::{Dur, SignedDur, UNITS};
 use crate::values::expected::Expected;
-use crate::values::varied::DurRange;
+use crate::values::range::DurRange;
 
 macro_rules! text {
     ($type:ty, $name:literal, $pattern:expr, $description:literal, $examples:expr $(, integers: $integers:expr)?) => {

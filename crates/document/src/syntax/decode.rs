@@ -1,6 +1,6 @@
 //! Decodes the bytes of a file into text.
 
-use crate::check::problem::Problem;
+use crate::base::Problem;
 use crate::syntax::source::line_at;
 
 /// Decodes UTF-8 or UTF-16, with or without a byte order mark. Windows PowerShell writes UTF-16 when it

@@ -2,7 +2,6 @@
 
 mod comments;
 pub(crate) mod decode;
-pub(crate) mod location;
 pub(crate) mod parse;
 pub(crate) mod patch;
 pub(crate) mod source;

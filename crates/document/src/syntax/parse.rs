@@ -8,16 +8,15 @@ use std::sync::Arc;
 
 use toml::de::DeTable;
 
-use crate::Document;
-use crate::check::problem::{Problem, Problems};
-use crate::limits::TEXT_BYTES_MAX;
+use crate::base::limits::TEXT_BYTES_MAX;
+use crate::base::{Problem, Problems};
 use crate::syntax::source::{Source, line_at};
 use crate::syntax::value::{IntegerTooLarge, Table, Value};
 
 /// Maximum number of syntax errors to report at once.
 const PROBLEMS_MAX: usize = 8;
 
-pub(crate) fn parse(text: &str) -> Result<Document, Problems> {
+pub(crate) fn parse(text: &str) -> Result<(Table, Source), Problems> {
     if text.len() > TEXT_BYTES_MAX {
         let what = format!("the document is larger than {} kB", TEXT_BYTES_MAX / 1024);
         return Err(Problem::of_line(line_at(text, TEXT_BYTES_MAX), what).into());
@@ -30,8 +29,7 @@ pub(crate) fn parse(text: &str) -> Result<Document, Problems> {
     }
     let root = if is_json { from_json(text) } else { text.parse() };
     let root = root.map_err(|problems| causes::explained(text, problems))?;
-    let source = Source { text: Arc::from(text), is_json };
-    Ok(Document { root: Value::Table(root), source, old_text: None, edits: Vec::new(), items_removed: false })
+    Ok((root, Source { text: Arc::from(text), is_json }))
 }
 
 /// Parses TOML.

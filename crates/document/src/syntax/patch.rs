@@ -1,16 +1,12 @@
 //! Writes changes into the original text of a document, so that its comments and layout remain.
-//!
-//! The result is parsed again. If it differs from the document, there is no patch.
 
 use std::ops::Range;
 
 use toml::Spanned;
 use toml::de::{DeTable, DeValue};
 
-use crate::Document;
 use crate::syntax::comments::{Rewritten, comments, rewritten};
-use crate::syntax::location::name_of;
-use crate::syntax::value::{Table, Value, key};
+use crate::syntax::value::{Table, Value, key, name_of};
 use crate::syntax::write::{inline, is_section, section};
 
 /// Replacements for ranges of a text.
@@ -19,18 +15,16 @@ struct Patch<'t> {
     changes: Vec<(Range<usize>, String)>,
 }
 
-/// Returns the text with the document's changes. `None` if the text cannot be patched.
-pub(crate) fn patched(document: &Document) -> Option<String> {
-    let text = document.upgraded_text();
+/// Returns the text with the values of `new`; `None` if it cannot be patched. An unusual layout can lead to other
+/// values, so the caller must parse the result again.
+pub(crate) fn patched(text: &str, new: &Table) -> Option<String> {
     let (root, errors) = DeTable::parse_recoverable(text);
-    if document.source.is_json || !errors.is_empty() {
+    if !errors.is_empty() {
         return None;
     }
     let mut patch = Patch { text, changes: Vec::new() };
-    patch.table(root.get_ref(), document.table(), 0..0, "")?;
-    let patched = replaced(text, patch.changes);
-    Document::parse(&patched).ok().filter(|again| again == document)?;
-    Some(patched)
+    patch.table(root.get_ref(), new, 0..0, "")?;
+    Some(replaced(text, patch.changes))
 }
 
 impl Patch<'_> {

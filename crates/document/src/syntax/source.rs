@@ -8,7 +8,7 @@ use serde::de::{Deserializer as _, MapAccess, Visitor};
 use serde_json::value::RawValue;
 use toml::de::{DeTable, DeValue};
 
-use crate::syntax::location::{Location, Segment};
+use crate::base::{Location, Segment};
 
 /// The text from which a document was read.
 #[derive(Clone, Debug)]

@@ -194,3 +194,8 @@ pub(crate) fn key(name: &str) -> String {
     let key = TomlKeyBuilder::new(name);
     key.as_unquoted().unwrap_or_else(|| key.as_basic()).to_toml_key()
 }
+
+/// Returns the name by which paths address a list's item.
+pub(crate) fn name_of(item: &Value) -> Option<&str> {
+    item.get("name").or_else(|| item.get("id"))?.as_str().filter(|name| !name.is_empty())
+}

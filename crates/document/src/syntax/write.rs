@@ -3,37 +3,23 @@
 
 use std::fmt::Write as _;
 
-use crate::Document;
 use crate::syntax::comments::comments;
-use crate::syntax::patch::patched;
-use crate::syntax::value::{Value, key};
+use crate::syntax::value::{Table, Value, key};
 
 /// Maximum width of a list on one line. Longer lists have one item per line.
 const LINE_MAX: usize = 100;
 
-impl Document {
-    /// Returns the document as TOML. Unchanged parts keep their original text and comments. If the layout does
-    /// not allow that, the comments come first.
-    pub fn to_toml(&self) -> String {
-        if !self.is_edited() && !self.source.is_json {
-            return self.text().to_owned();
-        }
-        if let Some(patched) = patched(self) {
-            return patched;
-        }
-        let root = self.table();
-        let mut out = String::new();
-        if !self.source.is_json {
-            for place in comments(self.text()) {
-                let _ = writeln!(out, "{}", &self.text()[place]);
-            }
-        }
-        entries(&mut out, root.iter().filter(|(_, value)| !is_section(value)));
-        for (name, value) in root.iter().filter(|(_, value)| is_section(value)) {
-            section(&mut out, &key(name), value);
-        }
-        out
+/// Returns a whole document as TOML, after the comments of `old_text`.
+pub(crate) fn whole(root: &Table, old_text: &str) -> String {
+    let mut out = String::new();
+    for place in comments(old_text) {
+        let _ = writeln!(out, "{}", &old_text[place]);
     }
+    entries(&mut out, root.iter().filter(|(_, value)| !is_section(value)));
+    for (name, value) in root.iter().filter(|(_, value)| is_section(value)) {
+        section(&mut out, &key(name), value);
+    }
+    out
 }
 
 /// Returns whether a top-level value gets headers of its own: a table, or a list of tables.

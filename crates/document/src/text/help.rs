@@ -5,14 +5,9 @@
 //! - "Default: "2s"" is the default.
 //! - "For `sql` and `kafka`." is the list of the kinds of store that have the key.
 
-use crate::check::unused;
+use crate::advice::unused;
 use crate::model::{Network, Scenario, Store, Sweeper, Worker};
-
-/// Comments of the keys of a table.
-pub(crate) trait Keys {
-    /// Each key with its comment on one line.
-    const KEYS: &'static [(&'static str, &'static str)];
-}
+use crate::read::Keys;
 
 /// Explanation of a key.
 #[derive(Clone, Debug, PartialEq, Eq)]

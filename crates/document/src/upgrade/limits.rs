@@ -1,10 +1,11 @@
 //! Exempts documents of release b2d82aa from the limits that were added later.
 
-use crate::limits::{COUNTER_MAX, EFFECT_CHARS_MAX, EXACT_MAX, TEXT_CHARS_MAX};
-use crate::syntax::location::Segment::{Item, Key};
-use crate::syntax::location::{Finding, Location};
+use crate::base::Segment::{Item, Key};
+use crate::base::limits::{COUNTER_MAX, EFFECT_CHARS_MAX, EXACT_MAX, TEXT_CHARS_MAX};
+use crate::base::{Finding, Location};
+use crate::document::Document;
 use crate::syntax::parse;
-use crate::{Document, Value};
+use crate::syntax::value::Value;
 
 /// Keys of `lock` whose limit was [`EXACT_MAX`].
 const COUNTERS: [&str; 8] = [
@@ -23,7 +24,7 @@ impl Document {
     /// Release b2d82aa required this key, and had neither limit.
     pub(crate) fn waive_later_limits(&self, findings: &mut Vec<Finding>) {
         let is_waived = |finding: &Finding| self.exceeds_later_limit(&finding.location);
-        let is_old = || parse::parse(self.text()).is_ok_and(|written| written.root.get("horizon").is_some());
+        let is_old = || parse::parse(self.text()).is_ok_and(|(written, _)| written.get("horizon").is_some());
         if findings.iter().any(is_waived) && is_old() {
             findings.retain(|finding| !is_waived(finding));
         }

@@ -9,9 +9,10 @@ mod outdated;
 mod text;
 
 use self::names::Place;
+use crate::base::{Finding, Location, Problem, Problems, Segment};
+use crate::document::Document;
 use crate::edit::starts_with_name;
-use crate::syntax::location::{Finding, Location, Segment, name_of};
-use crate::{Document, Problem, Problems, Table, Value};
+use crate::syntax::value::{Table, Value, name_of};
 
 impl Document {
     /// Returns [`Document::text`] with current names. Comments, layout and lines stay as they are.
@@ -34,7 +35,7 @@ impl Document {
     pub(crate) fn upgraded_value(&self, location: &Location, value: &Value) -> Result<Value, Problem> {
         let (value, conflicts) = translate(&self.root, value, location);
         match conflicts.into_iter().next() {
-            Some(Finding { location, message, hint }) => {
+            Some(Finding { location, message, hint, .. }) => {
                 Err(Problem::of_path(&location.to_string(), message, hint))
             }
             None => Ok(value),

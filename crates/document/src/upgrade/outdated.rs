@@ -1,6 +1,7 @@
 //! Keeps saved changes working when the scenario that they apply to has grown.
 
-use crate::{Document, Value};
+use crate::document::Document;
+use crate::syntax::value::Value;
 
 /// Settings that built-in scenarios received after their first release.
 const LATER_SETTINGS: [&str; 1] = ["lock.server_idle_timeout"];

@@ -6,8 +6,8 @@ use serde_json::value::RawValue;
 use toml::Spanned;
 use toml::de::{DeTable, DeValue};
 
-use crate::Value;
 use crate::syntax::source::{Source, entries, key_text, offset_in};
+use crate::syntax::value::Value;
 
 /// Returns the text of `old` with the names of `new`. Both trees have the same shape and order.
 pub(super) fn renamed(source: &Source, old: &Value, new: &Value) -> String {

@@ -1,6 +1,6 @@
 //! Parses the events that instants refer to: "A checks", "n2 becomes leader", "anyone acquires".
 
-use crate::check::nearest::{hint, list};
+use crate::base::{hint, list};
 
 /// Kind of a process.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

@@ -7,7 +7,7 @@ use std::str::FromStr;
 
 use kernel::SimTime;
 
-use crate::limits::DURATION_MAX;
+use crate::base::limits::DURATION_MAX;
 use crate::values::duration::Dur;
 use crate::values::timestamp::{self, DAY, Date, NO_SUCH_DATE, Timestamp, Why};
 

@@ -5,9 +5,9 @@ use std::str::FromStr;
 
 use kernel::Span;
 
-use crate::limits::DURATION_MAX;
+use crate::base::limits::DURATION_MAX;
+use crate::base::text::{SMART_QUOTES, count};
 use crate::read::{Read, Reader, text, text_with};
-use crate::text::{SMART_QUOTES, count};
 use crate::values::timestamp::is_timestamp;
 
 const SECOND: u64 = 1_000_000_000;

@@ -6,5 +6,5 @@ pub(crate) mod clock_time;
 pub(crate) mod drift;
 pub(crate) mod duration;
 pub(crate) mod expected;
+pub(crate) mod range;
 pub(crate) mod timestamp;
-pub(crate) mod varied;

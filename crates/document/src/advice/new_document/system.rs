@@ -8,11 +8,12 @@ use kernel::Span;
 use super::{Answer, Incident, LockChoice, STORES, StorePart, Workload};
 use super::{IncidentFault, PERIOD, begins, check_job, no_token};
 use crate::advice::remedies::{RemedyKind, has_no_token};
-use crate::check::problem::{Problem, Problems};
-use crate::limits::{DURATION_MAX, HORIZON_MAX, REPEAT_MAX};
+use crate::base::limits::{DURATION_MAX, HORIZON_MAX, REPEAT_MAX};
+use crate::base::{Problem, Problems};
+use crate::document::Document;
 use crate::model::{Client, Library, Lock, Scenario, StoreKind, Timestamps, Wait};
 use crate::syntax::value::Value;
-use crate::{Document, Dur};
+use crate::values::duration::Dur;
 
 /// The workers have the letters as names.
 const WORKERS_MAX: usize = 26;

@@ -2,8 +2,11 @@
 
 use kernel::Span;
 
+use crate::document::Document;
+use crate::edit::changes::ValueChange;
 use crate::model::{Client, Scenario, Store, Sweeper, Worker};
-use crate::{Document, Dur, Value, ValueChange};
+use crate::syntax::value::Value;
+use crate::values::duration::Dur;
 
 /// Durations that people write into settings, in milliseconds, seconds and minutes.
 const ROUND: [(u64, &[u16]); 3] = [

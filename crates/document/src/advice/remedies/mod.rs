@@ -30,15 +30,17 @@ mod stores;
 
 use kernel::Span;
 
-pub use self::catalogue::RemedyKind;
 use self::edits::Edits;
 use self::product::{Fitted, Refusal};
 pub use self::settings::has_no_token;
 pub(super) use self::stores::can_have_fence;
+use crate::base::Problem;
+use crate::document::Document;
+use crate::edit::changes::ValueChange;
 use crate::model::{Lock, Scenario, Worker};
 use crate::product::SettingText;
+pub use crate::product::remedy_kinds::{Aim, RemedyKind, Role, Sort};
 use crate::text::{join_words, length, rounded_length};
-use crate::{Document, Problem, ValueChange};
 
 /// An entry of the catalogue, with its edits for one document.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -61,63 +63,6 @@ pub struct Remedy {
     pub is_toward_default: bool,
     /// Every setting that it changes, as the product takes it.
     pub texts: Vec<SettingText>,
-}
-
-/// Effort that a remedy takes, in ascending order.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub enum Sort {
-    Setting,
-    Upgrade,
-    CodeChange,
-    OtherLock,
-    /// An operator acts each time.
-    Operation,
-}
-
-impl Sort {
-    /// Returns the name in reports.
-    pub const fn name(self) -> &'static str {
-        match self {
-            Self::Setting => "setting",
-            Self::Upgrade => "upgrade",
-            Self::CodeChange => "code-change",
-            Self::OtherLock => "other-lock",
-            Self::Operation => "operation",
-        }
-    }
-}
-
-/// Way in which a remedy works.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Role {
-    /// Corrects a setting or a program that is known to fail.
-    Correction,
-    /// Changes a duration, and so the size of the faults that are tolerated.
-    Duration,
-    /// Adds behavior that sound systems can do without.
-    Addition,
-    /// Makes a store safe against stale writes, whatever their cause.
-    Protection,
-}
-
-/// Result that a remedy is meant to have. Against any other failure, it could help only by moving events past the fault.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[non_exhaustive]
-pub enum Aim {
-    /// Any of the others.
-    Any,
-    /// The holder keeps its lock, and so has no rival.
-    Keep,
-    /// The holder keeps its lock, at the price of a later stop.
-    KeepOnly,
-    /// The next worker takes over sooner.
-    Takeover,
-    /// The work goes on, or resumes sooner.
-    Uptime,
-    /// The holder stops before the next worker starts.
-    Exclusion,
-    /// The store tells valid writes from stale ones.
-    Data,
 }
 
 impl Remedy {
@@ -153,7 +98,7 @@ impl Document {
     ) -> Option<Remedy> {
         let attempt = |duration| {
             let mut edits = Edits::new(self, scenario, duration, only);
-            kind.edit(&mut edits);
+            catalogue::edit(kind, &mut edits);
             let fitted =
                 if edits.changes.is_empty() { Err(Refusal::Lacks) } else { product::fit(kind, &mut edits) };
             (edits, fitted)

@@ -5,7 +5,8 @@ use kernel::Span;
 use super::RemedyKind as Kind;
 use super::edits::{Edits, text};
 use crate::model::{At, Crash, Fault, FaultKind, PowerOff, Terminate};
-use crate::{Dur, Value};
+use crate::syntax::value::Value;
+use crate::values::duration::Dur;
 
 /// Time that the operator is taken to need, unless the takeover goal is shorter.
 const REACTION: Span = Span::from_secs(600);

@@ -4,8 +4,9 @@ use kernel::Span;
 
 use super::RemedyKind as Kind;
 use super::edits::{Edits, text};
+use crate::document::Document;
 use crate::model::{Client, Lock, Scenario, StoreKind, Wait, Worker};
-use crate::{Document, Value};
+use crate::syntax::value::Value;
 
 /// Verbs of the steps that use a store under its lock.
 const ACCESSES: [&str; 4] = ["read", "claim", "write", "finish"];

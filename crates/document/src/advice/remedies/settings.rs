@@ -4,11 +4,11 @@ use kernel::Span;
 
 use super::RemedyKind as Kind;
 use super::edits::{Edits, rounded_down, text};
-use crate::Value;
 use crate::model::{
     Client, FailureAction, Fault, GiveUp, Lock, RedisReplicated, Scenario, Store, StoreKind, TimeoutAction,
     Wait, Worker,
 };
+use crate::syntax::value::Value;
 
 /// Returns true if the lock service issues no tokens, or a client library does not pass them on.
 pub fn has_no_token(scenario: &Scenario) -> bool {

@@ -2,9 +2,9 @@
 
 use super::RemedyKind as Kind;
 use super::edits::{Edits, text};
-use crate::Value;
-use crate::limits::DURATION_MAX;
+use crate::base::limits::DURATION_MAX;
 use crate::model::{Lock, PutCondition, Scenario, Step, Store, StoreKind, visit};
+use crate::syntax::value::Value;
 
 /// A product that the name of a store suggests. It checks versions, but can have neither a fence nor a unique key.
 #[derive(Clone, Copy, PartialEq, Eq)]

@@ -3,14 +3,14 @@
 use kernel::Span;
 
 use super::{Risk, Sign};
-use crate::lint::Rule;
+use crate::advice::lint::Rule;
+use crate::advice::remedies::RemedyKind as Remedy;
 use crate::model::{
     AdvisoryScope, Behavior, Client, ClockKind, Consistency, ConsulToken, DurationOf, FaultKind, Lock,
     Persistence, Pooler, Reads, RedisClaim, RedisRelease, RedisToken, RowClaim, RowRelease, Scenario,
     Takeover, Timestamps, ZookeeperToken,
 };
 use crate::product::FixedBehavior;
-use crate::remedies::RemedyKind as Remedy;
 use crate::text::{length, rounded_length};
 use crate::values::duration::Dur;
 

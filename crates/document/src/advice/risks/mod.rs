@@ -7,9 +7,9 @@ mod lock;
 mod store;
 mod worker;
 
-use crate::lint::Rule;
+use crate::advice::lint::Rule;
+use crate::advice::remedies::RemedyKind;
 use crate::model::{Lock, Scenario, Store, Worker};
-use crate::remedies::RemedyKind;
 
 /// A risky setting of a lock, a worker or a store.
 #[derive(Debug)]

@@ -3,9 +3,9 @@
 use kernel::Span;
 
 use super::{Risk, Sign};
-use crate::lint::{Rule, requires_tokens};
+use crate::advice::lint::{Rule, requires_tokens};
+use crate::advice::remedies::RemedyKind as Remedy;
 use crate::model::{Equal, Store, StoreKind};
-use crate::remedies::RemedyKind as Remedy;
 use crate::text::{length, rounded_length};
 
 /// Lifetime of a fence that outlasts any pause of a worker.

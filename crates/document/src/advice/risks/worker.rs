@@ -3,12 +3,12 @@
 use kernel::Span;
 
 use super::{Risk, Sign};
-use crate::lint::Rule;
+use crate::advice::lint::Rule;
+use crate::advice::remedies::RemedyKind as Remedy;
 use crate::model::{
     Anchor, Client, ClockKind, DisconnectAction, FailureAction, FaultKind, GiveUp, Lock, LostClaim, Renew,
     Scenario, Worker,
 };
-use crate::remedies::RemedyKind as Remedy;
 use crate::text::{length, rounded_length};
 
 /// Number of failed renewals in a row that no run reaches.

@@ -1,15 +1,13 @@
 //! Replaces the hints of unknown keys and kinds where the whole document tells what was meant.
 
+use super::kinds;
 use super::products::Catalogue;
 use super::settings::Place;
-use super::{kinds, plain};
+use crate::base::{Defect, Finding, Location, Segment, nearest, plain};
 use crate::model::Scenario;
 use crate::read::completions;
-use crate::syntax::location::{Finding, Location, Segment};
 use crate::syntax::value::Value;
 
-/// Message for a key that its table does not have.
-pub(crate) const UNKNOWN_KEY: &str = "unknown key";
 /// Maximum number of findings to improve, and of nested keys to compare for each of them.
 const COMPARED_MAX: usize = 12;
 /// Maximum length of a path that is compared.
@@ -46,7 +44,7 @@ fn better_hint(catalogue: &Catalogue, root: &Value, finding: &Finding) -> Option
         .iter()
         .filter_map(|step| if let Segment::Key(key) = step { Some(key.as_str()) } else { None })
         .collect();
-    if finding.message == UNKNOWN_KEY {
+    if finding.defect == Defect::UnknownKey {
         return key_hint(catalogue, &place, &keys, value);
     }
     match (keys.as_slice(), value) {
@@ -54,7 +52,7 @@ fn better_hint(catalogue: &Catalogue, root: &Value, finding: &Finding) -> Option
         (["worker", "client"], Value::String(word)) => kinds::client(catalogue, word, place.lock_kind()),
         ([section, "kind"], Value::String(word)) => kinds::other_kind(catalogue, section, word),
         // A dotted name can begin with a valid key, as `heartbeat.interval.ms` does.
-        (["lock", _] | ["worker", _], Value::Table(_)) if finding.message.ends_with("found a table") => {
+        (["lock", _] | ["worker", _], Value::Table(_)) if finding.defect == Defect::WrongType => {
             place.product_hint(catalogue, &dotted_names(&keys, value))
         }
         _ => None,
@@ -67,7 +65,7 @@ fn key_hint(catalogue: &Catalogue, place: &Place<'_>, keys: &[&str], value: &Val
     let known = completions::<Scenario>(place.root, table).keys;
     let is_about_locks = place.is_about_locks();
     let is_respelled = known.iter().any(|known| plain(known) == plain(key));
-    let is_near = super::nearest(key, known.iter().copied()).is_some();
+    let is_near = nearest(key, known.iter().copied()).is_some();
     if value.as_table().is_none() && (is_respelled || is_near && !is_about_locks) {
         return None;
     }

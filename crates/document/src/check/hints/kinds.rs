@@ -2,7 +2,8 @@
 //! and faults.
 
 use super::products::Catalogue;
-use super::{list, plain, with_note};
+use super::with_note;
+use crate::base::{list, plain};
 use crate::model::KINDS;
 
 /// Returns the hint for an unknown `lock.kind`.

@@ -1,7 +1,7 @@
 //! Reads the names that real products have for lock services and their settings, which the build collects from
 //! `products`.
 
-use super::plain;
+use crate::base::plain;
 use crate::syntax::value::{Table, Value};
 
 /// The parsed file.

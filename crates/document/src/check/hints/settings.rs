@@ -1,11 +1,11 @@
 //! Leads from a product's name for a setting, or from a key in the wrong table, to the right key.
 
 use super::products::{Catalogue, Setting};
-use super::{plain, with_note};
+use super::with_note;
+use crate::base::{Location, Segment, plain};
 use crate::model::Scenario;
 use crate::read::completions;
-use crate::syntax::location::{Location, Segment, name_of};
-use crate::syntax::value::{Table, Value};
+use crate::syntax::value::{Table, Value, name_of};
 
 /// Units at the end of a name, longer ones first.
 const UNITS: [&str; 7] = ["milliseconds", "inminutes", "inseconds", "seconds", "millis", "inms", "ms"];

@@ -3,9 +3,8 @@
 use super::LockSection;
 use super::kind::{Kind, MILLI, SECOND, Shape, WaitSupport};
 use super::phrases::KEY;
-use crate::check::Checker;
-use crate::limits::NODES_MAX;
-use crate::syntax::location::Location;
+use crate::base::limits::NODES_MAX;
+use crate::values::duration::Dur;
 use derive::Read;
 use kernel::Span;
 #[cfg(feature = "schema")]
@@ -13,7 +12,6 @@ use schemars::JsonSchema;
 
 use super::super::ClockKind;
 use super::{alone, five, three};
-use crate::values::duration::Dur;
 
 /// A single Redis server.
 #[derive(Clone, Debug, PartialEq, Read)]
@@ -67,9 +65,6 @@ impl LockSection for Redis {
         &REDIS
     }
     from_keys!(nodes, ttl, disk_latency);
-    fn check(&self, check: &mut Checker<'_>, at: &Location) {
-        check.counter(at.key("initial_counter"), self.initial_counter, 0);
-    }
 }
 
 /// A Redis primary with asynchronous replicas.
@@ -154,21 +149,6 @@ impl LockSection for RedisReplicated {
         &REDIS_REPLICATED
     }
     from_keys!(nodes, ttl, disk_latency);
-    fn check(&self, check: &mut Checker<'_>, at: &Location) {
-        check.counter(at.key("initial_counter"), self.initial_counter, 0);
-        check.delay(at.key("lag"), Some(self.lag));
-        check.interval(at.key("down_after"), Some(self.down_after));
-        check.delay(at.key("demoted_after"), Some(self.demoted_after));
-        check.interval(at.key("max_lag"), Some(self.max_lag));
-        check.interval(at.key("wait_timeout"), Some(self.wait_timeout));
-        let replicas = self.nodes.len().saturating_sub(1);
-        for (key, wanted) in [("min_replicas", self.min_replicas), ("wait", self.wait)] {
-            if wanted as usize > replicas {
-                let message = format!("{wanted} replicas are required, but there are only {replicas}");
-                check.report(at.key(key), message);
-            }
-        }
-    }
 }
 
 /// Way in which a worker takes a lock in Redis.
@@ -276,17 +256,6 @@ impl LockSection for Redlock {
     fn grant_quorum(&self) -> usize {
         self.quorum.map_or(self.nodes.len() / 2 + 1, |quorum| quorum as usize)
     }
-    fn check(&self, check: &mut Checker<'_>, at: &Location) {
-        let servers = self.nodes.len() as u64;
-        if let Some(quorum) = self.quorum.filter(|quorum| !(1..=servers).contains(quorum)) {
-            check.report(at.key("quorum"), format!("{quorum} is out of range: expected 1 to {servers}"));
-        }
-        check.delay(at.key("drift"), self.drift);
-        if let Some(drift) = self.drift.filter(|drift| *drift >= self.ttl) {
-            let message = format!("a drift of {drift} is too long for a lease of {} (`lock.ttl`)", self.ttl);
-            check.report(at.key("drift"), message);
-        }
-    }
 }
 
 /// A lease in a row of a PostgreSQL table.
@@ -337,13 +306,6 @@ impl LockSection for PostgresRow {
         &POSTGRES_ROW
     }
     from_keys!(nodes, ttl, disk_latency);
-    fn check(&self, check: &mut Checker<'_>, at: &Location) {
-        check.counter(at.key("token"), self.token, 0);
-        if self.timestamps == Timestamps::Client && self.release == RowRelease::Delete {
-            let message = "a release deletes the row only with `timestamps = \"server\"`";
-            check.report(at.key("release"), message);
-        }
-    }
 }
 
 /// Way in which a worker takes a lock that is stored in a row or an item.
@@ -436,11 +398,6 @@ impl LockSection for DynamodbItem {
         &DYNAMODB_ITEM
     }
     from_keys!(nodes, ttl, disk_latency);
-    fn check(&self, check: &mut Checker<'_>, at: &Location) {
-        check.delay(at.key("clock_margin"), Some(self.clock_margin));
-        check.delay(at.key("deleted_after"), self.deleted_after);
-        check.counter(at.key("epoch"), self.epoch, 0);
-    }
 }
 
 /// A flag that names the single writer, stored in several copies.
@@ -488,10 +445,6 @@ impl LockSection for Handover {
     fn grant_quorum(&self) -> usize {
         self.nodes.len() / 2 + 1
     }
-    fn check(&self, check: &mut Checker<'_>, at: &Location) {
-        check.delay(at.key("wait"), self.wait);
-        check.counter(at.key("epoch"), self.epoch, 0);
-    }
 }
 
 /// A lock in the memory of a single process.
@@ -528,9 +481,6 @@ impl LockSection for Lab {
         &LAB
     }
     from_keys!(nodes, ttl);
-    fn check(&self, check: &mut Checker<'_>, at: &Location) {
-        check.counter(at.key("token"), self.token, 0);
-    }
 }
 
 /// No lock service. Every worker acquires the lock at once.

@@ -3,9 +3,6 @@
 use super::kind::{Kind, Shape, WaitSupport};
 use super::phrases::KEY;
 use super::{ClientDefaults, LockSection, default_client};
-use crate::check::Checker;
-use crate::limits::{KEEPALIVES_MAX, POOL_SIZE_MAX};
-use crate::syntax::location::Location;
 use derive::Read;
 use kernel::Span;
 #[cfg(feature = "schema")]
@@ -108,21 +105,6 @@ impl LockSection for PostgresAdvisory {
     // There is no lease to renew: the client checks its connection.
     fn client_defaults(&self) -> ClientDefaults {
         ClientDefaults { renew_every: Span::from_secs(10), ..default_client(self) }
-    }
-    fn check(&self, check: &mut Checker<'_>, at: &Location) {
-        check.interval(at.key("server_lifetime"), Some(self.server_lifetime));
-        check.interval(at.key("server_idle_timeout"), Some(self.server_idle_timeout));
-        check.interval(at.key("idle_timeout"), self.idle_timeout);
-        check.interval(at.key("keepalives_idle"), Some(self.keepalives_idle));
-        check.interval(at.key("keepalives_interval"), Some(self.keepalives_interval));
-        for (key, count, most) in [
-            ("pool_size", self.pool_size, POOL_SIZE_MAX),
-            ("keepalives_count", self.keepalives_count, KEEPALIVES_MAX),
-        ] {
-            if !(1..=most).contains(&count) {
-                check.report(at.key(key), format!("{count} is out of range: expected 1 to {most}"));
-            }
-        }
     }
 }
 

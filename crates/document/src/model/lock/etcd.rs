@@ -3,9 +3,8 @@
 use super::LockSection;
 use super::kind::{Kind, MILLI, Shape, WaitSupport};
 use super::phrases::KEY;
-use crate::check::Checker;
-use crate::limits::NODES_MAX;
-use crate::syntax::location::Location;
+use crate::base::limits::NODES_MAX;
+use crate::values::duration::Dur;
 use derive::Read;
 use kernel::Span;
 #[cfg(feature = "schema")]
@@ -13,7 +12,6 @@ use schemars::JsonSchema;
 
 use super::super::{ClockKind, one, yes};
 use super::three;
-use crate::values::duration::Dur;
 
 /// The members of an etcd cluster.
 #[derive(Clone, Debug, PartialEq, Read)]
@@ -136,15 +134,6 @@ impl LockSection for Etcd {
     }
     fn can_query_grants(&self) -> bool {
         true
-    }
-    fn check(&self, check: &mut Checker<'_>, at: &Location) {
-        check.leader(at, self.leader.as_deref());
-        check.elections(at, self.heartbeat, self.election_timeout);
-        check.leases(at, self);
-        check.counter(at.key("term"), self.term, 1);
-        check.counter(at.key("revision"), self.revision, 1);
-        check.counter(at.key("snapshot_every"), self.snapshot_every, 1);
-        check.counter(at.key("restore_bump"), self.restore_bump, 0);
     }
 }
 

@@ -3,9 +3,8 @@
 use super::LockSection;
 use super::kind::{Kind, MILLI, SECOND, Shape, WaitSupport};
 use super::phrases::KEY;
-use crate::check::Checker;
-use crate::limits::NODES_MAX;
-use crate::syntax::location::Location;
+use crate::base::limits::NODES_MAX;
+use crate::values::duration::Dur;
 use derive::Read;
 use kernel::Span;
 #[cfg(feature = "schema")]
@@ -13,7 +12,6 @@ use schemars::JsonSchema;
 
 use super::super::one;
 use super::three;
-use crate::values::duration::Dur;
 
 /// The brokers of a Felix cache with one shard.
 #[derive(Clone, Debug, PartialEq, Read)]
@@ -85,16 +83,6 @@ impl LockSection for Felix {
         if self.consistency == Consistency::Memory { &FELIX_MEMORY } else { &FELIX }
     }
     from_keys!(nodes, ttl, disk_latency);
-    fn check(&self, check: &mut Checker<'_>, at: &Location) {
-        check.counter(at.key("term"), self.term, 1);
-        check.elections(at, Some(self.heartbeat), Some(self.election_timeout));
-        check.leader(at, self.leader.as_deref());
-        check.delay(at.key("lag"), Some(self.lag));
-        if self.lease_free_reads && self.consistency != Consistency::Quorum {
-            let message = "this key requires `consistency = \"quorum\"`".to_owned();
-            check.report(at.key("lease_free_reads"), message);
-        }
-    }
 }
 
 /// Condition under which a Felix cache acknowledges a write.

@@ -48,9 +48,7 @@ pub use self::queue::*;
 pub use self::records::*;
 pub use self::sessions::*;
 use super::{Anchor, GiveUp, Library, LossAction, Worker};
-use crate::check::Checker;
-use crate::help::Keys;
-use crate::syntax::location::Location;
+use crate::read::Keys;
 use crate::values::duration::Dur;
 
 /// Registers the lock services. Each line names the variant, its section in a document and its
@@ -189,8 +187,6 @@ pub(crate) trait LockSection {
     fn client_defaults(&self) -> ClientDefaults {
         default_client(self)
     }
-    /// Checks the keys that only this kind has.
-    fn check(&self, _check: &mut Checker<'_>, _at: &Location) {}
 }
 
 /// Returns the defaults of most client libraries: they renew after a third of the lease.

@@ -9,8 +9,6 @@ use super::claims::half_a_minute;
 use super::kind::{Kind, MILLI, SECOND, Shape, WaitSupport};
 use super::phrases::LOCK;
 use super::{LockSection, alone};
-use crate::check::Checker;
-use crate::syntax::location::Location;
 use crate::values::duration::Dur;
 
 /// A queue with one message for each lock that the workers name.
@@ -96,12 +94,4 @@ impl LockSection for MessageQueue {
         &MESSAGE_QUEUE
     }
     from_keys!(nodes, ttl);
-    fn check(&self, check: &mut Checker<'_>, at: &Location) {
-        if self.max_deliveries == Some(0) {
-            check.report(at.key("max_deliveries"), "0 is out of range: expected at least 1");
-        }
-        if let Some(passes @ (0 | 101..)) = self.check_passes {
-            check.report(at.key("check_passes"), format!("{passes} is out of range: expected 1 to 100"));
-        }
-    }
 }

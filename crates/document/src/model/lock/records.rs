@@ -5,8 +5,6 @@ use super::super::{Anchor, GiveUp, LossAction, yes};
 use super::kind::{Kind, MILLI, SECOND, Shape, WaitSupport};
 use super::phrases::KEY;
 use super::{ClientDefaults, LockSection, default_client};
-use crate::check::Checker;
-use crate::syntax::location::Location;
 use derive::Read;
 use kernel::Span;
 #[cfg(feature = "schema")]
@@ -128,39 +126,6 @@ impl LockSection for Kubernetes {
             retransmit: true,
         }
     }
-    fn check(&self, check: &mut Checker<'_>, at: &Location) {
-        check.interval(at.key("retry"), Some(self.retry));
-        check.counter(at.key("transitions"), self.transitions, 0);
-        if !self.ttl.as_micros().is_multiple_of(1_000_000) {
-            let message = format!(
-                "{} is not a whole number of seconds, which `leaseDurationSeconds` requires",
-                self.ttl
-            );
-            check.report(at.key("ttl"), message);
-            return;
-        }
-        check.delay(at.key("clock_margin"), Some(self.clock_margin));
-        // `NewLeaderElector` has the same two checks.
-        let deadline = self.effective_renew_deadline();
-        if deadline >= self.ttl.0 {
-            let message = format!(
-                "client-go requires a RenewDeadline of less than the LeaseDuration, {} (`lock.ttl`), but it is {}",
-                self.ttl,
-                Dur(deadline)
-            );
-            check.report(at.key("renew_deadline"), message);
-        }
-        let least = self.retry.0.scaled(6, 5);
-        if deadline <= least {
-            let message = format!(
-                "client-go requires a RenewDeadline of more than {} (1.2 times RetryPeriod), but it is {}",
-                Dur(least),
-                Dur(deadline),
-            );
-            let hint = "use a longer `renew_deadline` or a shorter `retry`".to_owned();
-            check.report_with_hint(at.key("retry"), message, Some(hint));
-        }
-    }
 }
 
 /// Amazon's DynamoDB Lock Client.
@@ -210,9 +175,6 @@ impl LockSection for DynamodbLockClient {
     // Default heartbeat period: 5 s for a lease of 20 s.
     fn client_defaults(&self) -> ClientDefaults {
         ClientDefaults { renew_every: self.ttl.0.scaled(1, 4), ..default_client(self) }
-    }
-    fn check(&self, check: &mut Checker<'_>, at: &Location) {
-        check.delay(at.key("clock_margin"), Some(self.clock_margin));
     }
 }
 

@@ -3,9 +3,8 @@
 use super::kind::{Kind, MILLI, SECOND, Shape, WaitSupport};
 use super::phrases::{LINE, LOCK, NODE, SESSIONS_DELETED_KEY, SESSIONS_KEY};
 use super::{ClientDefaults, LockSection, default_client};
-use crate::check::Checker;
-use crate::limits::{EPOCH_MAX, NODES_MAX, SYNC_LIMIT_MAX};
-use crate::syntax::location::Location;
+use crate::base::limits::NODES_MAX;
+use crate::values::duration::Dur;
 use derive::Read;
 use kernel::Span;
 #[cfg(feature = "schema")]
@@ -13,7 +12,6 @@ use schemars::JsonSchema;
 
 use super::super::{Anchor, one, yes};
 use super::{Reads, five, three};
-use crate::values::duration::Dur;
 
 /// The servers of a Consul datacenter.
 #[derive(Clone, Debug, PartialEq, Read)]
@@ -88,12 +86,6 @@ impl LockSection for Consul {
         let renew_every = self.ttl.0.scaled(1, 2);
         ClientDefaults { renew_every, retry: Span::from_secs(1), ..default_client(self) }
     }
-    fn check(&self, check: &mut Checker<'_>, at: &Location) {
-        check.counter(at.key("term"), self.term, 1);
-        check.elections(at, Some(self.heartbeat), Some(self.election_timeout));
-        check.leader(at, self.leader.as_deref());
-        check.lock_delay(at, self.lock_delay);
-    }
 }
 
 /// The members of a Hazelcast CP group.
@@ -152,17 +144,6 @@ impl LockSection for Hazelcast {
     // The CP group sets the interval of the session heartbeats.
     fn client_defaults(&self) -> ClientDefaults {
         ClientDefaults { renew_every: self.session_heartbeat.0, ..default_client(self) }
-    }
-    fn check(&self, check: &mut Checker<'_>, at: &Location) {
-        check.counter(at.key("term"), self.term, 1);
-        check.elections(at, Some(self.heartbeat), Some(self.election_timeout));
-        check.leader(at, self.leader.as_deref());
-        let (every, ttl) = (self.session_heartbeat, self.ttl);
-        check.interval(at.key("session_heartbeat"), Some(every));
-        if every >= ttl {
-            let message = format!("{every} is too long: it must be less than `lock.ttl`, {ttl}");
-            check.report(at.key("session_heartbeat"), message);
-        }
     }
 }
 
@@ -245,19 +226,6 @@ impl LockSection for Chubby {
     // for its extension.
     fn client_defaults(&self) -> ClientDefaults {
         ClientDefaults { margin: self.ttl.0.scaled(1, 50), ..default_client(self) }
-    }
-    fn check(&self, check: &mut Checker<'_>, at: &Location) {
-        check.counter(at.key("epoch"), self.epoch, 1);
-        check.elections(at, Some(self.heartbeat), Some(self.election_timeout));
-        check.leader(at, self.leader.as_deref());
-        check.lock_delay(at, self.lock_delay);
-        check.delay(at.key("grace"), Some(self.grace));
-        let ttl = self.ttl;
-        check.interval(at.key("reply_before_expiry"), self.reply_before_expiry);
-        if let Some(before) = self.reply_before_expiry.filter(|before| *before >= ttl) {
-            let message = format!("{before} is too long: it must be less than `lock.ttl`, {ttl}");
-            check.report(at.key("reply_before_expiry"), message);
-        }
     }
 }
 
@@ -369,23 +337,6 @@ impl LockSection for Zookeeper {
             ..defaults
         }
     }
-    fn check(&self, check: &mut Checker<'_>, at: &Location) {
-        check.interval(at.key("tick"), Some(self.tick));
-        check.delay(at.key("container_check"), Some(self.container_check));
-        if !(1..=SYNC_LIMIT_MAX).contains(&self.sync_limit) {
-            let message = format!("{} is out of range: expected 1 to {SYNC_LIMIT_MAX}", self.sync_limit);
-            check.report(at.key("sync_limit"), message);
-        }
-        check.counter(at.key("epoch"), self.epoch, 1);
-        let (heartbeat, election) = (self.heartbeat, self.election_timeout);
-        check.elections(at, Some(heartbeat), Some(election));
-        check.leader(at, self.leader.as_deref());
-        // The epoch must fit into the upper half of a czxid.
-        if self.epoch >= EPOCH_MAX {
-            let message = format!("{} is out of range: it must be less than {EPOCH_MAX}", self.epoch);
-            check.report(at.key("epoch"), message);
-        }
-    }
 }
 
 /// Raft leadership as the lock. Each worker asks a node of its own: the first worker the first
@@ -440,11 +391,6 @@ impl LockSection for RaftLock {
         &RAFT
     }
     from_keys!(nodes, ttl, disk_latency);
-    fn check(&self, check: &mut Checker<'_>, at: &Location) {
-        check.counter(at.key("term"), self.term, 1);
-        check.elections(at, Some(self.heartbeat), Some(self.election_timeout));
-        check.leader(at, self.leader.as_deref());
-    }
 }
 
 /// Number that serves as the fencing token in ZooKeeper.

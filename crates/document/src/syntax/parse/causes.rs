@@ -1,7 +1,7 @@
 //! Finds the cause of a syntax error, where the parser would only describe its effect.
 
-use crate::check::problem::{Problem, Problems};
-use crate::text::SMART_QUOTES;
+use crate::base::text::SMART_QUOTES;
+use crate::base::{Problem, Problems};
 
 /// Replaces the errors of a parser with the cause of the first one, if that is a known mistake.
 pub(super) fn explained(text: &str, problems: Problems) -> Problems {

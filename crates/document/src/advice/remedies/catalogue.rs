@@ -1,0 +1,44 @@
+//! Assigns its edits to each kind of remedy.
+
+use super::RemedyKind::{self, *};
+use super::{Edits, durations, operations, programs, settings, stores};
+
+pub(super) fn edit(kind: RemedyKind, edits: &mut Edits<'_>) {
+    let edit = match kind {
+        Margin | LongerTimeout | RetrySooner | RenewSooner | SmallerMargin | ShorterTimeout | CheckSooner
+        | LongerStoreTimeout | PollSooner => durations::client,
+        LongerDeadline | LongerLease | ShorterLease | ShorterDeadline | GrantedLease => durations::lease,
+        RenewLonger | LongerIdleTimeout | Expiry | LimitRenewals => durations::limits,
+        Keepalives | LongerHandover | ClockMargin | LongerLockDelay | ShorterLockDelay | LongerGrace
+        | LaterFailover | SoonerFailover | DriftAllowance => durations::lock,
+        IdleTimeout | LongerRetention | LongerInProgress | LongerHeartbeatWait | HeartbeatSooner
+        | SweeperGrace | SweeperRecheck | SweepSooner => durations::store,
+        ForceUnlock => operations::force_unlock,
+        WaitForHolder => operations::wait_for_holder,
+        AcquireFirst | ReleaseLast | SkipShutdownWrites | ClaimFirst | ClaimAtStart | ReadProgress
+        | CheckBeforeWrite | HoldLonger | ReleaseAfterWork => programs::edit,
+        WaitForReplicas => settings::all_replicas,
+        SynchronizedClocks => settings::hosts,
+        WaitForReplica | Checkpoints | Counter | ConnectionLock | Etcd => settings::lock,
+        Redlock => settings::redlock,
+        AtomicClaim | KeepParent | AtomicRelease | Majority | RecheckKey | RestoreBump | LastingToken
+        | OneClock | HolderDuration | RememberRecord | MonotonicServer | ConfirmedReads | PreVote
+        | SessionPooler | TransactionScope | Persistence | ReleaseLostClaim | MonotonicLease
+        | MonotonicSchedule | CountSuspension | CountFromRequest | NonBlocking | KeepRenewing
+        | RenewInShutdown | RenewOwnLease | TolerateErrors | TolerateDisconnects | ReconnectLonger
+        | StopAtOnce | StopOnRejection | SendToken | AtomicWrite | KeepFence | AcceptEqualToken
+        | UniqueEtags | KeepTimestamp | VerifyTransactions | KeepLatestExpiry | StableIdentity
+        | NoHealthCheck | MinReplicas => settings::risks,
+        TrustLease | AddSweeper | SweeperLimit => settings::sweeper,
+        OwnIdentity | OwnAddress | Renew | ReleaseOnExit | StopOnLoss | NoSidecar | AcquireAgain
+        | ReadBeforeRetry | WaitForLock | StopAtFirstError | FixedLease => settings::worker,
+        IdempotencyKeys
+        | Fence
+        | PutIfAbsent
+        | Versions
+        | UniqueKey
+        | CheckLeaseRow
+        | WriteOnLockConnection => stores::edit,
+    };
+    edit(kind, edits);
+}

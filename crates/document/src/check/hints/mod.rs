@@ -1,0 +1,13 @@
+//! Hints that need the whole document, or the names that products use.
+
+mod findings;
+mod kinds;
+mod products;
+mod settings;
+
+pub(crate) use self::findings::{path_hint, with_better_hints};
+
+/// Appends a note to a hint, unless the note is empty.
+fn with_note(hint: String, note: &str) -> String {
+    if note.is_empty() { hint } else { format!("{hint}: {note}") }
+}

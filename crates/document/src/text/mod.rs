@@ -1,0 +1,8 @@
+//! Texts for people: numbers and times in sentences, the words for faults, and the help for keys.
+
+pub mod fault_text;
+mod hash;
+pub mod help;
+
+pub use self::hash::TextHash;
+pub use crate::base::text::*;
