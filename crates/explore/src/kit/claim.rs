@@ -3,6 +3,7 @@
 //! Every search returns its answers as claims. `wording` makes the sentences and the JSON from them, and
 //! `tests/tests/slow/claims` tries to refute them with plain runs.
 
+use document::text::{length, seconds};
 use document::{Document, ValueChange};
 use kernel::Span;
 
@@ -229,5 +230,14 @@ impl Scope {
 impl Basis {
     pub(crate) const fn of(is_proven: bool, runs: u64) -> Self {
         if is_proven { Self::Proven } else { Self::Sampled(runs) }
+    }
+}
+
+impl std::fmt::Display for Extent {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        match *self {
+            Self::Time(time) => f.write_str(&length(time)),
+            Self::Ppm(ppm) => write!(f, "{} %", seconds(i64::from(ppm) * 100, 0)),
+        }
     }
 }

@@ -1,42 +1,14 @@
 //! A data sheet as text and as JSON.
 
-use std::fmt;
-
 use document::text::{length, rounded_length, seconds};
 use kernel::Span;
-use scenario::link::Link;
 use serde_json::{Value, json};
 
 use super::claims;
 use crate::kit::claim::{Extent, LeftOut};
 use crate::questions::tolerances::{Figure, FigureGroup, Limit, Margin, Requests, Tolerance, Tolerances};
 
-impl fmt::Display for Extent {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match *self {
-            Self::Time(time) => f.write_str(&length(time)),
-            Self::Ppm(ppm) => write!(f, "{} %", seconds(i64::from(ppm) * 100, 0)),
-        }
-    }
-}
-
 impl Tolerance {
-    /// Returns the value in a few words: "8 s", "none up to 60 s".
-    pub fn value_text(&self) -> String {
-        let is_risk = self.figure.group() == FigureGroup::Risk;
-        match self.limit {
-            Limit::Pending => "not examined yet".to_owned(),
-            Limit::NotApplicable => "does not apply".to_owned(),
-            Limit::Unknown if self.is_invalid => "unknown: invalid experiment".to_owned(),
-            Limit::Unknown => "unknown: too many events".to_owned(),
-            Limit::At(_) if self.needs_no_fault() => "even without it".to_owned(),
-            Limit::At(limit) => limit.to_string(),
-            Limit::Beyond(most) if is_risk => format!("none up to {most}"),
-            Limit::Beyond(most) if self.figure.is_waiting_time() => format!("no end within {most}"),
-            Limit::Beyond(most) => format!("at least {most}"),
-        }
-    }
-
     /// Returns "proven", "sampled", or "assumed" if a default of the model decides the value; nothing for a figure without a value.
     pub fn certainty(&self) -> &'static str {
         match self.limit {
@@ -78,11 +50,6 @@ impl Tolerance {
             .chain(claim.left_out.iter().filter_map(words))
             .chain(duration)
             .reduce(|all, next| format!("{all}; {next}"))
-    }
-
-    /// Returns the link that opens the [run](Tolerance::run): the part of the page's address from `#` on.
-    pub fn link(&self) -> Option<String> {
-        Some(format!("#{}", Link::to_whole(self.run.as_ref()?).fragment()))
     }
 
     fn json(&self) -> Value {

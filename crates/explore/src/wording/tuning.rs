@@ -1,7 +1,6 @@
 //! Goals, proposals and conflicts of `tune`, as text and as JSON.
 
-use document::text::{join_words, length};
-use kernel::Span;
+use document::text::length;
 use serde_json::{Value, json};
 
 use super::claims;
@@ -10,23 +9,6 @@ use crate::questions::tolerances::{Figure, Tolerances};
 use crate::questions::tune::{Goals, Proposal, Tuning};
 
 impl Goals {
-    /// Returns the faults in words: "an outage of 30 s and added latency of 8 s".
-    pub fn survival_text(&self) -> String {
-        let is_both = self.of(Figure::OutageRefused) == self.of(Figure::OutageSilent);
-        let fault = |(figure, time): &(Figure, Span)| {
-            let noun = match figure {
-                Figure::OutageSilent if is_both => return None,
-                Figure::OutageRefused if is_both => "an outage",
-                Figure::OutageRefused => "refused connections for",
-                Figure::OutageSilent => "a silent outage",
-                Figure::Latency => "added latency",
-                _ => figure.label(),
-            };
-            Some(format!("{noun}{} {}", if noun.ends_with("for") { "" } else { " of" }, length(*time)))
-        };
-        join_words(&self.survive.iter().filter_map(fault).collect::<Vec<_>>(), "and")
-    }
-
     /// Returns all goals in words: "survive an outage of 30 s, take over within 90 s".
     pub fn text(&self) -> String {
         let survival = (!self.survive.is_empty()).then(|| format!("survive {}", self.survival_text()));

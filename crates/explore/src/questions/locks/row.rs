@@ -177,4 +177,20 @@ impl LockRow {
     pub fn search(&self, fault: LockFault) -> CellSearch {
         CellSearch::new(self, fault)
     }
+
+    /// Returns the heading of the row.
+    pub fn title(&self) -> String {
+        match self.lock.as_str() {
+            "redis" => "Redis",
+            "redis-replicated" => "Redis + replica",
+            "redlock" => "Redlock",
+            "zookeeper" => "ZooKeeper",
+            "postgres-row" => "PostgreSQL row",
+            "kubernetes" => "Kubernetes",
+            "none" => "No lock",
+            LockTable::OWN => "Your lock",
+            other => other,
+        }
+        .to_owned()
+    }
 }

@@ -32,6 +32,7 @@ use document::model::Client;
 use document::product::{Evidence, SettingValue};
 use document::{Document, Problems};
 use kernel::Span;
+use scenario::link::Link;
 
 pub(crate) use self::configuration::Configuration;
 pub(crate) use self::expectations::check_tolerances;
@@ -179,5 +180,26 @@ impl Tolerance {
             (Limit::At(limit) | Limit::Beyond(limit), false) => limit >= wanted,
             (Limit::Beyond(_), true) | (Limit::Pending | Limit::NotApplicable | Limit::Unknown, _) => false,
         }
+    }
+
+    /// Returns the value in a few words: "8 s", "none up to 60 s".
+    pub fn value_text(&self) -> String {
+        let is_risk = self.figure.group() == FigureGroup::Risk;
+        match self.limit {
+            Limit::Pending => "not examined yet".to_owned(),
+            Limit::NotApplicable => "does not apply".to_owned(),
+            Limit::Unknown if self.is_invalid => "unknown: invalid experiment".to_owned(),
+            Limit::Unknown => "unknown: too many events".to_owned(),
+            Limit::At(_) if self.needs_no_fault() => "even without it".to_owned(),
+            Limit::At(limit) => limit.to_string(),
+            Limit::Beyond(most) if is_risk => format!("none up to {most}"),
+            Limit::Beyond(most) if self.figure.is_waiting_time() => format!("no end within {most}"),
+            Limit::Beyond(most) => format!("at least {most}"),
+        }
+    }
+
+    /// Returns the link that opens the [run](Tolerance::run): the part of the page's address from `#` on.
+    pub fn link(&self) -> Option<String> {
+        Some(format!("#{}", Link::to_whole(self.run.as_ref()?).fragment()))
     }
 }

@@ -4,7 +4,7 @@ use document::model::{Lock, Wait};
 use document::text::{join_words, rounded_length};
 use kernel::Span;
 
-use crate::questions::locks::{Adjustment, DOWN_AFTER, LAG, LockRow, LockSetup, LockTable, Token};
+use crate::questions::locks::{Adjustment, DOWN_AFTER, LAG, LockRow, LockSetup, Token};
 
 const REPEATS: &str = "No worker repeats a write after a timeout, which no lock would prevent.";
 
@@ -68,22 +68,6 @@ impl Adjustment {
 }
 
 impl LockRow {
-    /// Returns the heading of the row.
-    pub fn title(&self) -> String {
-        match self.lock.as_str() {
-            "redis" => "Redis",
-            "redis-replicated" => "Redis + replica",
-            "redlock" => "Redlock",
-            "zookeeper" => "ZooKeeper",
-            "postgres-row" => "PostgreSQL row",
-            "kubernetes" => "Kubernetes",
-            "none" => "No lock",
-            LockTable::OWN => "Your lock",
-            other => other,
-        }
-        .to_owned()
-    }
-
     /// Returns sentences about what the lock lacks for the stores or the lease of the table, and what it would need.
     pub fn needs(&self) -> Option<String> {
         Some(match (&self.problem, self.token) {
