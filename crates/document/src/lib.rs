@@ -1,7 +1,7 @@
 //! The scenario document, which users write, edit and share.
 //!
 //! A [`Document`] contains a tree of values and the text from which the tree was parsed. All edits
-//! (`--set`, a drag on the page, a variant) change the tree by [path](Document::set).
+//! (`--set`, a drag on the page, a variant) change the tree by [`Path`].
 //! [`Document::scenario`] reads the tree into the [`model`] and checks it. It reports all problems
 //! at once, each with its path, its line and a suggested correction.
 //!
@@ -45,6 +45,7 @@ pub use self::advice::remedies;
 pub use self::advice::risks;
 pub use self::base::limits;
 pub use self::base::nearest::{hint, nearest};
+pub use self::base::path::*;
 pub use self::base::problem::{Problem, Problems};
 pub use self::document::Document;
 pub use self::edit::changes::{Change, ValueChange};

@@ -13,7 +13,7 @@ use kernel::Span;
 
 use crate::advice::remedies::{Remedy, RemedyKind};
 use crate::advice::risks::Risk;
-use crate::base::{Problem, Segment};
+use crate::base::{Path, Problem, skip_invalid};
 use crate::document::Document;
 use crate::edit::changes::ValueChange;
 pub use crate::model::requires_tokens;
@@ -218,15 +218,15 @@ impl<'a> Linter<'a> {
 
     /// Adds a finding. Its fix applies the remedies to the worker, store or sweeper at `path`, and is left
     /// out if the document does not allow it.
-    fn find(&mut self, rule: Rule, path: &str, text: String, remedies: &[RemedyKind]) {
+    fn find(&mut self, rule: Rule, path: &Path, text: String, remedies: &[RemedyKind]) {
         self.find_with(rule, path, text, remedies, None);
     }
 
     /// Adds the findings of the risky settings in a table, such as `lock` or `worker.A`.
-    fn find_risks<T>(&mut self, table: &str, risks: Vec<Risk<T>>) {
+    fn find_risks<T>(&mut self, table: &Path, risks: Vec<Risk<T>>) {
         for Risk { key, warning, remedy, .. } in risks {
             if let Some((rule, text)) = warning {
-                self.find(rule, &format!("{table}.{key}"), text, remedy.map(|(kind, _)| kind).as_slice());
+                self.find(rule, &table.join(key), text, remedy.map(|(kind, _)| kind).as_slice());
             }
         }
     }
@@ -235,23 +235,19 @@ impl<'a> Linter<'a> {
     fn find_with(
         &mut self,
         rule: Rule,
-        path: &str,
+        path: &Path,
         text: String,
         kinds: &[RemedyKind],
         duration: Option<Span>,
     ) {
-        let location = self.document.resolve(path).ok();
-        let only = match location.as_ref().and_then(|location| location.0.get(1)) {
-            Some(Segment::Item { name, .. }) => name.as_deref(),
-            _ => None,
-        };
+        let only = path.owner().is_named().then(|| path.name());
         let remedy = |kind: &RemedyKind| self.remedy(*kind, duration, only);
         let remedies: Vec<Remedy> = kinds.iter().filter_map(remedy).collect();
-        let apply = |document: &mut Document| remedies.iter().try_for_each(|remedy| remedy.apply(document));
-        let mut fix = Vec::new();
-        if !remedies.is_empty() && self.document.accepts_edit(&apply) {
-            fix.extend(remedies.iter().flat_map(|remedy| remedy.changes.iter().cloned()));
+        let mut fix: Vec<_> = remedies.iter().flat_map(|remedy| remedy.changes.iter().cloned()).collect();
+        if !fix.is_empty() && skip_invalid(self.document.scenario_with(&fix)).is_some() {
             self.remedies.push(remedies);
+        } else {
+            fix.clear();
         }
         self.findings.push(Finding { rule, problem: self.document.problem_at(path, text, None), fix });
     }

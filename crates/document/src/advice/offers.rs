@@ -1,7 +1,7 @@
 //! Edits that the page offers as one click. Each results in a valid document and includes all edits
 //! that follow from it.
 
-use crate::base::{Location, Problem, Problems, Segment};
+use crate::base::{Location, LockKey, Path, Problem, Problems, Segment, StoreKey};
 use crate::document::Document;
 use crate::edit::changes::ValueChange;
 use crate::model::{FaultKind, KINDS, StoreKind};
@@ -47,7 +47,7 @@ impl Document {
         let mut ttl_changed = false;
         // In reverse order, because removing an item by its index shifts the later ones.
         for problem in problems.iter().rev().filter(|problem| problem.path != set) {
-            if problem.path == "lock.ttl" {
+            if Path::parse(&problem.path).is(LockKey::TTL) {
                 ttl_changed |= self.clamp_ttl();
                 continue;
             }
@@ -86,26 +86,26 @@ impl Document {
 
     /// Moves `lock.ttl` into the range of the lock service. Returns whether it has changed.
     fn clamp_ttl(&mut self) -> bool {
-        let kind = self.get("lock.kind");
+        let (kind, path) = (self.get(&Path::lock(LockKey::KIND)), Path::lock(LockKey::TTL));
         let kind = KINDS.iter().find(|known| Some(known.name) == kind.as_deref());
-        if self.get("lock.ttl").is_some_and(|ttl| ttl == "never") {
-            return self.remove("lock.ttl").is_ok();
+        if self.get(&path).is_some_and(|ttl| ttl == "never") {
+            return self.remove(&path).is_ok();
         }
-        let ttl = self.get("lock.ttl").and_then(|ttl| ttl.parse::<Dur>().ok());
+        let ttl = self.get(&path).and_then(|ttl| ttl.parse::<Dur>().ok());
         let (Some(kind), Some(ttl)) = (kind, ttl) else { return false };
         let fitting = kind.ttl_max.map_or(ttl, |most| ttl.min(most)).max(kind.ttl_min);
-        fitting != ttl && self.set_value("lock.ttl", Value::String(fitting.to_string())).is_ok()
+        fitting != ttl && self.set_value(&path, Value::String(fitting.to_string())).is_ok()
     }
 
     /// Returns the kinds of lock service that the document can switch to, including the current
     /// one.
     pub fn lock_kinds(&self) -> Vec<&'static str> {
-        self.kinds("lock.kind", &KINDS.iter().map(|kind| kind.name).collect::<Vec<_>>())
+        self.kinds(&Path::lock(LockKey::KIND), &KINDS.iter().map(|kind| kind.name).collect::<Vec<_>>())
     }
 
     /// Returns the kinds that a store can switch to, including its current one.
     pub fn store_kinds(&self, store: &str) -> Vec<&'static str> {
-        self.kinds(&format!("store.{store}.kind"), &StoreKind::ALL.map(StoreKind::name))
+        self.kinds(&Path::store(store, StoreKey::KIND), &StoreKind::ALL.map(StoreKind::name))
     }
 
     fn kinds(&self, path: &str, all: &[&'static str]) -> Vec<&'static str> {
@@ -138,10 +138,12 @@ impl Document {
 
     /// Returns the changes that double and halve the duration of a lease.
     pub fn ttl_comparisons(&self) -> Vec<ValueChange> {
-        let Some(Dur(ttl)) = self.get("lock.ttl").and_then(|ttl| ttl.parse().ok()) else { return Vec::new() };
+        let path = Path::lock(LockKey::TTL);
+        let Some(Dur(ttl)) = self.get(&path).and_then(|ttl| ttl.parse().ok()) else {
+            return Vec::new();
+        };
         let others = [ttl.times(2), ttl.scaled(1, 2)];
-        let switches =
-            others.map(|ttl| ValueChange { path: "lock.ttl".to_owned(), value: Dur(ttl).to_string() });
+        let switches = others.map(|ttl| ValueChange::new(path.clone(), &Dur(ttl).to_string()));
         switches.into_iter().filter(|to| self.clone().switch(&to.path, &to.value).is_ok()).collect()
     }
 
@@ -150,7 +152,7 @@ impl Document {
         let stores = self.at("store").and_then(Value::as_array).unwrap_or_default();
         let kind = |store: &Value| {
             let (name, kind) = (store.get("name")?.as_str()?, store.get("kind")?.as_str()?);
-            Some(ValueChange { path: format!("store.{name}.kind"), value: kind.to_owned() })
+            Some(ValueChange::new(Path::store(name, StoreKey::KIND), kind))
         };
         stores.iter().filter_map(kind).collect()
     }

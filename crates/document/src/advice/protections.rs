@@ -3,6 +3,7 @@
 use kernel::Span;
 
 use crate::advice::remedies::{Remedy, RemedyKind, Role, has_no_token};
+use crate::base::{LockKey, Path, StoreKey, WorkerKey};
 use crate::document::Document;
 use crate::edit::changes::ValueChange;
 use crate::model::{Fault, Lock, Scenario, Store, StoreKind};
@@ -74,17 +75,16 @@ fn turned_on(Remedy { kind, phrase, changes, .. }: Remedy) -> Protection {
 
 fn without_fence(store: &Store) -> Option<Protection> {
     let (phrase, path) =
-        (format!("{} fence off", possessive(&store.name)), format!("store.{}.kind", store.name));
+        (format!("{} fence off", possessive(&store.name)), Path::store(&store.name, StoreKey::KIND));
     (store.kind == StoreKind::FencedRow)
-        .then(|| Protection::new(phrase, Removes, path, StoreKind::Unfenced.name()))
+        .then(|| Protection::new(phrase, Removes, path.into(), StoreKind::Unfenced.name()))
 }
 
 fn without_margin(scenario: &Scenario) -> Option<Protection> {
     let with =
         scenario.worker.iter().filter(|worker| worker.margin.is_some_and(|margin| margin.0 > Span::ZERO));
-    let changes: Vec<_> = with
-        .map(|worker| ValueChange { path: format!("worker.{}.margin", worker.name), value: "0s".to_owned() })
-        .collect();
+    let changes: Vec<_> =
+        with.map(|worker| ValueChange::new(Path::worker(&worker.name, WorkerKey::MARGIN), "0s")).collect();
     (!changes.is_empty()).then(|| Protection {
         phrase: "no safety margin".to_owned(),
         effect: Removes,
@@ -98,5 +98,5 @@ fn without_bump(scenario: &Scenario) -> Option<Protection> {
         scenario.fault.iter().any(|fault| fault.enabled() && matches!(fault, Fault::Restore(_)));
     let phrase = "a restore that does not bump the revision";
     (is_restored && matches!(&scenario.lock, Lock::Etcd(etcd) if etcd.restore_bump > 0))
-        .then(|| Protection::new(phrase, Removes, "lock.restore_bump".to_owned(), "0"))
+        .then(|| Protection::new(phrase, Removes, Path::lock(LockKey::RESTORE_BUMP).into(), "0"))
 }

@@ -3,7 +3,7 @@
 //! They are warnings, not errors: a user who switches the lock service or a mode can switch back
 //! without losing them.
 
-use crate::base::Problem;
+use crate::base::{Owner, Path, Problem};
 use crate::document::Document;
 use crate::model::{Lock, Pooler, Scenario};
 use crate::syntax::value::{Table, Value};
@@ -16,15 +16,15 @@ const OF_LEASE: [&str; 4] = ["margin", "renew.anchor", "renew.clock", "renew.giv
 const OF_SERVICE: [&str; 3] = ["margin", "renew", "wait"];
 
 /// Returns whether a key of `lock` or of a worker has no effect with this lock service.
-pub(crate) fn is_unused(scenario: &Scenario, section: &str, key: &str) -> bool {
-    match (&scenario.lock, section) {
-        (Lock::PostgresAdvisory(lock), "lock") if lock.shares_sessions() => key == "idle_timeout",
-        (Lock::PostgresAdvisory(lock), "lock") if lock.pooler != Pooler::Transaction => {
+pub(crate) fn is_unused(scenario: &Scenario, owner: Owner, key: &str) -> bool {
+    match (&scenario.lock, owner) {
+        (Lock::PostgresAdvisory(lock), Owner::Lock) if lock.shares_sessions() => key == "idle_timeout",
+        (Lock::PostgresAdvisory(lock), Owner::Lock) if lock.pooler != Pooler::Transaction => {
             OF_POOLER.contains(&key)
         }
-        (lock, "worker") if lock.never_expires() => OF_LEASE.contains(&key),
-        (Lock::PostgresAdvisory(_), "worker") => OF_LEASE.contains(&key),
-        (Lock::None(_), "worker") => OF_SERVICE.contains(&key),
+        (lock, Owner::Worker) if lock.never_expires() => OF_LEASE.contains(&key),
+        (Lock::PostgresAdvisory(_), Owner::Worker) => OF_LEASE.contains(&key),
+        (Lock::None(_), Owner::Worker) => OF_SERVICE.contains(&key),
         _ => false,
     }
 }
@@ -35,13 +35,14 @@ impl Document {
     pub fn unused(&self, scenario: &Scenario) -> Vec<Problem> {
         let mut problems = Vec::new();
         if let Lock::PostgresAdvisory(lock) = &scenario.lock {
+            let table = Path::table(Owner::Lock, "");
             if lock.shares_sessions() {
                 let reason = "the pooler keeps the connections to the server";
-                self.unused_in("lock", &["idle_timeout"], reason, "use `server_idle_timeout`", &mut problems);
+                self.unused_in(&table, &["idle_timeout"], reason, "use `server_idle_timeout`", &mut problems);
             } else if lock.pooler != Pooler::Transaction {
                 let hint = "remove it, or set `lock.pooler = \"transaction\"`";
                 let reason = "only a pooler in transaction mode uses it";
-                self.unused_in("lock", &OF_POOLER, reason, hint, &mut problems);
+                self.unused_in(&table, &OF_POOLER, reason, hint, &mut problems);
             }
             let reason = "an advisory lock has no lease, it lasts as long as its connection";
             self.unused_of_workers(&OF_LEASE, reason, &mut problems);
@@ -59,13 +60,13 @@ impl Document {
         let workers = self.at("worker").and_then(Value::as_array).unwrap_or_default();
         let names = workers.iter().filter_map(|worker| worker.as_table()?.get("name")?.as_str());
         for name in names {
-            self.unused_in(&format!("worker.{name}"), keys, reason, "remove it", problems);
+            self.unused_in(&Path::table(Owner::Worker, name), keys, reason, "remove it", problems);
         }
     }
 
-    fn unused_in(&self, table: &str, keys: &[&str], reason: &str, hint: &str, problems: &mut Vec<Problem>) {
+    fn unused_in(&self, table: &Path, keys: &[&str], reason: &str, hint: &str, problems: &mut Vec<Problem>) {
         for key in keys {
-            let path = format!("{table}.{key}");
+            let path = table.join(key);
             // These two values of `renew.give_up` have an effect without a lease as well.
             let by_connection =
                 matches!(self.at(&path).and_then(Value::as_str), Some("first-error" | "never"));

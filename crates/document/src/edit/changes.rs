@@ -3,7 +3,7 @@
 
 use std::fmt;
 
-use crate::base::{Problem, Segment};
+use crate::base::{Path, Problem, Segment};
 use crate::document::{Document, Edit};
 use crate::edit::{parse_value, put};
 use crate::syntax::value::{Table, Value, key, name_of};
@@ -44,6 +44,15 @@ pub struct ValueChange {
 }
 
 impl ValueChange {
+    pub fn new(path: Path, value: &str) -> Self {
+        Self { path: path.into(), value: value.to_owned() }
+    }
+
+    /// Returns the path of the changed value.
+    pub fn target(&self) -> Path {
+        Path::parse(&self.path)
+    }
+
     /// Returns the change as an option of the command line, in the quotes of a POSIX shell if it needs them.
     pub fn option(&self) -> String {
         let text = format!("{}={}", self.path, self.value);
@@ -80,9 +89,11 @@ impl Document {
         match change {
             // The built-in scenario may have changed since the link was made, so that lesson steps
             // refer to the fault. `remove_fault` removes them as well.
-            Change::Remove { path } => match path.strip_prefix("fault.").filter(|_| self.is_item(path)) {
-                Some(id) => self.remove_fault(id),
-                None => self.remove(path),
+            Change::Remove { path } => match self.resolve(path).unwrap_or_default().0.as_slice() {
+                [Segment::Key(list), Segment::Item { name: Some(id), .. }] if list == "fault" => {
+                    self.remove_fault(id)
+                }
+                _ => self.remove(path),
             },
             Change::Add { list, item } => self.add(list, item.clone()),
             Change::Set { path, value } => {
@@ -95,12 +106,6 @@ impl Document {
                 Ok(())
             }
         }
-    }
-
-    /// Returns whether a path leads to an item of a list.
-    fn is_item(&self, path: &str) -> bool {
-        let location = self.resolve(path).ok();
-        location.is_some_and(|location| matches!(location.0.last(), Some(Segment::Item { .. })))
     }
 
     /// Describes a change to this document: "fault.a-pause.for: 15s → 8s".

@@ -2,7 +2,7 @@
 
 use kernel::Span;
 
-use crate::base::Problem;
+use crate::base::{Path, Problem, WorkerKey};
 use crate::document::Document;
 use crate::model::{Scenario, longest_hold};
 use crate::syntax::value::Value;
@@ -11,14 +11,14 @@ use crate::values::duration::Dur;
 impl Document {
     /// Returns the duration of a worker's job; `None` if it inherits its program, or does no work under a lock.
     pub fn job(&self, scenario: &Scenario, worker: &str) -> Option<Span> {
-        self.at(&format!("worker.{worker}.program"))?;
+        self.at(&Path::worker(worker, WorkerKey::PROGRAM))?;
         let program = scenario.worker.iter().find(|other| other.name == worker)?.program.as_deref()?;
         Some(longest_hold(program)).filter(|job| *job > Span::ZERO)
     }
 
     /// Changes all `work` steps of a worker by the same factor, so that its job takes this long.
     pub fn set_job(&mut self, worker: &str, job: Span) -> Result<(), Problem> {
-        let path = format!("worker.{worker}.program");
+        let path = Path::worker(worker, WorkerKey::PROGRAM);
         let now = self.scenario().ok().and_then(|scenario| self.job(&scenario, worker));
         let (Some(now), Some(program)) = (now, self.at(&path)) else {
             return Err(Problem::of_path(&path, "the worker has no work of its own under a lock", None));

@@ -16,10 +16,13 @@ mod workers;
 
 use kernel::Span;
 
-use crate::base::{Location, Problem, Segment, hint};
+use self::changes::ValueChange;
+use crate::base::{
+    EditError, Location, LockKey, Owner, Path, Problem, Problems, Segment, hint, starts_with_name,
+};
 use crate::check::hints::path_hint;
 use crate::document::{Document, Edit};
-use crate::model::KINDS;
+use crate::model::{KINDS, Scenario};
 use crate::syntax::value::{Table, Value, name_of};
 
 /// Maximum number of segments in a path.
@@ -42,6 +45,31 @@ impl Document {
         self.set_value(path, parsed)
     }
 
+    /// Sets a value like [`Document::set`], but also refuses a key that the format does not have. The document can be
+    /// invalid between edits, so most invalid values show only when it is read.
+    pub fn edit(&mut self, path: &Path, value: &str) -> Result<(), EditError> {
+        let Location(segments) = self.resolve(path).map_err(EditError::UnknownPath)?;
+        let owner = path.owner();
+        let before_key = usize::from(owner != Owner::Scenario) + usize::from(owner.is_named());
+        let key = Location(segments.get(before_key..).unwrap_or_default().to_vec()).to_string();
+        if !key.is_empty() && !owner.has(&key) {
+            return Err(EditError::UnknownPath(Problem::of_path(path, "unknown key", None)));
+        }
+        self.set(path, value).map_err(EditError::InvalidValue)
+    }
+
+    /// Returns a copy after an [edit](Document::edit) for each change.
+    pub fn edited(&self, changes: &[ValueChange]) -> Result<Self, EditError> {
+        let mut document = self.clone();
+        changes.iter().try_for_each(|change| document.edit(&change.target(), &change.value))?;
+        Ok(document)
+    }
+
+    /// Returns the scenario after these changes, or its first problem.
+    pub fn scenario_with(&self, changes: &[ValueChange]) -> Result<Scenario, EditError> {
+        self.edited(changes)?.scenario().map_err(|Problems(mut all)| EditError::InvalidValue(all.remove(0)))
+    }
+
     /// Sets the value at `path`.
     pub fn set_value(&mut self, path: &str, value: Value) -> Result<(), Problem> {
         self.change(path, value, None)
@@ -61,6 +89,11 @@ impl Document {
             Segment::Key(key) => value.get(key),
             Segment::Item { index, .. } => value.item(*index),
         })
+    }
+
+    /// Returns false if a path names a fault, a worker or another owner that the document does not have.
+    pub fn has_owner(&self, path: &Path) -> bool {
+        path.name().is_empty() || self.resolve(&Path::table(path.owner(), path.name())).is_ok()
     }
 
     /// Removes the key or list item at `path`.
@@ -119,7 +152,7 @@ impl Document {
             .resolve(path)
             .map_err(|problem| Problem { hint: self.hint_for_path(path, problem.hint), ..problem })?;
         let value = self.upgraded_value(&location, &value)?;
-        if path == "lock.kind" {
+        if Path::parse(path).is(LockKey::KIND) {
             self.adapt_to_lock_kind(&value);
         }
         put(&mut self.root, &location.0, value).map_err(|message| Problem::of_path(path, message, None))?;
@@ -264,11 +297,6 @@ fn no_item(location: &Location, items: &[Value], first: &str, is_number: bool) -
         return (format!("`{location}` has no item {first}: expected 0 to {last}"), None);
     }
     (format!("unknown {location} `{first}`"), hint(first, names))
-}
-
-/// Returns whether the first part of a path is `name`.
-pub(super) fn starts_with_name(path: &str, name: &str) -> bool {
-    path.strip_prefix(name).is_some_and(|after| after.is_empty() || after.starts_with('.'))
 }
 
 /// Returns the value at the end of `segments`.

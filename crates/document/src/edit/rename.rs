@@ -1,7 +1,7 @@
 //! Renames processes, faults, locks and effects, together with everything that refers to them.
 
 use crate::base::text::singular;
-use crate::base::{Location, Problem};
+use crate::base::{Location, LockKey, Owner, Path, Problem, StoreKey};
 use crate::document::{Document, Edit};
 use crate::syntax::value::{Table, Value};
 use crate::values::anchor;
@@ -39,8 +39,10 @@ const TABLES_OF_PATHS: [&str; 3] = ["set", "for_every", "solution"];
 struct Renaming<'a> {
     /// Returns the new text for a key and its value; `None` if it stays.
     text: &'a dyn Fn(&str, &str) -> Option<String>,
-    /// Starts of the old and new paths.
-    paths: Vec<[String; 2]>,
+    /// Kinds of owner whose name changes in paths.
+    owners: &'a [Owner],
+    old: &'a str,
+    new: &'a str,
     /// Places of the changed values.
     changed: Vec<Location>,
 }
@@ -53,8 +55,9 @@ impl Document {
         }
         // The servers can have default names, which the document does not contain.
         let nodes = self.scenario().map_or_else(|_| Vec::new(), |scenario| scenario.lock.nodes().to_vec());
-        if self.at("lock.nodes").is_none() && nodes.iter().any(|node| node == name) {
-            self.set_value("lock.nodes", Value::Array(nodes.into_iter().map(Value::String).collect()))?;
+        let path = Path::lock(LockKey::NODES);
+        if self.at(&path).is_none() && nodes.iter().any(|node| node == name) {
+            self.set_value(&path, Value::Array(nodes.into_iter().map(Value::String).collect()))?;
         }
         let text = |key: &str, text: &str| match anchor::parse(text) {
             _ if key == "contains" => replace_word(text, name, new),
@@ -62,23 +65,15 @@ impl Document {
             Ok(event) if event.subject == name => Some(format!("{new} {}", event.verb.name())),
             _ => (text == name).then(|| new.to_owned()),
         };
-        let path = |list: &str| [format!("{list}.{name}"), format!("{list}.{new}")];
-        self.rename(
-            Renaming {
-                text: &text,
-                paths: ["worker", "store", "sweeper", "host"].map(path).into(),
-                changed: Vec::new(),
-            },
-            name,
-        )
+        let owners = &[Owner::Worker, Owner::Store, Owner::Sweeper, Owner::Host];
+        self.rename(Renaming { text: &text, owners, old: name, new, changed: Vec::new() })
     }
 
     /// Renames a fault.
     pub fn rename_fault(&mut self, id: &str, new: &str) -> Result<(), Problem> {
         let text =
             |key: &str, text: &str| (matches!(key, "id" | "fault") && text == id).then(|| new.to_owned());
-        let paths = vec![[format!("fault.{id}"), format!("fault.{new}")]];
-        self.rename(Renaming { text: &text, paths, changed: Vec::new() }, id)
+        self.rename(Renaming { text: &text, owners: &[Owner::Fault], old: id, new, changed: Vec::new() })
     }
 
     /// Renames a lock.
@@ -86,12 +81,12 @@ impl Document {
         let text = |key: &str, text: &str| {
             (matches!(key, "acquire" | "release" | "lock") && text == name).then(|| new.to_owned())
         };
-        self.rename(Renaming { text: &text, paths: Vec::new(), changed: Vec::new() }, name)
+        self.rename(Renaming { text: &text, owners: &[], old: name, new, changed: Vec::new() })
     }
 
     /// Gives a store's effects the words of a text such as "emails sent". An empty text removes them.
     pub fn set_effect(&mut self, store: &str, words: &str) -> Result<(), Problem> {
-        let (path, words) = (format!("store.{store}.effect"), words.trim());
+        let (path, words) = (Path::store(store, StoreKey::EFFECT), words.trim());
         if words.is_empty() {
             return if self.at(&path).is_some() { self.remove(&path) } else { Ok(()) };
         }
@@ -101,19 +96,19 @@ impl Document {
             return Err(Problem::of_path("", message, None));
         };
         let noun = noun.trim_end();
-        let old = |key: &str| self.get(&format!("{path}.{key}"));
+        let old = |key: &str| self.get(&path.join(key));
         let own_item = old("item").filter(|item| old("noun").is_some_and(|noun| singular(&noun) != *item));
         let item = own_item.unwrap_or_else(|| singular(noun));
         for (key, word) in [("noun", noun), ("verb", verb), ("item", &item)] {
-            self.set_value(&format!("{path}.{key}"), Value::String(word.to_owned()))?;
+            self.set_value(&path.join(key), Value::String(word.to_owned()))?;
         }
         Ok(())
     }
 
-    fn rename(&mut self, mut renaming: Renaming<'_>, name: &str) -> Result<(), Problem> {
+    fn rename(&mut self, mut renaming: Renaming<'_>) -> Result<(), Problem> {
         renaming.value(&mut self.root, "", &Location::root());
         if renaming.changed.is_empty() {
-            return Err(Problem::of_path(name, "this name cannot be changed by itself", None));
+            return Err(Problem::of_path(renaming.old, "this name cannot be changed by itself", None));
         }
         self.edits.extend(renaming.changed.into_iter().map(|location| Edit { location, origin: None }));
         Ok(())
@@ -141,19 +136,19 @@ impl Renaming<'_> {
 
     /// Changes an assumption as the value that it describes is changed.
     fn assumption(&mut self, table: &mut Table, location: &Location) {
-        let Some(path) = table.get("key").and_then(Value::as_str).map(str::to_owned) else { return };
-        if let Some(new) = self.paths.iter().find_map(|[old, new]| moved(&path, old, new)) {
+        let Some(path) = table.get("key").and_then(Value::as_str).map(Path::parse) else { return };
+        if let Some(new) = self.moved(&path) {
             table.insert("key", Value::String(new));
             self.changed.push(location.key("key"));
         }
         if let Some(value) = table.get_mut("value") {
-            self.value(value, path.rsplit('.').next().unwrap_or_default(), &location.key("value"));
+            self.value(value, path.table_and_key().1, &location.key("value"));
         }
     }
 
     fn table(&mut self, table: &mut Table, key: &str, location: &Location) {
         if TABLES_OF_PATHS.contains(&key) {
-            table.rename_keys(&|path| self.paths.iter().find_map(|[old, new]| moved(path, old, new)));
+            table.rename_keys(&|path| self.moved(&Path::parse(path)));
         }
         if key == "assumed" {
             return self.assumption(table, location);
@@ -161,18 +156,19 @@ impl Renaming<'_> {
         // `claim` is also a setting of lock services and stores.
         let has_kind = table.get("kind").is_some();
         for (name, value) in table.iter_mut() {
-            let key = name.rsplit('.').next().unwrap_or(name);
+            let path = Path::parse(name);
+            let key = if TABLES_OF_PATHS.contains(&key) { path.table_and_key().1 } else { name };
             if !(has_kind && key == "claim") {
                 self.value(value, key, &location.key(name));
             }
         }
     }
-}
 
-/// Returns a path in which `old`, its start, is replaced by `new`.
-fn moved(path: &str, old: &str, new: &str) -> Option<String> {
-    let rest = path.strip_prefix(old).filter(|rest| rest.is_empty() || rest.starts_with('.'))?;
-    Some(format!("{new}{rest}"))
+    /// Returns a path with the new name; `None` if it has another owner.
+    fn moved(&self, path: &Path) -> Option<String> {
+        let is_renamed = self.owners.contains(&path.owner()) && path.name() == self.old;
+        is_renamed.then(|| Path::new(path.owner(), self.new, path.key()).into())
+    }
 }
 
 /// Replaces whole words in a text. Returns `None` if the word does not occur.

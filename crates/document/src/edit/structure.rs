@@ -2,7 +2,7 @@
 
 use kernel::Span;
 
-use crate::base::Problem;
+use crate::base::{LockKey, Owner, Path, Problem};
 use crate::document::Document;
 use crate::model::FaultKind;
 use crate::syntax::value::{Table, Value};
@@ -60,7 +60,7 @@ impl Document {
     /// Adds a copy of a fault. If the fault begins at an instant, the copy begins later by `later`,
     /// but not after the end of the simulation. Returns the id of the copy.
     pub fn duplicate_fault(&mut self, id: &str, later: Dur) -> Result<String, Problem> {
-        let path = format!("fault.{id}");
+        let path = Path::table(Owner::Fault, id);
         let Some(Value::Table(fault)) = self.at(&path) else {
             return Err(Problem::of_path(&path, "unknown fault", None));
         };
@@ -78,7 +78,7 @@ impl Document {
 
     /// Removes a fault, and the lesson steps and expectations that refer to it.
     pub fn remove_fault(&mut self, id: &str) -> Result<(), Problem> {
-        self.remove(&format!("fault.{id}"))?;
+        self.remove(&Path::table(Owner::Fault, id))?;
         self.remove_mentions_of_fault(id);
         Ok(())
     }
@@ -86,19 +86,18 @@ impl Document {
     /// Removes the lesson steps and expectations that refer to a removed fault.
     fn remove_mentions_of_fault(&mut self, id: &str) {
         self.remove_mentions(id, &["step"]);
-        self.remove_ranges(&format!("fault.{id}."));
+        self.remove_ranges(&Path::table(Owner::Fault, id));
     }
 
-    /// Removes the assumptions, and the expectations for every value of a duration, whose path starts with `start`.
-    fn remove_ranges(&mut self, start: &str) {
+    /// Removes the assumptions, and the expectations for every value of a duration, that concern an owner.
+    fn remove_ranges(&mut self, owner: &Path) {
+        let is_gone = |path: &str| owner.includes(&Path::parse(path));
         if let Some(Value::Array(items)) = self.root.get_mut("assumed") {
-            items.retain(|item| {
-                !item.get("key").and_then(Value::as_str).is_some_and(|path| path.starts_with(start))
-            });
+            items.retain(|item| !item.get("key").and_then(Value::as_str).is_some_and(is_gone));
         }
         if let Some(Value::Array(items)) = self.root.get_mut("expect") {
             let range = |item: &Value| item.get("for_every")?.as_table()?.keys().next().map(str::to_owned);
-            items.retain(|item| !range(item).is_some_and(|path| path.starts_with(start)));
+            items.retain(|item| !range(item).as_deref().is_some_and(is_gone));
         }
     }
 
@@ -143,25 +142,30 @@ impl Document {
             .filter(|name| !nodes.contains(name) && !self.is_name_taken(name));
         let name = names.next().unwrap_or_default();
         let all = nodes.iter().chain([&name]).cloned().map(Value::String);
-        self.set_value("lock.nodes", Value::Array(all.collect()))?;
+        self.set_value(&Path::lock(LockKey::NODES), Value::Array(all.collect()))?;
         Ok(name)
     }
 
     /// Removes the last of these `nodes` from the lock service, and all references to it.
     pub fn remove_node(&mut self, nodes: &[String]) -> Result<(), Problem> {
+        let path = Path::lock(LockKey::NODES);
         let Some((last, rest)) = nodes.split_last() else {
-            return Err(Problem::of_path("lock.nodes", "the lock service has no server to remove", None));
+            return Err(Problem::of_path(&path, "the lock service has no server to remove", None));
         };
-        self.set_value("lock.nodes", Value::Array(rest.iter().cloned().map(Value::String).collect()))?;
+        self.set_value(&path, Value::Array(rest.iter().cloned().map(Value::String).collect()))?;
         self.remove_traces(last, last);
         Ok(())
     }
 
     /// Removes an item of `worker`, `store` or `sweeper`, and all references to it.
     pub fn remove_member(&mut self, list: &str, name: &str) -> Result<(), Problem> {
-        let (host, sidecar) = (self.host_of(name), self.get(&format!("{list}.{name}.sidecar")));
-        self.remove(&format!("{list}.{name}"))?;
-        self.remove_ranges(&format!("{list}.{name}."));
+        let member = Path::table(Path::parse(list).owner(), name);
+        if !member.owner().is_named() {
+            return Err(Problem::of_path(list, "unknown list", None));
+        }
+        let (host, sidecar) = (self.host_of(name), self.get(&member.join("sidecar")));
+        self.remove(&member)?;
+        self.remove_ranges(&member);
         for gone in [name].into_iter().chain(sidecar.as_deref()) {
             self.remove_traces(gone, &host);
         }
@@ -228,18 +232,19 @@ impl Document {
         let on = |member: &Value| {
             member.get("host").or_else(|| member.get("name")).and_then(Value::as_str) == Some(host)
         };
-        members.flatten().any(on) || self.at("lock.nodes").is_some_and(|nodes| mentions(nodes, host))
+        members.flatten().any(on)
+            || self.at(&Path::lock(LockKey::NODES)).is_some_and(|nodes| mentions(nodes, host))
     }
 
     /// Returns the host of a process.
     fn host_of(&self, process: &str) -> String {
-        let hosts = ["worker", "store", "sweeper"].into_iter();
-        let mut own = hosts.filter_map(|list| self.get(&format!("{list}.{process}.host")));
+        let hosts = [Owner::Worker, Owner::Store, Owner::Sweeper].into_iter();
+        let mut own = hosts.filter_map(|list| self.get(&Path::new(list, process, "host")));
         own.next().unwrap_or_else(|| process.to_owned())
     }
 
     pub(crate) fn unused_fault_id(&self, wanted: &str) -> String {
-        let is_free = |id: &String| self.at(&format!("fault.{id}")).is_none();
+        let is_free = |id: &String| self.at(&Path::table(Owner::Fault, id)).is_none();
         let mut ids = (2_u32..).map(|n| format!("{wanted}-{n}"));
         let first = Some(wanted.to_owned()).filter(is_free);
         first.or_else(|| ids.find(is_free)).unwrap_or_default()
@@ -247,11 +252,11 @@ impl Document {
 
     /// Returns whether a process or a host entry has this name.
     pub fn is_name_taken(&self, name: &str) -> bool {
-        ["worker", "store", "sweeper", "host"]
+        [Owner::Worker, Owner::Store, Owner::Sweeper, Owner::Host]
             .into_iter()
-            .any(|list| self.at(&format!("{list}.{name}")).is_some())
+            .any(|list| self.at(&Path::table(list, name)).is_some())
             || self.at("worker").is_some_and(|workers| is_sidecar(workers, name))
-            || self.at("lock.nodes").is_some_and(|nodes| mentions(nodes, name))
+            || self.at(&Path::lock(LockKey::NODES)).is_some_and(|nodes| mentions(nodes, name))
     }
 }
 

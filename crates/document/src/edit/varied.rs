@@ -1,6 +1,6 @@
 //! Checks the path of a duration that varies.
 
-use crate::base::{Location, Problem, Problems, Segment, hint, nearest};
+use crate::base::{FaultKey, Location, Owner, Path, Problem, Problems, Segment, hint, nearest};
 use crate::document::Document;
 use crate::edit::put;
 use crate::model::Scenario;
@@ -15,9 +15,8 @@ impl Document {
         if !self.is_duration(&location) {
             return Err(self.not_a_duration(path, &location));
         }
-        let fault = path.split_once('.').filter(|(list, _)| *list == "fault");
-        if let (Some(_), [list, item, ..]) = (fault, location.0.as_slice()) {
-            let enabled = format!("{}.enabled", Location(vec![list.clone(), item.clone()]));
+        if let Some(id) = Path::parse(&location.to_string()).name_of(Owner::Fault) {
+            let enabled = Path::fault(id, FaultKey::ENABLED);
             if self.at(&enabled) == Some(&Value::Boolean(false)) {
                 let hint = format!("set `{enabled}` to true");
                 return Err(self.problem_at(path, "the fault is disabled", Some(hint)));
@@ -54,7 +53,7 @@ impl Document {
     }
 
     fn not_a_duration(&self, path: &str, location: &Location) -> Problem {
-        if !path.contains('.') && self.keys(path).is_empty() {
+        if location.0.len() == 1 && self.keys(path).is_empty() {
             let faults = self.at("fault").and_then(Value::as_array).unwrap_or_default();
             let ids = || faults.iter().filter_map(|fault| fault.get("id")?.as_str());
             let meant = nearest(path, ids()).or_else(|| ids().next());

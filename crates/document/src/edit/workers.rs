@@ -1,6 +1,6 @@
 //! Keys of workers that inherit from each other.
 
-use crate::base::Problem;
+use crate::base::{Owner, Path, Problem, WorkerKey};
 use crate::document::Document;
 use crate::syntax::value::Value;
 
@@ -10,17 +10,18 @@ impl Document {
         // The count ends a circular inheritance.
         let count = self.at("worker")?.as_array()?.len();
         let ancestors = std::iter::successors(Some(worker), |name| self.parent(name)).take(count);
-        ancestors.map(|name| format!("worker.{name}.{key}")).find(|path| self.at(path).is_some())
+        let mut paths = ancestors.map(|name| Path::new(Owner::Worker, name, key));
+        paths.find(|path| self.at(path).is_some()).map(String::from)
     }
 
     /// Returns the paths to set so that all these workers have the same value of a key.
     pub fn paths_for(&self, workers: &[String], key: &str) -> Vec<String> {
         let mut paths = Vec::new();
         for name in workers {
-            let path = format!("worker.{name}.{key}");
+            let path = Path::new(Owner::Worker, name, key);
             let extends_another = workers.iter().any(|other| self.parent(name) == Some(other));
             if !extends_another || self.at(&path).is_some() {
-                paths.push(path);
+                paths.push(path.into());
             }
         }
         paths
@@ -43,11 +44,11 @@ impl Document {
 
     /// Returns the worker from which this one differs only in its name and its start.
     pub fn original_of(&self, worker: &str) -> Option<&str> {
-        let mut keys = self.at(&format!("worker.{worker}"))?.as_table()?.keys();
+        let mut keys = self.at(&Path::table(Owner::Worker, worker))?.as_table()?.keys();
         if keys.all(|key| matches!(key, "name" | "extends" | "start")) { self.parent(worker) } else { None }
     }
 
     fn parent(&self, worker: &str) -> Option<&str> {
-        self.at(&format!("worker.{worker}.extends")).and_then(Value::as_str)
+        self.at(&Path::worker(worker, WorkerKey::EXTENDS)).and_then(Value::as_str)
     }
 }

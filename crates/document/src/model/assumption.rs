@@ -5,6 +5,7 @@ use derive::Read;
 use schemars::JsonSchema;
 
 use super::Scenario;
+use crate::base::{FaultKey, Path};
 
 /// A value that no input of `fencepost import` states. It does not change the run. It stops being an assumption
 /// when the document has another value at `key`.
@@ -66,11 +67,11 @@ impl Scenario {
 
     /// Returns the assumption about a fault as a whole, if no log states the fault.
     pub fn assumed_fault(&self, id: &str) -> Option<&Assumption> {
-        self.assumption(&format!("fault.{id}.kind"))
+        self.assumption(&Path::fault(id, FaultKey::KIND))
     }
 
     /// Returns the assumption about the length of a fault, if no log states that length.
     pub fn assumed_length(&self, id: &str) -> Option<&Assumption> {
-        self.assumption(&format!("fault.{id}.for"))
+        self.assumption(&Path::fault(id, FaultKey::FOR))
     }
 }

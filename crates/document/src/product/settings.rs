@@ -6,8 +6,9 @@ use kernel::Span;
 use super::includes;
 use super::remedy_kinds::Sort;
 use super::syntax::{Form, unit_of};
+use crate::base::Path;
 use crate::base::text::length;
-use crate::model::{Assumption, Client, GiveUp, Lock, Wait};
+use crate::model::{Client, GiveUp, Lock, Wait};
 use crate::values::duration::Dur;
 
 const SECOND: Span = Span::from_secs(1);
@@ -169,11 +170,8 @@ impl Client<'_> {
 
     /// Returns true if an import has assumed the value of a setting.
     pub fn is_assumed(&self, setting: &Setting) -> bool {
-        let short = setting.key.strip_prefix("worker");
-        self.scenario.assumed.iter().any(|Assumption { key, .. }| {
-            key == setting.key
-                || (key.starts_with("worker.") && short.is_some_and(|short| key.contains(short)))
-        })
+        let mut paths = self.scenario.assumed.iter().map(|assumed| Path::parse(&assumed.key));
+        paths.any(|path| Path::of_setting(setting.key, path.name()).includes(&path))
     }
 
     /// Returns true if the user of the product can set a key.

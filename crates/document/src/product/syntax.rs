@@ -4,6 +4,7 @@ use kernel::Span;
 
 use super::{NamedRemedy, Setting, SettingValue};
 use crate::base::text::length;
+use crate::base::{Path, WorkerKey};
 use crate::model::Client;
 
 /// A place in which settings are written, such as a file or the command line.
@@ -91,7 +92,8 @@ impl Client<'_> {
         });
         let mut templates: Vec<(&'static Form, &str)> = own.into_iter().collect();
         // If an import only assumed the preset, the real program can have any syntax of the service's usual client.
-        let is_assumed = self.scenario.assumed.iter().any(|assumed| assumed.key.ends_with(".client"));
+        let is_assumed =
+            self.scenario.assumed.iter().any(|assumed| Path::parse(&assumed.key).is(WorkerKey::CLIENT));
         let usual =
             self.lock.product().setting.iter().filter(|usual| is_assumed && usual.name == setting.name);
         for &(form, template) in setting.write.iter().chain(usual.flat_map(|usual| usual.write)) {

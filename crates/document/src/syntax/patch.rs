@@ -5,6 +5,7 @@ use std::ops::Range;
 use toml::Spanned;
 use toml::de::{DeTable, DeValue};
 
+use crate::base::{Path, WorkerKey};
 use crate::syntax::comments::{Rewritten, comments, rewritten};
 use crate::syntax::value::{Table, Value, key, name_of};
 use crate::syntax::write::{inline, is_section, section};
@@ -144,7 +145,8 @@ impl Patch<'_> {
     /// Removes lines with their comments. Those of steps under headers stay, as they do in a list.
     fn remove_lines(&mut self, range: Range<usize>, path: &str) {
         let lines = &self.text[range.clone()];
-        let is_of_step = path.starts_with("worker.program") || path.starts_with("worker.shutdown");
+        let header = Path::of_setting(path, "");
+        let is_of_step = header.is_within(WorkerKey::PROGRAM) || header.is_within(WorkerKey::SHUTDOWN);
         let kept = if is_of_step { comments(lines) } else { Vec::new() };
         self.changes.push((range, kept.into_iter().flat_map(|place| [&lines[place], "\n"]).collect()));
     }

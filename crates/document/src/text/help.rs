@@ -6,6 +6,7 @@
 //! - "For `sql` and `kafka`." is the list of the kinds of store that have the key.
 
 use crate::advice::unused;
+use crate::base::{Owner, Path};
 use crate::model::{Network, Scenario, Store, Sweeper, Worker};
 use crate::read::Keys;
 
@@ -24,22 +25,23 @@ pub struct KeyHelp {
 
 /// Explains a key of a table such as `lock`, `worker.A` or `fault.gc`. The path of the root is empty.
 pub fn key_help(scenario: &Scenario, path: &str, key: &str) -> Option<KeyHelp> {
-    let (section, name) = path.split_once('.').unwrap_or((path, ""));
-    let keys = match section {
-        "" => Scenario::KEYS,
-        "lock" => scenario.lock.keys(),
-        "store" => Store::KEYS,
-        "worker" => Worker::KEYS,
-        "sweeper" => Sweeper::KEYS,
-        "network" => Network::KEYS,
-        "fault" => scenario.fault.iter().find(|fault| fault.id() == name)?.keys(),
-        _ => return None,
+    let owner = Path::parse(path).owner();
+    let is_at_path = |name: &str| *Path::table(owner, name) == *path;
+    let keys = match owner {
+        Owner::Scenario => path.is_empty().then_some(Scenario::KEYS)?,
+        Owner::Lock => scenario.lock.keys(),
+        Owner::Store => Store::KEYS,
+        Owner::Worker => Worker::KEYS,
+        Owner::Sweeper => Sweeper::KEYS,
+        Owner::Network => Network::KEYS,
+        Owner::Fault => scenario.fault.iter().find(|fault| is_at_path(fault.id()))?.keys(),
+        Owner::Host => return None,
     };
     let comment = keys.iter().find(|(other, _)| *other == key)?.1;
-    if unused::is_unused(scenario, section, key) {
+    if unused::is_unused(scenario, owner, key) {
         return Some(KeyHelp { is_unused: true, ..KeyHelp::of(comment, None) });
     }
-    let kind = scenario.store.iter().find(|store| section == "store" && store.name == name);
+    let kind = scenario.store.iter().find(|store| owner == Owner::Store && is_at_path(&store.name));
     Some(KeyHelp::of(comment, kind.map(|store| store.kind.name())))
 }
 

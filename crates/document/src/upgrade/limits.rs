@@ -2,7 +2,7 @@
 
 use crate::base::Segment::{Item, Key};
 use crate::base::limits::{COUNTER_MAX, EFFECT_CHARS_MAX, EXACT_MAX, TEXT_CHARS_MAX};
-use crate::base::{Finding, Location};
+use crate::base::{Finding, Location, LockKey, Path};
 use crate::document::Document;
 use crate::syntax::parse;
 use crate::syntax::value::Value;
@@ -36,7 +36,8 @@ impl Document {
                 if lock == "lock" && COUNTERS.contains(&key.as_str()) =>
             {
                 // ZooKeeper's epoch is the upper half of its tokens.
-                let is_upper_half = key == "epoch" && self.get("lock.kind").as_deref() == Some("zookeeper");
+                let is_upper_half =
+                    key == "epoch" && self.get(&Path::lock(LockKey::KIND)).as_deref() == Some("zookeeper");
                 let shift = if is_upper_half { 32 } else { 0 };
                 u64::try_from(number)
                     .is_ok_and(|number| (COUNTER_MAX >> shift..EXACT_MAX >> shift).contains(&number))

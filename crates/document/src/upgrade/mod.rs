@@ -9,9 +9,8 @@ mod outdated;
 mod text;
 
 use self::names::Place;
-use crate::base::{Finding, Location, Problem, Problems, Segment};
+use crate::base::{Finding, Location, Problem, Problems, Segment, starts_with_name};
 use crate::document::Document;
-use crate::edit::starts_with_name;
 use crate::syntax::value::{Table, Value, name_of};
 
 impl Document {

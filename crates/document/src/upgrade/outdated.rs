@@ -1,10 +1,10 @@
 //! Keeps saved changes working when the scenario that they apply to has grown.
 
+use crate::base::{LockKey, Path, ScenarioKey};
 use crate::document::Document;
-use crate::syntax::value::Value;
 
 /// Settings that built-in scenarios received after their first release.
-const LATER_SETTINGS: [&str; 1] = ["lock.server_idle_timeout"];
+const LATER_SETTINGS: [LockKey; 1] = [LockKey::SERVER_IDLE_TIMEOUT];
 
 impl Document {
     /// Removes the lesson steps and expectations of a valid `original` that edits have made invalid.
@@ -22,19 +22,18 @@ impl Document {
         }
     }
 
-    fn outdated_part(&self, original: &Self) -> Option<String> {
+    fn outdated_part(&self, original: &Self) -> Option<Path> {
         let problems = self.scenario().err()?;
         original.scenario().ok()?;
         problems.0.iter().find_map(|problem| {
-            let mut parts = problem.path.split('.');
-            let section = parts.next()?;
-            let path = format!("{section}.{}", parts.next()?);
-            let value = self.at(&path)?;
-            let is_original = match section {
-                "step" | "expect" => original.at(section).and_then(Value::as_array)?.contains(value),
-                _ => LATER_SETTINGS.contains(&path.as_str()) && original.at(&path) == Some(value),
-            };
-            is_original.then_some(path)
+            let path = Path::parse(&problem.path);
+            if LATER_SETTINGS.iter().any(|key| path.is(*key)) {
+                return (original.at(&path)? == self.at(&path)?).then_some(path);
+            }
+            let list =
+                [ScenarioKey::STEP, ScenarioKey::EXPECT].into_iter().find(|key| path.is_within(*key))?;
+            let item = Path::scenario(list).join(path.key_parts().nth(1)?);
+            original.at(&Path::scenario(list))?.as_array()?.contains(self.at(&item)?).then_some(item)
         })
     }
 }

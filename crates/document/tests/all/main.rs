@@ -8,6 +8,7 @@ mod edit;
 mod form;
 mod help;
 mod lesson;
+mod paths;
 mod products;
 mod read;
 mod structure;

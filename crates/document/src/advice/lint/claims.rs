@@ -3,6 +3,7 @@
 use kernel::Span;
 
 use super::{Linter, RemedyKind, Rule};
+use crate::base::{Owner, Path, SweeperKey, WorkerKey};
 use crate::text::length;
 
 impl Linter<'_> {
@@ -14,7 +15,7 @@ impl Linter<'_> {
                 let text = format!(
                     "{sidecar} renews the lease of {name} even if {name} hangs, so nobody takes over. If {sidecar} hangs, {name} works on without a lease."
                 );
-                self.find(Rule::RenewedBySidecar, &format!("worker.{name}.sidecar"), text, &[]);
+                self.find(Rule::RenewedBySidecar, &Path::worker(name, WorkerKey::SIDECAR), text, &[]);
             }
         }
         for store in &scenario.store {
@@ -26,7 +27,7 @@ impl Linter<'_> {
                 let text = format!(
                     "Workers wait until nobody owns the row of {name}. If its owner crashes, they wait forever. Add a sweeper."
                 );
-                self.find(Rule::NoSweeper, &format!("store.{name}"), text, &[RemedyKind::AddSweeper]);
+                self.find(Rule::NoSweeper, &Path::table(Owner::Store, name), text, &[RemedyKind::AddSweeper]);
             }
         }
         for sweeper in &scenario.sweeper {
@@ -36,12 +37,12 @@ impl Linter<'_> {
                     "{name} deletes the lock of a worker from which it has not heard for {}, even if the worker renews its lease.",
                     length(heartbeat.dead_after.0)
                 );
-                self.find(Rule::HeartbeatLock, &format!("sweeper.{name}.heartbeat"), text, &[]);
+                self.find(Rule::HeartbeatLock, &Path::sweeper(name, SweeperKey::HEARTBEAT), text, &[]);
             }
             let has_limit = sweeper.max_requeues.is_some() || sweeper.max_orphan_share.is_some();
             if !has_limit && sweeper.grace.0 == Span::ZERO && sweeper.recheck_after.0 == Span::ZERO {
                 let name = &sweeper.name;
-                let path = format!("sweeper.{name}.max_orphan_share");
+                let path = Path::sweeper(name, SweeperKey::MAX_ORPHAN_SHARE);
                 let text = format!(
                     "After an outage of the lock service, all claims can look orphaned. {name} re-queues all of them at once."
                 );

@@ -3,6 +3,7 @@
 use kernel::Span;
 
 use super::{Linter, RemedyKind, Rule};
+use crate::base::{LockKey, Owner, Path, WorkerKey};
 use crate::model::{Client, GiveUp, Lock, PatroniTimeouts, Step, Worker, nested_steps, written_store};
 use crate::text::{length, rounded_length};
 use crate::values::duration::Dur;
@@ -34,26 +35,27 @@ impl Linter<'_> {
     /// Finds the first worker with the preset of an older version, unless it chooses the behavior itself.
     fn outdated_preset(&mut self) {
         let first = self.scenario.worker.iter().find_map(|worker| {
-            let (path, outdated) =
-                (format!("worker.{}", worker.name), worker.client?.product().outdated.as_ref()?);
+            let outdated = worker.client?.product().outdated.as_ref()?;
+            let path = Path::worker(&worker.name, WorkerKey::CLIENT);
             (!self.document.states(self.scenario, worker, outdated.unless)).then_some((path, outdated.text))
         });
         if let Some((path, text)) = first {
-            self.find(Rule::OlderVersion, &format!("{path}.client"), text.to_owned(), &[]);
+            self.find(Rule::OlderVersion, &path, text.to_owned(), &[]);
         }
     }
 
     /// Finds the risky settings of a worker. Those that ignore a loss depend on its stores, and are left to `timing`.
     fn risks_of(&mut self, client: &Client<'_>) {
+        let table = Path::table(Owner::Worker, &client.worker.name);
         let mut risks = self.scenario.worker_risks(client.worker);
         // The product leaves its users no choice about these.
         let is_given = |kind| client.named_remedy(kind).is_some_and(|named| named.is_impossible);
         risks.retain(|risk| match risk.warning {
             _ if risk.remedy.as_ref().is_some_and(|(kind, _)| is_given(*kind)) => false,
             Some((Rule::LossIgnored, _)) => false,
-            _ => client.ttl > Span::ZERO || !risk.key.starts_with("renew."),
+            _ => client.ttl > Span::ZERO || !table.join(risk.key).is_within(WorkerKey::RENEW),
         });
-        self.find_risks(&format!("worker.{}", client.worker.name), risks);
+        self.find_risks(&table, risks);
     }
 
     /// Finds workers that can work on after another one has taken over, because they notice too late that
@@ -66,15 +68,15 @@ impl Linter<'_> {
         }
         let shutdown = client.shutdown_after_loss();
         let (key, remedy) = if gives_up + client.release_wait() <= free_after {
-            ("on_lock_loss", RemedyKind::StopAtOnce)
+            (WorkerKey::ON_LOCK_LOSS, RemedyKind::StopAtOnce)
         } else if gives_up <= free_after {
-            ("renew.release_on_give_up", RemedyKind::StopAtOnce)
+            (WorkerKey::RENEW_RELEASE_ON_GIVE_UP, RemedyKind::StopAtOnce)
         } else if client.give_up == GiveUp::After(Dur(gives_up)) {
-            ("renew.give_up", RemedyKind::StopOnLoss)
+            (WorkerKey::RENEW_GIVE_UP, RemedyKind::StopOnLoss)
         } else if client.renew.blocking == Some(true) {
-            ("renew.blocking", RemedyKind::NonBlocking)
+            (WorkerKey::RENEW_BLOCKING, RemedyKind::NonBlocking)
         } else {
-            ("renew.anchor", RemedyKind::CountFromRequest)
+            (WorkerKey::RENEW_ANCHOR, RemedyKind::CountFromRequest)
         };
         let including = match shutdown > Span::ZERO {
             true => format!(", including {} of shutdown steps", length(shutdown)),
@@ -87,7 +89,7 @@ impl Linter<'_> {
             length(free_after),
             length(stops.saturating_sub(free_after)),
         );
-        self.find(Rule::LateStop, &format!("worker.{}.{key}", worker.name), text, &[remedy]);
+        self.find(Rule::LateStop, &Path::worker(&worker.name, key), text, &[remedy]);
     }
 
     /// Returns the remedy for work that outlasts its lease: renewals, if the product can make them.
@@ -107,23 +109,24 @@ impl Linter<'_> {
                 "{name} works for {work} under a lease of {} that nobody renews. {advice} longer than the work.",
                 rounded_length(client.ttl)
             );
-            self.find(Rule::WorkOutlastsLease, &format!("worker.{name}.renew.automatic"), text, &[remedy]);
+            let path = Path::worker(name, WorkerKey::RENEW_AUTOMATIC);
+            self.find(Rule::WorkOutlastsLease, &path, text, &[remedy]);
         } else if let Some(most) = client.outlasted_renewals() {
             let (name, work) = (&client.worker.name, rounded_length(client.work_under_lock()));
             let text =
                 format!("{name} works for {work}, but renews its lease for only {}.", rounded_length(most));
-            let path = format!("worker.{name}.renew.max_duration");
+            let path = Path::worker(name, WorkerKey::RENEW_MAX_DURATION);
             self.find(Rule::WorkOutlastsLease, &path, text, &[RemedyKind::RenewLonger]);
         }
     }
 
     /// Finds writes after the release of the lock that protects the store.
     fn early_release(&mut self, worker: &Worker) {
-        for (key, steps) in [("program", &worker.program), ("shutdown", &worker.shutdown)] {
+        for (key, steps) in [(WorkerKey::PROGRAM, &worker.program), (WorkerKey::SHUTDOWN, &worker.shutdown)] {
             let mut released = Vec::new();
             let late = self.write_after_release(steps.as_deref().unwrap_or_default(), &mut released);
             if let Some((store, lock)) = late {
-                let path = format!("worker.{}.{key}", worker.name);
+                let path = Path::worker(&worker.name, key);
                 let name = &worker.name;
                 let text = match self.scenario.lock {
                     Lock::MessageQueue(_) => format!(
@@ -173,7 +176,7 @@ impl Linter<'_> {
             name_of(other) == *identity && other.locks().iter().any(|lock| locks.contains(lock))
         };
         if let Some(other) = earlier.iter().find(same) {
-            let path = format!("worker.{}.identity", worker.name);
+            let path = Path::worker(&worker.name, WorkerKey::IDENTITY);
             let text = format!(
                 "{0} and {1} have the same identity, `{identity}`. {0} takes the lock of {1} for its own.",
                 worker.name, other.name
@@ -195,7 +198,8 @@ impl Linter<'_> {
                 length(least),
                 length(PatroniTimeouts::LEAST.ttl),
             );
-            self.find_with(Rule::PatroniTtl, "lock.ttl", text, &[RemedyKind::LongerLease], Some(least));
+            let path = Path::lock(LockKey::TTL);
+            self.find_with(Rule::PatroniTtl, &path, text, &[RemedyKind::LongerLease], Some(least));
         }
     }
 }

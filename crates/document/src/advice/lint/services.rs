@@ -3,6 +3,7 @@
 use kernel::Span;
 
 use super::{Linter, RemedyKind, Rule};
+use crate::base::{LockKey, Owner, Path, WorkerKey};
 use crate::model::{Client, ClockKind, Lock, PostgresAdvisory};
 use crate::text::{length, rounded_length};
 
@@ -17,19 +18,19 @@ impl Linter<'_> {
         let ttl = self.scenario.lock.granted_ttl().0;
         if ttl > FORGOTTEN {
             let text = format!("If a worker crashes, its lock stays locked for up to {}.", length(ttl));
-            self.find(Rule::SlowDetection, "lock.ttl", text, &[]);
+            self.find(Rule::SlowDetection, &Path::lock(LockKey::TTL), text, &[]);
         }
         if self.scenario.lock.never_expires() {
             let text = "If a worker crashes, nobody gets its lock until an operator deletes it.".to_owned();
-            self.find(Rule::SlowDetection, "lock.ttl", text, &[]);
+            self.find(Rule::SlowDetection, &Path::lock(LockKey::TTL), text, &[]);
         }
         match &self.scenario.lock {
             Lock::Redis(redis) => self.service_clock(redis.clock),
             Lock::RedisReplicated(redis) => self.service_clock(redis.clock),
             Lock::Redlock(redlock) => self.service_clock(redlock.clock),
-            Lock::Hazelcast(_) if self.document.at("lock.ttl").is_none() => {
+            Lock::Hazelcast(_) if self.document.at(&Path::lock(LockKey::TTL)).is_none() => {
                 let text = "A session lasts 300 s here, the default of Hazelcast until April 2024. Newer versions have 60 s. Set `ttl` to the value that you use.";
-                self.find(Rule::OlderVersion, "lock.ttl", text.to_owned(), &[]);
+                self.find(Rule::OlderVersion, &Path::lock(LockKey::TTL), text.to_owned(), &[]);
             }
             Lock::PostgresAdvisory(advisory) => self.advisory(advisory),
             Lock::Handover(handover) => {
@@ -42,7 +43,7 @@ impl Linter<'_> {
                     );
                     self.find_with(
                         Rule::EarlyHandover,
-                        "lock.wait",
+                        &Path::lock(LockKey::WAIT),
                         text,
                         &[RemedyKind::LongerHandover],
                         Some(ttl.times(2)),
@@ -51,7 +52,7 @@ impl Linter<'_> {
             }
             _ => {}
         }
-        self.find_risks("lock", self.scenario.lock_risks());
+        self.find_risks(&Path::table(Owner::Lock, ""), self.scenario.lock_risks());
     }
 
     /// Finds leases that end when a wall clock is set. Redis has no other clock, so the finding is of use only if the
@@ -64,7 +65,7 @@ impl Linter<'_> {
             let text = format!(
                 "{kind} measures leases with its wall clock. If the clock is set ahead, all locks are free at once."
             );
-            self.find(Rule::WallClockExpiry, "lock.clock", text, &[]);
+            self.find(Rule::WallClockExpiry, &Path::lock(LockKey::CLOCK), text, &[]);
         }
     }
 
@@ -72,7 +73,7 @@ impl Linter<'_> {
         for worker in &self.scenario.worker {
             let name = &worker.name;
             if !Client::of(self.scenario, worker).renews {
-                let path = format!("worker.{name}.renew.automatic");
+                let path = Path::worker(name, WorkerKey::RENEW_AUTOMATIC);
                 let text = format!(
                     "The lock ends with the connection. {name} does not use the connection while it works, so it does not notice."
                 );
@@ -98,11 +99,12 @@ impl Linter<'_> {
                 rounded_length(unused),
                 rounded_length(idle)
             );
-            self.find(Rule::WorkOutlastsLease, "lock.idle_timeout", text, &[RemedyKind::LongerIdleTimeout]);
+            let path = Path::lock(LockKey::IDLE_TIMEOUT);
+            self.find(Rule::WorkOutlastsLease, &path, text, &[RemedyKind::LongerIdleTimeout]);
         }
         let noticed = lock.longest_silence();
         if noticed > SLOW {
-            let path = "lock.keepalives_idle";
+            let path = &Path::lock(LockKey::KEEPALIVES_IDLE);
             let text = format!("If a worker's host is lost, its lock stays locked for {}.", length(noticed));
             self.find_with(
                 Rule::SlowDetection,

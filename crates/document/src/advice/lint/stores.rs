@@ -4,6 +4,7 @@ use kernel::Span;
 
 use super::{Linter, RemedyKind, Rule, requires_tokens};
 use crate::advice::remedies::{can_have_fence, has_no_token};
+use crate::base::{LockKey, Owner, Path, StoreKey, WorkerKey};
 use crate::model::{
     Client, FailureAction, Lock, Step, Store, StoreKind, Worker, nested_steps, visit, written_store,
 };
@@ -25,7 +26,7 @@ impl<'a> Linter<'a> {
                 self.starts_over(store, &holders);
             }
             self.writes_without_lock(store, !holders.is_empty());
-            self.find_risks(&format!("store.{}", store.name), store.risks());
+            self.find_risks(&Path::table(Owner::Store, &store.name), store.risks());
             if store.kind == StoreKind::ExternalApi {
                 self.idempotency(store);
             }
@@ -34,7 +35,7 @@ impl<'a> Linter<'a> {
 
     fn unchecked_writes(&mut self, store: &Store, holder: &Worker) {
         let (name, worker) = (&store.name, &holder.name);
-        let kind = format!("store.{name}.kind");
+        let kind = Path::store(name, StoreKey::KIND);
         // Without tokens, only a version can tell the writers apart.
         let lacks_token = has_no_token(self.scenario) && !self.can_count();
         let needs_versions = lacks_token || !can_have_fence(self.scenario, store);
@@ -109,17 +110,17 @@ impl<'a> Linter<'a> {
                 _ => RemedyKind::Etcd,
             };
             let text = format!("{name} requires tokens and rejects every write, because {why}.");
-            self.find(Rule::NoToken, "lock.kind", text, &[remedy]);
+            self.find(Rule::NoToken, &Path::lock(LockKey::KIND), text, &[remedy]);
         }
         for worker in holders {
             let worker_name = &worker.name;
             if worker.send_token == Some(false) && !worker.lacks_token() {
-                let path = format!("worker.{worker_name}.send_token");
+                let path = Path::worker(worker_name, WorkerKey::SEND_TOKEN);
                 let text = format!("{name} rejects every write of {worker_name}, which sends no token.");
                 self.find(Rule::TokenNotSent, &path, text, &[RemedyKind::SendToken]);
             }
             if reads_before_claim(worker, name) {
-                let path = format!("worker.{worker_name}.program");
+                let path = Path::worker(worker_name, WorkerKey::PROGRAM);
                 let text = format!(
                     "{worker_name} reads {name} before it raises the fence. The previous holder can still write after the read. Use `claim` instead of `read`."
                 );
@@ -131,7 +132,7 @@ impl<'a> Linter<'a> {
     fn rejections(&mut self, store: &Store, holders: &[&Worker]) {
         let ignore = |worker: &&&Worker| worker.on_rejected_write == Some(FailureAction::Ignore);
         for worker in holders.iter().filter(ignore) {
-            let path = format!("worker.{}.on_rejected_write", worker.name);
+            let path = Path::worker(&worker.name, WorkerKey::ON_REJECTED_WRITE);
             let text = format!(
                 "{0} continues after {1} has rejected its write, although another worker can hold the lock.",
                 worker.name, store.name
@@ -152,7 +153,7 @@ impl<'a> Linter<'a> {
             );
             self.find(
                 Rule::WritesWithoutLock,
-                &format!("worker.{}.program", worker.name),
+                &Path::worker(&worker.name, WorkerKey::PROGRAM),
                 text,
                 &[RemedyKind::AcquireFirst],
             );
@@ -183,7 +184,7 @@ impl<'a> Linter<'a> {
             );
             self.find(
                 Rule::StartsOver,
-                &format!("worker.{}.program", worker.name),
+                &Path::worker(&worker.name, WorkerKey::PROGRAM),
                 text,
                 &[RemedyKind::ReadProgress],
             );
@@ -191,7 +192,7 @@ impl<'a> Linter<'a> {
     }
 
     fn idempotency(&mut self, store: &Store) {
-        let (name, path) = (&store.name, format!("store.{}.idempotency", store.name));
+        let (name, path) = (&store.name, Path::store(&store.name, StoreKey::IDEMPOTENCY));
         let Some(keys) = &store.idempotency else {
             let text = format!(
                 "{name} executes every request, so a repeated request and a request of an old holder take effect twice."
@@ -201,7 +202,7 @@ impl<'a> Linter<'a> {
         let in_progress = keys.in_progress_timeout.map_or(Span::from_secs(60), |timeout| timeout.0);
         let delay = store.response_delay.map_or(Span::ZERO, |delay| delay.0);
         if delay >= in_progress {
-            let path = format!("{path}.in_progress_timeout");
+            let path = Path::store(name, StoreKey::IDEMPOTENCY_IN_PROGRESS_TIMEOUT);
             let text = format!(
                 "A call takes {}, but counts as in progress for {}. {name} executes a retry after that again.",
                 length(delay),

@@ -3,6 +3,7 @@
 use kernel::Span;
 
 use super::{Linter, RemedyKind, Rule};
+use crate::base::{LockKey, Owner, Path, WorkerKey};
 use crate::model::{
     Client, DynamodbLockClient, Fault, GiveUp, Kubernetes, Lock, Store, StoreKind, Takeover, Timestamps,
     Worker,
@@ -23,7 +24,7 @@ impl Linter<'_> {
                 length(ttl),
                 length(requested)
             );
-            self.find(Rule::AdjustedLease, "lock.ttl", text, &[RemedyKind::GrantedLease]);
+            self.find(Rule::AdjustedLease, &Path::lock(LockKey::TTL), text, &[RemedyKind::GrantedLease]);
         }
         for worker in scenario.worker.iter().filter(|worker| !worker.locks().is_empty()) {
             let ttl = Client::of(scenario, worker).ttl;
@@ -33,16 +34,16 @@ impl Linter<'_> {
         }
         match &scenario.lock {
             Lock::DynamodbItem(item) => {
-                self.clock_margin(item.clock_margin.0, item.keep_latest_expiry, "lock.clock_margin");
+                self.clock_margin(item.clock_margin.0, item.keep_latest_expiry, LockKey::CLOCK_MARGIN);
             }
             Lock::Kubernetes(lease) if lease.takeover == Takeover::Timestamp => {
-                self.clock_margin(lease.clock_margin.0, false, "lock.takeover");
+                self.clock_margin(lease.clock_margin.0, false, LockKey::TAKEOVER);
             }
             Lock::DynamodbLockClient(client) if client.takeover == Takeover::Timestamp => {
-                self.clock_margin(client.clock_margin.0, false, "lock.clock_margin");
+                self.clock_margin(client.clock_margin.0, false, LockKey::CLOCK_MARGIN);
             }
             Lock::PostgresRow(row) if row.timestamps == Timestamps::Client => {
-                self.clock_margin(Span::ZERO, false, "lock.timestamps");
+                self.clock_margin(Span::ZERO, false, LockKey::TIMESTAMPS);
             }
             _ => {}
         }
@@ -71,7 +72,7 @@ impl Linter<'_> {
         };
         for risk in self.scenario.worker_risks(worker) {
             if let Some((Rule::LossIgnored, text)) = risk.warning {
-                self.find(Rule::LossIgnored, &format!("worker.{}.{}", worker.name, risk.key), text, stop);
+                self.find(Rule::LossIgnored, &Path::new(Owner::Worker, &worker.name, risk.key), text, stop);
             }
         }
     }
@@ -97,7 +98,7 @@ impl Linter<'_> {
         let (slow, fast) = (speed(worker), candidate.map_or(1_000_000, speed));
         let needed = ttl.scaled(fast.saturating_sub(slow), fast).rounded_up_to(Span::from_millis(1));
         if needed > margin {
-            let path = format!("worker.{name}.margin");
+            let path = Path::worker(name, WorkerKey::MARGIN);
             let (than, event) = match candidate {
                 Some(other) => (
                     format!("slower than that of {}", other.name),
@@ -137,7 +138,7 @@ impl Linter<'_> {
         let second = Span::from_micros([every, timeout, retry].map(Span::as_micros).iter().sum());
         let is_retransmitted_in_time = retransmit && timeout >= stop;
         if second >= stop && !is_retransmitted_in_time {
-            let path = format!("worker.{name}.renew.every");
+            let path = Path::worker(name, WorkerKey::RENEW_EVERY);
             let text = format!(
                 "One lost renewal is enough to lose the lock: {name} sends the next one {} after its last success, and {ends} after {}.",
                 length(second),
@@ -152,7 +153,7 @@ impl Linter<'_> {
 
     /// Compares the allowance for clock offsets with the offsets in the document. Clocks that are behind do
     /// no harm if expiry times never move back. `path` is the key to change.
-    fn clock_margin(&mut self, margin: Span, keeps_latest: bool, path: &str) {
+    fn clock_margin(&mut self, margin: Span, keeps_latest: bool, key: LockKey) {
         let host = |worker: &Worker| worker.host.clone().unwrap_or_else(|| worker.name.clone());
         let hosts: Vec<String> = self.scenario.worker.iter().map(host).collect();
         let is_worker = |name: &str| hosts.iter().any(|host| host == name);
@@ -180,7 +181,8 @@ impl Linter<'_> {
             )
         };
         let enough = most.times(2).max(Span::from_secs(1));
-        let remedy = if path == "lock.clock_margin" { RemedyKind::ClockMargin } else { RemedyKind::OneClock };
-        self.find_with(Rule::ClockMargin, path, text, &[remedy], Some(enough));
+        let remedy =
+            if key == LockKey::CLOCK_MARGIN { RemedyKind::ClockMargin } else { RemedyKind::OneClock };
+        self.find_with(Rule::ClockMargin, &Path::lock(key), text, &[remedy], Some(enough));
     }
 }

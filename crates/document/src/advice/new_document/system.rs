@@ -9,7 +9,7 @@ use super::{Answer, Incident, LockChoice, STORES, StorePart, Workload};
 use super::{IncidentFault, PERIOD, begins, check_job, no_token};
 use crate::advice::remedies::{RemedyKind, has_no_token};
 use crate::base::limits::{DURATION_MAX, HORIZON_MAX, REPEAT_MAX};
-use crate::base::{Problem, Problems};
+use crate::base::{FaultKey, LockKey, Path, Problem, Problems, WorkerKey};
 use crate::document::Document;
 use crate::model::{Client, Library, Lock, Scenario, StoreKind, Timestamps, Wait};
 use crate::syntax::value::Value;
@@ -138,10 +138,10 @@ impl System {
         if let Some(downtime) = downtime
             && self.incident == Incident::Failover
         {
-            document.set("fault.incident.for", &Dur(downtime).to_string())?;
+            document.set(&Path::fault("incident", FaultKey::FOR), &Dur(downtime).to_string())?;
         }
         if matches!(settings.lock, Lock::RedisReplicated(_)) {
-            document.set("lock.down_after", &Dur(times.failover).to_string())?;
+            document.set(&Path::lock(LockKey::DOWN_AFTER), &Dur(times.failover).to_string())?;
         }
         if self.workload == Workload::Leader
             && self.lock.has_lease()
@@ -222,8 +222,9 @@ impl System {
             }
             // A Kafka consumer's heartbeats have a thread of their own, so its batch has until the next poll.
             let is_kafka = *client == Some(Library::KafkaConsumer);
-            let key = if is_kafka { "worker.A.renew.max_duration" } else { "lock.ttl" };
-            document.set_value(key, Value::String(self.lease.clone()))?;
+            let poll_limit = Path::worker("A", WorkerKey::RENEW_MAX_DURATION);
+            let key = if is_kafka { poll_limit } else { Path::lock(LockKey::TTL) };
+            document.set_value(&key, Value::String(self.lease.clone()))?;
         }
         Ok(document)
     }

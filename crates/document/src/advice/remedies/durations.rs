@@ -4,6 +4,7 @@ use kernel::Span;
 
 use super::RemedyKind as Kind;
 use super::edits::{Edits, rounded_down, text};
+use crate::base::{LockKey, StoreKey, SweeperKey, WorkerKey};
 use crate::model::{
     ClaimMethod, Client, Fault, GiveUp, Idempotency, Lock, Scenario, Store, Sweeper, Takeover, Wait,
 };
@@ -33,7 +34,7 @@ pub(super) fn lease(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
     // A lease that nobody renews must outlast the work, also if this run has no rival for it.
     let work = edits.extremes(&|client| (!client.renews).then(|| client.work_under_lock()));
     let work = work.unwrap_or_default().1;
-    let has_deadline = edits.can_set("lock.renew_deadline");
+    let has_deadline = edits.can_set(LockKey::RENEW_DEADLINE);
     let accepted = edits.extremes(&|client| Some(client.ttl_min())).unwrap_or_default().1;
     match (kind, lock) {
         _ if high == Span::ZERO => return None,
@@ -45,7 +46,7 @@ pub(super) fn lease(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
                 && lease.renew_deadline.is_none()
             {
                 // Its default would grow with the lease, which client-go's does not.
-                edits.set("lock.renew_deadline", &text(lease.effective_renew_deadline()));
+                edits.lock(LockKey::RENEW_DEADLINE, &text(lease.effective_renew_deadline()));
             }
         }
         (Kind::ShorterLease, _) => {
@@ -56,11 +57,11 @@ pub(super) fn lease(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
         }
         (Kind::GrantedLease, _) if lock.granted_ttl() != lock.ttl() => {
             edits.duration = Some(lock.granted_ttl().0);
-            edits.set("lock.ttl", &text(lock.granted_ttl().0));
+            edits.lock(LockKey::TTL, &text(lock.granted_ttl().0));
         }
         (Kind::LongerDeadline, Lock::Kubernetes(lease)) if has_deadline => {
             let deadline = edits.longer(lease.effective_renew_deadline(), most)?;
-            edits.set("lock.renew_deadline", &text(deadline));
+            edits.lock(LockKey::RENEW_DEADLINE, &text(deadline));
             let ttl = (deadline + deadline.scaled(1, 3).max(lease.retry.0)).rounded_up_to(Span::from_secs(5));
             set_lease(edits, ttl, &|now| now < ttl);
         }
@@ -72,7 +73,7 @@ pub(super) fn lease(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
                 _ => None,
             };
             let deadline = edits.longer(edits.extremes(&tries_for)?.0, most)?;
-            edits.each_worker("renew.give_up", &|client| {
+            edits.each_worker(WorkerKey::RENEW_GIVE_UP, &|client| {
                 tries_for(client).map(|_| format!("{{ after = \"{}\" }}", text(client.every + deadline)))
             });
             let every = edits.extremes(&|client| Some(client.every))?.1;
@@ -81,7 +82,7 @@ pub(super) fn lease(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
         }
         (Kind::ShorterDeadline, Lock::Kubernetes(lease)) if has_deadline => {
             let deadline = edits.shorter(lease.effective_renew_deadline(), lease.retry.0)?;
-            edits.set("lock.renew_deadline", &text(deadline));
+            edits.lock(LockKey::RENEW_DEADLINE, &text(deadline));
         }
         _ => return None,
     }
@@ -92,14 +93,14 @@ pub(super) fn lease(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
 fn set_lease(edits: &mut Edits<'_>, ttl: Span, applies: &dyn Fn(Span) -> bool) {
     let Scenario { lock, worker, .. } = edits.scenario;
     if applies(lock.ttl().0) && worker.iter().any(|worker| worker.ttl.is_none()) {
-        edits.set("lock.ttl", &text(ttl));
+        edits.lock(LockKey::TTL, &text(ttl));
     }
-    edits.workers("ttl", &text(ttl), &|client| client.worker.ttl.is_some_and(|own| applies(own.0)));
+    edits.workers(WorkerKey::TTL, &text(ttl), &|client| client.worker.ttl.is_some_and(|own| applies(own.0)));
     // The servers grant 2 to 20 ticks.
     if let Lock::Zookeeper(servers) = lock
         && !(servers.tick.0.times(2)..=servers.tick.0.times(20)).contains(&ttl)
     {
-        edits.set("lock.tick", &text(ttl.scaled(1, if ttl < servers.tick.0.times(2) { 2 } else { 20 })));
+        edits.lock(LockKey::TICK, &text(ttl.scaled(1, if ttl < servers.tick.0.times(2) { 2 } else { 20 })));
     }
 }
 
@@ -108,9 +109,9 @@ fn fit_into_lease(edits: &mut Edits<'_>, ttl: Span) {
     let (half, third, fifth) =
         (ttl.scaled(1, 2), rounded_down(ttl.scaled(1, 3)), rounded_down(ttl.scaled(1, 5)));
     // The defaults of a preset follow the lease by themselves, unless they are settings.
-    let (document, has_deadline) = (edits.document, edits.can_set("lock.renew_deadline"));
+    let (document, has_deadline) = (edits.document, edits.can_set(LockKey::RENEW_DEADLINE));
     let states = |client: &Client<'_>, key| document.states(client.scenario, client.worker, key);
-    edits.workers("renew.every", &text(third), &|client| {
+    edits.workers(WorkerKey::RENEW_EVERY, &text(third), &|client| {
         let is_fixed = client.renew.every.is_some()
             && client
                 .settings()
@@ -118,20 +119,22 @@ fn fit_into_lease(edits: &mut Edits<'_>, ttl: Span) {
                 .any(|known| known.setting.key == "worker.renew.every" && !known.setting.is_derived());
         (is_fixed || states(client, "renew.every")) && client.every > half
     });
-    edits.workers("renew.first", &text(rounded_down(half)), &|client| {
+    edits.workers(WorkerKey::RENEW_FIRST, &text(rounded_down(half)), &|client| {
         states(client, "renew.first") && client.renew.first.is_some_and(|first| first.0 > half)
     });
-    edits.workers("margin", &text(fifth), &|client| states(client, "margin") && client.margin > third);
+    edits.workers(WorkerKey::MARGIN, &text(fifth), &|client| {
+        states(client, "margin") && client.margin > third
+    });
     match &edits.scenario.lock {
         Lock::Kubernetes(lease) if has_deadline => {
             let deadline = rounded_down(ttl.scaled(2, 3)).min(lease.effective_renew_deadline());
-            edits.set("lock.renew_deadline", &text(deadline));
+            edits.lock(LockKey::RENEW_DEADLINE, &text(deadline));
             if lease.retry.0 > fifth {
-                edits.set("lock.retry", &text(fifth));
+                edits.lock(LockKey::RETRY, &text(fifth));
             }
         }
         Lock::Hazelcast(group) if group.session_heartbeat.0 > half => {
-            edits.set("lock.session_heartbeat", &text(third))
+            edits.lock(LockKey::SESSION_HEARTBEAT, &text(third))
         }
         _ => {}
     }
@@ -146,7 +149,7 @@ pub(super) fn limits(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
             let now =
                 edits.extremes(&|client| Some(client.renew.max_duration.filter(|_| client.renews)?.0))?.0;
             let new = edits.longer(now.max(work), most)?;
-            edits.workers("renew.max_duration", &text(new), &|client| {
+            edits.workers(WorkerKey::RENEW_MAX_DURATION, &text(new), &|client| {
                 client.renew.max_duration.is_some_and(|now| now.0 < new)
             });
         }
@@ -158,15 +161,15 @@ pub(super) fn limits(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
             // A limit far above the work would only free the lock later.
             let least = work.scaled(11, 10).max(every);
             let new = edits.longer(least, least.times(2))?;
-            edits.workers("renew.max_duration", &text(new), &is_endless);
+            edits.workers(WorkerKey::RENEW_MAX_DURATION, &text(new), &is_endless);
         }
         (Kind::LongerIdleTimeout, Lock::PostgresAdvisory(server)) => {
             let new = edits.longer(server.effective_idle_timeout()?.max(work), most)?;
-            edits.set("lock.idle_timeout", &text(new));
+            edits.lock(LockKey::IDLE_TIMEOUT, &text(new));
         }
         (Kind::Expiry, _) if lock.never_expires() => {
             let new = edits.longer(work.scaled(11, 10).max(SECOND), most)?;
-            edits.set("lock.ttl", &text(new));
+            edits.lock(LockKey::TTL, &text(new));
         }
         _ => return None,
     }
@@ -192,15 +195,15 @@ pub(super) fn client(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
     let (low, high) = edits.extremes(&now)?;
     let tenth = high.scaled(1, 10).min(Span::from_secs(5)).max(Span::from_millis(10));
     let (key, is_longer, bound) = match kind {
-        Kind::LongerTimeout => ("renew.timeout", true, if ttl > Span::ZERO { ttl } else { MINUTE }),
-        Kind::LongerStoreTimeout => ("store_timeout", true, most.min(MINUTE.times(10))),
-        Kind::Margin => ("margin", true, ttl.scaled(2, 3)),
-        Kind::SmallerMargin => ("margin", false, high.scaled(1, 4)),
-        Kind::ShorterTimeout => ("renew.timeout", false, tenth.max(SECOND.scaled(1, 2))),
-        Kind::RenewSooner => ("renew.every", false, tenth),
-        Kind::RetrySooner => ("renew.retry", false, tenth.max(SECOND.scaled(1, 2))),
-        Kind::CheckSooner => ("renew.check_every", false, tenth),
-        _ => ("wait", false, SECOND),
+        Kind::LongerTimeout => (WorkerKey::RENEW_TIMEOUT, true, if ttl > Span::ZERO { ttl } else { MINUTE }),
+        Kind::LongerStoreTimeout => (WorkerKey::STORE_TIMEOUT, true, most.min(MINUTE.times(10))),
+        Kind::Margin => (WorkerKey::MARGIN, true, ttl.scaled(2, 3)),
+        Kind::SmallerMargin => (WorkerKey::MARGIN, false, high.scaled(1, 4)),
+        Kind::ShorterTimeout => (WorkerKey::RENEW_TIMEOUT, false, tenth.max(SECOND.scaled(1, 2))),
+        Kind::RenewSooner => (WorkerKey::RENEW_EVERY, false, tenth),
+        Kind::RetrySooner => (WorkerKey::RENEW_RETRY, false, tenth.max(SECOND.scaled(1, 2))),
+        Kind::CheckSooner => (WorkerKey::RENEW_CHECK_EVERY, false, tenth),
+        _ => (WorkerKey::WAIT, false, SECOND),
     };
     let new = if is_longer { edits.longer(low, bound) } else { edits.shorter(high, bound) }?;
     let defaults = scenario.lock.client_defaults();
@@ -216,13 +219,13 @@ pub(super) fn client(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
         |of: fn(&Client<'_>) -> bool| scenario.worker.iter().all(|worker| of(&Client::of(scenario, worker)));
     match (kind, &scenario.lock) {
         (Kind::RenewSooner, Lock::Kubernetes(_)) if is_default(|client| client.renew.every.is_none()) => {
-            edits.set("lock.retry", &text(new))
+            edits.lock(LockKey::RETRY, &text(new))
         }
         (Kind::PollSooner, Lock::Kubernetes(_)) if is_default(|client| client.worker.wait.is_none()) => {
-            edits.set("lock.retry", &text(new))
+            edits.lock(LockKey::RETRY, &text(new))
         }
         (Kind::RenewSooner, Lock::Hazelcast(_)) if is_default(|client| client.renew.every.is_none()) => {
-            edits.set("lock.session_heartbeat", &text(new))
+            edits.lock(LockKey::SESSION_HEARTBEAT, &text(new))
         }
         _ => {
             let value =
@@ -241,42 +244,45 @@ pub(super) fn lock(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
     let (key, new) = match (kind, lock) {
         (Kind::Keepalives, Lock::PostgresAdvisory(server)) => {
             let idle = edits.shorter(server.keepalives_idle.0.min(MINUTE + SECOND), Span::from_secs(3))?;
-            edits.set("lock.keepalives_idle", &text(idle));
-            ("keepalives_interval", Some(rounded_down(idle.scaled(1, 3)).min(server.keepalives_interval.0)))
+            edits.lock(LockKey::KEEPALIVES_IDLE, &text(idle));
+            let interval = rounded_down(idle.scaled(1, 3)).min(server.keepalives_interval.0);
+            (LockKey::KEEPALIVES_INTERVAL, Some(interval))
         }
         (Kind::LongerHandover, Lock::Handover(flag)) => {
             let now = flag.wait.map_or(flag.ttl.0 + Span::from_secs(5), |wait| wait.0);
-            ("wait", edits.longer(now.max(flag.ttl.0), most))
+            (LockKey::WAIT, edits.longer(now.max(flag.ttl.0), most))
         }
         (Kind::ClockMargin, Lock::DynamodbItem(item)) => {
-            ("clock_margin", edits.longer(item.clock_margin.0, most))
+            (LockKey::CLOCK_MARGIN, edits.longer(item.clock_margin.0, most))
         }
         (Kind::ClockMargin, Lock::Kubernetes(lease)) if lease.takeover == Takeover::Timestamp => {
-            ("clock_margin", edits.longer(lease.clock_margin.0, most))
+            (LockKey::CLOCK_MARGIN, edits.longer(lease.clock_margin.0, most))
         }
         (Kind::ClockMargin, Lock::DynamodbLockClient(client)) if client.takeover == Takeover::Timestamp => {
-            ("clock_margin", edits.longer(client.clock_margin.0, most))
+            (LockKey::CLOCK_MARGIN, edits.longer(client.clock_margin.0, most))
         }
         (Kind::DriftAllowance, Lock::Redlock(servers)) => {
             let now = servers.drift.map_or(servers.ttl.0.scaled(1, 50), |drift| drift.0);
-            ("drift", edits.longer(now, servers.ttl.0.scaled(1, 2)))
+            (LockKey::DRIFT, edits.longer(now, servers.ttl.0.scaled(1, 2)))
         }
         (Kind::LongerLockDelay, Lock::Consul(_) | Lock::Chubby(_)) => {
             edits.is_toward_default = lock.delay().0 < Span::from_secs(15);
-            ("lock_delay", edits.longer(lock.delay().0, MINUTE))
+            (LockKey::LOCK_DELAY, edits.longer(lock.delay().0, MINUTE))
         }
         (Kind::ShorterLockDelay, Lock::Consul(_) | Lock::Chubby(_)) => {
-            ("lock_delay", edits.shorter(lock.delay().0, SECOND))
+            (LockKey::LOCK_DELAY, edits.shorter(lock.delay().0, SECOND))
         }
-        (Kind::LongerGrace, Lock::Chubby(cell)) => ("grace", edits.longer(cell.grace.0, most)),
+        (Kind::LongerGrace, Lock::Chubby(cell)) => (LockKey::GRACE, edits.longer(cell.grace.0, most)),
         (Kind::LaterFailover | Kind::SoonerFailover, _) => {
             let (key, now) = match lock {
-                Lock::RedisReplicated(redis) => ("down_after", redis.down_after.0),
-                Lock::Etcd(etcd) => ("election_timeout", etcd.election_timeout.map_or(SECOND, |now| now.0)),
-                Lock::Consul(servers) => ("election_timeout", servers.election_timeout.0),
-                Lock::Hazelcast(servers) => ("election_timeout", servers.election_timeout.0),
-                Lock::Raft(servers) => ("election_timeout", servers.election_timeout.0),
-                Lock::Felix(servers) => ("election_timeout", servers.election_timeout.0),
+                Lock::RedisReplicated(redis) => (LockKey::DOWN_AFTER, redis.down_after.0),
+                Lock::Etcd(etcd) => {
+                    (LockKey::ELECTION_TIMEOUT, etcd.election_timeout.map_or(SECOND, |now| now.0))
+                }
+                Lock::Consul(servers) => (LockKey::ELECTION_TIMEOUT, servers.election_timeout.0),
+                Lock::Hazelcast(servers) => (LockKey::ELECTION_TIMEOUT, servers.election_timeout.0),
+                Lock::Raft(servers) => (LockKey::ELECTION_TIMEOUT, servers.election_timeout.0),
+                Lock::Felix(servers) => (LockKey::ELECTION_TIMEOUT, servers.election_timeout.0),
                 _ => return None,
             };
             let is_later = kind == Kind::LaterFailover;
@@ -284,7 +290,7 @@ pub(super) fn lock(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
         }
         _ => return None,
     };
-    edits.set(&format!("lock.{key}"), &text(new?));
+    edits.lock(key, &text(new?));
     Some(())
 }
 
@@ -309,21 +315,22 @@ pub(super) fn store(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
         Kind::SweepSooner => Some(sweeper.every.0),
         _ => None,
     };
-    let (key, is_longer) = match kind {
-        Kind::IdleTimeout => ("idle_timeout", false),
-        Kind::LongerRetention => ("idempotency.retention", true),
-        Kind::LongerInProgress => ("idempotency.in_progress_timeout", true),
-        Kind::LongerHeartbeatWait => ("heartbeat.dead_after", true),
-        Kind::HeartbeatSooner => ("heartbeat.every", false),
-        Kind::SweeperGrace => ("grace", true),
-        Kind::SweeperRecheck => ("recheck_after", true),
-        _ => ("every", false),
-    };
+    let is_longer = !matches!(kind, Kind::IdleTimeout | Kind::HeartbeatSooner | Kind::SweepSooner);
     let all =
         scenario.store.iter().filter_map(of_store).chain(scenario.sweeper.iter().filter_map(of_sweeper));
     let new = if is_longer { edits.longer(all.min()?, most) } else { edits.shorter(all.max()?, SECOND) }?;
     let applies = |now: Span| now != new && (now < new) == is_longer;
-    edits.stores(key, &text(new), &|store| of_store(store).is_some_and(applies));
-    edits.sweepers(key, &text(new), &|sweeper| of_sweeper(sweeper).is_some_and(applies));
+    let (new, store) = (&text(new), &|store: &Store| of_store(store).is_some_and(applies));
+    let sweeper = &|sweeper: &Sweeper| of_sweeper(sweeper).is_some_and(applies);
+    match kind {
+        Kind::IdleTimeout => edits.stores(StoreKey::IDLE_TIMEOUT, new, store),
+        Kind::LongerRetention => edits.stores(StoreKey::IDEMPOTENCY_RETENTION, new, store),
+        Kind::LongerInProgress => edits.stores(StoreKey::IDEMPOTENCY_IN_PROGRESS_TIMEOUT, new, store),
+        Kind::LongerHeartbeatWait => edits.sweepers(SweeperKey::HEARTBEAT_DEAD_AFTER, new, sweeper),
+        Kind::HeartbeatSooner => edits.sweepers(SweeperKey::HEARTBEAT_EVERY, new, sweeper),
+        Kind::SweeperGrace => edits.sweepers(SweeperKey::GRACE, new, sweeper),
+        Kind::SweeperRecheck => edits.sweepers(SweeperKey::RECHECK_AFTER, new, sweeper),
+        _ => edits.sweepers(SweeperKey::EVERY, new, sweeper),
+    }
     Some(())
 }

@@ -2,6 +2,7 @@
 
 use kernel::Span;
 
+use crate::base::{LockKey, Path, StoreKey, SweeperKey, WorkerKey};
 use crate::document::Document;
 use crate::edit::changes::ValueChange;
 use crate::model::{Client, Scenario, Store, Sweeper, Worker};
@@ -82,18 +83,18 @@ impl<'a> Edits<'a> {
         self.worker.map(|worker| Client::of(self.scenario, worker))
     }
 
-    /// Returns true if the user of that product can set a key such as "lock.retry" or "worker.renew.every".
-    pub(super) fn can_set(&self, key: &str) -> bool {
-        self.client().is_some_and(|client| client.can_set(key))
+    /// Returns true if the user of that product can set a key of the lock.
+    pub(super) fn can_set(&self, key: LockKey) -> bool {
+        self.client().is_some_and(|client| client.can_set(&Path::lock(key)))
     }
 
-    /// Returns true if an edit sets such a key. Workers can have a `ttl` of their own.
+    /// Returns true if an edit sets the key of a setting. Workers can have a `ttl` of their own.
     pub(super) fn has_changed(&self, key: &str) -> bool {
-        let of_worker = key.strip_prefix("worker").or((key == "lock.ttl").then_some(".ttl"));
-        let is_it = |path: &str| {
-            path == key || (path.starts_with("worker.") && of_worker.is_some_and(|end| path.ends_with(end)))
+        let is_it = |path: Path| {
+            let setting = Path::of_setting(key, path.name());
+            path == setting || (setting.is(LockKey::TTL) && path.is(WorkerKey::TTL))
         };
-        self.changes.iter().any(|change| is_it(&change.path))
+        self.changes.iter().map(ValueChange::target).any(is_it)
     }
 
     fn includes(&self, name: &str) -> bool {
@@ -111,12 +112,17 @@ impl<'a> Edits<'a> {
         one.client == other.client && (one.program == other.program || origin(one) == origin(other))
     }
 
-    pub(super) fn set(&mut self, path: &str, value: &str) {
-        self.changes.push(ValueChange { path: path.to_owned(), value: value.to_owned() });
+    pub(super) fn set(&mut self, path: &Path, value: &str) {
+        self.changes.push(ValueChange::new(path.clone(), value));
+    }
+
+    pub(super) fn lock(&mut self, key: LockKey, value: &str) {
+        self.set(&Path::lock(key), value);
     }
 
     /// Removes a key by setting its table without it.
-    pub(super) fn unset(&mut self, path: &str, key: &str) {
+    pub(super) fn unset(&mut self, path: &Path) {
+        let (path, key) = &path.table_and_key();
         if let Some(mut table) = self.document.at(path).and_then(Value::as_table).cloned()
             && table.get(key).is_some()
         {
@@ -133,13 +139,13 @@ impl<'a> Edits<'a> {
     }
 
     /// Gives a key the value that `new` returns for each worker. Leaves out workers that inherit it.
-    pub(super) fn each_worker(&mut self, key: &str, new: &dyn Fn(&Client<'_>) -> Option<String>) {
+    pub(super) fn each_worker(&mut self, key: WorkerKey, new: &dyn Fn(&Client<'_>) -> Option<String>) {
         let workers: &'a [Worker] = &self.scenario.worker;
         let of =
             |worker: &Worker| new(&Client::of(self.scenario, worker)).filter(|_| self.includes(&worker.name));
         let values: Vec<_> = workers.iter().map(of).collect();
         for (worker, value) in workers.iter().zip(&values) {
-            let path = format!("worker.{}.{key}", worker.name);
+            let path = Path::worker(&worker.name, key);
             let parent = workers.iter().position(|parent| worker.extends.as_ref() == Some(&parent.name));
             let inherits =
                 || parent.is_some_and(|parent| values[parent] == *value) && self.document.at(&path).is_none();
@@ -152,23 +158,23 @@ impl<'a> Edits<'a> {
         }
     }
 
-    pub(super) fn workers(&mut self, key: &str, value: &str, applies: &dyn Fn(&Client<'_>) -> bool) {
+    pub(super) fn workers(&mut self, key: WorkerKey, value: &str, applies: &dyn Fn(&Client<'_>) -> bool) {
         self.each_worker(key, &|client| applies(client).then(|| value.to_owned()));
     }
 
-    pub(super) fn stores(&mut self, key: &str, value: &str, applies: &dyn Fn(&Store) -> bool) {
+    pub(super) fn stores(&mut self, key: StoreKey, value: &str, applies: &dyn Fn(&Store) -> bool) {
         for store in &self.scenario.store {
             if self.includes(&store.name) && applies(store) {
                 self.stores.push(&store.name);
-                self.set(&format!("store.{}.{key}", store.name), value);
+                self.set(&Path::store(&store.name, key), value);
             }
         }
     }
 
-    pub(super) fn sweepers(&mut self, key: &str, value: &str, applies: &dyn Fn(&Sweeper) -> bool) {
+    pub(super) fn sweepers(&mut self, key: SweeperKey, value: &str, applies: &dyn Fn(&Sweeper) -> bool) {
         for sweeper in &self.scenario.sweeper {
             if self.includes(&sweeper.name) && applies(sweeper) {
-                self.set(&format!("sweeper.{}.{key}", sweeper.name), value);
+                self.set(&Path::sweeper(&sweeper.name, key), value);
             }
         }
     }

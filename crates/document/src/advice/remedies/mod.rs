@@ -34,7 +34,7 @@ use self::edits::Edits;
 use self::product::{Fitted, Refusal};
 pub use self::settings::has_no_token;
 pub(super) use self::stores::can_have_fence;
-use crate::base::Problem;
+use crate::base::{Owner, Path, Problem, WorkerKey};
 use crate::document::Document;
 use crate::edit::changes::ValueChange;
 use crate::model::{Lock, Scenario, Worker};
@@ -122,7 +122,7 @@ impl Document {
             (RemedyKind::RenewSooner, Lock::PostgresAdvisory(_)) => {
                 ("a check of the connection every {duration}", "check the connection every {duration}")
             }
-            (RemedyKind::HoldLonger, _) if changes[0].path.ends_with("hold_at_least") => {
+            (RemedyKind::HoldLonger, _) if changes[0].target().is(WorkerKey::HOLD_AT_LEAST) => {
                 ("a lock that is kept for at least {duration}", "keep the lock for at least {duration}")
             }
             _ => phrase
@@ -140,7 +140,7 @@ impl Document {
     /// Returns true if a worker states a key itself, or inherits it from one that does.
     pub fn states(&self, scenario: &Scenario, worker: &Worker, key: &str) -> bool {
         let parent = || scenario.worker.iter().find(|parent| worker.extends.as_ref() == Some(&parent.name));
-        self.at(&format!("worker.{}.{key}", worker.name)).is_some()
+        self.at(&Path::new(Owner::Worker, &worker.name, key)).is_some()
             || parent().is_some_and(|parent| self.states(scenario, parent, key))
     }
 }

@@ -4,6 +4,7 @@ use kernel::Span;
 
 use super::RemedyKind as Kind;
 use super::edits::{Edits, text};
+use crate::base::{FaultKey, Owner, Path};
 use crate::model::{At, Crash, Fault, FaultKind, PowerOff, Terminate};
 use crate::syntax::value::Value;
 use crate::values::duration::Dur;
@@ -36,7 +37,7 @@ pub(super) fn force_unlock(_: Kind, edits: &mut Edits<'_>) -> Option<()> {
     let unlock = keys.map(|(key, value)| (key.to_owned(), Value::String(value.to_owned())));
     let mut all = edits.document.at("fault")?.as_array()?.to_vec();
     all.push(Value::Table(unlock.into_iter().collect()));
-    edits.set("fault", &Value::Array(all).to_string());
+    edits.set(&Path::table(Owner::Fault, ""), &Value::Array(all).to_string());
     Some(())
 }
 
@@ -48,7 +49,7 @@ pub(super) fn wait_for_holder(_: Kind, edits: &mut Edits<'_>) -> Option<()> {
         return None;
     }
     for unlock in faults().filter(|fault| fault.kind() == FaultKind::ForceUnlock) {
-        edits.set(&format!("fault.{}.enabled", unlock.id()), "false");
+        edits.set(&Path::fault(unlock.id(), FaultKey::ENABLED), "false");
     }
     Some(())
 }

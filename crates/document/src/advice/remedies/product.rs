@@ -5,6 +5,7 @@
 
 use super::edits::{Edits, text};
 use super::{RemedyKind, Role, Sort};
+use crate::base::{Owner, Path, WorkerKey, skip_invalid};
 use crate::model::{Client, Scenario};
 use crate::product::{SettingText, SettingValue, includes, key_text};
 
@@ -33,7 +34,7 @@ pub(super) fn fit(kind: RemedyKind, edits: &mut Edits<'_>) -> Result<Fitted, Ref
         return Err(Refusal::Lacks);
     }
     let has_durations =
-        kind.role() == Role::Duration && edits.changes.iter().any(|change| is_of_lock(&change.path));
+        kind.role() == Role::Duration && edits.changes.iter().any(|change| is_of_lock(&change.target()));
     let (changed, mut texts) = match kind {
         _ if has_durations => changed_settings(edits)?,
         RemedyKind::Renew | RemedyKind::FixedLease | RemedyKind::GrantedLease => changed_settings(edits)?,
@@ -68,9 +69,10 @@ pub(super) fn fit(kind: RemedyKind, edits: &mut Edits<'_>) -> Result<Fitted, Ref
 }
 
 /// Returns true for a key of the lock service or of its client, as opposed to one of the work or of a store.
-fn is_of_lock(path: &str) -> bool {
-    let is_of_work = ["program", "shutdown", "store_timeout"].iter().any(|key| path.ends_with(key));
-    path.starts_with("lock.") || (path.starts_with("worker.") && !is_of_work)
+fn is_of_lock(path: &Path) -> bool {
+    let of_work =
+        [WorkerKey::PROGRAM, WorkerKey::SHUTDOWN, WorkerKey::STORE_TIMEOUT, WorkerKey::ON_STORE_TIMEOUT];
+    matches!(path.owner(), Owner::Lock | Owner::Worker) && !of_work.iter().any(|key| path.is(*key))
 }
 
 /// Returns the edits of the workers' keys for which the product has no setting, in plain words.
@@ -78,17 +80,17 @@ fn other_keys(edits: &Edits<'_>) -> Vec<SettingText> {
     let Some(client) = edits.client() else { return Vec::new() };
     let settings = client.settings();
     let known: Vec<_> = settings.iter().flat_map(|value| client.keys_of(*value, &settings)).collect();
-    let plain = |key: &'static str| {
-        let change = edits.changes.iter().find(|change| change.path.ends_with(key))?;
-        known.iter().all(|(own, _)| !own.ends_with(key)).then(|| SettingText::plain(key, &change.value))
+    let plain = |key: WorkerKey| {
+        let change = edits.changes.iter().find(|change| change.target().is(key))?;
+        let has_setting = known.iter().any(|(own, _)| Path::of_setting(own, "").is(key));
+        (!has_setting).then(|| SettingText::plain(key.0, &change.value))
     };
-    ["renew.every", "renew.first", "margin"].into_iter().filter_map(plain).collect()
+    let keys = [WorkerKey::RENEW_EVERY, WorkerKey::RENEW_FIRST, WorkerKey::MARGIN];
+    keys.into_iter().filter_map(plain).collect()
 }
 
 fn edited(edits: &Edits<'_>) -> Result<Scenario, Refusal> {
-    let mut document = edits.document.clone();
-    let applied = edits.changes.iter().try_for_each(|change| document.set(&change.path, &change.value));
-    applied.ok().and_then(|()| document.scenario().ok()).ok_or(Refusal::Rejects)
+    skip_invalid(edits.document.scenario_with(&edits.changes)).ok_or(Refusal::Rejects)
 }
 
 /// Returns the settings that the edits change, of all workers, and their texts.
@@ -148,14 +150,15 @@ fn keep_derived(edits: &mut Edits<'_>, after: &Scenario) -> bool {
     };
     let count = edits.changes.len();
     for (key, value) in edits.client().as_ref().map(missing).unwrap_or_default() {
-        match key.strip_prefix("worker.") {
-            Some(short) => edits.each_worker(short, &|client| {
+        let path = Path::of_setting(key, "");
+        match Owner::Worker.keys().iter().map(|key| WorkerKey(key)).find(|key| path.is(*key)) {
+            Some(of_worker) => edits.each_worker(of_worker, &|client| {
                 missing(client)
                     .into_iter()
                     .find(|(own, _)| *own == key)
                     .map(|(_, value)| key_text(key, &text(value)))
             }),
-            None => edits.set(key, &text(value)),
+            None => edits.set(&path, &text(value)),
         }
     }
     edits.changes.len() > count

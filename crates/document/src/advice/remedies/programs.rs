@@ -4,8 +4,8 @@ use kernel::Span;
 
 use super::RemedyKind as Kind;
 use super::edits::{Edits, text};
-use crate::document::Document;
-use crate::model::{Client, Lock, Scenario, StoreKind, Wait, Worker};
+use crate::base::WorkerKey;
+use crate::model::{Client, Lock, Scenario, StoreKind, Wait};
 use crate::syntax::value::Value;
 
 /// Verbs of the steps that use a store under its lock.
@@ -31,13 +31,15 @@ pub(super) fn edit(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
     if kind == Kind::ReleaseAfterWork && matches!(scenario.lock, Lock::MessageQueue(_)) {
         return None;
     }
-    for key in ["program", "shutdown"] {
+    for key in [WorkerKey::PROGRAM, WorkerKey::SHUTDOWN] {
         edits.each_worker(key, &|Client { worker, .. }| {
-            let written = steps_of(document, scenario, worker, key)?;
+            let written = document.at(&document.stated_at(&worker.name, key.0)?)?.as_array()?;
             let mut steps = written.to_vec();
             match kind {
-                Kind::ReleaseLast => release_last(&mut steps, key == "shutdown" || scenario.store.is_empty()),
-                Kind::ReleaseAfterWork if key == "program" => {
+                Kind::ReleaseLast => {
+                    release_last(&mut steps, key == WorkerKey::SHUTDOWN || scenario.store.is_empty())
+                }
+                Kind::ReleaseAfterWork if key == WorkerKey::PROGRAM => {
                     let kept =
                         worker.locks().into_iter().filter(|lock| find(written, &["release"], lock).is_none());
                     steps.extend(kept.map(|lock| step("release", lock)));
@@ -45,10 +47,10 @@ pub(super) fn edit(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
                 Kind::CheckBeforeWrite if !worker.locks().is_empty() => {
                     insert_before(&mut steps, &["write", "finish"], &step("check", "stop-time"))
                 }
-                Kind::SkipShutdownWrites if key == "shutdown" => {
+                Kind::SkipShutdownWrites if key == WorkerKey::SHUTDOWN => {
                     steps.retain(|step| !has(step, &["write", "finish"], ""))
                 }
-                _ if key == "shutdown" => {}
+                _ if key == WorkerKey::SHUTDOWN => {}
                 Kind::HoldLonger => insert_before(&mut steps, &["release"], &step("work", &text(hold))),
                 _ => {
                     for job in worker.jobs() {
@@ -74,21 +76,8 @@ fn hold_at_least(edits: &mut Edits<'_>, most: Span) -> Option<()> {
     let (now, _) = edits.extremes(&|client| Some(client.worker.hold_at_least.unwrap_or_default().0))?;
     let least = edits.longer(now.max(skew), most)?;
     edits.is_toward_default = now <= skew; // A short task then runs on every worker.
-    edits.workers("hold_at_least", &text(least), &|client| !client.worker.locks().is_empty());
+    edits.workers(WorkerKey::HOLD_AT_LEAST, &text(least), &|client| !client.worker.locks().is_empty());
     Some(())
-}
-
-/// Returns the steps that a worker states or inherits.
-fn steps_of<'d>(
-    document: &'d Document,
-    scenario: &Scenario,
-    worker: &Worker,
-    key: &str,
-) -> Option<&'d [Value]> {
-    document.at(&format!("worker.{}.{key}", worker.name)).and_then(Value::as_array).or_else(|| {
-        let parent = scenario.worker.iter().find(|parent| worker.extends.as_ref() == Some(&parent.name))?;
-        steps_of(document, scenario, parent, key)
-    })
 }
 
 fn step(verb: &str, object: &str) -> Value {

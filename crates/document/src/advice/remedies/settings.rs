@@ -4,6 +4,7 @@ use kernel::Span;
 
 use super::RemedyKind as Kind;
 use super::edits::{Edits, rounded_down, text};
+use crate::base::{FaultKey, HostKey, LockKey, Owner, Path, StoreKey, SweeperKey, WorkerKey};
 use crate::model::{
     Client, FailureAction, Fault, GiveUp, Lock, RedisReplicated, Scenario, Store, StoreKind, TimeoutAction,
     Wait, Worker,
@@ -26,7 +27,7 @@ pub(super) fn risks(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
         }
     }
     for key in keys {
-        edits.each_worker(key, &|client| {
+        edits.each_worker(WorkerKey(key), &|client| {
             let own =
                 &of_workers[scenario.worker.iter().position(|worker| worker.name == client.worker.name)?];
             own.iter()
@@ -36,14 +37,14 @@ pub(super) fn risks(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
         });
     }
     match scenario.lock_risks().iter().find_map(|risk| Some((risk.key, risk.safe_value(kind)?))) {
-        Some((key, "")) => edits.unset("lock", key),
-        Some((key, safe)) => edits.set(&format!("lock.{key}"), safe),
+        Some((key, "")) => edits.unset(&Path::lock(LockKey(key))),
+        Some((key, safe)) => edits.lock(LockKey(key), safe),
         None => {}
     }
     for store in &scenario.store {
         for risk in store.risks() {
             if let Some(safe) = risk.safe_value(kind) {
-                edits.stores(risk.key, safe, &|other| other.name == store.name);
+                edits.stores(StoreKey(risk.key), safe, &|other| other.name == store.name);
             }
         }
     }
@@ -66,15 +67,15 @@ pub(super) fn lock(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
     let (key, value, applies): (_, &str, _) = match (kind, lock) {
         (Kind::WaitForReplica, Lock::RedisReplicated(redis)) if redis.wait != 1 => {
             outlast_lag(edits, redis);
-            ("wait", "1", true)
+            (LockKey::WAIT, "1", true)
         }
         (Kind::Checkpoints, Lock::Etcd(etcd)) => {
             let every =
                 rounded_down(etcd.ttl.0.scaled(1, 10)).clamp(Span::from_secs(1), Span::from_secs(300));
-            ("checkpoint", &format!("{{ every = \"{}\" }}", text(every)), etcd.checkpoint.is_none())
+            (LockKey::CHECKPOINT, &format!("{{ every = \"{}\" }}", text(every)), etcd.checkpoint.is_none())
         }
         (Kind::Counter, Lock::Redis(_) | Lock::RedisReplicated(_)) => (
-            "token",
+            LockKey::TOKEN,
             "counter",
             has_no_token(edits.scenario) && !edits.scenario.worker.iter().any(Worker::lacks_token),
         ),
@@ -86,15 +87,15 @@ pub(super) fn lock(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
                 Client::of(scenario, worker).named_remedy(kind).is_some_and(|named| !named.name.is_empty())
             };
             for worker in scenario.worker.iter().filter(is_replaced) {
-                edits.unset(&format!("worker.{}", worker.name), "client");
+                edits.unset(&Path::worker(&worker.name, WorkerKey::CLIENT));
             }
-            ("kind", "postgres-advisory", true)
+            (LockKey::KIND, "postgres-advisory", true)
         }
         (Kind::Etcd, Lock::MessageQueue(_)) => return None,
         (Kind::Etcd, _) if has_no_token(edits.scenario) => return etcd(edits),
         _ => return None,
     };
-    applies.then(|| edits.set(&format!("lock.{key}"), value))
+    applies.then(|| edits.lock(key, value))
 }
 
 /// Lets `WAIT` last until a replica that lags has answered, and the request around it until `WAIT` has ended.
@@ -102,23 +103,25 @@ fn outlast_lag(edits: &mut Edits<'_>, redis: &RedisReplicated) {
     const ROOM: Span = Span::from_millis(500);
     let wait_timeout = redis.wait_timeout.0.max(redis.lag.0 + ROOM);
     if wait_timeout > redis.wait_timeout.0 {
-        edits.set("lock.wait_timeout", &text(wait_timeout));
+        edits.lock(LockKey::WAIT_TIMEOUT, &text(wait_timeout));
     }
-    edits.workers("renew.timeout", &text(wait_timeout + ROOM), &|client| client.timeout <= wait_timeout);
+    edits.workers(WorkerKey::RENEW_TIMEOUT, &text(wait_timeout + ROOM), &|client| {
+        client.timeout <= wait_timeout
+    });
 }
 
 fn etcd(edits: &mut Edits<'_>) -> Option<()> {
     let lock = &edits.scenario.lock;
-    edits.set("lock.kind", "etcd");
+    edits.lock(LockKey::KIND, "etcd");
     // Faults can refer to servers that the other service has by default.
-    if edits.document.at("lock.nodes").is_none() && !lock.nodes().is_empty() {
+    if edits.document.at(&Path::lock(LockKey::NODES)).is_none() && !lock.nodes().is_empty() {
         let nodes = lock.nodes().iter().cloned().map(Value::String).collect();
-        edits.set("lock.nodes", &Value::Array(nodes).to_string());
+        edits.lock(LockKey::NODES, &Value::Array(nodes).to_string());
     }
-    if edits.document.at("lock.ttl").is_none() && lock.ttl().0 > Span::ZERO {
-        edits.set("lock.ttl", &text(lock.ttl().0));
+    if edits.document.at(&Path::lock(LockKey::TTL)).is_none() && lock.ttl().0 > Span::ZERO {
+        edits.lock(LockKey::TTL, &text(lock.ttl().0));
     }
-    edits.workers("client", "etcd-mutex", &|client| client.worker.client.is_some());
+    edits.workers(WorkerKey::CLIENT, "etcd-mutex", &|client| client.worker.client.is_some());
     Some(())
 }
 
@@ -137,10 +140,11 @@ pub(super) fn redlock(_: Kind, edits: &mut Edits<'_>) -> Option<()> {
         }
     }
     let nodes = Value::Array(nodes.into_iter().map(Value::String).collect());
-    edits.set("lock", &format!("{{ kind = \"redlock\", nodes = {nodes}, ttl = \"{}\" }}", redis.ttl));
+    let lock = Path::table(Owner::Lock, "");
+    edits.set(&lock, &format!("{{ kind = \"redlock\", nodes = {nodes}, ttl = \"{}\" }}", redis.ttl));
     for failover in scenario.fault.iter().filter(|fault| matches!(fault, Fault::Failover(_))) {
-        edits.set(&format!("fault.{}.kind", failover.id()), "crash");
-        edits.set(&format!("fault.{}.on", failover.id()), redis.nodes.first()?);
+        edits.set(&Path::fault(failover.id(), FaultKey::KIND), "crash");
+        edits.set(&Path::fault(failover.id(), FaultKey::ON), redis.nodes.first()?);
     }
     Some(())
 }
@@ -148,57 +152,57 @@ pub(super) fn redlock(_: Kind, edits: &mut Edits<'_>) -> Option<()> {
 pub(super) fn worker(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
     let scenario = edits.scenario;
     match kind {
-        Kind::OwnIdentity => own_name(edits, "identity", |worker| worker.identity.as_ref()),
+        Kind::OwnIdentity => own_name(edits, WorkerKey::IDENTITY, |worker| worker.identity.as_ref()),
         Kind::OwnAddress if scenario.store.iter().any(|store| store.kind == StoreKind::Reservation) => {
-            own_name(edits, "address", |worker| worker.address.as_ref().or(worker.host.as_ref()));
+            own_name(edits, WorkerKey::ADDRESS, |worker| worker.address.as_ref().or(worker.host.as_ref()));
         }
         Kind::Renew | Kind::StopOnLoss | Kind::StopAtFirstError if scenario.lock.never_expires() => {
             return None;
         }
         Kind::Renew => {
-            edits.workers("renew.automatic", "true", &|client| !client.renews);
+            edits.workers(WorkerKey::RENEW_AUTOMATIC, "true", &|client| !client.renews);
             // Without a lease, the only purpose is to notice a lost connection.
-            edits.workers("renew.on_loss", "report", &|client| {
+            edits.workers(WorkerKey::RENEW_ON_LOSS, "report", &|client| {
                 !client.renews && client.ttl == Span::ZERO && client.hides_loss()
             });
         }
-        Kind::FixedLease => edits.workers("renew.automatic", "false", &|client| {
+        Kind::FixedLease => edits.workers(WorkerKey::RENEW_AUTOMATIC, "false", &|client| {
             client.renews && client.work_under_lock() < client.ttl && client.named_remedy(kind).is_some()
         }),
         Kind::ReleaseOnExit => {
             let keeps = |client: &Client<'_>| client.worker.release_on_terminate == Some(false);
-            edits.workers("release_on_terminate", "true", &keeps);
+            edits.workers(WorkerKey::RELEASE_ON_TERMINATE, "true", &keeps);
             // client-go has one setting for both.
             if matches!(scenario.lock, Lock::Kubernetes(_)) {
-                edits.workers("renew.release_on_give_up", "true", &keeps);
+                edits.workers(WorkerKey::RENEW_RELEASE_ON_GIVE_UP, "true", &keeps);
             }
         }
         Kind::StopOnLoss => return risks(kind, edits),
         Kind::NoSidecar => {
             for worker in &scenario.worker {
-                edits.unset(&format!("worker.{}", worker.name), "sidecar");
+                edits.unset(&Path::worker(&worker.name, WorkerKey::SIDECAR));
             }
         }
         Kind::AcquireAgain => {
-            edits.workers("on_lock_loss", "restart", &|client| {
+            edits.workers(WorkerKey::ON_LOCK_LOSS, "restart", &|client| {
                 client.worker.on_lock_loss != Some(FailureAction::Restart)
             });
             if !scenario.store.iter().all(Store::checks_nothing) {
-                edits.workers("on_rejected_write", "restart", &|client| {
+                edits.workers(WorkerKey::ON_REJECTED_WRITE, "restart", &|client| {
                     matches!(client.worker.on_rejected_write, None | Some(FailureAction::Stop))
                 });
             }
         }
         Kind::ReadBeforeRetry => {
-            edits.workers("on_store_timeout", "read-first", &|Client { worker, .. }| {
+            edits.workers(WorkerKey::ON_STORE_TIMEOUT, "read-first", &|Client { worker, .. }| {
                 worker.on_store_timeout != Some(TimeoutAction::ReadFirst) && !worker.jobs().is_empty()
             })
         }
-        Kind::WaitForLock => edits.each_worker("wait", &|client| {
+        Kind::WaitForLock => edits.each_worker(WorkerKey::WAIT, &|client| {
             let every = text(rounded_down(client.ttl.scaled(1, 100)).max(Span::from_secs(1)));
             (client.worker.wait == Some(Wait::Skip)).then(|| format!("{{ poll = \"{every}\" }}"))
         }),
-        Kind::StopAtFirstError => edits.workers("renew.give_up", "first-error", &|client| {
+        Kind::StopAtFirstError => edits.workers(WorkerKey::RENEW_GIVE_UP, "first-error", &|client| {
             client.renews && client.give_up != GiveUp::FirstError
         }),
         _ => return None,
@@ -207,7 +211,7 @@ pub(super) fn worker(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
 }
 
 /// Changes the identity or the address of each worker that shares it with an earlier one.
-fn own_name(edits: &mut Edits<'_>, key: &str, stated: fn(&Worker) -> Option<&String>) {
+fn own_name(edits: &mut Edits<'_>, key: WorkerKey, stated: fn(&Worker) -> Option<&String>) {
     let workers = &edits.scenario.worker;
     edits.each_worker(key, &|Client { worker, .. }| {
         let name = stated(worker).unwrap_or(&worker.name);
@@ -221,18 +225,19 @@ pub(super) fn sweeper(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
     match kind {
         Kind::TrustLease => {
             for sweeper in sweeper {
-                edits.unset(&format!("sweeper.{}", sweeper.name), "heartbeat");
+                edits.unset(&Path::sweeper(&sweeper.name, SweeperKey::HEARTBEAT));
             }
         }
         Kind::SweeperLimit => {
-            edits.sweepers("max_orphan_share", "50%", &|sweeper| sweeper.max_orphan_share.is_none())
+            edits.sweepers(SweeperKey::MAX_ORPHAN_SHARE, "50%", &|sweeper| sweeper.max_orphan_share.is_none())
         }
         Kind::AddSweeper if sweeper.is_empty() => {
             let taken = store.iter().filter(|store| worker.iter().any(|worker| worker.takes(&store.name)));
             let names: Vec<_> = taken.map(|store| Value::String(store.name.clone())).collect();
             names.first()?;
             let stores = Value::Array(names);
-            edits.set("sweeper", &format!("[{{ name = \"sweeper\", store = {stores}, every = \"5s\" }}]"));
+            let list = Path::table(Owner::Sweeper, "");
+            edits.set(&list, &format!("[{{ name = \"sweeper\", store = {stores}, every = \"5s\" }}]"));
         }
         _ => return None,
     }
@@ -242,10 +247,10 @@ pub(super) fn sweeper(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
 pub(super) fn hosts(_: Kind, edits: &mut Edits<'_>) -> Option<()> {
     for host in &edits.scenario.host {
         if host.wall_offset.0 != 0 {
-            edits.set(&format!("host.{}.wall_offset", host.name), "0s");
+            edits.set(&Path::host(&host.name, HostKey::WALL_OFFSET), "0s");
         }
         if host.drift_ppm != 0 {
-            edits.set(&format!("host.{}.drift_ppm", host.name), "0");
+            edits.set(&Path::host(&host.name, HostKey::DRIFT_PPM), "0");
         }
     }
     Some(())

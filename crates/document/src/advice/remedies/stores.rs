@@ -3,6 +3,7 @@
 use super::RemedyKind as Kind;
 use super::edits::{Edits, text};
 use crate::base::limits::DURATION_MAX;
+use crate::base::{Owner, Path, StoreKey};
 use crate::model::{Lock, PutCondition, Scenario, Step, Store, StoreKind, visit};
 use crate::syntax::value::Value;
 
@@ -34,20 +35,24 @@ pub(super) fn edit(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
     let is_plain = |store: &Store| matches!(store.kind, Unfenced | SessionChecked);
     let is_row = |store: &Store| is_plain(store) || store.kind == FencedRow;
     match kind {
-        Kind::IdempotencyKeys => edits.stores("idempotency", "{ retention = \"24h\" }", &|store| {
+        Kind::IdempotencyKeys => edits.stores(StoreKey::IDEMPOTENCY, "{ retention = \"24h\" }", &|store| {
             store.kind == ExternalApi && store.idempotency.is_none()
         }),
-        Kind::PutIfAbsent => edits.stores("put_condition", "if-absent", &|store| {
+        Kind::PutIfAbsent => edits.stores(StoreKey::PUT_CONDITION, "if-absent", &|store| {
             store.kind == Dynamodb && store.put_condition != Some(PutCondition::IfAbsent)
         }),
         Kind::Fence => {
-            edits.stores("claim", "fence", &|store| store.kind == Sql && store.is_claimed_without_token());
-            edits.stores("kind", "fenced-row", &|store| is_plain(store) && can_have_fence(scenario, store));
+            edits.stores(StoreKey::CLAIM, "fence", &|store| {
+                store.kind == Sql && store.is_claimed_without_token()
+            });
+            edits.stores(StoreKey::KIND, "fenced-row", &|store| {
+                is_plain(store) && can_have_fence(scenario, store)
+            });
         }
         Kind::Versions => {
             let has_objects = |store: &Store| Product::of(&store.name) == Some(Product::ObjectStore);
-            edits.stores("kind", "s3-manifest", &|store| is_row(store) && has_objects(store));
-            edits.stores("kind", "versioned-row", &|store| is_row(store) && !has_objects(store));
+            edits.stores(StoreKey::KIND, "s3-manifest", &|store| is_row(store) && has_objects(store));
+            edits.stores(StoreKey::KIND, "versioned-row", &|store| is_row(store) && !has_objects(store));
         }
         Kind::UniqueKey => {
             for store in scenario.store.iter().filter(|store| is_row(store) && takes_items(scenario, store)) {
@@ -56,7 +61,9 @@ pub(super) fn edit(kind: Kind, edits: &mut Edits<'_>) -> Option<()> {
         }
         Kind::CheckLeaseRow | Kind::WriteOnLockConnection if database_check(scenario) == Some(kind) => {
             let is_table = |store: &Store| Product::of(&store.name).is_none() && store.host.is_none();
-            edits.stores("kind", SessionChecked.name(), &|store| store.kind == Unfenced && is_table(store));
+            edits.stores(StoreKey::KIND, SessionChecked.name(), &|store| {
+                store.kind == Unfenced && is_table(store)
+            });
         }
         _ => return None,
     }
@@ -88,7 +95,7 @@ fn takes_items(scenario: &Scenario, store: &Store) -> bool {
 /// Simulates a unique key as an idempotency key that never expires.
 fn unique_key(edits: &mut Edits<'_>, store: &Store) {
     const KEYS_OF_FENCE: [&str; 3] = ["equal_token", "fence_ttl", "check_gap"];
-    let path = format!("store.{}", store.name);
+    let path = Path::table(Owner::Store, &store.name);
     if let Some(mut keys) = edits.document.at(&path).and_then(Value::as_table).cloned()
         && KEYS_OF_FENCE.iter().any(|key| keys.get(key).is_some())
     {
@@ -97,8 +104,9 @@ fn unique_key(edits: &mut Edits<'_>, store: &Store) {
         }
         edits.set(&path, &Value::Table(keys).to_string());
     }
-    edits.stores("kind", StoreKind::ExternalApi.name(), &|other| other.name == store.name);
-    edits.set(&format!("{path}.idempotency"), &format!("{{ retention = \"{}\" }}", text(DURATION_MAX)));
+    edits.stores(StoreKey::KIND, StoreKind::ExternalApi.name(), &|other| other.name == store.name);
+    let keys = Path::store(&store.name, StoreKey::IDEMPOTENCY);
+    edits.set(&keys, &format!("{{ retention = \"{}\" }}", text(DURATION_MAX)));
 }
 
 /// Returns the noun phrase and the imperative of a remedy in the words of its stores, if those differ from the catalogue's.

@@ -2,7 +2,7 @@
 
 use super::products::{Catalogue, Setting};
 use super::with_note;
-use crate::base::{Location, Segment, plain};
+use crate::base::{Location, Owner, Path, Segment, plain};
 use crate::model::Scenario;
 use crate::read::completions;
 use crate::syntax::value::{Table, Value, name_of};
@@ -38,6 +38,7 @@ impl Place<'_> {
         let settings = catalogue.settings();
         let mut sentences: Vec<String> = Vec::new();
         for name in names {
+            let path = Path::parse(name);
             let mut best: Option<(_, &Setting<'_>)> = None;
             for setting in &settings {
                 let Some((is_exact, length)) = likeness(name, setting.name) else { continue };
@@ -45,7 +46,7 @@ impl Place<'_> {
                 // A word such as `timeout` has this meaning only in its own product, and not in a fault.
                 let is_ambiguous = is_one_word(setting.name) && (fit == Fit::Other || !self.is_about_locks());
                 // `lock.wait_timeout` is `wait_timeout` rather than `lock_wait_timeout`.
-                let is_whole = name.strip_prefix("lock.").is_some_and(|key| stem(key) == stem(setting.name));
+                let is_whole = path.owner() == Owner::Lock && stem(path.key()) == stem(setting.name);
                 let rank = (is_exact, fit == Fit::Client, is_whole, length, fit);
                 if !is_ambiguous && best.is_none_or(|(best, _)| best < rank) {
                     best = Some((rank, setting));
@@ -108,7 +109,8 @@ impl Place<'_> {
 
     /// Returns false for a key that this document's kind of lock does not have.
     fn is_accepted(&self, path: &str) -> bool {
-        path.strip_prefix("lock.").is_none_or(|key| self.keys("lock").contains(&key))
+        let path = Path::parse(path);
+        path.owner() != Owner::Lock || self.keys("lock").contains(&path.key())
     }
 
     /// Returns the keys of "lock", "worker" or "worker.renew".
