@@ -2,7 +2,7 @@
 
 use document::limits::DURATION_MAX;
 use document::model::Scenario;
-use document::{Document, ValueChange};
+use document::{Document, FaultKey, Path, ValueChange, WorkerKey};
 use kernel::{SimTime, Span};
 
 use super::least_length::Placed;
@@ -51,7 +51,8 @@ impl HolderFault {
 /// Returns the changes with which no worker sends a write again for lack of an answer.
 pub(crate) fn without_repeats(scenario: &Scenario) -> Vec<ValueChange> {
     let writers = scenario.worker.iter().filter(|worker| !worker.jobs().is_empty());
-    writers.map(|worker| change(&format!("worker.{}.store_timeout", worker.name), DURATION_MAX)).collect()
+    let timeouts = writers.map(|worker| Path::worker(&worker.name, WorkerKey::STORE_TIMEOUT));
+    timeouts.map(|path| change(&path, DURATION_MAX)).collect()
 }
 
 /// Start and length of a fault that does harm.
@@ -68,7 +69,7 @@ impl HarmfulFault {
 
     /// Returns the changes that give these values to the fault with an id.
     pub(crate) fn changes(self, id: &str) -> Vec<ValueChange> {
-        let keys = [("at", self.at.since(SimTime::ZERO)), ("for", self.length)];
-        keys.map(|(key, time)| change(&format!("fault.{id}.{key}"), time)).into()
+        let keys = [(FaultKey::AT, self.at.since(SimTime::ZERO)), (FaultKey::FOR, self.length)];
+        keys.map(|(key, time)| change(&Path::fault(id, key), time)).into()
     }
 }

@@ -8,6 +8,7 @@
 
 use std::sync::Arc;
 
+use document::skip_invalid;
 use kernel::SimTime;
 use scenario::{Trial, Unsettled};
 
@@ -66,7 +67,7 @@ impl LengthSearch<'_> {
                 failures += 1;
                 *found = Lengths { failing: next, ..Lengths::default() };
                 let length = runner.shortest(
-                    &|| self.fault.with_start(start).ok(),
+                    &|| skip_invalid(self.fault.with_start(start)),
                     &self.fault.span(),
                     length,
                     self.fails,
@@ -98,7 +99,7 @@ impl LengthSearch<'_> {
                 && next != start
                 && next <= fault.duration
                 && let Some(runs) =
-                    runner.sample(&|| fault.with_length(length).ok(), &fault.at(), next, limits)?
+                    runner.sample(&|| skip_invalid(fault.with_length(length)), &fault.at(), next, limits)?
                 && (self.fails)(&runs)
             {
                 return Ok(Some((if next > start { runs.steps.1 } else { runs.steps.0 }, length)));
@@ -111,7 +112,8 @@ impl LengthSearch<'_> {
     pub(crate) fn starts(&self, runner: &mut Runner, length: u64, most: Work) -> Step<Option<Arc<Strip>>> {
         let search = || {
             let search =
-                StripSearch::new(&self.fault.with_length(length).ok()?, &self.fault.starts()).ok()?;
+                StripSearch::new(&skip_invalid(self.fault.with_length(length))?, &self.fault.starts())
+                    .ok()?;
             Some(search.beginning_with(self.first.to_vec()))
         };
         runner.within(most, |runner| runner.strip(&search, self.fails))
@@ -134,16 +136,17 @@ impl LengthSearch<'_> {
         (start, longest): Placed,
         most: Work,
     ) -> Step<Option<Placed>> {
-        let document = || self.fault.with_start(start).ok();
+        let document = || skip_invalid(self.fault.with_start(start));
         let first = runner.ask(&|| {
-            let scenario = with_step(&document()?, &self.fault.span(), longest).ok()?.scenario().ok()?;
+            let scenario =
+                skip_invalid(with_step(&document()?, &self.fault.span(), longest))?.scenario().ok()?;
             let (judged, facts) = Trial::new(&scenario).settle_with_facts();
             let from = SimTime::ZERO + span(start);
             let ends = ends_between_actions(&facts, from, from + span(longest));
             let lengths: Vec<u64> = ends.into_iter().map(|end| steps(end.since(from))).collect();
             Some((lengths, Work::of_run(judged.steps)))
         })?;
-        let lengths = Vary { path: self.fault.span(), from: span(1), to: span(longest) };
+        let lengths = Vary { path: self.fault.span().into(), from: span(1), to: span(longest) };
         let search = || {
             let search = StripSearch::new(&document()?, &lengths).ok()?;
             Some(search.beginning_with(first.clone()?).seeking_rejections())

@@ -1,7 +1,9 @@
 //! The faults that searches add to a document, as typed values.
 
 use document::model::FaultKind;
-use document::{Document, Dur, Problem, SignedDur, Table, Value, ValueChange};
+use document::{
+    Document, Dur, EditError, FaultKey, Path, Problem, SignedDur, Table, Value, ValueChange, skip_invalid,
+};
 use kernel::Span;
 
 /// A kind of fault, with the values that only it has.
@@ -46,17 +48,19 @@ impl Form {
     }
 
     /// Writes the keys that only this form has to the fault with this id.
-    pub(crate) fn set(self, document: &mut Document, id: &str) -> Result<(), Problem> {
-        let mut set = |key: &str, value: &str| document.set(&format!("fault.{id}.{key}"), value);
+    pub(crate) fn set(self, document: &mut Document, id: &str) -> Result<(), EditError> {
+        let mut set = |key, value: &str| document.edit(&Path::fault(id, key), value);
         match self {
             Self::Pause | Self::Crash | Self::Failover | Self::Other(_) => Ok(()),
-            Self::PauseBeforeSend => set("point", "before-send"),
-            Self::Partition(to) => set("to", to),
-            Self::Refusal => set("to", "lock").and_then(|()| set("mode", "refused")),
-            Self::Delay(to, extra) => set("to", to).and_then(|()| set("extra", &Dur(extra).to_string())),
-            Self::HostFailure => set("mode", "silent"),
-            Self::Jump(by) => set("by", &SignedDur(by).to_string()),
-            Self::Drift(ppm) => set("ppm", &ppm.to_string()),
+            Self::PauseBeforeSend => set(FaultKey::POINT, "before-send"),
+            Self::Partition(to) => set(FaultKey::TO, to),
+            Self::Refusal => set(FaultKey::TO, "lock").and_then(|()| set(FaultKey::MODE, "refused")),
+            Self::Delay(to, extra) => {
+                set(FaultKey::TO, to).and_then(|()| set(FaultKey::EXTRA, &Dur(extra).to_string()))
+            }
+            Self::HostFailure => set(FaultKey::MODE, "silent"),
+            Self::Jump(by) => set(FaultKey::BY, &SignedDur(by).to_string()),
+            Self::Drift(ppm) => set(FaultKey::PPM, &ppm.to_string()),
         }
     }
 }
@@ -99,9 +103,9 @@ impl NewFault {
         let (kind, mut id) = (self.form.kind(), String::new());
         for on in &self.on {
             id = document.add_fault(kind, on, Dur(at), Dur(self.length.unwrap_or_default()))?;
-            self.form.set(document, &id)?;
+            self.form.set(document, &id).map_err(EditError::into_problem)?;
             if self.length.is_none() && !kind.is_instant() {
-                document.remove(&format!("fault.{id}.for"))?;
+                document.remove(&Path::fault(&id, FaultKey::FOR))?;
             }
         }
         Ok(id)
@@ -111,7 +115,7 @@ impl NewFault {
     pub(crate) fn alone_in(&self, document: &Document, at: Span) -> Option<(Document, String)> {
         let mut document = document.clone();
         for nth in 0..document.at("fault").and_then(Value::as_array).map_or(0, <[Value]>::len) {
-            document.set_value(&format!("fault.{nth}.enabled"), Value::Boolean(false)).ok()?;
+            skip_invalid(document.edit(&Path::fault(&nth.to_string(), FaultKey::ENABLED), "false"))?;
         }
         let id = self.add_to(&mut document, at).ok()?;
         Some((document, id))

@@ -3,7 +3,7 @@
 use document::lint::requires_tokens;
 use document::model::{Scenario, Step, Worker};
 use document::remedies::{Remedy, RemedyKind, Role, has_no_token};
-use document::{Document, ValueChange};
+use document::{Document, ValueChange, skip_invalid};
 use kernel::Span;
 
 /// Returns the edits of these kinds, and those that they need; `None` if one does not apply. A second duration is half of
@@ -20,7 +20,7 @@ pub(crate) fn remedy_set(
         match document.remedy(&scenario, *kind, duration) {
             Some(remedy) if index >= kinds.len() && spoils_settings(&scenario, &all, &remedy) => {}
             Some(remedy) => {
-                remedy.apply(&mut document).ok()?;
+                document = skip_invalid(document.edited(&remedy.changes))?;
                 all.push(remedy);
             }
             None if index < kinds.len() => return None,

@@ -3,7 +3,7 @@
 use std::cell::RefCell;
 use std::sync::Arc;
 
-use document::Document;
+use document::{Document, FaultKey, skip_invalid};
 use kernel::{FaultId, SimTime, observe};
 use scenario::Trial;
 
@@ -63,9 +63,10 @@ impl Snapshots {
     /// Returns `None` if something else than the start of a fault varies, or if the document is
     /// invalid with `step`.
     fn new(document: &Arc<Document>, vary: &Vary, step: u64) -> Option<Self> {
-        let id = vary.path.strip_prefix("fault.")?.strip_suffix(".at")?;
+        let id = &vary.fault_with(FaultKey::AT)?;
         let (trial, region) = observe(|| {
-            let scenario = with_step(document, &vary.path, step).ok()?.scenario_varying(&vary.path).ok()?;
+            let scenario =
+                skip_invalid(with_step(document, &vary.path, step))?.scenario_varying(&vary.path).ok()?;
             Some(Trial::new(&scenario))
         });
         let mut trial = trial?;

@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use document::Document;
 use document::limits::DELAY_MAX;
+use document::{Document, FaultKey, Path};
 use kernel::Span;
 use scenario::facts::Ending;
 use scenario::{Judged, simulate};
@@ -144,7 +144,7 @@ impl Survey {
             return Ok(None);
         };
         let Some((document, id)) = entry.fault.alone_in(&self.calm, span(at)) else { return Ok(None) };
-        let path = format!("fault.{id}.for");
+        let path = Path::fault(&id, FaultKey::FOR);
         let least = runner
             .shortest(&|| Some(document.clone()), &path, steps(length), |runs| runs.most.lost_acks > 0)?;
         self.hit(runner, entry, at, span(least))
@@ -191,7 +191,7 @@ impl Survey {
             added = changed(&added, &without_repeats(&scenario))?;
         }
         let timed = TimedFault::new(&added, &id).ok()?;
-        let key = if is_delay { "extra" } else { timed.key };
+        let key = if is_delay { FaultKey::EXTRA } else { timed.key };
         let fault = TimedFault { duration: timed.duration.min(last), key, length: steps(length), ..timed };
         Some(Probe { fault, entry, varies_delay: self.loses_lock })
     }

@@ -1,7 +1,7 @@
 //! A fault whose start and length can vary.
 
 use document::model::{At, Fault, FaultKind};
-use document::{Document, Problems, Value};
+use document::{Document, EditError, FaultKey, Owner, Path, Problems, Value};
 use kernel::{STEP_MICROS, Span};
 use scenario::{Judged, Trial};
 
@@ -15,7 +15,7 @@ pub(crate) struct TimedFault {
     pub(crate) id: String,
     pub(crate) kind: FaultKind,
     /// Key of the length.
-    pub(crate) key: &'static str,
+    pub(crate) key: FaultKey,
     /// Length in the document, in steps.
     pub(crate) length: u64,
     /// Simulated duration of the scenario, in steps.
@@ -29,11 +29,11 @@ impl TimedFault {
     /// If the document is invalid, or if the fault has no length or starts after an event.
     pub(crate) fn new(document: &Document, id: &str) -> Result<Self, Problems> {
         let mut document = document.clone();
-        let path = format!("fault.{id}");
+        let path = Path::table(Owner::Fault, id);
         let scenario = document.scenario()?;
         let fault = scenario.fault.iter().find(|fault| fault.id() == id);
         let problem = |key: &str, message: &str, hint: Option<&str>| {
-            Problems(vec![document.problem_at(&format!("{path}{key}"), message, hint.map(str::to_owned))])
+            Problems(vec![document.problem_at(&path.join(key), message, hint.map(str::to_owned))])
         };
         let fault = fault.ok_or_else(|| {
             let known = scenario.fault.iter().map(Fault::id);
@@ -44,47 +44,47 @@ impl TimedFault {
         }
         if let At::After(_) = fault.at() {
             let hint = Some("set an instant, such as \"4s\"");
-            return Err(problem(".at", "the fault starts after an event, so its start cannot vary", hint));
+            return Err(problem("at", "the fault starts after an event, so its start cannot vary", hint));
         }
         let Some(length) = fault.span() else {
             let hint = Some("set a length, such as \"15s\"");
-            return Err(problem(".for", "the fault lasts until the end of the simulation", hint));
+            return Err(problem("for", "the fault lasts until the end of the simulation", hint));
         };
         let kind = fault.kind();
-        document.set_value(&format!("{path}.enabled"), Value::Boolean(true))?;
+        document.set_value(&Path::fault(id, FaultKey::ENABLED), Value::Boolean(true))?;
         let (length, duration) = (steps(length.0).max(1), steps(scenario.duration.0).max(1));
-        Ok(Self { document, id: id.to_owned(), kind, key: "for", length, duration })
+        Ok(Self { document, id: id.to_owned(), kind, key: FaultKey::FOR, length, duration })
     }
 
     /// Returns the path of the start.
-    pub(crate) fn at(&self) -> String {
-        format!("fault.{}.at", self.id)
+    pub(crate) fn at(&self) -> Path {
+        Path::fault(&self.id, FaultKey::AT)
     }
 
     /// Returns the path of the length.
-    pub(crate) fn span(&self) -> String {
-        format!("fault.{}.{}", self.id, self.key)
+    pub(crate) fn span(&self) -> Path {
+        Path::fault(&self.id, self.key)
     }
 
     /// Returns all starts.
     pub(crate) fn starts(&self) -> Vary {
-        Vary { path: self.at(), from: Span::ZERO, to: span(self.duration) }
+        Vary { path: self.at().into(), from: Span::ZERO, to: span(self.duration) }
     }
 
     /// Returns the document with another length.
-    pub(crate) fn with_length(&self, steps: u64) -> Result<Document, Problems> {
+    pub(crate) fn with_length(&self, steps: u64) -> Result<Document, EditError> {
         with_step(&self.document, &self.span(), steps)
     }
 
     /// Returns the document with another start.
-    pub(crate) fn with_start(&self, steps: u64) -> Result<Document, Problems> {
+    pub(crate) fn with_start(&self, steps: u64) -> Result<Document, EditError> {
         with_step(&self.document, &self.at(), steps)
     }
 
     /// Returns the settled run without the fault.
     pub(crate) fn run_without(&self) -> Result<Judged, Problems> {
         let mut document = self.document.clone();
-        document.set_value(&format!("fault.{}.enabled", self.id), Value::Boolean(false))?;
+        document.set_value(&Path::fault(&self.id, FaultKey::ENABLED), Value::Boolean(false))?;
         Ok(Trial::new(&document.scenario()?).settle())
     }
 }

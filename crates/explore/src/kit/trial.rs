@@ -1,7 +1,7 @@
 //! Runs a document with one value of the varied duration.
 
 use document::model::Scenario;
-use document::{Document, Dur, Problems, Value, ValueChange};
+use document::{Document, Dur, EditError, Owner, Path, ValueChange, skip_invalid};
 use kernel::{Span, observe};
 use scenario::{Judged, Trial};
 
@@ -15,28 +15,30 @@ pub(crate) fn change(path: &str, value: Span) -> ValueChange {
 }
 
 pub(crate) fn changed(document: &Document, changes: &[ValueChange]) -> Option<Document> {
-    let mut document = document.clone();
-    changes.iter().try_for_each(|change| document.set(&change.path, &change.value)).ok()?;
-    Some(document)
+    skip_invalid(document.edited(changes))
+}
+
+/// Returns a document with remedies that were made for another run; `None` if they edit a fault that only that run has.
+pub(crate) fn remedied(document: &Document, changes: &[ValueChange]) -> Option<Document> {
+    let is_missing = |path: Path| path.owner() == Owner::Fault && !document.has_owner(&path);
+    if changes.iter().map(ValueChange::target).any(is_missing) { None } else { changed(document, changes) }
 }
 
 /// Returns the scenario of a changed document.
 pub(crate) fn scenario_with(document: &Document, changes: &[ValueChange]) -> Option<Scenario> {
-    changed(document, changes)?.scenario().ok()
+    skip_invalid(document.scenario_with(changes))
 }
 
 /// Returns a document with a duration set to a number of steps.
-pub(crate) fn with_step(document: &Document, path: &str, step: u64) -> Result<Document, Problems> {
-    let mut changed = document.clone();
-    changed.set_value(path, Value::String(Dur(span(step)).to_string()))?;
-    Ok(changed)
+pub(crate) fn with_step(document: &Document, path: &str, step: u64) -> Result<Document, EditError> {
+    document.edited(&[change(path, span(step))])
 }
 
 /// Runs the document with the duration at `path` set to a number of steps. Returns the range of steps within `limits` in
 /// which the run makes the same decisions, and the number of simulation steps.
 pub(crate) fn sample(document: &Document, path: &str, step: u64, limits: Steps) -> (Interval, u64) {
     observed(step, limits, || {
-        let scenario = with_step(document, path, step).ok()?.scenario_varying(path).ok()?;
+        let scenario = skip_invalid(with_step(document, path, step))?.scenario_varying(path).ok()?;
         Some(Trial::new(&scenario).settle())
     })
 }

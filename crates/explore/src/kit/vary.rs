@@ -3,7 +3,7 @@
 use std::fmt;
 use std::str::FromStr;
 
-use document::{Dur, DurRange};
+use document::{Dur, DurRange, FaultKey, Path};
 use kernel::{STEP_MICROS, Span};
 
 /// A duration of a document, and the range of values to examine.
@@ -26,6 +26,12 @@ impl Vary {
         let vary = Self { path: path.to_owned(), from: range.from.0, to: range.to.0 };
         let (first, last) = vary.steps();
         if first > last { Err(format!("\"{range}\" contains no whole millisecond")) } else { Ok(vary) }
+    }
+
+    /// Returns the id of the fault, if this key of a fault varies.
+    pub(crate) fn fault_with(&self, key: FaultKey) -> Option<String> {
+        let path = Path::parse(&self.path);
+        path.is(key).then(|| path.name().to_owned())
     }
 
     /// Divides the range into at most `count` consecutive ones of about the same length.

@@ -14,7 +14,7 @@ use std::sync::Arc;
 
 use document::limits::DURATION_MAX;
 use document::model::FaultKind;
-use document::{Document, Problems, ValueChange};
+use document::{Document, FaultKey, Owner, Path, Problems, ValueChange};
 use kernel::Span;
 use scenario::{Data, Unsettled};
 use serde_json::json;
@@ -65,7 +65,7 @@ pub struct OtherPoint {
 impl OtherPoint {
     fn change(self, id: &str) -> ValueChange {
         let value = if self.is_before_send { "before-send" } else { "before-input" };
-        ValueChange { path: format!("fault.{id}.point"), value: value.to_owned() }
+        ValueChange::new(Path::fault(id, FaultKey::POINT), value)
     }
 }
 
@@ -138,7 +138,7 @@ impl LongestSafeSearch {
         let mut fault = TimedFault::new(document, fault)?;
         let without = fault.run_without()?;
         if violates_safety(&without) {
-            let path = format!("fault.{}", fault.id);
+            let path = Path::table(Owner::Fault, &fault.id);
             let problem = document.problem_at(&path, "the scenario violates safety without this fault", None);
             return Err(problem.into());
         }
@@ -245,7 +245,7 @@ struct MovedPause {
 fn at_other_point(fault: &TimedFault) -> Option<MovedPause> {
     let scenario = fault.document.scenario().ok().filter(|_| fault.kind == FaultKind::Pause)?;
     let is_before_send =
-        fault.document.get(&format!("fault.{}.point", fault.id)).is_none_or(|own| own != "before-send");
+        fault.document.get(&Path::fault(&fault.id, FaultKey::POINT)).is_none_or(|own| own != "before-send");
     let point = OtherPoint { is_before_send, sets_limit: false, repeats_write: true };
     let moved =
         TimedFault { document: changed(&fault.document, &[point.change(&fault.id)])?, ..fault.clone() };

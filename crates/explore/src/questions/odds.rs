@@ -1,6 +1,6 @@
 //! The outcome for every value of one duration, or of one duration against another.
 
-use document::{Document, Problems};
+use document::{Document, FaultKey, Problems, skip_invalid};
 use kernel::{STEP_MICROS, Span};
 use serde_json::Value;
 
@@ -59,7 +59,7 @@ impl Odds {
             if let Some((safe, id)) = self.longest_safe.as_ref().zip(varied_fault(&strip.vary)) {
                 let last = change(&strip.vary.path, span(strip.vary.steps().1));
                 claims.extend(
-                    safe.claims(id).into_iter().map(|claim| claim.about(std::slice::from_ref(&last))),
+                    safe.claims(&id).into_iter().map(|claim| claim.about(std::slice::from_ref(&last))),
                 );
             }
         }
@@ -185,14 +185,13 @@ impl OddsSearch {
 }
 
 /// Returns the id of the fault whose start or length varies.
-fn varied_fault(vary: &Vary) -> Option<&str> {
-    let (id, key) = vary.path.strip_prefix("fault.")?.rsplit_once('.')?;
-    ["at", "for"].contains(&key).then_some(id)
+fn varied_fault(vary: &Vary) -> Option<String> {
+    vary.fault_with(FaultKey::AT).or_else(|| vary.fault_with(FaultKey::FOR))
 }
 
 fn longest_safe(document: &Document, vary: &Vary) -> Option<LongestSafeSearch> {
     // With a value of the range, a fault that starts after an event gets a start, and a fault that
     // lasts until the end gets a length.
-    let document = with_step(document, &vary.path, vary.steps().1).ok()?;
-    Some(LongestSafeSearch::new(&document, varied_fault(vary)?).ok()?.with_budget(STEPS_MAX / 2))
+    let document = skip_invalid(with_step(document, &vary.path, vary.steps().1))?;
+    Some(LongestSafeSearch::new(&document, &varied_fault(vary)?).ok()?.with_budget(STEPS_MAX / 2))
 }

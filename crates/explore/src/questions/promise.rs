@@ -105,6 +105,7 @@ fn counterexample(
     let (first, last) = interval.steps;
     let contradicts = |step: u64| {
         let (got, longer) = match with_step(&case.document, path, step)
+            .map_err(document::Problems::from)
             .and_then(|document| document.scenario())
         {
             Ok(scenario) => {

@@ -1,8 +1,8 @@
 //! Fixes in words, with all details.
 
-use document::ValueChange;
 use document::remedies::{Remedy, RemedyKind};
 use document::text::{capitalised, count, join_words, length, rounded_length};
+use document::{Owner, ValueChange, WorkerKey};
 use kernel::{SimTime, Span};
 use scenario::{Data, Judged};
 
@@ -284,7 +284,8 @@ impl Fixes {
         let takeover = now.takeover_compared_with(&was);
         // A job that ends before its first renewal has the rate 0, whatever its settings.
         let is_of_lease = |change: &ValueChange| {
-            change.path.starts_with("lock") || change.path.contains("renew") || change.path.ends_with("ttl")
+            let path = change.target();
+            path.owner() == Owner::Lock || path.is_within(WorkerKey::RENEW) || path.is(WorkerKey::TTL)
         };
         let is_changed = fix.changes.iter().any(is_of_lease);
         let renewals = (is_changed && differs(now.renewals_per_held_second, was.renewals_per_held_second))

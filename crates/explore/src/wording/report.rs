@@ -3,9 +3,9 @@
 
 use std::fmt::Write as _;
 
-use document::Dur;
 use document::model::Scenario;
 use document::product::{Evidence, Snippet};
+use document::{Dur, Owner, Path};
 use kernel::Span;
 use scenario::listing::Assumption;
 use scenario::{Amount, VerdictNumber};
@@ -215,7 +215,8 @@ fn cost(cost: &Cost) -> Value {
 pub fn search_json(result: &SearchResult, link: Option<&str>) -> Value {
     let found = result.found.as_ref();
     let faults = |found: &crate::questions::counterexample::Counterexample| -> Vec<Value> {
-        found.faults.iter().filter_map(|id| found.document.at(&format!("fault.{id}")).map(plain)).collect()
+        let paths = found.faults.iter().map(|id| Path::table(Owner::Fault, id));
+        paths.filter_map(|path| found.document.at(&path).map(plain)).collect()
     };
     let runs_with = |availability| {
         result.disruptions.iter().find(|seen| seen.availability == availability).map_or(0, |seen| seen.runs)

@@ -1,5 +1,6 @@
 //! Strips in words.
 
+use document::Path;
 use document::model::Scenario;
 use document::text::{capitalised, count, singular};
 use scenario::{Availability, Tone, Verdict};
@@ -132,7 +133,7 @@ impl Strip {
 
 /// Returns the name of a duration's values, in singular and plural.
 fn names(path: &str) -> (&'static str, &'static str) {
-    match path.rsplit('.').next().unwrap_or_default() {
+    match Path::parse(path).table_and_key().1 {
         "at" => ("start time", "start times"),
         "for" => ("duration", "durations"),
         "ttl" => ("lease duration", "lease durations"),

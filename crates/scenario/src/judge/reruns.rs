@@ -2,8 +2,8 @@
 
 use std::rc::Rc;
 
-use document::Document;
 use document::model::Scenario;
+use document::{Document, Path, skip_invalid};
 use kernel::SimTime;
 
 use super::assessment::Assessor;
@@ -37,7 +37,9 @@ impl Reruns {
         edits: impl IntoIterator<Item = (&'a String, &'a String)>,
     ) -> Option<Trial> {
         let mut document = document.clone();
-        edits.into_iter().try_for_each(|(path, value)| document.set(path, value)).ok()?;
+        edits
+            .into_iter()
+            .try_for_each(|(path, value)| skip_invalid(document.edit(&Path::parse(path), value)))?;
         Some(self.run(&document.scenario().ok()?))
     }
 

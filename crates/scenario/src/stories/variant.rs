@@ -1,6 +1,6 @@
 //! The variants of a document, and moves between them that keep the user's edits.
 
-use document::{Change, Document};
+use document::{Change, Document, FaultKey, LockKey, Owner, Path, ScenarioKey};
 
 use super::check::expect::check_one;
 use crate::judge::trial::Trial;
@@ -54,7 +54,7 @@ impl Variant {
     }
 
     pub fn has_faults(&self) -> bool {
-        self.document.at("fault.0").is_some()
+        self.document.at(&Path::table(Owner::Fault, "0")).is_some()
     }
 
     /// Returns true if a run meets the expectations of this variant.
@@ -97,7 +97,7 @@ impl Variant {
             if !is_replaced(&edit) {
                 own.push(edit);
             } else if !of_move.contains(&edit) {
-                replaced.push(path(&edit).to_owned());
+                replaced.push(path(&edit).into());
             }
         }
         let mut document = target.without_edits(edited);
@@ -108,7 +108,7 @@ impl Variant {
         for edit in &own {
             match applied(&document, std::slice::from_ref(edit)) {
                 Some(with_edit) => document = with_edit,
-                None => replaced.push(path(edit).to_owned()),
+                None => replaced.push(path(edit).into()),
             }
         }
         MovedDocument { document, replaced }
@@ -118,7 +118,7 @@ impl Variant {
 /// Returns the changes from one document to another that can affect its run.
 fn changes(from: &Document, to: &Document) -> Vec<Change> {
     let mut changes = from.changes_to(to);
-    changes.retain(|change| !ABOUT_THE_RUN.contains(&path(change)));
+    changes.retain(|change| !ABOUT_THE_RUN.contains(&&*path(change)));
     changes
 }
 
@@ -133,20 +133,18 @@ fn applied(document: &Document, changes: &[Change]) -> Option<Document> {
 
 /// Returns true if a drag on the timeline can make a change.
 fn is_drag(change: &Change) -> bool {
-    let keys: Vec<&str> = path(change).split('.').collect();
-    matches!(
-        keys[..],
-        ["duration"] | ["lock", "ttl"] | ["fault", _, "at" | "for" | "by" | "ppm" | "point", ..]
-    )
+    let path = path(change);
+    let of_fault = [FaultKey::AT, FaultKey::FOR, FaultKey::BY, FaultKey::PPM, FaultKey::POINT];
+    path.is(ScenarioKey::DURATION) || path.is(LockKey::TTL) || of_fault.iter().any(|key| path.is_within(*key))
 }
 
-fn path(change: &Change) -> &str {
+fn path(change: &Change) -> Path {
     let (Change::Set { path, .. } | Change::Remove { path } | Change::Add { list: path, .. }) = change;
-    path
+    Path::parse(path)
 }
 
 /// Returns true if one change concerns the value of the other, or a part of it.
 fn overlap(one: &Change, other: &Change) -> bool {
     let adds_item = matches!(one, Change::Add { .. }) || matches!(other, Change::Add { .. });
-    !adds_item && path(one).split('.').zip(path(other).split('.')).all(|(one, other)| one == other)
+    !adds_item && (path(one).includes(&path(other)) || path(other).includes(&path(one)))
 }

@@ -3,7 +3,7 @@
 mod pause_point;
 mod samples;
 
-use document::{Document, Dur, Problems};
+use document::{Document, Dur, FaultKey, Path, Problems, skip_invalid};
 use kernel::{ProcessId, SimTime, Span};
 use scenario::{Band, Colour, Move, Preview, Run, Trial, simulate};
 
@@ -67,12 +67,15 @@ impl Row {
         vary: &Vary,
         after_checks: Vec<Span>,
     ) -> Result<Self, Problems> {
+        // The path comes from the caller, and the samples rely on it.
+        with_step(document, &vary.path, 0)?;
         let mut tried = Vec::new();
-        if let Some(id) = fault_of(&vary.path) {
+        if let Some(id) = &vary.fault_with(FaultKey::AT) {
             let mut without = document.clone();
             without.remove_fault(id)?;
             let run = simulate(&without.scenario()?);
-            let target = ["on", "from"].iter().find_map(|key| document.get(&format!("fault.{id}.{key}")));
+            let keys = [FaultKey::ON, FaultKey::FROM];
+            let target = keys.into_iter().find_map(|key| document.get(&Path::fault(id, key)));
             let target = target.and_then(|name| run.topology.process(&name));
             let holder = run.facts.beliefs.first().map(|hold| hold.worker);
             let target = target.or_else(|| FaultDrop::leader(&run, SimTime::ZERO));
@@ -97,9 +100,10 @@ impl Row {
                 Some((dropped.document, dropped.preview))
             }
             Subject::Values { document, path, after_checks } => {
-                let mut document = with_step(document, path, steps(value)).ok()?;
+                let mut document = skip_invalid(with_step(document, path, steps(value)))?;
                 if after_checks.contains(&value) {
-                    Form::PauseBeforeSend.set(&mut document, fault_of(path)?).ok()?;
+                    let start = Some(Path::parse(path)).filter(|path| path.is(FaultKey::AT))?;
+                    skip_invalid(Form::PauseBeforeSend.set(&mut document, start.name()))?;
                 }
                 if matches!(shows, Shows::AllWithinDuration) {
                     return Some((document, None));
@@ -128,11 +132,6 @@ impl Row {
         };
         Some(Shown { colour: Some(colour), label: preview.label })
     }
-}
-
-/// Returns the id in the path of a fault's start.
-fn fault_of(path: &str) -> Option<&str> {
-    path.strip_prefix("fault.")?.strip_suffix(".at")
 }
 
 /// Returns the catalogue's starts for some processes. The neighbours of a start before a write keep its part thin.

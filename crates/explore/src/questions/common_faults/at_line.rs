@@ -2,7 +2,7 @@
 
 use document::limits::HORIZON_MAX;
 use document::model::{FaultKind, Step};
-use document::{Document, Dur, Problem};
+use document::{Document, Dur, FaultKey, Path, Problem};
 use kernel::{FaultId, SimTime, Span};
 use scenario::listing::{Program, Visit};
 use scenario::{Run, simulate};
@@ -67,7 +67,7 @@ fn add_pause(
     }
     let id = document.add_fault(FaultKind::Pause, run.name(visit.worker), Dur(at), Dur(length))?;
     if time == Span::ZERO {
-        document.set(&format!("fault.{id}.point"), "before-send")?;
+        document.set(&Path::fault(&id, FaultKey::POINT), "before-send")?;
     }
     if at + length >= run.scenario.duration.0 {
         let duration = sizes::rounded_up(at + length.scaled(3, 2)).min(HORIZON_MAX);

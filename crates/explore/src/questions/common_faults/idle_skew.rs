@@ -2,7 +2,7 @@
 
 use document::model::Fault;
 use document::text::{drift, instant, offset, possessive};
-use document::{Document, Dur};
+use document::{Document, Dur, FaultKey, Owner, Path, WorkerKey, skip_invalid};
 use kernel::{FaultId, ProcessId, SimTime, Span};
 use scenario::facts::FaultTarget;
 use scenario::why::{DecidingClock, skew_reason, stops_by_wall};
@@ -85,8 +85,9 @@ pub(super) fn run_of(document: &Document) -> Option<Run> {
 }
 
 pub(super) fn run_without(document: &Document, fault: &str) -> Option<Run> {
+    document.at(&Path::table(Owner::Fault, fault))?;
     let mut document = document.clone();
-    document.set(&format!("fault.{fault}.enabled"), "false").ok()?;
+    skip_invalid(document.edit(&Path::fault(fault, FaultKey::ENABLED), "false"))?;
     run_of(&document)
 }
 
@@ -143,7 +144,7 @@ impl<'a> OfferSearch<'a> {
     fn with_wall_clock(&self) -> Option<SkewOffer> {
         let name = &self.member.name;
         let mut document = self.document.clone();
-        document.set(&format!("worker.{name}.renew.clock"), "wall").ok()?;
+        skip_invalid(document.edit(&Path::worker(name, WorkerKey::RENEW_CLOCK), "wall"))?;
         let without = run_without(&document, self.fault)?;
         let label = format!("Let {name} use its wall clock");
         let same = SkewOffer { label, document, fault: self.fault.to_owned() };
@@ -152,7 +153,7 @@ impl<'a> OfferSearch<'a> {
         }
         let lease = sizes::rounded_up(sizes::lease(&without.scenario)).display_micros();
         let mut larger = SkewOffer { label: format!("{}, jump {}", same.label, offset(lease)), ..same };
-        Form::Jump(lease).set(&mut larger.document, self.fault).ok()?;
+        skip_invalid(Form::Jump(lease).set(&mut larger.document, self.fault))?;
         matters(&larger, &without).then_some(larger)
     }
 
@@ -182,14 +183,14 @@ impl<'a> OfferSearch<'a> {
         let (is_same_kind, has_moved) =
             (other.form.kind() == self.skew.form.kind(), other.at != self.start());
         if is_on_host && is_same_kind {
-            other.form.set(&mut document, &fault).ok()?;
+            skip_invalid(other.form.set(&mut document, &fault))?;
             let mut set =
-                |key, value| document.set(&format!("fault.{fault}.{key}"), &Dur(value).to_string()).ok();
+                |key, value| skip_invalid(document.edit(&Path::fault(&fault, key), &Dur(value).to_string()));
             if has_moved {
-                set("at", other.at)?;
+                set(FaultKey::AT, other.at)?;
             }
             if !self.skew.is_jump() && self.until.since(self.from) < other.length {
-                set("for", other.length)?;
+                set(FaultKey::FOR, other.length)?;
             }
         } else {
             document.remove_fault(&fault).ok()?;

@@ -2,7 +2,7 @@
 
 use document::model::{Fault, FaultKind};
 use document::text::{instant, length};
-use document::{Document, Dur};
+use document::{Document, Dur, FaultKey, Path, skip_invalid};
 use kernel::SimTime;
 use scenario::Run;
 
@@ -52,8 +52,8 @@ pub fn fault_offer(document: &Document, run: &Run, id: &str) -> Option<FaultOffe
     let fault = run.scenario.fault.iter().find(|fault| fault.id() == id && fault.enabled())?;
     let (common, target) = match fault.kind() {
         FaultKind::ClockJump | FaultKind::ClockDrift => return skew_offer(document, run, id),
-        FaultKind::Pause => (CommonFault::Pause, document.get(&format!("fault.{id}.on"))),
-        FaultKind::Partition => (CommonFault::Partition, document.get(&format!("fault.{id}.from"))),
+        FaultKind::Pause => (CommonFault::Pause, document.get(&Path::fault(id, FaultKey::ON))),
+        FaultKind::Partition => (CommonFault::Partition, document.get(&Path::fault(id, FaultKey::FROM))),
         FaultKind::Failover => (CommonFault::Failover, None),
         _ => return None,
     };
@@ -108,10 +108,10 @@ fn changed_to(
 ) -> Option<FaultOffer> {
     let (mut document, mut id) = (document.clone(), fault.id().to_owned());
     if has_same_target {
-        other.form.set(&mut document, &id).ok()?;
-        document.set(&format!("fault.{id}.for"), &Dur(other.length).to_string()).ok()?;
+        skip_invalid(other.form.set(&mut document, &id))?;
+        skip_invalid(document.edit(&Path::fault(&id, FaultKey::FOR), &Dur(other.length).to_string()))?;
         if has_moved {
-            document.set(&format!("fault.{id}.at"), &Dur(other.at).to_string()).ok()?;
+            skip_invalid(document.edit(&Path::fault(&id, FaultKey::AT), &Dur(other.at).to_string()))?;
         }
     } else {
         document.remove_fault(&id).ok()?;

@@ -33,7 +33,7 @@ use std::sync::Arc;
 
 use document::model::{At, Fault, FaultKind};
 use document::text::{join_words, length, rounded_length};
-use document::{Document, Problems};
+use document::{Document, FaultKey, Path, Problems};
 use kernel::Span;
 use scenario::{Availability, Data, Trial, Unsettled, simulate, topology};
 
@@ -141,7 +141,7 @@ impl CounterexampleSearch {
         let Bounds { faults, mut kinds, budget } = bounds;
         let mut document = document.clone();
         for fault in document.scenario()?.fault.iter().filter(|fault| fault.enabled()) {
-            document.set(&format!("fault.{}.enabled", fault.id()), "false")?;
+            document.set(&Path::fault(fault.id(), FaultKey::ENABLED), "false")?;
         }
         let scenario = document.scenario()?;
         let problem = |message, hint: &str| document.problem_at("fault", message, Some(hint.to_owned()));

@@ -3,6 +3,7 @@
 use std::collections::VecDeque;
 use std::sync::Arc;
 
+use document::{FaultKey, Path};
 use kernel::Span;
 use scenario::Verdict;
 
@@ -138,7 +139,8 @@ impl Plan {
     /// Prepares the search for the starts of a single fault.
     fn single(&self, choice: usize) -> Option<Single> {
         let (document, id) = self.space.with_faults(&[(choice, 0)]).ok()?;
-        let vary = Vary { path: format!("fault.{}.at", id.first()?), from: Span::ZERO, to: self.last_start };
+        let path = Path::fault(id.first()?, FaultKey::AT).into();
+        let vary = Vary { path, from: Span::ZERO, to: self.last_start };
         let starts = &self.space.choices[choice].starts;
         let first = starts.points.iter().chain(&starts.events).rev().copied().collect();
         let search = StripSearch::new(&document, &vary).ok()?.beginning_with(first);

@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use document::Document;
 use document::model::FaultKind;
+use document::{Document, FaultKey, Path, skip_invalid};
 
 use super::part::Space;
 use crate::kit::added_fault::HolderFault;
@@ -47,7 +47,7 @@ impl Probing {
                 let Some((mut document, id)) = probed.failing.and_then(added) else { continue };
                 if probe.entry.fault.form == HolderFault::Pause.form() {
                     // Programs read the point from the JSON, also where it is the default. A worker's pause allows it.
-                    let _ = document.set(&format!("fault.{id}.point"), "before-input");
+                    skip_invalid(document.edit(&Path::fault(&id, FaultKey::POINT), "before-input"));
                 }
                 let violation = sought.ask(runner, &|| document.scenario().ok())?;
                 if let Some(violation) = violation.filter(|violation| violation.is_flaw()) {

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use document::model::FaultKind;
-use document::{Document, Dur};
+use document::{Document, Dur, FaultKey, Owner, Path, skip_invalid};
 use kernel::{HORIZON_MAX, STEP_MICROS};
 use scenario::{Judged, Trial, Verdict};
 
@@ -42,7 +42,7 @@ impl Shrinking {
             let settled = Trial::new(&scenario).settle();
             if !shows(&Trial::new(&scenario).judge(), &settled, self.sought) {
                 let end = settled.end.as_micros().div_ceil(STEP_MICROS);
-                found.document = with_step(&found.document, "duration", end).ok()?;
+                found.document = skip_invalid(with_step(&found.document, "duration", end))?;
             }
             found.verdict = Trial::new(&found.document.scenario().ok()?).verdict();
             found.is_reduced = found.faults.is_empty();
@@ -75,7 +75,7 @@ fn shortest(
         let answer = runner.ask(&|| {
             let mut is_met = false;
             let (interval, steps) = observed(step, open, || {
-                let scenario = with_step(document, path, step).ok()?.scenario_varying(path).ok()?;
+                let scenario = skip_invalid(with_step(document, path, step))?.scenario_varying(path).ok()?;
                 let (run, violation) = sought.settle(&scenario);
                 is_met = violation >= Some(goal);
                 Some(run)
@@ -91,7 +91,7 @@ fn shrink(runner: &mut Runner, goal: Violation, sought: Sought, found: &mut Coun
     let accept = |runner: &mut Runner, found: &mut Counterexample, changed: Option<Document>| {
         let is_met = sought.ask(runner, &|| changed.as_ref()?.scenario().ok())? >= Some(goal);
         if is_met && let Some(changed) = changed {
-            found.faults.retain(|id| changed.at(&format!("fault.{id}")).is_some());
+            found.faults.retain(|id| changed.at(&Path::table(Owner::Fault, id)).is_some());
             found.document = changed;
         }
         Ok(())
@@ -102,15 +102,15 @@ fn shrink(runner: &mut Runner, goal: Violation, sought: Sought, found: &mut Coun
         accept(runner, found, without.remove_fault(&id).ok().map(|_| without))?;
     }
     for id in found.faults.clone() {
-        let (length, start) = (format!("fault.{id}.for"), format!("fault.{id}.at"));
+        let (length, start) = (Path::fault(&id, FaultKey::FOR), Path::fault(&id, FaultKey::AT));
         if let Some(known) = value(&found.document, &length) {
-            let is_crash =
-                found.document.get(&format!("fault.{id}.kind")).as_deref() == Some(FaultKind::Crash.name());
+            let is_crash = found.document.get(&Path::fault(&id, FaultKey::KIND)).as_deref()
+                == Some(FaultKind::Crash.name());
             let floor = if is_crash { steps(RESTART).min(known) } else { 1 };
             let least = shortest(runner, goal, sought, &found.document, &length, (floor, known))?;
-            found.document =
-                with_step(&found.document, &length, least).unwrap_or_else(|_| found.document.clone());
-            accept(runner, found, with_step(&found.document, &length, rounded_up(least)).ok())?;
+            found.document = skip_invalid(with_step(&found.document, &length, least))
+                .unwrap_or_else(|| found.document.clone());
+            accept(runner, found, skip_invalid(with_step(&found.document, &length, rounded_up(least))))?;
         }
         if let Some(at) = value(&found.document, &start)
             && let Some(same) = runner.sample(&|| Some(found.document.clone()), &start, at, (0, u64::MAX))?
@@ -118,7 +118,7 @@ fn shrink(runner: &mut Runner, goal: Violation, sought: Sought, found: &mut Coun
             accept(
                 runner,
                 found,
-                with_step(&found.document, &start, roundest(same.steps.0, same.steps.1)).ok(),
+                skip_invalid(with_step(&found.document, &start, roundest(same.steps.0, same.steps.1))),
             )?;
         }
     }
@@ -127,8 +127,8 @@ fn shrink(runner: &mut Runner, goal: Violation, sought: Sought, found: &mut Coun
     while let Some(run) = runner.judge(&|| found.document.scenario().ok())? {
         let duration = value(&found.document, "duration").unwrap_or_default();
         let longer = rounded_up((duration * 3).div_ceil(2)).clamp(1, steps(HORIZON_MAX));
-        match with_step(&found.document, "duration", longer) {
-            Ok(lengthened) if !shows(&run, &settled, sought) && longer > duration => {
+        match skip_invalid(with_step(&found.document, "duration", longer)) {
+            Some(lengthened) if !shows(&run, &settled, sought) && longer > duration => {
                 found.document = lengthened
             }
             _ => {

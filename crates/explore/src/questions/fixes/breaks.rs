@@ -16,7 +16,7 @@ use crate::kit::claim::{Basis, Claim, Extent, Scope, Statement, Varied, Witness}
 use crate::kit::least_length::{LengthSearch, Lengths};
 use crate::kit::runner::{Runner, Step, Work};
 use crate::kit::timed_fault::{TimedFault, span, steps};
-use crate::kit::trial::{changed, scenario_with};
+use crate::kit::trial::{changed, remedied, scenario_with};
 
 /// Most work for each search for the shortest fault.
 pub(super) const EFFORT: Work = Work::runs(1_000);
@@ -36,7 +36,7 @@ pub(super) struct Fixed {
 impl Fixed {
     pub(super) fn new(subject: &Subject, goal: &Goal, fix: &Fix) -> Option<Self> {
         let (written, repaired) =
-            (changed(&subject.document, &fix.changes)?, changed(&goal.document, &fix.changes)?);
+            (remedied(&subject.document, &fix.changes)?, changed(&goal.document, &fix.changes)?);
         let scenario = repaired.scenario().ok()?;
         let timed = goal.fault.as_ref().and_then(|fault| TimedFault::new(&repaired, fault.id()).ok());
         Some(Self { fix: fix.clone(), written, repaired, scenario, timed })

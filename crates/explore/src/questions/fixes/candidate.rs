@@ -17,7 +17,7 @@ use super::{Failure, Fix, tuned};
 use crate::kit::protection::KEY_RETENTION;
 use crate::kit::remedy_set::{changes_of, is_leader, remedy_set};
 use crate::kit::runner::{Runner, Step};
-use crate::kit::trial::{changed, scenario_with};
+use crate::kit::trial::{changed, remedied, scenario_with};
 
 /// Remedies to try together.
 #[derive(Clone, Debug)]
@@ -128,7 +128,7 @@ pub(super) struct Attempt<'a> {
 
 impl Attempt<'_> {
     fn fixed(&self, document: &Document, duration: Option<Span>) -> Option<Document> {
-        changed(document, &changes_of(&self.candidate.remedies(&self.goal.document, duration)?))
+        remedied(document, &changes_of(&self.candidate.remedies(&self.goal.document, duration)?))
     }
 
     /// Tries the durations in order, until one removes the failure for the other starts as well.
@@ -193,7 +193,7 @@ impl Attempt<'_> {
             still_breaks: Vec::new(),
             other_faults: 0,
             claims: Vec::new(),
-            lint_error: changed(&subject.document, &changes)
+            lint_error: remedied(&subject.document, &changes)
                 .iter()
                 .flat_map(errors)
                 .find(|rule| !known.contains(rule)),

@@ -9,7 +9,7 @@ use document::remedies::{RemedyKind, Role, Sort};
 use super::candidate::Tried;
 use super::goal::{Goal, Subject};
 use super::{Failure, Fix, Origin, Purpose, Shares};
-use crate::kit::trial::scenario_with;
+use crate::kit::trial::remedied;
 
 /// Number of fixes that a reader looks at.
 pub(crate) const FIRST: usize = 3;
@@ -213,6 +213,6 @@ fn defeat(one: &Tried, fix: &Fix, purpose: Purpose) -> Defeat {
 
 /// Returns true if `part` changes nothing after `whole`.
 fn includes(document: &Document, whole: &Fix, part: &Fix) -> bool {
-    scenario_with(document, &whole.changes)
-        == scenario_with(document, &[whole.changes.as_slice(), &part.changes].concat())
+    let after = |changes: &[_]| remedied(document, changes)?.scenario().ok();
+    after(&whole.changes) == after(&[whole.changes.as_slice(), &part.changes].concat())
 }

@@ -9,12 +9,12 @@ use super::labels::stays_down;
 use super::{FailedRun, Failure, Fix, Origin};
 use crate::kit::new_fault::{Form, NewFault};
 use crate::kit::runner::{Runner, Step};
-use crate::kit::trial::{changed, scenario_with};
+use crate::kit::trial::{remedied, scenario_with};
 
 /// Returns a run in which nobody works while one server is down, although the work goes on without the fix.
 pub(super) fn blocked_run(runner: &mut Runner, subject: &Subject, fix: &Fix) -> Step<Option<FailedRun>> {
     let [first, .., last] = subject.scenario.lock.nodes() else { return Ok(None) };
-    let Some(fixed) = changed(&subject.document, &fix.changes) else { return Ok(None) };
+    let Some(fixed) = remedied(&subject.document, &fix.changes) else { return Ok(None) };
     let changes_service = fixed.scenario().is_ok_and(|fixed| fixed.lock != subject.scenario.lock);
     if !changes_service || fix.remedies.iter().all(|remedy| remedy.kind.role() == Role::Duration) {
         return Ok(None);

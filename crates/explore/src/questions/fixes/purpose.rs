@@ -1,5 +1,6 @@
 //! The two purposes of a fix. A longer lease makes an incident rarer and a fence makes it harmless, so neither is the better one.
 
+use document::Owner;
 use kernel::Span;
 use scenario::{Data, Judged};
 
@@ -29,7 +30,7 @@ impl Fix {
 
     pub(super) fn purpose_in(&self, run: &FailedRun) -> Purpose {
         // If the lock has worked, as for a job that two holders run one after the other, only a store can absorb the incident.
-        let leaves_stores = || self.changes.iter().all(|change| !change.path.starts_with("store."));
+        let leaves_stores = || self.changes.iter().all(|change| change.target().owner() != Owner::Store);
         if removes_cause(run, &self.after).unwrap_or_else(leaves_stores) {
             Purpose::Prevent
         } else {

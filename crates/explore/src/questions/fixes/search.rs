@@ -25,7 +25,7 @@ use crate::kit::protection::protections;
 use crate::kit::runner::{OVERHEAD, Runner, Step, Task, Work};
 use crate::kit::search::Search;
 use crate::kit::strip::Strip;
-use crate::kit::trial::changed;
+use crate::kit::trial::remedied;
 use crate::kit::vary::Vary;
 use crate::kit::violation::Sought;
 use crate::questions::counterexample::CounterexampleSearch;
@@ -569,7 +569,7 @@ impl FixSearch {
         self.prices.push(Price::new(Some(document), budget));
         for (_, fix) in self.listed_fixes() {
             // A data sheet leaves out the fault that stands for the operator.
-            let fixed = if fix.needs_operator() { None } else { changed(document, &fix.changes) };
+            let fixed = if fix.needs_operator() { None } else { remedied(document, &fix.changes) };
             self.prices.push(Price::new(fixed.as_ref(), budget));
         }
         Round::Prices

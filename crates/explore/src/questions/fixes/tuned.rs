@@ -2,6 +2,7 @@
 
 use document::model::{FailureMode, Fault, Scenario};
 use document::remedies::RemedyKind;
+use document::{LockKey, Path, WorkerKey};
 use kernel::Span;
 
 use super::candidate::Candidate;
@@ -53,13 +54,13 @@ pub(super) fn durations(
 /// Returns the setting that decides how long a holder survives: true with the renew deadline, or false with the
 /// lease.
 fn survival_setting(settings: &Settings) -> Option<(bool, Span)> {
-    let value = |keys: &[&str]| {
-        let mut list = settings.list().iter();
-        list.find(|setting| keys.iter().any(|key| setting.key.ends_with(key))).map(|setting| setting.value)
+    let value = |of_lock: LockKey, of_worker: WorkerKey| {
+        let is_it = |path: Path| path.is(of_lock) || path.is(of_worker);
+        settings.list().iter().find(|setting| is_it(Path::parse(&setting.key))).map(|setting| setting.value)
     };
-    value(&["renew_deadline", "give_up"])
+    value(LockKey::RENEW_DEADLINE, WorkerKey::RENEW_GIVE_UP)
         .map(|deadline| (true, deadline))
-        .or_else(|| Some((false, value(&["ttl"])?)))
+        .or_else(|| Some((false, value(LockKey::TTL, WorkerKey::TTL)?)))
 }
 
 /// Returns the tolerance that a fault needs.

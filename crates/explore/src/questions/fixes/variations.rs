@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use document::model::{At, Fault, Scenario};
 use document::text::{join_words, length};
-use document::{Document, ValueChange};
+use document::{Document, FaultKey, Path, ValueChange};
 use kernel::Span;
 
 use super::goal::Subject;
@@ -18,7 +18,7 @@ use crate::kit::outcome::violates_safety;
 use crate::kit::runner::{Runner, Step, Work};
 use crate::kit::strip::{Interval, Strip, StripSearch};
 use crate::kit::timed_fault::{TimedFault, span, steps};
-use crate::kit::trial::{change, changed, scenario_with};
+use crate::kit::trial::{change, changed, remedied, scenario_with};
 use crate::kit::vary::Vary;
 use crate::kit::violation::{Sought, Violation};
 
@@ -49,13 +49,13 @@ struct Added {
 }
 
 pub(super) fn with_length(fault: &Fault, length: Span) -> ValueChange {
-    change(&format!("fault.{}.for", fault.id()), length)
+    change(&Path::fault(fault.id(), FaultKey::FOR), length)
 }
 
 /// Returns the path of a fault's start, or of its delay after the event that it waits for.
 fn start_of(fault: &Fault) -> String {
-    let key = if matches!(fault.at(), At::After(_)) { "at.plus" } else { "at" };
-    format!("fault.{}.{key}", fault.id())
+    let key = if matches!(fault.at(), At::After(_)) { FaultKey::AT_PLUS } else { FaultKey::AT };
+    Path::fault(fault.id(), key).into()
 }
 
 impl Range {
@@ -224,7 +224,7 @@ pub(super) fn varied(runner: &mut Runner, subject: &Subject, failure: Failure, f
             if is_replaced {
                 return None;
             }
-            range.search(&changed(&subject.document, &fix.changes)?, range.failing(failure, 12))
+            range.search(&remedied(&subject.document, &fix.changes)?, range.failing(failure, 12))
         };
         let most = Work {
             steps: runner.share((subject.ranges.len() - index) as u64).steps,
@@ -261,7 +261,7 @@ fn harmful_start(
         let (condition, changes) = (range.condition(harmful.middle()), range.changes(harmful.middle()));
         let run = runner.ask(&|| {
             let run =
-                Sought::Damage.settle(&scenario_with(&changed(&subject.document, &fix.changes)?, &changes)?);
+                Sought::Damage.settle(&scenario_with(&remedied(&subject.document, &fix.changes)?, &changes)?);
             Some((run, Work::of_run(run.0.steps)))
         })?;
         if let Some((judged, Some(Violation::Unsafe))) = run {

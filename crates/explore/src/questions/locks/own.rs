@@ -3,7 +3,7 @@
 use document::lint::requires_tokens;
 use document::model::{Client, Lock, Scenario, StoreKind, Wait, Worker};
 use document::remedies::RemedyKind;
-use document::{Document, Dur, Problems};
+use document::{Document, Dur, Path, Problems, StoreKey};
 
 use super::setup::holder;
 use super::{LockRow, LockSetup, LockTable};
@@ -40,7 +40,7 @@ pub(super) fn row(document: &Document, setup: &LockSetup, fence: Option<bool>) -
 fn switch_fence(document: &mut Document, stated: &Scenario, is_fenced: bool) -> Result<(), Problems> {
     let kind = if is_fenced { StoreKind::FencedRow } else { StoreKind::Unfenced };
     for store in stated.store.iter().filter(|store| requires_tokens(store) != is_fenced) {
-        document.switch(&format!("store.{}.kind", store.name), kind.name())?;
+        document.switch(&Path::store(&store.name, StoreKey::KIND), kind.name())?;
     }
     if is_fenced {
         for needed in [RemedyKind::ClaimFirst, RemedyKind::ClaimAtStart, RemedyKind::SendToken] {

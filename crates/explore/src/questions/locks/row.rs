@@ -3,7 +3,7 @@
 use document::lint::requires_tokens;
 use document::model::{Lock, Scenario, Wait};
 use document::remedies::{RemedyKind, has_no_token};
-use document::{Document, Dur, Problem, Value};
+use document::{Document, Dur, LockKey, Path, Problem, Value, WorkerKey};
 use kernel::Span;
 
 use super::{CellSearch, LockFault, LockSetup, LockTable};
@@ -52,21 +52,21 @@ pub(super) fn configure(document: &mut Document, preset: &Scenario, lease: Span)
     set_lease(document, preset, lease)?;
     // A worker that skips a taken lock would never meet the holder.
     if preset.wait(&preset.worker[0]) == Wait::Skip {
-        document.set_value("worker.A.wait", table(vec![("poll", text("1s"))]))?;
+        document.set_value(&Path::worker("A", WorkerKey::WAIT), table(vec![("poll", text("1s"))]))?;
     }
     match &preset.lock {
         // Without persistence, a primary that restarts empties its replicas.
         Lock::RedisReplicated(_) => {
-            document.set("lock.persistence", "always")?;
-            document.set_value("lock.nodes", Value::Array(vec![text("n1"), text("n2")]))?;
-            document.set_value("lock.lag", text(Dur(LAG)))?;
-            document.set_value("lock.down_after", text(Dur(DOWN_AFTER)))
+            document.set(&Path::lock(LockKey::PERSISTENCE), "always")?;
+            document.set_value(&Path::lock(LockKey::NODES), Value::Array(vec![text("n1"), text("n2")]))?;
+            document.set_value(&Path::lock(LockKey::LAG), text(Dur(LAG)))?;
+            document.set_value(&Path::lock(LockKey::DOWN_AFTER), text(Dur(DOWN_AFTER)))
         }
         // The algorithm demands this, or that a crashed server stays down for a whole lease.
-        Lock::Redlock(_) => document.set("lock.persistence", "always"),
+        Lock::Redlock(_) => document.set(&Path::lock(LockKey::PERSISTENCE), "always"),
         // The usual client is Curator, which reports a lost session only after the next holder has begun.
         Lock::Zookeeper(_) if preset.worker[0].client.is_none() => {
-            document.set("worker.A.renew.anchor", "sent")
+            document.set(&Path::worker("A", WorkerKey::RENEW_ANCHOR), "sent")
         }
         _ => Ok(()),
     }
@@ -74,23 +74,23 @@ pub(super) fn configure(document: &mut Document, preset: &Scenario, lease: Span)
 
 /// Sets the lease, and the settings of the service that depend on it.
 fn set_lease(document: &mut Document, preset: &Scenario, lease: Span) -> Result<(), Problem> {
-    let mut set = |path: &str, time: Span| {
-        document.set_value(path, text(Dur(time.rounded_up_to(Span::from_millis(1)))))
+    let mut set = |key, time: Span| {
+        document.set_value(&Path::lock(key), text(Dur(time.rounded_up_to(Span::from_millis(1)))))
     };
     if preset.lock.ttl().0 > Span::ZERO {
-        set("lock.ttl", lease)?;
+        set(LockKey::TTL, lease)?;
     }
     match &preset.lock {
         Lock::Zookeeper(servers) => {
-            set("lock.tick", servers.tick.0.clamp(lease.scaled(1, 20), lease.scaled(1, 2)))
+            set(LockKey::TICK, servers.tick.0.clamp(lease.scaled(1, 20), lease.scaled(1, 2)))
         }
         // The proportions of client-go's 15 s, 10 s and 2 s.
         Lock::Kubernetes(_) => {
-            set("lock.renew_deadline", lease.scaled(2, 3))?;
-            set("lock.retry", lease.scaled(2, 15))
+            set(LockKey::RENEW_DEADLINE, lease.scaled(2, 3))?;
+            set(LockKey::RETRY, lease.scaled(2, 15))
         }
         Lock::Hazelcast(group) => {
-            set("lock.session_heartbeat", group.session_heartbeat.0.min(lease.scaled(1, 3)))
+            set(LockKey::SESSION_HEARTBEAT, group.session_heartbeat.0.min(lease.scaled(1, 3)))
         }
         _ => Ok(()),
     }
@@ -111,7 +111,7 @@ impl LockRow {
             row.problem = Some("only the worker beside the leader can hold it".to_owned());
         }
         if row.token != Token::Missing {
-            row.document.set("worker.B.on_rejected_write", "restart")?;
+            row.document.set(&Path::worker("B", WorkerKey::ON_REJECTED_WRITE), "restart")?;
         }
         Ok(row)
     }

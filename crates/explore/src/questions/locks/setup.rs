@@ -3,7 +3,9 @@
 use document::limits::HORIZON_MAX;
 use document::lint::requires_tokens;
 use document::model::{Client, FailureAction, Scenario, Step, Store, StoreKind, Worker, time_in};
-use document::{Document, Dur, Problem, Problems, Table, Value};
+use document::{
+    Document, Dur, NetworkKey, Owner, Path, Problem, Problems, ScenarioKey, Table, Value, WorkerKey,
+};
 use kernel::Span;
 
 use super::LockRow;
@@ -210,22 +212,23 @@ impl LockSetup {
         let time = |time| text(Dur(time));
         let on_loss = |usual| text(if self.ignores_loss { "ignore" } else { usual });
         document.set("seed", &self.seed.to_string())?;
+        let duration = (self.program.total() + self.fault.times(2)).rounded_up_to(SECOND);
         [
-            ("store", Value::Array(self.sections.clone())),
-            ("duration", time((self.program.total() + self.fault.times(2)).rounded_up_to(SECOND))),
-            ("takeover_goal", time(self.fault.times(2))),
-            ("network.delay", time(self.delay)),
-            ("worker.A.program", self.program.value()),
+            (Path::table(Owner::Store, ""), Value::Array(self.sections.clone())),
+            (Path::scenario(ScenarioKey::DURATION), time(duration)),
+            (Path::scenario(ScenarioKey::TAKEOVER_GOAL), time(self.fault.times(2))),
+            (Path::network(NetworkKey::DELAY), time(self.delay)),
+            (Path::worker("A", WorkerKey::PROGRAM), self.program.value()),
             // B must finish the job. If A asked again while it is cut off, the lock would count as wanted and unused.
-            ("worker.A.on_lock_loss", on_loss("stop")),
-            ("worker.B.on_lock_loss", on_loss("restart")),
-            ("worker.B.restart.delay", time(SECOND)),
+            (Path::worker("A", WorkerKey::ON_LOCK_LOSS), on_loss("stop")),
+            (Path::worker("B", WorkerKey::ON_LOCK_LOSS), on_loss("restart")),
+            (Path::worker("B", WorkerKey::RESTART_DELAY), time(SECOND)),
             // A paused worker would repeat its own write when it resumes, which no lock prevents.
-            ("worker.A.store_timeout", time(HORIZON_MAX)),
-            ("worker.B.start", time(self.second_start())),
+            (Path::worker("A", WorkerKey::STORE_TIMEOUT), time(HORIZON_MAX)),
+            (Path::worker("B", WorkerKey::START), time(self.second_start())),
         ]
         .into_iter()
-        .try_for_each(|(path, value)| document.set_value(path, value))
+        .try_for_each(|(path, value)| document.set_value(&path, value))
     }
 }
 

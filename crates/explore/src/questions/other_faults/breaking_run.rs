@@ -1,7 +1,7 @@
 //! The run that shows what a search for other faults has found.
 
 use document::model::Fault;
-use document::{Document, ValueChange};
+use document::{Document, FaultKey, Path, ValueChange};
 use kernel::Span;
 use scenario::Trial;
 
@@ -66,7 +66,7 @@ impl BreakingRun {
     pub(super) fn moved(document: &Document, fault: &Fault, starts: &Interval) -> Option<Self> {
         let (first, last) = starts.steps;
         let at = span(roundest(first, last));
-        let document = damaged(document, vec![change(&format!("fault.{}.at", fault.id()), at)])?;
+        let document = damaged(document, vec![change(&Path::fault(fault.id(), FaultKey::AT), at)])?;
         Some(Self { document, difference: Difference::Start(fault.clone(), at), is_unsafe: true })
     }
 

@@ -5,7 +5,7 @@
 mod breaking_run;
 
 use document::model::{At, Fault, FaultKind, Scenario};
-use document::{Document, Problems};
+use document::{Document, FaultKey, Path, Problems};
 use kernel::Span;
 use serde_json::{Value, json};
 
@@ -236,7 +236,7 @@ impl OtherFaultSearch {
         let budget = STAGE_STEPS / self.movable_faults().count().max(1) as u64;
         let with_search = |fault: &Fault| {
             let vary = Vary {
-                path: format!("fault.{}.at", fault.id()),
+                path: Path::fault(fault.id(), FaultKey::AT).into(),
                 from: Span::ZERO,
                 to: self.scenario.duration.0,
             };

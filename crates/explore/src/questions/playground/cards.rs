@@ -1,7 +1,7 @@
 //! The repairs that the playground offers as cards. Each is an ordinary change of the document.
 
 use document::model::{Client, Lock, Scenario, Step, StoreKind, visit};
-use document::{Document, Dur, Problem, Table, Value};
+use document::{Document, Dur, LockKey, Path, Problem, StoreKey, Table, Value, WorkerKey};
 use kernel::Span;
 
 /// The lease of the story, and the one of [`RepairCard::LongerLease`].
@@ -51,22 +51,25 @@ impl RepairCard {
     /// # Errors
     /// If other edits have left no place for it.
     pub fn switch(self, document: &mut Document, is_on: bool) -> Result<(), Problem> {
+        let lease = Path::lock(LockKey::TTL);
+        let store_kind = Path::store("0", StoreKey::KIND);
+        let idempotency = Path::store("0", StoreKey::IDEMPOTENCY);
         match (self, is_on) {
             (Self::Check, _) => edit_programs(document, &|steps| set_check(steps, is_on)),
-            (Self::LongerLease, true) => document.switch("lock.ttl", &Dur(LONGER_LEASE).to_string()),
-            (Self::LongerLease, false) => document.switch("lock.ttl", &Dur(LEASE).to_string()),
+            (Self::LongerLease, true) => document.switch(&lease, &Dur(LONGER_LEASE).to_string()),
+            (Self::LongerLease, false) => document.switch(&lease, &Dur(LEASE).to_string()),
             (Self::Renewals, true) => set_for_workers(document, "renew", "{ automatic = true }"),
             (Self::Renewals, false) => {
                 set_for_workers(document, "renew", "{ automatic = false, give_up = 'never' }")
             }
-            (Self::Fence, true) => document.switch("store.0.kind", StoreKind::FencedRow.name()),
-            (Self::Fence, false) => document.switch("store.0.kind", StoreKind::Unfenced.name()),
+            (Self::Fence, true) => document.switch(&store_kind, StoreKind::FencedRow.name()),
+            (Self::Fence, false) => document.switch(&store_kind, StoreKind::Unfenced.name()),
             (Self::RaiseFirst, true) => edit_programs(document, &|steps| rename(steps, "read", "claim")),
             (Self::RaiseFirst, false) => edit_programs(document, &|steps| rename(steps, "claim", "read")),
-            (Self::Etcd, true) => document.switch("lock.kind", "etcd"),
+            (Self::Etcd, true) => document.switch(&Path::lock(LockKey::KIND), "etcd"),
             (Self::Etcd, false) => restore_lock(document),
-            (Self::IdempotencyKey, true) => document.set("store.0.idempotency", "{ retention = '24h' }"),
-            (Self::IdempotencyKey, false) => document.remove("store.0.idempotency"),
+            (Self::IdempotencyKey, true) => document.set(&idempotency, "{ retention = '24h' }"),
+            (Self::IdempotencyKey, false) => document.remove(&idempotency),
         }
     }
 }
@@ -84,14 +87,14 @@ pub(super) fn set_for_workers(document: &mut Document, key: &str, value: &str) -
 
 /// Returns to the story's Redis and its way of waiting for the lock, with the document's lease.
 fn restore_lock(document: &mut Document) -> Result<(), Problem> {
-    let (story, lease) = (super::story(), document.get("lock.ttl"));
+    let (story, lease) = (super::story(), document.get(&Path::lock(LockKey::TTL)));
     if let Some(lock) = story.at("lock") {
         document.set_value("lock", lock.clone())?;
     }
-    if let Some(wait) = story.at("worker.0.wait") {
+    if let Some(wait) = story.at(&Path::worker("0", WorkerKey::WAIT)) {
         set_for_workers(document, "wait", &wait.to_string())?;
     }
-    document.switch("lock.ttl", &lease.unwrap_or_else(|| Dur(LEASE).to_string()))
+    document.switch(&Path::lock(LockKey::TTL), &lease.unwrap_or_else(|| Dur(LEASE).to_string()))
 }
 
 /// Changes each list of steps of the workers' programs.

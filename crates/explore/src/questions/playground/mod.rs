@@ -9,7 +9,7 @@ mod stopped_attack;
 mod unneeded;
 
 use document::model::{Fault, FaultKind, Scenario, StoreKind};
-use document::{Document, Problem};
+use document::{Document, FaultKey, Path, Problem, StoreKey, WorkerKey};
 use scenario::{Run, Trial};
 
 pub use self::cards::RepairCard;
@@ -77,12 +77,12 @@ impl PlaygroundGoal {
     pub fn prepare(&self, document: &mut Document) -> Result<(), Problem> {
         let Some(start) = self.start else { return Ok(()) };
         let has_store = document.scenario().is_ok_and(|scenario| self.applies_to(&scenario));
-        if has_store && document.at("worker.0.on_store_timeout").is_some() {
+        if has_store && document.at(&Path::worker("0", WorkerKey::ON_STORE_TIMEOUT)).is_some() {
             return Ok(());
         }
         cards::set_for_workers(document, "store_timeout", start.store_timeout)?;
         cards::set_for_workers(document, "on_store_timeout", start.on_store_timeout)?;
-        start.store.map_or(Ok(()), |kind| document.switch("store.0.kind", kind.name()))
+        start.store.map_or(Ok(()), |kind| document.switch(&Path::store("0", StoreKey::KIND), kind.name()))
     }
 
     /// Returns the document with which this goal begins. That of a repair has a first attack.
@@ -134,14 +134,14 @@ impl PlaygroundGoal {
         }
         let mut without = document.clone();
         let hits_worker = |id: &str| {
-            let target = document.get(&format!("fault.{id}.on"));
+            let target = document.get(&Path::fault(id, FaultKey::ON));
             run.scenario.worker.iter().any(|worker| Some(&worker.name) == target.as_ref())
         };
         let counts = |fault: &&Fault| {
             self.faults.contains(&fault.kind()) && (!self.is_on_worker || hits_worker(fault.id()))
         };
         for fault in run.scenario.fault.iter().filter(counts) {
-            if without.set(&format!("fault.{}.enabled", fault.id()), "false").is_err() {
+            if without.set(&Path::fault(fault.id(), FaultKey::ENABLED), "false").is_err() {
                 return false;
             }
         }

@@ -1,7 +1,7 @@
 //! The bands of the usual attacks on a repair. If none of them has a second charge, the search for one adds a further row.
 
 use document::text::{capitalised, rounded_length};
-use document::{Document, Problems};
+use document::{Document, FaultKey, Path, Problems};
 use kernel::{SimTime, Span};
 use scenario::{Band, Colour, Group, simulate};
 
@@ -85,8 +85,8 @@ impl AttackRows {
         let run = simulate(&attack.scenario().ok()?);
         let (fault, start) = (run.topology.faults.first()?, run.facts.blocks.first()?.from);
         let to = self.repair.scenario().ok()?.duration.0.max(start.since(SimTime::ZERO));
-        let vary = Vary { path: format!("fault.{}.at", fault.id), from: Span::ZERO, to };
-        let name = match attack.get(&format!("fault.{}.on", fault.id)) {
+        let vary = Vary { path: Path::fault(&fault.id, FaultKey::AT).into(), from: Span::ZERO, to };
+        let name = match attack.get(&Path::fault(&fault.id, FaultKey::ON)) {
             Some(target) => format!("{} of {target}", fault.kind.text().title),
             None => capitalised(&fault.label()),
         };

@@ -1,6 +1,6 @@
 //! Finds a run that shows a repair at work.
 
-use document::{Document, Dur};
+use document::{Document, Dur, Path, ScenarioKey, skip_invalid};
 use kernel::{SimTime, Span};
 use scenario::facts::{Facts, IncidentKind};
 use scenario::{Colour, Move, Trial, simulate};
@@ -35,7 +35,8 @@ pub(super) fn find(calm: &Document, catalogue: &[Entry]) -> Option<(Document, St
                 continue;
             }
             let end = settled.end.since(SimTime::ZERO).rounded_up_to(Span::from_secs(1));
-            attacked.set("duration", &Dur(end.max(scenario.duration.0)).to_string()).ok()?;
+            let duration = Dur(end.max(scenario.duration.0)).to_string();
+            skip_invalid(attacked.edit(&Path::scenario(ScenarioKey::DURATION), &duration))?;
             // In an amber run, something else has gone wrong, and the headline would be about that.
             if simulate(&attacked.scenario().ok()?).banner(Move::Opened).colour == Colour::Green {
                 return Some((attacked, id));

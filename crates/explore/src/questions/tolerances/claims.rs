@@ -1,6 +1,7 @@
 //! The result of the search for a figure, as a line of a data sheet and as a claim.
 
 use document::model::{Client, Lock, TimeoutAction};
+use document::{Path, WorkerKey};
 use kernel::Span;
 
 use super::experiment::Experiment;
@@ -127,7 +128,7 @@ impl WorstCase {
         let is_limited = client.renews && client.renew.max_duration.is_some() && figure != Figure::Job;
         let lacks_own_runs = variants.is_some() && self.experiment.own_rounds() == 0;
         let assumed = |key: &str| LeftOut::Assumed(key.to_owned());
-        let part = |key: &str| LeftOut::Part(format!("worker.{}.{key}", configuration.holder.name));
+        let part = |key| LeftOut::Part(Path::worker(&configuration.holder.name, key).into());
         let all = [
             (is_outage, LeftOut::Restart { loses_lock: steady.restart_loses_lock }),
             (figure == Figure::OutageSilent && client.retransmit, LeftOut::TcpBackoff),
@@ -137,8 +138,8 @@ impl WorstCase {
             (self.experiment.crash_frees_lock(), LeftOut::LostHost(configuration.free_after())),
             (group == FigureGroup::Risk || (figure == Figure::Pause && can_reject), LeftOut::RepeatedWrites),
             (configuration.loses_packets(), LeftOut::PacketLoss),
-            (is_limited && !figure.is_waiting_time(), part("renew.max_duration")),
-            (lacks_own_runs, part("program")),
+            (is_limited && !figure.is_waiting_time(), part(WorkerKey::RENEW_MAX_DURATION)),
+            (lacks_own_runs, part(WorkerKey::PROGRAM)),
         ];
         let removed = self.experiment.unbounded_keys().into_iter().map(LeftOut::Part);
         all.into_iter().filter_map(|(applies, part)| applies.then_some(part)).chain(removed).collect()

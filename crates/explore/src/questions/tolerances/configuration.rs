@@ -3,7 +3,7 @@
 use document::model::{Client, Host, Lock, Scenario, Wait, Worker, time_in};
 use document::product::SettingValue;
 use document::text::rounded_length;
-use document::{Chance, Document, Problems, SignedDur, limits};
+use document::{Chance, Document, LockKey, NetworkKey, Owner, Path, Problems, SignedDur, limits};
 use kernel::Span;
 
 use super::edits::without_faults;
@@ -37,7 +37,8 @@ impl Configuration {
         };
         let lock_name = first.locks()[0].to_owned();
         let mut hosts = if let Lock::Raft(raft) = &scenario.lock { raft.nodes.clone() } else { Vec::new() };
-        kernel::order::by_key(&mut hosts, |node| document.get("lock.leader").as_ref() != Some(node));
+        let leader = document.get(&Path::lock(LockKey::LEADER));
+        kernel::order::by_key(&mut hosts, |node| leader.as_ref() != Some(node));
         let users = scenario.worker.iter().filter(|worker| worker.locks().contains(&lock_name.as_str()));
         let names = ('B'..='Z').map(String::from).chain((1..).map(|nth| format!("W{nth}")));
         let names = names.filter(|name| !document.is_name_taken(name));
@@ -84,8 +85,9 @@ impl Configuration {
     pub(super) fn duplicates(&self) -> Vec<String> {
         let network = &self.scenario.network;
         let links = network.link.iter().enumerate().filter(|(_, link)| link.duplicate.is_some());
-        let all = (network.duplicate != Chance::default()).then(|| "network.duplicate".to_owned());
-        links.map(|(nth, _)| format!("network.link.{nth}.duplicate")).chain(all).collect()
+        let all = (network.duplicate != Chance::default()).then(|| Path::network(NetworkKey::DUPLICATE));
+        let links = links.map(|(nth, _)| Path::network(NetworkKey::LINK).join(&nth.to_string()));
+        links.map(|link| link.join("duplicate")).chain(all).map(String::from).collect()
     }
 
     /// Returns true if the holder releases the lock at an orderly stop.
@@ -120,7 +122,11 @@ impl Configuration {
         let mut settings = self.client().settings();
         settings.retain(|known| {
             known.setting.role.is_some()
-                && if is_advisory { known.setting.key.starts_with("lock.") } else { self.lease().is_some() }
+                && if is_advisory {
+                    Path::parse(known.setting.key).owner() == Owner::Lock
+                } else {
+                    self.lease().is_some()
+                }
         });
         settings
     }

@@ -1,7 +1,7 @@
 //! The scenarios of experiments, as edits of the user's document.
 
 use document::model::{Client, FaultKind, Lock, Worker};
-use document::{Document, Dur, Problem, Value, limits};
+use document::{Document, Dur, FaultKey, LockKey, NetworkKey, Path, Problem, Value, WorkerKey, limits};
 use kernel::Span;
 
 use super::configuration::Configuration;
@@ -20,11 +20,12 @@ type Edited<T = ()> = Result<T, Problem>;
 /// Returns the document without its faults, without what describes their run, and without packet loss, with which any
 /// figure can be exceeded.
 pub(super) fn without_faults(document: &Document) -> Document {
-    let links = document.at("network.link").and_then(Value::as_array).map_or(0, <[_]>::len);
-    let losses = (0..links).map(|nth| format!("network.link.{nth}.loss"));
+    let list = Path::network(NetworkKey::LINK);
+    let links = document.at(&list).and_then(Value::as_array).map_or(0, <[_]>::len);
+    let losses = (0..links).map(|nth| list.join(&nth.to_string()).join("loss"));
     let keys = "about takeaway fault assumed focus expect variant recording step network.loss".split(' ');
     let mut document = document.clone();
-    losses.chain(keys.map(str::to_owned)).for_each(|path| remove(&mut document, &path));
+    losses.chain(keys.map(Path::parse)).for_each(|path| remove(&mut document, &path));
     document
 }
 
@@ -38,13 +39,13 @@ pub(super) fn add(document: &mut Document, list: &str, keys: &[(&str, &str)]) ->
     document.add(list, Value::Table(keys.collect()))
 }
 
-fn set(document: &mut Document, worker: &Worker, key: &str, value: &str) -> Edited {
-    document.set(&format!("worker.{}.{key}", worker.name), value)
+fn set(document: &mut Document, worker: &Worker, key: WorkerKey, value: &str) -> Edited {
+    document.set(&Path::worker(&worker.name, key), value)
 }
 
 /// Lets a worker renew its lease for ever.
 pub(super) fn lift_limit(document: &mut Document, worker: &Worker) -> Edited {
-    set(document, worker, "renew.max_duration", &text(NEVER))
+    set(document, worker, WorkerKey::RENEW_MAX_DURATION, &text(NEVER))
 }
 
 pub(super) fn text(time: Span) -> String {
@@ -57,12 +58,12 @@ impl Configuration {
     pub(super) fn small(&self, probe: &Probe, duration: Span, steps: Option<String>) -> Edited<Document> {
         let mut document = self.without_faults.clone();
         document.set("duration", &text(duration))?;
-        if document.get("lock.leader").is_some_and(|leader| leader == "none") {
-            remove(&mut document, "lock.leader");
+        if document.get(&Path::lock(LockKey::LEADER)).is_some_and(|leader| leader == "none") {
+            remove(&mut document, &Path::lock(LockKey::LEADER));
         }
         for worker in &self.scenario.worker {
-            remove(&mut document, &format!("worker.{}.every", worker.name));
-            set(&mut document, worker, "start", &text(NEVER))?;
+            remove(&mut document, &Path::worker(&worker.name, WorkerKey::EVERY));
+            set(&mut document, worker, WorkerKey::START, &text(NEVER))?;
         }
         let steps = steps.unwrap_or_else(|| Writes::default().steps(2, duration));
         let mut program = format!("[{}, {steps}", step("acquire", &self.lock_name));
@@ -73,10 +74,10 @@ impl Configuration {
         for (nth, party) in self.parties().enumerate() {
             let start = span(probe.holder + if nth == 0 { 0 } else { probe.candidate });
             self.start(&mut document, party, start)?;
-            set(&mut document, party, "program", &format!("{program}]"))?;
+            set(&mut document, party, WorkerKey::PROGRAM, &format!("{program}]"))?;
         }
         if let Some(every) = self.poll_of_skip() {
-            set(&mut document, &self.candidate, "wait", &step("poll", &text(every)))?;
+            set(&mut document, &self.candidate, WorkerKey::WAIT, &step("poll", &text(every)))?;
         }
         Ok(document)
     }
@@ -86,10 +87,10 @@ impl Configuration {
         if self.is_copy(party) {
             add(document, "worker", &[("name", &party.name), ("extends", &self.holder.name)])?;
         }
-        party.host.iter().try_for_each(|host| set(document, party, "host", host))?;
+        party.host.iter().try_for_each(|host| set(document, party, WorkerKey::HOST, host))?;
         let clock = self.wrong_clocks().find(|host| host.name == *party.host.as_ref().unwrap_or(&party.name));
         let rate = 1_000_000 + clock.map_or(0, |clock| clock.drift_ppm);
-        set(document, party, "start", &text(at.scaled(rate.unsigned_abs().into(), 1_000_000)))
+        set(document, party, WorkerKey::START, &text(at.scaled(rate.unsigned_abs().into(), 1_000_000)))
     }
 
     /// Lets no limit on renewals end a hold.
@@ -126,7 +127,7 @@ impl Experiment {
         // A paused worker would repeat its own write when it resumes, which no lock prevents.
         let repeats_no_write = figure == Figure::Pause || figure.group() == FigureGroup::Risk;
         for worker in configuration.scenario.worker.iter().filter(|_| repeats_no_write) {
-            set(&mut document, worker, "store_timeout", &text(NEVER))?;
+            set(&mut document, worker, WorkerKey::STORE_TIMEOUT, &text(NEVER))?;
         }
         if probe.size > 0 || figure.is_waiting_time() {
             self.add_faults(&mut document, probe)?;
@@ -157,19 +158,19 @@ impl Experiment {
             configuration.renew_for_ever(&mut document)?;
         }
         if let Some(schedule) = self.schedule() {
-            set(&mut document, candidate, "every", &text(schedule.every))?;
-            set(&mut document, candidate, "wait", "skip")?;
+            set(&mut document, candidate, WorkerKey::EVERY, &text(schedule.every))?;
+            set(&mut document, candidate, WorkerKey::WAIT, "skip")?;
         }
         // A failover after the takeover would otherwise cause a second one.
         for party in configuration.parties().filter(|_| self.figure == Figure::TakeoverFailover) {
-            set(&mut document, party, "on_lock_loss", "stop")?;
+            set(&mut document, party, WorkerKey::ON_LOCK_LOSS, "stop")?;
         }
         if writes.is_assumed && self.figure.group() == FigureGroup::Risk {
             let store = [("name", &*writes.stores[0]), ("kind", "unfenced"), ("lock", lock_name)];
             add(&mut document, "store", &store)?;
         }
         if let Some((key, time)) = self.worst_check(probe) {
-            document.set(key, &text(time))?;
+            document.set(&key, &text(time))?;
         }
         Ok(document)
     }
@@ -191,17 +192,17 @@ impl Experiment {
     }
 
     /// Returns the key and the value that give the periodic check of a queue its worst phase.
-    fn worst_check(&self, probe: &Probe) -> Option<(&'static str, Span)> {
+    fn worst_check(&self, probe: &Probe) -> Option<(Path, Span)> {
         let Lock::MessageQueue(queue) = &self.configuration.scenario.lock else { return None };
         let (every, lease) = (queue.check_interval()?, self.configuration.lease()?);
         // A check can come at the instant of the expiry. A few takeovers have this phase, too, and give the shortest.
         if self.figure.group() != FigureGroup::Takeover || probe.seed % 8 == 2 {
-            return Some(("lock.check_every", Span::ZERO));
+            return Some((Path::lock(LockKey::CHECK_EVERY), Span::ZERO));
         }
         // The last pass comes as late as it can. Checks before the first pass would change nothing.
         let last = span(probe.holder + self.steady.renewal) + lease + queue.longest_check_delay(lease);
         let passes = u64::from(queue.check_passes.unwrap_or(1));
-        Some(("lock.first_check", last.saturating_sub(every.times(passes - 1))))
+        Some((Path::lock(LockKey::FIRST_CHECK), last.saturating_sub(every.times(passes - 1))))
     }
 
     fn add_faults(&self, document: &mut Document, probe: &Probe) -> Edited {
@@ -236,7 +237,7 @@ impl Experiment {
         };
         let mut add_fault = |id: &str, after: Span, fault: NewFault| {
             let usual = fault.add_to(document, probe.begins() + after)?;
-            document.set(&format!("fault.{usual}.id"), id)
+            document.set(&Path::fault(&usual, FaultKey::ID), id)
         };
         add_fault("fault", Span::ZERO, NewFault::new(form, on, length))?;
         if self.figure == Figure::TakeoverFailover {

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use document::model::Worker;
 use document::product::FixedBehavior;
-use document::{Document, limits};
+use document::{Document, FaultKey, Path, limits};
 use kernel::Span;
 use scenario::{Judged, Trial, Unsettled};
 
@@ -196,7 +196,8 @@ impl Experiment {
     }
 
     fn judge_document(&mut self, document: &Document, varies: bool) -> Result<Judged, Stage> {
-        let scenario = if varies { document.scenario_varying("fault.fault.at") } else { document.scenario() };
+        let start = Path::fault("fault", FaultKey::AT);
+        let scenario = if varies { document.scenario_varying(&start) } else { document.scenario() };
         let judged = Trial::new(&scenario.map_err(|_| Stage::Invalid)?).judge();
         (self.runs, self.cost) = (self.runs + 1, self.cost + judged.steps + OVERHEAD);
         let is_cut_short = judged.assessment.unsettled == Some(Unsettled::TooManyEvents);

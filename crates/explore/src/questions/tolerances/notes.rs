@@ -2,6 +2,7 @@
 
 use document::model::{Client, Host, Lock, PatroniTimeouts, Wait};
 use document::text::{drift, join_words, length, offset, rounded_length};
+use document::{LockKey, Owner, Path};
 
 use crate::kit::claim::LeftOut;
 use crate::questions::tolerances::{Configuration, FAILOVER, Figure, Limit, Steady, Tolerance};
@@ -85,7 +86,7 @@ fn defaults_of_model(configuration: &Configuration, figures: &[Tolerance]) -> Op
     let claims = || figures.iter().filter_map(|tolerance| tolerance.claim.as_ref());
     let named = |(key, client): (&str, &Client<'_>)| {
         claims().find(|claim| claim.left_out.contains(&LeftOut::Assumed(key.to_owned())))?;
-        Some(format!("`{key}` of {}", length(client.duration(&format!("worker.{key}"))?)))
+        Some(format!("`{key}` of {}", length(client.duration(&Path::new(Owner::Worker, "", key))?)))
     };
     let keys = [("renew.timeout", &holder), ("renew.retry", &holder), ("wait", &candidate)];
     let keys: Vec<String> = keys.into_iter().filter_map(named).collect();
@@ -172,7 +173,7 @@ fn faults(configuration: &Configuration, figures: &[Tolerance]) -> Vec<String> {
             length(every)
         ));
     }
-    if configuration.client().is_on("lock.health_check") {
+    if configuration.client().is_on(&Path::lock(LockKey::HEALTH_CHECK)) {
         notes.push(HEALTH_CHECK.to_owned());
     }
     let failover = figures.iter().find(|known| known.figure == Figure::TakeoverFailover);

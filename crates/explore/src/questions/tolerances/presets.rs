@@ -2,7 +2,7 @@
 
 use document::model::{Client, KINDS, Library, Lock};
 use document::new_document::{Answers, INCIDENTS, Incident, LOCKS, STORES};
-use document::{Document, Problem, Problems, hint};
+use document::{Document, Path, Problem, Problems, WorkerKey, hint};
 
 use super::edits::add;
 
@@ -59,7 +59,7 @@ start   = "500ms"
     if let Lock::Raft(raft) = &scenario.lock {
         add(&mut steady, "worker", &[("name", "C"), ("extends", "B")])?;
         for (worker, node) in ["A", "B", "C"].into_iter().zip(&raft.nodes) {
-            steady.set(&format!("worker.{worker}.host"), node)?;
+            steady.set(&Path::worker(worker, WorkerKey::HOST), node)?;
         }
     }
     if Client::of(&scenario, &scenario.worker[0]).renews { Ok(steady) } else { with_job("repeat = 1") }
@@ -70,6 +70,7 @@ fn lock_of(library: Library) -> Option<String> {
     let incident = INCIDENTS.iter().find(|incident| incident.part == Incident::Nothing)?;
     LOCKS.iter().find_map(|lock| {
         let document = Answers { lock, store: STORES.first()?, workers: 1, incident }.document().ok()?;
-        (document.get("worker.0.client")? == library.name()).then(|| document.get("lock"))?
+        (document.get(&Path::worker("0", WorkerKey::CLIENT))? == library.name())
+            .then(|| document.get("lock"))?
     })
 }

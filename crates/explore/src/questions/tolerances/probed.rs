@@ -3,6 +3,7 @@
 
 use std::sync::Arc;
 
+use document::skip_invalid;
 use kernel::SimTime;
 
 use super::Figure;
@@ -82,10 +83,8 @@ impl Experiment {
             // The damage can come long after the pause.
             runner.lift_limit();
             let scenario = || {
-                with_step(&probe.fault.with_start(start).ok()?, &probe.fault.span(), size)
-                    .ok()?
-                    .scenario()
-                    .ok()
+                let moved = skip_invalid(probe.fault.with_start(start))?;
+                skip_invalid(with_step(&moved, &probe.fault.span(), size))?.scenario().ok()
             };
             let Some(run) = runner.settle(&scenario)? else { return Ok(()) };
             let (at, until) = (span(start).as_micros(), run.end.since(SimTime::ZERO).as_micros());

@@ -1,7 +1,7 @@
 //! The user's scenario without its faults, as it is and with other seeds, other starts of the workers and more items.
 
 use document::model::{Client, Scenario};
-use document::{Document, Value};
+use document::{Document, Path, ScenarioKey, Value, WorkerKey, skip_invalid};
 use kernel::{RecordKind, Rng, SimTime, Span, Stream};
 use scenario::facts::{Belief, Loss};
 use scenario::{Group, Judged, Run, Simulation, Trial};
@@ -106,7 +106,7 @@ fn varied(configuration: &Configuration, nth: u64) -> Option<Document> {
         configuration.start(&mut document, worker, start).ok()?;
     }
     if nth > 1 {
-        document.set("seed", &nth.to_string()).ok()?;
+        skip_invalid(document.edit(&Path::scenario(ScenarioKey::SEED), &nth.to_string()))?;
     }
     // A claim leaves a limit on renewals out. Otherwise the length of the job is a setting, as is a schedule.
     let mut has_any_job = !keeps_starts;
@@ -127,9 +127,9 @@ fn varied(configuration: &Configuration, nth: u64) -> Option<Document> {
 
 /// Gives the outer loops of a worker's program more rounds.
 fn add_items(document: &mut Document, worker: &str) {
-    let program = format!("worker.{worker}.program");
+    let program = Path::worker(worker, WorkerKey::PROGRAM);
     for step in 0..document.at(&program).and_then(Value::as_array).map_or(0, <[_]>::len) {
-        for path in ["items", "repeat"].map(|key| format!("{program}.{step}.{key}")) {
+        for path in ["items", "repeat"].map(|key| program.join(&step.to_string()).join(key)) {
             if let Some(&Value::Integer(rounds)) = document.at(&path) {
                 // The path exists.
                 let _ = document.set_value(&path, Value::Integer(rounds.saturating_mul(MORE_ITEMS)));

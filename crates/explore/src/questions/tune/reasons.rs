@@ -2,6 +2,7 @@
 
 use document::lint::Finding;
 use document::text::{join_words, length, rounded_length};
+use document::{Path, WorkerKey};
 use kernel::Span;
 
 use super::conditions::{Breach, Floor};
@@ -96,7 +97,8 @@ impl Reasons<'_> {
 
     pub(crate) fn hold_limit(&self, most: Span) -> String {
         let all = self.settings.configuration.client().settings();
-        let own = all.iter().find(|known| known.setting.key.ends_with("max_duration"));
+        let is_limit = |key| Path::of_setting(key, "").is(WorkerKey::RENEW_MAX_DURATION);
+        let own = all.iter().find(|known| is_limit(known.setting.key));
         let name = own.map_or("renew.max_duration", |known| known.setting.name);
         format!("The client stops renewing after {}: raise `{name}`.", length(most))
     }

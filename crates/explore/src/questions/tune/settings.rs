@@ -3,7 +3,7 @@
 use document::lint::{Finding, Rule};
 use document::model::{GiveUp, Lock, Worker};
 use document::product::{self, Role, SettingValue, Snippet, key_text};
-use document::{Document, Dur, Problems, ValueChange};
+use document::{Document, Dur, LockKey, Owner, Path, Problems, ValueChange};
 use kernel::Span;
 
 use super::family::round_up;
@@ -97,16 +97,17 @@ impl Settings {
         let uses = |worker: &&Worker| worker.locks().contains(&lock_name.as_str());
         let users = || scenario.worker.iter().filter(uses);
         let mut changes = Vec::new();
-        let mut set = |path: &str, value: String| {
-            let (is_of_lock, key) = (path.starts_with("lock."), path.split_once('.').unwrap_or_default().1);
+        let mut set = |key: &str, value: String| {
+            let setting = Path::of_setting(key, "");
+            let is_of_lock = setting.owner() == Owner::Lock;
             if is_of_lock {
-                changes.push(ValueChange { path: format!("lock.{key}"), value: value.clone() });
+                changes.push(ValueChange::new(setting.clone(), &value));
             }
             for worker in users() {
-                let path = format!("worker.{}.{key}", worker.name);
+                let path = Path::new(Owner::Worker, &worker.name, setting.key());
                 let inherits = users().any(|other| worker.extends.as_ref() == Some(&other.name));
                 if self.document.at(&path).is_some() || !(is_of_lock || inherits) {
-                    changes.push(ValueChange { path, value: value.clone() });
+                    changes.push(ValueChange::new(path, &value));
                 }
             }
         };
@@ -153,7 +154,7 @@ impl Settings {
         // A document may break these rules, because it can describe an older version.
         let values = self.of_product(values);
         if let Some(broken) = self.configuration.client().rejection(&values, &values) {
-            return Err(document.problem_at("lock.ttl", broken, None).into());
+            return Err(document.problem_at(&Path::lock(LockKey::TTL), broken, None).into());
         }
         document.scenario()?;
         Ok(document)
@@ -181,7 +182,7 @@ fn list(document: &Document, configuration: &Configuration) -> Vec<Setting> {
             _ => round_up(value.max(least).times(5)),
         };
         let most = limit(configuration, setting).map_or(most, |limit| limit.min(most));
-        let key = setting.key.replacen("worker", &format!("worker.{}", configuration.holder.name), 1);
+        let key = Path::of_setting(setting.key, &configuration.holder.name).into();
         Some(Setting { name: setting.name, key, value, least, most, step, role, of_product: setting })
     };
     let mut list: Vec<Setting> = configuration.settings().into_iter().filter_map(setting).collect();

@@ -4,7 +4,7 @@
 use document::limits::HORIZON_MAX;
 use document::model::{FailureMode, Fault, Scenario, Step, Store};
 use document::text::{instant, join_words, rounded_length};
-use document::{Document, Dur, ValueChange};
+use document::{Document, Dur, Path, ValueChange, WorkerKey};
 use kernel::{SimTime, Span};
 use serde_json::{Map, Value, json};
 
@@ -217,11 +217,11 @@ impl Tester<'_> {
         if job >= until_next {
             return None;
         }
-        let (mut longer, path) = (self.document.clone(), format!("worker.{worker}.program"));
+        let (mut longer, path) = (self.document.clone(), Path::worker(worker, WorkerKey::PROGRAM));
         let length = until_next.scaled(5, 4).rounded_up_to(Span::from_secs(1));
         longer.set_job(worker, length).ok()?;
         let Damage { changes, summary, .. } =
-            self.damage(vec![ValueChange { value: longer.get(&path)?, path }])?;
+            self.damage(vec![ValueChange { value: longer.get(&path)?, path: path.into() }])?;
         Some(Assumption {
             sentence: format!(
                 "This assumes that the job ({}) ends before the next worker gets the lock, at {}.",

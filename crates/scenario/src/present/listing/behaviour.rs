@@ -1,6 +1,6 @@
 //! One thing that a client does, with its alternatives and the keys that each of them needs.
 
-use document::{Document, Problem, ValueChange};
+use document::{Document, Owner, Path, Problem, ValueChange};
 use kernel::Span;
 
 use super::lines::duration;
@@ -85,7 +85,7 @@ impl Behaviour {
         if is_of_lock(self.key) {
             self.key.to_owned()
         } else {
-            format!("worker.{}.{}", self.workers[0], self.key)
+            Path::new(Owner::Worker, &self.workers[0], self.key).into()
         }
     }
 
@@ -158,5 +158,5 @@ impl Behaviour {
 }
 
 pub(super) fn is_of_lock(key: &str) -> bool {
-    key.starts_with("lock.")
+    Path::parse(key).owner() == Owner::Lock
 }

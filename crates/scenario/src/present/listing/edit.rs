@@ -1,6 +1,6 @@
 //! Turns an edit of a line into a change of the document's steps.
 
-use document::{Document, Problem, Table, Value};
+use document::{Document, Path, Problem, StoreKey, Table, Value};
 
 use super::Program;
 use super::fields::{Field, FieldKind, NewStep, Place};
@@ -93,10 +93,10 @@ fn new_step(document: &mut Document, new: &NewStep) -> Result<Table, Problem> {
         let added = document.add_store("unfenced")?;
         let mut names = (2_u32..).map(|number| format!("store-{number}"));
         let name = names.find(|name| !document.is_name_taken(name)).unwrap_or_default();
-        let lock = document.at("store.0.lock").cloned();
-        document.set(&format!("store.{added}.name"), &name)?;
+        let lock = document.at(&Path::store("0", StoreKey::LOCK)).cloned();
+        document.set(&Path::store(&added, StoreKey::NAME), &name)?;
         if let Some(lock) = lock {
-            document.set_value(&format!("store.{name}.lock"), lock)?;
+            document.set_value(&Path::store(&name, StoreKey::LOCK), lock)?;
         }
         step.insert("write", Value::String(name));
     }

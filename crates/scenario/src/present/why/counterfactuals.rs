@@ -1,6 +1,6 @@
 //! Simulates alternatives: the scenario without each fault, and with each protection switched.
 
-use document::{Document, Protection};
+use document::{Document, FaultKey, Path, Protection};
 
 use crate::judge::reruns::Reruns;
 use crate::judge::verdict::orphans;
@@ -39,7 +39,9 @@ pub struct Difference {
 pub fn otherwise(document: &Document, baseline: &Run) -> Vec<Counterfactual> {
     let mut reruns = Reruns::new();
     let protections = document.protections(&baseline.scenario).into_iter().map(of_protection);
-    let changes = faults(baseline).chain(protections);
+    // The document may have been edited since the run.
+    let applies = |(_, edits): &Change| edits.iter().all(|(path, _)| document.has_owner(&Path::parse(path)));
+    let changes = faults(baseline).chain(protections).filter(applies);
     changes.filter_map(|(what, edits)| outcome(document, baseline, what, edits, &mut reruns)).collect()
 }
 
@@ -76,8 +78,8 @@ fn outcome(
 
 fn faults(run: &Run) -> impl Iterator<Item = Change> {
     run.topology.faults.iter().map(|fault| {
-        let path = format!("fault.{}.enabled", fault.id);
-        (format!("without {}", fault.noun()), vec![(path, "false".to_owned())])
+        let path = Path::fault(&fault.id, FaultKey::ENABLED);
+        (format!("without {}", fault.noun()), vec![(path.into(), "false".to_owned())])
     })
 }
 

@@ -1,7 +1,7 @@
 //! Judges documents with all their variants.
 
 use document::lint::{Finding, Rule};
-use document::{Document, Problem, Problems, ValueChange};
+use document::{Document, FaultKey, Owner, Path, Problem, Problems, ValueChange};
 use serde_json::{Map, Value, json};
 
 use crate::judge::reruns::Reruns;
@@ -50,13 +50,13 @@ pub fn lint_one(document: &Document) -> Vec<Finding> {
         Ok(scenario) => {
             let run = simulate(&scenario);
             let idle = |(id, message): (&str, String)| {
-                let path = format!("fault.{id}.enabled");
+                let path = Path::fault(id, FaultKey::ENABLED);
                 let hint = "change when it starts, or set `enabled = false`".to_owned();
-                let problem = document.problem_at(&format!("fault.{id}"), message, Some(hint));
+                let problem = document.problem_at(&Path::table(Owner::Fault, id), message, Some(hint));
                 Finding {
                     rule: Rule::IdleFault,
                     problem,
-                    fix: vec![ValueChange { path, value: "false".to_owned() }],
+                    fix: vec![ValueChange { path: path.into(), value: "false".to_owned() }],
                 }
             };
             let idle = missed(&run).into_iter().map(|(fault, message)| idle((&fault.id, message)));

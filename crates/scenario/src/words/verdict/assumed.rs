@@ -1,12 +1,14 @@
 //! Says which part of a result rests on assumptions.
 
-use document::Dur;
 use document::model::{FaultKind, Scenario};
 use document::text::rounded_length;
+use document::{Dur, LockKey, Path, WorkerKey};
 
-/// Ends of the paths of the durations that decide when a holder loses its lock.
-const SETTINGS: [&str; 5] =
-    ["lock.ttl", "lock.renew_deadline", "lock.retry", ".renew.every", ".give_up.after"];
+/// Returns true for the durations that decide when a holder loses its lock.
+fn decides_loss(path: &Path) -> bool {
+    [LockKey::TTL, LockKey::RENEW_DEADLINE, LockKey::RETRY].iter().any(|key| path.is(*key))
+        || [WorkerKey::RENEW_EVERY, WorkerKey::RENEW_GIVE_UP_AFTER].iter().any(|key| path.is(*key))
+}
 
 /// Returns one line about what an import has not reproduced, an assumed fault and assumed settings; empty without them.
 /// If the log gives only a lower bound for the fault, the line points to `tuner`.
@@ -18,7 +20,7 @@ pub(crate) fn assumed_text(scenario: &Scenario, tuner: &str) -> String {
 fn assumed_values(scenario: &Scenario, tuner: &str) -> String {
     let mut faults = scenario.fault.iter().filter(|fault| fault.enabled() && !scenario.assumed.is_empty());
     let has_settings = faults.clone().next().is_some()
-        && scenario.assumed.iter().any(|assumed| SETTINGS.iter().any(|key| assumed.key.ends_with(key)));
+        && scenario.assumed.iter().any(|assumed| decides_loss(&Path::parse(&assumed.key)));
     let Some((fault, assumed)) = faults.find_map(|fault| Some((fault, scenario.assumed_fault(fault.id())?)))
     else {
         return if has_settings { "The times rest on assumed settings." } else { "" }.to_owned();
