@@ -10,8 +10,8 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::Path;
 
 use anyhow::{Context as _, Result, anyhow};
-use document::Problem;
 use document::model::Expect;
+use document::{Owner, Problem};
 use explore::check_expectations;
 use scenario::check::{Case, cases};
 use scenario::{Tone, expect};
@@ -93,9 +93,7 @@ impl CheckedCase {
         let ((case, _), change) = (self.result.as_ref().ok()?, failure.counterexample.as_ref()?);
         let mut changed = case.document.clone();
         changed.set(&change.path, &change.value).ok()?;
-        let fault = change.path.strip_prefix("fault.").and_then(|rest| rest.rsplit_once('.'));
-        let fault = fault.map(|(fault, _)| fault);
-        Some(link(&changed, case.variant.as_deref(), fault))
+        Some(link(&changed, case.variant.as_deref(), change.target().name_of(Owner::Fault)))
     }
 
     /// Returns the failed expectations.

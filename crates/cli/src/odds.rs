@@ -5,6 +5,7 @@ mod text;
 use anyhow::{Result, bail};
 use document::model::Scenario;
 use document::text::join_words;
+use document::{FaultKey, NetworkKey, Owner, Path};
 use explore::{Exposure, HarmfulTime, HarmfulTimeSearch, Odds, OddsSearch, Vary, report};
 use serde_json::json;
 
@@ -36,8 +37,8 @@ pub(crate) fn odds(args: &OddsArgs) -> Result<CommandOutcome> {
         Some(_) if second.is_some() => bail!("--lengths: vary only the start of a fault"),
         Some(lengths) => {
             let fault = fault_of(first)?;
-            let starts = (first.path == format!("fault.{fault}.at")).then_some(first);
-            Some(HarmfulTimeSearch::for_lengths(&document, fault, starts, lengths).map_err(wrong)?)
+            let starts = (*first.path == *Path::fault(&fault, FaultKey::AT)).then_some(first);
+            Some(HarmfulTimeSearch::for_lengths(&document, &fault, starts, lengths).map_err(wrong)?)
         }
         None => None,
     };
@@ -53,9 +54,9 @@ pub(crate) fn odds(args: &OddsArgs) -> Result<CommandOutcome> {
 }
 
 /// Returns the fault whose start or length varies.
-fn fault_of(vary: &Vary) -> Result<&str> {
-    let fault = vary.path.strip_prefix("fault.").and_then(|path| path.rsplit_once('.'));
-    let Some((fault, _)) = fault else { bail!("--lengths: vary the start of a fault, not {}", vary.path) };
+fn fault_of(vary: &Vary) -> Result<String> {
+    let fault = Path::parse(&vary.path).name_of(Owner::Fault).map(str::to_owned);
+    let Some(fault) = fault else { bail!("--lengths: vary the start of a fault, not {}", vary.path) };
     Ok(fault)
 }
 
@@ -99,6 +100,6 @@ pub(crate) fn report(
 pub(crate) fn examples(scenario: &Scenario) -> String {
     let faults = scenario.fault.iter().filter(|fault| fault.enabled());
     let example = |path: &str| format!("--vary {path}=0s..{}", scenario.duration);
-    let starts: Vec<String> = faults.map(|fault| example(&format!("fault.{}.at", fault.id()))).collect();
-    if starts.is_empty() { example("network.delay") } else { join_words(&starts, "or") }
+    let starts: Vec<String> = faults.map(|fault| example(&Path::fault(fault.id(), FaultKey::AT))).collect();
+    if starts.is_empty() { example(&Path::network(NetworkKey::DELAY)) } else { join_words(&starts, "or") }
 }

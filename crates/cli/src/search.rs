@@ -1,9 +1,9 @@
 //! `fencepost search`: searches for faults that do harm.
 
 use anyhow::Result;
-use document::Problems;
 use document::model::Scenario;
 use document::text::length;
+use document::{Owner, Path, Problems};
 use explore::{Bounds, Counterexample, CounterexampleSearch, SearchAnswer, report};
 use scenario::{Tone, simulate};
 
@@ -81,7 +81,7 @@ fn text(
 
 /// Adds the faults that were found, and the verdict of their run.
 fn describe(out: &mut Styled, scenario: &Scenario, found: &Counterexample) -> Result<(), Problems> {
-    for fault in found.faults.iter().filter_map(|id| found.document.at(&format!("fault.{id}"))) {
+    for fault in found.faults.iter().filter_map(|id| found.document.at(&Path::table(Owner::Fault, id))) {
         out.push(&format!("  {fault}\n\n"));
     }
     let shown = found.document.scenario()?;

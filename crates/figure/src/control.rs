@@ -1,8 +1,8 @@
 //! The control of a figure: the value of the document that it changes, and the values that it can have.
 
-use document::Document;
 use document::model::{Fault, Scenario, StoreKind};
 use document::text::{capitalised, join_words, possessive};
+use document::{Document, LockKey, Owner, Path, StoreKey};
 
 use crate::range::{Range, Unit};
 
@@ -33,7 +33,7 @@ pub(crate) enum Values {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Control {
     /// Empty for a figure without a control, whose choice has one value.
-    pub(crate) path: String,
+    pub(crate) path: Path,
     pub(crate) values: Values,
     /// Name for readers, unless the author gives one.
     pub(crate) label: String,
@@ -54,14 +54,14 @@ fn named(written: &str, text: &str) -> Value {
     Value { written: written.to_owned(), text: text.to_owned() }
 }
 
-fn fault_at<'a>(scenario: &'a Scenario, owner: &str) -> Option<&'a Fault> {
-    scenario.fault.iter().find(|fault| owner.strip_prefix("fault.") == Some(fault.id()))
+fn fault_at<'a>(scenario: &'a Scenario, owner: &Path) -> Option<&'a Fault> {
+    scenario.fault.iter().find(|fault| *owner == Path::table(Owner::Fault, fault.id()))
 }
 
-fn label(scenario: &Scenario, path: &str) -> String {
-    let (owner, key) = path.rsplit_once('.').unwrap_or(("", path));
+fn label(scenario: &Scenario, path: &Path) -> String {
+    let (ref owner, key) = path.table_and_key();
     let fault = fault_at(scenario, owner).map(|fault| fault.kind().text().title);
-    match (fault, owner.strip_prefix("host."), key) {
+    match (fault, owner.name_of(Owner::Host), key) {
         (Some(fault), _, "for" | "by" | "ppm" | "extra") => fault.to_owned(),
         (Some(fault), _, "at") => format!("{fault} at"),
         (_, Some(host), "wall_offset") => format!("{} clock offset", possessive(host)),
@@ -72,9 +72,9 @@ fn label(scenario: &Scenario, path: &str) -> String {
 }
 
 /// Returns the unit of the value at a path, and the scenario's value in that unit.
-fn unit_at(path: &str, document: &Document, scenario: &Scenario) -> Result<(Unit, Option<i64>), String> {
-    let (owner, key) = path.rsplit_once('.').unwrap_or(("", path));
-    let host_name = owner.strip_prefix("host.");
+fn unit_at(path: &Path, document: &Document, scenario: &Scenario) -> Result<(Unit, Option<i64>), String> {
+    let (ref owner, key) = path.table_and_key();
+    let host_name = owner.name_of(Owner::Host);
     let host = scenario.host.iter().find(|host| Some(host.name.as_str()) == host_name);
     let fault = fault_at(scenario, owner);
     match (fault, host_name, key) {
@@ -99,7 +99,7 @@ fn unit_at(path: &str, document: &Document, scenario: &Scenario) -> Result<(Unit
              {path}=ONE,OTHER"
         ));
     }
-    let default = (path == "lock.ttl").then(|| scenario.lock.ttl().to_string());
+    let default = path.is(LockKey::TTL).then(|| scenario.lock.ttl().to_string());
     Ok((Unit::Duration, document.get(path).or(default).and_then(|own| Unit::Duration.parse(&own).ok())))
 }
 
@@ -108,7 +108,7 @@ fn no_fence(document: &Document, scenario: &Scenario) -> String {
     let (off, on) = (StoreKind::Unfenced.name(), StoreKind::FencedRow.name());
     let reason = format!("`fence` needs a store that can be both `{off}` and `{on}`");
     for store in &scenario.store {
-        let (path, kind) = (format!("store.{}.kind", store.name), store.kind.name());
+        let (path, kind) = (Path::store(&store.name, StoreKey::KIND), store.kind.name());
         let other = if store.kind == StoreKind::ExternalApi { on } else { off };
         if kind != other && document.clone().switch(&path, other).is_ok() {
             return format!("{reason}, and `{}` is `{kind}`; write {path}={kind},{other}", store.name);
@@ -138,7 +138,7 @@ impl Control {
         };
         let path = path.trim();
         if let Some((from, to)) = values.split_once("..") {
-            let (unit, own) = unit_at(path, document, scenario)?;
+            let (unit, own) = unit_at(&Path::parse(path), document, scenario)?;
             let range = Range { unit, from: unit.parse(from)?, to: unit.parse(to)? };
             if range.from >= range.to {
                 return Err(format!("the range {values} must end after its start"));
@@ -158,8 +158,9 @@ impl Control {
     }
 
     fn new(path: &str, values: Values, scenario: &Scenario) -> Self {
-        let label = label(scenario, path);
-        Self { path: path.to_owned(), values, label, own: None, is_switch: false, left_out: None }
+        let path = Path::parse(path);
+        let label = label(scenario, &path);
+        Self { path, values, label, own: None, is_switch: false, left_out: None }
     }
 
     fn switch(path: &str, off: &str, on: &str, scenario: &Scenario) -> Self {
@@ -190,7 +191,7 @@ impl Control {
 
     /// Returns the id of the fault that the control changes.
     pub(crate) fn fault(&self) -> Option<&str> {
-        self.path.strip_prefix("fault.")?.split('.').next()
+        self.path.name_of(Owner::Fault)
     }
 
     /// Returns the values of a choice, or the valid ones among at least `count` round values of a range.
@@ -266,7 +267,7 @@ impl Control {
 
     fn apply(&self, original: &Document, value: &Value) -> Result<Document, String> {
         let (mut document, value) = (original.clone(), value.written.as_str());
-        match (self.path.as_str(), &self.values) {
+        match (&*self.path, &self.values) {
             ("", _) => Ok(()),
             (VARIANT, _) if value == ORIGINAL => Ok(()),
             (VARIANT, _) => return original.with_variant(value).map_err(|problems| problems.to_string()),

@@ -1,7 +1,7 @@
 //! Controls that suit a document, for authors who choose from a list.
 
-use document::Document;
 use document::model::{At, Fault, Scenario};
+use document::{Document, FaultKey, HostKey, LockKey, Path};
 use kernel::Span;
 
 use crate::control::{Control, Values};
@@ -55,15 +55,15 @@ fn candidates(scenario: &Scenario) -> Vec<String> {
     if ttl > Span::ZERO {
         let millis = ttl.as_micros() as i64 / 1_000;
         let unit = if millis < 3_000 { 1 } else { 1_000 };
-        texts.push(range("lock.ttl", Unit::Duration, millis / 3 / unit * unit, millis * 3));
+        texts.push(range(&Path::lock(LockKey::TTL), Unit::Duration, millis / 3 / unit * unit, millis * 3));
     }
     texts.push("fence".to_owned());
     for host in &scenario.host {
         if host.wall_offset.0 != 0 {
-            texts.push(shift(&format!("host.{}.wall_offset", host.name), host.wall_offset.0));
+            texts.push(shift(&Path::host(&host.name, HostKey::WALL_OFFSET), host.wall_offset.0));
         }
         if host.drift_ppm != 0 {
-            texts.push(drift(&format!("host.{}.drift_ppm", host.name), host.drift_ppm));
+            texts.push(drift(&Path::host(&host.name, HostKey::DRIFT_PPM), host.drift_ppm));
         }
     }
     texts
@@ -75,12 +75,12 @@ pub fn control_for(scenario: &Scenario, fault: &str) -> String {
         return "none".to_owned();
     };
     match (found, found.span()) {
-        (Fault::ClockJump(jump), _) if jump.by.0 != 0 => shift(&format!("fault.{fault}.by"), jump.by.0),
-        (Fault::ClockDrift(clock), _) => drift(&format!("fault.{fault}.ppm"), clock.ppm),
+        (Fault::ClockJump(jump), _) if jump.by.0 != 0 => shift(&Path::fault(fault, FaultKey::BY), jump.by.0),
+        (Fault::ClockDrift(clock), _) => drift(&Path::fault(fault, FaultKey::PPM), clock.ppm),
         (_, Some(length)) => {
             let micros = length.as_micros() as i64;
             let (from, to) = ((micros / 15_000).max(1), (micros / 5 * 6 / 1_000).max(2));
-            range(&format!("fault.{fault}.for"), Unit::Duration, from, to)
+            range(&Path::fault(fault, FaultKey::FOR), Unit::Duration, from, to)
         }
         (_, None) => start_of(scenario, found),
     }
@@ -88,7 +88,7 @@ pub fn control_for(scenario: &Scenario, fault: &str) -> String {
 
 fn start_of(scenario: &Scenario, fault: &Fault) -> String {
     match fault.at() {
-        At::Instant(_) => format!("fault.{}.at=0s..{}", fault.id(), scenario.duration),
+        At::Instant(_) => format!("{}=0s..{}", Path::fault(fault.id(), FaultKey::AT), scenario.duration),
         At::After(_) => "none".to_owned(),
     }
 }

@@ -1,7 +1,7 @@
 //! The list of runs to compare with, and the compared run beside the document's.
 
 use document::model::StoreKind;
-use document::{Protection, ProtectionEffect, ValueChange};
+use document::{LockKey, Owner, Path, Protection, ProtectionEffect, ValueChange};
 use leptos::prelude::*;
 use scenario::{Banner, Move};
 use timeline::colour_style;
@@ -24,9 +24,9 @@ pub(super) fn CompareWith() -> impl IntoView {
     let of_kinds = Memo::new(move |_| {
         session.kinds.depend();
         let document = &session.document.read_untracked().document;
-        let now = document.get("lock.kind");
+        let now = document.get(&Path::lock(LockKey::KIND));
         let others = document.lock_kinds().into_iter().filter(|kind| now.as_deref() != Some(*kind));
-        let services: Vec<_> = others.map(|kind| option("lock.kind", kind)).collect();
+        let services: Vec<_> = others.map(|kind| option(&Path::lock(LockKey::KIND), kind)).collect();
         (switches(&document.fence_comparisons()), services)
     });
     let options = Memo::new(move |_| {
@@ -66,7 +66,7 @@ pub(super) fn CompareWith() -> impl IntoView {
                 });
             }
         }
-        Some((path, value)) => compare.edited(option(path, value).1, |document| {
+        Some((path, value)) => compare.edited(option(&Path::parse(path), value).1, |document| {
             // The list has valid edits only.
             let _ = document.switch(path, value);
         }),
@@ -81,14 +81,13 @@ pub(super) fn CompareWith() -> impl IntoView {
 }
 
 /// Returns the value and the name of an edit: "lock: redis", "lease of 20s", "billing: fence off".
-fn option(path: &str, value: &str) -> (String, String) {
-    let name = match (path, value) {
-        ("lock.kind", "none") => "no lock".to_owned(),
-        ("lock.kind", "lab") => "lock: in one process's memory".to_owned(),
-        ("lock.kind", _) => format!("lock: {}", value.replace('-', " ")),
-        ("lock.ttl", _) => format!("lease of {value}"),
-        _ => {
-            let store = path.trim_start_matches("store.").trim_end_matches(".kind");
+fn option(path: &Path, value: &str) -> (String, String) {
+    let name = match (path.name_of(Owner::Store), value) {
+        _ if path.is(LockKey::TTL) => format!("lease of {value}"),
+        (None, "none") => "no lock".to_owned(),
+        (None, "lab") => "lock: in one process's memory".to_owned(),
+        (None, _) => format!("lock: {}", value.replace('-', " ")),
+        (Some(store), _) => {
             format!("{store}: fence {}", if value == StoreKind::Unfenced.name() { "off" } else { "on" })
         }
     };
@@ -96,13 +95,13 @@ fn option(path: &str, value: &str) -> (String, String) {
 }
 
 fn switches(changes: &[ValueChange]) -> Vec<(String, String)> {
-    changes.iter().map(|change| option(&change.path, &change.value)).collect()
+    changes.iter().map(|change| option(&change.target(), &change.value)).collect()
 }
 
 /// Returns the remedies that need no search, except for fences.
 fn remedies(now: &ValidDocument) -> Vec<Protection> {
     let mut all = now.document.protections(&now.scenario);
-    all.retain(|one| one.effect != ProtectionEffect::Removes && !one.changes[0].path.ends_with(".kind"));
+    all.retain(|one| one.effect != ProtectionEffect::Removes && one.changes[0].target().key() != "kind");
     all
 }
 

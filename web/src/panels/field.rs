@@ -1,8 +1,8 @@
 //! Fields for the keys of the document, with their labels and explanations.
 
-use document::Document;
 use document::help::key_help;
 use document::text::capitalised;
+use document::{Document, LockKey, Owner, Path};
 use leptos::ev::{Event, FocusEvent, KeyboardEvent};
 use leptos::prelude::*;
 
@@ -26,8 +26,8 @@ struct KeyText {
 }
 
 impl KeyText {
-    fn of(checked: &ValidDocument, table: &str, key: &str) -> Self {
-        let (help, path) = (key_help(&checked.scenario, table, key), join(table, key));
+    fn of(checked: &ValidDocument, table: &Path, key: &str) -> Self {
+        let (help, path) = (key_help(&checked.scenario, table, key), table.join(key));
         let mut choices = checked.document.choices(&path);
         // Some choices also accept a table: `{ poll = "1s" }`.
         if checked.document.get(&path).is_some_and(|value| !choices.contains(&value.as_str())) {
@@ -58,14 +58,14 @@ impl KeyText {
 }
 
 /// Returns true if a key of a table is set or can have an effect.
-pub(super) fn deserves_field(checked: &ValidDocument, table: &str, key: &str) -> bool {
-    checked.document.at(&join(table, key)).is_some()
+pub(super) fn deserves_field(checked: &ValidDocument, table: &Path, key: &str) -> bool {
+    checked.document.at(&table.join(key)).is_some()
         || !key_help(&checked.scenario, table, key).is_some_and(|help| help.is_unused)
 }
 
 /// A field for each of these keys of a table.
 #[component]
-pub(super) fn Fields(table: Memo<String>, #[prop(into)] keys: Signal<Vec<&'static str>>) -> impl IntoView {
+pub(super) fn Fields(table: Memo<Path>, #[prop(into)] keys: Signal<Vec<&'static str>>) -> impl IntoView {
     view! { <div class="form-fields"><For each=move || keys.get() key=|key| *key let:key><Field table key /></For></div> }
 }
 
@@ -78,17 +78,18 @@ pub(super) fn SettingFields(paths: Vec<String>) -> impl IntoView {
 #[component]
 fn SettingField(path: String) -> impl IntoView {
     let session = Session::from_context();
-    let (table, key) = path.rsplit_once('.').unwrap_or_default();
-    let (table, key) = (table.to_owned(), key.to_owned());
+    let path = Path::parse(&path);
+    let (table, key) = path.table_and_key();
+    let key = key.to_owned();
     // `store.billing.kind` is "billing: kind".
-    let name = match path.split('.').collect::<Vec<_>>()[..] {
-        ["lock", "ttl"] => "lock: lease".to_owned(),
-        ["lock", key] => format!("lock: {}", label(key)),
-        [_, owner, ref keys @ ..] => format!("{owner}: {}", label(&keys.join(" "))),
+    let name = match path.owner() {
+        Owner::Lock if path.is(LockKey::TTL) => "lock: lease".to_owned(),
+        Owner::Lock => format!("lock: {}", label(path.key())),
+        owner if owner.is_named() => format!("{}: {}", path.name(), label(path.key())),
         _ => label(&key),
     };
     let is_kind = key == "kind";
-    let path = Memo::new(move |_| path.clone());
+    let path = Memo::new(move |_| path.to_string());
     let options = Memo::new(move |_| {
         session.kinds.depend();
         let checked = session.document.get_untracked();
@@ -97,9 +98,9 @@ fn SettingField(path: String) -> impl IntoView {
         }
         // The key of a table such as `idempotency` has an effect if that table has one.
         let (owner, outer_key) =
-            if table.matches('.').count() > 1 { table.rsplit_once('.')? } else { (&*table, &*key) };
+            if table.key().is_empty() { (table.clone(), &*key) } else { table.table_and_key() };
         let text = KeyText::of(&checked, &table, &key);
-        deserves_field(&checked, owner, outer_key)
+        deserves_field(&checked, &owner, outer_key)
             .then(|| if text.choices.is_empty() { Vec::new() } else { text.options() })
     });
     let listed = Memo::new(move |_| options.get().unwrap_or_default());
@@ -114,14 +115,14 @@ fn SettingField(path: String) -> impl IntoView {
 }
 
 /// Returns the kinds that the lock service or the store at a path can have.
-fn kinds_at(document: &Document, table: &str) -> Vec<&'static str> {
-    table.strip_prefix("store.").map_or_else(|| document.lock_kinds(), |store| document.store_kinds(store))
+fn kinds_at(document: &Document, table: &Path) -> Vec<&'static str> {
+    table.name_of(Owner::Store).map_or_else(|| document.lock_kinds(), |store| document.store_kinds(store))
 }
 
 #[component]
-fn Field(table: Memo<String>, key: &'static str) -> impl IntoView {
+fn Field(table: Memo<Path>, key: &'static str) -> impl IntoView {
     let session = Session::from_context();
-    let path = Memo::new(move |_| join(&table.read(), key));
+    let path = Memo::new(move |_| String::from(table.read().join(key)));
     let text = Memo::new(move |_| {
         session.kinds.depend();
         KeyText::of(&session.document.read_untracked(), &table.read(), key)
@@ -195,11 +196,6 @@ fn label(key: &str) -> String {
     match key {
         "recheck_after" => "re-check after".to_owned(),
         "on_store_timeout" => "on timeout".to_owned(),
-        _ => key.replace('_', " "),
+        _ => key.replace(['_', '.'], " "),
     }
-}
-
-/// Appends a key to a path. The root's path is empty.
-pub(super) fn join(path: &str, key: &str) -> String {
-    if path.is_empty() { key.to_string() } else { format!("{path}.{key}") }
 }

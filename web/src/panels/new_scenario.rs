@@ -2,7 +2,7 @@
 
 use document::model::{Client, Scenario};
 use document::new_document::{INCIDENTS, Incident, LockChoice, STORES, System, WORKERS_MAX, Workload};
-use document::{Document, Dur};
+use document::{Document, Dur, Path, StoreKey, WorkerKey};
 use kernel::Span;
 use leptos::prelude::*;
 use scenario::listing;
@@ -232,11 +232,11 @@ fn Questions(new: NewDialog) -> impl IntoView {
                     attr:hidden=move || !form.read().system.lock.has_lease() />
                 <Text id="new-job" title=job_title form field=|form| &mut form.job usual=usual(usual_job) />
                 <Text id="new-every" title="It starts every" form field=|form| &mut form.every
-                    usual=usual(|document, _| document.get("worker.A.every")) attr:hidden=move || !is(Workload::ScheduledJob) />
+                    usual=usual(|document, _| document.get(&Path::worker("A", WorkerKey::EVERY))) attr:hidden=move || !is(Workload::ScheduledJob) />
                 <Text id="new-does" title="What does it do?" form field=|form| &mut form.system.does
                     usual=usual(|_, _| Some("such as: emails sent".to_owned())) attr:hidden=move || is(Workload::ReadModifyWrite) />
                 <Text id="new-store-name" title="It writes to" form field=|form| &mut form.system.store_name
-                    usual=usual(|document, _| document.get("store.0.name")) />
+                    usual=usual(|document, _| document.get(&Path::store("0", StoreKey::NAME))) />
                 <Question id="new-store" title="What is that?" form choices=stores choose=|system, value| system.store = &STORES[value] />
                 <Question id="new-incident" title="What goes wrong?" form choices=incidents
                     choose=|system, value| system.incident = INCIDENTS[value].part />
@@ -260,7 +260,7 @@ fn usual_lease(_: &Document, scenario: &Scenario) -> Option<String> {
 }
 
 fn usual_job(document: &Document, scenario: &Scenario) -> Option<String> {
-    let leaders_loop = document.at("worker.A.program")?.as_array()?.last()?.get("steps");
+    let leaders_loop = document.at(&Path::worker("A", WorkerKey::PROGRAM))?.as_array()?.last()?.get("steps");
     match leaders_loop {
         Some(steps) => steps.item(0)?.get("work")?.as_str().map(str::to_owned),
         None => document.job(scenario, "A").map(|job| Dur(job).to_string()),

@@ -2,11 +2,11 @@
 
 use document::help::key_help;
 use document::model::{KINDS, StoreKind};
-use document::{Document, Dur, Problem, Value};
+use document::{Document, Dur, Owner, Path, Problem, Value, WorkerKey};
 use leptos::prelude::*;
 
 use crate::panels::faults::FaultList;
-use crate::panels::field::{Fields, TextInput, ValueList, deserves_field, join, words};
+use crate::panels::field::{Fields, TextInput, ValueList, deserves_field, words};
 use crate::panels::fixes::WhatIfButton;
 use crate::state::session::{Session, ValidDocument};
 use crate::ui::format::normalize_duration;
@@ -15,8 +15,8 @@ use crate::ui::signal::Depend as _;
 /// A section of the document that has a form.
 #[derive(Clone, Default, PartialEq)]
 struct Section {
-    /// The path of its table; empty for the root.
-    path: String,
+    /// The path of its table.
+    path: Path,
     title: String,
     /// Kind of the lock service or store; empty for other sections.
     kind: &'static str,
@@ -53,31 +53,32 @@ fn sections(ValidDocument { document, scenario, .. }: &ValidDocument, apart: &[S
         (!apart.contains(name) && document.original_of(original).is_none()).then_some(original)
     };
     let mut all = Vec::new();
-    let mut section = |path: String, title: String, kind| {
+    let mut section = |path: Path, title: String, kind| {
         let names = scenario.worker.iter().map(|worker| worker.name.clone());
-        let copies =
-            names.filter(|name| original(name).is_some_and(|of| path == format!("worker.{of}"))).collect();
+        let copies = names
+            .filter(|name| original(name).is_some_and(|of| path.name_of(Owner::Worker) == Some(of)))
+            .collect();
         all.push(Section { path, title, kind, copies });
     };
-    section("lock".into(), "Lock service".into(), scenario.lock.kind().name);
+    section(Path::table(Owner::Lock, ""), "Lock service".into(), scenario.lock.kind().name);
     for store in &scenario.store {
-        section(format!("store.{}", store.name), format!("Store {}", store.name), store.kind.name());
+        section(Path::table(Owner::Store, &store.name), format!("Store {}", store.name), store.kind.name());
     }
     for worker in scenario.worker.iter().filter(|worker| original(&worker.name).is_none()) {
-        section(format!("worker.{}", worker.name), format!("Worker {}", worker.name), "");
+        section(Path::table(Owner::Worker, &worker.name), format!("Worker {}", worker.name), "");
     }
     for sweeper in &scenario.sweeper {
-        section(format!("sweeper.{}", sweeper.name), format!("Sweeper {}", sweeper.name), "");
+        section(Path::table(Owner::Sweeper, &sweeper.name), format!("Sweeper {}", sweeper.name), "");
     }
-    section("network".into(), "Network".into(), "");
-    section(String::new(), "Simulation".into(), "");
+    section(Path::table(Owner::Network, ""), "Network".into(), "");
+    section(Path::default(), "Simulation".into(), "");
     all
 }
 
 impl Section {
     /// Returns the keys that are always visible, and the others.
     fn keys(&self, checked: &ValidDocument) -> (Vec<&'static str>, Vec<&'static str>) {
-        let path = self.path.as_str();
+        let path = &self.path;
         let is_wanted = |key: &&str| {
             deserves_field(checked, path, key)
                 && if path.is_empty() { OF_THE_ROOT.contains(key) } else { !LEFT_OUT.contains(key) }
@@ -87,11 +88,11 @@ impl Section {
             key == "ttl" || key_help(&checked.scenario, path, key).is_some_and(|help| help.setting.is_some())
         };
         let is_visible = |key: &&str| {
-            let is_stated = checked.document.at(&join(path, key)).is_some();
-            if path.starts_with("worker.") {
+            let is_stated = checked.document.at(&path.join(key)).is_some();
+            if path.owner() == Owner::Worker {
                 *key == "client" || (is_stated && !IN_LISTING.contains(key))
             } else {
-                is_stated || (path == "lock" && is_known(key))
+                is_stated || (path.owner() == Owner::Lock && is_known(key))
             }
         };
         checked.document.keys(path).into_iter().filter(is_wanted).partition(is_visible)
@@ -99,13 +100,13 @@ impl Section {
 
     /// Returns the kinds that the section can have, and the description of its own.
     fn kinds(&self, document: &Document) -> Option<(Vec<&'static str>, &'static str)> {
-        match self.path.split_once('.') {
-            None if self.path == "lock" => {
+        match self.path.owner() {
+            Owner::Lock => {
                 Some((document.lock_kinds(), KINDS.iter().find(|known| known.name == self.kind)?.about))
             }
-            Some(("store", name)) => {
+            Owner::Store => {
                 let kind = StoreKind::ALL.iter().find(|known| known.name() == self.kind)?;
-                Some((document.store_kinds(name), kind.about()))
+                Some((document.store_kinds(self.path.name()), kind.about()))
             }
             _ => None,
         }
@@ -145,9 +146,9 @@ fn Form(section: Memo<Section>, apart: RwSignal<Vec<String>>) -> impl IntoView {
         section.read().kinds(&session.document.read_untracked().document)
     });
     let options = Memo::new(move |_| kinds.get().map_or_else(Vec::new, |(kinds, _)| words(&kinds)));
-    let member = move || table.read().split_once('.').map(|(list, name)| (list.to_owned(), name.to_owned()));
+    let member = move || Some(table.get()).filter(|table| table.owner().is_named());
     let remove = move |document: &mut Document| {
-        member().map_or(Ok(()), |(list, name)| document.remove_member(&list, &name))
+        member().map_or(Ok(()), |member| document.remove_member(member.owner().section(), member.name()))
     };
     let shows_more = RwSignal::new(false);
     let own_card = move |name: String| {
@@ -155,14 +156,14 @@ fn Form(section: Memo<Section>, apart: RwSignal<Vec<String>>) -> impl IntoView {
         view! { <button type="button" class="chip" on:click=move |_| apart.update(|apart| apart.push(name.clone()))>{label}</button> }
     };
     view! {
-        <fieldset class="form" data-section=table>
+        <fieldset class="form" data-section=move || table.read().to_string()>
             <legend>{move || section.read().title.clone()}</legend>
             <Show when=move || kinds.read().is_some()>
-                <label class="field"><span>"kind"</span><ValueList path=Memo::new(move |_| join(&table.read(), "kind")) options /></label>
+                <label class="field"><span>"kind"</span><ValueList path=Memo::new(move |_| String::from(table.read().join("kind"))) options /></label>
                 <p class="hint about-kind">{move || kinds.get().map(|(_, about)| about)}</p>
             </Show>
-            <Show when=move || table.read() == "lock".to_owned()><Servers /></Show>
-            <Show when=move || table.read().starts_with("worker.")><Count section /></Show>
+            <Show when=move || table.read().owner() == Owner::Lock><Servers /></Show>
+            <Show when=move || table.read().owner() == Owner::Worker><Count section /></Show>
             <Job table />
             <Fields table keys=Signal::derive(move || keys.get().0) />
             <details class="more" on:toggle=move |_| shows_more.set(true)>
@@ -170,7 +171,7 @@ fn Form(section: Memo<Section>, apart: RwSignal<Vec<String>>) -> impl IntoView {
                 <Show when=move || shows_more.get()>
                     <div class="chips">
                         {move || section.get().copies.into_iter().map(own_card).collect_view()}
-                        {move || member().map(|(_, name)| view! { <EditButton label=format!("Remove {name}") edit=remove attr:data-remove=name /> })}
+                        {move || member().map(|member| member.name().to_owned()).map(|name| view! { <EditButton label=format!("Remove {name}") edit=remove attr:data-remove=name /> })}
                     </div>
                     <Fields table keys=Signal::derive(move || keys.get().1) />
                 </Show>
@@ -182,17 +183,16 @@ fn Form(section: Memo<Section>, apart: RwSignal<Vec<String>>) -> impl IntoView {
 /// The number of equal workers.
 #[component]
 fn Count(section: Memo<Section>) -> impl IntoView {
-    let name =
-        move || section.read().path.split_once('.').map_or_else(String::new, |(_, name)| name.to_owned());
+    let name = move || section.read().path.name().to_owned();
     let names = move || [vec![name()], section.get().copies].concat();
     let remove =
         move |document: &mut Document| document.remove_member("worker", &names().pop().unwrap_or_default());
     let add = move |document: &mut Document| {
         let new = document.add_worker()?;
-        document.set_value(&format!("worker.{new}.extends"), Value::String(name()))?;
+        document.set_value(&Path::worker(&new, WorkerKey::EXTENDS), Value::String(name()))?;
         // With the start of the first worker, the new one could get the lock before it.
-        let start = names().last().and_then(|last| document.get(&format!("worker.{last}.start")));
-        start.map_or(Ok(()), |start| document.set(&format!("worker.{new}.start"), &start))
+        let start = names().last().and_then(|last| document.get(&Path::worker(last, WorkerKey::START)));
+        start.map_or(Ok(()), |start| document.set(&Path::worker(&new, WorkerKey::START), &start))
     };
     view! {
         <p class="field nodes">
@@ -205,9 +205,9 @@ fn Count(section: Memo<Section>) -> impl IntoView {
 
 /// The field for the duration of a worker's job. Nothing for other sections.
 #[component]
-fn Job(table: Memo<String>) -> impl IntoView {
+fn Job(table: Memo<Path>) -> impl IntoView {
     let session = Session::from_context();
-    let worker = move || table.read().strip_prefix("worker.").map(str::to_owned);
+    let worker = move || table.read().name_of(Owner::Worker).map(str::to_owned);
     let value = Memo::new(move |_| {
         let now = session.document.read();
         let job = worker().and_then(|worker| now.document.job(&now.scenario, &worker));

@@ -1,6 +1,6 @@
 //! Catalog of the built-in stories, for the gallery. Needs no simulation.
 
-use document::Document;
+use document::{Document, LockKey, Path};
 
 /// A built-in story.
 #[derive(Clone)]
@@ -38,7 +38,7 @@ fn story_info(story: &scenario::BuiltInScenario) -> StoryInfo {
         list.unwrap_or_default().iter()
     };
     let about = text("about").unwrap_or_default();
-    let lock = text("lock.kind").unwrap_or_default();
+    let lock = text(&Path::lock(LockKey::KIND)).unwrap_or_default();
     let mut kinds = vec![lock.as_str()];
     for kind in items("store").filter_map(|store| store.get("kind")?.as_str()) {
         if !kinds.contains(&kind) {

@@ -1,7 +1,7 @@
 //! The band of the selected fault's starts, or of the values of the focused duration of a lease.
 
 use document::model::{At, Fault, PausePoint};
-use document::{Document, Dur};
+use document::{Document, Dur, FaultKey, LockKey, Path};
 use explore::starts_after_checks;
 use kernel::{SimTime, Span};
 use leptos::prelude::*;
@@ -20,11 +20,11 @@ pub(crate) fn has_free_start(fault: &Fault) -> bool {
 
 /// Returns the path of a fault's start time.
 pub(crate) fn start_of(fault: &str) -> String {
-    format!("fault.{fault}.at")
+    Path::fault(fault, FaultKey::AT).into()
 }
 
 fn point_of(fault: &str) -> String {
-    format!("fault.{fault}.point")
+    Path::fault(fault, FaultKey::POINT).into()
 }
 
 #[derive(Clone, Copy)]
@@ -122,7 +122,7 @@ fn task(
         (session.with_written_duration(checked.document.clone()), Vec::new());
     let (path, to) = match timing {
         // Margins and renewal intervals are shorter than the lease.
-        Some(path) if path != "lock.ttl" && ttl > Span::ZERO => (path, ttl),
+        Some(path) if !Path::parse(&path).is(LockKey::TTL) && ttl > Span::ZERO => (path, ttl),
         Some(path) => (path, duration),
         None => {
             let id = session.selected_fault.get()?;

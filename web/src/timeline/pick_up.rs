@@ -1,6 +1,6 @@
 //! A new fault from its pick-up to its drop: its size on each lane, and the place at which the user aims.
 
-use document::Dur;
+use document::{Dur, FaultKey, Path};
 use explore::{DropLane, Dropped, FaultDrop, PickedFault};
 use kernel::{ProcessId, SimTime, Span};
 use leptos::ev::{KeyboardEvent, PointerEvent};
@@ -97,13 +97,13 @@ impl TimelineContext {
     /// Aims at the target and the start of a suggested fault, or else at the beginning of the first lane.
     pub(crate) fn aim_like(self, suggested: &WithFault) {
         let Some(picked) = self.picked.get_untracked() else { return };
-        let value = |key: &str| {
+        let value = |key| {
             let (document, id) = suggested.as_ref().ok()?;
-            document.get(&format!("fault.{id}.{key}"))
+            document.get(&Path::fault(id, key))
         };
-        let target = value("on").or_else(|| value("from"));
+        let target = value(FaultKey::ON).or_else(|| value(FaultKey::FROM));
         let process = target.and_then(|name| self.run.read_untracked().topology.process(&name));
-        let Dur(start) = value("at").and_then(|at| at.parse().ok()).unwrap_or_default();
+        let Dur(start) = value(FaultKey::AT).and_then(|at| at.parse().ok()).unwrap_or_default();
         self.aim_at(&picked, picked.lane_of(process).unwrap_or(0), SimTime::ZERO + start, 0.0);
     }
 

@@ -5,6 +5,7 @@ use std::fmt::Write as _;
 use document::model::Scenario;
 use document::product::Evidence;
 use document::text::{count, join_words, length, seconds};
+use document::{FaultKey, Path};
 use explore::{Interval, LongestSafe, Odds, Outcome, Strip, Vary};
 use kernel::Span;
 use scenario::report::Columns;
@@ -160,9 +161,9 @@ fn range(interval: &Interval) -> String {
 
 /// Returns what the values of a duration are: "start times".
 fn values(vary: &Vary) -> &'static str {
-    match (vary.path.starts_with("fault."), vary.path.rsplit('.').next()) {
-        (true, Some("at")) => "start times",
-        (true, Some("for")) => "lengths",
+    match Path::parse(&vary.path) {
+        path if path.is(FaultKey::AT) => "start times",
+        path if path.is(FaultKey::FOR) => "lengths",
         _ => "values",
     }
 }

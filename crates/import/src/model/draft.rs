@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use document::Value;
+use document::{FaultKey, Path, Value};
 
 use super::incident::Incident;
 use super::timing::Timing;
@@ -122,7 +122,7 @@ impl Text {
     fn assumptions(&mut self, logged: Option<&str>, advice: Option<&str>, missing: Option<&str>) {
         for Assumed { key, value, from, to, why } in self.assumed.clone() {
             let missing = if key == "starts" { missing } else { None };
-            let is_fault = key.starts_with("fault.") && key.ends_with(".kind");
+            let is_fault = Path::parse(&key).is(FaultKey::KIND);
             let (logged, advice) = if is_fault { (logged, advice) } else { (None, None) };
             let texts = [
                 ("key", Some(key)),

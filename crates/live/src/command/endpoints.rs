@@ -2,7 +2,7 @@
 
 use anyhow::{Context as _, Result, anyhow, bail, ensure};
 use document::model::Scenario;
-use document::{Document, Value};
+use document::{Document, FaultKey, Path, Value};
 
 use super::args::Args;
 use super::check::faults_of_servers;
@@ -52,11 +52,11 @@ pub(super) fn add(
     let has_locks = if of_lock == Some(Protocol::Postgres) { &setup.database } else { &setup.lock_service };
     for fault in faults_of_servers(scenario) {
         // A failover has no `on`.
-        let on = document.get(&format!("fault.{fault}.on")).unwrap_or_else(|| "leader".to_owned());
+        let on = document.get(&Path::fault(fault, FaultKey::ON)).unwrap_or_else(|| "leader".to_owned());
         let is_node = scenario.lock.nodes().contains(&on) || on == "leader" || on == "follower";
         if if is_node { has_locks } else { &setup.database }.is_some() {
             tell(format!("Fault {fault} is skipped: it affects a server that --endpoint names"));
-            let path = format!("fault.{fault}.enabled");
+            let path = Path::fault(fault, FaultKey::ENABLED);
             document.set_value(&path, Value::Boolean(false)).map_err(|problem| anyhow!("{problem}"))?;
         }
     }

@@ -7,7 +7,7 @@ use std::io::Read as _;
 use anyhow::{Context as _, Result, anyhow, ensure};
 use document::lint::Rule;
 use document::model::{At, Fault, Scenario};
-use document::{Document, Dur, Problem, Problems, Value, decode, hint};
+use document::{Document, Dur, LockKey, Path, Problem, Problems, Value, WorkerKey, decode, hint};
 
 use super::args::Args;
 use super::check::obstacles;
@@ -38,9 +38,9 @@ pub(crate) fn load(args: &Args) -> Result<(Document, Setup)> {
         document = document.with_variant(variant).map_err(invalid)?;
     }
     if let Some(service) =
-        args.on.filter(|service| document.get("lock.kind").as_deref() != Some(service.kind()))
+        args.on.filter(|service| document.get(&Path::lock(LockKey::KIND)).as_deref() != Some(service.kind()))
     {
-        let switched = document.switch("lock.kind", service.kind());
+        let switched = document.switch(&Path::lock(LockKey::KIND), service.kind());
         switched.map_err(|problem| anyhow!("--on {}: {problem}", service.kind()))?;
     }
     for set in &args.sets {
@@ -107,7 +107,7 @@ fn setup(args: &Args, document: &mut Document) -> Result<Setup> {
             "--worker {name}: the scenario has no such worker; it has {}",
             names.by_ref().collect::<Vec<_>>().join(", ")
         );
-        let host = document.get(&format!("worker.{name}.host")).unwrap_or_else(|| name.to_owned());
+        let host = document.get(&Path::worker(name, WorkerKey::HOST)).unwrap_or_else(|| name.to_owned());
         let clock = known.fault.iter().find(|fault| {
             matches!(fault, Fault::ClockJump(jump) if jump.enabled && [name, &host, "holder"].contains(&&*jump.on))
         });

@@ -3,6 +3,7 @@
 use crate::model::Scale;
 use crate::pointer::BlockPart;
 use document::text::seconds;
+use document::{FaultKey, Path};
 use kernel::{FaultId, SimTime, Span};
 use scenario::Run;
 
@@ -96,13 +97,13 @@ impl FaultDrag {
         if let Some(plus) = self.plus {
             let later = at.as_micros() as i64 - self.from.as_micros() as i64;
             let plus = plus.as_micros().saturating_add_signed(later);
-            return (format!("fault.{}.at.plus", self.fault), duration(plus));
+            return (Path::fault(&self.fault, FaultKey::AT_PLUS).into(), duration(plus));
         }
-        (format!("fault.{}.at", self.fault), duration(at.as_micros()))
+        (Path::fault(&self.fault, FaultKey::AT).into(), duration(at.as_micros()))
     }
 
     fn span(&self, span: Span) -> Edit {
-        (format!("fault.{}.for", self.fault), duration(span.as_micros()))
+        (Path::fault(&self.fault, FaultKey::FOR).into(), duration(span.as_micros()))
     }
 }
 

@@ -2,6 +2,7 @@
 
 use document::limits::{DURATION_MAX, PPM_MAX, PPM_MIN};
 use document::model::Fault;
+use document::{FaultKey, HostKey, Path};
 use kernel::{FaultId, HostId, Span};
 use scenario::Run;
 
@@ -40,11 +41,11 @@ impl SkewDrag {
     pub fn of(run: &Run, fault: FaultId) -> Option<Self> {
         let id = &*run.topology.faults.get(usize::from(fault.0))?.id;
         let (key, size) = match run.scenario.fault.iter().find(|fault| fault.id() == id)? {
-            Fault::ClockJump(jump) => ("by", Size::Jump(jump.by.0, Scene::of(run).skew_reference)),
-            Fault::ClockDrift(drift) => ("ppm", Size::Drift(drift.ppm.into())),
+            Fault::ClockJump(jump) => (FaultKey::BY, Size::Jump(jump.by.0, Scene::of(run).skew_reference)),
+            Fault::ClockDrift(drift) => (FaultKey::PPM, Size::Drift(drift.ppm.into())),
             _ => return None,
         };
-        Some(Self { path: format!("fault.{id}.{key}"), skips_zero: false, size })
+        Some(Self { path: Path::fault(id, key).into(), skips_zero: false, size })
     }
 
     /// Starts a drag of the offset that a host's wall clock has from the start. Returns `None` if the document has no
@@ -53,7 +54,7 @@ impl SkewDrag {
         let name = &**run.topology.hosts.get(usize::from(host.0))?;
         let offset = run.scenario.host.iter().find(|host| host.name == name)?.wall_offset.0;
         let size = Size::Jump(offset, Scene::of(run).skew_reference);
-        Some(Self { path: format!("host.{name}.wall_offset"), skips_zero: true, size })
+        Some(Self { path: Path::host(name, HostKey::WALL_OFFSET).into(), skips_zero: true, size })
     }
 
     /// Returns the edit for a pointer that is `pixels_up` above the start of the drag. The size is

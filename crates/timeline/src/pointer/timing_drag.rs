@@ -3,6 +3,7 @@
 
 use document::model::{Client, Scenario};
 use document::text::length;
+use document::{LockKey, Path, WorkerKey};
 use kernel::{SimTime, Span};
 
 use crate::model::{Layout, Point, Scale, Timing, TimingHandle};
@@ -46,11 +47,14 @@ impl TimingDrag {
     pub fn of(scenario: &Scenario, timing: Timing, worker: &str) -> Option<Self> {
         let client = Client::of(scenario, scenario.worker.iter().find(|each| each.name == worker)?);
         let (path, length) = match timing {
-            Timing::Ttl if client.worker.ttl.is_some() => (format!("worker.{worker}.ttl"), client.requested),
-            Timing::Ttl => ("lock.ttl".to_owned(), client.requested),
-            Timing::Margin => (format!("worker.{worker}.margin"), client.margin),
-            Timing::Interval => (format!("worker.{worker}.renew.every"), client.every),
+            Timing::Ttl if client.worker.ttl.is_some() => {
+                (Path::worker(worker, WorkerKey::TTL), client.requested)
+            }
+            Timing::Ttl => (Path::lock(LockKey::TTL), client.requested),
+            Timing::Margin => (Path::worker(worker, WorkerKey::MARGIN), client.margin),
+            Timing::Interval => (Path::worker(worker, WorkerKey::RENEW_EVERY), client.every),
         };
+        let path = path.into();
         (timing != Timing::Ttl || length > Span::ZERO).then_some(Self { path, timing, length, factor: 1.0 })
     }
 

@@ -8,6 +8,7 @@ use std::rc::Rc;
 
 use document::model::At;
 use document::product::Evidence;
+use document::{FaultKey, Path};
 use explore::{Odds, OddsSearch, StripSearch, Vary};
 use kernel::{SimTime, Span};
 use leptos::html;
@@ -43,12 +44,13 @@ fn choices(run: &scenario::Run, checked: &ValidDocument) -> Vec<Choice> {
     let whole = (Span::ZERO, checked.scenario.duration.0);
     let faults = checked.scenario.fault.iter().filter(|fault| fault.enabled()).flat_map(|fault| {
         let info = FaultInfo::find(run, fault.id());
-        let choice = |key: &str, what: &str| {
+        let choice = |key, what: &str| {
             let name = format!("{what} of {}", info.as_ref()?.text);
-            Some(Choice { path: format!("fault.{}.{key}", fault.id()), name, range: whole })
+            Some(Choice { path: Path::fault(fault.id(), key).into(), name, range: whole })
         };
-        let start = matches!(fault.at(), At::Instant(_)).then(|| choice("at", "Start"));
-        let length = info.as_ref().is_some_and(|info| info.has_duration).then(|| choice("for", "Length"));
+        let start = matches!(fault.at(), At::Instant(_)).then(|| choice(FaultKey::AT, "Start"));
+        let length =
+            info.as_ref().is_some_and(|info| info.has_duration).then(|| choice(FaultKey::FOR, "Length"));
         [start, length].into_iter().flatten().flatten()
     });
     leases.chain(faults).collect()
@@ -57,7 +59,7 @@ fn choices(run: &scenario::Run, checked: &ValidDocument) -> Vec<Choice> {
 /// Returns the options for the second duration. The start of a fault comes first: its time is chance.
 fn second_options(all: &[Choice]) -> Vec<(String, String)> {
     let every = |choice: &Choice| (choice.path.clone(), format!("every {}", lower_case(&choice.name)));
-    let first = all.iter().find(|choice| choice.path.ends_with(".at"));
+    let first = all.iter().find(|choice| Path::parse(&choice.path).is(FaultKey::AT));
     let others = all.iter().filter(|choice| Some(*choice) != first).map(every);
     first.map(every).into_iter().chain([(String::new(), "this run only".to_owned())]).chain(others).collect()
 }

@@ -2,6 +2,7 @@
 
 use document::fault_text::FaultDetails;
 use document::model::Fault;
+use document::{FaultKey, Owner, Path};
 use leptos::prelude::*;
 
 use crate::panels::field::{Fields, deserves_field};
@@ -47,7 +48,7 @@ fn Row(id: Memo<String>) -> impl IntoView {
     let session = Session::from_context();
     let fault = fault_of(session, id);
     let title = title_of(fault);
-    let table = Memo::new(move |_| format!("fault.{}", id.read()));
+    let table = Memo::new(move |_| Path::table(Owner::Fault, &id.read()));
     let is_on = move || fault.read().as_ref().is_some_and(Fault::enabled);
     let is_selected = Memo::new(move |_| session.selected_fault.get() == Some(id.get()));
     let kind = Memo::new(move |_| fault.read().as_ref().map(Fault::kind));
@@ -63,7 +64,7 @@ fn Row(id: Memo<String>) -> impl IntoView {
     });
     let switch = move |event| {
         session.commit(&[(
-            format!("{}.enabled", table.get_untracked()),
+            Path::fault(&id.get_untracked(), FaultKey::ENABLED).into(),
             event_target_checked(&event).to_string(),
         )]);
     };

@@ -2,6 +2,7 @@
 
 use document::model::{At, Fault};
 use document::text::drift;
+use document::{FaultKey, Key as _, Path};
 use leptos::prelude::*;
 use scenario::FaultRole;
 use scenario::facts::{Succession, failovers};
@@ -64,17 +65,17 @@ fn Hint() -> impl IntoView {
 }
 
 /// Returns the key and the label of each number of a fault.
-fn numbers(fault: &Fault) -> Vec<(&'static str, String)> {
+fn numbers(fault: &Fault) -> Vec<(FaultKey, String)> {
     let start = match fault.at() {
-        At::Instant(_) => ("at", "at".to_owned()),
-        At::After(after) => ("at.plus", format!("{}, plus", after.after)),
+        At::Instant(_) => (FaultKey::AT, "at".to_owned()),
+        At::After(after) => (FaultKey::AT_PLUS, format!("{}, plus", after.after)),
     };
-    let length = (!fault.kind().is_instant()).then_some(("for", "for"));
+    let length = (!fault.kind().is_instant()).then_some((FaultKey::FOR, "for"));
     let size = match fault {
-        Fault::ClockJump(_) => Some(("by", "by")),
-        Fault::ClockDrift(_) => Some(("ppm", "rate")),
-        Fault::Delay(_) => Some(("extra", "by")),
-        Fault::PacketLoss(_) | Fault::Duplicate(_) => Some(("chance", "chance")),
+        Fault::ClockJump(_) => Some((FaultKey::BY, "by")),
+        Fault::ClockDrift(_) => Some((FaultKey::PPM, "rate")),
+        Fault::Delay(_) => Some((FaultKey::EXTRA, "by")),
+        Fault::PacketLoss(_) | Fault::Duplicate(_) => Some((FaultKey::CHANCE, "chance")),
         _ => None,
     };
     std::iter::once(start)
@@ -116,23 +117,23 @@ fn Numbers(id: Memo<String>, fault: Memo<Option<Fault>>) -> impl IntoView {
 }
 
 #[component]
-fn Number(id: Memo<String>, fault: Memo<Option<Fault>>, key: &'static str, label: String) -> impl IntoView {
+fn Number(id: Memo<String>, fault: Memo<Option<Fault>>, key: FaultKey, label: String) -> impl IntoView {
     let session = Session::from_context();
-    let path = Memo::new(move |_| format!("fault.{}.{key}", id.read()));
+    let path = Memo::new(move |_| String::from(Path::fault(&id.read(), key)));
     let shown = Memo::new(move |_| match fault.read().as_ref() {
-        Some(Fault::ClockDrift(fault)) if key == "ppm" => drift(fault.ppm),
+        Some(Fault::ClockDrift(fault)) if key == FaultKey::PPM => drift(fault.ppm),
         _ => session.document.read().document.get(&path.read()).unwrap_or_default(),
     });
     let (normalize, placeholder): (fn(&str) -> String, _) = match key {
-        "ppm" => (percent_by_default, ""),
-        "chance" => (|text| text.trim().to_owned(), ""),
-        "for" => (normalize_duration, "to end"),
+        FaultKey::PPM => (percent_by_default, ""),
+        FaultKey::CHANCE => (|text| text.trim().to_owned(), ""),
+        FaultKey::FOR => (normalize_duration, "to end"),
         _ => (normalize_duration, "0s"),
     };
     view! {
         <label class="field">
             <span>{label}</span>
-            <ValueInput path shown normalize attr:data-field=move || format!("{}.{key}", id.read()) attr:placeholder=placeholder />
+            <ValueInput path shown normalize attr:data-field=move || format!("{}.{}", id.read(), key.name()) attr:placeholder=placeholder />
         </label>
     }
 }

@@ -1,6 +1,6 @@
 //! The rows below the timeline that show where each attack gets past the repair.
 
-use document::Document;
+use document::{Document, FaultKey, Path};
 use explore::{AttackRows, RepairCard, describe_band};
 use kernel::{SimTime, Span};
 use leptos::ev::MouseEvent;
@@ -48,7 +48,7 @@ pub(crate) fn AttackBands() -> impl IntoView {
             let x = if is_by_key { None } else { root.get_untracked().map(|root| position(&event, &root).x) };
             let (_, scale) = axis.get_untracked();
             if let Some(attack) = untrack(|| attack(playground, &found.read(), nth, scale, x)) {
-                session.replace(&attack, attack.get("fault.0.id"));
+                session.replace(&attack, attack.get(&Path::fault("0", FaultKey::ID)));
             }
         };
         let text = move |of: fn(&Band) -> String| move || found.read().all.get(nth).map(of);

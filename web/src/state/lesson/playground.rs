@@ -1,6 +1,7 @@
 //! The playground: its current goal, and its cards. Its progress is saved like that of a lesson, with a
 //! step for each goal.
 
+use document::{FaultKey, Path};
 use explore::{PLAYGROUND, PlaygroundGoal, RepairCard};
 use leptos::prelude::*;
 
@@ -148,7 +149,9 @@ impl Playground {
         let open = session.document.get_untracked();
         let follows_repair = self.is_at_repair.get_untracked() && self.place.get_untracked() < place;
         match if follows_repair { goal.with_repairs_of(&open.scenario) } else { goal.first_document() } {
-            Ok(first) if goal.is_repair() => session.replace(&first, first.get("fault.0.id")),
+            Ok(first) if goal.is_repair() => {
+                session.replace(&first, first.get(&Path::fault("0", FaultKey::ID)))
+            }
             Ok(_) => {
                 session.reset();
                 session.select_fault(None);

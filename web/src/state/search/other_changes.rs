@@ -1,10 +1,10 @@
 //! The changes that the list of fixes has besides the remedies: those for risky settings, the scenario without each fault,
 //! and with each protection switched, where that has another outcome.
 
-use document::Document;
 use document::lint::Finding;
 use document::model::Scenario;
 use document::text::capitalised;
+use document::{Document, Owner, Path};
 use scenario::listing::changed_lines;
 use scenario::simulate;
 use scenario::why::{Counterfactual, Difference, otherwise};
@@ -44,8 +44,8 @@ fn name_of(edits: &[(String, String)]) -> String {
 /// Returns the findings of the linter, once for equal workers.
 fn risks(document: &Document, scenario: &Scenario) -> Vec<Finding> {
     let is_of_copy = |finding: &Finding| {
-        let mut copies = scenario.worker.iter().filter(|worker| document.original_of(&worker.name).is_some());
-        copies.any(|copy| finding.problem.path.starts_with(&format!("worker.{}.", copy.name)))
+        let path = Path::parse(&finding.problem.path);
+        path.name_of(Owner::Worker).is_some_and(|worker| document.original_of(worker).is_some())
     };
     let mut risks: Vec<Finding> = Vec::new();
     for finding in document.lint(scenario) {

@@ -1,7 +1,7 @@
 //! Edits of the document. An edit applies completely or not at all.
 
 use document::model::{FaultKind, Scenario};
-use document::{Document, Dur, Problem, Problems};
+use document::{Document, Dur, Path, Problem, Problems};
 use explore::{CommonFault, FaultDrop, PickedFault, Placement, add_common_fault};
 use kernel::{SimTime, Span};
 use leptos::prelude::*;
@@ -171,8 +171,8 @@ impl Session {
     /// Sets a value from a text field. An empty text removes the value, so that the default
     /// applies. A new name changes everywhere. Returns false if the text was rejected.
     pub(crate) fn set_or_reset(self, path: &str, text: &str) -> bool {
-        let (owner, key) = path.rsplit_once('.').unwrap_or_default();
-        let name = owner.split_once('.').map_or("", |(_, name)| name);
+        let path = &Path::parse(path);
+        let (name, key) = (path.name(), path.key());
         let is_changed = self.commit_change(&|document| {
             if key == "name" {
                 document.rename_process(name, text)

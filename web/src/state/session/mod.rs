@@ -11,7 +11,7 @@ mod switch;
 mod undo;
 mod variants;
 
-use document::Problem;
+use document::{Path, Problem, ScenarioKey};
 use kernel::{ProcessId, RecordId, SimTime};
 use leptos::prelude::*;
 use scenario::Run;
@@ -156,7 +156,8 @@ impl Session {
     /// Returns the path of the description that [`Self::about`] returns.
     pub(crate) fn path_of_about(self) -> String {
         let variant = self.choice.with_untracked(|choice| choice.variant.clone());
-        variant.map_or_else(|| "about".to_string(), |variant| format!("variant.{variant}.about"))
+        let table = variant.map(|variant| Path::scenario(ScenarioKey::VARIANT).join(&variant));
+        table.unwrap_or_default().join("about").into()
     }
 
     /// Returns the description of the story, or of its variant.

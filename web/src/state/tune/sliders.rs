@@ -1,7 +1,7 @@
 //! The settings of the lock as sliders. Values that break a rule stay on the sliders with the reason, and
 //! out of the document.
 
-use document::Dur;
+use document::{Dur, LockKey, Path};
 use explore::{Setting, Settings};
 use kernel::Span;
 use leptos::prelude::*;
@@ -37,9 +37,10 @@ impl Slider {
         let mut all: Vec<Self> = settings.list().iter().map(of).collect();
         let margin = || {
             // RenewDeadline is the margin of its lock.
-            let is_known =
-                all.iter().any(|slider| slider.name == MARGIN || slider.key == "lock.renew_deadline");
-            let lease = all.first().filter(|lease| lease.key == "lock.ttl" && !is_known)?;
+            let is_known = all
+                .iter()
+                .any(|slider| slider.name == MARGIN || slider.key == *Path::lock(LockKey::RENEW_DEADLINE));
+            let lease = all.first().filter(|lease| lease.key == *Path::lock(LockKey::TTL) && !is_known)?;
             let drag =
                 TimingDrag::of(&checked.scenario, Timing::Margin, &checked.scenario.worker.first()?.name)?;
             let (value, step) = (drag.length.as_micros(), lease.step.min(100_000));
