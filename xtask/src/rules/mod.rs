@@ -5,6 +5,7 @@ mod banned;
 mod dependencies;
 mod layers;
 mod length;
+mod paths;
 mod sources;
 mod vocabulary;
 
@@ -40,6 +41,7 @@ pub(crate) fn check(root: &Path) -> Result<bool> {
     violations.extend(layers::check(root)?);
     violations.extend(vocabulary::check(root)?);
     violations.extend(banned::check(root)?);
+    violations.extend(paths::check(root)?);
     violations.extend(length::check(root)?);
     let outdated = crate::mutants::outdated(root)?;
     violations.extend(outdated.into_iter().map(|(file, what)| Violation { file, line: None, what }));

@@ -9,6 +9,7 @@ mod edge_cases;
 mod golden;
 mod lessons;
 mod links;
+mod renaming;
 mod run;
 mod same_database;
 mod services;
