@@ -228,10 +228,12 @@ fn without_progress<'a>(assessor: &'a Assessor<'a>) -> Option<(Outcome, Subject<
     }
     let lock = topology.lock_of(store).map_or("", |lock| lock);
     let last = holder(activity, lock, *end, *end);
-    // A last holder that released the lock did not take up the work. The one that lost the lock left it.
-    let has_released = matches!(last.ended(), Some((_, Ending::Released))) && last.lost().is_none();
+    // A last holder that ended its program did not take up the work. The one that lost the lock left it.
+    let is_over = matches!(last.ended(), Some((_, Ending::Released)))
+        || last.worker.and_then(|worker| activity.absences.get(&worker)?.over).is_some();
+    let has_finished = is_over && last.lost().is_none();
     let subject = match holds.iter().rfind(|hold| *hold.belief.lock == *lock && hold.lost.is_some()) {
-        Some(hold) if has_released => Subject::of_hold(activity, hold, *end),
+        Some(hold) if has_finished => Subject::of_hold(activity, hold, *end),
         Some(_) | None => last,
     };
     Some((Outcome::Abandoned(store), subject))

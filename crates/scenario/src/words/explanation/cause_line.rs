@@ -154,7 +154,8 @@ impl<'a> Line<'a> {
         if needed.iter().any(|block| self.has_named(block)) {
             return None;
         }
-        let first = needed.first()?;
+        // Beside another fault, a wrong clock has mostly changed only the times.
+        let first = needed.iter().find(|block| !self.is_skew(block)).or(needed.first())?;
         self.faults.push(first);
         Some(self.narrator.fault(first))
     }
@@ -337,6 +338,12 @@ impl<'a> Line<'a> {
         if faults.iter().any(|block| causes.contains(block)) {
             faults.retain(|block| causes.contains(block));
         }
+        // Only a wrong clock explains why a lease has ended before its time.
+        if run.expired_early().is_some() && !faults.iter().any(|block| self.is_skew(block)) {
+            let skews =
+                self.faults_behind(influences, at, by).into_iter().filter(|block| self.is_skew(block));
+            faults.extend(skews.filter(|block| run.affects_group(block, Group::LockService)));
+        }
         // A crash takes the place of the pause that it ends.
         let is_down = |block: &&Block| {
             run.kind(block).is_crash() && run.affects(block, holder) && block.overlaps(at, at)
@@ -356,17 +363,15 @@ impl<'a> Line<'a> {
             LostBy::Service(Ending::Forgotten) => {
                 faults.retain(|block| run.affects_group(block, Group::LockService));
                 // Beside an outage, a wrong clock has only changed the times.
-                let is_skew = |block: &&Block| run.topology.fault(block.fault).is_skew();
-                if !faults.iter().all(is_skew) {
-                    faults.retain(|block| !is_skew(block));
+                if !faults.iter().all(|block| self.is_skew(block)) {
+                    faults.retain(|block| !self.is_skew(block));
                 }
             }
             // A fault of another worker or a store, or one that was over before the last renewal, did not prevent the next one.
             LostBy::Service(Ending::Expired)
             | LostBy::Holder(Loss::StopTime | Loss::Expired | Loss::RenewalFailed) => {
                 faults.retain(|block| {
-                    let has_lasting_effect =
-                        run.kind(block).is_instant() || run.topology.fault(block.fault).is_skew();
+                    let has_lasting_effect = run.kind(block).is_instant() || self.is_skew(block);
                     let is_of_rival = matches!(block.target, FaultTarget::Processes(_))
                         && run.affects_group(block, Group::Workers)
                         && !run.affects_group(block, Group::LockService)
@@ -382,6 +387,10 @@ impl<'a> Line<'a> {
             LostBy::Service(_) | LostBy::Holder(_) | LostBy::SecondGrant(_) => {}
         }
         faults
+    }
+
+    fn is_skew(&self, block: &Block) -> bool {
+        self.run.topology.fault(block.fault).is_skew()
     }
 
     fn lasts_at(&self, block: &Block, at: SimTime) -> bool {

@@ -92,6 +92,9 @@ impl Narrator<'_> {
                 Phrase::of(name, format!("{release} at {at} failed{why}"))
             }
             Event::Renewed if topology.tokens_are_terms => by("kept its leadership".to_owned()),
+            Event::Renewed if topology.sidecar_of(fact.process).is_some() => {
+                Phrase::of(name, "sidecar kept renewing its lease")
+            }
             Event::Renewed => by("renewed its lease in time".to_owned()),
             Event::RenewedLate(until) => Phrase::of(
                 name,
@@ -237,7 +240,7 @@ impl Narrator<'_> {
         } else if lease.is_known_to_holder() {
             format!("acquired {lock} {when}")
         } else {
-            format!("was granted {lock} {when}, but never held it")
+            format!("was granted {lock} {when}, but never used that grant")
         }
     }
 

@@ -195,7 +195,8 @@ impl Assessor<'_> {
         let token = under.and_then(|lease| write.token.or(lease.token));
         match (under, token, newest) {
             (_, Some(token), Some(Lease { token: Some(newer), .. })) => {
-                format!("{name} wrote at {at} under token {token}, after token {newer} was issued")
+                let again = if *newer == token { " again" } else { "" };
+                format!("{name} wrote at {at} under token {token}, after token {newer} was issued{again}")
             }
             (Some(_), _, Some(newer)) => {
                 let (holder, granted) = (self.name(newer.worker), instant(newer.granted));

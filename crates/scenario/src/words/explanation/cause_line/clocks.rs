@@ -22,7 +22,7 @@ impl Line<'_> {
     pub(super) fn loss_by_clock(&self, at: SimTime, by: LostBy<'_>, faults: &[&Block]) -> Option<Phrase> {
         let run = self.run;
         let (skews, others): (Vec<&Block>, Vec<&Block>) =
-            faults.iter().partition(|block| run.topology.fault(block.fault).is_skew());
+            faults.iter().partition(|block| self.is_skew(block));
         if skews.is_empty() {
             return None;
         }

@@ -22,6 +22,9 @@ impl Line<'_> {
         let name = run.name(leader.term.process);
         if matches!(by, LostBy::Service(Ending::Forgotten)) && leader.fate == Some(LeaseFate::Lost) {
             let holder = possessive(run.name(run.subject.worker?));
+            if run.subject.lease?.deadlines.first()?.server == leader.term.process {
+                return Some(Phrase::by(name, format!("came back without {holder} lock")));
+            }
             // The new leader implies a failover.
             let mut others = faults.to_vec();
             others.retain(|block| run.kind(block) != FaultKind::Failover);

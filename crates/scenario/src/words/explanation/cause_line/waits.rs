@@ -2,7 +2,7 @@
 
 use super::Line;
 use crate::explain::wait::{Reason, Stop, Wait};
-use crate::judge::assessment::UnsettledSubject;
+use crate::judge::assessment::{Unsettled, UnsettledSubject};
 use crate::words::sentence::Phrase;
 use crate::words::wait::WaitWords;
 
@@ -29,7 +29,11 @@ impl Line<'_> {
             (_, UnsettledSubject::Fault(_)) if is_paused && has_write_to_come => {
                 Phrase::by(run.name(worker), "is still paused, with its writes unfinished")
             }
-            (_, UnsettledSubject::Worker(named)) if named == worker => reason,
+            (Unsettled::StaleHolder | Unsettled::WriteUnderway, UnsettledSubject::Worker(named))
+                if named == worker =>
+            {
+                reason
+            }
             _ => return Some(reason),
         };
         Phrase::list(&Vec::from_iter(self.loss().into_iter().chain([open])))
