@@ -22,7 +22,8 @@ pub(super) fn check(root: &Path) -> Result<Vec<Violation>> {
     let mut violations = Vec::new();
     for folder in FOLDERS {
         for source in sources::below(root, folder, &["rs"])? {
-            for (number, _) in (1..).zip(source.text.lines()).filter(|(_, line)| takes_path_apart(line)) {
+            let lines = source.text.lines().take_while(|line| *line != "mod tests {");
+            for (number, _) in (1..).zip(lines).filter(|(_, line)| takes_path_apart(line)) {
                 let what = "ask `document::Path` for the owner or the key".to_owned();
                 violations.push(Violation { file: source.path.clone(), line: Some(number), what });
             }

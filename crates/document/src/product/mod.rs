@@ -42,7 +42,7 @@ use crate::model::{Client, ConsulToken, FaultKind, Library, Lock};
 
 #[expect(clippy::needless_update, reason = "a file can state all fields")]
 mod generated {
-    use super::*;
+    use crate::product::*;
 
     include!(concat!(env!("OUT_DIR"), "/products.rs"));
 }
