@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use document::{FaultKey, Path, Value};
+use document::{FaultKey, Owner, Path, Value};
 
 use super::incident::Incident;
 use super::timing::Timing;
@@ -86,13 +86,13 @@ struct Text {
 }
 
 impl Text {
-    fn section(&mut self, header: &str, path: &str, keys: &[Key]) {
+    fn section(&mut self, header: &str, table: &Path, keys: &[Key]) {
         if !header.is_empty() {
             let _ = writeln!(self.toml, "\n{header}");
         }
         for Key { name, value, is_text, why, range: [from, to] } in keys {
             if let Some(why) = why.clone() {
-                let (key, value) = (format!("{path}{name}"), value.clone());
+                let (key, value) = (table.join(name).into(), value.clone());
                 self.assumed.push(Assumed { key, value, from: from.clone(), to: to.clone(), why });
             }
             let _ = match is_text {
@@ -136,7 +136,7 @@ impl Text {
             ];
             let keys: Vec<Key> =
                 texts.into_iter().filter_map(|(name, text)| Some(Key::text(name, text?))).collect();
-            self.section("[[assumed]]", "", &keys);
+            self.section("[[assumed]]", &Path::default(), &keys);
         }
     }
 }
@@ -207,7 +207,7 @@ impl Draft<'_> {
         let source = if history.events.is_empty() { "settings" } else { "a log" };
         let mut text = Text::default();
         let title = Key::text("title", format!("Based on {source} of {}", history.family.name()));
-        text.section("", "", &[Key::raw("version", "1"), title]);
+        text.section("", &Path::default(), &[Key::raw("version", "1"), title]);
         if !about.is_empty() {
             text.about(&about.join(" "));
         }
@@ -217,24 +217,25 @@ impl Draft<'_> {
             let why = "With the random waits of this seed, the takeover comes nearest to that in the log.";
             general.push(Key::raw("seed", self.seed.to_string()).assumed(why));
         }
-        text.section("", "", &general);
-        text.section("[lock]", "lock.", &timing.lock);
+        text.section("", &Path::default(), &general);
+        text.section("[lock]", &Path::table(Owner::Lock, ""), &timing.lock);
         self.write_workers(&mut text);
         if let Some((_, plan)) = self.incident {
             let keys = [&[Key::text("id", plan.fault_id)], &plan.fault[..]].concat();
-            text.section("[[fault]]", &format!("fault.{}.", plan.fault_id), &keys);
+            text.section("[[fault]]", &Path::table(Owner::Fault, plan.fault_id), &keys);
         } else if let Some(failure) = self.blocked {
-            text.section("[[fault]]", "fault.outage.", &self.lasting_outage(failure));
+            text.section("[[fault]]", &Path::table(Owner::Fault, "outage"), &self.lasting_outage(failure));
         }
         if !about.is_empty() {
             if !timing.spelling.is_empty() {
-                text.section("[spelling]", "", &timing.spelling);
+                text.section("[spelling]", &Path::default(), &timing.spelling);
             }
             let missing = self.missing.map(|event| sentences::event_at(history, event));
             let (logged, advice) = self.cause();
             text.assumptions(logged.as_deref(), advice, missing.as_deref());
             for (at, mark) in sentences::marks(history, starts, starts + run_for) {
-                text.section("[[step]]", "", &[Key::text("at", clock(at)), Key::text("text", mark)]);
+                let keys = [Key::text("at", clock(at)), Key::text("text", mark)];
+                text.section("[[step]]", &Path::default(), &keys);
             }
         }
         (text.toml, text.assumed)
@@ -320,14 +321,14 @@ impl Draft<'_> {
         keys.extend(self.timing.worker.iter().filter(is_kept).chain(changed).cloned());
         keys.extend(self.restart_delay().map(|delay| Key::text("restart.delay", duration(delay))));
         keys.push(Key::raw("program", program));
-        text.section("[[worker]]", &format!("worker.{first}."), &keys);
+        text.section("[[worker]]", &Path::table(Owner::Worker, first), &keys);
         for (index, (name, start)) in workers.iter().enumerate().skip(1) {
             let mut start = Key::text("start", start.map_or_else(|| duration(500), clock));
             if index >= logged {
                 start = start.assumed("No input shows this candidate. It is there to show the takeover.");
             }
             let keys = [Key::text("name", name), Key::text("extends", first), start];
-            text.section("[[worker]]", &format!("worker.{name}."), &keys);
+            text.section("[[worker]]", &Path::table(Owner::Worker, name), &keys);
         }
     }
 }

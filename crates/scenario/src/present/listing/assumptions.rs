@@ -4,7 +4,7 @@
 use document::limits::HORIZON_MAX;
 use document::model::{FailureMode, Fault, Scenario, Step, Store};
 use document::text::{instant, join_words, rounded_length};
-use document::{Document, Dur, Path, ValueChange, WorkerKey};
+use document::{Document, Dur, FaultKey, Path, ValueChange, WorkerKey};
 use kernel::{SimTime, Span};
 use serde_json::{Map, Value, json};
 
@@ -177,13 +177,13 @@ impl Tester<'_> {
         let mut changes = Vec::new();
         for block in &run.facts.blocks {
             let id = &*run.topology.fault(block.fault).id;
-            let path = format!("fault.{id}.mode");
+            let path = Path::fault(id, FaultKey::MODE);
             let is_of_server = hit_by(block, &run.topology).any(|member| member.group == Group::LockService);
             if is_of_server
                 && crashes.iter().any(|crash| crash.id() == id)
                 && self.document.at(&path).is_none()
             {
-                changes.push(ValueChange { path, value: "silent".to_owned() });
+                changes.push(ValueChange::new(path, "silent"));
             }
         }
         if changes.is_empty() {
