@@ -143,7 +143,7 @@ fn a_stop_can_come_during_the_first_attempt_of_the_candidate() {
             let text = format!(
                 r#"version = 1
                 title = "A stop"
-                duration = "5s"
+                duration = "10s"
                 seed = {seed}
                 lock.kind = "{kind}"
                 network.delay = "{delay}ms"
