@@ -28,6 +28,8 @@ pub(crate) struct RunResult {
     /// Start and end of that time.
     pub(super) idle_period: Option<(SimTime, SimTime)>,
     pub(super) has_loss: bool,
+    /// True if the summary is about an open end. An anomaly is named even if the run ends too early.
+    pub(super) has_open_summary: bool,
     pub(super) has_store: bool,
     pub(super) figures: Figures,
 }
@@ -37,7 +39,7 @@ pub(crate) struct RunResult {
 struct Gist {
     finding: Finding,
     size: u64,
-    /// Set if the run ends too early for its summary to name a finding.
+    /// Set if the run ends too early for its finding to be final.
     unsettled: Option<Unsettled>,
     /// The worker of the finding. Without a finding and without `effects`, all workers that wrote items.
     workers: Vec<Rc<str>>,
@@ -125,6 +127,7 @@ impl RunResult {
         Self {
             gist: Gist::of(assessor, &findings, assessment.unsettled),
             rating: Rating::of(assessor, assessment, &findings),
+            has_open_summary: findings.first().has_open_summary(assessment),
             findings,
             verdict: assessor.verdict,
             course: Course::of(assessor),
@@ -155,7 +158,7 @@ impl RunResult {
         self.findings.first()
     }
 
-    /// Returns true if the run ends too early for its summary to name a finding.
+    /// Returns true if the run ends too early for its finding to be final.
     pub(super) fn is_open(&self) -> bool {
         self.gist.unsettled.is_some()
     }

@@ -71,7 +71,7 @@ pub(super) fn are_alike(one: Span, other: Span) -> bool {
 impl RunResult {
     /// Returns false only if the summary of the `other` run is not true of this one.
     pub(super) fn shares_summary(&self, other: &Self) -> bool {
-        if other.is_open() { self.is_open() } else { self.shares(other, other.finding()) }
+        if other.has_open_summary { self.is_open() } else { self.shares(other, other.finding()) }
     }
 
     /// Returns false only if the sentence about a finding of the `other` run is not true of this one.

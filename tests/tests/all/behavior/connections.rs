@@ -36,7 +36,7 @@ fn a_node_whose_creation_was_repeated_blocks_everybody_while_its_session_lives()
         stuck
             .headline
             .availability
-            .contains("A had not learned of its grant, but its lease was still renewed"),
+            .contains("A had not learned of its grant, but the client kept renewing its lease"),
         "{}",
         stuck.headline.availability
     );

@@ -218,7 +218,7 @@ fn the_answer_to_an_edit_is_short_and_true() {
 }
 
 #[test]
-fn tmp_bookkeeper() {
+fn an_edit_of_a_race_at_the_fence_quotes_no_unchanged_summary() {
     check_edits(super::drops::drops_on("cases/bookkeeper-fence-race", 90_211_000_000..90_211_000_300));
 }
 

@@ -88,6 +88,7 @@ impl Reason<'_> {
                 | Self::DiskStalled(_)
                 | Self::WaiterStopped(..)
                 | Self::CutOff(_)
+                | Self::AnswersTooSlow(..)
         )
     }
 }

@@ -73,6 +73,12 @@ impl Finding {
             && (assessment.data == Data::Open || is_only_news)
     }
 
+    /// Returns true if the summary of a run with this first finding says what is open, instead of the finding.
+    pub(crate) fn has_open_summary(self, assessment: Assessment) -> bool {
+        let stays_open = !self.is_final() && assessment.unsettled.is_some_and(|why| why.is_lasting());
+        stays_open || self.gives_way_to_open_end(assessment)
+    }
+
     /// Returns true for something that a correct system does not do, even if the data survived.
     pub(crate) fn is_anomaly(self) -> bool {
         self <= Self::LostWrite || (Self::StaleAccepted..=Self::StaleRead).contains(&self)

@@ -21,9 +21,8 @@ impl Assessor<'_> {
         if let Some(overlap) = self.overlap_of_runs(finding) {
             return overlap + ".";
         }
-        let open_end = if finding.is_final() { None } else { open_end(finding, assessment) };
-        if let Some(open_end) = open_end {
-            return format!("{open_end}.");
+        if finding.has_open_summary(assessment) {
+            return format!("{}.", open_end(assessment));
         }
         let is_only_loss = finding == Finding::Lost && assessment.tone() != Tone::Fault;
         if is_only_loss && let Some(stop) = self.timely_stop() {
@@ -188,14 +187,12 @@ impl Assessor<'_> {
     }
 }
 
-fn open_end(finding: Finding, assessment: Assessment) -> Option<&'static str> {
-    if assessment.unsettled?.is_lasting() {
-        Some("No damage in this run, but the message could be delivered again")
-    } else if !finding.gives_way_to_open_end(assessment) {
-        None
+fn open_end(assessment: Assessment) -> &'static str {
+    if assessment.unsettled.is_some_and(|why| why.is_lasting()) {
+        "No damage in this run, but the message could be delivered again"
     } else if assessment.data == Data::Open {
-        Some("No damage so far, but the run ends too early")
+        "No damage so far, but the run ends too early"
     } else {
-        Some("No two workers worked at once so far, but the run ends too early")
+        "No two workers worked at once so far, but the run ends too early"
     }
 }
