@@ -11,11 +11,12 @@ use flate2::Compression;
 use flate2::write::GzEncoder;
 
 use super::stories::js_string;
-use super::wasm::{self, Wasm};
+use super::wasm::Wasm;
 use crate::project::Project;
 use crate::setup::Toolbox;
 
-pub(super) const PROGRAM: Wasm = Wasm { program: "fencepost-figure", name: "figure" };
+pub(super) const PROGRAM: Wasm =
+    Wasm { package: "fencepost-web", profile: "web", program: "fencepost-figure", name: "figure" };
 
 /// Parts of the style sheet, in order.
 const STYLES: [&str; 13] = [
@@ -47,7 +48,7 @@ const SCRIPTS: [&str; 7] = [
 /// Builds the figure into a folder, with all files that a page requests.
 pub(super) fn build(project: &Project, toolbox: &Toolbox, into: &Path) -> Result<()> {
     fs::create_dir_all(into).with_context(|| format!("cannot create {}", into.display()))?;
-    wasm::compile(project, toolbox, &[PROGRAM.program])?;
+    PROGRAM.compile(project, toolbox, &[])?;
     PROGRAM.finish(project, toolbox, into)?;
     let style: Result<Vec<String>> =
         STYLES.iter().map(|name| read(&project.root.join("assets").join(name))).collect();

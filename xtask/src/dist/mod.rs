@@ -17,11 +17,17 @@ use crate::project::Project;
 use crate::setup::Toolbox;
 use wasm::Wasm;
 
-const HEADLESS: Wasm = Wasm { program: "fencepost-headless", name: "headless" };
+const HEADLESS: Wasm = Wasm {
+    package: "fencepost-headless",
+    profile: "headless",
+    program: "fencepost-headless",
+    name: "headless",
+};
 
-/// Compiles the programs of the package and the page, so that Cargo links them at the same time.
+/// Compiles the programs of the package and the page.
 pub(crate) fn compile_with_page(project: &Project, toolbox: &Toolbox) -> Result<()> {
-    wasm::compile(project, toolbox, &["fencepost-web", figure::PROGRAM.program, HEADLESS.program])
+    figure::PROGRAM.compile(project, toolbox, &["fencepost-web"])?;
+    HEADLESS.compile(project, toolbox, &[])
 }
 
 /// Builds the package in `target/npm/fencepost/` and its archive in `target/npm/`.
@@ -29,7 +35,7 @@ pub(crate) fn build(project: &Project, toolbox: &Toolbox) -> Result<()> {
     let folder = package::empty(project)?;
     log::line("Building the npm package (about seven minutes the first time)");
     let watch = Stopwatch::start();
-    wasm::compile(project, toolbox, &[HEADLESS.program, figure::PROGRAM.program])?;
+    HEADLESS.compile(project, toolbox, &[])?;
     HEADLESS.finish(project, toolbox, &folder)?;
     log::line(format!("      built in {}", log::duration(watch.elapsed())));
     figure(project, toolbox, &folder)?;

@@ -10,7 +10,6 @@ use crate::project::Project;
 use crate::setup::{Tool, Toolbox};
 
 const TRIPLE: &str = "wasm32-unknown-unknown";
-const PROFILE: &str = "web";
 
 /// WebAssembly features that the compiler uses. The page has the same list (`index.html`).
 const FEATURES: [&str; 7] = [
@@ -46,6 +45,9 @@ const SMALL: [&str; 14] = [
 
 /// A WebAssembly module of the npm package.
 pub(crate) struct Wasm {
+    pub(crate) package: &'static str,
+    /// Name of Cargo's profile and of its folder.
+    pub(crate) profile: &'static str,
     /// Name of the program in its manifest.
     pub(crate) program: &'static str,
     /// Name of the files: `NAME.js` and `NAME_bg.wasm`.
@@ -55,7 +57,8 @@ pub(crate) struct Wasm {
 impl Wasm {
     /// Writes the compiled module into a folder, optimized and with its script.
     pub(crate) fn finish(&self, project: &Project, toolbox: &Toolbox, folder: &Path) -> Result<()> {
-        let built = project.wasm_target().join(TRIPLE).join(PROFILE).join(format!("{}.wasm", self.program));
+        let built =
+            project.wasm_target().join(TRIPLE).join(self.profile).join(format!("{}.wasm", self.program));
         run(toolbox
             .program(project, "wasm-bindgen")
             .args(["--target", "web", "--no-typescript", "--out-name", self.name])
@@ -72,20 +75,25 @@ impl Wasm {
         let opt = toolbox.program(project, "wasm-opt").args(FEATURES).arg("-Os").args(SMALL);
         run(opt.arg(&wasm).arg("-o").arg(&wasm))
     }
-}
 
-/// Compiles shipped programs. If one of them belongs to `web`, they share the libraries of Trunk's build.
-pub(crate) fn compile(project: &Project, toolbox: &Toolbox, programs: &[&str]) -> Result<()> {
-    toolbox
-        .program(project, "cargo")
-        .args(["build", "--target", TRIPLE, "--profile", PROFILE])
-        .args(["--package=fencepost-web", "--package=fencepost-headless"])
-        .args(programs.iter().map(|program| format!("--bin={program}")))
-        .deadline_secs(3600)
-        .output(Output::Heartbeat)
-        .succeed()
-        .context("cannot compile the WebAssembly")?;
-    Ok(())
+    /// Compiles the module. Cargo links the `other_programs` of its package at the same time.
+    pub(crate) fn compile(
+        &self,
+        project: &Project,
+        toolbox: &Toolbox,
+        other_programs: &[&str],
+    ) -> Result<()> {
+        toolbox
+            .program(project, "cargo")
+            .args(["build", "--target", TRIPLE, "--profile", self.profile])
+            .args(["--package", self.package, "--bin", self.program])
+            .args(other_programs.iter().map(|program| format!("--bin={program}")))
+            .deadline_secs(3600)
+            .output(Output::Heartbeat)
+            .succeed()
+            .context("cannot compile the WebAssembly")?;
+        Ok(())
+    }
 }
 
 fn run(program: Program) -> Result<()> {
