@@ -12,6 +12,8 @@ use crate::world::topology::Group;
 pub(super) struct Figures {
     /// Times of all losses of a lock, from the start of the run.
     losses: Vec<Span>,
+    /// Time at which the holder of the only loss stopped, if that was in time.
+    timely_stop: Option<Span>,
     lost_updates: usize,
     tally: Tally,
     /// Number of applied effects for which the document has a noun.
@@ -42,6 +44,7 @@ impl Figures {
         let losses = assessor.losses().filter_map(|hold| assessor.earliest_loss(hold));
         Self {
             losses: losses.map(|(at, _)| at.since(SimTime::ZERO)).collect(),
+            timely_stop: assessor.timely_stop().map(|(_, at)| at.since(SimTime::ZERO)),
             lost_updates: topology
                 .stores
                 .iter()
@@ -103,7 +106,9 @@ impl RunResult {
             Finding::Stuck | Finding::Takeover => are_alike(self.longest_idle, other.longest_idle),
             Finding::Lost => {
                 let first = theirs.losses.iter().min();
-                first.is_some_and(|first| own.losses.iter().any(|loss| are_alike(*loss, *first)))
+                let stops = own.timely_stop.zip(theirs.timely_stop);
+                stops.is_some_and(|(stop, their_stop)| are_alike(stop, their_stop))
+                    || first.is_some_and(|first| own.losses.iter().any(|loss| are_alike(*loss, *first)))
             }
             Finding::Nothing => self.shares_calm(other),
         }

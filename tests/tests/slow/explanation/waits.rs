@@ -118,7 +118,7 @@ impl Moment<'_> {
             self.has_ended(who, |why| matches!(why, Loss::Jeopardy | Loss::Expired))
         });
         check(" {} had asked for a release", &|who| self.has_ended(who, |why| why == Loss::Released));
-        check(" {} had stopped without", &|who| {
+        check(" {} had ended its program without", &|who| {
             self.had(who, |what| {
                 matches!(
                     what,
@@ -134,7 +134,7 @@ impl Moment<'_> {
         for form in [" {} …its lease …still ran", " {} …had not timed out"] {
             check(form, &|who| self.runs_by(who, |by| by != DeadlineBy::NewLeader));
         }
-        check(" {} …was still renewed", &|who| self.runs_by(who, |by| by == DeadlineBy::Renewal));
+        check(" {} …kept renewing", &|who| self.runs_by(who, |by| by == DeadlineBy::Renewal));
         check(" {} …a late renewal", &|who| self.runs_by(who, |by| by == DeadlineBy::Renewal));
         check("got no confirmation", &|_| {
             topology

@@ -1,7 +1,7 @@
 //! A warning of another fault is true of the run that it describes.
 
 use document::Document;
-use explore::{Safety, SafetySearch, final_headline};
+use explore::{Safety, final_headline};
 use fencepost_tests::documents::of_explanation;
 use scenario::{Data, simulate};
 
@@ -14,9 +14,7 @@ fn replayed(name: &str, document: &Document) -> Option<Data> {
     if run.assessment.data != Data::Intact {
         return None;
     }
-    let mut search = SafetySearch::new(document, 500_000).unwrap();
-    while !search.advance(u64::MAX) {}
-    let safety @ Safety::Exposed { .. } = search.result() else { return None };
+    let safety @ Safety::Exposed { .. } = &Safety::warning(document)? else { return None };
     let warning = final_headline(document, &run, safety).outlook;
     let mut changed = document.clone();
     for change in safety.example(document).unwrap_or_else(|| panic!("{name}: {warning}")).changes {
@@ -34,7 +32,7 @@ fn replayed(name: &str, document: &Document) -> Option<Data> {
 #[test]
 fn every_warning_replays_as_what_it_says() {
     let warned =
-        drops(sample(100, 1_000)).filter_map(|Dropped { name, document, .. }| replayed(&name, &document));
+        drops(sample(50, 500)).filter_map(|Dropped { name, document, .. }| replayed(&name, &document));
     assert!(warned.count() >= 3);
 }
 

@@ -45,7 +45,7 @@ fn without_faults(document: &Document) -> Scenario {
 #[test]
 fn every_failure_gets_remedies_that_do_what_they_say() {
     let (mut offered, mut wrong) = (0, Vec::new());
-    for (name, document) in sample(sweeps::count_of(10)) {
+    for (name, document) in sample(sweeps::count_of(20)) {
         let fixes = finished(FixSearch::of(&document).unwrap().with_budget(FixSearch::STEPS_MAX / 4));
         offered += fixes.fixes.len();
         let check = || {

@@ -115,13 +115,16 @@ impl<'a> Grant<'a> {
         else {
             return held(Term::NoExpiry);
         };
+        let is_renewed_meanwhile = deadline.by == DeadlineBy::Renewal
+            && deadline.set > self.from + MOMENT
+            && self.holder(deadline.set) == holder;
         if deadline.by == DeadlineBy::NewLeader {
             Some(Reason::Restarted { holder: lease.worker, leader: deadline.server })
         } else if self.is_stretched(deadline, clocks) {
             held(Term::Stretched)
         } else if run.activity.facts.late_renewal(lease) == Some(deadline) {
             held(Term::RenewedLate)
-        } else if deadline.by == DeadlineBy::Renewal && deadline.set > self.from + MOMENT {
+        } else if is_renewed_meanwhile {
             held(Term::Renewed)
         } else if lease.ended.is_none() && deadline.until > run.activity.end {
             held(Term::OutlastsRun(deadline.until.since(deadline.set)))

@@ -181,6 +181,19 @@ impl<'a> Assessor<'a> {
         self.activity.holds.iter().filter(|hold| hold.lost.is_some())
     }
 
+    /// Returns the holder of a run's only loss and the end of its work, if it gave up before another worker got the lock.
+    pub(crate) fn timely_stop(&self) -> Option<(ProcessId, SimTime)> {
+        let mut losses = self.losses();
+        let (hold, None) = (losses.next()?, losses.next()) else { return None };
+        let (belief, stop) = (hold.belief, hold.until?);
+        let next =
+            self.activity.facts.leases[belief.lease? + 1..].iter().find(|next| next.lock == belief.lock)?;
+        let has_given_up = matches!(hold.lost, Some((_, LostBy::Holder(_))));
+        let is_in_time = next.worker != belief.worker && stop <= next.granted;
+        let is_harmless = self.verdict.concurrent_work == Span::ZERO && self.stale_writes().next().is_none();
+        (has_given_up && is_in_time && is_harmless).then_some((belief.worker, stop))
+    }
+
     /// Returns the loss of a hold. If the service has ended it, the lease can have run out before that was recorded.
     pub(crate) fn earliest_loss<'h>(&self, hold: &Hold<'h>) -> Option<(SimTime, LostBy<'h>)> {
         let (at, by) = hold.lost?;

@@ -277,6 +277,21 @@ impl<'a> Assessor<'a> {
     fn idle_text(&self, idle: &Idle<'a>, wait: Option<&Wait<'_>>) -> String {
         let own = wait.filter(|wait| wait.idle.from == idle.from);
         let why = own.and_then(|wait| WaitWords { run: self, idle: wait.idle }.main_reasons(&wait.parts));
-        format!("{}{}.", self.idle_lead(idle), why.map_or_else(String::new, |why| format!(": {why}")))
+        let rest = match why {
+            Some(why) => format!(": {why}"),
+            // Beside the sentence about the first loss, the wait would seem to come from that.
+            None if self.has_recovered_before(idle) => format!(", from {} on", instant(idle.from)),
+            None => String::new(),
+        };
+        format!("{}{rest}.", self.idle_lead(idle))
+    }
+
+    /// Returns true if a worker has got a lock between the first loss and a wait that ends within the run.
+    fn has_recovered_before(&self, idle: &Idle<'_>) -> bool {
+        let Some(lost) = self.losses().filter_map(|hold| hold.lost).map(|(at, _)| at).min() else {
+            return false;
+        };
+        let is_between = |hold: &Hold<'_>| (lost..idle.from).contains(&hold.belief.from);
+        idle.until < self.activity.end && self.activity.holds.iter().any(is_between)
     }
 }

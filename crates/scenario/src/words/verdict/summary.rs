@@ -2,11 +2,9 @@
 
 use document::model::Data;
 use document::text::{capitalised, instant, join_words, possessive, rounded_length};
-use kernel::Span;
 
 use crate::judge::assessment::{Assessment, Assessor, Finding, Findings, Tone, has_only_leaders};
 use crate::judge::facts::{Write, WriteKind};
-use crate::judge::verdict::LostBy;
 use crate::words::effects::applied_once;
 use crate::words::phrases::plural;
 use crate::world::topology::Group;
@@ -25,29 +23,14 @@ impl Assessor<'_> {
             return format!("{}.", open_end(assessment));
         }
         let is_only_loss = finding == Finding::Lost && assessment.tone() != Tone::Fault;
-        if is_only_loss && let Some(stop) = self.timely_stop() {
-            return stop + ".";
+        if is_only_loss && let Some((worker, at)) = self.timely_stop() {
+            return format!(
+                "{} stopped in time, at {}, and no write was stale.",
+                self.name(worker),
+                instant(at)
+            );
         }
         self.lead(finding).unwrap_or_else(|| self.harmless()) + "."
-    }
-
-    /// Describes a run's only loss, if that holder gave up and ended its work before another worker got the lock.
-    fn timely_stop(&self) -> Option<String> {
-        let mut losses = self.losses();
-        let (hold, None) = (losses.next()?, losses.next()) else { return None };
-        let (belief, stop) = (hold.belief, hold.until?);
-        let next =
-            self.activity.facts.leases[belief.lease? + 1..].iter().find(|next| next.lock == belief.lock)?;
-        let has_given_up = matches!(hold.lost, Some((_, LostBy::Holder(_))));
-        let is_in_time = next.worker != belief.worker && stop <= next.granted;
-        let is_harmless = self.verdict.concurrent_work == Span::ZERO && self.stale_writes().next().is_none();
-        (has_given_up && is_in_time && is_harmless).then(|| {
-            format!(
-                "{} stopped in time, at {}, and no write was stale",
-                self.name(belief.worker),
-                instant(stop)
-            )
-        })
     }
 
     /// Returns the sentence about a failure of availability that is not the first finding.
