@@ -9,7 +9,7 @@ use std::collections::BTreeSet;
 use actors::types::Note;
 use kernel::{ProcessId, RecordKind, SimTime, Span};
 use scenario::facts::{
-    Belief, Ending, FaultTarget, IncidentKind, Lease, Loss, RowState, StoreWait, Write, WriteKind,
+    Belief, DeadlineBy, Ending, FaultTarget, IncidentKind, Lease, Loss, RowState, StoreWait, Write, WriteKind,
 };
 use scenario::{Run, Verdict};
 use stores::Op;
@@ -66,7 +66,12 @@ fn is_stale(run: &Run, write: &Write) -> bool {
     let Some(lock) = lock_of(run, write) else { return false };
     let Some(own) = grant_under(run, lock, write) else { return false };
     let newer = |lease: &Lease| &*lease.lock == lock && lease.record < write.record;
-    run.facts.leases[own + 1..].iter().any(newer)
+    let grant = &run.facts.leases[own];
+    let has_ended = grant.ended.is_some() && grant.end_record < write.record;
+    let is_received =
+        |lease: &Lease| lease.beliefs.iter().any(|index| run.facts.beliefs[*index].record < write.record);
+    let replaces_it = |lease: &Lease| lease.worker != write.worker || has_ended || is_received(lease);
+    run.facts.leases[own + 1..].iter().any(|lease| newer(lease) && replaces_it(lease))
 }
 
 /// Returns true if other workers had the lock when the store decided, but not the writer.
@@ -181,12 +186,13 @@ fn regressions(run: &Run) -> u64 {
     let leases = &run.facts.leases;
     let regresses = |&place: &usize| {
         let lease = &leases[place];
-        let same_lock = leases[..place].iter().filter(|other| other.lock == lease.lock);
+        let same_lock =
+            leases[..place].iter().filter(|other| other.lock == lease.lock && !other.beliefs.is_empty());
         let Some(highest) = same_lock.max_by_key(|other| other.token) else { return false };
         let is_same_term = highest.token == lease.token
             && highest.worker == lease.worker
             && matches!(run.scenario.lock, Lock::Raft(_));
-        lease.token.is_some() && highest.token >= lease.token && !is_same_term
+        lease.token.is_some() && !lease.beliefs.is_empty() && highest.token >= lease.token && !is_same_term
     };
     (0..leases.len()).filter(regresses).count() as u64
 }
@@ -466,7 +472,14 @@ fn unfinished(run: &Run) -> u64 {
                 && wait.until.is_none()
                 && facts.leases.iter().any(|lease| {
                     let client = topology.sidecar_of(lease.worker).unwrap_or(lease.worker);
+                    let is_renewed = lease.deadlines.iter().any(|one| one.by == DeadlineBy::Renewal)
+                        && lease.beliefs.iter().any(|index| facts.beliefs[*index].ended.is_none());
+                    let expires = lease
+                        .deadlines
+                        .last()
+                        .is_some_and(|last| last.until.since(last.set) < document::limits::DURATION_MAX);
                     lease.lock == wait.lock
+                        && (is_renewed || !expires)
                         && lease.ended.is_none()
                         && is_over(lease.worker)
                         && !never_returns(client)
