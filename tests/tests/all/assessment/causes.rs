@@ -154,16 +154,17 @@ fn the_trace_alone_explains_the_stories() {
             corrected.push(case.name());
         }
     }
-    // These have the same outcome without the fault that their trace suggests. For the last one, only a second run
-    // shows that it matters that the worker ignores its loss.
+    // These have the same outcome without the fault that their trace suggests. For `double-charge` and `stale-read`, only
+    // a second run shows that a setting matters: that the worker ignores its loss, or that the leader trusts its lease.
     assert_eq!(
         corrected,
         [
             "redis-failover/no-token",
             "postgres-advisory/died-pooled",
             "handover",
-            "stream/failover",
-            "double-charge"
+            "double-charge",
+            "stale-read",
+            "stale-read/read-index"
         ]
     );
 }
