@@ -148,6 +148,8 @@ pub struct World<M: Machine> {
     /// Last event that woke the probes of hosts, or changed a clock by which they are timed.
     host_probes_timed: LastEvent,
     monitors: Monitors,
+    /// Last event that changed or asked the monitors.
+    monitors_used: LastEvent,
     next_end: u32,
     /// Incarnation of the sender of the latest message.
     sender_incarnation: u32,
@@ -207,6 +209,7 @@ impl<M: Machine> World<M> {
             ends: Vec::new(),
             host_probes: Vec::new(),
             monitors,
+            monitors_used: LastEvent::default(),
             host_probes_timed: LastEvent::default(),
             next_end: 0,
             sender_incarnation: 0,

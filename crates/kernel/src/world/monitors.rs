@@ -4,7 +4,6 @@
 //! answers, so the pings are not simulated: the world stores since when each monitor has had no answer.
 
 use super::World;
-use crate::linear::LastEvent;
 use crate::{Health, Machine, ProcessId, SimTime, Span};
 
 /// The monitors of a world. By default, there are none.
@@ -13,7 +12,6 @@ pub(crate) struct Monitors {
     pings: Vec<Pings>,
     /// Time without an answer after which a process counts as down.
     down_after: Span,
-    last_event: LastEvent,
 }
 
 /// Pings of one monitor to one process.
@@ -35,7 +33,7 @@ impl Monitors {
                 pings.push(Pings { beside, to, number, unanswered_since: None });
             }
         }
-        Self { pings, down_after, last_event: LastEvent::default() }
+        Self { pings, down_after }
     }
 
     fn asked_by(&self, connection: (ProcessId, u64)) -> Option<&Pings> {
@@ -52,7 +50,7 @@ impl<M: Machine> World<M> {
     /// Notes which pings are answered from now on. A monitor whose host fails starts to count again.
     pub(super) fn update_monitors(&mut self) {
         for place in 0..self.monitors.pings.len() {
-            self.monitors.last_event.happens(self.now);
+            self.monitors_used.happens(self.now);
             let Pings { beside, to, unanswered_since, .. } = self.monitors.pings[place];
             let state = &self.processes[to.index()];
             let can_send = state.health() == Health::Running
@@ -66,7 +64,7 @@ impl<M: Machine> World<M> {
 
     /// Returns true if `owner` reaches the monitor of this connection, and that finds its process down.
     pub(super) fn monitor_confirms(&self, owner: ProcessId, connection: (ProcessId, u64)) -> bool {
-        self.monitors.last_event.happens(self.now);
+        self.monitors_used.happens(self.now);
         self.monitors.asked_by(connection).is_some_and(|pings| {
             self.has_round_trip(owner, pings.beside)
                 && pings.unanswered_since.is_some_and(|since| since + self.monitors.down_after <= self.now)
