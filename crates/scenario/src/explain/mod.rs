@@ -50,6 +50,8 @@ pub(crate) struct Attribution {
     pub(crate) others: Vec<Candidate>,
     /// Those of the others that the steps need, such as a fault without which the run is worse.
     pub(crate) influences: Vec<Candidate>,
+    /// Those of the influences that have brought the finding about, although the run is no better without them.
+    pub(crate) contributors: Vec<Candidate>,
     /// Those of the causes and influences through which the subject lost its lock.
     pub(crate) behind_loss: Vec<Candidate>,
     /// The faults among the causes without which the run does not have its finding at all.
@@ -64,6 +66,11 @@ pub(crate) struct Attribution {
 }
 
 impl Attribution {
+    /// Returns the causes and the contributors.
+    pub(crate) fn named(&self) -> Vec<Candidate> {
+        [&self.causes[..], &self.contributors].concat()
+    }
+
     fn of(candidates: &[Candidate]) -> Self {
         let (causes, others): (Vec<_>, Vec<_>) =
             candidates.iter().cloned().partition(|candidate| candidate.is_cause);

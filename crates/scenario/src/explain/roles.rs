@@ -110,7 +110,12 @@ pub(super) fn assign(trials: &mut Trials<'_>, candidates: &[Candidate], attribut
             };
             let fails_health_check =
                 is_behind_loss && matches!(explainer.subject.ended(), Some((_, Ending::HostFailed)));
-            is_step = runs.is_step() || explains_expiry || explains_takeover || fails_health_check;
+            let contributes = !candidate.is_cause && runs.contributes();
+            if contributes {
+                attribution.contributors.push(candidate.clone());
+            }
+            is_step =
+                runs.is_step() || contributes || explains_expiry || explains_takeover || fails_health_check;
             attribution.faults.push(runs.test());
         }
         // Only a fault makes a service forget a grant. So that fault is a step, even if the damage does not need it.
@@ -232,6 +237,19 @@ impl Runs<'_> {
         }
     }
 
+    /// Returns true if the finding came about through the fault in this run, whatever would take its place.
+    fn contributes(&self) -> bool {
+        let Self { explainer, block, .. } = *self;
+        match explainer.finding {
+            Finding::Stuck | Finding::Takeover => self.comparison.has_changes && explainer.begins_wait(block),
+            Finding::Lost => self.changes_result() && explainer.prevents_renewal(block),
+            finding @ (Finding::TokenRegression | Finding::LostGrant) => {
+                self.without.result.findings.size(finding) == 0
+            }
+            _ => false,
+        }
+    }
+
     fn evidence(&self) -> Evidence {
         let without = &self.without.result;
         let is_later_worse = !self.is_cause && (self.harms_later() || self.postpones());
@@ -282,6 +300,16 @@ impl Explainer<'_> {
         let (Some(next), Finding::Lost) = (self.next_lease(), self.finding) else { return false };
         let grant = Entry { at: next.granted, process: next.worker, what: What::Granted };
         changes.iter().any(|change| change.with() == Some(grant))
+    }
+
+    /// Returns true if the outcome is a wait, at whose start a fault has stopped the holder.
+    fn begins_wait(&self, block: &Block) -> bool {
+        let (Some(idle), Some(holder)) = (self.assessor.wait_of(self.finding), self.subject.worker) else {
+            return false;
+        };
+        self.kind(block).stops_processes()
+            && self.affects(block, holder)
+            && block.overlaps(idle.from, idle.from)
     }
 
     /// Returns true if the outcome is a wait, and a fault during it changes when a lease ends or begins.

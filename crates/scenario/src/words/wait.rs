@@ -92,6 +92,9 @@ impl WaitWords<'_> {
             (_, Reason::Held(_, _, Term::RenewedLate)) if is_same_lease => {
                 "a late renewal extended it".to_owned()
             }
+            (_, Reason::Held(_, _, Term::Stretched)) if is_same_lease => {
+                "the server's wrong clock stretched it".to_owned()
+            }
             (_, Reason::LockDelay(holder)) if previous.holder() == Some(holder) => {
                 "a lock-delay followed".to_owned()
             }

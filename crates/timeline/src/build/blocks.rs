@@ -177,6 +177,7 @@ fn label(
     };
     let interval = builder.scene.facts.interval(period, builder.scene.topology);
     let longest = match planned.kind {
+        FaultKind::Suspend => format!("{long}: monotonic clock stops"),
         FaultKind::Pause if interval.is_joined => planned.details.fill(
             &interval.length.map_or("paused".to_owned(), |all| format!("paused for {} in all", length(all))),
         ),

@@ -11,7 +11,7 @@ use crate::build::bars::server_bar;
 use crate::build::builder::LayoutBuilder;
 use crate::build::roles::role_texts;
 use crate::model::{FaultFamily, Hue, LabelStyle, MessageArrow, Point, Rect, Role};
-use crate::placement::{Obstacle, at_start, inside};
+use crate::placement::{Obstacle, at_start, centred, inside};
 
 /// Width of an arrow up to which it leaves room for a label in the bar that it enters.
 const STEEP: f64 = 12.0;
@@ -96,8 +96,8 @@ fn leader_lease(builder: &mut LayoutBuilder<'_>, start: &FocusMark, until: SimTi
     };
     let bar = server_bar(&lane, x0, x1);
     builder.servers.leader_leases.push(bar);
-    let texts = ["last leader lease", "leader lease", "lease"];
-    builder.label(Hue::Plain, 1).texts(LabelStyle::OnBar, &texts, &|width| inside(bar, width));
+    let texts = ["trusts its last leader lease", "last leader lease", "leader lease", "lease"];
+    builder.label(Hue::Plain, 1).texts(LabelStyle::OnBar, &texts, &|width| centred(bar, width));
 }
 
 fn vote(builder: &mut LayoutBuilder<'_>, term: &LeaderTerm, mark: &FocusMark) {

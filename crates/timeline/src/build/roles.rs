@@ -80,7 +80,18 @@ fn leader(builder: &mut LayoutBuilder<'_>, term: &LeaderTerm) {
     if let Some(rect) = bar(builder, term.process, Role::Leader, term.from, deposed) {
         leader_label(builder, term, rect);
     }
-    if let Some(rect) = bar(builder, term.process, Role::Deposed, deposed, until) {
+    bar(builder, term.process, Role::Deposed, deposed, until);
+    // A leader lease has a label of its own.
+    let lease_end = scene.marks().iter().find_map(|mark| match mark.subject {
+        MarkSubject::LeaderLease { until } if mark.process == term.process && mark.at <= deposed => {
+            Some(until)
+        }
+        _ => None,
+    });
+    let label_from = deposed.max(lease_end.unwrap_or_default());
+    if label_from < until
+        && let Some((_, rect)) = area(builder, term.process, label_from, until)
+    {
         let texts = role_texts(scene, Role::Deposed);
         builder.label(Hue::Plain, 1).texts(LabelStyle::OnBar, texts, &|width| centred(rect, width));
     }

@@ -1,6 +1,7 @@
 //! The tested explanation of a run, and the role of each fault.
 
 mod agreement;
+mod attribution;
 mod banners;
 mod effects;
 mod examples;

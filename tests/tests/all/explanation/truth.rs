@@ -14,7 +14,7 @@ use scenario::{Run, StepSubject};
 use timeline::{Frame, Options, Scene, layout};
 
 /// Runs a document with further faults, each given as its keys.
-fn with_faults(document: &Document, faults: &[&str]) -> Run {
+pub(super) fn with_faults(document: &Document, faults: &[&str]) -> Run {
     let mut text = document.to_toml();
     for (index, keys) in faults.iter().enumerate() {
         write!(text, "\n[[fault]]\nid = 'added-{index}'\n{}", keys.replace(", ", "\n")).unwrap();

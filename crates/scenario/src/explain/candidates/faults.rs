@@ -166,8 +166,7 @@ impl Explainer<'_> {
         let ended = subject.ended().map_or(subject.at, |(at, _)| at);
         let is_of_service =
             self.outcome == Outcome::Anomaly && subject.write.is_none_or(|write| !write.accepted);
-        let mut outages =
-            records(&|block| self.lasts_until_loss(block) && self.disturbs_holder(block, ended));
+        let mut outages = records(&|block| self.prevents_renewal(block));
         if outages.is_empty() {
             outages = records(&|block| {
                 self.lasts_until_loss(block) && self.affects_group(block, Group::LockService)
@@ -234,6 +233,14 @@ impl Explainer<'_> {
             && !self.kind(block).is_instant()
             && self.subject.renewed() <= block.from
             && block.overlaps(at, at)
+    }
+
+    /// Returns true if such a fault has hit the subject, or stopped the only server.
+    pub(crate) fn prevents_renewal(&self, block: &Block) -> bool {
+        let ended = self.subject.ended().map_or(self.subject.at, |(at, _)| at);
+        let stops_service = self.kind(block).stops_processes()
+            && self.topology.only_server().is_some_and(|server| self.affects(block, server));
+        self.lasts_until_loss(block) && (stops_service || self.disturbs_holder(block, ended))
     }
 
     /// Returns true for a fault that can have delayed the subject's write or changed the store's decision.

@@ -56,9 +56,8 @@ impl<'a> Steps<'a> {
             }
             return;
         };
-        let next = own.next_lease();
         let mut at = own.subject.at;
-        if let Some(next) = next {
+        if let Some(next) = own.next_lease() {
             if own.outcome == Outcome::LateWrite {
                 if let Some(held) = own.next_known_lease() {
                     let fact = Fact { at: held.granted, process: held.worker, event: Event::LateGrant };
@@ -76,16 +75,7 @@ impl<'a> Steps<'a> {
             Outcome::LateWrite => own.lock_delay(),
             _ => None,
         };
-        let mut takeover = explainer.takeover().zip(next);
-        // A grant of which its worker never learned does not say who worked next.
-        if let Some((_, next)) = takeover
-            && !next.is_known_to_holder()
-            && let Some(held) = own.next_known_lease()
-            && (own.subject.write.is_none() || held.granted <= at)
-        {
-            let event = Event::Succeeded { before: lease, next: held };
-            takeover = Some((Fact { at: held.granted, process: held.worker, event }, held));
-        }
+        let mut takeover = explainer.takeover();
         if let Some(ending) = late_end.or_else(|| self.ending(explainer)) {
             let near = at.since(lease.granted).scaled(1, NEAR_PARTS);
             let joined = takeover.take_if(|(fact, _)| fact.at.since(ending.at) <= near);
@@ -139,7 +129,7 @@ impl<'a> Steps<'a> {
             let is_implied = has_claim && ending.is_some();
             self.add_link(ending);
             if !is_implied {
-                self.add_link(explainer.takeover());
+                self.add_link(explainer.takeover().map(|(fact, _)| fact));
             }
             return;
         }
@@ -205,13 +195,19 @@ impl<'a> Explainer<'a> {
     }
 
     /// Returns the next grant, unless it is the event that ended the subject's.
-    fn takeover(&self) -> Option<Fact<'a>> {
+    fn takeover(&self) -> Option<(Fact<'a>, &'a Lease)> {
         let (before, next) = (self.subject.lease?, self.successor()?);
         let is_replacement = matches!(before.end(next.granted), Some((_, Ending::Replaced)));
         if is_replacement && before.worker != next.worker {
             return None;
         }
-        Some(Fact { at: next.granted, process: next.worker, event: Event::Succeeded { before, next } })
+        // A grant of which its worker never learned does not say who worked next.
+        let is_in_time = |held: &&Lease| self.subject.write.is_none() || held.granted <= self.subject.at;
+        let next = self.next_known_lease().filter(is_in_time).unwrap_or(next);
+        Some((
+            Fact { at: next.granted, process: next.worker, event: Event::Succeeded { before, next } },
+            next,
+        ))
     }
 
     /// Returns the release of the first writer before a write without the lock, or before another worker repeated its write.

@@ -13,16 +13,16 @@ impl Steps<'_> {
         let misleading = || self.explainer.facts.stale_reads().find(|read| read.misjudged.is_some());
         let Some(read) = deciding.or_else(misleading) else { return };
         let rank = if deciding.is_some() { Rank::Outcome } else { Rank::Context };
-        self.add(rank, read.at, read.server, Event::StaleRead(read));
+        self.add(rank, read.at, read.server, Event::StaleRead(read)).is_link = deciding.is_some();
     }
 
     /// Adds that a worker repeats an item because it does not look for it. The item was there before its grant.
     pub(super) fn missing_read(&mut self) {
-        let Explainer { assessor, facts, subject, .. } = self.explainer;
+        let Explainer { assessor, subject, .. } = self.explainer;
         let (Some(first), Some(second)) = (subject.original, subject.write) else { return };
         let Some(lease) = assessor.newest_lease_at(second) else { return };
         let could_have_read = lease.worker == second.worker && first.at < lease.granted;
-        if could_have_read && !facts.ever_reads(second.worker, second.store) {
+        if could_have_read && assessor.never_reads(second.worker, second.store) {
             let event = Event::NeverReads(second.store);
             self.add_link(Some(Fact { at: lease.granted, process: second.worker, event }));
         }

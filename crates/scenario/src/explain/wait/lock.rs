@@ -1,6 +1,5 @@
 //! Finds the times of a wait in which the lock is taken.
 
-use document::limits::DURATION_MAX;
 use document::model::{FaultKind, Lock, Pooler};
 use kernel::{SimTime, Span};
 
@@ -33,7 +32,7 @@ pub(super) fn obstacles<'a>(run: &'a Assessor<'a>, idle: Idle<'_>, clocks: &Cloc
         let grant =
             Grant { run, lease, from, waits: blocking.iter().filter(is_of_holder).copied().collect() };
         let delays = lock_delays(run, lease, clocks);
-        let mut edges = grant.edges();
+        let mut edges = grant.edges(clocks);
         edges.extend(delays.iter().flat_map(|delay| [delay.from, delay.until]));
         obstacles.extend(obstacles_in((from, until), edges, &|at| {
             let delay = delays.iter().find(|delay| (delay.from..delay.until).contains(&at));
@@ -73,10 +72,11 @@ struct Grant<'a> {
 }
 
 impl<'a> Grant<'a> {
-    fn edges(&self) -> Vec<SimTime> {
+    fn edges(&self, clocks: &Clocks<'_>) -> Vec<SimTime> {
         let Self { run, lease, .. } = *self;
         let mut edges = fault_edges(run);
         edges.extend(lease.deadlines.iter().flat_map(|deadline| [deadline.set, deadline.until]));
+        edges.extend(lease.deadlines.iter().filter_map(|deadline| self.stretched_from(deadline, clocks)));
         edges.extend(lease.ended.map(|(at, _)| at));
         edges.extend(self.waits.iter().flat_map(|wait| [wait.from, wait.until]));
         for belief in lease.beliefs.iter().map(|index| &run.activity.facts.beliefs[*index]) {
@@ -111,34 +111,37 @@ impl<'a> Grant<'a> {
             let is_silent = server.pooler != Pooler::Transaction && self.is_host_silent(at);
             return held(if is_silent { Term::SilentConnection } else { Term::Connection });
         }
-        let Some(deadline) = deadline.filter(|deadline| deadline.until.since(deadline.set) < DURATION_MAX)
-        else {
+        let Some(deadline) = deadline.filter(|deadline| !deadline.is_out_of_reach()) else {
             return held(Term::NoExpiry);
         };
         let is_renewed_meanwhile = deadline.by == DeadlineBy::Renewal
             && deadline.set > self.from + MOMENT
             && self.holder(deadline.set) == holder;
+        let stretched_from = self.stretched_from(deadline, clocks);
+        let due = stretched_from.unwrap_or(deadline.until);
         if deadline.by == DeadlineBy::NewLeader {
             Some(Reason::Restarted { holder: lease.worker, leader: deadline.server })
-        } else if self.is_stretched(deadline, clocks) {
+        } else if stretched_from.is_some_and(|from| from <= at) {
             held(Term::Stretched)
         } else if run.activity.facts.late_renewal(lease) == Some(deadline) {
             held(Term::RenewedLate)
         } else if is_renewed_meanwhile {
             held(Term::Renewed)
-        } else if lease.ended.is_none() && deadline.until > run.activity.end {
-            held(Term::OutlastsRun(deadline.until.since(deadline.set)))
+        } else if lease.ended.is_none() && due > run.activity.end {
+            held(Term::OutlastsRun(due.since(deadline.set)))
         } else {
             held(Term::Runs)
         }
     }
 
-    fn is_stretched(&self, deadline: &Deadline, clocks: &Clocks<'_>) -> bool {
+    /// Returns the instant at which a correct clock would have reached a deadline, if the server's is clearly later.
+    fn stretched_from(&self, deadline: &Deadline, clocks: &Clocks<'_>) -> Option<SimTime> {
         let host = self.run.activity.topology.host_of(deadline.server);
-        let Some(start) = clocks.micros_at(host, deadline.set, deadline.on_wall) else { return false };
+        let start = clocks.micros_at(host, deadline.set, deadline.on_wall)?;
         let measured = Span::from_micros(deadline.reading.abs_diff(start));
-        !is_timed_by_workers(&self.run.scenario.lock)
-            && is_stretched(measured, deadline.until.since(deadline.set))
+        let is_late = !is_timed_by_workers(&self.run.scenario.lock)
+            && is_stretched(measured, deadline.until.since(deadline.set));
+        is_late.then(|| deadline.set + measured)
     }
 
     fn is_host_silent(&self, at: SimTime) -> bool {

@@ -115,7 +115,7 @@ pub(crate) enum Term {
     Runs,
     /// The same until after the end of the run, for a lease of this length.
     OutlastsRun(Span),
-    /// The server's clock is slow, or has jumped back.
+    /// It would be over, but the server's clock is slow, or has jumped back.
     Stretched,
     /// Its last renewal arrived after its holder had given up.
     RenewedLate,

@@ -1,6 +1,7 @@
 //! Finds the grants and writes that the findings count.
 
-use kernel::SimTime;
+use document::model::{Step, visit};
+use kernel::{ProcessId, SimTime};
 
 use super::Assessor;
 use crate::judge::facts::{Ending, Incident, IncidentKind, Lease, Write, WriteKind};
@@ -54,6 +55,23 @@ impl<'a> Assessor<'a> {
             let deposed = next.granted..=hold.until.unwrap_or(end);
             facts.incidents.iter().find(|read| read.is_read_by(worker) && deposed.contains(&read.at))
         })
+    }
+
+    /// Returns true if no step of a worker's program asks a store what is done.
+    pub(crate) fn never_reads(&self, worker: ProcessId, store: ProcessId) -> bool {
+        let Some(program) = self.worker(worker).and_then(|worker| worker.program.as_deref()) else {
+            return false;
+        };
+        let (store, mut reads) = (self.name(store), false);
+        visit(program, &mut |step| {
+            reads |= match step {
+                Step::Read(step) => step.read == store,
+                Step::Claim(step) => step.claim == store,
+                Step::Take(step) => step.take == store,
+                _ => false,
+            };
+        });
+        !reads
     }
 
     pub(crate) fn stale_writes(&self) -> impl Iterator<Item = &Write> {

@@ -90,6 +90,13 @@ pub struct Deadline {
     pub record: RecordId,
 }
 
+impl Deadline {
+    /// Returns true if no simulation lasts until the deadline.
+    pub(crate) fn is_out_of_reach(&self) -> bool {
+        self.until.since(self.set) >= HORIZON_MAX
+    }
+}
+
 /// Reason for which a deadline was set.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum DeadlineBy {
@@ -138,13 +145,19 @@ impl Lease {
     /// Returns true for a later grant of the same lock, unless it went unnoticed to the worker that still held the `earlier` one.
     pub(crate) fn follows(&self, earlier: &Self) -> bool {
         let is_held = earlier.ended.is_none() || earlier.end_record > self.record;
-        let is_surplus = self.worker == earlier.worker && !self.is_known_to_holder() && is_held;
+        self.supersedes(earlier, is_held && !self.is_known_to_holder())
+    }
+
+    /// Returns true for a later grant of the same lock. `keeps_earlier` is true if the `earlier` grant lasts, and this
+    /// one has not reached its worker.
+    pub(super) fn supersedes(&self, earlier: &Self, keeps_earlier: bool) -> bool {
+        let is_surplus = self.worker == earlier.worker && keeps_earlier;
         self.lock == earlier.lock && self.record > earlier.record && !is_surplus
     }
 
     /// Returns true if no deadline will end the lease.
     pub(crate) fn never_expires(&self) -> bool {
-        self.deadlines.last().is_none_or(|last| last.until.since(last.set) >= HORIZON_MAX)
+        self.deadlines.last().is_none_or(Deadline::is_out_of_reach)
     }
 
     /// Returns the instant of an expiry that was recorded at `recorded`. Some services record it only when the next

@@ -2,7 +2,7 @@
 
 use kernel::{ProcessId, SimTime};
 
-use super::{Facts, Incident, IncidentKind, Write, WriteKind};
+use super::{Facts, Incident, IncidentKind, Write};
 
 /// An answer with an older value than one that a client had received before the read was sent.
 #[derive(Clone, Copy)]
@@ -33,16 +33,6 @@ impl Facts {
         let mut between = self.incidents[index + 1..].iter().take_while(|next| next.record < write.record);
         let reads_again = between.any(|next| next.is_read_by(read.process));
         (write.sent <= read.at && !reads_again).then_some(write)
-    }
-
-    /// Returns true if a worker asks a store what is done, with a read or a claim.
-    pub(crate) fn ever_reads(&self, worker: ProcessId, store: ProcessId) -> bool {
-        let is_claim =
-            |write: &Write| (write.worker, write.store, write.kind) == (worker, store, WriteKind::Raise);
-        let is_read = |read: &Incident| {
-            read.process == worker && matches!(read.what, IncidentKind::Read { from, .. } if from == store)
-        };
-        self.writes.iter().any(is_claim) || self.incidents.iter().any(is_read)
     }
 }
 

@@ -165,7 +165,10 @@ impl Tester<'_> {
     fn refusals(&mut self, scenario: &Scenario) -> Option<Assumption> {
         let refuses = |fault: &&Fault| match fault {
             Fault::Failover(failover) => failover.mode == FailureMode::Refused,
-            Fault::Crash(crash) => crash.mode == FailureMode::Refused,
+            Fault::Crash(crash) => {
+                crash.mode == FailureMode::Refused
+                    && scenario.worker.iter().all(|worker| worker.name != crash.on)
+            }
             _ => false,
         };
         let crashes: Vec<&Fault> =

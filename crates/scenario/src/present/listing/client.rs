@@ -29,6 +29,10 @@ pub(super) fn behaviour(document: &Document, client: &Client<'_>, lines: &[Line]
         all.push(describer.noticing());
         all.extend(describer.after_loss());
         all.extend(describer.release());
+        all.extend(
+            describer
+                .fixed(FixedBehavior::DeletesFreeKey, "deletes the free key, which resets its LockIndex"),
+        );
         all.extend(describer.least_hold());
         all.extend(describer.wait());
         all.extend(describer.token());
@@ -138,6 +142,11 @@ impl Describer<'_> {
         self.one_of(&[key], true, vec![choice(text, &[])], 0)
     }
 
+    /// Returns a behaviour that has no key, if the worker's library has it.
+    fn fixed(&self, behavior: FixedBehavior, text: &'static str) -> Option<Behaviour> {
+        self.client.has(behavior).then(|| Behaviour { source: Source::Preset, ..self.fact("client", text) })
+    }
+
     fn is_known(&self, question: Question) -> bool {
         self.client.worker.client.is_some_and(|library| library.product().is_known(question))
     }
@@ -204,9 +213,7 @@ impl Describer<'_> {
             (FixedBehavior::NeverRetriesExpiredLease, "retries a renewal only until the lease has expired"),
             (FixedBehavior::StaysWithSilentServer, "stays with a server that does not answer"),
         ] {
-            if self.client.has(fixed) {
-                limits.push(Behaviour { source: Source::Preset, ..self.fact("client", text) });
-            }
+            limits.extend(self.fixed(fixed, text));
         }
         if renew.end_at_max_duration == Some(true) && renew.max_duration.is_some() {
             limits.push(self.fact("renew.end_at_max_duration", "ends the lease when its renewals end"));

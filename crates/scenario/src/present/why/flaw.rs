@@ -65,5 +65,5 @@ fn starts_over(run: &Run) -> Option<(ProcessId, ProcessId)> {
     let has_several =
         topology.jobs.iter().any(|job| (job.worker, job.store) == (worker, store) && job.items > 1)
             || own().any(|write| matches!(write.kind, WriteKind::Item { item: 1.., .. }));
-    (has_several && !writes_once && !facts.ever_reads(worker, store)).then_some((worker, store))
+    (has_several && !writes_once && run.assessor().never_reads(worker, store)).then_some((worker, store))
 }

@@ -532,7 +532,7 @@ impl<'a> Line<'a> {
             if is_same { "got the same token" } else { "got a lower token" },
         );
         let Some(server) = next.deadlines.first().map(|deadline| deadline.server) else { return text };
-        let restart = run.blocks_of(&self.attribution.causes).into_iter().find(|block| {
+        let restart = run.blocks_of(&self.attribution.named()).into_iter().find(|block| {
             let is_between = block.until.is_some_and(|until| (earlier..=next.granted).contains(&until));
             is_between
                 && run.kind(block).is_crash()

@@ -39,7 +39,7 @@ impl<'a> Narrator<'a> {
 
     pub(crate) fn headline(self, account: &Account<'_>) -> Headline {
         let Explainer { assessor, assessment, findings, .. } = *self.run;
-        let because = self.because(&account.attribution.causes, &account.steps);
+        let because = self.because(&account.attribution.named(), &account.steps);
         Headline { because, ..headline(assessor, assessment, findings, account.wait.as_ref()) }
     }
 
@@ -87,15 +87,11 @@ impl<'a> Narrator<'a> {
             text: self.cause(cause.at, &cause.what),
             is_fault: cause.is_fault(),
         });
-        let link = |at, text| Clause { at, text, is_fault: false };
-        let links = match self.run.deciding_read() {
-            // That the read is stale implies the handover before it.
-            Some(read) => vec![link(read.at, self.stale_read(read))],
-            None => {
-                let links = steps.iter().filter(|step| step.is_link);
-                links.map(|step| link(step.fact.at, self.fact(&step.fact))).collect()
-            }
-        };
+        let links = steps.iter().filter(|step| step.is_link).map(|Step { fact, .. }| Clause {
+            at: fact.at,
+            text: self.fact(fact),
+            is_fault: false,
+        });
         let mut clauses: Vec<_> = causes.chain(links).enumerate().collect();
         kernel::order::by_key(&mut clauses, |(place, clause)| (clause.at, *place));
 

@@ -214,13 +214,16 @@ impl<'a> Assessor<'a> {
         renew.is_none_or(|renew| renew.automatic != Some(false))
     }
 
-    /// Says who took over from a crashed holder.
+    /// Says which other worker took over from a crashed holder.
     fn takeover(&self, idle: &Idle<'_>) -> Option<String> {
         let Activity { topology, holds, .. } = &self.activity;
         let next = holds
             .iter()
             .position(|next| *next.belief.lock == *idle.lock && next.belief.from == idle.until)?;
         let before = holds[..next].iter().rfind(|before| *before.belief.lock == *idle.lock)?;
+        if before.belief.worker == holds[next].belief.worker {
+            return None;
+        }
         let fault = self.crash_of(
             before.belief.worker,
             before.belief.from,
@@ -257,13 +260,7 @@ impl<'a> Assessor<'a> {
         if works_elsewhere && !idle.lock.is_empty() {
             length = format!("{length} under {}", lock_name(self.scenario, idle.lock));
         }
-        // Workers that skip their runs stop wanting the lock when it is free, long before one of them starts again.
-        let next = self.activity.facts.beliefs.iter().find(|hold| hold.from >= idle.until);
-        let is_much_later =
-            next.is_some_and(|hold| hold.from.since(idle.until) > idle.length().scaled(1, 10));
-        let resumes = unblocked(&self.activity, idle.lock).iter().any(|(from, _)| *from == idle.until);
-        let has_schedule = self.scenario.worker.iter().any(|worker| worker.every.is_some());
-        if is_much_later && !resumes && has_schedule {
+        if self.is_part_of_longer_break(idle) {
             length = format!("at least {length}");
         }
         let subject = if assumed_text(self.scenario, "").is_empty() {
@@ -272,6 +269,16 @@ impl<'a> Assessor<'a> {
             "With the assumed values, nobody"
         };
         format!("{subject} worked for {length}")
+    }
+
+    /// Returns true if the work also rested for a notable time before or after a wait, while no worker wanted the lock.
+    fn is_part_of_longer_break(&self, idle: &Idle<'_>) -> bool {
+        let work = unblocked(&self.activity, idle.lock);
+        let stopped = work.iter().map(|(_, until)| *until).rfind(|until| *until <= idle.from);
+        let holds = self.activity.facts.beliefs.iter().map(|hold| hold.from);
+        let resumed =
+            work.iter().map(|(from, _)| *from).chain(holds).filter(|from| *from >= idle.until).min();
+        resumed.unwrap_or(idle.until).since(stopped.unwrap_or(idle.from)) > idle.length().scaled(11, 10)
     }
 
     fn idle_text(&self, idle: &Idle<'a>, wait: Option<&Wait<'_>>) -> String {

@@ -50,7 +50,10 @@ impl Assessor<'_> {
 
     /// Says that a deposed leader has read, unless the run is unsafe anyway.
     pub(super) fn unjudged_reads(&self, assessment: Assessment) -> Option<String> {
-        let read = self.read_of_deposed_leader().filter(|_| !assessment.is_unsafe)?;
+        if assessment.is_unsafe {
+            return None;
+        }
+        let read = self.read_of_deposed_leader()?;
         let name = self.name(read.process);
         Some(format!(
             "{name} still read as the old leader, and the run does not judge whether that was stale."
@@ -104,6 +107,10 @@ impl Assessor<'_> {
     fn anomalies(&self, findings: &Findings) -> Vec<String> {
         let mut texts: Vec<String> = Vec::new();
         for finding in findings.iter() {
+            // After a worse finding, a lost grant would read as its cause. If it is one, the causes say so.
+            if finding == Finding::LostGrant && !texts.is_empty() {
+                continue;
+            }
             // Stale writes and their damage share one clause.
             let is_of_stale_write =
                 matches!(finding, Finding::Duplicates | Finding::Corruption | Finding::StaleAccepted);

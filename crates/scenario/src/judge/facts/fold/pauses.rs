@@ -44,9 +44,13 @@ impl Fold<'_> {
 
     /// Takes a check that the pause holds back, and the notes that lead to it, at the time of their input.
     fn take_held_check(&mut self, id: RecordId, input: &Record<SimTypes>) {
-        let later = self.trace.records().iter().zip(0..).skip(id.0 as usize);
-        let notes: Vec<_> =
-            later.filter(|(note, _)| note.cause == id && matches!(note.what, RecordKind::Noted(_))).collect();
+        let later = self.trace.records().iter().zip(0..).skip(id.0 as usize + 1);
+        let until_next_input = later.take_while(|(next, _)| {
+            next.process != input.process || !matches!(next.what, RecordKind::Input(_))
+        });
+        let notes: Vec<_> = until_next_input
+            .filter(|(note, _)| note.cause == id && matches!(note.what, RecordKind::Noted(_)))
+            .collect();
         let last_check = notes.iter().rposition(|(note, _)| {
             matches!(note.what, RecordKind::Noted(Note::Worker(WorkerNote::Checked { .. })))
         });

@@ -215,10 +215,9 @@ impl Fold<'_> {
         let Some((own, later)) = self.facts.leases.get(grant..=newest).and_then(<[_]>::split_first) else {
             return false;
         };
-        later.iter().filter(|next| next.lock == own.lock).any(|next| {
-            next.worker != own.worker
-                || own.ended.is_some()
-                || self.index.belief_of(&self.facts, next.worker, &next.lock, next.grant).is_some()
+        later.iter().any(|next| {
+            let is_known = self.index.belief_of(&self.facts, next.worker, &next.lock, next.grant).is_some();
+            next.supersedes(own, own.ended.is_none() && !is_known)
         })
     }
 

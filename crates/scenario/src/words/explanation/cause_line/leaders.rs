@@ -2,7 +2,7 @@
 
 use document::model::{FaultKind, Lock, Reads};
 use document::text::{possessive, rounded_length};
-use kernel::{SimTime, Span};
+use kernel::{ProcessId, SimTime, Span};
 
 use super::Line;
 use crate::explain::leaders::commits_by_majority;
@@ -48,21 +48,35 @@ impl Line<'_> {
         if !is_replaced || leader.deposed != Some(node) || !run.is_next_grant(leader.term) {
             return None;
         }
-        let is_own_drift =
-            |block: &&Block| run.kind(block) == FaultKind::ClockDrift && run.affects(block, node);
         let mut faults = faults.to_vec();
-        let drift = faults.iter().copied().find(is_own_drift);
-        let belief = match run.leased_during(leader.term) {
-            Some(at) if drift.is_some_and(|drift| run.ran_slow(node, drift.from, at)) => {
-                faults.retain(|block| !is_own_drift(block));
-                Phrase::of(run.name(node), "slow clock kept its leader lease valid")
-            }
-            Some(_) => Phrase::by(run.name(node), "still trusted its leader lease"),
-            None => Phrase::by(run.name(node), "still thought that it led"),
-        };
+        let belief = self.belief_of_deposed(node, run.leased_during(leader.term), &mut faults);
         Some(
             belief.then(&format!(" when {name} was elected{}", self.during(&faults, leader.term.from, None))),
         )
+    }
+
+    /// Says why a deposed leader went on. `leased` is the instant at which it relied on a leader lease, if it did.
+    /// Removes the fault that the phrase names from the `faults`.
+    pub(super) fn belief_of_deposed(
+        &self,
+        server: ProcessId,
+        leased: Option<SimTime>,
+        faults: &mut Vec<&Block>,
+    ) -> Phrase {
+        let (run, name) = (self.run, self.run.name(server));
+        let Some(at) = leased else { return Phrase::by(name, "still thought that it led") };
+        let holds_clock_back = |block: &Block| match run.kind(block) {
+            FaultKind::Suspend => true,
+            FaultKind::ClockDrift => run.ran_slow(server, block.from, at),
+            _ => false,
+        };
+        let Some(place) =
+            faults.iter().position(|block| run.affects(block, server) && holds_clock_back(block))
+        else {
+            return Phrase::by(name, "still trusted its leader lease");
+        };
+        let clock = if run.kind(faults.remove(place)) == FaultKind::Suspend { "stopped" } else { "slow" };
+        Phrase::of(name, format!("{clock} clock kept its leader lease valid"))
     }
 
     pub(super) fn is_lost_by_new_leader(&self) -> bool {
