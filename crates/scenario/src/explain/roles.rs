@@ -242,7 +242,7 @@ impl Runs<'_> {
         let Self { explainer, block, .. } = *self;
         match explainer.finding {
             Finding::Stuck | Finding::Takeover => self.comparison.has_changes && explainer.begins_wait(block),
-            Finding::Lost => self.changes_result() && explainer.prevents_renewal(block),
+            Finding::Lost => self.comparison.has_changes && explainer.prevents_renewal(block),
             finding @ (Finding::TokenRegression | Finding::LostGrant) => {
                 self.without.result.findings.size(finding) == 0
             }

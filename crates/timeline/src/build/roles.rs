@@ -77,20 +77,25 @@ fn leader(builder: &mut LayoutBuilder<'_>, term: &LeaderTerm) {
     builder.layout.leader_terms.push(LeaderTermBand { lane, rect, term: term.term });
     let successor = scene.facts.leader_terms.iter().find(|other| other.term > term.term);
     let deposed = successor.map_or(until, |next| next.from.min(until).max(term.from));
-    if let Some(rect) = bar(builder, term.process, Role::Leader, term.from, deposed) {
-        leader_label(builder, term, rect);
-    }
+    bar(builder, term.process, Role::Leader, term.from, deposed);
     bar(builder, term.process, Role::Deposed, deposed, until);
-    // A leader lease has a label of its own.
-    let lease_end = scene.marks().iter().find_map(|mark| match mark.subject {
-        MarkSubject::LeaderLease { until } if mark.process == term.process && mark.at <= deposed => {
-            Some(until)
+    // A leader lease has a label of its own, so those of the roles stay outside it.
+    let lease = scene.marks().iter().find_map(|mark| match mark.subject {
+        MarkSubject::LeaderLease { until }
+            if mark.process == term.process && (term.from..=deposed).contains(&mark.at) =>
+        {
+            Some((mark.at, until.max(deposed)))
         }
         _ => None,
     });
-    let label_from = deposed.max(lease_end.unwrap_or_default());
-    if label_from < until
-        && let Some((_, rect)) = area(builder, term.process, label_from, until)
+    let (lease_from, lease_until) = lease.unwrap_or((deposed, deposed));
+    if term.from < lease_from
+        && let Some((_, rect)) = area(builder, term.process, term.from, lease_from)
+    {
+        leader_label(builder, term, rect);
+    }
+    if lease_until < until
+        && let Some((_, rect)) = area(builder, term.process, lease_until, until)
     {
         let texts = role_texts(scene, Role::Deposed);
         builder.label(Hue::Plain, 1).texts(LabelStyle::OnBar, texts, &|width| centred(rect, width));

@@ -161,7 +161,6 @@ fn the_trace_alone_explains_the_stories() {
         [
             "redis-failover/no-token",
             "postgres-advisory/died-pooled",
-            "handover",
             "double-charge",
             "stale-read",
             "stale-read/read-index"

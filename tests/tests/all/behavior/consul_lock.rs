@@ -47,6 +47,16 @@ fn the_lock_index_starts_again_unless_a_command_waits() {
 }
 
 #[test]
+fn the_listing_has_the_deletion_only_if_the_lock_index_is_sent() {
+    let fixed_behaviours = ["true", "false"].map(|sends| {
+        let document = document(THREE_JOBS, &[("worker.A.send_token", sends)]);
+        let programs = scenario::listing::programs(&document, &document.scenario().unwrap());
+        programs[0].behaviour.iter().filter(|behaviour| behaviour.key == "client").count()
+    });
+    assert_eq!(fixed_behaviours[0], fixed_behaviours[1] + 1);
+}
+
+#[test]
 fn a_command_that_has_lost_its_lock_deletes_the_key_only_if_it_is_free() {
     for (length, expected) in [("35s", [1, 1]), ("55s", [1, 2])] {
         let pause = faults(&[&format!(r#"kind = "pause", on = "A", at = "1s", for = "{length}""#)]);

@@ -86,9 +86,11 @@ fn a_read_that_is_not_reached_is_no_flaw_of_the_program() {
 fn the_sentences_are_those_of_the_golden_file() {
     let runs = [
         stretched_lease(),
+        story("clock-skew", &["kind = 'clock-drift', on = 'n1', at = '2.56s', ppm = 1000000"]),
         story("lock-never-released", &[]),
         story("kubernetes", &["kind = 'crash', on = 'C', at = '31s', for = '18.3s'"]),
     ];
-    let sections = runs.map(|run| format!("# {}\n{}\n", run.scenario.title, run.headline.text()));
+    let sections =
+        runs.map(|run| format!("# {}\n{}{}\n", run.scenario.title, text_of(&run), run.headline.text()));
     golden::check_file(&golden::path("attribution.txt"), &sections.join("\n")).unwrap();
 }

@@ -36,6 +36,7 @@ fn no_golden_file_is_without_its_story() {
             "remedy-ranks.txt",
             "sentences.txt",
             "agreement.txt",
+            "attribution.txt",
             "truth.txt",
             "waits.txt",
         ]

@@ -13,7 +13,7 @@ impl Steps<'_> {
         let misleading = || self.explainer.facts.stale_reads().find(|read| read.misjudged.is_some());
         let Some(read) = deciding.or_else(misleading) else { return };
         let rank = if deciding.is_some() { Rank::Outcome } else { Rank::Context };
-        self.add(rank, read.at, read.server, Event::StaleRead(read)).is_link = deciding.is_some();
+        self.add(rank, read.at, read.server, Event::StaleRead(read));
     }
 
     /// Adds that a worker repeats an item because it does not look for it. The item was there before its grant.

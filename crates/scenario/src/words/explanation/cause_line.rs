@@ -338,11 +338,13 @@ impl<'a> Line<'a> {
         if faults.iter().any(|block| causes.contains(block)) {
             faults.retain(|block| causes.contains(block));
         }
-        // Only a wrong clock explains why a lease has ended before its time.
-        if run.expired_early().is_some() && !faults.iter().any(|block| self.is_skew(block)) {
-            let skews =
-                self.faults_behind(influences, at, by).into_iter().filter(|block| self.is_skew(block));
-            faults.extend(skews.filter(|block| run.affects_group(block, Group::LockService)));
+        // Only the wrong clocks together explain by how much a lease has ended before its time.
+        if run.expired_early().is_some() {
+            let mut skews = self.faults_behind(influences, at, by);
+            skews.retain(|block| {
+                self.is_skew(block) && run.affects_group(block, Group::LockService) && !faults.contains(block)
+            });
+            faults.extend(skews);
         }
         // A crash takes the place of the pause that it ends.
         let is_down = |block: &&Block| {

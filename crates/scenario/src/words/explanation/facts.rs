@@ -146,9 +146,7 @@ impl Narrator<'_> {
                 Phrase::of(name, format!("check at {at} passed: {state}"))
             }
             Event::Read(store) => by(format!("read {} at {at}", topology.name(store))),
-            Event::StaleRead(read) => {
-                by(format!("served a stale read at {at}: it {}", self.stale_answer(read)))
-            }
+            Event::StaleRead(read) => self.stale_read(read).then(": it ").then(&self.stale_answer(read)),
             Event::NeverReads(store) => by(format!("never reads {}", topology.name(store))),
             Event::ReadFinishedWork(store) => {
                 by(format!("read {} at {at}, and found the work done", topology.name(store)))
@@ -230,6 +228,10 @@ impl Narrator<'_> {
             text += &format!(", while {} still thought that it led", self.run.name(old));
         }
         text
+    }
+
+    pub(super) fn stale_read(self, read: StaleRead<'_>) -> Phrase {
+        Phrase::by(self.run.name(read.server), format!("served a stale read at {}", instant(read.at)))
     }
 
     /// Returns the words for a grant after the name of its worker.

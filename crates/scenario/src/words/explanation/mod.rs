@@ -87,11 +87,15 @@ impl<'a> Narrator<'a> {
             text: self.cause(cause.at, &cause.what),
             is_fault: cause.is_fault(),
         });
-        let links = steps.iter().filter(|step| step.is_link).map(|Step { fact, .. }| Clause {
-            at: fact.at,
-            text: self.fact(fact),
-            is_fault: false,
-        });
+        let link = |at, text| Clause { at, text, is_fault: false };
+        let links = match self.run.deciding_read() {
+            // That the read is stale implies the handover before it.
+            Some(read) => vec![link(read.at, self.stale_read(read))],
+            None => {
+                let links = steps.iter().filter(|step| step.is_link);
+                links.map(|step| link(step.fact.at, self.fact(&step.fact))).collect()
+            }
+        };
         let mut clauses: Vec<_> = causes.chain(links).enumerate().collect();
         kernel::order::by_key(&mut clauses, |(place, clause)| (clause.at, *place));
 
