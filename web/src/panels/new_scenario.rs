@@ -104,14 +104,6 @@ fn locks(system: &System) -> Vec<Choice> {
     choices
 }
 
-/// A lease that was typed for one product says nothing about another.
-fn choose_lock(system: &mut System, lock: &'static LockChoice) {
-    if system.lock.name != lock.name {
-        system.lease.clear();
-    }
-    system.lock = lock;
-}
-
 fn stores(system: &System) -> Vec<Choice> {
     let choice = |value: usize| {
         let store = &STORES[value];
@@ -122,7 +114,7 @@ fn stores(system: &System) -> Vec<Choice> {
             is_chosen: store.title == system.store.title,
         }
     };
-    (0..STORES.len()).map(choice).collect()
+    (0..STORES.len()).filter(|value| system.can_have_store(&STORES[*value])).map(choice).collect()
 }
 
 fn workers(system: &System) -> Vec<Choice> {
@@ -146,14 +138,15 @@ fn incidents(system: &System) -> Vec<Choice> {
         }
     };
     // The length of the job is a question of its own.
-    (0..INCIDENTS.len()).filter(|value| INCIDENTS[*value].part != Incident::LongJob).map(choice).collect()
+    let is_offered = |incident| incident != Incident::LongJob && system.can_have_incident(incident);
+    (0..INCIDENTS.len()).filter(|value| is_offered(INCIDENTS[*value].part)).map(choice).collect()
 }
 
 /// Keeps a lock that the user has chosen, if it fits.
 fn choose_workload(system: &mut System, value: usize) {
     let usual = System::new(Workload::ALL[value]);
     if system.lock.name == system.workload.text().lock || !system.lock.fits(usual.workload) {
-        choose_lock(system, usual.lock);
+        system.choose_lock(usual.lock);
     }
     system.workload = usual.workload;
 }
@@ -225,9 +218,9 @@ fn Questions(new: NewDialog) -> impl IntoView {
             <div class="questions">
                 <Question id="new-workload" title="What do you have?" form choices=workloads choose=choose_workload />
                 <Question id="new-library" title="Which library?" form choices=libraries
-                    choose=|system, value| choose_lock(system, &LockChoice::all()[value]) />
+                    choose=|system, value| system.choose_lock(&LockChoice::all()[value]) />
                 <Question id="new-lock" title="Where is the lock?" form choices=locks
-                    choose=|system, value| choose_lock(system, &LockChoice::all()[value]) />
+                    choose=|system, value| system.choose_lock(&LockChoice::all()[value]) />
                 <Text id="new-lease" title="Lease" form field=|form| &mut form.system.lease usual=usual(usual_lease)
                     attr:hidden=move || !form.read().system.lock.has_lease() />
                 <Text id="new-job" title=job_title form field=|form| &mut form.job usual=usual(usual_job) />

@@ -19,7 +19,7 @@ pub use self::workload::{Workload, WorkloadText};
 use crate::advice::remedies::{RemedyKind, has_no_token};
 use crate::base::{Problem, Problems};
 use crate::document::Document;
-use crate::model::{Library, Lock};
+use crate::model::{Library, Lock, Timestamps};
 use crate::syntax::value::Value;
 use crate::text::length;
 use crate::values::duration::Dur;
@@ -90,7 +90,24 @@ impl StorePart {
         }
         Ok(())
     }
+
+    /// Returns the keys of a table in the database of this lock.
+    fn keys_in_database(&self, lock: &Lock) -> Result<&'static str, Problem> {
+        self.check_lock(lock)?;
+        match lock {
+            Lock::PostgresAdvisory(server) if server.shares_sessions() => Ok(TABLE_BEHIND_POOLER),
+            Lock::PostgresRow(row) if row.timestamps == Timestamps::Client => {
+                let message = "the database cannot check a lease that expires by the workers' clocks";
+                Err(Problem::of_path("store", message, None))
+            }
+            _ => Ok(self.keys),
+        }
+    }
 }
+
+/// Keys of a table behind a pooler in transaction mode. PostgreSQL takes a write whoever holds the advisory lock.
+const TABLE_BEHIND_POOLER: &str =
+    "kind = \"unfenced\" # The pooler sends a write on any connection, with or without the lock.";
 
 /// Kind of incident.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

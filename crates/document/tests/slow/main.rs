@@ -1,3 +1,4 @@
 //! Sweeps over random documents. `cargo xtask test slow` runs them.
 
+mod new_systems;
 mod random;

@@ -123,6 +123,23 @@ fn every_lock_has_one_name_and_takes_every_incident() {
 }
 
 #[test]
+fn another_lock_resets_only_the_answers_that_do_not_fit_it() {
+    for lock in LockChoice::all() {
+        for store in STORES {
+            let mut system = System::new(lock.workload);
+            (system.store, system.incident) = (store, Incident::Failover);
+            let mut unchanged = system.clone();
+            unchanged.lock = lock;
+            system.choose_lock(lock);
+            let document = system.document().unwrap_or_else(|why| panic!("{system:?}: {why}"));
+            if let Ok(fitting) = unchanged.document() {
+                assert_eq!(document.text(), fitting.text());
+            }
+        }
+    }
+}
+
+#[test]
 fn answers_that_do_not_fit_are_refused() {
     let changes: [fn(&mut System); 7] = [
         |system| system.workload = Workload::QueueConsumer,

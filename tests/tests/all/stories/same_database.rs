@@ -2,7 +2,7 @@
 
 use document::new_document::{LockChoice, STORES, System, Workload};
 use document::remedies::RemedyKind;
-use fencepost_tests::documents::document;
+use fencepost_tests::documents::{document, new};
 use fencepost_tests::played;
 use kernel::SimTime;
 use scenario::facts::{Ending, WriteKind};
@@ -163,5 +163,17 @@ fn a_new_system_has_the_store_only_with_a_lock_in_postgresql() {
             writes.iter().any(|write| write.accepted && matches!(write.kind, WriteKind::Item { .. }))
         });
         assert_eq!(has_item, is_offered, "{lock}");
+    }
+}
+
+#[test]
+fn behind_a_pooler_a_new_system_damages_its_table_without_a_fault() {
+    let duplicates = |lock, changes: &[(&str, &str)]| {
+        simulate(&new(Workload::Job, lock, "PostgreSQL", changes).scenario().unwrap()).verdict.duplicates
+    };
+    assert_eq!(duplicates("postgres-advisory", &[]), 0);
+    assert_eq!(duplicates("postgres-advisory:pooled", &[]), 1);
+    for repair in [("lock.pooler", "session"), ("lock.scope", "transaction")] {
+        assert_eq!(duplicates("postgres-advisory:pooled", &[repair]), 0, "{repair:?}");
     }
 }

@@ -45,7 +45,7 @@ pub const STORES: &[Answer<StorePart>] = answers! {
         => service("topic", "kind = \"kafka\"\nverify_transactions = true");
     "A table with a unique key for each item", "It ignores an item that it already has, whoever sends it."
         => StorePart { needs_claim: false, ..store("table", "kind        = \"external-api\"\nidempotency = { retention = \"10000h\" }") };
-    "A table in the lock's own PostgreSQL", "Each write checks the lease row in its transaction, or uses the advisory lock's connection."
+    "A table in the lock's own PostgreSQL", "Each write checks the lease row in its transaction, or uses the advisory lock's connection, unless a pooler shares it."
         => StorePart { needs_claim: false, needs_database: true, ..store("table", "kind = \"session-checked\"") };
 };
 

@@ -94,12 +94,42 @@ impl System {
         })
     }
 
+    /// Returns true if the lock has what a store needs: tokens, or a database.
+    pub fn can_have_store(&self, store: &'static Answer<StorePart>) -> bool {
+        let depends_on_lock = store.part.needs_token || store.part.needs_database;
+        !depends_on_lock || Self { lock: self.lock, store, ..Self::new(self.lock.workload) }.build().is_ok()
+    }
+
+    /// Returns false for a failover without a lock service.
+    pub fn can_have_incident(&self, incident: Incident) -> bool {
+        incident != Incident::Failover || self.lock.kind != "none"
+    }
+
+    /// Changes the lock, and resets the answers that do not fit the new one.
+    pub fn choose_lock(&mut self, lock: &'static LockChoice) {
+        let usual = Self::new(self.workload);
+        // A lease that was typed for one product says nothing about another.
+        if self.lock.name != lock.name {
+            self.lease = usual.lease;
+        }
+        self.lock = lock;
+        if !self.can_have_store(self.store) {
+            self.store = usual.store;
+        }
+        if !self.can_have_incident(self.incident) {
+            self.incident = usual.incident;
+        }
+    }
+
     fn check(&self) -> Result<(), Problem> {
         let refuse = |message: String| Err(Problem::of_path("", message, None));
         if !self.lock.fits(self.workload) {
             return refuse(
                 "a queue consumer needs a queue as its lock, and no other workload can have one".into(),
             );
+        }
+        if !self.can_have_incident(self.incident) {
+            return refuse("a failover needs a lock service".into());
         }
         if self.every.is_some() && self.workload != Workload::ScheduledJob {
             return refuse("only a scheduled job has an interval".into());
@@ -119,9 +149,16 @@ impl System {
     }
 
     fn build(&self) -> Result<Document, Problems> {
-        // The times depend on the lease, which only a whole document gives.
-        let settings = self.with_worker(SCALE, "program = [{ acquire = \"job\" }]\n")?.scenario()?;
-        self.store.part.check_lock(&settings.lock)?;
+        // Only a whole document gives the lock's settings, on which the store and the times depend.
+        let settings_with = |store_keys| {
+            self.with_worker(SCALE, store_keys, "program = [{ acquire = \"job\" }]\n")?.scenario()
+        };
+        let store_keys = if self.store.part.needs_database {
+            self.store.part.keys_in_database(&settings_with(STORES[0].part.keys)?.lock)?
+        } else {
+            self.store.part.keys
+        };
+        let settings = settings_with(store_keys)?;
         let times = self.times(&settings);
         let mut rest = self.workers(&settings, &times);
         let fault = IncidentFault {
@@ -132,7 +169,7 @@ impl System {
             has_failover: settings.lock.has_failover(),
         };
         fault.write(&mut rest);
-        let mut document = self.with_worker(times.duration, &rest)?;
+        let mut document = self.with_worker(times.duration, store_keys, &rest)?;
         let has_one_server = settings.lock.nodes().len() == 1;
         let downtime = self.incident_length.or(has_one_server.then_some(times.failover));
         if let Some(downtime) = downtime
@@ -189,9 +226,9 @@ impl System {
     }
 
     /// Returns the document whose text goes on with `rest` after the first worker's client.
-    fn with_worker(&self, duration: Span, rest: &str) -> Result<Document, Problems> {
+    fn with_worker(&self, duration: Span, store_keys: &str, rest: &str) -> Result<Document, Problems> {
         let LockChoice { title, keys, client, kind, .. } = self.lock;
-        let StorePart { name, keys: store_keys, .. } = self.store.part;
+        let name = self.store.part.name;
         let title = Value::String(format!("{} ({title})", self.workload.text().title));
         let mut out = format!("version = 1\ntitle = {title}\nduration = \"{}\"\n", Dur(duration));
         let _ = writeln!(out, "\n[lock]\n{keys}");
