@@ -12,16 +12,31 @@ impl RemedyKind {
                 "The claim must be a write that raises the token or the version."
             }
             Self::UniqueKey => {
-                "All workers must give an item the same id, as in INSERT … ON CONFLICT (id) DO NOTHING. This protects only \
-                 what that transaction writes."
+                "All workers must give an item the same id, as in INSERT … ON CONFLICT (id) DO NOTHING. If that inserts no row, \
+                 skip the item's other writes. They must be in the same transaction."
             }
             Self::IdempotencyKeys => {
-                "The provider must support such keys. If it does not, record each item under a unique key before the call: \
-                 a crash then loses that call instead of repeating it."
+                "The provider must support such keys. If it does not, commit each item under a unique key, and call only \
+                 if its row is new: a crash then loses that call instead of repeating it."
+            }
+            Self::CheckLeaseRow => {
+                "Lock the row with FOR UPDATE, and set idle_in_transaction_session_timeout, or a paused holder blocks the next."
+            }
+            Self::Persistence => {
+                "Change the running server first: if you only edit redis.conf, Redis restarts without its data. \
+                 If CONFIG REWRITE fails, add both settings to its configuration afterwards."
+            }
+            Self::MinReplicas => {
+                "Without a replica, Redis then rejects writes to all keys, not only to locks."
+            }
+            Self::Etcd | Self::Redlock | Self::ConnectionLock => {
+                "Stop all workers for the switch: the old and the new lock do not exclude each other."
             }
             Self::LongerRetention => "The provider must let you choose how long it keeps its keys.",
             Self::KeepFence => "No write may be more than a day late.",
-            Self::TransactionScope => "All the work must be in that transaction.",
+            Self::TransactionScope => {
+                "Take the lock after BEGIN, or it ends at once. All the work must come before COMMIT."
+            }
             Self::SessionPooler => "The database must allow one connection for each client.",
             Self::WaitForReplica | Self::WaitForReplicas => {
                 "Send WAIT after SET, on the same connection, and start the work only if it counts enough replicas."

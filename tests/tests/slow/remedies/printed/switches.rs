@@ -46,7 +46,12 @@ const EFFECTS: &[(&str, Keys)] = &[
         &[("lock.restore_bump", "1000000000")],
     ),
     ("pool_mode = session", &[("lock.pooler", "session")]),
-    ("appendonly yes\nappendfsync always", &[("lock.persistence", "always")]),
+    (
+        "redis-cli CONFIG SET appendonly yes appendfsync always\n\
+         while redis-cli INFO | grep -Eq 'aof_rewrite_(in_progress|scheduled):1'; do sleep 1; done\n\
+         redis-cli INFO | grep -q aof_last_bgrewrite_status:ok && redis-cli CONFIG REWRITE",
+        &[("lock.persistence", "always")],
+    ),
     ("min-replicas-to-write 1", &[("lock.min_replicas", "1")]),
     ("transaction.partition.verification.enable=true", &[("store.data.verify_transactions", "true")]),
     ("Identity", OWN_NAME),
