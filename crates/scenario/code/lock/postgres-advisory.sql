@@ -1,6 +1,7 @@
 -- Lock "{{lock}}" in PostgreSQL: an advisory lock that belongs to the connection (psql)
 -- Not behind a pooler in transaction mode: there, the next client on the same server
--- connection gets the lock too. Use pg_try_advisory_xact_lock() instead.
+-- connection gets the lock too. There, send BEGIN, then pg_try_advisory_xact_lock(), and
+-- COMMIT after all of the work. Without BEGIN, that lock ends at once.
 
 -- Run this with psql -f. It then ends at an error, and when \gset gets no row.
 \set ON_ERROR_STOP on

@@ -4,9 +4,12 @@
 \set ON_ERROR_STOP on
 CREATE TABLE IF NOT EXISTS "{{store}}" (id bigint PRIMARY KEY, state text NOT NULL);
 
+-- After the grant, read what is done, and leave it out of the work.
+SELECT id FROM "{{store}}" WHERE state = 'done';
+
 BEGIN;
 -- idle_session_timeout does not end a worker that is paused inside a transaction.
-SET LOCAL idle_in_transaction_session_timeout = '10s';
+SET LOCAL idle_in_transaction_session_timeout = {{idle_ms}};
 -- A pool or a driver can replace a connection silently.
 -- No row: this connection does not hold the lock. Stop the work without a commit.
 SELECT true AS held FROM pg_locks

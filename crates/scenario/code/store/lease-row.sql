@@ -4,9 +4,12 @@
 \set ON_ERROR_STOP on
 CREATE TABLE IF NOT EXISTS "{{store}}" (id bigint PRIMARY KEY, state text NOT NULL);
 
+-- After the grant, read what is done, and leave it out of the work.
+SELECT id FROM "{{store}}" WHERE state = 'done';
+
 BEGIN;
 -- A worker that is paused here would keep the row locked, and delay the takeover.
-SET LOCAL idle_in_transaction_session_timeout = {{timeout_ms}};
+SET LOCAL idle_in_transaction_session_timeout = {{idle_ms}};
 -- FOR UPDATE makes the next holder wait until this transaction ends.
 -- The holder's own renewal waits too, so keep it much shorter than the lease.
 -- No row: the lock is lost. Stop the work without a commit.

@@ -12,6 +12,8 @@ UPDATE fences SET token = :'token' WHERE store = '{{store}}' AND token <= :'toke
 RETURNING token \gset
 
 BEGIN;
+-- A worker that is paused here would keep the fence locked, and block the next holder.
+SET LOCAL idle_in_transaction_session_timeout = {{idle_ms}};
 -- Check the fence. The row lock makes other writers wait until this transaction ends.
 -- No row: rejected, another worker has a newer token. Stop the work without a commit.
 UPDATE fences SET token = :'token' WHERE store = '{{store}}' AND token <= :'token'

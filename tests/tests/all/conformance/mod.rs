@@ -8,6 +8,7 @@ mod libraries;
 mod model;
 pub(crate) mod page;
 mod recording;
+mod sample_links;
 mod samples;
 
 use check::{Check, checks};

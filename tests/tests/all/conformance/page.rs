@@ -42,8 +42,13 @@ run with a real server:
 
 ";
 
-/// File that a test of the crate `live` runs, instead of the recorder.
-const RUN_BY_LIVE: &str = "lock/patroni.yml";
+/// Files that tests of the crate `live` run, instead of the recorder.
+const RUN_BY_LIVE: &[&str] = &[
+    "lock/patroni.yml",
+    "lock/postgres-transaction.sql",
+    "store/advisory-transaction.sql",
+    "store/unique-key.sql",
+];
 
 /// Files that are not run, with the reason.
 pub(crate) const NOT_RUN: &[(&str, &[&str])] = &[
@@ -153,7 +158,7 @@ pub(crate) fn check_code(recordings: &[Recording]) {
             let name = entry.expect("the folder can be listed").file_name();
             let file = format!("{kind}/{}", name.to_string_lossy());
             let is_listed = NOT_RUN.iter().any(|(_, files)| files.contains(&file.as_str()));
-            let works = recorded.observed.contains_key(&file) || file == RUN_BY_LIVE;
+            let works = recorded.observed.contains_key(&file) || RUN_BY_LIVE.contains(&file.as_str());
             assert!(
                 works != is_listed,
                 "{file}: run it in tests/conformance/src/code.rs, or list it in NOT_RUN"

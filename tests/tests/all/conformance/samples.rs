@@ -4,9 +4,9 @@ use std::collections::BTreeSet;
 use std::fmt::Write as _;
 
 use document::Document;
+use document::new_document::Workload;
 use document::remedies::RemedyKind;
-use fencepost_tests::documents::document;
-use fencepost_tests::documents::preset;
+use fencepost_tests::documents::{document, new, preset};
 use fencepost_tests::golden;
 use scenario::code::{Snippet, code};
 
@@ -16,7 +16,7 @@ fn of(document: &Document) -> Vec<Snippet> {
     code(&document.scenario().unwrap())
 }
 
-fn documents() -> impl Iterator<Item = (&'static str, Document)> {
+pub(super) fn documents() -> impl Iterator<Item = (&'static str, Document)> {
     let stories = scenario::stories().iter().map(|story| (story.name, document(story.name, &[])));
     let others = [
         ("a late claim", document("kafka-late-claim", &[])),
@@ -24,6 +24,8 @@ fn documents() -> impl Iterator<Item = (&'static str, Document)> {
             "a counter and a disk",
             preset("redis", &[("lock.token", "counter"), ("store.data.kind", "reservation")]),
         ),
+        ("a transaction's lock", document("advisory-connection", &[("lock.scope", "transaction")])),
+        ("a unique key", new(Workload::Job, "etcd", "unique key", &[])),
         ("shedlock on redis", preset("shedlock", &[("lock.kind", "redis")])),
     ];
     explore::presets().into_iter().map(|name| (name, preset(name, &[]))).chain(stories).chain(others)

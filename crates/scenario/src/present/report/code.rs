@@ -7,14 +7,18 @@
 mod differences;
 mod samples;
 
+use document::Document;
 use document::model::{Client, Lock, Scenario, Timestamps, Worker};
-use document::remedies::{Remedy, RemedyKind};
+use document::remedies::Remedy;
 use kernel::Span;
 
 use self::samples::{LockSample, Sample};
 
 /// Waits without a limit. `lockAndGetToken` ignores its lease time, and starts the watchdog.
 const REDISSON_FIXED_LEASE: &str = "tryLockAndGetToken(-1, {{ttl_ms}}, TimeUnit.MILLISECONDS)";
+
+/// Longest time for which a write's transaction may hold its row locks without a statement.
+const IDLE_MAX_MS: u64 = 10_000;
 
 /// Code for a part of a scenario.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -24,49 +28,74 @@ pub struct Snippet {
     pub text: String,
 }
 
-/// Returns the samples that a document has only with some remedies. The model of a unique key is an API, so its sample
-/// would mislead.
-pub fn code_of_remedies(document: &document::Document, remedies: &[Remedy]) -> Vec<Snippet> {
-    // The settings of a remedy say more than the whole sample with another number.
-    if remedies.iter().all(|remedy| !remedy.texts.is_empty()) {
-        return Vec::new();
+impl Snippet {
+    /// Returns a name that tells the code from the other code of its scenario: `Store "data" with a fence`.
+    pub fn title(&self) -> &str {
+        let first_line = self.text.lines().next().unwrap_or_default();
+        let (_comment, line) = first_line.split_once(' ').unwrap_or_default();
+        line.split_once(": ").map_or(line, |(title, _details)| title).trim_end_matches(" (psql)")
     }
-    let mut fixed = document.clone();
-    for remedy in remedies.iter().filter(|remedy| remedy.kind != RemedyKind::UniqueKey) {
-        if remedy.apply(&mut fixed).is_err() {
-            return Vec::new();
+}
+
+/// A sample with the values of a scenario.
+struct FilledSample {
+    sample: Sample,
+    differences: Vec<String>,
+    snippet: Snippet,
+}
+
+/// Returns the samples that show how to carry out remedies. Each contains one of them, and contradicts none.
+pub fn code_of_remedies(document: &Document, remedies: &[Remedy]) -> Vec<Snippet> {
+    let samples_with = |is_applied: &dyn Fn(&Remedy) -> bool| {
+        let mut fixed = document.clone();
+        for remedy in remedies.iter().filter(|remedy| is_applied(remedy)) {
+            if remedy.apply(&mut fixed).is_err() {
+                return Vec::new();
+            }
         }
-    }
-    let samples = |document: &document::Document| {
-        document.scenario().map(|scenario| code(&scenario)).unwrap_or_default()
+        fixed.scenario().map(|scenario| filled_samples(&scenario)).unwrap_or_default()
     };
-    let (before, mut after) = (samples(document), samples(&fixed));
-    after.retain(|new| !before.contains(new));
-    after
+    let contains = |filled: &FilledSample, remedy: &Remedy| filled.sample.remedies.contains(&remedy.kind);
+    let (before, after) = (samples_with(&|_| false), samples_with(&|_| true));
+    let with_contained = samples_with(&|remedy| after.iter().any(|filled| contains(filled, remedy)));
+    let is_shown = |new: &&FilledSample| {
+        let has_changed = before.iter().all(|old| old.snippet != new.snippet);
+        // A difference that only the other remedies bring means that the code lacks one of them.
+        let lacks_another = with_contained.iter().any(|old| {
+            old.sample.file == new.sample.file
+                && new.differences.iter().any(|difference| !old.differences.contains(difference))
+        });
+        has_changed && !lacks_another && remedies.iter().any(|remedy| contains(new, remedy))
+    };
+    after.iter().filter(is_shown).map(|filled| filled.snippet.clone()).collect()
 }
 
 /// Returns the code for the lock service, then for each kind of store. Services that cannot be installed have
 /// none.
 pub fn code(scenario: &Scenario) -> Vec<Snippet> {
+    filled_samples(scenario).into_iter().map(|filled| filled.snippet).collect()
+}
+
+fn filled_samples(scenario: &Scenario) -> Vec<FilledSample> {
     let worker = scenario.worker.iter().find(|worker| !worker.locks().is_empty()).or(scenario.worker.first());
-    let snippet = |sample: Sample, store: &str, differences: &[String]| Snippet {
-        file: sample.file,
-        text: filled(&with_notes(sample, differences), scenario, worker, store),
+    let fill = |sample: Sample, store: &str, differences: Vec<String>| {
+        let text = filled(&with_notes(sample, &differences), scenario, worker, store);
+        FilledSample { sample, differences, snippet: Snippet { file: sample.file, text } }
     };
-    let mut snippets = Vec::new();
+    let mut all = Vec::new();
     if let Some(worker) = worker
         && let Some(lock @ LockSample { sample, .. }) = samples::of_lock(&scenario.lock, worker.client)
     {
-        snippets.push(snippet(sample, "", &differences::of_lock(lock, &Client::of(scenario, worker))));
+        all.push(fill(sample, "", differences::of_lock(lock, &Client::of(scenario, worker))));
     }
     for store in &scenario.store {
-        if let Some(sample) = samples::of_store(store, &scenario.lock)
-            && snippets.iter().all(|known| known.file != sample.file)
+        if let Some(sample) = samples::of_store(store, scenario)
+            && all.iter().all(|known| known.sample.file != sample.file)
         {
-            snippets.push(snippet(sample, &store.name, &differences::of_store(store, scenario)));
+            all.push(fill(sample, &store.name, differences::of_store(store, scenario)));
         }
     }
-    snippets
+    all
 }
 
 /// Adds comments below the title of a file.
@@ -107,6 +136,7 @@ fn filled(text: &str, scenario: &Scenario, worker: Option<&Worker>, store: &str)
     let deadline = if let Lock::Kubernetes(lease) = lock { lease.effective_renew_deadline() } else { ttl };
     let retry_timeout = client.as_ref().and_then(Client::retry_timeout).unwrap_or(renew);
     let timeout_ms = request_timeout_ms(ttl, renew);
+    let idle_ms = if ttl == Span::ZERO { IDLE_MAX_MS } else { timeout_ms.min(IDLE_MAX_MS) };
     let clock = match lock {
         Lock::PostgresRow(row) if row.timestamps == Timestamps::Server => ".usingDbTime()",
         _ => "// Without usingDbTime(), the workers' clocks decide when the lock expires.",
@@ -143,6 +173,7 @@ fn filled(text: &str, scenario: &Scenario, worker: Option<&Worker>, store: &str)
         .replace("{{renew_deadline_ms}}", &millis(deadline))
         .replace("{{retry_ms}}", &millis(retry))
         .replace("{{retry_timeout_s}}", &seconds_down(retry_timeout))
+        .replace("{{idle_ms}}", &idle_ms.to_string())
         .replace("{{timeout_ms}}", &timeout_ms.to_string())
         .replace("{{timeout_s}}", &format!("{}.{:03}", timeout_ms / 1_000, timeout_ms % 1_000))
         .replace("{{lock_delay_s}}", &seconds_up(lock.delay().0))
@@ -180,7 +211,6 @@ fn shedlock_provider(lock: &Lock) -> &'static str {
 
 #[cfg(test)]
 mod tests {
-    use document::Document;
     use document::model::Library;
 
     use super::*;

@@ -2,8 +2,8 @@
 
 use document::lint::requires_tokens;
 use document::model::{
-    AdvisoryScope, Behavior, Client, ConsulToken, FailureAction, GiveUp, Items, Library, Lock, PutCondition,
-    Repeat, Scenario, Step, Store, StoreKind, TimeoutAction, Wait, Worker,
+    Behavior, Client, ConsulToken, FailureAction, GiveUp, Items, Library, Lock, PutCondition, Repeat,
+    Scenario, Step, Store, StoreKind, TimeoutAction, Wait, Worker,
 };
 use document::remedies::has_no_token;
 use kernel::Span;
@@ -127,10 +127,9 @@ fn lock_keys(client: &Client<'_>) -> Vec<&'static str> {
             (session.behavior != Behavior::Release, "behavior"),
             (session.health_check == is_patroni, "health_check"),
         ]),
-        Lock::PostgresAdvisory(server) => holding(&[
-            (server.scope != AdvisoryScope::Session, "scope"),
-            (server.keepalives_idle.0 != Span::from_secs(30), "keepalives_idle"),
-        ]),
+        Lock::PostgresAdvisory(server) => {
+            holding(&[(server.keepalives_idle.0 != Span::from_secs(30), "keepalives_idle")])
+        }
         _ => Vec::new(),
     });
     keys
@@ -186,10 +185,12 @@ pub(super) fn of_store(store: &Store, scenario: &Scenario) -> Vec<String> {
             sample_reads && writers().flat_map(steps_of).any(is_claim),
             "only reads at first, so the previous holder can still write",
         ),
-        (sample_reads && !starts().all(asks), "reads before the work"),
         (
-            matches!(store.kind, StoreKind::Unfenced | StoreKind::SessionChecked)
-                && writers().flat_map(steps_of).any(asks),
+            (sample_reads || store.kind == StoreKind::SessionChecked) && !starts().all(asks),
+            "reads before the work",
+        ),
+        (
+            store.kind == StoreKind::Unfenced && writers().flat_map(steps_of).any(asks),
             "does not read what is done",
         ),
         (store.kind == ExternalApi && store.idempotency.is_none(), "needs an API with idempotency keys"),
