@@ -35,6 +35,14 @@ fn postgres_programs() -> PathBuf {
     servers().join("postgresql-18/bin")
 }
 
+fn pgbouncer(folder: &Path, settings: &str) -> servers::Program {
+    fs::write(folder.join("pgbouncer.ini"), settings).unwrap();
+    let debian = servers().join("debian/usr");
+    let pooler = servers::Program::new("PgBouncer", debian.join("sbin/pgbouncer"), folder).without_root();
+    let libraries = debian.join(format!("lib/{}-linux-gnu", std::env::consts::ARCH));
+    pooler.args(["pgbouncer.ini"]).variable("LD_LIBRARY_PATH", libraries)
+}
+
 fn example(name: &str) -> String {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("examples").join(name).display().to_string()
 }

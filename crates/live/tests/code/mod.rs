@@ -2,6 +2,7 @@
 //! continue after an error.
 
 mod patroni;
+mod remedies;
 mod servers;
 
 use servers::Server;

@@ -12,7 +12,7 @@ use servers::Program;
 use tempfile::TempDir;
 
 use crate::scripts::{Ran, bash, prints};
-use crate::{path, postgres_programs, program};
+use crate::{path, pgbouncer, postgres_programs, program};
 
 fn write_redis_client(folder: &Path, address: SocketAddr) {
     // A program and not a function, because `timeout` starts it.
@@ -40,7 +40,7 @@ fn private_folder() -> TempDir {
 }
 
 pub(super) struct Server {
-    _program: Program,
+    program: Program,
     folder: TempDir,
     client: fn(&Path, &str) -> Ran,
 }
@@ -61,11 +61,19 @@ impl Server {
     fn redis_with(options: &[&str]) -> Self {
         let (folder, address) = (private_folder(), servers::reserve_address().unwrap());
         write_redis_client(folder.path(), address);
-        let server =
-            servers::redis::server("Redis", program("redis-server").as_ref(), address, folder.path());
-        let mut server = server.args(["--save", ""]).args(options);
+        let settings = format!("bind {}\nport {}\nsave \"\"\n", address.ip(), address.port());
+        fs::write(folder.path().join("redis.conf"), settings).unwrap();
+        let mut server =
+            Program::new("Redis", program("redis-server"), folder.path()).args(["redis.conf"]).args(options);
         server.start().unwrap();
-        Self { _program: server, folder, client: shell_with_redis }.wait_for("redis-cli PING")
+        Self { program: server, folder, client: shell_with_redis }.wait_for("redis-cli PING")
+    }
+
+    /// Kills Redis, and starts it again with its files.
+    pub(super) fn crashed_redis(mut self) -> Self {
+        self.program.kill();
+        self.program.start().unwrap();
+        self.wait_for("redis-cli PING | grep PONG")
     }
 
     pub(super) fn postgres() -> Self {
@@ -75,7 +83,21 @@ impl Server {
             servers::postgres::server("PostgreSQL", &programs, ([127, 0, 0, 1], 5432).into(), folder.path());
         let mut server = server.args(["-F", "--listen-addresses=", "-k"]).args([folder.path()]);
         server.start().unwrap();
-        Self { _program: server, folder, client: psql }.wait_for("SELECT 1")
+        Self { program: server, folder, client: psql }.wait_for("SELECT 1")
+    }
+
+    /// Starts PgBouncer in front of this PostgreSQL.
+    pub(super) fn pgbouncer(&self, pool_mode: &str) -> Self {
+        let folder = private_folder();
+        let settings = format!(
+            "[databases]\npostgres = host={} user=postgres\n[pgbouncer]\nunix_socket_dir = {}\nlisten_port = 5432\n\
+             auth_type = any\npool_mode = {pool_mode}\n",
+            self.folder.path().display(),
+            folder.path().display()
+        );
+        let mut program = pgbouncer(folder.path(), &settings);
+        program.start().unwrap();
+        Self { program, folder, client: psql }.wait_for("SELECT 1")
     }
 
     fn wait_for(self, script: &str) -> Self {

@@ -27,14 +27,19 @@ pub(crate) fn bash(folder: &Path, script: &str) -> Command {
     bash
 }
 
-/// Returns the code for the lock service, or for the store if the service has none.
-pub(crate) fn sample(lock: &str, store: &str) -> String {
+/// Returns a document with these keys of its lock and of its store.
+pub(crate) fn document(lock: &str, store: &str) -> Document {
     let text = format!(
         "version = 1\ntitle = 'Code'\nduration = '1m'\nlock = {{ {lock} }}\n\
-         store = [{{ name = 'billing', kind = '{store}' }}]\n\
+         store = [{{ name = 'billing', {store} }}]\n\
          worker = [{{ name = 'A', program = [{{ acquire = 'job' }}] }}]\n"
     );
-    scenario::code::code(&Document::parse(&text).unwrap().scenario().unwrap()).remove(0).text
+    Document::parse(&text).unwrap()
+}
+
+/// Returns the code for the lock service, or for the store if the service has none.
+pub(crate) fn sample(lock: &str, store: &str) -> String {
+    scenario::code::code(&document(lock, &format!("kind = '{store}'")).scenario().unwrap()).remove(0).text
 }
 
 pub(crate) fn store(kind: &str) -> String {

@@ -144,17 +144,14 @@ impl Staging {
     /// Starts PgBouncer without TLS, in the mode for transactions. `ignored` are startup parameters.
     pub(super) fn pgbouncer(&mut self, server: u16, ignored: &str) -> u16 {
         self.start(|address, folder| {
-            let (port, debian) = (address.port(), crate::servers().join("debian/usr"));
+            let port = address.port();
             let settings = format!(
                 "[databases]\n* = host=127.0.0.1 port={server}\n[pgbouncer]\nlisten_addr = 127.0.0.1\nlisten_port = {port}\n\
                  unix_socket_dir =\nauth_type = scram-sha-256\nauth_file = users\npool_mode = transaction\n\
                  server_round_robin = 1\nserver_tls_sslmode = require\nignore_startup_parameters = {ignored}\n"
             );
-            fs::write(folder.join("pgbouncer.ini"), settings).unwrap();
             fs::write(folder.join("users"), format!("\"postgres\" \"{PASSWORD}\"\n")).unwrap();
-            let pooler = Program::new("PgBouncer", debian.join("sbin/pgbouncer"), folder).without_root();
-            let libraries = debian.join(format!("lib/{}-linux-gnu", std::env::consts::ARCH));
-            pooler.args(["pgbouncer.ini"]).variable("LD_LIBRARY_PATH", libraries)
+            crate::pgbouncer(folder, &settings)
         })
     }
 }
