@@ -30,7 +30,7 @@ pub(crate) fn ChapterBar() -> impl IntoView {
     };
     // One button has all actions, and so keeps the focus.
     let next = move || stage.get()?.next;
-    let sequel = move || stage.get()?.chapter.sequel.filter(|_| next().is_none() && !is_changed());
+    let sequel = move || if next().is_none() && !is_changed() { stage.get()?.chapter.sequel } else { None };
     let label = move || {
         if is_playing.get() {
             "Show result"

@@ -2,11 +2,12 @@
 
 use document::help::key_help;
 use document::text::capitalised;
-use document::{Document, LockKey, Owner, Path};
+use document::{Document, Owner, Path};
 use leptos::ev::{Event, FocusEvent, KeyboardEvent};
 use leptos::prelude::*;
 
 use crate::state::catalog::first_sentence;
+use crate::state::labels::{choice_label, label, plain_label};
 use crate::state::session::{Session, ValidDocument};
 use crate::ui::options::Options;
 use crate::ui::signal::Depend as _;
@@ -18,7 +19,6 @@ const PLACEHOLDER_MAX: usize = 14;
 /// Texts of a key's field.
 #[derive(Clone, PartialEq)]
 struct KeyText {
-    label: String,
     about: String,
     default: String,
     /// Values to choose from; empty for a text field.
@@ -41,12 +41,7 @@ impl KeyText {
             about = format!("{about} Default: {default}.");
             "default".clone_into(&mut default);
         }
-        Self {
-            label: help.and_then(|help| help.setting).map_or_else(|| label(key), str::to_string),
-            about,
-            default,
-            choices,
-        }
+        Self { about, default, choices }
     }
 
     /// Returns the options of a list: the default, and then the choices.
@@ -83,10 +78,9 @@ fn SettingField(path: String) -> impl IntoView {
     let key = key.to_owned();
     // `store.billing.kind` is "billing: kind".
     let name = match path.owner() {
-        Owner::Lock if path.is(LockKey::TTL) => "lock: lease".to_owned(),
-        Owner::Lock => format!("lock: {}", label(path.key())),
-        owner if owner.is_named() => format!("{}: {}", path.name(), label(path.key())),
-        _ => label(&key),
+        Owner::Lock => format!("lock: {}", plain_label(&path)),
+        owner if owner.is_named() => format!("{}: {}", path.name(), plain_label(&path)),
+        _ => plain_label(&path),
     };
     let is_kind = key == "kind";
     let path = Memo::new(move |_| path.to_string());
@@ -127,11 +121,12 @@ fn Field(table: Memo<Path>, key: &'static str) -> impl IntoView {
         session.kinds.depend();
         KeyText::of(&session.document.read_untracked(), &table.read(), key)
     });
+    let label = Memo::new(move |_| label(&session.document.read().scenario, &table.read().join(key)));
     let options = Memo::new(move |_| text.read().options());
     let default = Signal::derive(move || text.read().default.clone());
     view! {
         <label class="field">
-            <span>{move || text.read().label.clone()}<small>{move || text.read().about.clone()}</small></span>
+            <span>{label}<small>{move || text.read().about.clone()}</small></span>
             <Show when=move || text.read().choices.is_empty() fallback=move || view! { <ValueList path options /> }>
                 <ValueInput path attr:data-path=path attr:placeholder=default />
             </Show>
@@ -188,14 +183,5 @@ fn value_at(session: Session, path: Memo<String>) -> Memo<String> {
 
 /// Returns the options for these words.
 pub(super) fn words(words: &[&str]) -> Vec<(String, String)> {
-    words.iter().map(|word| ((*word).to_owned(), word.replace('-', " "))).collect()
-}
-
-/// Names a key of the document as a label.
-fn label(key: &str) -> String {
-    match key {
-        "recheck_after" => "re-check after".to_owned(),
-        "on_store_timeout" => "on timeout".to_owned(),
-        _ => key.replace(['_', '.'], " "),
-    }
+    words.iter().map(|word| ((*word).to_owned(), choice_label(word))).collect()
 }

@@ -40,16 +40,17 @@ fn Revision(row: HistoryRow) -> impl IntoView {
         more => Some(format!("{more} more changes")),
     };
     let compare = move |_| {
-        if let Some((summary, other)) = session.saved_revision(nth) {
-            compare.edited(summary.change, |document| *document = other);
+        if let Some(other) = session.saved_revision(nth) {
+            compare.edited(session.change_of(nth), |document| *document = other);
         }
     };
-    let label = format!("Compare: {}", summary.change);
+    let change = session.change_of(nth);
+    let label = format!("Compare: {change}");
     view! {
         {skipped.map(|text| view! { <li class="hint">{text}</li> })}
         <li class=tone_class(summary.tone) data-revision=nth aria-current=is_open.then_some("true") prop:style=format!("--inset:{}", inset.min(12))>
             <button type="button" class="row-button" on:click=move |_| session.open_revision(nth)>
-                <b>{summary.change}</b>" "<span>{summary.sentence}</span>
+                <b>{change}</b>" "<span>{summary.sentence}</span>
             </button>
             {(!is_open).then(|| view! { " "<button type="button" class="chip" aria-label=label on:click=compare>"Compare"</button> })}
         </li>

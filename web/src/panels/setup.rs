@@ -8,6 +8,7 @@ use leptos::prelude::*;
 use crate::panels::faults::FaultList;
 use crate::panels::field::{Fields, TextInput, ValueList, deserves_field, words};
 use crate::panels::fixes::WhatIfButton;
+use crate::state::labels::owner_label;
 use crate::state::session::{Session, ValidDocument};
 use crate::ui::format::normalize_duration;
 use crate::ui::signal::Depend as _;
@@ -53,25 +54,25 @@ fn sections(ValidDocument { document, scenario, .. }: &ValidDocument, apart: &[S
         (!apart.contains(name) && document.original_of(original).is_none()).then_some(original)
     };
     let mut all = Vec::new();
-    let mut section = |path: Path, title: String, kind| {
+    let mut section = |path: Path, kind| {
         let names = scenario.worker.iter().map(|worker| worker.name.clone());
         let copies = names
             .filter(|name| original(name).is_some_and(|of| path.name_of(Owner::Worker) == Some(of)))
             .collect();
-        all.push(Section { path, title, kind, copies });
+        all.push(Section { title: owner_label(scenario, &path), path, kind, copies });
     };
-    section(Path::table(Owner::Lock, ""), "Lock service".into(), scenario.lock.kind().name);
+    section(Path::table(Owner::Lock, ""), scenario.lock.kind().name);
     for store in &scenario.store {
-        section(Path::table(Owner::Store, &store.name), format!("Store {}", store.name), store.kind.name());
+        section(Path::table(Owner::Store, &store.name), store.kind.name());
     }
     for worker in scenario.worker.iter().filter(|worker| original(&worker.name).is_none()) {
-        section(Path::table(Owner::Worker, &worker.name), format!("Worker {}", worker.name), "");
+        section(Path::table(Owner::Worker, &worker.name), "");
     }
     for sweeper in &scenario.sweeper {
-        section(Path::table(Owner::Sweeper, &sweeper.name), format!("Sweeper {}", sweeper.name), "");
+        section(Path::table(Owner::Sweeper, &sweeper.name), "");
     }
-    section(Path::table(Owner::Network, ""), "Network".into(), "");
-    section(Path::default(), "Simulation".into(), "");
+    section(Path::table(Owner::Network, ""), "");
+    section(Path::default(), "");
     all
 }
 

@@ -3,6 +3,7 @@
 pub(crate) mod bands;
 pub(crate) mod break_it;
 pub(crate) mod catalog;
+pub(crate) mod changes;
 pub(crate) mod chapters;
 pub(crate) mod compare;
 pub(crate) mod conclusion;
@@ -11,6 +12,7 @@ mod fitted_frame;
 pub(crate) mod fixes;
 pub(crate) mod history;
 pub(crate) mod importer;
+pub(crate) mod labels;
 pub(crate) mod lesson;
 pub(crate) mod library;
 pub(crate) mod locks;

@@ -3,7 +3,10 @@
 
 mod stored;
 
+use document::Document;
 use scenario::{Move, Run, Tone};
+
+use crate::state::changes::change_summary;
 
 pub(crate) use stored::STORED_REVISIONS;
 
@@ -30,20 +33,21 @@ struct Revision {
 struct Snapshot {
     text: Text,
     summary: RevisionSummary,
+    /// Difference from the parent in words, once it was shown.
+    change: Option<String>,
 }
 
-/// Description of a revision: its change and its verdict.
+/// The verdict of a revision.
 #[derive(Clone, PartialEq, Debug)]
 pub(crate) struct RevisionSummary {
-    pub(crate) change: String,
     pub(crate) sentence: String,
     pub(crate) tone: Tone,
 }
 
 impl RevisionSummary {
-    pub(crate) fn new(change: String, run: &Run) -> Self {
+    pub(crate) fn new(run: &Run) -> Self {
         let banner = run.banner(Move::Opened);
-        Self { change, sentence: banner.headline, tone: banner.colour.tone() }
+        Self { sentence: banner.headline, tone: banner.colour.tone() }
     }
 }
 
@@ -117,10 +121,26 @@ impl History {
         self.all.len() == 1 && self.all[0].snapshot.is_none()
     }
 
-    /// Returns the description and the text of a saved revision.
-    pub(crate) fn snapshot(&self, nth: usize) -> Option<(RevisionSummary, String)> {
-        let summary = self.all.get(nth)?.snapshot.as_ref()?.summary.clone();
-        Some((summary, self.text_of(nth)))
+    /// Returns the text of a saved revision.
+    pub(crate) fn saved_text(&self, nth: usize) -> Option<String> {
+        self.all.get(nth)?.snapshot.is_some().then(|| self.text_of(nth))
+    }
+
+    /// Describes how a revision differs from its parent. `open` is the document of the open revision.
+    pub(crate) fn change_of(&mut self, nth: usize, open: &Document) -> String {
+        let Some(from) = self.all[nth].from else { return "Original".to_owned() };
+        if let Some(Snapshot { change: Some(known), .. }) = &self.all[nth].snapshot {
+            return known.clone();
+        }
+        let text = self.saved_text(nth).unwrap_or_else(|| open.to_toml());
+        let change = match (Document::parse(&self.text_of(from)), Document::parse(&text)) {
+            (Ok(before), Ok(after)) => change_summary(&before, &after),
+            _ => "Unreadable change".to_owned(),
+        };
+        if let Some(snapshot) = &mut self.all[nth].snapshot {
+            snapshot.change = Some(change.clone());
+        }
+        change
     }
 
     /// Returns the target of undo.
@@ -131,11 +151,6 @@ impl History {
     /// Returns the target of redo.
     pub(crate) fn next_open(&self) -> Option<usize> {
         self.all[self.open].next
-    }
-
-    /// Returns the text of the open revision's parent.
-    pub(crate) fn previous_text(&self) -> Option<String> {
-        self.previous().map(|from| self.text_of(from))
     }
 
     /// Returns the size of the saved texts in bytes.
@@ -159,7 +174,7 @@ impl History {
             Some(from) => diff(&self.text_of(from), text),
             None => Text::Whole(text.into()),
         };
-        self.all[self.open].snapshot = Some(Snapshot { text, summary });
+        self.all[self.open].snapshot = Some(Snapshot { text, summary, change: None });
     }
 
     fn text_of(&self, nth: usize) -> String {
@@ -244,7 +259,7 @@ mod tests {
     use super::*;
 
     fn summary(what: &str) -> RevisionSummary {
-        RevisionSummary { change: what.into(), sentence: String::new(), tone: Tone::Plain }
+        RevisionSummary { sentence: what.into(), tone: Tone::Plain }
     }
 
     #[wasm_bindgen_test::wasm_bindgen_test(unsupported = test)]

@@ -19,6 +19,7 @@ struct StoredRevision {
     head: usize,
     middle: String,
     tail: usize,
+    /// Written empty and never read. A tab with an earlier release requires the field.
     change: String,
     sentence: String,
     tone: usize,
@@ -57,7 +58,7 @@ impl History {
             {
                 stored[from].next = Some(stored.len());
             }
-            let RevisionSummary { change, sentence, tone } = summary.clone();
+            let RevisionSummary { sentence, tone } = summary.clone();
             let tone = TONES.iter().position(|each| *each == tone).unwrap_or_default();
             places.push(stored.len());
             texts.push(text);
@@ -67,7 +68,7 @@ impl History {
                 head,
                 middle,
                 tail,
-                change,
+                change: String::new(),
                 sentence,
                 tone,
                 is_open,
@@ -81,7 +82,7 @@ impl History {
         let stored: Vec<StoredRevision> = serde_json::from_str(json).ok()?;
         let count = stored.len();
         let mut history = Self { all: Vec::new(), open: stored.iter().position(|each| each.is_open)? };
-        for StoredRevision { from, next, head, middle, tail, change, sentence, tone, .. } in stored {
+        for StoredRevision { from, next, head, middle, tail, sentence, tone, .. } in stored {
             if next.is_some_and(|next| next >= count) {
                 return None;
             }
@@ -93,7 +94,8 @@ impl History {
             let end = rest.get(rest.len().checked_sub(tail)?..)?;
             let snapshot = Snapshot {
                 text: Text::Whole([start, &middle, end].concat().into()),
-                summary: RevisionSummary { change, sentence, tone: *TONES.get(tone)? },
+                summary: RevisionSummary { sentence, tone: *TONES.get(tone)? },
+                change: None,
             };
             history.all.push(Revision { from, next, depth, snapshot: Some(snapshot) });
         }
@@ -113,7 +115,7 @@ mod tests {
     use super::*;
 
     fn summary() -> RevisionSummary {
-        RevisionSummary { change: "change".into(), sentence: "verdict".into(), tone: Tone::Bad }
+        RevisionSummary { sentence: "verdict".into(), tone: Tone::Bad }
     }
 
     #[wasm_bindgen_test::wasm_bindgen_test(unsupported = test)]
@@ -128,7 +130,9 @@ mod tests {
         let texts: Vec<String> = (0..read.all.len()).map(|nth| read.text_of(nth)).collect();
         assert_eq!(texts[..2], ["original", "branch"]);
         assert_eq!(texts[2..], (201..=300).map(|nth| format!("für {nth} s")).collect::<Vec<_>>());
-        assert_eq!(read.snapshot(read.previous().unwrap()), Some((summary(), "für 299 s".into())));
+        let previous = read.previous().unwrap();
+        assert_eq!(read.saved_text(previous).unwrap(), "für 299 s");
+        assert_eq!(read.all[previous].snapshot.as_ref().unwrap().summary, summary());
         assert_eq!((read.all[0].next, read.all[2].from), (Some(2), Some(0)));
     }
 

@@ -22,15 +22,14 @@ impl Session {
         self.document.with_untracked(|now| now.document.to_toml())
     }
 
-    /// Describes the open revision: its change and its verdict.
+    /// Returns the verdict of the open revision.
     pub(crate) fn summary(self) -> RevisionSummary {
-        let previous = self.history.with_value(|history| history.previous_text());
-        let previous = previous.and_then(|text| Document::parse(&text).ok());
-        let change = previous.map_or_else(
-            || ORIGINAL.to_string(),
-            |previous| self.document.with_untracked(|now| describe_changes(&previous, &now.document)),
-        );
-        self.run.with_untracked(|run| RevisionSummary::new(change, run))
+        self.run.with_untracked(|run| RevisionSummary::new(run))
+    }
+
+    /// Describes the change that led to a revision.
+    pub(crate) fn change_of(self, nth: usize) -> String {
+        self.history.write_value().change_of(nth, &self.document.read_untracked().document)
     }
 
     /// Changes the history and notifies its readers.
@@ -55,10 +54,9 @@ impl Session {
         self.read_history(|history| history.visible_rows(at_most))
     }
 
-    /// Returns a saved revision and its description.
-    pub(crate) fn saved_revision(self, nth: usize) -> Option<(RevisionSummary, Document)> {
-        let (summary, text) = self.history.with_value(|history| history.snapshot(nth))?;
-        Some((summary, Document::parse(&text).ok()?))
+    /// Returns a saved revision.
+    pub(crate) fn saved_revision(self, nth: usize) -> Option<Document> {
+        Document::parse(&self.history.with_value(|history| history.saved_text(nth))?).ok()
     }
 
     /// Opens another revision.
@@ -99,9 +97,6 @@ impl Session {
     }
 }
 
-/// Description of a document without edits.
-const ORIGINAL: &str = "Original";
-
 impl History {
     /// Opens a document, as a new revision unless it equals the original.
     pub(super) fn open_document(&mut self, original: &ValidDocument, document: &ValidDocument) {
@@ -109,25 +104,11 @@ impl History {
             if document.document == original.document {
                 return;
             }
-            self.save_current(&original.document.to_toml(), summarize(original, ORIGINAL));
+            let summary = RevisionSummary::new(&scenario::simulate(&original.scenario));
+            self.save_current(&original.document.to_toml(), summary);
         }
         if self.rewind() != document.document.to_toml() {
             self.append();
         }
-    }
-}
-
-fn summarize(checked: &ValidDocument, change: &str) -> RevisionSummary {
-    RevisionSummary::new(change.into(), &scenario::simulate(&checked.scenario))
-}
-
-/// Describes the changes between two documents: the first one, and the number of others.
-fn describe_changes(previous: &Document, now: &Document) -> String {
-    let changes = previous.changes_to(now);
-    let first = changes.first().map_or_else(|| "no change".to_string(), |change| previous.describe(change));
-    match changes.len() {
-        0 | 1 => first,
-        2 => format!("{first}, and 1 more change"),
-        more => format!("{first}, and {} more changes", more - 1),
     }
 }
