@@ -25,13 +25,9 @@ async fn tries_are_kept_beside_one_another(page: &Page) {
     let rows = async || page.texts("#tries .tries b").await;
     page.wait_for(
         "the history",
-        &[
-            "Original",
-            "removed fault.a-pause, and 2 more changes",
-            "store.billing.kind: fenced-row → unfenced",
-        ]
-        .map(str::to_owned)
-        .to_vec(),
+        &["Original", "Removed A's pause", "Store billing: kind fenced row → unfenced"]
+            .map(str::to_owned)
+            .to_vec(),
         rows,
     )
     .await;
@@ -40,7 +36,7 @@ async fn tries_are_kept_beside_one_another(page: &Page) {
     page.click("[data-revision='1'] .row-button").await;
     page.wait_for(
         "the open revision",
-        &"store.billing.kind: fenced-row → unfenced".to_owned(),
+        &"Store billing: kind fenced row → unfenced".to_owned(),
         async || page.text("#tries [aria-current] b").await,
     )
     .await;

@@ -165,7 +165,7 @@ fn a_bad_link_is_refused_and_nothing_is_lost() {
         page.wait_for("both", &true, async || {
             page.texts("#tries .tries b")
                 .await
-                .contains(&"store.billing.kind: fenced-row → unfenced".to_owned())
+                .contains(&"Store billing: kind fenced row → unfenced".to_owned())
         })
         .await;
         page.click("[data-revision='1'] .row-button").await;

@@ -7,6 +7,7 @@ use scenario::simulate;
 use crate::accessibility::findings;
 use crate::driver::{on_link, on_page};
 use crate::page::Page;
+use crate::plain_words::{has_few_words, has_no_keys};
 
 const ACTION: &str = "#locks-action";
 /// The pause of the first lock.
@@ -34,7 +35,6 @@ fn the_table_is_one_action_away_and_is_copied_as_markdown() {
     on_page("locks", async move |page| {
         page.run("navigator.clipboard.writeText = async text => { window.taken = text }", vec![]).await;
         page.click("#locks-open").await;
-        assert!(page.text("#locks-setup").await.contains(&table.setup.text()));
         for (button, then) in [("Cancel", "Continue"), ("Continue", "Cancel")] {
             assert_eq!(page.text(ACTION).await, button);
             page.click(ACTION).await;
@@ -45,6 +45,14 @@ fn the_table_is_one_action_away_and_is_copied_as_markdown() {
             let css = format!("#locks tbody tr:nth-child({}) button:first-child b", row + 1);
             page.wait_for(&css, &data, async || page.texts(&css).await).await;
         }
+        page.shown("the headline", "return document.querySelector('#locks-conclusion').textContent !== ''")
+            .await;
+        has_few_words(&page, "#locks", "thead, tbody").await;
+        has_no_keys(&page, "#locks").await;
+        assert_eq!(page.text("#locks-conditions").await, table.report(&cells).conditions());
+        assert!(page.text("#locks tbody").await.contains("asynchronous standby"));
+        page.click("#locks-more summary").await;
+        assert!(page.text("#locks-setup").await.contains(&table.setup.text()));
         let conclusion = async || (page.text("#locks-conclusion").await, page.text("#locks-details").await);
         page.wait_for("the conclusion", &table.report(&cells).headline_and_details(), conclusion).await;
         page.click(ACTION).await;

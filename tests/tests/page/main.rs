@@ -70,6 +70,7 @@ mod move_time;
 mod one_screen;
 mod outcomes;
 mod page_in_frame;
+mod plain_words;
 mod playground;
 mod playhead;
 mod program;

@@ -217,6 +217,7 @@ fn a_curve_compares_the_values_of_a_duration() {
     let damage = format!("return document.querySelector('{SENTENCE}').textContent.includes('charged twice')");
     on_link("curves", UNFENCED_BILLING, async move |page| {
         page.open_tab("tune").await;
+        page.click("#curves > summary").await;
         page.fill("#curves-from", "nonsense").await;
         page.click("#curves-search").await;
         page.shown(
@@ -273,6 +274,7 @@ fn the_frequency_of_damage_is_estimated() {
             page.shown(text, &said).await;
         };
         page.open_tab("tune").await;
+        page.click("#often > summary").await;
         page.click("#often-search").await;
         said("s pause: Once in ").await;
         page.fill("#often-workers", "500").await;

@@ -13,6 +13,7 @@ use crate::driver::{dist, in_browser, workspace};
 use crate::embeds::{go, html};
 use crate::figure_files::file;
 use crate::page::Page;
+use crate::plain_words::has_no_keys;
 use crate::playground::is_at_goal;
 use crate::site::Site;
 
@@ -128,8 +129,13 @@ async fn has_history(page: &Page, revisions: &[Value]) {
     // The page computes the texts of the open revision again, so they can differ from the stored ones.
     for (nth, revision) in revisions.iter().enumerate().filter(|(nth, _)| *nth != open) {
         let row = page.texts(&format!("[data-revision='{nth}'] .row-button > *")).await;
-        assert_eq!(row, [text(&revision["change"]), text(&revision["sentence"])]);
+        let [change, sentence] = &row[..] else { panic!("{row:?}") };
+        assert_eq!(*sentence, text(&revision["sentence"]));
+        // The change is described anew, from the stored texts.
+        assert_eq!(change == "Original", revision["change"] == "Original");
+        assert_eq!(change == "No value changed", revision["change"] == "no change", "{revision}");
     }
+    has_no_keys(page, "#tries").await;
 
     page.open_tab("words").await;
     let (button, target) =

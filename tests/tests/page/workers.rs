@@ -18,6 +18,7 @@ async fn search(page: &Page, button: &str) -> f64 {
         window.took = 0;
         new MutationObserver(() => { if (button.textContent !== 'Cancel') window.took ||= performance.now() - began })
             .observe(button, { subtree: true, childList: true, characterData: true });
+        button.closest('details')?.setAttribute('open', '');
         button.click();";
     page.run(script, vec![button.into()]).await;
     page.shown("the end of the search", "return took > 0").await;

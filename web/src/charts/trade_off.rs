@@ -2,7 +2,6 @@
 
 use std::rc::Rc;
 
-use document::text::length;
 use explore::Figure;
 use kernel::{SimTime, Span};
 use leptos::prelude::*;
@@ -12,6 +11,7 @@ use super::frame::{Frame, HorizontalAxis};
 use super::picture::{Dot, Ink, LineStyle, Picture, Unit, VerticalLine};
 use crate::state::search::CurvePoint;
 use crate::state::tune::{Figures, Sliders, TradeOffs, Tuner};
+use crate::ui::format::slider_length;
 
 fn point(outage: u64, takeover: u64) -> Point {
     Point { at: SimTime::from_micros(outage), micros: takeover as i64 }
@@ -70,7 +70,7 @@ pub(crate) fn TradeOffChart(sliders: Sliders, figures: Figures, is_open: Memo<bo
         points.iter().min_by_key(|point| point.outage.abs_diff(at.as_micros())).into_iter().for_each(apply);
     });
     let row = move |point: CurvePoint| {
-        let time = |micros| length(Span::from_micros(micros));
+        let time = |micros| slider_length(Span::from_micros(micros));
         let named = |(nth, value): (usize, &u64)| {
             Some(format!("{} {}", untrack(|| sliders.get(nth))?.name, time(*value)))
         };
@@ -79,12 +79,8 @@ pub(crate) fn TradeOffChart(sliders: Sliders, figures: Figures, is_open: Memo<bo
         view! { <li><button type="button" class="link" on:click=move |_| apply(&point)>{settings}</button>{text}</li> }
     };
     let hint = move || match (search.is_current(), points.read().is_empty()) {
-        (true, true) => {
-            "There is no curve: no settings were found with a limit for both the outage and the takeover."
-        }
-        _ => {
-            "The takeover after a crash (upwards) for each outage that the holder survives (to the right). All points are sampled. Click one to apply its settings."
-        }
+        (true, true) => "No settings were found that limit both outage and takeover.",
+        _ => "Sampled takeover (upwards) by survived outage. Click a point to apply it.",
     };
     view! {
         <div class="panel-head">

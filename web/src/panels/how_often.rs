@@ -9,6 +9,7 @@ use wasm_bindgen::JsValue;
 use crate::state::fault_info::FaultInfo;
 use crate::state::outcomes::has_free_start;
 use crate::state::search::{Parts, UserSearch};
+use crate::state::sentences::in_page_words;
 use crate::state::session::{Session, ValidDocument};
 use crate::ui::shared::Shared;
 
@@ -134,8 +135,8 @@ pub(super) fn HowOften() -> impl IntoView {
     };
     let changed = move |_: Event| changes.update(|changes| *changes = changes.wrapping_add(1));
     view! {
-        <section id="often">
-            <h2>"How often?"</h2>
+        <details id="often" class="fold">
+            <summary>"How often?"</summary>
             <div on:input=changed>
                 <p class="hint">
                     "Estimates how often the selected fault does damage. The lengths can be one (15s), a range (1s..20s), or percentiles from your
@@ -148,8 +149,8 @@ pub(super) fn HowOften() -> impl IntoView {
                 <button type="button" id="often-search" class="chip start" on:click=press>
                     {move || if progress.with(Option::is_some) { "Cancel" } else { "Estimate" }}
                 </button>
-                <p id="often-said" role="status">{said}</p>
+                <p id="often-said" role="status">{move || in_page_words(&said())}</p>
             </div>
-        </section>
+        </details>
     }
 }

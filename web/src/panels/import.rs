@@ -1,8 +1,8 @@
 //! The tab Import: takes logs and settings, and says what they show, how their lines were read, and what was assumed.
 
-use document::Value;
 use document::model::Assumption;
 use document::text::capitalised;
+use document::{Document, Path, Value};
 use import::{FORMATS, Input, Line};
 use leptos::ev::{Event, SubmitEvent};
 use leptos::html;
@@ -11,7 +11,9 @@ use web_sys::HtmlInputElement;
 
 use crate::panels::field::ValueInput;
 use crate::state::importer::{Failure, Importer};
-use crate::state::session::Session;
+use crate::state::labels::{label, owner_label};
+use crate::state::sentences::in_page_words;
+use crate::state::session::{Session, ValidDocument};
 use crate::state::tab::{OpenTab, Tab};
 use crate::timeline::log_marks;
 use crate::ui::format::normalize_duration;
@@ -33,7 +35,7 @@ pub(super) fn ImportPanel() -> impl IntoView {
     let is_answered = move || !is_reading() && importer.failure.read().is_none();
     let sentences = move || {
         let import = imported.get().filter(|_| is_answered())?;
-        Some(import.sentences.join(" "))
+        Some(in_page_words(&import.sentences.join(" ")))
     };
     let lines = move || {
         let import = imported.get()?;
@@ -89,7 +91,7 @@ pub(super) fn ImportPanel() -> impl IntoView {
 fn lines_of(input: &Input) -> impl IntoView + use<> {
     let item = |line: &Line| {
         let text = line.text.clone().map(|text| view! { <code>{text}</code> });
-        view! { <li data-use=line.used.name()>{capitalised(&line.to_string())}{text}</li> }
+        view! { <li data-use=line.used.name()>{in_page_words(&capitalised(&line.to_string()))}{text}</li> }
     };
     view! {
         <section>
@@ -100,13 +102,14 @@ fn lines_of(input: &Input) -> impl IntoView + use<> {
 }
 
 fn assumed(session: Session, key: String) -> impl IntoView + use<> {
-    let value = session.document.read_untracked().document.get(&key).unwrap_or_default();
-    let is_duration = value.parse::<document::Dur>().is_ok() && value.ends_with(char::is_alphabetic);
-    let normalize = if is_duration { normalize_duration } else { |text: &str| text.trim().to_owned() };
-    let path = Memo::new(move |_| key.clone());
+    let now = session.document.get_untracked();
+    let fields = single_values(&now.document, Path::parse(&key))
+        .into_iter()
+        .map(|path| field(&now, path))
+        .collect_view();
     let hint = move || {
         let now = session.document.read();
-        let Some(Assumption { from, to, why, .. }) = now.scenario.assumption(&path.read()) else {
+        let Some(Assumption { from, to, why, .. }) = now.scenario.assumption(&key) else {
             return "You have set this value.".to_owned();
         };
         match (from, to) {
@@ -117,9 +120,26 @@ fn assumed(session: Session, key: String) -> impl IntoView + use<> {
         }
     };
     view! {
-        <label class="field"><span>{path}</span><ValueInput path normalize attr:data-path=path /></label>
-        <p class="hint">{hint}</p>
+        {fields}
+        <p class="hint">{move || in_page_words(&hint())}</p>
     }
+}
+
+/// Returns the paths of the values within a table, so that no field shows TOML; for another value, its own path.
+fn single_values(document: &Document, path: Path) -> Vec<Path> {
+    match document.at(&path).and_then(Value::as_table) {
+        Some(table) => table.keys().flat_map(|key| single_values(document, path.join(key))).collect(),
+        None => vec![path],
+    }
+}
+
+fn field(ValidDocument { document, scenario }: &ValidDocument, path: Path) -> impl IntoView + use<> {
+    let name = format!("{}: {}", owner_label(scenario, &path), label(scenario, &path));
+    let value = document.get(&path).unwrap_or_default();
+    let is_duration = value.parse::<document::Dur>().is_ok() && value.ends_with(char::is_alphabetic);
+    let normalize = if is_duration { normalize_duration } else { |text: &str| text.trim().to_owned() };
+    let path = Memo::new(move |_| path.to_string());
+    view! { <label class="field"><span>{name}</span><ValueInput path normalize attr:data-path=path /></label> }
 }
 
 #[component]

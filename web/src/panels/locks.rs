@@ -7,11 +7,13 @@ use leptos::prelude::*;
 use crate::browser::address;
 use crate::panels::export::copy;
 use crate::state::locks::{Filled, Locks};
+use crate::state::sentences::in_page_words;
 use crate::state::session::Session;
 use crate::state::tab::OpenTab;
 use crate::ui::colours::tone_class;
 use crate::ui::dialog::{Dialog, DialogHandle};
 use crate::ui::focus::focus;
+use crate::ui::scroll::reveal_opened;
 use crate::ui::signal::SetIfChanged as _;
 
 /// The header's button, and the dialog.
@@ -62,8 +64,8 @@ fn Content(locks: Locks, handle: DialogHandle) -> impl IntoView {
     });
     // The conclusion takes simulations, so it is computed once for both texts.
     let texts = Memo::new(move |_| locks.filled.read().as_ref().map(conclusion).unwrap_or_default());
-    let headline = move || texts.with(|(headline, _)| headline.clone());
-    let details = move || texts.with(|(_, details)| details.clone());
+    let headline = move || texts.with(|(headline, _)| in_page_words(headline));
+    let details = move || texts.with(|(_, details)| in_page_words(details));
     let status = move || {
         let state = if is_finished() {
             "Choose a cell to see its run."
@@ -99,7 +101,7 @@ fn Content(locks: Locks, handle: DialogHandle) -> impl IntoView {
             <tr>
                 <th scope="row">
                     {text(locks, move |filled| filled.table.rows[row].title())}" "
-                    <small>{text(locks, move |filled| filled.table.rows[row].needs().unwrap_or_default())}</small>
+                    <small>{text(locks, move |filled| in_page_words(&filled.table.rows[row].caveat()))}</small>
                 </th>
                 {(0..LockFault::COLUMNS.len()).map(|column| view! { <TableCell locks handle place=row * LockFault::COLUMNS.len() + column /> }).collect_view()}
             </tr>
@@ -123,19 +125,24 @@ fn Content(locks: Locks, handle: DialogHandle) -> impl IntoView {
             </button>
         </div>
         <table hidden=has_no_table aria-busy=move || locks.is_running().to_string()>
-            <caption class="hint">{LockTable::LEGEND}</caption>
+            <caption class="hint">"Each cell has its worst sampled run."</caption>
             <thead><tr>
                 <th scope="col">"Lock"</th>
                 {LockFault::COLUMNS.iter().map(|fault| view! { <th scope="col">{fault.title()}</th> }).collect_view()}
             </tr></thead>
             <tbody>{(0..LockTable::ROWS.len()).map(row).collect_view()}</tbody>
         </table>
-        <p id="locks-details">{details}</p>
-        <p id="locks-setup">
-            "Based on “"{title}"”. "{text(locks, |filled| filled.table.setup.text())}" "
-            <button id="locks-back" type="button" class="link" hidden=move || locks.open_cell().is_none() on:click=go_back>"Back to that scenario"</button>
+        <p id="locks-conditions" class="hint">{text(locks, |filled| in_page_words(&filled.table.report(&[]).conditions()))}</p>
+        <p hidden=move || locks.open_cell().is_none()>
+            <button id="locks-back" type="button" class="link" on:click=go_back>"Back to your scenario"</button>
         </p>
-        <ul class="hint">{move || notes.get().into_iter().map(|note| view! { <li>{note}</li> }).collect_view()}</ul>
+        <details id="locks-more" class="more" hidden=has_no_table on:click=reveal_opened>
+            <summary>"Details and setup"</summary>
+            <p id="locks-details">{details}</p>
+            <p id="locks-setup">"Based on “"{title}"”. "{text(locks, |filled| filled.table.setup.text())}</p>
+            <p class="hint">{LockTable::LEGEND}</p>
+            <ul class="hint">{move || notes.read().iter().map(|note| view! { <li>{in_page_words(note)}</li> }).collect_view()}</ul>
+        </details>
     }
 }
 

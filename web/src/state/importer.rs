@@ -12,6 +12,7 @@ use timeline::svg::link_in;
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{Blob, FileList};
 
+use crate::state::sentences::in_page_words;
 use crate::state::session::{OpenRequest, Session};
 use crate::state::tab::{OpenTab, Tab};
 use crate::ui::download::blob;
@@ -49,9 +50,9 @@ impl From<Error> for Failure {
         match error {
             Error::Unknown => Self::UnknownFormat,
             Error::OtherProduct(preset) => Self::Other(format!(
-                "Cannot read the logs and settings of this product. Start with New, and its preset `{preset}`."
+                "Cannot read the logs and settings of this product. Start with New, and its preset “{preset}”."
             )),
-            other => Self::Other(format!("{}.", capitalised(&other.to_string()))),
+            other => Self::Other(format!("{}.", in_page_words(&capitalised(&other.to_string())))),
         }
     }
 }

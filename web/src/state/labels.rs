@@ -38,6 +38,7 @@ const WORDS: &[(Owner, &str, &str)] = &[
     (Owner::Worker, "renew.schedule", "clock for renewals"),
     (Owner::Worker, "renew.timeout", "request timeout"),
     (Owner::Worker, "ttl", "lease"),
+    (Owner::Worker, "wait", "wait for the lock"),
     (Owner::Worker, "wait.poll", "polling interval"),
     (Owner::Sweeper, "recheck_after", "re-check after"),
     (Owner::Fault, "at", "start"),

@@ -20,6 +20,7 @@ pub(crate) mod outcomes;
 pub(crate) mod playback;
 pub(crate) mod run_log;
 pub(crate) mod search;
+pub(crate) mod sentences;
 pub(crate) mod session;
 pub(crate) mod tab;
 pub(crate) mod tune;

@@ -76,6 +76,8 @@ pub(crate) struct OpenTab {
     pub(crate) shows_details: RwSignal<bool>,
     /// True if "Why" shows more than the steps.
     pub(crate) shows_chains: RwSignal<bool>,
+    /// True if a link has asked for Curves, which Tune otherwise folds.
+    pub(crate) shows_curves: RwSignal<bool>,
     /// True while the table of locks covers the page.
     pub(crate) shows_locks: RwSignal<bool>,
     /// The goal of Tune.
@@ -92,6 +94,7 @@ impl OpenTab {
             tab: RwSignal::new(Tab::Why),
             shows_chains: RwSignal::new(false),
             shows_details: RwSignal::new(false),
+            shows_curves: RwSignal::new(false),
             shows_locks: RwSignal::new(false),
             goal: RwSignal::new(None),
             in_place_of_why: RwSignal::new(None),
@@ -122,6 +125,7 @@ impl OpenTab {
         if let Some(tab) = name.and_then(Tab::named) {
             self.tab.set(tab);
             self.shows_details.set(name == Some("state"));
+            self.shows_curves.set(name == Some("curves"));
             self.shows_chains.set(name == Some("why"));
         }
     }

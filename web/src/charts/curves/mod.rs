@@ -20,6 +20,7 @@ use super::frame::{Frame, HorizontalAxis};
 use crate::state::fault_info::FaultInfo;
 use crate::state::search::{Parts, UserSearch};
 use crate::state::session::{Session, ValidDocument};
+use crate::state::tab::OpenTab;
 use crate::timeline::lease_durations;
 use crate::ui::options::{Options, chosen_or_first};
 use crate::ui::shared::Shared;
@@ -174,8 +175,8 @@ pub(crate) fn Curves(is_open: Memo<bool>) -> impl IntoView {
     };
     let shown = Memo::new(move |_| Shown::parse(&number.read()));
     view! {
-        <section id="curves">
-            <h2>"Curves"</h2>
+        <details id="curves" class="fold" prop:open=OpenTab::from_context().shows_curves>
+            <summary>"Curves"</summary>
             <p class="hint">
                 "Shows how the result changes with a duration, in this run or for every value of another duration. Red areas do damage. Click a
                 point to open its run."
@@ -192,7 +193,7 @@ pub(crate) fn Curves(is_open: Memo<bool>) -> impl IntoView {
             </div>
             <p id="curves-status" role="status">{status}</p>
             <Results found shown document />
-        </section>
+        </details>
     }
 }
 

@@ -7,6 +7,10 @@ use crate::state::search::{Sheet, SheetRow};
 use crate::state::tune::{Figures, Tuner};
 use crate::ui::focus::focus_in;
 
+/// Figures that are folded at first, each with its caveat. None of them is about safety.
+const FOLDED: [Figure; 4] =
+    [Figure::OutageRefused, Figure::Latency, Figure::TakeoverStop, Figure::TakeoverFailover];
+
 /// What the rows share.
 #[derive(Clone, Copy)]
 struct Bars {
@@ -28,6 +32,8 @@ pub(super) fn FigureList(figures: Figures, is_valid: Memo<bool>) -> impl IntoVie
     let bars = Bars { sheet, scale, is_current: Memo::new(move |_| figures.is_current()), is_valid };
     let mut groups = Figure::ALL.map(Figure::group).to_vec();
     groups.dedup();
+    let groups =
+        |is_folded| groups.iter().map(|&group| view! { <Group bars group is_folded /> }).collect_view();
     let progress = move || figures.progress.get().map(|percent| format!("{percent} %"));
     let shows_run = Memo::new(move |_| tuner.shown_figure().is_some());
     let hides_hint = move || shows_run.get() || sheet.read().rows.is_empty();
@@ -39,7 +45,7 @@ pub(super) fn FigureList(figures: Figures, is_valid: Memo<bool>) -> impl IntoVie
         }
         tuner.go_back();
     };
-    let notes = Memo::new(move |_| sheet.read().notes.join(" "));
+    let notes = Memo::new(move |_| sheet.read().notes.clone());
     view! {
         <div class="panel-head" node_ref=root>
             <h2>"Tolerances"</h2>
@@ -48,10 +54,11 @@ pub(super) fn FigureList(figures: Figures, is_valid: Memo<bool>) -> impl IntoVie
             <span class="hint" hidden=hides_hint>"Click one to see its run"</span>
         </div>
         <p id="tolerances-problem" role="status">{move || figures.sheet().err()}</p>
-        {groups.into_iter().map(|group| view! { <Group bars group /> }).collect_view()}
-        <p id="tolerances-evidence" class="hint">{move || sheet.read().evidence.clone()}</p>
+        {groups(false)}
+        <p id="tolerances-conditions" class="hint">{move || sheet.read().conditions.clone()}</p>
         <details class="more" hidden=move || notes.read().is_empty()>
-            <summary>"Assumptions"</summary>
+            <summary>"More values, and assumptions"</summary>
+            {groups(true)}
             <p class="hint">
                 "A proven value holds for all phases and random waits. A sampled one is the worst that was found, and can get worse while the search runs. An assumed one follows from a default of our model. "
                 {notes}
@@ -61,8 +68,12 @@ pub(super) fn FigureList(figures: Figures, is_valid: Memo<bool>) -> impl IntoVie
 }
 
 #[component]
-fn Group(bars: Bars, group: FigureGroup) -> impl IntoView {
-    let figures = move || Figure::ALL.into_iter().filter(move |figure| figure.group() == group);
+fn Group(bars: Bars, group: FigureGroup, is_folded: bool) -> impl IntoView {
+    let figures = move || {
+        Figure::ALL
+            .into_iter()
+            .filter(move |figure| figure.group() == group && FOLDED.contains(figure) == is_folded)
+    };
     let is_empty = move || figures().all(|figure| bars.sheet.read().row(figure).is_none());
     view! {
         <div class="tolerances" role="group" aria-label=group.title() hidden=is_empty>

@@ -2,6 +2,8 @@
 
 mod members;
 mod steps;
+#[cfg(test)]
+mod tests;
 mod values;
 
 use document::model::Scenario;

@@ -4,12 +4,14 @@
 use document::lint::Finding;
 use document::model::Scenario;
 use document::text::capitalised;
-use document::{Document, Owner, Path};
+use document::{Document, Owner, Path, ValueChange};
 use scenario::listing::changed_lines;
 use scenario::simulate;
 use scenario::why::{Counterfactual, Difference, otherwise};
 
 use super::task::FixRow;
+use crate::state::changes::change_phrases;
+use crate::state::sentences::in_page_words;
 
 pub(super) fn rows(document: &Document, scenario: &Scenario) -> Vec<FixRow> {
     let mut alternatives: Vec<FixRow> = otherwise(document, &simulate(scenario))
@@ -19,26 +21,22 @@ pub(super) fn rows(document: &Document, scenario: &Scenario) -> Vec<FixRow> {
         .collect();
     let mut rows = Vec::new();
     for finding in risks(document, scenario) {
-        let edits: Vec<_> = finding.fix.into_iter().map(|change| (change.path, change.value)).collect();
-        let mut row = row(document, name_of(&edits), &edits);
+        let edits: Vec<_> =
+            finding.fix.iter().map(|change| (change.path.clone(), change.value.clone())).collect();
+        let mut row = row(document, name_of(document, &finding.fix), &edits);
         if let Some(same) = alternatives.iter().position(|other| other.document == row.document) {
             row = alternatives.remove(same);
         }
-        rows.push(FixRow { risk: finding.problem.message, ..row });
+        rows.push(FixRow { risk: in_page_words(&finding.problem.message), ..row });
     }
     rows.extend(alternatives);
     rows
 }
 
-/// Names the fix for a risky setting. New steps show as changed lines.
-fn name_of(edits: &[(String, String)]) -> String {
-    if edits.is_empty() {
-        return "a risk without a ready fix".to_owned();
-    }
-    let text = |(path, value): &(String, String)| {
-        if value.starts_with('[') { format!("another {path}") } else { format!("{path} = {value}") }
-    };
-    format!("with {}", edits.iter().map(text).collect::<Vec<_>>().join(", "))
+/// Names the fix for a risky setting.
+fn name_of(document: &Document, fix: &[ValueChange]) -> String {
+    let phrases = document.edited(fix).map(|fixed| change_phrases(document, &fixed)).unwrap_or_default();
+    if phrases.is_empty() { "a risk without a ready fix".to_owned() } else { phrases.join(". ") }
 }
 
 /// Returns the findings of the linter, once for equal workers.

@@ -11,6 +11,8 @@ use explore::{
 use kernel::Span;
 use serde::{Deserialize, Serialize};
 
+use crate::state::sentences::in_page_words;
+
 /// A goal as the user wrote it. An empty duration asks for nothing.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Goal {
@@ -69,7 +71,7 @@ pub(crate) fn reason(problems: &Problems) -> String {
     });
     let mut sentences: Vec<String> = sentences.map(|sentence| capitalised(&sentence)).collect();
     sentences.dedup();
-    sentences.join(" ")
+    in_page_words(&sentences.join(" "))
 }
 
 fn margin_text(margin: Margin) -> String {
@@ -85,9 +87,9 @@ fn margin_text(margin: Margin) -> String {
 #[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Sheet {
     pub(crate) rows: Vec<SheetRow>,
-    /// Basis of the product's model, in one line.
-    pub(crate) evidence: String,
-    pub(crate) notes: Vec<String>,
+    /// Sentences without which the figures would look safer than they are.
+    pub(crate) conditions: String,
+    pub(crate) notes: String,
 }
 
 #[derive(Clone, PartialEq, Serialize, Deserialize)]
@@ -110,9 +112,9 @@ impl Sheet {
     pub(super) fn of(tolerances: &Tolerances) -> Self {
         let row = |tolerance: &Tolerance| SheetRow {
             name: tolerance.figure.name().to_owned(),
-            text: (tolerance.limit != Limit::Pending).then(|| tolerance.value_text()),
+            text: (tolerance.limit != Limit::Pending).then(|| in_page_words(&tolerance.value_text())),
             certainty: tolerance.certainty().to_owned(),
-            caveat: tolerance.caveat().map(|caveat| caveat.replace('`', "")),
+            caveat: tolerance.caveat().map(|caveat| in_page_words(&caveat)),
             micros: tolerance.time().map(Span::as_micros),
             is_endless: matches!(tolerance.limit, Limit::Beyond(Extent::Time(_)))
                 && tolerance.figure.group() != FigureGroup::Risk,
@@ -120,16 +122,16 @@ impl Sheet {
         };
         let rows = tolerances.figures.iter().filter(|tolerance| tolerance.limit != Limit::NotApplicable);
         let requests = tolerances.requests.map(|requests| format!("Requests: {}.", requests.text()));
+        let mut conditions: Vec<String> = tolerances.warnings().cloned().collect();
+        conditions.extend(tolerances.evidence.condition());
+        let mut notes = vec![tolerances.evidence.text()];
+        notes.extend(tolerances.margin.map(|margin| margin_text(margin) + "."));
+        notes.extend(requests);
+        notes.extend_from_slice(&tolerances.notes);
         Self {
             rows: rows.map(row).collect(),
-            evidence: tolerances.evidence.text(),
-            notes: tolerances
-                .margin
-                .map(|margin| margin_text(margin) + ".")
-                .into_iter()
-                .chain(requests)
-                .chain(tolerances.notes.clone())
-                .collect(),
+            conditions: in_page_words(&conditions.join(" ")),
+            notes: in_page_words(&notes.join(" ")),
         }
     }
 
@@ -168,8 +170,21 @@ impl Advice {
         let offers = tuning.proposals.iter().chain(&tuning.nearest);
         let offers = offers.map(|proposal| Offer::of(proposal, &tuning.before, settings)).collect();
         let hazard = tuning.before.hazard().filter(|_| tuning.proposals.is_empty());
-        Self { conflict: tuning.conflict.clone(), offers, hazard }
+        Self {
+            conflict: tuning.conflict.as_deref().map(conflict_text),
+            offers,
+            hazard: hazard.as_deref().map(in_page_words),
+        }
     }
+}
+
+/// Names the faults as the form for a goal does.
+fn conflict_text(conflict: &str) -> String {
+    let mut text = conflict.replace(" = ", " ");
+    for figure in Figure::ALL {
+        text = text.replace(&format!("`{}`", figure.name()), &format!("“{}”", figure.label()));
+    }
+    in_page_words(&text)
 }
 
 impl Offer {
@@ -200,12 +215,14 @@ impl Offer {
             .map(|snippet| [snippet.format, snippet.place, &snippet.text].map(str::to_owned))
             .collect();
         Self {
-            goal: format!("To {}", proposal.goals.text()),
+            goal: format!("To {}", in_page_words(&proposal.goals.text())),
             settings: named
-                .map(|(setting, value)| format!("{} {}", setting.name, setting.text(*value)))
+                .map(|(setting, value)| format!("{} {}", setting.name, in_page_words(&setting.text(*value))))
                 .collect::<Vec<_>>()
                 .join(", "),
-            effect: figures.filter_map(effect).chain(margin).chain(hazard).collect::<Vec<_>>().join(" "),
+            effect: in_page_words(
+                &figures.filter_map(effect).chain(margin).chain(hazard).collect::<Vec<_>>().join(" "),
+            ),
             values: proposal.values.iter().map(|value| value.as_micros()).collect(),
             snippets,
         }

@@ -5,8 +5,10 @@ use document::text::{drift, join_words, length, offset, rounded_length};
 use document::{LockKey, Owner, Path};
 
 use crate::kit::claim::LeftOut;
-use crate::questions::tolerances::{Configuration, FAILOVER, Figure, Limit, Steady, Tolerance};
+use crate::questions::tolerances::{Configuration, FAILOVER, Figure, Limit, Steady, Tolerance, Tolerances};
 
+const NOT_EXCLUSIVE: &str = "Both workers hold the lock at once, even without a fault.";
+const NOT_KEPT: &str = "The holder loses the lock even without a fault.";
 const PACKET_LOSS: &str = "Packet loss is left out. With it, every value can be worse, and the holder can lose the lock \
     without a fault.";
 const UNSAFE_VARIANT: &str = "Data is at risk even without a fault if the workers start at other times, or have more \
@@ -21,6 +23,14 @@ const APART: &str =
     "A worker whose `host` is not its server also fails alone, and that server keeps leading.";
 const HEALTH_CHECK: &str = "The check serfHealth ends the session of a host that is cut off, whatever its TTL. \
     `lock.health_check = false` turns it off, as an empty list of checks does in Consul and Patroni (`consul.checks: []`).";
+
+impl Tolerances {
+    /// Returns the [notes](Self::notes) without which the figures would look safer than they are.
+    pub fn warnings(&self) -> impl Iterator<Item = &String> {
+        const WARNINGS: [&str; 4] = [NOT_EXCLUSIVE, NOT_KEPT, UNSAFE_VARIANT, PACKET_LOSS];
+        self.notes.iter().filter(|note| WARNINGS.contains(&note.as_str()))
+    }
+}
 
 /// Returns the notes for some figures, the most important ones first.
 pub(crate) fn notes(
@@ -52,9 +62,9 @@ pub(crate) fn notes(
 fn without_fault(configuration: &Configuration, steady: &Steady, figures: &[Tolerance]) -> Vec<String> {
     let mut notes = Vec::new();
     if !steady.is_exclusive || (steady.overlaps && configuration.renews()) {
-        notes.push("Both workers hold the lock at once, even without a fault.".to_owned());
+        notes.push(NOT_EXCLUSIVE.to_owned());
     } else if !steady.is_kept && configuration.renews() {
-        notes.push("The holder loses the lock even without a fault.".to_owned());
+        notes.push(NOT_KEPT.to_owned());
     }
     if figures.iter().any(Tolerance::needs_no_fault) {
         notes.push(match configuration.unrenewed_job().zip(configuration.lease()) {

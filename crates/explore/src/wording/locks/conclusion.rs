@@ -59,7 +59,7 @@ impl LockReport<'_> {
     }
 
     /// Says what the rows of presets do that the user's workers do not.
-    fn differences(self) -> Option<String> {
+    pub(super) fn differences(self) -> Option<String> {
         let LockTable { setup, rows } = self.table;
         if !setup.has_presets {
             return None;

@@ -2,6 +2,7 @@
 
 mod cell;
 mod conclusion;
+mod conditions;
 mod faults;
 mod report;
 mod setup;

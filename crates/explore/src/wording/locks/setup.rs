@@ -6,7 +6,7 @@ use kernel::Span;
 
 use crate::questions::locks::{Adjustment, DOWN_AFTER, LAG, LockRow, LockSetup, Token};
 
-const REPEATS: &str = "No worker repeats a write after a timeout, which no lock would prevent.";
+pub(super) const REPEATS: &str = "No worker repeats a write after a timeout, which no lock would prevent.";
 
 impl LockSetup {
     /// Returns sentences that state the job, the stores and the lease, and how they differ from the user's.
@@ -109,7 +109,7 @@ impl LockRow {
         )
     }
 
-    fn preset_text(&self) -> Option<String> {
+    pub(super) fn preset_text(&self) -> Option<String> {
         let has_library = self.preset.worker[0].client.is_some();
         let text = match &self.preset.lock {
             Lock::RedisReplicated(_) => {

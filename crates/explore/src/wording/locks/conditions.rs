@@ -1,0 +1,33 @@
+//! The conditions of a table's safe cells, for a view that folds the other notes.
+
+use super::setup::REPEATS;
+use crate::kit::labels::faults::not_tried;
+use crate::questions::locks::{Adjustment, LockReport, LockRow};
+
+impl LockReport<'_> {
+    /// Returns sentences about what the runs leave out, and about what they add to the user's job.
+    pub fn conditions(self) -> String {
+        let mut scenarios = self.table.rows.iter().filter_map(|row| row.document.scenario().ok());
+        let mut sentences = Vec::from_iter(scenarios.find_map(|scenario| not_tried(&scenario)));
+        sentences.extend(self.differences());
+        for adjustment in self.table.setup.adjustments() {
+            if let Adjustment::AddedClaim(store) = adjustment {
+                sentences.push(format!("With the other locks, the job claims {store} first."));
+            }
+        }
+        sentences.push(REPEATS.to_owned());
+        sentences.join(" ")
+    }
+}
+
+impl LockRow {
+    /// Returns sentences about what the row [needs](Self::needs), and about what its safe cells rest on.
+    pub fn caveat(&self) -> String {
+        let mut sentences = Vec::from_iter(self.needs());
+        if self.problem.is_none() {
+            let of_preset = if self.is_own() { None } else { self.preset_text() };
+            sentences.extend(self.condition().or(of_preset));
+        }
+        sentences.join(" ")
+    }
+}
