@@ -51,13 +51,13 @@ fn the_table_is_one_action_away_and_is_copied_as_markdown() {
         has_no_keys(&page, "#locks").await;
         assert_eq!(page.text("#locks-conditions").await, table.report(&cells).conditions());
         assert!(page.text("#locks tbody").await.contains("asynchronous standby"));
+        page.click(ACTION).await;
+        let taken = async || page.run("return window.taken", vec![]).await;
+        page.wait_for("the Markdown", &table.report(&cells).markdown(None).into(), taken).await;
         page.click("#locks-more summary").await;
         assert!(page.text("#locks-setup").await.contains(&table.setup.text()));
         let conclusion = async || (page.text("#locks-conclusion").await, page.text("#locks-details").await);
         page.wait_for("the conclusion", &table.report(&cells).headline_and_details(), conclusion).await;
-        page.click(ACTION).await;
-        let taken = async || page.run("return window.taken", vec![]).await;
-        page.wait_for("the Markdown", &table.report(&cells).markdown(None).into(), taken).await;
         assert_eq!(findings(&page).await, [""; 0]);
     });
 }

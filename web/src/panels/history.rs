@@ -6,6 +6,7 @@ use crate::state::compare::Compare;
 use crate::state::history::{HistoryRow, STORED_REVISIONS};
 use crate::state::session::Session;
 use crate::ui::colours::tone_class;
+use crate::ui::unbroken::unbroken;
 
 /// Maximum number of rows.
 const ROWS: usize = 100;
@@ -50,7 +51,7 @@ fn Revision(row: HistoryRow) -> impl IntoView {
         {skipped.map(|text| view! { <li class="hint">{text}</li> })}
         <li class=tone_class(summary.tone) data-revision=nth aria-current=is_open.then_some("true") prop:style=format!("--inset:{}", inset.min(12))>
             <button type="button" class="row-button" on:click=move |_| session.open_revision(nth)>
-                <b>{change}</b>" "<span>{summary.sentence}</span>
+                <b>{unbroken(&change)}</b>" "<span>{summary.sentence}</span>
             </button>
             {(!is_open).then(|| view! { " "<button type="button" class="chip" aria-label=label on:click=compare>"Compare"</button> })}
         </li>

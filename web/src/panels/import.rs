@@ -2,7 +2,7 @@
 
 use document::model::Assumption;
 use document::text::capitalised;
-use document::{Document, Path, Value};
+use document::{Owner, Path, Value};
 use import::{FORMATS, Input, Line};
 use leptos::ev::{Event, SubmitEvent};
 use leptos::html;
@@ -102,11 +102,7 @@ fn lines_of(input: &Input) -> impl IntoView + use<> {
 }
 
 fn assumed(session: Session, key: String) -> impl IntoView + use<> {
-    let now = session.document.get_untracked();
-    let fields = single_values(&now.document, Path::parse(&key))
-        .into_iter()
-        .map(|path| field(&now, path))
-        .collect_view();
+    let field = field(&session.document.read_untracked(), Path::parse(&key));
     let hint = move || {
         let now = session.document.read();
         let Some(Assumption { from, to, why, .. }) = now.scenario.assumption(&key) else {
@@ -120,26 +116,26 @@ fn assumed(session: Session, key: String) -> impl IntoView + use<> {
         }
     };
     view! {
-        {fields}
+        {field}
         <p class="hint">{move || in_page_words(&hint())}</p>
     }
 }
 
-/// Returns the paths of the values within a table, so that no field shows TOML; for another value, its own path.
-fn single_values(document: &Document, path: Path) -> Vec<Path> {
-    match document.at(&path).and_then(Value::as_table) {
-        Some(table) => table.keys().flat_map(|key| single_values(document, path.join(key))).collect(),
-        None => vec![path],
-    }
-}
-
 fn field(ValidDocument { document, scenario }: &ValidDocument, path: Path) -> impl IntoView + use<> {
-    let name = format!("{}: {}", owner_label(scenario, &path), label(scenario, &path));
+    let label = label(scenario, &path);
+    let name = match path.owner() {
+        Owner::Scenario | Owner::Lock => label,
+        // An import calls its fault "outage" or "pause".
+        Owner::Fault => format!("{}: {label}", capitalised(path.name())),
+        _ => format!("{}: {label}", owner_label(scenario, &path)),
+    };
+    // Setup has buttons for the list of servers.
+    let is_list = document.at(&path).and_then(Value::as_array).is_some();
     let value = document.get(&path).unwrap_or_default();
     let is_duration = value.parse::<document::Dur>().is_ok() && value.ends_with(char::is_alphabetic);
     let normalize = if is_duration { normalize_duration } else { |text: &str| text.trim().to_owned() };
     let path = Memo::new(move |_| path.to_string());
-    view! { <label class="field"><span>{name}</span><ValueInput path normalize attr:data-path=path /></label> }
+    view! { <label class="field"><span>{name}</span><ValueInput path normalize attr:data-path=path attr:hidden=is_list /></label> }
 }
 
 #[component]

@@ -60,7 +60,9 @@ pub(crate) fn label(scenario: &Scenario, path: &Path) -> String {
     let (table, key) = path.table_and_key();
     match setting_at(scenario, path) {
         // Other settings have another value than their key, or are only a part of it.
-        Some(known) if !known.setting.is_derived() && !has_parts(path) => known.setting.name.to_owned(),
+        Some(known) if !known.setting.is_derived() && !has_parts(path) => {
+            known.setting.name.trim_start_matches('-').to_owned()
+        }
         _ => match key_help(scenario, &table, key).and_then(|help| help.setting) {
             Some(setting) => setting.to_owned(),
             None => plain_label(path),
@@ -99,13 +101,18 @@ pub(super) fn fault_at<'a>(scenario: &'a Scenario, path: &Path) -> Option<&'a Fa
     scenario.fault.iter().find(|fault| path.name_of(Owner::Fault) == Some(fault.id()))
 }
 
-/// Returns the product's setting for a path, with its effective value. The first worker stands for all users of the lock.
-pub(super) fn setting_at(scenario: &Scenario, path: &Path) -> Option<SettingValue> {
+/// Returns the client that uses the value at a path. The first worker stands for all users of the lock.
+pub(super) fn client_at<'a>(scenario: &'a Scenario, path: &Path) -> Option<Client<'a>> {
     let worker = match path.owner() {
         Owner::Lock => scenario.worker.first()?,
         _ => scenario.worker.iter().find(|worker| path.name_of(Owner::Worker) == Some(&worker.name))?,
     };
-    let settings = Client::of(scenario, worker).settings();
+    Some(Client::of(scenario, worker))
+}
+
+/// Returns the product's setting for a path, with its effective value.
+pub(super) fn setting_at(scenario: &Scenario, path: &Path) -> Option<SettingValue> {
+    let settings = client_at(scenario, path)?.settings();
     settings.into_iter().find(|known| Path::of_setting(known.setting.key, path.name()) == *path)
 }
 

@@ -45,7 +45,8 @@ pub(crate) fn change_phrases(before: &Document, after: &Document) -> Vec<String>
 /// Returns the first phrases as one line, with the number of the others.
 pub(crate) fn change_summary(before: &Document, after: &Document) -> String {
     match change_phrases(before, after).as_slice() {
-        [] => "No value changed".to_owned(),
+        [] if before == after => "No value changed".to_owned(),
+        [] => "Edited the document".to_owned(),
         [first, _, others @ ..] if !others.is_empty() => {
             format!("{first}, and {} more changes", others.len() + 1)
         }

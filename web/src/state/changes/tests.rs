@@ -88,6 +88,7 @@ fn a_library_names_its_setting_and_knows_its_default() {
     let before = explore::preset("client-go").unwrap();
     let mut changed = before.clone();
     changed.set("lock.ttl", "10m").unwrap();
+    changed.set("lock.retry", "2s").unwrap();
     assert_eq!(change_phrases(&before, &changed), ["Lock service: LeaseDuration 15 s → 10 min"]);
 }
 
@@ -98,7 +99,6 @@ fn any_two_stories_differ_without_toml() {
         let phrases = change_phrases(before, changed);
         assert!(!phrases.is_empty());
         for phrase in phrases {
-            println!("PHRASE {phrase}");
             let has_key = ["worker.", "lock.", "renew.", "fault."].iter().any(|key| phrase.contains(key));
             assert!(!has_key && !phrase.contains(['{', '[', '=']), "{phrase}");
         }

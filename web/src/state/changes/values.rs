@@ -4,7 +4,7 @@ use document::text::{drift, offset};
 use document::{Document, Dur, FaultKey, HostKey, Key as _, Owner, Path, SignedDur, Value, WorkerKey};
 
 use super::{Version, steps};
-use crate::state::labels::{choice_label, has_parts, label, plain_label, setting_at};
+use crate::state::labels::{choice_label, client_at, has_parts, label, plain_label, setting_at};
 use crate::ui::format::slider_length;
 
 /// Keys of the root that only describe the scenario. Other edits change them in passing.
@@ -38,11 +38,12 @@ pub(super) fn changes(old: &Version<'_>, new: &Version<'_>, table: &Path) -> Vec
         let are_tables = matches!((before, after), (Some(Value::Table(_)), Some(Value::Table(_))));
         let is_group =
             path.is(WorkerKey::RENEW) || path.is(WorkerKey::RESTART) || (are_tables && has_parts(&path));
-        phrases.push(match of_setting(old, new, &path).or_else(|| of_behaviour(old, new, &path)) {
-            Some(phrase) => phrase,
+        match of_setting(old, new, &path).or_else(|| of_behaviour(old, new, &path)) {
+            Some(phrase) => phrases.push(phrase),
             None if is_group => continue,
-            None => of_value(old, new, &path),
-        });
+            None if states_default(old, new, &path) => {}
+            None => phrases.push(of_value(old, new, &path)),
+        }
         described.push(path);
     }
     if let (Some(old), Some(new)) = (old.program(table), new.program(table)) {
@@ -59,12 +60,23 @@ pub(super) fn other_change(before: &Document, after: &Document) -> String {
     }
 }
 
+/// Returns true if a key that can have a duration has a word such as "never".
+fn has_word(version: &Version<'_>, path: &Path) -> bool {
+    version.value(path).and_then(Value::as_str).is_some_and(|text| text.parse::<Dur>().is_err())
+}
+
+/// Returns true if a new key has the duration that applied before. A slider of Tune writes all settings in this way.
+fn states_default(old: &Version<'_>, new: &Version<'_>, path: &Path) -> bool {
+    let key = Path::new(path.owner(), "", path.key());
+    let duration = |version: &Version<'_>| client_at(&version.scenario, path)?.duration(&key);
+    let is_same = duration(new).is_some_and(|now| duration(old) == Some(now));
+    is_same && old.value(path).is_none() && !has_word(new, path)
+}
+
 /// Uses the product's setting, whose value is also known where the document leaves it to a default.
 fn of_setting(old: &Version<'_>, new: &Version<'_>, path: &Path) -> Option<String> {
     let known = |version: &Version<'_>| {
-        let is_word =
-            version.value(path).and_then(Value::as_str).is_some_and(|text| text.parse::<Dur>().is_err());
-        if is_word { None } else { setting_at(&version.scenario, path) }
+        if has_word(version, path) { None } else { setting_at(&version.scenario, path) }
     };
     let (before, after) = (known(old)?, known(new)?);
     let is_factor = after.setting.is_derived() && after.setting.role.is_none();

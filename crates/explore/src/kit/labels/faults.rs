@@ -76,7 +76,7 @@ fn not_repeated(scenario: &Scenario) -> Option<String> {
 }
 
 /// Returns a sentence about the durations of a scenario that no fault outlasts.
-fn not_outlasted(scenario: &Scenario) -> Option<String> {
+pub(crate) fn not_outlasted(scenario: &Scenario) -> Option<String> {
     let text = |Stated { of, length }: Stated<'_>| {
         let what = match of {
             Lifetime::Fence(store) => format!("the fence of {store}"),

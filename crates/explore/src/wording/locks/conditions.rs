@@ -1,14 +1,14 @@
 //! The conditions of a table's safe cells, for a view that folds the other notes.
 
 use super::setup::REPEATS;
-use crate::kit::labels::faults::not_tried;
+use crate::kit::labels::faults::not_outlasted;
 use crate::questions::locks::{Adjustment, LockReport, LockRow};
 
 impl LockReport<'_> {
     /// Returns sentences about what the runs leave out, and about what they add to the user's job.
     pub fn conditions(self) -> String {
         let mut scenarios = self.table.rows.iter().filter_map(|row| row.document.scenario().ok());
-        let mut sentences = Vec::from_iter(scenarios.find_map(|scenario| not_tried(&scenario)));
+        let mut sentences = Vec::from_iter(scenarios.find_map(|scenario| not_outlasted(&scenario)));
         sentences.extend(self.differences());
         for adjustment in self.table.setup.adjustments() {
             if let Adjustment::AddedClaim(store) = adjustment {
