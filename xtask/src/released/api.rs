@@ -57,7 +57,7 @@ pub(crate) fn compare(project: &Project, toolbox: &Toolbox) -> Result<()> {
     }
     ensure!(
         broken.is_empty(),
-        "not compatible with the release {LATEST:.8}: {}; see docs/contributing/decisions/growing.md",
+        "not compatible with the release {LATEST:.8}: {}; see contributing/decisions/growing.md",
         broken.join(", ")
     );
     Ok(())

@@ -1,4 +1,4 @@
-//! Tests the examples of the help, and generates the options in `docs/commands/README.md`.
+//! Tests the examples of the help, and generates the options in `OPTIONS.md`.
 //! `UPDATE=1 cargo test -p fencepost-cli --bin fencepost manual::` rewrites the page.
 
 use std::fmt::Write as _;
@@ -103,21 +103,23 @@ fn section(command: &Command) -> String {
 
 #[test]
 fn the_manual_has_the_arguments_of_every_command() {
-    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs/commands/README.md");
+    let folder = Path::new(env!("CARGO_MANIFEST_DIR"));
+    let overview = fs::read_to_string(folder.join("../../docs/commands/README.md")).unwrap();
+    let path = folder.join("OPTIONS.md");
     let found = fs::read_to_string(&path).unwrap();
     let (before, rest) = found.split_once(BEGIN).expect("the page has a generated part");
     let (_, after) = rest.split_once(END).expect("the generated part ends");
     let mut root = command().disable_help_subcommand(true);
     root.build();
     for name in root.get_subcommands().map(Command::get_name) {
-        assert!(before.contains(&format!("\n| [`{name}`](")), "the table of commands lacks `{name}`");
+        assert!(overview.contains(&format!("\n| [`{name}`](")), "the table of commands lacks `{name}`");
     }
     // The options of `live` belong to another program, whose own tests compare them with its page.
     let commands: Vec<&Command> = root.get_subcommands().filter(|each| each.get_name() != "live").collect();
     let sections: String = commands.iter().copied().map(section).collect();
     let wanted = format!("{before}{BEGIN}{}{sections}\n{END}{after}", shared_table(&root, &commands));
     if wanted != found {
-        assert!(env::var_os("UPDATE").is_some(), "docs/commands/README.md is outdated; UPDATE=1 rewrites it");
+        assert!(env::var_os("UPDATE").is_some(), "crates/cli/OPTIONS.md is outdated; UPDATE=1 rewrites it");
         fs::write(path, wanted).unwrap();
     }
 }

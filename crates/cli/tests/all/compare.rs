@@ -9,7 +9,7 @@ use crate::common::{bad, good, root, with_input};
 /// `transcripts` compares the page with the real output.
 #[test]
 fn the_output_on_the_reference_page_fits_a_screen() {
-    let page = fs::read_to_string(root().join("docs/commands/compare.md")).expect("read the page");
+    let page = fs::read_to_string(root().join("docs/tasks/choose-lock.md")).expect("read the page");
     let (_, rest) = page.split_once("$ fencepost compare billing --no-fence\n").expect("the example");
     let (output, _) = rest.split_once("```").expect("the block ends");
     assert!(!output.contains('…'), "the example leaves nothing out");

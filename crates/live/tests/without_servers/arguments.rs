@@ -56,8 +56,9 @@ fn a_wrong_argument_does_not_show_its_password() {
 
 #[test]
 fn the_manual_has_every_option() {
-    let page = fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs/commands/live.md"))
-        .unwrap();
+    let page =
+        fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs/tasks/test-worker.md"))
+            .unwrap();
     let help = Command::new(env!("CARGO_BIN_EXE_fencepost-live")).arg("--help").output().unwrap();
     let options = |text: &str| -> Vec<String> {
         let words = text.split(|letter: char| !letter.is_alphanumeric() && letter != '-');

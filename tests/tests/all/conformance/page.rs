@@ -1,4 +1,4 @@
-//! Writes `docs/evidence/conformance.md`.
+//! Writes `docs/evidence/conformance.md` and `tests/conformance/DIFFERENCES.md`.
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
@@ -14,7 +14,7 @@ const INTRODUCTION: &str = "\
 # Comparison with real servers
 
 The models of these systems are compared with recordings of the real ones. The tests of every change check that the
-models still agree with them, or that this page names the difference.
+models still agree with them, or that the difference is a known one.
 
 `cargo xtask conformance` makes the recordings: it starts real servers with real clients, and pauses, kills and
 isolates them. The model runs the same scenario many times, with the fault at different instants.
@@ -69,10 +69,14 @@ pub(crate) const NOT_RUN: &[(&str, &[&str])] = &[
     ),
 ];
 
-/// Compares the page with the results, or rewrites it if `UPDATE` is set.
+/// Compares the pages with the results, or rewrites them if `UPDATE` is set.
 pub(super) fn check(recordings: &[Recording], compared: &[Compared]) {
-    let path = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("../docs/evidence/conformance.md");
-    let page = page(recordings, compared);
+    check_file("../docs/evidence/conformance.md", &page(recordings, compared));
+    check_file("conformance/DIFFERENCES.md", &differences(compared));
+}
+
+fn check_file(file: &str, page: &str) {
+    let path = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join(file);
     if env::var_os("UPDATE").is_some() {
         return fs::write(&path, page).expect("the page can be written");
     }
@@ -119,8 +123,7 @@ fn page(recordings: &[Recording], compared: &[Compared]) -> String {
     }
     page +=
         "\nThe models of other systems, such as Hazelcast and Kafka, are not compared with real servers.\n";
-    differences(&mut page, compared);
-    page += "\n";
+    page += "\n`tests/conformance/DIFFERENCES.md` lists each difference with its reason.\n\n";
     page += CODE;
     for (reason, files) in NOT_RUN {
         let files: Vec<String> = files.iter().map(|file| format!("`{file}`")).collect();
@@ -130,8 +133,9 @@ fn page(recordings: &[Recording], compared: &[Compared]) -> String {
 }
 
 /// Lists what the models do differently, and why.
-fn differences(page: &mut String, compared: &[Compared]) {
-    *page += "\n## Known differences\n\n| | real | model | reason |\n|---|---|---|---|\n";
+fn differences(compared: &[Compared]) -> String {
+    let mut page = "<!-- Generated with docs/evidence/conformance.md -->\n".to_owned();
+    page += "\n# Known differences\n\n| | real | model | reason |\n|---|---|---|---|\n";
     let mut listed: BTreeMap<(&str, &str), (Vec<String>, &Observed, &str)> = BTreeMap::new();
     let mut order = Vec::new();
     for Compared { check, recording, model, real, difference } in compared {
@@ -147,6 +151,7 @@ fn differences(page: &mut String, compared: &[Compared]) {
         let (real, model, reason) = &listed[&key];
         let _ = writeln!(page, "| {text} | {} | {model} | {reason} |", real.join("<br>"));
     }
+    page
 }
 
 /// Each file of the tab *Code* works, or is listed with a reason.

@@ -50,7 +50,7 @@ fn the_diagram_of_the_first_story_is_the_golden_one() {
 fn the_table_of_stories_has_each_with_its_title_and_link() {
     let row = |story: &scenario::BuiltInScenario| {
         let title = Document::parse(story.text).unwrap().get("title").unwrap();
-        format!("[`{0}`](http://127.0.0.1:8080/#v=1&story={0}) | {title}\n", story.name)
+        format!("[`{0}`](../../#v=1&story={0}) | {title}\n", story.name)
     };
     let rows: String = scenario::stories().iter().map(row).collect();
     let marks = [
@@ -212,14 +212,18 @@ fn every_rule_has_a_section() {
 #[test]
 fn the_tables_of_client_libraries_are_those_of_their_files() {
     use crate::manual::product_tables::{behavior, evidence, presets, settings};
-    for (name, table) in
-        [("presets", presets()), ("behavior", behavior()), ("evidence", evidence()), ("settings", settings())]
-    {
+    const PAGE: &str = "docs/models/clients.md";
+    for (file, name, table) in [
+        (PAGE, "presets", presets()),
+        (PAGE, "behavior", behavior()),
+        (PAGE, "evidence", evidence()),
+        ("crates/document/products/SETTINGS.md", "settings", settings()),
+    ] {
         let begin = format!(
             "<!-- {name}: made from crates/document/products by `UPDATE=1 cargo test -p fencepost-tests --test all docs::` -->"
         );
-        // The tables are in one file, so one test rewrites them.
-        check_generated("docs/models/clients.md", [&begin, &format!("<!-- end of {name} -->")], &table);
+        // Three tables are in one file, so one test rewrites them.
+        check_generated(file, [&begin, &format!("<!-- end of {name} -->")], &table);
     }
 }
 
@@ -233,44 +237,47 @@ fn the_book_has_every_page() {
     }
 }
 
-/// Returns the pages below a title of the table of contents.
+/// Returns the pages below a title of the table of contents, without those that the sidebar folds away.
 fn pages_of(part: &str) -> Vec<PathBuf> {
     let contents = fs::read_to_string(root().join("docs/SUMMARY.md")).expect("read the table of contents");
     let list =
         contents.split("\n# ").find_map(|section| section.strip_prefix(part)).expect("a part of the book");
-    let files = list.lines().filter_map(|line| line.split_once("](")?.1.strip_suffix(')'));
+    let files =
+        list.lines().filter_map(|line| line.strip_prefix("- ")?.split_once("](")?.1.strip_suffix(')'));
     files.map(|file| root().join("docs").join(file)).collect()
 }
 
+/// The first parts of the book.
+const USES: [&str; 3] = ["Open it", "Embed it", "Test it headless"];
+
 /// Counts as `wc -w` does, so commands and their output are included.
+fn words_in(pages: &[PathBuf]) -> usize {
+    pages.iter().map(|page| fs::read_to_string(page).expect("read the page").split_whitespace().count()).sum()
+}
+
 #[test]
-fn the_manual_before_the_reference_has_less_than_8000_words() {
-    let pages = ["Start", "Tasks", "Concepts"].into_iter().flat_map(pages_of);
-    let words: usize =
-        pages.map(|page| fs::read_to_string(page).expect("read the page").split_whitespace().count()).sum();
-    assert!((1..8000).contains(&words), "start, tasks and concepts have {words} words");
+fn the_three_uses_have_less_than_8000_words() {
+    let words = words_in(&USES.map(pages_of).concat());
+    assert!((1..8000).contains(&words), "{USES:?} have {words} words");
+}
+
+#[test]
+fn the_manual_has_at_most_60000_words() {
+    let words = words_in(&files("docs", ".md"));
+    assert!(words <= 60_000, "the manual has {words} words: cut a topic");
 }
 
 /// The tests of the command line compare the output of the commands (`transcripts`).
 #[test]
 fn each_task_has_a_command_a_current_picture_and_a_next_step() {
-    let mut pages = pages_of("Tasks");
-    pages.sort();
-    assert_eq!(pages, files("docs/tasks", ".md"));
+    let before_the_reference = [USES.map(pages_of).concat(), pages_of("Your own system")].concat();
+    let mut pages = files("docs/tasks", ".md");
+    pages.push(root().join("docs/commands/figure.md"));
     for page in pages {
+        assert!(before_the_reference.contains(&page), "{} is not listed as a task", page.display());
         let (figures, text) = crate::manual::essay::figures_of(&page, "tasks");
         let has_all = text.contains("\n$ fencepost ") && !figures.is_empty() && text.contains("\n## Next\n");
         assert!(has_all, "{}", page.display());
         crate::manual::essay::check_pictures(&figures, "tasks");
     }
-}
-
-/// The scenario that a new user copies first.
-#[test]
-fn the_scenario_of_the_tour_meets_its_expectations() {
-    let page = fs::read_to_string(root().join("docs/start/tour.md")).expect("read the page");
-    let text = page.split("```").find_map(|block| block.strip_prefix("toml")).expect("a document");
-    let scenario = Document::parse(text).expect("a document").scenario().expect("a valid scenario");
-    let outcomes = scenario::expect::check_expectations(&scenario::simulate(&scenario));
-    assert!(!outcomes.is_empty() && outcomes.iter().all(|outcome| outcome.ok), "{outcomes:?}");
 }

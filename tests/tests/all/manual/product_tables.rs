@@ -1,4 +1,4 @@
-//! Writes the tables of docs/models/clients.md from the products' files.
+//! Writes the tables of client libraries from the products' files.
 
 use std::fmt::Write as _;
 use std::fs;

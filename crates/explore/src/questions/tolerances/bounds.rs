@@ -1,4 +1,4 @@
-//! Conditions under which a figure holds for all phases and random waits. `docs/commands/tolerances.md` has the
+//! Conditions under which a figure holds for all phases and random waits. The crate's `README.md` has the
 //! arguments, and `tests/tests/slow/tolerances` compares them with random runs.
 
 use document::model::{Anchor, Client, DurationOf, GiveUp, Lock, Shape, Takeover, Wait};
