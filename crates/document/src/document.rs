@@ -168,7 +168,7 @@ impl Document {
             && !Self::parse(&self.source.text).is_ok_and(|original| original.root.get(section).is_some())
     }
 
-    fn problem(&self, finding: Finding) -> Problem {
+    pub(crate) fn problem(&self, finding: Finding) -> Problem {
         let Finding { location, message, hint, .. } = finding;
         let (path, line) = (location.to_string(), self.line(&location));
         // A missing top-level key in a document without text has neither path nor line.

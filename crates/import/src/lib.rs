@@ -20,6 +20,7 @@ mod time;
 
 pub use self::read::Reader;
 pub use self::result::{Assumed, Cause, Error, Import, Input, Kind, Line, LineUse, Observed};
+pub use self::sentences::is_log_mark;
 
 /// Largest size of all inputs together, in bytes.
 pub const BYTES_MAX: u64 = 1 << 30;

@@ -47,7 +47,9 @@ pub(crate) fn inputs(
         let series = if ends_series { " (the last of a series)" } else { "" };
         let reading = format!("{}{series}", reading(history, event));
         lines.push(line(&entry.line, reading, used));
-        if let Some(stall) = event.stall.as_ref().filter(|_| event.kind == Kind::RequestFailed) {
+        if event.kind == Kind::RequestFailed
+            && let Some(stall) = &event.stall
+        {
             let reading = format!(
                 "reports the same timeout as line {}, {} earlier",
                 entry.line.number,

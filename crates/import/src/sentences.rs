@@ -15,6 +15,8 @@ use crate::{Cause, Input, Kind};
 const LOSSES_MAX: usize = 5;
 /// Events that the document marks.
 const MARKS_MAX: usize = 24;
+/// Beginning of the lesson steps that record the events of a log.
+const MARK_PREFIX: &str = "In the log ";
 
 /// Returns the answer, without what the simulation shows.
 pub(crate) fn answer(
@@ -411,12 +413,18 @@ pub(crate) fn marks(history: &History, from: Millis, to: Millis) -> Vec<(Millis,
     kernel::order::by_key(&mut marks, |(event, _)| (event.at, event.entry.line.number));
     let text = |(marked, again): (&Event, bool)| {
         let last = if again { " (the last line of this series)" } else { "" };
-        (marked.at.max(from), format!("In the log {}{last}.", event_at(history, marked)))
+        (marked.at.max(from), format!("{MARK_PREFIX}{}{last}.", event_at(history, marked)))
     };
     marks.into_iter().map(text).collect()
 }
 
 /// Says when a party does what: "at 05:49:24.120, A gives up".
+/// Returns true if a lesson step records an event of an imported log. Stored documents have no other sign of that than
+/// the beginning of the text.
+pub fn is_log_mark(step: &document::model::LessonStep) -> bool {
+    step.text.strip_prefix(MARK_PREFIX).is_some_and(|event| event.starts_with("at "))
+}
+
 pub(crate) fn event_at(history: &History, event: &Event) -> String {
     let (at, party) = (time::clock(event.at), &history.parties[event.party]);
     if let Some(leader) = &event.entry.leader

@@ -7,12 +7,9 @@ use scenario::Run;
 use super::TimelineContext;
 use crate::ui::format::px;
 
-/// Beginning of the lesson steps in which an import records the events of a log.
-const PREFIX: &str = "In the log at ";
-
 /// Returns the instants and the texts of a log's events.
 pub(crate) fn log_marks(run: &Run) -> Vec<(SimTime, String)> {
-    let steps = run.scenario.step.iter().filter(|step| step.text.starts_with(PREFIX));
+    let steps = run.scenario.step.iter().filter(|step| import::is_log_mark(step));
     steps.filter_map(|step| Some((scenario::lesson::instant(run, &step.at)?, step.text.clone()))).collect()
 }
 

@@ -5,7 +5,7 @@ use std::fmt;
 
 use crate::base::{Path, Problem, Segment};
 use crate::document::{Document, Edit};
-use crate::edit::{parse_value, put};
+use crate::edit::parse_value;
 use crate::syntax::value::{Table, Value, key, name_of};
 
 /// A difference between two documents. Displayed as a line of TOML with the path as a single key:
@@ -99,11 +99,7 @@ impl Document {
             Change::Set { path, value } => {
                 let location = self.resolve(path)?;
                 let value = self.upgraded_value(&location, value)?;
-                put(&mut self.root, &location.0, value)
-                    .map_err(|message| Problem::of_path(path, message, None))?;
-                self.edits.retain(|edit| !edit.location.is_within(&location));
-                self.edits.push(Edit { location, origin: None });
-                Ok(())
+                self.replace_at(path, value, Edit { location, origin: None })
             }
         }
     }

@@ -18,11 +18,13 @@ use kernel::Span;
 
 use self::changes::ValueChange;
 use crate::base::{
-    EditError, Location, LockKey, Owner, Path, Problem, Problems, Segment, hint, starts_with_name,
+    Defect, EditError, Location, LockKey, Owner, Path, Problem, Problems, Segment, hint, starts_with_name,
 };
 use crate::check::hints::path_hint;
 use crate::document::{Document, Edit};
 use crate::model::{KINDS, Scenario};
+use crate::product::defaults::read_scenario;
+use crate::read::STEP_OPTIONS;
 use crate::syntax::value::{Table, Value, name_of};
 
 /// Maximum number of segments in a path.
@@ -36,26 +38,34 @@ impl Document {
     /// `{ poll = "1s" }`) and is a string otherwise ("8s", "unfenced"). If the current value is a
     /// string, texts such as "3" and "true" remain strings.
     pub fn set(&mut self, path: &str, value: &str) -> Result<(), Problem> {
-        let value = value.trim();
-        let mut parsed = parse_value(value);
-        let is_scalar = !matches!(parsed, Value::Array(_) | Value::Table(_));
-        if is_scalar && self.at(path).and_then(Value::as_str).is_some() && parsed.as_str().is_none() {
-            parsed = Value::String(value.to_owned());
-        }
-        self.set_value(path, parsed)
+        let location = self.resolve_with_hint(path)?;
+        self.change_at(path, self.typed_value(&location, value), Edit { location, origin: None })
+    }
+
+    fn typed_value(&self, location: &Location, text: &str) -> Value {
+        let text = text.trim();
+        let parsed = parse_value(text);
+        let is_bare = !matches!(parsed, Value::Array(_) | Value::Table(_) | Value::String(_));
+        let replaces_string = matches!(self.root.at(location), Some(Value::String(_)));
+        if is_bare && replaces_string { Value::String(text.to_owned()) } else { parsed }
     }
 
     /// Sets a value like [`Document::set`], but also refuses a key that the format does not have. The document can be
     /// invalid between edits, so most invalid values show only when it is read.
     pub fn edit(&mut self, path: &Path, value: &str) -> Result<(), EditError> {
-        let Location(segments) = self.resolve(path).map_err(EditError::UnknownPath)?;
         let owner = path.owner();
+        let location = self.resolve(path).map_err(|problem| {
+            // Another value can leave no place for a known key, as `wait = "watch"` does for `wait.poll`.
+            let is_known = self.has_owner(path) && owner.has(path.key());
+            if is_known { EditError::InvalidValue(problem) } else { EditError::UnknownPath(problem) }
+        })?;
         let before_key = usize::from(owner != Owner::Scenario) + usize::from(owner.is_named());
-        let key = Location(segments.get(before_key..).unwrap_or_default().to_vec()).to_string();
+        let key = Location(location.0.get(before_key..).unwrap_or_default().to_vec()).to_string();
         if !key.is_empty() && !owner.has(&key) {
             return Err(EditError::UnknownPath(Problem::of_path(path, "unknown key", None)));
         }
-        self.set(path, value).map_err(EditError::InvalidValue)
+        let value = self.typed_value(&location, value);
+        self.change_at(path, value, Edit { location, origin: None }).map_err(EditError::InvalidValue)
     }
 
     /// Returns a copy after an [edit](Document::edit) for each change.
@@ -67,7 +77,23 @@ impl Document {
 
     /// Returns the scenario after these changes, or its first problem.
     pub fn scenario_with(&self, changes: &[ValueChange]) -> Result<Scenario, EditError> {
-        self.edited(changes)?.scenario().map_err(|Problems(mut all)| EditError::InvalidValue(all.remove(0)))
+        let edited = self.edited(changes)?;
+        edited.scenario().map_err(|Problems(mut all)| match edited.unknown_key() {
+            Some(problem) if self.unknown_key().is_none() => EditError::UnknownPath(problem),
+            _ => EditError::InvalidValue(all.remove(0)),
+        })
+    }
+
+    /// Finds a key that no kind of lock, fault or step has. Searches may try the keys of another kind.
+    fn unknown_key(&self) -> Option<Problem> {
+        let mut findings = read_scenario(&self.root, None).err()?.into_iter();
+        let unknown = findings.find(|finding| {
+            let path = Path::parse(&finding.location.to_string());
+            let (_, last_key) = path.table_and_key();
+            let is_known = path.owner().keys().contains(&path.key()) || STEP_OPTIONS.contains(&last_key);
+            finding.defect == Defect::UnknownKey && !is_known
+        })?;
+        Some(self.problem(unknown))
     }
 
     /// Sets the value at `path`.
@@ -84,11 +110,7 @@ impl Document {
 
     /// Returns the value at `path`.
     pub fn at(&self, path: &str) -> Option<&Value> {
-        let location = self.resolve(path).ok()?;
-        location.0.iter().try_fold(&self.root, |value, step| match step {
-            Segment::Key(key) => value.get(key),
-            Segment::Item { index, .. } => value.item(*index),
-        })
+        self.root.at(&self.resolve(path).ok()?)
     }
 
     /// Returns false if a path names a fault, a worker or another owner that the document does not have.
@@ -148,25 +170,34 @@ impl Document {
         value: Value,
         origin: Option<Location>,
     ) -> Result<(), Problem> {
-        let location = self
-            .resolve(path)
-            .map_err(|problem| Problem { hint: self.hint_for_path(path, problem.hint), ..problem })?;
-        let value = self.upgraded_value(&location, &value)?;
+        self.change_at(path, value, Edit { location: self.resolve_with_hint(path)?, origin })
+    }
+
+    fn change_at(&mut self, path: &str, value: Value, edit: Edit) -> Result<(), Problem> {
+        let value = self.upgraded_value(&edit.location, &value)?;
         if Path::parse(path).is(LockKey::KIND) {
             self.adapt_to_lock_kind(&value);
         }
-        put(&mut self.root, &location.0, value).map_err(|message| Problem::of_path(path, message, None))?;
-        self.edits.retain(|edit| !edit.location.is_within(&location));
-        self.edits.push(Edit { location, origin });
+        self.replace_at(path, value, edit)
+    }
+
+    /// Sets a value without the changes that follow from it.
+    fn replace_at(&mut self, path: &str, value: Value, edit: Edit) -> Result<(), Problem> {
+        put(&mut self.root, &edit.location.0, value).map_err(|why| Problem::of_path(path, why, None))?;
+        self.edits.retain(|earlier| !earlier.location.is_within(&edit.location));
+        self.edits.push(edit);
         Ok(())
     }
 
-    /// Returns the hint for a path that leads nowhere. A misspelled name of an item comes first.
-    fn hint_for_path(&self, path: &str, hint: Option<String>) -> Option<String> {
-        match (hint, path_hint(&self.root, path)) {
-            (Some(item), Some(setting)) => Some(format!("{item}; {setting}")),
-            (item, setting) => item.or(setting),
-        }
+    /// Resolves a user's path, which can end with a product's name for a setting.
+    fn resolve_with_hint(&self, path: &str) -> Result<Location, Problem> {
+        self.resolve(path).map_err(|problem| {
+            let hint = match (problem.hint, path_hint(&self.root, path)) {
+                (Some(item), Some(setting)) => Some(format!("{item}; {setting}")),
+                (item, setting) => item.or(setting),
+            };
+            Problem { hint, ..problem }
+        })
     }
 
     /// Adapts the document to a new kind of lock service. Keeps `nodes` (truncated to the maximum
@@ -273,7 +304,16 @@ fn item<'p>(
     rest: &'p str,
 ) -> Result<(Segment, Option<&'p str>), PathError> {
     let named = items.iter().enumerate().filter_map(|(index, item)| Some((index, name_of(item)?)));
-    let existing = named.filter(|(_, name)| starts_with_name(rest, name)).max_by_key(|(_, name)| name.len());
+    let mut matching: Vec<_> = named.filter(|(_, name)| starts_with_name(rest, name)).collect();
+    if matching.len() > 1 {
+        // `x.renew.clock` belongs to `x`, even if another worker is named `x.renew`.
+        let path = Path::parse(&location.key(rest).to_string());
+        let has_key = |(_, name): &(usize, &str)| path.key_of(name).is_some();
+        if matching.iter().any(has_key) {
+            matching.retain(has_key);
+        }
+    }
+    let existing = matching.into_iter().max_by_key(|(_, name)| name.len());
     let first = rest.split('.').next().unwrap_or(rest);
     let (index, name, length) = match (existing, first.parse::<usize>()) {
         (Some((index, name)), _) => (index, Some(name), name.len()),

@@ -166,8 +166,8 @@ impl Renaming<'_> {
 
     /// Returns a path with the new name; `None` if it has another owner.
     fn moved(&self, path: &Path) -> Option<String> {
-        let is_renamed = self.owners.contains(&path.owner()) && path.name() == self.old;
-        is_renamed.then(|| Path::new(path.owner(), self.new, path.key()).into())
+        let key = path.key_of(self.old)?;
+        self.owners.contains(&path.owner()).then(|| Path::new(path.owner(), self.new, key).into())
     }
 }
 

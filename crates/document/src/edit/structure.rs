@@ -159,10 +159,9 @@ impl Document {
 
     /// Removes an item of `worker`, `store` or `sweeper`, and all references to it.
     pub fn remove_member(&mut self, list: &str, name: &str) -> Result<(), Problem> {
-        let member = Path::table(Path::parse(list).owner(), name);
-        if !member.owner().is_named() {
-            return Err(Problem::of_path(list, "unknown list", None));
-        }
+        let list = Path::parse(list);
+        let is_list_of_owners = list.owner().is_named() && list.name().is_empty();
+        let member = if is_list_of_owners { Path::table(list.owner(), name) } else { list.join(name) };
         let (host, sidecar) = (self.host_of(name), self.get(&member.join("sidecar")));
         self.remove(&member)?;
         self.remove_ranges(&member);

@@ -5,7 +5,7 @@ use crate::base::{choice_hint, hint, list, nearest};
 use crate::syntax::value::{Table, Value};
 
 /// Keys of steps that are not the action of a step.
-const STEP_OPTIONS: [&str; 3] = ["every", "effects", "steps"];
+pub(crate) const STEP_OPTIONS: [&str; 3] = ["every", "effects", "steps"];
 
 /// The chosen variant and the location of its content.
 pub(crate) struct Choice<'r> {

@@ -11,6 +11,7 @@ mod values;
 
 use std::cell::{Cell, RefCell};
 
+pub(crate) use self::choice::STEP_OPTIONS;
 use self::fields::Fields;
 pub(crate) use self::values::{text, text_with};
 use crate::base::{Defect, Finding, Location, Segment};

@@ -6,6 +6,8 @@ use toml::Spanned;
 use toml::de::{DeTable, DeValue};
 use toml_writer::{ToTomlKey as _, ToTomlValue as _, TomlKeyBuilder};
 
+use crate::base::{Location, Segment};
+
 /// A value of a document.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Value {
@@ -38,6 +40,13 @@ pub(crate) struct IntegerTooLarge {
 }
 
 impl Value {
+    /// Returns the value at a place within this one.
+    pub(crate) fn at(&self, location: &Location) -> Option<&Self> {
+        location.0.iter().try_fold(self, |value, step| match step {
+            Segment::Key(key) => value.get(key),
+            Segment::Item { index, .. } => value.item(*index),
+        })
+    }
     /// Returns the string, if this is one.
     pub fn as_str(&self) -> Option<&str> {
         if let Self::String(text) = self { Some(text) } else { None }

@@ -97,3 +97,53 @@ fn a_new_name_leaves_the_paths_of_a_longer_name_alone() {
     let margins = ["c", "a.b"].map(|name| careful.get(&Path::worker(name, WorkerKey::MARGIN)).unwrap());
     assert_eq!(margins, ["1s", "2s"]);
 }
+
+#[test]
+fn a_key_that_only_the_reader_checks_is_an_unknown_path() {
+    let with = |path, value| document().scenario_with(&[ValueChange::new(Path::parse(path), value)]);
+    for (path, value) in
+        [("worker.a.program.0.wrok", "1s"), ("focus.frm", "1s"), ("worker.a.renew", "{ evry = '1s' }")]
+    {
+        assert!(matches!(with(path, value), Err(EditError::UnknownPath(_))), "{path}");
+    }
+}
+
+/// A remedy can replace the value or move the step that a user varies.
+#[test]
+fn a_search_can_skip_what_the_users_document_has_no_place_for() {
+    for (own_path, own_value, path) in [
+        ("worker.a.wait", "watch", "worker.a.wait.poll"),
+        ("worker.a.program", "[{ acquire = 'job' }]", "worker.a.program.1.work"),
+        ("worker.a.program", "[{ acquire = 'job' }]", "worker.a.program.0.every"),
+        ("worker.a.program", "[{ acquire = 'job' }]", "worker.a.program.0.steps.0.work"),
+        ("lock.tll", "1s", "worker.a.margin"),
+    ] {
+        let mut document = document();
+        document.set(own_path, own_value).unwrap();
+        assert_eq!(skip_invalid(document.scenario_with(&[ValueChange::new(Path::parse(path), "1s")])), None);
+    }
+}
+
+#[test]
+fn a_name_can_end_like_a_key() {
+    let mut document = document();
+    document.rename_process("a.b", "a.renew").unwrap();
+    document.edit(&Path::worker("a", WorkerKey::RENEW_TIMEOUT), "1s").unwrap();
+    assert_eq!(document.get("worker.0.renew.timeout").unwrap(), "1s");
+    document.set("variant.careful.set", "{ 'worker.a.renew.every' = '2s' }").unwrap();
+    document.rename_process("a.renew", "b").unwrap();
+    assert_eq!(document.with_variant("careful").unwrap().get("worker.b.every").unwrap(), "2s");
+}
+
+#[test]
+fn a_member_of_any_list_can_be_removed() {
+    let mut document = document();
+    document.set("step", "[{ at = '1s', text = 'Look.' }]").unwrap();
+    for (list, name) in
+        [("step", "0"), ("variant", "careful"), ("lock.nodes", "0"), ("worker.a.program", "0")]
+    {
+        document.remove_member(list, name).unwrap();
+        assert_eq!(document.at(&format!("{list}.{name}")), None);
+    }
+    assert_eq!(document.get("worker.0.name").unwrap(), "a");
+}

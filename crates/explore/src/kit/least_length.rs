@@ -111,9 +111,10 @@ impl LengthSearch<'_> {
     /// Examines all starts with one length, until one fails.
     pub(crate) fn starts(&self, runner: &mut Runner, length: u64, most: Work) -> Step<Option<Arc<Strip>>> {
         let search = || {
-            let search =
-                StripSearch::new(&skip_invalid(self.fault.with_length(length))?, &self.fault.starts())
-                    .ok()?;
+            let search = StripSearch::of_own_path(
+                &skip_invalid(self.fault.with_length(length))?,
+                &self.fault.starts(),
+            )?;
             Some(search.beginning_with(self.first.to_vec()))
         };
         runner.within(most, |runner| runner.strip(&search, self.fails))
@@ -148,7 +149,7 @@ impl LengthSearch<'_> {
         })?;
         let lengths = Vary { path: self.fault.span().into(), from: span(1), to: span(longest) };
         let search = || {
-            let search = StripSearch::new(&document()?, &lengths).ok()?;
+            let search = StripSearch::of_own_path(&document()?, &lengths)?;
             Some(search.beginning_with(first.clone()?).seeking_rejections())
         };
         let strip = runner.within(most, |runner| runner.strip(&search, self.fails))?;

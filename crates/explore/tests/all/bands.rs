@@ -224,3 +224,13 @@ fn the_last_goal_keeps_the_repairs_that_it_allows_and_its_attack_defeats_them() 
         assert!(simulate(&after).verdict.duplicates > 0, "{choice}");
     }
 }
+
+#[test]
+fn the_band_of_an_unknown_path_is_empty() {
+    for path in ["lock.tll", "worker.nobody.margin", "fault.none.for"] {
+        let vary = Vary { path: path.to_owned(), from: Span::ZERO, to: Span::from_secs(2) };
+        let mut search = BandSearch::of_values(&story("playground"), &vary, Vec::new()).unwrap();
+        while !search.advance(100) {}
+        assert_eq!(colour_at(&search.bands()[0], 1), None, "{path}");
+    }
+}

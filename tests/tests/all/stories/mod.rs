@@ -7,6 +7,7 @@ mod chapters;
 mod determinism;
 mod edge_cases;
 mod golden;
+mod keys;
 mod lessons;
 mod links;
 mod renaming;

@@ -5,6 +5,7 @@ use kernel::Span;
 use super::{Risk, Sign};
 use crate::advice::lint::{Rule, requires_tokens};
 use crate::advice::remedies::RemedyKind as Remedy;
+use crate::base::{Key as _, StoreKey};
 use crate::model::{Equal, Store, StoreKind};
 use crate::text::{length, rounded_length};
 
@@ -15,7 +16,7 @@ pub(super) fn risks(store: &Store) -> Vec<Risk<Store>> {
     let (name, mut all) = (&store.name, Vec::<Risk<Store>>::new());
     let has_check = store.kind != StoreKind::Unfenced;
     if let Some(gap) = store.check_gap.filter(|gap| has_check && gap.0 > Span::ZERO) {
-        all.push_mut(Risk::new("check_gap", |store| store.check_gap = None))
+        all.push_mut(Risk::new(StoreKey::CHECK_GAP.name(), |store| store.check_gap = None))
             .remedy(Remedy::AtomicWrite, "0s")
             .cause(Sign::StaleAccepted, &format!("writes {} after its check", rounded_length(gap.0)))
             .warning(Rule::CheckThenWrite, &format!(
@@ -36,13 +37,13 @@ pub(super) fn risks(store: &Store) -> Vec<Risk<Store>> {
                 "{name} deletes its fence {ttl} after the last write, and then accepts old tokens. Remove this key, or keep the fence for a day."
             )
         };
-        all.push_mut(Risk::new("fence_ttl", |store| store.fence_ttl = None))
+        all.push_mut(Risk::new(StoreKey::FENCE_TTL.name(), |store| store.fence_ttl = None))
             .remedy(Remedy::KeepFence, "24h")
             .warning(Rule::FenceExpires, &text);
     }
     if has_check && store.equal_token == Some(Equal::Rejected) {
         let risk = all
-            .push_mut(Risk::new("equal_token", |store| store.equal_token = None))
+            .push_mut(Risk::new(StoreKey::EQUAL_TOKEN.name(), |store| store.equal_token = None))
             .remedy(Remedy::AcceptEqualToken, "accepted")
             .cause(Sign::ValidRejected, "rejects a token that equals its fence");
         if requires_tokens(store) {
@@ -51,7 +52,7 @@ pub(super) fn risks(store: &Store) -> Vec<Risk<Store>> {
         }
     }
     if store.nonce == Some(false) {
-        all.push_mut(Risk::new("nonce", |store| store.nonce = None))
+        all.push_mut(Risk::new(StoreKey::NONCE.name(), |store| store.nonce = None))
             .remedy(Remedy::UniqueEtags, "true")
             .cause(Sign::StaleAccepted, "gives equal manifests the same ETag")
             .warning(Rule::EqualEtags, &format!(
@@ -59,7 +60,7 @@ pub(super) fn risks(store: &Store) -> Vec<Risk<Store>> {
             ));
     }
     if store.keep_last_timestamp == Some(false) {
-        all.push_mut(Risk::new("keep_last_timestamp", |store| store.keep_last_timestamp = None))
+        all.push_mut(Risk::new(StoreKey::KEEP_LAST_TIMESTAMP.name(), |store| store.keep_last_timestamp = None))
             .remedy(Remedy::KeepTimestamp, "true")
             .cause(Sign::Accepted, "does not keep the last timestamp")
             .warning(Rule::ForgottenTimestamp, &format!(
@@ -67,7 +68,7 @@ pub(super) fn risks(store: &Store) -> Vec<Risk<Store>> {
             ));
     }
     if store.kind == StoreKind::Kafka && store.verify_transactions != Some(true) {
-        all.push_mut(Risk::new("verify_transactions", |store| store.verify_transactions = Some(true)))
+        all.push_mut(Risk::new(StoreKey::VERIFY_TRANSACTIONS.name(), |store| store.verify_transactions = Some(true)))
             .remedy(Remedy::VerifyTransactions, "true")
             .cause(Sign::StaleAccepted, "does not verify the epoch of a transaction with its coordinator")
             .warning(Rule::UnverifiedTransactions, &format!(

@@ -5,6 +5,7 @@ use kernel::Span;
 use super::{Risk, Sign};
 use crate::advice::lint::Rule;
 use crate::advice::remedies::RemedyKind as Remedy;
+use crate::base::{Key as _, WorkerKey};
 use crate::model::{
     Anchor, Client, ClockKind, DisconnectAction, FailureAction, FaultKind, GiveUp, Lock, LostClaim, Renew,
     Scenario, Worker,
@@ -18,8 +19,8 @@ const RECONNECTS: u32 = 60;
 
 type Risks = Vec<Risk<Worker>>;
 
-fn add<'r>(all: &'r mut Risks, key: &'static str, reset: fn(&mut Worker)) -> &'r mut Risk<Worker> {
-    all.push_mut(Risk::new(key, reset))
+fn add(all: &mut Risks, key: WorkerKey, reset: fn(&mut Worker)) -> &mut Risk<Worker> {
+    all.push_mut(Risk::new(key.name(), reset))
 }
 
 fn renew(worker: &mut Worker) -> &mut Renew {
@@ -42,40 +43,40 @@ fn renewals(client: &Client<'_>, all: &mut Risks) {
     let (name, set) = (&client.worker.name, &client.renew);
     let gives_up = set.on_disconnect == Some(DisconnectAction::GiveUp);
     if gives_up && let Some(reconnects @ 1..) = set.reconnects {
-        let risk = add(all, "renew.reconnects", |worker| renew(worker).on_disconnect = None)
+        let risk = add(all, WorkerKey::RENEW_RECONNECTS, |worker| renew(worker).on_disconnect = None)
             .cause(Sign::GaveUpConnection, &format!("gives up after {reconnects} attempts to reconnect"));
         if reconnects < RECONNECTS {
             risk.remedy(Remedy::ReconnectLonger, &RECONNECTS.to_string());
         }
     } else if gives_up {
-        add(all, "renew.on_disconnect", |worker| renew(worker).on_disconnect = None)
+        add(all, WorkerKey::RENEW_ON_DISCONNECT, |worker| renew(worker).on_disconnect = None)
             .remedy(Remedy::TolerateDisconnects, "reconnect")
             .cause(Sign::GaveUpConnection, "gives up when its connection is closed");
         // Curator's `SessionConnectionStateErrorPolicy` changes these as well.
-        add(all, "renew.anchor", |worker| renew(worker).anchor = Some(Anchor::Failure))
+        add(all, WorkerKey::RENEW_ANCHOR, |worker| renew(worker).anchor = Some(Anchor::Failure))
             .remedy(Remedy::TolerateDisconnects, "failure");
-        add(all, "margin", |worker| worker.margin = None).remedy(Remedy::TolerateDisconnects, "0s");
+        add(all, WorkerKey::MARGIN, |worker| worker.margin = None).remedy(Remedy::TolerateDisconnects, "0s");
     }
     if client.renews
         && let Some(most) = set.max_failures.filter(|most| *most < ENDLESS)
     {
         let plural = if most == 1 { "" } else { "s" };
-        add(all, "renew.max_failures", |worker| renew(worker).max_failures = None)
+        add(all, WorkerKey::RENEW_MAX_FAILURES, |worker| renew(worker).max_failures = None)
             .remedy(Remedy::KeepRenewing, &ENDLESS.to_string())
             .cause(Sign::LostWhileRunning, &format!("stops renewing after {most} failure{plural}"));
     }
     if set.during_shutdown == Some(false) && client.renews {
-        add(all, "renew.during_shutdown", |worker| renew(worker).during_shutdown = None)
+        add(all, WorkerKey::RENEW_DURING_SHUTDOWN, |worker| renew(worker).during_shutdown = None)
             .remedy(Remedy::RenewInShutdown, "true")
             .cause(Sign::LostWhileRunning, "stops renewing when it is asked to stop");
     }
     if set.checks_owner == Some(false) && client.renews {
-        add(all, "renew.checks_owner", |worker| renew(worker).checks_owner = None)
+        add(all, WorkerKey::RENEW_CHECKS_OWNER, |worker| renew(worker).checks_owner = None)
             .remedy(Remedy::RenewOwnLease, "true")
             .cause(Sign::Unaware, "renews without checking the owner");
     }
     if set.schedule == Some(ClockKind::Wall) {
-        add(all, "renew.schedule", |worker| renew(worker).schedule = None)
+        add(all, WorkerKey::RENEW_SCHEDULE, |worker| renew(worker).schedule = None)
             .remedy(Remedy::MonotonicSchedule, "monotonic")
             .cause(Sign::LostWithWrongClock, "schedules renewals by its wall clock")
             .warning(Rule::WallClockLease, &format!(
@@ -93,7 +94,7 @@ fn renewals(client: &Client<'_>, all: &mut Risks) {
         let text = format!(
             "{name} measures its lease with its wall clock. If the clock is set back{by}, {name} outlives its lease."
         );
-        let risk = add(all, "renew.clock", |worker| renew(worker).clock = None)
+        let risk = add(all, WorkerKey::RENEW_CLOCK, |worker| renew(worker).clock = None)
             .cause(Sign::LostWithWrongClock, "measures its lease with its wall clock");
         match is_suspended {
             true => risk.warning(Rule::WallClockLease, &format!(
@@ -102,7 +103,7 @@ fn renewals(client: &Client<'_>, all: &mut Risks) {
             false => risk.warning(Rule::WallClockLease, &text).remedy(Remedy::MonotonicLease, "monotonic"),
         };
     } else if is_suspended {
-        add(all, "renew.clock", |worker| renew(worker).clock = Some(ClockKind::Wall))
+        add(all, WorkerKey::RENEW_CLOCK, |worker| renew(worker).clock = Some(ClockKind::Wall))
             .remedy(Remedy::CountSuspension, "wall");
     }
 }
@@ -113,7 +114,7 @@ fn giving_up(client: &Client<'_>, all: &mut Risks) {
     let usual = client.lock.client_defaults();
     let in_time = if ttl == Span::ZERO { "first-error" } else { "stop-time" };
     if give_up != GiveUp::StopTime {
-        let risk = add(all, "renew.give_up", |worker| renew(worker).give_up = None);
+        let risk = add(all, WorkerKey::RENEW_GIVE_UP, |worker| renew(worker).give_up = None);
         let clause = match give_up {
             GiveUp::Never => {
                 risk.remedy(Remedy::StopOnLoss, in_time).warning(
@@ -155,7 +156,7 @@ fn giving_up(client: &Client<'_>, all: &mut Risks) {
         Anchor::FirstAttempt => "its first attempt to acquire the lock",
         Anchor::Sent => return,
     };
-    let risk = add(all, "renew.anchor", |worker| renew(worker).anchor = Some(Anchor::Sent))
+    let risk = add(all, WorkerKey::RENEW_ANCHOR, |worker| renew(worker).anchor = Some(Anchor::Sent))
         .remedy(Remedy::CountFromRequest, "sent");
     // The first attempt ends the lease early, so it is no cause of a late stop.
     if client.anchor != Anchor::FirstAttempt
@@ -177,29 +178,30 @@ fn giving_up(client: &Client<'_>, all: &mut Risks) {
 fn stopping(client: &Client<'_>, all: &mut Risks) {
     let (worker, set) = (client.worker, &client.renew);
     if set.blocking == Some(true) {
-        add(all, "renew.blocking", |worker| renew(worker).blocking = None)
+        add(all, WorkerKey::RENEW_BLOCKING, |worker| renew(worker).blocking = None)
             .remedy(Remedy::NonBlocking, "false")
             .cause(Sign::Unaware, "cannot give up while a renewal hangs");
     }
     if worker.on_lock_loss == Some(FailureAction::ShutDown) {
-        add(all, "on_lock_loss", |worker| worker.on_lock_loss = None).remedy(Remedy::StopAtOnce, "stop");
+        add(all, WorkerKey::ON_LOCK_LOSS, |worker| worker.on_lock_loss = None)
+            .remedy(Remedy::StopAtOnce, "stop");
     }
     if set.release_on_give_up == Some(true) {
-        add(all, "renew.release_on_give_up", |worker| renew(worker).release_on_give_up = None)
+        add(all, WorkerKey::RENEW_RELEASE_ON_GIVE_UP, |worker| renew(worker).release_on_give_up = None)
             .remedy(Remedy::StopAtOnce, "false")
             .cause(Sign::Unaware, "works until its attempt to release the lock has ended");
     }
     if client.hides_loss() {
-        add(all, "renew.on_loss", |worker| renew(worker).on_loss = None)
+        add(all, WorkerKey::RENEW_ON_LOSS, |worker| renew(worker).on_loss = None)
             .remedy(Remedy::StopOnLoss, "report")
             .cause(Sign::Never, "ignores the answer that its lease is gone");
     }
     if set.exposes_stop_time == Some(false) {
-        add(all, "renew.exposes_stop_time", |worker| renew(worker).exposes_stop_time = None)
+        add(all, WorkerKey::RENEW_EXPOSES_STOP_TIME, |worker| renew(worker).exposes_stop_time = None)
             .remedy(Remedy::StopOnLoss, "true");
     }
     if worker.on_lock_loss == Some(FailureAction::Ignore) {
-        add(all, "on_lock_loss", |worker| worker.on_lock_loss = None)
+        add(all, WorkerKey::ON_LOCK_LOSS, |worker| worker.on_lock_loss = None)
             .remedy(Remedy::StopOnLoss, "stop")
             .cause(Sign::WentOn, "ignores the loss of its lock")
             .warning(
@@ -225,7 +227,7 @@ fn requests(client: &Client<'_>, all: &mut Risks) {
         };
         let clause =
             format!("does not release a claim whose answer was lost (on_lost_claim = \"{}\")", then.name());
-        let risk = add(all, "on_lost_claim", |worker| worker.on_lost_claim = None)
+        let risk = add(all, WorkerKey::ON_LOST_CLAIM, |worker| worker.on_lost_claim = None)
             .remedy(Remedy::ReleaseLostClaim, "release")
             .cause(Sign::NoHolder, &clause);
         if let Some(time) = time {
@@ -238,16 +240,17 @@ fn requests(client: &Client<'_>, all: &mut Risks) {
     let is_zookeeper = matches!(*client.lock, Lock::Zookeeper(_));
     let has_plain_name = is_zookeeper && worker.client.is_none();
     if worker.release_checks_owner.map_or(has_plain_name, |checks| !checks) {
-        let risk = add(all, "release_checks_owner", |worker| worker.release_checks_owner = Some(true))
-            .remedy(Remedy::AtomicRelease, "true")
-            .cause(
-                Sign::Deleted,
-                if is_zookeeper {
-                    "gives its node a name that can repeat"
-                } else {
-                    "releases the lock without checking its owner"
-                },
-            );
+        let risk =
+            add(all, WorkerKey::RELEASE_CHECKS_OWNER, |worker| worker.release_checks_owner = Some(true))
+                .remedy(Remedy::AtomicRelease, "true")
+                .cause(
+                    Sign::Deleted,
+                    if is_zookeeper {
+                        "gives its node a name that can repeat"
+                    } else {
+                        "releases the lock without checking its owner"
+                    },
+                );
         if client.ttl > Span::ZERO && !is_zookeeper {
             let text =
                 format!("If the lease of {name} has expired, its release frees the lock of the next holder.");
@@ -255,12 +258,14 @@ fn requests(client: &Client<'_>, all: &mut Risks) {
         }
     }
     if worker.has_new_identity() {
-        add(all, "restart.new_identity", |worker| worker.restart.get_or_insert_default().new_identity = None)
-            .remedy(Remedy::StableIdentity, "false")
-            .cause(Sign::Never, "restarts with a new identity, and waits for its own old lease");
+        add(all, WorkerKey::RESTART_NEW_IDENTITY, |worker| {
+            worker.restart.get_or_insert_default().new_identity = None
+        })
+        .remedy(Remedy::StableIdentity, "false")
+        .cause(Sign::Never, "restarts with a new identity, and waits for its own old lease");
     }
     if worker.send_token == Some(false) {
-        let risk = add(all, "send_token", |worker| worker.send_token = None);
+        let risk = add(all, WorkerKey::SEND_TOKEN, |worker| worker.send_token = None);
         match worker.lacks_token() {
             true => risk.cause(Sign::Fenced, "gets no token from its library"),
             false => risk.cause(Sign::Fenced, "writes without its token").remedy(Remedy::SendToken, "true"),
@@ -268,10 +273,11 @@ fn requests(client: &Client<'_>, all: &mut Risks) {
     }
     let reset: fn(&mut Worker) = |worker| worker.on_rejected_write = None;
     if worker.on_rejected_write == Some(FailureAction::Ignore) {
-        add(all, "on_rejected_write", reset)
+        add(all, WorkerKey::ON_REJECTED_WRITE, reset)
             .remedy(Remedy::StopOnRejection, "stop")
             .cause(Sign::WasRejected, "continues after a rejected write");
     } else if worker.on_rejected_write == Some(FailureAction::Restart) {
-        add(all, "on_rejected_write", reset).cause(Sign::WasRejected, "restarts after a rejected write");
+        add(all, WorkerKey::ON_REJECTED_WRITE, reset)
+            .cause(Sign::WasRejected, "restarts after a rejected write");
     }
 }

@@ -8,9 +8,9 @@ use crate::base::{Problem, Problems};
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum EditError {
-    /// The document has no such owner or item, or the format has no such key.
+    /// The document has no such owner, or the format has no such key.
     UnknownPath(Problem),
-    /// The document does not allow the value.
+    /// The document does not allow the value, or its other values leave no place for it.
     InvalidValue(Problem),
 }
 

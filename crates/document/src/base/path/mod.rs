@@ -127,7 +127,7 @@ impl Path {
 
     /// Returns true if `other` leads to the same value or to a part of it.
     pub fn includes(&self, other: &Self) -> bool {
-        let has_other_name = self.name_length > 0 && self.name() != other.name();
+        let has_other_name = self.name_length > 0 && other.key_of(self.name()).is_none();
         self.text.is_empty() || (!has_other_name && starts_with_name(other, self))
     }
 }

@@ -12,6 +12,16 @@ impl Path {
         Self { text: text.to_owned(), owner, name_length: name.len(), key_length: key.len() }
     }
 
+    /// Returns the key if the owner can have this name. The text alone does not tell whether "worker.x.renew.every"
+    /// belongs to `x` or to `x.renew`.
+    pub(crate) fn key_of(&self, name: &str) -> Option<&str> {
+        let (owner, rest) = split_owner(self);
+        match rest.strip_prefix(name)? {
+            "" => Some(""),
+            after_name => after_name.strip_prefix('.').filter(|key| owner.has(key)),
+        }
+    }
+
     /// Returns the path of a product's setting for a worker. A setting has no name in its key: "worker.renew.every".
     pub fn of_setting(key: &str, worker: &str) -> Self {
         let (owner, key) = split_owner(key);

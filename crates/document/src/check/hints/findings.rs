@@ -35,10 +35,7 @@ pub(crate) fn path_hint(root: &Value, path: &str) -> Option<String> {
 fn better_hint(catalogue: &Catalogue, root: &Value, finding: &Finding) -> Option<String> {
     let location = &finding.location;
     let place = Place { root, location };
-    let value = location.0.iter().try_fold(root, |value, step| match step {
-        Segment::Key(key) => value.get(key),
-        Segment::Item { index, .. } => value.item(*index),
-    })?;
+    let value = root.at(location)?;
     let keys: Vec<&str> = location
         .0
         .iter()

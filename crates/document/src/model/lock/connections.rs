@@ -86,7 +86,7 @@ impl PostgresAdvisory {
 
     /// Returns `idle_timeout` if it has an effect.
     pub fn effective_idle_timeout(&self) -> Option<Span> {
-        self.idle_timeout.filter(|_| !self.shares_sessions()).map(|timeout| timeout.0)
+        if self.shares_sessions() { None } else { self.idle_timeout.map(|timeout| timeout.0) }
     }
 
     /// Returns the time after which the server closes the connection of a lost host, for either reason.

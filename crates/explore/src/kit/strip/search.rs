@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use document::{Document, Problems};
+use document::{Document, Problems, skip_invalid};
 use serde_json::{Value, json};
 
 use super::state::{self, IntervalState};
@@ -61,6 +61,13 @@ impl StripSearch {
             cost: 0,
             budget: STEPS_MAX,
         })
+    }
+
+    /// Starts a search of a path that another search has chosen; `None` if its value cannot vary. Panics like
+    /// [`skip_invalid`] if the path is unknown.
+    pub(crate) fn of_own_path(document: &Document, vary: &Vary) -> Option<Self> {
+        skip_invalid(with_step(document, &vary.path, 0))?;
+        Self::new(document, vary).ok()
     }
 
     /// Ends the search when its runs have taken this number of simulation steps. Values that are left

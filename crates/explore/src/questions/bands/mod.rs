@@ -67,8 +67,6 @@ impl Row {
         vary: &Vary,
         after_checks: Vec<Span>,
     ) -> Result<Self, Problems> {
-        // The path comes from the caller, and the samples rely on it.
-        with_step(document, &vary.path, 0)?;
         let mut tried = Vec::new();
         if let Some(id) = &vary.fault_with(FaultKey::AT) {
             let mut without = document.clone();
@@ -100,7 +98,8 @@ impl Row {
                 Some((dropped.document, dropped.preview))
             }
             Subject::Values { document, path, after_checks } => {
-                let mut document = skip_invalid(with_step(document, path, steps(value)))?;
+                // The path is the caller's. If it is unknown, the band stays empty.
+                let mut document = with_step(document, path, steps(value)).ok()?;
                 if after_checks.contains(&value) {
                     let start = Some(Path::parse(path)).filter(|path| path.is(FaultKey::AT))?;
                     skip_invalid(Form::PauseBeforeSend.set(&mut document, start.name()))?;

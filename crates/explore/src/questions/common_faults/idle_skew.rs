@@ -143,6 +143,8 @@ impl<'a> OfferSearch<'a> {
     /// Lets the worker measure its lease on the wall clock, with the same jump or with one of a whole lease.
     fn with_wall_clock(&self) -> Option<SkewOffer> {
         let name = &self.member.name;
+        // The document may have been edited since the run.
+        self.document.at(&Path::table(Owner::Worker, name))?;
         let mut document = self.document.clone();
         skip_invalid(document.edit(&Path::worker(name, WorkerKey::RENEW_CLOCK), "wall"))?;
         let without = run_without(&document, self.fault)?;

@@ -143,7 +143,7 @@ impl Plan {
         let vary = Vary { path, from: Span::ZERO, to: self.last_start };
         let starts = &self.space.choices[choice].starts;
         let first = starts.points.iter().chain(&starts.events).rev().copied().collect();
-        let search = StripSearch::new(&document, &vary).ok()?.beginning_with(first);
+        let search = StripSearch::of_own_path(&document, &vary)?.beginning_with(first);
         Some(Single { choice, search })
     }
 

@@ -240,7 +240,7 @@ impl OtherFaultSearch {
                 from: Span::ZERO,
                 to: self.scenario.duration.0,
             };
-            Some((fault.clone(), StripSearch::new(&self.document, &vary).ok()?.with_budget(budget)))
+            Some((fault.clone(), StripSearch::of_own_path(&self.document, &vary)?.with_budget(budget)))
         };
         Stage::Starts(self.movable_faults().rev().filter_map(with_search).collect())
     }

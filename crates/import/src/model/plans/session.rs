@@ -32,7 +32,7 @@ impl Planner<'_> {
         let mut plans = Vec::new();
         let is_late = incident.has_noticed_late(timing.timeout);
         // A monitor's pause has only the stall, without the silence before it.
-        let reported = incident.pause.filter(|_| !incident.has_stalled());
+        let reported = if incident.has_stalled() { None } else { incident.pause };
         let reported = reported.and_then(|pause| Some((pause.at, pause.entry.duration?)));
         let reported = reported.filter(|(at, length)| *at > heard && endangers(*length, timing.ttl));
         if let Some((until, length)) = reported {

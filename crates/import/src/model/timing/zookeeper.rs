@@ -33,7 +33,10 @@ fn outlasting(incident: &Incident, needed: Millis) -> Millis {
 /// Returns the session timeout if a reported pause explains the client's silence. The length of such a silence is not
 /// that of the timeout: a session that was derived from it would outlast each pause.
 fn after_pause(incident: &Incident, silence: Option<Millis>) -> Option<Millis> {
-    let pause = incident.pause.filter(|_| !incident.has_stalled())?;
+    if incident.has_stalled() {
+        return None;
+    }
+    let pause = incident.pause?;
     let length = pause.entry.duration?;
     let noticed = incident.failures.first().map_or(incident.at, |first| first.at);
     let is_at_its_end = (pause.at - noticed).abs() < RECONNECT;

@@ -53,11 +53,7 @@ pub fn lint_one(document: &Document) -> Vec<Finding> {
                 let path = Path::fault(id, FaultKey::ENABLED);
                 let hint = "change when it starts, or set `enabled = false`".to_owned();
                 let problem = document.problem_at(&Path::table(Owner::Fault, id), message, Some(hint));
-                Finding {
-                    rule: Rule::IdleFault,
-                    problem,
-                    fix: vec![ValueChange { path: path.into(), value: "false".to_owned() }],
-                }
+                Finding { rule: Rule::IdleFault, problem, fix: vec![ValueChange::new(path, "false")] }
             };
             let idle = missed(&run).into_iter().map(|(fault, message)| idle((&fault.id, message)));
             let mut findings = document.lint(&scenario);
